@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { applyEdit } from '../grader/bundler/loaded-bundle.ts';
 import { gradeBatch } from '../grader/course/batch.ts';
 import { exportBatch } from '../grader/course/export.ts';
-import { markClass } from '../grader/course/marks.ts';
+import { computeMarks } from '../grader/course/marks.ts';
 import { readRoster } from '../grader/course/roster.ts';
 import { grade } from '../grader/grading/grade.ts';
 import { asSimulated } from '../grader/lab/lab.ts';
@@ -55,22 +55,22 @@ function writeSubmission(folder: string, i: number): void {
 
 /** The CPU time of `work`, with that of the processes that it starts. */
 async function measureCpuSeconds(work: () => Promise<void>): Promise<number> {
-  const before = cpuSeconds();
+  const startSeconds = cpuSeconds();
   await work();
   // Wait for the last workers to exit, so that their CPU time is counted.
   await new Promise((resolve) => setTimeout(resolve, 500));
-  return cpuSeconds() - before;
+  return cpuSeconds() - startSeconds;
 }
 
-const base = mkdtempSync(join(tmpdir(), 'bench-'));
+const tempFolder = mkdtempSync(join(tmpdir(), 'bench-'));
 try {
   for (let i = 0; i < STUDENTS; i++) {
-    const folder = join(base, 'class', `student-${String(i).padStart(3, '0')}`);
+    const folder = join(tempFolder, 'class', `student-${String(i).padStart(3, '0')}`);
     mkdirSync(folder, { recursive: true });
     writeSubmission(folder, i);
   }
-  const { students, table } = await readRoster(join(base, 'class'));
-  const folderOf = (name: string) => join(base, 'class', name);
+  const { students, table } = await readRoster(join(tempFolder, 'class'));
+  const folderOf = (name: string) => join(tempFolder, 'class', name);
   const points: number[] = [];
   const sequentialSeconds = await measureCpuSeconds(async () => {
     for (const { name } of students) {
@@ -79,23 +79,23 @@ try {
     }
   });
 
-  const out = join(base, 'grades');
+  const outputFolder = join(tempFolder, 'grades');
   const batchSeconds = await measureCpuSeconds(async () => {
     const results = await gradeBatch({
       students,
       submissionsOf: async ({ name }) => [{ lab, folder: folderOf(name), references: {} }],
-      out,
+      out: outputFolder,
       seeds: { mode: 'grade' },
       conditions: { grader: '0', seeds: 'grade' },
-      redo: { failed: false, undecided: false, students: [] },
+      regrade: { failed: false, undecided: false, students: [] },
       isolation: 'course',
       jobs: JOBS,
     });
-    const marked = markClass(students, results);
+    const marks = computeMarks(students, results);
     exportBatch({
-      out,
+      out: outputFolder,
       columns: table.header,
-      marked,
+      markedResults: marks,
       detail: 'full',
       command: 'lab',
       version: '0',
@@ -121,5 +121,5 @@ try {
   );
   if (overhead > OVERHEAD_MAX) process.exitCode = 1;
 } finally {
-  rmSync(base, { recursive: true, force: true });
+  rmSync(tempFolder, { recursive: true, force: true });
 }

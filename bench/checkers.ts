@@ -15,7 +15,7 @@ import { checkLinearizability, partition } from '../grader/checkers/linearizabil
 import { versionedKv } from '../grader/checkers/models.ts';
 import {
   readRecording,
-  recorded,
+  readRecordings,
   WHY_NO_RECORDINGS,
 } from '../grader/testing/histories/recorded.ts';
 import { median } from './parts/median.ts';
@@ -29,12 +29,12 @@ const cpuMs = () => {
 };
 
 /** Median CPU time of some runs, in milliseconds; the first warms up. */
-function medianCpuMs(run: () => void, times = 9): number {
+function medianCpuMs(run: () => void, runCount = 9): number {
   run();
-  const samplesMs = Array.from({ length: times }, () => {
-    const before = cpuMs();
+  const samplesMs = Array.from({ length: runCount }, () => {
+    const startMs = cpuMs();
     run();
-    return cpuMs() - before;
+    return cpuMs() - startMs;
   });
   return median(samplesMs);
 }
@@ -55,10 +55,10 @@ function runCalibration(): number {
 
 function compareWithPorcupine(): void {
   const etcd = registerReader({ initial: null, isFailedCasObserved: true });
-  const logs = [...recorded('porcupine/jepsen').values()].map((log) =>
+  const logs = [...readRecordings('porcupine/jepsen').values()].map((log) =>
     readOperations(etcd, readHistory(log)),
   );
-  const kvLog = (name: string) =>
+  const readKvLog = (name: string) =>
     readOperations(kvReader, readHistory(readRecording(`porcupine/kv/${name}.txt`)));
 
   const calibrationMs = medianCpuMs(runCalibration);
@@ -66,56 +66,64 @@ function compareWithPorcupine(): void {
   const etcdMs = medianCpuMs(() => {
     for (const log of logs) checkLinearizability(etcd.model, log);
   });
-  const ok = kvLog('c50-ok');
-  const okMs = medianCpuMs(() => checkLinearizability(kvReader.model, ok));
-  const ratio = (ms: number, go: number) => `${(ms / (go * scale)).toFixed(2)} × Go`;
+  const validHistory = readKvLog('c50-ok');
+  const validHistoryMs = medianCpuMs(() => checkLinearizability(kvReader.model, validHistory));
+  const formatRatio = (ms: number, porcupineMs: number) =>
+    `${(ms / (porcupineMs * scale)).toFixed(2)} × Go`;
   console.log(
     `fixed work           ${calibrationMs.toFixed(0)} ms, ${scale.toFixed(2)} × the time there`,
   );
   console.log(
-    `etcd, 60 logs        ${etcdMs.toFixed(1)} ms, ${ratio(etcdMs, BASELINE_MS.goEtcd)}   (bar 0.25)`,
+    `etcd, 60 logs        ${etcdMs.toFixed(1)} ms, ${formatRatio(etcdMs, BASELINE_MS.goEtcd)}   (bar 0.25)`,
   );
   console.log(
-    `c50-ok               ${okMs.toFixed(1)} ms, ${ratio(okMs, BASELINE_MS.goC50Ok)}   (bar 0.5)`,
+    `c50-ok               ${validHistoryMs.toFixed(1)} ms, ${formatRatio(validHistoryMs, BASELINE_MS.goC50Ok)}   (bar 0.5)`,
   );
 
-  let slowest = 0;
-  for (const [key, part] of partition(kvReader.model, kvLog('c50-bad'))) {
+  let slowestMs = 0;
+  for (const [key, part] of partition(kvReader.model, readKvLog('c50-bad'))) {
     const { verdict } = checkLinearizability(kvReader.model, part);
     if (verdict !== 'violated') throw new Error(`key ${key} of c50-bad: ${verdict}`);
-    slowest = Math.max(
-      slowest,
+    slowestMs = Math.max(
+      slowestMs,
       medianCpuMs(() => checkLinearizability(kvReader.model, part), 3),
     );
   }
-  console.log(`c50-bad, each key    ${slowest.toFixed(1)} ms at most, all decided   (bar 200 ms)`);
+  console.log(
+    `c50-bad, each key    ${slowestMs.toFixed(1)} ms at most, all decided   (bar 200 ms)`,
+  );
 }
 
 if (WHY_NO_RECORDINGS) console.log(`Porcupine's histories: skipped, ${WHY_NO_RECORDINGS}`);
 else compareWithPorcupine();
 
 /** Twenty clients on five keys, alternating gets and versioned puts. */
-function gradingHistory(size: number) {
+function generateHistory(size: number) {
   const state = new Map<string, { value: string; version: number }>();
   return Array.from({ length: size }, (_, i) => {
     const key = `k${i % 5}`;
     const current = state.get(key) ?? { value: '', version: 0 };
-    const common = { client: `c${i % 20}`, outcome: 'ok' as const, callAt: i, returnAt: i + 15 };
+    const commonFields = {
+      client: `c${i % 20}`,
+      outcome: 'ok' as const,
+      callAt: i,
+      returnAt: i + 15,
+    };
     if (i % 2 === 0) {
       const output = current.version
         ? { ok: true as const, ...current }
         : { ok: false as const, error: 'no-key' };
-      return { ...common, input: { kind: 'get' as const, key }, output };
+      return { ...commonFields, input: { kind: 'get' as const, key }, output };
     }
     const value = `v${i}`;
     state.set(key, { value, version: current.version + 1 });
     const input = { kind: 'put' as const, key, value, version: current.version };
-    return { ...common, input, output: { ok: true as const, version: current.version + 1 } };
+    return { ...commonFields, input, output: { ok: true as const, version: current.version + 1 } };
   });
 }
-const grading = gradingHistory(20_000);
+const largeHistory = generateHistory(20_000);
 const gradingMs = medianCpuMs(() => {
-  const { verdict } = checkLinearizability(versionedKv, grading);
+  const { verdict } = checkLinearizability(versionedKv, largeHistory);
   if (verdict !== 'ok') throw new Error(verdict);
 }, 5);
 console.log(`20,000 operations    ${gradingMs.toFixed(0)} ms   (bar 200 ms)`);

@@ -10,20 +10,20 @@ import { join } from 'node:path';
 import { ROOT } from '../grader/os/paths.ts';
 import { median } from './parts/median.ts';
 
-const lab = join(ROOT, 'bin', 'lab.mjs');
+const labBinary = join(ROOT, 'bin', 'lab.mjs');
 
 /** Median user CPU of a command in milliseconds, as its own process reports it. */
 function userCpuMs(args: readonly string[]): number {
-  const times: number[] = [];
+  const samplesMs: number[] = [];
   for (let i = 0; i < 15; i++) {
     const { stderr } = spawnSync(
       'bash',
       ['-c', 'TIMEFORMAT=%U; time "$@" > /dev/null', 'bash', process.execPath, ...args],
       { encoding: 'utf8' },
     );
-    times.push(1000 * Number(stderr.trim().split('\n').at(-1)));
+    samplesMs.push(1000 * Number(stderr.trim().split('\n').at(-1)));
   }
-  return median(times);
+  return median(samplesMs);
 }
 
 /** Resident bytes of a process and its descendants. */
@@ -57,15 +57,15 @@ function processTreeRssBytes(pid: number): number {
 }
 
 const bareNodeMs = userCpuMs(['-e', '0']);
-const helpMs = userCpuMs([lab, '--help']);
+const helpMs = userCpuMs([labBinary, '--help']);
 console.log(`lab --help           ${(helpMs / bareNodeMs).toFixed(2)} × bare node   (bar 1.5)`);
 
 const startedMs = performance.now();
-let firstMs = 0;
+let firstResultMs = 0;
 let peakBytes = 0;
 const child = spawn(
   process.execPath,
-  [lab, 'grade', join(ROOT, 'solutions', 'raft'), '--lab', 'raft'],
+  [labBinary, 'grade', join(ROOT, 'solutions', 'raft'), '--lab', 'raft'],
   {
     stdio: ['ignore', 'pipe', 'inherit'],
   },
@@ -74,11 +74,12 @@ const sampler = setInterval(() => {
   peakBytes = Math.max(peakBytes, processTreeRssBytes(child.pid as number));
 }, 50);
 child.stdout.on('data', (data: Buffer) => {
-  if (firstMs === 0 && /[✓✗]/.test(String(data))) firstMs = performance.now() - startedMs;
+  if (firstResultMs === 0 && /[✓✗]/.test(String(data)))
+    firstResultMs = performance.now() - startedMs;
 });
 await new Promise((resolve) => child.on('exit', resolve));
 clearInterval(sampler);
 const totalMs = performance.now() - startedMs;
-console.log(`first result         ${(firstMs / 1000).toFixed(2)} s   (bar 1.5 s)`);
+console.log(`first result         ${(firstResultMs / 1000).toFixed(2)} s   (bar 1.5 s)`);
 console.log(`grade, all parts     ${(totalMs / 1000).toFixed(1)} s with the seeds of lab grade`);
 console.log(`memory, in all       ${Math.round(peakBytes / 1e6)} MB   (bar 600 MB)`);

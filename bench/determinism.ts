@@ -14,6 +14,6 @@ for (const { slug, load } of course) {
   if (LABS?.includes(slug) === false) continue;
   const lab = await load();
   if (!isSimulated(lab)) continue;
-  const { hash, notPassed } = await traceHashOf(lab, SEEDS);
-  console.log(`${slug.padEnd(26)} ${SEEDS} seeds  ${hash}  ${notPassed} not passed`);
+  const { hash, notPassedCount } = await traceHashOf(lab, SEEDS);
+  console.log(`${slug.padEnd(26)} ${SEEDS} seeds  ${hash}  ${notPassedCount} not passed`);
 }

@@ -10,8 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { explainViolation } from '../grader/checkers/explain/explain.ts';
-import { judgeHistory } from '../grader/checkers/judge.ts';
 import { checkLinearizability } from '../grader/checkers/linearizability/check.ts';
+import { verifyHistory } from '../grader/checkers/verify.ts';
 import { ROOT } from '../grader/os/root.ts';
 import {
   BUGS,
@@ -26,22 +26,22 @@ const { ONLY = '' } = process.env;
 const SEEDS = 4;
 
 /** Takes the faster of two runs, because the first may include JIT compilation. */
-function timed<Result>(work: () => Result): [result: Result, ms: number] {
-  const once = (): [Result, number] => {
-    const before = process.cpuUsage();
+function measureCpu<Result>(work: () => Result): [result: Result, ms: number] {
+  const measureOnce = (): [Result, number] => {
+    const startUsage = process.cpuUsage();
     const result = work();
-    const { user, system } = process.cpuUsage(before);
+    const { user, system } = process.cpuUsage(startUsage);
     return [result, (user + system) / 1000];
   };
-  const [[result, firstMs], [, secondMs]] = [once(), once()];
+  const [[result, firstMs], [, secondMs]] = [measureOnce(), measureOnce()];
   return [result, Math.min(firstMs, secondMs)];
 }
 
 const formatMs = (ms: number) => `${ms.toFixed(0).padStart(5)} ms`;
 let worstRatio = 0;
 
-function printRow(label: string, verdictMs: number, explainingMs: number, note: string): void {
-  const ratio = explainingMs / verdictMs;
+function printRow(label: string, verdictMs: number, explanationMs: number, note: string): void {
+  const ratio = explanationMs / verdictMs;
   worstRatio = Math.max(worstRatio, ratio);
   console.log(
     `${label.padEnd(38)}${formatMs(verdictMs)} ${ratio.toFixed(2).padStart(5)} ×  ${note}`,
@@ -55,8 +55,8 @@ function measure(name: string, length: number, bug: (typeof BUGS)[number]) {
     const history = faultyHistory(workload, { length, bug, seed });
     const result = checkLinearizability(workload.model, history);
     if (result.verdict !== 'violated') continue;
-    const [, verdictMs] = timed(() => checkLinearizability(workload.model, history));
-    const [{ pattern, core }, ms] = timed(() => explainViolation(workload.model, result));
+    const [, verdictMs] = measureCpu(() => checkLinearizability(workload.model, history));
+    const [{ pattern, core }, ms] = measureCpu(() => explainViolation(workload.model, result));
     return { verdictMs, ms, note: `${pattern}, ${core.operations.length}` };
   }
   return undefined;
@@ -67,8 +67,14 @@ for (const name of Object.keys(WORKLOADS).filter((candidate) => candidate.includ
   // Without puts the value keeps growing, so the size of the history is quadratic in its length.
   const historyLength = name.startsWith('appends') ? 1500 : 5000;
   for (const bug of BUGS) {
-    const found = measure(name, historyLength, bug);
-    if (found) printRow(`${name}, ${historyLength}, ${bug}`, found.verdictMs, found.ms, found.note);
+    const measurement = measure(name, historyLength, bug);
+    if (measurement)
+      printRow(
+        `${name}, ${historyLength}, ${bug}`,
+        measurement.verdictMs,
+        measurement.ms,
+        measurement.note,
+      );
   }
 }
 
@@ -83,13 +89,13 @@ for (const model of (['list-append', 'rw-register'] as const).filter((candidate)
   candidate.includes(ONLY),
 )) {
   const write = model === 'list-append' ? 'append' : 'w';
-  const [correct, stale] = [
+  const [correctHistory, staleHistory] = [
     generateTransactions(20_000, write, 0),
     generateTransactions(20_000, write, 0.01),
   ];
   for (const consistency of CONSISTENCY_LEVELS) {
-    const [, verdictMs] = timed(() => judgeHistory(correct, { model, consistency }));
-    const [{ verdict }, ms] = timed(() => judgeHistory(stale, { model, consistency }));
+    const [, verdictMs] = measureCpu(() => verifyHistory(correctHistory, { model, consistency }));
+    const [{ verdict }, ms] = measureCpu(() => verifyHistory(staleHistory, { model, consistency }));
     printRow(`${model}, ${consistency}`, verdictMs, Math.max(0, ms - verdictMs), verdict);
   }
 }
@@ -98,7 +104,7 @@ const scratch = mkdtempSync(join(tmpdir(), 'faultlab-explain-'));
 process.on('exit', () => rmSync(scratch, { recursive: true }));
 
 /** The workloads that the command has a model for. */
-const OPTIONS = {
+const MODEL_FLAGS = {
   appends: '--model kv',
   register: '--model register --initial 0',
   'cas, five values': '--model cas --initial 0',
@@ -107,14 +113,14 @@ const OPTIONS = {
 };
 
 /** Runs the command under the shell's `time`, to get the CPU time of the whole process. */
-function timeCommand(name: keyof typeof OPTIONS, historyOptions: HistoryOptions) {
+function timeCommand(name: keyof typeof MODEL_FLAGS, historyOptions: HistoryOptions) {
   const history = faultyHistory(WORKLOADS[name]!, historyOptions);
   const file = join(scratch, 'history.json');
   writeFileSync(file, JSON.stringify(jepsenEventsOf(history)));
   const command = [join(ROOT, 'bin', 'lab.mjs'), 'check-history', file];
   const { exitCode, stderr } = execaSync(
     'bash',
-    ['-c', 'time "$@"', 'bash', process.execPath, ...command, ...OPTIONS[name].split(' ')],
+    ['-c', 'time "$@"', 'bash', process.execPath, ...command, ...MODEL_FLAGS[name].split(' ')],
     { env: { TIMEFORMAT: '%U %S', LC_NUMERIC: 'C' }, reject: false },
   );
   if (exitCode !== 0 && exitCode !== 1) throw new Error(stderr);
@@ -122,14 +128,16 @@ function timeCommand(name: keyof typeof OPTIONS, historyOptions: HistoryOptions)
   return { isViolated: exitCode === 1, ms: 1000 * (Number(user) + Number(system)) };
 }
 
-for (const name of Object.keys(OPTIONS) as (keyof typeof OPTIONS)[]) {
+for (const name of Object.keys(MODEL_FLAGS) as (keyof typeof MODEL_FLAGS)[]) {
   for (const length of name.includes(ONLY) ? [99, 199, 400] : []) {
     const verdictMs = timeCommand(name, { length }).ms;
-    const found = BUGS.map((bug) => timeCommand(name, { length, bug }));
-    const times = found.flatMap(({ isViolated, ms }) => (isViolated ? [ms - verdictMs] : []));
-    const note = `the worst of ${times.length} bugs`;
-    if (times.length > 0)
-      printRow(`${name}, ${length}, command`, verdictMs, Math.max(...times), note);
+    const buggyRuns = BUGS.map((bug) => timeCommand(name, { length, bug }));
+    const overheadsMs = buggyRuns.flatMap(({ isViolated, ms }) =>
+      isViolated ? [ms - verdictMs] : [],
+    );
+    const note = `the worst of ${overheadsMs.length} bugs`;
+    if (overheadsMs.length > 0)
+      printRow(`${name}, ${length}, command`, verdictMs, Math.max(...overheadsMs), note);
   }
 }
 console.log(`at most ${worstRatio.toFixed(2)} ×`);

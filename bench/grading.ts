@@ -8,25 +8,25 @@ import { solutionFolder } from '../grader/os/paths.ts';
 import { openSession } from '../grader/runners/simulation/open.ts';
 
 const SEED_LIMITS = [5, 10, 20, 40, Number.POSITIVE_INFINITY];
-const chosen = process.env.LABS?.split(',');
+const selectedSlugs = process.env.LABS?.split(',');
 
 const printRow = (name: string, values: readonly number[]) =>
   console.log(name.padEnd(28) + values.map((value) => value.toFixed(0).padStart(9)).join(''));
 
 printRow('CPU seconds, by seeds', SEED_LIMITS);
-for (const { slug, load } of course.filter(({ slug }) => chosen?.includes(slug) ?? true)) {
+for (const { slug, load } of course.filter(({ slug }) => selectedSlugs?.includes(slug) ?? true)) {
   const lab = await load();
   if (!isSimulated(lab)) continue;
   const session = await openSession(lab, solutionFolder(slug));
   const runs: { seconds: number; seeds: number }[] = [];
   for (const scenario of scenariosOf(lab)) {
-    const before = process.cpuUsage();
+    const startUsage = process.cpuUsage();
     await session.run(scenario, 1);
-    const { user, system } = process.cpuUsage(before);
+    const { user, system } = process.cpuUsage(startUsage);
     runs.push({ seconds: (user + system) / 1e6, seeds: seedCounts(lab, scenario).grade });
   }
   session.close();
-  const totalWith = (limit: number) =>
+  const totalSecondsFor = (limit: number) =>
     runs.reduce((sum, { seconds, seeds }) => sum + seconds * Math.min(seeds, limit), 0);
-  printRow(slug, SEED_LIMITS.map(totalWith));
+  printRow(slug, SEED_LIMITS.map(totalSecondsFor));
 }

@@ -20,18 +20,18 @@ if (entry === undefined) throw new Error(`no lab ${LAB}`);
 const lab = asSimulated(await loadLab(LAB));
 const hunts = huntsOf(lab).filter(({ id }) => HUNTS === undefined || HUNTS.split(',').includes(id));
 const mutants = (await entry.mutants()).filter(({ equivalent }) => equivalent === undefined);
-const selected = mutants.filter(({ name }) =>
+const selectedMutants = mutants.filter(({ name }) =>
   MUTANTS === 'rare'
     ? countKillingScenarios(name) <= 1
     : (MUTANTS?.split(',').includes(name) ?? true),
 );
 const formatSeconds = (seconds: number) =>
   Number.isFinite(seconds) ? seconds.toFixed(1) : `> ${LIMIT}`;
-const times: number[] = [];
-for (const { name, edit } of selected) {
+const searchSeconds: number[] = [];
+for (const { name, edit } of selectedMutants) {
   const session = await openSession(lab, `solutions/${LAB}`, { edits: edit });
-  const [outcome, seconds] = await search(session);
-  times.push(seconds);
+  const [outcome, seconds] = await huntUntilFailure(session);
+  searchSeconds.push(seconds);
   console.log(`${name.padEnd(44)}${formatSeconds(seconds).padStart(6)} s  ${outcome}`);
   session.close();
 }
@@ -45,10 +45,12 @@ function countKillingScenarios(mutant: string): number {
   throw new Error(`the kill matrix lacks ${mutant}: npm run mutants -- --lab ${LAB} --update`);
 }
 
-async function search(session: SimulationSession): Promise<[how: string, seconds: number]> {
-  const before = process.cpuUsage();
+async function huntUntilFailure(
+  session: SimulationSession,
+): Promise<[outcome: string, seconds: number]> {
+  const startUsage = process.cpuUsage();
   const cpuSeconds = () => {
-    const { user, system } = process.cpuUsage(before);
+    const { user, system } = process.cpuUsage(startUsage);
     return (user + system) / 1e6;
   };
   const batches = seedBatchesOf(hunts, Number(SEED));
@@ -66,7 +68,7 @@ async function search(session: SimulationSession): Promise<[how: string, seconds
   }
 }
 
-const found = times.filter(Number.isFinite).length;
+const foundCount = searchSeconds.filter(Number.isFinite).length;
 console.log(
-  `${found} of ${times.length} found within ${LIMIT} s of CPU, median ${formatSeconds(median(times))} s`,
+  `${foundCount} of ${searchSeconds.length} found within ${LIMIT} s of CPU, median ${formatSeconds(median(searchSeconds))} s`,
 );

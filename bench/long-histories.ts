@@ -59,16 +59,18 @@ function buildPorcupine(): string | undefined {
 const BENCHMARKS: Readonly<Record<string, () => void>> = {
   kv() {
     const file = writeHistory('kv', kvStore(100));
-    const ours = checkHistory(file, 'kv');
-    console.log(`kv, 100 keys   ${ours.text}   (bars 10 s, 600 MB)`);
+    const faultlabUsage = checkHistory(file, 'kv');
+    console.log(`kv, 100 keys   ${faultlabUsage.text}   (bars 10 s, 600 MB)`);
     const porcupine = buildPorcupine();
     if (porcupine === undefined) {
       console.log('Porcupine      skipped: it needs go on the PATH, and its registry');
       return;
     }
-    const theirs = measure(porcupine, [file]);
-    const ratio = (ours.cpuSeconds / theirs.cpuSeconds).toFixed(2);
-    console.log(`Porcupine      ${theirs.text}; Faultlab takes ${ratio} × its CPU   (bar 0.5)`);
+    const porcupineUsage = measure(porcupine, [file]);
+    const ratio = (faultlabUsage.cpuSeconds / porcupineUsage.cpuSeconds).toFixed(2);
+    console.log(
+      `Porcupine      ${porcupineUsage.text}; Faultlab takes ${ratio} × its CPU   (bar 0.5)`,
+    );
   },
   'list-append'() {
     const file = writeHistory(

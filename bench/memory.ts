@@ -11,14 +11,16 @@ const SEEDS = Number(process.env.SEEDS ?? 10_000);
 const scenario = lab.parts.flatMap((part) => part.scenarios).find(({ id }) => id === 'B1');
 if (scenario === undefined) throw new Error('there is no B1 to run');
 const session = await openSession(lab, join(ROOT, 'solutions', 'raft'));
-const megabytes: number[] = [];
+const rssSamplesMb: number[] = [];
 for (let seed = 1; seed <= SEEDS; seed++) {
   await session.run(scenario, seed);
-  if (seed % (SEEDS / 10) === 0) megabytes.push(Math.round(process.memoryUsage.rss() / 1e6));
+  if (seed % (SEEDS / 10) === 0) rssSamplesMb.push(Math.round(process.memoryUsage.rss() / 1e6));
 }
 session.close();
-const [first = 0] = megabytes;
-const last = megabytes.at(-1) ?? 0;
-console.log(`resident memory      ${megabytes.join(' ')} MB, after each tenth of ${SEEDS} seeds`);
-console.log(`last to first        ${(last / first).toFixed(2)}   (bar 1.2, and 250 MB)`);
-if (last > 250 || last / first > 1.2) process.exitCode = 1;
+const [firstMb = 0] = rssSamplesMb;
+const lastMb = rssSamplesMb.at(-1) ?? 0;
+console.log(
+  `resident memory      ${rssSamplesMb.join(' ')} MB, after each tenth of ${SEEDS} seeds`,
+);
+console.log(`last to first        ${(lastMb / firstMb).toFixed(2)}   (bar 1.2, and 250 MB)`);
+if (lastMb > 250 || lastMb / firstMb > 1.2) process.exitCode = 1;

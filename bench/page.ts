@@ -51,7 +51,7 @@ async function medianLoadMs(browser: Browser, folder: string, page: string): Pro
   return median(samplesMs);
 }
 
-const BLANK =
+const BLANK_PAGE =
   '<!doctype html><script>document.documentElement.dataset.readyMs = performance.now()</script>';
 
 async function main(): Promise<void> {
@@ -72,7 +72,7 @@ async function main(): Promise<void> {
       scenario: 'X1',
       command: '',
     });
-    const blankMs = await medianLoadMs(browser, folder, BLANK);
+    const blankMs = await medianLoadMs(browser, folder, BLANK_PAGE);
     const fullMs = await medianLoadMs(browser, folder, page);
     console.log(`blank page          ${blankMs.toFixed(0)} ms`);
     console.log(

@@ -13,15 +13,15 @@ import { ROOT } from '../grader/os/paths.ts';
 import mutants from '../solutions/raft/mutants.ts';
 
 const REPEATS = 20;
-const BUG = 'vote-forgotten-on-append';
+const MUTANT_NAME = 'vote-forgotten-on-append';
 
-const edits = mutants.find((m) => m.name === BUG)?.edit;
-if (edits === undefined) throw new Error(`there is no mutant ${BUG}`);
+const edits = mutants.find((m) => m.name === MUTANT_NAME)?.edit;
+if (edits === undefined) throw new Error(`there is no mutant ${MUTANT_NAME}`);
 const cpuHogs = Array.from({ length: availableParallelism() }, () =>
   spawn(process.execPath, ['-e', 'for (;;);'], { stdio: 'ignore' }),
 );
 const submission = join(ROOT, 'solutions', 'raft');
-const reports = new Map<string, number>();
+const countsByHash = new Map<string, number>();
 try {
   for (let i = 0; i < REPEATS; i++) {
     const seeds = { count: 3 } as const;
@@ -33,12 +33,12 @@ try {
       );
     const text = JSON.stringify([referenceReport, mutantReport]);
     const hash = createHash('sha256').update(text).digest('hex').slice(0, 16);
-    reports.set(hash, (reports.get(hash) ?? 0) + 1);
+    countsByHash.set(hash, (countsByHash.get(hash) ?? 0) + 1);
   }
 } finally {
   for (const child of cpuHogs) child.kill('SIGKILL');
 }
-const identical = reports.size === 1;
-const result = identical ? 'all the same' : `${reports.size} different ones`;
+const areIdentical = countsByHash.size === 1;
+const result = areIdentical ? 'all the same' : `${countsByHash.size} different ones`;
 console.log(`${REPEATS} reports under load  ${result}   (bar: all the same)`);
-if (!identical) process.exitCode = 1;
+if (!areIdentical) process.exitCode = 1;

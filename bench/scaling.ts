@@ -43,14 +43,14 @@ function workload(groups: number): Scenario {
 /** Reads and writes short values on a few keys, so that no key or group grows over time. */
 function runClient(cluster: Cluster, client: NodeId): void {
   const store = shardWorkload(cluster);
-  const next = () => {
+  const invokeNext = () => {
     if (cluster.nowMs >= VIRTUAL_MS) return;
     const key = keyIn(cluster, cluster.draw.pick(ALL_SHARDS));
-    const scheduleNext = () => cluster.after(cluster.draw.int(5, 35), next);
+    const scheduleNext = () => cluster.after(cluster.draw.int(5, 35), invokeNext);
     if (cluster.draw.chance(0.5)) store.invoke(client, { kind: 'get', key }, scheduleNext);
     else store.invoke(client, { kind: 'put', key, value: store.newValue() }, scheduleNext);
   };
-  cluster.after(cluster.draw.int(0, 20), next);
+  cluster.after(cluster.draw.int(0, 20), invokeNext);
 }
 
 const uses = { raft: join(ROOT, 'solutions', 'raft') };
@@ -67,17 +67,17 @@ interface Cost {
 }
 
 async function measure(groups: number, seeds: number): Promise<Cost> {
-  let best: Cost = { cpuMs: Number.POSITIVE_INFINITY, events: 0 };
+  let lowestCost: Cost = { cpuMs: Number.POSITIVE_INFINITY, events: 0 };
   for (let seed = 1; seed <= seeds; seed++) {
-    const before = process.cpuUsage();
+    const startUsage = process.cpuUsage();
     const { result } = await session.run(workload(groups), seed);
     if (result.verdict !== 'passed') throw new Error(JSON.stringify(result));
-    const { user, system } = process.cpuUsage(before);
+    const { user, system } = process.cpuUsage(startUsage);
     const virtualSeconds = result.virtualMs / 1000;
     const cpuMs = (user + system) / 1000 / virtualSeconds;
-    if (cpuMs < best.cpuMs) best = { cpuMs, events: result.events / virtualSeconds };
+    if (cpuMs < lowestCost.cpuMs) lowestCost = { cpuMs, events: result.events / virtualSeconds };
   }
-  return best;
+  return lowestCost;
 }
 
 const seeds = Number(process.env.SEEDS ?? 5);
@@ -94,12 +94,12 @@ for (const groups of [0, 1, 3, 6, 9, 14, 19]) {
       ` ${eventsPerNode.toFixed(0).padStart(4)} events per node, ${usPerEvent.toFixed(0)} µs each`,
   );
 }
-const ratio = (metric: (cost: Cost, nodes: number) => number) =>
+const formatRatio = (metric: (cost: Cost, nodes: number) => number) =>
   (metric(costs.get(60) as Cost, 60) / metric(costs.get(12) as Cost, 12)).toFixed(2);
 console.log(
-  `60 nodes to 12: events per node  ${ratio(({ events }, n) => events / n)} ×   (bar ${TARGET_RATIO})`,
+  `60 nodes to 12: events per node  ${formatRatio(({ events }, n) => events / n)} ×   (bar ${TARGET_RATIO})`,
 );
 console.log(
-  `                CPU per event    ${ratio((c) => c.cpuMs / c.events)} ×   (bar ${TARGET_RATIO})`,
+  `                CPU per event    ${formatRatio((c) => c.cpuMs / c.events)} ×   (bar ${TARGET_RATIO})`,
 );
 session.close();

@@ -21,10 +21,10 @@ const TARGETS_MS: Record<SystemName, number> = {
 };
 const SENTINELS = 3;
 
-const print = (name: string, ...cells: readonly unknown[]) =>
+const printRow = (name: string, ...cells: readonly unknown[]) =>
   console.log(name.padEnd(16) + cells.map((cell) => `${cell}`.padStart(12)).join(''));
 
-print(`medians of ${ROUNDS}`, 'ready, ms', 'bar', 'gone, ms');
+printRow(`medians of ${ROUNDS}`, 'ready, ms', 'bar', 'gone, ms');
 for (const name of SYSTEM_NAMES) {
   if (process.env.ONLY?.split(',').includes(name) === false) continue;
   const backend = await openBackend(name, 'local').catch((error: Error) => error);
@@ -46,7 +46,7 @@ for (const name of SYSTEM_NAMES) {
     await cluster.destroy();
     teardownMs.push(performance.now() - endMs);
   }
-  print(name, median(readyMs).toFixed(0), TARGETS_MS[name], median(teardownMs).toFixed(0));
+  printRow(name, median(readyMs).toFixed(0), TARGETS_MS[name], median(teardownMs).toFixed(0));
   if (median(readyMs) > TARGETS_MS[name]) process.exitCode = 1;
 }
 process.exit();

@@ -14,25 +14,26 @@ import { shrink } from '../grader/runners/simulation/shrink.ts';
 import { median } from './parts/median.ts';
 
 const SLUG = process.env.LAB ?? 'raft';
-const EVERY = Number(process.env.EVERY ?? 1);
+const MUTANT_STRIDE = Number(process.env.EVERY ?? 1);
 const SEEDS = 5;
 
 const entry = syllabus.find(({ slug }) => slug === SLUG);
 if (entry === undefined) throw new Error(`no lab ${SLUG}`);
 const lab = asSimulated(await loadLab(SLUG));
-const random = lab.parts.flatMap((p) => p.scenarios).filter((s) => s.plan !== undefined);
-const found: { name: string; shrunk: ShrinkResult; cpuMs: number }[] = [];
+const randomScenarios = lab.parts.flatMap((p) => p.scenarios).filter((s) => s.plan !== undefined);
+const measurements: { name: string; shrunk: ShrinkResult; cpuMs: number }[] = [];
 for (const [i, mutant] of (await entry.mutants()).entries()) {
-  if (mutant.equivalent || i % EVERY > 0) continue;
+  if (mutant.equivalent || i % MUTANT_STRIDE > 0) continue;
   const session = await openSession(lab, `solutions/${SLUG}`, { edits: mutant.edit });
-  for (const scenario of random) {
+  for (const scenario of randomScenarios) {
     for (let seed = 1; seed <= SEEDS; seed++) {
       if ((await session.run(scenario, seed)).result.verdict !== 'failed') continue;
-      const before = process.cpuUsage();
+      const startUsage = process.cpuUsage();
       const shrunk = await shrink(session, scenario, seed);
-      const { user, system } = process.cpuUsage(before);
+      const { user, system } = process.cpuUsage(startUsage);
       const cpuMs = (user + system) / 1000;
-      if (shrunk) found.push({ name: `${mutant.name} ${scenario.id} seed ${seed}`, shrunk, cpuMs });
+      if (shrunk)
+        measurements.push({ name: `${mutant.name} ${scenario.id} seed ${seed}`, shrunk, cpuMs });
       break;
     }
   }
@@ -40,20 +41,22 @@ for (const [i, mutant] of (await entry.mutants()).entries()) {
 }
 
 if (process.env.VERBOSE)
-  for (const { name, shrunk, cpuMs } of found) {
+  for (const { name, shrunk, cpuMs } of measurements) {
     const { stepsBefore, stepsAfter, eventsBefore, eventsAfter, runs } = shrunk;
     const cost = `${runs} runs, ${cpuMs.toFixed(0)} ms CPU`;
     console.log(
       `${name}: ${stepsBefore} → ${stepsAfter}, ${eventsBefore} → ${eventsAfter}; ${cost}`,
     );
   }
-const medianAfter = median(found.map(({ shrunk }) => shrunk.stepsAfter));
-const medianBefore = median(found.map(({ shrunk }) => shrunk.stepsBefore));
-const events = median(found.map(({ shrunk }) => shrunk.eventsAfter / shrunk.eventsBefore));
-const cpuMs = found.map((f) => f.cpuMs);
-console.log(`${found.length} failing random runs of ${SLUG} mutants, medians:`);
+const medianAfter = median(measurements.map(({ shrunk }) => shrunk.stepsAfter));
+const medianBefore = median(measurements.map(({ shrunk }) => shrunk.stepsBefore));
+const medianEventRatio = median(
+  measurements.map(({ shrunk }) => shrunk.eventsAfter / shrunk.eventsBefore),
+);
+const cpuMs = measurements.map((f) => f.cpuMs);
+console.log(`${measurements.length} failing random runs of ${SLUG} mutants, medians:`);
 console.log(`  operations and faults ${medianBefore} → ${medianAfter} (bar: at most 20)`);
-console.log(`  events × ${events.toFixed(2)}`);
+console.log(`  events × ${medianEventRatio.toFixed(2)}`);
 console.log(
   `  ${median(cpuMs).toFixed(0)} ms CPU each, at most ${Math.max(...cpuMs).toFixed(0)} ms`,
 );

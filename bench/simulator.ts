@@ -19,7 +19,7 @@ if (!('loaded' in submission)) throw new Error(JSON.stringify(submission.problem
 const session = await openLoaded(lab, submission.loaded);
 
 async function measure(scenario: Scenario, seeds: number, keepTrace = false) {
-  const before = process.cpuUsage();
+  const startUsage = process.cpuUsage();
   let events = 0;
   let virtualMs = 0;
   for (let seed = 1; seed <= seeds; seed++) {
@@ -28,25 +28,31 @@ async function measure(scenario: Scenario, seeds: number, keepTrace = false) {
     events += result.events;
     virtualMs += result.virtualMs;
   }
-  const used = process.cpuUsage(before);
-  const cpuSeconds = (used.user + used.system) / 1e6;
-  return { eventsPerS: events / cpuSeconds, speedup: virtualMs / 1000 / cpuSeconds };
+  const usage = process.cpuUsage(startUsage);
+  const cpuSeconds = (usage.user + usage.system) / 1e6;
+  return { eventsPerSecond: events / cpuSeconds, speedup: virtualMs / 1000 / cpuSeconds };
 }
 
 const seeds = Number(process.env.SEEDS ?? 100);
-const [busy, steady] = [workload(50), workload(10)];
-await measure(busy, 20);
-const untraced = await measure(busy, seeds);
-const traced = await measure(busy, Math.ceil(seeds / 2), true);
-const lowLoad = await measure(steady, seeds);
+const [heavyWorkload, lightWorkload] = [workload(50), workload(10)];
+await measure(heavyWorkload, 20);
+const untracedRates = await measure(heavyWorkload, seeds);
+const tracedRates = await measure(heavyWorkload, Math.ceil(seeds / 2), true);
+const lowLoadRates = await measure(lightWorkload, seeds);
 const formatThousands = (n: number) => `${Math.round(n / 1000)} k`;
 const formatSpeedup = (n: number) => `${Math.round(n)} ×`;
-console.log(`events/s/core              ${formatThousands(untraced.eventsPerS)}   (bar 250 k)`);
-console.log(`events/s/core, traced      ${formatThousands(traced.eventsPerS)}   (bar 150 k)`);
 console.log(
-  `faster than real time      ${formatSpeedup(lowLoad.speedup)}   (bar 300) at 10 commands/s`,
+  `events/s/core              ${formatThousands(untracedRates.eventsPerSecond)}   (bar 250 k)`,
 );
-console.log(`                           ${formatSpeedup(untraced.speedup)}   at 50 commands/s`);
+console.log(
+  `events/s/core, traced      ${formatThousands(tracedRates.eventsPerSecond)}   (bar 150 k)`,
+);
+console.log(
+  `faster than real time      ${formatSpeedup(lowLoadRates.speedup)}   (bar 300) at 10 commands/s`,
+);
+console.log(
+  `                           ${formatSpeedup(untracedRates.speedup)}   at 50 commands/s`,
+);
 const residentMb = Math.round(process.memoryUsage.rss() / 1e6);
 console.log(`resident memory            ${residentMb} MB   (bar 250 MB)`);
 session.close();

@@ -22,17 +22,17 @@ const TARGET_MS = 3000;
 type Site = ReadonlyMap<string, Buffer>;
 
 /** The real time of a step, and the CPU time of all processes of the browser. */
-async function timed(browser: Browser, step: () => Promise<unknown>) {
+async function timeStep(browser: Browser, step: () => Promise<unknown>) {
   const devtools = await browser.newBrowserCDPSession();
   const cpuMs = async () => {
     const { processInfo } = await devtools.send('SystemInfo.getProcessInfo');
     return new Map(processInfo.map(({ id, cpuTime }) => [id, 1000 * cpuTime]));
   };
-  const [before, startMs] = [await cpuMs(), performance.now()];
+  const [startCpuMs, startMs] = [await cpuMs(), performance.now()];
   await step();
   const realMs = performance.now() - startMs;
-  const used = [...(await cpuMs())].map(([id, ms]) => ms - (before.get(id) ?? 0));
-  return { realMs, cpuMs: used.reduce((sum, ms) => sum + ms, 0) };
+  const cpuDeltasMs = [...(await cpuMs())].map(([id, ms]) => ms - (startCpuMs.get(id) ?? 0));
+  return { realMs, cpuMs: cpuDeltasMs.reduce((sum, ms) => sum + ms, 0) };
 }
 
 /** Opens the front page, waits for the verdicts on the skeleton, and then solves the lab. */
@@ -40,14 +40,14 @@ async function visit(browser: Browser, site: Site) {
   const host = await hostFiles(site);
   const page = await browser.newPage({ viewport: { width: 1400, height: 860 } });
   page.setDefaultTimeout(0);
-  const skeleton = await timed(browser, async () => {
+  const skeleton = await timeStep(browser, async () => {
     await page.goto(host.url, { waitUntil: 'commit' });
     await page.waitForSelector('.broken-rule');
   });
   await page.getByRole('textbox', { name: 'payments.ts' }).press('ControlOrMeta+a');
-  const untilVerdict = [...new Set(host.served)];
+  const pathsUntilVerdict = [...new Set(host.served)];
   const solution = readFileSync(join(solutionFolder('payments'), 'payments.ts'), 'utf8');
-  const edit = await timed(browser, async () => {
+  const edit = await timeStep(browser, async () => {
     await page.keyboard.insertText(solution);
     await page.keyboard.press('ControlOrMeta+s');
     await page.waitForSelector('.notice.success');
@@ -55,16 +55,17 @@ async function visit(browser: Browser, site: Site) {
   await page.waitForEvent('requestfinished', { timeout: 2000 }).catch(() => {});
   await page.close();
   host.close();
-  return { skeleton, edit, untilVerdict, all: [...new Set(host.served)] };
+  return { skeleton, edit, pathsUntilVerdict, allPaths: [...new Set(host.served)] };
 }
 
 function formatSize(site: Site, paths: readonly string[]): string {
   const files = paths.flatMap((path) => site.get(path) ?? []);
-  const kilobytes = (all: readonly Buffer[]) => (Buffer.concat(all).length / 1000).toFixed(0);
+  const kilobytes = (buffers: readonly Buffer[]) =>
+    (Buffer.concat(buffers).length / 1000).toFixed(0);
   return `${kilobytes(files)} kB, ${kilobytes(files.map((file) => gzipSync(file)))} kB with gzip`;
 }
 
-function formatTimes(times: readonly Awaited<ReturnType<typeof timed>>[]): string {
+function formatTimes(times: readonly Awaited<ReturnType<typeof timeStep>>[]): string {
   const medianOf = (key: 'realMs' | 'cpuMs') => median(times.map((time) => time[key])).toFixed(0);
   return `${medianOf('realMs')} ms, ${medianOf('cpuMs')} ms of CPU`;
 }
@@ -78,13 +79,16 @@ async function main(): Promise<void> {
   } finally {
     await browser.close();
   }
-  const { untilVerdict = [], all = [] } = visits[0] ?? {};
-  const editorAt = untilVerdict.findIndex((path) => path.startsWith('chunks/editor'));
+  const { pathsUntilVerdict = [], allPaths = [] } = visits[0] ?? {};
+  const editorIndex = pathsUntilVerdict.findIndex((path) => path.startsWith('chunks/editor'));
   const rows = {
-    'before the editor loads': `${formatSize(site, untilVerdict.slice(0, editorAt))}   (bar ${TARGET_KB} kB)`,
-    'first verdict, without the editor': formatSize(site, untilVerdict.toSpliced(editorAt, 1)),
-    'first verdict, with the editor': formatSize(site, untilVerdict),
-    'with compiler and type checker': formatSize(site, all),
+    'before the editor loads': `${formatSize(site, pathsUntilVerdict.slice(0, editorIndex))}   (bar ${TARGET_KB} kB)`,
+    'first verdict, without the editor': formatSize(
+      site,
+      pathsUntilVerdict.toSpliced(editorIndex, 1),
+    ),
+    'first verdict, with the editor': formatSize(site, pathsUntilVerdict),
+    'with compiler and type checker': formatSize(site, allPaths),
     'cold load to the first verdict': `${formatTimes(visits.map(({ skeleton }) => skeleton))}   (bar ${TARGET_MS} ms)`,
     'first edit to its verdict': formatTimes(visits.map(({ edit }) => edit)),
   };

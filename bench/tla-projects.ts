@@ -56,10 +56,13 @@ for (const [name, { path, depth, config }] of Object.entries(MODELS)) {
     cpSync(dirname(join(TLA_PROJECTS, path)), folder, { recursive: true, dereference: true });
     const projectConfig = config ?? readFileSync(join(TLA_PROJECTS, `${path}.cfg`), 'utf8');
     // TLC refuses a second CHECK_DEADLOCK.
-    const rest = projectConfig.replace(/^CHECK_DEADLOCK\b.*?\b(TRUE|FALSE)\b/ms, '');
-    const unbounded = modelAt(join(TLA_PROJECTS, `${path}.tla`), `${rest}\nCHECK_DEADLOCK FALSE`);
-    const bounded = withDepthLimit(unbounded, depth);
-    for (const file of [bounded.specification, bounded.config])
+    const baseConfig = projectConfig.replace(/^CHECK_DEADLOCK\b.*?\b(TRUE|FALSE)\b/ms, '');
+    const unboundedModel = modelAt(
+      join(TLA_PROJECTS, `${path}.tla`),
+      `${baseConfig}\nCHECK_DEADLOCK FALSE`,
+    );
+    const boundedModel = withDepthLimit(unboundedModel, depth);
+    for (const file of [boundedModel.specification, boundedModel.config])
       writeFileSync(join(folder, file.name), file.text);
     compareWithTlc(name, folder, 'Cut.tla', 'Cut.cfg');
   } finally {

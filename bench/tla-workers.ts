@@ -20,14 +20,14 @@ process.on('exit', () => rmSync(scratch, { recursive: true }));
 const STATES = 3_000_000;
 
 /** Scales up a model of grader/tla/testdata. Returns the arguments to check `STATES` states. */
-function scaledModelArgs(name: string, change: (config: string) => string): string[] {
+function scaledModelArgs(name: string, editConfig: (config: string) => string): string[] {
   const config = join(scratch, `${name}.cfg`);
-  writeFileSync(config, sampleModel(name, change).config.text);
+  writeFileSync(config, sampleModel(name, editConfig).config.text);
   const spec = join(ROOT, 'grader', 'tla', 'testdata', `${name}.tla`);
   return [spec, '--config', config, '--max-states', `${STATES}`];
 }
 
-async function timed(args: readonly string[], workers: number) {
+async function timeCheck(args: readonly string[], workers: number) {
   const { stdout, stderr, durationMs } = await execa(
     process.execPath,
     [join(ROOT, 'bin', 'lab.mjs'), 'tla', 'check', ...args, '--json', '--workers', `${workers}`],
@@ -54,21 +54,29 @@ const models =
         ),
       ];
 
-const print = (name: string, ...cells: readonly string[]) =>
+const printRow = (name: string, ...cells: readonly string[]) =>
   console.log(name.padEnd(20) + cells.map((cell) => cell.padStart(12)).join(''));
 
-print('', 'states', 'one, s', 'two, s', 'gain', 'two checks');
+printRow('', 'states', 'one, s', 'two, s', 'gain', 'two checks');
 for (const args of models) {
-  const single = await timed(args, 1);
-  const double = await timed(args, 2);
-  deepStrictEqual(double.answer, single.answer);
-  const pair = await Promise.all([timed(args, 1), timed(args, 1)]);
-  const maxSpeedup = pair.reduce((sum, { seconds }) => sum + single.seconds / seconds, 0);
-  const values = [single.seconds, double.seconds, single.seconds / double.seconds, maxSpeedup];
-  print(
+  const oneWorkerRun = await timeCheck(args, 1);
+  const twoWorkerRun = await timeCheck(args, 2);
+  deepStrictEqual(twoWorkerRun.answer, oneWorkerRun.answer);
+  const concurrentRuns = await Promise.all([timeCheck(args, 1), timeCheck(args, 1)]);
+  const maxSpeedup = concurrentRuns.reduce(
+    (sum, { seconds }) => sum + oneWorkerRun.seconds / seconds,
+    0,
+  );
+  const values = [
+    oneWorkerRun.seconds,
+    twoWorkerRun.seconds,
+    oneWorkerRun.seconds / twoWorkerRun.seconds,
+    maxSpeedup,
+  ];
+  printRow(
     basename(args[0] ?? ''),
-    `${single.answer.distinct}`,
-    ...values.map((each) => each.toFixed(2)),
+    `${oneWorkerRun.answer.distinct}`,
+    ...values.map((value) => value.toFixed(2)),
   );
 }
 console.log('the bar is a gain of 1.70');

@@ -10,16 +10,18 @@ import { sampleModel } from '../grader/tla/testing/models.ts';
 
 const MB = 2 ** 20;
 
-function commitModel(members: number, change = (config: string) => config): ModelSources {
+function commitModel(members: number, editConfig = (config: string) => config): ModelSources {
   const names = Array.from({ length: members }, (_, i) => `m${i + 1}`);
-  return sampleModel('Commit', (config) => change(config).replace('{m1, m2, m3}', `{${names}}`));
+  return sampleModel('Commit', (config) =>
+    editConfig(config).replace('{m1, m2, m3}', `{${names}}`),
+  );
 }
 
 /** @returns the number of distinct states */
 function measure(model: ModelSources, options?: CheckOptions): number {
-  const before = process.cpuUsage().user;
+  const startUs = process.cpuUsage().user;
   const { outcome, distinct, generated } = check(model, options);
-  const seconds = (process.cpuUsage().user - before) / 1e6;
+  const seconds = (process.cpuUsage().user - startUs) / 1e6;
   const rate = Math.round(generated / seconds / 1000);
   console.log(
     `${model.specification.name.padEnd(11)} ${outcome.kind}  ${distinct} distinct, ${generated} generated  ${seconds.toFixed(2)} s  ${rate}k generated/s`,

@@ -24,7 +24,7 @@ const scratch = mkdtempSync(join(tmpdir(), 'faultlab-versus-'));
 process.on('exit', () => rmSync(scratch, { recursive: true }));
 process.on('SIGINT', () => process.exit(130));
 
-const lab = (root: string, command: string) =>
+const runLab = (root: string, command: string) =>
   execa(process.execPath, ['bin/lab.mjs', ...command.split(' ')], { cwd: root });
 
 /** Copies a commit, and makes its reference solutions the student's work. */
@@ -34,7 +34,7 @@ async function checkOut(name: string, commit: string): Promise<string> {
   await execa('git', ['archive', commit], { cwd: ROOT }).pipe('tar', ['-x', '-C', root]);
   symlinkSync(join(ROOT, 'node_modules'), join(root, 'node_modules'));
   for (const slug of LABS) {
-    await lab(root, `start ${slug}`);
+    await runLab(root, `start ${slug}`);
     cpSync(join(root, 'solutions', slug), join(root, 'work', slug), { recursive: true });
   }
   return root;
@@ -44,19 +44,22 @@ const printRow = (title: string, cells: readonly string[]) =>
   console.log(title.padEnd(36) + cells.map((cell) => cell.padStart(10)).join(''));
 
 // `git stash create` makes a commit of uncommitted edits, and prints nothing when there are none.
-const edited = (await execa('git', ['stash', 'create'], { cwd: ROOT })).stdout;
-const [before, after] = [
+const stashCommit = (await execa('git', ['stash', 'create'], { cwd: ROOT })).stdout;
+const [baselineRoot, currentRoot] = [
   await checkOut('before', COMMIT),
-  await checkOut('after', edited || 'HEAD'),
+  await checkOut('after', stashCommit || 'HEAD'),
 ];
 
 printRow(`wall seconds, medians of ${PAIRS} pairs`, [COMMIT.slice(0, 9), 'now', 'ratio']);
 for (const command of COMMANDS) {
-  const secondsIn = async (root: string) => (await lab(root, command)).durationMs / 1000;
+  const measureSeconds = async (root: string) => (await runLab(root, command)).durationMs / 1000;
   const pairs: (readonly [number, number, number])[] = [];
   while (pairs.length < Number(PAIRS)) {
-    const [old, now] = [await secondsIn(before), await secondsIn(after)];
-    pairs.push([old, now, now / old]);
+    const [baselineSeconds, currentSeconds] = [
+      await measureSeconds(baselineRoot),
+      await measureSeconds(currentRoot),
+    ];
+    pairs.push([baselineSeconds, currentSeconds, currentSeconds / baselineSeconds]);
   }
   const medians = ([0, 1, 2] as const).map((i) => median(pairs.map((pair) => pair[i])));
   printRow(

@@ -15,9 +15,9 @@ export async function loadDeclarations(): Promise<Declarations> {
 }
 
 export async function collectDeclarations(): Promise<Declarations> {
-  const names = Object.entries(commands);
-  const loaded = await Promise.all(
-    names.map(async ([name, load]) => [name, (await load()).command]),
+  const loaders = Object.entries(commands);
+  const entries = await Promise.all(
+    loaders.map(async ([name, load]) => [name, (await load()).command]),
   );
-  return Object.fromEntries(loaded);
+  return Object.fromEntries(entries);
 }

@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { main } from './main.ts';
 import { ROOT } from './workspace/root.ts';
 
-async function lab(...argv: string[]) {
+async function runLab(...argv: string[]) {
   let out = '';
   let err = '';
   const code = await main(argv, {
@@ -19,7 +19,7 @@ async function lab(...argv: string[]) {
 }
 
 it('names the nearest command', async () => {
-  expect(await lab('tset')).toMatchInlineSnapshot(`
+  expect(await runLab('tset')).toMatchInlineSnapshot(`
     {
       "code": 2,
       "err": "lab: there is no command "tset"; did you mean test?
@@ -36,17 +36,17 @@ it('names the nearest command', async () => {
 
 it('gives commands as they have to be typed', async () => {
   vi.stubEnv('npm_command', 'exec');
-  expect((await lab('start')).err).toContain('do: npx lab start --help');
+  expect((await runLab('start')).err).toContain('do: npx lab start --help');
   vi.unstubAllEnvs();
 });
 
 it('prints the same help for `lab help <command>`', async () => {
-  expect((await lab('help', 'test')).out).toBe((await lab('test', '--help')).out);
-  expect((await lab('help', 'tset')).err).toContain('"tset"; did you mean test?');
+  expect((await runLab('help', 'test')).out).toBe((await runLab('test', '--help')).out);
+  expect((await runLab('help', 'tset')).err).toContain('"tset"; did you mean test?');
 });
 
 it('names the nearest option', async () => {
-  expect(await lab('test', '--sed', '3')).toMatchInlineSnapshot(`
+  expect(await runLab('test', '--sed', '3')).toMatchInlineSnapshot(`
     {
       "code": 2,
       "err": "lab: there is no option --sed of "lab test"; did you mean --seed?
@@ -61,7 +61,7 @@ it('names the nearest option', async () => {
 });
 
 it('says which argument is missing', async () => {
-  expect(await lab('start')).toMatchInlineSnapshot(`
+  expect(await runLab('start')).toMatchInlineSnapshot(`
     {
       "code": 2,
       "err": "lab: missing required argument 'lab'
@@ -73,7 +73,7 @@ it('says which argument is missing', async () => {
 });
 
 it('says what a number should be', async () => {
-  expect(await lab('test', '--seeds', 'many')).toMatchInlineSnapshot(`
+  expect(await runLab('test', '--seeds', 'many')).toMatchInlineSnapshot(`
     {
       "code": 2,
       "err": "lab: --seeds got "many"
@@ -85,7 +85,7 @@ it('says what a number should be', async () => {
 });
 
 it('says how a history is judged', async () => {
-  const { out } = await lab('check-history', '--help');
+  const { out } = await runLab('check-history', '--help');
   expect(`\n${out}`).toMatchInlineSnapshot(`
     "
     Usage: lab check-history [options] <files...>
@@ -116,7 +116,7 @@ it('says how a history is judged', async () => {
 });
 
 it('prints help in at most 80 columns', async () => {
-  const { code, out } = await lab('--help');
+  const { code, out } = await runLab('--help');
   expect(code).toBe(0);
   expect(out).toContain('Usage: lab');
   expect(out).not.toContain('home');
@@ -125,5 +125,5 @@ it('prints help in at most 80 columns', async () => {
 
 it('prints the same help as the compiled command, which has stored it', async () => {
   const { stdout } = spawnSync(process.execPath, [join(ROOT, 'bin', 'lab.mjs'), '--help']);
-  expect(String(stdout)).toBe((await lab('--help')).out);
+  expect(String(stdout)).toBe((await runLab('--help')).out);
 });

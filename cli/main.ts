@@ -95,7 +95,7 @@ function buildProgram(
     if (passThroughOptions) parser.passThroughOptions();
     const positionals = Object.entries(declaration.arguments ?? {});
     for (const [argumentName, argument] of positionals)
-      parser.argument(usageOf(argumentName, argument), argument.help);
+      parser.argument(formatArgumentUsage(argumentName, argument), argument.help);
     for (const [key, option] of Object.entries(declaration.options ?? {}))
       addOption(parser, key, option);
     parser.action((...values) => {
@@ -106,7 +106,7 @@ function buildProgram(
   return program;
 }
 
-function usageOf(argumentName: string, { type }: Argument): string {
+function formatArgumentUsage(argumentName: string, { type }: Argument): string {
   const text = type === 'oneOrMore' || type === 'zeroOrMore' ? `${argumentName}...` : argumentName;
   return type === 'required' || type === 'oneOrMore' ? `<${text}>` : `[${text}]`;
 }
@@ -125,19 +125,22 @@ function addOption(parser: Parser, key: string, option: Option): void {
       parser.option(syntax, help, wholeNumberParser(flag, option.min), option.default);
     else if (type === 'duration') parser.option(syntax, help, durationParser(flag));
     else if (type === 'repeatable')
-      parser.option(syntax, help, (text: string, before: string[] = []) => [...before, text]);
+      parser.option(syntax, help, (text: string, previousValues: string[] = []) => [
+        ...previousValues,
+        text,
+      ]);
     else if (option.isRequired) parser.requiredOption(syntax, help);
     else parser.option(syntax, help, option.default);
   }
 }
 
 /** The names and aliases of all commands, except the hidden `home`. */
-const namesOf = ({ commands }: Parser) =>
+const commandNamesOf = ({ commands }: Parser) =>
   commands.flatMap((c) => (c.name() === 'home' ? [] : [c.name(), ...c.aliases()]));
 
 /** Rewrites each `lab start` in a message to the form that works here, such as `npx lab start`. */
 function withCommandName(text: string, program: Parser): string {
-  const names = namesOf(program).join('|');
+  const names = commandNamesOf(program).join('|');
   return text.replaceAll(new RegExp(`\\blab (?=(?:${names}|--help)\\b)`, 'g'), `${commandName()} `);
 }
 
@@ -150,14 +153,14 @@ function toUsageError(error: CommanderError, program: Parser, argv: readonly str
   const value = offendingName ?? '';
   const help = command ? `lab ${command.name()} --help` : 'lab --help';
   if (isHelp || error.code === 'commander.unknownCommand') {
-    const what = `there is no command ${JSON.stringify(value)}`;
-    return new UsageError({ what, value, allowed: namesOf(program), todo: help });
+    const problem = `there is no command ${JSON.stringify(value)}`;
+    return new UsageError({ problem, value, allowed: commandNamesOf(program), advice: help });
   }
   if (error.code === 'commander.unknownOption') {
     const options = [...(command ?? program).options.map((o) => o.long ?? ''), '--help'];
-    const what = `there is no option ${value}${command ? ` of "lab ${command.name()}"` : ''}`;
+    const problem = `there is no option ${value}${command ? ` of "lab ${command.name()}"` : ''}`;
     const allowed = closestMatches(value, options).length > 0 ? options : [...options].sort();
-    return new UsageError({ what, value, allowed, todo: help });
+    return new UsageError({ problem, value, allowed, advice: help });
   }
-  return new UsageError({ what: error.message.replace(/^error: /, ''), todo: help });
+  return new UsageError({ problem: error.message.replace(/^error: /, ''), advice: help });
 }

@@ -1,24 +1,24 @@
 /** Options that several commands share. */
 
-export const SEEDS = {
+export const SEEDS_OPTION = {
   type: 'count',
   value: 'count',
   min: 1,
   help: 'how many seeds each scenario runs with; fewer where one seed is many runs',
 } as const;
 
-export const JOBS = {
+export const JOBS_OPTION = {
   type: 'count',
   value: 'count',
   min: 1,
   help: 'worker processes (default: one per core)',
 } as const;
 
-export const JSON_REPORT = { type: 'flag', help: 'print the report as JSON' } as const;
+export const JSON_OPTION = { type: 'flag', help: 'print the report as JSON' } as const;
 
-export const YES = { type: 'flag', help: 'do not ask' } as const;
+export const YES_OPTION = { type: 'flag', help: 'do not ask' } as const;
 
-export const WITH_REFERENCE = {
+export const WITH_REFERENCE_OPTION = {
   type: 'text',
   value: 'labs',
   help: 'use the reference solution of these labs instead of yours; none: use yours',

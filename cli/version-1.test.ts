@@ -11,15 +11,15 @@ import type { SimulatedLab } from '../grader/lab/lab.ts';
 import { readText } from '../grader/os/files.ts';
 import { stateFile } from '../grader/os/workspace.ts';
 import { scenarioIdIn } from '../grader/questions/write-up.ts';
-import { namesFor } from '../grader/sim/names.ts';
+import { nodeIdsForSeed } from '../grader/sim/names.ts';
 import { readAnswers } from './explain/answers.ts';
-import { planFor, readSchedule, type Schedule, savedSchedule } from './runs/schedules.ts';
+import { loadSavedSchedule, planFor, readSchedule, type Schedule } from './runs/schedules.ts';
 import { mergeProgress } from './workspace/progress-file.ts';
 import { findLab } from './workspace/select.ts';
 import { changeState, readState, readStateFile, type State } from './workspace/state.ts';
 
-const fixture = (name: string) => join(import.meta.dirname, 'testdata', 'version-1', name);
-const jsonOf = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
+const fixturePath = (name: string) => join(import.meta.dirname, 'testdata', 'version-1', name);
+const readJson = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 
 let root: string;
 const stderrSpy = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
@@ -34,7 +34,7 @@ afterEach(() => {
 
 it('progress', () => {
   mkdirSync(join(root, '.lab'));
-  cpSync(fixture('state.json'), stateFile(root));
+  cpSync(fixturePath('state.json'), stateFile(root));
   const { labs } = readState(root);
   expect(Object.keys(labs)).toEqual(['kv-server', 'raft', 'kv-raft', 'clocks']);
   expect(labs['kv-server']).toMatchObject({
@@ -45,54 +45,54 @@ it('progress', () => {
   expect(labs.raft?.failing?.C9).toEqual({ seed: 1, ruleId: 'durable-before-reply' });
   expect(labs['kv-raft']?.reference).toBe('raft');
   changeState(root, () => {});
-  expect(jsonOf(stateFile(root))).toEqual(jsonOf(fixture('state.json')));
+  expect(readJson(stateFile(root))).toEqual(readJson(fixturePath('state.json')));
 });
 
 it('progress that was exported', () => {
-  const local: State = { version: 1, labs: {} };
-  mergeProgress(local, readStateFile(fixture('state.json')).state);
-  expect(local).toEqual(jsonOf(fixture('state.json')));
+  const localState: State = { version: 1, labs: {} };
+  mergeProgress(localState, readStateFile(fixturePath('state.json')).state);
+  expect(localState).toEqual(readJson(fixturePath('state.json')));
 });
 
 it.each([
   ['raft', 'C9', 10],
   ['clocks', 'B2', 5],
   ['kv-raft', 'B7', 9],
-])('the shrunk run of %s %s', async (slug, scenario, steps) => {
+])('the shrunk run of %s %s', async (slug, scenario, stepCount) => {
   const name = `${slug}-${scenario}.json`;
-  cpSync(fixture(name), join(root, '.lab', 'failures', name));
-  const schedule = savedSchedule(root, slug, scenario) as Schedule;
-  const old = jsonOf(fixture(name));
-  expect(schedule).toEqual({ ...old, version: 2, byPlace: true });
+  cpSync(fixturePath(name), join(root, '.lab', 'failures', name));
+  const schedule = loadSavedSchedule(root, slug, scenario) as Schedule;
+  const storedSchedule = readJson(fixturePath(name));
+  expect(schedule).toEqual({ ...storedSchedule, version: 2, byPlace: true });
   const lab = (await findLab(slug).load()) as SimulatedLab;
   const withFixedNames: SimulatedLab = { ...lab, randomize: { names: [], clocksApartMs: 0 } };
-  expect(planFor(schedule, withFixedNames)).toEqual(old.plan);
-  expect(old.plan).toHaveLength(steps);
+  expect(planFor(schedule, withFixedNames)).toEqual(storedSchedule.plan);
+  expect(storedSchedule.plan).toHaveLength(stepCount);
 });
 
 it('a shrunk run means the same nodes when the seed decides what they are called', async () => {
-  const schedule = readSchedule(fixture('clocks-B2.json'));
+  const schedule = readSchedule(fixturePath('clocks-B2.json'));
   const lab = (await findLab('clocks').load()) as SimulatedLab;
   const { nodes } = lab.parts.flatMap((part) => part.scenarios).find(({ id }) => id === 'B2')!;
-  const names = namesFor(nodes, schedule.seed, ['v']);
+  const names = nodeIdsForSeed(nodes, schedule.seed, ['v']);
   const withRandomNames: SimulatedLab = { ...lab, randomize: { names: ['v'], clocksApartMs: 0 } };
-  const [firstStep, off, message] = planFor(schedule, withRandomNames);
+  const [firstStep, offStep, messageStep] = planFor(schedule, withRandomNames);
   expect(firstStep).toEqual(schedule.plan[0]);
-  expect(off).toEqual({ atMs: 0, do: 'off', node: names[2] });
-  expect(message).toEqual({ atMs: 0, do: 'message', from: names[3], to: names[1] });
+  expect(offStep).toEqual({ atMs: 0, do: 'off', node: names[2] });
+  expect(messageStep).toEqual({ atMs: 0, do: 'message', from: names[3], to: names[1] });
   expect(names.slice(1, 4)).not.toEqual(['v2', 'v3', 'v4']);
 });
 
 it('answers and write-up', () => {
-  cpSync(fixture('explain.json'), join(root, 'explain.json'));
+  cpSync(fixturePath('explain.json'), join(root, 'explain.json'));
   const { answers } = readAnswers(root, 'kv-server');
   expect(answers['B1.reply-lost']).toEqual({ fingerprint: '311a6faa', tries: ['a'] });
   expect(Object.keys(answers)).toHaveLength(4);
-  expect(scenarioIdIn(readText(fixture('explain.md')))).toBe('B1');
+  expect(scenarioIdIn(readText(fixturePath('explain.md')))).toBe('B1');
 });
 
 it('a seed set has the hash that was published', () => {
-  expect(commitmentOf(parseSeedSet(readText(fixture('seeds.json'))))).toBe(
+  expect(commitmentOf(parseSeedSet(readText(fixturePath('seeds.json'))))).toBe(
     'e4e136c26cc513f786d3b524a94d35633018f829dc7c0222f6ed4bd377105c1c',
   );
 });

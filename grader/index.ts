@@ -1,8 +1,6 @@
 /** The public API for lab authors, imported as `faultlab`. */
 
 export type { History, Operation, Outcome } from './checkers/history.ts';
-export { judgeHistory } from './checkers/judge.ts';
-export type { Judgement } from './checkers/judgement.ts';
 export {
   casRegister,
   counter,
@@ -18,6 +16,7 @@ export {
   queue,
   versionedKv,
 } from './checkers/models.ts';
+export type { CheckerResult } from './checkers/result.ts';
 export {
   checkListAppend,
   checkRwRegister,
@@ -27,6 +26,7 @@ export {
   type TransactionResult,
 } from './checkers/transactions/check.ts';
 export { describeTransactionResult } from './checkers/transactions/describe.ts';
+export { verifyHistory } from './checkers/verify.ts';
 export { checkWeak, type WeakModel, type WeakResult } from './checkers/weak/check.ts';
 export { StrongConvergence, setAnomalies, whyNotConverged } from './checkers/weak/convergence.ts';
 export { type Staleness, stalenessOf } from './checkers/weak/staleness.ts';
@@ -110,21 +110,21 @@ export type {
 } from './lab/steering.ts';
 export type { SteeringStep } from './lab/steering-script.ts';
 export type { NodeId } from './node.ts';
-export { causalChainOf, whatCaused, whichLine } from './questions/about-code.ts';
-export { whatChanged, whatHappenedBefore } from './questions/about-order.ts';
+export { causalChainOf, whatCaused, whichLine } from './questions/code-questions.ts';
 export { citeEvent, describeEvent, formatBody, formatList } from './questions/format.ts';
+export { whatChanged, whatHappenedBefore } from './questions/order-questions.ts';
 export { type Output, outputs } from './questions/outputs.ts';
-export { question, shareAnswer } from './questions/question.ts';
+export { fractionAnswer, question } from './questions/question.ts';
 export {
   callOf,
+  eventMatcherFor,
   growsUpTo,
   type Measurement,
-  type Metric,
-  milestone,
-  predict,
-  whatAnswerIfLost,
+  type PredictedMetric,
+  predictMetric,
   whatIfCrashed,
   whatIfLost,
+  whatResultIfLost,
 } from './questions/what-if.ts';
 export type { LegendEntry } from './results/legend.ts';
 export type { DescribedOperation, Failure, Finding, Report, Step } from './results/report.ts';
@@ -150,13 +150,13 @@ export type {
   Bar,
   BarRow,
   Bars,
+  DiagramContent,
   Grid,
   GridCell,
   GridRow,
-  Picture,
   Ring,
   RingRow,
   Shape,
-  StatePicture,
-} from './trace/state-picture.ts';
+  StateDiagram,
+} from './trace/state-diagram.ts';
 export type { TraceRecord } from './trace/trace.ts';

@@ -34,7 +34,7 @@ export async function labAsTests(
     test.skip(`${slug} is not started: npx lab start ${slug}`, () => {});
     return;
   }
-  const submission = await loadSubmission(lab, folder, { uses: chosenReferences(lab) });
+  const submission = await loadSubmission(lab, folder, { uses: readChosenReferences(lab) });
   if ('problems' in submission) {
     test(`${lab.entry} can be loaded`, () => expect(submission.problems).toEqual([]));
     return;
@@ -67,17 +67,17 @@ export async function labAsTests(
  * The reference solutions that the last `--with-reference` chose, by slug. `lab test` and
  * `lab replay` use them too, so all three run the same code.
  */
-function chosenReferences({ slug, uses = [] }: Lab): Record<string, string> {
-  let chosen: string[];
+function readChosenReferences({ slug, uses = [] }: Lab): Record<string, string> {
+  let chosenSlugs: string[];
   try {
     const { labs } = JSON.parse(readText(stateFile(findWorkspace())));
-    chosen = labs[slug].reference.split(/\s*,\s*/);
+    chosenSlugs = labs[slug].reference.split(/\s*,\s*/);
   } catch {
     // Nothing was chosen, or the file is damaged, which the `lab` command reports.
     return {};
   }
-  const references = uses.filter((used) => chosen.includes(used));
-  return Object.fromEntries(references.map((used) => [used, solutionFolder(used)]));
+  const references = uses.filter((usedSlug) => chosenSlugs.includes(usedSlug));
+  return Object.fromEntries(references.map((usedSlug) => [usedSlug, solutionFolder(usedSlug)]));
 }
 
 function formatFinding(finding: Finding, replayCommand: string): string {

@@ -11,10 +11,12 @@ import { ROOT } from '../grader/os/root.ts';
 import { SIMULATION_FLAGS } from '../grader/realm/flags.ts';
 import { selectNames } from './options.ts';
 
-const all = readdirSync(join(ROOT, 'bench'))
+const benchmarkNames = readdirSync(join(ROOT, 'bench'))
   .filter((file) => file.endsWith('.ts'))
   .map((file) => file.slice(0, -'.ts'.length));
-const names = [...selectNames('benchmark', all, process.argv.slice(2).join() || undefined)];
+const names = [
+  ...selectNames('benchmark', benchmarkNames, process.argv.slice(2).join() || undefined),
+];
 
 await build({
   absWorkingDir: ROOT,

@@ -20,17 +20,18 @@ export function parseOptions<const Config extends OptionsConfig>(script: string,
 }
 
 /**
- * Splits a list such as `A1,B2`, whose names must be among `all`. Without a list, selects all of
- * them.
+ * Splits a list such as `A1,B2`, whose names must be in `knownNames`. Without a list, selects all
+ * of them.
  */
 export function selectNames(
   kind: string,
-  all: readonly string[],
+  knownNames: readonly string[],
   list: string | undefined,
 ): ReadonlySet<string> {
-  const names = list?.split(',') ?? all;
-  const unknown = names.find((name) => !all.includes(name));
-  if (unknown !== undefined) exitWithUsage(`there is no ${kind} "${unknown}"`, all.join(', '));
+  const names = list?.split(',') ?? knownNames;
+  const unknownName = names.find((name) => !knownNames.includes(name));
+  if (unknownName !== undefined)
+    exitWithUsage(`there is no ${kind} "${unknownName}"`, knownNames.join(', '));
   return new Set(names);
 }
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { readText } from '../../grader/os/files.ts';
 import { codeBlock } from './markdown.ts';
 
-export type Blocks = Readonly<Record<string, () => string | Promise<string>>>;
+export type BlockGenerators = Readonly<Record<string, () => string | Promise<string>>>;
 
 const GENERATED_BLOCK = /(<!-- generated: (.+?) -->\n)([\s\S]*?)(<!-- end -->)/g;
 
@@ -19,24 +19,31 @@ export const findBlocks = (page: string) =>
   }));
 
 /**
- * Returns the page with each block regenerated. Quoted files are below `base`. @throws {Error} for
- * an unknown block
+ * Returns the page with each block regenerated. Quoted files are below `baseFolder`.
+ * @throws {Error} for an unknown block
  */
-export async function rewriteBlocks(page: string, blocks: Blocks, base: string): Promise<string> {
+export async function rewriteBlocks(
+  page: string,
+  generators: BlockGenerators,
+  baseFolder: string,
+): Promise<string> {
   const contents = new Map<string, string>();
   for (const { name } of findBlocks(page)) {
     const generate = name.startsWith('file ')
-      ? () => sourceBlock(join(base, name.slice(5)))
-      : blocks[name];
+      ? () => sourceBlock(join(baseFolder, name.slice(5)))
+      : generators[name];
     if (generate === undefined)
       throw new Error(
-        `no block is called "${name}"; this page can have ${Object.keys(blocks).join(', ')}`,
+        `no block is called "${name}"; this page can have ${Object.keys(generators).join(', ')}`,
       );
     contents.set(name, await generate());
   }
-  return page.replace(GENERATED_BLOCK, (_, begin: string, name: string, _old, end: string) => {
-    return `${begin}\n${contents.get(name)}\n\n${end}`;
-  });
+  return page.replace(
+    GENERATED_BLOCK,
+    (_, startMarker: string, name: string, _old, endMarker: string) => {
+      return `${startMarker}\n${contents.get(name)}\n\n${endMarker}`;
+    },
+  );
 }
 
 const sourceBlock = (file: string) => codeBlock('ts', [readText(file).trimEnd()]);

@@ -16,18 +16,18 @@ import { isGraderFixture, solutionFolder } from '../../grader/os/paths.ts';
 import { formatHours } from '../../grader/results/text.ts';
 import { namesOf } from '../../grader/sim/names.ts';
 import { isSource } from '../../grader/submission/collect.ts';
-import type { Blocks } from './blocks.ts';
+import type { BlockGenerators } from './blocks.ts';
 import { table } from './markdown.ts';
 import { chartBlock, failureBlock, firstFailureBlock } from './samples.ts';
 
-export function handoutBlocks(lab: Lab, mutants: readonly Mutant[]): Blocks {
-  const example = mutants.find(({ shown }) => shown);
+export function handoutBlocks(lab: Lab, mutants: readonly Mutant[]): BlockGenerators {
+  const exampleMutant = mutants.find(({ shown }) => shown);
   return {
     parts: () => partsTable(lab),
     'first failure': () => firstFailureBlock(lab),
-    'a failure': () => failureBlock(lab, example),
+    'a failure': () => failureBlock(lab, exampleMutant),
     contract: () => contractText(lab),
-    mistakes: () => mistakesTable(lab, mutants),
+    mistakes: () => commonBugsTable(lab, mutants),
     ...Object.fromEntries(
       lab.parts.map((part) => [`scenarios ${part.id}`, () => scenarioTable(part)]),
     ),
@@ -37,29 +37,29 @@ export function handoutBlocks(lab: Lab, mutants: readonly Mutant[]): Blocks {
   };
 }
 
-const sourceLines = (file: string) => readText(file).trimEnd().split('\n').length;
+const countSourceLines = (file: string) => readText(file).trimEnd().split('\n').length;
 
 /**
  * Counts the lines that a student would write: not given files, and not those that test the grader.
  */
-function solutionLines({ slug, given }: Lab): number {
+function countSolutionLines({ slug, given }: Lab): number {
   const folder = solutionFolder(slug);
   const solutionFiles = readdirSync(folder).filter(
     (name) => isSource(name) && !given.includes(name) && !isGraderFixture(name),
   );
-  return solutionFiles.reduce((sum, name) => sum + sourceLines(join(folder, name)), 0);
+  return solutionFiles.reduce((sum, name) => sum + countSourceLines(join(folder, name)), 0);
 }
 
 function partsTable(lab: Lab): string {
   const rows = lab.parts.map((part) => {
-    const needs = part.needs?.join(', ') ?? '';
-    return [part.id, part.title, part.scenarios.length, pointsOfPart(part), needs];
+    const prerequisites = part.needs?.join(', ') ?? '';
+    return [part.id, part.title, part.scenarios.length, pointsOfPart(part), prerequisites];
   });
-  const solution = solutionLines(lab);
+  const solutionLineCount = countSolutionLines(lab);
   return [
     table(['Part', 'You get', 'Scenarios', 'Points', 'Needs'], rows),
     '',
-    `In all: ${formatHours(lab.hours)}; the reference solution has ${solution} lines.`,
+    `In all: ${formatHours(lab.hours)}; the reference solution has ${solutionLineCount} lines.`,
   ].join('\n');
 }
 
@@ -80,8 +80,8 @@ function scenarioTable({ scenarios }: Part): string {
 }
 
 /** Symptom, cause and pointer. The symptom is the rule that the mutant breaks. */
-async function mistakesTable(lab: Lab, mutants: readonly Mutant[]): Promise<string> {
-  const recorded = recordedMessages(lab.slug);
+async function commonBugsTable(lab: Lab, mutants: readonly Mutant[]): Promise<string> {
+  const messagesByMutant = readRecordedMessages(lab.slug);
   const rows: string[][] = [];
   for (const mutant of mutants.filter(({ common }) => common)) {
     const { name, bug, killedBy } = mutant;
@@ -90,7 +90,7 @@ async function mistakesTable(lab: Lab, mutants: readonly Mutant[]): Promise<stri
     // The messages of a run on real servers contain times; the claim does not.
     const symptom = isOnServers(lab)
       ? scenario.title
-      : extractBrokenRule(recorded.get(name) ?? (await failureBlock(lab, mutant)));
+      : extractBrokenRule(messagesByMutant.get(name) ?? (await failureBlock(lab, mutant)));
     rows.push([`**${killedBy}** ${symptom}`, bug, scenario.lookAt]);
   }
   return table([isOnServers(lab) ? 'Fails' : 'You see', 'Possible cause', 'Ask yourself'], rows);
@@ -100,7 +100,7 @@ async function mistakesTable(lab: Lab, mutants: readonly Mutant[]): Promise<stri
  * The message of each mutant in `messages.txt`. Built-in labs have that file, so their mutants need
  * not be run.
  */
-function recordedMessages(slug: string): ReadonlyMap<string, string> {
+function readRecordedMessages(slug: string): ReadonlyMap<string, string> {
   const file = join(solutionFolder(slug), 'messages.txt');
   const messages = existsSync(file) ? readText(file).split(/^(?=\S+\n✗ )/m) : [];
   return new Map(messages.map((text) => [text.slice(0, text.indexOf('\n')), text]));

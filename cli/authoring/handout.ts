@@ -5,7 +5,7 @@ import type { Lab } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { baseFolderOf } from '../../grader/os/paths.ts';
-import { handoutFile, handoutOf } from '../workspace/root.ts';
+import { handoutFile, readHandout } from '../workspace/root.ts';
 import { findBlocks, rewriteBlocks } from './blocks.ts';
 import { handoutBlocks } from './handout-blocks.ts';
 
@@ -16,30 +16,41 @@ export interface HandoutOptions {
   readonly update: boolean;
 }
 
-const CLAIM = 'the generated blocks of the handout are up to date';
+const REQUIREMENT_TEXT = 'the generated blocks of the handout are up to date';
 
 /** Returns the requirement, and the names of the blocks that it has written. */
 export async function checkGeneratedBlocks(
   options: HandoutOptions,
-): Promise<Requirement & { readonly written: readonly string[] }> {
+): Promise<Requirement & { readonly rewrittenBlocks: readonly string[] }> {
   const { lab, mutants, update } = options;
-  const handout = handoutOf(lab.slug);
-  let current: string;
+  const handout = readHandout(lab.slug);
+  let regeneratedHandout: string;
   try {
-    current = await rewriteBlocks(handout, handoutBlocks(lab, mutants), baseFolderOf(lab.slug));
+    regeneratedHandout = await rewriteBlocks(
+      handout,
+      handoutBlocks(lab, mutants),
+      baseFolderOf(lab.slug),
+    );
   } catch (error) {
-    return { claim: CLAIM, problems: [(error as Error).message], written: [] };
+    return { claim: REQUIREMENT_TEXT, problems: [(error as Error).message], rewrittenBlocks: [] };
   }
-  const currentBlocks = findBlocks(current);
-  const changed = findBlocks(handout).filter(({ text }, i) => text !== currentBlocks[i]?.text);
-  const outdated = update ? [] : changed.filter(({ text }) => text !== '');
-  if (outdated.length > 0) {
-    const names = outdated.map(({ name }) => `"${name}"`).join(', ');
+  const regeneratedBlocks = findBlocks(regeneratedHandout);
+  const changedBlocks = findBlocks(handout).filter(
+    ({ text }, i) => text !== regeneratedBlocks[i]?.text,
+  );
+  const outdatedBlocks = update ? [] : changedBlocks.filter(({ text }) => text !== '');
+  if (outdatedBlocks.length > 0) {
+    const names = outdatedBlocks.map(({ name }) => `"${name}"`).join(', ');
     const problems = [`out of date: ${names}; lab check ${lab.slug} --update rewrites them`];
-    return { claim: CLAIM, problems, written: [] };
+    return { claim: REQUIREMENT_TEXT, problems, rewrittenBlocks: [] };
   }
-  if (changed.length > 0) writePreservingLineEndings(handoutFile(lab.slug), current);
-  return { claim: CLAIM, problems: [], written: changed.map(({ name }) => name) };
+  if (changedBlocks.length > 0)
+    writePreservingLineEndings(handoutFile(lab.slug), regeneratedHandout);
+  return {
+    claim: REQUIREMENT_TEXT,
+    problems: [],
+    rewrittenBlocks: changedBlocks.map(({ name }) => name),
+  };
 }
 
 function writePreservingLineEndings(file: string, text: string): void {

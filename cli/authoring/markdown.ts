@@ -3,12 +3,12 @@
 type Row = readonly (string | number)[];
 
 export function table(header: readonly string[], rows: readonly Row[]): string {
-  const line = (cells: Row) => `| ${cells.join(' | ')} |`;
-  return [line(header), line(header.map(() => '---')), ...rows.map(line)].join('\n');
+  const formatRow = (cells: Row) => `| ${cells.join(' | ')} |`;
+  return [formatRow(header), formatRow(header.map(() => '---')), ...rows.map(formatRow)].join('\n');
 }
 
 /** Escapes plain text for a cell of a table. */
-export const cell = (text: string) => text.replaceAll('|', '\\|').replaceAll('<', '\\<');
+export const escapeCell = (text: string) => text.replaceAll('|', '\\|').replaceAll('<', '\\<');
 
 export const codeBlock = (language: string, lines: readonly string[]) =>
   [`\`\`\`${language}`, ...lines, '```'].join('\n');

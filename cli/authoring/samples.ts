@@ -20,34 +20,41 @@ const STYLE: Style = { colours: createColors(false), command: 'npx lab' };
 
 const referencesFor = (lab: Lab) => referencesOf(lab, lab.uses?.join(','));
 
-interface Sample {
+interface SampleOptions {
   readonly submission: string;
-  readonly only: string;
+  readonly scenarioId: string;
   readonly seeds?: SeedChoice;
   readonly edits?: Mutant['edit'];
 }
 
 function gradeSample(
   lab: Lab,
-  { only, seeds = { mode: 'test' }, ...rest }: Sample,
+  { scenarioId, seeds = { mode: 'test' }, ...rest }: SampleOptions,
 ): Promise<Report> {
-  return grade({ lab: lab.slug, only: [only], seeds, jobs: 1, uses: referencesFor(lab), ...rest });
+  return grade({
+    lab: lab.slug,
+    only: [scenarioId],
+    seeds,
+    jobs: 1,
+    uses: referencesFor(lab),
+    ...rest,
+  });
 }
 
 export async function firstFailureBlock(lab: Lab): Promise<string> {
-  const only = lab.parts[0]?.scenarios[0]?.id ?? '';
+  const scenarioId = lab.parts[0]?.scenarios[0]?.id ?? '';
   const submission = join(labFolder(lab.slug), 'skeleton');
-  const failure = failureOf('the skeleton', await gradeSample(lab, { submission, only }));
+  const failure = failureOf('the skeleton', await gradeSample(lab, { submission, scenarioId }));
   const run = {
     submission,
     uses: referencesFor(lab),
-    scenario: only,
+    scenario: scenarioId,
     seed: failure.firstBad?.seed ?? 1,
   };
   // The skeleton's folder stands in for a workspace without progress.
   const context = { legend: await legendOf(lab), stubs: await describeStubs(submission, lab, run) };
   return consoleBlock(
-    `npx lab test ${lab.slug} ${only}`,
+    `npx lab test ${lab.slug} ${scenarioId}`,
     failureLines(lab.slug, failure, STYLE, context),
   );
 }
@@ -60,13 +67,16 @@ const failureOf = (program: string, report: Report) => {
 };
 
 /** The chart of the reference with one seed, as `lab test` draws it for a single scenario. */
-export async function chartBlock(lab: Lab, only: string): Promise<string> {
+export async function chartBlock(lab: Lab, scenarioId: string): Promise<string> {
   const session = await openSession(asSimulated(lab), solutionFolder(lab.slug));
-  const scenario = findScenario(session.lab, only) as Scenario;
+  const scenario = findScenario(session.lab, scenarioId) as Scenario;
   const { chart } = (await session.run(scenario, 1)).result;
   session.close();
-  if (chart === undefined) throw new Error(`${lab.slug} ${only} draws no chart`);
-  return consoleBlock(`npx lab test ${lab.slug} --scenario ${only} --seed 1`, chartLines(chart));
+  if (chart === undefined) throw new Error(`${lab.slug} ${scenarioId} draws no chart`);
+  return consoleBlock(
+    `npx lab test ${lab.slug} --scenario ${scenarioId} --seed 1`,
+    chartLines(chart),
+  );
 }
 
 /** The message for a mutant, as a student with that bug sees it. */
@@ -74,7 +84,11 @@ export async function failureBlock(lab: Lab, mutant: Mutant | undefined): Promis
   if (mutant === undefined)
     throw new Error(`${lab.slug} has no mutant to show: give one of them shown: true`);
   const submission = solutionFolder(lab.slug);
-  const report = await gradeSample(lab, { submission, only: mutant.killedBy, edits: mutant.edit });
+  const report = await gradeSample(lab, {
+    submission,
+    scenarioId: mutant.killedBy,
+    edits: mutant.edit,
+  });
   const legend = await legendOf(lab);
   return codeBlock(
     'text',

@@ -4,8 +4,8 @@ import { resolve } from 'node:path';
 import { exportBatch, gradebookFile } from '../../grader/course/export.ts';
 import { type Gradebook, gradebookOf } from '../../grader/course/gradebook.ts';
 import type { LatePolicy } from '../../grader/course/late.ts';
-import { type ColumnChoice, columnNamed } from '../../grader/course/mark-columns.ts';
-import { type MarkedResult, markClass } from '../../grader/course/marks.ts';
+import { type ColumnChoice, findMarkColumn } from '../../grader/course/mark-columns.ts';
+import { computeMarks, type MarkedResult } from '../../grader/course/marks.ts';
 import { type ResultLine, readResults, resultsFile } from '../../grader/course/results.ts';
 import type { Roster } from '../../grader/course/roster.ts';
 import { RosterError } from '../../grader/course/roster-error.ts';
@@ -60,8 +60,8 @@ export function latePolicyOf({ due }: Roster, options: ClassOptions): LatePolicy
 export function checkGradebookOptions(path: string, roster: Roster, options: ClassOptions): void {
   parseColumnOptions(roster, options);
   if (resolve(path) !== resolve(gradebookFile(options.out))) return;
-  const what = `the roster ${JSON.stringify(path)} would be replaced by the results`;
-  throw new UsageError({ what, todo: 'give another folder with --out' });
+  const problem = `the roster ${JSON.stringify(path)} would be replaced by the results`;
+  throw new UsageError({ problem, advice: 'give another folder with --out' });
 }
 
 /** Parses `--column "Lab 3"` and `--column "raft=Lab 3"`. @throws {UsageError} */
@@ -69,12 +69,12 @@ function parseColumnOptions(roster: Roster, { column = [] }: ClassOptions): Colu
   try {
     return column.map((text) => {
       const lab = course.find(({ slug }) => text.startsWith(`${slug}=`))?.slug;
-      if (lab === undefined) return { header: columnNamed(roster, text) };
-      return { lab, header: columnNamed(roster, text.slice(lab.length + 1)) };
+      if (lab === undefined) return { header: findMarkColumn(roster, text) };
+      return { lab, header: findMarkColumn(roster, text.slice(lab.length + 1)) };
     });
   } catch (error) {
     if (!(error instanceof RosterError)) throw error;
-    throw new UsageError({ what: error.message, todo: error.todo ?? '' });
+    throw new UsageError({ problem: error.message, advice: error.todo ?? '' });
   }
 }
 
@@ -89,23 +89,24 @@ interface BatchOutcome {
  */
 export function reportBatch(ui: Ui, roster: Roster, outcome: BatchOutcome): number {
   const { students, results, options } = outcome;
-  const marked = markClass(students, results, latePolicyOf(roster, options));
-  const { gradebook, remarks } = tryBuildGradebook(roster, marked, outcome);
+  const markedResults = computeMarks(students, results, latePolicyOf(roster, options));
+  const { gradebook, remarks } = tryBuildGradebook(roster, markedResults, outcome);
   const paths = exportBatch({
     out: options.out,
     columns: roster.table.header,
-    marked,
+    markedResults,
     gradebook,
     detail: parseDetailLevel(options),
     version: VERSION,
     command: ui.command,
   });
-  const graded = marked.filter(({ result }) => result.report !== undefined);
-  const counts = `${plural(graded.length, 'submission')} of ${plural(students.length, 'student')}`;
+  const gradedResults = markedResults.filter(({ result }) => result.report !== undefined);
+  const counts = `${plural(gradedResults.length, 'submission')} of ${plural(students.length, 'student')}`;
   ui.out(`${counts} graded; grades: ${displayPath(paths.grades)}`);
-  const exitCode = printReviewList(ui, marked);
-  const unmatched = roster.location?.type === 'found' ? roster.location.place.unmatched : [];
-  const unmatchedNames = unmatched
+  const exitCode = printReviewList(ui, markedResults);
+  const unmatchedUploads =
+    roster.location?.type === 'found' ? roster.location.folder.unmatched : [];
+  const unmatchedNames = unmatchedUploads
     .filter(({ platform }) => platform !== undefined)
     .map(({ name }) => name);
   const summary: SummaryLine[] = [
@@ -122,16 +123,16 @@ export function reportBatch(ui: Ui, roster: Roster, outcome: BatchOutcome): numb
 /** Makes the gradebook, or says why not. The grades are written in either case. */
 function tryBuildGradebook(
   roster: Roster,
-  marked: readonly MarkedResult[],
+  markedResults: readonly MarkedResult[],
   { students, options }: BatchOutcome,
 ): { gradebook?: Gradebook; remarks: readonly string[] } {
   if (students.length < roster.students.length) {
     return { remarks: ['this is a shard; lab merge writes it for the whole class'] };
   }
-  if (marked.every(({ result }) => result.report === undefined))
+  if (markedResults.every(({ result }) => result.report === undefined))
     return { remarks: ['nobody has a mark'] };
   try {
-    const gradebook = gradebookOf(roster, marked, parseColumnOptions(roster, options));
+    const gradebook = gradebookOf(roster, markedResults, parseColumnOptions(roster, options));
     return { gradebook, remarks: gradebook.remarks };
   } catch (error) {
     if (!(error instanceof RosterError)) throw error;
@@ -143,12 +144,15 @@ function tryBuildGradebook(
 export function loadResults(path: string) {
   const file = path.endsWith('.jsonl') ? path : resultsFile(path);
   if (!existsSync(file)) {
-    const what = `there is no ${displayPath(resolve(file))}`;
-    throw new UsageError({ what, todo: 'give the --out folder of a batch' });
+    const problem = `there is no ${displayPath(resolve(file))}`;
+    throw new UsageError({ problem, advice: 'give the --out folder of a batch' });
   }
   try {
     return readResults(file);
   } catch (error) {
-    throw new UsageError({ what: (error as Error).message, todo: 'restore a copy of the file' });
+    throw new UsageError({
+      problem: (error as Error).message,
+      advice: 'restore a copy of the file',
+    });
   }
 }

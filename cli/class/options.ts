@@ -17,15 +17,15 @@ import { customLabs, findWorkspace } from '../../grader/os/workspace.ts';
 import { DETAIL_LEVELS, type DetailLevel } from '../../grader/report/detail.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { ValuesOf } from '../command.ts';
-import { SEEDS } from '../options.ts';
+import { SEEDS_OPTION } from '../options.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { VERSION } from '../version.ts';
 import { ROOT } from '../workspace/root.ts';
 import { selectSeeds } from '../workspace/select.ts';
-import { filesIn } from '../workspace/workspace.ts';
+import { listFiles } from '../workspace/workspace.ts';
 
 export const COURSE_OPTIONS = {
-  seeds: SEEDS,
+  seeds: SEEDS_OPTION,
   seedSet: { type: 'text', value: 'file', help: 'hidden seeds, made by lab seed-set' },
   isolation: {
     type: 'text',
@@ -57,7 +57,7 @@ function customLabsHash(): string {
   if (folders.length === 0) return '';
   const hash = createHash('sha256');
   for (const folder of folders)
-    for (const name of filesIn(folder))
+    for (const name of listFiles(folder))
       hash.update(`${name}\0`).update(readFileSync(join(folder, name)));
   return `+${hash.digest('hex').slice(0, 12)}`;
 }
@@ -75,8 +75,8 @@ export function resolveSeeds(options: CourseOptions): SeedChoice {
   const { seedSet } = options;
   if (seedSet === undefined) return selectSeeds('grade', options);
   if (options.seeds !== undefined) {
-    const what = '--seeds and --seed-set do not go together';
-    throw new UsageError({ what, todo: 'choose one of them' });
+    const problem = '--seeds and --seed-set do not go together';
+    throw new UsageError({ problem, advice: 'choose one of them' });
   }
   try {
     const bytes = readBounded(seedSet, SEED_SET_BYTES_MAX);
@@ -84,18 +84,26 @@ export function resolveSeeds(options: CourseOptions): SeedChoice {
       throw new Error(`it is larger than ${SEED_SET_BYTES_MAX / 2 ** 20} MiB`);
     return { mode: 'grade', from: parseSeedSet(decodeText(bytes)).seeds };
   } catch (error) {
-    const what = `${JSON.stringify(seedSet)} is not a seed set: ${(error as Error).message}`;
-    throw new UsageError({ what, todo: 'make one: lab seed-set --secret-file FILE --name NAME' });
+    const problem = `${JSON.stringify(seedSet)} is not a seed set: ${(error as Error).message}`;
+    throw new UsageError({
+      problem,
+      advice: 'make one: lab seed-set --secret-file FILE --name NAME',
+    });
   }
 }
 
 /** The detail level. With a seed set it defaults to `rule`, so that hidden seeds stay hidden. */
 export function parseDetailLevel({ detail, seedSet }: CourseOptions): DetailLevel {
   if (detail === undefined) return seedSet === undefined ? 'full' : 'rule';
-  const found = DETAIL_LEVELS.find((known) => known === detail);
-  if (found) return found;
-  const what = `--detail got ${JSON.stringify(detail)}`;
-  throw new UsageError({ what, value: detail, allowed: DETAIL_LEVELS, todo: 'give one of these' });
+  const level = DETAIL_LEVELS.find((candidate) => candidate === detail);
+  if (level) return level;
+  const problem = `--detail got ${JSON.stringify(detail)}`;
+  throw new UsageError({
+    problem,
+    value: detail,
+    allowed: DETAIL_LEVELS,
+    advice: 'give one of these',
+  });
 }
 
 /**
@@ -121,8 +129,13 @@ export async function isolationLines(
 }
 
 export function parseIsolation({ isolation = 'course' }: CourseOptions): Isolation {
-  const found = ISOLATIONS.find((known) => known === isolation);
-  if (found) return found;
-  const what = `--isolation got ${JSON.stringify(isolation)}`;
-  throw new UsageError({ what, value: isolation, allowed: ISOLATIONS, todo: 'give one of these' });
+  const level = ISOLATIONS.find((candidate) => candidate === isolation);
+  if (level) return level;
+  const problem = `--isolation got ${JSON.stringify(isolation)}`;
+  throw new UsageError({
+    problem,
+    value: isolation,
+    allowed: ISOLATIONS,
+    advice: 'give one of these',
+  });
 }

@@ -11,9 +11,9 @@ import type { Ui } from '../terminal/ui.ts';
 
 interface ReviewCategory {
   readonly heading: string;
-  readonly includes: (marked: MarkedResult) => boolean;
+  readonly includes: (result: MarkedResult) => boolean;
   /** @default why points are missing */
-  readonly describe?: (marked: MarkedResult) => string;
+  readonly describe?: (result: MarkedResult) => string;
   readonly advice?: string;
   /** The exit code of a batch in which this category is not empty. @default 0 */
   readonly exitCode?: number;
@@ -65,10 +65,10 @@ const CATEGORIES: readonly ReviewCategory[] = [
 ];
 
 /** Prints the categories, and returns the exit code of the batch. */
-export function printReviewList(ui: Ui, marked: readonly MarkedResult[]): number {
+export function printReviewList(ui: Ui, markedResults: readonly MarkedResult[]): number {
   let worstExitCode = 0;
   for (const { heading, includes, describe, advice, exitCode = 0 } of CATEGORIES) {
-    const members = marked.filter(includes);
+    const members = markedResults.filter(includes);
     if (members.length === 0) continue;
     worstExitCode = Math.max(worstExitCode, exitCode);
     ui.out(`${members.length} ${heading}:`);

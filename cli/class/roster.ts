@@ -49,7 +49,7 @@ export const ROSTER_OPTIONS = {
 } as const;
 
 type RosterOptions = ValuesOf<typeof ROSTER_OPTIONS> &
-  Pick<ReadOptions, 'lab' | 'submissions' | 'recorded'>;
+  Pick<ReadOptions, 'lab' | 'submissions' | 'storedMatches'>;
 
 /** @throws {UsageError} if the roster is unreadable, or ambiguous in a way that affects grades */
 export async function loadRoster(path: string, options: RosterOptions): Promise<Roster> {
@@ -57,11 +57,13 @@ export async function loadRoster(path: string, options: RosterOptions): Promise<
   if (timezone !== undefined && !isZone(timezone)) {
     const zones = Intl.supportedValuesOf('timeZone');
     const city = timezone.split('/').at(-1)?.replaceAll(' ', '_') ?? '';
-    const sameCity = zones.filter((zone) => zone.toLowerCase().endsWith(`/${city.toLowerCase()}`));
+    const zonesOfCity = zones.filter((zone) =>
+      zone.toLowerCase().endsWith(`/${city.toLowerCase()}`),
+    );
     throw new UsageError({
-      what: `--timezone got ${JSON.stringify(timezone)}`,
-      allowed: sameCity.length > 0 ? sameCity : closestMatches(timezone, zones),
-      todo: 'give a name such as Europe/Berlin, or an offset such as +01:00',
+      problem: `--timezone got ${JSON.stringify(timezone)}`,
+      allowed: zonesOfCity.length > 0 ? zonesOfCity : closestMatches(timezone, zones),
+      advice: 'give a name such as Europe/Berlin, or an offset such as +01:00',
     });
   }
   const dateOrder = parseDateOrder(options.dateOrder);
@@ -69,23 +71,23 @@ export async function loadRoster(path: string, options: RosterOptions): Promise<
     return await readRoster(path, { ...choices, timezone, dateOrder });
   } catch (error) {
     if (!(error instanceof RosterError)) throw error;
-    const what = error.message.startsWith('--')
+    const problem = error.message.startsWith('--')
       ? error.message
       : `the roster ${JSON.stringify(path)}: ${error.message}`;
-    const todo =
+    const advice =
       error.todo ??
       'give a folder with one folder per student, or a CSV file with a column student';
-    throw new UsageError({ what, todo });
+    throw new UsageError({ problem, advice });
   }
 }
 
 const DATE_ORDERS = ['day-first', 'month-first'] as const;
 
 function parseDateOrder(text: string | undefined): DateOrder | undefined {
-  const order = DATE_ORDERS.find((known) => known === text);
+  const order = DATE_ORDERS.find((candidate) => candidate === text);
   if (order !== undefined || text === undefined) return order;
-  const what = `--date-order got ${JSON.stringify(text)}`;
-  throw new UsageError({ what, value: text, allowed: DATE_ORDERS, todo: 'give one of these' });
+  const problem = `--date-order got ${JSON.stringify(text)}`;
+  throw new UsageError({ problem, value: text, allowed: DATE_ORDERS, advice: 'give one of these' });
 }
 
 /** Formats the summary of a roster for 80 columns. */
@@ -104,25 +106,29 @@ export function formatRosterSummary(summary: readonly SummaryLine[]): string[] {
 export function requireSubmissions(path: string, { students, location }: Roster): void {
   if (location?.type === 'several') {
     throw new UsageError({
-      what: 'several folders or zip files hold submissions of this class',
-      allowed: location.places.map((place) => sanitizeLine(displayPath(place.path))),
-      todo: 'name the one that counts with --submissions',
+      problem: 'several folders or zip files hold submissions of this class',
+      allowed: location.folders.map((folder) => sanitizeLine(displayPath(folder.path))),
+      advice: 'name the one that counts with --submissions',
     });
   }
-  const hasSubmission = ({ handIn }: Student) =>
-    handIn.type === 'named' ? existsSync(handIn.path) : handIn.type !== 'none';
+  const hasSubmission = ({ upload }: Student) =>
+    upload.type === 'named' ? existsSync(upload.path) : upload.type !== 'none';
   if (students.some(hasSubmission)) return;
-  const first = students[0]?.handIn;
-  const found = (location?.type === 'nowhere' ? location.places : []).map(describeSearchedFolder);
+  const firstUpload = students[0]?.upload;
+  const folderDescriptions = (location?.type === 'nowhere' ? location.folders : []).map(
+    describeSearchedFolder,
+  );
   const lines = [
     `no student of ${JSON.stringify(path)} has a folder or a file`,
     `looked for: ${abbreviateList(students.map(({ name }) => name))}, and their other names and ids in the roster`,
-    ...found.slice(0, FOLDERS_SHOWN_MAX),
-    ...(first?.type === 'named' ? [`${sanitizeLine(displayPath(first.path))} is missing`] : []),
+    ...folderDescriptions.slice(0, FOLDERS_SHOWN_MAX),
+    ...(firstUpload?.type === 'named'
+      ? [`${sanitizeLine(displayPath(firstUpload.path))} is missing`]
+      : []),
   ];
   throw new UsageError({
-    what: lines.flatMap((line, i) => (i === 0 ? line : wrapIndented(line, 80))).join('\n'),
-    todo: 'give the download of this class with --submissions, or add a column dir',
+    problem: lines.flatMap((line, i) => (i === 0 ? line : wrapIndented(line, 80))).join('\n'),
+    advice: 'give the download of this class with --submissions, or add a column dir',
   });
 }
 

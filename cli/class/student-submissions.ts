@@ -2,11 +2,11 @@
 import { existsSync, mkdtempSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { GradingFailure } from '../../grader/course/batch.ts';
-import { downloadAt } from '../../grader/course/download.ts';
-import { type ExtractedHandIn, extractHandIn } from '../../grader/course/extract.ts';
+import { statDownload } from '../../grader/course/download.ts';
+import { type ExtractedUpload, extractUpload } from '../../grader/course/extract.ts';
 import { flattenUsageMessage } from '../../grader/course/missing-points.ts';
 import { exportForTool, type StudentSubmission, TOOLS } from '../../grader/course/similarity.ts';
-import type { HandIn, Student } from '../../grader/course/student.ts';
+import type { Student, Upload } from '../../grader/course/student.ts';
 import type { InvalidSubmission } from '../../grader/submission/errors.ts';
 import type { Submission } from '../../grader/submission/find.ts';
 import { entriesIn } from '../../grader/submission/read.ts';
@@ -19,62 +19,65 @@ import { lookUpSubmissions } from './submissions.ts';
 
 type FoundSubmission = Submission | InvalidSubmission;
 
-const notSubmitted = (why = ''): GradingFailure => ({
+const absentFailure = (reason = ''): GradingFailure => ({
   cause: 'absent',
-  trouble: `nothing was handed in${why}`,
+  trouble: `nothing was handed in${reason}`,
 });
 /** A failure that only the instructor can resolve. The student has no mark until then. */
-const needsReview = (reason: string): GradingFailure => ({ cause: 'submission', trouble: reason });
+const reviewFailure = (reason: string): GradingFailure => ({
+  cause: 'submission',
+  trouble: reason,
+});
 
 /** Returns a student's submissions, or why there are none. An exception is the grader's fault. */
 export async function findStudentSubmissions(
-  { handIn }: Student,
+  { upload }: Student,
   options: { lab?: string | undefined; scratch: string },
 ): Promise<readonly FoundSubmission[] | GradingFailure> {
-  const resolved = await resolveSubmissionFolder(handIn, options.scratch);
-  if ('trouble' in resolved) return resolved;
-  const { folder, notes } = resolved;
+  const extraction = await resolveSubmissionFolder(upload, options.scratch);
+  if ('trouble' in extraction) return extraction;
+  const { folder, notes } = extraction;
   if (entriesIn(folder)?.every(({ name }) => name.startsWith('.')))
-    return notSubmitted(': the folder is empty');
+    return absentFailure(': the folder is empty');
   try {
-    const found = await lookUpSubmissions(folder, options);
-    if (found.type === 'submissions') {
-      return found.submissions.map((each) => ({
-        ...each,
-        notes: [...notes, ...(each.notes ?? [])],
+    const lookup = await lookUpSubmissions(folder, options);
+    if (lookup.type === 'submissions') {
+      return lookup.submissions.map((submission) => ({
+        ...submission,
+        notes: [...notes, ...(submission.notes ?? [])],
       }));
     }
-    const { kind, lab, isFallback, mistake } = found;
+    const { kind, lab, isFallback, problem } = lookup;
     if (kind === 'duplicate')
-      return needsReview(`${mistake.text}; name the one that counts in a column dir`);
-    if (isFallback && kind === 'not-begun') return notSubmitted(`: ${mistake.text}`);
-    if (isFallback) return needsReview(`${mistake.text}; with --lab, that earns 0 points`);
-    return [{ lab, mistake, notes }];
+      return reviewFailure(`${problem.text}; name the one that counts in a column dir`);
+    if (isFallback && kind === 'not-begun') return absentFailure(`: ${problem.text}`);
+    if (isFallback) return reviewFailure(`${problem.text}; with --lab, that earns 0 points`);
+    return [{ lab, problem, notes }];
   } catch (error) {
-    if (error instanceof UsageError) return needsReview(error.message);
+    if (error instanceof UsageError) return reviewFailure(error.message);
     throw error;
   }
 }
 
 async function resolveSubmissionFolder(
-  handIn: HandIn,
+  upload: Upload,
   scratch: string,
-): Promise<ExtractedHandIn | GradingFailure> {
-  if (handIn.type === 'none') return notSubmitted();
-  if (handIn.type === 'unclear') return needsReview(`${handIn.why}; add a column dir`);
-  if (handIn.type === 'named') {
-    const { path } = handIn;
-    if (downloadAt(path)) return { folder: path, notes: [] };
+): Promise<ExtractedUpload | GradingFailure> {
+  if (upload.type === 'none') return absentFailure();
+  if (upload.type === 'unclear') return reviewFailure(`${upload.reason}; add a column dir`);
+  if (upload.type === 'named') {
+    const { path } = upload;
+    if (statDownload(path)) return { folder: path, notes: [] };
     const state = existsSync(path) ? 'a file' : 'missing';
-    return needsReview(`the roster names the folder ${displayPath(path)}, which is ${state}`);
+    return reviewFailure(`the roster names the folder ${displayPath(path)}, which is ${state}`);
   }
   try {
-    return await extractHandIn(handIn, scratch);
+    return await extractUpload(upload, scratch);
   } catch (error) {
     if (!(error instanceof ZipError)) throw error;
     // The platform wrote this zip file, so the student may have done nothing wrong.
-    const what = `the hand-in cannot be taken from ${basename(error.file)}, as it ${error.message}`;
-    return needsReview(`${what}; download or unpack it again`);
+    const problem = `the hand-in cannot be taken from ${basename(error.file)}, as it ${error.message}`;
+    return reviewFailure(`${problem}; download or unpack it again`);
   }
 }
 
@@ -84,33 +87,37 @@ export async function exportForSimilarityTool(
   students: readonly Student[],
   { lab, out, exportFor: toolName }: { lab?: string; out: string; exportFor: string },
 ): Promise<number> {
-  const tool = TOOLS.find((known) => known === toolName);
+  const tool = TOOLS.find((candidate) => candidate === toolName);
   if (tool === undefined) {
-    const what = `--export-for got ${JSON.stringify(toolName)}`;
-    throw new UsageError({ what, value: toolName, allowed: TOOLS, todo: 'give one of these' });
+    const problem = `--export-for got ${JSON.stringify(toolName)}`;
+    throw new UsageError({ problem, value: toolName, allowed: TOOLS, advice: 'give one of these' });
   }
-  const exports = await withTempFolder(async (base) => {
+  const exports = await withTempFolder(async (tempDir) => {
     const submissions: StudentSubmission[] = [];
     for (const student of students) {
-      const scratch = mkdtempSync(join(base, 'student-'));
-      const found = await findStudentSubmissions(student, { lab, scratch });
-      const skip = (why: string) => ui.err(`- ${student.name}: ${flattenUsageMessage(why)}`);
-      if ('trouble' in found) skip(found.trouble);
-      for (const each of 'trouble' in found ? [] : found) {
-        if ('mistake' in each) skip(each.mistake.text);
-        else submissions.push({ student, ...each });
+      const scratch = mkdtempSync(join(tempDir, 'student-'));
+      const lookup = await findStudentSubmissions(student, { lab, scratch });
+      const reportSkipped = (reason: string) =>
+        ui.err(`- ${student.name}: ${flattenUsageMessage(reason)}`);
+      if ('trouble' in lookup) reportSkipped(lookup.trouble);
+      for (const submission of 'trouble' in lookup ? [] : lookup) {
+        if ('problem' in submission) reportSkipped(submission.problem.text);
+        else submissions.push({ student, ...submission });
       }
     }
     if (submissions.length === 0) {
-      throw new UsageError({ what: 'nobody has handed in anything', todo: 'check the roster' });
+      throw new UsageError({
+        problem: 'nobody has handed in anything',
+        advice: 'check the roster',
+      });
     }
     return exportForTool(tool, submissions, join(out, tool));
   });
-  for (const written of exports) {
-    for (const { student, why } of written.leftOut) ui.err(`- ${student}: ${why}`);
+  for (const labExport of exports) {
+    for (const { student, reason } of labExport.skippedStudents) ui.err(`- ${student}: ${reason}`);
     ui.out(
-      `${written.lab}: ${written.students} submissions for ${tool}`,
-      `  then     ${written.command}`,
+      `${labExport.lab}: ${labExport.studentCount} submissions for ${tool}`,
+      `  then     ${labExport.command}`,
     );
   }
   return 0;

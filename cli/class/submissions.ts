@@ -1,7 +1,7 @@
 /** Finds the submissions in a folder or zip file. A student's error is returned, not thrown. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { downloadAt } from '../../grader/course/download.ts';
+import { statDownload } from '../../grader/course/download.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { BuildProblem } from '../../grader/results/report.ts';
@@ -20,14 +20,14 @@ import { displayPath } from '../workspace/workspace.ts';
 export type SubmissionLookup =
   | { readonly type: 'submissions'; readonly submissions: readonly Submission[] }
   | {
-      readonly type: 'mistake';
+      readonly type: 'problem';
       readonly kind: SubmissionError['type'] | 'not-begun';
       readonly lab: Lab;
       /**
        * Whether `lab` is a fallback (the first of the course), because the intended lab is unknown.
        */
       readonly isFallback: boolean;
-      readonly mistake: BuildProblem;
+      readonly problem: BuildProblem;
     };
 
 /**
@@ -40,25 +40,32 @@ export async function lookUpSubmissions(
   path: string,
   { lab: slug, scratch }: { lab?: string | undefined; scratch: string },
 ): Promise<SubmissionLookup> {
-  if (downloadAt(path) === undefined) {
+  if (statDownload(path) === undefined) {
     const name = JSON.stringify(sanitizeLine(displayPath(resolve(path))));
-    const what = `${name} is ${existsSync(path) ? 'a file' : 'missing'}`;
-    throw new UsageError({ what, todo: 'give the folder of a submission, or a zip file of it' });
+    const problem = `${name} is ${existsSync(path) ? 'a file' : 'missing'}`;
+    throw new UsageError({
+      problem,
+      advice: 'give the folder of a submission, or a zip file of it',
+    });
   }
   const requestedLab = slug === undefined ? undefined : await findLab(slug).load();
   const labs = await Promise.all(course.map((entry) => entry.load()));
-  const search = await openSubmissions(path, { labs, wanted: requestedLab, scratch });
+  const search = await openSubmissions(path, { labs, requestedLab, scratch });
   if (search.type === 'found') return { type: 'submissions', submissions: search.submissions };
   if (search.type === 'ambiguous') {
     const location = search.folder === '.' ? 'the submission' : sanitizeLine(search.folder);
-    const what = `${location} could belong to several labs: ${search.labs.join(', ')}`;
-    throw new UsageError({ what, todo: `say which with --lab, such as --lab ${search.labs[0]}` });
+    const problem = `${location} could belong to several labs: ${search.labs.join(', ')}`;
+    throw new UsageError({
+      problem,
+      advice: `say which with --lab, such as --lab ${search.labs[0]}`,
+    });
   }
   const intendedLab = requestedLab ?? guessLab(search, labs);
   const lab = intendedLab ?? labs[0];
-  if (lab === undefined) throw new UsageError({ what: 'this course has no lab', todo: 'lab list' });
+  if (lab === undefined)
+    throw new UsageError({ problem: 'this course has no lab', advice: 'lab list' });
   const context = { lab, isFallback: intendedLab === undefined };
-  const mistake = sanitizeProblem(describeSubmissionError(search, context));
+  const problem = sanitizeProblem(describeSubmissionError(search, context));
   const kind = search.type === 'none' && search.isWorkspace ? 'not-begun' : search.type;
-  return { type: 'mistake', kind, ...context, mistake };
+  return { type: 'problem', kind, ...context, problem };
 }

@@ -75,7 +75,7 @@ export const command = defineCommand({
     const allStudents = roster.students;
     const students = options.shard ? shardOf(allStudents, parseShard(options.shard)) : allStudents;
     const { lab, jobs, out } = options;
-    ui.err(...formatRosterSummary([...roster.summary, ...roster.handInSummary]));
+    ui.err(...formatRosterSummary([...roster.summary, ...roster.uploadSummary]));
     requireSubmissions(path, roster);
     if (options.exportFor !== undefined)
       return exportForSimilarityTool(ui, students, { ...options, exportFor: options.exportFor });
@@ -87,8 +87,8 @@ export const command = defineCommand({
     checkGradebookOptions(path, roster, options);
     const labs = lab === undefined ? undefined : [await findLab(lab).load()];
     ui.err(...(await isolationLines(isolation, labs)));
-    const interrupt = new AbortController();
-    const onInterrupt = () => interrupt.abort(new Error('interrupted'));
+    const abortController = new AbortController();
+    const onInterrupt = () => abortController.abort(new Error('interrupted'));
     process.once('SIGINT', onInterrupt);
     try {
       const results = await gradeBatch({
@@ -104,15 +104,15 @@ export const command = defineCommand({
         out,
         seeds,
         conditions: { grader: graderId(), seeds: seedChoiceId(seeds) },
-        redo,
+        regrade: redo,
         isolation,
         jobs,
-        signal: interrupt.signal,
+        signal: abortController.signal,
         onResult: createProgressPrinter(ui, students, latePolicyOf(roster, options)),
       });
       return reportBatch(ui, roster, { students, results, options });
     } catch (error) {
-      if (!interrupt.signal.aborted) throw error;
+      if (!abortController.signal.aborted) throw error;
       ui.err(`Stopped. What has been graded is kept: run the same command to resume.`);
       return 3;
     } finally {
@@ -126,26 +126,30 @@ export const command = defineCommand({
  * because it applies to every lab in the batch.
  */
 function selectReferences(lab: Parameters<typeof referencesOf>[0], slugs: readonly string[]) {
-  const wanted = slugs.filter((slug) => lab.uses?.includes(slug));
-  return referencesOf(lab, wanted.length > 0 ? wanted.join(',') : 'none');
+  const usedSlugs = slugs.filter((slug) => lab.uses?.includes(slug));
+  return referencesOf(lab, usedSlugs.length > 0 ? usedSlugs.join(',') : 'none');
 }
 
 /** Prints a line for each result. The total grows when a student turns out to have several labs. */
-function createProgressPrinter(ui: Ui, students: readonly Student[], late: LatePolicy | undefined) {
-  const byName = new Map(students.map((student) => [student.name, student]));
-  const waiting = new Set(byName.keys());
+function createProgressPrinter(
+  ui: Ui,
+  students: readonly Student[],
+  latePolicy: LatePolicy | undefined,
+) {
+  const studentsByName = new Map(students.map((student) => [student.name, student]));
+  const pendingStudents = new Set(studentsByName.keys());
   let doneCount = 0;
   return (result: ResultLine, isReused: boolean) => {
-    const student = byName.get(result.student);
-    const mark = student && markOf(student, result, late);
-    waiting.delete(result.student);
+    const student = studentsByName.get(result.student);
+    const mark = student && markOf(student, result, latePolicy);
+    pendingStudents.delete(result.student);
     doneCount++;
     const parts = [
-      `${doneCount}/${doneCount + waiting.size}`.padStart(9),
+      `${doneCount}/${doneCount + pendingStudents.size}`.padStart(9),
       sanitizeLine(result.student),
       result.lab === NO_LAB ? '' : result.lab,
       mark ? formatMark(mark) : '',
-      mark?.percentTaken ? '(late)' : '',
+      mark?.penaltyPercent ? '(late)' : '',
       isReused ? '(as before)' : '',
       describeMissingPoints(result),
     ];
@@ -157,31 +161,34 @@ function createProgressPrinter(ui: Ui, students: readonly Student[], late: LateP
 function parseShard(text: string): { index: number; count: number } {
   const [, index, count] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number);
   if (index && count && index <= count) return { index, count };
-  const what = `--shard got ${JSON.stringify(text)}`;
-  throw new UsageError({ what, todo: 'give the part and how many there are, such as --shard 1/4' });
+  const problem = `--shard got ${JSON.stringify(text)}`;
+  throw new UsageError({
+    problem,
+    advice: 'give the part and how many there are, such as --shard 1/4',
+  });
 }
 
-function parseRedo(all: readonly Student[], text = ''): RegradeOptions {
+function parseRedo(allStudents: readonly Student[], text = ''): RegradeOptions {
   // A name may contain commas and spaces, and PowerShell turns a comma into a space.
   const items = text.split(/[,\s]+(?=(?:failed|undecided)(?:$|[,\s])|student=)/).filter(Boolean);
   const students = items.flatMap((item) => (item.startsWith('student=') ? item.slice(8) : []));
-  const [invalid] = items.filter((item) => !/^(failed|undecided|student=.+)$/.test(item));
-  if (invalid !== undefined) {
-    const what = `--redo got ${JSON.stringify(invalid)}`;
+  const [invalidItem] = items.filter((item) => !/^(failed|undecided|student=.+)$/.test(item));
+  if (invalidItem !== undefined) {
+    const problem = `--redo got ${JSON.stringify(invalidItem)}`;
     const allowed = ['failed', 'undecided', 'student=NAME'];
     throw new UsageError({
-      what,
-      value: invalid,
+      problem,
+      value: invalidItem,
       allowed,
-      todo: 'give some of these, separated by commas',
+      advice: 'give some of these, separated by commas',
     });
   }
-  const names = all.map(({ name }) => name);
-  const unknown = students.find((name) => !names.includes(name));
-  if (unknown !== undefined) {
-    const what = `--redo names ${JSON.stringify(unknown)}, who is not in the roster`;
-    const todo = 'give the name by which the progress lines call the student';
-    throw new UsageError({ what, allowed: closestMatches(unknown, names), todo });
+  const names = allStudents.map(({ name }) => name);
+  const unknownName = students.find((name) => !names.includes(name));
+  if (unknownName !== undefined) {
+    const problem = `--redo names ${JSON.stringify(unknownName)}, who is not in the roster`;
+    const advice = 'give the name by which the progress lines call the student';
+    throw new UsageError({ problem, allowed: closestMatches(unknownName, names), advice });
   }
   return { failed: items.includes('failed'), undecided: items.includes('undecided'), students };
 }

@@ -24,15 +24,15 @@ export const command = defineCommand({
   options: CHECK_HISTORY_OPTIONS,
   async run(ui, { files, ...options }) {
     validateArguments(files, options.html);
-    const [file, ...others] = files;
-    if (file !== undefined && others.length === 0) {
+    const [file, ...otherFiles] = files;
+    if (file !== undefined && otherFiles.length === 0) {
       const result = await checkInWorker(file, options);
       if ('problem' in result) throw new UsageError(result.problem);
       ui.out(...result.lines);
       if (options.html !== undefined) savePage(ui, options.html, result.page);
       return result.code;
     }
-    const codes: number[] = [];
+    const exitCodes: number[] = [];
     for (const path of files) {
       const result = await checkInWorker(path, { ...options, width: INDENTED_COLUMNS });
       if ('problem' in result) ui.err(`lab: ${result.problem}`);
@@ -41,26 +41,29 @@ export const command = defineCommand({
         ui.out(JSON.stringify({ file: path, ...verdict }));
       } else
         ui.out(`${displayNameOf(path)}:`, ...result.lines.map((line) => `  ${line}`.trimEnd()));
-      codes.push('problem' in result ? 2 : result.code);
+      exitCodes.push('problem' in result ? 2 : result.code);
     }
-    return EXIT_CODES_BY_PRIORITY.find((code) => codes.includes(code)) ?? 0;
+    return EXIT_CODES_BY_PRIORITY.find((code) => exitCodes.includes(code)) ?? 0;
   },
 });
 
 function validateArguments(files: readonly string[], html: string | undefined): void {
   if (files.filter((file) => file === STANDARD_INPUT).length > 1)
-    throw new UsageError({ what: 'standard input can be read only once', todo: 'give - once' });
+    throw new UsageError({
+      problem: 'standard input can be read only once',
+      advice: 'give - once',
+    });
   if (html === undefined) return;
   if (files.length > 1) {
-    const what = `--html draws one history, and ${files.length} files were given`;
-    throw new UsageError({ what, todo: 'run the command for each' });
+    const problem = `--html draws one history, and ${files.length} files were given`;
+    throw new UsageError({ problem, advice: 'run the command for each' });
   }
   // If the value of --html is forgotten, a history file would be taken as the output path.
   if (!/\.html?$/i.test(html) || files.some((file) => resolve(file) === resolve(html))) {
-    const what = `--html would write the page to ${JSON.stringify(html)}`;
+    const problem = `--html would write the page to ${JSON.stringify(html)}`;
     throw new UsageError({
-      what,
-      todo: 'give a new name that ends in .html, such as history.html',
+      problem,
+      advice: 'give a new name that ends in .html, such as history.html',
     });
   }
 }
@@ -74,7 +77,7 @@ function savePage(ui: Ui, file: string, page: string | undefined): void {
   try {
     writeAtomically(file, page);
   } catch (error) {
-    throw new UsageError({ what: (error as Error).message, todo: 'give --html another file' });
+    throw new UsageError({ problem: (error as Error).message, advice: 'give --html another file' });
   }
   ui.err(`Page: ${file}`);
 }

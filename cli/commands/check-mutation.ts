@@ -5,14 +5,17 @@ import { KillCache } from '../../grader/authoring/mutation/kill-cache.ts';
 import {
   BaselineError,
   type MutationResult,
-  mutate,
+  runMutationTests,
 } from '../../grader/authoring/mutation/mutate.ts';
 import {
   type Mutation,
   mutationsOf,
   type SourceFile,
 } from '../../grader/authoring/mutation/mutations.ts';
-import { type CorrectProgram, programsOf } from '../../grader/authoring/mutation/programs.ts';
+import {
+  type CorrectProgram,
+  loadCorrectPrograms,
+} from '../../grader/authoring/mutation/programs.ts';
 import {
   parseSurvivors,
   type SurvivorEntry,
@@ -21,7 +24,7 @@ import {
 import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { readText } from '../../grader/os/files.ts';
 import { wrap } from '../../grader/results/text.ts';
-import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -44,7 +47,7 @@ export async function checkMutation(ui: Ui, lab: Lab, options: MutationOptions):
   try {
     return await runAndReport(ui, lab, options);
   } catch (error) {
-    if (!(error instanceof BaselineError || error instanceof SubmissionProblems)) throw error;
+    if (!(error instanceof BaselineError || error instanceof SubmissionBuildError)) throw error;
     ui.out(...wrap(error.message, 80), '', 'Mutants are run once the solution passes.');
     return 1;
   }
@@ -52,22 +55,24 @@ export async function checkMutation(ui: Ui, lab: Lab, options: MutationOptions):
 
 async function runAndReport(ui: Ui, lab: Lab, options: MutationOptions): Promise<number> {
   if (!isSimulated(lab)) {
-    const what = `--mutate needs a lab in the simulation, and ${lab.slug} is none`;
-    throw new UsageError({ what, todo: `${ui.command} check ${lab.slug} --matrix` });
+    const problem = `--mutate needs a lab in the simulation, and ${lab.slug} is none`;
+    throw new UsageError({ problem, advice: `${ui.command} check ${lab.slug} --matrix` });
   }
   const path = relative('.', join(requireSolution(lab.slug), 'survivors.txt'));
   const entries = readSurvivors(path);
-  const explained = new Set(entries.map(({ key }) => key));
-  const programs = await programsOf(lab);
+  const explainedKeys = new Set(entries.map(({ key }) => key));
+  const programs = await loadCorrectPrograms(lab);
   const cache = new KillCache(lab.slug);
   const results: MutationResult[] = [];
   let mutantCount = 0;
   for (const program of selectPrograms(programs, options)) {
-    const all = program.files.flatMap(mutationsIn);
-    mutantCount += all.length;
-    const candidateMutations = all.filter(({ key }) => options.recheck || !explained.has(key));
+    const allMutations = program.files.flatMap(mutationsIn);
+    mutantCount += allMutations.length;
+    const candidateMutations = allMutations.filter(
+      ({ key }) => options.recheck || !explainedKeys.has(key),
+    );
     const mutations = candidateMutations.filter(
-      ({ key }) => !(options.skipKilled && cache.killerOf(key)),
+      ({ key }) => !(options.skipKilled && cache.killingRunOf(key)),
     );
     const programResults: MutationResult[] = [];
     const status = new StatusLine();
@@ -79,28 +84,48 @@ async function runAndReport(ui: Ui, lab: Lab, options: MutationOptions): Promise
       );
     };
     ui.err(`${lab.title}, ${program.name}: ${mutations.length} mutants to run`);
-    await mutate({ lab, program, mutations, cache, seedsMax: options.firstSeeds, onResult });
+    await runMutationTests({
+      lab,
+      program,
+      mutations,
+      cache,
+      seedsMax: options.firstSeeds,
+      onResult,
+    });
     status.clear();
     const survivors = programResults.filter(isSurvivor);
-    const unexplained = survivors.filter(({ mutation }) => !explained.has(mutation.key));
+    const unexplainedSurvivors = survivors.filter(
+      ({ mutation }) => !explainedKeys.has(mutation.key),
+    );
     const counts = {
       killed: programResults.filter(({ outcome }) => outcome.verdict === 'killed').length,
       'killed last time': candidateMutations.length - mutations.length,
       'do not compile': programResults.filter(({ outcome }) => outcome.verdict === 'invalid')
         .length,
-      explained: all.length - candidateMutations.length + survivors.length - unexplained.length,
-      unexplained: unexplained.length,
+      explained:
+        allMutations.length -
+        candidateMutations.length +
+        survivors.length -
+        unexplainedSurvivors.length,
+      unexplained: unexplainedSurvivors.length,
     };
-    const words = Object.entries(counts).flatMap(([what, n]) => (n > 0 ? `${n} ${what}` : []));
-    ui.out([`${program.name}: ${all.length} mutants`, ...words].join(', '));
-    unexplained.sort((a, b) => all.indexOf(a.mutation) - all.indexOf(b.mutation));
-    if (unexplained.length > 0) ui.out('', ...unexplained.flatMap(survivorLines), '');
+    const countLabels = Object.entries(counts).flatMap(([label, n]) =>
+      n > 0 ? `${n} ${label}` : [],
+    );
+    ui.out([`${program.name}: ${allMutations.length} mutants`, ...countLabels].join(', '));
+    unexplainedSurvivors.sort(
+      (a, b) => allMutations.indexOf(a.mutation) - allMutations.indexOf(b.mutation),
+    );
+    if (unexplainedSurvivors.length > 0)
+      ui.out('', ...unexplainedSurvivors.flatMap(formatSurvivor), '');
     results.push(...programResults);
   }
 
-  const stale = staleLines(entries, programs, results).map((line) => `${path}:${line}`);
-  const isExplained = results.filter(isSurvivor).every((r) => explained.has(r.mutation.key));
-  const success =
+  const staleMessages = describeStaleEntries(entries, programs, results).map(
+    (line) => `${path}:${line}`,
+  );
+  const isExplained = results.filter(isSurvivor).every((r) => explainedKeys.has(r.mutation.key));
+  const successMessage =
     mutantCount > 0
       ? 'Every mutant is killed or explained.'
       : 'This code has no mutants, so nothing is proved.';
@@ -111,9 +136,9 @@ async function runAndReport(ui: Ui, lab: Lab, options: MutationOptions): Promise
     isExplained || options.firstSeeds === undefined
       ? []
       : 'Later seeds may kill some: run again without --first-seeds.',
-    stale.length === 0 ? [] : 'Remove the stale entries.',
+    staleMessages.length === 0 ? [] : 'Remove the stale entries.',
   ].flat();
-  ui.out(...stale, ...wrap(advice.join(' ') || success, 80));
+  ui.out(...staleMessages, ...wrap(advice.join(' ') || successMessage, 80));
   return advice.length === 0 ? 0 : 1;
 }
 
@@ -121,14 +146,14 @@ const isSurvivor = ({ outcome: { verdict } }: MutationResult) =>
   verdict !== 'killed' && verdict !== 'invalid';
 
 /** A comment with the location, and the entry for `survivors.txt`. */
-function survivorLines({ mutation: { file, line, key }, outcome }: MutationResult): string[] {
+function formatSurvivor({ mutation: { file, line, key }, outcome }: MutationResult): string[] {
   let note = outcome.verdict === 'unreached' ? ', which no run reaches' : '';
-  if (outcome.verdict === 'undecided') note = `, undecided: ${outcome.why.split('\n')[0]}`;
+  if (outcome.verdict === 'undecided') note = `, undecided: ${outcome.reason.split('\n')[0]}`;
   return [`  # ${file.name}:${line}${note}`, `  ${key}`];
 }
 
-/** The entries that explain nothing, each after its line number. */
-function staleLines(
+/** The entries whose mutant is gone or now killed, each prefixed with its line number. */
+function describeStaleEntries(
   entries: readonly SurvivorEntry[],
   programs: readonly CorrectProgram[],
   results: readonly MutationResult[],
@@ -141,7 +166,7 @@ function staleLines(
     const outcome = outcomes.get(key);
     if (!keys.has(key)) return `${line}: stale, there is no such mutant: ${key}`;
     if (outcome?.verdict !== 'killed') return [];
-    return `${line}: stale, ${outcome.by.scenario} kills it: ${key}`;
+    return `${line}: stale, ${outcome.killedBy.scenario} kills it: ${key}`;
   });
 }
 
@@ -151,8 +176,11 @@ function mutationsIn(file: SourceFile): Mutation[] {
     return mutationsOf(file);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    const what = `${file.name} has syntax that --mutate cannot read: ${error.message}`;
-    throw new UsageError({ what, todo: 'write it another way, or choose other files with --file' });
+    const problem = `${file.name} has syntax that --mutate cannot read: ${error.message}`;
+    throw new UsageError({
+      problem,
+      advice: 'write it another way, or choose other files with --file',
+    });
   }
 }
 
@@ -163,22 +191,25 @@ function readSurvivors(path: string): SurvivorEntry[] {
   } catch (error) {
     if (!(error instanceof SurvivorsSyntaxError)) throw error;
     throw new UsageError({
-      what: `${path}:${error.line}: ${error.message}`,
-      todo: 'write a reason on one line, and its survivors indented directly below it',
+      problem: `${path}:${error.line}: ${error.message}`,
+      advice: 'write a reason on one line, and its survivors indented directly below it',
     });
   }
 }
 
 /** The chosen programs, each with only the chosen files. `--file` alone looks in all programs. */
 function selectPrograms(
-  all: readonly CorrectProgram[],
+  allPrograms: readonly CorrectProgram[],
   options: MutationOptions,
 ): CorrectProgram[] {
-  const names = chosenNames('program', options.program, all);
-  const byDefault = options.file?.length ? all : all.slice(0, DEFAULT_PROGRAM_COUNT);
-  const programs = names.length === 0 ? byDefault : all.filter(({ name }) => names.includes(name));
+  const names = parseNames('program', options.program, allPrograms);
+  const defaultPrograms = options.file?.length
+    ? allPrograms
+    : allPrograms.slice(0, DEFAULT_PROGRAM_COUNT);
+  const programs =
+    names.length === 0 ? defaultPrograms : allPrograms.filter(({ name }) => names.includes(name));
   const allFiles = programs.flatMap(({ files }) => files);
-  const files = chosenNames('file', options.file, allFiles);
+  const files = parseNames('file', options.file, allFiles);
   if (files.length === 0) return [...programs];
   return programs
     .map((program) => ({ ...program, files: program.files.filter((f) => files.includes(f.name)) }))
@@ -186,7 +217,7 @@ function selectPrograms(
 }
 
 /** @throws {UsageError} when a name is not that of a candidate */
-function chosenNames(
+function parseNames(
   option: string,
   values: readonly string[] | undefined,
   candidates: readonly { readonly name: string }[],
@@ -195,6 +226,6 @@ function chosenNames(
   const names = (values ?? []).flatMap(splitList);
   const value = names.find((name) => !allowed.includes(name));
   if (value === undefined) return names;
-  const what = `there is no ${option} ${JSON.stringify(value)} to mutate`;
-  throw new UsageError({ what, value, allowed, todo: `give --${option} one of these` });
+  const problem = `there is no ${option} ${JSON.stringify(value)} to mutate`;
+  throw new UsageError({ problem, value, allowed, advice: `give --${option} one of these` });
 }

@@ -2,12 +2,11 @@
 import { join, relative } from 'node:path';
 import {
   checkLab,
-  exampleLeftovers,
+  checkVariantsBuild,
+  findTemplatePlaceholders,
+  measureTestCpuMs,
   type Requirement,
-  testCpuMs,
-  variantsThatDoNotBuild,
 } from '../../grader/authoring/check.ts';
-import { describeFreePoints } from '../../grader/authoring/free-points.ts';
 import {
   isKilled,
   killMatrix,
@@ -15,9 +14,10 @@ import {
   type MatrixRow,
   matrixLines,
 } from '../../grader/authoring/matrix.ts';
+import { findUnexpectedNoOpPasses } from '../../grader/authoring/no-op-check.ts';
 import { checkSoundness, describeFailure, REFERENCE } from '../../grader/authoring/soundness.ts';
 import type { CatalogEntry } from '../../grader/lab/catalog.ts';
-import { isOnServers, isSimulated, type Lab, runnableOf } from '../../grader/lab/lab.ts';
+import { isOnServers, isSimulated, type Lab, runnableScenariosOf } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { baseFolderOf, workspaceOf } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
@@ -29,10 +29,10 @@ import { ProgressLine } from '../terminal/progress.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { labFolder, requireInstructorCopy } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
-import { filesIn } from '../workspace/workspace.ts';
+import { listFiles } from '../workspace/workspace.ts';
 
 /** A run on real servers takes seconds, and its seed only chooses among a few variants. */
-const SEEDS = { simulated: 200, onServers: 3 };
+const DEFAULT_SEED_COUNTS = { simulated: 200, onServers: 3 };
 
 export const command = defineCommand({
   summary: 'check whether a lab is ready for students, and say what is missing',
@@ -42,7 +42,7 @@ export const command = defineCommand({
       type: 'count',
       value: 'count',
       min: 1,
-      help: `seeds of each scenario for the solution (default: ${SEEDS.simulated}; on servers ${SEEDS.onServers})`,
+      help: `seeds of each scenario for the solution (default: ${DEFAULT_SEED_COUNTS.simulated}; on servers ${DEFAULT_SEED_COUNTS.onServers})`,
     },
     matrix: { type: 'flag', help: 'only show which scenario finds which planted bug' },
     update: { type: 'flag', help: 'rewrite the generated blocks of the handout' },
@@ -66,35 +66,39 @@ export const command = defineCommand({
     skipKilled: { type: 'flag', help: 'leave out the mutants that were killed last time' },
     recheck: { type: 'flag', help: 'also run the mutants that survivors.txt explains' },
   },
-  async run(ui, { lab: slug, seeds: seedsOption, matrix, update, mutate, soundness, ...mutation }) {
+  async run(
+    ui,
+    { lab: slug, seeds: seedsOption, matrix, update, mutate, soundness, ...mutationOptions },
+  ) {
     requireInstructorCopy('lab check');
     const entry = findLab(slug);
-    const [mode, other] = Object.entries({ soundness, mutate, matrix, update }).flatMap(
+    const [mode, conflictingMode] = Object.entries({ soundness, mutate, matrix, update }).flatMap(
       ([name, isGiven]) => (isGiven ? name : []),
     );
-    if (other !== undefined && mode !== 'matrix') {
-      const what = `--${mode} does not go with --${other}`;
-      throw new UsageError({ what, todo: 'run one after the other' });
+    if (conflictingMode !== undefined && mode !== 'matrix') {
+      const problem = `--${mode} does not go with --${conflictingMode}`;
+      throw new UsageError({ problem, advice: 'run one after the other' });
     }
     if (mutate) {
       // The parser of TypeScript is slow to load.
       const { checkMutation } = await import('./check-mutation.ts');
-      return checkMutation(ui, await entry.load(), mutation);
+      return checkMutation(ui, await entry.load(), mutationOptions);
     }
-    const { program, file, firstSeeds, skipKilled, recheck } = mutation;
+    const { program, file, firstSeeds, skipKilled, recheck } = mutationOptions;
     if (program?.length || file?.length || firstSeeds || skipKilled || recheck) {
-      const what = '--program, --file, --first-seeds, --skip-killed and --recheck choose mutants';
-      throw new UsageError({ what, todo: 'add --mutate' });
+      const problem =
+        '--program, --file, --first-seeds, --skip-killed and --recheck choose mutants';
+      throw new UsageError({ problem, advice: 'add --mutate' });
     }
     if (matrix && update) ui.err('--matrix leaves the handout as it is: run --update by itself');
     if (matrix) return printMatrix(ui, await entry.load(), await entry.mutants());
-    if (soundness) return printSoundness(ui, entry, seedsOption ?? SEEDS.simulated);
-    const types = await typeProblems(slug);
+    if (soundness) return printSoundness(ui, entry, seedsOption ?? DEFAULT_SEED_COUNTS.simulated);
+    const typeErrorLines = await findTypeErrors(slug);
     // Types are checked before the lab is loaded, because the compiler's errors are clearer than a
     // load error.
-    if (types !== undefined)
-      printRequirement(ui, { claim: 'the types are right', problems: types });
-    if (types !== undefined && types.length > 0) {
+    if (typeErrorLines !== undefined)
+      printRequirement(ui, { claim: 'the types are right', problems: typeErrorLines });
+    if (typeErrorLines !== undefined && typeErrorLines.length > 0) {
       ui.out('', 'Everything else is checked once this holds.');
       return 1;
     }
@@ -103,11 +107,13 @@ export const command = defineCommand({
       entry.mutants(),
       entry.variants(),
     ]);
-    const seeds = seedsOption ?? (isOnServers(lab) ? SEEDS.onServers : SEEDS.simulated);
-    const bugs = `${mutants.length} planted bug${mutants.length === 1 ? '' : 's'}`;
-    ui.err(`${lab.title}: ${bugs}, ${seeds} seeds of each scenario`);
+    const seeds =
+      seedsOption ??
+      (isOnServers(lab) ? DEFAULT_SEED_COUNTS.onServers : DEFAULT_SEED_COUNTS.simulated);
+    const bugCountText = `${mutants.length} planted bug${mutants.length === 1 ? '' : 's'}`;
+    ui.err(`${lab.title}: ${bugCountText}, ${seeds} seeds of each scenario`);
     const progress = new ProgressLine();
-    const checked = await checkLab({
+    const labRequirements = await checkLab({
       lab,
       mutants,
       variants,
@@ -118,24 +124,25 @@ export const command = defineCommand({
         printRequirement(ui, requirement);
       },
     });
-    const blocks = await checkGeneratedBlocks({ lab, mutants, update: update ?? false });
-    printRequirement(ui, blocks);
-    if (blocks.written.length > 0)
-      printNote(ui, `written into the handout: ${blocks.written.join(', ')}`);
-    const requirements = [...checked, blocks];
+    const blocksRequirement = await checkGeneratedBlocks({ lab, mutants, update: update ?? false });
+    printRequirement(ui, blocksRequirement);
+    if (blocksRequirement.rewrittenBlocks.length > 0)
+      printNote(ui, `written into the handout: ${blocksRequirement.rewrittenBlocks.join(', ')}`);
+    const requirements = [...labRequirements, blocksRequirement];
     const workspace = workspaceOf(slug);
-    // A lab of the course has a test for this, and an installed one lacks its `no-ops.ts`.
+    // Custom labs only: built-in labs have a test for this, and lack `no-ops.ts` when installed.
     if (workspace !== undefined && isSimulated(lab))
-      for (const sentence of await describeFreePoints(lab, workspace)) printNote(ui, sentence);
-    const cpuMs = await testCpuMs(lab);
+      for (const sentence of await findUnexpectedNoOpPasses(lab, workspace))
+        printNote(ui, sentence);
+    const cpuMs = await measureTestCpuMs(lab);
     if (cpuMs !== undefined)
       ui.out(`- one lab test takes ${(cpuMs / 1000).toFixed(1)} s of CPU here`);
     if (lab.clauses === undefined)
       ui.out('- the contract is only prose: declare clauses, so that each is proved to be checked');
-    if (types === undefined) {
+    if (typeErrorLines === undefined) {
       ui.out('- types are not checked without TypeScript: npm install --save-dev typescript');
     }
-    for (const leftover of exampleLeftovers(lab))
+    for (const leftover of findTemplatePlaceholders(lab))
       printNote(ui, `still as in the example: ${leftover}`);
     const failedCount = requirements.filter(({ problems }) => problems.length > 0).length;
     ui.out(
@@ -156,18 +163,18 @@ function printNote(ui: Ui, text: string): void {
 async function printSoundness(ui: Ui, entry: CatalogEntry, seeds: number): Promise<number> {
   const [lab, variants] = await Promise.all([entry.load(), entry.variants()]);
   if (!isSimulated(lab)) {
-    const what = `--soundness is for simulated labs, and ${lab.slug} is none`;
-    throw new UsageError({ what, todo: `lab check ${lab.slug} runs its variants` });
+    const problem = `--soundness is for simulated labs, and ${lab.slug} is none`;
+    throw new UsageError({ problem, advice: `lab check ${lab.slug} runs its variants` });
   }
-  const correct = [REFERENCE, ...variants];
-  const claim = `no correct program fails, of ${correct.length}`;
-  let problems = await variantsThatDoNotBuild(lab, correct);
+  const correctPrograms = [REFERENCE, ...variants];
+  const claim = `no correct program fails, of ${correctPrograms.length}`;
+  let problems = await checkVariantsBuild(lab, correctPrograms);
   if (problems.length === 0) {
     const progress = new ProgressLine();
     const { runs, falsePositives } = await checkSoundness({
       lab,
-      scenarios: runnableOf(lab),
-      programs: correct.map((program) => ({ program, seeds })),
+      scenarios: runnableScenariosOf(lab),
+      programs: correctPrograms.map((program) => ({ program, seeds })),
       onProgress: (counts) => progress.update({ type: 'seeds', ...counts }),
     });
     progress.clear();
@@ -188,33 +195,35 @@ function printRequirement(ui: Ui, { claim, problems }: Requirement): void {
 }
 
 /** The type errors in the lab and its solution; undefined if TypeScript is not installed. */
-async function typeProblems(slug: string): Promise<readonly string[] | undefined> {
+async function findTypeErrors(slug: string): Promise<readonly string[] | undefined> {
   const baseFolder = baseFolderOf(slug);
   const files = [labFolder(slug), join(baseFolder, 'solutions', slug)].flatMap((folder) =>
-    filesIn(baseFolder, relative(baseFolder, folder)).filter((name) =>
+    listFiles(baseFolder, relative(baseFolder, folder)).filter((name) =>
       /(?<!\.test)\.ts$/.test(name),
     ),
   );
   const lines = await typeErrors(baseFolder, files);
   // An import of another lab's submission, such as `../raft/raft.ts`, resolves only in grading.
-  const relevant = lines?.filter(
+  const relevantLines = lines?.filter(
     (line) => !/TS2307: Cannot find module '\.\.\/[a-z0-9-]+\//.test(line),
   );
-  return relevant?.map((line) => line.replace(/^(\S+)\((\d+),(\d+)\): error TS\d+/, '$1:$2:$3'));
+  return relevantLines?.map((line) =>
+    line.replace(/^(\S+)\((\d+),(\d+)\): error TS\d+/, '$1:$2:$3'),
+  );
 }
 
 /** Runs every mutant against every scenario. Returns 1 if some mutant survives all of them. */
 async function printMatrix(ui: Ui, lab: Lab, mutants: readonly Mutant[]): Promise<number> {
-  const killable = mutants.filter(({ equivalent }) => equivalent === undefined);
-  if (killable.length === 0) {
-    const what = `${lab.slug} has no planted bugs in this copy of the course`;
-    throw new UsageError({ what, todo: `write some into solutions/${lab.slug}/mutants.ts` });
+  const killableMutants = mutants.filter(({ equivalent }) => equivalent === undefined);
+  if (killableMutants.length === 0) {
+    const problem = `${lab.slug} has no planted bugs in this copy of the course`;
+    throw new UsageError({ problem, advice: `write some into solutions/${lab.slug}/mutants.ts` });
   }
   const scenarios = lab.parts.flatMap((part) => part.scenarios.map(({ id }) => id));
-  ui.err(`${lab.title}: ${killable.length} planted bugs × ${scenarios.length} scenarios`);
-  let done = 0;
+  ui.err(`${lab.title}: ${killableMutants.length} planted bugs × ${scenarios.length} scenarios`);
+  let doneCount = 0;
   const onRow = ({ name }: MatrixRow) =>
-    ui.err(`${`${++done}/${killable.length}`.padStart(9)}  ${name}`);
+    ui.err(`${`${++doneCount}/${killableMutants.length}`.padStart(9)}  ${name}`);
   const rows = await killMatrix({ lab, mutants, onRow });
   ui.out(...matrixLines(scenarios, rows), '', ...MATRIX_LEGEND);
   return rows.every(isKilled) ? 0 : 1;

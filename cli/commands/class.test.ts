@@ -18,27 +18,27 @@ import type { Ui } from '../terminal/ui.ts';
 import { command as batch } from './batch.ts';
 import { command as grade } from './grade.ts';
 
-let base: string;
-const printed: string[] = [];
+let tempFolder: string;
+const outputLines: string[] = [];
 const ui: Ui = {
-  out: (...lines) => void printed.push(...lines),
-  err: (...lines) => void printed.push(...lines),
+  out: (...lines) => void outputLines.push(...lines),
+  err: (...lines) => void outputLines.push(...lines),
   interactive: false,
   style: { colours: createColors(false), command: 'lab' },
   command: 'lab',
 };
 beforeEach(() => {
-  base = mkdtempSync(join(tmpdir(), 'class-'));
-  printed.length = 0;
+  tempFolder = mkdtempSync(join(tmpdir(), 'class-'));
+  outputLines.length = 0;
 });
 afterEach(() => {
-  rmSync(base, { recursive: true, force: true });
+  rmSync(tempFolder, { recursive: true, force: true });
   vi.unstubAllEnvs();
 });
 
 /** Writes a submission that does not build, so that grading it is instant. */
 function writeBrokenSubmission(name: string): string {
-  const folder = join(base, name);
+  const folder = join(tempFolder, name);
   cpSync(join(labFolder('kv-server'), 'skeleton'), folder, { recursive: true });
   writeFileSync(join(folder, 'server.ts'), 'export {');
   return folder;
@@ -46,18 +46,18 @@ function writeBrokenSubmission(name: string): string {
 
 describe('lab batch', () => {
   async function runBatch(roster: string, options: Partial<Parameters<typeof batch.run>[1]> = {}) {
-    writeFileSync(join(base, 'roster.csv'), roster);
-    const late = { graceHours: 0, percentPerDay: 10, percentMax: 50 };
-    const out = join(base, 'grades');
+    writeFileSync(join(tempFolder, 'roster.csv'), roster);
+    const latePolicy = { graceHours: 0, percentPerDay: 10, percentMax: 50 };
+    const out = join(tempFolder, 'grades');
     const code = await batch.run(ui, {
-      roster: join(base, 'roster.csv'),
+      roster: join(tempFolder, 'roster.csv'),
       out,
-      ...late,
+      ...latePolicy,
       ...options,
     });
     return {
       code,
-      text: printed.join('\n'),
+      text: outputLines.join('\n'),
       grades: readFileSync(join(out, 'grades.csv'), 'utf8'),
     };
   }
@@ -65,9 +65,9 @@ describe('lab batch', () => {
   test('summarizes the roster first, and exits with 0 if everybody is graded or absent', async () => {
     writeFileSync(join(writeBrokenSubmission('ada'), 'My notes – final.docx'), '');
     const roster = 'Student;Submitted At\nada;02.12.2026 00:30\nbob;\n';
-    const late = { due: '2026-12-01 23:59', timezone: 'Europe/Berlin' };
-    const { code, text, grades } = await runBatch(roster, { lab: 'kv-server', ...late });
-    expect(printed.slice(0, 8)).toMatchInlineSnapshot(`
+    const latePolicy = { due: '2026-12-01 23:59', timezone: 'Europe/Berlin' };
+    const { code, text, grades } = await runBatch(roster, { lab: 'kv-server', ...latePolicy });
+    expect(outputLines.slice(0, 8)).toMatchInlineSnapshot(`
       [
         "Roster     roster.csv: separated by semicolons, in UTF-8",
         "Students   2, called by "Student"",
@@ -88,8 +88,8 @@ describe('lab batch', () => {
   });
 
   test('exits with 2 if the lab of a submission is ambiguous, and suggests --lab', async () => {
-    mkdirSync(join(base, 'ada'));
-    writeFileSync(join(base, 'ada', 'server.ts'), 'export {');
+    mkdirSync(join(tempFolder, 'ada'));
+    writeFileSync(join(tempFolder, 'ada', 'server.ts'), 'export {');
     const { code, text } = await runBatch('student\nada\n');
     expect(text).toMatch(/could belong to several labs:\s+kv-server, kv-raft/);
     expect(text).toContain('--lab');
@@ -105,7 +105,7 @@ describe('lab batch', () => {
 
   test('refuses a class without a single folder, before anything is written', async () => {
     await expect(runBatch('student\nada\n')).rejects.toThrow(/no student of .* has a folder/);
-    expect(existsSync(join(base, 'grades'))).toBe(false);
+    expect(existsSync(join(tempFolder, 'grades'))).toBe(false);
   });
 
   test.each([
@@ -118,14 +118,14 @@ describe('lab batch', () => {
   ])('refuses %j before anything is graded', async (options, message) => {
     writeBrokenSubmission('ada');
     await expect(runBatch('student,Lab 1\nada,\n', options)).rejects.toThrow(message);
-    expect(existsSync(join(base, 'grades'))).toBe(false);
+    expect(existsSync(join(tempFolder, 'grades'))).toBe(false);
   });
 
   test('does not write the marks over the roster', async () => {
     writeBrokenSubmission('ada');
-    const roster = join(base, 'gradebook.csv');
+    const roster = join(tempFolder, 'gradebook.csv');
     writeFileSync(roster, 'student\nada\n');
-    await expect(runBatch('', { roster, out: base })).rejects.toThrow('would be replaced');
+    await expect(runBatch('', { roster, out: tempFolder })).rejects.toThrow('would be replaced');
   });
 
   test('suggests the nearest name for an unknown time zone', async () => {
@@ -141,7 +141,7 @@ describe('lab grade --report', () => {
       lab: 'kv-server',
       ...options,
     });
-  const pathOf = (name: string) => join(base, name);
+  const pathOf = (name: string) => join(tempFolder, name);
 
   test('a report that cannot be written does not prevent the others', async () => {
     writeFileSync(pathOf('file'), '');
@@ -157,7 +157,7 @@ describe('lab grade --report', () => {
 
   test('the heading of each submission names its folder', async () => {
     await runGrade({ path: ['ada', 'bob'].map(writeBrokenSubmission) });
-    expect(printed.filter((line) => line.startsWith('=='))).toEqual([
+    expect(outputLines.filter((line) => line.startsWith('=='))).toEqual([
       expect.stringMatching(/\/ada\)$/),
       expect.stringMatching(/\/bob\)$/),
     ]);
@@ -206,8 +206,8 @@ describe('lab grade --report', () => {
 
   test('the first push of a student says how to begin', async () => {
     for (const name of ['labs', 'grader']) mkdirSync(pathOf(name));
-    expect(await grade.run(ui, { path: [base] })).toBe(2);
-    expect(printed).toEqual([
+    expect(await grade.run(ui, { path: [tempFolder] })).toBe(2);
+    expect(outputLines).toEqual([
       '✗ there is nothing to grade',
       '  no lab is begun yet',
       '      Begin with "npx lab start payments", and commit the folder work/.',
@@ -225,7 +225,7 @@ describe('lab grade --report', () => {
     const file = join(writeBrokenSubmission('ada'), 'main.ts');
     writeFileSync(file, readFileSync(file, 'utf8').replaceAll('\n', '\r\n'));
     await grade.run(ui, { path: [pathOf('ada')], lab: 'kv-server' });
-    expect(printed.join('\n')).not.toContain('Changes in main.ts');
+    expect(outputLines.join('\n')).not.toContain('Changes in main.ts');
   });
 
   test('a path that does not exist is the mistake of the caller', async () => {

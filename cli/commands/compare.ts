@@ -14,9 +14,10 @@ export const command = defineCommand({
   },
   async run(ui, { before, after }) {
     const changes = compareResults(loadResults(before), loadResults(after));
-    const points = (value: number | undefined) => (value === undefined ? 'none' : String(value));
+    const formatPoints = (value: number | undefined) =>
+      value === undefined ? 'none' : String(value);
     for (const { student, lab, before, after, scenarios } of changes) {
-      ui.out(`${student}  ${lab}  ${points(before)} → ${points(after)}`);
+      ui.out(`${student}  ${lab}  ${formatPoints(before)} → ${formatPoints(after)}`);
       ui.out(...scenarios.map((change) => `    ${change}`));
     }
     if (changes.length === 0) ui.out('No difference.');

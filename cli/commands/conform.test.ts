@@ -11,7 +11,7 @@ import { main } from '../main.ts';
 /** Line numbers change whenever the solution is edited. The output quotes each line anyway. */
 const withoutLineNumbers = (text: string) => text.replaceAll(/(raft\.ts):[\d:]+/g, '$1');
 
-async function conform(args: string) {
+async function runConform(args: string) {
   const texts: unknown[] = [];
   const capture = (text: unknown) => texts.push(text) > 0;
   const stdoutSpy = vi.spyOn(process.stdout, 'write').mockImplementation(capture);
@@ -21,7 +21,7 @@ async function conform(args: string) {
 }
 
 test('the handout shows a request that is not allowed, with the line that sent it', async () => {
-  const { code, text } = await conform('raft A5 --seed 1 --mutant half-is-a-majority');
+  const { code, text } = await runConform('raft A5 --seed 1 --mutant half-is-a-majority');
   expect([code, text]).toEqual([1, expect.stringContaining('Sent at')]);
   const handout = withoutLineNumbers(
     readFileSync(join(labFolder('tla-raft'), 'README.md'), 'utf8'),
@@ -39,7 +39,7 @@ test.each([
   ['raft B1 --mutant proposal-index-one-less', 1],
   ['clocks', 2],
 ])('lab conform %s', async (args, expectedCode) => {
-  const { code, text } = await conform(`${args} --seed 1`);
+  const { code, text } = await runConform(`${args} --seed 1`);
   expect(code).toBe(expectedCode);
   expect(`\n${text}`).toMatchSnapshot();
 });

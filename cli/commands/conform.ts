@@ -12,7 +12,7 @@ import { openLoaded } from '../../grader/runners/simulation/open.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
 import { type ChosenRun, chooseRun, RUN_OPTIONS } from '../runs/choose-run.ts';
-import { checkConformance, deviationLines, formatLabelledLines } from '../runs/conformance.ts';
+import { checkConformance, formatDeviation, formatLabelledLines } from '../runs/conformance.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findLab } from '../workspace/select.ts';
@@ -27,16 +27,17 @@ export const command = defineCommand({
     which: { type: 'zeroOrMore', help: 'parts, scenarios or hunts: A B4 H1 (default: all parts)' },
   },
   options: RUN_OPTIONS,
-  async run(ui, { lab: slug, which, ...choice }) {
+  async run(ui, { lab: slug, which: selectors, ...choice }) {
     const specification = await specificationOf(slug);
     const lab = await findLab(slug).load();
-    const scenariosNamed = (id: string): readonly { id: string }[] =>
+    const scenariosMatching = (id: string): readonly { id: string }[] =>
       lab.parts.find((part) => part.id === id.toUpperCase())?.scenarios ?? [{ id }];
-    const selected = which.length === 0 ? scenariosOf(lab) : which.flatMap(scenariosNamed);
-    return conform(
+    const selectedScenarios =
+      selectors.length === 0 ? scenariosOf(lab) : selectors.flatMap(scenariosMatching);
+    return checkRuns(
       ui,
       specification,
-      await Promise.all(selected.map(({ id }) => chooseRun(slug, id, choice))),
+      await Promise.all(selectedScenarios.map(({ id }) => chooseRun(slug, id, choice))),
     );
   },
 });
@@ -46,17 +47,17 @@ async function specificationOf(slug: string): Promise<Conformance> {
   const specification = entry && (await conformanceOf(entry));
   if (specification === undefined) {
     const entries = [...syllabus, ...outages];
-    const all = await Promise.all(entries.map(conformanceOf));
+    const specifications = await Promise.all(entries.map(conformanceOf));
     const allowed = entries
-      .filter((_, i) => all[i] !== undefined)
+      .filter((_, i) => specifications[i] !== undefined)
       .map((candidate) => candidate.slug);
-    const what = `there is no specification for runs of ${JSON.stringify(slug)}`;
-    const todo = allowed[0] === undefined ? 'lab list' : `lab conform ${allowed[0]}`;
-    throw new UsageError({ what, allowed, todo });
+    const problem = `there is no specification for runs of ${JSON.stringify(slug)}`;
+    const advice = allowed[0] === undefined ? 'lab list' : `lab conform ${allowed[0]}`;
+    throw new UsageError({ problem, allowed, advice });
   }
   if (course.some((candidate) => candidate.slug === specification.lab)) return specification;
-  const what = `the specification is in the lab ${specification.lab}, which this copy of the course lacks`;
-  throw new UsageError({ what, todo: 'ask your instructor for a copy with that lab' });
+  const problem = `the specification is in the lab ${specification.lab}, which this copy of the course lacks`;
+  throw new UsageError({ problem, advice: 'ask your instructor for a copy with that lab' });
 }
 
 async function conformanceOf({ load }: CatalogEntry): Promise<Conformance | undefined> {
@@ -65,7 +66,7 @@ async function conformanceOf({ load }: CatalogEntry): Promise<Conformance | unde
 }
 
 /** Checks the runs of one submission up to the first deviation. Returns the exit code. */
-async function conform(
+async function checkRuns(
   ui: Ui,
   specification: Conformance,
   runs: readonly ChosenRun[],
@@ -95,7 +96,7 @@ async function conform(
         const replayCommand = `${commandName} ${replay} --from ${Math.max(0, untilMs - REPLAY_LEAD_MS)} --until ${untilMs}`;
         ui.out(
           `${colours.red('✗')} ${summary}, and the next is not`,
-          ...deviationLines(deviation, submission.loaded),
+          ...formatDeviation(deviation, submission.loaded),
           ...formatLabelledLines('Replay', [colours.cyan(replayCommand)]),
         );
         return 1;

@@ -12,11 +12,11 @@ import { detailLines, failureLines, resultLines } from '../../grader/report/term
 import type { ScenarioResult } from '../../grader/results/report.ts';
 import { formatHours, wrap } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
-import { laneLines } from '../runs/lanes.ts';
+import { drawLaneDiagram } from '../runs/lanes.ts';
 import { pageFile, writePage } from '../runs/page.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { nextStepLines } from '../workspace/next-step.ts';
+import { formatNextSteps } from '../workspace/next-step.ts';
 import { requireSolution } from '../workspace/root.ts';
 import { findLab, referencesOf, requireSimulation } from '../workspace/select.ts';
 import { displayPath } from '../workspace/workspace.ts';
@@ -44,38 +44,44 @@ export const command = defineCommand({
       });
       return report.parts[0]?.scenarios[0];
     };
-    const [broken, fixed] = await Promise.all([gradeScenario(mutant.edit), gradeScenario([])]);
-    if (broken?.firstBad === undefined || fixed?.verdict !== 'passed') {
+    const [mutantResult, referenceResult] = await Promise.all([
+      gradeScenario(mutant.edit),
+      gradeScenario([]),
+    ]);
+    if (mutantResult?.firstBad === undefined || referenceResult?.verdict !== 'passed') {
       ui.out(
         `${mutant.killedBy} does not tell ${mutant.name} from the solution: a fault in the grader.`,
       );
       return 3;
     }
-    const run = {
+    const replayOptions = {
       ...reference,
-      scenario: broken.id,
-      seed: broken.firstBad.seed,
-      plan: broken.shrunk?.plan,
+      scenario: mutantResult.id,
+      seed: mutantResult.firstBad.seed,
+      plan: mutantResult.shrunk?.plan,
     };
-    const brokenRun = await replay({ ...run, edits: mutant.edit });
-    await showBug(ui, { lab, mutant, result: broken, run: brokenRun });
-    showFix(ui, { lab, result: fixed, run: await replay(run), brokenRun });
-    const why = `write it yourself (${formatHours(lab.hours)})`;
-    ui.out('', ...nextStepLines([{ args: `start ${slug}`, why }], ui));
+    const mutantRun = await replay({ ...replayOptions, edits: mutant.edit });
+    await showBug(ui, { lab, mutant, result: mutantResult, run: mutantRun });
+    showFix(ui, { lab, result: referenceResult, run: await replay(replayOptions), mutantRun });
+    const description = `write it yourself (${formatHours(lab.hours)})`;
+    ui.out('', ...formatNextSteps([{ args: `start ${slug}`, description }], ui));
     // A replay must be exactly the run that the grading found.
-    return brokenRun.result.traceHash === (broken.shrunk ?? broken.firstBad).traceHash ? 0 : 3;
+    return mutantRun.result.traceHash === (mutantResult.shrunk ?? mutantResult.firstBad).traceHash
+      ? 0
+      : 3;
   },
 });
 
 /** The demo of a lab is the mutant that its handout shows. */
 async function loadDemo(slug: string): Promise<{ lab: SimulatedLab; mutant: Mutant }> {
   const entry = findLab(slug);
-  const noDemo = () => new UsageError({ what: `${slug} has no demo`, todo: `lab start ${slug}` });
-  const lab = requireSimulation(await entry.load(), noDemo);
+  const noDemoError = () =>
+    new UsageError({ problem: `${slug} has no demo`, advice: `lab start ${slug}` });
+  const lab = requireSimulation(await entry.load(), noDemoError);
   requireSolution(slug);
   const mutants = await entry.mutants();
   const mutant = mutants.find(({ shown }) => shown) ?? mutants.find(({ killedBy }) => killedBy);
-  if (mutant === undefined) throw noDemo();
+  if (mutant === undefined) throw noDemoError();
   return { lab, mutant };
 }
 
@@ -111,9 +117,9 @@ async function showBug(ui: Ui, { lab, mutant, result, run }: DemoRun & { mutant:
   ui.out(...detailLines('As a page', displayPath(file), style));
 }
 
-function showFix(ui: Ui, { result, run, brokenRun }: DemoRun & { brokenRun: Replay }): void {
+function showFix(ui: Ui, { result, run, mutantRun }: DemoRun & { mutantRun: Replay }): void {
   // The passing run continues, so cut its diagram where the previously failing call returns.
-  const { virtualMs } = brokenRun.result;
+  const { virtualMs } = mutantRun.result;
   const end = run.trace.findIndex(({ kind, atMs }) => kind === 'return' && atMs >= virtualMs);
   const diagram = diagramOf({ ...run, trace: run.trace.slice(0, end + 1) });
   const heading = ui.style.colours.bold('The same faults, with the reference solution');
@@ -128,6 +134,6 @@ function showFix(ui: Ui, { result, run, brokenRun }: DemoRun & { brokenRun: Repl
 function diagramOf({ trace }: Replay): string[] {
   const events = trace.filter(({ kind }) => !['boot', 'note', 'fault'].includes(kind));
   const nodes = [...new Set(events.flatMap(({ node }) => node ?? []))];
-  const lines = laneLines(events, nodes);
+  const lines = drawLaneDiagram(events, nodes);
   return nodes.length > 0 && lines.length <= DRAWN_EVENTS_MAX ? lines : [];
 }

@@ -10,12 +10,12 @@ import { readText } from '../../grader/os/files.ts';
 import { isGraderFixture } from '../../grader/os/paths.ts';
 import { isSource } from '../../grader/submission/collect.ts';
 import { defineCommand } from '../command.ts';
-import { YES } from '../options.ts';
+import { YES_OPTION } from '../options.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { confirm, type Ui } from '../terminal/ui.ts';
 import { requireSolution, skeletonFolder } from '../workspace/root.ts';
 import { resolveLab } from '../workspace/select.ts';
-import { filesIn, findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
+import { findWorkspace, listFiles, requireWorkFolder } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'show what you changed, or how the solution differs',
@@ -23,40 +23,48 @@ export const command = defineCommand({
   options: {
     skeleton: { type: 'flag', help: 'compare the skeleton with your work (default)' },
     solution: { type: 'flag', help: 'compare your work with the solution: a spoiler' },
-    yes: YES,
+    yes: YES_OPTION,
   },
   async run(ui, { lab: slug, skeleton, solution, yes }) {
     const root = findWorkspace();
     const lab = await resolveLab(root, slug).load();
-    const work = requireWorkFolder(root, lab);
+    const workFolder = requireWorkFolder(root, lab);
     if (skeleton && solution) {
       throw new UsageError({
-        what: '--skeleton and --solution exclude each other',
-        todo: 'use one',
+        problem: '--skeleton and --solution exclude each other',
+        advice: 'use one',
       });
     }
     if (solution && !yes) {
       if (!ui.interactive) {
-        const what = 'the solution spoils the lab, and there is nobody to confirm it';
-        throw new UsageError({ what, todo: `lab diff ${lab.slug} --solution --yes` });
+        const problem = 'the solution spoils the lab, and there is nobody to confirm it';
+        throw new UsageError({ problem, advice: `lab diff ${lab.slug} --solution --yes` });
       }
       if (!(await confirm('The solution spoils the lab. Show it?'))) return 0;
     }
-    const language = languageOf(lab, work);
-    const given = language === 'go' ? [...givenGoFiles(lab.slug).keys()] : lab.given;
-    const [before, after, names] = solution
-      ? [work, requireSolution(lab.slug, language), ['yours', 'solution']]
-      : [skeletonFolder(lab.slug, language), work, ['skeleton', 'yours']];
-    const compared = filesIn(after).filter((name) => !(solution && isGraderFixture(name)));
-    const files = new Set([...filesIn(before), ...compared]);
+    const language = languageOf(lab, workFolder);
+    const givenFiles = language === 'go' ? [...givenGoFiles(lab.slug).keys()] : lab.given;
+    const [oldFolder, newFolder, labels] = solution
+      ? [workFolder, requireSolution(lab.slug, language), ['yours', 'solution']]
+      : [skeletonFolder(lab.slug, language), workFolder, ['skeleton', 'yours']];
+    const newFiles = listFiles(newFolder).filter((name) => !(solution && isGraderFixture(name)));
+    const files = new Set([...listFiles(oldFolder), ...newFiles]);
     const { createTwoFilesPatch } = await import('diff');
-    let count = 0;
+    let changedCount = 0;
     for (const name of [...files].sort()) {
-      if (!isSource(name) || given.includes(name)) continue;
-      const [a, b] = [readOrEmpty(join(before, name)), readOrEmpty(join(after, name))];
-      if (a === b) continue;
-      count++;
-      const patch = createTwoFilesPatch(`${names[0]}/${name}`, `${names[1]}/${name}`, a, b);
+      if (!isSource(name) || givenFiles.includes(name)) continue;
+      const [oldText, newText] = [
+        readOrEmpty(join(oldFolder, name)),
+        readOrEmpty(join(newFolder, name)),
+      ];
+      if (oldText === newText) continue;
+      changedCount++;
+      const patch = createTwoFilesPatch(
+        `${labels[0]}/${name}`,
+        `${labels[1]}/${name}`,
+        oldText,
+        newText,
+      );
       ui.out(
         ...patch
           .trimEnd()
@@ -65,7 +73,7 @@ export const command = defineCommand({
           .map((line) => colourLine(line, ui)),
       );
     }
-    if (count === 0) ui.out('No differences.');
+    if (changedCount === 0) ui.out('No differences.');
     return 0;
   },
 });

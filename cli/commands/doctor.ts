@@ -78,9 +78,9 @@ const CHECKS: readonly Check[] = [
       const root = findWorkspace();
       const folder = join(root, '.lab');
       makeFolders(folder);
-      const probe = join(folder, `probe.${process.pid}`);
-      writeFileSync(probe, 'probe');
-      rmSync(probe);
+      const probeFile = join(folder, `probe.${process.pid}`);
+      writeFileSync(probeFile, 'probe');
+      rmSync(probeFile);
       return `${root} is writable`;
     },
   ],
@@ -104,9 +104,9 @@ export const command = defineCommand({
       help: 'print a script for root that installs their servers on Debian or Ubuntu (default: of the labs in work/)',
     },
   },
-  async run(ui, { labs: words, installScript: wantsScript }) {
+  async run(ui, { labs: labArgs, installScript: wantsScript }) {
     const requestedLabs = await Promise.all(
-      words.flatMap(splitList).map((slug) => findLab(slug).load()),
+      labArgs.flatMap(splitList).map((slug) => findLab(slug).load()),
     );
     if (wantsScript)
       return printInstallScript(
@@ -204,11 +204,13 @@ async function checkSystem(ui: Ui, name: SystemName): Promise<string[]> {
   const { green, yellow, bold } = ui.style.colours;
   const system = await loadSystem(name);
   const lines = [bold(system.title)];
-  const working = new Set<string>();
-  for (const [kind, open] of Object.entries(system.backends)) {
+  const workingBackends = new Set<string>();
+  for (const [kind, openBackend] of Object.entries(system.backends)) {
     try {
-      lines.push(...formatCheck(green('✓'), kind, await smokeTestCluster(name, await open())));
-      working.add(kind);
+      lines.push(
+        ...formatCheck(green('✓'), kind, await smokeTestCluster(name, await openBackend())),
+      );
+      workingBackends.add(kind);
     } catch (error) {
       lines.push(...formatCheck(yellow('-'), kind, (error as Error).message));
     }
@@ -216,7 +218,7 @@ async function checkSystem(ui: Ui, name: SystemName): Promise<string[]> {
   const labs = await Promise.all(course.map(({ load }) => load()));
   for (const lab of labs.filter(isOnServers).filter(({ on }) => on === name)) {
     const readiness = await readinessOf(lab);
-    const isRunnable = readiness.type === 'ready' && working.has(readiness.backend.kind);
+    const isRunnable = readiness.type === 'ready' && workingBackends.has(readiness.backend.kind);
     const text = isRunnable ? `on ${readiness.backend.kind}` : describeNotReady(readiness);
     lines.push(...formatCheck(isRunnable ? green('✓') : yellow('-'), lab.slug, text));
   }

@@ -11,7 +11,7 @@ import { findCluster } from '../servers/daemons.ts';
 
 const OPTIONS = { tags: ['long'], timeout: 180_000 };
 
-async function startCluster(...words: string[]) {
+async function startCluster(...upArgs: string[]) {
   const cwd = mkdtempSync(join(tmpdir(), 'faultlab-down-'));
   writeFileSync(join(cwd, 'package.json'), '{"name": "faultlab"}');
   const env = { FAULTLAB_BACKEND: 'local' };
@@ -21,14 +21,14 @@ async function startCluster(...words: string[]) {
     await lab('down');
     rmSync(cwd, { recursive: true });
   });
-  await lab('up', ...words);
+  await lab('up', ...upArgs);
   const { pid, socket } = findCluster(cwd);
   const folder = dirname(socket);
   async function expectDownCleansUp() {
     expect((await lab('down')).stdout).toContain('nothing is left of it');
     expect(existsSync(folder)).toBe(false);
-    const isLeftover = (each: { cwd: string; command: string }) =>
-      each.cwd.startsWith(folder) || each.command.includes(folder);
+    const isLeftover = (processInfo: { cwd: string; command: string }) =>
+      processInfo.cwd.startsWith(folder) || processInfo.command.includes(folder);
     expect(listProcesses().filter(isLeftover)).toEqual([]);
   }
   return { lab, pid, expectDownCleansUp };

@@ -15,27 +15,27 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { LONG, lab as runLab } from '../../tests/e2e/shell.ts';
 
-let base: string;
+let tempFolder: string;
 beforeEach(() => {
-  base = realpathSync(mkdtempSync(join(tmpdir(), 'downloads-')));
+  tempFolder = realpathSync(mkdtempSync(join(tmpdir(), 'downloads-')));
 });
-afterEach(() => rmSync(base, { recursive: true, force: true }));
+afterEach(() => rmSync(tempFolder, { recursive: true, force: true }));
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
-function write(files: Files): void {
+function writeFiles(files: Files): void {
   for (const [name, contents] of Object.entries(files)) {
-    mkdirSync(dirname(join(base, name)), { recursive: true });
-    writeFileSync(join(base, name), contents);
+    mkdirSync(dirname(join(tempFolder, name)), { recursive: true });
+    writeFileSync(join(tempFolder, name), contents);
   }
 }
-const read = (name: string) => readFileSync(join(base, name), 'utf8');
+const readFile = (name: string) => readFileSync(join(tempFolder, name), 'utf8');
 const zipOf = (files: Files) =>
   zipSync(
     Object.fromEntries(Object.entries(files).map(([name, text]) => [name, Buffer.from(text)])),
   );
 
-const filesOf =
+const solutionFilesOf =
   (...stems: string[]) =>
   (nameOf: (stem: string) => string): Files =>
     Object.fromEntries(
@@ -45,19 +45,19 @@ const filesOf =
       ]),
     );
 /** Earns 100 points. */
-const completeSolution = filesOf('server', 'client', 'lock', 'lease', 'storage');
+const completeSolution = solutionFilesOf('server', 'client', 'lock', 'lease', 'storage');
 /** Earns 40 points, with the other files from the skeleton. */
-const partialSolution = filesOf('server', 'client');
+const partialSolution = solutionFilesOf('server', 'client');
 
-const lab = (args: string, exitCode = 0) => runLab(args, { cwd: base, exitCode });
-const batch = (args = '', exitCode = 0) =>
-  lab(`batch roster.csv --lab kv-server --seeds 1 ${args}`.trim(), exitCode);
+const runInFolder = (args: string, exitCode = 0) => runLab(args, { cwd: tempFolder, exitCode });
+const runBatch = (args = '', exitCode = 0) =>
+  runInFolder(`batch roster.csv --lab kv-server --seeds 1 ${args}`.trim(), exitCode);
 
 describe('lab batch', LONG, () => {
   test('Canvas: zip files, loose files, a second upload, a late one and a wrong one', async () => {
     const header = 'Student,ID,SIS User ID,SIS Login ID,Section,kv-server (4711)';
     const rows = [1, 2, 3, 4].map((n) => `"No ${n}, Al",10${n},700${n},s${n},CS 1,`);
-    write({
+    writeFiles({
       'roster.csv': [header, '    Points Possible,,,,,10.00', ...rows, '']
         .join('\n')
         .replaceAll(/\n/g, ',x\n'),
@@ -71,13 +71,13 @@ describe('lab batch', LONG, () => {
         'gone_999_9004_server.ts': '',
       }),
     });
-    const output = await batch();
+    const output = await runBatch();
     const marks = ['10', '4', '0', ''].map((mark, i) => rows[i] + mark);
-    expect(read('grades/gradebook.csv')).toBe(
+    expect(readFile('grades/gradebook.csv')).toBe(
       [header, '    Points Possible,,,,,10', ...marks, ''].join('\n'),
     );
     expect(
-      output.slice(output.indexOf('3 submissions')).replaceAll(base, ''),
+      output.slice(output.indexOf('3 submissions')).replaceAll(tempFolder, ''),
     ).toMatchInlineSnapshot(`
       "3 submissions of 4 students graded; grades: grades/grades.csv
       1 with a note on which files were graded:
@@ -96,13 +96,13 @@ describe('lab batch', LONG, () => {
                  kv-server: marks for 3 of 4 in the column "kv-server (4711)", scaled
                  from 100 points to 10"
     `);
-    expect(read('grades/students/s2/kv-server.html')).toContain('In the gradebook: 4/10.');
-    expect(read('grades/students/s3/kv-server.html')).toContain(
+    expect(readFile('grades/students/s2/kv-server.html')).toContain('In the gradebook: 4/10.');
+    expect(readFile('grades/students/s3/kv-server.html')).toContain(
       'has no server.ts: it has essay.pdf',
     );
 
-    const [command = ''] = /replay kv-server .*/.exec(read('grades/index.html')) ?? [];
-    expect(await lab(command.replace('</pre>', ''), 1)).toContain('Broken rule');
+    const [command = ''] = /replay kv-server .*/.exec(readFile('grades/index.html')) ?? [];
+    expect(await runInFolder(command.replace('</pre>', ''), 1)).toContain('Broken rule');
   });
 
   test('Moodle: a folder with a zip file in it, two days late', async () => {
@@ -112,21 +112,21 @@ describe('lab batch', LONG, () => {
 Participant 7,Al One,a@x.example,${grade},100.00,"Thursday, 3 December 2026, 9:00 AM",-
 Participant 8,Bo Two,b@x.example,,100.00,-,-
 `;
-    write({
+    writeFiles({
       'roster.csv': worksheet(''),
       'elsewhere/DS-Lab.zip': zipOf({
         'Al One_7_assignsubmission_file/lab.zip': zipOf(partialSolution((stem) => `${stem}.ts`)),
         'Al One_7_assignsubmission_onlinetext/onlinetext.html': '',
       }),
     });
-    const output = await batch(
+    const output = await runBatch(
       '--submissions elsewhere/DS-Lab.zip --due 2026-12-01T23:59 --timezone UTC',
     );
-    expect(read('grades/gradebook.csv')).toBe(worksheet('32'));
+    expect(readFile('grades/gradebook.csv')).toBe(worksheet('32'));
     for (const text of [
       output,
-      read('grades/index.html'),
-      read('grades/students/a@x.example/kv-server.html'),
+      readFile('grades/index.html'),
+      readFile('grades/students/a@x.example/kv-server.html'),
     ]) {
       expect(text).toContain('32/100');
     }
@@ -137,52 +137,52 @@ Participant 8,Bo Two,b@x.example,,100.00,-,-
       `Name,SID,Email,Total Score,Max Points\nAl,1,a@x.example,${score},100.0\nBo,2,b@x.example,${score},100.0\n`;
     const metadata =
       "submission_9:\n  :submitters:\n  - :sid: '1'\n  - :sid: '2'\n  :created_at: 2026-12-02 10:00:00.000000000 Z\n";
-    write({
+    writeFiles({
       'roster.csv': scores('0.0'),
       'submissions.zip': zipOf({
         'assignment_5_export/submission_metadata.yml': metadata,
         ...partialSolution((stem) => `assignment_5_export/submission_9/${stem}.ts`),
       }),
     });
-    for (const shard of [1, 2]) await batch(`--shard ${shard}/2 --out part${shard}`);
-    expect(existsSync(join(base, 'part1', 'gradebook.csv'))).toBe(false);
-    rmSync(join(base, 'submissions.zip'));
-    await lab('merge part1 part2 --roster roster.csv --due 2026-12-01T23:59Z');
-    expect(read('grades/gradebook.csv')).toBe(scores('36'));
-    expect(existsSync(join(base, 'grades/graded-files/kv-server/Bo/kv-server/server.ts'))).toBe(
-      true,
-    );
+    for (const shard of [1, 2]) await runBatch(`--shard ${shard}/2 --out part${shard}`);
+    expect(existsSync(join(tempFolder, 'part1', 'gradebook.csv'))).toBe(false);
+    rmSync(join(tempFolder, 'submissions.zip'));
+    await runInFolder('merge part1 part2 --roster roster.csv --due 2026-12-01T23:59Z');
+    expect(readFile('grades/gradebook.csv')).toBe(scores('36'));
+    expect(
+      existsSync(join(tempFolder, 'grades/graded-files/kv-server/Bo/kv-server/server.ts')),
+    ).toBe(true);
   });
 
   test('GitHub Classroom: two labs in one repository, and one that is not begun', async () => {
-    write({
+    writeFiles({
       'roster.csv': 'identifier,github_username,github_id,name\ns1,ann,1,\ns2,mary-ann,2,\n',
       ...partialSolution((stem) => `lab-1-submissions/lab-1-ann/work/kv-server/${stem}.ts`),
       'lab-1-submissions/lab-1-ann/work/raft/raft.ts': 'export {',
       'lab-1-submissions/lab-1-mary-ann/package.json': '{ "name": "faultlab" }',
     });
-    expect(await lab('batch roster.csv --seeds 1')).toContain('3/3');
-    expect(read('grades/gradebook.csv')).toBe(
+    expect(await runInFolder('batch roster.csv --seeds 1')).toContain('3/3');
+    expect(readFile('grades/gradebook.csv')).toBe(
       'identifier,github_username,github_id,name,kv-server,raft\ns1,ann,1,,40,0\ns2,mary-ann,2,,,\n',
     );
   });
 
   test('a result is not reused with another reference', async () => {
-    write({ 'roster.csv': 'student\nann\n', 'ann/kv-raft/server.ts': 'export {' });
-    expect(await lab('batch roster.csv --lab kv-raft')).toContain('which is missing');
-    expect(await lab('batch roster.csv --lab kv-raft --with-reference raft')).toContain(
+    writeFiles({ 'roster.csv': 'student\nann\n', 'ann/kv-raft/server.ts': 'export {' });
+    expect(await runInFolder('batch roster.csv --lab kv-raft')).toContain('which is missing');
+    expect(await runInFolder('batch roster.csv --lab kv-raft --with-reference raft')).toContain(
       'server.ts:1',
     );
   });
 
   test('when nobody is found, it says what is there', async () => {
-    write({
+    writeFiles({
       'roster.csv': 'student\nann\n',
       'week1/bob/a.ts': '',
       'week1/cy/a.ts': '',
       'cut.zip': 'PK',
     });
-    const output = await batch('', 2);
+    const output = await runBatch('', 2);
     expect(output.slice(output.indexOf('lab:'))).toMatchInlineSnapshot(`
       "lab: no student of "roster.csv" has a folder or a file
         looked for: ann, and their other names and ids in the roster

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { createColors } from 'picocolors';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { grade } from '../../grader/grading/grade.ts';
-import { explain as questionsFor } from '../../grader/grading/replay.ts';
+import { generateQuestions as questionsFor } from '../../grader/grading/replay.ts';
 import type { Question } from '../../grader/questions/question.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
@@ -50,13 +50,13 @@ afterAll(() => {
   rmSync(root, { recursive: true });
 });
 
-async function run(
+async function runExplain(
   options: Parameters<typeof explain.run>[1],
   command = explain.run,
 ): Promise<string> {
   const lines: string[] = [];
   const ui: Ui = {
-    out: (...more) => void lines.push(...more),
+    out: (...newLines) => void lines.push(...newLines),
     err: () => {},
     interactive: false,
     style: { colours: createColors(false), command: 'lab' },
@@ -79,20 +79,20 @@ const wrongAnswerTo = (i: number) =>
 const savedAnswers = () => JSON.parse(readFileSync(join(folder, 'explain.json'), 'utf8'));
 
 test('the questions, as a student reads them in a pipe', async () => {
-  expect(await run({ list: true })).toMatchSnapshot();
+  expect(await runExplain({ list: true })).toMatchSnapshot();
   expect(existsSync(join(folder, 'explain.json'))).toBe(false);
 });
 
 test('a wrong answer may be followed by another; the first is remembered', async () => {
   expect(
-    await run({ answer: [`q1=${wrongAnswerTo(0)}`, `Q2 = ${rightAnswerTo(1)}`] }),
+    await runExplain({ answer: [`q1=${wrongAnswerTo(0)}`, `Q2 = ${rightAnswerTo(1)}`] }),
   ).toMatchSnapshot();
   const [first, second] = questions as [Question, Question];
-  expect(await run({ answer: [`${first.id}=${rightAnswerTo(0)}`] })).toContain('✓');
+  expect(await runExplain({ answer: [`${first.id}=${rightAnswerTo(0)}`] })).toContain('✓');
   expect(savedAnswers().answers[first.id].tries).toEqual([wrongAnswerTo(0), rightAnswerTo(0)]);
   expect(savedAnswers().answers[second.id].tries).toEqual([rightAnswerTo(1)]);
   expect(readState(root).labs['kv-server']?.explain).toMatchObject({ right: 2, first: 1 });
-  expect(await run({}, (ui) => status.run(ui, { lab: 'kv-server' }))).toContain(
+  expect(await runExplain({}, (ui) => status.run(ui, { lab: 'kv-server' }))).toContain(
     '2 of 7 questions answered',
   );
 });
@@ -100,7 +100,7 @@ test('a wrong answer may be followed by another; the first is remembered', async
 test('all answers from a file, and lab grade agrees', async () => {
   const lines = questions.map((_, i) => `q${i + 1}=${rightAnswerTo(i)}`);
   writeFileSync(join(root, 'mine.txt'), `# mine\n${lines.join('\n')}\n`);
-  expect(await run({ answers: 'mine.txt' })).toContain('7 of 7 right, 7 at the first try');
+  expect(await runExplain({ answers: 'mine.txt' })).toContain('7 of 7 right, 7 at the first try');
   const request = { lab: 'kv-server', submission: folder, seeds: { count: 1 }, jobs: 1 };
   const report = await grade(request);
   expect(report.explain?.questions.map(({ verdict }) => verdict)).toEqual(
@@ -110,11 +110,11 @@ test('all answers from a file, and lab grade agrees', async () => {
 });
 
 test('after an edit that changes the question, its answer is outdated', async () => {
-  await run({ answer: [`q7=${rightAnswerTo(6)}`] });
+  await runExplain({ answer: [`q7=${rightAnswerTo(6)}`] });
   const file = join(folder, 'lease.ts');
   const text = readFileSync(file, 'utf8');
   writeFileSync(file, text.replace('const POLL_MS = 40;', 'const POLL_MS = 120;'));
-  expect(await run({ list: true })).toContain(
+  expect(await runExplain({ list: true })).toContain(
     'answered for an earlier version of the code: asked again',
   );
 });
@@ -126,7 +126,7 @@ test.each([
   ['=a', '"=a" names no question'],
   ['q1=', '"" is no answer to q1'],
 ])('--answer %s', async (answer, message) => {
-  expect(await run({ answer: [`q2=${rightAnswerTo(1)}`, answer] })).toContain(message);
+  expect(await runExplain({ answer: [`q2=${rightAnswerTo(1)}`, answer] })).toContain(message);
   // If any answer is invalid, none is saved.
   expect(existsSync(join(folder, 'explain.json'))).toBe(false);
 });
@@ -136,36 +136,37 @@ test.each([
   ['{"version": 1, "lab": "raft", "answers": {}}', 'is for the lab "raft"'],
 ])('an explain.json of %s is left as it is', async (text, message) => {
   writeFileSync(join(folder, 'explain.json'), text);
-  expect(await run({ answer: ['q1=a'] })).toContain(message);
-  expect(await run({ list: true })).toContain('do: fix it');
+  expect(await runExplain({ answer: ['q1=a'] })).toContain(message);
+  expect(await runExplain({ list: true })).toContain('do: fix it');
   expect(readFileSync(join(folder, 'explain.json'), 'utf8')).toBe(text);
 });
 
 test('a damaged answer does not affect the others, and the file is backed up', async () => {
   const stderrSpy = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const [first, second] = questions as [Question, Question];
-  await run({ answer: [`q1=${rightAnswerTo(0)}`] });
+  await runExplain({ answer: [`q1=${rightAnswerTo(0)}`] });
   const text = JSON.stringify({
     ...savedAnswers(),
     answers: { ...savedAnswers().answers, [second.id]: 3 },
   });
   writeFileSync(join(folder, 'explain.json'), text);
-  expect(await run({ answer: [`q3=${rightAnswerTo(2)}`] })).toContain('2 of 7 right');
+  expect(await runExplain({ answer: [`q3=${rightAnswerTo(2)}`] })).toContain('2 of 7 right');
   expect(stderrSpy.mock.calls.join('')).toContain(`"tries" (strings) for "${second.id}"`);
   stderrSpy.mockRestore();
   expect(Object.keys(savedAnswers().answers)).toEqual([first.id, questions[2]?.id]);
-  const copy = readdirSync(folder).find((name) => name.startsWith('explain.json.damaged-')) ?? '';
-  expect(readFileSync(join(folder, copy), 'utf8')).toBe(text);
+  const backupName =
+    readdirSync(folder).find((name) => name.startsWith('explain.json.damaged-')) ?? '';
+  expect(readFileSync(join(folder, backupName), 'utf8')).toBe(text);
 });
 
 test('conflicting options, missing files and unknown names are usage errors', async () => {
-  const answers = [
-    await run({ list: true, write: true }),
-    await run({ answers: 'nowhere.txt' }),
-    await run({ events: 'A1' }),
-    await run({ events: 'D4', node: 'n9' }),
+  const errorMessages = [
+    await runExplain({ list: true, write: true }),
+    await runExplain({ answers: 'nowhere.txt' }),
+    await runExplain({ events: 'A1' }),
+    await runExplain({ events: 'D4', node: 'n9' }),
   ];
-  expect(answers.join('\n')).toMatchInlineSnapshot(`
+  expect(errorMessages.join('\n')).toMatchInlineSnapshot(`
     "--write and --list do not go together
       do: choose one of them
     "nowhere.txt" cannot be read: ENOENT: no such file or directory, open 'nowhere.txt'
@@ -180,7 +181,7 @@ test('conflicting options, missing files and unknown names are usage errors', as
 });
 
 test('the events of a run, with their numbers', async () => {
-  expect(await run({ events: 'D4', from: 845, until: 860 })).toMatchInlineSnapshot(`
+  expect(await runExplain({ events: 'D4', from: 845, until: 860 })).toMatchInlineSnapshot(`
     "#110    0.847  c4  resume   resumes; no events waited
     #111    0.847  c4  call     write(1, "vamori3")
     #112    0.847  c4  send     c4 → s1 write {"token":1,"value":"vamori3"}
@@ -202,32 +203,32 @@ test('nothing is asked about a run that fails', async () => {
     file,
     text.replace('write(', 'write(...ignored: any[]) { return {ok: true} } write2('),
   );
-  const out = await run({ list: true });
+  const out = await runExplain({ list: true });
   expect(out).toContain('D4 does not pass yet, so nothing is asked about it');
   expect(out).not.toContain('#111');
 });
 
 test('code that does not build is reported as such', async () => {
   writeFileSync(join(folder, 'client.ts'), 'export class {');
-  expect(await run({ list: true })).toContain('the submission does not build');
+  expect(await runExplain({ list: true })).toContain('the submission does not build');
 });
 
 test('a write-up of a run: begun, checked, never overwritten', async () => {
-  expect(await run({ write: true })).toMatchSnapshot();
+  expect(await runExplain({ write: true })).toMatchSnapshot();
   const file = join(folder, 'explain.md');
   const writeUp = `Run: D4
 #19 happened before #111, #107 happened before #111, and #109 and #111 are concurrent.
 #110 set off #113: no. Without #37, #105 never comes, they say. 2 write were sent. #111 (0.847 s)
 `;
   writeFileSync(file, writeUp);
-  expect(await run({ write: true })).toMatchSnapshot();
+  expect(await runExplain({ write: true })).toMatchSnapshot();
   expect(readFileSync(file, 'utf8')).toBe(writeUp);
   writeFileSync(file, 'Run: A1\n');
-  expect(await run({ write: true })).toMatchInlineSnapshot(`
+  expect(await runExplain({ write: true })).toMatchInlineSnapshot(`
     "work/kv-server/explain.md is about A1, which this lab asks nothing about
       allowed: B1, D4
       do: name one of these in the line "Run: …""
   `);
   writeFileSync(file, 'mine');
-  expect(await run({ write: true })).toContain('has no line such as "Run: B1"');
+  expect(await runExplain({ write: true })).toContain('has no line such as "Run: B1"');
 });

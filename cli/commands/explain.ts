@@ -6,11 +6,15 @@ import { withSession } from '../../grader/grading/replay.ts';
 import type { Lab, SimulatedLab } from '../../grader/lab/lab.ts';
 import { type AnswersFile, gradeAnswers } from '../../grader/questions/answers.ts';
 import { type Question, validateAnswerFormat } from '../../grader/questions/question.ts';
-import { hasQuestions, makeSheet, type QuestionSheet } from '../../grader/questions/sheet.ts';
+import {
+  buildQuestionSheet,
+  hasQuestions,
+  type QuestionSheet,
+} from '../../grader/questions/sheet.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import type { AnsweredQuestion } from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
-import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { defineCommand, type ValuesOf } from '../command.ts';
 import {
   answersFile,
@@ -30,7 +34,7 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
 import { referencesOf, resolveLab, resolveReferences } from '../workspace/select.ts';
-import { changeState, labState } from '../workspace/state.ts';
+import { changeState, ensureLabState } from '../workspace/state.ts';
 import { displayPath, findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
 
 interface Quiz {
@@ -85,12 +89,12 @@ export const command = defineCommand({
     const root = findWorkspace();
     const lab = await resolveLab(root, slug).load();
     if (!hasQuestions(lab)) {
-      const what = `${lab.slug} asks no questions`;
-      throw new UsageError({ what, todo: 'choose another lab: lab list' });
+      const problem = `${lab.slug} asks no questions`;
+      throw new UsageError({ problem, advice: 'choose another lab: lab list' });
     }
     const isReference = options.solution === true;
     const submission = isReference ? requireSolution(lab.slug) : requireWorkFolder(root, lab);
-    const uses = isReference
+    const references = isReference
       ? referencesOf(lab, lab.uses?.join(','))
       : resolveReferences(root, lab);
     // A damaged answers file is reported before the slow part.
@@ -101,19 +105,21 @@ export const command = defineCommand({
       ...(options.answer ?? []),
     ];
     try {
-      const target = { lab: lab.slug, submission, uses };
+      const target = { lab: lab.slug, submission, uses: references };
       if (options.events !== undefined) return await showEvents(ui, lab, target, options);
-      const text =
+      const writeUp =
         options.write && !isReference ? readOrCreateWriteUp(ui, lab, submission) : undefined;
-      const sheet = await withSession(target, (session) => makeSheet(session, lab, text));
+      const sheet = await withSession(target, (session) =>
+        buildQuestionSheet(session, lab, writeUp),
+      );
       if (options.write && !isReference) return showWriteUp(ui, lab, submission, sheet);
       const quiz: Quiz = { lab, root, folder: submission, sheet };
       if (storedAnswers === undefined) return printAnswerKey(ui, quiz);
-      if (answerArgs.length > 0) return answerAll(ui, quiz, storedAnswers, answerArgs);
+      if (answerArgs.length > 0) return submitAnswers(ui, quiz, storedAnswers, answerArgs);
       if (options.list || !ui.interactive) return listQuestions(ui, quiz, storedAnswers);
-      return askAll(ui, quiz, storedAnswers);
+      return runInteractiveQuiz(ui, quiz, storedAnswers);
     } catch (error) {
-      if (!(error instanceof SubmissionProblems)) throw error;
+      if (!(error instanceof SubmissionBuildError)) throw error;
       ui.out(...problemLines(error.problems, ui.style));
       return 1;
     }
@@ -125,15 +131,15 @@ const eventsCommand = (ui: Ui, { slug }: Lab, eventFilterArgs: string) =>
 
 function rejectConflictingOptions(options: ValuesOf<typeof OPTIONS>): void {
   const { events, write, list, answer, answers } = options;
-  const conflicting = [
+  const conflictingFlags = [
     events !== undefined && '--events',
     write && '--write',
     list && '--list',
     (answer || answers) && '--answer',
   ].filter(Boolean);
-  if (conflicting.length < 2) return;
-  const what = `${conflicting.join(' and ')} do not go together`;
-  throw new UsageError({ what, todo: 'choose one of them' });
+  if (conflictingFlags.length < 2) return;
+  const problem = `${conflictingFlags.join(' and ')} do not go together`;
+  throw new UsageError({ problem, advice: 'choose one of them' });
 }
 
 /** Prints the runs that the questions are about, and the scenarios that must pass first. */
@@ -160,21 +166,21 @@ function listQuestions(ui: Ui, quiz: Quiz, answers: AnswersFile): number {
   for (const [i, question] of sheet.questions.entries()) {
     const result = results[i] as AnsweredQuestion;
     ui.out(...questionLines(questionLabel(i), question, ui));
-    ui.out(...resultLines(ui, quiz, question, result), '');
+    ui.out(...formatResult(ui, quiz, question, result), '');
   }
   return printScore(ui, quiz, answers);
 }
 
-function resultLines(
+function formatResult(
   ui: Ui,
   { lab }: Quiz,
   { fact, eventsArguments }: Question,
-  { verdict, answer = '', tries: count }: AnsweredQuestion,
+  { verdict, answer = '', tries: tryCount }: AnsweredQuestion,
 ): string[] {
   const command = formatLabelledLines('look', eventsCommand(ui, lab, eventsArguments), ui);
   if (verdict === 'right') {
     const line = indent(
-      `${ui.style.colours.green(VERDICT_MARKS.right)} ${answer}, ${formatTries(count)}`,
+      `${ui.style.colours.green(VERDICT_MARKS.right)} ${answer}, ${formatTries(tryCount)}`,
     );
     return [line, ...formatLabelledLines('fact', fact, ui), ...command];
   }
@@ -183,22 +189,22 @@ function resultLines(
   if (verdict === 'open') return command;
   return [
     indent(
-      `${ui.style.colours.red(VERDICT_MARKS.wrong)} not ${answer}${count > 1 ? `, ${formatTries(count)}` : ''}`,
+      `${ui.style.colours.red(VERDICT_MARKS.wrong)} not ${answer}${tryCount > 1 ? `, ${formatTries(tryCount)}` : ''}`,
     ),
     ...command,
   ];
 }
 
 /** Handles `--answer q1=b`. All answers are validated before any is saved. */
-function answerAll(
+function submitAnswers(
   ui: Ui,
   quiz: Quiz,
   storedAnswers: AnswersFile,
   answerArgs: readonly string[],
 ): number {
-  const parsed = answerArgs.map((text) => parseAnswer(text, quiz.sheet.questions));
+  const parsedAnswers = answerArgs.map((text) => parseAnswer(text, quiz.sheet.questions));
   let answers = storedAnswers;
-  for (const { question, answer } of parsed) {
+  for (const { question, answer } of parsedAnswers) {
     answers = saveAttempt(quiz.folder, quiz.lab.slug, question, answer);
     printResult(ui, quiz, answers, question);
   }
@@ -209,12 +215,12 @@ function answerAll(
 function printResult(ui: Ui, quiz: Quiz, answers: AnswersFile, question: Question): void {
   const index = quiz.sheet.questions.indexOf(question);
   const result = gradeAnswers(quiz.sheet, answers)[index] as AnsweredQuestion;
-  const [first = '', ...rest] = resultLines(ui, quiz, question, result);
+  const [first = '', ...rest] = formatResult(ui, quiz, question, result);
   ui.out(`${questionLabel(index).padEnd(5)}${first.trimStart()}`, ...rest);
 }
 
 /** Asks the open questions in turn, and saves each answer immediately. */
-async function askAll(ui: Ui, quiz: Quiz, storedAnswers: AnswersFile): Promise<number> {
+async function runInteractiveQuiz(ui: Ui, quiz: Quiz, storedAnswers: AnswersFile): Promise<number> {
   printHeading(ui, quiz);
   let answers = storedAnswers;
   for (const [i, question] of quiz.sheet.questions.entries()) {
@@ -224,7 +230,7 @@ async function askAll(ui: Ui, quiz: Quiz, storedAnswers: AnswersFile): Promise<n
     ui.out(
       ...formatLabelledLines('look', eventsCommand(ui, quiz.lab, question.eventsArguments), ui),
     );
-    const answer = await ask(question);
+    const answer = await promptForAnswer(question);
     if (answer === undefined) break;
     if (answer === '') {
       ui.out('');
@@ -238,7 +244,7 @@ async function askAll(ui: Ui, quiz: Quiz, storedAnswers: AnswersFile): Promise<n
 }
 
 /** Returns '' if the student skips the question, and undefined if they quit. */
-async function ask(question: Question): Promise<string | undefined> {
+async function promptForAnswer(question: Question): Promise<string | undefined> {
   const { default: enquirer } = await import('enquirer');
   try {
     const { answer } = await enquirer.prompt<{ answer: string }>({
@@ -256,18 +262,26 @@ async function ask(question: Question): Promise<string | undefined> {
 /** Prints the score, saves it with the progress, and returns the exit code. */
 function printScore(ui: Ui, { lab, root, folder, sheet }: Quiz, answers: AnswersFile): number {
   const results = gradeAnswers(sheet, answers);
-  const right = results.filter(({ verdict }) => verdict === 'right');
-  const first = right.filter((question) => question.tries === 1);
-  const asked = results.length;
+  const correctAnswers = results.filter(({ verdict }) => verdict === 'right');
+  const firstTryAnswers = correctAnswers.filter((question) => question.tries === 1);
+  const questionCount = results.length;
   changeState(root, (state) => {
-    labState(state, lab.slug).explain = { asked, right: right.length, first: first.length };
+    ensureLabState(state, lab.slug).explain = {
+      asked: questionCount,
+      right: correctAnswers.length,
+      first: firstTryAnswers.length,
+    };
   });
-  if (asked === 0) {
+  if (questionCount === 0) {
     ui.out('No questions yet: they are about runs that pass.');
     return 1;
   }
-  ui.out(`${right.length} of ${asked} right, ${first.length} at the first try`);
-  const isDone = right.length === asked && sheet.runs.every(({ verdict }) => verdict === 'passed');
+  ui.out(
+    `${correctAnswers.length} of ${questionCount} right, ${firstTryAnswers.length} at the first try`,
+  );
+  const isDone =
+    correctAnswers.length === questionCount &&
+    sheet.runs.every(({ verdict }) => verdict === 'passed');
   if (isDone) ui.out(`Saved in ${displayPath(answersFile(folder))}, for lab grade.`);
   else if (!ui.interactive) ui.out(`Answer: ${ui.command} explain ${lab.slug} --answer q1=…`);
   return isDone ? 0 : 1;

@@ -14,13 +14,13 @@ import { isOnServers } from '../../grader/lab/lab.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { entryLines } from '../terminal/ui.ts';
+import { formatEntry } from '../terminal/ui.ts';
 import { loadLabsToExport } from '../workspace/export-labs.ts';
 import { requireInstructorCopy, requireSolution } from '../workspace/root.ts';
 import { findLab, splitList } from '../workspace/select.ts';
 import { displayPath, newBackupFolder } from '../workspace/workspace.ts';
 
-const NAMES_SHOWN = 5;
+const NAMES_SHOWN_MAX = 5;
 
 export const command = defineCommand({
   summary: 'write the course for students, without solutions or hidden parts',
@@ -43,14 +43,16 @@ export const command = defineCommand({
     const target = resolve(folder);
     const previousExport = isUpdate ? requireExport(folder) : requireEmpty(folder);
     if (forGrading && previousExport?.audience === 'students') {
-      const what = `${JSON.stringify(folder)} is a copy for students, and must not get hidden parts`;
-      throw new UsageError({ what, todo: 'give a new folder for --for-grading' });
+      const problem = `${JSON.stringify(folder)} is a copy for students, and must not get hidden parts`;
+      throw new UsageError({ problem, advice: 'give a new folder for --for-grading' });
     }
     const audience = previousExport?.audience ?? (forGrading ? 'grader' : 'students');
     const requestedSlugs = splitList(options.labs);
-    const isAll = options.labs === undefined && previousExport === undefined;
+    const exportsAllLabs = options.labs === undefined && previousExport === undefined;
     const labs = await loadLabsToExport(
-      isAll ? course.map(({ slug }) => slug) : [...(previousExport?.labs ?? []), ...requestedSlugs],
+      exportsAllLabs
+        ? course.map(({ slug }) => slug)
+        : [...(previousExport?.labs ?? []), ...requestedSlugs],
     );
     const slugs = labs.map(({ slug }) => slug);
     const references = [
@@ -73,19 +75,20 @@ export const command = defineCommand({
     };
     writeAtomically(join(target, RECORD_FILE), `${JSON.stringify(record, null, 2)}\n`);
 
-    const count = `${labs.length} lab${labs.length === 1 ? '' : 's'}`;
-    ui.out(`${count}, ${files.size} files: ${displayPath(target)}`);
-    if (previousExport === undefined) ui.out(...entryLines('then', firstSteps(target, audience)));
+    const labCountText = `${labs.length} lab${labs.length === 1 ? '' : 's'}`;
+    ui.out(`${labCountText}, ${files.size} files: ${displayPath(target)}`);
+    if (previousExport === undefined)
+      ui.out(...formatEntry('then', describeFirstSteps(target, audience)));
     else {
       const added = slugs.filter((slug) => !previousExport.labs.includes(slug));
       ui.out(...describeUpdate(update, { added, backupFolder }));
     }
-    const used = new Set(labs.flatMap(({ uses = [] }) => uses));
-    const withoutReference = [...used].filter((slug) => !references.includes(slug));
-    if (withoutReference.length > 0)
+    const dependencies = new Set(labs.flatMap(({ uses = [] }) => uses));
+    const slugsWithoutReference = [...dependencies].filter((slug) => !references.includes(slug));
+    if (slugsWithoutReference.length > 0)
       ui.out(
-        `  note     labs that are built on ${withoutReference.join(', ')} need a student’s own;`,
-        `           with --keep-reference ${withoutReference.join(',')}, ours can stand in`,
+        `  note     labs that are built on ${slugsWithoutReference.join(', ')} need a student’s own;`,
+        `           with --keep-reference ${slugsWithoutReference.join(',')}, ours can stand in`,
       );
     return 0;
   },
@@ -95,50 +98,55 @@ function requireEmpty(folder: string): undefined {
   if (!existsSync(folder)) return;
   const name = JSON.stringify(folder);
   if (!statSync(folder).isDirectory())
-    throw new UsageError({ what: `${name} is a file`, todo: 'give a new folder' });
+    throw new UsageError({ problem: `${name} is a file`, advice: 'give a new folder' });
   if (readdirSync(folder).every((entry) => entry === '.git')) return;
   if (readRecord(folder).type === 'not an export') {
-    const todo = 'give a new folder, or one with nothing but .git';
-    throw new UsageError({ what: `${name} is not empty`, todo });
+    const advice = 'give a new folder, or one with nothing but .git';
+    throw new UsageError({ problem: `${name} is not empty`, advice });
   }
-  const what = `${name} is not empty: it holds an export`;
-  throw new UsageError({ what, todo: 'add --update, to renew it or to add labs' });
+  const problem = `${name} is not empty: it holds an export`;
+  throw new UsageError({ problem, advice: 'add --update, to renew it or to add labs' });
 }
 
 function requireExport(folder: string): ExportRecord {
   const result = readRecord(folder);
   if (result.type === 'record') return result.record;
   if (result.type === 'unreadable') {
-    const what = `${join(folder, RECORD_FILE)} is damaged, or a newer version has written it`;
-    throw new UsageError({ what, todo: 'restore it with git, or export into a new folder' });
+    const problem = `${join(folder, RECORD_FILE)} is damaged, or a newer version has written it`;
+    throw new UsageError({ problem, advice: 'restore it with git, or export into a new folder' });
   }
-  const what = `${JSON.stringify(folder)} was not made by lab export`;
-  throw new UsageError({ what, todo: 'give an exported course, or leave out --update' });
+  const problem = `${JSON.stringify(folder)} was not made by lab export`;
+  throw new UsageError({ problem, advice: 'give an exported course, or leave out --update' });
 }
 
-const firstSteps = (target: string, audience: ExportRecord['audience']) =>
+const describeFirstSteps = (target: string, audience: ExportRecord['audience']) =>
   audience === 'grader'
     ? `read ${displayPath(join(target, 'README.md'))}; keep this copy from students`
     : `cd ${displayPath(target)} && git init && npm ci && npx lab`;
 
 function describeUpdate(
-  { written, removed, kept, overwritten }: UpdatePlan,
+  {
+    filesToWrite: written,
+    filesToRemove: removed,
+    filesToKeep: kept,
+    filesToBackUp: overwritten,
+  }: UpdatePlan,
   { added, backupFolder }: { readonly added: readonly string[]; readonly backupFolder: string },
 ): string[] {
   const linesIfNonEmpty = (label: string, names: readonly string[], suffix = '') =>
-    names.length === 0 ? [] : entryLines(label, `${formatNames(names)}${suffix}`);
+    names.length === 0 ? [] : formatEntry(label, `${formatNames(names)}${suffix}`);
   const needsInstall = written.includes('package-lock.json');
-  const next = `commit it; after a pull, students ${needsInstall ? 'run npm ci' : 'just go on'}`;
+  const nextStep = `commit it; after a pull, students ${needsInstall ? 'run npm ci' : 'just go on'}`;
   return [
     ...linesIfNonEmpty('added', added),
-    ...entryLines('files', `${written.length} written, ${removed.length} removed`),
+    ...formatEntry('files', `${written.length} written, ${removed.length} removed`),
     ...linesIfNonEmpty('kept', kept, ' (changed by you)'),
     ...linesIfNonEmpty('replaced', overwritten, `; yours are in ${displayPath(backupFolder)}`),
-    ...(written.length + removed.length > 0 ? entryLines('then', next) : []),
+    ...(written.length + removed.length > 0 ? formatEntry('then', nextStep) : []),
   ];
 }
 
 function formatNames(names: readonly string[]): string {
-  const more = names.length - NAMES_SHOWN;
-  return `${names.slice(0, NAMES_SHOWN).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  const omittedCount = names.length - NAMES_SHOWN_MAX;
+  return `${names.slice(0, NAMES_SHOWN_MAX).join(', ')}${omittedCount > 0 ? ` and ${omittedCount} more` : ''}`;
 }

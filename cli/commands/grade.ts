@@ -9,7 +9,7 @@ import { legendOf } from '../../grader/lab/load.ts';
 import { readText, writeAtomically } from '../../grader/os/files.ts';
 import type { Isolation } from '../../grader/os/isolation.ts';
 import { givenFile } from '../../grader/os/paths.ts';
-import { type DetailLevel, withDetail } from '../../grader/report/detail.ts';
+import { type DetailLevel, redactReport } from '../../grader/report/detail.ts';
 import {
   buildFailureLines,
   MissingMetadataError,
@@ -17,9 +17,9 @@ import {
   type ReportMetadata,
   withNotes,
 } from '../../grader/report/formats/format.ts';
-import { annotations, withCommandsStopped } from '../../grader/report/formats/github.ts';
+import { formatAnnotations, withCommandsStopped } from '../../grader/report/formats/github.ts';
 import { formats } from '../../grader/report/formats/index.ts';
-import { exitCodeOf, type Report, worstOf } from '../../grader/results/report.ts';
+import { exitCodeOf, type Report, worstVerdict } from '../../grader/results/report.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { withSubmissionCopy } from '../../grader/submission/copy.ts';
@@ -36,7 +36,7 @@ import {
 import { lookUpSubmissions } from '../class/submissions.ts';
 import { defineCommand, type ValuesOf } from '../command.ts';
 import { formatSkippedFiles, gradeAndPrint, showOutcome } from '../grading/print.ts';
-import { JOBS, JSON_REPORT } from '../options.ts';
+import { JOBS_OPTION, JSON_OPTION } from '../options.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { VERSION } from '../version.ts';
@@ -68,8 +68,8 @@ const OPTIONS = {
     help: 'write a file, may be repeated: json, junit, gradescope, classroom50, github, ctrf, markdown, csv, html',
   },
   student: { type: 'text', value: 'name', help: 'the name of the student, for the report files' },
-  json: JSON_REPORT,
-  jobs: JOBS,
+  json: JSON_OPTION,
+  jobs: JOBS_OPTION,
 } as const;
 
 type GradeArgs = ValuesOf<typeof OPTIONS>;
@@ -95,44 +95,50 @@ async function gradePaths(ui: Ui, paths: readonly string[], options: GradeArgs, 
   const detail = parseDetailLevel(options);
   const isolation = parseIsolation(options);
   const targets = parseReportTargets(options.report ?? []);
-  const found = await Promise.all(
+  const targetsByPath = await Promise.all(
     paths.map((path) => findGradingTargets(path, options.lab, scratch)),
   );
-  const submissions = found.flat();
+  const submissions = targetsByPath.flat();
   const silent = options.json ?? false;
-  const labs = submissions.flatMap((submission) => ('mistake' in submission ? [] : submission.lab));
+  const labs = submissions.flatMap((submission) => ('problem' in submission ? [] : submission.lab));
   if (!silent) ui.err(...(await isolationLines(isolation, labs)));
   const reports: Report[] = [];
   const stopToken = process.env.GITHUB_ACTIONS === 'true' ? randomUUID() : undefined;
   if (stopToken && !silent) ui.out(...withCommandsStopped([], stopToken).slice(0, 1));
   for (const submission of submissions) {
     if (!silent && submissions.length > 1) ui.out(...headingOf(submission, reports.length > 0));
-    const report = await gradeOne(ui, submission, { options, seeds, detail, isolation, silent });
+    const report = await gradeSubmission(ui, submission, {
+      options,
+      seeds,
+      detail,
+      isolation,
+      silent,
+    });
     if (!silent) await showReport(ui, submission.lab, report);
     reports.push(report);
   }
   if (stopToken && !silent) ui.out(...withCommandsStopped([], stopToken).slice(1));
   const metadata = reportMetadataOf(ui, options, submissions);
-  if (stopToken && !silent) ui.out(...annotations(reports, metadata));
+  if (stopToken && !silent) ui.out(...formatAnnotations(reports, metadata));
   if (silent) ui.out(JSON.stringify(reports.length === 1 ? reports[0] : reports, null, 2));
   writeReports(ui, targets, reports, metadata);
-  const code = exitCodeOf({ verdict: worstOf(reports.map((report) => report.verdict)) });
+  const code = exitCodeOf({ verdict: worstVerdict(reports.map((report) => report.verdict)) });
   if (code !== 1) return code;
   if (targets.some(({ format }) => format.needsExitCodeZero)) return 0;
   // Exit code 2 lets scripts distinguish a missing submission from a failed scenario.
-  return submissions.some((submission) => 'mistake' in submission) ? 2 : 1;
+  return submissions.some((submission) => 'problem' in submission) ? 2 : 1;
 }
 
 async function findGradingTargets(
   path: string,
   lab: string | undefined,
-  base: string,
+  scratchRoot: string,
 ): Promise<GradingTarget[]> {
-  const scratch = realpathSync(mkdtempSync(join(base, 'path-')));
-  const found = await lookUpSubmissions(path, { lab, scratch });
+  const scratch = realpathSync(mkdtempSync(join(scratchRoot, 'path-')));
+  const lookup = await lookUpSubmissions(path, { lab, scratch });
   const formatFolder = (folder: string) => sanitizeLine(displayPath(folder).split(sep).join('/'));
-  if (found.type === 'mistake') return [{ ...found, displayFolder: formatFolder(resolve(path)) }];
-  return found.submissions.map((submission) =>
+  if (lookup.type === 'problem') return [{ ...lookup, displayFolder: formatFolder(resolve(path)) }];
+  return lookup.submissions.map((submission) =>
     submission.folder.startsWith(scratch)
       ? submission
       : { ...submission, displayFolder: formatFolder(submission.folder) },
@@ -161,7 +167,7 @@ function writeReports(
   reports: readonly Report[],
   metadata: ReportMetadata,
 ): void {
-  const failed = targets.flatMap(({ format, file }) => {
+  const failures = targets.flatMap(({ format, file }) => {
     try {
       writeAtomically(file, format.write(reports, metadata));
       ui.err(`${format.name}: ${displayPath(file)}`);
@@ -170,20 +176,20 @@ function writeReports(
       return { format, error: error as Error };
     }
   });
-  if (failed.length === 0) return;
-  const isMissingMetadata = ({ error }: (typeof failed)[number]) =>
+  if (failures.length === 0) return;
+  const isMissingMetadata = ({ error }: (typeof failures)[number]) =>
     error instanceof MissingMetadataError;
-  const isUsage = failed.every(
+  const isUsageError = failures.every(
     (failure) =>
       isMissingMetadata(failure) ||
       BAD_PATH_CODES.test(String((failure.error.cause as { code?: string })?.code)),
   );
-  const what = failed.map(({ format, error }) => `--report ${format.name}: ${error.message}`);
-  if (!isUsage) throw new Error(what.join('; '));
-  const todo = failed.every(isMissingMetadata)
+  const problem = failures.map(({ format, error }) => `--report ${format.name}: ${error.message}`);
+  if (!isUsageError) throw new Error(problem.join('; '));
+  const advice = failures.every(isMissingMetadata)
     ? 'set them, or choose another format'
     : 'give another file: --report <format=file>';
-  throw new UsageError({ what: what.join('\n'), todo });
+  throw new UsageError({ problem: problem.join('\n'), advice });
 }
 
 interface GradingSettings {
@@ -194,36 +200,36 @@ interface GradingSettings {
   readonly silent: boolean;
 }
 
-async function gradeOne(
+async function gradeSubmission(
   ui: Ui,
   submission: GradingTarget,
   { options, seeds, detail, isolation, silent }: GradingSettings,
 ): Promise<Report> {
   const { lab } = submission;
-  if ('mistake' in submission) return problemReport(lab, [submission.mistake]);
+  if ('problem' in submission) return problemReport(lab, [submission.problem]);
   const references = referencesOf(lab, options.withReference);
   const jobs = options.jobs === undefined ? {} : { jobs: options.jobs };
   const report = await withSubmissionCopy(lab, submission.folder, references, async (copy) => {
-    const { folder, uses, problems, leftOut } = copy;
-    if (!silent) ui.err(...formatSkippedFiles(leftOut));
+    const { folder, uses, problems, skippedFiles } = copy;
+    if (!silent) ui.err(...formatSkippedFiles(skippedFiles));
     if (problems.length > 0) return problemReport(lab, problems);
-    const ignored = changedGivenFiles(lab, folder);
-    if (!silent && ignored.length > 0) {
-      ui.err(`Changes in ${ignored.join(', ')} do not count: the lab provides these files.`);
+    const ignoredFiles = changedGivenFiles(lab, folder);
+    if (!silent && ignoredFiles.length > 0) {
+      ui.err(`Changes in ${ignoredFiles.join(', ')} do not count: the lab provides these files.`);
     }
     const request = { submission: folder, seeds, uses, isolation, ...jobs };
-    const graded = await gradeAndPrint(ui, lab, request, { silent, detail });
-    return withNotes(graded, [...(submission.notes ?? []), ...copy.notes]);
+    const gradedReport = await gradeAndPrint(ui, lab, request, { silent, detail });
+    return withNotes(gradedReport, [...(submission.notes ?? []), ...copy.notes]);
   });
-  return withDetail(report, detail);
+  return redactReport(report, detail);
 }
 
 /** The given files that the submission has changed. The grader uses its own copies instead. */
 function changedGivenFiles({ slug, given }: Lab, folder: string): readonly string[] {
-  const text = (path: string) => (existsSync(path) ? readText(path) : undefined);
+  const readIfExists = (path: string) => (existsSync(path) ? readText(path) : undefined);
   return given.filter((name) => {
-    const submitted = text(join(folder, name));
-    return submitted !== undefined && submitted !== text(givenFile(slug, name));
+    const submittedText = readIfExists(join(folder, name));
+    return submittedText !== undefined && submittedText !== readIfExists(givenFile(slug, name));
   });
 }
 
@@ -243,9 +249,9 @@ function parseReportTargets(specs: readonly string[]): ReportTarget[] {
     const [name = '', ...rest] = spec.split('=');
     const format = formats.find((candidate) => candidate.name === name);
     if (format) return { format, file: resolve(rest.join('=') || format.file) };
-    const what = `there is no format ${JSON.stringify(name)}`;
+    const problem = `there is no format ${JSON.stringify(name)}`;
     const allowed = formats.map((candidate) => candidate.name);
-    throw new UsageError({ what, value: name, allowed, todo: '--report <format[=file]>' });
+    throw new UsageError({ problem, value: name, allowed, advice: '--report <format[=file]>' });
   });
 }
 
@@ -255,13 +261,13 @@ function reportMetadataOf(
   submissions: readonly GradingTarget[],
 ): ReportMetadata {
   const { env } = process;
-  const [only] = submissions.length === 1 ? submissions : [];
+  const [soleSubmission] = submissions.length === 1 ? submissions : [];
   return {
     version: VERSION,
     command: ui.command,
     platform: env,
     ...(options.student === undefined ? {} : { student: options.student }),
     ...(env.SUBMITTED_AT === undefined ? {} : { submittedAt: env.SUBMITTED_AT }),
-    ...(only?.displayFolder ? { folder: only.displayFolder } : {}),
+    ...(soleSubmission?.displayFolder ? { folder: soleSubmission.displayFolder } : {}),
   };
 }

@@ -7,7 +7,7 @@ import { showHint } from '../grading/show-hint.ts';
 import { resolveLab } from '../workspace/select.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
-const isScenario = (word: string | undefined) => word !== undefined && /^[a-z]\d+$/i.test(word);
+const isScenario = (arg: string | undefined) => arg !== undefined && /^[a-z]\d+$/i.test(arg);
 
 export const command = defineCommand({
   summary: 'show the next hint (default: for the scenario that failed last)',
@@ -16,9 +16,9 @@ export const command = defineCommand({
     scenario: { type: 'optional' },
     stage: { type: 'optional' },
   },
-  async run(ui, { lab: first, scenario: second, stage: third }) {
+  async run(ui, { lab: firstArg, scenario: secondArg, stage: thirdArg }) {
     // `lab hint B2` means the lab that was worked on last.
-    const args = [first, second, third];
+    const args = [firstArg, secondArg, thirdArg];
     const [slug, id, stage] = isScenario(args[0]) ? [undefined, ...args] : args;
     const root = findWorkspace();
     const lab = await resolveLab(root, slug).load();

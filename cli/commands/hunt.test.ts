@@ -27,25 +27,25 @@ afterAll(() => {
   rmSync(root, { recursive: true });
 });
 
-async function run(
+async function runHunt(
   lab: string,
-  which: readonly string[],
+  selectors: readonly string[],
   options: { seed?: number; for?: number; solution?: boolean },
 ) {
   const lines: string[] = [];
   const ui = {
-    out: (...more: string[]) => void lines.push(...more),
+    out: (...newLines: string[]) => void lines.push(...newLines),
     err: () => {},
     interactive: false,
     style: { colours: createColors(false), command: 'lab' },
     command: 'lab',
   };
-  const code = await command.run(ui, { lab, which, jobs: 1, ...options });
+  const code = await command.run(ui, { lab, which: selectors, jobs: 1, ...options });
   return { code, text: lines.join('\n') };
 }
 
 test('a hunt that finds nothing in its time says how far it has looked', async () => {
-  const { code, text } = await run('raft', ['h1'], { seed: 1, for: 1 });
+  const { code, text } = await runHunt('raft', ['h1'], { seed: 1, for: 1 });
   expect(code).toBe(0);
   expect(text).toContain('for 1 s, from seed 1 on: H1');
   expect(text).toMatch(/Nothing found in [\d,]+ seeds?, .* of virtual time, in \d s/);
@@ -60,30 +60,30 @@ test('a failure is explained, shrunk, and saved for watch mode', async () => {
       readFileSync(path, 'utf8').replace(find, () => replace),
     );
   }
-  const { code, text } = await run('raft', ['H1'], { seed: 1 });
+  const { code, text } = await runHunt('raft', ['H1'], { seed: 1 });
   expect(code).toBe(1);
   expect(text).toContain('✗ H1  three nodes through a few kinds of faults');
   expect(text).toMatch(/Replay +lab replay raft H1 --seed \d+/);
   const file = join('.lab', 'failures', 'raft-H1.json');
   expect(text).toContain(`Kept in ${file}`);
-  const saved = JSON.parse(readFileSync(file, 'utf8'));
+  const savedFailure = JSON.parse(readFileSync(file, 'utf8'));
   expect(readState(root).labs.raft?.failing).toEqual({
-    H1: { seed: saved.seed, ruleId: saved.ruleId },
+    H1: { seed: savedFailure.seed, ruleId: savedFailure.ruleId },
   });
   // For a mutant nothing is saved, so its replay shrinks the run again.
-  const choice = { seed: saved.seed, shrunk: true };
+  const choice = { seed: savedFailure.seed, shrunk: true };
   const { shrunk } = await chooseRun('raft', 'H1', { ...choice, mutant: mutant?.name });
   expect(shrunk?.plan).toEqual((await chooseRun('raft', 'H1', choice)).shrunk?.plan);
 });
 
 test('an invalid hunt is rejected with a suggestion', async () => {
-  await expect(run('raft', ['H99'], {})).rejects.toThrow(/no hunt "H99".*\n.*H1, H2/s);
-  await expect(run('raft', [], {})).rejects.toThrow(/not done yet.*lab hunt raft H1/s);
-  await expect(run('postgres-lag', [], {})).rejects.toThrow(/real servers.*lab test/s);
+  await expect(runHunt('raft', ['H99'], {})).rejects.toThrow(/no hunt "H99".*\n.*H1, H2/s);
+  await expect(runHunt('raft', [], {})).rejects.toThrow(/not done yet.*lab hunt raft H1/s);
+  await expect(runHunt('postgres-lag', [], {})).rejects.toThrow(/real servers.*lab test/s);
 });
 
 test('a part selects its scenarios, and those that the time did not reach are named', async () => {
-  const { code, text } = await run('crdt', ['c'], { seed: 1, for: 0, solution: true });
+  const { code, text } = await runHunt('crdt', ['c'], { seed: 1, for: 0, solution: true });
   expect(code).toBe(0);
   expect(text).toMatch(/from seed 1 on: C1( C\d+)+ H3\n/);
   expect(text).toMatch(/Not reached in this time: C2.*\nTo go on: lab hunt crdt C2.* --solution/);
@@ -93,22 +93,22 @@ test.each([
   [['A'], false],
   [['A', 'B'], true],
 ])('parts %j select a hunt only if it needs no other', async (parts, isSelected) => {
-  const { text } = await interrupted(run('kv-raft', parts, { solution: true }));
+  const { text } = await withInterrupt(runHunt('kv-raft', parts, { solution: true }));
   expect(/ on: A1 .* H1\b/.test(text)).toBe(isSelected);
 });
 
 test('a hunt that has run nothing does not say that it found nothing', async () => {
-  const { code, text } = await interrupted(run('raft', ['H1'], { solution: true }));
+  const { code, text } = await withInterrupt(runHunt('raft', ['H1'], { solution: true }));
   expect(code).toBe(3);
   expect(text).toContain('ended before it had a result');
   expect(text).not.toContain('Nothing found');
 });
 
 /** Presses Ctrl-C as soon as the hunt listens for it. */
-function interrupted<T>(hunting: Promise<T>): Promise<T> {
+function withInterrupt<T>(pendingHunt: Promise<T>): Promise<T> {
   const onListener = (event: string, listener: () => void) => {
     if (event === 'SIGINT') queueMicrotask(listener);
   };
   process.on('newListener', onListener);
-  return hunting.finally(() => process.off('newListener', onListener));
+  return pendingHunt.finally(() => process.off('newListener', onListener));
 }

@@ -6,7 +6,7 @@ import { type HuntOutcome, type HuntProgress, hunt } from '../../grader/grading/
 import {
   huntsOf,
   pointsOfPart,
-  runnableOf,
+  runnableScenariosOf,
   type SimulatedLab,
   scenariosOf,
 } from '../../grader/lab/lab.ts';
@@ -14,7 +14,7 @@ import type { Scenario } from '../../grader/lab/scenario.ts';
 import { failureLines, problemLines } from '../../grader/report/terminal.ts';
 import { plural } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
-import { JOBS, WITH_REFERENCE } from '../options.ts';
+import { JOBS_OPTION, WITH_REFERENCE_OPTION } from '../options.ts';
 import { saveSchedule } from '../runs/schedules.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
@@ -28,7 +28,7 @@ import {
   selectScenarios,
   splitList,
 } from '../workspace/select.ts';
-import { changeState, labState, readState, recordFailures } from '../workspace/state.ts';
+import { changeState, ensureLabState, readState, recordFailures } from '../workspace/state.ts';
 import { displayPath, findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
 
 /** A random first seed makes each new hunt cover different runs. */
@@ -50,28 +50,28 @@ export const command = defineCommand({
       help: 'stop after this time: 90s, 10m or 2h (default: until Ctrl-C)',
     },
     seed: { type: 'count', value: 'seed', min: 0, help: 'the first seed (default: any)' },
-    withReference: WITH_REFERENCE,
+    withReference: WITH_REFERENCE_OPTION,
     solution: { type: 'flag', help: 'hunt in the reference solution instead of your work' },
-    jobs: JOBS,
+    jobs: JOBS_OPTION,
   },
-  async run(ui, { lab: slug, which, ...options }) {
+  async run(ui, { lab: slug, which: selectorArgs, ...options }) {
     const root = findWorkspace();
     const anyLab = await resolveLab(root, slug).load();
     const lab = requireSimulation(anyLab, () => {
-      const what = `${anyLab.slug} runs on real servers, where no second is simulated in a millisecond`;
-      return new UsageError({ what, todo: `lab test ${anyLab.slug} --seeds 20` });
+      const problem = `${anyLab.slug} runs on real servers, where no second is simulated in a millisecond`;
+      return new UsageError({ problem, advice: `lab test ${anyLab.slug} --seeds 20` });
     });
     const { solution: isReference = false, seed: firstSeed = randomFirstSeed(), jobs } = options;
     const submission = isReference ? requireSolution(lab.slug) : requireWorkFolder(root, lab);
-    const uses = isReference
+    const references = isReference
       ? referencesOf(lab)
       : resolveReferences(root, lab, options.withReference);
     const hunts =
-      which.length > 0
-        ? selectHunts(lab, which)
+      selectorArgs.length > 0
+        ? selectHunts(lab, selectorArgs)
         : isReference
           ? huntsOf(lab)
-          : readyHunts(root, lab);
+          : findEligibleHunts(root, lab);
     const ids = hunts.map(({ id }) => id).join(' ');
     const durationText =
       options.for === undefined ? 'until Ctrl-C' : `for ${formatDuration(options.for)}`;
@@ -85,14 +85,14 @@ export const command = defineCommand({
     const status = new StatusLine();
     const startedMs = performance.now();
     const { for: durationSeconds = Number.POSITIVE_INFINITY } = options;
-    const isOver = () => performance.now() - startedMs >= durationSeconds * 1000;
+    const isPastDeadline = () => performance.now() - startedMs >= durationSeconds * 1000;
     const outcome = await hunt({
       lab,
       hunts,
       submission,
-      uses,
+      uses: references,
       firstSeed,
-      isOver,
+      isPastDeadline: isPastDeadline,
       signal: controller.signal,
       jobs,
       onProgress: (progress) =>
@@ -120,53 +120,54 @@ function printOutcome(ui: Ui, report: HuntReport): number {
     ui.out(...problemLines(outcome.problems, ui.style));
     return 1;
   }
-  const { undecided } = outcome.progress;
-  const undecidedNote = undecided === 0 ? '' : `; ${plural(undecided, 'run')} could not be judged`;
+  const { undecided: undecidedCount } = outcome.progress;
+  const undecidedNote =
+    undecidedCount === 0 ? '' : `; ${plural(undecidedCount, 'run')} could not be judged`;
   const summary = `${formatProgress(outcome.progress, startedMs)}${undecidedNote}`;
   if (outcome.type === 'nothing') {
-    const { lost, unreached } = outcome;
-    if (lost !== undefined) {
-      const huntCommand = `${ui.command} hunt ${lab.slug} ${lost.scenario} --seed ${lost.seed}`;
+    const { unshrunkFailure, undecidedHunts } = outcome;
+    if (unshrunkFailure !== undefined) {
+      const huntCommand = `${ui.command} hunt ${lab.slug} ${unshrunkFailure.scenario} --seed ${unshrunkFailure.seed}`;
       ui.out(`A failure was being shrunk. To find it again: ${huntCommand}`);
       return 1;
     }
-    if (unreached.length === hunts.length) {
+    if (undecidedHunts.length === hunts.length) {
       ui.out(`The hunt ended before it had a result (${summary}). It says nothing about the code.`);
       return 3;
     }
     ui.out(`Nothing found in ${summary}.`);
-    if (unreached.length > 0) {
-      const ids = unreached.join(' ');
+    if (undecidedHunts.length > 0) {
+      const ids = undecidedHunts.join(' ');
       ui.out(
         `Not reached in this time: ${ids}`,
         `To go on: ${ui.command} hunt ${lab.slug} ${ids}${isReference ? ' --solution' : ''}`,
       );
     } else ui.out('That is no proof, but each further hunt looks elsewhere.');
     // If most runs are undecided, the machine or the grader is at fault.
-    return 2 * undecided > outcome.progress.seeds ? 3 : 0;
+    return 2 * undecidedCount > outcome.progress.seeds ? 3 : 0;
   }
   const { result } = outcome;
   const style = isReference ? { ...ui.style, replayArguments: '--solution' } : ui.style;
   ui.out('', ...failureLines(lab.slug, result, style), '', `Found in ${summary}.`);
   if (isReference) return 1;
   const file = saveSchedule(root, lab.slug, result);
-  changeState(root, (state) => recordFailures(labState(state, lab.slug), [result]));
+  changeState(root, (state) => recordFailures(ensureLabState(state, lab.slug), [result]));
   if (file !== undefined)
     ui.out(`Kept in ${displayPath(file)}: lab test --watch runs it first, on each save.`);
   return 1;
 }
 
 /** Selects scenarios as `lab test` does, and hunts by id or if all their parts are selected. */
-function selectHunts(lab: SimulatedLab, which: readonly string[]): Scenario[] {
-  const selectors = which.flatMap(splitList);
+function selectHunts(lab: SimulatedLab, selectorArgs: readonly string[]): Scenario[] {
+  const selectors = selectorArgs.flatMap(splitList);
   const isSelected = (id: string) => selectors.some((selector) => selector.toUpperCase() === id);
   const { hunts = [] } = lab;
   const ids = new Set([
     ...selectors.flatMap((selector) => idsSelectedBy(lab, selector)),
     ...hunts.filter(({ needs }) => needs.length > 0 && needs.every(isSelected)).map(({ id }) => id),
   ]);
-  if (ids.size === 0) throw unknownHuntError(lab, which.join(' '));
-  return runnableOf(lab).filter(({ id }) => ids.has(id));
+  if (ids.size === 0) throw unknownHuntError(lab, selectorArgs.join(' '));
+  return runnableScenariosOf(lab).filter(({ id }) => ids.has(id));
 }
 
 function idsSelectedBy(lab: SimulatedLab, selector: string): string[] {
@@ -182,25 +183,27 @@ function idsSelectedBy(lab: SimulatedLab, selector: string): string[] {
 
 function unknownHuntError(lab: SimulatedLab, selector: string): UsageError {
   return new UsageError({
-    what: `${lab.slug} has no hunt ${JSON.stringify(selector)}`,
+    problem: `${lab.slug} has no hunt ${JSON.stringify(selector)}`,
     value: selector.toUpperCase(),
     allowed: huntsOf(lab).map(({ id }) => id),
-    todo: 'give some of these, a part or a scenario',
+    advice: 'give some of these, a part or a scenario',
   });
 }
 
 /** The hunts whose required parts the student has completed. */
-function readyHunts(root: string, lab: SimulatedLab): Scenario[] {
+function findEligibleHunts(root: string, lab: SimulatedLab): Scenario[] {
   const { parts = {} } = readState(root).labs[lab.slug]?.best ?? {};
   const isDone = (id: string) =>
     lab.parts.every((part) => part.id !== id || (parts[id] ?? 0) >= pointsOfPart(part));
-  const needs = new Map(lab.hunts?.map((hunt) => [hunt.id, hunt.needs]));
-  const ready = huntsOf(lab).filter(({ id }) => (needs.get(id) ?? [id.charAt(0)]).every(isDone));
-  if (ready.length > 0) return ready;
-  const what = `no hunt of ${lab.slug} is for work in progress: what is not done yet would be found first`;
-  const all = huntsOf(lab).map(({ id }) => id);
-  const todo = `lab test ${lab.slug}; or hunt all the same: lab hunt ${lab.slug} ${all[0]}`;
-  throw new UsageError({ what, todo });
+  const requiredPartsByHunt = new Map(lab.hunts?.map((hunt) => [hunt.id, hunt.needs]));
+  const eligibleHunts = huntsOf(lab).filter(({ id }) =>
+    (requiredPartsByHunt.get(id) ?? [id.charAt(0)]).every(isDone),
+  );
+  if (eligibleHunts.length > 0) return eligibleHunts;
+  const problem = `no hunt of ${lab.slug} is for work in progress: what is not done yet would be found first`;
+  const huntIds = huntsOf(lab).map(({ id }) => id);
+  const advice = `lab test ${lab.slug}; or hunt all the same: lab hunt ${lab.slug} ${huntIds[0]}`;
+  throw new UsageError({ problem, advice });
 }
 
 /** For example `1,240 seeds, 3 h 12 min of virtual time, in 42 s`. */
@@ -210,8 +213,12 @@ function formatProgress({ seeds, virtualMs }: HuntProgress, startedMs: number): 
 }
 
 function formatDuration(seconds: number): string {
-  const rounded = Math.round(seconds);
-  const [h, min, s] = [Math.floor(rounded / 3600), Math.floor(rounded / 60) % 60, rounded % 60];
+  const wholeSeconds = Math.round(seconds);
+  const [h, min, s] = [
+    Math.floor(wholeSeconds / 3600),
+    Math.floor(wholeSeconds / 60) % 60,
+    wholeSeconds % 60,
+  ];
   if (h > 0) return min > 0 ? `${h} h ${min} min` : `${h} h`;
   if (min > 0) return s > 0 && min < 10 ? `${min} min ${s} s` : `${min} min`;
   return `${s} s`;

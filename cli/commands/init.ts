@@ -9,7 +9,7 @@ import { isPackage } from '../../grader/os/root.ts';
 import { stateFile } from '../../grader/os/workspace.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { entryLines } from '../terminal/ui.ts';
+import { formatEntry } from '../terminal/ui.ts';
 import { writePortableTsconfig } from '../workspace/editor.ts';
 import { ROOT, requireInstructorCopy } from '../workspace/root.ts';
 import { changeState } from '../workspace/state.ts';
@@ -17,15 +17,15 @@ import { hasPortableInstall, installCourse } from '../workspace/vendor.ts';
 import { displayPath, findWorkspace } from '../workspace/workspace.ts';
 
 /** Progress and saved failures are committed. The rest of `.lab/` is made again when needed. */
-const IGNORED = ['node_modules/', '.lab/*', '!.lab/state.json', '!.lab/failures/'];
+const GITIGNORE_PATTERNS = ['node_modules/', '.lab/*', '!.lab/state.json', '!.lab/failures/'];
 
-const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
+const formatJson = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
 
 const workspaceFiles = () => ({
-  'package.json': json({ private: true, type: 'module' }),
+  'package.json': formatJson({ private: true, type: 'module' }),
   '.gitattributes': '* text=auto eol=lf\n',
-  '.vscode/settings.json': json({ 'search.exclude': { '.lab': true, vendor: true } }),
-  '.devcontainer/devcontainer.json': json({
+  '.vscode/settings.json': formatJson({ 'search.exclude': { '.lab': true, vendor: true } }),
+  '.devcontainer/devcontainer.json': formatJson({
     name: 'Faultlab',
     image: 'mcr.microsoft.com/devcontainers/typescript-node:22',
     postCreateCommand: 'npm ci',
@@ -42,29 +42,30 @@ export const command = defineCommand({
   arguments: { folder: { type: 'optional', help: 'default: the current folder' } },
   async run(ui, { folder = '.' }) {
     requireInstructorCopy('lab init');
-    const previous = findWorkspace();
+    const previousRoot = findWorkspace();
     const root = createRoot(resolve(folder));
-    const created = Object.entries(workspaceFiles()).flatMap(([name, text]) => {
+    const createdFiles = Object.entries(workspaceFiles()).flatMap(([name, text]) => {
       if (existsSync(join(root, name))) return [];
       writeAtomically(join(root, name), text);
       return name;
     });
-    if (updateGitignore(root)) created.push('.gitignore');
-    const hasCopiedWork = isPackage(previous) && copyWork(previous, root);
+    if (updateGitignore(root)) createdFiles.push('.gitignore');
+    const hasCopiedWork = isPackage(previousRoot) && copyWork(previousRoot, root);
     // The state file also marks the folder as a workspace, for commands that run below it.
     changeState(root, () => {});
-    if (writePortableTsconfig(root, 'work')) created.push('work/tsconfig.json');
-    if (created.length > 0) ui.out(...entryLines('new', created.join(', ')));
-    if (hasCopiedWork) ui.out(...entryLines('copied', `your work and progress from ${previous}`));
+    if (writePortableTsconfig(root, 'work')) createdFiles.push('work/tsconfig.json');
+    if (createdFiles.length > 0) ui.out(...formatEntry('new', createdFiles.join(', ')));
+    if (hasCopiedWork)
+      ui.out(...formatEntry('copied', `your work and progress from ${previousRoot}`));
     if (!hasPortableInstall(root)) {
       ui.err('lab: installing the course …');
-      ui.out(...entryLines('course', await installCourse(root)));
+      ui.out(...formatEntry('course', await installCourse(root)));
     }
-    const cd = root === process.cwd() ? '' : `cd ${displayPath(root)} && `;
+    const cdPrefix = root === process.cwd() ? '' : `cd ${displayPath(root)} && `;
     ui.out(
       '',
       'Commit everything here. In a clone, npm ci brings the course back.',
-      `Next: ${cd}npx lab`,
+      `Next: ${cdPrefix}npx lab`,
     );
     return 0;
   },
@@ -75,10 +76,10 @@ function createRoot(folder: string): string {
   for (let ancestor = folder; ancestor !== dirname(ancestor); ancestor = dirname(ancestor)) {
     const isFile = existsSync(ancestor) && !statSync(ancestor).isDirectory();
     if (!isFile && !isPackage(ancestor)) continue;
-    const what = isFile
+    const problem = isFile
       ? `${ancestor} is a file`
       : `${ancestor} is the course itself, whose work/ git ignores`;
-    throw new UsageError({ what, todo: 'give another folder: lab init ../my-labs' });
+    throw new UsageError({ problem, advice: 'give another folder: lab init ../my-labs' });
   }
   makeFolders(folder);
   return realpathSync(folder);
@@ -88,9 +89,9 @@ function createRoot(folder: string): string {
 function updateGitignore(root: string): boolean {
   const file = join(root, '.gitignore');
   const lines = existsSync(file) ? readText(file).trimEnd().split('\n') : [];
-  const missing = IGNORED.filter((line) => !lines.includes(line));
-  if (missing.length > 0) writeAtomically(file, `${[...lines, ...missing].join('\n')}\n`);
-  return missing.length > 0;
+  const missingLines = GITIGNORE_PATTERNS.filter((line) => !lines.includes(line));
+  if (missingLines.length > 0) writeAtomically(file, `${[...lines, ...missingLines].join('\n')}\n`);
+  return missingLines.length > 0;
 }
 
 /** Copies work and progress from a checkout, unless the workspace already has a state file. */

@@ -3,7 +3,7 @@ import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { exportProgress, importProgress } from '../workspace/progress-file.ts';
 import { readState } from '../workspace/state.ts';
-import { markdownTable, syllabusLines, syllabusRows } from '../workspace/syllabus.ts';
+import { formatProgressMarkdown, formatSyllabus, loadSyllabusRows } from '../workspace/syllabus.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
@@ -18,15 +18,15 @@ export const command = defineCommand({
   async run(ui, options) {
     const flags = Object.keys(options).map((name) => `--${name}`);
     if (flags.length > 1) {
-      const what = `${flags.join(' and ')} do not go together`;
-      throw new UsageError({ what, todo: 'choose one of them' });
+      const problem = `${flags.join(' and ')} do not go together`;
+      throw new UsageError({ problem, advice: 'choose one of them' });
     }
     const root = findWorkspace();
     if (options.export !== undefined) return exportProgress(ui, root, options.export);
     if (options.import !== undefined) return importProgress(ui, root, options.import);
-    if (options.markdown) ui.out(...(await markdownTable(readState(root))));
-    else if (options.json) ui.out(JSON.stringify(await syllabusRows(root), null, 2));
-    else ui.out(...syllabusLines(await syllabusRows(root), ui));
+    if (options.markdown) ui.out(...(await formatProgressMarkdown(readState(root))));
+    else if (options.json) ui.out(JSON.stringify(await loadSyllabusRows(root), null, 2));
+    else ui.out(...formatSyllabus(await loadSyllabusRows(root), ui));
     return 0;
   },
 });

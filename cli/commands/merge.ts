@@ -32,21 +32,21 @@ export const command = defineCommand({
   },
   async run(ui, { folders, ...options }) {
     const results = mergeResults(folders);
-    const recorded = new Map(results.map((result) => [result.student, result]));
-    const roster = await loadRoster(options.roster, { ...options, recorded });
+    const storedMatches = new Map(results.map((result) => [result.student, result]));
+    const roster = await loadRoster(options.roster, { ...options, storedMatches });
     const { students } = roster;
     ui.err(...formatRosterSummary(roster.summary));
     checkGradebookOptions(options.roster, roster, options);
-    const missing = students.filter(({ name }) => !recorded.has(name));
-    if (missing.length > 0) {
-      const names = missing.slice(0, 5).map(({ name }) => name);
-      const what = `${missing.length} of ${students.length} students are in no shard: ${names.join(', ')}${missing.length > 5 ? ' …' : ''}`;
-      throw new UsageError({ what, todo: 'add the folder of the missing shard' });
+    const missingStudents = students.filter(({ name }) => !storedMatches.has(name));
+    if (missingStudents.length > 0) {
+      const names = missingStudents.slice(0, 5).map(({ name }) => name);
+      const problem = `${missingStudents.length} of ${students.length} students are in no shard: ${names.join(', ')}${missingStudents.length > 5 ? ' …' : ''}`;
+      throw new UsageError({ problem, advice: 'add the folder of the missing shard' });
     }
     const file = resultsFile(options.out);
     if (existsSync(file)) {
-      const what = `there are already results in ${displayPath(options.out)}`;
-      throw new UsageError({ what, todo: 'give a new folder with --out' });
+      const problem = `there are already results in ${displayPath(options.out)}`;
+      throw new UsageError({ problem, advice: 'give a new folder with --out' });
     }
     const log = new ResultLog(file);
     for (const line of results) log.append(line);
@@ -57,16 +57,16 @@ export const command = defineCommand({
 });
 
 function mergeResults(folders: readonly string[]): ResultLine[] {
-  const merged = new Map<string, ResultLine>();
+  const resultsByKey = new Map<string, ResultLine>();
   for (const folder of folders) {
     for (const [key, line] of loadResults(folder)) {
-      const other = merged.get(key);
-      if (other && JSON.stringify(other) !== JSON.stringify(line)) {
-        const what = `${line.student} has two different results for ${line.lab}`;
-        throw new UsageError({ what, todo: `check ${folder}: is it a shard of this class?` });
+      const earlierLine = resultsByKey.get(key);
+      if (earlierLine && JSON.stringify(earlierLine) !== JSON.stringify(line)) {
+        const problem = `${line.student} has two different results for ${line.lab}`;
+        throw new UsageError({ problem, advice: `check ${folder}: is it a shard of this class?` });
       }
-      merged.set(key, line);
+      resultsByKey.set(key, line);
     }
   }
-  return [...merged.values()];
+  return [...resultsByKey.values()];
 }

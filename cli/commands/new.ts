@@ -1,7 +1,7 @@
 /** `lab new <slug>`: creates a small working lab for its author to change. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { newLab } from '../../grader/authoring/new.ts';
+import { scaffoldLab } from '../../grader/authoring/scaffold.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { makeFolders } from '../../grader/os/files.ts';
 import { defineCommand } from '../command.ts';
@@ -17,21 +17,21 @@ export const command = defineCommand({
     requireInstructorCopy('lab new');
     const workspace = findWorkspace();
     if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(slug) || slug.length > 30) {
-      const what = `${JSON.stringify(slug)} cannot be the name of a lab`;
+      const problem = `${JSON.stringify(slug)} cannot be the name of a lab`;
       throw new UsageError({
-        what,
-        todo: 'give lower-case letters, digits and "-", such as two-phase',
+        problem,
+        advice: 'give lower-case letters, digits and "-", such as two-phase',
       });
     }
     const existingFolder = ['labs', 'solutions']
       .map((name) => join(workspace, name, slug))
       .find((folder) => existsSync(folder));
     if (existingFolder || course.some((entry) => entry.slug === slug)) {
-      const what = `there is already a lab ${JSON.stringify(slug)}${existingFolder ? ` (${displayPath(existingFolder)})` : ''}`;
-      throw new UsageError({ what, todo: 'choose another name' });
+      const problem = `there is already a lab ${JSON.stringify(slug)}${existingFolder ? ` (${displayPath(existingFolder)})` : ''}`;
+      throw new UsageError({ problem, advice: 'choose another name' });
     }
     const isInCourse = workspace === ROOT;
-    for (const [name, text] of newLab(slug, { isInCourse })) {
+    for (const [name, text] of scaffoldLab(slug, { isInCourse })) {
       const file = join(workspace, name);
       makeFolders(dirname(file));
       writeFileSync(file, text, { flag: 'wx' });

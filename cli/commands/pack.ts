@@ -13,15 +13,15 @@ import { readText } from '../../grader/os/files.ts';
 import { COURSE_OPTIONS, parseDetailLevel, resolveSeeds } from '../class/options.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { entryLines } from '../terminal/ui.ts';
+import { formatEntry } from '../terminal/ui.ts';
 import { requireInstructorCopy } from '../workspace/root.ts';
 import { findLab, referencesOf } from '../workspace/select.ts';
 
 /** A fixed modification time makes the zip file reproducible. */
-const ENTRY_TIME = '2026-01-01T00:00:00';
-/** A seed set holds no more than this. */
-const PUBLIC_SEEDS = 100_000;
-const EXECUTABLE = ['setup.sh', 'run_autograder'];
+const ZIP_ENTRY_MTIME = '2026-01-01T00:00:00';
+/** The maximum size of a seed set. */
+const PUBLIC_SEED_COUNT = 100_000;
+const EXECUTABLE_FILES = ['setup.sh', 'run_autograder'];
 
 export const command = defineCommand({
   summary: 'make an autograder for one lab, to upload',
@@ -59,20 +59,23 @@ export const command = defineCommand({
   async run(ui, { platform, lab: slug, ...options }) {
     requireInstructorCopy('lab pack');
     if (platform !== 'gradescope') {
-      const what = `lab cannot pack for ${JSON.stringify(platform)}`;
-      const todo = 'give gradescope; files for other platforms are in docs/templates/';
-      throw new UsageError({ what, value: platform, allowed: ['gradescope'], todo });
+      const problem = `lab cannot pack for ${JSON.stringify(platform)}`;
+      const advice = 'give gradescope; files for other platforms are in docs/templates/';
+      throw new UsageError({ problem, value: platform, allowed: ['gradescope'], advice });
     }
-    const out = options.out ?? `${slug}-gradescope.zip`;
-    if (existsSync(out)) {
-      throw new UsageError({ what: `${JSON.stringify(out)} already exists`, todo: 'give --out' });
+    const zipPath = options.out ?? `${slug}-gradescope.zip`;
+    if (existsSync(zipPath)) {
+      throw new UsageError({
+        problem: `${JSON.stringify(zipPath)} already exists`,
+        advice: 'give --out',
+      });
     }
     const lab = await findLab(slug).load();
     const reason = whyNotOnGradescope(lab);
     if (reason !== undefined) {
-      const what = `${slug} cannot be graded on Gradescope: ${reason}`;
-      const todo = 'download the submissions, and grade them with lab batch';
-      throw new UsageError({ what, todo });
+      const problem = `${slug} cannot be graded on Gradescope: ${reason}`;
+      const advice = 'download the submissions, and grade them with lab batch';
+      throw new UsageError({ problem, advice });
     }
     // Validate the seed set now, so that `lab grade` does not reject it later on the platform.
     resolveSeeds(options);
@@ -90,15 +93,17 @@ export const command = defineCommand({
     });
     const zip: Zippable = {};
     for (const [name, contents] of files) {
-      const mode = EXECUTABLE.includes(name) ? 0o755 : 0o644;
-      zip[name] = [contents, { mtime: ENTRY_TIME, os: 3, attrs: (0o100000 | mode) << 16 }];
+      const mode = EXECUTABLE_FILES.includes(name) ? 0o755 : 0o644;
+      zip[name] = [contents, { mtime: ZIP_ENTRY_MTIME, os: 3, attrs: (0o100000 | mode) << 16 }];
     }
     const bytes = zipSync(zip);
-    writeFileSync(out, bytes, { flag: 'wx' });
-    ui.out(`${out}: ${files.size} files, ${(bytes.length / 1024).toFixed(0)} KB; upload it as is`);
+    writeFileSync(zipPath, bytes, { flag: 'wx' });
+    ui.out(
+      `${zipPath}: ${files.size} files, ${(bytes.length / 1024).toFixed(0)} KB; upload it as is`,
+    );
     if (seedsMax !== options.seedsMax) {
       const note = `to fit ten minutes, a scenario gets at most ${seedsMax} seeds; for more, raise the timeout, and give --minutes and --seeds-max`;
-      ui.out(...entryLines('note', note));
+      ui.out(...formatEntry('note', note));
     }
     return 0;
   },
@@ -108,7 +113,7 @@ export const command = defineCommand({
 function seedSetText(file: string | undefined, seedsMax: number | undefined): string | undefined {
   const text = file === undefined ? undefined : readText(file);
   if (seedsMax === undefined) return text;
-  const publicSeeds = Array.from({ length: PUBLIC_SEEDS }, (_, i) => i + 1);
+  const publicSeeds = Array.from({ length: PUBLIC_SEED_COUNT }, (_, i) => i + 1);
   const set: SeedSet =
     text === undefined ? { version: 1, name: 'public', seeds: publicSeeds } : parseSeedSet(text);
   return JSON.stringify({ ...set, seeds: set.seeds.slice(0, seedsMax) });

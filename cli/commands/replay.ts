@@ -6,7 +6,7 @@ import { detailLines, problemLines } from '../../grader/report/terminal.ts';
 import { explainNotation } from '../../grader/results/legend.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
 import { nodeIdsFor } from '../../grader/runners/simulation/run.ts';
-import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import { defineCommand } from '../command.ts';
 import {
@@ -14,14 +14,14 @@ import {
   chooseRun,
   RUN_OPTIONS,
   type RunChoice,
-  replayChosen,
+  replayChosenRun,
   resolveLabAndScenario,
 } from '../runs/choose-run.ts';
-import { laneLines } from '../runs/lanes.ts';
+import { drawLaneDiagram } from '../runs/lanes.ts';
 import { describeDifference, saveRecording } from '../runs/recording.ts';
-import { readSchedule, savedSchedule } from '../runs/schedules.ts';
+import { loadSavedSchedule, readSchedule } from '../runs/schedules.ts';
 import { stepThrough } from '../runs/steps.ts';
-import { filterEvents, outcomeLines, traceLines } from '../runs/trace.ts';
+import { filterEvents, formatOutcome, formatTrace } from '../runs/trace.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
@@ -64,22 +64,22 @@ export const command = defineCommand({
     full: { type: 'flag', help: 'print every event' },
   },
   async run(ui, { lab: slug, scenario: id, ...options }) {
-    const run = await runFromArgs(slug, id, options);
+    const run = await chooseRunFromArgs(slug, id, options);
     const { seed } = run.options;
-    const names = nodeIdsFor(run.lab, run.scenario, seed);
-    if (options.node !== undefined && !names.includes(options.node)) {
-      const what = `${run.scenario.id} has no node ${JSON.stringify(options.node)} with seed ${seed}`;
-      throw new UsageError({ what, allowed: names, todo: 'give one of these names' });
+    const nodeIds = nodeIdsFor(run.lab, run.scenario, seed);
+    if (options.node !== undefined && !nodeIds.includes(options.node)) {
+      const problem = `${run.scenario.id} has no node ${JSON.stringify(options.node)} with seed ${seed}`;
+      throw new UsageError({ problem, allowed: nodeIds, advice: 'give one of these names' });
     }
     try {
-      const replayed = await replayChosen(run);
-      const { trace, result } = replayed;
+      const replay = await replayChosenRun(run);
+      const { trace, result } = replay;
       const lines = options.text
-        ? laneLines(filterEvents(trace, options), replayed.nodes, options)
-        : traceLines(trace, options);
+        ? drawLaneDiagram(filterEvents(trace, options), replay.nodes, options)
+        : formatTrace(trace, options);
       if (options.step) await stepThrough(ui, filterEvents(trace, options));
       else ui.out(...lines);
-      const outcome = outcomeLines(replayed, ui);
+      const outcome = formatOutcome(replay, ui);
       const notation = explainNotation(await legendOf(run.lab), [...lines, ...outcome]);
       ui.out('', ...outcome, ...detailLines('Notation', notation, ui.style));
       if (run.shrunk && result.verdict === 'passed') ui.out(PASSES_NOW_MESSAGE);
@@ -92,7 +92,7 @@ export const command = defineCommand({
         compareWithLastReplay(ui, run, trace);
       return exitCodeOf(result);
     } catch (error) {
-      if (!(error instanceof SubmissionProblems)) throw error;
+      if (!(error instanceof SubmissionBuildError)) throw error;
       ui.out(...problemLines(error.problems, ui.style));
       return 1;
     }
@@ -100,18 +100,19 @@ export const command = defineCommand({
 });
 
 /** `lab replay raft C2`, `lab replay .lab/failures/raft-C2.json`, or just `lab replay`. */
-function runFromArgs(
-  first: string | undefined,
-  second: string | undefined,
+function chooseRunFromArgs(
+  firstArg: string | undefined,
+  secondArg: string | undefined,
   options: RunChoice,
 ): Promise<ChosenRun> {
-  if (first !== undefined && /\.json$/i.test(first)) {
-    const schedule = readSchedule(first);
+  if (firstArg !== undefined && /\.json$/i.test(firstArg)) {
+    const schedule = readSchedule(firstArg);
     return chooseRun(schedule.lab, schedule.scenario, { ...options, schedule });
   }
-  const { slug, id } = resolveLabAndScenario(first, second);
+  const { slug, id } = resolveLabAndScenario(firstArg, secondArg);
   // Without any argument, it is the run that `lab test` has just shown, which may be a shrunk one.
-  const isShrunk = first === undefined && savedSchedule(findWorkspace(), slug, id) !== undefined;
+  const isShrunk =
+    firstArg === undefined && loadSavedSchedule(findWorkspace(), slug, id) !== undefined;
   return chooseRun(slug, id, { shrunk: isShrunk && options.seed === undefined, ...options });
 }
 
@@ -122,8 +123,8 @@ function compareWithLastReplay(
   trace: readonly TraceLine[],
 ): void {
   const root = findWorkspace();
-  const kind = shrunk === undefined ? '' : '-shrunk';
-  const name = `${options.lab}-${options.scenario}-${options.seed}${kind}`;
+  const suffix = shrunk === undefined ? '' : '-shrunk';
+  const name = `${options.lab}-${options.scenario}-${options.seed}${suffix}`;
   const difference = describeDifference(root, name, trace);
   if (difference !== undefined) ui.out('', ...difference.map((line) => truncate(line, 78)));
   saveRecording(root, name, trace);

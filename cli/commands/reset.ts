@@ -1,27 +1,27 @@
 /** `lab reset <lab>`: backs up the student's files and restores the skeleton. */
 
 import { defineCommand } from '../command.ts';
-import { YES } from '../options.ts';
+import { YES_OPTION } from '../options.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { confirm } from '../terminal/ui.ts';
-import { LANGUAGE, parseLanguage } from '../workspace/language.ts';
+import { LANGUAGE_OPTION, parseLanguage } from '../workspace/language.ts';
 import { findLab } from '../workspace/select.ts';
 import { displayPath, findWorkspace, requireWorkFolder, resetLab } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'begin a lab again, after a backup',
   arguments: { lab: { type: 'required' } },
-  options: { yes: YES, language: LANGUAGE },
+  options: { yes: YES_OPTION, language: LANGUAGE_OPTION },
   async run(ui, { lab: slug, yes, ...options }) {
     const lab = await findLab(slug).load();
     const language = parseLanguage(lab, options.language);
     const root = findWorkspace();
     const folder = displayPath(requireWorkFolder(root, lab));
     if (!yes && !ui.interactive) {
-      const what = `reset replaces ${folder} (a backup is kept), and there is nobody to confirm it`;
+      const problem = `reset replaces ${folder} (a backup is kept), and there is nobody to confirm it`;
       throw new UsageError({
-        what,
-        todo: `lab reset ${slug}${language ? ` --language ${language}` : ''} --yes`,
+        problem,
+        advice: `lab reset ${slug}${language ? ` --language ${language}` : ''} --yes`,
       });
     }
     if (!yes && !(await confirm(`Replace ${folder} with the skeleton? A backup is kept.`))) {

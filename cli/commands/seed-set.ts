@@ -34,19 +34,22 @@ export const command = defineCommand({
     hash: { type: 'text', value: 'hash', help: 'the hash that was published, with --verify' },
   },
   async run(ui, options) {
-    if (options.verify !== undefined) return verify(ui, options.verify, options.hash);
+    if (options.verify !== undefined) return verifyCommitment(ui, options.verify, options.hash);
     const { secretFile, name, count } = options;
     if (secretFile === undefined || name === undefined) {
-      const what = `--${secretFile === undefined ? 'secret-file' : 'name'} is missing`;
-      throw new UsageError({ what, todo: 'lab seed-set --secret-file FILE --name "raft 2026"' });
+      const problem = `--${secretFile === undefined ? 'secret-file' : 'name'} is missing`;
+      throw new UsageError({
+        problem,
+        advice: 'lab seed-set --secret-file FILE --name "raft 2026"',
+      });
     }
     // The secret is always read as UTF-8: detecting its encoding could change the seeds.
     const secret = readOrThrowUsageError(secretFile, (path) => readFileSync(path, 'utf8')).trim();
     if (Buffer.byteLength(secret) < SECRET_BYTES_MIN) {
-      const what = `the secret in ${JSON.stringify(secretFile)} has ${Buffer.byteLength(secret)} bytes, and can be guessed`;
+      const problem = `the secret in ${JSON.stringify(secretFile)} has ${Buffer.byteLength(secret)} bytes, and can be guessed`;
       throw new UsageError({
-        what,
-        todo: `give at least ${SECRET_BYTES_MIN}: openssl rand -hex 32`,
+        problem,
+        advice: `give at least ${SECRET_BYTES_MIN}: openssl rand -hex 32`,
       });
     }
     const set = deriveSeedSet(secret, name, count);
@@ -56,7 +59,7 @@ export const command = defineCommand({
   },
 });
 
-function verify(ui: Ui, file: string, hash: string | undefined): number {
+function verifyCommitment(ui: Ui, file: string, hash: string | undefined): number {
   const commitment = commitmentOf(readSeedSet(file));
   if (hash === undefined) {
     ui.out(commitment);
@@ -73,14 +76,14 @@ function readSeedSet(file: string): SeedSet {
   const text = readOrThrowUsageError(file, readText);
   // Decoding errors would change the name, and so the hash of a genuine set.
   if (text.includes('\ufffd')) {
-    const what = `${JSON.stringify(file)} is neither UTF-8 nor UTF-16`;
-    throw new UsageError({ what, todo: 'save it as UTF-8, or make it again from the secret' });
+    const problem = `${JSON.stringify(file)} is neither UTF-8 nor UTF-16`;
+    throw new UsageError({ problem, advice: 'save it as UTF-8, or make it again from the secret' });
   }
   try {
     return parseSeedSet(text);
   } catch (error) {
-    const what = `${JSON.stringify(file)} is not a seed set: ${(error as Error).message}`;
-    throw new UsageError({ what, todo: 'give a file that lab seed-set made' });
+    const problem = `${JSON.stringify(file)} is not a seed set: ${(error as Error).message}`;
+    throw new UsageError({ problem, advice: 'give a file that lab seed-set made' });
   }
 }
 
@@ -88,7 +91,7 @@ function readOrThrowUsageError(file: string, reader: (file: string) => string): 
   try {
     return reader(file);
   } catch (error) {
-    const what = `${JSON.stringify(file)} cannot be read: ${(error as Error).message}`;
-    throw new UsageError({ what, todo: 'give a file that can be read' });
+    const problem = `${JSON.stringify(file)} cannot be read: ${(error as Error).message}`;
+    throw new UsageError({ problem, advice: 'give a file that can be read' });
   }
 }

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { parseStatementOption } from '../servers/psql.ts';
 import { describeUnknownCommand } from './shell.ts';
 
-const adviceFor = (...words: string[]) =>
-  describeUnknownCommand(words, 'lab shell postgres-lag n1', ['set']).join('\n');
+const adviceFor = (...argv: string[]) =>
+  describeUnknownCommand(argv, 'lab shell postgres-lag n1', ['set']).join('\n');
 
 test('a statement is answered with the command that takes it', () => {
   expect(adviceFor("select 'a'")).toContain(

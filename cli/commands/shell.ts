@@ -9,14 +9,14 @@ import { isNetworkTool, NETWORK_TOOLS } from '../../grader/servers/network/names
 import type { ShellSpec } from '../../grader/servers/system.ts';
 import { loadSystem } from '../../grader/servers/systems.ts';
 import { defineCommand } from '../command.ts';
-import { checkArgumentCount, formatHelp, splitWords } from '../servers/command-line.ts';
+import { checkArgumentCount, formatHelp, splitArgs } from '../servers/command-line.ts';
 import {
   findCluster,
   injectFault,
   type RunningCluster,
   runNodeOperation,
 } from '../servers/daemons.ts';
-import { cutByFirewall, healFirewall } from '../servers/firewall.ts';
+import { healFirewall, partitionByFirewall } from '../servers/firewall.ts';
 import { openPsql, runStatement } from '../servers/psql.ts';
 import { closestMatches, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -46,7 +46,7 @@ const COMMON_HELP = formatHelp({
   },
 });
 /** Recognises an SQL statement that was given without `-c`. */
-const SQL =
+const SQL_PATTERN =
   /^\s*(alter|analyze|begin|call|checkpoint|copy|create|delete|drop|explain|grant|insert|reindex|revoke|select|show|table|truncate|update|vacuum|values|with)\b/i;
 
 export const command = defineCommand({
@@ -73,27 +73,27 @@ the data directory. On other systems, all other words go to the client:
     const context = {
       ui,
       cluster,
-      node: nodeOf(cluster, name ?? cluster.nodes[0]?.name ?? ''),
+      node: requireNode(cluster, name ?? cluster.nodes[0]?.name ?? ''),
     };
-    return argv.length === 0 && !usesPsql(cluster) ? prompt(context) : execute(context, argv);
+    return argv.length === 0 && !usesPsql(cluster) ? runPrompt(context) : execute(context, argv);
   },
 });
 
-function nodeOf(cluster: RunningCluster, name: string): Node {
+function requireNode(cluster: RunningCluster, name: string): Node {
   const node = cluster.nodes.find((n) => n.name === name);
   if (node) return node;
   const allowed = cluster.nodes.map((n) => n.name);
-  const what = `${cluster.lab} has no node ${JSON.stringify(name)}`;
-  throw new UsageError({ what, value: name, allowed, todo: 'give one of these' });
+  const problem = `${cluster.lab} has no node ${JSON.stringify(name)}`;
+  throw new UsageError({ problem, value: name, allowed, advice: 'give one of these' });
 }
 
 /** psql takes over the terminal with its own prompt. Other clients run once for each line. */
 const usesPsql = ({ system = 'postgres' }: RunningCluster) => system === 'postgres';
 
-const commandOf = ({ ui, cluster, node }: ShellContext) =>
+const shellCommandOf = ({ ui, cluster, node }: ShellContext) =>
   `${ui.command} shell ${cluster.lab} ${node.name}`;
 
-async function prompt(context: ShellContext): Promise<number> {
+async function runPrompt(context: ShellContext): Promise<number> {
   context.ui.err('help says what a node can do; exit quits');
   const lines = createInterface({
     input: process.stdin,
@@ -106,7 +106,7 @@ async function prompt(context: ShellContext): Promise<number> {
   });
   lines.prompt();
   for await (const line of lines) {
-    const argv = splitWords(line);
+    const argv = splitArgs(line);
     if (argv[0] === 'exit' || argv[0] === 'quit') break;
     if (argv.length > 0)
       await execute(context, argv).catch(({ message }: Error) => context.ui.err(`lab: ${message}`));
@@ -125,11 +125,11 @@ async function execute(context: ShellContext, argv: readonly string[]): Promise<
       const options = first === 'psql' ? argv.slice(1) : argv;
       return (await checkRunning(context)) ? await openPsql(ui, cluster, node, options) : 1;
     }
-    const expand = (word: string) =>
+    const expandPlaceholders = (word: string) =>
       word
         .replace(/\bARCHIVE\b/g, (name) => cluster.archiveDir || name)
         .replaceAll('$PGDATA', () => node.dataDir);
-    return await runOperation(context, argv.map(expand));
+    return await runOperation(context, argv.map(expandPlaceholders));
   } catch (error) {
     if (error instanceof UsageError) throw error;
     const [head = '', ...rest] = wrap((error as Error).message, 75);
@@ -144,7 +144,7 @@ async function checkRunning(context: ShellContext): Promise<boolean> {
   if (await runNodeOperation(cluster, node.name, 'isRunning')) return true;
   const files = (await runNodeOperation(cluster, node.name, 'list').catch(() => [])) as string[];
   if (files.length === 0) ui.err(`lab: ${node.name} is down, and its data directory is gone`);
-  else ui.err(`lab: ${node.name} is down`, `  do: ${commandOf(context)} start`);
+  else ui.err(`lab: ${node.name} is down`, `  do: ${shellCommandOf(context)} start`);
   return false;
 }
 
@@ -154,38 +154,45 @@ async function runOperation(context: ShellContext, argv: readonly string[]): Pro
   const node = context.node.name;
   const [op = '', ...args] = argv;
   if (LIFECYCLE_COMMANDS.includes(op))
-    return print(ui, await runNodeOperation(cluster, node, op, ...args));
+    return printResult(ui, await runNodeOperation(cluster, node, op, ...args));
   if (op === 'sql' && usesPsql(cluster)) return runStatement(ui, cluster, node, args.join(' '));
   if (op === 'sudo')
-    throw new UsageError({ what: 'a node needs no sudo', todo: 'give the command without it' });
-  if (isNetworkTool(op) && !cluster.topology) {
-    const what = `${op} needs a real network, and the nodes of this cluster share that of this machine`;
     throw new UsageError({
-      what,
-      todo: `use cut, or lab up ${cluster.system ?? 'postgres'} --healthy --network real`,
+      problem: 'a node needs no sudo',
+      advice: 'give the command without it',
+    });
+  if (isNetworkTool(op) && !cluster.topology) {
+    const problem = `${op} needs a real network, and the nodes of this cluster share that of this machine`;
+    throw new UsageError({
+      problem,
+      advice: `use cut, or lab up ${cluster.system ?? 'postgres'} --healthy --network real`,
     });
   }
   if (isFault(op)) {
-    checkArgumentCount(argv, FAULTS[op], commandOf(context));
+    checkArgumentCount(argv, FAULTS[op], shellCommandOf(context));
     if (cluster.topology && op === 'cut')
-      return print(ui, await cutByFirewall(cluster, node, args));
-    if (cluster.topology && op === 'heal') return print(ui, await healFirewall(cluster, node));
-    return print(ui, await injectFault(cluster, { type: 'fault', fault: op, node, others: args }));
+      return printResult(ui, await partitionByFirewall(cluster, node, args));
+    if (cluster.topology && op === 'heal')
+      return printResult(ui, await healFirewall(cluster, node));
+    return printResult(
+      ui,
+      await injectFault(cluster, { type: 'fault', fault: op, node, others: args }),
+    );
   }
   const { shell } = await loadSystem(cluster.system ?? 'postgres');
   if (op === 'help') {
     const clientHelp = {
       [shell.example]: { usage: '', help: `and all else that ${shell.client} takes` },
     };
-    return print(
+    return printResult(
       ui,
       [...COMMON_HELP, ...formatHelp({ ...shell.commands, ...clientHelp })].join('\n'),
     );
   }
   const systemCommand = Object.hasOwn(shell.commands, op) ? shell.commands[op] : undefined;
   if (systemCommand) {
-    checkArgumentCount(argv, systemCommand, commandOf(context));
-    return print(ui, await runNodeOperation(cluster, node, ...systemCommand.request(args)));
+    checkArgumentCount(argv, systemCommand, shellCommandOf(context));
+    return printResult(ui, await runNodeOperation(cluster, node, ...systemCommand.request(args)));
   }
   return runTool(context, argv).catch((error) => {
     if (error instanceof ProgramNotFoundError) return runWithClient(context, shell, argv);
@@ -203,7 +210,7 @@ async function runTool(
     'run',
     ...argv,
   )) as ToolResult;
-  print(ui, output);
+  printResult(ui, output);
   return exitCode === 0 ? 0 : 1;
 }
 
@@ -216,12 +223,16 @@ async function runWithClient(
   if (!usesPsql(cluster))
     return (await checkRunning(context)) ? runTool(context, [client, ...argv]) : 1;
   ui.err(
-    ...describeUnknownCommand(argv, commandOf(context), [...Object.keys(commands), 'sql', client]),
+    ...describeUnknownCommand(argv, shellCommandOf(context), [
+      ...Object.keys(commands),
+      'sql',
+      client,
+    ]),
   );
   return 1;
 }
 
-function print(ui: Ui, value: unknown): 0 {
+function printResult(ui: Ui, value: unknown): 0 {
   const pairs = typeof value === 'object' && value !== null ? Object.entries(value) : undefined;
   const text = pairs?.map((pair) => pair.join(' ')).join('\n') ?? String(value ?? '').trimEnd();
   if (text !== '') ui.out(text);
@@ -235,14 +246,15 @@ export function describeUnknownCommand(
   commands: readonly string[],
 ): string[] {
   const [word = ''] = argv;
-  if (SQL.test(word)) {
+  if (SQL_PATTERN.test(word)) {
     const statement = argv.join(' ').replaceAll("'", `'\\''`);
     return [`lab: SQL goes to psql, by -c`, `  do: ${shell} -c '${statement}'`];
   }
   const suggestions = closestMatches(word, [...OPERATIONS, ...commands]);
-  const question = suggestions.length === 0 ? '' : `; did you mean ${suggestions.join(' or ')}?`;
+  const suggestionText =
+    suggestions.length === 0 ? '' : `; did you mean ${suggestions.join(' or ')}?`;
   return [
-    `lab: a node has no program ${JSON.stringify(word)}${question}`,
+    `lab: a node has no program ${JSON.stringify(word)}${suggestionText}`,
     `  do: ${shell} help says what it can do`,
   ];
 }

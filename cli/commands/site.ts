@@ -9,7 +9,7 @@ import { plural } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
-import { entryLines } from '../terminal/ui.ts';
+import { formatEntry } from '../terminal/ui.ts';
 import { loadLabsToExport } from '../workspace/export-labs.ts';
 import { requireInstructorCopy } from '../workspace/root.ts';
 import { splitList } from '../workspace/select.ts';
@@ -25,15 +25,17 @@ export const command = defineCommand({
   async run(ui, { folder, ...options }) {
     requireInstructorCopy('lab site');
     requireSiteFolder(folder);
-    const all = course.map(({ slug }) => slug);
-    const labs = await loadLabsToExport(options.labs === undefined ? all : splitList(options.labs));
+    const allSlugs = course.map(({ slug }) => slug);
+    const labs = await loadLabsToExport(
+      options.labs === undefined ? allSlugs : splitList(options.labs),
+    );
     requirePackages();
     createFolder(folder);
 
     const { buildSite } = await import('../../grader/app/site/build.ts');
     const status = new StatusLine();
     const files = await buildSite({
-      slugs: all.filter((slug) => labs.some((lab) => lab.slug === slug)),
+      slugs: allSlugs.filter((slug) => labs.some((lab) => lab.slug === slug)),
       scratchFolder: join(findWorkspace(), '.lab'),
       onStep: (step) => status.show(() => step, { immediate: true }),
     }).finally(() => status.clear());
@@ -44,9 +46,9 @@ export const command = defineCommand({
     const note = `only the handout of ${plural(handoutCount, 'lab')} on servers or about TLA+`;
     ui.out(
       `${plural(labs.length, 'lab')}, ${files.size} files, ${megabytes.toFixed(0)} MB: ${displayPath(resolve(folder))}`,
-      ...(handoutCount > 0 ? entryLines('note', note) : []),
-      ...entryLines('then', 'put the folder on any static host; to try it here, run in it:'),
-      ...entryLines('', 'python3 -m http.server --bind 127.0.0.1'),
+      ...(handoutCount > 0 ? formatEntry('note', note) : []),
+      ...formatEntry('then', 'put the folder on any static host; to try it here, run in it:'),
+      ...formatEntry('', 'python3 -m http.server --bind 127.0.0.1'),
     );
     return 0;
   },
@@ -54,21 +56,21 @@ export const command = defineCommand({
 
 function requireSiteFolder(folder: string): void {
   if (!existsSync(resolve(folder))) return;
-  const todo = 'give a new folder, or that of an earlier site';
+  const advice = 'give a new folder, or that of an earlier site';
   const name = JSON.stringify(folder);
   if (!statSync(resolve(folder)).isDirectory())
-    throw new UsageError({ what: `${name} is a file`, todo });
+    throw new UsageError({ problem: `${name} is a file`, advice });
   const entries = readdirSync(resolve(folder));
   if (entries.includes(MARKER_FILE) || entries.every((entry) => entry === '.git')) return;
-  throw new UsageError({ what: `${name} is not empty, and holds no site`, todo });
+  throw new UsageError({ problem: `${name} is not empty, and holds no site`, advice });
 }
 
 function requirePackages(): void {
   const missing = missingPackages();
   if (missing.length === 0) return;
   throw new UsageError({
-    what: 'a site needs an editor and compilers, which are not installed',
-    todo: `npm install --save-dev --save-exact ${missing.join(' ')}`,
+    problem: 'a site needs an editor and compilers, which are not installed',
+    advice: `npm install --save-dev --save-exact ${missing.join(' ')}`,
   });
 }
 
@@ -78,8 +80,8 @@ function createFolder(folder: string): void {
     makeFolders(resolve(folder));
     writeFileSync(resolve(folder, MARKER_FILE), 'lab site has written this folder.\n');
   } catch (error) {
-    const what = `${JSON.stringify(folder)} cannot be written (${(error as NodeJS.ErrnoException).code})`;
-    throw new UsageError({ what, todo: 'give a folder that you may write to' });
+    const problem = `${JSON.stringify(folder)} cannot be written (${(error as NodeJS.ErrnoException).code})`;
+    throw new UsageError({ problem, advice: 'give a folder that you may write to' });
   }
 }
 

@@ -18,10 +18,10 @@ afterAll(() => {
 });
 
 /** Runs a command. Results go to stdout, and usage errors go to the writer that `main` is given. */
-async function lab(command: string) {
+async function runLab(command: string) {
   let out = '';
   let err = '';
-  const printed = vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
+  const stdoutSpy = vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
     out += text;
     return true;
   });
@@ -31,29 +31,29 @@ async function lab(command: string) {
       err += text;
     },
   });
-  printed.mockRestore();
+  stdoutSpy.mockRestore();
   return { code, out, err };
 }
 
-const WORK = join('work', 'tla-lock');
+const WORK_FOLDER = join('work', 'tla-lock');
 
 function edit(file: string, find: string, replace: string): void {
-  const text = readFileSync(join(WORK, file), 'utf8');
+  const text = readFileSync(join(WORK_FOLDER, file), 'utf8');
   expect(text).toContain(find);
   writeFileSync(
-    join(WORK, file),
+    join(WORK_FOLDER, file),
     text.replace(find, () => replace),
   );
 }
 
 test('from the skeleton to the counterexample', async () => {
-  const started = await lab('start tla-lock');
-  expect(started.out).toContain(`lab tla check ${join(WORK, 'Lock.tla')}`);
-  expect(await lab('test tla-lock A1')).toMatchObject({
+  const startResult = await runLab('start tla-lock');
+  expect(startResult.out).toContain(`lab tla check ${join(WORK_FOLDER, 'Lock.tla')}`);
+  expect(await runLab('test tla-lock A1')).toMatchObject({
     code: 1,
     out: expect.stringContaining('no behaviour of your specification has two writes'),
   });
-  expect((await lab('hint')).out).toContain('Hint 1 of 3');
+  expect((await runLab('hint')).out).toContain('Hint 1 of 3');
 
   edit(
     'Lock.tla',
@@ -72,9 +72,9 @@ Expire ==
   );
   edit('Lock.tla', 'Next == ', 'Next == Expire \\/ ');
   edit('Lock.tla', '\\/ Release(c)\n', '\\/ Release(c) \\/ Write(c)\n');
-  expect(await lab('test tla-lock A')).toMatchObject({ code: 0 });
+  expect(await runLab('test tla-lock A')).toMatchObject({ code: 0 });
   // The scenarios that pass so far do not cover late writes, and must not give them away.
-  const { out } = await lab('test tla-lock');
+  const { out } = await runLab('test tla-lock');
   expect(out).toContain('they accept a storage that takes every write: TypeOK holds in all');
   expect(out).not.toContain('<<2, 1>>');
 
@@ -84,19 +84,19 @@ Expire ==
     'Sorted == \\A i \\in 2..Len(writes) : writes[i - 1] <= writes[i]\nSmall ==',
   );
   edit('Lock.cfg', '  TypeOK\n', '  TypeOK\n  Sorted\n');
-  const checked = await lab(`tla check ${join(WORK, 'Lock.tla')}`);
-  expect(checked.code).toBe(1);
-  expect(checked.out).toContain('Sorted is violated after 5 steps');
-  expect(checked.out).toContain('<<2>> → <<2, 1>>');
-  expect((await lab('test tla-lock B1')).code).toBe(0);
+  const checkResult = await runLab(`tla check ${join(WORK_FOLDER, 'Lock.tla')}`);
+  expect(checkResult.code).toBe(1);
+  expect(checkResult.out).toContain('Sorted is violated after 5 steps');
+  expect(checkResult.out).toContain('<<2>> → <<2, 1>>');
+  expect((await runLab('test tla-lock B1')).code).toBe(0);
 });
 
 test('diff, status and reset work on a specification', async () => {
-  expect((await lab('diff tla-lock')).out).toContain('+  Sorted');
-  expect((await lab('status tla-lock')).out).toContain('TODO(C1): the fence');
-  expect((await lab('reset tla-lock --yes')).code).toBe(0);
-  expect((await lab('diff tla-lock')).out).toBe('No differences.\n');
-  const { out } = await lab('diff tla-lock --solution --yes');
+  expect((await runLab('diff tla-lock')).out).toContain('+  Sorted');
+  expect((await runLab('status tla-lock')).out).toContain('TODO(C1): the fence');
+  expect((await runLab('reset tla-lock --yes')).code).toBe(0);
+  expect((await runLab('diff tla-lock')).out).toBe('No differences.\n');
+  const { out } = await runLab('diff tla-lock --solution --yes');
   expect(out).toMatch(/\+\+\+ solution\/\w+\.tla/);
   expect(out).not.toMatch(/solution\/(mutants|variants)/);
 });
@@ -104,9 +104,9 @@ test('diff, status and reset work on a specification', async () => {
 test.each(['replay tla-lock A1', 'view tla-lock A1', 'hunt tla-lock', 'test tla-lock --inspect'])(
   'lab %s says what to do instead',
   async (command) => {
-    const { code, err } = await lab(command);
+    const { code, err } = await runLab(command);
     expect(code).toBe(2);
     expect(err).toContain('about a specification');
-    expect(err).toContain(`do: lab tla check ${join(WORK, 'Lock.tla')}`);
+    expect(err).toContain(`do: lab tla check ${join(WORK_FOLDER, 'Lock.tla')}`);
   },
 );

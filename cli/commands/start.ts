@@ -6,19 +6,19 @@ import { isOnServers, isSpecification, type Lab } from '../../grader/lab/lab.ts'
 import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
 import { prerequisitesOf } from '../../grader/lab/tracks.ts';
 import { goVersion } from '../../grader/languages/go/build.ts';
-import { entryIn, type Language, languageOf } from '../../grader/languages/language.ts';
+import { entryFileFor, type Language, languageOf } from '../../grader/languages/language.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { findInstallRoot } from '../../grader/os/root.ts';
 import { whyPlatformUnsupported } from '../../grader/servers/backend.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { entryLines, type Ui } from '../terminal/ui.ts';
-import { LANGUAGE, parseLanguage } from '../workspace/language.ts';
+import { formatEntry, type Ui } from '../terminal/ui.ts';
+import { LANGUAGE_OPTION, parseLanguage } from '../workspace/language.ts';
 import { writeExampleScenarios } from '../workspace/own-scenarios.ts';
-import { handoutFile, handoutOf, ROOT } from '../workspace/root.ts';
+import { handoutFile, ROOT, readHandout } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
 import { setUpLab } from '../workspace/set-up-lab.ts';
-import { todosIn } from '../workspace/todos.ts';
+import { findTodos } from '../workspace/todos.ts';
 import { displayPath, findWorkspace, startLab, workFolder } from '../workspace/workspace.ts';
 
 const referencePage = (name: string) => join(ROOT, 'docs', 'reference', name);
@@ -46,7 +46,7 @@ async function whyNotRunnable(lab: Lab, language?: Language): Promise<string | u
   );
 }
 
-function startScenarios(ui: Ui, root: string, lab: Lab, language?: Language): number {
+function createScenariosFile(ui: Ui, root: string, lab: Lab, language?: Language): number {
   const isNew = writeExampleScenarios(root, lab);
   startLab(root, lab, { language });
   const file = displayPath(join(workFolder(root, lab.slug), OWN_SCENARIOS_FILE));
@@ -63,7 +63,7 @@ export const command = defineCommand({
   summary: 'begin a lab in work/<lab>/; never overwrites',
   arguments: { lab: { type: 'required' } },
   options: {
-    language: LANGUAGE,
+    language: LANGUAGE_OPTION,
     scenarios: {
       type: 'flag',
       help: `also write ${OWN_SCENARIOS_FILE}, for scenarios of your own`,
@@ -76,19 +76,22 @@ export const command = defineCommand({
     const currentLanguage = languageOf(lab, folder);
     const language = parseLanguage(lab, options.language) ?? currentLanguage;
     if (currentLanguage !== undefined && language !== currentLanguage) {
-      const todo = `lab reset ${slug} --language ${language}   (it keeps a backup)`;
-      throw new UsageError({ what: `${displayPath(folder)} is begun in ${currentLanguage}`, todo });
+      const advice = `lab reset ${slug} --language ${language}   (it keeps a backup)`;
+      throw new UsageError({
+        problem: `${displayPath(folder)} is begun in ${currentLanguage}`,
+        advice,
+      });
     }
-    if (scenarios) return startScenarios(ui, root, lab, language);
+    if (scenarios) return createScenariosFile(ui, root, lab, language);
     const { created, existing } = setUpLab(root, lab, language);
     ui.out(ui.style.colours.bold(lab.title));
-    if (created.length > 0) ui.out(...entryLines('new', created.join(', ')));
+    if (created.length > 0) ui.out(...formatEntry('new', created.join(', ')));
     const keptNote = '(yours; nothing was overwritten)';
-    if (existing.length > 0) ui.out(...entryLines('kept', `${existing.join(', ')} ${keptNote}`));
+    if (existing.length > 0) ui.out(...formatEntry('kept', `${existing.join(', ')} ${keptNote}`));
     if (findInstallRoot(ROOT) === root && relative(root, process.cwd()).startsWith('..')) {
       const warning = `your work is in ${root}, where an earlier version put it, and npm may remove it: `;
       ui.out(
-        ...entryLines('note', `${warning}move its folders work and .lab to a place of your own`),
+        ...formatEntry('note', `${warning}move its folders work and .lab to a place of your own`),
       );
     }
     const missingLabs: string[] = [];
@@ -99,24 +102,25 @@ export const command = defineCommand({
         `  on       ${displayPath(dependencyFolder)} (yours${existsSync(dependencyFolder) ? '' : '; not there yet'})`,
       );
     }
-    const todos = todosIn(folder, lab, handoutOf(slug));
-    const [first = entryIn(language ?? 'typescript', lab), ...others] = new Set(
+    const todos = findTodos(folder, lab, readHandout(slug));
+    const [firstFile = entryFileFor(language ?? 'typescript', lab), ...otherFiles] = new Set(
       todos.map(({ file }) => file),
     );
     const unstartedLabs = prerequisitesOf(lab).filter(
-      (other) => !lab.uses?.includes(other) && !existsSync(workFolder(root, other)),
+      (prerequisite) =>
+        !lab.uses?.includes(prerequisite) && !existsSync(workFolder(root, prerequisite)),
     );
     if (unstartedLabs.length > 0)
-      ui.out(...entryLines('first', `${unstartedLabs.join(', ')} (recommended)`));
+      ui.out(...formatEntry('first', `${unstartedLabs.join(', ')} (recommended)`));
     ui.out(
       `  read     ${displayPath(handoutFile(slug))}`,
-      `  edit     ${displayPath(join(folder, first))}`,
-      ...(others.length > 0 ? entryLines('', `and ${others.join(', ')}`) : []),
+      `  edit     ${displayPath(join(folder, firstFile))}`,
+      ...(otherFiles.length > 0 ? formatEntry('', `and ${otherFiles.join(', ')}`) : []),
       helpLineFor(lab, folder, ui.command),
       `  then     ${ui.command} test ${slug} --watch`,
     );
     const reason = await whyNotRunnable(lab, language);
-    if (reason !== undefined) ui.out(...entryLines('but', reason));
+    if (reason !== undefined) ui.out(...formatEntry('but', reason));
     if (missingLabs.length > 0) {
       const hasReferences = missingLabs.every((dependency) =>
         existsSync(solutionFolder(dependency)),

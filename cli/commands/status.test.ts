@@ -19,24 +19,24 @@ test.skipIf(skipReason)(
   async () => {
     const cwd = mkdtempSync(join(tmpdir(), 'faultlab-status-'));
     writeFileSync(join(cwd, 'package.json'), '{"name": "faultlab"}');
-    const lab = async (...words: string[]) =>
-      (await execa(process.execPath, [join(ROOT, 'bin', 'lab.mjs'), ...words], { cwd })).stdout;
+    const runLab = async (...args: string[]) =>
+      (await execa(process.execPath, [join(ROOT, 'bin', 'lab.mjs'), ...args], { cwd })).stdout;
     onTestFinished(async () => {
-      await lab('down', 'etcd-quorum').catch(() => undefined);
+      await runLab('down', 'etcd-quorum').catch(() => undefined);
       rmSync(cwd, { recursive: true });
     });
-    const nodes = /A1 is up, variant 1\nnode +role.*\nn1 .*\nn2 .*\nn3 /;
+    const nodeTablePattern = /A1 is up, variant 1\nnode +role.*\nn1 .*\nn2 .*\nn3 /;
 
-    await lab('up', 'etcd-quorum', 'A1', '--seed', '1');
-    expect(await lab('status', 'etcd-quorum')).toMatch(nodes);
-    expect(await lab('status')).toMatch(/^node +role.*\nn1 /);
+    await runLab('up', 'etcd-quorum', 'A1', '--seed', '1');
+    expect(await runLab('status', 'etcd-quorum')).toMatch(nodeTablePattern);
+    expect(await runLab('status')).toMatch(/^node +role.*\nn1 /);
 
-    await lab('start', 'etcd-quorum');
-    const both = await lab('status');
-    expect(both).toContain('Part A  Replace a member');
-    expect(both).toMatch(nodes);
+    await runLab('start', 'etcd-quorum');
+    const statusAfterStart = await runLab('status');
+    expect(statusAfterStart).toContain('Part A  Replace a member');
+    expect(statusAfterStart).toMatch(nodeTablePattern);
 
-    await lab('down', 'etcd-quorum');
-    expect(await lab('status')).not.toContain('is up');
+    await runLab('down', 'etcd-quorum');
+    expect(await runLab('status')).not.toContain('is up');
   },
 );

@@ -12,12 +12,12 @@ import { isSystemName } from '../../grader/servers/systems.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import { defineCommand } from '../command.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { nextStepAfter, nextStepLines } from '../workspace/next-step.ts';
-import { handoutOf } from '../workspace/root.ts';
+import { formatNextSteps, nextStepAfter } from '../workspace/next-step.ts';
+import { readHandout } from '../workspace/root.ts';
 import { resolveLab, startedLabs } from '../workspace/select.ts';
 import { pointsEarned, readState } from '../workspace/state.ts';
-import { markdownTable } from '../workspace/syllabus.ts';
-import { todosIn } from '../workspace/todos.ts';
+import { formatProgressMarkdown } from '../workspace/syllabus.ts';
+import { findTodos } from '../workspace/todos.ts';
 import {
   displayPath,
   findWorkspace,
@@ -25,7 +25,7 @@ import {
   workFolder,
 } from '../workspace/workspace.ts';
 
-const TODOS_SHOWN = 10;
+const TODOS_SHOWN_MAX = 10;
 
 export const command = defineCommand({
   summary: 'show your points, and what is left to do',
@@ -38,7 +38,7 @@ export const command = defineCommand({
     const root = findWorkspace();
     if (follow || isSystemName(slug)) return showCluster(ui, root, { slug, follow });
     if (markdown) {
-      ui.out(...(await markdownTable(readState(root))));
+      ui.out(...(await formatProgressMarkdown(readState(root))));
       return 0;
     }
     const hasNoLab = slug === undefined && startedLabs(root).length === 0;
@@ -71,35 +71,38 @@ async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
   ui.out(ui.style.colours.bold(lab.title), '');
   for (const part of lab.parts) {
     const points = pointsOfPart(part);
-    const earned = state?.best.parts[part.id] ?? 0;
-    const mark = earned === points ? '✓' : ' ';
+    const earnedPoints = state?.best.parts[part.id] ?? 0;
+    const mark = earnedPoints === points ? '✓' : ' ';
     const title = `Part ${part.id}  ${part.title}`.padEnd(48);
-    ui.out(`${mark} ${title}${`${earned}/${points}`.padStart(7)}`);
+    ui.out(`${mark} ${title}${`${earnedPoints}/${points}`.padStart(7)}`);
   }
   ui.out(
     `  ${'Each part at its best'.padEnd(48)}${`${pointsEarned(state)}/${pointsOf(lab)}`.padStart(7)}`,
     '',
   );
 
-  const todos = todosIn(folder, lab, handoutOf(lab.slug)).map(
+  const todos = findTodos(folder, lab, readHandout(lab.slug)).map(
     ({ file, line, text }) => `${displayPath(join(folder, file))}:${line}  ${text}`,
   );
   ui.out(todos.length === 0 ? 'No TODOs left.' : `TODOs left: ${todos.length}`);
-  ui.out(...todos.slice(0, TODOS_SHOWN).map((line) => `  ${truncate(line, 78)}`));
-  if (todos.length > TODOS_SHOWN) ui.out(`  and ${todos.length - TODOS_SHOWN} more`);
+  ui.out(...todos.slice(0, TODOS_SHOWN_MAX).map((line) => `  ${truncate(line, 78)}`));
+  if (todos.length > TODOS_SHOWN_MAX) ui.out(`  and ${todos.length - TODOS_SHOWN_MAX} more`);
   if (state?.explain) {
-    const { asked, right, first } = state.explain;
-    const summary = `${right} of ${asked} questions answered, ${first} at the first try`;
+    const { asked: questionCount, right: correctCount, first: firstTryCount } = state.explain;
+    const summary = `${correctCount} of ${questionCount} questions answered, ${firstTryCount} at the first try`;
     ui.out('', `Explained: ${summary}   ${ui.command} explain ${lab.slug}`);
   }
-  const last = state?.lastFailure;
-  if (last) {
+  const lastFailure = state?.lastFailure;
+  if (lastFailure) {
     const [seedNote, rerunCommand] = isSimulated(lab)
-      ? [` with seed ${last.seed}`, `replay ${lab.slug} ${last.scenario} --seed ${last.seed}`]
-      : ['', `test ${lab.slug} ${last.scenario}`];
-    ui.out('', `Last failure: ${last.scenario}${seedNote}   ${ui.command} ${rerunCommand}`);
+      ? [
+          ` with seed ${lastFailure.seed}`,
+          `replay ${lab.slug} ${lastFailure.scenario} --seed ${lastFailure.seed}`,
+        ]
+      : ['', `test ${lab.slug} ${lastFailure.scenario}`];
+    ui.out('', `Last failure: ${lastFailure.scenario}${seedNote}   ${ui.command} ${rerunCommand}`);
   }
-  ui.out('', ...nextStepLines(await nextStepAfter(root, lab), ui));
+  ui.out('', ...formatNextSteps(await nextStepAfter(root, lab), ui));
 }
 
 async function showCluster(
@@ -108,9 +111,9 @@ async function showCluster(
   options: { slug?: string; follow?: boolean },
 ): Promise<number> {
   const { findCluster, fetchStatus } = await import('../servers/daemons.ts');
-  const { formatStatus, follow } = await import('../servers/status-table.ts');
+  const { formatStatus, followStatus } = await import('../servers/status-table.ts');
   const cluster = findCluster(root, options.slug);
-  if (options.follow) await follow(ui, cluster);
+  if (options.follow) await followStatus(ui, cluster);
   else {
     const status = await fetchStatus(cluster);
     ui.out(...(status ? formatStatus(status) : [`${cluster.lab} is down`]));

@@ -12,7 +12,7 @@ import { requireSolution } from '../workspace/root.ts';
 import { command } from './steer.ts';
 import { command as testCommand } from './test.ts';
 
-const FIGURE_8 = /^elect n1[^`]*/m.exec(
+const FIGURE_8_SCRIPT = /^elect n1[^`]*/m.exec(
   readFileSync(new URL('../../docs/students/steering.md', import.meta.url), 'utf8'),
 )?.[0];
 
@@ -40,12 +40,12 @@ afterAll(() => {
 async function outputOf(run: (ui: Ui) => Promise<number>): Promise<string> {
   const lines: string[] = [];
   const style = { colours: createColors(false), command: 'lab' };
-  const out = (...more: readonly string[]) => void lines.push(...more);
-  const end = await run({ out, err() {}, interactive: false, style, command: 'lab' }).then(
+  const out = (...newLines: readonly string[]) => void lines.push(...newLines);
+  const exitLine = await run({ out, err() {}, interactive: false, style, command: 'lab' }).then(
     (code) => `exit ${code}`,
     (error) => `${error.name}: ${error.message}`,
   );
-  return [...lines, end].join('\n');
+  return [...lines, exitLine].join('\n');
 }
 
 type Options = Partial<Parameters<typeof command.run>[1]>;
@@ -56,24 +56,26 @@ function steer(lab: string, input = '', options: Options = {}): Promise<string> 
   return outputOf((ui) => command.run(ui, { lab, terminal: true, open: false, ...options }));
 }
 
-const testM1 = (lab: string) =>
+const testSavedScenario = (lab: string) =>
   outputOf((ui) => testCommand.run(ui, { lab, which: ['M1'], jobs: 1 }));
 
 describe('lab steer', { tags: ['long'], timeout: 300_000 }, () => {
   test('Figure 8, as the manual plays it, becomes a scenario that catches the bug', async () => {
-    expect(await steer('raft', FIGURE_8, { part: 'c', nodes: '5' })).toMatchSnapshot();
+    expect(await steer('raft', FIGURE_8_SCRIPT, { part: 'c', nodes: '5' })).toMatchSnapshot();
     expect(readFileSync(fileOf('raft', 'my.scenarios.ts'), 'utf8')).toMatchSnapshot();
-    expect(await testM1('raft')).toMatch(/✓ M1 +Figure 8[\s\S]*exit 0$/);
+    expect(await testSavedScenario('raft')).toMatch(/✓ M1 +Figure 8[\s\S]*exit 0$/);
 
     const source = readFileSync(fileOf('raft', 'raft.ts'), 'utf8');
-    const write = (find: string, replace: string) =>
+    const patchSource = (find: string, replace: string) =>
       writeFileSync(fileOf('raft', 'raft.ts'), source.replace(find, replace));
-    write(' || this.#log.termAt(index) !== this.#term) return;', ') return;');
-    expect(await testM1('raft')).toMatch(/only entries of its own term[\s\S]*exit 1$/);
+    patchSource(' || this.#log.termAt(index) !== this.#term) return;', ') return;');
+    expect(await testSavedScenario('raft')).toMatch(/only entries of its own term[\s\S]*exit 1$/);
     expect(await steer('raft', 'back\nsteps', { scenario: 'm1' })).toMatchSnapshot();
 
-    write('this.#becomeLeader();', '');
-    expect(await testM1('raft')).toMatch(/step 1 \(n1 is elected by n2, n3\)[\s\S]*exit 3$/);
+    patchSource('this.#becomeLeader();', '');
+    expect(await testSavedScenario('raft')).toMatch(
+      /step 1 \(n1 is elected by n2, n3\)[\s\S]*exit 3$/,
+    );
   });
 
   test('a lost reply, a step back and a branch', async () => {
@@ -154,6 +156,6 @@ describe('lab steer', { tags: ['long'], timeout: 300_000 }, () => {
   test('a step that was edited wrongly is named', async () => {
     await steer('payments', 'pay s1\nexchange\nsave mine');
     writeFileSync(ownScenarios, readFileSync(ownScenarios, 'utf8').replace('exchange', 'swap'));
-    expect(await testM1('payments')).toMatchSnapshot();
+    expect(await testSavedScenario('payments')).toMatchSnapshot();
   });
 });

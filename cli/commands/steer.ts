@@ -3,7 +3,7 @@
  */
 import { problemLines } from '../../grader/report/terminal.ts';
 import { steer } from '../../grader/steering/steer.ts';
-import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
 import { SERVE_OPTIONS } from '../open/options.ts';
 import { RUN_OPTIONS } from '../runs/choose-run.ts';
@@ -59,11 +59,11 @@ export const command = defineCommand({
         return await steerAtPrompt(ui, {
           lab: lab.slug,
           script,
-          async play(each) {
+          async runScript(nextScript) {
             const { session, labs } = await programs.open(choice);
-            return steer(session, each, labs);
+            return steer(session, nextScript, labs);
           },
-          save: (each) => saveScenario(root, lab, each),
+          save: (steeredScenario) => saveScenario(root, lab, steeredScenario),
           input: process.stdin,
         });
       programs.close();
@@ -80,7 +80,7 @@ export const command = defineCommand({
         open,
       });
     } catch (error) {
-      if (!(error instanceof SubmissionProblems)) throw error;
+      if (!(error instanceof SubmissionBuildError)) throw error;
       ui.out(...problemLines(error.problems, ui.style));
       return 1;
     } finally {
@@ -94,15 +94,18 @@ function rejectInapplicableOptions(
   scenario: string | undefined,
   options: Readonly<Record<string, unknown>>,
 ): void {
-  const inapplicable = scenario === undefined ? ['from', 'whole'] : ['part', 'nodes'];
-  const name = inapplicable.find((each) => options[each] !== undefined);
+  const inapplicableOptions = scenario === undefined ? ['from', 'whole'] : ['part', 'nodes'];
+  const name = inapplicableOptions.find((option) => options[option] !== undefined);
   if (name === undefined) return;
   throw new UsageError(
     scenario === undefined
       ? {
-          what: `--${name} is about the run of a scenario`,
-          todo: 'name one after the lab, such as A1',
+          problem: `--${name} is about the run of a scenario`,
+          advice: 'name one after the lab, such as A1',
         }
-      : { what: `--${name} is about an empty cluster`, todo: `leave out --${name} or ${scenario}` },
+      : {
+          problem: `--${name} is about an empty cluster`,
+          advice: `leave out --${name} or ${scenario}`,
+        },
   );
 }

@@ -6,13 +6,13 @@ import { exitCodeOf } from '../../grader/results/report.ts';
 import { defineCommand } from '../command.ts';
 import { runTest } from '../grading/test-run.ts';
 import type { ScenarioActions } from '../grading/watch.ts';
-import { JOBS, JSON_REPORT, SEEDS, WITH_REFERENCE } from '../options.ts';
-import { savedSchedule } from '../runs/schedules.ts';
+import { JOBS_OPTION, JSON_OPTION, SEEDS_OPTION, WITH_REFERENCE_OPTION } from '../options.ts';
+import { loadSavedSchedule } from '../runs/schedules.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { refreshTsconfig } from '../workspace/editor.ts';
-import { PROGRAM, programFlag, programOptions } from '../workspace/language.ts';
-import { nextStepAfter, nextStepLines } from '../workspace/next-step.ts';
+import { PROGRAM_OPTION, programFlag, programOptions } from '../workspace/language.ts';
+import { formatNextSteps, nextStepAfter } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import {
   resolveLab,
@@ -32,15 +32,15 @@ export const command = defineCommand({
   options: {
     part: { type: 'text', value: 'letters', help: 'only these parts: A or A,B' },
     scenario: { type: 'text', value: 'ids', help: 'only these: A1,B or the beginning of a title' },
-    seeds: SEEDS,
+    seeds: SEEDS_OPTION,
     seed: { type: 'count', value: 'seed', min: 0, help: 'only this seed' },
     watch: { type: 'flag', help: 'test the failing scenario again on every save' },
     verbose: { type: 'flag', help: 'print a line for each scenario, and up to three failures' },
-    withReference: WITH_REFERENCE,
+    withReference: WITH_REFERENCE_OPTION,
     inspect: { type: 'flag', help: 'run one seed in a debugger (default: what failed last)' },
-    program: PROGRAM,
-    json: JSON_REPORT,
-    jobs: JOBS,
+    program: PROGRAM_OPTION,
+    json: JSON_OPTION,
+    jobs: JOBS_OPTION,
     shrinkBudget: {
       type: 'count',
       value: 'thousands',
@@ -48,7 +48,7 @@ export const command = defineCommand({
       help: 'of simulation turns, to shrink a failure (default: 1000; 0 for none)',
     },
   },
-  async run(ui, { lab: slug, which, program, ...options }) {
+  async run(ui, { lab: slug, which: selectorArgs, program, ...options }) {
     const root = findWorkspace();
     // `lab test B4 C` means the lab that was worked on last.
     const isScenario = slug !== undefined && /^[a-z]\d*$/i.test(slug);
@@ -59,31 +59,33 @@ export const command = defineCommand({
         : programOptions(courseLab, program);
     const { lab, ownScenarios } = await addOwnScenarios(root, courseLab);
     refreshTsconfig(root);
-    const selectors = [isScenario && slug, ...which, options.scenario].filter(Boolean).join(',');
-    const only = selectScenarios(lab, {
+    const selectors = [isScenario && slug, ...selectorArgs, options.scenario]
+      .filter(Boolean)
+      .join(',');
+    const scenarioIds = selectScenarios(lab, {
       ...options,
       ...(selectors ? { scenario: selectors } : {}),
     });
-    const conflicting = [
+    const conflictingFlags = [
       options.watch && '--watch',
       options.inspect && '--inspect',
       options.json ? '--json' : program !== undefined && '--program',
     ];
-    if (conflicting.filter(Boolean).length > 1) {
-      const what = `${conflicting.filter(Boolean).join(' and ')} do not go together`;
-      throw new UsageError({ what, todo: 'choose one of them' });
+    if (conflictingFlags.filter(Boolean).length > 1) {
+      const problem = `${conflictingFlags.filter(Boolean).join(' and ')} do not go together`;
+      throw new UsageError({ problem, advice: 'choose one of them' });
     }
     const seeds = selectSeeds('test', options);
-    const uses = resolveReferences(root, lab, options.withReference);
-    if (!options.json) ui.out(...referenceLines(uses));
+    const references = resolveReferences(root, lab, options.withReference);
+    if (!options.json) ui.out(...formatReferenceNotice(references));
     const { jobs, shrinkBudget: shrinkBudgetThousands } = options;
     const request = {
       submission,
       program,
       seeds,
-      uses,
+      uses: references,
       ownScenarios,
-      only,
+      only: scenarioIds,
       recordsIn: displayPath(join(root, '.lab', 'servers')),
       jobs,
       ...(shrinkBudgetThousands === undefined
@@ -92,12 +94,12 @@ export const command = defineCommand({
     };
     if (options.inspect) {
       const { inspect } = await import('../grading/inspect.ts');
-      const last = readState(root).labs[lab.slug]?.lastFailure;
+      const lastFailure = readState(root).labs[lab.slug]?.lastFailure;
       return inspect(
         ui,
         lab,
-        { submission, uses, ownScenarios },
-        { scenario: only?.[0], seed: options.seed, last },
+        { submission, uses: references, ownScenarios },
+        { scenario: scenarioIds?.[0], seed: options.seed, lastFailure },
       );
     }
     const output = options.json ? 'json' : options.verbose ? 'verbose' : 'short';
@@ -113,28 +115,31 @@ export const command = defineCommand({
     const style = { ...ui.style, replayArguments: program && programFlag(program) };
     const report = await runTest({ ...ui, style }, { root, lab, options: request, output });
     if (output === 'json' || program !== undefined) return exitCodeOf(report);
-    const failed = report.parts.flatMap((p) => p.scenarios).find((s) => s.verdict === 'failed');
+    const firstFailure = report.parts
+      .flatMap((p) => p.scenarios)
+      .find((s) => s.verdict === 'failed');
     // A student's own scenarios have no points, and no hints.
-    if (failed?.points) ui.out('', `Stuck? ${ui.command} hint ${lab.slug} ${failed.id}`);
+    if (firstFailure?.points)
+      ui.out('', `Stuck? ${ui.command} hint ${lab.slug} ${firstFailure.id}`);
     else if (report.verdict === 'passed')
-      ui.out('', ...nextStepLines(await nextStepAfter(root, courseLab), ui));
+      ui.out('', ...formatNextSteps(await nextStepAfter(root, courseLab), ui));
     return exitCodeOf(report);
   },
 });
 
 /** The commands that the keys of watch mode run on the failing scenario. */
 function watchActions(ui: Ui, root: string, lab: Lab): ScenarioActions {
-  const runOf = (scenario: string) => ({ lab: lab.slug, scenario });
-  const hint = async (id: string) => (await import('./hint.ts')).command.run(ui, runOf(id));
+  const argsFor = (scenario: string) => ({ lab: lab.slug, scenario });
+  const hint = async (id: string) => (await import('./hint.ts')).command.run(ui, argsFor(id));
   if (!isSimulated(lab)) return { hint };
   return {
     hint,
     replay: async (id) =>
       (await import('./replay.ts')).command.run(ui, {
-        ...runOf(id),
-        shrunk: savedSchedule(root, lab.slug, id) !== undefined,
+        ...argsFor(id),
+        shrunk: loadSavedSchedule(root, lab.slug, id) !== undefined,
       }),
-    view: async (id) => (await import('./view.ts')).command.run(ui, { ...runOf(id), open: true }),
+    view: async (id) => (await import('./view.ts')).command.run(ui, { ...argsFor(id), open: true }),
   };
 }
 
@@ -142,8 +147,8 @@ function watchActions(ui: Ui, root: string, lab: Lab): ScenarioActions {
  * This notice is printed on every run, because it is easy to forget that `--with-reference` is
  * remembered.
  */
-function referenceLines(uses: Readonly<Record<string, string>>): string[] {
-  const labs = Object.keys(uses);
+function formatReferenceNotice(references: Readonly<Record<string, string>>): string[] {
+  const labs = Object.keys(references);
   return labs.length === 0
     ? []
     : [`On our ${labs.join(' and ')}, not yours (--with-reference none for yours)`];

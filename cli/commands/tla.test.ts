@@ -13,35 +13,35 @@ import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
 import { command } from './tla.ts';
 
-const file = (name: string) => resolve(ROOT, 'grader', 'tla', 'testdata', name);
+const fixturePath = (name: string) => resolve(ROOT, 'grader', 'tla', 'testdata', name);
 
 const scratch = mkdtempSync(join(tmpdir(), 'tla-'));
 afterAll(() => rmSync(scratch, { recursive: true }));
 afterEach(() => void vi.unstubAllEnvs());
 
-async function run(spec: string, options: object = {}, task = 'check') {
+async function runTla(spec: string, options: object = {}, task = 'check') {
   const [out, err]: string[][] = [[], []];
   const ui = {
     out: (...lines: string[]) => void out?.push(...lines),
     err: (...lines: string[]) => void err?.push(...lines),
   } as unknown as Parameters<typeof command.run>[0];
   const args = { deadlock: true, depth: 100, seed: 1, ...options } as const;
-  const code = await command.run(ui, { task, spec: file(spec), json: false, ...args });
+  const code = await command.run(ui, { task, spec: fixturePath(spec), json: false, ...args });
   return { code, out: out?.join('\n') ?? '' };
 }
 
 test('the exit code is the verdict', async () => {
-  expect(await run('Ring')).toMatchObject({ code: 0, out: expect.stringContaining('✓ holds') });
-  expect(await run('Jugs.tla')).toMatchObject({
+  expect(await runTla('Ring')).toMatchObject({ code: 0, out: expect.stringContaining('✓ holds') });
+  expect(await runTla('Jugs.tla')).toMatchObject({
     code: 1,
     out: expect.stringContaining('✗ NoGoal'),
   });
-  expect(await run('Paxos', { maxStates: 1 })).toMatchObject({ code: 3 });
-  expect(await run('Buffer', { deadlock: false })).toMatchObject({ code: 0 });
+  expect(await runTla('Paxos', { maxStates: 1 })).toMatchObject({ code: 3 });
+  expect(await runTla('Buffer', { deadlock: false })).toMatchObject({ code: 0 });
 });
 
 test('JSON is all that is printed', async () => {
-  const { out } = await run('Jugs', { json: true, coverage: true });
+  const { out } = await runTla('Jugs', { json: true, coverage: true });
   expect(JSON.parse(out).coverage).toMatchObject([
     { action: 'Fill' },
     { action: 'Drain' },
@@ -54,16 +54,16 @@ test('finds a configuration in the specification, and writes the state graph', a
   const [spec, dumpDot] = [join(scratch, 'Once.tla'), join(scratch, 'once.dot')];
   const module = "---- MODULE Once ----\nVARIABLE x\nInit == x = 0\nNext == x = 0 /\\ x' = 1\n====";
   writeFileSync(spec, `${module}\n---- CONFIG Once ----\nINIT Init NEXT Next\n====`);
-  expect(await run(spec, { dumpDot })).toMatchObject({ code: 1 });
+  expect(await runTla(spec, { dumpDot })).toMatchObject({ code: 1 });
   expect(readFileSync(dumpDot, 'utf8')).toContain('0 -> 1 [label="Next"];');
-  expect(await run(spec, { deadlock: false })).toMatchObject({ code: 0 });
-  await expect(run(spec, { dumpDot: scratch })).rejects.toThrow('cannot be written');
-  await expect(run(spec, { dumpDot: spec })).rejects.toThrow('a name for a file of a model');
+  expect(await runTla(spec, { deadlock: false })).toMatchObject({ code: 0 });
+  await expect(runTla(spec, { dumpDot: scratch })).rejects.toThrow('cannot be written');
+  await expect(runTla(spec, { dumpDot: spec })).rejects.toThrow('a name for a file of a model');
 });
 
 test('a missing file is a usage error', async () => {
-  await expect(run('None')).rejects.toThrow('there is no file');
-  await expect(run('Voting')).rejects.toThrow('there is no configuration');
+  await expect(runTla('None')).rejects.toThrow('there is no file');
+  await expect(runTla('Voting')).rejects.toThrow('there is no configuration');
   const args = { task: 'chekc', spec: 'Spec.tla' } as Parameters<typeof command.run>[1];
   const ui = {} as Parameters<typeof command.run>[0];
   await expect(command.run(ui, args)).rejects.toThrow('did you mean check');
@@ -78,7 +78,7 @@ test('an algorithm is translated in place, byte for byte', async () => {
     const text = `---- MODULE Count ----\r\n${algorithm}====`;
     // In Latin-1, é is one byte.
     writeFileSync(spec, text, 'latin1');
-    const { code, out } = await run(spec, {}, 'translate');
+    const { code, out } = await runTla(spec, {}, 'translate');
     expect(code).toBe(0);
     expect(out).toMatchInlineSnapshot(`
       "✓ Count.tla has its translation
@@ -87,15 +87,15 @@ test('an algorithm is translated in place, byte for byte', async () => {
             SPECIFICATION Spec
             CONSTANT defaultInitValue = defaultInitValue"
     `);
-    const translated = readFileSync(spec, 'latin1');
-    expect(translated.replace(/\\\* BEGIN[\s\S]*END TRANSLATION\r\n/, '')).toBe(text);
-    expect((await run(spec, {}, 'translate')).out).toContain('had this translation already');
-    expect(readFileSync(spec, 'latin1')).toBe(translated);
+    const translatedSource = readFileSync(spec, 'latin1');
+    expect(translatedSource.replace(/\\\* BEGIN[\s\S]*END TRANSLATION\r\n/, '')).toBe(text);
+    expect((await runTla(spec, {}, 'translate')).out).toContain('had this translation already');
+    expect(readFileSync(spec, 'latin1')).toBe(translatedSource);
 
-    const wrong = text.replace('x := 1', 'x = 1');
-    writeFileSync(spec, wrong, 'latin1');
-    await expect(run(spec, {}, 'translate')).rejects.toThrow('Count.tla:3:');
-    expect(readFileSync(spec, 'latin1')).toBe(wrong);
+    const invalidSource = text.replace('x := 1', 'x = 1');
+    writeFileSync(spec, invalidSource, 'latin1');
+    await expect(runTla(spec, {}, 'translate')).rejects.toThrow('Count.tla:3:');
+    expect(readFileSync(spec, 'latin1')).toBe(invalidSource);
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -103,8 +103,8 @@ test('an algorithm is translated in place, byte for byte', async () => {
 
 test('a search resumes from its checkpoint, which is deleted after the verdict', async () => {
   const checkpoint = join(scratch, 'ring.checkpoint');
-  expect(await run('Ring', { checkpoint, maxStates: 1 })).toMatchObject({ code: 3 });
-  const { out } = await run('Ring', { checkpoint });
+  expect(await runTla('Ring', { checkpoint, maxStates: 1 })).toMatchObject({ code: 3 });
+  const { out } = await runTla('Ring', { checkpoint });
   expect(out).toContain('78 distinct states, 222 generated, depth 9');
   expect(out).toContain('went on from 5 states');
   expect(existsSync(checkpoint)).toBe(false);
@@ -114,14 +114,14 @@ test('a search resumes from a checkpoint that commit 411b252 wrote', async () =>
   const samples = join(ROOT, 'cli', 'testdata', 'version-2');
   const checkpoint = join(scratch, 'old.checkpoint');
   copyFileSync(join(samples, 'Ring.checkpoint'), checkpoint);
-  const { out } = await run(join(samples, 'Ring.tla'), { checkpoint });
+  const { out } = await runTla(join(samples, 'Ring.tla'), { checkpoint });
   expect(out).toContain('78 distinct states, 222 generated, depth 9');
   expect(out).toContain('went on from 5 states');
 });
 
 test('rejects invalid options before it starts', async () => {
   const errorOf = (options: object, task?: string) =>
-    run('Ring', options, task).catch(({ message }) => message.replaceAll(/"[^",]*[\\/]/g, '"…'));
+    runTla('Ring', options, task).catch(({ message }) => message.replaceAll(/"[^",]*[\\/]/g, '"…'));
   const messages = [
     await errorOf({ engine: 'tcl' }),
     await errorOf({ engine: 'tlc', maxStates: 5 }),
@@ -129,10 +129,14 @@ test('rejects invalid options before it starts', async () => {
     await errorOf({ simulate: 5, coverage: true }),
     await errorOf({ json: true }, 'explore'),
     await errorOf({ page: join(scratch, 'Ring.tla') }),
-    await errorOf({ tlcOutput: file('Ring.cfg') }),
+    await errorOf({ tlcOutput: fixturePath('Ring.cfg') }),
   ];
   vi.stubEnv('JAVA_HOME', scratch);
-  for (const jar of ['', join(scratch, 'none.jar'), file('Ring.cfg') + delimiter + scratch]) {
+  for (const jar of [
+    '',
+    join(scratch, 'none.jar'),
+    fixturePath('Ring.cfg') + delimiter + scratch,
+  ]) {
     vi.stubEnv('TLA2TOOLS_JAR', jar);
     messages.push(await errorOf({ engine: 'tlc' }));
   }
@@ -162,8 +166,10 @@ test('rejects invalid options before it starts', async () => {
 });
 
 test('reads the saved output of TLC', async () => {
-  const [config, tlcOutput] = ['cfg', 'txt'].map((end) => file(`../tlc/testdata/step.${end}`));
-  expect(await run('../tlc/testdata/Door', { config, tlcOutput })).toMatchObject({
+  const [config, tlcOutput] = ['cfg', 'txt'].map((extension) =>
+    fixturePath(`../tlc/testdata/step.${extension}`),
+  );
+  expect(await runTla('../tlc/testdata/Door', { config, tlcOutput })).toMatchObject({
     code: 1,
     out: expect.stringContaining('✗ SameSign is violated by a step'),
   });
@@ -171,7 +177,9 @@ test('reads the saved output of TLC', async () => {
 
 test.skipIf(!process.env.TLA2TOOLS_JAR)('TLC agrees (needs TLA2TOOLS_JAR)', async () => {
   const options = { engine: 'tlc', workers: 1 };
-  expect((await run('Ring', options)).out).toContain('78 distinct states, 222 generated, depth 9');
-  expect((await run('Operators', options)).code).toBe(0);
-  expect((await run('Lease', options)).out).toContain('✗ NothingLost is violated after 5 steps');
+  expect((await runTla('Ring', options)).out).toContain(
+    '78 distinct states, 222 generated, depth 9',
+  );
+  expect((await runTla('Operators', options)).code).toBe(0);
+  expect((await runTla('Lease', options)).out).toContain('✗ NothingLost is violated after 5 steps');
 });

@@ -38,17 +38,17 @@ Exit codes: 0 holds, 1 violated, 2 a mistake in the specification, 3 undecided`,
     // Modules are imported lazily, because a small check takes less time than loading them all.
     if (task === 'translate') {
       const { tlaTranslate } = await import('../tla/translate.ts');
-      return tlaTranslate(ui, specificationFile(spec), { termination, label });
+      return tlaTranslate(ui, resolveSpecFile(spec), { termination, label });
     }
     if (task !== 'check' && task !== 'explore')
       throw new UsageError({
-        what: `lab tla cannot ${JSON.stringify(task)}`,
+        problem: `lab tla cannot ${JSON.stringify(task)}`,
         value: task,
         allowed: ['check', 'explore', 'translate'],
-        todo: 'lab tla check Spec.tla',
+        advice: 'lab tla check Spec.tla',
       });
-    const file = specificationFile(spec);
-    const config = configFile(file, options.config);
+    const file = resolveSpecFile(spec);
+    const config = resolveConfigFile(file, options.config);
     const job: TlaJob = {
       task,
       file,
@@ -86,24 +86,25 @@ async function writePage(ui: Ui, { file, options }: TlaJob, data: TlaPageData): 
   if (options.page === undefined && ui.interactive) openInBrowser(path);
 }
 
-function specificationFile(spec: string): string {
+function resolveSpecFile(spec: string): string {
   const file = isFile(spec) || spec.endsWith('.tla') ? spec : `${spec}.tla`;
   if (isFile(file)) return file;
   throw new UsageError({
-    what: `there is no file ${JSON.stringify(file)}`,
-    todo: 'give the path of a specification, such as lab tla check Spec.tla',
+    problem: `there is no file ${JSON.stringify(file)}`,
+    advice: 'give the path of a specification, such as lab tla check Spec.tla',
   });
 }
 
 /** As with TLC, `--config` may omit the extension, and be relative to the specification. */
-function configFile(file: string, configOption: string | undefined): string {
+function resolveConfigFile(file: string, configOption: string | undefined): string {
   const config = configOption ?? file.replace(/(\.tla)?$/, '.cfg');
   const names = [config, `${config}.cfg`];
-  const found = [...names, ...names.map((name) => join(dirname(file), name))].find(isFile);
-  if (found !== undefined) return found;
+  const configPath = [...names, ...names.map((name) => join(dirname(file), name))].find(isFile);
+  if (configPath !== undefined) return configPath;
   if (configOption === undefined && hasEmbeddedConfig(file)) return file;
   throw new UsageError({
-    what: `there is no configuration ${JSON.stringify(config)}`,
-    todo: 'write one that names what to check, for example:\n        SPECIFICATION Spec\n        INVARIANT TypeOK\n      or give another file with --config',
+    problem: `there is no configuration ${JSON.stringify(config)}`,
+    advice:
+      'write one that names what to check, for example:\n        SPECIFICATION Spec\n        INVARIANT TypeOK\n      or give another file with --config',
   });
 }

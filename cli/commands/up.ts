@@ -50,8 +50,8 @@ export const command = defineCommand({
     if (healthy || isSystemName(slug)) {
       const system = requireSystem(slug);
       if (id !== undefined || seed !== undefined) {
-        const what = 'a healthy cluster has neither a scenario nor a seed';
-        throw new UsageError({ what, todo: `lab up ${system} --healthy` });
+        const problem = 'a healthy cluster has neither a scenario nor a seed';
+        throw new UsageError({ problem, advice: `lab up ${system} --healthy` });
       }
       if (network === 'real' && !(await checkRealNetwork(ui))) return 3;
       return startCluster(ui, root, { healthy: system, network }, (state) =>
@@ -59,13 +59,14 @@ export const command = defineCommand({
       );
     }
     if (network === 'real') {
-      const what = '--network real is for a healthy cluster: the faults of a lab need the proxies';
-      throw new UsageError({ what, todo: 'lab up <system> --healthy --network real' });
+      const problem =
+        '--network real is for a healthy cluster: the faults of a lab need the proxies';
+      throw new UsageError({ problem, advice: 'lab up <system> --healthy --network real' });
     }
     const lab = await resolveLab(root, slug).load();
     if (!isOnServers(lab)) {
-      const what = `${lab.slug} does not run on real servers: there are none to bring up`;
-      throw new UsageError({ what, todo: `lab test ${lab.slug}` });
+      const problem = `${lab.slug} does not run on real servers: there are none to bring up`;
+      throw new UsageError({ problem, advice: `lab test ${lab.slug}` });
     }
     const scenario = chooseScenario(lab, id);
     const recordDir = join(root, '.lab', 'servers', `${lab.slug}-${scenario.id}-hand`);
@@ -79,12 +80,12 @@ export const command = defineCommand({
 function parseNetwork(kind = 'proxy'): 'real' | undefined {
   if (kind === 'real') return kind;
   if (kind === 'proxy') return undefined;
-  const what = `there is no network ${JSON.stringify(kind)}`;
+  const problem = `there is no network ${JSON.stringify(kind)}`;
   throw new UsageError({
-    what,
+    problem,
     value: kind,
     allowed: ['proxy', 'real'],
-    todo: 'give one of these',
+    advice: 'give one of these',
   });
 }
 
@@ -102,12 +103,12 @@ async function checkRealNetwork(ui: Ui): Promise<boolean> {
 
 function requireSystem(name: string | undefined): SystemName {
   if (isSystemName(name)) return name;
-  const what = `--healthy needs the name of a system${name ? `, and got ${JSON.stringify(name)}` : ''}`;
+  const problem = `--healthy needs the name of a system${name ? `, and got ${JSON.stringify(name)}` : ''}`;
   throw new UsageError({
-    what,
+    problem,
     value: name,
     allowed: SYSTEM_NAMES,
-    todo: 'lab up <system> --healthy',
+    advice: 'lab up <system> --healthy',
   });
 }
 
@@ -123,12 +124,12 @@ async function startCluster(
     return 3;
   }
   const name = 'healthy' in options ? options.healthy : options.lab;
-  const existing = listClusters(root).find((state) => state.lab === name);
-  if (existing) {
+  const existingCluster = listClusters(root).find((state) => state.lab === name);
+  if (existingCluster) {
     const scenarioSuffix =
-      'healthy' in options ? '' : `: ${existing.scenario}, variant ${existing.seed}`;
-    const what = `a cluster of ${name} is up already${scenarioSuffix}`;
-    throw new UsageError({ what, todo: `lab shell ${name}, or lab down ${name} first` });
+      'healthy' in options ? '' : `: ${existingCluster.scenario}, variant ${existingCluster.seed}`;
+    const problem = `a cluster of ${name} is up already${scenarioSuffix}`;
+    throw new UsageError({ problem, advice: `lab shell ${name}, or lab down ${name} first` });
   }
   try {
     const state = await startDaemon(root, options, (text) =>
@@ -147,11 +148,12 @@ async function startCluster(
 
 /** The scenario that was named, or the first that can be solved by hand. */
 function chooseScenario(lab: ServerLab, id: string | undefined): AnyServerScenario {
-  const all = lab.parts.flatMap((part) => part.scenarios);
-  const wanted = id === undefined ? all.find((s) => s.byHand)?.id : requireScenario(lab, id).id;
-  const scenario = all.find((s) => s.id === (wanted ?? all[0]?.id));
+  const scenarios = lab.parts.flatMap((part) => part.scenarios);
+  const scenarioId =
+    id === undefined ? scenarios.find((s) => s.byHand)?.id : requireScenario(lab, id).id;
+  const scenario = scenarios.find((s) => s.id === (scenarioId ?? scenarios[0]?.id));
   if (scenario) return scenario;
-  throw new UsageError({ what: `${lab.slug} has no scenarios`, todo: 'lab list' });
+  throw new UsageError({ problem: `${lab.slug} has no scenarios`, advice: 'lab list' });
 }
 
 function formatNodes({ nodes, archiveDir, passFile, topology }: RunningCluster): string[] {
@@ -176,7 +178,9 @@ function formatCommands(
   commands: readonly (readonly [args: string, what: string])[],
 ): string[] {
   const width = Math.max(...commands.map(([args]) => args.length));
-  return commands.map(([args, what]) => `  ${ui.command} ${args.padEnd(width)}  ${what}`);
+  return commands.map(
+    ([args, description]) => `  ${ui.command} ${args.padEnd(width)}  ${description}`,
+  );
 }
 
 async function describeHealthyCluster(
@@ -216,7 +220,7 @@ async function describeScenarioCluster(
   const { bold } = ui.style.colours;
   const { shell } = await loadSystem(on);
   // A node without a number, such as Patroni's etcd, only serves the others.
-  const last = state.nodes.findLast(({ name }) => /\d$/.test(name))?.name ?? 'n1';
+  const lastNode = state.nodes.findLast(({ name }) => /\d$/.test(name))?.name ?? 'n1';
   return [
     ...wrap(scenario.title, 76).map((line, i) => bold(`${i === 0 ? scenario.id : '  '}  ${line}`)),
     '',
@@ -226,9 +230,9 @@ async function describeScenarioCluster(
     '',
     ...formatCommands(ui, [
       [`shell ${slug} n1`, `${shell.client} on a node`],
-      [`shell ${slug} ${last} help`, 'all that a node can do'],
+      [`shell ${slug} ${lastNode} help`, 'all that a node can do'],
       [`status ${slug} --follow`, 'how each node is, live'],
-      [`logs ${slug} ${last}`, 'what a server has logged'],
+      [`logs ${slug} ${lastNode}`, 'what a server has logged'],
       state.byHand
         ? [`verify ${slug}`, 'is it repaired? judges once']
         : [`test ${slug} ${scenario.id}`, 'judges code; look around here'],

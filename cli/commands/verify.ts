@@ -16,15 +16,15 @@ export const command = defineCommand({
   async run(ui, { lab: slug }) {
     const cluster = findCluster(findWorkspace(), slug);
     if (cluster.lab === cluster.system) {
-      const what = `this cluster of ${cluster.lab} belongs to no lab, so nothing judges it`;
+      const problem = `this cluster of ${cluster.lab} belongs to no lab, so nothing judges it`;
       throw new UsageError({
-        what,
-        todo: `lab status ${cluster.lab} says whether writes are lost`,
+        problem,
+        advice: `lab status ${cluster.lab} says whether writes are lost`,
       });
     }
     if (!cluster.byHand) {
-      const what = `${cluster.scenario} of ${cluster.lab} judges code, not work done by hand`;
-      throw new UsageError({ what, todo: `lab test ${cluster.lab} ${cluster.scenario}` });
+      const problem = `${cluster.scenario} of ${cluster.lab} judges code, not work done by hand`;
+      throw new UsageError({ problem, advice: `lab test ${cluster.lab} ${cluster.scenario}` });
     }
     const lab = await findLab(cluster.lab).load();
     const scenario = isOnServers(lab)
@@ -36,16 +36,19 @@ export const command = defineCommand({
       ui.err(`lab: the cluster is gone`, `  do: lab up ${cluster.lab}`);
       return 3;
     }
-    const { result: reported, again: isRepeated } = response;
+    const { result: daemonResult, again: isRepeated } = response;
     if (isRepeated)
       ui.err(
         'lab: a cluster is judged once, because the check changes it. What follows is',
         '     the earlier verdict; it knows nothing of what you have done since.',
       );
-    const record = reported.onServers?.record;
-    const result = record
-      ? { ...reported, onServers: { ...reported.onServers, record: displayPath(record) } }
-      : reported;
+    const recordPath = daemonResult.onServers?.record;
+    const result = recordPath
+      ? {
+          ...daemonResult,
+          onServers: { ...daemonResult.onServers, record: displayPath(recordPath) },
+        }
+      : daemonResult;
     const { id, title, points } = scenario;
     const outcome: ScenarioResult = {
       id,
@@ -66,8 +69,8 @@ export const command = defineCommand({
         `  ${ui.command} test ${cluster.lab} ${id}`,
       );
     } else ui.out(...failureLines(cluster.lab, outcome, ui.style));
-    const restart = `${ui.command} down ${cluster.lab}, then up again`;
-    ui.out('', 'The servers are as the check left them; to begin anew:', `  ${restart}`);
+    const restartHint = `${ui.command} down ${cluster.lab}, then up again`;
+    ui.out('', 'The servers are as the check left them; to begin anew:', `  ${restartHint}`);
     return exitCodeOf(result);
   },
 });

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
-import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
 import { chooseRun, RUN_OPTIONS, resolveLabAndScenario } from '../runs/choose-run.ts';
 import { pageFile, pageOptionsOf, writePage } from '../runs/page.ts';
@@ -26,8 +26,8 @@ export const command = defineCommand({
     out: { type: 'text', value: 'file', help: 'where to write the page (default: .lab/view/)' },
     open: { type: 'negatable', help: 'do not open a browser' },
   },
-  async run(ui, { lab: first, scenario: second, ...options }) {
-    const { slug, id } = resolveLabAndScenario(first, second);
+  async run(ui, { lab: firstArg, scenario: secondArg, ...options }) {
+    const { slug, id } = resolveLabAndScenario(firstArg, secondArg);
     const run = await chooseRun(slug, id, { ...options, shrunk: options.whole !== true });
     const { scenario } = run;
     const { seed } = run.options;
@@ -44,7 +44,7 @@ export const command = defineCommand({
       if (options.open && ui.interactive) openInBrowser(file);
       return exitCodeOf({ verdict });
     } catch (error) {
-      if (!(error instanceof SubmissionProblems)) throw error;
+      if (!(error instanceof SubmissionBuildError)) throw error;
       ui.out(...problemLines(error.problems, ui.style));
       return 1;
     }

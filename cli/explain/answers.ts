@@ -25,8 +25,8 @@ export const answersFile = (folder: string) => join(folder, ANSWERS_FILE);
 /** @throws {UsageError} if the file does not hold answers to this lab; it is left unchanged */
 export function readAnswers(folder: string, lab: string): AnswersFile {
   const { answers, parseErrors } = loadAnswers(folder, lab);
-  const todo = 'correct it, or answer again: a copy is kept beside it before it is written';
-  warnOfCorruption(answersFile(folder), parseErrors, { todo });
+  const advice = 'correct it, or answer again: a copy is kept beside it before it is written';
+  warnOfCorruption(answersFile(folder), parseErrors, { advice });
   return answers;
 }
 
@@ -41,9 +41,9 @@ export function saveAttempt(
   return withFileLock(file, () => {
     const { answers, parseErrors } = loadAnswers(folder, lab);
     if (parseErrors.length > 0) backUpCorruptFile(file);
-    const after = withAttempt(answers, question, answer);
-    writeAtomically(file, `${JSON.stringify(after, null, 2)}\n`);
-    return after;
+    const updatedAnswers = withAttempt(answers, question, answer);
+    writeAtomically(file, `${JSON.stringify(updatedAnswers, null, 2)}\n`);
+    return updatedAnswers;
   });
 }
 
@@ -55,27 +55,33 @@ interface LoadedAnswers {
 /** Reads the valid answers. A damaged answer does not affect the others. */
 function loadAnswers(folder: string, lab: string): LoadedAnswers {
   const file = answersFile(folder);
-  const empty: AnswersFile = { version: 1, lab, answers: {} };
-  if (!existsSync(file)) return { answers: empty, parseErrors: [] };
+  const emptyAnswers: AnswersFile = { version: 1, lab, answers: {} };
+  if (!existsSync(file)) return { answers: emptyAnswers, parseErrors: [] };
   const text = readText(file);
   const parseResult = parseAnswers(text, lab);
   if ('answers' in parseResult) return { answers: parseResult.answers, parseErrors: [] };
   const { value, parseErrors } = parseLenient(text);
-  const { answers: stored, ...rest } = { ...empty, ...(value as Partial<AnswersFile> | undefined) };
-  const parseWith = (answers: unknown) => parseAnswers(JSON.stringify({ ...rest, answers }), lab);
-  const envelope = parseWith({});
-  if ('problem' in envelope) {
-    const todo = 'fix it, or move it away (the answers in it then no longer count)';
-    throw new UsageError({ what: `${displayPath(file)} ${envelope.problem}`, todo });
+  const { answers: storedAnswers, ...rest } = {
+    ...emptyAnswers,
+    ...(value as Partial<AnswersFile> | undefined),
+  };
+  const parseWithAnswers = (answers: unknown) =>
+    parseAnswers(JSON.stringify({ ...rest, answers }), lab);
+  const parsedHeader = parseWithAnswers({});
+  if ('problem' in parsedHeader) {
+    const advice = 'fix it, or move it away (the answers in it then no longer count)';
+    throw new UsageError({ problem: `${displayPath(file)} ${parsedHeader.problem}`, advice });
   }
   const answers: Record<string, StoredAnswer> = {};
-  if (typeof stored !== 'object') parseErrors.push(`it ${parseResult.problem}`);
-  for (const [id, value] of Object.entries(typeof stored === 'object' ? stored : {})) {
-    const parsed = parseWith({ [id]: value });
+  if (typeof storedAnswers !== 'object') parseErrors.push(`it ${parseResult.problem}`);
+  for (const [id, value] of Object.entries(
+    typeof storedAnswers === 'object' ? storedAnswers : {},
+  )) {
+    const parsed = parseWithAnswers({ [id]: value });
     if ('answers' in parsed) answers[id] = value;
     else parseErrors.push(`it ${parsed.problem}`);
   }
-  return { answers: { ...envelope.answers, answers }, parseErrors };
+  return { answers: { ...parsedHeader.answers, answers }, parseErrors };
 }
 
 /** The label of a question, such as `q3`. Unlike its id, it may change when the code is edited. */
@@ -88,22 +94,22 @@ export function parseAnswer(
 ): { question: Question; answer: string } {
   const [, name = '', answer = ''] = /^\s*([^=]*?)\s*=\s*(.*?)\s*$/s.exec(text) ?? [];
   const allowed = questions.map((_, i) => questionLabel(i));
-  const todo = 'answer like this: --answer q1=b q2=41';
+  const advice = 'answer like this: --answer q1=b q2=41';
   if (name === '') {
-    throw new UsageError({ what: `${JSON.stringify(text)} names no question`, allowed, todo });
+    throw new UsageError({ problem: `${JSON.stringify(text)} names no question`, allowed, advice });
   }
   const question = questions.find(
     ({ id }, i) =>
       questionLabel(i) === name.toLowerCase() || id.toLowerCase() === name.toLowerCase(),
   );
   if (question === undefined) {
-    const what = `there is no question ${JSON.stringify(name)}`;
-    throw new UsageError({ what, value: name, allowed, todo: 'lab explain --list' });
+    const problem = `there is no question ${JSON.stringify(name)}`;
+    throw new UsageError({ problem, value: name, allowed, advice: 'lab explain --list' });
   }
-  const problem = validateAnswerFormat(question, answer);
-  if (problem === undefined) return { question, answer };
-  const what = `${JSON.stringify(answer)} is no answer to ${name}: ${problem}`;
-  throw new UsageError({ what, todo: `read the question again: lab explain --list` });
+  const formatError = validateAnswerFormat(question, answer);
+  if (formatError === undefined) return { question, answer };
+  const problem = `${JSON.stringify(answer)} is no answer to ${name}: ${formatError}`;
+  throw new UsageError({ problem, advice: `read the question again: lab explain --list` });
 }
 
 /**
@@ -115,8 +121,8 @@ export function readAnswerFile(file: string): string[] {
   try {
     text = readText(file);
   } catch (error) {
-    const what = `${JSON.stringify(file)} cannot be read: ${(error as Error).message}`;
-    throw new UsageError({ what, todo: 'give a file with lines such as q1=b' });
+    const problem = `${JSON.stringify(file)} cannot be read: ${(error as Error).message}`;
+    throw new UsageError({ problem, advice: 'give a file with lines such as q1=b' });
   }
   if (!text.trimStart().startsWith('{')) {
     return text.split('\n').filter((line) => line.trim() !== '' && !/^\s*#/.test(line));
@@ -124,8 +130,8 @@ export function readAnswerFile(file: string): string[] {
   try {
     return Object.entries(JSON.parse(text) as object).map(([id, value]) => `${id}=${value}`);
   } catch (error) {
-    const what = `${JSON.stringify(file)} is not JSON: ${(error as Error).message}`;
-    throw new UsageError({ what, todo: 'give {"q1": "b", …}, or lines such as q1=b' });
+    const problem = `${JSON.stringify(file)} is not JSON: ${(error as Error).message}`;
+    throw new UsageError({ problem, advice: 'give {"q1": "b", …}, or lines such as q1=b' });
   }
 }
 

@@ -31,29 +31,29 @@ export async function showEvents(
   const scenarioId = typeof filter.events === 'string' ? filter.events.toUpperCase() : ids[0];
   const explainedRun = runs.find(({ scenario }) => scenario.id === scenarioId);
   if (explainedRun === undefined) {
-    const what = `nothing is asked about ${JSON.stringify(filter.events)}`;
-    throw new UsageError({ what, allowed: ids, todo: 'give one of these runs' });
+    const problem = `nothing is asked about ${JSON.stringify(filter.events)}`;
+    throw new UsageError({ problem, allowed: ids, advice: 'give one of these runs' });
   }
   const { scenario, seed } = explainedRun;
-  const names = nodeIdsFor(lab, scenario, seed);
-  if (filter.node !== undefined && !names.includes(filter.node)) {
-    const what = `${scenario.id} has no node ${JSON.stringify(filter.node)}`;
-    throw new UsageError({ what, allowed: names, todo: 'give one of these names' });
+  const nodeIds = nodeIdsFor(lab, scenario, seed);
+  if (filter.node !== undefined && !nodeIds.includes(filter.node)) {
+    const problem = `${scenario.id} has no node ${JSON.stringify(filter.node)}`;
+    throw new UsageError({ problem, allowed: nodeIds, advice: 'give one of these names' });
   }
-  const run = await withSession(target, (session) => RecordedRun.of(session, scenario, seed));
-  const matching = filterEvents(run.events, filter);
+  const run = await withSession(target, (session) => RecordedRun.record(session, scenario, seed));
+  const matchingEvents = filterEvents(run.events, filter);
   const width = `#${run.events.length}`.length;
-  for (const event of matching) {
+  for (const event of matchingEvents) {
     const { number, atMs, node = '', kind } = event;
     const text = filter.full ? fullTextOf(event) : event.text;
     const line = `${`#${number}`.padStart(width)} ${formatBareSeconds(atMs).padStart(8)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
     ui.out(filter.full ? line : truncate(line, COLUMNS));
   }
-  const page = `${ui.command} view ${lab.slug} ${scenario.id} --seed ${seed} --whole`;
+  const viewCommand = `${ui.command} view ${lab.slug} ${scenario.id} --seed ${seed} --whole`;
   ui.out(
     '',
-    `${matching.length} of ${run.events.length} events   --node, --from, --until, --follow, --without, --full`,
+    `${matchingEvents.length} of ${run.events.length} events   --node, --from, --until, --follow, --without, --full`,
   );
-  ui.out(`as a page: ${page}`);
+  ui.out(`as a page: ${viewCommand}`);
   return 0;
 }

@@ -24,11 +24,11 @@ export function readOrCreateWriteUp(ui: Ui, lab: SimulatedLab, folder: string): 
   const text = readText(file);
   const runId = scenarioIdIn(text);
   if (runId !== undefined && ids.includes(runId)) return text;
-  const what =
+  const problem =
     runId === undefined
       ? `${displayPath(file)} has no line such as "Run: ${ids[0]}"`
       : `${displayPath(file)} is about ${runId}, which this lab asks nothing about`;
-  throw new UsageError({ what, allowed: ids, todo: 'name one of these in the line "Run: …"' });
+  throw new UsageError({ problem, allowed: ids, advice: 'name one of these in the line "Run: …"' });
 }
 
 /** Prints the checked facts. Returns 0 if all of them hold and nothing is left to fill in. */
@@ -53,14 +53,14 @@ export function showWriteUp(
     const mark = wrong === '' ? green('✓') : red('✗');
     const message = `line ${line}: ${text}${wrong === '' ? '' : `: no, ${wrong}`}`;
     const [first = '', ...rest] = wrap(message, 76);
-    ui.out(`${mark} ${first}`, ...rest.map((more) => `    ${more}`));
+    ui.out(`${mark} ${first}`, ...rest.map((continuation) => `    ${continuation}`));
   }
   const { open, missing, claims } = writeUp;
   if (open.length > 0) ui.out(`${yellow('!')} not filled in: ${formatLineNumbers(open)}`);
-  for (const form of missing) ui.out(`${yellow('!')} missing: ${form}`);
-  const wrong = claims.filter((claim) => claim.wrong !== '').length;
-  const isDone = wrong === 0 && open.length === 0 && missing.length === 0;
-  ui.out('', `${file}: ${claims.length - wrong} of ${claims.length} facts hold`);
+  for (const example of missing) ui.out(`${yellow('!')} missing: ${example}`);
+  const falseClaimCount = claims.filter((claim) => claim.wrong !== '').length;
+  const isDone = falseClaimCount === 0 && open.length === 0 && missing.length === 0;
+  ui.out('', `${file}: ${claims.length - falseClaimCount} of ${claims.length} facts hold`);
   ui.out(
     isDone
       ? 'It goes into the report; the explanation is for people to judge.'

@@ -9,7 +9,7 @@ import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { languageOf } from '../../grader/languages/language.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
-import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSimulation } from '../workspace/select.ts';
@@ -20,36 +20,36 @@ const PORT = 9229;
 export async function inspect(
   ui: Ui,
   lab: Lab,
-  work: Pick<ReplayOptions, 'submission' | 'uses' | 'ownScenarios'>,
+  sources: Pick<ReplayOptions, 'submission' | 'uses' | 'ownScenarios'>,
   selection: {
     readonly scenario: string | undefined;
     readonly seed: number | undefined;
-    readonly last: LabState['lastFailure'];
+    readonly lastFailure: LabState['lastFailure'];
   },
 ): Promise<number> {
   requireSimulation(lab, () => {
-    const what = `${lab.slug} runs on real servers, which do not wait at a breakpoint`;
-    const todo = `print with console.log and read .lab/servers/, or try it by hand: lab up ${lab.slug}`;
-    return new UsageError({ what, todo });
+    const problem = `${lab.slug} runs on real servers, which do not wait at a breakpoint`;
+    const advice = `print with console.log and read .lab/servers/, or try it by hand: lab up ${lab.slug}`;
+    return new UsageError({ problem, advice });
   });
-  if (languageOf(lab, work.submission) === 'go') {
-    const todo = `print with node.Logf, and read that in: lab replay ${lab.slug}`;
-    throw new UsageError({ what: '--inspect cannot stop in Go', todo });
+  if (languageOf(lab, sources.submission) === 'go') {
+    const advice = `print with node.Logf, and read that in: lab replay ${lab.slug}`;
+    throw new UsageError({ problem: '--inspect cannot stop in Go', advice });
   }
-  const { last } = selection;
-  const scenario = selection.scenario ?? last?.scenario ?? scenariosOf(lab)[0]?.id ?? '';
-  const seed = selection.seed ?? (scenario === last?.scenario ? last.seed : 1);
+  const { lastFailure } = selection;
+  const scenario = selection.scenario ?? lastFailure?.scenario ?? scenariosOf(lab)[0]?.id ?? '';
+  const seed = selection.seed ?? (scenario === lastFailure?.scenario ? lastFailure.seed : 1);
   ui.err(`lab: ${lab.slug} ${scenario} --seed ${seed}; set breakpoints in work/${lab.slug}/`);
   // The inspector is already open if VS Code started this process.
   if (inspector.url() === undefined) inspector.open(PORT, '127.0.0.1', true);
   try {
-    const request = { ...work, scenario, seed };
+    const request = { ...sources, scenario, seed };
     const { result } = await replay({ lab: lab.slug, ...request, debugging: true });
     const evidence = result.finding ? `: ${result.finding.evidence}` : '';
     ui.out(`${scenario} seed ${seed} ${result.verdict}${evidence}`);
     return exitCodeOf(result);
   } catch (error) {
-    if (!(error instanceof SubmissionProblems)) throw error;
+    if (!(error instanceof SubmissionBuildError)) throw error;
     ui.out(...problemLines(error.problems, ui.style));
     return 1;
   }

@@ -3,7 +3,7 @@ import { grade } from '../../grader/grading/grade.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { chartLines } from '../../grader/report/chart.ts';
-import { type DetailLevel, resultWithDetail } from '../../grader/report/detail.ts';
+import { type DetailLevel, redactResult } from '../../grader/report/detail.ts';
 import { explanationLines } from '../../grader/report/explanation.ts';
 import {
   type FailureContext,
@@ -44,10 +44,10 @@ export async function gradeAndPrint(
           const title = lab.parts.find((p) => p.id === event.part)?.title ?? '';
           if (event.part !== part) ui.out(partHeading(event.part, title, ui.style));
           part = event.part;
-          const visible = resultWithDetail(event.result, detail);
-          ui.out(...resultLines(visible, ui.style));
+          const redactedResult = redactResult(event.result, detail);
+          ui.out(...resultLines(redactedResult, ui.style));
           // The chart is shown if this is the only scenario. A failure always includes its chart.
-          const { chart, verdict } = visible;
+          const { chart, verdict } = redactedResult;
           if (options.only?.length === 1 && verdict === 'passed' && chart) {
             ui.out('', ...chartLines(chart).map((line) => `  ${line}`), '');
           }
@@ -63,12 +63,12 @@ export async function gradeAndPrint(
 /**
  * Lists the ignored files of a submission by reason, as the student may have meant them to count.
  */
-export function formatSkippedFiles(leftOut: readonly SkippedFile[], max = 3): string[] {
-  const reasons = new Set(leftOut.map(({ why }) => why));
+export function formatSkippedFiles(skippedFiles: readonly SkippedFile[], max = 3): string[] {
+  const reasons = new Set(skippedFiles.map(({ reason }) => reason));
   return [...reasons].flatMap((reason) => {
-    const names = leftOut.filter(({ why }) => why === reason).map(({ name }) => name);
-    const more = names.length > max ? ` and ${names.length - max} more` : '';
-    return wrap(`Left out: ${names.slice(0, max).join(', ')}${more}. ${reason}`, 80);
+    const names = skippedFiles.filter((file) => file.reason === reason).map(({ name }) => name);
+    const overflowSuffix = names.length > max ? ` and ${names.length - max} more` : '';
+    return wrap(`Left out: ${names.slice(0, max).join(', ')}${overflowSuffix}. ${reason}`, 80);
   });
 }
 
@@ -82,19 +82,25 @@ export function showOutcome(
     ui.out(...problemLines(report.problems, ui.style));
     return;
   }
-  const notPassed = report.parts.flatMap((p) => p.scenarios).filter((s) => s.verdict !== 'passed');
+  const failures = report.parts.flatMap((p) => p.scenarios).filter((s) => s.verdict !== 'passed');
   // If several failures break the same rule, the first one is usually enough.
   const ruleOf = (result: ScenarioResult) => result.firstBad?.finding?.ruleId ?? result.id;
-  const isFirst = (result: ScenarioResult) =>
-    notPassed.find((other) => ruleOf(other) === ruleOf(result)) === result;
+  const isFirstOfRule = (result: ScenarioResult) =>
+    failures.find((other) => ruleOf(other) === ruleOf(result)) === result;
   const printsAll = failuresMax === Number.POSITIVE_INFINITY;
-  const printed = notPassed.filter((result) => printsAll || isFirst(result)).slice(0, failuresMax);
-  for (const result of printed) ui.out('', ...failureLines(report.lab, result, ui.style, context));
-  const hidden = notPassed.filter((result) => !printed.includes(result)).map(({ id }) => id);
-  if (hidden.length > 0) {
-    const command = `${ui.command} test ${report.lab} ${hidden[0]}`;
-    const ids = hidden.length > 8 ? `${hidden.slice(0, 8).join(', ')} …` : hidden.join(', ');
-    ui.out('', `  ${hidden.length} more did not pass: ${ids}`, `  one of them: ${command}`);
+  const shownFailures = failures
+    .filter((result) => printsAll || isFirstOfRule(result))
+    .slice(0, failuresMax);
+  for (const result of shownFailures)
+    ui.out('', ...failureLines(report.lab, result, ui.style, context));
+  const omittedIds = failures
+    .filter((result) => !shownFailures.includes(result))
+    .map(({ id }) => id);
+  if (omittedIds.length > 0) {
+    const command = `${ui.command} test ${report.lab} ${omittedIds[0]}`;
+    const ids =
+      omittedIds.length > 8 ? `${omittedIds.slice(0, 8).join(', ')} …` : omittedIds.join(', ');
+    ui.out('', `  ${omittedIds.length} more did not pass: ${ids}`, `  one of them: ${command}`);
   }
   ui.out('', ...summaryLines(report, ui.style));
   if (report.explain) ui.out(...explanationLines(report.lab, report.explain, ui.style));

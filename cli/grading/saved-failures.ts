@@ -2,10 +2,10 @@
 import { replay } from '../../grader/grading/replay.ts';
 import { isSimulated } from '../../grader/lab/lab.ts';
 import type { Verdict } from '../../grader/results/report.ts';
-import { SubmissionProblems } from '../../grader/submission/load.ts';
-import { planFor, savedSchedule } from '../runs/schedules.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
+import { loadSavedSchedule, planFor } from '../runs/schedules.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { changeState, labState, recordFailures } from '../workspace/state.ts';
+import { changeState, ensureLabState, recordFailures } from '../workspace/state.ts';
 import type { TestRequest } from './test-run.ts';
 
 /** Replays the shrunk run of `scenario`, and those of hunts, which no scenario reproduces. */
@@ -17,31 +17,33 @@ export async function replaySavedFailures(
   const { root, lab } = request;
   if (!isSimulated(lab)) return;
   for (const { id } of lab.hunts ?? []) {
-    const verdict = await replaySaved(ui, request, id);
+    const verdict = await replaySavedSchedule(ui, request, id);
     if (verdict === 'passed')
-      changeState(root, (state) => recordFailures(labState(state, lab.slug), [{ id, verdict }]));
+      changeState(root, (state) =>
+        recordFailures(ensureLabState(state, lab.slug), [{ id, verdict }]),
+      );
   }
-  if (scenario !== undefined) await replaySaved(ui, request, scenario);
+  if (scenario !== undefined) await replaySavedSchedule(ui, request, scenario);
 }
 
-async function replaySaved(
+async function replaySavedSchedule(
   ui: Ui,
   { root, lab, options: { submission, uses, ownScenarios } }: TestRequest,
   scenario: string,
 ): Promise<Verdict | undefined> {
-  const saved = savedSchedule(root, lab.slug, scenario);
-  if (saved === undefined) return undefined;
-  const { seed } = saved;
+  const schedule = loadSavedSchedule(root, lab.slug, scenario);
+  if (schedule === undefined) return undefined;
+  const { seed } = schedule;
   const run = { lab: lab.slug, submission, uses, ownScenarios, scenario, seed };
-  const { result } = await replay({ ...run, plan: planFor(saved, lab) }).catch((error) => {
+  const { result } = await replay({ ...run, plan: planFor(schedule, lab) }).catch((error) => {
     // Build problems are ignored here, because the grading that follows reports them.
-    if (error instanceof SubmissionProblems) return { result: undefined };
+    if (error instanceof SubmissionBuildError) return { result: undefined };
     throw error;
   });
   if (result === undefined) return undefined;
   const { verdict, finding, undecided } = result;
   const failure =
-    finding?.ruleId === saved.ruleId
+    finding?.ruleId === schedule.ruleId
       ? 'breaks the same rule'
       : `now: ${finding?.rule ?? undecided}`;
   ui.out(

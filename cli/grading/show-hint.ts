@@ -12,7 +12,7 @@ import { UsageError, wholeNumberParser } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireScenario, resolveReferences } from '../workspace/select.ts';
-import { changeState, labState, readState } from '../workspace/state.ts';
+import { changeState, ensureLabState, readState } from '../workspace/state.ts';
 import { workFolder } from '../workspace/workspace.ts';
 import { describeStubs } from './stubs.ts';
 
@@ -23,28 +23,29 @@ export async function showHint(
   lab: Lab,
   { scenario: id, stage }: { scenario?: string | undefined; stage?: string | undefined },
 ): Promise<void> {
-  const last = readState(root).labs[lab.slug]?.lastFailure;
-  if (id === undefined && last === undefined) {
-    const what = `no scenario of ${lab.slug} failed in the last test, so it is not clear what the hint is for`;
-    throw new UsageError({ what, todo: `lab test ${lab.slug}, or name a scenario` });
+  const lastFailure = readState(root).labs[lab.slug]?.lastFailure;
+  if (id === undefined && lastFailure === undefined) {
+    const problem = `no scenario of ${lab.slug} failed in the last test, so it is not clear what the hint is for`;
+    throw new UsageError({ problem, advice: `lab test ${lab.slug}, or name a scenario` });
   }
-  const { lab: extended } = await addOwnScenarios(root, lab);
-  const scenario = requireScenario(extended, id ?? last?.scenario ?? '');
-  const { hints: read = {}, failing = {} } = readState(root).labs[lab.slug] ?? {};
+  const { lab: labWithOwnScenarios } = await addOwnScenarios(root, lab);
+  const scenario = requireScenario(labWithOwnScenarios, id ?? lastFailure?.scenario ?? '');
+  const { hints: stagesRead = {}, failing: failuresByScenario = {} } =
+    readState(root).labs[lab.slug] ?? {};
   const hints = hintsOf(lab.slug);
-  const stages = hints.get(scenario.id)?.length ?? 0;
+  const stageCount = hints.get(scenario.id)?.length ?? 0;
   const requestedStage = stage === undefined ? undefined : wholeNumberParser('the stage', 1)(stage);
-  if (requestedStage !== undefined && requestedStage > stages) {
-    const allowed = Array.from({ length: stages }, (_, i) => String(i + 1));
-    const what = `${scenario.id} has no hint ${requestedStage}`;
-    throw new UsageError({ what, allowed, todo: 'give one of these stages' });
+  if (requestedStage !== undefined && requestedStage > stageCount) {
+    const allowed = Array.from({ length: stageCount }, (_, i) => String(i + 1));
+    const problem = `${scenario.id} has no hint ${requestedStage}`;
+    throw new UsageError({ problem, allowed, advice: 'give one of these stages' });
   }
-  const ruleId = failing[scenario.id]?.ruleId;
+  const ruleId = failuresByScenario[scenario.id]?.ruleId;
   const hint =
     requestedStage === undefined
-      ? nextHint(hints, { scenario: scenario.id, ruleId, read })
+      ? nextHint(hints, { scenario: scenario.id, ruleId, read: stagesRead })
       : hintAt(hints, scenario.id, requestedStage);
-  const failure = failing[scenario.id];
+  const failure = failuresByScenario[scenario.id];
   // Report unimplemented stubs first: until they are written, the hints would mislead.
   if (failure !== undefined)
     ui.out(...(await stubLines(ui, root, lab, { ...failure, scenario: scenario.id })));
@@ -54,16 +55,16 @@ export async function showHint(
   }
   const { key, text, isLast } = hint;
   changeState(root, (state) => {
-    const { hints: stages } = labState(state, lab.slug);
+    const { hints: stages } = ensureLabState(state, lab.slug);
     stages[key] = Math.max(stages[key] ?? 0, hint.stage);
   });
   const title = wrap(`${scenario.id}  ${scenario.title}`, 80);
   ui.out(...title.map((line) => ui.style.colours.bold(line)));
   const isRuleHint = key !== scenario.id;
-  const what = isRuleHint ? 'On the rule that broke' : `Hint ${hint.stage} of ${stages}`;
-  ui.out(what, '', ...wrapMarkdown(text));
-  const next = `${ui.command} hint ${lab.slug} ${scenario.id}`;
-  ui.out('', isLast ? 'That was the last hint.' : `Next hint: ${next}`);
+  const problem = isRuleHint ? 'On the rule that broke' : `Hint ${hint.stage} of ${stageCount}`;
+  ui.out(problem, '', ...wrapMarkdown(text));
+  const nextCommand = `${ui.command} hint ${lab.slug} ${scenario.id}`;
+  ui.out('', isLast ? 'That was the last hint.' : `Next hint: ${nextCommand}`);
 }
 
 async function stubLines(
@@ -73,8 +74,8 @@ async function stubLines(
   { scenario, seed, ruleId }: { scenario: string; seed: number; ruleId?: string },
 ): Promise<string[]> {
   if (ruleId === ENDLESS_LOOP.ruleId) return [];
-  const work = { submission: workFolder(root, lab.slug), uses: resolveReferences(root, lab) };
-  const stubs = await describeStubs(root, lab, { ...work, scenario, seed });
+  const sources = { submission: workFolder(root, lab.slug), uses: resolveReferences(root, lab) };
+  const stubs = await describeStubs(root, lab, { ...sources, scenario, seed });
   return stubs === undefined ? [] : [...detailLines('Not written', stubs, ui.style), ''];
 }
 

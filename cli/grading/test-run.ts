@@ -10,7 +10,7 @@ import { benchmarkLines } from '../../grader/report/benchmark.ts';
 import { explanationLines } from '../../grader/report/explanation.ts';
 import { overviewLines } from '../../grader/report/overview.ts';
 import { failureLines, problemLines } from '../../grader/report/terminal.ts';
-import { isCutOff, type Report, type ScenarioResult } from '../../grader/results/report.ts';
+import { isRunaway, type Report, type ScenarioResult } from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { updateSavedSchedules } from '../runs/schedules.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -43,13 +43,14 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
   // `--program` does not run the workspace's code, so it records no progress.
   const isOwnWork = options.program === undefined;
   const typeCheck = new AbortController();
-  const types =
+  const pendingTypeErrors =
     output === 'json' || !isOwnWork
       ? undefined
       : typecheck(options.submission, typeCheck.signal, lab.given);
   try {
     const report = await gradeAndPrint(ui, lab, options, { silent: output !== 'verbose' });
-    const typeErrors = types && (await awaitWithTimeout(types, TYPE_CHECK_WAIT_MS));
+    const typeErrors =
+      pendingTypeErrors && (await awaitWithTimeout(pendingTypeErrors, TYPE_CHECK_WAIT_MS));
     options.signal?.throwIfAborted();
     if (isOwnWork) {
       changeState(root, (state) => recordReport(state, report, countsAsScore(lab, options.seeds)));
@@ -89,7 +90,7 @@ async function showShortOutcome(ui: Ui, request: TestRequest, report: Report): P
   if (failure === undefined) return;
   const { id: scenario, firstBad } = failure;
   const stubs =
-    firstBad?.verdict === 'failed' && !isCutOff(firstBad) && options.program === undefined
+    firstBad?.verdict === 'failed' && !isRunaway(firstBad) && options.program === undefined
       ? await describeStubs(root, lab, { ...options, scenario, seed: firstBad.seed })
       : undefined;
   const rowsMax = (process.stdout.rows || DEFAULT_ROWS) - FOOTER_ROWS;
@@ -106,6 +107,6 @@ async function showBenchmark(ui: Ui, { lab, options }: TestRequest): Promise<voi
   const { submission, uses, program } = options;
   const measurement = await runBenchmark(benchmark, { lab: lab.slug, submission, uses, program });
   if (measurement.kind === 'measured')
-    ui.out('', ...benchmarkLines(benchmark, measurement.figures));
+    ui.out('', ...benchmarkLines(benchmark, measurement.metrics));
   else ui.out('', ...wrap(`No figures, as the benchmark did not end: ${measurement.reason}`, 80));
 }

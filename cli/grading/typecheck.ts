@@ -10,7 +10,7 @@ import { wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { buildTsconfig } from '../workspace/editor.ts';
 import { ROOT } from '../workspace/root.ts';
-import { filesIn } from '../workspace/workspace.ts';
+import { listFiles } from '../workspace/workspace.ts';
 
 const TYPE_ERRORS_SHOWN = 8;
 
@@ -21,10 +21,10 @@ const TYPE_ERRORS_SHOWN = 8;
 export async function typecheck(
   folder: string,
   signal: AbortSignal,
-  given: readonly string[],
+  givenFiles: readonly string[],
 ): Promise<string[] | undefined> {
-  const files = filesIn(folder).filter((name) => name.endsWith('.ts'));
-  const isGiven = (line: string) => given.some((name) => line.startsWith(`${name}(`));
+  const files = listFiles(folder).filter((name) => name.endsWith('.ts'));
+  const isGiven = (line: string) => givenFiles.some((name) => line.startsWith(`${name}(`));
   return (await typeErrors(folder, files, signal))?.filter((line) => !isGiven(line));
 }
 
@@ -68,10 +68,12 @@ export function typeErrors(
 
 /** Finds the project's TypeScript, or else Faultlab's. It is an optional dependency. */
 function findCompiler(folder: string): string | undefined {
-  for (const from of [folder, ROOT]) {
+  for (const baseDir of [folder, ROOT]) {
     try {
-      const found = createRequire(join(from, 'package.json')).resolve('typescript/package.json');
-      return join(dirname(found), 'bin', 'tsc');
+      const manifestPath = createRequire(join(baseDir, 'package.json')).resolve(
+        'typescript/package.json',
+      );
+      return join(dirname(manifestPath), 'bin', 'tsc');
     } catch {
       // Try the next location.
     }
@@ -104,6 +106,6 @@ export function showTypeErrors(
     const [first = '', ...rest] = wrap(error, 76);
     ui.out(`  ${first}`, ...rest.map((line) => `    ${line}`));
   }
-  const hidden = errors.length - TYPE_ERRORS_SHOWN;
-  if (hidden > 0) ui.out(`  and ${hidden} more`);
+  const omittedCount = errors.length - TYPE_ERRORS_SHOWN;
+  if (omittedCount > 0) ui.out(`  and ${omittedCount} more`);
 }

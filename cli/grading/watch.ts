@@ -8,7 +8,7 @@ import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { isSource } from '../../grader/submission/collect.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { nextStepAfter, nextStepLines } from '../workspace/next-step.ts';
+import { formatNextSteps, nextStepAfter } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { replaySavedFailures } from './saved-failures.ts';
@@ -44,8 +44,8 @@ class WatchSession {
   /** The scenario that each save reruns. */
   #focusedScenario: string | undefined;
   /** The scenarios that did not pass when all were last tested. */
-  #failing: readonly string[] = [];
-  #running: AbortController | undefined;
+  #failingIds: readonly string[] = [];
+  #currentTask: AbortController | undefined;
   #saveTimer: NodeJS.Timeout | undefined;
   #quit: (code: number) => void = () => {};
   #reject: (error: unknown) => void = () => {};
@@ -61,7 +61,7 @@ class WatchSession {
   }
 
   run(): Promise<number> {
-    const ended = new Promise<number>((resolve, reject) => {
+    const exitCode = new Promise<number>((resolve, reject) => {
       this.#quit = resolve;
       this.#reject = reject;
     });
@@ -81,12 +81,12 @@ class WatchSession {
     }
     // A save before the initial scan has ended raises no event, so the first run waits for it.
     this.#watcher.once('ready', () => this.#test(undefined));
-    return ended;
+    return exitCode;
   }
 
   async close(): Promise<void> {
     clearTimeout(this.#saveTimer);
-    this.#running?.abort();
+    this.#currentTask?.abort();
     process.off('SIGINT', this.#onSignal);
     process.off('SIGTERM', this.#onSignal);
     if (this.#ui.interactive) {
@@ -100,30 +100,31 @@ class WatchSession {
   readonly #onSignal = (): void => this.#quit(0);
 
   readonly #onKey = (_: string | undefined, key: { name?: string; ctrl?: boolean }): void => {
-    const [focus, failing] = [this.#focusedScenario, this.#failing];
+    const [focusedId, failingIds] = [this.#focusedScenario, this.#failingIds];
     if ((key.ctrl && key.name === 'c') || key.name === 'q') this.#quit(0);
     else if (key.name === 'a') this.#test(undefined);
-    else if (key.name === 'return' || key.name === 'enter') this.#test(focus);
-    else if (focus === undefined) return;
-    else if (key.name === 'n') this.#test(failing[failing.indexOf(focus) + 1] ?? failing[0]);
-    else if (this.#running === undefined) {
+    else if (key.name === 'return' || key.name === 'enter') this.#test(focusedId);
+    else if (focusedId === undefined) return;
+    else if (key.name === 'n')
+      this.#test(failingIds[failingIds.indexOf(focusedId) + 1] ?? failingIds[0]);
+    else if (this.#currentTask === undefined) {
       const action = Object.entries(this.#actions).find(([label]) => label[0] === key.name)?.[1];
-      if (action !== undefined) this.#start(() => action(focus));
+      if (action !== undefined) this.#startTask(() => action(focusedId));
     }
   };
 
   #test(scenario: string | undefined): void {
-    this.#start(async (signal) => {
+    this.#startTask(async (signal) => {
       const hasPassed = scenario !== undefined && (await this.#grade(scenario, signal));
       if (scenario === undefined || hasPassed) await this.#grade(undefined, signal);
     });
   }
 
   /** Runs a task and prints the footer. A task still under way is out of date, and is aborted. */
-  #start(task: (signal: AbortSignal) => Promise<unknown>): void {
-    this.#running?.abort();
+  #startTask(task: (signal: AbortSignal) => Promise<unknown>): void {
+    this.#currentTask?.abort();
     const controller = new AbortController();
-    this.#running = controller;
+    this.#currentTask = controller;
     this.#ui.out('');
     task(controller.signal)
       .catch((error) => {
@@ -134,7 +135,7 @@ class WatchSession {
       })
       .then(() => {
         if (controller.signal.aborted) return;
-        this.#running = undefined;
+        this.#currentTask = undefined;
         this.#printFooter();
       })
       .catch(this.#reject);
@@ -147,26 +148,26 @@ class WatchSession {
     const { lab, ownScenarios } = await addOwnScenarios(root, this.#request.lab);
     const time = new Date().toTimeString().slice(0, 8);
     ui.out(ui.style.colours.dim(`${time}  ${lab.slug} ${scenario ?? 'all scenarios'}`));
-    const chosen = scenario === undefined ? {} : { only: [scenario] };
-    const options = { ...this.#request.options, ...chosen, ownScenarios, signal };
+    const scenarioFilter = scenario === undefined ? {} : { only: [scenario] };
+    const options = { ...this.#request.options, ...scenarioFilter, ownScenarios, signal };
     const request = { ...this.#request, lab, options };
     await replaySavedFailures(ui, request, scenario);
     signal.throwIfAborted();
     const report = await runTest(ui, request);
     if (report.problems.length > 0) return false;
-    if (scenario === undefined) this.#failing = failuresIn(report).map(({ id }) => id);
-    this.#focusedScenario = scenario ?? this.#failing[0];
+    if (scenario === undefined) this.#failingIds = failuresIn(report).map(({ id }) => id);
+    this.#focusedScenario = scenario ?? this.#failingIds[0];
     if (report.verdict !== 'passed') return false;
     ui.out('');
     if (scenario === undefined)
-      ui.out(...nextStepLines(await nextStepAfter(root, this.#request.lab), ui));
+      ui.out(...formatNextSteps(await nextStepAfter(root, this.#request.lab), ui));
     return true;
   }
 
   #printFooter(): void {
     const failureLabels = [
       ...Object.keys(this.#actions),
-      ...(this.#failing.length > 1 ? ['next'] : []),
+      ...(this.#failingIds.length > 1 ? ['next'] : []),
       'all',
     ];
     const labels = [...(this.#focusedScenario === undefined ? [] : failureLabels), 'quit'];

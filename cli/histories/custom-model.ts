@@ -2,20 +2,20 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { ObjectClaim } from '../../grader/checkers/claim.ts';
+import type { CustomModelSpec } from '../../grader/checkers/spec.ts';
 import { compileModule, importCompiled } from '../../grader/lab/compile-module.ts';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { UsageError } from '../terminal/errors.ts';
 
-type CustomModel = ObjectClaim<unknown, unknown, unknown>['model'];
+type CustomModel = CustomModelSpec<unknown, unknown, unknown>['model'];
 
 /** The checkers validate its members. @throws {UsageError} */
 export async function loadCustomModel(file: string): Promise<CustomModel> {
   if (!existsSync(file)) {
-    const what = `the model ${JSON.stringify(file)} does not exist`;
+    const problem = `the model ${JSON.stringify(file)} does not exist`;
     throw new UsageError({
-      what,
-      todo: 'give the path of a module, or the name of a built-in model',
+      problem,
+      advice: 'give the path of a module, or the name of a built-in model',
     });
   }
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-model-'));
@@ -23,11 +23,14 @@ export async function loadCustomModel(file: string): Promise<CustomModel> {
     const compiled = await compileModule(process.cwd(), resolve(file));
     const model = await importCompiled(compiled, join(folder, 'model.mjs'));
     if (typeof model === 'object' && model !== null) return model as CustomModel;
-    const what = `${file} has no model as its default export`;
-    throw new UsageError({ what, todo: 'write: export default defineModel({ initial, step })' });
+    const problem = `${file} has no model as its default export`;
+    throw new UsageError({
+      problem,
+      advice: 'write: export default defineModel({ initial, step })',
+    });
   } catch (error) {
     if (!(error instanceof LabLoadError)) throw error;
-    throw new UsageError({ what: error.message, todo: 'fix the model' });
+    throw new UsageError({ problem: error.message, advice: 'fix the model' });
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -8,12 +8,12 @@ async function decode(bytes: Buffer, chunkBytes: number): Promise<string> {
     bytes.subarray(i * chunkBytes, (i + 1) * chunkBytes),
   );
   let text = '';
-  for await (const piece of decodeHistory(Readable.from(chunks))) text += piece;
+  for await (const chunk of decodeHistory(Readable.from(chunks))) text += chunk;
   return text;
 }
 
-const WESTERN = '{:value "café €"}\n'.repeat(300);
-const TEXT = `${WESTERN}{:value "😀😀 漢"}é`;
+const LATIN_TEXT = '{:value "café €"}\n'.repeat(300);
+const TEXT = `${LATIN_TEXT}{:value "😀😀 漢"}é`;
 
 test.each([
   ['UTF-8', Buffer.from(TEXT), TEXT],
@@ -21,7 +21,7 @@ test.each([
   ['UTF-16', iconv.encode(TEXT, 'utf-16le', { addBOM: true }), TEXT],
   ['big-endian UTF-16', iconv.encode(TEXT, 'utf-16be', { addBOM: true }), TEXT],
   ['UTF-16 without a byte-order mark', iconv.encode(TEXT, 'utf-16le', { addBOM: false }), TEXT],
-  ['Windows-1252', iconv.encode(WESTERN, 'windows-1252'), WESTERN],
+  ['Windows-1252', iconv.encode(LATIN_TEXT, 'windows-1252'), LATIN_TEXT],
 ])('%s is decoded wherever its chunks end', async (_, bytes, text) => {
   for (const chunkBytes of [5, 7, 1e6]) expect(await decode(bytes, chunkBytes)).toBe(text);
 });

@@ -1,7 +1,7 @@
 /** Decodes the bytes of a history as they are read, in any common encoding. */
 import { isUtf8 } from 'node:buffer';
 import iconv from 'iconv-lite';
-import { HistoryError } from '../../grader/checkers/formats/form.ts';
+import { HistoryError } from '../../grader/checkers/formats/parser.ts';
 import { detectUtf16 } from '../../grader/text/encoding.ts';
 
 /** This many bytes at the start tell the encoding, and whether the file is text at all. */
@@ -11,9 +11,9 @@ const SAMPLE_BYTES = 4096;
 export async function* decodeHistory(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
   let decoder: Decoder | undefined;
   let sample = Buffer.alloc(0);
-  const start = () => {
+  const decodeSample = () => {
     const utf16 = detectUtf16(sample);
-    decoder = utf16 === undefined ? utf8OrCodePage() : iconv.getDecoder(utf16);
+    decoder = utf16 === undefined ? createFallbackDecoder() : iconv.getDecoder(utf16);
     const text = decoder.write(sample).replace(/^\ufeff/, '');
     if (!text.slice(0, SAMPLE_BYTES).includes('\0')) return text;
     const isZip = sample.toString('latin1', 0, 4) === 'PK\u0003\u0004';
@@ -26,10 +26,10 @@ export async function* decodeHistory(chunks: AsyncIterable<Buffer>): AsyncGenera
     if (decoder !== undefined) yield decoder.write(chunk);
     else {
       sample = Buffer.concat([sample, chunk]);
-      if (sample.length >= SAMPLE_BYTES) yield start();
+      if (sample.length >= SAMPLE_BYTES) yield decodeSample();
     }
   }
-  if (decoder === undefined) yield start();
+  if (decoder === undefined) yield decodeSample();
   yield decoder?.end() ?? '';
 }
 
@@ -42,7 +42,7 @@ interface Decoder {
  * Decodes UTF-8, up to the first invalid sequence. Any code page will do for the rest, as verdicts
  * only compare strings.
  */
-function utf8OrCodePage(): Decoder {
+function createFallbackDecoder(): Decoder {
   let isCodePage = false;
   let pendingBytes: Buffer = Buffer.alloc(0);
   const decode = (bytes: Buffer) => {
@@ -54,8 +54,8 @@ function utf8OrCodePage(): Decoder {
       const bytes = pendingBytes.length === 0 ? chunk : Buffer.concat([pendingBytes, chunk]);
       // The last character may lack up to three of its bytes.
       const tail = bytes.subarray(-3);
-      const lead = tail.findLastIndex((byte) => byte >= 0xc0);
-      pendingBytes = tail.subarray(lead === -1 ? tail.length : lead);
+      const leadByteIndex = tail.findLastIndex((byte) => byte >= 0xc0);
+      pendingBytes = tail.subarray(leadByteIndex === -1 ? tail.length : leadByteIndex);
       return decode(bytes.subarray(0, bytes.length - pendingBytes.length));
     },
     end: () => decode(pendingBytes),

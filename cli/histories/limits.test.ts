@@ -13,20 +13,20 @@ import { embeddedDataOf } from '../../grader/viewer/shared/build-page.ts';
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const lab = [process.execPath, join(ROOT, 'bin', 'lab.mjs'), 'check-history'];
+const checkCommand = [process.execPath, join(ROOT, 'bin', 'lab.mjs'), 'check-history'];
 
 function check(...args: string[]) {
-  const [node = '', ...command] = lab;
+  const [node = '', ...command] = checkCommand;
   const options = { cwd: folder, encoding: 'utf8' } as const;
   const { status, stdout, stderr } = spawnSync(node, [...command, ...args], options);
   return { status, stdout, stderr };
 }
 
 const writeHistory = (name: string, text: string) => writeFileSync(join(folder, name), text);
-const log = (read: number) =>
+const logWithRead = (read: number) =>
   `0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :read ${read}`;
-writeHistory('good.txt', log(1));
-writeHistory('bad.txt', log(2));
+writeHistory('good.txt', logWithRead(1));
+writeHistory('bad.txt', logWithRead(2));
 writeHistory('other.txt', 'Dear diary');
 
 /**
@@ -35,11 +35,11 @@ writeHistory('other.txt', 'Dear diary');
  */
 const casEvents = (type: string) =>
   Array.from({ length: 40 }, (_, i) => `${i} :${type} :cas [${(i * i) % 7} ${(i * 5 + 3) % 6}]`);
-const first = ['99 :invoke :write 0', '99 :ok :write 0'];
-const last = ['99 :invoke :read nil', '99 :ok :read 5'];
+const initialWrite = ['99 :invoke :write 0', '99 :ok :write 0'];
+const finalRead = ['99 :invoke :read nil', '99 :ok :read 5'];
 writeHistory(
   'hard.txt',
-  [...first, ...casEvents('invoke'), ...casEvents('ok'), ...last].join('\n'),
+  [...initialWrite, ...casEvents('invoke'), ...casEvents('ok'), ...finalRead].join('\n'),
 );
 
 test('each file is judged, and the worst verdict is the exit code', () => {
@@ -83,12 +83,12 @@ test.each([
 });
 
 test('the exit code is the verdict even if stdout is closed early', () => {
-  const command = `"${lab.join('" "')}" good.txt bad.txt --model register | true; exit \${PIPESTATUS[0]}`;
+  const command = `"${checkCommand.join('" "')}" good.txt bad.txt --model register | true; exit \${PIPESTATUS[0]}`;
   expect(spawnSync('bash', ['-c', command], { cwd: folder }).status).toBe(1);
 });
 
 test('standard input is judged, and drawn', { tags: ['long'] }, () => {
-  const command = `(sleep 1; cat bad.txt) | "${lab.join('" "')}" - --model register --html bad.html`;
+  const command = `(sleep 1; cat bad.txt) | "${checkCommand.join('" "')}" - --model register --html bad.html`;
   const { status, stdout } = spawnSync('bash', ['-c', command], { cwd: folder, encoding: 'utf8' });
   expect([status, stdout]).toEqual([1, expect.stringMatching(/^✗ not linearizable/)]);
   expect(embeddedDataOf(readFileSync(join(folder, 'bad.html'), 'utf8'))).toMatchObject({

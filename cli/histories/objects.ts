@@ -1,10 +1,10 @@
 /** Reports the verdict on a history of single objects: registers, stores, locks and collections. */
 
 import type { CheckRequest } from '../../grader/checkers/check-request.ts';
-import { isOneOf, MODELS_WITH_INITIAL } from '../../grader/checkers/claim.ts';
 import type { Recording } from '../../grader/checkers/formats/recording.ts';
 import { type Operation, precedes } from '../../grader/checkers/history.ts';
-import type { Evidence, Judgement } from '../../grader/checkers/judgement.ts';
+import type { CheckerResult, Evidence } from '../../grader/checkers/result.ts';
+import { isOneOf, MODELS_WITH_INITIAL } from '../../grader/checkers/spec.ts';
 import type { CheckHistoryOptions, HistoryReport } from './request.ts';
 
 const LIMIT_ADVICE = {
@@ -17,24 +17,24 @@ const JSON_VERDICTS = { ok: 'ok', violated: 'illegal', undecided: 'undecided' };
 
 export function reportObjects(
   request: CheckRequest,
-  { verdict, grounds }: Judgement<Evidence>,
+  { verdict, evidence }: CheckerResult<Evidence>,
   options: CheckHistoryOptions & Pick<Recording, 'times'>,
 ): HistoryReport {
   const common = { verdict: JSON_VERDICTS[verdict] };
   const operations = request.history.length;
-  if (grounds.type === 'limit') {
-    const { why, steps } = grounds;
+  if (evidence.type === 'limit') {
+    const { why, steps } = evidence;
     if (steps === 0) return { fields: { ...common, why }, notes: [] };
     const advice =
       LIMIT_ADVICE[options.consistency === 'sequential' ? 'sequential' : 'linearizable'];
     return { fields: { ...common, operations, steps }, notes: [advice] };
   }
-  if (grounds.type !== 'contradiction') {
-    const steps = grounds.type === 'order' ? grounds.steps : undefined;
+  if (evidence.type !== 'contradiction') {
+    const steps = evidence.type === 'order' ? evidence.steps : undefined;
     return { fields: { ...common, operations, steps }, notes: [] };
   }
-  const { key, pattern, sentence, legalIf, culprit } = grounds;
-  const lines = grounds.operations.map(({ line }) => line);
+  const { key, pattern, sentence, legalIf, culprit } = evidence;
+  const lines = evidence.operations.map(({ line }) => line);
   const locationNotes = {
     lines: [],
     events: ['Times are events of the file, counted from #1.'],
@@ -53,7 +53,7 @@ export function reportObjects(
 /** A value that nobody wrote may be the initial value, unless a write had already replaced it. */
 function suggestInitial(request: CheckRequest, read: Operation): string[] {
   if (request.type !== 'objects') return [];
-  const { model } = request.claim;
+  const { model } = request.spec;
   const isReplaced = request.history.some(
     (other) =>
       other.outcome === 'ok' &&

@@ -1,15 +1,16 @@
 /**
  * Validates the options of `lab check-history` before a file is read, and converts them to a
- * `Claim`.
+ * `CheckSpec`.
  */
+
+import { readEdnForm } from '../../grader/checkers/formats/edn.ts';
 import {
-  type Claim,
+  type CheckSpec,
   isOneOf,
   levelsOf,
   MODEL_NAMES,
   MODELS_WITH_INITIAL,
-} from '../../grader/checkers/claim.ts';
-import { readEdnForm } from '../../grader/checkers/formats/edn.ts';
+} from '../../grader/checkers/spec.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { CheckHistoryOptions } from './request.ts';
 
@@ -31,21 +32,21 @@ const ALIASES: Readonly<Record<string, string>> = { 'strong-serializable': 'stri
 const isPath = (model: string) => /[/\\]|\.[cm]?[jt]s$/.test(model);
 
 /** @throws {UsageError} */
-export async function parseCheckOptions(options: CheckHistoryOptions): Promise<Claim> {
+export async function parseCheckOptions(options: CheckHistoryOptions): Promise<CheckSpec> {
   const { model: name, initial, total, allowNegative, steps: stepsMax, width } = options;
   if (!isOneOf(MODEL_NAMES, name) && !isPath(name)) {
-    const what = `there is no model ${JSON.stringify(name)}`;
-    const todo = 'give one of these, or the path of your own, such as ./account.ts';
-    throw new UsageError({ what, value: name, allowed: MODEL_NAMES, todo });
+    const problem = `there is no model ${JSON.stringify(name)}`;
+    const advice = 'give one of these, or the path of your own, such as ./account.ts';
+    throw new UsageError({ problem, value: name, allowed: MODEL_NAMES, advice });
   }
   if (initial !== undefined && !isOneOf(MODELS_WITH_INITIAL, name)) {
     const why = FIXED_INITIAL_STATES[name] ?? 'your model has an initial state of its own';
-    const what = `--initial is for ${MODELS_WITH_INITIAL.join(', ')}: ${why}`;
-    throw new UsageError({ what, todo: 'leave --initial out, or give another --model' });
+    const problem = `--initial is for ${MODELS_WITH_INITIAL.join(', ')}: ${why}`;
+    throw new UsageError({ problem, advice: 'leave --initial out, or give another --model' });
   }
   if (name !== 'bank' && (total !== undefined || allowNegative)) {
-    const what = `${allowNegative ? '--allow-negative' : '--total'} is for --model bank`;
-    throw new UsageError({ what, todo: 'leave it out, or give that model' });
+    const problem = `${allowNegative ? '--allow-negative' : '--total'} is for --model bank`;
+    throw new UsageError({ problem, advice: 'leave it out, or give that model' });
   }
   const consistency = parseConsistencyLevel(options);
   const model = isPath(name)
@@ -56,7 +57,7 @@ export async function parseCheckOptions(options: CheckHistoryOptions): Promise<C
     allowNegative: allowNegative || undefined,
   };
   // The checks above have tied each field to its model.
-  return { model, consistency, total, stepsMax, width, ...modelOptions } as Claim;
+  return { model, consistency, total, stepsMax, width, ...modelOptions } as CheckSpec;
 }
 
 function parseConsistencyLevel({ model, consistency }: CheckHistoryOptions): string | undefined {
@@ -64,12 +65,12 @@ function parseConsistencyLevel({ model, consistency }: CheckHistoryOptions): str
   const allowed = levelsOf(model);
   const level = ALIASES[consistency] ?? consistency;
   if (allowed.includes(level)) return level;
-  const what = `this model is not judged by consistency ${JSON.stringify(consistency)}`;
-  const todo =
+  const problem = `this model is not judged by consistency ${JSON.stringify(consistency)}`;
+  const advice =
     allowed.length === 0
       ? 'leave --consistency out, or give another --model'
       : 'give one of these as --consistency, or another --model';
-  throw new UsageError({ what, value: consistency, allowed, todo });
+  throw new UsageError({ problem, value: consistency, allowed, advice });
 }
 
 /** Parses --initial like a value in a history: `nil`, a number, a string, or any EDN or JSON. */

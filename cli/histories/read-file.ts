@@ -3,7 +3,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createGunzip } from 'node:zlib';
-import { HistoryError } from '../../grader/checkers/formats/form.ts';
+import { HistoryError } from '../../grader/checkers/formats/parser.ts';
 import type { HistoryReader } from '../../grader/checkers/formats/read.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { decodeHistory } from './decode.ts';
@@ -30,24 +30,24 @@ async function* readChunks(
   let descriptor = 0;
   try {
     if (file !== STANDARD_INPUT) descriptor = openSync(file, 'r');
-    const total = megabytes(fstatSync(descriptor).size);
+    const totalMb = megabytes(fstatSync(descriptor).size);
     let readBytes = 0;
     for (
       let chunk = await readChunk(descriptor);
       chunk.length > 0;
       chunk = await readChunk(descriptor)
     ) {
-      const before = megabytes(readBytes);
+      const previousMb = megabytes(readBytes);
       readBytes += chunk.length;
-      if (megabytes(readBytes) > before)
-        onProgress(`reading: ${megabytes(readBytes)}${total > 0 ? ` of ${total}` : ''} MB`);
+      if (megabytes(readBytes) > previousMb)
+        onProgress(`reading: ${megabytes(readBytes)}${totalMb > 0 ? ` of ${totalMb}` : ''} MB`);
       yield chunk;
     }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    const what = code === 'ENOENT' ? 'does not exist' : `cannot be read: ${message}`;
-    const todo = 'give the file of a history';
-    throw new UsageError({ what: `${JSON.stringify(file)} ${what}`, todo });
+    const problem = code === 'ENOENT' ? 'does not exist' : `cannot be read: ${message}`;
+    const advice = 'give the file of a history';
+    throw new UsageError({ problem: `${JSON.stringify(file)} ${problem}`, advice });
   } finally {
     if (descriptor !== 0) closeSync(descriptor);
   }
@@ -72,7 +72,7 @@ async function readChunk(descriptor: number): Promise<Buffer> {
 async function* gunzipIfNeeded(chunks: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {
   const { value: first, done } = await chunks.next();
   if (done) return;
-  async function* all() {
+  async function* allChunks() {
     yield first;
     yield* chunks;
   }
@@ -80,11 +80,11 @@ async function* gunzipIfNeeded(chunks: AsyncGenerator<Buffer>): AsyncGenerator<B
     // A pipe may deliver the first byte alone, and no text begins with it.
     const isGzip = first[0] === 0x1f && (first.length === 1 || first[1] === 0x8b);
     // An error of the pipeline also ends the loop over its last stream.
-    yield* isGzip ? pipeline(Readable.from(all()), createGunzip(), () => {}) : all();
+    yield* isGzip ? pipeline(Readable.from(allChunks()), createGunzip(), () => {}) : allChunks();
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    const what = `it is packed with gzip, but cannot be unpacked: ${(error as Error).message}`;
-    throw new HistoryError(1, what, 'give the whole file');
+    const problem = `it is packed with gzip, but cannot be unpacked: ${(error as Error).message}`;
+    throw new HistoryError(1, problem, 'give the whole file');
   } finally {
     await chunks.return(undefined);
   }

@@ -1,6 +1,6 @@
 /** The entry point of the worker thread that checks one history file. */
 import { serveThreadJobs } from '../../grader/os/worker-thread.ts';
-import { judgeFile } from './judge.ts';
+import { checkFile } from './check-file.ts';
 import type { CheckHistoryOptions } from './request.ts';
 
 export interface HistoryJob {
@@ -9,5 +9,5 @@ export interface HistoryJob {
 }
 
 serveThreadJobs(({ file, options }: HistoryJob, onProgress: (text: string) => void) =>
-  judgeFile(file, options, onProgress),
+  checkFile(file, options, onProgress),
 );

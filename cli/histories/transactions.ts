@@ -1,9 +1,9 @@
 /** Reports the verdict on a transaction history, for an isolation level or a weak model. */
 
 import type { CheckRequest } from '../../grader/checkers/check-request.ts';
-import { TRANSACTION_LEVELS, type TransactionClaim } from '../../grader/checkers/claim.ts';
 import type { RawOperation } from '../../grader/checkers/formats/recording.ts';
-import type { Evidence, Judgement, TransactionEvidence } from '../../grader/checkers/judgement.ts';
+import type { CheckerResult, Evidence, TransactionEvidence } from '../../grader/checkers/result.ts';
+import { TRANSACTION_LEVELS, type TransactionSpec } from '../../grader/checkers/spec.ts';
 import type { TransactionHistory } from '../../grader/checkers/transactions/check.ts';
 import { anomaliesForbiddenBy, type Level } from '../../grader/checkers/transactions/levels.ts';
 import { isWeak, type WeakModel } from '../../grader/checkers/weak/models.ts';
@@ -13,39 +13,39 @@ import { UsageError } from '../terminal/errors.ts';
 import type { HistoryReport } from './request.ts';
 
 /**
- * Restricts a claim to the levels that the file has enough information for. By default it is the
+ * Restricts a spec to the levels that the file has enough information for. By default it is the
  * strongest of these. `limitation` says why there are no stronger ones. @throws {UsageError}
  */
-export function restrictToProvableLevels(claim: TransactionClaim, raw: readonly RawOperation[]) {
+export function restrictToProvableLevels(spec: TransactionSpec, raw: readonly RawOperation[]) {
   const { levels, why } = supportedLevels(raw);
-  const { consistency = levels[0]! } = claim;
+  const { consistency = levels[0]! } = spec;
   if (!levels.includes(consistency)) {
-    const what = `${consistency} cannot be judged: ${why}`;
-    throw new UsageError({ what, allowed: levels, todo: 'give one of these' });
+    const problem = `${consistency} cannot be judged: ${why}`;
+    throw new UsageError({ problem, allowed: levels, advice: 'give one of these' });
   }
-  return { claim: { ...claim, consistency, provable: levels }, limitation: why };
+  return { spec: { ...spec, consistency, provable: levels }, limitation: why };
 }
 
 export function reportTransactions(
-  { history, claim }: Extract<CheckRequest, { type: 'transactions' }>,
-  { verdict, summary, grounds }: Judgement<Evidence>,
+  { history, spec }: Extract<CheckRequest, { type: 'transactions' }>,
+  { verdict, summary, evidence }: CheckerResult<Evidence>,
 ): HistoryReport {
   const hasSuccess = history.some(({ outcome }) => outcome === 'ok');
-  if (!hasSuccess || (grounds.type !== 'weak' && grounds.type !== 'isolation'))
+  if (!hasSuccess || (evidence.type !== 'weak' && evidence.type !== 'isolation'))
     return { fields: { verdict, why: summary.replace(/^undecided: /, '') }, notes: [] };
-  const measuresStaleness = grounds.type === 'weak' && claim.model === 'rw-register';
-  const staleness = measuresStaleness ? stalenessOf(history, claim.initial) : undefined;
+  const measuresStaleness = evidence.type === 'weak' && spec.model === 'rw-register';
+  const staleness = measuresStaleness ? stalenessOf(history, spec.initial) : undefined;
   const notes = staleness?.stale.length ? [describeStaleness(staleness)] : [];
-  if (grounds.type === 'isolation') {
-    const { undecided, anomalies } = grounds.result;
+  if (evidence.type === 'isolation') {
+    const { undecided, anomalies } = evidence.result;
     if (verdict === 'undecided' && undecided.stepsMax !== undefined)
       notes.push('--steps raises that limit.');
     const [reader = -1] = anomalies.find(({ name }) => name === 'garbage-read')?.transactions ?? [];
     const readsZero = history[reader]?.output?.some(([f, , value]) => f === 'r' && value === 0);
-    if (readsZero && claim.initial === null)
+    if (readsZero && spec.initial === null)
       notes.push('Do the registers begin at 0? Then give --initial 0.');
   }
-  return { fields: jsonFieldsOf(grounds, history, staleness), notes };
+  return { fields: jsonFieldsOf(evidence, history, staleness), notes };
 }
 
 /** The levels that a file can prove, strongest first, and why it cannot prove the others. */
@@ -56,13 +56,17 @@ function supportedLevels(raw: readonly RawOperation[]): {
   const hasTimestamps = !raw.some(({ lacksInvocation }) => lacksInvocation);
   if (hasTimestamps) return { levels: TRANSACTION_LEVELS };
   const hasProcesses = !raw.some(({ lacksProcess }) => lacksProcess);
-  const needs = (level: Level | WeakModel, order: string) =>
+  const requiresOrder = (level: Level | WeakModel, order: string) =>
     !isWeak(level) && anomaliesForbiddenBy(level).some((name) => name.endsWith(order));
-  const untimed = TRANSACTION_LEVELS.filter((level) => !needs(level, '-realtime'));
+  const levelsWithoutRealTime = TRANSACTION_LEVELS.filter(
+    (level) => !requiresOrder(level, '-realtime'),
+  );
   const why = 'the file has no :invoke events, so it does not say what was over when';
-  if (hasProcesses) return { levels: untimed, why };
+  if (hasProcesses) return { levels: levelsWithoutRealTime, why };
   return {
-    levels: untimed.filter((level) => !isWeak(level) && !needs(level, '-process')),
+    levels: levelsWithoutRealTime.filter(
+      (level) => !isWeak(level) && !requiresOrder(level, '-process'),
+    ),
     why: `${why}, and no :process`,
   };
 }

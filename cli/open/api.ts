@@ -13,8 +13,8 @@ import type { Ui } from '../terminal/ui.ts';
 import { findLab } from '../workspace/select.ts';
 import { setUpLab } from '../workspace/set-up-lab.ts';
 import { parseBody } from './body.ts';
-import { liveClusters } from './clusters.ts';
-import { followTrack, markHintRead, progressOf } from './progress.ts';
+import { fetchLiveClusters } from './clusters.ts';
+import { followTrack, markHintRead, readProgress } from './progress.ts';
 import { Quizzes } from './questions.ts';
 import { replayInWorker } from './replays.ts';
 import { watchSaves } from './save-watcher.ts';
@@ -23,12 +23,12 @@ import { testSubmission } from './test-submission.ts';
 
 const BODY_BYTES_MAX = 1_000_000;
 
-const name = z.string().max(200);
-const TRACK = z.object({ name: name.optional() });
-const TEST = z.object({ only: z.array(name).optional() });
-const HINT = z.object({ key: name, stage: z.int().min(1) });
-const RUN = z.object({ scenario: name, seed: z.int().min(0), isShrunk: z.boolean() });
-const ATTEMPT = z.object({ id: name, fingerprint: name, answer: name });
+const nameSchema = z.string().max(200);
+const trackSchema = z.object({ name: nameSchema.optional() });
+const testSchema = z.object({ only: z.array(nameSchema).optional() });
+const hintSchema = z.object({ key: nameSchema, stage: z.int().min(1) });
+const runSchema = z.object({ scenario: nameSchema, seed: z.int().min(0), isShrunk: z.boolean() });
+const attemptSchema = z.object({ id: nameSchema, fingerprint: nameSchema, answer: nameSchema });
 
 export function createApi(ui: Ui, root: string): Hono {
   const api = new Hono();
@@ -38,10 +38,10 @@ export function createApi(ui: Ui, root: string): Hono {
   api.onError((error, c) => c.text(describeError(ui, error), isUserError(error) ? 400 : 500));
 
   api.get('/command', (c) => c.json(ui.command));
-  api.get('/progress', (c) => c.json(progressOf(root)));
-  api.get('/clusters', async (c) => c.json(await liveClusters(root)));
+  api.get('/progress', (c) => c.json(readProgress(root)));
+  api.get('/clusters', async (c) => c.json(await fetchLiveClusters(root)));
   api.post('/track', async (c) => {
-    followTrack(root, (await parseBody(c, TRACK)).name);
+    followTrack(root, (await parseBody(c, trackSchema)).name);
     return c.json(null);
   });
   api.post('/labs/:lab/start', async (c) => {
@@ -49,25 +49,25 @@ export function createApi(ui: Ui, root: string): Hono {
     return c.json(null);
   });
   api.post('/labs/:lab/hints', async (c) => {
-    markHintRead(root, await labOf(c), await parseBody(c, HINT));
+    markHintRead(root, await labOf(c), await parseBody(c, hintSchema));
     return c.json(null);
   });
   api.post('/labs/:lab/replay', async (c) => {
-    const [{ slug }, run] = [await labOf(c), await parseBody(c, RUN)];
+    const [{ slug }, run] = [await labOf(c), await parseBody(c, runSchema)];
     const job = { type: 'page', lab: slug, run, command: ui.command } as const;
     return c.json(await replayInWorker(job, c.req.raw.signal));
   });
   api.post('/labs/:lab/questions', async (c) =>
-    c.json(await quizzes.ask(await labOf(c), c.req.raw.signal)),
+    c.json(await quizzes.generate(await labOf(c), c.req.raw.signal)),
   );
   api.post('/labs/:lab/answers', async (c) =>
-    c.json(quizzes.answer(await labOf(c), await parseBody(c, ATTEMPT))),
+    c.json(quizzes.submitAnswer(await labOf(c), await parseBody(c, attemptSchema))),
   );
 
   addSteeringRoutes(api, root);
 
   api.post('/labs/:lab/test', async (c) => {
-    const [lab, { only }] = [await labOf(c), await parseBody(c, TEST)];
+    const [lab, { only }] = [await labOf(c), await parseBody(c, testSchema)];
     const { signal } = c.req.raw;
     c.header('Content-Type', 'application/x-ndjson');
     return stream(c, async (output) => {
@@ -87,12 +87,12 @@ export function createApi(ui: Ui, root: string): Hono {
 
   api.get('/labs/:lab/saves', async (c) => {
     const lab = await labOf(c);
-    const saves = await watchSaves(root, lab);
+    const saveWatcher = await watchSaves(root, lab);
     return streamSSE(c, async (output) => {
-      saves.listen(() => output.writeSSE({ data: 'saved' }));
+      saveWatcher.listen(() => output.writeSSE({ data: 'saved' }));
       await output.writeSSE({ event: 'watching', data: lab.slug });
       await whenAborted(c.req.raw.signal);
-      await saves.close();
+      await saveWatcher.close();
     });
   });
   return api;
@@ -100,8 +100,8 @@ export function createApi(ui: Ui, root: string): Hono {
 
 function rejectLargeBody(): never {
   throw new UsageError({
-    what: `the request has more than ${BODY_BYTES_MAX} bytes`,
-    todo: 'send less',
+    problem: `the request has more than ${BODY_BYTES_MAX} bytes`,
+    advice: 'send less',
   });
 }
 

@@ -8,6 +8,6 @@ export async function parseBody<Body>(c: Context, schema: z.ZodType<Body>): Prom
   const { data, error } = schema.safeParse(await c.req.json().catch(() => undefined));
   if (error === undefined) return data;
   const [issue] = error.issues;
-  const what = `${issue?.path.join('.') || 'the request'} is not valid: ${issue?.message}`;
-  throw new UsageError({ what, todo: 'correct it, or reload the page' });
+  const problem = `${issue?.path.join('.') || 'the request'} is not valid: ${issue?.message}`;
+  throw new UsageError({ problem, advice: 'correct it, or reload the page' });
 }

@@ -1,6 +1,6 @@
 /** Converts a submission's build errors into a result that the page can show. */
 import type { BuildResult } from '../../grader/app/backend.ts';
-import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
 
 export async function catchBuildProblems<Value>(
   run: () => Promise<Value>,
@@ -8,7 +8,8 @@ export async function catchBuildProblems<Value>(
   try {
     return { kind: 'built', value: await run() };
   } catch (error) {
-    if (error instanceof SubmissionProblems) return { kind: 'problems', problems: error.problems };
+    if (error instanceof SubmissionBuildError)
+      return { kind: 'problems', problems: error.problems };
     throw error;
   }
 }

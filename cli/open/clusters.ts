@@ -3,7 +3,7 @@ import type { LiveCluster } from '../../grader/app/backend.ts';
 import { fetchStatus, listClusters } from '../servers/daemons.ts';
 import { formatWriteStats } from '../servers/status-table.ts';
 
-export async function liveClusters(root: string): Promise<LiveCluster[]> {
+export async function fetchLiveClusters(root: string): Promise<LiveCluster[]> {
   const clusters = listClusters(root).map(async (cluster) => {
     const status = await fetchStatus(cluster);
     if (status === undefined) return [];

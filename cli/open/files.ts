@@ -8,7 +8,7 @@ import { workspaceOf } from '../../grader/os/paths.ts';
 import { ROOT } from '../workspace/root.ts';
 import { loadOrWarn } from '../workspace/syllabus.ts';
 
-const ENTRY = join(ROOT, 'grader', 'app', 'browser', 'local', 'main.tsx');
+const APP_ENTRY_FILE = join(ROOT, 'grader', 'app', 'browser', 'local', 'main.tsx');
 
 const COURSE_FILES: CourseSource['files'] = {
   keys: () =>
@@ -22,11 +22,11 @@ const COURSE_FILES: CourseSource['files'] = {
   },
 };
 
-export async function localFiles(): Promise<Map<string, Buffer>> {
-  const [app, loaded] = await Promise.all([
-    bundleApp({ entry: ENTRY }),
+export async function buildStaticFiles(): Promise<Map<string, Buffer>> {
+  const [app, loadedLabs] = await Promise.all([
+    bundleApp({ entry: APP_ENTRY_FILE }),
     Promise.all(course.map(loadOrWarn)),
   ]);
-  const labs = loaded.filter((lab) => lab !== undefined);
+  const labs = loadedLabs.filter((lab) => lab !== undefined);
   return new Map([...app, ...(await buildContentFiles({ labs, files: COURSE_FILES }))]);
 }

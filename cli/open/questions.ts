@@ -6,7 +6,7 @@ import { validateAnswerFormat } from '../../grader/questions/question.ts';
 import { hasQuestions, type QuestionSheet } from '../../grader/questions/sheet.ts';
 import { readAnswers, saveAttempt } from '../explain/answers.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { changeState, labState } from '../workspace/state.ts';
+import { changeState, ensureLabState } from '../workspace/state.ts';
 import { requireWorkFolder } from '../workspace/workspace.ts';
 import { replayInWorker } from './replays.ts';
 
@@ -19,38 +19,38 @@ export class Quizzes {
     this.#root = root;
   }
 
-  async ask(lab: Lab, signal: AbortSignal): Promise<BuildResult<Quiz>> {
+  async generate(lab: Lab, signal: AbortSignal): Promise<BuildResult<Quiz>> {
     const { slug } = lab;
     if (!hasQuestions(lab)) throw new UsageError(`${slug} asks no questions`);
     const sheet = await replayInWorker({ type: 'sheet', lab: slug }, signal);
     if (sheet.kind === 'problems') return sheet;
     this.#sheets.set(slug, sheet.value);
-    return { kind: 'built', value: this.#quizOf(lab, sheet.value) };
+    return { kind: 'built', value: this.#gradeQuiz(lab, sheet.value) };
   }
 
   /** @throws {UsageError} for a malformed answer or an outdated question; no attempt is saved */
-  answer(lab: Lab, { id, fingerprint, answer }: Attempt): BuildResult<Quiz> {
+  submitAnswer(lab: Lab, { id, fingerprint, answer: submitAnswer }: Attempt): BuildResult<Quiz> {
     const sheet = this.#sheets.get(lab.slug);
     const question = sheet?.questions.find((q) => q.id === id && q.fingerprint === fingerprint);
     if (sheet === undefined || question === undefined)
       throw new UsageError('This question has changed with your code. Reload the page.');
-    const problem = validateAnswerFormat(question, answer);
+    const problem = validateAnswerFormat(question, submitAnswer);
     if (problem !== undefined)
-      throw new UsageError(`${JSON.stringify(answer)} does not count as a try: ${problem}.`);
-    saveAttempt(requireWorkFolder(this.#root, lab), lab.slug, question, answer);
-    return { kind: 'built', value: this.#quizOf(lab, sheet) };
+      throw new UsageError(`${JSON.stringify(submitAnswer)} does not count as a try: ${problem}.`);
+    saveAttempt(requireWorkFolder(this.#root, lab), lab.slug, question, submitAnswer);
+    return { kind: 'built', value: this.#gradeQuiz(lab, sheet) };
   }
 
   /** Also records the score, which `lab status` shows. */
-  #quizOf(lab: Lab, sheet: QuestionSheet): Quiz {
+  #gradeQuiz(lab: Lab, sheet: QuestionSheet): Quiz {
     const quiz = quizOf(sheet, readAnswers(requireWorkFolder(this.#root, lab), lab.slug));
-    const right = quiz.questions.filter(({ verdict }) => verdict === 'right');
-    const first = right.filter(({ tries }) => tries === 1).length;
+    const correctAnswers = quiz.questions.filter(({ verdict }) => verdict === 'right');
+    const firstTryCount = correctAnswers.filter(({ tries }) => tries === 1).length;
     changeState(this.#root, (state) => {
-      labState(state, lab.slug).explain = {
+      ensureLabState(state, lab.slug).explain = {
         asked: quiz.questions.length,
-        right: right.length,
-        first,
+        right: correctAnswers.length,
+        first: firstTryCount,
       };
     });
     return quiz;

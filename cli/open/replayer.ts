@@ -4,7 +4,7 @@
  */
 import type { BuildResult, RunSelector } from '../../grader/app/backend.ts';
 import { runScriptToFrame } from '../../grader/app/steering.ts';
-import { explain } from '../../grader/grading/replay.ts';
+import { generateQuestions } from '../../grader/grading/replay.ts';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
 import type { SteeringScript } from '../../grader/lab/steering-script.ts';
 import { serveProcessJobs } from '../../grader/os/worker-process.ts';
@@ -40,7 +40,7 @@ export type ReplayResult<Value> =
 
 const programCache = new ProgramCache(findWorkspace());
 
-async function perform(job: ReplayJob): Promise<unknown> {
+async function runJob(job: ReplayJob): Promise<unknown> {
   if (job.type === 'steeringStart')
     return resolveSteeringStart(findWorkspace(), programCache, job.choice);
   if (job.type === 'steeringFrame') {
@@ -54,12 +54,12 @@ async function perform(job: ReplayJob): Promise<unknown> {
   }
   const [root, lab] = [findWorkspace(), await findLab(job.lab).load()];
   const submission = requireWorkFolder(root, lab);
-  return explain({ lab: lab.slug, submission, uses: resolveReferences(root, lab) });
+  return generateQuestions({ lab: lab.slug, submission, uses: resolveReferences(root, lab) });
 }
 
 serveProcessJobs(async (job: ReplayJob): Promise<ReplayResult<unknown>> => {
   try {
-    return await catchBuildProblems(() => perform(job));
+    return await catchBuildProblems(() => runJob(job));
   } catch (error) {
     if (!(error instanceof UsageError || error instanceof LabLoadError)) throw error;
     return { kind: 'refused', message: error.message };

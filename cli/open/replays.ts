@@ -44,11 +44,11 @@ export async function replayInWorker<Job extends ReplayJob>(
   const worker = createReplayer();
   const kill = () => worker.kill();
   signal.addEventListener('abort', kill);
-  return replayOn(worker, job).finally(kill);
+  return runReplayJob(worker, job).finally(kill);
 }
 
 /** Leaves the process running, and warm. @throws {UsageError} for a job that cannot be done */
-export async function replayOn<Job extends ReplayJob>(
+export async function runReplayJob<Job extends ReplayJob>(
   worker: Replayer,
   job: Job,
 ): Promise<BuildResult<ResultByJobType[Job['type']]>> {
@@ -58,13 +58,13 @@ export async function replayOn<Job extends ReplayJob>(
   process.off('exit', kill);
   if (outcome.type === 'error') throw new Error(outcome.stack);
   if (outcome.type === 'lost') {
-    const how =
+    const exitDescription =
       outcome.cause === OUT_OF_MEMORY
         ? `took more than ${MEMORY_MB_MAX} MB`
         : `ended with ${outcome.cause}`;
     throw new UsageError({
-      what: `the process that replays your code ${how}`,
-      todo: 'test the lab, which says why',
+      problem: `the process that replays your code ${exitDescription}`,
+      advice: 'test the lab, which says why',
     });
   }
   if (outcome.result.kind === 'refused') throw new UsageError(outcome.result.message);

@@ -18,7 +18,7 @@ export interface SaveWatcher {
 /** Resolves once the files are watched. */
 export async function watchSaves(root: string, { slug, uses = [] }: Lab): Promise<SaveWatcher> {
   const watcher = watch(
-    [slug, ...uses].map((each) => workFolder(root, each)),
+    [slug, ...uses].map((labSlug) => workFolder(root, labSlug)),
     { ignoreInitial: true, ignored: (path) => basename(path) === 'node_modules' },
   );
   await once(watcher, 'ready');

@@ -5,7 +5,7 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 import { createApi } from './api.ts';
-import { localFiles } from './files.ts';
+import { buildStaticFiles } from './files.ts';
 import { startServer } from './server.ts';
 
 const PORT_MAX = 65_535;
@@ -22,11 +22,14 @@ export interface ServeOptions {
 /** Returns the exit code. */
 export async function serveApp(ui: Ui, { route, port = 0, open }: ServeOptions): Promise<number> {
   if (port > PORT_MAX)
-    throw new UsageError({ what: `--port got ${port}`, todo: `give a port from 1 to ${PORT_MAX}` });
+    throw new UsageError({
+      problem: `--port got ${port}`,
+      advice: `give a port from 1 to ${PORT_MAX}`,
+    });
   const api = createApi(ui, findWorkspace());
-  const server = await startServer({ port, api, files: await localFiles() });
+  const server = await startServer({ port, api, files: await buildStaticFiles() });
   const url = server.url + hrefOf(route);
-  const interrupted = new Promise((resolve) => {
+  const shutdownSignal = new Promise((resolve) => {
     process.once('SIGINT', resolve);
     process.once('SIGTERM', resolve);
   });
@@ -37,7 +40,7 @@ export async function serveApp(ui: Ui, { route, port = 0, open }: ServeOptions):
     'Ctrl-C ends the server.',
   );
   if (open && ui.interactive) openInBrowser(url);
-  await interrupted;
+  await shutdownSignal;
   await server.close();
   return 0;
 }

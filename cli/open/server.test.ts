@@ -13,7 +13,7 @@ const root = mkdtempSync(join(tmpdir(), 'faultlab-open-'));
 const api = createApi(createUi(), root);
 const files = new Map([['index.html', Buffer.from('front page')]]);
 const server = await startServer({ port: 0, api, files });
-const { hostname, port, pathname: base } = new URL(server.url);
+const { hostname, port, pathname: basePath } = new URL(server.url);
 
 afterAll(async () => {
   await server.close();
@@ -47,22 +47,25 @@ test('serves its files on the loopback address, and forbids other hosts and fram
     /^default-src 'self'.*frame-ancestors 'none'/,
   );
   expect(response.headers.get('Referrer-Policy')).toBe('no-referrer');
-  expect(await send(base, { host: 'localhost:8080' })).toBe('200 front page');
+  expect(await send(basePath, { host: 'localhost:8080' })).toBe('200 front page');
 });
 
-test.each(['/', '/api/progress', `/${'0'.repeat(32)}/`, `${base.slice(0, -2)}/`, `/x${base}`])(
-  'refuses a path without the token (%#)',
-  async (path) => {
-    expect(await send(path)).toBe(
-      '403 This address lacks the token. Use the one that lab open has printed.',
-    );
-  },
-);
+test.each([
+  '/',
+  '/api/progress',
+  `/${'0'.repeat(32)}/`,
+  `${basePath.slice(0, -2)}/`,
+  `/x${basePath}`,
+])('refuses a path without the token (%#)', async (path) => {
+  expect(await send(path)).toBe(
+    '403 This address lacks the token. Use the one that lab open has printed.',
+  );
+});
 
 test.each(['course.test', 'localhost.course.test', '127.0.0.1.course.test'])(
   'refuses the Host header %s, also with the token',
   async (host) => {
-    expect(await send(`${base}api/labs/payments/start`, { host, body: '{}' })).toBe(
+    expect(await send(`${basePath}api/labs/payments/start`, { host, body: '{}' })).toBe(
       '403 This server answers only as 127.0.0.1 and as localhost.',
     );
     expect(existsSync(join(root, 'work'))).toBe(false);
@@ -70,8 +73,8 @@ test.each(['course.test', 'localhost.course.test', '127.0.0.1.course.test'])(
 );
 
 test('delivers no file but its own', async () => {
-  expect(await send(`${base}package.json`)).toMatch(/^404/);
-  expect(await send(`${base}..%2fpackage.json`)).toMatch(/^404/);
+  expect(await send(`${basePath}package.json`)).toMatch(/^404/);
+  expect(await send(`${basePath}..%2fpackage.json`)).toMatch(/^404/);
 });
 
 test.each([
@@ -81,10 +84,13 @@ test.each([
   ['labs/payments/hints', '{"key": "A1", "stage": 9}', /^400 payments has no hint 9 for "A1"/],
   ['labs/payments/replay', '{"scenario": "A1", "seed": -1}', /^400 seed is not valid/],
   ['labs/payments/test', '{}', /^200 .*"type":"error".*does not exist.*lab start payments/],
-])('explains what is wrong with %s %s, and stores nothing', async (path, body, answer) => {
-  expect(await send(`${base}api/${path}`, { body })).toMatch(answer);
-  expect(existsSync(join(root, '.lab', 'state.json'))).toBe(false);
-});
+])(
+  'explains what is wrong with %s %s, and stores nothing',
+  async (path, body, expectedResponse) => {
+    expect(await send(`${basePath}api/${path}`, { body })).toMatch(expectedResponse);
+    expect(existsSync(join(root, '.lab', 'state.json'))).toBe(false);
+  },
+);
 
 test('refuses a body of more than a megabyte by its declared length', async () => {
   const headers = { 'Content-Length': '1000001' };

@@ -91,13 +91,16 @@ export async function startServer({ port, api, files }: ServerOptions): Promise<
   };
 }
 
-function constantTimeEquals(given: string, expected: string): boolean {
-  const [a, b] = [Buffer.from(given), Buffer.from(expected)];
+function constantTimeEquals(actual: string, expected: string): boolean {
+  const [a, b] = [Buffer.from(actual), Buffer.from(expected)];
   return a.length === b.length && timingSafeEqual(a, b);
 }
 
 function portError(port: number, { code, message }: NodeJS.ErrnoException): UsageError {
-  const what =
+  const problem =
     code === 'EADDRINUSE' ? `port ${port} is in use` : `port ${port} cannot be used: ${message}`;
-  return new UsageError({ what, todo: 'give another --port, or leave it out for any free one' });
+  return new UsageError({
+    problem,
+    advice: 'give another --port, or leave it out for any free one',
+  });
 }

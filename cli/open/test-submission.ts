@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { TestOptions, TestOutcome } from '../../grader/app/backend.ts';
 import { grade } from '../../grader/grading/grade.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
-import { isCutOff } from '../../grader/results/report.ts';
+import { isRunaway } from '../../grader/results/report.ts';
 import { describeStubs } from '../grading/stubs.ts';
 import { failuresIn, TYPE_CHECK_WAIT_MS } from '../grading/test-run.ts';
 import { awaitWithTimeout, typecheck } from '../grading/typecheck.ts';
@@ -22,25 +22,36 @@ export async function testSubmission(
 ): Promise<TestOutcome> {
   const submission = requireWorkFolder(root, courseLab);
   const { lab, ownScenarios } = await addOwnScenarios(root, courseLab);
-  const work = { submission, ownScenarios, uses: resolveReferences(root, lab) };
-  const ids = only?.map((id) => requireScenario(lab, id).id);
-  const recordsIn = displayPath(join(root, '.lab', 'servers'));
-  const typeCheck = new AbortController();
-  const types = typecheck(submission, typeCheck.signal, lab.given);
+  const submissionOptions = { submission, ownScenarios, uses: resolveReferences(root, lab) };
+  const scenarioIds = only?.map((id) => requireScenario(lab, id).id);
+  const recordsFolder = displayPath(join(root, '.lab', 'servers'));
+  const typeCheckController = new AbortController();
+  const pendingTypeErrors = typecheck(submission, typeCheckController.signal, lab.given);
   try {
-    const options = { lab: lab.slug, seeds: SEEDS, only: ids, recordsIn, signal, onProgress };
-    const report = await grade({ ...work, ...options });
+    const options = {
+      lab: lab.slug,
+      seeds: SEEDS,
+      only: scenarioIds,
+      recordsIn: recordsFolder,
+      signal,
+      onProgress,
+    };
+    const report = await grade({ ...submissionOptions, ...options });
     signal.throwIfAborted();
     changeState(root, (state) => recordReport(state, report, true));
     updateSavedSchedules(root, report, SEEDS);
     const [{ id: scenario = '', firstBad = undefined } = {}] = failuresIn(report);
     const text =
-      firstBad?.verdict === 'failed' && !isCutOff(firstBad)
-        ? await describeStubs(root, lab, { ...work, scenario, seed: firstBad.seed })
+      firstBad?.verdict === 'failed' && !isRunaway(firstBad)
+        ? await describeStubs(root, lab, { ...submissionOptions, scenario, seed: firstBad.seed })
         : undefined;
     const stubs = text === undefined ? undefined : { scenario, text };
-    return { report, stubs, typeErrors: await awaitWithTimeout(types, TYPE_CHECK_WAIT_MS) };
+    return {
+      report,
+      stubs,
+      typeErrors: await awaitWithTimeout(pendingTypeErrors, TYPE_CHECK_WAIT_MS),
+    };
   } finally {
-    typeCheck.abort();
+    typeCheckController.abort();
   }
 }

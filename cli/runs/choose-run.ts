@@ -17,13 +17,13 @@ import type { CatalogEntry } from '../../grader/lab/catalog.ts';
 import { findScenario as findSimulatedScenario, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
-import { entriesOf, languageOf } from '../../grader/languages/language.ts';
+import { entryFilesOf, languageOf } from '../../grader/languages/language.ts';
 import { describeShrinking } from '../../grader/report/terminal.ts';
 import type { Step } from '../../grader/results/report.ts';
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
 import type { ValuesOf } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { PROGRAM, programFlag, programOptions } from '../workspace/language.ts';
+import { PROGRAM_OPTION, programFlag, programOptions } from '../workspace/language.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireSolution } from '../workspace/root.ts';
 import {
@@ -36,7 +36,7 @@ import {
 } from '../workspace/select.ts';
 import { readState } from '../workspace/state.ts';
 import { findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
-import { planFor, type Schedule, savedSchedule } from './schedules.ts';
+import { loadSavedSchedule, planFor, type Schedule } from './schedules.ts';
 
 /** The options that select a run. */
 export const RUN_OPTIONS = {
@@ -57,7 +57,7 @@ export const RUN_OPTIONS = {
     value: 'name',
     help: 'run the reference solution with this planted bug',
   },
-  program: PROGRAM,
+  program: PROGRAM_OPTION,
 } as const;
 
 export interface RunChoice extends ValuesOf<typeof RUN_OPTIONS> {
@@ -95,7 +95,7 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
     scenario.script?.seed ??
     (choice.mutant
       ? await firstFailingSeed(program, scenario.id)
-      : lastSeed(root, slug, scenario.id));
+      : lastFailingSeed(root, slug, scenario.id));
   const options: RunOptions = { ...program, scenario: scenario.id, seed };
   const flags = [
     ...(choice.shrunk ? ['--shrunk'] : []),
@@ -105,14 +105,14 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
     ...(choice.program === undefined ? [] : [programFlag(choice.program)]),
   ];
   const command = ['replay', slug, scenario.id, '--seed', options.seed, ...flags].join(' ');
-  const saved =
+  const storedSchedule =
     choice.schedule ??
-    (choice.shrunk && isOwnWork ? savedSchedule(root, slug, scenario.id) : undefined);
+    (choice.shrunk && isOwnWork ? loadSavedSchedule(root, slug, scenario.id) : undefined);
   const shrunk =
-    saved?.seed === options.seed
+    storedSchedule?.seed === options.seed
       ? {
-          plan: planFor(saved, lab),
-          description: `the schedule that broke this rule: ${saved.rule}`,
+          plan: planFor(storedSchedule, lab),
+          description: `the schedule that broke this rule: ${storedSchedule.rule}`,
         }
       : choice.shrunk
         ? await shrink(lab, scenario, options)
@@ -129,15 +129,15 @@ export async function chooseProgram(
   const { slug } = lab;
   if (choice.program !== undefined) return { lab: slug, ...programOptions(lab, choice.program) };
   const mutant =
-    choice.mutant === undefined ? undefined : await mutantOf(findLab(slug), choice.mutant);
+    choice.mutant === undefined ? undefined : await requireMutant(findLab(slug), choice.mutant);
   const isReference = mutant !== undefined || choice.solution === true;
-  const otherFolder = isReference
+  const overrideFolder = isReference
     ? requireSolution(slug)
     : submissionFolder(lab, choice.submission);
   return {
     lab: slug,
-    submission: otherFolder ?? requireWorkFolder(root, lab),
-    uses: otherFolder ? referencesOf(lab) : resolveReferences(root, lab),
+    submission: overrideFolder ?? requireWorkFolder(root, lab),
+    uses: overrideFolder ? referencesOf(lab) : resolveReferences(root, lab),
     ...(mutant === undefined ? {} : { edits: mutant.edit }),
   };
 }
@@ -146,8 +146,8 @@ export async function chooseProgram(
 function submissionFolder(lab: SimulatedLab, path: string | undefined): string | undefined {
   if (path === undefined) return undefined;
   if (languageOf(lab, path) !== undefined) return resolve(path);
-  const what = `--submission ${JSON.stringify(path)} has no ${entriesOf(lab).join(' or ')}`;
-  throw new UsageError({ what, todo: 'give the folder with the files of the lab' });
+  const problem = `--submission ${JSON.stringify(path)} has no ${entryFilesOf(lab).join(' or ')}`;
+  throw new UsageError({ problem, advice: 'give the folder with the files of the lab' });
 }
 
 /**
@@ -155,20 +155,21 @@ function submissionFolder(lab: SimulatedLab, path: string | undefined): string |
  * on last, and the scenario to the one that failed last.
  */
 export function resolveLabAndScenario(
-  first?: string,
-  second?: string,
+  firstArg?: string,
+  secondArg?: string,
 ): { slug: string; id: string } {
-  const isScenario = second === undefined && /^[a-z]\d+$/i.test(first ?? '');
+  const isScenario = secondArg === undefined && /^[a-z]\d+$/i.test(firstArg ?? '');
   const root = findWorkspace();
-  const { slug } = resolveLab(root, isScenario ? undefined : first);
-  const id = (isScenario ? first : second) ?? readState(root).labs[slug]?.lastFailure?.scenario;
+  const { slug } = resolveLab(root, isScenario ? undefined : firstArg);
+  const id =
+    (isScenario ? firstArg : secondArg) ?? readState(root).labs[slug]?.lastFailure?.scenario;
   if (id !== undefined) return { slug, id };
-  const what = `no scenario of ${slug} failed in the last test, so it is not clear which run you mean`;
-  throw new UsageError({ what, todo: `add a scenario, such as A1, or run: lab test ${slug}` });
+  const problem = `no scenario of ${slug} failed in the last test, so it is not clear which run you mean`;
+  throw new UsageError({ problem, advice: `add a scenario, such as A1, or run: lab test ${slug}` });
 }
 
-/** @throws {SubmissionProblems} when it does not build */
-export function replayChosen({ options, shrunk }: ChosenRun): Promise<Replay> {
+/** @throws {SubmissionBuildError} when it does not build */
+export function replayChosenRun({ options, shrunk }: ChosenRun): Promise<Replay> {
   return replay({ ...options, ...(shrunk ? { plan: shrunk.plan } : {}) });
 }
 
@@ -178,16 +179,16 @@ function notReplayableError(
   scenario: string,
   seed = 1,
 ): UsageError {
-  const record = join('.lab', 'servers', `${slug}-${scenario}-${seed}`);
-  const saved = existsSync(record) ? `; its record is in ${record}` : '';
+  const recordPath = join('.lab', 'servers', `${slug}-${scenario}-${seed}`);
+  const recordNote = existsSync(recordPath) ? `; its record is in ${recordPath}` : '';
   return new UsageError({
-    what: `${slug} runs on real servers, and a run on them cannot be replayed${saved}`,
-    todo: `lab up ${slug} ${scenario} --seed ${seed}   boots the same broken cluster, to work on by hand`,
+    problem: `${slug} runs on real servers, and a run on them cannot be replayed${recordNote}`,
+    advice: `lab up ${slug} ${scenario} --seed ${seed}   boots the same broken cluster, to work on by hand`,
   });
 }
 
 /** The seed with which this scenario failed last, or else seed 1. */
-function lastSeed(root: string, slug: string, scenario: string): number {
+function lastFailingSeed(root: string, slug: string, scenario: string): number {
   return readState(root).labs[slug]?.failing?.[scenario]?.seed ?? 1;
 }
 
@@ -202,13 +203,13 @@ async function firstFailingSeed(program: OpenOptions, scenario: string): Promise
   return report.parts[0]?.scenarios[0]?.firstBad?.seed ?? 1;
 }
 
-async function mutantOf(entry: CatalogEntry, name: string): Promise<Mutant> {
+async function requireMutant(entry: CatalogEntry, name: string): Promise<Mutant> {
   const mutants = await entry.mutants();
   const mutant = mutants.find((m) => m.name === name);
   if (mutant) return mutant;
-  const what = `${entry.slug} has no mutant ${JSON.stringify(name)}`;
+  const problem = `${entry.slug} has no mutant ${JSON.stringify(name)}`;
   const allowed = mutants.map((m) => m.name);
-  throw new UsageError({ what, value: name, allowed, todo: 'give one of these names' });
+  throw new UsageError({ problem, value: name, allowed, advice: 'give one of these names' });
 }
 
 /**

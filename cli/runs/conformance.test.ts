@@ -19,38 +19,56 @@ function sendAndDeliver(wire: WireMessage): TraceRecord[] {
 /** The events of a candidate's vote request to node c, and of the possible replies. */
 function election(candidate: string, term: unknown) {
   const args = { term, lastLogIndex: 0, lastLogTerm: 0 };
-  const common = { method: 'requestVote', args, sizeBytes: 0 };
+  const commonFields = { method: 'requestVote', args, sizeBytes: 0 };
   const reply = (body: object) =>
-    sendAndDeliver({ ...common, kind: 'reply', from: 'c', to: candidate, body });
+    sendAndDeliver({ ...commonFields, kind: 'reply', from: 'c', to: candidate, body });
   return {
-    request: sendAndDeliver({ ...common, kind: 'request', from: candidate, to: 'c', body: args }),
+    request: sendAndDeliver({
+      ...commonFields,
+      kind: 'request',
+      from: candidate,
+      to: 'c',
+      body: args,
+    }),
     granted: reply({ term, voteGranted: true }),
-    denied: (own: number) => reply({ term: own, voteGranted: false }),
+    denied: (voterTerm: number) => reply({ term: voterTerm, voteGranted: false }),
   };
 }
 
 const crash = [new TraceRecord(0, 'c', { kind: 'crash', lostOperations: 0, undoneNames: [] })];
-const [a1, b1, b2, b3] = [election('a', 1), election('b', 1), election('b', 2), election('b', 3)];
+const [aTerm1, bTerm1, bTerm2, bTerm3] = [
+  election('a', 1),
+  election('b', 1),
+  election('b', 2),
+  election('b', 3),
+];
 
 test.each([
   [
     'a vote that waits for the disk may be overtaken',
-    [a1.request, b2.request, b2.granted, a1.granted],
+    [aTerm1.request, bTerm2.request, bTerm2.granted, aTerm1.granted],
     undefined,
   ],
   [
     'so may a refusal, while its request comes again',
-    [b2.request, a1.request, b3.request, b3.granted, a1.request, a1.denied(2)],
+    [
+      bTerm2.request,
+      aTerm1.request,
+      bTerm3.request,
+      bTerm3.granted,
+      aTerm1.request,
+      aTerm1.denied(2),
+    ],
     undefined,
   ],
   [
     'a crash may lose a term that only a refusal has named',
-    [b2.request, b2.denied(2), crash, a1.request, a1.granted],
+    [bTerm2.request, bTerm2.denied(2), crash, aTerm1.request, aTerm1.granted],
     undefined,
   ],
   [
     'a crash may not lose a vote',
-    [a1.request, a1.granted, crash, b1.request, b1.granted],
+    [aTerm1.request, aTerm1.granted, crash, bTerm1.request, bTerm1.granted],
     'c votes for b in term 1, in which it has voted for a',
   ],
   [

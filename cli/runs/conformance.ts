@@ -35,21 +35,21 @@ export function checkConformance(
 } {
   const { steps, malformed } = specification.stepsOf(trace);
   const modules = modulesOf(specification.lab);
-  const read = (module: string) => {
+  const readModule = (module: string) => {
     const text = modules[`${module}.tla`];
     return text === undefined ? undefined : { name: `${module}.tla`, text };
   };
-  const rejected = firstRejectedStep(
-    { module: specification.module, constants: specification.constants(names), read },
+  const rejection = firstRejectedStep(
+    { module: specification.module, constants: specification.constants(names), read: readModule },
     steps.map(({ call }) => call),
   );
-  const step = rejected && steps[rejected.index];
-  if (rejected === undefined || step === undefined) {
+  const step = rejection && steps[rejection.index];
+  if (rejection === undefined || step === undefined) {
     const rule = 'Messages and outputs have the fields of contract.ts';
     return { steps: steps.length, ...(malformed && { deviation: { ...malformed, rule } }) };
   }
-  const { index, rule, evidence } = rejected;
-  const line = read(specification.module)?.text.split(rule)[0]?.split('\n').length;
+  const { index, rule, evidence } = rejection;
+  const line = readModule(specification.module)?.text.split(rule)[0]?.split('\n').length;
   const action = `${step.call[0]}, labs/${specification.lab}/modules/${specification.module}.tla:${line}`;
   return {
     steps: index,
@@ -57,10 +57,10 @@ export function checkConformance(
   };
 }
 
-export function deviationLines(deviation: Deviation, loaded: LoadedBundle): string[] {
+export function formatDeviation(deviation: Deviation, bundle: LoadedBundle): string[] {
   const { event, request, rule, evidence, action } = deviation;
-  const [label, locations] = locationsOf(deviation, loaded);
-  const sourceOf = sourceLines(loaded);
+  const [label, locations] = locationsOf(deviation, bundle);
+  const sourceOf = sourceLines(bundle);
   const code = locations
     .slice(0, LINES_MAX)
     .flatMap((location) => [
@@ -68,8 +68,8 @@ export function deviationLines(deviation: Deviation, loaded: LoadedBundle): stri
       `  ${truncate(sanitize(sourceOf(location).trim()), TEXT_COLUMNS - 2)}`,
     ]);
   return [
-    ...formatLabelledLines('Request', request === undefined ? [] : eventLines(request)),
-    ...formatLabelledLines('Event', eventLines(event)),
+    ...formatLabelledLines('Request', request === undefined ? [] : formatEvent(request)),
+    ...formatLabelledLines('Event', formatEvent(event)),
     ...formatLabelledLines(label, code),
     ...formatLabelledLines('Broken rule', wrap(rule, TEXT_COLUMNS)),
     ...formatLabelledLines('Evidence', wrap(sanitize(evidence), TEXT_COLUMNS)),
@@ -80,7 +80,7 @@ export function deviationLines(deviation: Deviation, loaded: LoadedBundle): stri
 /**
  * A message's text already names its nodes. Spaces are added so that its JSON wraps between fields.
  */
-function eventLines({ atMs, node, text, details }: TraceRecord): string[] {
+function formatEvent({ atMs, node, text, details }: TraceRecord): string[] {
   const description = `${seconds(atMs)} ${details.wire ? '' : `${node} `}${text.replaceAll(',"', ', "')}`;
   return wrap(truncate(sanitize(description), LINES_MAX * TEXT_COLUMNS), TEXT_COLUMNS);
 }
@@ -91,12 +91,12 @@ function eventLines({ atMs, node, text, details }: TraceRecord): string[] {
  */
 function locationsOf(
   { event, request }: Deviation,
-  loaded: LoadedBundle,
+  bundle: LoadedBundle,
 ): [label: string, locations: readonly string[]] {
   const { stack, emitted, wire = request?.details.wire } = event.details;
-  if (stack?.stack !== undefined) return ['Sent at', framesOf(loaded)(stack.stack)];
-  if (emitted !== undefined) return ['Emitted at', callSitesOf(loaded, 'emit', emitted.name)];
-  return ['Handled at', wire === undefined ? [] : callSitesOf(loaded, 'serve', wire.method)];
+  if (stack?.stack !== undefined) return ['Sent at', framesOf(bundle)(stack.stack)];
+  if (emitted !== undefined) return ['Emitted at', callSitesOf(bundle, 'emit', emitted.name)];
+  return ['Handled at', wire === undefined ? [] : callSitesOf(bundle, 'serve', wire.method)];
 }
 
 /** The source locations of all calls of the form `method('name'`. */
@@ -105,9 +105,9 @@ function callSitesOf({ map }: LoadedBundle, method: string, name: string): strin
     'sources' | 'sourcesContent',
     string[]
   >;
-  const call = new RegExp(String.raw`\b${method}\(\s*\W${name}\W`, 'g');
+  const callPattern = new RegExp(String.raw`\b${method}\(\s*\W${name}\W`, 'g');
   return sourcesContent.flatMap((text, i) =>
-    [...text.matchAll(call)].map(
+    [...text.matchAll(callPattern)].map(
       ({ index }) => `${sources[i]}:${text.slice(0, index).split('\n').length}`,
     ),
   );

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import type { WireMessage } from '../../grader/sim/network.ts';
 import type { TraceEvent } from '../../grader/trace/event.ts';
 import { TraceRecord } from '../../grader/trace/trace.ts';
-import { laneLines } from './lanes.ts';
+import { drawLaneDiagram } from './lanes.ts';
 
-const line = (atMs: number, node: string | undefined, details: TraceEvent) =>
+const eventRecord = (atMs: number, node: string | undefined, details: TraceEvent) =>
   new TraceRecord(atMs, node, details);
 
-function message(
+function messageRecord(
   atMs: number,
   details: { kind: 'send' | 'deliver' } | { kind: 'drop'; why: string },
   envelope: Pick<WireMessage, 'from' | 'to' | 'method'> & { kind?: 'reply' },
@@ -20,28 +20,31 @@ function message(
     sizeBytes: 10,
   } as const;
   const node = details.kind === 'send' ? envelope.from : envelope.to;
-  return line(atMs, node, { ...details, wire, method: wire.method, message: 1 });
+  return eventRecord(atMs, node, { ...details, wire, method: wire.method, message: 1 });
 }
 
 test('messages go from lane to lane, and what happens to a node is on its lane', () => {
   const method = 'ask-for vote';
   const trace = [
-    line(0, 'n1', { kind: 'boot' }),
-    message(150, { kind: 'send' }, { from: 'n1', to: 'n3', method }),
-    message(153, { kind: 'deliver' }, { from: 'n1', to: 'n3', method }),
-    message(155, { kind: 'deliver' }, { from: 'n3', to: 'n1', method, kind: 'reply' }),
-    Object.assign(message(156, { kind: 'drop', why: 'cut' }, { from: 'n1', to: 'n2', method }), {
-      short: 't1',
-    }),
-    line(157, 'n1', { kind: 'state', role: 'leader', term: 1 }),
-    line(160, undefined, {
+    eventRecord(0, 'n1', { kind: 'boot' }),
+    messageRecord(150, { kind: 'send' }, { from: 'n1', to: 'n3', method }),
+    messageRecord(153, { kind: 'deliver' }, { from: 'n1', to: 'n3', method }),
+    messageRecord(155, { kind: 'deliver' }, { from: 'n3', to: 'n1', method, kind: 'reply' }),
+    Object.assign(
+      messageRecord(156, { kind: 'drop', why: 'cut' }, { from: 'n1', to: 'n2', method }),
+      {
+        short: 't1',
+      },
+    ),
+    eventRecord(157, 'n1', { kind: 'state', role: 'leader', term: 1 }),
+    eventRecord(160, undefined, {
       kind: 'fault',
       words: 'isolate n1',
       fault: { do: 'isolate', node: 'n1' },
     }),
-    line(170, 'n1', { kind: 'crash', lostOperations: 0, undoneNames: [] }),
+    eventRecord(170, 'n1', { kind: 'crash', lostOperations: 0, undoneNames: [] }),
   ];
-  expect(laneLines(trace, ['n1', 'n2', 'n3']).join('\n')).toMatchInlineSnapshot(`
+  expect(drawLaneDiagram(trace, ['n1', 'n2', 'n3']).join('\n')).toMatchInlineSnapshot(`
     "          n1     n2     n3
        0.000   ○      │      │      n1 boots
        0.153   ├─────────────▶      ask-for vote
@@ -56,8 +59,8 @@ test('messages go from lane to lane, and what happens to a node is on its lane',
 test('never wider than 80 columns, with nine nodes as with one', () => {
   const nodes = Array.from({ length: 9 }, (_, i) => `n${i + 1}`);
   const trace = [
-    message(123_456, { kind: 'deliver' }, { from: 'n1', to: 'n9', method: 'x'.repeat(90) }),
+    messageRecord(123_456, { kind: 'deliver' }, { from: 'n1', to: 'n9', method: 'x'.repeat(90) }),
   ];
   for (const lanes of [nodes, ['n9']])
-    for (const text of laneLines(trace, lanes)) expect(text.length).toBeLessThanOrEqual(80);
+    for (const text of drawLaneDiagram(trace, lanes)) expect(text.length).toBeLessThanOrEqual(80);
 });

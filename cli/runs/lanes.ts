@@ -28,7 +28,7 @@ const SYMBOLS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the lines of the diagram. With `full`, timers and disk operations are drawn too. */
-export function laneLines(
+export function drawLaneDiagram(
   trace: readonly TraceLine[],
   nodes: readonly string[],
   { full = false }: { readonly full?: boolean } = {},
@@ -36,7 +36,7 @@ export function laneLines(
   const laneColumns = COLUMNS - TIME_COLUMNS - TEXT_COLUMNS_MIN;
   const width = Math.max(3, Math.min(7, Math.floor(laneColumns / nodes.length)));
   const columnOf = (node: string) => nodes.indexOf(node) * width + 1;
-  const empty = () =>
+  const emptyLanes = () =>
     Array.from(nodes, () => ' │'.padEnd(width))
       .join('')
       .split('');
@@ -44,14 +44,14 @@ export function laneLines(
   const lines = [`${' '.repeat(TIME_COLUMNS)}  ${header}`.trimEnd()];
   for (const line of trace) {
     if (UNDRAWN_KINDS.has(line.kind) || (!full && ROUTINE_KINDS.has(line.kind))) continue;
-    const lanes = empty();
+    const lanes = emptyLanes();
     if (line.node !== undefined) {
       if (line.kind === 'deliver' || line.kind === 'drop') drawArrow(lanes, line, columnOf);
       else lanes[columnOf(line.node)] = SYMBOLS[line.kind] ?? '•';
     }
     const time = formatBareSeconds(line.atMs).padStart(TIME_COLUMNS);
-    const left = `${time}  ${lanes.join('')}`;
-    lines.push(`${left} ${truncate(describeEvent(line), COLUMNS - left.length - 1)}`.trimEnd());
+    const prefix = `${time}  ${lanes.join('')}`;
+    lines.push(`${prefix} ${truncate(describeEvent(line), COLUMNS - prefix.length - 1)}`.trimEnd());
   }
   return lines;
 }

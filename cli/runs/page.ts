@@ -4,21 +4,21 @@ import { writeAtomically } from '../../grader/os/files.ts';
 import { buildRunPage, type RunPageOptions } from '../../grader/viewer/run/page.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
-import { type ChosenRun, replayChosen } from './choose-run.ts';
+import { type ChosenRun, replayChosenRun } from './choose-run.ts';
 
 /** Where the page of a run is written by default. */
 export function pageFile(slug: string, scenario: string, seed: number): string {
   return join(findWorkspace(), '.lab', 'view', `${slug}-${scenario}-${seed}.html`);
 }
 
-/** Replays a run for its page. @throws {SubmissionProblems} when it does not build */
+/** Replays a run for its page. @throws {SubmissionBuildError} when it does not build */
 export async function pageOptionsOf(
   ui: Pick<Ui, 'command'>,
   run: ChosenRun,
 ): Promise<RunPageOptions> {
   const { lab, scenario, shrunk } = run;
   return {
-    replay: await replayChosen(run),
+    replay: await replayChosenRun(run),
     statePicture: lab.statePicture?.(),
     title: scenario.title,
     lab: lab.title,

@@ -13,31 +13,31 @@ import { trySave } from '../workspace/file-warnings.ts';
 const formatEvent = ({ atMs, node = '', kind, text }: TraceLine) =>
   `${formatBareSeconds(atMs)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
 
-function recordingFile(root: string, run: string): string {
-  return join(root, '.lab', 'runs', `${run}.txt.gz`);
+function recordingFile(root: string, runName: string): string {
+  return join(root, '.lab', 'runs', `${runName}.txt.gz`);
 }
 
-export function saveRecording(root: string, run: string, trace: readonly TraceLine[]): void {
+export function saveRecording(root: string, runName: string, trace: readonly TraceLine[]): void {
   const bytes = gzipSync(trace.map(formatEvent).join('\n'));
-  trySave('this run', () => writeAtomically(recordingFile(root, run), bytes));
+  trySave('this run', () => writeAtomically(recordingFile(root, runName), bytes));
 }
 
 /** Says where `trace` departs from the recording; undefined when it does not, or there is none. */
 export function describeDifference(
   root: string,
-  run: string,
+  runName: string,
   trace: readonly TraceLine[],
 ): readonly string[] | undefined {
-  const before = readRecording(recordingFile(root, run));
-  if (before === undefined) return undefined;
-  const now = trace.map(formatEvent);
-  const length = Math.max(before.length, now.length);
+  const recordedLines = readRecording(recordingFile(root, runName));
+  if (recordedLines === undefined) return undefined;
+  const currentLines = trace.map(formatEvent);
+  const length = Math.max(recordedLines.length, currentLines.length);
   for (let i = 0; i < length; i++)
-    if (before[i] !== now[i])
+    if (recordedLines[i] !== currentLines[i])
       return [
-        `Since the last replay the run has changed, first ${i < now.length ? `at event ${i + 1} of ${now.length}` : `where it ends now, after ${plural(now.length, 'event')}`}:`,
-        `  was  ${before[i] ?? 'over'}`,
-        `  is   ${now[i] ?? 'over'}`,
+        `Since the last replay the run has changed, first ${i < currentLines.length ? `at event ${i + 1} of ${currentLines.length}` : `where it ends now, after ${plural(currentLines.length, 'event')}`}:`,
+        `  was  ${recordedLines[i] ?? 'over'}`,
+        `  is   ${currentLines[i] ?? 'over'}`,
       ];
   return undefined;
 }

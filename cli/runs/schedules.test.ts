@@ -3,7 +3,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
 import type { Report, ScenarioResult } from '../../grader/results/report.ts';
-import { readSchedule, savedSchedule, scheduleFile, updateSavedSchedules } from './schedules.ts';
+import {
+  loadSavedSchedule,
+  readSchedule,
+  scheduleFile,
+  updateSavedSchedules,
+} from './schedules.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'faultlab-schedules-'));
 afterEach(() => rmSync(join(root, '.lab'), { recursive: true, force: true }));
@@ -12,7 +17,7 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 const plan = [{ atMs: 5, do: 'crash', node: 'n1' }];
 const finding = { kind: 'safety', ruleId: 'r', rule: 'R', evidence: 'e', atMs: 9 } as const;
 const run = { seed: 7, traceHash: '0', virtualMs: 9, events: 90 };
-const failed: ScenarioResult = {
+const failedResult: ScenarioResult = {
   id: 'C2',
   title: 't',
   points: 1,
@@ -38,14 +43,14 @@ const reportOf = (result: ScenarioResult) =>
   ({ lab: 'raft', parts: [{ scenarios: [result] }] }) as unknown as Report;
 
 it('a schedule is kept until its seed passes', () => {
-  updateSavedSchedules(root, reportOf(failed), { list: [7] });
-  expect(savedSchedule(root, 'raft', 'C2')).toMatchObject({ seed: 7, plan, ruleId: 'r' });
-  const { firstBad, shrunk, ...rest } = failed;
-  const passed = reportOf({ ...rest, verdict: 'passed', seedsRun: 5 });
-  updateSavedSchedules(root, passed, { count: 5 });
-  expect(savedSchedule(root, 'raft', 'C2'), 'its seed has not run').toBeDefined();
-  updateSavedSchedules(root, passed, { list: [7] });
-  expect(savedSchedule(root, 'raft', 'C2')).toBeUndefined();
+  updateSavedSchedules(root, reportOf(failedResult), { list: [7] });
+  expect(loadSavedSchedule(root, 'raft', 'C2')).toMatchObject({ seed: 7, plan, ruleId: 'r' });
+  const { firstBad, shrunk, ...rest } = failedResult;
+  const passedReport = reportOf({ ...rest, verdict: 'passed', seedsRun: 5 });
+  updateSavedSchedules(root, passedReport, { count: 5 });
+  expect(loadSavedSchedule(root, 'raft', 'C2'), 'its seed has not run').toBeDefined();
+  updateSavedSchedules(root, passedReport, { list: [7] });
+  expect(loadSavedSchedule(root, 'raft', 'C2')).toBeUndefined();
 });
 
 it.each([
@@ -63,7 +68,7 @@ it.each([
   expect(() => readSchedule(file)).toThrow(`is no schedule: ${message}`);
   // The user did not name this file, so it is ignored with a warning and the run is shrunk again.
   const stderrSpy = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  expect(savedSchedule(root, 'raft', 'C2')).toBeUndefined();
+  expect(loadSavedSchedule(root, 'raft', 'C2')).toBeUndefined();
   stderrSpy.mockRestore();
 });
 

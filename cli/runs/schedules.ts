@@ -11,10 +11,10 @@ import { findScenario, isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { readText, writeAtomically } from '../../grader/os/files.ts';
 import type { Report, ScenarioResult, Step } from '../../grader/results/report.ts';
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
-import { namesFor, nodeIdsOf } from '../../grader/sim/names.ts';
+import { nodeIdsForSeed, nodeIdsOf } from '../../grader/sim/names.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { trySave, warnOfCorruption } from '../workspace/file-warnings.ts';
-import { parseStored, type StoredFormat } from '../workspace/stored-json.ts';
+import { parseStoredJson, type StoredFormat } from '../workspace/stored-json.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
 export interface Schedule {
@@ -30,23 +30,23 @@ export interface Schedule {
   readonly byPlace?: boolean;
 }
 
-const name = z.string('text');
+const textSchema = z.string('text');
 
 const FORMAT: StoredFormat<Schedule> = {
   schema: z.looseObject({
     version: z.literal(2),
-    lab: name,
-    scenario: name,
+    lab: textSchema,
+    scenario: textSchema,
     seed: z.int('a whole number'),
     plan: z.array(
       z.looseObject(
-        { atMs: z.number('a time in ms'), do: name },
+        { atMs: z.number('a time in ms'), do: textSchema },
         '{ "atMs": 5, "do": "crash", … }',
       ),
       'a list of steps: [{ "atMs": 5, "do": "crash", … }]',
     ),
-    ruleId: name.default(''),
-    rule: name.default('the file does not say which'),
+    ruleId: textSchema.default(''),
+    rule: textSchema.default('the file does not say which'),
     byPlace: z.boolean('true or false').optional(),
   }),
   // In version 1 the first node was always n1. In version 2 the seed may decide its id.
@@ -105,20 +105,27 @@ export function planFor(
 ): readonly Step[] {
   if (!byPlace || !isSimulated(lab)) return plan;
   const nodes = findScenario(lab, id)?.nodes ?? 0;
-  const ids: Record<string, string> = nodeIdsOf(nodes, namesFor(nodes, seed, lab.randomize?.names));
+  const ids: Record<string, string> = nodeIdsOf(
+    nodes,
+    nodeIdsForSeed(nodes, seed, lab.randomize?.names),
+  );
   const renameNode = (_: string, value: unknown) =>
     typeof value === 'string' && Object.hasOwn(ids, value) ? ids[value] : value;
   return JSON.parse(JSON.stringify(plan), renameNode);
 }
 
 /** The saved schedule of a scenario; undefined if it is missing or damaged. */
-export function savedSchedule(root: string, lab: string, scenario: string): Schedule | undefined {
+export function loadSavedSchedule(
+  root: string,
+  lab: string,
+  scenario: string,
+): Schedule | undefined {
   const file = scheduleFile(root, lab, scenario);
   if (!existsSync(file)) return undefined;
   const parsed = tryReadSchedule(file);
   if ('schedule' in parsed) return parsed.schedule;
-  const todo = `nothing, or find it again: lab test ${lab} ${scenario}`;
-  warnOfCorruption(file, [parsed.problem], { effect: 'this shrunk run is not used', todo });
+  const advice = `nothing, or find it again: lab test ${lab} ${scenario}`;
+  warnOfCorruption(file, [parsed.problem], { effect: 'this shrunk run is not used', advice });
   return undefined;
 }
 
@@ -126,15 +133,18 @@ export function savedSchedule(root: string, lab: string, scenario: string): Sche
 export function readSchedule(file: string): Schedule {
   const parsed = tryReadSchedule(file);
   if ('schedule' in parsed) return parsed.schedule;
-  const todo = 'give a file that lab test wrote to .lab/failures, or a lab and a scenario';
-  throw new UsageError({ what: `${displayPath(file)} is no schedule: ${parsed.problem}`, todo });
+  const advice = 'give a file that lab test wrote to .lab/failures, or a lab and a scenario';
+  throw new UsageError({
+    problem: `${displayPath(file)} is no schedule: ${parsed.problem}`,
+    advice,
+  });
 }
 
 /** Any error invalidates the whole file, because a plan with a missing step is a different run. */
 function tryReadSchedule(file: string): { schedule: Schedule } | { problem: string } {
   try {
-    const parsed = parseStored(readText(file), FORMAT);
-    if ('tooNew' in parsed) return { problem: `it ${parsed.tooNew}` };
+    const parsed = parseStoredJson(readText(file), FORMAT);
+    if ('versionError' in parsed) return { problem: `it ${parsed.versionError}` };
     const { value, parseErrors } = parsed;
     if (value !== undefined && parseErrors.length === 0) return { schedule: value };
     return { problem: parseErrors[0] ?? 'it is empty' };

@@ -7,8 +7,8 @@ import type { Ui } from '../terminal/ui.ts';
 /** Enter, space or → shows the next event, n shows the next event of the same node, and q quits. */
 export async function stepThrough(ui: Ui, trace: readonly TraceLine[]): Promise<void> {
   if (!ui.interactive) {
-    const what = '--step waits for keys, and this is not a terminal';
-    throw new UsageError({ what, todo: 'leave --step out, or use --text or lab view' });
+    const problem = '--step waits for keys, and this is not a terminal';
+    throw new UsageError({ problem, advice: 'leave --step out, or use --text or lab view' });
   }
   ui.out(ui.style.colours.dim('enter: next event · n: next of the same node · q: quit'), '');
   const { stdin } = process;
@@ -19,9 +19,9 @@ export async function stepThrough(ui: Ui, trace: readonly TraceLine[]): Promise<
     for (const [i, line] of trace.entries()) {
       if (line.kind === 'change') continue;
       if (node !== undefined && line.node !== node) continue;
-      ui.out(eventLine(line));
+      ui.out(formatEvent(line));
       for (const change of changesAfter(trace, i)) ui.out(ui.style.colours.dim(change));
-      const key = await nextKey();
+      const key = await readKey();
       if (key === 'q' || key === '\u0003') return;
       node = key === 'n' ? line.node : undefined;
     }
@@ -32,7 +32,7 @@ export async function stepThrough(ui: Ui, trace: readonly TraceLine[]): Promise<
   }
 }
 
-const eventLine = ({ atMs, node = '', kind, text }: TraceLine) =>
+const formatEvent = ({ atMs, node = '', kind, text }: TraceLine) =>
   `${formatBareSeconds(atMs).padStart(9)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
 
 /** The changes in the result of `inspect` that event `i` caused. */
@@ -43,7 +43,7 @@ function changesAfter(trace: readonly TraceLine[], i: number): string[] {
   return changes;
 }
 
-function nextKey(): Promise<string> {
+function readKey(): Promise<string> {
   return new Promise((resolve) => {
     process.stdin.once('data', (data) => resolve(data.toString('utf8')));
   });

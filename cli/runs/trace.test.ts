@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { TraceRecord } from '../../grader/trace/trace.ts';
-import { traceLines } from './trace.ts';
+import { formatTrace } from './trace.ts';
 
-const workEvents = (from: number, count: number) =>
+const workEvents = (startMs: number, count: number) =>
   Array.from({ length: count }, (_, i) => {
-    return new TraceRecord(from + i, i % 2 === 0 ? 'n1' : 'n2', { kind: 'work', costMs: i });
+    return new TraceRecord(startMs + i, i % 2 === 0 ? 'n1' : 'n2', { kind: 'work', costMs: i });
   });
 const fault = { do: 'isolate', node: 'n1' };
 const trace: readonly TraceRecord[] = [
@@ -15,7 +15,7 @@ const trace: readonly TraceRecord[] = [
 ];
 
 it('shows faults, and everything near the end', () => {
-  const lines = traceLines(trace, {});
+  const lines = formatTrace(trace, {});
   expect(lines.slice(0, 3)).toEqual([
     '    0.000  n1  boot     boots',
     '⋮   0.060      fault    isolate n1',
@@ -27,22 +27,22 @@ it('shows faults, and everything near the end', () => {
 });
 
 it('shows a window, or one node, or all', () => {
-  expect(traceLines(trace, { from: 10, until: 12, node: 'n2' })).toEqual([
+  expect(formatTrace(trace, { from: 10, until: 12, node: 'n2' })).toEqual([
     '    0.010  n2  work     has worked for 9 ms',
     '    0.012  n2  work     has worked for 11 ms',
   ]);
-  expect(traceLines(trace, { full: true })).toHaveLength(102);
+  expect(formatTrace(trace, { full: true })).toHaveLength(102);
 });
 
 it('--without drops events by word or by kind, and shows all others', () => {
-  const rest = traceLines(trace, { without: 'worked,isolate' });
-  expect(rest).toEqual(['    0.000  n1  boot     boots']);
-  expect(traceLines(trace, { without: 'for 9', until: 12 })).toHaveLength(12);
-  expect(traceLines(trace, { without: 'work,boot' })).toHaveLength(1);
+  const remainingLines = formatTrace(trace, { without: 'worked,isolate' });
+  expect(remainingLines).toEqual(['    0.000  n1  boot     boots']);
+  expect(formatTrace(trace, { without: 'for 9', until: 12 })).toHaveLength(12);
+  expect(formatTrace(trace, { without: 'work,boot' })).toHaveLength(1);
 });
 
 it('when no event matches, the answer says so', () => {
-  expect(traceLines(trace, { follow: 'nonsense', node: 'n1' })).toEqual([
+  expect(formatTrace(trace, { follow: 'nonsense', node: 'n1' })).toEqual([
     `None of the ${trace.length} events mentions "nonsense" and is on n1.`,
   ]);
 });
@@ -55,10 +55,10 @@ it('shows the lab’s summary of a message, and its whole body with --full', () 
     new TraceRecord(1, 'n2', { ...details, wire: { ...wire, args: body, sizeBytes: 50 } }),
     { short: 't2 +1 commit 5' },
   );
-  expect(traceLines([message], {})).toEqual([
+  expect(formatTrace([message], {})).toEqual([
     '    0.001  n2  drop     n1 → n2 append t2 +1 commit 5 is lost (cut)',
   ]);
-  expect(traceLines([message], { full: true })[0]).toContain(
+  expect(formatTrace([message], { full: true })[0]).toContain(
     'append {"term":2,"entries":[{"term":1}],"leaderCommit":5} is lost (cut)',
   );
 });
@@ -74,8 +74,8 @@ it('--full truncates no message, and --follow searches the whole body', () => {
     args: body,
     sizeBytes: 1,
   } as const;
-  const sent = new TraceRecord(0, 'n1', { kind: 'send', message: 1, method: 'put', wire });
-  expect(traceLines([sent], { full: true, follow: 'needle' })).toEqual([
+  const sendEvent = new TraceRecord(0, 'n1', { kind: 'send', message: 1, method: 'put', wire });
+  expect(formatTrace([sendEvent], { full: true, follow: 'needle' })).toEqual([
     `    0.000  n1  send     n1 → n2 put ${JSON.stringify(body)}`,
   ]);
 });

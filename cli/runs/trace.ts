@@ -33,10 +33,10 @@ const NOTABLE_KINDS = new Set([
   'emit',
 ]);
 for (const kind of ['call', 'return', 'log', 'note', 'fail']) NOTABLE_KINDS.add(kind);
-const NOTABLE_MAX = 150;
+const NOTABLE_EVENTS_MAX = 150;
 const TAIL_LENGTH = 25;
 /** Marks a line that follows omitted events. */
-const GAP = '⋮';
+const GAP_MARKER = '⋮';
 /** Lines are cut to this width unless --full is given. */
 const COLUMNS = 80;
 
@@ -46,8 +46,8 @@ export function filterEvents<Line extends TraceLine>(
   { from = 0, until = Number.POSITIVE_INFINITY, node, follow, without = '', full }: TraceFilter,
 ): Line[] {
   const includePattern = follow === undefined ? undefined : wordPattern(follow);
-  const words = without.split(',').filter((word) => word !== '');
-  const excludePatterns = words.map(wordPattern);
+  const excludedTerms = without.split(',').filter((term) => term !== '');
+  const excludePatterns = excludedTerms.map(wordPattern);
   return trace.filter(
     (event) =>
       event.atMs >= from &&
@@ -55,8 +55,8 @@ export function filterEvents<Line extends TraceLine>(
       (node === undefined || event.node === node) &&
       (includePattern === undefined ||
         includePattern.test(full ? fullTextOf(event) : event.text)) &&
-      !words.includes(event.kind) &&
-      !excludePatterns.some((word) => word.test(event.text)),
+      !excludedTerms.includes(event.kind) &&
+      !excludePatterns.some((pattern) => pattern.test(event.text)),
   );
 }
 
@@ -83,13 +83,13 @@ function createRepeatFilter(): (line: TraceLine) => boolean {
 export const fullTextOf = (line: TraceLine) =>
   sanitize(formatEventInFull(line), Number.POSITIVE_INFINITY);
 
-export function traceLines(trace: readonly TraceLine[], filter: TraceFilter): string[] {
+export function formatTrace(trace: readonly TraceLine[], filter: TraceFilter): string[] {
   const { full } = filter;
   const isNew = createRepeatFilter();
-  const matching = filterEvents(trace, filter).filter(
+  const matchingEvents = filterEvents(trace, filter).filter(
     (event) => full || (event.kind !== 'change' && isNew(event)),
   );
-  if (matching.length === 0 && trace.length > 0) {
+  if (matchingEvents.length === 0 && trace.length > 0) {
     const { follow, without, node, from, until } = filter;
     const conditions = [
       follow !== undefined && `mentions ${JSON.stringify(follow)}`,
@@ -102,35 +102,37 @@ export function traceLines(trace: readonly TraceLine[], filter: TraceFilter): st
   const criteria = [filter.from, filter.until, filter.node, filter.follow, filter.without];
   const isFiltered = criteria.some((criterion) => criterion !== undefined);
   const printsAll = full || isFiltered;
-  const notable = matching.slice(0, -TAIL_LENGTH).filter((event) => NOTABLE_KINDS.has(event.kind));
-  const printed = printsAll
-    ? matching
-    : [...notable.slice(-NOTABLE_MAX), ...matching.slice(-TAIL_LENGTH)];
-  const indices = new Map(matching.map((event, i) => [event, i]));
-  const lines = printed.map((event, i) => {
-    const before = i === 0 ? -1 : (indices.get(printed[i - 1] as TraceLine) ?? 0);
-    const isAfterGap = (indices.get(event) ?? 0) > before + 1;
-    const time = `${isAfterGap ? GAP : ' '}${formatBareSeconds(event.atMs).padStart(8)}`;
+  const notableEvents = matchingEvents
+    .slice(0, -TAIL_LENGTH)
+    .filter((event) => NOTABLE_KINDS.has(event.kind));
+  const shownEvents = printsAll
+    ? matchingEvents
+    : [...notableEvents.slice(-NOTABLE_EVENTS_MAX), ...matchingEvents.slice(-TAIL_LENGTH)];
+  const indices = new Map(matchingEvents.map((event, i) => [event, i]));
+  const lines = shownEvents.map((event, i) => {
+    const previousIndex = i === 0 ? -1 : (indices.get(shownEvents[i - 1] as TraceLine) ?? 0);
+    const isAfterGap = (indices.get(event) ?? 0) > previousIndex + 1;
+    const time = `${isAfterGap ? GAP_MARKER : ' '}${formatBareSeconds(event.atMs).padStart(8)}`;
     const prefix = `${time}  ${(event.node ?? '').padEnd(3)} ${event.kind.padEnd(8)} `;
     if (full) return prefix + fullTextOf(event);
     const { short, details } = event;
     const { wire } = details;
-    const isShort = wire !== undefined && short !== undefined;
+    const hasSummary = wire !== undefined && short !== undefined;
     const line =
-      prefix + (isShort ? sanitize(formatMessage({ ...details, wire }, short)) : event.text);
+      prefix + (hasSummary ? sanitize(formatMessage({ ...details, wire }, short)) : event.text);
     return truncate(line, COLUMNS);
   });
-  const omittedCount = matching.length - printed.length;
+  const omittedCount = matchingEvents.length - shownEvents.length;
   if (omittedCount > 0) {
     lines.push(
       '',
-      `${GAP} ${omittedCount} of ${matching.length} lines left out: --full --from --until --node --follow --without`,
+      `${GAP_MARKER} ${omittedCount} of ${matchingEvents.length} lines left out: --full --from --until --node --follow --without`,
     );
   }
   return lines;
 }
 
-export function outcomeLines({ result, trace }: Replay, ui: Ui): string[] {
+export function formatOutcome({ result, trace }: Replay, ui: Ui): string[] {
   const { finding, undecided, virtualMs, traceHash, verdict } = result;
   const details = {
     'Broken rule': finding?.rule,

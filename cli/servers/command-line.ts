@@ -19,26 +19,28 @@ export function formatHelp(operations: Readonly<Record<string, Usage>>): string[
 }
 
 /**
- * `shell` is the command line up to the node's name, for the error message.
+ * `shellCommand` is the command line up to the node's name, for the error message.
  * @throws {UsageError} when there are too few or too many arguments
  */
 export function checkArgumentCount(
   [op, ...args]: readonly string[],
   { usage }: Usage,
-  shell: string,
+  shellCommand: string,
 ): void {
-  const needed = usage.split('<').length - 1;
-  const optional = usage.includes('…') ? Number.POSITIVE_INFINITY : usage.split('[').length - 1;
-  if (args.length >= needed && args.length <= needed + optional) return;
-  const got = args.length > 0 ? JSON.stringify(args.join(' ')) : 'nothing';
+  const requiredCount = usage.split('<').length - 1;
+  const optionalCount = usage.includes('…')
+    ? Number.POSITIVE_INFINITY
+    : usage.split('[').length - 1;
+  if (args.length >= requiredCount && args.length <= requiredCount + optionalCount) return;
+  const argsText = args.length > 0 ? JSON.stringify(args.join(' ')) : 'nothing';
   throw new UsageError({
-    what: `${op} takes ${usage || 'nothing'}, and got ${got}`,
-    todo: `${shell} ${op} ${usage}`.trim(),
+    problem: `${op} takes ${usage || 'nothing'}, and got ${argsText}`,
+    advice: `${shellCommand} ${op} ${usage}`.trim(),
   });
 }
 
 /** Splits at spaces, except within quotes. */
-export function splitWords(line: string): string[] {
-  const words = line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? [];
-  return words.map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
+export function splitArgs(line: string): string[] {
+  const tokens = line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? [];
+  return tokens.map((token) => token.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
 }

@@ -63,11 +63,11 @@ test.skipIf(skipReason)(
       recordDir: join(root, 'record'),
     };
     let maxClusters = 0;
-    const starting = startDaemon(root, options, () => {});
+    const startup = startDaemon(root, options, () => {});
     const poller = setInterval(() => {
       maxClusters = Math.max(maxClusters, clusterFolders().length);
     }, 20);
-    await expect(starting).rejects.toThrow('.lab');
+    await expect(startup).rejects.toThrow('.lab');
     clearInterval(poller);
     expect(maxClusters).toBe(1);
     await waitFor('the cluster to end', () => clusterFolders().length === 0, { withinMs: 30_000 });
@@ -87,12 +87,12 @@ test.skipIf(skipReason)(
       detached: true,
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
-    const ended = new Promise((resolve) => daemon.on('exit', resolve));
+    const daemonExit = new Promise((resolve) => daemon.on('exit', resolve));
     await waitFor('the servers to start', () => clusterFolders().length === 1, {
       withinMs: 60_000,
     });
     daemon.disconnect();
-    await ended;
+    await daemonExit;
     expect(clusterFolders()).toEqual([]);
   },
 );

@@ -73,10 +73,10 @@ export async function startDaemon(
     daemon.kill();
     throw error;
   }
-  const registered: ToDaemon = { type: 'registered' };
+  const registeredMessage: ToDaemon = { type: 'registered' };
   await new Promise<void>((resolve) => {
     daemon.once('disconnect', resolve);
-    daemon.send(registered);
+    daemon.send(registeredMessage);
   });
   daemon.unref();
   return state;
@@ -102,21 +102,24 @@ export function listClusters(root: string): RunningCluster[] {
 
 /** The cluster of a lab or, without a lab, the only one. @throws {UsageError} if there is none */
 export function findCluster(root: string, lab?: string): RunningCluster {
-  const all = listClusters(root);
-  const [only] = all;
-  const found =
-    lab === undefined && all.length === 1 ? only : all.find((cluster) => cluster.lab === lab);
-  if (found) return found;
-  const allowed = all.map((cluster) => cluster.lab);
-  const isNode = all.some(({ nodes }) => nodes.some(({ name }) => name === lab));
-  if ((lab === undefined || isNode) && all.length > 0) {
-    const what = all.length > 1 ? 'several clusters are up' : `${lab} is a node, not a lab`;
-    throw new UsageError({ what, allowed, todo: 'name the lab first' });
+  const clusters = listClusters(root);
+  const [firstCluster] = clusters;
+  const match =
+    lab === undefined && clusters.length === 1
+      ? firstCluster
+      : clusters.find((cluster) => cluster.lab === lab);
+  if (match) return match;
+  const allowed = clusters.map((cluster) => cluster.lab);
+  const isNode = clusters.some(({ nodes }) => nodes.some(({ name }) => name === lab));
+  if ((lab === undefined || isNode) && clusters.length > 0) {
+    const problem = clusters.length > 1 ? 'several clusters are up' : `${lab} is a node, not a lab`;
+    throw new UsageError({ problem, allowed, advice: 'name the lab first' });
   }
-  if (lab === undefined) throw new UsageError({ what: 'no cluster is up', todo: 'lab up <lab>' });
+  if (lab === undefined)
+    throw new UsageError({ problem: 'no cluster is up', advice: 'lab up <lab>' });
   const isMistyped = closestMatches(lab, allowed).length > 0;
-  const todo = isMistyped ? 'give the name of one that is up' : `lab up ${lab}`;
-  throw new UsageError({ what: `no cluster of ${lab} is up`, value: lab, allowed, todo });
+  const advice = isMistyped ? 'give the name of one that is up' : `lab up ${lab}`;
+  throw new UsageError({ problem: `no cluster of ${lab} is up`, value: lab, allowed, advice });
 }
 
 /** Stops a cluster, and resolves once nothing is left of it. A daemon that hangs is killed. */
@@ -183,8 +186,8 @@ export async function fetchStatus(cluster: RunningCluster): Promise<ClusterStatu
 
 function requireCurrentVersion({ system, lab }: RunningCluster): void {
   if (system !== undefined) return;
-  const what = `an older version has started this cluster of ${lab}`;
-  throw new UsageError({ what, todo: `lab down ${lab}, then up again` });
+  const problem = `an older version has started this cluster of ${lab}`;
+  throw new UsageError({ problem, advice: `lab down ${lab}, then up again` });
 }
 
 function unwrapReply(response: DaemonResponse): unknown {

@@ -12,7 +12,7 @@ import {
 import { UsageError } from '../terminal/errors.ts';
 import { injectFault, type RunningCluster, runNodeOperation } from './daemons.ts';
 
-async function runAll(cluster: RunningCluster, node: string, commands: readonly string[]) {
+async function runCommands(cluster: RunningCluster, node: string, commands: readonly string[]) {
   for (const command of commands) {
     const result = (await runNodeOperation(
       cluster,
@@ -30,29 +30,29 @@ function addressesOf(topology: Topology, node: string, names: readonly string[])
   const allowed = [...peers, CLIENTS];
   return (names.length > 0 ? names : peers).map((name) => {
     if (allowed.includes(name)) return topology[name]?.address ?? CLIENTS_ADDRESS;
-    const what = `${node} has no link to ${JSON.stringify(name)}`;
-    throw new UsageError({ what, value: name, allowed, todo: 'give one of these' });
+    const problem = `${node} has no link to ${JSON.stringify(name)}`;
+    throw new UsageError({ problem, value: name, allowed, advice: 'give one of these' });
   });
 }
 
 /** Drops all packets between a node and the others. Resolves to the commands that do so. */
-export async function cutByFirewall(
+export async function partitionByFirewall(
   cluster: RunningCluster,
   node: string,
-  others: readonly string[],
+  peers: readonly string[],
 ): Promise<string> {
-  const addresses = addressesOf(cluster.topology ?? {}, node, others).join(',');
+  const addresses = addressesOf(cluster.topology ?? {}, node, peers).join(',');
   const commands = ['INPUT -s', 'OUTPUT -d'].map(
     (match) => `iptables -I ${match} ${addresses} -j DROP`,
   );
-  await runAll(cluster, node, commands);
+  await runCommands(cluster, node, commands);
   return commands.join('\n');
 }
 
 /** Unfreezes a node, and flushes its firewall rules. */
 export async function healFirewall(cluster: RunningCluster, node: string): Promise<string> {
   await injectFault(cluster, { type: 'fault', fault: 'heal', node, others: [] });
-  await runAll(cluster, node, [
+  await runCommands(cluster, node, [
     ...(findTool('nft') ? ['nft flush ruleset'] : []),
     ...['-F', '-P INPUT ACCEPT', '-P OUTPUT ACCEPT'].map((args) => `iptables ${args}`),
   ]);

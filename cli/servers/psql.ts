@@ -25,15 +25,18 @@ export async function openPsql(
   const host = cluster.topology?.[node.name]?.address;
   if (psql === undefined) {
     if (options.length === 0 && host) {
-      const what = 'a prompt on a real network needs psql, which is not installed';
-      throw new UsageError({ what, todo: "install PostgreSQL's client, or give -c 'STATEMENT'" });
+      const problem = 'a prompt on a real network needs psql, which is not installed';
+      throw new UsageError({
+        problem,
+        advice: "install PostgreSQL's client, or give -c 'STATEMENT'",
+      });
     }
     if (options.length === 0) return runFallbackPrompt(ui, node, passFile);
     return runStatement(ui, cluster, node.name, parseStatementOption(options));
   }
   const args = ['-h', host ?? '127.0.0.1', '-p', `${node.port}`, '-U', 'postgres', ...options];
-  const direct = { file: psql, args };
-  const command = host ? inClientNamespace(cluster.pid, direct) : direct;
+  const psqlCommand = { file: psql, args };
+  const command = host ? inClientNamespace(cluster.pid, psqlCommand) : psqlCommand;
   const child = spawn(command.file, command.args, {
     stdio: 'inherit',
     env: {
@@ -78,8 +81,8 @@ export function parseStatementOption(options: readonly string[]): string {
   const [flag, statement] = options;
   if (options.length === 2 && (flag === '-c' || flag === '--command')) return statement as string;
   throw new UsageError({
-    what: `${JSON.stringify(options.join(' '))} needs psql, which is not installed`,
-    todo: "install PostgreSQL's client, or give only -c 'STATEMENT'",
+    problem: `${JSON.stringify(options.join(' '))} needs psql, which is not installed`,
+    advice: "install PostgreSQL's client, or give only -c 'STATEMENT'",
   });
 }
 
@@ -119,12 +122,17 @@ async function runFallbackPrompt(
 }
 
 function formatTable(rows: SqlResult['rows']): string {
-  const names = Object.keys(rows[0] ?? {});
-  if (names.length === 0) return `(${plural(rows.length, 'row')})`;
-  const cell = (value: unknown) =>
+  const columnNames = Object.keys(rows[0] ?? {});
+  if (columnNames.length === 0) return `(${plural(rows.length, 'row')})`;
+  const formatCell = (value: unknown) =>
     value === null ? '' : value instanceof Date ? value.toISOString() : String(value);
-  const cells = [names, ...rows.map((row) => names.map((name) => cell(row[name])))];
-  const widths = names.map((_, i) => Math.max(...cells.map((line) => (line[i] ?? '').length)));
+  const cells = [
+    columnNames,
+    ...rows.map((row) => columnNames.map((name) => formatCell(row[name]))),
+  ];
+  const widths = columnNames.map((_, i) =>
+    Math.max(...cells.map((line) => (line[i] ?? '').length)),
+  );
   const lines = cells.map((line) => line.map((c, i) => c.padEnd(widths[i] ?? 0)).join(' | '));
   lines.splice(1, 0, widths.map((width) => '-'.repeat(width)).join('-+-'));
   return [...lines.map((line) => line.trimEnd()), `(${plural(rows.length, 'row')})`].join('\n');

@@ -13,10 +13,10 @@ export type Readiness =
 
 /** Chooses the backend as a grading does. */
 export async function readinessOf(lab: ServerLab): Promise<Readiness> {
-  const requires = requirementsOf(scenariosOf(lab));
+  const requirements = requirementsOf(scenariosOf(lab));
   try {
-    const backend = await findBackend(lab.on, requires);
-    const missing = missingCapabilities(backend, requires);
+    const backend = await findBackend(lab.on, requirements);
+    const missing = missingCapabilities(backend, requirements);
     return missing.length === 0 ? { type: 'ready', backend } : { type: 'lacking', missing };
   } catch (error) {
     return { type: 'no backend', reason: (error as Error).message };

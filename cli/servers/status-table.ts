@@ -19,9 +19,9 @@ function formatNodes(nodes: readonly NodeHealth[]): string[] {
     ...columns.map((column) => String(figures[column] ?? '-')),
     remarks.join('; '),
   ]);
-  const all = [header, ...rows];
-  const widths = header.map((_, i) => Math.max(...all.map((row) => row[i]?.length ?? 0)));
-  return all.map((row) =>
+  const tableRows = [header, ...rows];
+  const widths = header.map((_, i) => Math.max(...tableRows.map((row) => row[i]?.length ?? 0)));
+  return tableRows.map((row) =>
     row
       .map((cell, i) => cell.padEnd(widths[i] ?? 0))
       .join('  ')
@@ -41,9 +41,9 @@ function describeLosses({ lost, lastLostCount = 0 }: WriteStats): string {
 export function formatWriteStats(stats: WriteStats): string[] {
   const { acknowledged, refused, unknown, longestGapMs, isWriting } = stats;
   const gap = `longest gap ${(longestGapMs / 1000).toFixed(1)} s`;
-  const end = isWriting ? '' : '; the clients have finished';
+  const suffix = isWriting ? '' : '; the clients have finished';
   return wrap(
-    `${acknowledged} acknowledged (${describeLosses(stats)}), ${refused} refused, ${unknown} unknown; ${gap}${end}`,
+    `${acknowledged} acknowledged (${describeLosses(stats)}), ${refused} refused, ${unknown} unknown; ${gap}${suffix}`,
     80,
   );
 }
@@ -57,13 +57,13 @@ export function formatStatus({ nodes, tally }: ClusterStatus): string[] {
  * history stays on the screen. In between, a terminal has its last table redrawn, and a pipe gets
  * only the write statistics.
  */
-export async function follow(ui: Ui, cluster: RunningCluster): Promise<void> {
-  let [lastRoles, since, height] = ['', '', 0];
+export async function followStatus(ui: Ui, cluster: RunningCluster): Promise<void> {
+  let [lastRoles, lastChangeTime, height] = ['', '', 0];
   for (let status = await fetchStatus(cluster); status; status = await fetchStatus(cluster)) {
     const roles = JSON.stringify(status.nodes.map(({ role, remarks }) => [role, remarks]));
     const hasChanged = roles !== lastRoles;
-    if (hasChanged) since = new Date().toTimeString().slice(0, 8);
-    const lines = ['', `${cluster.lab}, since ${since}`, ...formatStatus(status)];
+    if (hasChanged) lastChangeTime = new Date().toTimeString().slice(0, 8);
+    const lines = ['', `${cluster.lab}, since ${lastChangeTime}`, ...formatStatus(status)];
     const { isTTY, columns } = process.stdout;
     if (isTTY && !hasChanged) process.stdout.write(`\x1b[${height}F\x1b[J`);
     if (isTTY || hasChanged) ui.out(...lines);

@@ -23,33 +23,33 @@ const withLabel = (label: string, text: string) =>
 /** The nodes and the waiting messages. A truncated list is marked as such. */
 export function stateLines(view: SteeringView, messagesMax = Number.POSITIVE_INFINITY): string[] {
   const { nodes, messages, nowMs } = view;
-  const omitted = messages.length - messagesMax;
+  const omittedCount = messages.length - messagesMax;
   return [
     `At ${seconds(nowMs)}:`,
     ...nodes.flatMap(nodeLines),
     messages.length === 0
       ? 'No message is waiting.'
       : `Waiting: ${plural(messages.length, 'message')}`,
-    ...(omitted > 0 ? [`     … ${omitted} older; "show" lists all`] : []),
+    ...(omittedCount > 0 ? [`     … ${omittedCount} older; "show" lists all`] : []),
     ...messages.map(messageLine).slice(-messagesMax),
   ];
 }
 
-function nodeLines({ id, status, state, nextTimerMs, cutFrom }: NodeView): string[] {
+function nodeLines({ id, status, state, nextTimerMs, unreachablePeers }: NodeView): string[] {
   const details = [
     ...(status === 'up' ? [] : [status]),
     ...state.map(([field, value]) => `${field}=${value}`),
-    ...(cutFrom.length > 0 ? [`(cut off from ${cutFrom.join(',')})`] : []),
+    ...(unreachablePeers.length > 0 ? [`(cut off from ${unreachablePeers.join(',')})`] : []),
     ...(nextTimerMs === undefined ? [] : [`(timer in ${Math.ceil(nextTimerMs)} ms)`]),
   ];
   return withLabel(`  ${id.padEnd(3)} `, details.join(' ') || 'up');
 }
 
 function messageLine(
-  { address, name, summary, isCopy, whyUndeliverable }: MessageView,
+  { address, name, summary, isCopy, undeliverableReason }: MessageView,
   i: number,
 ): string {
-  const tags = [...(isCopy ? ['copy'] : []), ...(whyUndeliverable ? [whyUndeliverable] : [])];
+  const tags = [...(isCopy ? ['copy'] : []), ...(undeliverableReason ? [undeliverableReason] : [])];
   const tagText = tags.length > 0 ? `(${tags.join('; ')}) ` : '';
   return fitLine(
     `${String(i + 1).padStart(4)}  ${address.from} → ${address.to} ${name} ${tagText}${summary}`,
@@ -58,11 +58,11 @@ function messageLine(
 
 /** The last executed step and its effects. */
 export function stepLines(view: SteeringView): string[] {
-  const { script, stepsBegun, effects } = view;
-  const step = script.steps[stepsBegun - 1];
+  const { script, startedStepCount, effects } = view;
+  const step = script.steps[startedStepCount - 1];
   if (step === undefined) return ['No step is done.'];
   return [
-    ...withLabel(`${stepsBegun}. `, describeStepIn(view, step)),
+    ...withLabel(`${startedStepCount}. `, describeStepIn(view, step)),
     ...effects.map((effect) => fitLine(`     ${effect}`)),
   ];
 }
@@ -84,8 +84,8 @@ export function outcomeLines({ outcome, nowMs }: SteeringView, style: Style): st
 
 export function historyLines(view: SteeringView, history: SteeringHistory): string[] {
   const lines = branchOf(history).map((step, i) => {
-    const mark = i < history.position ? '' : ' (taken back)';
-    return fitLine(`${String(i + 1).padStart(4)}. ${describeStepIn(view, step)}${mark}`);
+    const undoneSuffix = i < history.position ? '' : ' (taken back)';
+    return fitLine(`${String(i + 1).padStart(4)}. ${describeStepIn(view, step)}${undoneSuffix}`);
   });
   return lines.length > 0 ? lines : ['No step is done.'];
 }
@@ -93,8 +93,10 @@ export function historyLines(view: SteeringView, history: SteeringHistory): stri
 export function branchLines(view: SteeringView, { branches, branch }: SteeringHistory): string[] {
   return branches.map((steps, i) => {
     const last = steps.at(-1);
-    const end = last ? `, the last: ${describeStepIn(view, last)}` : '';
-    return fitLine(`${i === branch ? '>' : ' '} ${i + 1}  ${plural(steps.length, 'step')}${end}`);
+    const lastStepText = last ? `, the last: ${describeStepIn(view, last)}` : '';
+    return fitLine(
+      `${i === branch ? '>' : ' '} ${i + 1}  ${plural(steps.length, 'step')}${lastStepText}`,
+    );
   });
 }
 

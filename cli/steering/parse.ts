@@ -10,9 +10,9 @@ import { formatInput } from '../../grader/steering/format.ts';
 import type { GoalView, OperationView, SteeringView } from '../../grader/steering/view.ts';
 import { UsageError } from '../terminal/errors.ts';
 
-export type Input =
+export type PromptInput =
   | { readonly kind: 'step'; readonly step: SteeringStep }
-  | { readonly kind: 'move'; readonly by: number }
+  | { readonly kind: 'move'; readonly stepDelta: number }
   /** Without a number, it lists the branches. */
   | { readonly kind: 'branch'; readonly number?: number }
   | { readonly kind: 'save'; readonly title: string }
@@ -24,74 +24,76 @@ export interface PromptCommand {
   /** Its arguments, as `help` shows them. Optional ones are in brackets, and `…` takes many. */
   readonly usage: string;
   readonly help: string;
-  readonly parse: (args: ArgumentReader) => Input;
+  readonly parse: (args: ArgumentReader) => PromptInput;
 }
 
 /** The arguments of one line. Each method consumes some, and none may be left over. */
 class ArgumentReader {
-  readonly #rest: string[];
+  readonly #remainingTokens: string[];
   readonly #command: PromptCommand;
   readonly #view: SteeringView;
 
   constructor(rest: string[], command: PromptCommand, view: SteeringView) {
-    this.#rest = rest;
+    this.#remainingTokens = rest;
     this.#command = command;
     this.#view = view;
   }
 
   get isEmpty(): boolean {
-    return this.#rest.length === 0;
+    return this.#remainingTokens.length === 0;
   }
 
-  fail(what: string, allowed?: readonly string[]): never {
+  fail(problem: string, allowed?: readonly string[]): never {
     const { name, usage } = this.#command;
-    throw new UsageError({ what, allowed, todo: `${name} ${usage}`.trim() });
+    throw new UsageError({ problem, allowed, advice: `${name} ${usage}`.trim() });
   }
 
-  #next(what: string): string {
-    return this.#rest.shift() ?? this.fail(`${this.#command.name} needs ${what}`);
+  #readToken(expected: string): string {
+    return this.#remainingTokens.shift() ?? this.fail(`${this.#command.name} needs ${expected}`);
   }
 
-  all(): string[] {
-    return this.#rest.splice(0);
+  readRemaining(): string[] {
+    return this.#remainingTokens.splice(0);
   }
 
-  number(what: string, max: number): number {
-    const token = this.#next(what);
+  readNumber(expected: string, max: number): number {
+    const token = this.#readToken(expected);
     if (/^\d+$/.test(token) && Number(token) >= 1 && Number(token) <= max) return Number(token);
-    return this.fail(`${JSON.stringify(token)} is not ${what} from 1 to ${max}`);
+    return this.fail(`${JSON.stringify(token)} is not ${expected} from 1 to ${max}`);
   }
 
-  node(): string {
-    const token = this.#next('a node');
+  readNode(): string {
+    const token = this.#readToken('a node');
     const ids = this.#view.nodes.map(({ id }) => id);
     if (ids.includes(token.toLowerCase())) return token.toLowerCase();
     return this.fail(`there is no node ${JSON.stringify(token)}`, ids);
   }
 
   /** The remaining arguments as nodes; undefined if there are none. */
-  nodes(): string[] | undefined {
-    const nodes = Array.from({ length: this.#rest.length }, () => this.node());
+  readNodes(): string[] | undefined {
+    const nodes = Array.from({ length: this.#remainingTokens.length }, () => this.readNode());
     return nodes.length > 0 ? nodes : undefined;
   }
 }
 
 /** Returns undefined for an empty line or a comment. @throws {UsageError} */
-export function parseLine(line: string, view: SteeringView): Input | undefined {
+export function parseLine(line: string, view: SteeringView): PromptInput | undefined {
   if (line.includes('\0') || line.includes('\ufffd'))
-    throw new UsageError({ what: 'the input is not in UTF-8', todo: 'save it as UTF-8' });
+    throw new UsageError({ problem: 'the input is not in UTF-8', advice: 'save it as UTF-8' });
   const [first = '', ...rest] = line.trim().split(/\s+/);
   if (first === '' || first.startsWith('#')) return undefined;
   const commands = availableCommands(view);
   const command = commands.find(({ name }) => name.toLowerCase() === first.toLowerCase());
   if (command === undefined) {
-    const what = `${JSON.stringify(first)} is no choice here`;
+    const problem = `${JSON.stringify(first)} is no choice here`;
     const allowed = commands.map(({ name }) => name);
-    throw new UsageError({ what, value: first, allowed, todo: 'help' });
+    throw new UsageError({ problem, value: first, allowed, advice: 'help' });
   }
   const args = new ArgumentReader(rest, command, view);
   const input = command.parse(args);
-  return args.isEmpty ? input : args.fail(`${JSON.stringify(args.all().join(' '))} is too much`);
+  return args.isEmpty
+    ? input
+    : args.fail(`${JSON.stringify(args.readRemaining().join(' '))} is too much`);
 }
 
 const stepCommand = (
@@ -99,7 +101,7 @@ const stepCommand = (
   parse: (args: ArgumentReader) => SteeringStep,
 ): PromptCommand => ({ name, usage, help, parse: (args) => ({ kind: 'step', step: parse(args) }) });
 
-const HELP = {
+const ACTION_HELP = {
   deliver: 'deliver a waiting message',
   drop: 'lose it',
   duplicate: 'make a second copy of it',
@@ -112,27 +114,27 @@ const HELP = {
 
 /** The commands that are available in this run. */
 export function availableCommands(view: SteeringView): PromptCommand[] {
-  const parseMs = (args: ArgumentReader) => args.number('a time in ms', STEP_MS_MAX);
-  const timer = stepCommand(
+  const parseMs = (args: ArgumentReader) => args.readNumber('a time in ms', STEP_MS_MAX);
+  const timerCommand = stepCommand(
     ['timer', '<node>', 'time passes on one node, until it acts'],
     (args) => ({
       do: 'timer',
-      node: args.node(),
+      node: args.readNode(),
     }),
   );
   return [
     ...MESSAGE_ACTIONS.map((action) =>
-      stepCommand([action, '<number>', HELP[action]], (args) => {
+      stepCommand([action, '<number>', ACTION_HELP[action]], (args) => {
         if (view.messages.length === 0) args.fail('no message is waiting');
-        const message = view.messages[args.number('a message', view.messages.length) - 1];
+        const message = view.messages[args.readNumber('a message', view.messages.length) - 1];
         return message ? { do: action, ...message.address } : args.fail('it is not waiting');
       }),
     ),
     stepCommand(['exchange', '[node…]', 'deliver all messages, or all among these'], (args) => ({
       do: 'exchange',
-      among: args.nodes(),
+      among: args.readNodes(),
     })),
-    ...(view.hasIndependentClocks ? [timer] : []),
+    ...(view.hasIndependentClocks ? [timerCommand] : []),
     stepCommand(['wait', '[ms]', 'time passes for all, and messages wait'], (args) => ({
       do: 'wait',
       ms: args.isEmpty ? undefined : parseMs(args),
@@ -142,12 +144,15 @@ export function availableCommands(view: SteeringView): PromptCommand[] {
       ms: parseMs(args),
     })),
     ...NODE_ACTIONS.map((action) =>
-      stepCommand([action, '<node>', HELP[action]], (args) => ({ do: action, node: args.node() })),
+      stepCommand([action, '<node>', ACTION_HELP[action]], (args) => ({
+        do: action,
+        node: args.readNode(),
+      })),
     ),
     stepCommand(['cut', '<node> [node…]', 'cut it off from all others, or from these'], (args) => ({
       do: 'cut',
-      node: args.node(),
-      from: args.nodes(),
+      node: args.readNode(),
+      from: args.readNodes(),
     })),
     stepCommand(['heal', '', 'restore all links'], () => ({ do: 'heal' })),
     ...view.operations.map(operationCommand),
@@ -160,14 +165,14 @@ export function availableCommands(view: SteeringView): PromptCommand[] {
 function operationCommand({ name, nodes, inputs }: OperationView): PromptCommand {
   const usage = [...(nodes ? ['<node>'] : []), ...Object.keys(inputs).map((key) => `[${key}=…]`)];
   return stepCommand([name, usage.join(' '), 'begin this operation'], (args) => {
-    const node = nodes && args.node();
+    const node = nodes && args.readNode();
     // A value can have spaces, so an argument ends where the next name begins.
     const pairs = args
-      .all()
+      .readRemaining()
       .join(' ')
       .split(/ (?=\w+=)/)
       .filter(Boolean);
-    const chosen = pairs.map((pair) => {
+    const inputEntries = pairs.map((pair) => {
       const [key = '', text] = pair.split(/=(.*)/);
       const values = Object.hasOwn(inputs, key) ? inputs[key] : undefined;
       if (values === undefined)
@@ -177,7 +182,7 @@ function operationCommand({ name, nodes, inputs }: OperationView): PromptCommand
         args.fail(`${key} cannot be ${JSON.stringify(text ?? '')}`, values.map(formatInput));
       return [key, values[index]];
     });
-    const input = chosen.length > 0 ? Object.fromEntries(chosen) : undefined;
+    const input = inputEntries.length > 0 ? Object.fromEntries(inputEntries) : undefined;
     return { do: 'begin', operation: name, node, input };
   });
 }
@@ -188,13 +193,13 @@ function goalCommand({ name: goal, text, nodes }: GoalView): PromptCommand {
   return stepCommand([goal, '<node> [node…]', `the first ${text} the others`], (args) => ({
     do: 'reach',
     goal,
-    node: args.node(),
-    with: args.nodes(),
+    node: args.readNode(),
+    with: args.readNodes(),
   }));
 }
 
 const parseStepCount = (args: ArgumentReader) =>
-  args.isEmpty ? 1 : args.number('a number of steps', STEPS_MAX);
+  args.isEmpty ? 1 : args.readNumber('a number of steps', STEPS_MAX);
 
 const simpleCommand = (name: 'steps' | 'show' | 'help' | 'quit', help: string): PromptCommand => ({
   name,
@@ -208,13 +213,13 @@ const SESSION_COMMANDS: readonly PromptCommand[] = [
     name: 'back',
     usage: '[steps]',
     help: 'go back; another step then starts a branch',
-    parse: (args) => ({ kind: 'move', by: -parseStepCount(args) }),
+    parse: (args) => ({ kind: 'move', stepDelta: -parseStepCount(args) }),
   },
   {
     name: 'forward',
     usage: '[steps]',
     help: 'repeat what was taken back',
-    parse: (args) => ({ kind: 'move', by: parseStepCount(args) }),
+    parse: (args) => ({ kind: 'move', stepDelta: parseStepCount(args) }),
   },
   {
     name: 'branch',
@@ -222,7 +227,7 @@ const SESSION_COMMANDS: readonly PromptCommand[] = [
     help: 'list the branches, or go to the end of one',
     parse: (args) => ({
       kind: 'branch',
-      number: args.isEmpty ? undefined : args.number('a branch', STEPS_MAX),
+      number: args.isEmpty ? undefined : args.readNumber('a branch', STEPS_MAX),
     }),
   },
   {
@@ -232,7 +237,7 @@ const SESSION_COMMANDS: readonly PromptCommand[] = [
     parse: (args) =>
       args.isEmpty
         ? args.fail('save needs a title')
-        : { kind: 'save', title: args.all().join(' ') },
+        : { kind: 'save', title: args.readRemaining().join(' ') },
   },
   simpleCommand('steps', 'list the steps of this branch'),
   simpleCommand('show', 'show the nodes and the waiting messages'),

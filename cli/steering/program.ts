@@ -28,11 +28,12 @@ export interface OpenProgram {
 
 /** @throws {UsageError} for a lab that does not exist or cannot be steered */
 export async function loadSteerableLab(slug: string): Promise<SimulatedLab> {
-  const what = `${slug} runs on real servers, which cannot be made to stand still`;
-  const onServers = () => new UsageError({ what, todo: `break them by hand: lab up ${slug}` });
-  const lab = requireSimulation(await findLab(slug).load(), onServers);
-  const problem = checkSteerable(lab);
-  if (problem !== undefined) throw new UsageError(problem);
+  const problem = `${slug} runs on real servers, which cannot be made to stand still`;
+  const makeServerLabError = () =>
+    new UsageError({ problem, advice: `break them by hand: lab up ${slug}` });
+  const lab = requireSimulation(await findLab(slug).load(), makeServerLabError);
+  const startProblem = checkSteerable(lab);
+  if (startProblem !== undefined) throw new UsageError(startProblem);
   return lab;
 }
 
@@ -50,7 +51,7 @@ export class ProgramCache {
     this.#current = undefined;
   }
 
-  /** @throws {UsageError | SubmissionProblems} if the program does not exist or does not build */
+  /** @throws {UsageError | SubmissionBuildError} if the program does not exist or does not build */
   async open(choice: ProgramChoice): Promise<OpenProgram> {
     const courseLab = await loadSteerableLab(choice.lab);
     const labs = await withUsedLabs(courseLab);

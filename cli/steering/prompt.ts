@@ -9,15 +9,20 @@ import type { SteeringScript } from '../../grader/lab/steering-script.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { sanitize } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
-import { appliedStepsOf, historyOf, moveTo, switchTo } from '../../grader/steering/history.ts';
 import {
-  goTo,
+  appliedStepsOf,
+  historyOf,
+  moveToPosition,
+  switchToBranch,
+} from '../../grader/steering/history.ts';
+import {
+  replayToPosition,
   type ScriptRunner,
   type SteeringState,
   takeStep,
 } from '../../grader/steering/navigation.ts';
 import type { SteeringView } from '../../grader/steering/view.ts';
-import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import {
@@ -28,7 +33,7 @@ import {
   stateLines,
   stepLines,
 } from './lines.ts';
-import { type Input, parseLine } from './parse.ts';
+import { type PromptInput, parseLine } from './parse.ts';
 import type { SavedScenario } from './save.ts';
 
 /** After a step, a person sees only the newest messages, so that the nodes stay on the screen. */
@@ -41,15 +46,19 @@ interface Frame {
 export interface PromptOptions {
   readonly lab: string;
   readonly script: SteeringScript;
-  readonly play: ScriptRunner<Frame>;
+  readonly runScript: ScriptRunner<Frame>;
   readonly save: (scenario: SteeringScript & { readonly title: string }) => Promise<SavedScenario>;
   readonly input: NodeJS.ReadableStream;
 }
 
 /** Returns the exit code for the run as it was left. */
 export async function steerAtPrompt(ui: Ui, options: PromptOptions): Promise<number> {
-  const { play, script, input } = options;
-  const prompt = new Prompt(ui, options, await goTo(play, script, historyOf(script.steps)));
+  const { runScript, script, input } = options;
+  const prompt = new Prompt(
+    ui,
+    options,
+    await replayToPosition(runScript, script, historyOf(script.steps)),
+  );
   if (ui.interactive || script.steps.length > 0) prompt.printCurrentStep();
   if (ui.interactive) ui.out('', 'Type a choice, or "help".');
   const lines = createInterface({ input, output: ui.interactive ? process.stdout : undefined });
@@ -77,7 +86,7 @@ export async function steerAtPrompt(ui: Ui, options: PromptOptions): Promise<num
 }
 
 function showError(ui: Ui, error: unknown): void {
-  if (error instanceof SubmissionProblems) ui.out(...problemLines(error.problems, ui.style));
+  if (error instanceof SubmissionBuildError) ui.out(...problemLines(error.problems, ui.style));
   else if (error instanceof UsageError || error instanceof LabLoadError) ui.out(error.message);
   else throw error;
 }
@@ -115,19 +124,23 @@ class Prompt {
   }
 
   /** Returns undefined for an input that does not move through the history. */
-  async #navigate(input: Input): Promise<SteeringState<Frame> | undefined> {
-    const { play, script } = this.#options;
+  async #navigate(input: PromptInput): Promise<SteeringState<Frame> | undefined> {
+    const { runScript, script } = this.#options;
     const { history } = this.#state;
-    if (input.kind === 'step') return takeStep(play, this.#state, input.step);
+    if (input.kind === 'step') return takeStep(runScript, this.#state, input.step);
     if (input.kind === 'move')
-      return goTo(play, script, moveTo(history, history.position + input.by));
+      return replayToPosition(
+        runScript,
+        script,
+        moveToPosition(history, history.position + input.stepDelta),
+      );
     if (input.kind !== 'branch' || input.number === undefined) return undefined;
     if (input.number > history.branches.length)
-      throw new UsageError({ what: `there is no branch ${input.number}`, todo: 'branch' });
-    return goTo(play, script, switchTo(history, input.number - 1));
+      throw new UsageError({ problem: `there is no branch ${input.number}`, advice: 'branch' });
+    return replayToPosition(runScript, script, switchToBranch(history, input.number - 1));
   }
 
-  async #runCommand(input: Input): Promise<string[]> {
+  async #runCommand(input: PromptInput): Promise<string[]> {
     const { history } = this.#state;
     if (input.kind === 'help') return helpLines(this.#view);
     if (input.kind === 'steps') return historyLines(this.#view, history);

@@ -24,21 +24,21 @@ export async function saveScenario(
 ): Promise<SavedScenario> {
   const path = join(requireWorkFolder(root, lab), OWN_SCENARIOS_FILE);
   const file = displayPath(path);
-  const before = existsSync(path) ? readFileSync(path) : undefined;
-  if (before !== undefined && detectUnicode(before) !== 'utf-8')
+  const originalBytes = existsSync(path) ? readFileSync(path) : undefined;
+  if (originalBytes !== undefined && detectUnicode(originalBytes) !== 'utf-8')
     throw new UsageError({
-      what: `${file} is not in UTF-8`,
-      todo: 'save it as UTF-8, and try again',
+      problem: `${file} is not in UTF-8`,
+      advice: 'save it as UTF-8, and try again',
     });
-  const source = appendScenario(before?.toString('utf8'), scenario);
+  const source = appendScenario(originalBytes?.toString('utf8'), scenario);
   if (source === undefined) throw new UsageError(describeAppendFailure(file, scenario));
   writeAtomically(path, source);
   try {
-    const extended = await addOwnScenarios(root, lab);
-    return { id: scenariosOf(extended.lab).at(-1)?.id ?? '', file };
+    const withOwnScenarios = await addOwnScenarios(root, lab);
+    return { id: scenariosOf(withOwnScenarios.lab).at(-1)?.id ?? '', file };
   } catch (error) {
-    if (before === undefined) rmSync(path);
-    else writeAtomically(path, before);
+    if (originalBytes === undefined) rmSync(path);
+    else writeAtomically(path, originalBytes);
     throw error;
   }
 }

@@ -17,7 +17,7 @@ export interface StartChoice extends ProgramChoice {
   readonly atMs?: number | undefined;
 }
 
-/** @throws {UsageError | SubmissionProblems} */
+/** @throws {UsageError | SubmissionBuildError} */
 export async function resolveSteeringStart(
   root: string,
   programs: ProgramCache,
@@ -32,6 +32,6 @@ export async function resolveSteeringStart(
     ? { scenario: run.scenario.id, seed: run.options.seed, plan: run.shrunk?.plan, event, atMs }
     : { part, nodes, seed, partsReached: partsWithPoints(readState(root).labs[lab]?.best.parts) };
   const start = await startSteering((await programs.open(choice)).session, request);
-  if ('what' in start) throw new UsageError(start);
+  if ('problem' in start) throw new UsageError(start);
   return start;
 }

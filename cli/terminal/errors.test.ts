@@ -16,10 +16,10 @@ it.each([
 
 it('says what happened, what is near, what is allowed, what to do', () => {
   const error = new UsageError({
-    what: 'there is no lab "rfat"',
+    problem: 'there is no lab "rfat"',
     value: 'rfat',
     allowed: ['raft', 'paxos'],
-    todo: 'lab list',
+    advice: 'lab list',
   });
   expect(error.message).toMatchInlineSnapshot(`
     "there is no lab "rfat"; did you mean raft?

@@ -8,31 +8,33 @@ import { editDistance } from '../../grader/text/edit-distance.ts';
 
 export interface UsageProblem {
   /** What went wrong, in one sentence that quotes the value: `there is no lab "rft"`. */
-  readonly what: string;
+  readonly problem: string;
   /** The value that was given, to find the nearest allowed one. */
   readonly value?: string;
   readonly allowed?: readonly string[];
   /** What the user should do next: a command to run, or an instruction. */
-  readonly todo: string;
+  readonly advice: string;
 }
 
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 
-  /** @param problem a string is the complete message, for example from another thread */
-  constructor(problem: UsageProblem | string) {
-    if (typeof problem === 'string') {
-      super(problem);
+  /** @param details a string is the complete message, for example from another thread */
+  constructor(details: UsageProblem | string) {
+    if (typeof details === 'string') {
+      super(details);
       return;
     }
-    const { what, value, allowed, todo } = problem;
+    const { problem, value, allowed, advice } = details;
     const matches = value === undefined ? [] : closestMatches(value, allowed ?? []);
-    const lines = [matches.length === 0 ? what : `${what}; did you mean ${matches.join(' or ')}?`];
+    const lines = [
+      matches.length === 0 ? problem : `${problem}; did you mean ${matches.join(' or ')}?`,
+    ];
     if (allowed !== undefined && allowed.length > 0) {
       const [first = '', ...rest] = wrap(allowed.join(', '), 69);
       lines.push(`  allowed: ${first}`, ...rest.map((line) => `           ${line}`));
     }
-    lines.push(`  do: ${todo}`);
+    lines.push(`  do: ${advice}`);
     super(lines.join('\n'));
   }
 }
@@ -43,9 +45,9 @@ export function closestMatches(name: string, names: readonly string[]): string[]
   const distanceMax = Math.max(1, Math.min(3, Math.floor(query.length / 3)));
   const matches = names
     .map((candidate) => {
-      const lower = candidate.toLowerCase();
-      const isPrefix = query.length > 1 && lower.startsWith(query);
-      return { candidate, distance: isPrefix ? 0.5 : editDistance(query, lower) };
+      const lowerCandidate = candidate.toLowerCase();
+      const isPrefix = query.length > 1 && lowerCandidate.startsWith(query);
+      return { candidate, distance: isPrefix ? 0.5 : editDistance(query, lowerCandidate) };
     })
     .filter(({ distance }) => distance <= distanceMax)
     .sort((a, b) => a.distance - b.distance);
@@ -59,13 +61,13 @@ export function closestMatches(name: string, names: readonly string[]): string[]
 /** Returns a parser from `90`, `90s`, `10m` or `1h30m` to seconds. */
 export function durationParser(option: string) {
   return (value: string): number => {
-    const [all, h = 0, m = 0, s = 0] =
+    const [fullMatch, h = 0, m = 0, s = 0] =
       /^(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s?)?$/i.exec(value.trim()) ?? [];
     const seconds = Number(h) * 3600 + Number(m) * 60 + Number(s);
-    if (all !== undefined && seconds > 0) return seconds;
+    if (fullMatch !== undefined && seconds > 0) return seconds;
     throw new UsageError({
-      what: `${option} got ${JSON.stringify(value)}`,
-      todo: `give a time such as ${option} 90s, 10m or 1h30m`,
+      problem: `${option} got ${JSON.stringify(value)}`,
+      advice: `give a time such as ${option} 90s, 10m or 1h30m`,
     });
   };
 }
@@ -76,8 +78,8 @@ export function wholeNumberParser(option: string, min: number) {
     const number = Number(value);
     if (/^\d+$/.test(value) && Number.isSafeInteger(number) && number >= min) return number;
     throw new UsageError({
-      what: `${option} got ${JSON.stringify(value)}`,
-      todo: `give a whole number of at least ${min}, such as ${option} ${Math.max(min, 3)}`,
+      problem: `${option} got ${JSON.stringify(value)}`,
+      advice: `give a whole number of at least ${min}, such as ${option} ${Math.max(min, 3)}`,
     });
   };
 }

@@ -19,13 +19,13 @@ export interface ProgressTarget {
 export class StatusLine {
   readonly #target: ProgressTarget;
   readonly #nowMs: () => number;
-  #lastMs: number;
+  #lastDrawnMs: number;
   #isDrawn = false;
 
   constructor(target: ProgressTarget = process.stderr, nowMs = () => performance.now()) {
     this.#target = target;
     this.#nowMs = nowMs;
-    this.#lastMs = target.isTTY ? Number.NEGATIVE_INFINITY : nowMs();
+    this.#lastDrawnMs = target.isTTY ? Number.NEGATIVE_INFINITY : nowMs();
   }
 
   /**
@@ -36,8 +36,8 @@ export class StatusLine {
     const nowMs = this.#nowMs();
     const { isTTY } = this.#target;
     const waitMs = isTTY ? (immediate ? 0 : REDRAW_INTERVAL_MS) : LOG_INTERVAL_MS;
-    if (nowMs - this.#lastMs < waitMs) return;
-    this.#lastMs = nowMs;
+    if (nowMs - this.#lastDrawnMs < waitMs) return;
+    this.#lastDrawnMs = nowMs;
     if (!isTTY) {
       this.#target.write(`lab: ${logText()}\n`);
       return;
@@ -54,15 +54,15 @@ export class StatusLine {
   clear(): void {
     if (this.#isDrawn) this.#target.write('\r\u001b[2K');
     this.#isDrawn = false;
-    if (this.#target.isTTY) this.#lastMs = Number.NEGATIVE_INFINITY;
+    if (this.#target.isTTY) this.#lastDrawnMs = Number.NEGATIVE_INFINITY;
   }
 }
 
 /** A progress bar for a grading. */
 export class ProgressLine {
   readonly #line: StatusLine;
-  #done = 0;
-  #total = 0;
+  #doneRuns = 0;
+  #totalRuns = 0;
   #activity = '';
 
   constructor(target?: ProgressTarget, nowMs?: () => number) {
@@ -70,15 +70,15 @@ export class ProgressLine {
   }
 
   update(event: GradingProgress): void {
-    if (event.type === 'planned') this.#total = event.seeds;
+    if (event.type === 'planned') this.#totalRuns = event.seeds;
     else if (event.type === 'seeds') {
-      this.#done = event.done;
-      this.#total = event.total;
+      this.#doneRuns = event.done;
+      this.#totalRuns = event.total;
     } else if (event.type === 'shrinking') {
       this.#activity = `shrinking the failure of ${event.scenario}`;
     } else this.#activity = '';
-    const counts = `${this.#done}/${this.#total} runs`;
-    this.#line.show(() => `${this.#bar()} ${counts}  ${this.#activity}`.trimEnd(), {
+    const counts = `${this.#doneRuns}/${this.#totalRuns} runs`;
+    this.#line.show(() => `${this.#formatBar()} ${counts}  ${this.#activity}`.trimEnd(), {
       immediate: event.type === 'planned' || event.type === 'shrinking',
       logText: () => `${counts}${this.#activity ? `, ${this.#activity}` : ''}`,
     });
@@ -88,9 +88,9 @@ export class ProgressLine {
     this.#line.clear();
   }
 
-  #bar(): string {
-    const fraction = this.#total === 0 ? 0 : this.#done / this.#total;
-    const filled = Math.round(fraction * BAR_CELLS);
-    return `[${'#'.repeat(filled)}${'.'.repeat(BAR_CELLS - filled)}]`;
+  #formatBar(): string {
+    const fraction = this.#totalRuns === 0 ? 0 : this.#doneRuns / this.#totalRuns;
+    const filledCells = Math.round(fraction * BAR_CELLS);
+    return `[${'#'.repeat(filledCells)}${'.'.repeat(BAR_CELLS - filledCells)}]`;
   }
 }

@@ -18,14 +18,14 @@ export interface Ui {
 
 export function createUi(): Ui {
   const { env, stdin, stdout } = process;
-  const colour =
+  const usesColour =
     !env.NO_COLOR && (Boolean(env.FORCE_COLOR) || (stdout.isTTY && env.TERM !== 'dumb'));
   const command = commandName();
   return {
     out: (...lines) => void stdout.write(lines.map((line) => `${line}\n`).join('')),
     err: (...lines) => void process.stderr.write(lines.map((line) => `${line}\n`).join('')),
     interactive: Boolean(stdin.isTTY && stdout.isTTY),
-    style: { colours: createColors(Boolean(colour)), command },
+    style: { colours: createColors(Boolean(usesColour)), command },
     command,
   };
 }
@@ -49,7 +49,7 @@ export async function confirm(message: string): Promise<boolean> {
 const LABEL_COLUMNS = 11;
 
 /** Formats one entry of a list of files or steps: `  new      a.ts, b.ts`. */
-export const entryLines = (label: string, text: string): string[] =>
+export const formatEntry = (label: string, text: string): string[] =>
   wrap(text, 80 - LABEL_COLUMNS).map(
     (line, i) => (i === 0 ? `  ${label}` : '').padEnd(LABEL_COLUMNS) + line,
   );

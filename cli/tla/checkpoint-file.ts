@@ -31,21 +31,21 @@ export class CheckpointFile implements CheckpointStore {
   /** How many states the file had when it was opened. */
   restoredStates = 0;
   readonly #path: string;
-  readonly #identity: () => string;
+  readonly #serializeInputs: () => string;
   #modelHash: Buffer | undefined;
   /** The end of the hash chain; undefined until the file is known to belong to this model. */
   #hash: Buffer | undefined;
 
-  /** @param identity returns all inputs of the search; called after the modules have been read */
-  constructor(path: string, identity: () => string) {
+  /** @param serializeInputs returns all inputs of the search; called after modules are read */
+  constructor(path: string, serializeInputs: () => string) {
     this.#path = path;
-    this.#identity = identity;
+    this.#serializeInputs = serializeInputs;
   }
 
   /** @throws {UsageError} if the file is not a checkpoint of this model; it is left unchanged */
   *saved(): Generator<Checkpoint> {
-    const isFirst = this.#modelHash === undefined;
-    this.#modelHash ??= chainHash(FORMAT, this.#identity());
+    const isFirstRead = this.#modelHash === undefined;
+    this.#modelHash ??= chainHash(FORMAT, this.#serializeInputs());
     const handle = this.#open(Buffer.concat([FORMAT, this.#modelHash]));
     try {
       const { size } = fstatSync(handle);
@@ -77,7 +77,7 @@ export class CheckpointFile implements CheckpointStore {
         this.#hash = hash;
         validBytes = offset;
         const checkpoint: Checkpoint = deserialize(bytes);
-        if (isFirst) this.restoredStates = checkpoint.counts.distinct;
+        if (isFirstRead) this.restoredStates = checkpoint.counts.distinct;
         yield checkpoint;
       }
       ftruncateSync(handle, validBytes);
@@ -120,7 +120,7 @@ export class CheckpointFile implements CheckpointStore {
     }
   }
 
-  #fail(what: string, todo: string): never {
-    throw new UsageError({ what: `${JSON.stringify(this.#path)} ${what}`, todo });
+  #fail(problem: string, advice: string): never {
+    throw new UsageError({ problem: `${JSON.stringify(this.#path)} ${problem}`, advice });
   }
 }

@@ -21,8 +21,8 @@ export function dotWriterFor(path: string): (graph: StateGraphData) => void {
     } catch (error) {
       if (!(error instanceof Error && 'code' in error)) throw error;
       throw new UsageError({
-        what: `${JSON.stringify(path)} cannot be written (${error.code})`,
-        todo: 'give --dump-dot a file in a folder of yours, on a disk with room',
+        problem: `${JSON.stringify(path)} cannot be written (${error.code})`,
+        advice: 'give --dump-dot a file in a folder of yours, on a disk with room',
       });
     }
   };

@@ -13,8 +13,8 @@ import { coverageJson, formatCounts, formatHeadline } from '../../grader/tla/rep
 import {
   lineOf,
   type PageModel,
-  pageStep,
   type TlaPageData,
+  toPageStep,
 } from '../../grader/viewer/tla/data.ts';
 import type { JobOutput, TlaJob } from './job.ts';
 import type { Sources } from './sources.ts';
@@ -79,7 +79,7 @@ function pageData(model: PageModel, summary: CheckSummary): TlaPageData {
   };
   if (outcome.kind !== 'found') return { ...common, verdict: outcome.kind, steps: [] };
   const { finding } = outcome;
-  const steps = finding.trace.steps.map(pageStep);
+  const steps = finding.trace.steps.map(toPageStep);
   if (finding.kind === 'deadlock') return { ...common, verdict: 'violated', steps };
   if (finding.kind === 'error') {
     const details = [...explainError(finding.error), ...notes];

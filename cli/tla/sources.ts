@@ -14,27 +14,27 @@ export interface Sources extends ModelSources {
 export const isFile = (path: string) =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() === false;
 
-const sourceOf = (path: string): Source => ({ name: basename(path), text: readText(path) });
+const readSource = (path: string): Source => ({ name: basename(path), text: readText(path) });
 
-function configOf(path: string): Source {
-  const source = sourceOf(path);
+function readConfig(path: string): Source {
+  const source = readSource(path);
   return embeddedConfig(source) ?? source;
 }
 
-export const hasEmbeddedConfig = (path: string) => embeddedConfig(sourceOf(path)) !== undefined;
+export const hasEmbeddedConfig = (path: string) => embeddedConfig(readSource(path)) !== undefined;
 
-export function sourcesOf({ file, config, options }: TlaJob): Sources {
-  const { name, text } = configOf(config);
+export function readSources({ file, config, options }: TlaJob): Sources {
+  const { name, text } = readConfig(config);
   const modules: Source[] = [];
   return {
-    specification: sourceOf(file),
+    specification: readSource(file),
     config: { name, text: options.deadlock ? text : `${text}\nCHECK_DEADLOCK FALSE` },
     modules,
     read(module) {
       const path = join(dirname(file), `${module}.tla`);
-      const cached = () => modules.find((source) => source.name === basename(path));
-      if (cached() === undefined && isFile(path)) modules.push(sourceOf(path));
-      return cached();
+      const findCached = () => modules.find((source) => source.name === basename(path));
+      if (findCached() === undefined && isFile(path)) modules.push(readSource(path));
+      return findCached();
     },
   };
 }

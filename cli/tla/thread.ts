@@ -8,7 +8,7 @@ import { CheckpointFile } from './checkpoint-file.ts';
 import { dotWriterFor } from './dot-file.ts';
 import type { JobOutput, TlaJob } from './job.ts';
 import { explorationOutput, outputOf } from './output.ts';
-import { sourcesOf } from './sources.ts';
+import { readSources } from './sources.ts';
 
 /** A line to print: the output of the specification's `Print`, or the progress of the search. */
 export interface CheckerEvent {
@@ -35,13 +35,14 @@ function formatProgress(progress: Progress, requestedWorkers = 1): string {
 
 function runCheck(job: TlaJob, emit: (event: CheckerEvent) => void): JobOutput {
   const { maxStates, timeout, simulate, depth, seed, checkpoint, workers, dumpDot } = job.options;
-  const sources = sourcesOf(job);
-  const identity = () =>
+  const sources = readSources(job);
+  const serializeInputs = () =>
     JSON.stringify([
       seed,
       ...[sources.specification, sources.config, ...sources.modules].map(({ text }) => text),
     ]);
-  const file = checkpoint === undefined ? undefined : new CheckpointFile(checkpoint, identity);
+  const file =
+    checkpoint === undefined ? undefined : new CheckpointFile(checkpoint, serializeInputs);
   let reportedAtMs = performance.now();
   const result = check(sources, {
     limits: {
@@ -71,12 +72,12 @@ function runCheck(job: TlaJob, emit: (event: CheckerEvent) => void): JobOutput {
 }
 
 function runExplore(job: TlaJob): JobOutput {
-  const sources = sourcesOf(job);
+  const sources = readSources(job);
   const { variables } = new Explorer(sources, { seed: job.options.seed });
   if (variables.length > 0) return explorationOutput(variables, job, sources);
   throw new UsageError({
-    what: `${sources.specification.name} has no variables, so there are no states to explore`,
-    todo: `lab tla check ${job.file}`,
+    problem: `${sources.specification.name} has no variables, so there are no states to explore`,
+    advice: `lab tla check ${job.file}`,
   });
 }
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { fromTlcFlags } from './tlc-flags.ts';
 
-const rewritten = (line: string) => fromTlcFlags(line.split(' ')).join(' ');
+const translateFlags = (line: string) => fromTlcFlags(line.split(' ')).join(' ');
 
 test.each([
   ['-config Small.cfg -deadlock -cleanup M', '--config Small.cfg --no-deadlock M'],
@@ -11,17 +11,17 @@ test.each([
   ['-dump dot,actionlabels states M', '--dump-dot states.dot M'],
   ['-coverage 1 -workers 3 M', '--coverage --workers 3 M'],
   ['auto --json --simulate 5', 'auto --json --simulate 5'],
-])('%s', (line, expected) => expect(rewritten(line)).toBe(expected));
+])('%s', (line, expected) => expect(translateFlags(line)).toBe(expected));
 
 test.each(['-workers auto', '--workers auto', '--workers=auto'])('%s is a number', (line) => {
-  expect(rewritten(line)).toMatch(/^--workers [1-9]\d*$/);
+  expect(translateFlags(line)).toMatch(/^--workers [1-9]\d*$/);
 });
 
 test('a form without a counterpart is refused', () => {
-  expect(() => rewritten('-dump states M')).toThrow(
+  expect(() => translateFlags('-dump states M')).toThrow(
     '-dump got "states", and only the format dot can be written\n  do: write -dump dot states.dot',
   );
-  expect(() => rewritten('-simulate file=out,num=3 M')).toThrow(
+  expect(() => translateFlags('-simulate file=out,num=3 M')).toThrow(
     '-simulate got "file=out,num=3", and only num= is supported\n  do: write -simulate num=1000',
   );
 });

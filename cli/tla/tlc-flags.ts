@@ -6,7 +6,7 @@ import { UsageError } from '../terminal/errors.ts';
 /** TLC simulates until it is stopped; we default to this many runs. */
 const RUNS_DEFAULT = 100_000;
 
-const RENAMED = new Map([
+const OPTION_BY_TLC_FLAG = new Map([
   ['-config', '--config'],
   ['-deadlock', '--no-deadlock'],
   ['-depth', '--depth'],
@@ -35,8 +35,8 @@ export function fromTlcFlags(argv: readonly string[]): string[] {
     } else if (arg === '-dump') {
       if (rest.shift()?.split(',')[0] !== 'dot')
         throw new UsageError({
-          what: `-dump got ${JSON.stringify(next)}, and only the format dot can be written`,
-          todo: 'write -dump dot states.dot',
+          problem: `-dump got ${JSON.stringify(next)}, and only the format dot can be written`,
+          advice: 'write -dump dot states.dot',
         });
       const file = rest.shift() ?? '';
       translated.push(
@@ -45,7 +45,7 @@ export function fromTlcFlags(argv: readonly string[]): string[] {
       );
     } else if (arg === 'auto' && translated.at(-1) === '--workers')
       translated.push(`${Math.min(availableParallelism(), WORKERS_MAX)}`);
-    else if (!IGNORED_FLAGS.has(arg)) translated.push(RENAMED.get(arg) ?? arg);
+    else if (!IGNORED_FLAGS.has(arg)) translated.push(OPTION_BY_TLC_FLAG.get(arg) ?? arg);
   }
   return translated;
 }
@@ -54,7 +54,7 @@ function parseRunCount(settings: string | undefined): string {
   if (settings === undefined) return `${RUNS_DEFAULT}`;
   if (/^num=[^,]*$/.test(settings)) return settings.slice('num='.length);
   throw new UsageError({
-    what: `-simulate got ${JSON.stringify(settings)}, and only num= is supported`,
-    todo: 'write -simulate num=1000',
+    problem: `-simulate got ${JSON.stringify(settings)}, and only num= is supported`,
+    advice: 'write -simulate num=1000',
   });
 }

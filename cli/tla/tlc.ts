@@ -13,7 +13,7 @@ import { asTlaError, explainError } from '../../grader/tla/errors.ts';
 import {
   CODES,
   MessageReader,
-  messagesOf,
+  parseMessages,
   type TlcMessage,
 } from '../../grader/tla/tlc/messages.ts';
 import { summaryOf } from '../../grader/tla/tlc/summary.ts';
@@ -21,18 +21,18 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { type JobOutput, limitOutput, type TlaJob } from './job.ts';
 import { outputOf } from './output.ts';
-import { isFile, sourcesOf } from './sources.ts';
+import { isFile, readSources } from './sources.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 export function readTlcOutput(job: TlaJob, file: string): JobOutput {
-  const output = isFile(file) ? outputOfTlc(job, messagesOf(readText(file))) : undefined;
+  const output = isFile(file) ? outputOfTlc(job, parseMessages(readText(file))) : undefined;
   if (output !== undefined) return output;
   throw new UsageError({
-    what: isFile(file)
+    problem: isFile(file)
       ? `${JSON.stringify(file)} has no verdict of TLC`
       : `there is no file ${JSON.stringify(file)}`,
-    todo: 'run TLC with -tool to its end, and save all that it prints',
+    advice: 'run TLC with -tool to its end, and save all that it prints',
   });
 }
 
@@ -41,12 +41,12 @@ export async function runTlc(ui: Ui, job: TlaJob): Promise<JobOutput> {
   const { JAVA_HOME } = process.env;
   const java = JAVA_HOME ? join(JAVA_HOME, 'bin', 'java') : 'java';
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-tlc-'));
-  const child = spawn(java, ['-cp', jars, ...argumentsOf(job, folder)], {
+  const child = spawn(java, ['-cp', jars, ...buildJavaArguments(job, folder)], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  let stoppedBy: 'time' | NodeJS.Signals | undefined;
-  const stop = (why: typeof stoppedBy) => {
-    stoppedBy = why;
+  let stopReason: 'time' | NodeJS.Signals | undefined;
+  const stop = (reason: typeof stopReason) => {
+    stopReason = reason;
     child.kill('SIGKILL');
   };
   const { timeout: timeoutSeconds } = job.options;
@@ -65,17 +65,17 @@ export async function runTlc(ui: Ui, job: TlaJob): Promise<JobOutput> {
     await once(child, 'close');
   } catch {
     throw new UsageError({
-      what: `TLC needs Java, and ${JSON.stringify(java)} cannot be started`,
-      todo: 'install Java 11 or later, or set JAVA_HOME; or leave out --engine tlc',
+      problem: `TLC needs Java, and ${JSON.stringify(java)} cannot be started`,
+      advice: 'install Java 11 or later, or set JAVA_HOME; or leave out --engine tlc',
     });
   } finally {
     clearTimeout(timer);
     for (const signal of SIGNALS) process.off(signal, stop);
     rmSync(folder, { recursive: true, force: true });
   }
-  if (stoppedBy === 'time') return limitOutput(job, 'time');
+  if (stopReason === 'time') return limitOutput(job, 'time');
   // Cleanup is done, so the signal is raised again to have its default effect.
-  if (stoppedBy !== undefined) process.kill(process.pid, stoppedBy);
+  if (stopReason !== undefined) process.kill(process.pid, stopReason);
   const output = outputOfTlc(job, messages);
   if (output !== undefined) return output;
   ui.err(...messages.slice(-3).map(({ text }) => text));
@@ -91,20 +91,20 @@ function classPath(): string {
   const missing = entries.some(isFile) ? entries.find((entry) => !existsSync(entry)) : entries[0];
   if (missing === undefined) return jars;
   throw new UsageError({
-    what:
+    problem:
       jars === ''
         ? '--engine tlc needs TLA2TOOLS_JAR, which is not set'
         : `TLA2TOOLS_JAR names ${JSON.stringify(missing)}, which is no file`,
-    todo: 'set it to the path of tla2tools.jar, from github.com/tlaplus/tlaplus',
+    advice: 'set it to the path of tla2tools.jar, from github.com/tlaplus/tlaplus',
   });
 }
 
 /** @param folder receives all files that TLC writes */
-function argumentsOf(job: TlaJob, folder: string): string[] {
+function buildJavaArguments(job: TlaJob, folder: string): string[] {
   const { file, options, memoryMb } = job;
   // TLC finds a configuration inside a module only by a bare file name.
   const config = job.config.endsWith('.tla') ? join(folder, 'Embedded.cfg') : job.config;
-  if (config !== job.config) writeFileSync(config, sourcesOf(job).config.text);
+  if (config !== job.config) writeFileSync(config, readSources(job).config.text);
   return [
     '-XX:+UseParallelGC',
     `-Xmx${memoryMb}m`,
@@ -125,7 +125,7 @@ function argumentsOf(job: TlaJob, folder: string): string[] {
 }
 
 function outputOfTlc(job: TlaJob, messages: readonly TlcMessage[]): JobOutput | undefined {
-  const sources = sourcesOf(job);
+  const sources = readSources(job);
   try {
     const summary = summaryOf(messages, sources);
     return summary && outputOf(summary, job, sources);

@@ -16,29 +16,32 @@ const BUILTIN_OPTIONS: readonly OptionName[] = [...SEARCH_OPTIONS, 'simulate', '
 export function validateOptions(job: TlaJob): void {
   const { engine = 'builtin', page, dumpDot, workers = 1 } = job.options;
   if (!ENGINES.includes(engine)) {
-    const what = `there is no engine ${JSON.stringify(engine)}`;
-    throw new UsageError({ what, value: engine, allowed: ENGINES, todo: 'give one of them' });
+    const problem = `there is no engine ${JSON.stringify(engine)}`;
+    throw new UsageError({ problem, value: engine, allowed: ENGINES, advice: 'give one of them' });
   }
   if (page !== undefined && /\.(tla|cfg)$/i.test(page))
     throw new UsageError({
-      what: `--page got ${JSON.stringify(page)}, which is a name for a file of a model`,
-      todo: 'name the page to write, such as --page trace.html',
+      problem: `--page got ${JSON.stringify(page)}, which is a name for a file of a model`,
+      advice: 'name the page to write, such as --page trace.html',
     });
   if (dumpDot !== undefined && /\.(tla|cfg)$/i.test(dumpDot))
     throw new UsageError({
-      what: `--dump-dot got ${JSON.stringify(dumpDot)}, which is a name for a file of a model`,
-      todo: 'name the file to write, such as --dump-dot states.dot',
+      problem: `--dump-dot got ${JSON.stringify(dumpDot)}, which is a name for a file of a model`,
+      advice: 'name the file to write, such as --dump-dot states.dot',
     });
   if (engine === 'builtin' && workers > WORKERS_MAX)
     throw new UsageError({
-      what: `--workers got ${workers}, and the built-in engine has at most ${WORKERS_MAX}`,
-      todo: 'give no more than this machine has cores',
+      problem: `--workers got ${workers}, and the built-in engine has at most ${WORKERS_MAX}`,
+      advice: 'give no more than this machine has cores',
     });
   const { mode, incompatible } = modeOf(job);
   const unsupported = incompatible.find((name) => job.options[name]);
   if (unsupported === undefined) return;
   const option = `--${unsupported.replace(/[A-Z]/, '-$&').toLowerCase()}`;
-  throw new UsageError({ what: `${option} does not go with ${mode}`, todo: `leave out ${option}` });
+  throw new UsageError({
+    problem: `${option} does not go with ${mode}`,
+    advice: `leave out ${option}`,
+  });
 }
 
 function modeOf({ task, options }: TlaJob): {

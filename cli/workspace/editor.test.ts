@@ -8,7 +8,7 @@ import { ROOT } from './root.ts';
 
 let root: string;
 const pathOf = (...names: string[]) => join(root, ...names);
-const jsonOf = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
+const readJson = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'faultlab-editor-'));
@@ -17,7 +17,7 @@ afterEach(() => rmSync(root, { recursive: true }));
 
 it('the launch file names an existing program, and never replaces a student’s own', () => {
   expect(writeLaunchFile(root)).toBe(true);
-  const [configuration] = jsonOf(pathOf('.vscode', 'launch.json')).configurations;
+  const [configuration] = readJson(pathOf('.vscode', 'launch.json')).configurations;
   expect(existsSync(configuration.program)).toBe(true);
   writeFileSync(pathOf('.vscode', 'launch.json'), 'mine');
   expect(writeLaunchFile(root)).toBe(false);
@@ -28,7 +28,7 @@ it('in a checkout, work/ extends the course’s tsconfig.json', () => {
   writeFileSync(pathOf('package.json'), '{"name":"faultlab"}');
   writeFileSync(pathOf('tsconfig.json'), '{}');
   writeTsconfigs(root, ['work']);
-  expect(jsonOf(pathOf('work', 'tsconfig.json'))).toMatchObject({ extends: '../tsconfig.json' });
+  expect(readJson(pathOf('work', 'tsconfig.json'))).toMatchObject({ extends: '../tsconfig.json' });
   writeFileSync(pathOf('work', 'tsconfig.json'), 'mine');
   writeTsconfigs(root, ['work']);
   expect(readFileSync(pathOf('work', 'tsconfig.json'), 'utf8')).toBe('mine');
@@ -36,10 +36,10 @@ it('in a checkout, work/ extends the course’s tsconfig.json', () => {
 
 it('outside a checkout, the settings have paths to the package', () => {
   writeTsconfigs(root, ['work', 'labs']);
-  expect(jsonOf(pathOf('labs', 'tsconfig.json'))).toMatchObject({
+  expect(readJson(pathOf('labs', 'tsconfig.json'))).toMatchObject({
     extends: '../.lab/tsconfig.json',
   });
-  const settings = jsonOf(pathOf('.lab', 'tsconfig.json'));
+  const settings = readJson(pathOf('.lab', 'tsconfig.json'));
   expect(settings.extends).toBe(join(ROOT, 'tsconfig.json'));
   const files = Object.values<string[]>(settings.compilerOptions.paths).flat();
   expect(files.filter((file) => !existsSync(file.replace('*', 'etcd')))).toEqual([]);
@@ -50,8 +50,8 @@ it('outdated paths are renewed, and no settings are made where there were none',
   refreshTsconfig(root);
   expect(existsSync(file)).toBe(false);
   writeTsconfigs(root, ['work']);
-  const current = readFileSync(file, 'utf8');
-  writeFileSync(file, current.replaceAll('systems', 'old'));
+  const freshConfig = readFileSync(file, 'utf8');
+  writeFileSync(file, freshConfig.replaceAll('systems', 'old'));
   refreshTsconfig(root);
-  expect(readFileSync(file, 'utf8')).toBe(current);
+  expect(readFileSync(file, 'utf8')).toBe(freshConfig);
 });

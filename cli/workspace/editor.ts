@@ -58,7 +58,7 @@ export function writeTsconfigs(root: string, folders: readonly string[]): void {
  */
 export function writePortableTsconfig(root: string, folder: string): boolean {
   const file = join(root, folder, 'tsconfig.json');
-  if (existsSync(file) && readIfExists(file) !== json(tsconfigExtending(LOCAL_TSCONFIG)))
+  if (existsSync(file) && readIfExists(file) !== formatJson(tsconfigExtending(LOCAL_TSCONFIG)))
     return false;
   const compilerOptions = { module: 'esnext', moduleResolution: 'bundler', customConditions: [] };
   writeJson(file, {
@@ -76,28 +76,29 @@ export function refreshTsconfig(root: string): void {
   const file = join(root, '.lab', 'tsconfig.json');
   const isNeeded =
     existsSync(file) || readIfExists(join(root, 'work', 'tsconfig.json'))?.includes(LOCAL_TSCONFIG);
-  if (isNeeded && readIfExists(file) !== json(buildTsconfig())) writeJson(file, buildTsconfig());
+  if (isNeeded && readIfExists(file) !== formatJson(buildTsconfig()))
+    writeJson(file, buildTsconfig());
 }
 
 /** Writes a debug configuration for VS Code unless there is one. Returns whether it did. */
 export function writeLaunchFile(root: string): boolean {
   const file = join(root, '.vscode', 'launch.json');
-  const text = launchFile(root, ROOT);
+  const text = formatLaunchFile(root, ROOT);
   // An earlier version wrote a launch file with a wrong program path. That one is replaced.
-  const isBroken = isInstalled && readIfExists(file) === launchFile(root, root);
+  const isBroken = isInstalled && readIfExists(file) === formatLaunchFile(root, root);
   if (existsSync(file) && !isBroken) return false;
   writeAtomically(file, text);
   return true;
 }
 
-function launchFile(root: string, course: string): string {
-  const relativePath = relative(root, course).split(sep).join('/');
+function formatLaunchFile(root: string, courseRoot: string): string {
+  const relativePath = relative(root, courseRoot).split(sep).join('/');
   // biome-ignore-start lint/suspicious/noTemplateCurlyInString: variables of VS Code
   const folder = '${workspaceFolder}';
-  const skipped = '<node_internals>/**';
+  const nodeInternalsGlob = '<node_internals>/**';
   // biome-ignore-end lint/suspicious/noTemplateCurlyInString: variables of VS Code
   const courseFolder = relativePath.startsWith('..')
-    ? course
+    ? courseRoot
     : [folder, relativePath].filter(Boolean).join('/');
   const configuration = {
     name: 'lab: debug the last failing run',
@@ -107,11 +108,11 @@ function launchFile(root: string, course: string): string {
     args: ['test', '--inspect'],
     cwd: folder,
     console: 'integratedTerminal',
-    skipFiles: [skipped, `${courseFolder}/dist/**`],
+    skipFiles: [nodeInternalsGlob, `${courseFolder}/dist/**`],
   };
-  return json({ version: '0.2.0', configurations: [configuration] });
+  return formatJson({ version: '0.2.0', configurations: [configuration] });
 }
 
 const readIfExists = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8') : undefined);
-const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
-const writeJson = (file: string, value: unknown) => writeAtomically(file, json(value));
+const formatJson = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
+const writeJson = (file: string, value: unknown) => writeAtomically(file, formatJson(value));

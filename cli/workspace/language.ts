@@ -3,13 +3,13 @@ import type { Lab } from '../../grader/lab/lab.ts';
 import { type Language, languagesOf } from '../../grader/languages/language.ts';
 import { UsageError } from '../terminal/errors.ts';
 
-export const LANGUAGE = {
+export const LANGUAGE_OPTION = {
   type: 'text',
   value: 'name',
   help: 'typescript, or for raft also go',
 } as const;
 
-export const PROGRAM = {
+export const PROGRAM_OPTION = {
   type: 'text',
   value: 'command',
   help: 'run this program, which speaks the line protocol, instead of your work',
@@ -21,22 +21,22 @@ export function parseLanguage(lab: Lab, value: string | undefined): Language | u
   const allowed = languagesOf(lab);
   const language = allowed.find((name) => name === value.toLowerCase());
   if (language !== undefined) return language;
-  const what = `${lab.slug} has no skeleton in ${JSON.stringify(value)}`;
-  const todo = 'give one of these, or see docs/reference/line-protocol.md';
-  throw new UsageError({ what, value, allowed, todo });
+  const problem = `${lab.slug} has no skeleton in ${JSON.stringify(value)}`;
+  const advice = 'give one of these, or see docs/reference/line-protocol.md';
+  throw new UsageError({ problem, value, allowed, advice });
 }
 
 /** The options that load the command of `--program`. @throws {UsageError} if it cannot work */
 export function programOptions(lab: Lab, program: string) {
   // The scenarios of other labs rely on given TypeScript, or are not tried with other languages.
   if (!['raft', 'raft-membership'].includes(lab.slug)) {
-    const what = `${lab.slug} does not take --program; raft and raft-membership do`;
-    throw new UsageError({ what, todo: `lab start ${lab.slug}` });
+    const problem = `${lab.slug} does not take --program; raft and raft-membership do`;
+    throw new UsageError({ problem, advice: `lab start ${lab.slug}` });
   }
   if (program.trim() === '')
     throw new UsageError({
-      what: '--program is empty',
-      todo: "give a command: --program 'python3 raft.py'",
+      problem: '--program is empty',
+      advice: "give a command: --program 'python3 raft.py'",
     });
   return { submission: process.cwd(), program };
 }

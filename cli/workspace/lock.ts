@@ -21,18 +21,18 @@ export function withFileLock<T>(file: string, action: () => T, staleAfterMs = ST
   const lock = `${file}.lock`;
   makeFolders(dirname(lock));
   let holder: string | undefined;
-  let sinceMs = 0;
+  let holderSinceMs = 0;
   let hasWarned = false;
   while (!tryAcquire(lock)) {
     const currentHolder = holderOf(lock);
     if (currentHolder !== holder) {
       holder = currentHolder;
-      sinceMs = performance.now();
-    } else if (performance.now() - sinceMs > staleAfterMs) {
+      holderSinceMs = performance.now();
+    } else if (performance.now() - holderSinceMs > staleAfterMs) {
       // A second lock ensures that only one waiter breaks the stale lock. The others see a new
       // holder.
       withFileLock(lock, () => release(lock, holder), staleAfterMs);
-    } else if (!hasWarned && performance.now() - sinceMs > WARN_AFTER_MS) {
+    } else if (!hasWarned && performance.now() - holderSinceMs > WARN_AFTER_MS) {
       hasWarned = true;
       warn(`waits for another command to finish with ${displayPath(file)}`);
     }

@@ -40,16 +40,16 @@ export async function addOwnScenarios(root: string, lab: Lab): Promise<LabWithOw
 }
 
 function schemaFor({ parts }: Lab) {
-  const count = z.int().min(1).max(10_000);
+  const countSchema = z.int().min(1).max(10_000);
   const partIds = parts.filter(({ scenarios }) => scenarios.length > 0).map(({ id }) => id);
-  const scenario = z
+  const scenarioSchema = z
     .strictObject({
       title: z.string(),
       run: z.custom((value) => typeof value === 'function', 'must be a function'),
       basedOn: z.enum(parts.flatMap(({ scenarios }) => scenarios.map(({ id }) => id))).optional(),
       part: z.enum(partIds).optional(),
-      nodes: z.union([count, z.record(z.string(), count)]).optional(),
-      seeds: count.optional(),
+      nodes: z.union([countSchema, z.record(z.string(), countSchema)]).optional(),
+      seeds: countSchema.optional(),
       sweep: z.array(z.enum(['fsync', 'write', 'send'])).optional(),
     })
     .refine(
@@ -58,7 +58,7 @@ function schemaFor({ parts }: Lab) {
     );
   // A union would report the problems of both forms, so `steps` decides which one applies.
   const anyScenarioSchema = z.unknown().check(({ value, issues }) => {
-    const schema = 'steps' in Object(value) ? steeredScenarioSchema : scenario;
+    const schema = 'steps' in Object(value) ? steeredScenarioSchema : scenarioSchema;
     for (const { path, message } of schema.safeParse(value).error?.issues ?? [])
       issues.push({ code: 'custom', input: value, path, message });
   });
@@ -68,10 +68,12 @@ function schemaFor({ parts }: Lab) {
 function validationError(source: string, { issues: [issue] }: z.ZodError): UsageError {
   const [index, ...fields] = issue?.path ?? [];
   const path = fields.join(', ').replace(/^steps, (\d+)/, (_, step) => `step ${Number(step) + 1}`);
-  const where = index === undefined ? [] : [`scenario ${Number(index) + 1}${path && `, ${path}`}`];
+  const location =
+    index === undefined ? [] : [`scenario ${Number(index) + 1}${path && `, ${path}`}`];
   return new UsageError({
-    what: [displayPath(source), ...where, issue?.message].join(': '),
-    todo: 'correct it; a scenario has title and run, and may have basedOn, part, nodes, seeds and sweep;\n      one of lab steer has title, basedOn and steps',
+    problem: [displayPath(source), ...location, issue?.message].join(': '),
+    advice:
+      'correct it; a scenario has title and run, and may have basedOn, part, nodes, seeds and sweep;\n      one of lab steer has title, basedOn and steps',
   });
 }
 
@@ -86,8 +88,8 @@ function removeOlderVersions(file: string): void {
 /** Copies the lab's example, or else the general one. Returns false if the student has the file. */
 export function writeExampleScenarios(root: string, lab: Lab): boolean {
   if (!isSimulated(lab)) {
-    const what = `${lab.slug} is not simulated, so you cannot script its faults`;
-    throw new UsageError({ what, todo: 'leave --scenarios out' });
+    const problem = `${lab.slug} is not simulated, so you cannot script its faults`;
+    throw new UsageError({ problem, advice: 'leave --scenarios out' });
   }
   const target = join(workFolder(root, lab.slug), OWN_SCENARIOS_FILE);
   if (existsSync(target)) return false;
@@ -101,17 +103,17 @@ export function writeExampleScenarios(root: string, lab: Lab): boolean {
 
 /** Adds a fault to the first scenario that runs the whole submission (in an outage, the fix). */
 function generalExample(lab: SimulatedLab): string {
-  const base = scenariosOf(lab).find(({ shipped }) => !shipped)?.id ?? 'A1';
+  const baseScenarioId = scenariosOf(lab).find(({ shipped }) => !shipped)?.id ?? 'A1';
   return `/**
  * Your own scenarios. \`lab test\` runs them as M1, M2 … for no points. This one has the load, the
- * faults and the checks of ${base}, and adds a fault. Make it longer, or try another.
+ * faults and the checks of ${baseScenarioId}, and adds a fault. Make it longer, or try another.
  */
 import { defineScenarios } from 'faultlab';
 
 export default defineScenarios([
   {
-    title: '${base} also passes when a node is paused for a moment',
-    basedOn: '${base}',
+    title: '${baseScenarioId} also passes when a node is paused for a moment',
+    basedOn: '${baseScenarioId}',
     run(cluster) {
       const node = cluster.draw.pick(cluster.nodes);
       cluster.after(1010, () => cluster.pause(node));

@@ -9,8 +9,8 @@ import { displayPath } from './workspace.ts';
 
 export function exportProgress(ui: Ui, root: string, file: string): number {
   if (existsSync(file)) {
-    const what = `${JSON.stringify(file)} already exists`;
-    throw new UsageError({ what, todo: 'give a new file' });
+    const problem = `${JSON.stringify(file)} already exists`;
+    throw new UsageError({ problem, advice: 'give a new file' });
   }
   writeAtomically(file, `${JSON.stringify(readState(root), null, 2)}\n`);
   ui.out(`Progress: ${displayPath(file)}. Your code is not in it: that is in work/.`);
@@ -18,47 +18,50 @@ export function exportProgress(ui: Ui, root: string, file: string): number {
 }
 
 export function importProgress(ui: Ui, root: string, file: string): number {
-  const todo = 'give a file that lab progress --export wrote';
-  const { state: other, parseErrors } = readProgressFile(file, todo);
-  if (parseErrors.length > 0 && Object.keys(other.labs).length === 0) {
-    const what = `${JSON.stringify(file)} holds no progress: ${parseErrors[0]}`;
-    throw new UsageError({ what, todo });
+  const advice = 'give a file that lab progress --export wrote';
+  const { state: importedState, parseErrors } = readProgressFile(file, advice);
+  if (parseErrors.length > 0 && Object.keys(importedState.labs).length === 0) {
+    const problem = `${JSON.stringify(file)} holds no progress: ${parseErrors[0]}`;
+    throw new UsageError({ problem, advice });
   }
   warnOfCorruption(file, parseErrors, {
-    todo: 'correct it and import it again, if that part matters',
+    advice: 'correct it and import it again, if that part matters',
   });
-  saveState(root, (state) => mergeProgress(state, other));
+  saveState(root, (state) => mergeProgress(state, importedState));
   ui.out('Imported. Whatever was achieved on either machine counts.');
   return 0;
 }
 
-function readProgressFile(file: string, todo: string): ReturnType<typeof readStateFile> {
+function readProgressFile(file: string, advice: string): ReturnType<typeof readStateFile> {
   try {
     return readStateFile(file);
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    const what = `${JSON.stringify(file)} cannot be read: ${(error as Error).message}`;
-    throw new UsageError({ what, todo });
+    const problem = `${JSON.stringify(file)} cannot be read: ${(error as Error).message}`;
+    throw new UsageError({ problem, advice });
   }
 }
 
-/** Merges `other` into `state`. No score ever decreases. */
-export function mergeProgress(state: State, other: State): void {
-  for (const [slug, theirs] of Object.entries(other.labs)) {
+/** Merges `importedState` into `state`. No score ever decreases. */
+export function mergeProgress(state: State, importedState: State): void {
+  for (const [slug, theirs] of Object.entries(importedState.labs)) {
     const ours = state.labs[slug];
     state.labs[slug] = ours === undefined ? theirs : mergeLabState(ours, theirs);
   }
-  if (state.last === undefined && other.last !== undefined) state.last = other.last;
-  if (state.track === undefined && other.track !== undefined) state.track = other.track;
+  if (state.last === undefined && importedState.last !== undefined) state.last = importedState.last;
+  if (state.track === undefined && importedState.track !== undefined)
+    state.track = importedState.track;
 }
 
 function mergeLabState(ours: LabState, theirs: LabState): LabState {
-  const startedAt = [ours.startedAt, theirs.startedAt].filter((at) => at !== undefined).sort()[0];
-  const explain = (theirs.explain?.right ?? 0) > (ours.explain?.right ?? 0) ? theirs : ours;
+  const startedAt = [ours.startedAt, theirs.startedAt]
+    .filter((time) => time !== undefined)
+    .sort()[0];
+  const bestQuizState = (theirs.explain?.right ?? 0) > (ours.explain?.right ?? 0) ? theirs : ours;
   return {
     ...ours,
     ...(startedAt === undefined ? {} : { startedAt }),
-    ...(explain.explain === undefined ? {} : { explain: explain.explain }),
+    ...(bestQuizState.explain === undefined ? {} : { explain: bestQuizState.explain }),
     best: {
       lab: Math.max(ours.best.lab, theirs.best.lab),
       parts: maxByKey(ours.best.parts, theirs.best.parts),

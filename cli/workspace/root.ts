@@ -12,7 +12,7 @@ export { labFolder, ROOT };
 export const handoutFile = (slug: string): string => join(labFolder(slug), 'README.md');
 
 /** Returns '' for a lab that has none yet. */
-export const handoutOf = (slug: string): string =>
+export const readHandout = (slug: string): string =>
   existsSync(handoutFile(slug)) ? readText(handoutFile(slug)) : '';
 
 export function skeletonFolder(slug: string, language?: Language): string {
@@ -24,14 +24,14 @@ export function skeletonFolder(slug: string, language?: Language): string {
  */
 export function requireInstructorCopy(command: string): void {
   if (existsSync(join(ROOT, 'docs', 'templates'))) return;
-  const what = `${command} does not work in a copy of the course made for students`;
-  throw new UsageError({ what, todo: 'use the repository it was made from' });
+  const problem = `${command} does not work in a copy of the course made for students`;
+  throw new UsageError({ problem, advice: 'use the repository it was made from' });
 }
 
 /** @throws {UsageError} in a copy of the course made for students */
 export function requireSolution(slug: string, language?: Language): string {
   const folder = join(solutionFolder(slug), language === 'go' ? 'go' : '');
   if (existsSync(folder)) return folder;
-  const what = `this copy of the course has no solution to ${slug}${language === 'go' ? ' in Go' : ''}`;
-  throw new UsageError({ what, todo: 'ask whoever runs your course' });
+  const problem = `this copy of the course has no solution to ${slug}${language === 'go' ? ' in Go' : ''}`;
+  throw new UsageError({ problem, advice: 'ask whoever runs your course' });
 }

@@ -16,8 +16,8 @@ test.each([
   ['as many', { count: maxSeeds }, true],
   ['fewer', { count: maxSeeds - 1 }, false],
   ['a single one', { list: [7] }, false],
-] as const)('seeds: %s', (_, seeds, counts) => {
-  expect(countsAsScore(lab, seeds)).toBe(counts);
+] as const)('seeds: %s', (_, seeds, isScored) => {
+  expect(countsAsScore(lab, seeds)).toBe(isScored);
 });
 
 test('a list may have spaces for its commas, as PowerShell passes it', () => {

@@ -17,17 +17,17 @@ import {
 import type { AnyScenario } from '../../grader/lab/scenario.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { requireSolution } from './root.ts';
-import { changeState, labState, readState } from './state.ts';
+import { changeState, ensureLabState, readState } from './state.ts';
 import { displayPath, findWorkspace, workFolder } from './workspace.ts';
 
 export function findLab(slug: string): CatalogEntry {
   const entry = course.find((l) => l.slug === slug);
   if (entry) return entry;
   throw new UsageError({
-    what: `there is no lab ${JSON.stringify(slug)}`,
+    problem: `there is no lab ${JSON.stringify(slug)}`,
     value: slug,
     allowed: course.map((l) => l.slug),
-    todo: 'lab list',
+    advice: 'lab list',
   });
 }
 
@@ -37,29 +37,31 @@ export const startedLabs = (root: string): CatalogEntry[] =>
 /** The lab that was named, or else the one last worked on, or else the only one started. */
 export function resolveLab(root: string, slug: string | undefined): CatalogEntry {
   if (slug !== undefined) return findLab(slug);
-  const started = startedLabs(root);
-  const { last } = readState(root);
+  const startedEntries = startedLabs(root);
+  const { last: lastSlug } = readState(root);
   const entry =
-    started.find((l) => l.slug === last) ?? (started.length === 1 ? started[0] : undefined);
+    startedEntries.find((l) => l.slug === lastSlug) ??
+    (startedEntries.length === 1 ? startedEntries[0] : undefined);
   if (entry) return entry;
   throw new UsageError({
-    what: started.length === 0 ? 'no lab has been started' : 'several labs have been started',
-    allowed: (started.length === 0 ? course : started).map((l) => l.slug),
-    todo: started.length === 0 ? 'lab start <lab>' : 'name the lab',
+    problem:
+      startedEntries.length === 0 ? 'no lab has been started' : 'several labs have been started',
+    allowed: (startedEntries.length === 0 ? course : startedEntries).map((l) => l.slug),
+    advice: startedEntries.length === 0 ? 'lab start <lab>' : 'name the lab',
   });
 }
 
 /**
  * Narrows a lab for commands that need a simulation.
- * @throws {UsageError} `onServers()` for a server lab, or a pointer to `lab tla` for a
+ * @throws {UsageError} `serverLabError()` for a server lab, or a pointer to `lab tla` for a
  * specification
  */
-export function requireSimulation(lab: Lab, onServers: () => UsageError): SimulatedLab {
+export function requireSimulation(lab: Lab, serverLabError: () => UsageError): SimulatedLab {
   if (isSimulated(lab)) return lab;
-  if (!isSpecification(lab)) throw onServers();
+  if (!isSpecification(lab)) throw serverLabError();
   throw new UsageError({
-    what: `${lab.slug} is about a specification: all its states are explored, and there are no single runs`,
-    todo: `lab tla check ${displayPath(join(workFolder(findWorkspace(), lab.slug), lab.entry))}`,
+    problem: `${lab.slug} is about a specification: all its states are explored, and there are no single runs`,
+    advice: `lab tla check ${displayPath(join(workFolder(findWorkspace(), lab.slug), lab.entry))}`,
   });
 }
 
@@ -71,10 +73,10 @@ export function requireScenario(lab: Lab, id: string): AnyScenario {
     (isSimulated(lab) ? huntsOf(lab).find((hunt) => hunt.id === query) : undefined);
   if (scenario) return scenario;
   throw new UsageError({
-    what: `${lab.slug} has no scenario ${JSON.stringify(id)}`,
+    problem: `${lab.slug} has no scenario ${JSON.stringify(id)}`,
     value: id,
     allowed: scenariosOf(lab).map((s) => s.id),
-    todo: 'give one of these ids',
+    advice: 'give one of these ids',
   });
 }
 
@@ -87,43 +89,45 @@ export function selectScenarios(
   { part, scenario }: { part?: string; scenario?: string },
 ): string[] | undefined {
   if (part === undefined && scenario === undefined) return undefined;
-  const chosen = new Set<AnyScenario>();
+  const selectedScenarios = new Set<AnyScenario>();
   for (const id of splitList(part)) {
-    const found = lab.parts.find((p) => p.id === id.toUpperCase());
-    if (found === undefined) {
-      const what = `${lab.slug} has no part ${JSON.stringify(id)}`;
+    const namedPart = lab.parts.find((p) => p.id === id.toUpperCase());
+    if (namedPart === undefined) {
+      const problem = `${lab.slug} has no part ${JSON.stringify(id)}`;
       const allowed = lab.parts.map((p) => p.id);
-      throw new UsageError({ what, value: id, allowed, todo: 'give one of these letters' });
+      throw new UsageError({ problem, value: id, allowed, advice: 'give one of these letters' });
     }
-    rejectQuestionsOnly(lab, found);
-    for (const s of found.scenarios) chosen.add(s);
+    rejectQuestionsOnly(lab, namedPart);
+    for (const s of namedPart.scenarios) selectedScenarios.add(s);
   }
   for (const query of splitList(scenario)) {
-    const lower = query.toLowerCase();
-    const part = lab.parts.find(({ id }) => id.toLowerCase() === lower);
+    const lowerQuery = query.toLowerCase();
+    const part = lab.parts.find(({ id }) => id.toLowerCase() === lowerQuery);
     if (part) rejectQuestionsOnly(lab, part);
-    const all = part?.scenarios ?? scenariosOf(lab);
-    const exact = all.filter((s) => s.id.toLowerCase() === lower);
-    const prefixMatches = all.filter(
-      (s) => s.id.toLowerCase().startsWith(lower) || s.title.toLowerCase().startsWith(lower),
+    const candidates = part?.scenarios ?? scenariosOf(lab);
+    const exactMatches = candidates.filter((s) => s.id.toLowerCase() === lowerQuery);
+    const prefixMatches = candidates.filter(
+      (s) =>
+        s.id.toLowerCase().startsWith(lowerQuery) || s.title.toLowerCase().startsWith(lowerQuery),
     );
-    for (const s of exact.length > 0 ? exact : prefixMatches) chosen.add(s);
+    for (const s of exactMatches.length > 0 ? exactMatches : prefixMatches)
+      selectedScenarios.add(s);
     if (prefixMatches.length === 0) rejectHunt(lab, requireScenario(lab, query));
   }
-  return scenariosOf(lab).flatMap((s) => (chosen.has(s) ? [s.id] : []));
+  return scenariosOf(lab).flatMap((s) => (selectedScenarios.has(s) ? [s.id] : []));
 }
 
 /** Rejects a part that has only questions, because it has no scenarios to run. */
 function rejectQuestionsOnly({ slug }: Lab, { id, scenarios }: Part): void {
   if (scenarios.length > 0) return;
-  const what = `part ${id} of ${slug} has no scenarios, only questions to answer`;
-  throw new UsageError({ what, todo: `lab explain ${slug}` });
+  const problem = `part ${id} of ${slug} has no scenarios, only questions to answer`;
+  throw new UsageError({ problem, advice: `lab explain ${slug}` });
 }
 
 /** Rejects the id of a hunt where a scenario was expected. */
 function rejectHunt({ slug }: Lab, { id }: AnyScenario): never {
-  const what = `${id} of ${slug} is a hunt: it has no fixed seeds, and earns nothing`;
-  throw new UsageError({ what, todo: `lab hunt ${slug} ${id}` });
+  const problem = `${id} of ${slug} is a hunt: it has no fixed seeds, and earns nothing`;
+  throw new UsageError({ problem, advice: `lab hunt ${slug} ${id}` });
 }
 
 /** Splits a list such as `A, B4`. Spaces separate too, as PowerShell turns `A,B4` into `A B4`. */
@@ -154,9 +158,9 @@ export function referencesOf(lab: Lab, option = 'none'): Record<string, string> 
   const slugs = option === 'none' ? [] : splitList(option);
   for (const slug of slugs) {
     if (uses.includes(slug)) continue;
-    const what = `${lab.slug} is not built on ${JSON.stringify(slug)}`;
-    const todo = uses.length > 0 ? 'give one of these' : 'leave --with-reference out';
-    throw new UsageError({ what, value: slug, allowed: [...uses, 'none'], todo });
+    const problem = `${lab.slug} is not built on ${JSON.stringify(slug)}`;
+    const advice = uses.length > 0 ? 'give one of these' : 'leave --with-reference out';
+    throw new UsageError({ problem, value: slug, allowed: [...uses, 'none'], advice });
   }
   return Object.fromEntries(slugs.map((slug) => [slug, requireSolution(slug)]));
 }
@@ -164,9 +168,9 @@ export function referencesOf(lab: Lab, option = 'none'): Record<string, string> 
 /** Like `referencesOf`, but remembers the option, and uses the remembered one if it is omitted. */
 export function resolveReferences(root: string, lab: Lab, option?: string): Record<string, string> {
   if (option === undefined) return referencesOf(lab, readState(root).labs[lab.slug]?.reference);
-  const chosen = referencesOf(lab, option);
+  const references = referencesOf(lab, option);
   changeState(root, (state) => {
-    labState(state, lab.slug).reference = option;
+    ensureLabState(state, lab.slug).reference = option;
   });
-  return chosen;
+  return references;
 }

@@ -5,7 +5,7 @@
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { Language } from '../../grader/languages/language.ts';
 import { writeLaunchFile, writeTsconfigs } from './editor.ts';
-import { changeState, labState } from './state.ts';
+import { changeState, ensureLabState } from './state.ts';
 import { startLab } from './workspace.ts';
 
 export function setUpLab(root: string, lab: Lab, language?: Language): ReturnType<typeof startLab> {
@@ -14,7 +14,7 @@ export function setUpLab(root: string, lab: Lab, language?: Language): ReturnTyp
   writeTsconfigs(root, ['work']);
   changeState(root, (state) => {
     state.last = lab.slug;
-    labState(state, lab.slug).startedAt ??= new Date().toISOString();
+    ensureLabState(state, lab.slug).startedAt ??= new Date().toISOString();
   });
   return files;
 }

@@ -9,7 +9,7 @@ import type { Report, ScenarioResult, Verdict } from '../../grader/results/repor
 import { writeProgram } from '../../grader/testing/program.ts';
 import {
   changeState,
-  labState,
+  ensureLabState,
   pointsEarned,
   readState,
   recordReport,
@@ -35,8 +35,8 @@ const writeState = (value: unknown) => {
   mkdirSync(join(root, '.lab'), { recursive: true });
   writeFileSync(stateFile(root), typeof value === 'string' ? value : JSON.stringify(value));
 };
-const readHint = (state: State) => {
-  labState(state, 'toy').hints.A1 = 2;
+const markHintRead = (state: State) => {
+  ensureLabState(state, 'toy').hints.A1 = 2;
 };
 const storedFiles = () => readdirSync(join(root, '.lab')).sort();
 
@@ -110,7 +110,7 @@ it('a run with chosen seeds is no score', () => {
 });
 
 it('a change is kept, and nothing else is left behind', () => {
-  changeState(root, readHint);
+  changeState(root, markHintRead);
   expect(readState(root).labs.toy?.hints).toEqual({ A1: 2 });
   expect(storedFiles()).toEqual(['state.json']);
   expect(stderr).toBe('');
@@ -119,7 +119,7 @@ it('a change is kept, and nothing else is left behind', () => {
 it('unknown fields survive a change', () => {
   const best = { lab: 1, parts: {}, scenarios: {}, more: 3 };
   writeState({ version: 1, more: 1, labs: { toy: { best, hints: {}, more: [2] } } });
-  changeState(root, readHint);
+  changeState(root, markHintRead);
   expect(JSON.parse(readFileSync(stateFile(root), 'utf8'))).toEqual({
     version: 1,
     more: 1,
@@ -128,25 +128,25 @@ it('unknown fields survive a change', () => {
 });
 
 it('damage is reported, valid fields survive, and a change backs the file up first', () => {
-  const damaged = { version: 1, labs: { toy: { best: { lab: 'many', parts: { A: 5 } } } } };
-  writeState(damaged);
+  const corruptState = { version: 1, labs: { toy: { best: { lab: 'many', parts: { A: 5 } } } } };
+  writeState(corruptState);
   expect(readState(root).labs.toy?.best).toEqual({ lab: 0, parts: { A: 5 }, scenarios: {} });
   expect(stderr).toContain('state.json is damaged; what is whole in it counts\n');
   expect(stderr).toContain('labs.toy.best.lab is "many"; allowed: a whole number from 0 on\n');
   expect(storedFiles()).toEqual(['state.json']);
-  changeState(root, readHint);
-  const [, copy = ''] = storedFiles();
-  expect(copy).toMatch(/^state\.json\.damaged-\d{4}-/);
-  expect(JSON.parse(readFileSync(join(root, '.lab', copy), 'utf8'))).toEqual(damaged);
+  changeState(root, markHintRead);
+  const [, backupName = ''] = storedFiles();
+  expect(backupName).toMatch(/^state\.json\.damaged-\d{4}-/);
+  expect(JSON.parse(readFileSync(join(root, '.lab', backupName), 'utf8'))).toEqual(corruptState);
   expect(readState(root).labs.toy).toMatchObject({ best: { parts: { A: 5 } }, hints: { A1: 2 } });
-  changeState(root, readHint);
-  expect(storedFiles()).toEqual(['state.json', copy]);
+  changeState(root, markHintRead);
+  expect(storedFiles()).toEqual(['state.json', backupName]);
 });
 
 it('the state of a later version is refused, and left as it is', () => {
   writeState('{"version":9}');
   expect(() => readState(root)).toThrow('has version 9');
-  expect(() => changeState(root, readHint)).toThrow('has version 9');
+  expect(() => changeState(root, markHintRead)).toThrow('has version 9');
   expect(storedFiles()).toEqual(['state.json']);
   expect(readFileSync(stateFile(root), 'utf8')).toBe('{"version":9}');
 });
@@ -154,31 +154,31 @@ it('the state of a later version is refused, and left as it is', () => {
 it('a state that cannot be written causes only a warning', () => {
   // Permissions would not work here, because the tests may run as root.
   writeFileSync(join(root, '.lab'), 'a file, not a folder');
-  expect(changeState(root, readHint).labs.toy?.hints).toEqual({ A1: 2 });
+  expect(changeState(root, markHintRead).labs.toy?.hints).toEqual({ A1: 2 });
   expect(stderr).toContain('lab: progress is not kept: EEXIST');
 });
 
 it('an unreadable state is an error, not an empty state', () => {
   mkdirSync(stateFile(root), { recursive: true });
   expect(() => readState(root)).toThrow('cannot be read: EISDIR');
-  expect(() => changeState(root, readHint)).toThrow('cannot be read: EISDIR');
+  expect(() => changeState(root, markHintRead)).toThrow('cannot be read: EISDIR');
 });
 
 it('concurrent commands lose no updates', async () => {
   const program = writeProgram(
     'changes-state',
-    `import { changeState, labState } from './cli/workspace/state.ts';
+    `import { changeState, ensureLabState } from './cli/workspace/state.ts';
     const [root, name] = process.argv.slice(2);
     for (let i = 1; i <= 5; i++) changeState(root, (state) => {
-      const { hints } = labState(state, 'toy');
+      const { hints } = ensureLabState(state, 'toy');
       hints.all = (hints.all ?? 0) + 1;
       hints[name] = i;
     });`,
   );
   const names = Array.from({ length: 8 }, (_, i) => `A${i}`);
-  const ended = names.map((name) => once(spawn(process.execPath, [program, root, name]), 'exit'));
-  expect(await Promise.all(ended)).toEqual(names.map(() => [0, null]));
-  const each = Object.fromEntries(names.map((name) => [name, 5]));
-  expect(readState(root).labs.toy?.hints).toEqual({ ...each, all: 40 });
+  const exits = names.map((name) => once(spawn(process.execPath, [program, root, name]), 'exit'));
+  expect(await Promise.all(exits)).toEqual(names.map(() => [0, null]));
+  const expectedHints = Object.fromEntries(names.map((name) => [name, 5]));
+  expect(readState(root).labs.toy?.hints).toEqual({ ...expectedHints, all: 40 });
   expect(storedFiles()).toEqual(['state.json']);
 });

@@ -5,12 +5,12 @@
 import { z } from 'zod';
 import { readText, writeAtomically } from '../../grader/os/files.ts';
 import { stateFile } from '../../grader/os/workspace.ts';
-import { type BestPoints, raiseBestPoints } from '../../grader/results/best-points.ts';
+import { type BestPoints, updateBestPoints } from '../../grader/results/best-points.ts';
 import type { Report, ScenarioResult } from '../../grader/results/report.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { backUpCorruptFile, trySave, warnOfCorruption } from './file-warnings.ts';
 import { withFileLock } from './lock.ts';
-import { parseStored, type StoredFormat } from './stored-json.ts';
+import { parseStoredJson, type StoredFormat } from './stored-json.ts';
 import { displayPath } from './workspace.ts';
 
 export interface LabState {
@@ -36,39 +36,41 @@ export interface State {
   labs: Record<string, LabState>;
 }
 
-const count = z.int('a whole number from 0 on').nonnegative('a whole number from 0 on');
-const text = z.string('text');
-const points = z.record(text, count, 'points by name, such as { "A1": 5 }').default(() => ({}));
-const seed = count;
+const countSchema = z.int('a whole number from 0 on').nonnegative('a whole number from 0 on');
+const textSchema = z.string('text');
+const pointsSchema = z
+  .record(textSchema, countSchema, 'points by name, such as { "A1": 5 }')
+  .default(() => ({}));
+const seedSchema = countSchema;
 
 /** The objects are loose, so that fields from later versions are preserved. */
 const labSchema = z.looseObject(
   {
-    startedAt: text.optional(),
+    startedAt: textSchema.optional(),
     best: z
       .looseObject(
-        { lab: count.default(0), parts: points, scenarios: points },
+        { lab: countSchema.default(0), parts: pointsSchema, scenarios: pointsSchema },
         'points: { "lab": 5, "parts": { … }, "scenarios": { … } }',
       )
       .prefault({}),
-    reference: text.optional(),
+    reference: textSchema.optional(),
     lastFailure: z
-      .looseObject({ scenario: text, seed }, '{ "scenario": "A1", "seed": 1 }')
+      .looseObject({ scenario: textSchema, seed: seedSchema }, '{ "scenario": "A1", "seed": 1 }')
       .optional(),
     explain: z
       .looseObject(
-        { asked: count, right: count, first: count },
+        { asked: countSchema, right: countSchema, first: countSchema },
         '{ "asked": 7, "right": 5, "first": 3 }',
       )
       .optional(),
     failing: z
       .record(
-        text,
-        z.looseObject({ seed, ruleId: text.optional() }, '{ "seed": 1 }'),
+        textSchema,
+        z.looseObject({ seed: seedSchema, ruleId: textSchema.optional() }, '{ "seed": 1 }'),
         'seeds by scenario, such as { "A1": { "seed": 1 } }',
       )
       .optional(),
-    hints: points,
+    hints: pointsSchema,
   },
   'what was reached in this lab: { … }',
 );
@@ -78,17 +80,17 @@ const FORMAT: StoredFormat<State> = {
     version: z.literal(1),
     last: z.string('the name of a lab').optional(),
     track: z.string('the name of a track').optional(),
-    labs: z.record(text, labSchema, 'labs by name: { … }').default(() => ({})),
+    labs: z.record(textSchema, labSchema, 'labs by name: { … }').default(() => ({})),
   }),
   migrations: [],
 };
 
 /** Reads the valid parts of a progress file. @throws {UsageError} if a later version wrote it */
 export function readStateFile(file: string): { state: State; parseErrors: readonly string[] } {
-  const parsed = parseStored(readText(file), FORMAT);
-  if ('tooNew' in parsed) {
-    const todo = 'use the version of the lab that wrote it; this one leaves it as it is';
-    throw new UsageError({ what: `${displayPath(file)} ${parsed.tooNew}`, todo });
+  const parsed = parseStoredJson(readText(file), FORMAT);
+  if ('versionError' in parsed) {
+    const advice = 'use the version of the lab that wrote it; this one leaves it as it is';
+    throw new UsageError({ problem: `${displayPath(file)} ${parsed.versionError}`, advice });
   }
   return { state: parsed.value ?? emptyState(), parseErrors: parsed.parseErrors };
 }
@@ -98,8 +100,8 @@ const emptyState = (): State => ({ version: 1, labs: {} });
 /** @throws {UsageError} for a file that cannot be read, or that a later version wrote */
 export function readState(root: string): State {
   const { state, parseErrors } = loadStateOrEmpty(root);
-  const todo = 'correct it, or go on: before it is written again, a copy is kept beside it';
-  warnOfCorruption(stateFile(root), parseErrors, { todo });
+  const advice = 'correct it, or go on: before it is written again, a copy is kept beside it';
+  warnOfCorruption(stateFile(root), parseErrors, { advice });
   return state;
 }
 
@@ -111,12 +113,15 @@ function loadStateOrEmpty(root: string): ReturnType<typeof readStateFile> {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT' || code === 'ENOTDIR') return { state: emptyState(), parseErrors: [] };
     if (code === undefined) throw error;
-    const what = `${displayPath(file)} cannot be read: ${message}`;
-    throw new UsageError({ what, todo: 'make it readable, or move it away: progress is in it' });
+    const problem = `${displayPath(file)} cannot be read: ${message}`;
+    throw new UsageError({
+      problem,
+      advice: 'make it readable, or move it away: progress is in it',
+    });
   }
 }
 
-export function labState(state: State, slug: string): LabState {
+export function ensureLabState(state: State, slug: string): LabState {
   state.labs[slug] ??= { best: { lab: 0, parts: {}, scenarios: {} }, hints: {} };
   return state.labs[slug];
 }
@@ -126,8 +131,8 @@ export function labState(state: State, slug: string): LabState {
  * state anyway.
  */
 export function changeState(root: string, change: (state: State) => void): State {
-  const saved = trySave('progress', () => saveState(root, change));
-  if (saved !== undefined) return saved;
+  const savedState = trySave('progress', () => saveState(root, change));
+  if (savedState !== undefined) return savedState;
   const state = readState(root);
   change(state);
   return state;
@@ -160,8 +165,9 @@ export function recordFailures(
   lab: LabState,
   scenarios: readonly Pick<ScenarioResult, 'id' | 'verdict' | 'firstBad' | 'shrunk'>[],
 ): void {
-  const failed = scenarios.find((s) => s.verdict === 'failed' && s.firstBad);
-  if (failed?.firstBad) lab.lastFailure = { scenario: failed.id, seed: failed.firstBad.seed };
+  const firstFailure = scenarios.find((s) => s.verdict === 'failed' && s.firstBad);
+  if (firstFailure?.firstBad)
+    lab.lastFailure = { scenario: firstFailure.id, seed: firstFailure.firstBad.seed };
   else if (scenarios.some((s) => s.id === lab.lastFailure?.scenario)) delete lab.lastFailure;
   lab.failing ??= {};
   for (const { id, verdict, firstBad, shrunk } of scenarios) {
@@ -174,9 +180,9 @@ export function recordFailures(
 
 /** Records the failures of a report, and raises the best scores. */
 export function recordReport(state: State, report: Report, countsAsScore: boolean): void {
-  const lab = labState(state, report.lab);
+  const lab = ensureLabState(state, report.lab);
   state.last = report.lab;
   const scenarios = report.parts.flatMap((p) => p.scenarios);
   recordFailures(lab, scenarios);
-  if (countsAsScore) raiseBestPoints(lab.best, report);
+  if (countsAsScore) updateBestPoints(lab.best, report);
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { parseStored, type StoredFormat } from './stored-json.ts';
+import { parseStoredJson, type StoredFormat } from './stored-json.ts';
 
 const format: StoredFormat<unknown> = {
   schema: z.looseObject({
@@ -15,51 +15,54 @@ const format: StoredFormat<unknown> = {
   migrations: [({ courses, ...rest }) => ({ labs: courses, ...rest })],
 };
 const labs = { a: { points: 1, seed: 2 }, b: { points: 3 } };
-const stored = { version: 2, name: 'x', labs, more: [1] };
+const validDocument = { version: 2, name: 'x', labs, more: [1] };
 
 it('a valid file is parsed unchanged, unknown fields included', () => {
-  expect(parseStored(JSON.stringify(stored), format)).toEqual({ value: stored, parseErrors: [] });
+  expect(parseStoredJson(JSON.stringify(validDocument), format)).toEqual({
+    value: validDocument,
+    parseErrors: [],
+  });
 });
 
 it('a trailing comma is accepted', () => {
-  const text = JSON.stringify(stored).replace(/}$/, ',}');
-  expect(parseStored(text, format)).toEqual({ value: stored, parseErrors: [] });
+  const text = JSON.stringify(validDocument).replace(/}$/, ',}');
+  expect(parseStoredJson(text, format)).toEqual({ value: validDocument, parseErrors: [] });
 });
 
 it('a file of an earlier version is migrated', () => {
-  const { labs: courses, ...rest } = stored;
-  const old = JSON.stringify({ ...rest, version: 1, courses });
-  expect(parseStored(old, format)).toEqual({ value: stored, parseErrors: [] });
+  const { labs: courses, ...rest } = validDocument;
+  const version1Text = JSON.stringify({ ...rest, version: 1, courses });
+  expect(parseStoredJson(version1Text, format)).toEqual({ value: validDocument, parseErrors: [] });
 });
 
 it('a file of a later version is rejected', () => {
-  const tooNew = 'has version 3; this lab reads version 2';
-  expect(parseStored('{"version":3,"labs":[]}', format)).toEqual({ tooNew });
+  const versionError = 'has version 3; this lab reads version 2';
+  expect(parseStoredJson('{"version":3,"labs":[]}', format)).toEqual({ versionError });
 });
 
 it.each<[string, (text: string) => string, object, string[]]>([
   [
     'a value',
     (text) => text.replace('"seed":2', '"seed":"two"'),
-    { ...stored, labs: { ...labs, a: { points: 1 } } },
+    { ...validDocument, labs: { ...labs, a: { points: 1 } } },
     ['labs.a.seed is "two"; allowed: a whole number'],
   ],
   [
     'a required value',
     (text) => text.replace('"points":1', '"points":null'),
-    { ...stored, labs: { b: labs.b } },
+    { ...validDocument, labs: { b: labs.b } },
     ['labs.a.points is null; allowed: a whole number'],
   ],
   [
     'the version',
     (text) => text.replace('"version":2', '"version":"two"'),
-    stored,
+    validDocument,
     ['version is "two"; allowed: 2'],
   ],
   [
     'a comma',
     (text) => text.replace(',"more"', '\n"more"'),
-    stored,
+    validDocument,
     ['line 2, column 1: comma expected'],
   ],
   [
@@ -74,8 +77,11 @@ it.each<[string, (text: string) => string, object, string[]]>([
     { version: 2, labs: {} },
     ['line 1, column 31: unexpected end of string', 'line 1, column 32: close brace expected'],
   ],
-])('corrupting %s loses nothing else', (_, damaged, value, parseErrors) => {
-  expect(parseStored(damaged(JSON.stringify(stored)), format)).toEqual({ value, parseErrors });
+])('corrupting %s loses nothing else', (_, corruptText, value, parseErrors) => {
+  expect(parseStoredJson(corruptText(JSON.stringify(validDocument)), format)).toEqual({
+    value,
+    parseErrors,
+  });
 });
 
 it.each([
@@ -84,7 +90,7 @@ it.each([
   ['[]', 'it is []'],
   ['{"version":2}', 'labs is missing; allowed: labs by name'],
 ])('nothing can be salvaged from %j', (text, message) => {
-  const opened = parseStored(text, format);
-  expect(opened).not.toHaveProperty('value');
-  expect('parseErrors' in opened && opened.parseErrors[0]).toBe(message);
+  const result = parseStoredJson(text, format);
+  expect(result).not.toHaveProperty('value');
+  expect('parseErrors' in result && result.parseErrors[0]).toBe(message);
 });

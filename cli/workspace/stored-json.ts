@@ -19,28 +19,33 @@ export interface StoredFormat<T> {
   readonly migrations: readonly ((stored: JsonObject) => JsonObject)[];
 }
 
-export type ParsedStored<T> =
+export type ParseResult<T> =
   /** `value` is missing if nothing could be salvaged. */
   | { readonly value?: T; readonly parseErrors: readonly string[] }
   /** A later version wrote the file, so this one must not touch it. */
-  | { readonly tooNew: string };
+  | { readonly versionError: string };
 
-export function parseStored<T>(
+export function parseStoredJson<T>(
   text: string,
   { schema, migrations }: StoredFormat<T>,
-): ParsedStored<T> {
+): ParseResult<T> {
   const { value, parseErrors } = parseLenient(text);
   if (!isJsonObject(value))
     return { parseErrors: parseErrors.length > 0 ? parseErrors : [`it is ${formatValue(value)}`] };
-  const current = migrations.length + 1;
+  const currentVersion = migrations.length + 1;
   const { version } = value;
-  const isVersion = Number.isSafeInteger(version) && (version as number) >= 1;
-  if (!isVersion) parseErrors.push(describeInvalidValue(['version'], version, String(current)));
-  const stored = isVersion ? (version as number) : current;
-  if (stored > current)
-    return { tooNew: `has version ${stored}; this lab reads version ${current}` };
-  const migrated = migrations.slice(stored - 1).reduce((old, migrate) => migrate(old), value);
-  const salvaged = salvage(schema, { ...migrated, version: current }, parseErrors);
+  const isValidVersion = Number.isSafeInteger(version) && (version as number) >= 1;
+  if (!isValidVersion)
+    parseErrors.push(describeInvalidValue(['version'], version, String(currentVersion)));
+  const storedVersion = isValidVersion ? (version as number) : currentVersion;
+  if (storedVersion > currentVersion)
+    return {
+      versionError: `has version ${storedVersion}; this lab reads version ${currentVersion}`,
+    };
+  const migrated = migrations
+    .slice(storedVersion - 1)
+    .reduce((document, migrate) => migrate(document), value);
+  const salvaged = salvage(schema, { ...migrated, version: currentVersion }, parseErrors);
   return { ...(salvaged === undefined ? {} : { value: salvaged }), parseErrors };
 }
 
@@ -64,37 +69,37 @@ function parseWithRecovery(text: string): { value: unknown; parseErrors: string[
   });
   for (const { error, offset } of syntaxErrors) {
     const isTruncated = printParseErrorCode(error) === 'UnexpectedEndOfString';
-    if (isTruncated && isJsonObject(value)) remove(value, getLocation(text, offset).path);
+    if (isTruncated && isJsonObject(value)) removeAtPath(value, getLocation(text, offset).path);
   }
   // The parser can report one mistake twice, so only the first error at each offset is kept.
   const distinctErrors = syntaxErrors.filter(
     ({ offset }, i) => syntaxErrors.findIndex((e) => e.offset === offset) === i,
   );
   const parseErrors = distinctErrors.map(({ error, offset }) => {
-    const before = text.slice(0, offset).split('\n');
+    const precedingLines = text.slice(0, offset).split('\n');
     const message = printParseErrorCode(error)
       .replaceAll(/\B[A-Z]/g, ' $&')
       .toLowerCase();
-    return `line ${before.length}, column ${(before.at(-1) ?? '').length + 1}: ${message}`;
+    return `line ${precedingLines.length}, column ${(precedingLines.at(-1) ?? '').length + 1}: ${message}`;
   });
   return { value, parseErrors };
 }
 
 /** Removes the values that the schema rejects, until it accepts the rest. */
 function salvage<T>(schema: z.ZodType<T>, value: JsonObject, parseErrors: string[]): T | undefined {
-  const removed = new Set<string>();
+  const removedPaths = new Set<string>();
   for (;;) {
     const parsed = schema.safeParse(value);
     if (parsed.success) return parsed.data;
     for (const { path, message } of parsed.error.issues) {
-      const found = valueAt(value, path);
-      if (!removed.has(formatPath(path)))
-        parseErrors.push(describeInvalidValue(path, found, message));
+      const invalidValue = valueAt(value, path);
+      if (!removedPaths.has(formatPath(path)))
+        parseErrors.push(describeInvalidValue(path, invalidValue, message));
       // An object that lacks a required field is removed entirely.
-      const jsonPath = found === undefined ? path.slice(0, -1) : path;
+      const jsonPath = invalidValue === undefined ? path.slice(0, -1) : path;
       if (jsonPath.length === 0) return undefined;
-      remove(value, jsonPath);
-      removed.add(formatPath(jsonPath));
+      removeAtPath(value, jsonPath);
+      removedPaths.add(formatPath(jsonPath));
     }
   }
 }
@@ -104,10 +109,13 @@ const isJsonObject = (value: unknown): value is JsonObject =>
 
 /** Returns undefined if the path does not exist. */
 function valueAt(value: unknown, jsonPath: JsonPath): unknown {
-  return jsonPath.reduce<unknown>((at, name) => (at as JsonObject | undefined)?.[name], value);
+  return jsonPath.reduce<unknown>(
+    (parent, name) => (parent as JsonObject | undefined)?.[name],
+    value,
+  );
 }
 
-function remove(value: JsonObject, jsonPath: JsonPath): void {
+function removeAtPath(value: JsonObject, jsonPath: JsonPath): void {
   const parent = valueAt(value, jsonPath.slice(0, -1)) as JsonObject | undefined;
   if (parent !== undefined) delete parent[jsonPath.at(-1) as PropertyKey];
 }

@@ -26,7 +26,7 @@ interface SyllabusRow {
   readonly points: number;
 }
 
-export async function syllabusRows(root: string): Promise<SyllabusRow[]> {
+export async function loadSyllabusRows(root: string): Promise<SyllabusRow[]> {
   const state = readState(root);
   const labs = await Promise.all(course.map(loadOrWarn));
   return labs
@@ -59,14 +59,14 @@ const formatProgress = (row: SyllabusRow) =>
   row.started || row.earned > 0 ? `${row.earned}/${row.points} points` : 'not started';
 
 /** Outages and custom labs get their own headings. */
-export function syllabusLines(rows: readonly SyllabusRow[], { style }: Ui): string[] {
+export function formatSyllabus(rows: readonly SyllabusRow[], { style }: Ui): string[] {
   const firstCustomSlug = rows.find(({ slug }) =>
-    workspaceLabs.some((own) => own.slug === slug),
+    workspaceLabs.some((customLab) => customLab.slug === slug),
   )?.slug;
   const margin = ' '.repeat(SLUG_COLUMNS + 2);
   return rows.flatMap((row) => {
     const mark = row.earned === row.points ? '✓' : row.started ? '>' : ' ';
-    const [title = '', ...more] = wrap(row.title, 78 - margin.length);
+    const [title = '', ...titleOverflow] = wrap(row.title, 78 - margin.length);
     const summary = wrap(row.summary, 78 - margin.length);
     const details = [`${formatProgress(row)}, ${formatHours(row.hours)}`];
     if (row.buildsOn.length > 0) details.push(`after ${row.buildsOn.join(', ')}`);
@@ -74,14 +74,14 @@ export function syllabusLines(rows: readonly SyllabusRow[], { style }: Ui): stri
       ...(row.slug === outages[0]?.slug ? ['', 'Outages in miniature'] : []),
       ...(row.slug === firstCustomSlug ? ['', 'Labs of your own'] : []),
       `${mark} ${style.colours.bold(row.slug.padEnd(SLUG_COLUMNS))}${title}`,
-      ...[...more, ...summary].map((line) => margin + line),
+      ...[...titleOverflow, ...summary].map((line) => margin + line),
       ...wrap(details.join('; '), 80 - margin.length).map((line) => margin + line),
     ];
   });
 }
 
 /** A table of what was achieved, for a CV or a portfolio. It proves nothing on its own. */
-export async function markdownTable(state: State): Promise<string[]> {
+export async function formatProgressMarkdown(state: State): Promise<string[]> {
   const lines = ['# Distributed systems, built and broken', ''];
   lines.push('| Lab | Points | Parts | Explained |', '| --- | --- | --- | --- |');
   for (const entry of course) {
@@ -89,8 +89,10 @@ export async function markdownTable(state: State): Promise<string[]> {
     const progress = state.labs[lab.slug];
     if (progress === undefined) continue;
     const { best, explain } = progress;
-    const completed = lab.parts.filter((part) => (best.parts[part.id] ?? 0) === pointsOfPart(part));
-    const parts = completed.map(({ title }) => title).join(', ') || '–';
+    const completedParts = lab.parts.filter(
+      (part) => (best.parts[part.id] ?? 0) === pointsOfPart(part),
+    );
+    const parts = completedParts.map(({ title }) => title).join(', ') || '–';
     const answers = explain ? `${explain.right} of ${explain.asked}` : '–';
     lines.push(
       `| ${lab.title} | ${pointsEarned(progress)}/${pointsOf(lab)} | ${parts} | ${answers} |`,

@@ -4,24 +4,24 @@ import type { Lab } from '../../grader/lab/lab.ts';
 import { readText } from '../../grader/os/files.ts';
 import { isSource } from '../../grader/submission/collect.ts';
 import { type Todo, todosInText } from '../../grader/submission/todos.ts';
-import { filesIn } from './workspace.ts';
+import { listFiles } from './workspace.ts';
 
 type LocatedTodo = Todo & { readonly file: string };
 type LabOutline = Pick<Lab, 'given'> & { readonly parts: readonly { readonly id: string }[] };
 
 /** The source files of a folder that a student writes. */
 export const editableFilesIn = (folder: string, { given }: Pick<Lab, 'given'>): string[] =>
-  filesIn(folder).filter((file) => isSource(file) && !given.includes(file));
+  listFiles(folder).filter((file) => isSource(file) && !given.includes(file));
 
 /**
  * Sorted by part: `TODO(A)` before `TODO(B2)`. Markers that name no part come last. Within a part,
  * files come in the order in which that part of the handout names them, or else its introduction.
  */
-export function todosIn(folder: string, lab: LabOutline, handout = ''): LocatedTodo[] {
+export function findTodos(folder: string, lab: LabOutline, handout = ''): LocatedTodo[] {
   const handoutPositionOf = ({ file, target }: LocatedTodo) => {
     const name = `\`${file}\``;
-    const inPart = handout.indexOf(name, handout.indexOf(`## Part ${target[0]}`));
-    if (inPart >= 0) return inPart;
+    const positionInPart = handout.indexOf(name, handout.indexOf(`## Part ${target[0]}`));
+    if (positionInPart >= 0) return positionInPart;
     return handout.length + (handout.includes(name) ? handout.indexOf(name) : handout.length);
   };
   const rankOf = ({ target }: Todo) => {

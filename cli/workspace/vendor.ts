@@ -18,7 +18,7 @@ import { writeAtomically } from '../../grader/os/files.ts';
 import { findInstallRoot, ROOT } from '../../grader/os/root.ts';
 import { UsageError } from '../terminal/errors.ts';
 
-const TARBALL = /^faultlab-[0-9a-f]{8}\.tgz$/;
+const TARBALL_PATTERN = /^faultlab-[0-9a-f]{8}\.tgz$/;
 
 const readManifest = (folder: string) =>
   JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
@@ -38,10 +38,10 @@ export async function installCourse(root: string): Promise<string> {
   const name = `faultlab-${createHash('sha256').update(tarball).digest('hex').slice(0, 8)}.tgz`;
   writeAtomically(join(root, 'vendor', name), tarball);
   const typescript = `typescript@${readManifest(ROOT).devDependencies.typescript}`;
-  const extras = existsSync(join(root, 'node_modules', 'typescript')) ? [] : [typescript];
-  await npm(root, ['install', '--no-audit', '--no-fund', `./vendor/${name}`, ...extras]);
-  for (const other of readdirSync(join(root, 'vendor')))
-    if (other !== name && TARBALL.test(other)) rmSync(join(root, 'vendor', other));
+  const extraPackages = existsSync(join(root, 'node_modules', 'typescript')) ? [] : [typescript];
+  await runNpm(root, ['install', '--no-audit', '--no-fund', `./vendor/${name}`, ...extraPackages]);
+  for (const fileName of readdirSync(join(root, 'vendor')))
+    if (fileName !== name && TARBALL_PATTERN.test(fileName)) rmSync(join(root, 'vendor', fileName));
   return `vendor/${name}`;
 }
 
@@ -50,7 +50,7 @@ async function packCourse(): Promise<Buffer> {
   try {
     const source =
       findInstallRoot(ROOT) === undefined ? ROOT : copyWithoutScripts(join(scratch, 'package'));
-    const output = await npm(source, ['pack', '--silent', '--pack-destination', scratch]);
+    const output = await runNpm(source, ['pack', '--silent', '--pack-destination', scratch]);
     return readFileSync(join(scratch, output.trim().split('\n').at(-1) ?? ''));
   } finally {
     rmSync(scratch, { recursive: true, force: true });
@@ -65,13 +65,13 @@ function copyWithoutScripts(target: string): string {
   return target;
 }
 
-async function npm(cwd: string, args: readonly string[]): Promise<string> {
+async function runNpm(cwd: string, args: readonly string[]): Promise<string> {
   const { execa } = await import('execa');
   const { failed, stdout, stderr, shortMessage } = await execa('npm', args, { cwd, reject: false });
   if (!failed) return stdout;
   const cause = (stderr || shortMessage || '').split('\n').slice(0, 5).join('\n    ');
   throw new UsageError({
-    what: `npm ${args[0]} failed in ${cwd}:\n    ${cause}`,
-    todo: 'mend that, and run the command again; it keeps what is there',
+    problem: `npm ${args[0]} failed in ${cwd}:\n    ${cause}`,
+    advice: 'mend that, and run the command again; it keeps what is there',
   });
 }

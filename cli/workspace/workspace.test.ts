@@ -2,7 +2,14 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { backUp, filesIn, requireWorkFolder, resetLab, startLab, workFolder } from './workspace.ts';
+import {
+  backUp,
+  listFiles,
+  requireWorkFolder,
+  resetLab,
+  startLab,
+  workFolder,
+} from './workspace.ts';
 
 const lab = { slug: 'toy', given: ['contract.ts'], entry: 'toy.ts' };
 let root: string;
@@ -12,8 +19,8 @@ const writeFile = (path: string, text: string) => {
   mkdirSync(join(path, '..'), { recursive: true });
   writeFileSync(path, text);
 };
-const textOf = (path: string) => readFileSync(path, 'utf8');
-const work = (name: string) => join(workFolder(root, 'toy'), name);
+const readText = (path: string) => readFileSync(path, 'utf8');
+const workFile = (name: string) => join(workFolder(root, 'toy'), name);
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'faultlab-workspace-'));
@@ -29,26 +36,26 @@ it('start fills the folder, with the given files', () => {
   const { created, existing } = startLab(root, lab, { labDir });
   expect(created.sort()).toEqual(['contract.ts', 'sub/log.ts', 'toy.ts']);
   expect(existing).toEqual([]);
-  expect(textOf(work('contract.ts'))).toBe('contract');
+  expect(readText(workFile('contract.ts'))).toBe('contract');
 });
 
 it('start never overwrites', () => {
-  writeFile(work('toy.ts'), 'mine');
+  writeFile(workFile('toy.ts'), 'mine');
   const { created, existing } = startLab(root, lab, { labDir });
   expect(existing).toEqual(['toy.ts']);
   expect(created).toContain('contract.ts');
-  expect(textOf(work('toy.ts'))).toBe('mine');
+  expect(readText(workFile('toy.ts'))).toBe('mine');
 });
 
 it('reset begins again and keeps everything in a backup', () => {
   startLab(root, lab, { labDir });
-  writeFile(work('toy.ts'), 'mine');
-  writeFile(work('notes/own.md'), 'notes');
+  writeFile(workFile('toy.ts'), 'mine');
+  writeFile(workFile('notes/own.md'), 'notes');
   const backup = resetLab(root, lab, { labDir });
-  expect(textOf(work('toy.ts'))).toBe('skeleton');
-  expect(filesIn(workFolder(root, 'toy'))).not.toContain('notes/own.md');
-  expect(textOf(join(backup, 'toy.ts'))).toBe('mine');
-  expect(textOf(join(backup, 'notes', 'own.md'))).toBe('notes');
+  expect(readText(workFile('toy.ts'))).toBe('skeleton');
+  expect(listFiles(workFolder(root, 'toy'))).not.toContain('notes/own.md');
+  expect(readText(join(backup, 'toy.ts'))).toBe('mine');
+  expect(readText(join(backup, 'notes', 'own.md'))).toBe('notes');
 });
 
 it('two backups in the same second get different folders', () => {

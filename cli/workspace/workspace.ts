@@ -35,21 +35,21 @@ export function workFolder(root: string, slug: string): string {
  * Formats a path as a user would type it: relative if it is below `cwd`, and otherwise unchanged.
  */
 export function displayPath(path: string, cwd = process.cwd()): string {
-  const short = relative(cwd, path);
-  return short === '' ? '.' : short.startsWith('..') ? path : short;
+  const relativePath = relative(cwd, path);
+  return relativePath === '' ? '.' : relativePath.startsWith('..') ? path : relativePath;
 }
 
 /**
  * All files below a folder, sorted, without node_modules and hidden files. Their names are relative
  * and have `/` on every system, as those in the definition of a lab do.
  */
-export function filesIn(folder: string, subfolder = ''): string[] {
+export function listFiles(folder: string, subfolder = ''): string[] {
   if (!existsSync(join(folder, subfolder))) return [];
   return readdirSync(join(folder, subfolder), { withFileTypes: true })
     .filter((e) => !e.name.startsWith('.') && e.name !== 'node_modules')
     .flatMap((e) => {
       const path = join(subfolder, e.name).replaceAll(sep, '/');
-      return e.isDirectory() ? filesIn(folder, path) : [path];
+      return e.isDirectory() ? listFiles(folder, path) : [path];
     })
     .sort();
 }
@@ -57,7 +57,7 @@ export function filesIn(folder: string, subfolder = ''): string[] {
 type LabFiles = Pick<Lab, 'slug' | 'entry' | 'given'>;
 
 interface StartOptions {
-  /** @default that of the work so far, or else TypeScript */
+  /** @default the language of the existing work, or else TypeScript */
   readonly language?: Language | undefined;
   readonly labDir?: string;
 }
@@ -68,7 +68,7 @@ function startingFiles(
   { language, labDir = labFolder(lab.slug) }: StartOptions,
 ): Map<string, string> {
   const skeleton = language === 'go' ? goSkeletonFolder(lab.slug) : join(labDir, 'skeleton');
-  const files = new Map(filesIn(skeleton).map((name) => [name, join(skeleton, name)]));
+  const files = new Map(listFiles(skeleton).map((name) => [name, join(skeleton, name)]));
   if (language === 'go') return new Map([...files, ...givenGoFiles(lab.slug)]);
   for (const name of lab.given) {
     if (existsSync(join(labDir, name))) files.set(name, join(labDir, name));
@@ -102,8 +102,8 @@ export function startLab(
 
 /** The path `.lab/backups/<name>-<time>/`, which does not exist yet. */
 export function newBackupFolder(root: string, name: string, now = new Date()): string {
-  const stamp = now.toISOString().slice(0, 19).replaceAll(':', '-');
-  const base = join(root, '.lab', 'backups', `${name}-${stamp}`);
+  const timestamp = now.toISOString().slice(0, 19).replaceAll(':', '-');
+  const base = join(root, '.lab', 'backups', `${name}-${timestamp}`);
   let folder = base;
   for (let i = 2; existsSync(folder); i++) folder = `${base}-${i}`;
   return folder;
@@ -113,10 +113,10 @@ export function newBackupFolder(root: string, name: string, now = new Date()): s
 export function backUp(root: string, slug: string, now = new Date()): string {
   const target = newBackupFolder(root, slug, now);
   // The copy gets its final name last, so an interrupted one never looks like a backup.
-  const partial = `${target}.part`;
-  rmSync(partial, { recursive: true, force: true });
-  cpSync(workFolder(root, slug), partial, { recursive: true });
-  renameSync(partial, target);
+  const partialFolder = `${target}.part`;
+  rmSync(partialFolder, { recursive: true, force: true });
+  cpSync(workFolder(root, slug), partialFolder, { recursive: true });
+  renameSync(partialFolder, target);
   return target;
 }
 
@@ -136,9 +136,9 @@ export function resetLab(root: string, lab: LabFiles, options: StartOptions = {}
 export function requireWorkFolder(root: string, lab: Pick<Lab, 'slug' | 'entry'>): string {
   const folder = workFolder(root, lab.slug);
   if (languageOf(lab, folder) !== undefined) return folder;
-  const missing = existsSync(folder) ? join(folder, lab.entry) : folder;
+  const missingPath = existsSync(folder) ? join(folder, lab.entry) : folder;
   throw new UsageError({
-    what: `${displayPath(missing)} does not exist`,
-    todo: `lab start ${lab.slug}`,
+    problem: `${displayPath(missingPath)} does not exist`,
+    advice: `lab start ${lab.slug}`,
   });
 }

@@ -21,12 +21,12 @@ export interface Backend {
   /** Grades with the seeds of `lab test`, and records the points. Rejects when `signal` aborts. */
   test(lab: string, options: TestOptions): Promise<TestOutcome>;
   /** Records that the hints under `key` have been read up to `stage`, which starts at 1. */
-  readHint(lab: string, hint: { readonly key: string; readonly stage: number }): Promise<void>;
+  markHintRead(lab: string, hint: { readonly key: string; readonly stage: number }): Promise<void>;
   /** `signal` aborts when nobody waits for the result any more. */
   replay(lab: string, run: RunSelector, signal: AbortSignal): Promise<BuildResult<RunPageData>>;
   /** The questions of `lab explain`. Without this, the application offers none. */
   readonly questions?: {
-    ask(lab: string, signal: AbortSignal): Promise<BuildResult<Quiz>>;
+    load(lab: string, signal: AbortSignal): Promise<BuildResult<Quiz>>;
     /** Records one try. Rejects a malformed answer, which does not count as one. */
     answer(lab: string, attempt: Attempt): Promise<BuildResult<Quiz>>;
   };

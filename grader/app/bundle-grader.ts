@@ -73,12 +73,12 @@ const externalizeNodeBuiltins: Plugin = {
 
 function assertRunsInBrowser({ inputs, outputs }: Metafile): void {
   const problems = Object.values(outputs).flatMap((output) => {
-    const needed = output.imports
+    const nodeImports = output.imports
       .map(({ path }) => path)
       .filter((path) => path.startsWith('node:'));
     return Object.keys(output.inputs).flatMap((file) =>
       (inputs[file]?.imports ?? [])
-        .filter(({ path }) => needed.includes(path))
+        .filter(({ path }) => nodeImports.includes(path))
         .map(({ path }) => `${file}: it imports ${path}, which does not exist in a browser`),
     );
   });

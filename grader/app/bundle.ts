@@ -6,7 +6,7 @@ import { join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { ROOT } from '../os/root.ts';
 
-/** No request may leave the host. The grader in a worker evaluates code, and the bundler is WebAssembly. */
+/** Same-origin requests only. The grader and the WebAssembly bundler need `unsafe-eval`. */
 export const CONTENT_SECURITY_POLICY = [
   "default-src 'self'",
   "script-src 'self' 'unsafe-eval' blob:",

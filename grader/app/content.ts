@@ -42,8 +42,8 @@ export async function buildContentFiles(source: CourseSource): Promise<Map<strin
     tracks: await summarizeAvailableTracks(slugs),
     manual: pages.map((path) => ({ path, title: content.addManualPage(path).title })),
   };
-  content.put(CONTENT_PATHS.course, course);
-  content.put(CONTENT_PATHS.search, content.searchEntries);
+  content.addJson(CONTENT_PATHS.course, course);
+  content.addJson(CONTENT_PATHS.search, content.searchEntries);
   return content.files;
 }
 
@@ -65,15 +65,17 @@ function summaryOf(lab: Lab, slugs: readonly string[], folder: string): LabSumma
 }
 
 function summarizeAvailableTracks(slugs: readonly string[]): Promise<TrackSummary[]> {
-  const complete = tracks.filter(({ steps }) => steps.every(({ lab }) => slugs.includes(lab)));
+  const availableTracks = tracks.filter(({ steps }) =>
+    steps.every(({ lab }) => slugs.includes(lab)),
+  );
   return Promise.all(
-    complete.map(async ({ name, summary, steps }) => {
-      const loaded = await Promise.all(steps.map(loadStep));
-      const outline = loaded.map(({ lab, parts }) => ({
+    availableTracks.map(async ({ name, summary, steps }) => {
+      const loadedSteps = await Promise.all(steps.map(loadStep));
+      const outline = loadedSteps.map(({ lab, parts }) => ({
         lab: lab.slug,
         parts: parts.map(({ id }) => id),
       }));
-      return { name, summary, hours: estimateHours(loaded), steps: outline };
+      return { name, summary, hours: estimateHours(loadedSteps), steps: outline };
     }),
   );
 }
@@ -88,7 +90,7 @@ class ContentBuilder {
     this.#source = source;
   }
 
-  put(path: string, value: Course | LabContent | Page | readonly SearchEntry[]): void {
+  addJson(path: string, value: Course | LabContent | Page | readonly SearchEntry[]): void {
     this.files.set(path, Buffer.from(JSON.stringify(value)));
   }
 
@@ -100,16 +102,20 @@ class ContentBuilder {
     const folder = this.folderOf(lab);
     const handout = this.#render(
       `${folder}/README.md`,
-      this.#text(`${folder}/README.md`, lab.title),
+      this.#readText(`${folder}/README.md`, lab.title),
     );
-    this.#index(lab.title, handout, (section) => ({ page: 'lab', lab: lab.slug, section }));
+    this.#addToSearchIndex(lab.title, handout, (section) => ({
+      page: 'lab',
+      lab: lab.slug,
+      section,
+    }));
     const hints = [`${posix.dirname(folder)}/hints.md`, `${folder}/hints.md`].flatMap((path) =>
-      [...parseHints(this.#text(path))].map(([key, stages]) => {
+      [...parseHints(this.#readText(path))].map(([key, stages]) => {
         return [key, stages.map((text) => this.#render(path, text).html)];
       }),
     );
     const legend = await legendOf(lab);
-    this.put(CONTENT_PATHS.lab(lab.slug), {
+    this.addJson(CONTENT_PATHS.lab(lab.slug), {
       handout: { title: lab.title, html: handout.html },
       parts: lab.parts.map((part) => ({
         id: part.id,
@@ -123,31 +129,40 @@ class ContentBuilder {
   }
 
   addManualPage(path: string): Page {
-    const rendered = this.#render(path, this.#text(path));
+    const rendered = this.#render(path, this.#readText(path));
     const page = { title: rendered.title || path, html: rendered.html };
-    this.#index(page.title, rendered, (section) => ({ page: 'document', path, section }));
-    this.put(CONTENT_PATHS.document(path), page);
+    this.#addToSearchIndex(page.title, rendered, (section) => ({
+      page: 'document',
+      path,
+      section,
+    }));
+    this.addJson(CONTENT_PATHS.document(path), page);
     return page;
   }
 
   /** A missing file is empty, or has only the heading `title`. */
-  #text(path: string, title?: string): string {
+  #readText(path: string, title?: string): string {
     const bytes = this.#source.files.get(path);
     if (bytes !== undefined) return decodeText(bytes);
     return title === undefined ? '' : `# ${title}`;
   }
 
-  #index(page: string, { sections }: RenderedMarkdown, routeTo: (section?: string) => Route): void {
+  #addToSearchIndex(
+    page: string,
+    { sections }: RenderedMarkdown,
+    routeTo: (section?: string) => Route,
+  ): void {
     for (const { heading, anchor, text } of sections)
       this.searchEntries.push({ href: hrefOf(routeTo(anchor || undefined)), page, heading, text });
   }
 
-  #render(from: string, text: string): RenderedMarkdown {
+  #render(sourcePath: string, text: string): RenderedMarkdown {
     return renderMarkdown(text, (target, kind) => {
       // An image from another host would tell that host who reads the page.
       if (/^[a-z]+:|^\/\//i.test(target)) return kind === 'link' ? target : undefined;
-      const [relative = '', section] = target.split('#').map(decodeLeniently);
-      const path = relative === '' ? from : posix.join(posix.dirname(from), relative);
+      const [relativePath = '', section] = target.split('#').map(decodeLeniently);
+      const path =
+        relativePath === '' ? sourcePath : posix.join(posix.dirname(sourcePath), relativePath);
       if (path.startsWith('..')) return undefined;
       return kind === 'image' ? this.#addImage(path) : this.#hrefTo(path, section);
     });
@@ -166,9 +181,9 @@ class ContentBuilder {
     const isSource = SOURCE_FILE.test(path);
     if (!(isSource || MANUAL_PAGE.test(path)) || !this.#source.files.get(path)) return undefined;
     if (isSource && !this.files.has(CONTENT_PATHS.document(path)))
-      this.put(CONTENT_PATHS.document(path), {
+      this.addJson(CONTENT_PATHS.document(path), {
         title: path,
-        html: renderSource(path, this.#text(path)),
+        html: renderSource(path, this.#readText(path)),
       });
     return hrefOf({ page: 'document', path, section });
   }

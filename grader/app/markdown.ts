@@ -38,8 +38,8 @@ rules.table_open = () => '<div class="scrolls" tabindex="0"><table>';
 rules.table_close = () => '</table></div>';
 
 function renderHtml(html: string): string {
-  const visible = html.replaceAll(/<!--[\s\S]*?-->/g, '');
-  return /^<br ?\/?>$/.test(visible) ? '<br>' : escapeHtml(visible);
+  const visibleHtml = html.replaceAll(/<!--[\s\S]*?-->/g, '');
+  return /^<br ?\/?>$/.test(visibleHtml) ? '<br>' : escapeHtml(visibleHtml);
 }
 
 export function renderMarkdown(text: string, resolve: ResolveLink): RenderedMarkdown {
@@ -56,16 +56,16 @@ export function renderSource(path: string, code: string): Html {
   return `<h1>${escapeHtml(path)}</h1><pre tabindex="0"><code>${body}</code></pre>` as Html;
 }
 
-function resolveLinks(inline: readonly Token[], resolve: ResolveLink): void {
-  let isDead = false;
-  for (const token of inline) {
+function resolveLinks(inlineTokens: readonly Token[], resolve: ResolveLink): void {
+  let isDeadLink = false;
+  for (const token of inlineTokens) {
     if (token.type === 'link_open') {
       const href = resolve(String(token.attrGet('href')), 'link');
-      isDead = href === undefined;
-      token.hidden = isDead;
+      isDeadLink = href === undefined;
+      token.hidden = isDeadLink;
       token.attrSet('href', href ?? '');
       if (!href?.startsWith('#')) token.attrSet('target', '_blank');
-    } else if (token.type === 'link_close') token.hidden = isDead;
+    } else if (token.type === 'link_close') token.hidden = isDeadLink;
     else if (token.type === 'image') {
       const source = resolve(String(token.attrGet('src')), 'image');
       if (source === undefined) token.type = 'text';
@@ -81,22 +81,22 @@ function anchorHeadings(tokens: readonly Token[]): Omit<RenderedMarkdown, 'html'
   const sections = [section];
   const anchors = new Set<string>();
   for (const [i, token] of tokens.entries()) {
-    const opener = tokens[i - 1];
-    if (opener?.type !== 'heading_open') {
+    const previousToken = tokens[i - 1];
+    if (previousToken?.type !== 'heading_open') {
       if (token.type === 'inline' || token.type === 'fence') section.text += ` ${textOf(token)}`;
       continue;
     }
     const heading = textOf(token);
     const anchor = addAnchor(anchors, heading);
     // An id could collide with one of the application.
-    opener.attrSet('data-section', anchor);
-    if (opener.tag === 'h1' && title === '') title = heading;
+    previousToken.attrSet('data-section', anchor);
+    if (previousToken.tag === 'h1' && title === '') title = heading;
     else {
       section = { heading, anchor, text: '' };
       sections.push(section);
     }
   }
-  for (const each of sections) each.text = each.text.replaceAll(/\s+/g, ' ').trim();
+  for (const entry of sections) entry.text = entry.text.replaceAll(/\s+/g, ' ').trim();
   return { title, sections };
 }
 

@@ -10,8 +10,8 @@ export function quizOf(sheet: QuestionSheet, answers: AnswersFile | undefined): 
     const result = results[i];
     if (result === undefined) return [];
     const fromMs = Number(/--from (\d+)/.exec(eventsArguments)?.[1] ?? 0);
-    const revealed = result.verdict === 'right' ? { fact } : {};
-    return { ...result, scenario, seed, options, form, fingerprint, fromMs, ...revealed };
+    const explanation = result.verdict === 'right' ? { fact } : {};
+    return { ...result, scenario, seed, options, form, fingerprint, fromMs, ...explanation };
   });
   return { runs: sheet.runs, questions };
 }

@@ -2,7 +2,7 @@
  * The backend interface of the steering page. `lab open` provides it through its server, and the
  * static site through its Web Worker. Both answer a step with {@link runScriptToFrame}.
  */
-import { printableRun } from '../grading/replay-run.ts';
+import { toReplay } from '../grading/replay-run.ts';
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { SteeredScenario } from '../lab/own-scenario.ts';
 import type { SteeringScript } from '../lab/steering-script.ts';
@@ -52,7 +52,7 @@ export async function runScriptToFrame(
   const { lab } = session;
   const { view, run } = await steer(session, script, labs);
   const data = runPageData({
-    replay: printableRun(run, labs),
+    replay: toReplay(run, labs),
     statePicture: lab.statePicture?.(),
     title: 'A steered run',
     lab: lab.title,

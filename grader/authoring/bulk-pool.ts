@@ -15,20 +15,20 @@ const BULK_MEMORY_MB_MAX = 1200;
 export type JobOutcome<Result> =
   | { readonly type: 'result'; readonly result: Result }
   /** The process has ended, and the next job gets a new one. */
-  | { readonly type: 'lost'; readonly why: string }
+  | { readonly type: 'lost'; readonly reason: string }
   /** The same, at a limit of memory or CPU time that also fails a submission. */
-  | { readonly type: 'runaway'; readonly ruleId: string; readonly why: string };
+  | { readonly type: 'runaway'; readonly ruleId: string; readonly reason: string };
 
 function outcomeOfWorkerExit(cause: string): JobOutcome<never> {
   if (cause === OUT_OF_MEMORY) {
-    const why = `it needed more than ${BULK_MEMORY_MB_MAX} MB`;
-    return { type: 'runaway', ruleId: runaways.OUT_OF_MEMORY.ruleId, why };
+    const reason = `it needed more than ${BULK_MEMORY_MB_MAX} MB`;
+    return { type: 'runaway', ruleId: runaways.OUT_OF_MEMORY.ruleId, reason };
   }
   if (cause === CPU_LIMIT_EXCEEDED) {
-    const why = 'a run did not return, not even when it was cut off';
-    return { type: 'runaway', ruleId: runaways.ENDLESS_LOOP.ruleId, why };
+    const reason = 'a run did not return, not even when it was cut off';
+    return { type: 'runaway', ruleId: runaways.ENDLESS_LOOP.ruleId, reason };
   }
-  return { type: 'lost', why: `the process that ran it ended with ${cause}` };
+  return { type: 'lost', reason: `the process that ran it ended with ${cause}` };
 }
 
 /** Runs a job of `bulk-worker.ts`. @throws {Error} when the job throws */
@@ -37,7 +37,7 @@ export type RunJob<Job, Result> = (job: Job) => Promise<JobOutcome<Result>>;
 /** Calls `work` for each item, with a worker of its own for as long as that takes. */
 export async function runInPool<Item, Job extends object, Result>(
   items: readonly Item[],
-  work: (item: Item, run: RunJob<Job, Result>) => Promise<void>,
+  processItem: (item: Item, runJob: RunJob<Job, Result>) => Promise<void>,
 ): Promise<void> {
   const queue = items.values();
   const drainQueue = async () => {
@@ -51,13 +51,13 @@ export async function runInPool<Item, Job extends object, Result>(
       ],
       rssBytesMax: BULK_MEMORY_MB_MAX * BYTES_PER_MB,
     });
-    const run: RunJob<Job, Result> = async (job) => {
+    const runJob: RunJob<Job, Result> = async (job) => {
       const outcome = await worker.run(job);
       if (outcome.type === 'error') throw new Error(outcome.stack);
       return outcome.type === 'result' ? outcome : outcomeOfWorkerExit(outcome.cause);
     };
     try {
-      for (const item of queue) await work(item, run);
+      for (const item of queue) await processItem(item, runJob);
     } finally {
       worker.kill();
     }

@@ -19,8 +19,10 @@ const task = {
 
 test('the task of a dead worker is undecided, and a new worker runs the rest', async () => {
   const tasks = Array.from({ length: 40 }, () => task);
-  const rules: (string | undefined)[] = [];
-  const all = runTasks(tasks, (_, [cell]) => rules.push(cell?.failures[0]?.ruleId));
+  const ruleIds: (string | undefined)[] = [];
+  const allTasksDone = runTasks(tasks, (_, [outcome]) =>
+    ruleIds.push(outcome?.failures[0]?.ruleId),
+  );
   // The workers are forked in microtasks.
   await setImmediate();
   const pgrepOutput = execFileSync('pgrep', ['-P', `${process.pid}`, '-f', 'bulk-worker'], {
@@ -28,10 +30,10 @@ test('the task of a dead worker is undecided, and a new worker runs the rest', a
   });
   const workerPids = pgrepOutput.trim().split('\n').map(Number);
   for (const pid of workerPids) process.kill(pid, 'SIGKILL');
-  await all;
-  expect(rules).toHaveLength(tasks.length);
-  const lost = rules.filter((rule) => rule !== undefined);
-  expect(lost).toEqual(workerPids.map(() => 'process-ended'));
+  await allTasksDone;
+  expect(ruleIds).toHaveLength(tasks.length);
+  const failedRuleIds = ruleIds.filter((rule) => rule !== undefined);
+  expect(failedRuleIds).toEqual(workerPids.map(() => 'process-ended'));
 });
 
 test('an edit that does not apply is an error', async () => {
@@ -40,10 +42,10 @@ test('an edit that does not apply is an error', async () => {
 });
 
 test('a busy worker does not outlive its parent', async () => {
-  const endless = JSON.stringify({ ...task, scenarios: [{ id: 'A1', seeds: 1_000_000 }] });
+  const endlessTaskJson = JSON.stringify({ ...task, scenarios: [{ id: 'A1', seeds: 1_000_000 }] });
   const code = `
     const child = require('node:child_process').fork(process.argv[1]);
-    child.send(${endless});
+    child.send(${endlessTaskJson});
     setTimeout(() => { console.log(child.pid); process.exit(); }, 3000);`;
   const stdout = execFileSync(process.execPath, ['-e', code, BULK_WORKER_FILE], {
     encoding: 'utf8',
@@ -68,7 +70,9 @@ test('a program that fills the memory fails, and costs no other task', {
     edit: [{ file: 'server.ts', find: '', replace: `${replace} export default class {}` }],
   };
   const failures = new Map<object, unknown>();
-  await runTasks([memoryHog, task], (done, [cell]) => failures.set(done, cell?.failures));
+  await runTasks([memoryHog, task], (finishedTask, [outcome]) =>
+    failures.set(finishedTask, outcome?.failures),
+  );
   expect(failures.get(task)).toEqual([]);
   expect(failures.get(memoryHog)).toMatchObject([{ verdict: 'failed', ruleId: 'out-of-memory' }]);
 });
@@ -79,8 +83,8 @@ test('a loop of rejected promises, which outlasts the timeout of V8, fails', {
   const replace = `const fail = async () => { throw new Error('no'); };
     export default class { start() { for (;;) void fail(); } }`;
   const failures: unknown[] = [];
-  await runTasks([{ ...task, edit: [{ file: 'server.ts', find: '', replace }] }], (_, [cell]) =>
-    failures.push(cell?.failures[0]),
+  await runTasks([{ ...task, edit: [{ file: 'server.ts', find: '', replace }] }], (_, [outcome]) =>
+    failures.push(outcome?.failures[0]),
   );
   expect(failures).toMatchObject([{ verdict: 'failed', ruleId: 'endless-loop' }]);
 });

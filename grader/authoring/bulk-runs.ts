@@ -12,7 +12,7 @@ import type { SetCpuBudget } from '../os/worker-process.ts';
 import { openSession } from '../runners/simulation/open.ts';
 import { type RunJob, runInPool } from './bulk-pool.ts';
 
-export interface BadSeed {
+export interface FailedSeed {
   readonly seed: number;
   readonly verdict: 'failed' | 'undecided';
   readonly ruleId: string;
@@ -23,7 +23,7 @@ export interface BadSeed {
 export interface ScenarioOutcome {
   readonly scenario: string;
   readonly seeds: number;
-  readonly failures: readonly BadSeed[];
+  readonly failures: readonly FailedSeed[];
 }
 
 export interface BulkTask {
@@ -49,7 +49,7 @@ export async function runTask(task: BulkTask, onRun?: SetCpuBudget): Promise<Sce
   for (const { id, seeds, firstSeed = 1 } of scenarios) {
     const scenario = findScenario(lab, id);
     if (scenario === undefined) throw new Error(`${slug} has no scenario ${id}`);
-    const failures: BadSeed[] = [];
+    const failures: FailedSeed[] = [];
     let seedsRun = 0;
     for (; seedsRun < seeds && !(stopAtFailure && failures.length > 0); seedsRun++) {
       const seed = firstSeed + seedsRun;
@@ -67,12 +67,12 @@ export async function runTask(task: BulkTask, onRun?: SetCpuBudget): Promise<Sce
 }
 
 /** Runs a task in a worker, and converts a worker crash into scenario outcomes. */
-async function outcomesOf(
+async function runTaskInWorker(
   task: BulkTask,
-  run: RunJob<BulkTask, ScenarioOutcome[]>,
+  runJob: RunJob<BulkTask, ScenarioOutcome[]>,
   { isInNewWorker = false } = {},
 ): Promise<ScenarioOutcome[]> {
-  const outcome = await run(task);
+  const outcome = await runJob(task);
   if (outcome.type === 'result') return outcome.result;
   const isRunaway = outcome.type === 'runaway';
   if (isRunaway && !(isInNewWorker && task.scenarios.length === 1)) {
@@ -80,8 +80,10 @@ async function outcomesOf(
     // limit.
     const outcomes: ScenarioOutcome[] = [];
     for (const [i, scenario] of task.scenarios.entries()) {
-      const alone = { ...task, scenarios: [scenario] };
-      outcomes.push(...(await outcomesOf(alone, run, { isInNewWorker: i === 0 })));
+      const singleScenarioTask = { ...task, scenarios: [scenario] };
+      outcomes.push(
+        ...(await runTaskInWorker(singleScenarioTask, runJob, { isInNewWorker: i === 0 })),
+      );
     }
     return outcomes;
   }
@@ -91,7 +93,7 @@ async function outcomesOf(
   return task.scenarios.map(({ id, seeds, firstSeed: seed = 1 }) => ({
     scenario: id,
     seeds,
-    failures: [{ ...failure, seed, evidence: `with this seed or a later one, ${outcome.why}` }],
+    failures: [{ ...failure, seed, evidence: `with this seed or a later one, ${outcome.reason}` }],
   }));
 }
 
@@ -103,7 +105,7 @@ export async function runTasks<T extends BulkTask>(
   tasks: readonly T[],
   onDone: (task: T, outcomes: readonly ScenarioOutcome[]) => void,
 ): Promise<void> {
-  await runInPool<T, BulkTask, ScenarioOutcome[]>(tasks, async (task, run) =>
-    onDone(task, await outcomesOf(task, run)),
+  await runInPool<T, BulkTask, ScenarioOutcome[]>(tasks, async (task, runJob) =>
+    onDone(task, await runTaskInWorker(task, runJob)),
   );
 }

@@ -3,7 +3,7 @@ import { serveProcessJobs } from '../os/worker-process.ts';
 import { type BulkTask, runTask } from './bulk-runs.ts';
 import { type BaselineJob, type MutantJob, runBaseline, runMutant } from './mutation/jobs.ts';
 
-serveProcessJobs<BulkTask | BaselineJob | MutantJob, unknown>((job, announce) => {
-  if (!('type' in job)) return runTask(job, announce);
-  return job.type === 'baseline' ? runBaseline(job) : runMutant(job, announce);
+serveProcessJobs<BulkTask | BaselineJob | MutantJob, unknown>((job, setCpuBudget) => {
+  if (!('type' in job)) return runTask(job, setCpuBudget);
+  return job.type === 'baseline' ? runBaseline(job) : runMutant(job, setCpuBudget);
 });

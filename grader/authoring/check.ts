@@ -15,7 +15,7 @@ import {
   isSimulated,
   type Lab,
   pointsOfPart,
-  runnableOf,
+  runnableScenariosOf,
   scenariosOf,
   seedCounts,
 } from '../lab/lab.ts';
@@ -25,7 +25,7 @@ import { baseFolderOf, labFolder, solutionFolder } from '../os/paths.ts';
 import type { Report, ScenarioResult } from '../results/report.ts';
 import { clauseProblemsOf, envelopeProblemsOf, type Kill } from './clause-coverage.ts';
 import { CONTRACT_MARKERS } from './contract-text.ts';
-import { newLab } from './new.ts';
+import { scaffoldLab } from './scaffold.ts';
 import { checkSoundness, describeFailure, REFERENCE } from './soundness.ts';
 
 export interface LabCheckOptions {
@@ -70,13 +70,13 @@ const REUSABLE_LINE = /^Three for each scenario/;
 /**
  * The files that still contain placeholder sentences from `lab new`, each with one such sentence.
  */
-export function exampleLeftovers({ slug }: Lab): readonly string[] {
-  return [...newLab(slug, { isInCourse: true })].flatMap(([name, example]) => {
+export function findTemplatePlaceholders({ slug }: Lab): readonly string[] {
+  return [...scaffoldLab(slug, { isInCourse: true })].flatMap(([name, example]) => {
     if (!/\/lab\.ts$|\.md$/.test(name)) return [];
     const text = readOrEmpty(join(baseFolderOf(slug), name));
     const sentences = example.split('\n').filter((line) => /^[/A-Z].*[.?]( \*\/)?$/.test(line));
-    const leftover = sentences.find((line) => !REUSABLE_LINE.test(line) && text.includes(line));
-    return leftover === undefined ? [] : [`${name}: ${leftover}`];
+    const placeholder = sentences.find((line) => !REUSABLE_LINE.test(line) && text.includes(line));
+    return placeholder === undefined ? [] : [`${name}: ${placeholder}`];
   });
 }
 
@@ -84,16 +84,20 @@ export function exampleLeftovers({ slug }: Lab): readonly string[] {
  * CPU time of all scenarios of the solution with the seeds of `lab test`; undefined on real
  * servers.
  */
-export async function testCpuMs(lab: Lab): Promise<number | undefined> {
+export async function measureTestCpuMs(lab: Lab): Promise<number | undefined> {
   if (!isSimulated(lab)) return undefined;
-  const request = { lab: lab.slug, submission: solution(lab), uses: usesOf(lab) };
+  const request = {
+    lab: lab.slug,
+    submission: solutionFolderOf(lab),
+    uses: dependencyFoldersOf(lab),
+  };
   return withSession(request, async (session, { parts }) => {
-    const before = process.cpuUsage();
+    const startUsage = process.cpuUsage();
     for (const scenario of parts.flatMap(({ scenarios }) => scenarios)) {
       const count = seedCounts(lab, scenario).test;
       for (let seed = 1; seed <= count; seed++) await session.run(scenario, seed);
     }
-    const { user, system } = process.cpuUsage(before);
+    const { user, system } = process.cpuUsage(startUsage);
     return (user + system) / 1000;
   });
 }
@@ -112,7 +116,7 @@ const CHECKS: readonly (readonly [string, Check])[] = [
   ['the skeleton fails every scenario, with a finding', checkSkeletonFails],
   ['the same seed gives the same run', checkDeterminism],
   ['each planted bug is found by the scenario that it names', checkMutantsKilled],
-  ['each scenario finds some planted bug', checkScenariosKill],
+  ['each scenario finds some planted bug', checkEachScenarioKillsMutant],
 ];
 
 /** These apply to a lab that declares its contract as clauses. */
@@ -135,20 +139,20 @@ const ENVELOPE_CHECK: readonly [string, Check] = [
   ({ lab }) => envelopeProblemsOf(lab),
 ];
 
-const handoutOf = ({ slug }: Lab) => join(labFolder(slug), 'README.md');
-const solution = ({ slug }: Lab) => solutionFolder(slug);
-const skeleton = ({ slug }: Lab) => join(labFolder(slug), 'skeleton');
-const usesOf = ({ uses = [] }: Lab) =>
+const handoutPathOf = ({ slug }: Lab) => join(labFolder(slug), 'README.md');
+const solutionFolderOf = ({ slug }: Lab) => solutionFolder(slug);
+const skeletonFolderOf = ({ slug }: Lab) => join(labFolder(slug), 'skeleton');
+const dependencyFoldersOf = ({ uses = [] }: Lab) =>
   Object.fromEntries(uses.map((slug) => [slug, solutionFolder(slug)]));
 
 function checkFiles({ lab, mutants }: LabCheckOptions): string[] {
   const requiredFiles = [
-    handoutOf(lab),
+    handoutPathOf(lab),
     join(labFolder(lab.slug), 'hints.md'),
-    join(skeleton(lab), lab.entry),
-    join(solution(lab), lab.entry),
+    join(skeletonFolderOf(lab), lab.entry),
+    join(solutionFolderOf(lab), lab.entry),
     // An installed package has the mutants of the built-in labs only in compiled form.
-    ...(mutants.length > 0 ? [] : [join(solution(lab), 'mutants.ts')]),
+    ...(mutants.length > 0 ? [] : [join(solutionFolderOf(lab), 'mutants.ts')]),
   ];
   return requiredFiles
     .filter((path) => !existsSync(path))
@@ -157,13 +161,13 @@ function checkFiles({ lab, mutants }: LabCheckOptions): string[] {
 
 function checkPoints({ lab }: LabCheckOptions): string[] {
   const scenarios = scenariosOf(lab);
-  const sum = lab.parts.reduce((total, part) => total + pointsOfPart(part), 0);
+  const totalPoints = lab.parts.reduce((total, part) => total + pointsOfPart(part), 0);
   const ids = scenarios.map(({ id }) => id);
   return [
     ...scenarios
       .filter((s) => !Number.isInteger(s.points))
       .map((s) => `${s.id} has ${s.points} points`),
-    ...(sum === 100 ? [] : [`they sum to ${sum}`]),
+    ...(totalPoints === 100 ? [] : [`they sum to ${totalPoints}`]),
     ...ids.filter((id, i) => ids.indexOf(id) < i).map((id) => `there are two scenarios ${id}`),
   ];
 }
@@ -187,7 +191,7 @@ function checkHints({ lab }: LabCheckOptions): string[] {
 }
 
 function checkHandout({ lab }: LabCheckOptions): string[] {
-  const text = readOrEmpty(handoutOf(lab));
+  const text = readOrEmpty(handoutPathOf(lab));
   const headings = text.match(/^#+ .*$/gm)?.join('\n') ?? '';
   return [
     ...(/^## The contract/m.test(headings) ? [] : ['it has no section "## The contract"']),
@@ -198,12 +202,12 @@ function checkHandout({ lab }: LabCheckOptions): string[] {
 }
 
 function checkContractMarkers({ lab }: LabCheckOptions): string[] {
-  if (readOrEmpty(handoutOf(lab)).includes(CONTRACT_MARKERS[0])) return [];
+  if (readOrEmpty(handoutPathOf(lab)).includes(CONTRACT_MARKERS[0])) return [];
   return [`put the lines ${CONTRACT_MARKERS.join(' and ')} below "## The contract"`];
 }
 
 async function checkSolutionPasses({ lab, seeds }: LabCheckOptions): Promise<string[]> {
-  const report = await gradeUnblocked(lab, solution(lab), { count: seeds });
+  const report = await gradeAllParts(lab, solutionFolderOf(lab), { count: seeds });
   return unpassedScenariosOf(report).map(describeResult);
 }
 
@@ -217,32 +221,44 @@ async function checkHuntsPass({ lab, seeds, onProgress }: LabCheckOptions): Prom
 async function checkVariantsPass(options: LabCheckOptions): Promise<string[]> {
   const { lab, variants, onProgress } = options;
   const seeds = Math.ceil(options.seeds / SEED_DIVISOR.variants);
-  const unbuilt = await variantsThatDoNotBuild(lab, variants);
-  if (unbuilt.length > 0) return unbuilt;
+  const buildProblems = await checkVariantsBuild(lab, variants);
+  if (buildProblems.length > 0) return buildProblems;
   if (isSimulated(lab)) {
     const programs = variants.map((program) => ({ program, seeds }));
-    const result = await checkSoundness({ lab, scenarios: runnableOf(lab), programs, onProgress });
+    const result = await checkSoundness({
+      lab,
+      scenarios: runnableScenariosOf(lab),
+      programs,
+      onProgress,
+    });
     return result.falsePositives.map(describeFailure);
   }
   const problems: string[] = [];
   for (const { name, edit, mayFail = {} } of variants) {
-    const report = await gradeUnblocked(lab, solution(lab), { count: seeds }, { edits: edit });
-    const failed = unpassedScenariosOf(report).filter(({ id }) => mayFail[id] === undefined);
-    problems.push(...failed.map((result) => `${name}: ${describeResult(result)}`));
+    const report = await gradeAllParts(
+      lab,
+      solutionFolderOf(lab),
+      { count: seeds },
+      { edits: edit },
+    );
+    const failedScenarios = unpassedScenariosOf(report).filter(
+      ({ id }) => mayFail[id] === undefined,
+    );
+    problems.push(...failedScenarios.map((result) => `${name}: ${describeResult(result)}`));
   }
   return problems;
 }
 
 /** A sentence for each variant whose edits do not apply or do not compile. */
-export async function variantsThatDoNotBuild(
+export async function checkVariantsBuild(
   lab: Lab,
   variants: readonly Variant[],
 ): Promise<string[]> {
   const problems: string[] = [];
   for (const { name, edit } of variants) {
-    const report = await gradeUnblocked(
+    const report = await gradeAllParts(
       lab,
-      solution(lab),
+      solutionFolderOf(lab),
       { list: [1] },
       { only: [], edits: edit },
     );
@@ -253,7 +269,7 @@ export async function variantsThatDoNotBuild(
 }
 
 async function checkSkeletonFails({ lab }: LabCheckOptions): Promise<string[]> {
-  const report = await gradeUnblocked(lab, skeleton(lab), { list: [1] });
+  const report = await gradeAllParts(lab, skeletonFolderOf(lab), { list: [1] });
   if (report.problems.length > 0)
     return report.problems.map(({ where, text }) => `${where} ${text}`);
   return report.parts
@@ -272,10 +288,10 @@ async function checkDeterminism({ lab }: LabCheckOptions): Promise<string[]> {
   for (const { id } of scenariosOf(lab)) {
     const request = {
       lab: lab.slug,
-      submission: solution(lab),
+      submission: solutionFolderOf(lab),
       scenario: id,
       seed: 1,
-      uses: usesOf(lab),
+      uses: dependencyFoldersOf(lab),
     };
     const first = (await replay(request)).result.traceHash;
     const second = (await replay(request)).result.traceHash;
@@ -285,12 +301,12 @@ async function checkDeterminism({ lab }: LabCheckOptions): Promise<string[]> {
 }
 
 async function checkMutantsKilled({ lab, mutants, kills }: CheckState): Promise<string[]> {
-  const killable = mutants.filter(({ equivalent }) => equivalent === undefined);
+  const killableMutants = mutants.filter(({ equivalent }) => equivalent === undefined);
   const ids = scenariosOf(lab).map(({ id }) => id);
-  return collectInParallel(killable, async ({ name, killedBy, edit }) => {
+  return collectInParallel(killableMutants, async ({ name, killedBy, edit }) => {
     if (!ids.includes(killedBy)) return [`${name}: there is no scenario ${killedBy}`];
     const options = { only: [killedBy], edits: edit, jobs: 1 };
-    const report = await gradeUnblocked(lab, solution(lab), { mode: 'test' }, options);
+    const report = await gradeAllParts(lab, solutionFolderOf(lab), { mode: 'test' }, options);
     if (report.problems.length > 0) return [`${name} does not build: ${report.problems[0]?.text}`];
     const finding = unpassedScenariosOf(report)[0]?.firstBad?.finding;
     if (finding !== undefined) kills.push({ mutant: name, finding });
@@ -299,14 +315,14 @@ async function checkMutantsKilled({ lab, mutants, kills }: CheckState): Promise<
 }
 
 /** A scenario that no mutant names is tried against all mutants, as it may kill some anyway. */
-async function checkScenariosKill({ lab, mutants }: LabCheckOptions): Promise<string[]> {
+async function checkEachScenarioKillsMutant({ lab, mutants }: LabCheckOptions): Promise<string[]> {
   const targetedIds = new Set(mutants.map(({ killedBy }) => killedBy));
-  const untargeted = scenariosOf(lab).filter(({ id }) => !targetedIds.has(id));
-  return collectInParallel(untargeted, async ({ id, title }) => {
+  const untargetedScenarios = scenariosOf(lab).filter(({ id }) => !targetedIds.has(id));
+  return collectInParallel(untargetedScenarios, async ({ id, title }) => {
     for (const { edit, equivalent } of mutants) {
       if (equivalent !== undefined) continue;
       const options = { only: [id], edits: edit, jobs: 1 };
-      const report = await gradeUnblocked(lab, solution(lab), { mode: 'test' }, options);
+      const report = await gradeAllParts(lab, solutionFolderOf(lab), { mode: 'test' }, options);
       if (report.verdict === 'failed') return [];
     }
     return [`${id} (${title}) finds no planted bug: what is it for?`];
@@ -314,7 +330,7 @@ async function checkScenariosKill({ lab, mutants }: LabCheckOptions): Promise<st
 }
 
 /** Grades without shrinking, and runs even the parts that a failing part would block. */
-function gradeUnblocked(
+function gradeAllParts(
   lab: Lab,
   submission: string,
   seeds: GradeOptions['seeds'],
@@ -324,7 +340,7 @@ function gradeUnblocked(
     lab: lab.slug,
     submission,
     seeds,
-    uses: usesOf(lab),
+    uses: dependencyFoldersOf(lab),
     shrinkBudget: 0,
     evenIfBlocked: true,
     only: scenariosOf(lab).map(({ id }) => id),
@@ -336,8 +352,8 @@ const unpassedScenariosOf = (report: Report) =>
   report.parts.flatMap((part) => part.scenarios).filter(({ verdict }) => verdict !== 'passed');
 
 function describeResult({ id, verdict, firstBad, seedsPassed, seedsRun }: ScenarioResult): string {
-  const why = firstBad?.finding?.evidence ?? firstBad?.undecided ?? '';
-  return `${id} ${verdict} with seed ${firstBad?.seed} (${seedsPassed}/${seedsRun} passed): ${why}`;
+  const reason = firstBad?.finding?.evidence ?? firstBad?.undecided ?? '';
+  return `${id} ${verdict} with seed ${firstBad?.seed} (${seedsPassed}/${seedsRun} passed): ${reason}`;
 }
 
 async function collectInParallel<T>(
@@ -345,9 +361,10 @@ async function collectInParallel<T>(
   problemsOf: (item: T) => Promise<string[]>,
 ): Promise<string[]> {
   const results: string[][] = items.map(() => []);
-  let next = 0;
+  let nextIndex = 0;
   const drainQueue = async () => {
-    for (let i = next++; i < items.length; i = next++) results[i] = await problemsOf(items[i] as T);
+    for (let i = nextIndex++; i < items.length; i = nextIndex++)
+      results[i] = await problemsOf(items[i] as T);
   };
   await Promise.all(Array.from({ length: availableParallelism() }, drainQueue));
   return results.flat();

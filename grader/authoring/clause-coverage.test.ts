@@ -6,13 +6,13 @@ import { swarm } from '../swarm/swarm.ts';
 import { emptyLab } from '../testing/run.ts';
 import { clauseProblemsOf, envelopeProblemsOf } from './clause-coverage.ts';
 
-const kill = (mutant: string, ruleId: string, kind: FindingKind = 'safety') => ({
+const mutantKill = (mutant: string, ruleId: string, kind: FindingKind = 'safety') => ({
   mutant,
   finding: { kind, ruleId },
 });
 
 test('a lab without clauses or an envelope has nothing to prove', () => {
-  expect(clauseProblemsOf(emptyLab(), [kill('bug', 'any')])).toEqual([]);
+  expect(clauseProblemsOf(emptyLab(), [mutantKill('bug', 'any')])).toEqual([]);
   expect(envelopeProblemsOf(emptyLab())).toEqual([]);
 });
 
@@ -24,9 +24,9 @@ test('each clause needs a check of its own and a kill, and each broken rule a cl
     { id: 'borrowed', text: '', rules: ['proved'] },
   ];
   const kills = [
-    kill('one', 'proved'),
-    kill('two', 'secret'),
-    kill('three', 'node-threw', 'crash'),
+    mutantKill('one', 'proved'),
+    mutantKill('two', 'secret'),
+    mutantKill('three', 'node-threw', 'crash'),
   ];
   expect(clauseProblemsOf({ ...emptyLab(), clauses }, kills)).toMatchInlineSnapshot(`
     [
@@ -45,19 +45,19 @@ test('the hunts together must draw all that the envelope states', () => {
     longestFaultMs: 10_000,
     inputs: { what: ['get', 'delete'] },
   };
-  const labWith = (drawn: Envelope): SimulatedLab => {
-    const fields = swarm({ envelope: drawn, clauses: [], operate: () => undefined });
+  const labWithHunt = (huntEnvelope: Envelope): SimulatedLab => {
+    const fields = swarm({ envelope: huntEnvelope, clauses: [], operate: () => undefined });
     const hunt = { id: 'H1', title: '', lookAt: '', needs: [], ...fields };
     return { ...emptyLab(), envelope, hunts: [hunt] };
   };
-  expect(envelopeProblemsOf(labWith(envelope))).toEqual([]);
-  const narrow: Envelope = {
+  expect(envelopeProblemsOf(labWithHunt(envelope))).toEqual([]);
+  const narrowEnvelope: Envelope = {
     sizes: [{ n: 3 }],
     faults: { crash: {}, delay: { maxMs: 400 } },
     longestFaultMs: 7500,
     inputs: { what: ['get'] },
   };
-  expect(envelopeProblemsOf(labWith(narrow))).toMatchInlineSnapshot(`
+  expect(envelopeProblemsOf(labWithHunt(narrowEnvelope))).toMatchInlineSnapshot(`
     [
       "no hunt draws the size 4: give it to a swarm",
       "no hunt draws the fault delay up to its limits: give it to a swarm",

@@ -51,26 +51,33 @@ function problemOf(clause: Clause, kills: readonly Kill[]): string | undefined {
 export function envelopeProblemsOf(lab: Lab): string[] {
   if (!isSimulated(lab) || lab.envelope === undefined) return [];
   const { envelope } = lab;
-  const drawn = huntsOf(lab).flatMap((hunt) => hunt.envelope ?? []);
-  const drawnSizes = drawn.flatMap(({ sizes }) => sizes.map((size) => String(namesOf(size))));
+  const huntEnvelopes = huntsOf(lab).flatMap((hunt) => hunt.envelope ?? []);
+  const huntSizes = huntEnvelopes.flatMap(({ sizes }) =>
+    sizes.map((size) => String(namesOf(size))),
+  );
   const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
-  const missing = [
+  const coverageGaps = [
     ...envelope.sizes
-      .filter((size) => !drawnSizes.includes(String(namesOf(size))))
+      .filter((size) => !huntSizes.includes(String(namesOf(size))))
       .map((size) => `the size ${JSON.stringify(size)}`),
     ...faultKindsOf(envelope)
-      .filter((kind) => !drawn.some(({ faults }) => isSame(faults[kind], envelope.faults[kind])))
+      .filter(
+        (kind) => !huntEnvelopes.some(({ faults }) => isSame(faults[kind], envelope.faults[kind])),
+      )
       .map((kind) => `the fault ${kind} up to its limits`),
-    ...(drawn.some(({ longestFaultMs }) => longestFaultMs === envelope.longestFaultMs)
+    ...(huntEnvelopes.some(({ longestFaultMs }) => longestFaultMs === envelope.longestFaultMs)
       ? []
       : ['the longest fault']),
     ...Object.entries(envelope.inputs).flatMap(([name, values]) =>
       values
-        .filter((value) => !drawn.some(({ inputs }) => inputs[name]?.some((v) => isSame(v, value))))
+        .filter(
+          (value) =>
+            !huntEnvelopes.some(({ inputs }) => inputs[name]?.some((v) => isSame(v, value))),
+        )
         .map((value) => `the input ${name} = ${JSON.stringify(value)}`),
     ),
   ];
-  return [...new Set(missing)].map((what) => `no hunt draws ${what}: give it to a swarm`);
+  return [...new Set(coverageGaps)].map((gap) => `no hunt draws ${gap}: give it to a swarm`);
 }
 
 const duplicatesOf = (items: readonly string[]) => [

@@ -3,23 +3,23 @@ import type { SimulatedLab } from '../lab/lab.ts';
 import { emptyLab } from '../testing/run.ts';
 import { contractText } from './contract-text.ts';
 
-const CONNECTED = 'While a majority is connected';
+const MAJORITY_PRECONDITION = 'While a majority is connected';
 
 const lab: SimulatedLab = {
   ...emptyLab(),
   envelope: {
     sizes: [{ a: 3, c: 1 }, { a: 5 }],
     roles: { a: 'acceptor' },
-    faults: { crash: { of: ['a'] }, delay: { maxMs: 1500 } },
+    faults: { crash: { nodeKinds: ['a'] }, delay: { maxMs: 1500 } },
     longestFaultMs: 10_000,
     areFaultsBounded: true,
     inputs: { bytes: [0, 10, 2000], level: ['one', 'one', 'all'], key: [1, 2] },
     inputLabels: { bytes: 'Bytes in a value', level: 'Levels' },
   },
   clauses: [
-    { id: 'decides', when: CONNECTED, text: 'A value is chosen within 5 s.' },
+    { id: 'decides', when: MAJORITY_PRECONDITION, text: 'A value is chosen within 5 s.' },
     { id: 'agreement', text: 'At most one value is chosen, even for $& dollars.' },
-    { id: 'learns', when: CONNECTED, text: 'All learn it.' },
+    { id: 'learns', when: MAJORITY_PRECONDITION, text: 'All learn it.' },
   ],
 };
 

@@ -17,9 +17,11 @@ export function contractText(lab: Lab): string {
   const clauses: readonly Clause[] = lab.clauses ?? [];
   const preconditions = [...new Set(clauses.map(({ when }) => when))];
   return [
-    ...(envelope === undefined ? [] : [section('What the grader does', envelopeItems(envelope))]),
+    ...(envelope === undefined
+      ? []
+      : [formatSection('What the grader does', envelopeItems(envelope))]),
     ...preconditions.map((when) =>
-      section(
+      formatSection(
         when ?? 'Always',
         clauses.filter((clause) => clause.when === when).map(({ text }) => text),
       ),
@@ -27,7 +29,7 @@ export function contractText(lab: Lab): string {
   ].join('\n\n');
 }
 
-function section(heading: string, items: readonly string[]): string {
+function formatSection(heading: string, items: readonly string[]): string {
   const bullets = items.map((item) => `- ${wrap(item, COLUMNS - 2).join('\n  ')}`);
   return [...wrap(`**${heading}:**`, COLUMNS), '', ...bullets].join('\n');
 }
@@ -42,7 +44,7 @@ const FAULT_GROUPS: readonly (readonly FaultKind[])[] = [
 
 function envelopeItems(envelope: Envelope): string[] {
   const { inputs, inputLabels = {}, longestFaultMs, areFaultsBounded } = envelope;
-  const duration = areFaultsBounded
+  const durationSentence = areFaultsBounded
     ? `All faults are over ${formatMs(longestFaultMs)} after the first began.`
     : `Most faults end within ${formatMs(longestFaultMs)}, but a crash, a pause or a cut may last for any time.`;
   const faults = FAULT_GROUPS.map((kinds) =>
@@ -50,7 +52,7 @@ function envelopeItems(envelope: Envelope): string[] {
   ).flatMap((sentences) => (sentences.length === 0 ? [] : sentences.join(' ')));
   return [
     `It runs ${describeSizes(envelope)}.`,
-    ...(faults.length === 0 ? [] : [...faults, `Faults overlap. ${duration}`]),
+    ...(faults.length === 0 ? [] : [...faults, `Faults overlap. ${durationSentence}`]),
     ...Object.entries(inputLabels).map(
       ([name, label]) => `${label}: ${describeValues(inputs[name] ?? [])}.`,
     ),
@@ -68,7 +70,7 @@ const countsOf = (size: NodeCounts): Readonly<Record<string, number>> =>
 function describeSizes(envelope: Envelope): string {
   const sizes = envelope.sizes.map(countsOf);
   const kinds = [...new Set(sizes.flatMap((size) => Object.keys(size)))];
-  return list(
+  return formatList(
     kinds.map((kind) => {
       const counts = sizes.map((size) => size[kind] ?? 0);
       const [min, max] = [Math.min(...counts), Math.max(...counts)];
@@ -79,10 +81,10 @@ function describeSizes(envelope: Envelope): string {
 }
 
 /** `nodes` names the nodes that the fault hits, and `messages` the messages. */
-type Subjects = Readonly<Record<'nodes' | 'messages', string>>;
+type SentenceSubjects = Readonly<Record<'nodes' | 'messages', string>>;
 
 const FAULT_SENTENCES: {
-  readonly [Kind in FaultKind]: (subjects: Subjects, limits: FaultLimits[Kind]) => string;
+  readonly [Kind in FaultKind]: (subjects: SentenceSubjects, limits: FaultLimits[Kind]) => string;
 } = {
   crash: ({ nodes }) => `${nodes} crash at any point, and restart.`,
   powerFailure: ({ nodes }) => `all ${nodes} can crash at once.`,
@@ -108,7 +110,7 @@ const FAULT_SENTENCES: {
 
 function describeFault<Kind extends FaultKind>(kind: Kind, envelope: Envelope): string {
   const limits = envelope.faults[kind] as FaultLimits[Kind];
-  const { of: kinds, only } = limits as FaultLimits['crash'] & FaultLimits['loss'];
+  const { nodeKinds: kinds, only } = limits as FaultLimits['crash'] & FaultLimits['loss'];
   const subjects = {
     nodes: kinds === undefined ? 'nodes' : describeRoles(kinds, envelope),
     messages: only?.text ?? 'messages',
@@ -119,11 +121,11 @@ function describeFault<Kind extends FaultKind>(kind: Kind, envelope: Envelope): 
 
 /** `workers and the coordinator`. It is always a plural, as the sentences need one. */
 function describeRoles(kinds: readonly string[], envelope: Envelope): string {
-  const isSingle = (kind: string) =>
+  const isSingletonRole = (kind: string) =>
     kinds.length > 1 && envelope.sizes.every((size) => countsOf(size)[kind] === 1);
-  return list(
+  return formatList(
     kinds.map((kind) =>
-      isSingle(kind) ? `the ${roleOf(kind, envelope)}` : `${roleOf(kind, envelope)}s`,
+      isSingletonRole(kind) ? `the ${roleOf(kind, envelope)}` : `${roleOf(kind, envelope)}s`,
     ),
   );
 }
@@ -138,7 +140,7 @@ function describeValues(values: readonly unknown[]): string {
   return [...new Set(values.map(format))].join(', ');
 }
 
-const list = (items: readonly string[]) =>
+const formatList = (items: readonly string[]) =>
   items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 
 const formatMs = (ms: number) => (ms < 1000 ? `${ms} ms` : `${(ms / 1000).toLocaleString('en')} s`);

@@ -12,24 +12,27 @@ import { type Lockfile, pruneLockfile, type Versions } from './lockfile.ts';
 /** An installed package has these inside `dist/`. A copy builds itself, and so needs them. */
 const BUNDLED_PACKAGES = ['@hono/node-server', '@preact/signals', 'hono', 'markdown-it', 'preact'];
 
-interface Packages {
+interface SystemPackages {
   /** Grading needs these. */
-  readonly needed: readonly string[];
+  readonly forGrading: readonly string[];
   /** Dev dependencies, for users who run the system in Docker instead of installing it. */
   readonly forDocker: readonly string[];
 }
 
-const IN_PLAIN_CONTAINERS: Packages = { needed: ['execa'], forDocker: ['testcontainers'] };
+const GENERIC_CONTAINER_PACKAGES: SystemPackages = {
+  forGrading: ['execa'],
+  forDocker: ['testcontainers'],
+};
 
-const PACKAGES_OF_SYSTEMS: Readonly<Record<SystemName, Packages>> = {
-  postgres: { needed: ['execa'], forDocker: ['testcontainers', '@testcontainers/postgresql'] },
-  patroni: IN_PLAIN_CONTAINERS,
-  etcd: IN_PLAIN_CONTAINERS,
-  redis: IN_PLAIN_CONTAINERS,
-  'redis-cluster': IN_PLAIN_CONTAINERS,
-  kafka: { needed: ['execa', 'kafka-ts'], forDocker: [] },
-  cassandra: { needed: ['execa', 'cassandra-driver'], forDocker: [] },
-  zookeeper: { needed: ['execa'], forDocker: [] },
+const PACKAGES_BY_SYSTEM: Readonly<Record<SystemName, SystemPackages>> = {
+  postgres: { forGrading: ['execa'], forDocker: ['testcontainers', '@testcontainers/postgresql'] },
+  patroni: GENERIC_CONTAINER_PACKAGES,
+  etcd: GENERIC_CONTAINER_PACKAGES,
+  redis: GENERIC_CONTAINER_PACKAGES,
+  'redis-cluster': GENERIC_CONTAINER_PACKAGES,
+  kafka: { forGrading: ['execa', 'kafka-ts'], forDocker: [] },
+  cassandra: { forGrading: ['execa', 'cassandra-driver'], forDocker: [] },
+  zookeeper: { forGrading: ['execa'], forDocker: [] },
 };
 
 export interface ManifestOptions {
@@ -41,23 +44,23 @@ export interface ManifestOptions {
 
 /** Returns the text of both files, by name. */
 export function manifestFiles({ systems, hasEditorTests }: ManifestOptions) {
-  const { files, peerDependencies, peerDependenciesMeta, ...course } = JSON.parse(
+  const { files, peerDependencies, peerDependenciesMeta, ...courseManifest } = JSON.parse(
     readText(join(ROOT, 'package.json')),
   );
-  const versions: Versions = { ...course.dependencies, ...course.devDependencies };
-  const pick = (names: readonly string[]): Versions =>
+  const versions: Versions = { ...courseManifest.dependencies, ...courseManifest.devDependencies };
+  const pickVersions = (names: readonly string[]): Versions =>
     Object.fromEntries(
       Object.entries(versions)
         .filter(([name]) => names.includes(name))
         .sort(([a], [b]) => (a < b ? -1 : 1)),
     );
-  const packages = systems.map((system) => PACKAGES_OF_SYSTEMS[system]);
-  const dependencies = pick([
-    ...Object.keys(course.dependencies),
+  const packages = systems.map((system) => PACKAGES_BY_SYSTEM[system]);
+  const dependencies = pickVersions([
+    ...Object.keys(courseManifest.dependencies),
     ...BUNDLED_PACKAGES,
-    ...packages.flatMap(({ needed }) => needed),
+    ...packages.flatMap(({ forGrading }) => forGrading),
   ]);
-  const devDependencies = pick([
+  const devDependencies = pickVersions([
     'typescript',
     ...(hasEditorTests ? ['vitest'] : []),
     ...packages.flatMap(({ forDocker }) => forDocker),
@@ -67,7 +70,7 @@ export function manifestFiles({ systems, hasEditorTests }: ManifestOptions) {
     ...(hasEditorTests ? { test: 'vitest run labs outages' } : {}),
   };
   return {
-    'package.json': toJson({ ...course, scripts, dependencies, devDependencies }),
+    'package.json': toJson({ ...courseManifest, scripts, dependencies, devDependencies }),
     'package-lock.json': toJson(pruneLockfile(readLockfile(), { dependencies, devDependencies })),
   };
 }

@@ -14,7 +14,7 @@ import { type Files, readSources } from './export-sources.ts';
 export const RECORD_FILE = '.faultlab-export.json';
 
 /** An update removes recorded files, so a path must not escape the export's folder. */
-const relativeName = z.string().regex(/^(?!\/)(?!(.*\/)?\.\.(\/|$))[^\\:]+$/);
+const relativePathSchema = z.string().regex(/^(?!\/)(?!(.*\/)?\.\.(\/|$))[^\\:]+$/);
 
 const recordSchema = z.object({
   version: z.literal(1),
@@ -22,7 +22,7 @@ const recordSchema = z.object({
   labs: z.array(z.string()),
   references: z.array(z.string()),
   /** The hash of each file as it was exported. */
-  files: z.record(relativeName, z.string()),
+  files: z.record(relativePathSchema, z.string()),
 });
 
 export type ExportRecord = z.infer<typeof recordSchema>;
@@ -58,9 +58,11 @@ export function readRecord(folder: string): ReadRecordResult {
  * treats them as edited, and backs them up. On Windows those versions also exported hidden parts.
  */
 function inferRecord(folder: string): ExportRecord {
-  const labs = LAB_PARENT_FOLDERS.flatMap((collection) => labsIn(join(folder, collection)));
-  const hidden = LAB_PARENT_FOLDERS.flatMap((name) => labs.map((slug) => `${name}/${slug}/hidden`));
-  const programs = ['bin', 'cli', 'grader', ...hidden].flatMap((name) => [
+  const labs = LAB_PARENT_FOLDERS.flatMap((parentFolder) => labsIn(join(folder, parentFolder)));
+  const hiddenFolders = LAB_PARENT_FOLDERS.flatMap((name) =>
+    labs.map((slug) => `${name}/${slug}/hidden`),
+  );
+  const sourceFiles = ['bin', 'cli', 'grader', ...hiddenFolders].flatMap((name) => [
     ...readSources(name, folder).keys(),
   ]);
   return {
@@ -68,6 +70,6 @@ function inferRecord(folder: string): ExportRecord {
     audience: 'students',
     labs,
     references: labs.filter((slug) => existsSync(join(folder, 'solutions', slug))),
-    files: Object.fromEntries(programs.map((name) => [name, ''])),
+    files: Object.fromEntries(sourceFiles.map((name) => [name, ''])),
   };
 }

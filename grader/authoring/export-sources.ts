@@ -10,32 +10,34 @@ import { ROOT } from '../os/root.ts';
 export type Files = ReadonlyMap<string, Buffer>;
 
 /** `vitest.config.ts` names `setup.ts`, so the tests of a lab in an editor need it. */
-const TESTS_OF_THE_GRADER =
+const GRADER_TEST_PATTERN =
   /\.test\.ts$|\/(__snapshots__|testdata)\/|^grader\/(tla\/)?testing\/(?!setup\.ts$)/;
-const EDITOR_TESTS = /^(labs|outages)\/(?!kit\/)[^/]+\/[^/]+\.test\.ts$/;
+const EDITOR_TEST_PATTERN = /^(labs|outages)\/(?!kit\/)[^/]+\/[^/]+\.test\.ts$/;
 
-/** The file `name` of the folder `base`, or all files below it, without the grader's tests. */
-export function readSources(name: string, base = ROOT): Files {
-  const names = namesBelow(base, name).filter(
-    (file) => EDITOR_TESTS.test(file) || !TESTS_OF_THE_GRADER.test(file),
+/** The file `name` in `baseFolder`, or all files below it, without the grader's tests. */
+export function readSources(name: string, baseFolder = ROOT): Files {
+  const names = listFilesRecursively(baseFolder, name).filter(
+    (file) => EDITOR_TEST_PATTERN.test(file) || !GRADER_TEST_PATTERN.test(file),
   );
-  return new Map(names.map((file) => [file, withLf(readFileSync(join(base, file)))]));
+  return new Map(
+    names.map((file) => [file, normalizeLineEndings(readFileSync(join(baseFolder, file)))]),
+  );
 }
 
 /** A file of `docs/templates/`. */
 export const readTemplate = (name: string): string =>
-  withLf(readFileSync(join(ROOT, 'docs', 'templates', name))).toString();
+  normalizeLineEndings(readFileSync(join(ROOT, 'docs', 'templates', name))).toString();
 
 /** Replaces CRLF by LF. As in Git, contents with a zero byte are binary, and stay as they are. */
-export function withLf(contents: Buffer): Buffer {
+export function normalizeLineEndings(contents: Buffer): Buffer {
   if (contents.includes(0) || !contents.includes('\r\n')) return contents;
   return Buffer.from(contents.toString('latin1').replaceAll('\r\n', '\n'), 'latin1');
 }
 
-function namesBelow(base: string, name: string): string[] {
+function listFilesRecursively(baseFolder: string, name: string): string[] {
   let entries: Dirent[];
   try {
-    entries = readdirSync(join(base, name), { withFileTypes: true });
+    entries = readdirSync(join(baseFolder, name), { withFileTypes: true });
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOTDIR') return [name];
@@ -46,5 +48,5 @@ function namesBelow(base: string, name: string): string[] {
     .map((entry) => entry.name)
     .filter((entry) => !entry.startsWith('.') && entry !== 'node_modules')
     .sort()
-    .flatMap((entry) => namesBelow(base, `${name}/${entry}`));
+    .flatMap((entry) => listFilesRecursively(baseFolder, `${name}/${entry}`));
 }

@@ -8,7 +8,7 @@ import { applyUpdate, planUpdate } from './export-update.ts';
 const filesOf = (texts: Record<string, string>) =>
   new Map(Object.entries(texts).map(([name, text]) => [name, Buffer.from(text)]));
 
-function folderWith(texts: Record<string, string>): string {
+function createFolderWith(texts: Record<string, string>): string {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-update-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const [name, text] of Object.entries(texts)) {
@@ -18,7 +18,7 @@ function folderWith(texts: Record<string, string>): string {
   return folder;
 }
 
-const textsIn = (folder: string) =>
+const readTexts = (folder: string) =>
   Object.fromEntries(
     readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]),
   );
@@ -35,17 +35,23 @@ test.each([
   ['was edited, and has changed', 'old', 'mine', 'new', 'new', 'mine'],
   ['was edited, and has left', 'old', 'mine', undefined, undefined, 'mine'],
   ['is in the way', undefined, 'mine', 'new', 'new', 'mine'],
-])('an update of a file that %s', (_, exported, present, wanted, result, backup) => {
-  const only = (file: string | undefined): Record<string, string> => (file ? { file } : {});
-  const [folder, backupFolder] = [folderWith(only(present)), folderWith({})];
-  const files = filesOf(only(wanted));
-  const update = planUpdate(folder, hashesOf(filesOf(only(exported))), files);
-  applyUpdate(update, files, { folder, backupFolder });
-  expect([textsIn(folder), textsIn(backupFolder)]).toEqual([only(result), only(backup)]);
-});
+])(
+  'an update of a file that %s',
+  (_, baseText, localText, upstreamText, expectedText, expectedBackup) => {
+    const singleFile = (file: string | undefined): Record<string, string> => (file ? { file } : {});
+    const [folder, backupFolder] = [createFolderWith(singleFile(localText)), createFolderWith({})];
+    const files = filesOf(singleFile(upstreamText));
+    const update = planUpdate(folder, hashesOf(filesOf(singleFile(baseText))), files);
+    applyUpdate(update, files, { folder, backupFolder });
+    expect([readTexts(folder), readTexts(backupFolder)]).toEqual([
+      singleFile(expectedText),
+      singleFile(expectedBackup),
+    ]);
+  },
+);
 
 test('an export without a record is known by its folders', () => {
-  const folder = folderWith({
+  const folder = createFolderWith({
     'package.json': '{"name": "faultlab"}',
     'grader/old.ts': '',
     'labs/raft/lab.ts': '',
@@ -71,6 +77,6 @@ test.each([
   ['a\\..\\..\\outside', 1, 'unreadable'],
 ])('a record that names %s, in version %i: %s', (name, version, type) => {
   const record = { version, audience: 'students', labs: [], references: [], files: { [name]: '' } };
-  const folder = folderWith({ [RECORD_FILE]: `\ufeff${JSON.stringify(record)}\r\n` });
+  const folder = createFolderWith({ [RECORD_FILE]: `\ufeff${JSON.stringify(record)}\r\n` });
   expect(readRecord(folder).type).toBe(type);
 });

@@ -6,56 +6,58 @@ import { chmodSync, cpSync, existsSync, readFileSync, rmSync, writeFileSync } fr
 import { dirname, join } from 'node:path';
 import { makeFolders } from '../os/files.ts';
 import { type ExportRecord, hashOf } from './export-record.ts';
-import { type Files, withLf } from './export-sources.ts';
+import { type Files, normalizeLineEndings } from './export-sources.ts';
 
 export interface UpdatePlan {
-  readonly written: readonly string[];
-  readonly removed: readonly string[];
+  readonly filesToWrite: readonly string[];
+  readonly filesToRemove: readonly string[];
   /** Files that were edited or removed in the copy, and have not changed in the course. */
-  readonly kept: readonly string[];
+  readonly filesToKeep: readonly string[];
   /** Edited files among those that are written or removed. */
-  readonly overwritten: readonly string[];
+  readonly filesToBackUp: readonly string[];
 }
 
 /** Compares the copy in `folder` with its last export and with the new one, as a merge does. */
 export function planUpdate(
   folder: string,
-  exported: ExportRecord['files'],
+  baseHashes: ExportRecord['files'],
   files: Files,
 ): UpdatePlan {
-  const update: Record<keyof UpdatePlan, string[]> = {
-    written: [],
-    removed: [],
-    kept: [],
-    overwritten: [],
+  const update: { [List in keyof UpdatePlan]: string[] } = {
+    filesToWrite: [],
+    filesToRemove: [],
+    filesToKeep: [],
+    filesToBackUp: [],
   };
-  for (const name of new Set([...files.keys(), ...Object.keys(exported)])) {
+  for (const name of new Set([...files.keys(), ...Object.keys(baseHashes)])) {
     const [path, contents] = [join(folder, name), files.get(name)];
-    const base = exported[name];
-    const wanted = contents && hashOf(contents);
-    const present = existsSync(path) ? hashOf(withLf(readFileSync(path))) : undefined;
-    if (present === wanted) continue;
-    if (wanted === base) {
-      update.kept.push(name);
+    const baseHash = baseHashes[name];
+    const upstreamHash = contents && hashOf(contents);
+    const localHash = existsSync(path)
+      ? hashOf(normalizeLineEndings(readFileSync(path)))
+      : undefined;
+    if (localHash === upstreamHash) continue;
+    if (upstreamHash === baseHash) {
+      update.filesToKeep.push(name);
       continue;
     }
-    (wanted === undefined ? update.removed : update.written).push(name);
-    if (present !== undefined && present !== base) update.overwritten.push(name);
+    (upstreamHash === undefined ? update.filesToRemove : update.filesToWrite).push(name);
+    if (localHash !== undefined && localHash !== baseHash) update.filesToBackUp.push(name);
   }
   return update;
 }
 
 export interface UpdateTarget {
   readonly folder: string;
-  /** Receives the files that are `overwritten`. */
+  /** Receives a copy of each of `filesToBackUp`. */
   readonly backupFolder: string;
 }
 
 export function applyUpdate(update: UpdatePlan, files: Files, target: UpdateTarget): void {
   const { folder, backupFolder } = target;
-  for (const name of update.overwritten) cpSync(join(folder, name), join(backupFolder, name));
-  for (const name of update.removed) rmSync(join(folder, name));
-  for (const name of update.written) {
+  for (const name of update.filesToBackUp) cpSync(join(folder, name), join(backupFolder, name));
+  for (const name of update.filesToRemove) rmSync(join(folder, name));
+  for (const name of update.filesToWrite) {
     const path = join(folder, name);
     makeFolders(dirname(path));
     writeFileSync(path, files.get(name) ?? '');

@@ -10,12 +10,12 @@ import { gradescopeFiles, whyNotOnGradescope } from './gradescope.ts';
 
 test('students get all that their labs import, and the hints on rules that labs share', () => {
   const files = studentFiles({ labs: ['raft', 'kv-raft', 'aws-dynamodb-2015'], references: [] });
-  const missing = [...files].flatMap(([file, contents]) => {
+  const missingImports = [...files].flatMap(([file, contents]) => {
     if (!/^(labs|outages)\/.*(?<!\.test)\.ts$/.test(file)) return [];
     const imports = [...contents.toString().matchAll(/ from '(\.[^']+)'/g)];
     return imports.map(([, path = '']) => join(dirname(file), path)).filter((f) => !files.has(f));
   });
-  expect(missing).toEqual([]);
+  expect(missingImports).toEqual([]);
   expect(files.has('labs/hints.md')).toBe(true);
 });
 
@@ -33,8 +33,10 @@ test('an export of all labs has all that handouts link to, so it changes none of
   const files = studentFiles({ labs: slugs, references: [] });
   const handouts = [...files].filter(([file]) => /^(labs|outages)\/.*\.md$/.test(file));
   expect(handouts.length).toBeGreaterThan(slugs.length);
-  const changed = handouts.filter(([file, text]) => !text.equals(readFileSync(join(ROOT, file))));
-  expect(changed.map(([file]) => file)).toEqual([]);
+  const changedHandouts = handouts.filter(
+    ([file, text]) => !text.equals(readFileSync(join(ROOT, file))),
+  );
+  expect(changedHandouts.map(([file]) => file)).toEqual([]);
 });
 
 test('an export has the pages for students, and not those for instructors and authors', () => {
@@ -61,11 +63,18 @@ test.each([
 test('the packages of a system come with its labs, and grading needs no development package', () => {
   const manifestOf = (systems: CourseExportOptions['systems']) =>
     JSON.parse(String(studentFiles({ labs: [], references: [], systems }).get('package.json')));
-  const [none, both] = [manifestOf({}), manifestOf({ a: 'kafka', b: 'postgres' })];
-  const added = (kind: string) => Object.keys(both[kind]).filter((name) => !(name in none[kind]));
-  expect(Object.keys(none.devDependencies)).toEqual(['typescript']);
-  expect(added('dependencies')).toEqual(['execa', 'kafka-ts']);
-  expect(added('devDependencies')).toEqual(['@testcontainers/postgresql', 'testcontainers']);
+  const [baseManifest, manifestWithSystems] = [
+    manifestOf({}),
+    manifestOf({ a: 'kafka', b: 'postgres' }),
+  ];
+  const addedPackages = (kind: string) =>
+    Object.keys(manifestWithSystems[kind]).filter((name) => !(name in baseManifest[kind]));
+  expect(Object.keys(baseManifest.devDependencies)).toEqual(['typescript']);
+  expect(addedPackages('dependencies')).toEqual(['execa', 'kafka-ts']);
+  expect(addedPackages('devDependencies')).toEqual([
+    '@testcontainers/postgresql',
+    'testcontainers',
+  ]);
 });
 
 test.each([

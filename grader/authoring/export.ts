@@ -8,7 +8,7 @@ import { baseFolderOf, isGraderFixture, labFolder } from '../os/paths.ts';
 import type { SystemName } from '../servers/systems.ts';
 import { manifestFiles } from './export-manifest.ts';
 import { type Files, readSources, readTemplate } from './export-sources.ts';
-import { existsAmong, withoutDeadLinks } from './links.ts';
+import { makeExistsPredicate, withoutDeadLinks } from './links.ts';
 
 export interface CourseExportOptions {
   /** Labs to hand out. */
@@ -26,11 +26,11 @@ export interface CourseExportOptions {
 export function studentFiles(options: CourseExportOptions): Files {
   const files = commonFiles(options);
   for (const name of files.keys()) {
-    const [hidden] = HIDDEN.exec(name)?.slice(1) ?? [];
-    if (hidden === '/') files.delete(name);
-    else if (hidden !== undefined) files.set(name, Buffer.from(EMPTY_HIDDEN_PARTS));
+    const [hiddenSuffix] = HIDDEN_PATH_PATTERN.exec(name)?.slice(1) ?? [];
+    if (hiddenSuffix === '/') files.delete(name);
+    else if (hiddenSuffix !== undefined) files.set(name, Buffer.from(EMPTY_HIDDEN_PARTS));
   }
-  return finish(files, {
+  return finalizeExport(files, {
     'README.md': studentReadme(options.labs),
     '.github/workflows/grade.yml': readTemplate('github-grade.yml'),
   });
@@ -39,18 +39,18 @@ export function studentFiles(options: CourseExportOptions): Files {
 /** The copy that grades. It has the hidden parts, and the templates that run a class. */
 export function graderFiles(options: CourseExportOptions): Files {
   const labsOnServers = Object.keys(options.systems ?? {}).join(' ');
-  const filledIn = (template: string) =>
+  const renderTemplate = (template: string) =>
     readTemplate(template).replace(/(?<=\bLABS[=:] ?")(?=")/, labsOnServers);
-  return finish(commonFiles(options), {
+  return finalizeExport(commonFiles(options), {
     'README.md': graderReadme(options.labs),
-    Dockerfile: filledIn('Dockerfile'),
+    Dockerfile: renderTemplate('Dockerfile'),
     '.dockerignore': readTemplate('dockerignore'),
-    '.github/workflows/class.yml': filledIn('github-class.yml'),
+    '.github/workflows/class.yml': renderTemplate('github-class.yml'),
   });
 }
 
 /** Windows and macOS resolve an import of `./hidden.ts` to `Hidden.ts`, too. */
-const HIDDEN = /^(?:labs|outages)\/[^/]+\/hidden(\.ts$|\/)/i;
+const HIDDEN_PATH_PATTERN = /^(?:labs|outages)\/[^/]+\/hidden(\.ts$|\/)/i;
 
 const EMPTY_HIDDEN_PARTS = `/** Parts that a course keeps to itself; none here. */
 import type { Part } from 'faultlab';
@@ -59,7 +59,7 @@ const parts: readonly Part[] = [];
 export default parts;
 `;
 
-const ALWAYS_COPIED = [
+const COMMON_PATHS = [
   'bin',
   'cli',
   'docs/students',
@@ -86,17 +86,17 @@ const folderOf = (slug: string) => `${basename(dirname(labFolder(slug)))}/${slug
 
 function commonFiles({ labs, references, systems = {} }: CourseExportOptions) {
   const files = new Map([
-    ...ALWAYS_COPIED.flatMap((name) => [...readSources(name)]),
+    ...COMMON_PATHS.flatMap((name) => [...readSources(name)]),
     ...labs.flatMap((slug) => [...readSources(folderOf(slug), baseFolderOf(slug))]),
     ...references.flatMap(referenceFiles),
   ]);
   const hasEditorTests = [...files.keys()].some((name) => name.endsWith('.test.ts'));
-  const generated = {
+  const generatedFiles = {
     ...manifestFiles({ systems: Object.values(systems), hasEditorTests }),
     '.gitignore': 'node_modules/\ndist/\n.lab/\n*.log\n',
     '.gitattributes': '* text=auto eol=lf\n',
   };
-  for (const [name, text] of Object.entries(generated)) files.set(name, Buffer.from(text));
+  for (const [name, text] of Object.entries(generatedFiles)) files.set(name, Buffer.from(text));
   return files;
 }
 
@@ -111,9 +111,12 @@ function referenceFiles(slug: string) {
  * Adds the last files. Pages also link to other labs and to the pages for authors: those links are
  * removed.
  */
-function finish(files: Map<string, Buffer>, last: Readonly<Record<string, string>>): Files {
-  for (const [name, text] of Object.entries(last)) files.set(name, Buffer.from(text));
-  const exists = existsAmong(files.keys());
+function finalizeExport(
+  files: Map<string, Buffer>,
+  extraFiles: Readonly<Record<string, string>>,
+): Files {
+  for (const [name, text] of Object.entries(extraFiles)) files.set(name, Buffer.from(text));
+  const exists = makeExistsPredicate(files.keys());
   for (const [name, contents] of files) {
     if (name.endsWith('.md'))
       files.set(name, Buffer.from(withoutDeadLinks(name, contents.toString(), exists)));
@@ -121,7 +124,7 @@ function finish(files: Map<string, Buffer>, last: Readonly<Record<string, string
   return files;
 }
 
-const linksTo = (labs: readonly string[]) =>
+const formatLabLinks = (labs: readonly string[]) =>
   labs.map((slug) => `- [${slug}](${folderOf(slug)}/README.md)`).join('\n');
 
 const studentReadme = (labs: readonly string[]) => `# Distributed systems, learned by building
@@ -140,7 +143,7 @@ The manual: [getting started](docs/students/getting-started.md), [debugging a fa
 [concepts](docs/students/concepts.md), [the API of a node](docs/reference/node-api.md) and
 [all commands](docs/reference/commands.md). The labs:
 
-${linksTo(labs)}
+${formatLabLinks(labs)}
 `;
 
 const graderReadme = (labs: readonly string[]) => `# The grader of a course
@@ -152,5 +155,5 @@ npm ci --omit=dev && npx lab batch submissions    # grades a class on this machi
 docker build -t faultlab .                        # or makes an image that does
 \`\`\`
 
-${linksTo(labs)}
+${formatLabLinks(labs)}
 `;

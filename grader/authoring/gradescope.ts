@@ -16,14 +16,14 @@ export const GRADESCOPE_DEFAULTS = { jobs: 1, minutes: 10 };
  */
 export const GRADESCOPE_SEEDS_MAX: ReadonlyMap<string, number> = new Map([['sharded-kv', 12]]);
 
-const OLD_ETCD = 'its Ubuntu has an etcd that is too old';
-const OLD_REDIS = 'its Ubuntu has a Redis that is too old';
+const ETCD_TOO_OLD = 'its Ubuntu has an etcd that is too old';
+const REDIS_TOO_OLD = 'its Ubuntu has a Redis that is too old';
 const UNSUPPORTED_REASONS: Readonly<Record<SystemName, string | undefined>> = {
   postgres: undefined,
-  patroni: OLD_ETCD,
-  etcd: OLD_ETCD,
-  redis: OLD_REDIS,
-  'redis-cluster': OLD_REDIS,
+  patroni: ETCD_TOO_OLD,
+  etcd: ETCD_TOO_OLD,
+  redis: REDIS_TOO_OLD,
+  'redis-cluster': REDIS_TOO_OLD,
   kafka: 'a cluster of Kafka needs more memory than an autograder has',
   cassandra: 'a ring of Cassandra needs more memory than an autograder has',
   zookeeper: 'its Ubuntu has a ZooKeeper that is too old',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { existsAmong, linksOf, withoutDeadLinks } from './links.ts';
+import { linksOf, makeExistsPredicate, withoutDeadLinks } from './links.ts';
 
 test('links are resolved from their page; code and other sites have none', () => {
   const text = [
@@ -17,9 +17,9 @@ test('links are resolved from their page; code and other sites have none', () =>
 });
 
 test('a dead link becomes its text, and all else stays', () => {
-  const rest = '[file](a/b.ts), [folder](a/), [site](https://example.org), `x[0](y)`';
-  const exists = existsAmong(['a/b.ts']);
-  expect(withoutDeadLinks('README.md', `[\`gone\`](c.md#d), ${rest}`, exists)).toBe(
-    `\`gone\`, ${rest}`,
+  const liveLinks = '[file](a/b.ts), [folder](a/), [site](https://example.org), `x[0](y)`';
+  const exists = makeExistsPredicate(['a/b.ts']);
+  expect(withoutDeadLinks('README.md', `[\`gone\`](c.md#d), ${liveLinks}`, exists)).toBe(
+    `\`gone\`, ${liveLinks}`,
   );
 });

@@ -11,12 +11,12 @@ export interface Link {
   readonly anchor: string;
 }
 
-/** Code comes first in this pattern, so that what looks like a link inside it is not taken for one. */
+/** Matches code first, so that link syntax inside code is skipped. */
 const CODE_OR_LINK =
   /^ *```[\s\S]*?^ *```|`[^`]*`|!?\[((?:`[^`]*`|[^[\]`])*)\]\(([^)\s]+)\)|^\[[^\]\n]+\]: +(\S+)/gm;
 
 /** Returns undefined for a target with a scheme, such as `https:`. */
-function linkOf(page: string, target: string): Link | undefined {
+function resolveLink(page: string, target: string): Link | undefined {
   if (/^[a-z]+:/i.test(target)) return undefined;
   const [path = '', anchor = ''] = target.split('#');
   return { path: path === '' ? page : posix.join(posix.dirname(page), path), anchor };
@@ -24,9 +24,9 @@ function linkOf(page: string, target: string): Link | undefined {
 
 /** The relative links and images of the page at the path `page`. */
 export function linksOf(page: string, text: string): Link[] {
-  return [...text.matchAll(CODE_OR_LINK)].flatMap(([, , inline, defined]) => {
-    const target = inline ?? defined;
-    return (target === undefined ? undefined : linkOf(page, target)) ?? [];
+  return [...text.matchAll(CODE_OR_LINK)].flatMap(([, , inlineTarget, referenceTarget]) => {
+    const target = inlineTarget ?? referenceTarget;
+    return (target === undefined ? undefined : resolveLink(page, target)) ?? [];
   });
 }
 
@@ -37,27 +37,27 @@ export function withoutDeadLinks(
   exists: (path: string) => boolean,
 ): string {
   return text.replaceAll(CODE_OR_LINK, (match, label: string, target: string | undefined) => {
-    const link = target === undefined ? undefined : linkOf(page, target);
+    const link = target === undefined ? undefined : resolveLink(page, target);
     return link === undefined || exists(link.path) ? match : label;
   });
 }
 
 /** Returns a test of whether a path is one of `files`, or a folder that holds one. */
-export function existsAmong(files: Iterable<string>): (path: string) => boolean {
+export function makeExistsPredicate(files: Iterable<string>): (path: string) => boolean {
   const paths = new Set<string>();
   for (const file of files)
     for (let path = file; !paths.has(path); path = posix.dirname(path)) paths.add(path);
   return (path) => paths.has(path.replace(/\/$/, ''));
 }
 
-/** Adds the anchor that GitHub gives a heading to those of its page, and returns it. Repeats get a number. */
+/** Adds a heading's GitHub-style anchor to `anchors` and returns it. Duplicates get a suffix. */
 export function addAnchor(anchors: Set<string>, heading: string): string {
   const base = heading
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
     .replaceAll(' ', '-');
   let anchor = base;
-  for (let repeat = 1; anchors.has(anchor); repeat++) anchor = `${base}-${repeat}`;
+  for (let suffix = 1; anchors.has(anchor); suffix++) anchor = `${base}-${suffix}`;
   anchors.add(anchor);
   return anchor;
 }

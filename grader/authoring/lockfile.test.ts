@@ -22,11 +22,11 @@ test('a lockfile keeps what its roots reach, by the rules of Node, with new flag
     'node_modules/unused': { dev: true },
   };
   const roots = { dependencies: { app: '1' }, devDependencies: { tool: '1' } };
-  const { '': project, ...pruned } = pruneLockfile({ packages }, roots).packages;
+  const { '': project, ...prunedPackages } = pruneLockfile({ packages }, roots).packages;
   expect(project).toEqual(roots);
-  const flags = Object.entries(pruned).map(([folder, locked]) => [
+  const flags = Object.entries(prunedPackages).map(([folder, entry]) => [
     folder.replace('node_modules/', ''),
-    Object.entries(locked).flatMap(([flag, value]) => (value === true ? flag : [])),
+    Object.entries(entry).flatMap(([flag, value]) => (value === true ? flag : [])),
   ]);
   expect(Object.fromEntries(flags)).toEqual({
     app: [],

@@ -23,36 +23,39 @@ export interface Lockfile {
   readonly packages: Readonly<Record<string, LockedPackage>>;
 }
 
-export interface Roots {
+export interface RootDependencies {
   readonly dependencies: Versions;
   readonly devDependencies: Versions;
 }
 
 /** The lockfile of a project that has only these dependencies. */
-export function pruneLockfile(lockfile: Lockfile, roots: Roots): Lockfile {
+export function pruneLockfile(lockfile: Lockfile, roots: RootDependencies): Lockfile {
   const { packages } = lockfile;
-  const production = Object.keys(roots.dependencies);
-  const all = [...production, ...Object.keys(roots.devDependencies)];
-  const kept = reachable(packages, all, { withOptional: true });
-  const required = reachable(packages, all, { withOptional: false });
-  const inProduction = reachable(packages, production, { withOptional: true });
-  const requiredInProduction = reachable(packages, production, { withOptional: false });
+  const productionRoots = Object.keys(roots.dependencies);
+  const allRoots = [...productionRoots, ...Object.keys(roots.devDependencies)];
+  const keptFolders = findReachableFolders(packages, allRoots, { withOptional: true });
+  const requiredFolders = findReachableFolders(packages, allRoots, { withOptional: false });
+  const productionFolders = findReachableFolders(packages, productionRoots, { withOptional: true });
+  const requiredProductionFolders = findReachableFolders(packages, productionRoots, {
+    withOptional: false,
+  });
 
   /** `npm ci --omit` goes by these flags, and does not compute them again. */
-  function withFlags(folder: string, locked: LockedPackage): LockedPackage {
-    const { dev, optional, devOptional, peer, ...rest } = locked;
+  function withFlags(folder: string, entry: LockedPackage): LockedPackage {
+    const { dev, optional, devOptional, peer, ...rest } = entry;
     const flags = {
-      ...(inProduction.has(folder) ? {} : { dev: true }),
-      ...(required.has(folder) ? {} : { optional: true }),
+      ...(productionFolders.has(folder) ? {} : { dev: true }),
+      ...(requiredFolders.has(folder) ? {} : { optional: true }),
     };
-    const isDevOrOptional = Object.keys(flags).length === 0 && !requiredInProduction.has(folder);
+    const isDevOrOptional =
+      Object.keys(flags).length === 0 && !requiredProductionFolders.has(folder);
     return { ...rest, ...flags, ...(isDevOrOptional ? { devOptional: true } : {}) };
   }
 
   const { peerDependencies, peerDependenciesMeta, ...project } = packages[''] ?? {};
   const entries = Object.entries(packages)
-    .filter(([folder]) => kept.has(folder))
-    .map(([folder, locked]) => [folder, withFlags(folder, locked)]);
+    .filter(([folder]) => keptFolders.has(folder))
+    .map(([folder, entry]) => [folder, withFlags(folder, entry)]);
   return {
     ...lockfile,
     packages: { '': { ...project, ...roots }, ...Object.fromEntries(entries) },
@@ -60,34 +63,42 @@ export function pruneLockfile(lockfile: Lockfile, roots: Roots): Lockfile {
 }
 
 /** The folders of the packages `names`, and of all that they depend on. */
-function reachable(
+function findReachableFolders(
   packages: Lockfile['packages'],
   names: readonly string[],
   { withOptional }: { readonly withOptional: boolean },
 ): ReadonlySet<string> {
-  const folders = new Set(names.flatMap((name) => resolve(packages, '', name) ?? []));
+  const folders = new Set(names.flatMap((name) => resolvePackage(packages, '', name) ?? []));
   for (const folder of folders) {
     const { dependencies, optionalDependencies, peerDependencies, peerDependenciesMeta } =
       packages[folder] ?? {};
-    const needed = [
+    const dependencyNames = [
       ...Object.keys({ ...dependencies, ...(withOptional ? optionalDependencies : {}) }),
       // npm installs no optional peer.
       ...Object.keys(peerDependencies ?? {}).filter(
         (name) => !peerDependenciesMeta?.[name]?.optional,
       ),
     ];
-    for (const name of needed) {
-      const found = resolve(packages, folder, name);
-      if (found !== undefined) folders.add(found);
+    for (const name of dependencyNames) {
+      const resolvedFolder = resolvePackage(packages, folder, name);
+      if (resolvedFolder !== undefined) folders.add(resolvedFolder);
     }
   }
   return folders;
 }
 
-/** Node's rule: the package is in the nearest `node_modules` at or above the folder `from`. */
-function resolve(packages: Lockfile['packages'], from: string, name: string): string | undefined {
-  const folder = from === '' ? `node_modules/${name}` : `${from}/node_modules/${name}`;
+/** Node's rule: the package is in the nearest `node_modules` at or above `fromFolder`. */
+function resolvePackage(
+  packages: Lockfile['packages'],
+  fromFolder: string,
+  name: string,
+): string | undefined {
+  const folder = fromFolder === '' ? `node_modules/${name}` : `${fromFolder}/node_modules/${name}`;
   if (folder in packages) return folder;
-  if (from === '') return undefined;
-  return resolve(packages, from.slice(0, Math.max(0, from.lastIndexOf('/node_modules/'))), name);
+  if (fromFolder === '') return undefined;
+  return resolvePackage(
+    packages,
+    fromFolder.slice(0, Math.max(0, fromFolder.lastIndexOf('/node_modules/'))),
+    name,
+  );
 }

@@ -31,7 +31,7 @@ export interface MatrixOptions {
 /** Runs each mutant in every scenario. The rows are in the order of `mutants`. */
 export async function killMatrix(options: MatrixOptions): Promise<readonly MatrixRow[]> {
   const { lab, mutants, mode = 'test', onRow } = options;
-  const killable = mutants.filter(({ equivalent }) => equivalent === undefined);
+  const killableMutants = mutants.filter(({ equivalent }) => equivalent === undefined);
   const rows = new Map<Mutant, MatrixRow>();
   const addRow = (mutant: Mutant, firstKillingSeed: MatrixRow['firstKillingSeed']) => {
     const row = { name: mutant.name, killedBy: mutant.killedBy, firstKillingSeed };
@@ -42,16 +42,16 @@ export async function killMatrix(options: MatrixOptions): Promise<readonly Matri
     const scenarios = scenariosOf(lab).map((scenario) => {
       return { id: scenario.id, seeds: seedCounts(lab, scenario)[mode] };
     });
-    const tasks = killable.map((mutant) => {
+    const tasks = killableMutants.map((mutant) => {
       return { lab: lab.slug, edit: mutant.edit, scenarios, stopAtFailure: true, mutant };
     });
     await runTasks(tasks, ({ mutant }, outcomes) => addRow(mutant, firstKillingSeedsOf(outcomes)));
   } else {
     // Mutants run sequentially here, because a grading on real servers takes the whole machine.
-    for (const mutant of killable)
+    for (const mutant of killableMutants)
       addRow(mutant, await firstKillingSeedsByGrading(lab, mutant, mode));
   }
-  return killable.map((mutant) => rows.get(mutant) as MatrixRow);
+  return killableMutants.map((mutant) => rows.get(mutant) as MatrixRow);
 }
 
 function firstKillingSeedsOf(outcomes: readonly ScenarioOutcome[]): MatrixRow['firstKillingSeed'] {
@@ -67,18 +67,18 @@ async function firstKillingSeedsByGrading(
   { edit }: Mutant,
   mode: 'test' | 'grade',
 ): Promise<MatrixRow['firstKillingSeed']> {
-  const used = (lab.uses ?? []).map((slug) => [slug, solutionFolder(slug)]);
+  const dependencyFolders = (lab.uses ?? []).map((slug) => [slug, solutionFolder(slug)]);
   const report = await grade({
     lab: lab.slug,
     submission: solutionFolder(lab.slug),
     edits: edit,
-    uses: Object.fromEntries(used),
+    uses: Object.fromEntries(dependencyFolders),
     seeds: { mode },
     only: scenariosOf(lab).map(({ id }) => id),
     evenIfBlocked: true,
   });
-  const all = report.parts.flatMap((part) => part.scenarios);
-  const entries = all.map(({ id, verdict, firstBad }) => {
+  const scenarioResults = report.parts.flatMap((part) => part.scenarios);
+  const entries = scenarioResults.map(({ id, verdict, firstBad }) => {
     if (verdict === 'passed') return [id, 0] as const;
     return [id, verdict === 'failed' ? firstBad?.seed : undefined] as const;
   });
@@ -89,32 +89,34 @@ const COLUMNS = 80;
 
 /** Formats the matrix with one line per mutant and one column per scenario. */
 export function matrixLines(scenarios: readonly string[], rows: readonly MatrixRow[]): string[] {
-  const width = Math.max(...scenarios.map((id) => id.length));
-  const marks = (row: MatrixRow) => scenarios.map((id) => markOf(row, id)).join('');
+  const idWidth = Math.max(...scenarios.map((id) => id.length));
+  const formatCells = (row: MatrixRow) => scenarios.map((id) => cellSymbolOf(row, id)).join('');
   const availableColumns = COLUMNS - scenarios.length - 9;
-  const name = Math.min(
+  const nameWidth = Math.min(
     Math.max(...rows.map((row) => row.name.length)),
     Math.max(20, availableColumns),
   );
-  const headerLines = Array.from({ length: width }, (_, i) => {
-    return `${' '.repeat(name + 2)}${scenarios.map((id) => id[i] ?? ' ').join('')}`.trimEnd();
+  const headerLines = Array.from({ length: idWidth }, (_, i) => {
+    return `${' '.repeat(nameWidth + 2)}${scenarios.map((id) => id[i] ?? ' ').join('')}`.trimEnd();
   });
   const lines = rows.map((row) => {
     const isKilledByItsScenario = (row.firstKillingSeed.get(row.killedBy) ?? 0) > 0;
-    return `${truncate(row.name, name).padEnd(name)}  ${marks(row)}  ${row.killedBy}${isKilledByItsScenario ? '' : ' !'}`;
+    return `${truncate(row.name, nameWidth).padEnd(nameWidth)}  ${formatCells(row)}  ${row.killedBy}${isKilledByItsScenario ? '' : ' !'}`;
   });
-  const total = `${'bugs found'.padEnd(name)}  `;
-  const fullRows = rows.filter((row) => scenarios.every((id) => row.firstKillingSeed.has(id)));
-  const soleKillerIds = scenarios.filter((id) => fullRows.some((row) => soleKillerOf(row) === id));
-  const withoutKills = scenarios.filter((id) =>
+  const totalLabel = `${'bugs found'.padEnd(nameWidth)}  `;
+  const completeRows = rows.filter((row) => scenarios.every((id) => row.firstKillingSeed.has(id)));
+  const soleKillerIds = scenarios.filter((id) =>
+    completeRows.some((row) => soleKillerOf(row) === id),
+  );
+  const idsWithoutKills = scenarios.filter((id) =>
     rows.every((row) => row.firstKillingSeed.has(id) && !row.firstKillingSeed.get(id)),
   );
   return [
     ...headerLines,
     ...lines,
-    `${total}${rows.filter((row) => isKilled(row)).length} of ${rows.length}`,
+    `${totalLabel}${rows.filter((row) => isKilled(row)).length} of ${rows.length}`,
     ...summaryLines('the only one to find some bug', soleKillerIds),
-    ...summaryLines('finds none of these bugs', withoutKills),
+    ...summaryLines('finds none of these bugs', idsWithoutKills),
   ];
 }
 
@@ -124,7 +126,7 @@ export const MATRIX_LEGEND = [
   'right: the scenario that was written for the bug; ! if it does not find it',
 ];
 
-function markOf({ firstKillingSeed }: MatrixRow, scenario: string): string {
+function cellSymbolOf({ firstKillingSeed }: MatrixRow, scenario: string): string {
   if (!firstKillingSeed.has(scenario)) return '-';
   const seed = firstKillingSeed.get(scenario);
   if (seed === undefined) return '?';

@@ -6,6 +6,7 @@
 
 import { join } from 'node:path';
 import type { LoadedBundle } from '../bundler/loaded-bundle.ts';
+import { withCurrentNoOpNames } from '../lab/deprecated.ts';
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { AnyContext, Mutant, NoOpProgram, NoOpPrograms } from '../lab/mutant.ts';
 import type { Scenario } from '../lab/scenario.ts';
@@ -19,48 +20,48 @@ export type Resource = 'disk' | 'network';
 export interface LoadedNoOp {
   /** What it does instead of the work: `sends nothing`. */
   readonly behaviour: string;
-  readonly loaded: LoadedBundle;
+  readonly bundle: LoadedBundle;
   /** Whether the scenario needs what this program lacks. If not, the program may pass it. */
-  readonly isTestedBy: (scenario: Scenario, needs: ReadonlySet<Resource>) => boolean;
-  /** {@link NoOpProgram.earns} */
-  readonly earns: NonNullable<NoOpProgram['earns']>;
+  readonly isTestedBy: (scenario: Scenario, usedResources: ReadonlySet<Resource>) => boolean;
+  /** {@link NoOpProgram.expectedPasses} */
+  readonly expectedPasses: NonNullable<NoOpProgram['expectedPasses']>;
 }
 
 /** Bundles the solution with some text replaced. */
-type Bundle = (edits: Mutant['edit']) => Promise<LoadedBundle>;
+type Bundler = (edits: Mutant['edit']) => Promise<LoadedBundle>;
 
 /** The standard no-op programs, and those that the lab adds in its `no-ops.ts`. */
-export async function noOpPrograms(
+export async function buildNoOpPrograms(
   lab: SimulatedLab,
-  labSpecific: NoOpPrograms,
-  bundle: Bundle,
+  labNoOps: NoOpPrograms,
+  bundleSolution: Bundler,
 ): Promise<LoadedNoOp[]> {
   const programs = lab.shipped
-    ? await noOpRepairs(lab, bundle)
-    : noOpNodes(lab, labSpecific, await bundle([]));
-  return Object.entries(programs).map(([behaviour, loaded]) => {
-    const { earns = {}, askedIn } = labSpecific[behaviour] ?? {};
-    const missing = MISSING_RESOURCE[behaviour];
+    ? await buildNoOpRepairs(lab, bundleSolution)
+    : buildNoOpNodes(lab, labNoOps, await bundleSolution([]));
+  return Object.entries(programs).map(([behaviour, programBundle]) => {
+    const { expectedPasses = {}, testedBy } = withCurrentNoOpNames(labNoOps[behaviour] ?? {});
+    const missingResource = MISSING_RESOURCE[behaviour];
     return {
       behaviour,
-      loaded,
-      isTestedBy: ({ id, shipped = false }, needs) =>
+      bundle: programBundle,
+      isTestedBy: ({ id, shipped = false }, usedResources) =>
         !shipped &&
-        (missing === undefined || needs.has(missing)) &&
-        (askedIn === undefined || askedIn.includes(id) || askedIn.includes(id.charAt(0))),
-      earns,
+        (missingResource === undefined || usedResources.has(missingResource)) &&
+        (testedBy === undefined || testedBy.includes(id) || testedBy.includes(id.charAt(0))),
+      expectedPasses: expectedPasses,
     };
   });
 }
 
 /** The nodes of an outage are given, so its no-ops are repairs whose methods do nothing. */
-async function noOpRepairs({ slug, shipped = [] }: SimulatedLab, bundle: Bundle) {
-  const stubRepair = (answer: string) =>
-    bundle(
+async function buildNoOpRepairs({ slug, shipped = [] }: SimulatedLab, bundleSolution: Bundler) {
+  const stubRepair = (stub: string) =>
+    bundleSolution(
       shipped.map((file) => {
         const text = readText(join(solutionFolder(slug), file));
         const [find = '', name = ''] = /^export class (\w+)/m.exec(text) ?? [];
-        const noOpClass = `class { constructor() { return new Proxy({}, { get: () => ${answer} }); } }`;
+        const noOpClass = `class { constructor() { return new Proxy({}, { get: () => ${stub} }); } }`;
         return { file, find, replace: `export const ${name}: any = ${noOpClass};\nclass Solved` };
       }),
     );
@@ -70,28 +71,28 @@ async function noOpRepairs({ slug, shipped = [] }: SimulatedLab, bundle: Bundle)
   };
 }
 
-function noOpNodes(
+function buildNoOpNodes(
   lab: SimulatedLab,
-  labSpecific: NoOpPrograms,
+  labNoOps: NoOpPrograms,
   solution: LoadedBundle,
 ): Record<string, LoadedBundle> {
   const programs: Record<string, string> = {
     'does nothing': stubNodes('() => undefined', lab),
     'never answers': stubNodes('() => new Promise(() => {})', lab),
-    'remembers nothing': wrapBundle(solution, `{ around: ${withEmptyDisk} }`),
-    'sends nothing': wrapBundle(solution, `{ around: ${withoutNetwork} }`),
+    'remembers nothing': wrapBundle(solution, `{ wrapContext: ${withEmptyDisk} }`),
+    'sends nothing': wrapBundle(solution, `{ wrapContext: ${withoutNetwork} }`),
   };
-  for (const [behaviour, { methods = {}, handlers = {} }] of Object.entries(labSpecific)) {
+  for (const [behaviour, { methods = {}, handlers = {} }] of Object.entries(labNoOps)) {
     programs[behaviour] ??= wrapBundle(
       solution,
-      `{ methods: ${sourceOf(methods)}, handlers: ${sourceOf(handlers)} }`,
+      `{ methods: ${serializeStubs(methods)}, handlers: ${serializeStubs(handlers)} }`,
     );
   }
-  const loaded = Object.entries(programs).map(([behaviour, code]) => [
+  const bundleEntries = Object.entries(programs).map(([behaviour, code]) => [
     behaviour,
     { ...solution, code, sharedCode: undefined },
   ]);
-  return Object.fromEntries(loaded);
+  return Object.fromEntries(bundleEntries);
 }
 
 const MISSING_RESOURCE: Readonly<Record<string, Resource>> = {
@@ -100,12 +101,12 @@ const MISSING_RESOURCE: Readonly<Record<string, Resource>> = {
 };
 
 /** A bundle whose nodes have all methods of the lab, and nothing else. */
-function stubNodes(answer: string, { methods }: SimulatedLab): string {
-  const classWith = (names: readonly string[]) =>
-    `class { ${names.map((name) => `${name} = ${answer};`).join(' ')} }`;
+function stubNodes(stub: string, { methods }: SimulatedLab): string {
+  const stubClassSource = (names: readonly string[]) =>
+    `class { ${names.map((name) => `${name} = ${stub};`).join(' ')} }`;
   const program = Array.isArray(methods)
-    ? classWith(methods)
-    : `{ ${Object.entries(methods).map(([kind, names]) => `${kind}: ${classWith(names)}`)} }`;
+    ? stubClassSource(methods)
+    : `{ ${Object.entries(methods).map(([kind, names]) => `${kind}: ${stubClassSource(names)}`)} }`;
   return `(function (require, module) { module.exports = { default: ${program} }; })`;
 }
 
@@ -116,9 +117,9 @@ function wrapBundle({ code }: LoadedBundle, overrides: string): string {
 })`;
 }
 
-const sourceOf = (answers: Readonly<Record<string, unknown>>) =>
-  `{ ${Object.entries(answers).map(([name, answer]) => {
-    return `${name}: ${typeof answer === 'function' ? answer : JSON.stringify(answer)}`;
+const serializeStubs = (stubs: Readonly<Record<string, unknown>>) =>
+  `{ ${Object.entries(stubs).map(([name, stub]) => {
+    return `${name}: ${typeof stub === 'function' ? stub : JSON.stringify(stub)}`;
   })} }`;
 
 // The functions below run inside the nodes: they can use nothing but their arguments.
@@ -127,30 +128,30 @@ type NodeClass = new (context: AnyContext) => object;
 type Api = { readonly RpcError: typeof RpcError };
 
 interface Overrides {
-  readonly around?: (context: AnyContext, api: Api) => Partial<AnyContext>;
+  readonly wrapContext?: (context: AnyContext, api: Api) => Partial<AnyContext>;
   readonly methods?: Readonly<Record<string, unknown>>;
   readonly handlers?: Readonly<Record<string, unknown>>;
 }
 
 function withOverrides(
   program: NodeClass | Record<string, NodeClass>,
-  { around, methods = {}, handlers = {} }: Overrides,
+  { wrapContext, methods = {}, handlers = {} }: Overrides,
   api: Api,
 ) {
-  const answerOf = (answer: unknown, context: AnyContext, args: readonly unknown[]) =>
-    typeof answer === 'function' ? answer(context, ...args) : answer;
+  const evaluateStub = (stub: unknown, context: AnyContext, args: readonly unknown[]) =>
+    typeof stub === 'function' ? stub(context, ...args) : stub;
   const wrapClass = (Solution: NodeClass) =>
     class extends Solution {
       constructor(context: AnyContext) {
         const serve: AnyContext['serve'] = (method, handler) => {
           if (!Object.hasOwn(handlers, method)) context.serve(method, handler);
-          else context.serve(method, (...args) => answerOf(handlers[method], context, args));
+          else context.serve(method, (...args) => evaluateStub(handlers[method], context, args));
         };
-        super({ ...context, serve, ...around?.(context, api) });
-        for (const [method, answer] of Object.entries(methods)) {
+        super({ ...context, serve, ...wrapContext?.(context, api) });
+        for (const [method, stub] of Object.entries(methods)) {
           if (!(method in this)) continue;
           Object.assign(this, {
-            [method]: (...args: unknown[]) => answerOf(answer, context, args),
+            [method]: (...args: unknown[]) => evaluateStub(stub, context, args),
           });
         }
       }
@@ -163,11 +164,11 @@ function withOverrides(
 
 /** Every boot finds an empty disk. */
 function withEmptyDisk({ disk }: AnyContext): Partial<AnyContext> {
-  const emptied = (async () => {
+  const diskWiped = (async () => {
     for (const file of await disk.list()) await disk.remove(file);
   })();
   const operations = Object.entries(disk).map(([name, operation]) => {
-    return [name, (...args: unknown[]) => emptied.then(() => operation(...args))];
+    return [name, (...args: unknown[]) => diskWiped.then(() => operation(...args))];
   });
   return { disk: Object.fromEntries(operations) as Disk };
 }

@@ -5,12 +5,12 @@
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { Variant } from '../lab/mutant.ts';
 import { hasVariations, type Scenario } from '../lab/scenario.ts';
-import { type BadSeed, runTasks } from './bulk-runs.ts';
+import { type FailedSeed, runTasks } from './bulk-runs.ts';
 
 /**
  * A sweep makes hundreds of runs of each seed, so such a scenario gets this many times fewer seeds.
  */
-const SWEEP_COST = 20;
+const SWEEP_SEED_DIVISOR = 20;
 const SEEDS_SHOWN = 4;
 const EVIDENCE_CHARS_MAX = 400;
 
@@ -32,7 +32,7 @@ export interface ProgramFailure {
   readonly program: string;
   readonly scenario: string;
   readonly seeds: number;
-  readonly badSeeds: readonly [BadSeed, ...BadSeed[]];
+  readonly failedSeeds: readonly [FailedSeed, ...FailedSeed[]];
   /** Why the program may fail it. Without an exemption, the failure is a false positive. */
   readonly exemption: string | undefined;
 }
@@ -46,7 +46,7 @@ export async function checkSoundness(
     .flatMap(({ program, seeds }) => {
       const runs = scenarios.map((scenario) => ({
         id: scenario.id,
-        seeds: hasVariations(scenario) ? Math.ceil(seeds / SWEEP_COST) : seeds,
+        seeds: hasVariations(scenario) ? Math.ceil(seeds / SWEEP_SEED_DIVISOR) : seeds,
         firstSeed,
       }));
       // The reference has the most seeds. As one task, it would keep a core busy long after the rest.
@@ -56,28 +56,28 @@ export async function checkSoundness(
     });
   const total = tasks.flatMap((task) => task.scenarios).reduce((sum, run) => sum + run.seeds, 0);
   const falsePositives: ProgramFailure[] = [];
-  let done = 0;
+  let completedRuns = 0;
   await runTasks(tasks, ({ program: { name, mayFail = {} } }, outcomes) => {
     for (const { scenario, seeds, failures } of outcomes) {
-      done += seeds;
-      onProgress?.({ done, total });
+      completedRuns += seeds;
+      onProgress?.({ done: completedRuns, total });
       const [first, ...rest] = failures;
       if (first === undefined) continue;
       const isUndecided = failures.some(({ verdict }) => verdict === 'undecided');
       const exemption = isUndecided ? undefined : mayFail[scenario];
-      const badSeeds = [first, ...rest] as const;
-      const failure = { program: name, scenario, seeds, badSeeds, exemption };
+      const failedSeeds = [first, ...rest] as const;
+      const failure = { program: name, scenario, seeds, failedSeeds, exemption };
       if (exemption === undefined) falsePositives.push(failure);
       onFailure?.(failure);
     }
   });
-  return { runs: done, falsePositives };
+  return { runs: completedRuns, falsePositives };
 }
 
 export function describeFailure(failure: ProgramFailure): string {
-  const { program, scenario, seeds, badSeeds, exemption } = failure;
-  const [{ ruleId, evidence }] = badSeeds;
-  const examples = badSeeds.slice(0, SEEDS_SHOWN).map(({ seed }) => seed);
-  const count = `${badSeeds.length}/${seeds} seeds (${examples.join(' ')})`;
+  const { program, scenario, seeds, failedSeeds, exemption } = failure;
+  const [{ ruleId, evidence }] = failedSeeds;
+  const examples = failedSeeds.slice(0, SEEDS_SHOWN).map(({ seed }) => seed);
+  const count = `${failedSeeds.length}/${seeds} seeds (${examples.join(' ')})`;
   return `${program} fails ${scenario} with ${count}, ${ruleId}: ${exemption ?? evidence.slice(0, EVIDENCE_CHARS_MAX)}`;
 }

@@ -39,13 +39,13 @@ export async function bundle(
   if ('problems' in result) return result;
   const { code } = result.compiled;
   const hash = createHash('sha256').update(code).digest('hex').slice(0, 16);
-  const loaded = { ...result.compiled, hash };
-  const problem = v8SyntaxProblemOf(loaded);
+  const loadedBundle = { ...result.compiled, hash };
+  const problem = v8SyntaxProblemOf(loadedBundle);
   if (problem !== undefined) return { problems: [problem] };
   const { api = NODE_API, target = 'node' } = options;
   const mayShareCode = api === NODE_API && target === 'node';
   return {
-    loaded: { ...loaded, sharedCode: mayShareCode ? rewriteForSharedCode(code) : undefined },
+    loaded: { ...loadedBundle, sharedCode: mayShareCode ? rewriteForSharedCode(code) : undefined },
   };
 }
 
@@ -55,12 +55,12 @@ export class CompilerLimitError extends Error {
 }
 
 /** Finds syntax errors that esbuild accepts but V8 rejects, mostly in regular expressions. */
-function v8SyntaxProblemOf(loaded: LoadedBundle): BuildProblem | undefined {
-  const error = syntaxErrorIn(loaded.code);
+function v8SyntaxProblemOf(loadedBundle: LoadedBundle): BuildProblem | undefined {
+  const error = syntaxErrorIn(loadedBundle.code);
   if (error === undefined) return undefined;
   // The stack starts with the location, the source line, and a caret below the column.
   const [position = '', line = '', caretLine = ''] = (error.stack ?? '').split('\n');
-  const where = makeLocator(loaded)(`${position}:${caretLine.indexOf('^') + 1}`);
+  const where = makeLocator(loadedBundle)(`${position}:${caretLine.indexOf('^') + 1}`);
   return { where: where ?? '(submission)', text: error.message, line: line.trim() };
 }
 

@@ -6,13 +6,13 @@ import { problemsOf } from '../testing/run.ts';
 import { applyEdit } from './loaded-bundle.ts';
 import { load } from './loader.ts';
 
-const base = mkdtempSync(join(tmpdir(), 'bundler-'));
-afterAll(() => rmSync(base, { recursive: true }));
+const tempFolder = mkdtempSync(join(tmpdir(), 'bundler-'));
+afterAll(() => rmSync(tempFolder, { recursive: true }));
 
-let count = 0;
+let submissionCount = 0;
 /** Bundles a submission whose entry imports a file with this source. */
 function bundleSource(text: string, isUntrusted = false) {
-  const folder = join(base, String(count++));
+  const folder = join(tempFolder, String(submissionCount++));
   mkdirSync(folder);
   writeFileSync(join(folder, 'node.ts'), `import { x } from './other.ts';\nexport default x;`);
   writeFileSync(join(folder, 'other.ts'), text);
@@ -21,22 +21,27 @@ function bundleSource(text: string, isUntrusted = false) {
 const VALID_SOURCE = 'export const x = 1;';
 
 const repeat = (text: string, times: number) => text.repeat(times);
-const doubled = Array.from({ length: 40 }, (_, i) => `b${i + 1} = b${i} + b${i}`).join(', ');
+const doublingMembers = Array.from({ length: 40 }, (_, i) => `b${i + 1} = b${i} + b${i}`).join(
+  ', ',
+);
 
-const HOSTILE: Readonly<Record<string, string>> = {
+const HOSTILE_SOURCES: Readonly<Record<string, string>> = {
   'opens 500,000 brackets': repeat('[', 500_000),
   'nests brackets just too deeply for V8': `export const x = ${repeat('[', 9000)}${repeat(']', 9000)};`,
   'nests templates': `export const x = ${repeat('`${', 200_000)}1${repeat('}`', 200_000)};`,
   'has a long row of operators': `export const x = ${repeat('!', 1_000_000)}1;`,
   'joins 200,000 strings': `export const x = ${repeat('"a"+', 200_000)}"";`,
-  'doubles a constant 40 times': `enum E { b0 = 'xxxxxxxxxxxxxxxx', ${doubled} }\nexport const x = E.b40;`,
+  'doubles a constant 40 times': `enum E { b0 = 'xxxxxxxxxxxxxxxx', ${doublingMembers} }\nexport const x = E.b40;`,
 };
 
-test.each(Object.entries(HOSTILE))(
+test.each(Object.entries(HOSTILE_SOURCES))(
   'a file that %s fails to build, and does not affect the next submission',
   async (_, text) => {
-    const [hostile, next] = await Promise.all([bundleSource(text), bundleSource(VALID_SOURCE)]);
-    expect(hostile).toEqual({
+    const [hostileResult, nextResult] = await Promise.all([
+      bundleSource(text),
+      bundleSource(VALID_SOURCE),
+    ]);
+    expect(hostileResult).toEqual({
       problems: [
         {
           where: 'other.ts',
@@ -45,7 +50,7 @@ test.each(Object.entries(HOSTILE))(
         },
       ],
     });
-    expect(next).toHaveProperty('loaded');
+    expect(nextResult).toHaveProperty('loaded');
   },
 );
 

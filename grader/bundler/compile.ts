@@ -16,7 +16,7 @@ export type CompileResult =
 
 export const NODE_API = 'faultlab/node';
 
-const ADVICE: Record<string, string> = {
+const ADVICE_BY_MODULE: Record<string, string> = {
   fs: 'A node has a simulated disk: context.disk.',
   net: 'Nodes talk by context.call and context.serve.',
   http: 'Nodes talk by context.call and context.serve.',
@@ -30,8 +30,11 @@ function adviceFor(name: string, api: string): string {
   if (api !== NODE_API) {
     return `A submission may import its own files and ${api}: all that it does, it does through the cluster it is given.`;
   }
-  const base = name.replace(/^node:/, '').split('/')[0] as string;
-  return ADVICE[base] ?? 'A node may import its own files and faultlab/node, nothing else.';
+  const moduleName = name.replace(/^node:/, '').split('/')[0] as string;
+  return (
+    ADVICE_BY_MODULE[moduleName] ??
+    'A node may import its own files and faultlab/node, nothing else.'
+  );
 }
 
 /** The esbuild and the files to compile with: those of the machine, or those of a web page. */
@@ -64,13 +67,14 @@ function importGuard(options: LoadOptions, { isFile, read, onRead }: Toolchain):
           const text = `cannot import ${JSON.stringify(request.path)}`;
           return { errors: [{ text, detail: adviceFor(request.path, api) }] };
         }
-        const writtenPath = resolve(request.resolveDir, request.path);
-        let path = writtenPath;
+        const literalPath = resolve(request.resolveDir, request.path);
+        let path = literalPath;
         if (path.endsWith('.js')) path = `${path.slice(0, -3)}.ts`;
         if (extname(path) === '') path = `${path}.ts`;
         const relativePath = relative(root, path);
-        const used = resolveInUsedLab(options, relativePath);
-        if (used !== undefined) return isFile(used) ? { path } : missingFileError(request.path);
+        const usedLabPath = resolveInUsedLab(options, relativePath);
+        if (usedLabPath !== undefined)
+          return isFile(usedLabPath) ? { path } : missingFileError(request.path);
         if (relativePath.startsWith('..') || relativePath.includes(`node_modules${sep}`)) {
           const text = `cannot import ${JSON.stringify(request.path)}: it lies outside the submission`;
           return {
@@ -78,15 +82,15 @@ function importGuard(options: LoadOptions, { isFile, read, onRead }: Toolchain):
           };
         }
         if (isFile(options.given[relativePath.split(sep).join('/')] ?? path)) return { path };
-        return isFile(writtenPath)
+        return isFile(literalPath)
           ? notTypeScriptError(request.path)
           : missingFileError(request.path);
       });
       plugin.onLoad({ filter: /.*/ }, (request) => {
         const name = relative(root, request.path).split(sep).join('/');
-        const used = resolveInUsedLab(options, name);
-        const source = used ?? options.given[name] ?? request.path;
-        // An edit finds its text whatever the line ends are. JavaScript reads both alike.
+        const usedLabPath = resolveInUsedLab(options, name);
+        const source = usedLabPath ?? options.given[name] ?? request.path;
+        // Normalize line endings so that edits match. This does not change what the code means.
         let contents = read(source).replaceAll('\r\n', '\n');
         for (const edit of options.edits ?? []) {
           if (edit.file === name) contents = applyEdit(contents, edit);
@@ -105,14 +109,14 @@ function freezeStatementsFor(text: string): string {
   return [...classes].map(([, name]) => `\nObject.freeze(${name}.prototype);`).join('');
 }
 
-const TYPESCRIPT_ONLY =
+const TYPESCRIPT_ONLY_ADVICE =
   'Code is taken in only from files whose names end in .ts. JavaScript is valid there: rename the file.';
 
 const notTypeScriptError = (name: string) => ({
   errors: [
     {
       text: `cannot import ${JSON.stringify(name)}: it is not a .ts file`,
-      detail: TYPESCRIPT_ONLY,
+      detail: TYPESCRIPT_ONLY_ADVICE,
     },
   ],
 });
@@ -125,17 +129,19 @@ function missingFileError(name: string) {
 /** A file may be missing only in the copy that is graded, which leaves some files out. */
 function adviceForMissingFile(name: string): string {
   if (!isAllowedPath(name)) return `Grading takes in no file of such a name. ${FILE_NAME_RULE}`;
-  const handInAll = 'Hand in all files; lab diff shows which ones you have removed.';
-  return ['', '.ts'].includes(extname(name)) ? handInAll : `${TYPESCRIPT_ONLY} ${handInAll}`;
+  const submitAllAdvice = 'Hand in all files; lab diff shows which ones you have removed.';
+  return ['', '.ts'].includes(extname(name))
+    ? submitAllAdvice
+    : `${TYPESCRIPT_ONLY_ADVICE} ${submitAllAdvice}`;
 }
 
 /** Resolves an import from another lab, such as `../raft/raft.ts`, if `uses` allows that lab. */
 function resolveInUsedLab({ uses = {} }: LoadOptions, name: string): string | undefined {
   const [firstSegment, slug = '', ...rest] = name.split(sep).join('/').split('/');
-  const used = firstSegment === '..' && Object.hasOwn(uses, slug) ? uses[slug] : undefined;
+  const usedLab = firstSegment === '..' && Object.hasOwn(uses, slug) ? uses[slug] : undefined;
   const file = rest.join('/');
-  if (used === undefined || file.startsWith('..')) return undefined;
-  return used.given[file] ?? join(used.folder, file);
+  if (usedLab === undefined || file.startsWith('..')) return undefined;
+  return usedLab.given[file] ?? join(usedLab.folder, file);
 }
 
 /** Messages of esbuild that are reworded for the author of a node. */
@@ -148,8 +154,8 @@ const REWORDED_MESSAGES = [
 ];
 
 function problemOf(original: Message, root: string): BuildProblem {
-  const reworded = REWORDED_MESSAGES.find(({ pattern }) => pattern.test(original.text));
-  const message = { ...original, ...reworded };
+  const rewording = REWORDED_MESSAGES.find(({ pattern }) => pattern.test(original.text));
+  const message = { ...original, ...rewording };
   const { location } = message;
   // esbuild gives paths relative to its working directory.
   const file = location && relative(root, resolve(root, location.file)).split(sep).join('/');
@@ -193,10 +199,10 @@ export async function compile(options: LoadOptions, toolchain: Toolchain): Promi
       supported: { 'dynamic-import': false, ...(isForBrowser ? WITHOUT_ASYNC : {}) },
       plugins: [importGuard(options, toolchain)],
     });
-    const text = (extension: string) =>
+    const outputText = (extension: string) =>
       result.outputFiles.find((f) => f.path.endsWith(extension))?.text ?? '';
-    const code = `(function (require, module, exports) {${text('.js')}\n})`;
-    const compiled = { code, map: text('.map') };
+    const code = `(function (require, module, exports) {${outputText('.js')}\n})`;
+    const compiled = { code, map: outputText('.map') };
     return isForBrowser ? withStepCounting(compiled) : { compiled };
   } catch (error) {
     const { errors } = error as BuildFailure;

@@ -15,7 +15,7 @@ export const STEP_FUNCTION = 'faultlab$step';
 export interface StepSite {
   /** The position in the bundle, as a stack trace has it: `submission.js:12:3`. */
   readonly frame: string;
-  /** Otherwise it is a function. */
+  /** True for a loop body, false for a function body. */
   readonly isLoop: boolean;
 }
 
@@ -69,7 +69,7 @@ export interface LoadOptions {
   /** Files whose classes are frozen, so that no other file can change them. */
   readonly sealed?: readonly string[];
   /** Sibling folders that it may import from, by name: `../raft/raft.ts`. */
-  readonly uses?: Readonly<Record<string, UsedFolder>>;
+  readonly uses?: Readonly<Record<string, DependencyFolder>>;
   /** Edits to apply to the source files as they are read; see {@link applyEdit}. */
   readonly edits?: readonly {
     readonly file: string;
@@ -83,7 +83,7 @@ export interface LoadOptions {
 }
 
 /** Another lab's submission, or the reference solution in its place. */
-export interface UsedFolder {
+export interface DependencyFolder {
   readonly folder: string;
   readonly given: Readonly<Record<string, string>>;
 }
@@ -125,10 +125,13 @@ export function framesOf(loaded: Pick<LoadedBundle, 'map'>): (stack: string) => 
     const pattern = new RegExp(`${BUNDLE_NAME.replace('.', '\\.')}:(\\d+):(\\d+)`, 'g');
     for (const [, line, column] of stack.matchAll(pattern)) {
       map ??= parseSourceMap(loaded.map);
-      const found = mappingAt(map.mappings, { line: Number(line) - 1, column: Number(column) - 1 });
-      if (found === undefined) continue;
+      const mapping = mappingAt(map.mappings, {
+        line: Number(line) - 1,
+        column: Number(column) - 1,
+      });
+      if (mapping === undefined) continue;
       locations.push(
-        `${map.sources[found.source]}:${found.sourceLine + 1}:${found.sourceColumn + 1}`,
+        `${map.sources[mapping.source]}:${mapping.sourceLine + 1}:${mapping.sourceColumn + 1}`,
       );
     }
     return locations;

@@ -24,8 +24,8 @@ import { full } from 'acorn-walk';
 
 /** Parsing a larger bundle would cost more time than sharing saves. */
 const CODE_CHARS_MAX = 500_000;
-/** The identifier under which the bundle calls `Share` of `realm/modules.ts`. */
-const SHARE = 'faultlab$share';
+/** The identifier under which the bundle calls `ShareValue` of `realm/modules.ts`. */
+const SHARE_FUNCTION = 'faultlab$share';
 /**
  * Shared code must not use these parameters, because it would see those of the first incarnation.
  */
@@ -52,16 +52,16 @@ function rewrite(bundle: string): string | undefined {
   const statements = root.expression.body.body;
   const functions = statements.filter((statement) => statement.type === 'FunctionDeclaration');
   const variables = statements.filter(isVar);
-  const names = [...functions.map(({ id }) => id.name), ...variables.flatMap(namesOf)];
-  const written = namesWrittenIn(root);
+  const names = [...functions.map(({ id }) => id.name), ...variables.flatMap(declaredNamesOf)];
+  const assignedNames = namesWrittenIn(root);
   const isRewritable =
     statements.every(
       (statement) =>
         statement.type === 'FunctionDeclaration' || isVar(statement) || declaresNothing(statement),
     ) &&
     new Set(names).size === names.length &&
-    !functions.some(({ id }) => written.has(id.name)) &&
-    !namesReferencedIn([root]).has(SHARE);
+    !functions.some(({ id }) => assignedNames.has(id.name)) &&
+    !namesReferencedIn([root]).has(SHARE_FUNCTION);
   if (!isRewritable) return undefined;
 
   const classes = new Map<string, ClassExpression>();
@@ -70,42 +70,44 @@ function rewrite(bundle: string): string | undefined {
     classes.has(name) || (name === 'Error' && !names.includes(name));
   for (const { declarations } of variables) {
     for (const { id, init } of declarations) {
-      if (id.type !== 'Identifier' || !init || written.has(id.name)) continue;
+      if (id.type !== 'Identifier' || !init || assignedNames.has(id.name)) continue;
       if (isConstant(init, constants)) constants.add(id.name);
       else if (init.type === 'ClassExpression' && declarations.length === 1) {
         if (isShareableClass(init, isSafeBase)) classes.set(id.name, init);
       }
     }
   }
-  const referenced = namesReferencedIn([...functions, ...classes.values()]);
-  if (classes.size === 0 || MODULE_PARAMETERS.some((name) => referenced.has(name)))
+  const referencedNames = namesReferencedIn([...functions, ...classes.values()]);
+  if (classes.size === 0 || MODULE_PARAMETERS.some((name) => referencedNames.has(name)))
     return undefined;
 
   const hoistedStatements = variables.filter((statement) =>
-    namesOf(statement).some((name) => referenced.has(name) || classes.has(name)),
+    declaredNamesOf(statement).some((name) => referencedNames.has(name) || classes.has(name)),
   );
-  const hoisted = hoistedStatements.flatMap(namesOf);
-  const perIncarnation = hoisted.filter((name) => !constants.has(name) && !classes.has(name));
+  const hoistedNames = hoistedStatements.flatMap(declaredNamesOf);
+  const perIncarnationNames = hoistedNames.filter(
+    (name) => !constants.has(name) && !classes.has(name),
+  );
   // Reset the hoisted variables, so that an incarnation cannot see values that another has set.
-  const prologue = [`${[...hoisted, 'void 0'].join(' = ')};`, ...functions.map(shareFunction)];
-  let from =
+  const prologue = [`${[...hoistedNames, 'void 0'].join(' = ')};`, ...functions.map(shareFunction)];
+  let offset =
     statements.find((statement) => !('directive' in statement && statement.directive))?.start ?? 0;
-  let text = bundle.slice(0, from) + prologue.join(' ');
+  let text = bundle.slice(0, offset) + prologue.join(' ');
   for (const statement of hoistedStatements) {
     const assignments = bundle.slice(statement.start + 'var'.length, statement.end - ';'.length);
-    const [name = ''] = namesOf(statement);
-    text += bundle.slice(from, statement.start);
+    const [name = ''] = declaredNamesOf(statement);
+    text += bundle.slice(offset, statement.start);
     text += classes.has(name)
-      ? `(${name} = ${SHARE}("${name}")) ?? ${SHARE}("${name}",${assignments});`
+      ? `(${name} = ${SHARE_FUNCTION}("${name}")) ?? ${SHARE_FUNCTION}("${name}",${assignments});`
       : `  (${assignments});`;
-    from = statement.end;
+    offset = statement.end;
   }
-  const forEach = (step: (name: string, slot: string) => string) =>
-    `(${SHARE}) => { ${perIncarnation.map((name, i) => step(name, `${SHARE}[${i}]`)).join('; ')} }`;
-  const save = forEach((name, slot) => `${slot} = ${name}`);
-  const restore = forEach((name, slot) => `${name} = ${slot}`);
-  const evaluate = text + bundle.slice(from);
-  return `(${SHARE} => { var ${hoisted}; return { evaluate: ${evaluate}, save: ${save}, restore: ${restore} }; })`;
+  const generateSlotCopier = (assignmentOf: (name: string, slot: string) => string) =>
+    `(${SHARE_FUNCTION}) => { ${perIncarnationNames.map((name, i) => assignmentOf(name, `${SHARE_FUNCTION}[${i}]`)).join('; ')} }`;
+  const saveCode = generateSlotCopier((name, slot) => `${slot} = ${name}`);
+  const restoreCode = generateSlotCopier((name, slot) => `${name} = ${slot}`);
+  const evaluateCode = text + bundle.slice(offset);
+  return `(${SHARE_FUNCTION} => { var ${hoistedNames}; return { evaluate: ${evaluateCode}, save: ${saveCode}, restore: ${restoreCode} }; })`;
 }
 
 /**
@@ -120,7 +122,7 @@ const toOneByteString = (text: string) =>
   ).toString('latin1');
 
 const shareFunction = ({ id: { name } }: FunctionDeclaration) =>
-  `${name} = ${SHARE}("${name}") ?? ${SHARE}("${name}", ${name});`;
+  `${name} = ${SHARE_FUNCTION}("${name}") ?? ${SHARE_FUNCTION}("${name}", ${name});`;
 
 const isVar = (node: AnyNode): node is VariableDeclaration =>
   node.type === 'VariableDeclaration' && node.kind === 'var';
@@ -169,12 +171,12 @@ function isShareableClass(
 /** Whether a method returns a value, ignoring the functions nested in it. */
 function returnsValue(method: AnyNode): boolean {
   const nodes = nodesOf(method);
-  const inner = nodes.filter((node) => node !== method && node.type.includes('Function'));
+  const nestedFunctions = nodes.filter((node) => node !== method && node.type.includes('Function'));
   return nodes.some(
     (node) =>
       node.type === 'ReturnStatement' &&
       node.argument &&
-      !inner.some(({ start, end }) => start < node.start && node.end <= end),
+      !nestedFunctions.some(({ start, end }) => start < node.start && node.end <= end),
   );
 }
 
@@ -191,36 +193,36 @@ const namesReferencedIn = (roots: readonly AnyNode[]) =>
 function namesWrittenIn(root: AnyNode): ReadonlySet<string> {
   return new Set(
     nodesOf(root).flatMap((node) => {
-      if (node.type === 'UpdateExpression') return rootsOf(node.argument);
+      if (node.type === 'UpdateExpression') return rootVariablesOf(node.argument);
       const isWrite =
         node.type === 'AssignmentExpression' ||
         node.type === 'ForInStatement' ||
         node.type === 'ForOfStatement';
-      return isWrite ? rootsOf(node.left) : [];
+      return isWrite ? rootVariablesOf(node.left) : [];
     }),
   );
 }
 
-const namesOf = ({ declarations }: VariableDeclaration) =>
-  declarations.flatMap(({ id }) => rootsOf(id));
+const declaredNamesOf = ({ declarations }: VariableDeclaration) =>
+  declarations.flatMap(({ id }) => rootVariablesOf(id));
 
 /** The root variables of an assignment target: `a` and `d` for `[a.b[c], ...d]`. */
-function rootsOf(target: AnyNode | null): string[] {
+function rootVariablesOf(target: AnyNode | null): string[] {
   switch (target?.type) {
     case 'Identifier':
       return [target.name];
     case 'MemberExpression':
-      return rootsOf(target.object);
+      return rootVariablesOf(target.object);
     case 'ArrayPattern':
-      return target.elements.flatMap(rootsOf);
+      return target.elements.flatMap(rootVariablesOf);
     case 'ObjectPattern':
-      return target.properties.flatMap(rootsOf);
+      return target.properties.flatMap(rootVariablesOf);
     case 'Property':
-      return rootsOf(target.value);
+      return rootVariablesOf(target.value);
     case 'AssignmentPattern':
-      return rootsOf(target.left);
+      return rootVariablesOf(target.left);
     case 'RestElement':
-      return rootsOf(target.argument);
+      return rootVariablesOf(target.argument);
     default:
       return [];
   }

@@ -7,17 +7,17 @@ import { decodeMappings, encodeMappings, mappingAt } from './source-map.ts';
 test('finds the same source position as Node, anywhere in the code', () => {
   const source = `class A {\n  async f(x: number) {\n\n    return [x].map((y) => y + "é😀" + x);\n  }\n}`;
   const { code, map } = transformSync(source, { loader: 'ts', target: 'es2016', sourcemap: true });
-  const [node, mappings] = [
+  const [nodeSourceMap, mappings] = [
     new SourceMap(JSON.parse(map)),
     decodeMappings(JSON.parse(map).mappings),
   ];
   for (const [line, text] of code.split('\n').entries()) {
     for (let column = 0; column <= text.length; column++) {
-      const found = mappingAt(mappings, { line, column });
-      const entry = node.findEntry(line, column);
+      const actual = mappingAt(mappings, { line, column });
+      const entry = nodeSourceMap.findEntry(line, column);
       const expected =
         'originalLine' in entry ? [entry.originalLine, entry.originalColumn] : undefined;
-      expect(found && [found.sourceLine, found.sourceColumn]).toEqual(expected);
+      expect(actual && [actual.sourceLine, actual.sourceColumn]).toEqual(expected);
     }
   }
 });

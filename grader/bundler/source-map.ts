@@ -24,12 +24,13 @@ export function decodeMappings(text: string): Mapping[] {
   for (const [line, segments] of text.split(';').entries()) {
     let column = 0;
     for (const segment of segments.split(',')) {
-      const [byColumn = 0, bySource, byLine = 0, bySourceColumn = 0] = decodeVlq(segment);
-      column += byColumn;
-      if (bySource === undefined) continue;
-      source += bySource;
-      sourceLine += byLine;
-      sourceColumn += bySourceColumn;
+      const [columnDelta = 0, sourceDelta, sourceLineDelta = 0, sourceColumnDelta = 0] =
+        decodeVlq(segment);
+      column += columnDelta;
+      if (sourceDelta === undefined) continue;
+      source += sourceDelta;
+      sourceLine += sourceLineDelta;
+      sourceColumn += sourceColumnDelta;
       mappings.push({ line, column, source, sourceLine, sourceColumn });
     }
   }
@@ -38,16 +39,16 @@ export function decodeMappings(text: string): Mapping[] {
 
 export function encodeMappings(mappings: readonly Mapping[]): string {
   const segments = mappings.map((mapping, i) => {
-    const last = mappings[i - 1] ?? ORIGIN;
-    const newLines = mapping.line - last.line;
-    const differences = [
-      mapping.column - (newLines > 0 ? 0 : last.column),
-      mapping.source - last.source,
-      mapping.sourceLine - last.sourceLine,
-      mapping.sourceColumn - last.sourceColumn,
+    const previous = mappings[i - 1] ?? ORIGIN;
+    const newLines = mapping.line - previous.line;
+    const deltas = [
+      mapping.column - (newLines > 0 ? 0 : previous.column),
+      mapping.source - previous.source,
+      mapping.sourceLine - previous.sourceLine,
+      mapping.sourceColumn - previous.sourceColumn,
     ];
     const separator = newLines === 0 && i > 0 ? ',' : ';'.repeat(newLines);
-    return separator + differences.map(encodeVlq).join('');
+    return separator + deltas.map(encodeVlq).join('');
   });
   return segments.join('');
 }

@@ -15,28 +15,28 @@ import {
 } from './loaded-bundle.ts';
 import { decodeMappings, encodeMappings } from './source-map.ts';
 
-type Code = Pick<LoadedBundle, 'code' | 'map' | 'stepSites'>;
+type CompiledBundle = Pick<LoadedBundle, 'code' | 'map' | 'stepSites'>;
 
 /** Lines count from 1 and columns from 0, as in acorn. */
-interface Point extends Position {
+interface OffsetPosition extends Position {
   readonly offset: number;
 }
 
-interface Insertion extends Point {
+interface Insertion extends OffsetPosition {
   readonly text: string;
 }
 
 /** Returns a problem for a syntax error that esbuild has accepted, as in a regular expression. */
 export function withStepCounting(
-  bundle: Code,
-): { readonly compiled: Code } | { readonly problems: readonly BuildProblem[] } {
+  bundle: CompiledBundle,
+): { readonly compiled: CompiledBundle } | { readonly problems: readonly BuildProblem[] } {
   let program: AnyNode;
   try {
     program = parse(bundle.code, { ecmaVersion: 'latest', locations: true });
   } catch (error) {
     return { problems: [syntaxProblemOf(error, bundle)] };
   }
-  const sites: { readonly start: Point; readonly isLoop: boolean }[] = [];
+  const sites: { readonly start: OffsetPosition; readonly isLoop: boolean }[] = [];
   const insertions: Insertion[] = [];
   full(program, (node) => {
     const body = bodyOf(node);
@@ -47,10 +47,10 @@ export function withStepCounting(
   });
   insertions.sort((a, b) => a.offset - b.offset);
 
-  const movedColumn = columnMover(insertions);
+  const shiftColumn = createColumnShifter(insertions);
   const map = JSON.parse(bundle.map);
   const mappings = decodeMappings(map.mappings).map((mapping) => {
-    return { ...mapping, column: movedColumn({ ...mapping, line: mapping.line + 1 }) };
+    return { ...mapping, column: shiftColumn({ ...mapping, line: mapping.line + 1 }) };
   });
   const pieces = insertions.map(
     ({ offset, text }, i) => text + bundle.code.slice(offset, insertions[i + 1]?.offset),
@@ -60,7 +60,7 @@ export function withStepCounting(
       code: bundle.code.slice(0, insertions[0]?.offset) + pieces.join(''),
       map: JSON.stringify({ ...map, names: [], mappings: encodeMappings(mappings) }),
       stepSites: sites.map(({ start, isLoop }) => {
-        return { frame: frameOf({ ...start, column: movedColumn(start) }), isLoop };
+        return { frame: frameOf({ ...start, column: shiftColumn(start) }), isLoop };
       }),
     },
   };
@@ -96,16 +96,16 @@ function insertionsFor(
   // `"use strict"` counts only as the first statement.
   const directive = body.body.findLast((statement) => 'directive' in statement);
   const { line, column, offset } = startOf(body);
-  const at = directive ? endOf(directive) : { line, column: column + 1, offset: offset + 1 };
-  return [{ ...at, text: `${step};` }];
+  const position = directive ? endOf(directive) : { line, column: column + 1, offset: offset + 1 };
+  return [{ ...position, text: `${step};` }];
 }
 
 const DEFAULT_POSITION: Position = { line: 1, column: 0 };
-const startOf = ({ loc, start }: AnyNode): Point => ({
+const startOf = ({ loc, start }: AnyNode): OffsetPosition => ({
   ...(loc?.start ?? DEFAULT_POSITION),
   offset: start,
 });
-const endOf = ({ loc, end }: AnyNode): Point => ({
+const endOf = ({ loc, end }: AnyNode): OffsetPosition => ({
   ...(loc?.end ?? DEFAULT_POSITION),
   offset: end,
 });
@@ -113,17 +113,17 @@ const endOf = ({ loc, end }: AnyNode): Point => ({
 const frameOf = ({ line, column }: Position) => `${BUNDLE_NAME}:${line}:${column + 1}`;
 
 /** Returns a function that tells in which column a position is after the insertions. */
-function columnMover(insertions: readonly Insertion[]): (position: Position) => number {
+function createColumnShifter(insertions: readonly Insertion[]): (position: Position) => number {
   const byLine = new Map<number, Insertion[]>();
   for (const insertion of insertions)
     byLine.set(insertion.line, [...(byLine.get(insertion.line) ?? []), insertion]);
   return ({ line, column }) =>
     (byLine.get(line) ?? [])
       .filter((insertion) => insertion.column <= column)
-      .reduce((moved, { text }) => moved + text.length, column);
+      .reduce((shiftedColumn, { text }) => shiftedColumn + text.length, column);
 }
 
-function syntaxProblemOf(error: unknown, bundle: Code): BuildProblem {
+function syntaxProblemOf(error: unknown, bundle: CompiledBundle): BuildProblem {
   const { message, loc = DEFAULT_POSITION } = error as Error & { loc?: Position };
   const where = makeLocator(bundle)(frameOf(loc));
   const text = message.replace(/ \(\d+:\d+\)$/, '');

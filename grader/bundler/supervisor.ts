@@ -16,10 +16,10 @@ const POLLS_MAX = 200;
 
 /** Returns a queue that runs jobs serially, so that a failure of esbuild has exactly one cause. */
 function createSerialQueue(): <T>(work: () => Promise<T>) => Promise<T> {
-  let last: Promise<unknown> = Promise.resolve();
+  let queueTail: Promise<unknown> = Promise.resolve();
   return (work) => {
-    const result = last.then(work);
-    last = result.catch(() => {});
+    const result = queueTail.then(work);
+    queueTail = result.catch(() => {});
     return result;
   };
 }
@@ -61,7 +61,7 @@ function compilerLimitProblem(where: string, error: unknown): BundleResult {
  */
 async function withLimits<T>(work: () => Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
-  const limit = new Promise<never>((_, reject) => {
+  const limitExceeded = new Promise<never>((_, reject) => {
     const esbuildBytes = memoryGaugeOfChildren('esbuild');
     let polls = 0;
     timer = setInterval(() => {
@@ -71,7 +71,7 @@ async function withLimits<T>(work: () => Promise<T>): Promise<T> {
     }, POLL_INTERVAL_MS);
   });
   try {
-    return await Promise.race([work(), limit]);
+    return await Promise.race([work(), limitExceeded]);
   } catch (error) {
     // The next job starts a new esbuild process.
     await stop();

@@ -1,66 +1,67 @@
 /**
- * A check request is a validated history with a claim about it, in the form that one kind of
+ * A check request is a validated history with its spec, in the form that one kind of
  * checker takes. Histories from programs and from files both pass through here, so both are
  * rejected for the same reasons.
  */
-import {
-  type Claim,
-  type InvariantClaim,
-  isInvariantClaim,
-  isNamedClaim,
-  isTransactionClaim,
-  type NamedClaim,
-  type TransactionClaim,
-  validateClaim,
-} from './claim.ts';
+
+import type { ResolvedModelSpec } from './check-objects.ts';
 import { Clock } from './clock.ts';
 import { defineModel } from './define-model.ts';
 import { counterReader, queueReader, setReader } from './formats/collections.ts';
 import { expandDrains } from './formats/drains.ts';
-import { HistoryError } from './formats/form.ts';
 import {
   distinguishesEmptyFromMissing,
   kvReaderFor,
   mutexReader,
   registerReader,
 } from './formats/objects.ts';
+import { HistoryError } from './formats/parser.ts';
 import { type ModelReader, readOperations } from './formats/reader.ts';
 import type { RawOperation } from './formats/recording.ts';
+import { asOperation, flattenInputs, toRawOperations } from './formats/structured-input.ts';
 import { readTransactions } from './formats/transactions.ts';
-import { asOperation, asVerbatim, unpacked } from './formats/unpack.ts';
 import { type History, locationOf, MalformedHistory } from './history.ts';
 import { bank } from './invariants/bank.ts';
 import type { InvariantWorkload } from './invariants/invariant.ts';
-import { comments, setFull } from './invariants/sets.ts';
-import type { ModelClaim } from './judge-objects.ts';
-import type { JudgeOptions } from './judgement.ts';
+import { commentsWorkload, setFull } from './invariants/sets.ts';
+import type { CheckerOptions } from './result.ts';
 import { requireShapes } from './shapes.ts';
+import {
+  type BuiltInModelSpec,
+  type CheckSpec,
+  type InvariantSpec,
+  isBuiltInModelSpec,
+  isInvariantSpec,
+  isTransactionSpec,
+  type TransactionSpec,
+  validateSpec,
+} from './spec.ts';
 import type { TransactionHistory } from './transactions/columns.ts';
 import { anomaliesForbiddenBy } from './transactions/levels.ts';
-import { type RecordedHistory, requireSequentialClients, validated } from './validate.ts';
+import { type RecordedHistory, requireSequentialClients, validateHistory } from './validate.ts';
 import { ValueInterner } from './value.ts';
 import { isWeak } from './weak/models.ts';
 
 export type CheckRequest = TypedCheckRequest & {
   /** The number of operations that were recorded. Those that constrain nothing may be gone. */
-  readonly recorded: number;
+  readonly recordedCount: number;
 };
 
 type TypedCheckRequest =
   | {
       readonly type: 'objects';
       readonly history: History;
-      readonly claim: ModelClaim<unknown, unknown, unknown>;
+      readonly spec: ResolvedModelSpec<unknown, unknown, unknown>;
     }
   | {
       readonly type: 'transactions';
       readonly history: TransactionHistory;
-      readonly claim: TransactionClaim;
+      readonly spec: TransactionSpec;
     }
   | {
       readonly type: 'invariant';
       readonly history: History;
-      readonly claim: JudgeOptions;
+      readonly spec: CheckerOptions;
       readonly workload: InvariantWorkload<unknown, unknown>;
     };
 
@@ -68,25 +69,30 @@ type TypedCheckRequest =
  * Builds the request for a history from a program. @throws {MalformedHistory | ModelError |
  * TypeError}
  */
-export function requestOf(history: RecordedHistory, claim: Claim): CheckRequest {
-  return { ...programRequest(history, claim), recorded: history.length };
+export function requestOf(history: RecordedHistory, spec: CheckSpec): CheckRequest {
+  return { ...programRequest(history, spec), recordedCount: history.length };
 }
 
-function programRequest(recorded: RecordedHistory, given: Claim): TypedCheckRequest {
-  validateClaim(given);
+function programRequest(
+  recordedHistory: RecordedHistory,
+  requestedSpec: CheckSpec,
+): TypedCheckRequest {
+  validateSpec(requestedSpec);
   const clock = new Clock();
-  const history = validated(recorded, clock);
-  const claim = { ...given, showTime: given.showTime ?? clock.show };
-  if (needsSequentialClients(claim)) requireSequentialClients(history);
+  const history = validateHistory(recordedHistory, clock);
+  const spec = { ...requestedSpec, showTime: requestedSpec.showTime ?? clock.format };
+  if (needsSequentialClients(spec)) requireSequentialClients(history);
   // The checkers of transactions validate their shape as they read them.
-  if (isTransactionClaim(claim))
-    return { type: 'transactions', history: history as TransactionHistory, claim };
-  if (!isNamedClaim(claim) && !isInvariantClaim(claim)) return customModelRequest(history, claim);
+  if (isTransactionSpec(spec))
+    return { type: 'transactions', history: history as TransactionHistory, spec };
+  if (!isBuiltInModelSpec(spec) && !isInvariantSpec(spec)) return customModelRequest(history, spec);
   try {
-    const request = builtInRequest(unpacked(asVerbatim(history)), claim, { isEtcdLog: false });
+    const request = builtInRequest(flattenInputs(toRawOperations(history)), spec, {
+      isEtcdLog: false,
+    });
     // The readers used each operation's position as its line number, so restore the real one.
-    for (const read of request.history)
-      Object.assign(read, { line: history[read.line! - 1]!.line });
+    for (const operation of request.history)
+      Object.assign(operation, { line: history[operation.line! - 1]!.line });
     return request;
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
@@ -101,10 +107,10 @@ function programRequest(recorded: RecordedHistory, given: Claim): TypedCheckRequ
  */
 export function requestOfFile(
   raw: readonly RawOperation[],
-  claim: Claim,
+  spec: CheckSpec,
   source: Source,
 ): CheckRequest {
-  return { ...fileRequest(raw, claim, source), recorded: raw.length };
+  return { ...fileRequest(raw, spec, source), recordedCount: raw.length };
 }
 
 interface Source {
@@ -113,57 +119,56 @@ interface Source {
 
 function fileRequest(
   raw: readonly RawOperation[],
-  claim: Claim,
+  spec: CheckSpec,
   source: Source,
 ): TypedCheckRequest {
-  validateClaim(claim);
-  if (needsSequentialClients(claim)) requireSequentialClients(raw);
-  if (isTransactionClaim(claim)) {
+  validateSpec(spec);
+  if (needsSequentialClients(spec)) requireSequentialClients(raw);
+  if (isTransactionSpec(spec)) {
     const values = new ValueInterner();
-    const history = readTransactions(unpacked(raw), values);
+    const history = readTransactions(flattenInputs(raw), values);
     return {
       type: 'transactions',
       history,
-      claim: { ...claim, initial: values.of(claim.initial) },
+      spec: { ...spec, initial: values.internNullable(spec.initial) },
     };
   }
   const withoutInvocation = raw.find(({ lacksInvocation }) => lacksInvocation);
-  if (withoutInvocation !== undefined && claim.model !== 'bank') {
+  if (withoutInvocation !== undefined && spec.model !== 'bank') {
     const what = 'the file has only ends of operations; this model needs their beginnings, too';
     throw new HistoryError(withoutInvocation.line, `${what} (:type :invoke)`);
   }
-  return isNamedClaim(claim) || isInvariantClaim(claim)
-    ? builtInRequest(unpacked(raw), claim, source)
-    : customModelRequest(raw.map(asOperation), claim);
+  return isBuiltInModelSpec(spec) || isInvariantSpec(spec)
+    ? builtInRequest(flattenInputs(raw), spec, source)
+    : customModelRequest(raw.map(asOperation), spec);
 }
 
-function needsSequentialClients(claim: Claim): boolean {
-  if (!isTransactionClaim(claim))
-    return 'consistency' in claim && claim.consistency === 'sequential';
-  const { consistency = 'strict-serializable' } = claim;
+function needsSequentialClients(spec: CheckSpec): boolean {
+  if (!isTransactionSpec(spec)) return 'consistency' in spec && spec.consistency === 'sequential';
+  const { consistency = 'strict-serializable' } = spec;
   return isWeak(consistency) || anomaliesForbiddenBy(consistency).includes('G0-process');
 }
 
 function customModelRequest(
   history: History,
-  claim: Exclude<Claim, { readonly model: string }>,
+  spec: Exclude<CheckSpec, { readonly model: string }>,
 ): TypedCheckRequest {
-  const model = defineModel(claim.model);
+  const model = defineModel(spec.model);
   requireShapes(model, history);
-  return { type: 'objects', history, claim: { ...claim, model } };
+  return { type: 'objects', history, spec: { ...spec, model } };
 }
 
 function builtInRequest(
   raw: readonly RawOperation[],
-  claim: NamedClaim | InvariantClaim,
+  spec: BuiltInModelSpec | InvariantSpec,
   { isEtcdLog }: Source,
 ): TypedCheckRequest {
-  if (isInvariantClaim(claim)) {
-    const workloads = { bank: bank(claim), 'set-full': setFull, comments };
-    const workload: InvariantWorkload<unknown, unknown> = workloads[claim.model];
-    return { type: 'invariant', history: readOperations(workload, raw), claim, workload };
+  if (isInvariantSpec(spec)) {
+    const workloads = { bank: bank(spec), 'set-full': setFull, comments: commentsWorkload };
+    const workload: InvariantWorkload<unknown, unknown> = workloads[spec.model];
+    return { type: 'invariant', history: readOperations(workload, raw), spec, workload };
   }
-  const { model: name, initial = null } = claim;
+  const { model: name, initial = null } = spec;
   const registers = () => registerReader({ initial, isFailedCasObserved: isEtcdLog });
   const readers: Record<typeof name, () => ModelReader<unknown, unknown, unknown>> = {
     kv: () => (distinguishesEmptyFromMissing(raw) ? registers() : kvReaderFor(initial)),
@@ -176,5 +181,5 @@ function builtInRequest(
   };
   const reader = readers[name]();
   const history = readOperations(reader, name === 'queue' ? expandDrains(raw) : raw);
-  return { type: 'objects', history, claim: { ...claim, model: reader.model } };
+  return { type: 'objects', history, spec: { ...spec, model: reader.model } };
 }

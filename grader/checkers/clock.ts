@@ -18,7 +18,7 @@ export class Clock {
   #origin: Origin | undefined;
 
   /** Describes what `read` currently accepts, for error messages. */
-  get expected(): string {
+  get expectedFormat(): string {
     if (this.#origin === undefined) return 'a number, or a date such as "2026-01-31T12:00:00.5Z"';
     return this.#origin.type === 'date' ? 'a date, like the first time' : 'a number';
   }
@@ -34,7 +34,7 @@ export class Clock {
   }
 
   /** Formats a result of `read` as it was recorded; of a date, the time of day in UTC. */
-  readonly show = (time: number): string => {
+  readonly format = (time: number): string => {
     const origin = this.#origin;
     if (origin?.type === 'bigint') return `${origin.first + BigInt(Math.round(time))}`;
     if (origin?.type !== 'date') return `${time}`;
@@ -48,8 +48,8 @@ export class Clock {
       typeof value === 'bigint' ? { type: 'bigint', first: value } : { type: 'number' };
     const origin = this.#origin;
     if (origin.type !== 'bigint') return origin.type === 'number' ? Number(value) : undefined;
-    const isWhole = typeof value === 'bigint' || Number.isInteger(value);
-    return isWhole ? Number(BigInt(value) - origin.first) : undefined;
+    const isInteger = typeof value === 'bigint' || Number.isInteger(value);
+    return isInteger ? Number(BigInt(value) - origin.first) : undefined;
   }
 }
 

@@ -33,7 +33,7 @@ export interface NondeterministicModel<State, Input, Output>
 type AnyModel = Model<unknown, unknown, unknown>;
 
 /** The models that `defineModel` has returned, which need no second guard. */
-const defined = new WeakSet<object>();
+const guardedModels = new WeakSet<object>();
 
 /**
  * Declares a model of one's own. With `nextStates`, a state of the result is the list of all states
@@ -50,17 +50,19 @@ export function defineModel<State, Input, Output>(
 ): Model<unknown, Input, Output>;
 export function defineModel(definition: unknown): AnyModel {
   const members = membersOf(definition);
-  if (isModel(definition) && (defined.has(definition) || isBuiltIn(definition))) return definition;
+  if (isModel(definition) && (guardedModels.has(definition) || isBuiltIn(definition)))
+    return definition;
   const { name = 'model', describe = describeByDefault, key, nextStates } = members;
-  const own = nextStates === undefined ? members : powerSetOf({ ...members, nextStates });
+  const deterministicModel =
+    nextStates === undefined ? members : determinize({ ...members, nextStates });
   const model = {
-    ...own,
+    ...deterministicModel,
     name,
     describe,
     key: key && guardKey(key),
-    step: guardStep(own.step!, own.initial),
+    step: guardStep(deterministicModel.step!, deterministicModel.initial),
   };
-  defined.add(model);
+  guardedModels.add(model);
   return model;
 }
 
@@ -75,10 +77,14 @@ function membersOf(definition: unknown): Members {
   if (typeof definition !== 'object' || definition === null)
     throw new ModelError(`the model is ${quote(definition)}; expected { initial, step }`);
   const members: Record<string, unknown> & Members = { initial: undefined };
-  for (let from = definition; from && from !== Object.prototype; from = Object.getPrototypeOf(from))
-    for (const name of Object.getOwnPropertyNames(from)) {
+  for (
+    let prototype = definition;
+    prototype && prototype !== Object.prototype;
+    prototype = Object.getPrototypeOf(prototype)
+  )
+    for (const name of Object.getOwnPropertyNames(prototype)) {
       const member = Reflect.get(definition, name);
-      members[name] = typeof member === 'function' ? methodOf(definition, name) : member;
+      members[name] = typeof member === 'function' ? bindMethod(definition, name) : member;
     }
   if (members.initial === undefined)
     throw new ModelError('the model has no "initial"; expected its first state, such as 0 or null');
@@ -90,7 +96,7 @@ function membersOf(definition: unknown): Members {
 /**
  * Binds a method, and adds its name to errors. `guardStep` reports errors of a step in more detail.
  */
-function methodOf(definition: object, name: string): (...args: unknown[]) => unknown {
+function bindMethod(definition: object, name: string): (...args: unknown[]) => unknown {
   const method = Reflect.get(definition, name).bind(definition);
   if (name === 'step' || name === 'nextStates') return method;
   return (...args) => {
@@ -113,7 +119,7 @@ function describeByDefault(input: unknown, output: unknown): string {
 }
 
 /** The subset construction, which makes a model deterministic. */
-function powerSetOf(
+function determinize(
   model: NondeterministicModel<unknown, unknown, unknown>,
 ): Omit<Model<readonly unknown[], unknown, unknown>, OptionalMember> {
   const { equals, describeState = (state) => formatJson(state) } = model;
@@ -126,11 +132,11 @@ function powerSetOf(
     initial: [model.initial],
     step(states, input, output) {
       const next = states.flatMap((state) => {
-        const possible = model.nextStates(state, input, output);
-        if (typeof possible === 'object' && Symbol.iterator in Object(possible))
-          return [...possible];
+        const successors = model.nextStates(state, input, output);
+        if (typeof successors === 'object' && Symbol.iterator in Object(successors))
+          return [...successors];
         throw new ModelError(
-          `"nextStates" returned ${quote(possible)} for ${quote(input)}; expected an array of states`,
+          `"nextStates" returned ${quote(successors)} for ${quote(input)}; expected an array of states`,
         );
       });
       return next.length === 0 ? undefined : distinct(next);
@@ -159,10 +165,10 @@ function guardStep(step: AnyModel['step'], initial: unknown): AnyModel['step'] {
   let steps = 0;
   return (state, input, output) => {
     const checksMutation = ++steps <= STEPS_ALWAYS_CHECKED || steps % CHECK_EVERY_STEPS === 0;
-    const before = checksMutation ? structuralKey(state) : undefined;
-    const refuse = (what: string, advice: string, cause?: unknown): never => {
-      const answer = output === undefined ? 'undefined (no answer)' : quote(output);
-      const call = `the input ${quote(input)} and the output ${answer}`;
+    const keyBefore = checksMutation ? structuralKey(state) : undefined;
+    const throwModelError = (what: string, advice: string, cause?: unknown): never => {
+      const outputText = output === undefined ? 'undefined (no answer)' : quote(output);
+      const call = `the input ${quote(input)} and the output ${outputText}`;
       throw new ModelError(`the model ${what} for ${call}; ${advice}`, { cause });
     };
     let next: unknown;
@@ -170,13 +176,16 @@ function guardStep(step: AnyModel['step'], initial: unknown): AnyModel['step'] {
       next = step(state, input, output);
     } catch (error) {
       if (error instanceof ModelError) throw error;
-      refuse('threw', `the error is ${error}`, error);
+      throwModelError('threw', `the error is ${error}`, error);
     }
-    if (checksMutation && structuralKey(state) !== before)
-      refuse('changed the state that it was given', 'return a changed copy instead');
-    if (next instanceof Promise) refuse('returned a promise', 'a step must not be async');
+    if (checksMutation && structuralKey(state) !== keyBefore)
+      throwModelError('changed the state that it was given', 'return a changed copy instead');
+    if (next instanceof Promise) throwModelError('returned a promise', 'a step must not be async');
     if (typeof next === 'boolean' && !mayBeBoolean)
-      refuse(`returned ${next}`, 'return the next state, or undefined if the output is illegal');
+      throwModelError(
+        `returned ${next}`,
+        'return the next state, or undefined if the output is illegal',
+      );
     return next;
   };
 }

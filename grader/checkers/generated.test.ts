@@ -12,16 +12,16 @@ import { kvReader, mutexReader, registerReader } from './formats/objects.ts';
 import { readHistory } from './formats/read.ts';
 import { type ModelReader, readOperations } from './formats/reader.ts';
 import { readTransactions } from './formats/transactions.ts';
-import { judgeHistory } from './judge.ts';
 import { partition } from './linearizability/check.ts';
 import { checkListAppend, checkRwRegister } from './transactions/check.ts';
 import { describeTransactionResult } from './transactions/describe.ts';
+import { verifyHistory } from './verify.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: readers of all models in one list
 type AnyReader = ModelReader<any, any, any>;
 
-const verdictOf = (kind: AnyReader, text: string) =>
-  verifiedVerdict(kind.model, readOperations(kind, readHistory(text)));
+const verdictOf = (reader: AnyReader, text: string) =>
+  verifiedVerdict(reader.model, readOperations(reader, readHistory(text)));
 const register = (initial: unknown) => registerReader({ initial, isFailedCasObserved: true });
 /** A history in the format of `history.txt`, from events that are separated by semicolons. */
 const log = (events: string) => events.replaceAll('; ', '\n');
@@ -33,13 +33,13 @@ describe.each(Object.entries(JEPSEN_FORMATS))('a generated history in %s', (_, f
     ['appends and puts', kvReader],
     ['counter', counterReader()],
     ['queue', queueReader],
-  ])('%s: the file has the verdict of the history', (name, kind) => {
+  ])('%s: the file has the verdict of the history', (name, reader) => {
     const workload = WORKLOADS[name]!;
     const verdicts = new Set<string>();
     for (const bug of [undefined, 'lost', 'stale', 'early'] as const) {
       for (const seed of [1, 2, 3]) {
         const history = faultyHistory(workload, { length: 120, bug, seed });
-        const verdict = verdictOf(kind, format(jepsenEventsOf(history)));
+        const verdict = verdictOf(reader, format(jepsenEventsOf(history)));
         expect(verdict).toBe(bug ? verifiedVerdict(workload.model, history) : 'ok');
         verdicts.add(verdict);
       }
@@ -60,9 +60,9 @@ describe.each(Object.entries(JEPSEN_FORMATS))('a generated history in %s', (_, f
 });
 
 test('200 clients append to ten keys: every key is decided', () => {
-  const mistakes = { 2: 'lost', 5: 'doubled', 7: 'forked' } as const;
+  const bugsByKey = { 2: 'lost', 5: 'doubled', 7: 'forked' } as const;
   const history = Array.from({ length: 10 }, (_, key) => {
-    const bug = mistakes[key as keyof typeof mistakes];
+    const bug = bugsByKey[key as keyof typeof bugsByKey];
     return faultyHistory(appends(), { length: 200, bug, seed: key + 1 }).map((operation) => ({
       ...operation,
       client: `c${100 * key + Number(operation.client.slice(1))}`,
@@ -74,7 +74,7 @@ test('200 clients append to ten keys: every key is decided', () => {
   expect(keys.size).toBe(10);
   for (const [key, operations] of keys) {
     expect(verifiedVerdict(kvReader.model, operations), `key ${key}`).toBe(
-      key in mistakes ? 'violated' : 'ok',
+      key in bugsByKey ? 'violated' : 'ok',
     );
   }
 });
@@ -96,28 +96,28 @@ test('a lock has two holders, unless a release that timed out took effect', () =
 });
 
 test('a transaction on two registers is seen whole or not at all', () => {
-  const reading = (x: number, y: number) =>
+  const historyWithRead = (x: number, y: number) =>
     log(
       '0 :invoke :txn [[:write :x 1] [:write :y 1]]; 1 :invoke :txn [[:read :x nil] [:read :y nil]]; ' +
         `1 :ok :txn [[:read :x ${x}] [:read :y ${y}]]; 0 :ok :txn [[:write :x 1] [:write :y 1]]`,
     );
-  const kind = multiRegisterReader({ x: 0, y: 0 });
-  const verdicts = [reading(0, 0), reading(1, 1), reading(1, 0)].map((text) =>
-    verdictOf(kind, text),
+  const reader = multiRegisterReader({ x: 0, y: 0 });
+  const verdicts = [historyWithRead(0, 0), historyWithRead(1, 1), historyWithRead(1, 0)].map(
+    (text) => verdictOf(reader, text),
   );
   expect(verdicts).toEqual(['ok', 'ok', 'violated']);
 });
 
 describe('a violation of linearizability is explained', () => {
-  function explain(kind: AnyReader, text: string) {
-    const { grounds, lines } = judgeHistory(readOperations(kind, readHistory(text)), {
-      model: kind.model,
+  function explain(reader: AnyReader, text: string) {
+    const { evidence, lines } = verifyHistory(readOperations(reader, readHistory(text)), {
+      model: reader.model,
     });
-    if (grounds.type !== 'contradiction')
-      throw new Error(`expected a contradiction: ${grounds.type}`);
-    expect(grounds.picture.length).toBeLessThanOrEqual(25);
-    expect(grounds.picture.filter((line) => line.length > 80)).toEqual([]);
-    return { pattern: grounds.pattern, text: lines.join('\n') };
+    if (evidence.type !== 'contradiction')
+      throw new Error(`expected a contradiction: ${evidence.type}`);
+    expect(evidence.picture.length).toBeLessThanOrEqual(25);
+    expect(evidence.picture.filter((line) => line.length > 80)).toEqual([]);
+    return { pattern: evidence.pattern, text: lines.join('\n') };
   }
   const write = (value: number) => `0 :invoke :write ${value}; 0 :ok :write ${value}`;
   const read = (value: number) => `1 :invoke :read nil; 1 :ok :read ${value}`;
@@ -139,11 +139,11 @@ describe('a violation of linearizability is explained', () => {
   test.each([
     ['resurrection', 'register', register(0), 1],
     ['lost-append', 'appends', kvReader, '0,'],
-  ])('%s at the end of a long history', (expected, name, kind, oldValue) => {
+  ])('%s at the end of a long history', (expected, name, reader, oldValue) => {
     const history = faultyHistory(WORKLOADS[name]!, { length: 400 });
     const lastRead = { ...history.at(-1)!, output: { value: oldValue } };
     const events = jepsenEventsOf(history.with(-1, lastRead));
-    const { pattern, text } = explain(kind, JEPSEN_FORMATS['EDN maps'](events));
+    const { pattern, text } = explain(reader, JEPSEN_FORMATS['EDN maps'](events));
     expect(pattern).toBe(expected);
     expect(text).toMatchSnapshot();
   });

@@ -61,7 +61,7 @@ export function precedes(a: Operation, b: Operation): boolean {
 export const knownOutput = <Output>({ outcome, output }: Operation<unknown, Output>) =>
   outcome === 'ok' ? output : undefined;
 
-/** A history that cannot be judged. The message names the operation and the field. */
+/** A history that cannot be checked. The message names the operation and the field. */
 export class MalformedHistory extends Error {
   override readonly name = 'MalformedHistory';
 }

@@ -31,8 +31,8 @@ function stepRegister<Value>(
 ): Value | undefined {
   if (input.kind === 'write') return input.value;
   if (input.kind === 'read') {
-    const isRight = output === undefined || ('value' in output && isSameValue(output.value, state));
-    return isRight ? state : undefined;
+    const isLegal = output === undefined || ('value' in output && isSameValue(output.value, state));
+    return isLegal ? state : undefined;
   }
   const done = isSameValue(state, input.from);
   if (output !== undefined && (!('done' in output) || output.done !== done)) return undefined;
@@ -147,7 +147,7 @@ export type VersionedKvOutput =
   | { readonly ok: false; readonly error: string };
 
 /** A key's value and version; version 0 is a key that was never written. */
-interface Versioned {
+interface VersionedValue {
   readonly value: string;
   readonly version: number;
 }
@@ -156,7 +156,7 @@ interface Versioned {
  * A put succeeds if it names the current version. The error is `no-key` for a key that was never
  * written, and `version` for a version mismatch.
  */
-export const versionedKv: Model<Versioned, VersionedKvInput, VersionedKvOutput> = {
+export const versionedKv: Model<VersionedValue, VersionedKvInput, VersionedKvOutput> = {
   name: 'versioned kv',
   initial: { value: '', version: 0 },
   key: (input) => input.key,
@@ -166,9 +166,9 @@ export const versionedKv: Model<Versioned, VersionedKvInput, VersionedKvOutput> 
       if (!output.ok) return state.version === 0 && output.error === 'no-key' ? state : undefined;
       return output.version === state.version && output.value === state.value ? state : undefined;
     }
-    const isDone = input.version === state.version;
-    if (output !== undefined && output.ok !== isDone) return undefined;
-    if (isDone) {
+    const versionMatches = input.version === state.version;
+    if (output !== undefined && output.ok !== versionMatches) return undefined;
+    if (versionMatches) {
       if (output?.ok && output.version !== state.version + 1) return undefined;
       return { value: input.value, version: state.version + 1 };
     }

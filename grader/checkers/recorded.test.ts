@@ -7,23 +7,23 @@ import { describe, expect, test } from 'vitest';
 import { multiRegisterReader } from '../testing/histories/multi-register.ts';
 import {
   readRecording,
-  recorded,
+  readRecordings,
   WHY_NO_RECORDINGS,
   whyUnreadable,
 } from '../testing/histories/recorded.ts';
 import { verifiedVerdict } from '../testing/histories/verify.ts';
 import { requestOfFile } from './check-request.ts';
-import type { Claim } from './claim.ts';
 import { explainViolation } from './explain/explain.ts';
 import { kvReader, mutexReader, registerReader } from './formats/objects.ts';
 import { readHistory } from './formats/read.ts';
 import { type ModelReader, readOperations } from './formats/reader.ts';
 import { readTransactions } from './formats/transactions.ts';
-import { judgeRequest } from './judge.ts';
 import { checkLinearizability, partition } from './linearizability/check.ts';
+import type { CheckSpec } from './spec.ts';
 import { checkListAppend, checkRwRegister } from './transactions/check.ts';
 import type { MicroOperation, TransactionHistory } from './transactions/columns.ts';
 import { describeTransactionResult } from './transactions/describe.ts';
+import { runChecker } from './verify.ts';
 import { checkWeak } from './weak/check.ts';
 
 if (WHY_NO_RECORDINGS) {
@@ -36,8 +36,8 @@ if (WHY_NO_RECORDINGS) {
   describe('AWDIT', awditTests);
 }
 
-const verdictOf = <S, I, O>(kind: ModelReader<S, I, O>, text: string) =>
-  verifiedVerdict(kind.model, readOperations(kind, readHistory(text)));
+const verdictOf = <S, I, O>(reader: ModelReader<S, I, O>, text: string) =>
+  verifiedVerdict(reader.model, readOperations(reader, readHistory(text)));
 
 /** The verdicts of whole files are those of porcupine_test.go. */
 function porcupineTests(): void {
@@ -68,11 +68,15 @@ function porcupineTests(): void {
     }
   });
 
-  function expectExplanation<S, I, O>(kind: ModelReader<S, I, O>, path: string, expected: string) {
-    const operations = readOperations(kind, readHistory(readRecording(`porcupine/${path}`)));
-    const result = checkLinearizability(kind.model, operations);
+  function expectExplanation<S, I, O>(
+    reader: ModelReader<S, I, O>,
+    path: string,
+    expected: string,
+  ) {
+    const operations = readOperations(reader, readHistory(readRecording(`porcupine/${path}`)));
+    const result = checkLinearizability(reader.model, operations);
     if (result.verdict !== 'violated') throw new Error(`${path} is ${result.verdict}`);
-    const { pattern, picture } = explainViolation(kind.model, result);
+    const { pattern, picture } = explainViolation(reader.model, result);
     expect(pattern, path).toBe(expected);
     expect(picture.length).toBeLessThanOrEqual(25);
     expect(picture.filter((line) => line.length > 80)).toEqual([]);
@@ -89,7 +93,7 @@ function porcupineTests(): void {
 /** Knossos keeps linearizable histories in `good/`, and the others in `bad/`. */
 function knossosTests(): void {
   // Some of its tests start the register at 0, others at nil.
-  test.for([...recorded('knossos/cas-register')])('%s', ([path, text]) => {
+  test.for([...readRecordings('knossos/cas-register')])('%s', ([path, text]) => {
     const verdicts = [0, null].map((initial) =>
       verdictOf(registerReader({ initial, isFailedCasObserved: false }), text),
     );
@@ -119,8 +123,8 @@ function elleTests(): void {
     ['elle-cli/elle/paper-example.json', ['G-single'], 'snapshot-isolation'],
     ['elle-cli/elle/list-append-gh-30.edn', ['G2-item'], 'repeatable-read'],
   ] as const)('%s has %j and rules out %s', ([path, names, weakest], { skip }) => {
-    const why = whyUnreadable(path);
-    if (why) skip(why);
+    const skipReason = whyUnreadable(path);
+    if (skipReason) skip(skipReason);
     const result = checkListAppend(historyOf(path));
     expect(result.verdict).toBe('violated');
     expect(result.anomalies.map(({ name }) => name)).toEqual(names);
@@ -142,7 +146,7 @@ function elleTests(): void {
 
 /** The verdicts of elle-cli's test.sh. */
 function invariantTests(): void {
-  test.for<[string, Claim, string]>([
+  test.for<[string, CheckSpec, string]>([
     ['jepsen/bank.edn', { model: 'bank', total: 100, allowNegative: true }, 'ok'],
     ['jepsen/bank.json', { model: 'bank', total: 100, allowNegative: true }, 'ok'],
     ['jepsen/bank-tidb.edn', { model: 'bank' }, 'violated'],
@@ -150,11 +154,11 @@ function invariantTests(): void {
     ['jepsen/set.edn', { model: 'set-full' }, 'ok'],
     ['jepsen/counter.edn', { model: 'counter' }, 'ok'],
     ['custom/comments.edn', { model: 'comments' }, 'violated'],
-  ])('%s', ([name, claim, verdict], { skip }) => {
-    const why = whyUnreadable(`elle-cli/${name}`);
-    if (why) skip(why);
+  ])('%s', ([name, spec, verdict], { skip }) => {
+    const skipReason = whyUnreadable(`elle-cli/${name}`);
+    if (skipReason) skip(skipReason);
     const raw = readHistory(readRecording(`elle-cli/${name}`));
-    expect(judgeRequest(requestOfFile(raw, claim, { isEtcdLog: false })).verdict).toBe(verdict);
+    expect(runChecker(requestOfFile(raw, spec, { isEtcdLog: false })).verdict).toBe(verdict);
   });
 }
 
@@ -162,11 +166,11 @@ function invariantTests(): void {
 function awditTests(): void {
   const models = ['monotonic-read-committed', 'session-read-atomic', 'causal'] as const;
   const folders = ['none', 'read-committed', 'read-atomic', 'causal'];
-  test.for([...recorded('awdit')])('%s', ([path, text]) => {
+  test.for([...readRecordings('awdit')])('%s', ([path, text]) => {
     const history = readAwdit(text);
-    const modelsHeld = folders.indexOf(path.split('/')[1] ?? '');
+    const satisfiedCount = folders.indexOf(path.split('/')[1] ?? '');
     const verdicts = models.map((model) => checkWeak(history, { model, write: 'w' }).verdict);
-    expect(verdicts).toEqual(models.map((_, i) => (i < modelsHeld ? 'ok' : 'violated')));
+    expect(verdicts).toEqual(models.map((_, i) => (i < satisfiedCount ? 'ok' : 'violated')));
   });
 }
 
@@ -175,18 +179,18 @@ function readAwdit(text: string): TransactionHistory {
   let at = 0;
   return text.split(/=====+/).flatMap((session, client) =>
     session.split(/-----+/).flatMap((transaction) => {
-      const micros = transaction
+      const microOps = transaction
         .split('\n')
         .map((line) => line.trim().split(/\s+/))
         .filter(([f]) => f === 'r' || f === 'w')
         .map(([f = '', key = '', value]): MicroOperation => [f, key, Number(value)]);
-      if (micros.length === 0) return [];
+      if (microOps.length === 0) return [];
       at++;
       return [
         {
           client: `s${client}`,
-          input: micros,
-          output: micros,
+          input: microOps,
+          output: microOps,
           outcome: 'ok' as const,
           callAt: at,
           returnAt: at + 0.5,

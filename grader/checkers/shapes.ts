@@ -15,7 +15,7 @@ import {
   queue,
   versionedKv,
 } from './models.ts';
-import { badField } from './validate.ts';
+import { invalidFieldMessage } from './validate.ts';
 import { isPrimitive } from './value.ts';
 
 type FieldType = readonly [expected: string, test: (value: unknown) => boolean];
@@ -27,7 +27,7 @@ const VALUE: FieldType = ['a value, or null', (value) => value !== undefined];
 const TEXT: FieldType = ['a string', isPrimitive];
 const NUMBER: FieldType = ['a number', Number.isFinite];
 const BOOLEAN: FieldType = ['true or false', (value) => typeof value === 'boolean'];
-const FOUND_TEXT: FieldType = ['a string, "" for a missing key', isPrimitive];
+const GET_RESULT: FieldType = ['a string, "" for a missing key', isPrimitive];
 const TEXT_OR_NULL: FieldType = ['a string, or null', (item) => item === null || isPrimitive(item)];
 const TEXTS: FieldType = [
   'an array of strings',
@@ -36,51 +36,55 @@ const TEXTS: FieldType = [
 
 const fieldOf = (value: unknown, name: string): unknown => Object(value)[name];
 
-function problemWith(name: string, value: unknown, fields: Fields = {}): string | undefined {
+function findFieldError(name: string, value: unknown, fields: Fields = {}): string | undefined {
   for (const field in fields) {
     const [expected, test] = fields[field]!;
     if (typeof value !== 'object' || value === null)
-      return badField(name, value, `{ ${Object.keys(fields).join(', ')} }`);
+      return invalidFieldMessage(name, value, `{ ${Object.keys(fields).join(', ')} }`);
     if (!test(fieldOf(value, field)))
-      return badField(`${name}.${field}`, fieldOf(value, field), expected);
+      return invalidFieldMessage(`${name}.${field}`, fieldOf(value, field), expected);
   }
   return undefined;
 }
 
 /** The shape of a model whose inputs have a `kind`. */
-function byKind(
+function validatorByKind(
   kinds: Readonly<Record<string, { input?: Fields; output?: Fields }>>,
 ): ShapeValidator {
   return ({ input, output, outcome }) => {
     const kind = fieldOf(input, 'kind');
     const fields = typeof kind === 'string' && Object.hasOwn(kinds, kind) ? kinds[kind] : undefined;
-    if (fields === undefined) return badField('input.kind', kind, Object.keys(kinds).join(', '));
+    if (fields === undefined)
+      return invalidFieldMessage('input.kind', kind, Object.keys(kinds).join(', '));
     return (
-      problemWith('input', input, fields.input) ??
-      (outcome === 'ok' ? problemWith('output', output, fields.output) : undefined)
+      findFieldError('input', input, fields.input) ??
+      (outcome === 'ok' ? findFieldError('output', output, fields.output) : undefined)
     );
   };
 }
 
-const registerStep = byKind({
+const validateRegisterOp = validatorByKind({
   read: { input: { key: TEXT } },
   write: { input: { key: TEXT, value: VALUE } },
 });
 
 const multiRegisterShape: ShapeValidator = (operation) => {
   const { input, output, outcome } = operation;
-  if (!Array.isArray(input)) return badField('input', input, 'an array of reads and writes');
-  const problem = input.map((step) => registerStep({ ...operation, input: step })).find(Boolean);
+  if (!Array.isArray(input))
+    return invalidFieldMessage('input', input, 'an array of reads and writes');
+  const problem = input
+    .map((step) => validateRegisterOp({ ...operation, input: step }))
+    .find(Boolean);
   const needsOutput = outcome === 'ok' && input.some((step) => step?.kind === 'read');
   if (problem !== undefined || !needsOutput || Array.isArray(output)) return problem;
-  return badField('output', output, 'an array with the result of each step');
+  return invalidFieldMessage('output', output, 'an array with the result of each step');
 };
 
 /** Keyed by the `step` of a built-in model, as a copy with another `step` may take other inputs. */
 const SHAPES = new Map<unknown, ShapeValidator>([
   [
     casRegister(null).step,
-    byKind({
+    validatorByKind({
       read: { output: { value: VALUE } },
       write: { input: { value: VALUE } },
       cas: { input: { from: VALUE, to: VALUE }, output: { done: BOOLEAN } },
@@ -88,8 +92,8 @@ const SHAPES = new Map<unknown, ShapeValidator>([
   ],
   [
     kv.step,
-    byKind({
-      get: { input: { key: TEXT }, output: { value: FOUND_TEXT } },
+    validatorByKind({
+      get: { input: { key: TEXT }, output: { value: GET_RESULT } },
       put: { input: { key: TEXT, value: TEXT } },
       append: { input: { key: TEXT, value: TEXT } },
       cas: { input: { key: TEXT, from: TEXT, to: TEXT }, output: { done: BOOLEAN } },
@@ -97,30 +101,36 @@ const SHAPES = new Map<unknown, ShapeValidator>([
   ],
   [
     versionedKv.step,
-    byKind({
+    validatorByKind({
       get: { input: { key: TEXT }, output: { ok: BOOLEAN } },
       put: { input: { key: TEXT, value: TEXT, version: NUMBER }, output: { ok: BOOLEAN } },
     }),
   ],
   [
     mutex.step,
-    byKind({ acquire: { input: { owner: TEXT } }, release: { input: { owner: TEXT } } }),
+    validatorByKind({ acquire: { input: { owner: TEXT } }, release: { input: { owner: TEXT } } }),
   ],
   [
     fencedLock.step,
-    byKind({
+    validatorByKind({
       acquire: { input: { owner: TEXT }, output: { token: NUMBER } },
       release: { input: { owner: TEXT } },
     }),
   ],
   [
     queue.step,
-    byKind({ enqueue: { input: { value: TEXT } }, dequeue: { output: { value: TEXT_OR_NULL } } }),
+    validatorByKind({
+      enqueue: { input: { value: TEXT } },
+      dequeue: { output: { value: TEXT_OR_NULL } },
+    }),
   ],
-  [counter.step, byKind({ add: { input: { by: NUMBER } }, read: { output: { value: NUMBER } } })],
+  [
+    counter.step,
+    validatorByKind({ add: { input: { by: NUMBER } }, read: { output: { value: NUMBER } } }),
+  ],
   [
     growOnlySet.step,
-    byKind({ add: { input: { value: TEXT } }, read: { output: { values: TEXTS } } }),
+    validatorByKind({ add: { input: { value: TEXT } }, read: { output: { values: TEXTS } } }),
   ],
   [multiRegister({}).step, multiRegisterShape],
 ]);
@@ -128,14 +138,14 @@ const SHAPES = new Map<unknown, ShapeValidator>([
 export const isBuiltIn = ({ step }: { readonly step?: unknown }) => SHAPES.has(step);
 
 /** An output that no model expects. If a model rejects it, that model checks the output. */
-const PROBE = Object.freeze({});
+const SENTINEL_OUTPUT = Object.freeze({});
 
 /** All that is known of a user's model: an operation whose output it checks must have one. */
 function customShape(model: Model<unknown, unknown, unknown>): ShapeValidator {
   const checksOutput = (input: unknown) => {
     if (model.step(model.initial, input, undefined) === undefined) return false;
     try {
-      return model.step(model.initial, input, PROBE) === undefined;
+      return model.step(model.initial, input, SENTINEL_OUTPUT) === undefined;
     } catch {
       return true;
     }
@@ -143,7 +153,11 @@ function customShape(model: Model<unknown, unknown, unknown>): ShapeValidator {
   return ({ input, output, outcome }) => {
     if (outcome !== 'ok' || output !== undefined) return undefined;
     if (!model.isRead?.(input, undefined) && !checksOutput(input)) return undefined;
-    return badField('output', output, 'the answer, which the model checks; null stands for none');
+    return invalidFieldMessage(
+      'output',
+      output,
+      'the answer, which the model checks; null stands for none',
+    );
   };
 }
 

@@ -44,11 +44,11 @@ export class StateTable<State> {
 
   #idByEquality(state: State): number {
     const hash = this.#equality.hash?.(state);
-    const known = this.#idsByHash
+    const existingId = this.#idsByHash
       .get(hash)
       ?.slice(-CANDIDATES_MAX)
       .findLast((id) => this.#equality.equals?.(this.stateOf(id), state));
-    if (known !== undefined) return known;
+    if (existingId !== undefined) return existingId;
     const id = this.#states.push(state) - 1;
     addTo(this.#idsByHash, hash, id);
     return id;

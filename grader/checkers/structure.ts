@@ -50,16 +50,16 @@ function objectKeyOf(value: object, order: Order, ancestors: object[]): string {
   if (prototype === Object.prototype || prototype === null) {
     return `{${propertiesKeyOf(value, Object.keys(value), order, ancestors)}}`;
   }
-  const of = (item: unknown) => keyOf(item, order, ancestors);
-  if (Array.isArray(value)) return `[${value.map(of).join()}]`;
-  if (hidesState(prototype)) return identityOf(value);
+  const keyOfItem = (item: unknown) => keyOf(item, order, ancestors);
+  if (Array.isArray(value)) return `[${value.map(keyOfItem).join()}]`;
+  if (hasPrivateFields(prototype)) return identityOf(value);
   const join = (parts: string[]) => (order === 'ordered' ? parts : parts.sort()).join();
   const kind = identityOf(prototype);
   if (ArrayBuffer.isView(value))
     return `${kind}(${new Uint8Array(value.buffer, value.byteOffset, value.byteLength).join()})`;
   const properties = propertiesKeyOf(value, Reflect.ownKeys(value), order, ancestors);
   if (value instanceof Map || value instanceof Set)
-    return `${kind}(${join(Array.from(value as Iterable<unknown>, of))}){${properties}}`;
+    return `${kind}(${join(Array.from(value as Iterable<unknown>, keyOfItem))}){${properties}}`;
   if (value instanceof Date) return `${kind}(${value.getTime()})`;
   // Built-in objects such as a WeakMap or a RegExp keep their state in internal slots.
   const isOrdinary = Object.prototype.toString.call(value) === '[object Object]';
@@ -84,16 +84,16 @@ const PRIVATE_FIELD = /\.#|__(?:classP|p)rivate|_classPrivate/;
 const hiddenStateCache = new WeakMap<object, boolean>();
 
 /** Whether instances of a class have private fields. Only its source can tell. */
-function hidesState(prototype: object | null): boolean {
+function hasPrivateFields(prototype: object | null): boolean {
   if (prototype === null) return false;
-  let hides = hiddenStateCache.get(prototype);
-  if (hides === undefined) {
-    hides =
+  let result = hiddenStateCache.get(prototype);
+  if (result === undefined) {
+    result =
       PRIVATE_FIELD.test(String(prototype.constructor)) ||
-      hidesState(Object.getPrototypeOf(prototype));
-    hiddenStateCache.set(prototype, hides);
+      hasPrivateFields(Object.getPrototypeOf(prototype));
+    hiddenStateCache.set(prototype, result);
   }
-  return hides;
+  return result;
 }
 
 const objectIds = new WeakMap<object, number>();

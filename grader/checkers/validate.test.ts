@@ -1,16 +1,16 @@
-/** `judgeHistory` gives the right verdict on what it understands, and refuses everything else. */
+/** `verifyHistory` gives the right verdict on what it understands, and refuses everything else. */
 import { describe, expect, test } from 'vitest';
 import { requestOf } from './check-request.ts';
-import type { Claim } from './claim.ts';
 import { defineModel } from './define-model.ts';
-import { judgeHistory, judgeRequest } from './judge.ts';
 import { casRegister, growOnlySet, kv, queue } from './models.ts';
+import type { CheckSpec } from './spec.ts';
 import { checkListAppend } from './transactions/check.ts';
+import { runChecker, verifyHistory } from './verify.ts';
 
 /** The verdict or the refusal, as for a program that no compiler has checked. */
-function outcomeOf(history: unknown, claim: unknown): string {
+function outcomeOf(history: unknown, spec: unknown): string {
   try {
-    return judgeRequest(requestOf(history as never, claim as Claim)).verdict;
+    return runChecker(requestOf(history as never, spec as CheckSpec)).verdict;
   } catch (error) {
     return `${error}`;
   }
@@ -24,7 +24,7 @@ const operation = <Input, Output>(
   returnAt = callAt + 1,
 ) => ({ client, input, output, outcome: 'ok', callAt, returnAt }) as const;
 
-class Hidden {
+class PrivateBalance {
   readonly #balance: number;
   constructor(balance: number) {
     this.#balance = balance;
@@ -51,13 +51,13 @@ test.each<Representation>([
   ['a bigint', (n) => [BigInt(n)], (state) => Number(state[0])],
   ['a Date', (n) => new Date(n), (state) => state.getTime()],
   ['a typed array', (n) => Int32Array.of(n), (state) => state[0]],
-  ['private fields', (n) => new Hidden(n), (state) => state.balance],
+  ['private fields', (n) => new PrivateBalance(n), (state) => state.balance],
   ['a closure', (n) => ({ get: () => n }), (state) => state.get()],
-  ['a WeakMap', (n) => new WeakMap([[Hidden, n]]), (state) => state.get(Hidden)],
+  ['a WeakMap', (n) => new WeakMap([[PrivateBalance, n]]), (state) => state.get(PrivateBalance)],
   [
     'null, undefined and NaN',
     (n) => [NOT_JSON[n]],
-    ([one]) => NOT_JSON.findIndex((other) => Object.is(one, other)),
+    ([item]) => NOT_JSON.findIndex((other) => Object.is(item, other)),
   ],
   [
     'a cycle',
@@ -68,17 +68,21 @@ test.each<Representation>([
     },
     (state) => state[0],
   ],
-])('a state with %s tells a lost deposit from a right balance', (_, of, balanceOf) => {
+])('a state with %s tells a lost deposit from a right balance', (_, encode, balanceOf) => {
   const model = defineModel({
-    initial: of(0),
-    step(state, deposit: number, seen?: number | null) {
-      if (deposit > 0) return of(balanceOf(state) + deposit);
-      return seen === undefined || seen === balanceOf(state) ? state : undefined;
+    initial: encode(0),
+    step(state, deposit: number, readValue?: number | null) {
+      if (deposit > 0) return encode(balanceOf(state) + deposit);
+      return readValue === undefined || readValue === balanceOf(state) ? state : undefined;
     },
   });
-  const verdictFor = (seen: number) =>
-    judgeHistory(
-      [operation('a', 5, null, 1, 3), operation('b', 3, null, 2, 4), operation('a', 0, seen, 5)],
+  const verdictFor = (readValue: number) =>
+    verifyHistory(
+      [
+        operation('a', 5, null, 1, 3),
+        operation('b', 3, null, 2, 4),
+        operation('a', 0, readValue, 5),
+      ],
       { model },
     ).verdict;
   expect([0, 5, 8].map(verdictFor)).toEqual(['violated', 'violated', 'ok']);
@@ -91,7 +95,7 @@ test('the order of a Map counts, as a model can observe it', () => {
       key ? new Map(state).set(key, true) : [...state.keys()][0] === oldest ? state : undefined,
   });
   const verdictFor = (oldest: string) =>
-    judgeHistory(
+    verifyHistory(
       [
         operation('a', 'x', null, 1, 3),
         operation('b', 'y', null, 2, 4),
@@ -108,10 +112,10 @@ test('a model’s own equality merges states', () => {
   const step = (state: ReadonlySet<number>, add: number, size?: number | null) =>
     add ? new Set(state).add(add) : size === undefined || size === state.size ? state : undefined;
   const equals = (a: ReadonlySet<number>, b: ReadonlySet<number>) =>
-    [...a].every((one) => b.has(one));
+    [...a].every((item) => b.has(item));
   const base = { initial: new Set<number>(), step };
   const verdicts = [base, { ...base, equals, hash: ({ size }: ReadonlySet<number>) => size }].map(
-    (model) => judgeHistory(history, { model, stepsMax: 1000 }).verdict,
+    (model) => verifyHistory(history, { model, stepsMax: 1000 }).verdict,
   );
   expect(verdicts).toEqual(['undecided', 'violated']);
 });
@@ -120,12 +124,15 @@ test('a model with several next states', () => {
   // A put may be dropped without a word; a get returns what is there.
   const model = defineModel({
     initial: 0,
-    nextStates: (state, put: number, seen?: number | null) =>
-      put ? [state, put] : seen === undefined || seen === state ? [state] : [],
+    nextStates: (state, put: number, readValue?: number | null) =>
+      put ? [state, put] : readValue === undefined || readValue === state ? [state] : [],
   });
   const verdictFor = (...reads: number[]) =>
-    judgeHistory(
-      [operation('a', 1, null, 0), ...reads.map((seen, i) => operation('b', 0, seen, 2 + 2 * i))],
+    verifyHistory(
+      [
+        operation('a', 1, null, 0),
+        ...reads.map((readValue, i) => operation('b', 0, readValue, 2 + 2 * i)),
+      ],
       { model },
     ).verdict;
   expect([verdictFor(0, 0), verdictFor(1, 1), verdictFor(0, 1), verdictFor(2)]).toEqual([
@@ -150,23 +157,23 @@ test('registers compare their values by content', () => {
 
 const put = (value: string, at: number) => operation('a', { kind: 'put', key: 'k', value }, {}, at);
 const get = (output: unknown) => operation('b', { kind: 'get', key: 'k' }, output, 5);
-const stale = [put('1', 1), put('2', 3), get({ value: '1' })];
-const changed = (change: (one: (typeof stale)[number]) => object) =>
-  stale.map((one) => ({ ...one, ...change(one) }));
-const timed = (of: (time: number) => unknown) =>
-  changed(({ callAt, returnAt }) => ({ callAt: of(callAt), returnAt: of(returnAt) }));
+const staleReadHistory = [put('1', 1), put('2', 3), get({ value: '1' })];
+const withOverrides = (change: (item: (typeof staleReadHistory)[number]) => object) =>
+  staleReadHistory.map((item) => ({ ...item, ...change(item) }));
+const withTimes = (encode: (time: number) => unknown) =>
+  withOverrides(({ callAt, returnAt }) => ({ callAt: encode(callAt), returnAt: encode(returnAt) }));
 
 test.each<[string, unknown, unknown, string]>([
-  ['bigints as times', timed((time) => 2n ** 62n + BigInt(time)), kv, 'violated'],
-  ['dates as times', timed((time) => new Date(time)), kv, 'violated'],
+  ['bigints as times', withTimes((time) => 2n ** 62n + BigInt(time)), kv, 'violated'],
+  ['dates as times', withTimes((time) => new Date(time)), kv, 'violated'],
   [
     'ISO times that differ by nanoseconds',
-    timed((time) => `2026-01-31T12:00:00.00000000${time}Z`),
+    withTimes((time) => `2026-01-31T12:00:00.00000000${time}Z`),
     kv,
     'violated',
   ],
-  ['numbers as clients', changed(({ callAt }) => ({ client: callAt })), kv, 'violated'],
-  ['nothing succeeded', changed(() => ({ outcome: 'fail' })), kv, 'undecided'],
+  ['numbers as clients', withOverrides(({ callAt }) => ({ client: callAt })), kv, 'violated'],
+  ['nothing succeeded', withOverrides(() => ({ outcome: 'fail' })), kv, 'undecided'],
   ['no operations', [], kv, 'undecided'],
   [
     'an unknown outcome with a return',
@@ -174,7 +181,7 @@ test.each<[string, unknown, unknown, string]>([
     kv,
     'ok',
   ],
-  ['a model by its name', stale, 'kv', 'violated'],
+  ['a model by its name', staleReadHistory, 'kv', 'violated'],
   ['a right history, by name', [put('1', 1), get({ value: '1' })], 'kv', 'ok'],
   ['a plain result, by name', [put('1', 1), get('1')], 'kv', 'ok'],
   ['a lost write, by name', [put('1', 1), get(null)], 'kv', 'violated'],
@@ -198,7 +205,10 @@ test.each<[string, unknown, unknown, string]>([
 });
 
 describe('is refused, with the operation and the field', () => {
-  const own = { initial: '', step: (...args: Parameters<typeof kv.step>) => kv.step(...args) };
+  const customModel = {
+    initial: '',
+    step: (...args: Parameters<typeof kv.step>) => kv.step(...args),
+  };
   const transaction = (client: string, at: number) =>
     operation(client, [['r', 1, null]], [['r', 1, []]], at, at + 5);
   const withStep = (step: unknown) => ({ model: { initial: new Map(), step } });
@@ -206,37 +216,49 @@ describe('is refused, with the operation and the field', () => {
   test.each<[string, unknown, unknown]>([
     ['a get of undefined', [put('1', 1), get(undefined)], { model: kv }],
     ['a get of undefined, by name', [put('1', 1), get(undefined)], { model: 'kv' }],
-    ['a get of undefined, for a model of one’s own', [put('1', 1), get(undefined)], { model: own }],
+    [
+      'a get of undefined, for a model of one’s own',
+      [put('1', 1), get(undefined)],
+      { model: customModel },
+    ],
     ['a result that is not wrapped', [put('1', 1), get('1')], { model: kv }],
-    ['an operation of another model', stale, { model: queue }],
+    ['an operation of another model', staleReadHistory, { model: queue }],
     ['an abbreviated key', [operation('a', { kind: 'get', k: 'x' }, null, 0)], { model: 'kv' }],
-    ['no outcome', changed(() => ({ outcome: undefined })), { model: kv }],
-    ['no times', changed(() => ({ callAt: undefined })), { model: kv }],
-    ['NaN as a time', changed(() => ({ returnAt: Number.NaN })), { model: kv }],
-    ['no input', stale.map(({ input: _, ...rest }) => rest), { model: own }],
-    ['no array', { history: stale }, { model: kv }],
+    ['no outcome', withOverrides(() => ({ outcome: undefined })), { model: kv }],
+    ['no times', withOverrides(() => ({ callAt: undefined })), { model: kv }],
+    ['NaN as a time', withOverrides(() => ({ returnAt: Number.NaN })), { model: kv }],
+    ['no input', staleReadHistory.map(({ input: _, ...rest }) => rest), { model: customModel }],
+    ['no array', { history: staleReadHistory }, { model: kv }],
     [
       'one client for concurrent transactions',
       [transaction('a', 1), transaction('a', 2)],
       { model: 'list-append' },
     ],
-    ['a level of transactions for a model', stale, { model: kv, consistency: 'causal' }],
+    ['a level of transactions for a model', staleReadHistory, { model: kv, consistency: 'causal' }],
     ['a level that does not exist', [], { model: 'list-append', consistency: 'serialisable' }],
     ['a misnamed option', [], { model: 'list-append', level: 'serializable' }],
-    ['a model that does not exist', stale, { model: 'map' }],
-    ['a model without a step', stale, { model: { initial: 0 } }],
+    ['a model that does not exist', staleReadHistory, { model: 'map' }],
+    ['a model without a step', staleReadHistory, { model: { initial: 0 } }],
     [
       'a step that changes its state',
-      stale,
+      staleReadHistory,
       withStep((state: Map<number, number>) => state.set(state.size, 1)),
     ],
-    ['a step that returns a boolean', stale, withStep(() => false)],
-    ['an async step', stale, withStep(async () => undefined)],
-    ['a step that throws', stale, withStep(() => JSON.parse(''))],
-    ['a description that throws', stale, { model: { ...own, describe: () => JSON.parse('') } }],
-    ['a key that is an object', stale, { model: { ...own, key: (input: unknown) => input } }],
-  ])('%s', (_, history, claim) => {
-    expect(outcomeOf(history, claim)).toMatchSnapshot();
+    ['a step that returns a boolean', staleReadHistory, withStep(() => false)],
+    ['an async step', staleReadHistory, withStep(async () => undefined)],
+    ['a step that throws', staleReadHistory, withStep(() => JSON.parse(''))],
+    [
+      'a description that throws',
+      staleReadHistory,
+      { model: { ...customModel, describe: () => JSON.parse('') } },
+    ],
+    [
+      'a key that is an object',
+      staleReadHistory,
+      { model: { ...customModel, key: (input: unknown) => input } },
+    ],
+  ])('%s', (_, history, spec) => {
+    expect(outcomeOf(history, spec)).toMatchSnapshot();
   });
 
   test('or undecided, if no transaction succeeded', () => {

@@ -27,26 +27,33 @@ export type RecordedHistory<Input = unknown, Output = unknown> = readonly Record
   Output
 >[];
 
-type Located = Span & Pick<Operation, 'line'>;
+type SpanWithLine = Span & Pick<Operation, 'line'>;
 
 const isOutcome = (value: unknown): value is Outcome =>
   value === 'ok' || value === 'fail' || value === 'unknown';
 
-export const badField = (name: string, value: unknown, expected: string) =>
+export const invalidFieldMessage = (name: string, value: unknown, expected: string) =>
   `"${name}" is ${value === undefined ? 'missing' : quote(value)}; expected ${expected}`;
 
 /** The client, outcome and times of an operation, or what is wrong with them. */
 export function spanOf(fields: Partial<Record<keyof Span, unknown>>, clock: Clock): Span | string {
   const { client, outcome } = fields;
   if (typeof client !== 'string' && typeof client !== 'number')
-    return badField('client', client, 'a string or a number');
-  if (!isOutcome(outcome)) return badField('outcome', outcome, '"ok", "fail" or "unknown"');
+    return invalidFieldMessage('client', client, 'a string or a number');
+  if (!isOutcome(outcome))
+    return invalidFieldMessage('outcome', outcome, '"ok", "fail" or "unknown"');
   const callAt = clock.read(fields.callAt);
-  if (callAt === undefined) return badField('callAt', fields.callAt, clock.expected);
+  if (callAt === undefined)
+    return invalidFieldMessage('callAt', fields.callAt, clock.expectedFormat);
   const returnAt = outcome === 'unknown' ? Number.POSITIVE_INFINITY : clock.read(fields.returnAt);
-  if (returnAt === undefined) return badField('returnAt', fields.returnAt, clock.expected);
+  if (returnAt === undefined)
+    return invalidFieldMessage('returnAt', fields.returnAt, clock.expectedFormat);
   if (returnAt < callAt)
-    return badField('returnAt', fields.returnAt, `at least callAt, ${quote(fields.callAt)}`);
+    return invalidFieldMessage(
+      'returnAt',
+      fields.returnAt,
+      `at least callAt, ${quote(fields.callAt)}`,
+    );
   return { client: `${client}`, outcome, callAt, returnAt };
 }
 
@@ -54,22 +61,25 @@ export function spanOf(fields: Partial<Record<keyof Span, unknown>>, clock: Cloc
  * The history with numbers as times and strings as clients. An operation that has them already is
  * not copied. @throws {MalformedHistory}
  */
-export function validated<Input, Output>(
+export function validateHistory<Input, Output>(
   history: RecordedHistory<Input, Output>,
   clock = new Clock(),
 ): History<Input, Output> {
   if (!Array.isArray(history as unknown))
     throw new MalformedHistory(`the history is ${quote(history)}; expected an array of operations`);
-  const refuse = (index: number, problem: string): never => {
+  const throwMalformed = (index: number, problem: string): never => {
     throw new MalformedHistory(`${locationOf(history, index)}: ${problem}`);
   };
   return Array.from(history, (operation, i) => {
     if (typeof operation !== 'object' || operation === null)
-      return refuse(i, `it is ${quote(operation)}; expected an object`);
+      return throwMalformed(i, `it is ${quote(operation)}; expected an object`);
     const span = spanOf(operation, clock);
-    if (typeof span === 'string') return refuse(i, span);
+    if (typeof span === 'string') return throwMalformed(i, span);
     if (!('input' in (operation as object)))
-      return refuse(i, badField('input', undefined, 'what the client asked for'));
+      return throwMalformed(
+        i,
+        invalidFieldMessage('input', undefined, 'what the client asked for'),
+      );
     return hasSpan(operation, span) ? operation : { ...operation, ...span };
   });
 }
@@ -84,23 +94,23 @@ function hasSpan<Recorded extends RecordedOperation>(
 }
 
 /**
- * Refuses a client with two operations at once, for claims about the order of each client. Its
+ * Refuses a client with two operations at once, for checks of the order of each client. Its
  * calls would be taken for an order that they never had. @throws {MalformedHistory}
  */
-export function requireSequentialClients(history: readonly Located[]): void {
-  const latest = new Map<string, Span>();
+export function requireSequentialClients(history: readonly SpanWithLine[]): void {
+  const lastOpByClient = new Map<string, Span>();
   for (const operation of history.filter(({ outcome }) => outcome === 'ok').sort(byCall)) {
     const { client, callAt } = operation;
-    const previous = latest.get(client);
+    const previous = lastOpByClient.get(client);
     if (previous !== undefined && previous.returnAt > callAt) {
-      const [first, second] = [previous, operation].map((one) =>
-        locationOf(history, history.indexOf(one)),
+      const [first, second] = [previous, operation].map((span) =>
+        locationOf(history, history.indexOf(span)),
       );
       throw new MalformedHistory(
         `${second}: "client" is ${quote(client)}, who is still busy with ${first}; ` +
           'expected a client of its own for each concurrent caller',
       );
     }
-    latest.set(client, operation);
+    lastOpByClient.set(client, operation);
   }
 }

@@ -27,11 +27,11 @@ export class ValueInterner {
   readonly #interned = new Map<string, CompositeValue>();
 
   /** Null stays null. */
-  of(value: unknown): unknown {
-    return value === null || value === undefined ? null : this.scalar(value);
+  internNullable(value: unknown): unknown {
+    return value === null || value === undefined ? null : this.intern(value);
   }
 
-  scalar(value: unknown): string | number | boolean | CompositeValue {
+  intern(value: unknown): string | number | boolean | CompositeValue {
     if (isPrimitive(value) || value instanceof CompositeValue) return value;
     const text = canonicalJson(value);
     let interned = this.#interned.get(text);
@@ -56,7 +56,7 @@ export function canonicalJson(value: unknown): string {
   if (value instanceof Set) return `[${Array.from(value, canonicalJson).sort().join(',')}]`;
   if (value instanceof Date) return JSON.stringify(value);
   const entries = entriesOf(value).map(
-    ([key, of]) => `${JSON.stringify(key)}:${canonicalJson(of)}`,
+    ([key, entryValue]) => `${JSON.stringify(key)}:${canonicalJson(entryValue)}`,
   );
   return `{${entries.sort().join(',')}}`;
 }
@@ -64,7 +64,10 @@ export function canonicalJson(value: unknown): string {
 /** The entries of a `Map` or an object, with their keys as strings. */
 export function entriesOf(value: object): [string, unknown][] {
   if (!(value instanceof Map)) return Object.entries(value);
-  return Array.from(value, ([key, of]) => [typeof key === 'string' ? key : canonicalJson(key), of]);
+  return Array.from(value, ([key, entryValue]) => [
+    typeof key === 'string' ? key : canonicalJson(key),
+    entryValue,
+  ]);
 }
 
 const DEPTH_SHOWN_MAX = 8;
@@ -81,8 +84,8 @@ export function formatJson(value: unknown, ancestors: readonly object[] = []): s
   if (Array.isArray(value) || value instanceof Set)
     return `[${Array.from(value, (item) => formatJson(item ?? null, path)).join(',')}]`;
   const entries = entriesOf(value)
-    .filter(([, of]) => of !== undefined)
-    .map(([key, of]) => `${JSON.stringify(key)}:${formatJson(of, path)}`);
+    .filter(([, entryValue]) => entryValue !== undefined)
+    .map(([key, entryValue]) => `${JSON.stringify(key)}:${formatJson(entryValue, path)}`);
   return `{${entries.join(',')}}`;
 }
 

@@ -1,4 +1,4 @@
-/** The ordinary workloads of Jepsen and Elle are decided: on correct stores, and after one wrong read. */
+/** The ordinary workloads of Jepsen and Elle are decided, with and without a wrong read. */
 import { expect, test } from 'vitest';
 import {
   counterStore,
@@ -10,26 +10,26 @@ import {
   type Store,
 } from '../testing/histories/stores.ts';
 import { requestOfFile } from './check-request.ts';
-import type { Claim } from './claim.ts';
 import { readHistory } from './formats/read.ts';
-import { judgeRequest } from './judge.ts';
+import type { CheckSpec } from './spec.ts';
+import { runChecker } from './verify.ts';
 
-const judge = (text: string, claim: Claim) =>
-  judgeRequest(requestOfFile(readHistory(text), claim, { isEtcdLog: false }));
-const run = (store: Store, load: LoadSpec) => [...runStore(store, load)].join('');
+const checkEdn = (text: string, spec: CheckSpec) =>
+  runChecker(requestOfFile(readHistory(text), spec, { isEtcdLog: false }));
+const generateEdn = (store: Store, load: LoadSpec) => [...runStore(store, load)].join('');
 
 /** Operations of one more client, as `f value → result`. */
-const after = (...operations: string[]) =>
+const trailingEvents = (...operations: string[]) =>
   operations
     .map((operation) => {
       const [, f, value, result = value] = /^(\S+) (.*?)(?: → (.*))?$/.exec(operation) ?? [];
-      const event = (type: string, of?: string) =>
-        `{:process -1 :type :${type} :f :${f} :value ${of}}\n`;
+      const event = (type: string, eventValue?: string) =>
+        `{:process -1 :type :${type} :f :${f} :value ${eventValue}}\n`;
       return event('invoke', value) + event('ok', result);
     })
     .join('');
 
-const STALE_REGISTER = after(
+const STALE_REGISTER = trailingEvents(
   'txn [[:w :z 1]]',
   'txn [[:w :z 2]]',
   'txn [[:r :z nil]] → [[:r :z 1]]',
@@ -49,20 +49,20 @@ test.each([
   (write, isolation, lag, consistency) => {
     const model = write === 'w' ? 'rw-register' : 'list-append';
     for (const seed of [1, 2, 3]) {
-      const text = run(database({ write, isolation, lag, keys: 10 }), { ...LOAD, seed });
-      const { summary, lines, grounds } = judge(text, { model, consistency });
+      const text = generateEdn(database({ write, isolation, lag, keys: 10 }), { ...LOAD, seed });
+      const { summary, lines, evidence } = checkEdn(text, { model, consistency });
       expect([summary, ...lines].join('\n')).toMatch(/^ok/);
-      expect(grounds).toMatchObject({ result: { holds: [consistency] } });
+      expect(evidence).toMatchObject({ result: { holds: [consistency] } });
     }
   },
 );
 
 test('a stale read after blind writes is a cycle of two, however long the history', () => {
-  const text = run(database({ write: 'w', isolation: 'serial', keys: 10 }), {
+  const text = generateEdn(database({ write: 'w', isolation: 'serial', keys: 10 }), {
     ...LOAD,
     operations: 500,
   });
-  const { summary, lines } = judge(text + STALE_REGISTER, { model: 'rw-register' });
+  const { summary, lines } = checkEdn(text + STALE_REGISTER, { model: 'rw-register' });
   expect([summary, ...lines].join('\n')).toMatchInlineSnapshot(`
     "violated: 499 transactions do not satisfy strict serializability.
     The weakest level ruled out is strong session snapshot isolation, by
@@ -80,27 +80,27 @@ test('a stale read after blind writes is a cycle of two, however long the histor
 });
 
 test('the limit of the search for a version order is named, and can be raised', () => {
-  const text = run(database({ write: 'w', isolation: 'serial', keys: 3 }), {
+  const text = generateEdn(database({ write: 'w', isolation: 'serial', keys: 3 }), {
     ...LOAD,
     operations: 100,
   });
-  expect(judge(text, { model: 'rw-register', stepsMax: 1 }).summary).toMatch(
+  expect(checkEdn(text, { model: 'rw-register', stepsMax: 1 }).summary).toMatch(
     /^undecided: .* blind writes, .* in 1 steps/,
   );
-  expect(judge(text, { model: 'rw-register', stepsMax: 1000 }).verdict).toBe('ok');
+  expect(checkEdn(text, { model: 'rw-register', stepsMax: 1000 }).verdict).toBe('ok');
 });
 
 test.each([
-  ['kv', kvStore(1), 50, after('put "old"', 'put "new"', 'get nil → "old"')],
+  ['kv', kvStore(1), 50, trailingEvents('put "old"', 'put "new"', 'get nil → "old"')],
   [
     'queue',
     queueStore,
     50,
-    after('enqueue "a"', 'enqueue "b"', 'dequeue nil → "b"', 'dequeue nil → "a"'),
+    trailingEvents('enqueue "a"', 'enqueue "b"', 'dequeue nil → "b"', 'dequeue nil → "a"'),
   ],
-  ['counter', counterStore, 30, after('read nil → 100')],
-] as const)('a %s under load', { tags: ['long'] }, (model, store, clients, wrong) => {
-  const text = run(store, { ...LOAD, operations: 10_000, clients });
-  expect(judge(text, { model }).summary).toMatch(/^linearizable/);
-  expect(judge(text + wrong, { model }).verdict).toBe('violated');
+  ['counter', counterStore, 30, trailingEvents('read nil → 100')],
+] as const)('a %s under load', { tags: ['long'] }, (model, store, clients, illegalEvents) => {
+  const text = generateEdn(store, { ...LOAD, operations: 10_000, clients });
+  expect(checkEdn(text, { model }).summary).toMatch(/^linearizable/);
+  expect(checkEdn(text + illegalEvents, { model }).verdict).toBe('violated');
 });

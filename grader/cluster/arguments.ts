@@ -16,18 +16,21 @@ export interface Schema<T> {
 }
 
 export type Schemas = Readonly<Record<string, Schema<unknown>>>;
-type OptionalIn<K extends Schemas> = {
+type OptionalKeys<K extends Schemas> = {
   [N in keyof K]: K[N] extends { readonly isOptional: true } ? N : never;
 }[keyof K];
 export type InferArguments<K extends Schemas> = {
-  readonly [N in Exclude<keyof K, OptionalIn<K>>]: NonNullable<K[N]['type']>;
-} & { readonly [N in OptionalIn<K>]?: K[N]['type'] };
+  readonly [N in Exclude<keyof K, OptionalKeys<K>>]: NonNullable<K[N]['type']>;
+} & { readonly [N in OptionalKeys<K>]?: K[N]['type'] };
 
 type UncheckedArguments = Readonly<Record<string, unknown>>;
 
-export const schema = <T>(allowed: string, accepts: (value: unknown) => boolean): Schema<T> => ({
+export const schema = <T>(
+  allowedText: string,
+  isValid: (value: unknown) => boolean,
+): Schema<T> => ({
   check: (value, path) =>
-    accepts(value) ? undefined : `${path} is ${formatValue(value)}; allowed: ${allowed}`,
+    isValid(value) ? undefined : `${path} is ${formatValue(value)}; allowed: ${allowedText}`,
 });
 
 const formatValue = (value: unknown) =>
@@ -40,9 +43,9 @@ export const optional = <T>({ check }: Schema<T>): Schema<T> & { readonly isOpti
 
 /** A number in a closed range. NaN is rejected. */
 export function number(min: number, max = Number.POSITIVE_INFINITY): Schema<number> {
-  const unbounded = min === Number.NEGATIVE_INFINITY ? 'a number' : `from ${min} on`;
-  const allowed = max === Number.POSITIVE_INFINITY ? unbounded : `from ${min} to ${max}`;
-  return schema(allowed, (value) => typeof value === 'number' && value >= min && value <= max);
+  const openRangeText = min === Number.NEGATIVE_INFINITY ? 'a number' : `from ${min} on`;
+  const allowedText = max === Number.POSITIVE_INFINITY ? openRangeText : `from ${min} to ${max}`;
+  return schema(allowedText, (value) => typeof value === 'number' && value >= min && value <= max);
 }
 
 export const oneOf = <const T extends string>(...values: readonly T[]): Schema<T> =>
@@ -74,14 +77,19 @@ export const partialOf = <T extends object>(members: SchemasOf<T>): Schema<Parti
 
 type SchemasOf<T> = { readonly [N in keyof T]: Schema<T[N]> };
 
-function objectProblem(members: Schemas, value: unknown, path: string, checked: readonly string[]) {
+function objectProblem(
+  members: Schemas,
+  value: unknown,
+  path: string,
+  keysToCheck: readonly string[],
+) {
   const names = Object.keys(members);
   if (typeof value !== 'object' || value === null)
     return `${path} is ${formatValue(value)}; allowed: an object of ${names.join(', ')}`;
   return (
     unknownKeyProblem(members, value as UncheckedArguments, path) ??
     firstProblem(
-      checked.map((name) =>
+      keysToCheck.map((name) =>
         members[name]?.check((value as UncheckedArguments)[name], `${path}.${name}`),
       ),
     )
@@ -104,9 +112,9 @@ function unknownKeyProblem(
   args: UncheckedArguments,
   path: string,
 ): string | undefined {
-  const unknown = Object.keys(args).find((name) => !Object.hasOwn(schemas, name));
-  if (unknown === undefined) return undefined;
-  return `${path} has no "${unknown}"; it has: ${Object.keys(schemas).join(', ') || 'nothing'}`;
+  const unknownKey = Object.keys(args).find((name) => !Object.hasOwn(schemas, name));
+  if (unknownKey === undefined) return undefined;
+  return `${path} has no "${unknownKey}"; it has: ${Object.keys(schemas).join(', ') || 'nothing'}`;
 }
 
 const firstProblem = (problems: readonly (string | undefined)[]) =>

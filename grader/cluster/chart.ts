@@ -13,7 +13,7 @@ const round = (value: number) => Number(value.toPrecision(4));
 
 export class ChartRecorder {
   readonly #simulation: Simulation;
-  readonly #everyMs: number;
+  readonly #intervalMs: number;
   readonly #series: readonly ChartSeries[];
   readonly #values: number[][];
   readonly #marks: { atMs: number; text: string }[] = [];
@@ -22,7 +22,7 @@ export class ChartRecorder {
 
   constructor(simulation: Simulation, everyMs: number, series: readonly ChartSeries[]) {
     this.#simulation = simulation;
-    this.#everyMs = everyMs;
+    this.#intervalMs = everyMs;
     this.#series = series;
     this.#values = series.map(() => []);
     this.#lastCounts = series.map(() => 0);
@@ -35,7 +35,7 @@ export class ChartRecorder {
 
   get chart(): Chart {
     return {
-      everyMs: this.#everyMs,
+      everyMs: this.#intervalMs,
       rows: this.#series.map(({ name, unit, scaledAs }, i) => {
         const values = this.#values[i] as number[];
         return { name, unit, values, ...(scaledAs ? { scaledAs } : {}) };
@@ -45,7 +45,7 @@ export class ChartRecorder {
   }
 
   #scheduleSample(): void {
-    this.#simulation.schedule(this.#everyMs * 1000, () => {
+    this.#simulation.schedule(this.#intervalMs * 1000, () => {
       this.#series.forEach((source, i) => {
         this.#values[i]?.push(round(this.#read(source, i)));
       });
@@ -58,6 +58,6 @@ export class ChartRecorder {
     if (source.of === 'level') return value;
     const increase = value - (this.#lastCounts[i] as number);
     this.#lastCounts[i] = value;
-    return increase / (this.#everyMs / 1000);
+    return increase / (this.#intervalMs / 1000);
   }
 }

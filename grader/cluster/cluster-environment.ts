@@ -100,7 +100,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
 
   onEmit(from: SimProcess, name: string, value: unknown): void {
     const { recorder, hooks } = this.#options;
-    recorder.recordEmit(from, name, value, from.realm.api.meter.hash);
+    recorder.recordEmit(from, name, value, from.realm.api.copyStats.hash);
     hooks.notifyEmit(from.id, name, value);
   }
 
@@ -183,8 +183,8 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
   }
 
   formatLocation(stack: string): string {
-    const where = this.#options.locate(stack);
-    return where === undefined ? '' : ` at ${where}`;
+    const location = this.#options.locate(stack);
+    return location === undefined ? '' : ` at ${location}`;
   }
 }
 

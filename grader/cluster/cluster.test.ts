@@ -3,7 +3,7 @@ import { nodeSource, outputsOf, runOnce } from '../testing/run.ts';
 import type { Cluster } from './interface.ts';
 
 /** n1 calls n2 every 50 ms. n2 emits the requests that arrive, and n1 emits the outcomes. */
-const CALLS = `
+const PING_PROGRAM = `
   c.serve('ping', (n) => { c.emit('out', n); return n; });
   for (let n = 1; c.id === 'n1' && n <= 4; n++) {
     c.call('n2', 'ping', n, { timeoutMs: 500 }).then((v) => c.emit('out', v), (e) => c.emit('out', e.code));
@@ -80,7 +80,7 @@ const cases: [string, (c: Cluster) => void, Record<string, unknown[]>][] = [
 ];
 
 test.each(cases)('%s', async (_name, run, expected) => {
-  const { outputs } = await outputsOf(CALLS, { nodes: 2, run });
+  const { outputs } = await outputsOf(PING_PROGRAM, { nodes: 2, run });
   for (const list of Object.values(outputs)) list.sort();
   for (const list of Object.values(expected)) list.sort();
   expect(outputs).toEqual(expected);
@@ -88,7 +88,7 @@ test.each(cases)('%s', async (_name, run, expected) => {
 
 test('a node that runs but sends nothing is silent since its last message or its start', async () => {
   const descriptions: string[] = [];
-  await outputsOf(CALLS, {
+  await outputsOf(PING_PROGRAM, {
     nodes: 3,
     run: (c) => {
       c.run(900);
@@ -108,9 +108,9 @@ test('a node that runs but sends nothing is silent since its last message or its
   expect(descriptions[2]).toBe('; n3 silent since the start');
 });
 
-const WRITES = `
-  const had = await c.disk.read('log');
-  if (had !== undefined) return c.emit('out', had);
+const DISK_WRITE_PROGRAM = `
+  const storedLog = await c.disk.read('log');
+  if (storedLog !== undefined) return c.emit('out', storedLog);
   await c.disk.append('log', 'synced ');
   await c.disk.fsync('log');
   c.emit('out', 'durable');
@@ -128,21 +128,24 @@ const diskCases: [string, (c: Cluster) => void, unknown[]][] = [
   ['lose', (c) => c.crashAt('n1', 'fsync', 2), ['durable', 'written', 'synced unsynced']],
 ];
 
-test.each(diskCases)('a crash that treats unsynced writes as "%s"', async (mode, arm, expected) => {
-  const { outputs } = await outputsOf(WRITES, {
-    run(cluster) {
-      cluster.onCrash('n1', mode as 'lose');
-      arm(cluster);
-      cluster.run(1000);
-      cluster.restart('n1');
-      cluster.run(1000);
-    },
-  });
-  expect(outputs.n1).toEqual(expected);
-});
+test.each(diskCases)(
+  'a crash that treats unsynced writes as "%s"',
+  async (mode, armCrashPoint, expected) => {
+    const { outputs } = await outputsOf(DISK_WRITE_PROGRAM, {
+      run(cluster) {
+        cluster.onCrash('n1', mode as 'lose');
+        armCrashPoint(cluster);
+        cluster.run(1000);
+        cluster.restart('n1');
+        cluster.run(1000);
+      },
+    });
+    expect(outputs.n1).toEqual(expected);
+  },
+);
 
 test('a failed fsync is reported, and what it covered is lost', async () => {
-  const { outputs } = await outputsOf(WRITES, {
+  const { outputs } = await outputsOf(DISK_WRITE_PROGRAM, {
     run(cluster) {
       cluster.onEmit((_node, _name, value) => {
         if (value === 'written') cluster.failNextFsync('n1');
@@ -208,9 +211,9 @@ test('a trace ends with the state change of the event that broke a rule', async 
   const { trace } = await runOnce({
     files: {
       'node.ts': `export default class {
-        constructor(c) { this.c = c; this.said = 0; }
-        inspect() { return { said: this.said }; }
-        say() { this.c.emit('out', 1); this.said = 1; }
+        constructor(c) { this.c = c; this.emitCount = 0; }
+        inspect() { return { emitCount: this.emitCount }; }
+        emitOnce() { this.c.emit('out', 1); this.emitCount = 1; }
       }`,
     },
     nodes: 1,
@@ -227,9 +230,9 @@ test('a trace ends with the state change of the event that broke a rule', async 
           }),
       },
     ],
-    run: (cluster) => void cluster.invoke('n1', 'say'),
+    run: (cluster) => void cluster.invoke('n1', 'emitOnce'),
   });
-  expect(trace.at(-1)?.text).toBe('said 0 → 1');
+  expect(trace.at(-1)?.text).toBe('emitCount 0 → 1');
 });
 
 test('a scenario reads the files of a node, also while it is down', async () => {

@@ -15,7 +15,7 @@ import { EPOCH_MS } from '../sim/clock.ts';
 import { DeliveryScheduler, type ScheduleChoice } from '../sim/delivery-scheduler.ts';
 import { isClient, kindOf, type NodeIds, sortNodes } from '../sim/names.ts';
 import { type FilterDecision, SimNetwork, type WireMessage } from '../sim/network.ts';
-import { ChoiceKind, type Draw, keyed, SeededRandom } from '../sim/prng.ts';
+import { ChoiceKind, type Draw, keyedRandom, SeededRandom } from '../sim/prng.ts';
 import { Simulation } from '../sim/simulation.ts';
 import type { TraceBuffer } from '../trace/trace.ts';
 import { ChartRecorder } from './chart.ts';
@@ -23,7 +23,7 @@ import { ClusterEnvironment } from './cluster-environment.ts';
 import { Delivery } from './delivery.ts';
 import { DeprecatedMembers } from './deprecated-members.ts';
 import { type ArgumentsOf, type FaultTarget, inject, type SimFaultName } from './faults.ts';
-import { judgeLinearizable } from './history-failure.ts';
+import { linearizabilityFailureOf } from './history-failure.ts';
 import type { ChartSeries, Cluster, CpuUse, Invariant, RequestOutcome } from './interface.ts';
 import { ClusterInvariantContext } from './invariant-context.ts';
 import { ManualControl } from './manual-control.ts';
@@ -37,7 +37,7 @@ import { RunEnded, RunHooks } from './run-hooks.ts';
 const DATE_RANGE_MS = 3 * 365 * 24 * 3600 * 1000;
 
 /** A node that has sent nothing for this long is reported as silent. */
-const SILENT_MS = 1000;
+const SILENCE_THRESHOLD_MS = 1000;
 
 type Boundary = CrashPoint['boundary'];
 
@@ -77,14 +77,14 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   readonly simulation: Simulation;
   readonly trace: TraceBuffer;
   /** The names of the `sometimes` assertions that were not reached. */
-  readonly unreached: string[] = [];
+  readonly unreachedAssertions: string[] = [];
   /** Lines to show below the result. */
   readonly notes: string[] = [];
   /** The reason why an assertion could not be decided. */
-  undecided: string | undefined;
+  undecidedReason: string | undefined;
 
   readonly #processes: readonly SimProcess[];
-  readonly #byId: ReadonlyMap<NodeId, SimProcess>;
+  readonly #processById: ReadonlyMap<NodeId, SimProcess>;
   readonly #network: SimNetwork;
   readonly #recorder: Recorder;
   readonly #hooks: RunHooks;
@@ -93,7 +93,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   readonly #faultTarget: FaultTarget;
   #chart: ChartRecorder | undefined;
   readonly #states = new Map<string, unknown>();
-  #booted = false;
+  #hasBooted = false;
 
   constructor(options: ClusterOptions) {
     super();
@@ -106,7 +106,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     this.names = names;
     this.ids = options.ids;
     this.epochMs = lab.randomize
-      ? EPOCH_MS + DATE_RANGE_MS * keyed(seed, ChoiceKind.wallClock, 0, 0, 0)
+      ? EPOCH_MS + DATE_RANGE_MS * keyedRandom(seed, ChoiceKind.wallClock, 0, 0, 0)
       : EPOCH_MS;
     this.nodes = names.filter((id) => !isClient(id));
     this.clients = names.filter(isClient);
@@ -118,7 +118,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
       recorder: this.#recorder,
       hooks: this.#hooks,
       names,
-      processOf: (id) => this.#byId.get(id),
+      processOf: (id) => this.#processById.get(id),
       dropped: options.dropped,
       latencyFactor: options.latencyFactor ?? 1,
     });
@@ -137,12 +137,12 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     const skewMs = (id: NodeId) =>
       typeof clocksApartMs === 'number' ? clocksApartMs : (clocksApartMs[kindOf(id)] ?? 0);
     this.#processes = names.map((id, i) => {
-      const startMs = this.epochMs + skewMs(id) * keyed(seed, ChoiceKind.wallClock, i, 1, 0);
+      const startMs = this.epochMs + skewMs(id) * keyedRandom(seed, ChoiceKind.wallClock, i, 1, 0);
       return new SimProcess(id, i, options.realms[i] as NodeRealm, this.#environment, startMs);
     });
     for (const process of this.#processes)
       process.diskQueue.latencyFactor = options.diskFactor ?? 1;
-    this.#byId = new Map(this.#processes.map((p) => [p.id, p]));
+    this.#processById = new Map(this.#processes.map((p) => [p.id, p]));
     this.#faultTarget = {
       processes: this.#processes,
       process: (node) => this.#process(node),
@@ -161,8 +161,8 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
    * uses a node, so that it can set up the network, disks and clocks first.
    */
   #ensureBooted(): void {
-    if (this.#booted) return;
-    this.#booted = true;
+    if (this.#hasBooted) return;
+    this.#hasBooted = true;
     for (const process of this.#processes) if (!process.isAbsent) process.boot();
   }
 
@@ -170,8 +170,8 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     return this.simulation.nowMs;
   }
 
-  state<T>(name: string, make: () => T): T {
-    if (!this.#states.has(name)) this.#states.set(name, make());
+  state<T>(name: string, create: () => T): T {
+    if (!this.#states.has(name)) this.#states.set(name, create());
     return this.#states.get(name) as T;
   }
 
@@ -198,10 +198,10 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     node: NodeId,
     method: string,
     args: readonly unknown[],
-    done: (reply: RequestOutcome) => void,
+    onDone: (reply: RequestOutcome) => void,
   ): void {
     this.#bootedProcess(node).request(method, args, (outcome) =>
-      this.#hooks.runDeferringErrors(() => done(outcome)),
+      this.#hooks.runDeferringErrors(() => onDone(outcome)),
     );
   }
 
@@ -220,19 +220,20 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   describeSilence(...nodes: readonly NodeId[]): string {
     const groups = new Map<string, NodeId[]>();
     for (const node of nodes) {
-      const { isUp, isPaused, bootedMs, lastSentMs } = this.#process(node);
-      if (!isUp || isPaused || this.nowMs - (lastSentMs ?? bootedMs) < SILENT_MS) continue;
-      const started = bootedMs === 0 ? 'the start' : `a start at ${seconds(bootedMs)}`;
-      const since = lastSentMs === undefined ? started : seconds(lastSentMs);
-      groups.set(since, [...(groups.get(since) ?? []), node]);
+      const { isUp, isPaused, bootedAtMs, lastSentMs } = this.#process(node);
+      if (!isUp || isPaused || this.nowMs - (lastSentMs ?? bootedAtMs) < SILENCE_THRESHOLD_MS)
+        continue;
+      const bootText = bootedAtMs === 0 ? 'the start' : `a start at ${seconds(bootedAtMs)}`;
+      const sinceText = lastSentMs === undefined ? bootText : seconds(lastSentMs);
+      groups.set(sinceText, [...(groups.get(sinceText) ?? []), node]);
     }
     return [...groups]
-      .map(([since, ids]) => `; ${sortNodes(ids).join(',')} silent since ${since}`)
+      .map(([sinceText, ids]) => `; ${sortNodes(ids).join(',')} silent since ${sinceText}`)
       .join('');
   }
 
-  count(what: 'messages' | 'requests' | 'bytes', method?: string): number {
-    return this.#recorder.count(what, method);
+  count(metric: 'messages' | 'requests' | 'bytes', method?: string): number {
+    return this.#recorder.count(metric, method);
   }
 
   diskBytes(node: NodeId): number {
@@ -302,16 +303,16 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   }
 
   expect(
-    holds: boolean,
+    condition: boolean,
     failure: Omit<Failure, 'kind'> & { readonly kind?: Failure['kind'] },
   ): void {
-    if (!holds) this.fail({ kind: 'liveness', ...failure });
+    if (!condition) this.fail({ kind: 'liveness', ...failure });
   }
 
   fail(failure: Failure): never {
     const requiredFields = ['ruleId', 'rule', 'evidence'] as const;
-    const missing = requiredFields.find((name) => typeof failure[name] !== 'string');
-    if (missing) throw new Error(`the lab gives no "${missing}" for what it found`);
+    const missingField = requiredFields.find((name) => typeof failure[name] !== 'string');
+    if (missingField) throw new Error(`the lab gives no "${missingField}" for what it found`);
     throw new RunEnded({ ...failure, atMs: this.nowMs });
   }
 
@@ -323,9 +324,9 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     model: Model<State, Input, Output>,
     history: History<Input, Output>,
   ): void {
-    const failure = judgeLinearizable(model, history);
+    const failure = linearizabilityFailureOf(model, history);
     if (failure === undefined) return;
-    if ('undecided' in failure) this.undecided ??= failure.undecided;
+    if ('undecided' in failure) this.undecidedReason ??= failure.undecided;
     else this.fail(failure);
   }
 
@@ -347,8 +348,8 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     this.notes.push(line);
   }
 
-  sometimes(name: string, reached: boolean): void {
-    if (!reached) this.unreached.push(name);
+  sometimes(name: string, wasReached: boolean): void {
+    if (!wasReached) this.unreachedAssertions.push(name);
   }
 
   /**
@@ -364,9 +365,9 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   }
 
   /** Describes the node that is running and what it is doing, for the report of an endless loop. */
-  get running(): string | undefined {
-    const process = this.#processes.find((p) => p.running !== undefined);
-    return process && `${process.id}, in ${process.running},`;
+  get currentActivity(): string | undefined {
+    const process = this.#processes.find((p) => p.currentActivity !== undefined);
+    return process && `${process.id}, in ${process.currentActivity},`;
   }
 
   /** Describes the most frequent RPCs, for the report of an event storm. */
@@ -381,7 +382,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   }
 
   #process(node: NodeId): SimProcess {
-    const process = this.#byId.get(node);
+    const process = this.#processById.get(node);
     if (process === undefined) {
       throw new Error(
         `there is no node "${String(node)}" (the nodes are: ${this.names.join(', ')})`,

@@ -69,7 +69,7 @@ export class Delivery {
   readonly #hooks: RunHooks;
   readonly #names: readonly NodeId[];
   readonly #processOf: (id: NodeId) => SimProcess | undefined;
-  readonly #dropped: ReadonlySet<number> | undefined;
+  readonly #messagesToDrop: ReadonlySet<number> | undefined;
   readonly #latencyFactor: number;
   #messageCount = 0;
   /** While this scheduler is active, it decides when messages arrive, not the network. */
@@ -83,7 +83,7 @@ export class Delivery {
     this.#hooks = options.hooks;
     this.#names = options.names;
     this.#processOf = options.processOf;
-    this.#dropped = options.dropped && new Set(options.dropped);
+    this.#messagesToDrop = options.dropped && new Set(options.dropped);
     this.#latencyFactor = options.latencyFactor;
   }
 
@@ -130,8 +130,10 @@ export class Delivery {
    */
   intercept(interceptor: Interceptor): void {
     this.#interceptor = interceptor;
-    const isWanted = ({ wire }: InFlightMessage) => wire !== undefined && interceptor.wants(wire);
-    for (const message of this.#simulation.withdraw(this.#arrive, isWanted)) this.#arrive(message);
+    const shouldIntercept = ({ wire }: InFlightMessage) =>
+      wire !== undefined && interceptor.wants(wire);
+    for (const message of this.#simulation.unschedule(this.#arrive, shouldIntercept))
+      this.#arrive(message);
     this.scheduler?.flush();
   }
 
@@ -142,12 +144,12 @@ export class Delivery {
     const { api } = to.realm;
     // Read the sender's object only once: a getter could return something else the next time.
     const body = api.copy(value);
-    const sizeBytes = api.meter.sizeBytes;
+    const sizeBytes = api.copyStats.sizeBytes;
     if (sizeBytes === -1) return 'not plain';
     if (sizeBytes > MESSAGE_BYTES_MAX) {
       return `the message has ${sizeBytes} bytes; at most ${MESSAGE_BYTES_MAX} are allowed`;
     }
-    const hash = api.meter.hash;
+    const hash = api.copyStats.hash;
     this.#recorder.countMessage(kind, method, sizeBytes);
     let wireMessage: WireMessage | undefined;
     const isObserved = this.#hooks.observesMessages || this.#network.filter || this.#interceptor;
@@ -192,8 +194,8 @@ export class Delivery {
     const ordinal = network.nextOrdinal(from, to);
     const decision = message.wire && this.#filter(message.wire);
     if (network.isCut(from, to)) return 'cut';
-    if (this.#isIntercepted(message)) return undefined;
-    if (this.#dropped?.has(message.number)) return 'what if';
+    if (this.#tryIntercept(message)) return undefined;
+    if (this.#messagesToDrop?.has(message.number)) return 'what if';
     if (decision === 'drop') return 'filtered';
     if (decision === undefined && network.isDropped(from, to, ordinal)) return 'dropped';
     const latencyMs =
@@ -204,8 +206,8 @@ export class Delivery {
     if (typeof decision === 'number') return undefined;
     const duplicateDelayMs =
       decision === 'duplicate'
-        ? network.extraCopyMs(from, to, ordinal)
-        : (decision?.duplicateAfterMs ?? network.duplicateMs(from, to, ordinal));
+        ? network.duplicateDelayMs(from, to, ordinal)
+        : (decision?.duplicateAfterMs ?? network.drawDuplicateMs(from, to, ordinal));
     if (duplicateDelayMs === undefined) return undefined;
     this.#scheduleArrival(this.#duplicate(message), latencyMs + duplicateDelayMs);
     return undefined;
@@ -217,14 +219,14 @@ export class Delivery {
   }
 
   /** Passes a message to the interceptor, if there is one that wants it. */
-  #isIntercepted(message: InFlightMessage): boolean {
+  #tryIntercept(message: InFlightMessage): boolean {
     const { wire } = message;
     if (wire === undefined || !this.#interceptor?.wants(wire)) return false;
-    this.#interceptor.take(this.#interceptedOf(message, wire));
+    this.#interceptor.take(this.#toInterceptedMessage(message, wire));
     return true;
   }
 
-  #interceptedOf(message: InFlightMessage, wire: WireMessage): InterceptedMessage {
+  #toInterceptedMessage(message: InFlightMessage, wire: WireMessage): InterceptedMessage {
     const { to, call, sentMs, isCopy } = message;
     return {
       wire,
@@ -232,9 +234,9 @@ export class Delivery {
       isCopy,
       isOrphaned: () =>
         to === call.caller && (!to.isUp || to.incarnation !== call.callerIncarnation),
-      arrive: () => this.#reachReceiver(message),
+      arrive: () => this.#passToReceiver(message),
       lose: (reason) => this.#recorder.recordLoss(to, message, reason),
-      copy: () => this.#interceptedOf(this.#duplicate(message), wire),
+      copy: () => this.#toInterceptedMessage(this.#duplicate(message), wire),
     };
   }
 
@@ -252,15 +254,15 @@ export class Delivery {
     const { scheduler } = this;
     if (scheduler?.isActive) {
       const arrive = () => this.#arrive(message);
-      scheduler.hold(message.to.index, message.hash ^ message.from.index, arrive);
+      scheduler.enqueue(message.to.index, message.hash ^ message.from.index, arrive);
     } else this.#simulation.schedule(delayMs * 1000, this.#arrive, message);
   }
 
   readonly #arrive = (message: InFlightMessage): void => {
-    if (!this.#isIntercepted(message)) this.#reachReceiver(message);
+    if (!this.#tryIntercept(message)) this.#passToReceiver(message);
   };
 
-  #reachReceiver(message: InFlightMessage): void {
+  #passToReceiver(message: InFlightMessage): void {
     const { from, to, call } = message;
     // A request reaches the receiver's current incarnation. A reply is dropped after a restart.
     const incarnation = from === call.caller ? to.incarnation : message.incarnation;

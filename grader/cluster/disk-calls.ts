@@ -6,7 +6,7 @@
 import type { NodeRealm } from '../realm/realm.ts';
 import type { SimDisk } from '../sim/disk.ts';
 import type { DiskQueue } from '../sim/disk-queue.ts';
-import { type DiskRequest, isSync, perform } from '../sim/disk-request.ts';
+import { applyDiskRequest, type DiskRequest, isSync } from '../sim/disk-request.ts';
 import type { CrashPoint, ProcessEnvironment } from './process-environment.ts';
 
 /** The part of a process that disk operations use. */
@@ -19,7 +19,7 @@ interface DiskOwner {
   cause: number | undefined;
   passBoundary(boundary: CrashPoint['boundary']): boolean;
   crash(): void;
-  deliver<T>(incarnation: number, event: (subject: T) => void, subject: T): void;
+  deliver<T>(incarnation: number, event: (payload: T) => void, payload: T): void;
 }
 
 interface DiskCall {
@@ -59,7 +59,7 @@ export class DiskCalls<P extends DiskOwner> {
     const { request, incarnation, cause } = call;
     if (!process.isUp || process.incarnation !== incarnation) return;
     process.diskQueue.end();
-    const { error, data } = perform(process.disk, request);
+    const { error, data } = applyDiskRequest(process.disk, request);
     call.error = error;
     call.data = data;
     call.cause = environment.traceLength;

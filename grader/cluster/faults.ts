@@ -8,7 +8,7 @@
 import type { NodeId } from '../node.ts';
 import {
   DISABLED_NOISE_LABELS,
-  type LinkMessage,
+  type LinkMessageId,
   type NetworkProfile,
   type Noise,
   type SimNetwork,
@@ -122,8 +122,11 @@ const FAULTS = {
         network.setCut(a.index, b.index, !areInSameGroup && a !== b);
       }
     target.recorder.countFault('partition');
-    const sides = groups.map((group) => `{${group.join(',')}}`).join(' | ');
-    recordLinkChange(target, `partition ${sides === '' ? 'of every node from all others' : sides}`);
+    const groupsText = groups.map((group) => `{${group.join(',')}}`).join(' | ');
+    recordLinkChange(
+      target,
+      `partition ${groupsText === '' ? 'of every node from all others' : groupsText}`,
+    );
   }),
   isolate: fault({ node }, (target, args) => {
     const { index } = target.process(args.node);
@@ -152,9 +155,9 @@ const FAULTS = {
     { profile: networkProfile, link: optional(objectOf({ from: node, to: node })) },
     ({ process, network, recordFault }, { profile, link }) => {
       const indexes = link && { from: process(link.from).index, to: process(link.to).index };
-      network.profile(profile, indexes);
-      const where = link ? `${link.from} → ${link.to}` : 'all links';
-      recordFault(`${where}: ${describeProfile(profile)}`);
+      network.updateProfile(profile, indexes);
+      const linkText = link ? `${link.from} → ${link.to}` : 'all links';
+      recordFault(`${linkText}: ${describeProfile(profile)}`);
     },
   ),
   reorder: fault(
@@ -193,10 +196,10 @@ const FAULTS = {
   flipBit: fault(
     { node, atByte: number(0), bit: number(0, 7) },
     ({ process, recorder, recordFault }, args) => {
-      const where = process(args.node).disk.flipBit(args.atByte, args.bit);
-      if (where === undefined) return;
+      const bitLocation = process(args.node).disk.flipBit(args.atByte, args.bit);
+      if (bitLocation === undefined) return;
       recorder.countFault('rot');
-      recordFault(`${where} on ${args.node} rots`);
+      recordFault(`${bitLocation} on ${args.node} rots`);
     },
   ),
 
@@ -241,18 +244,18 @@ const FAULTS = {
   /** Used by shrinking: the node never boots. */
   off: fault({ node }, ({ process, recorder }, args) => {
     process(args.node).isDisabled = true;
-    recorder.noteDisabled(`${args.node} stays off`);
+    recorder.recordDisabled(`${args.node} stays off`);
   }),
   /** Used by shrinking: disables one kind of network noise, except for the listed messages. */
   calm: fault(
     {
       what: oneOf<Noise>('drop', 'duplicate', 'late', 'jitter'),
-      except: listOf(schema<LinkMessage>('[from, to, ordinal]', Array.isArray)),
+      except: listOf(schema<LinkMessageId>('[from, to, ordinal]', Array.isArray)),
     },
     ({ network, recorder }, { what, except }) => {
       network.disableNoise(what, except);
       const { none, some } = DISABLED_NOISE_LABELS[what];
-      recorder.noteDisabled(
+      recorder.recordDisabled(
         except.length === 0 ? none : `only ${formatMessageCount(except.length)} ${some}`,
       );
     },

@@ -20,7 +20,7 @@ const LATENCY_LABELS: Readonly<Record<string, string>> = {
   minMs: 'at least',
   typicalMs: 'typically',
 };
-const formatPercent = (share: unknown) => `${Math.round(100 * Number(share))} %`;
+const formatPercent = (fraction: unknown) => `${Math.round(100 * Number(fraction))} %`;
 
 export const formatMessageCount = (messages: number) =>
   `${messages} message${messages === 1 ? ' is' : 's are'}`;

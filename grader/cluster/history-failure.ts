@@ -1,27 +1,28 @@
 /** Turns the verdict of the linearizability checker into the failure that a scenario reports. */
 
 import type { History } from '../checkers/history.ts';
-import { judgeSimulated } from '../checkers/judge.ts';
 import type { Model } from '../checkers/models.ts';
+import { verifySimulatedHistory } from '../checkers/verify.ts';
 import type { Failure } from '../results/report.ts';
 import { seconds } from '../results/text.ts';
 
 /** Returns undefined if the history is linearizable. Its times are virtual milliseconds. */
-export function judgeLinearizable<State, Input, Output>(
+export function linearizabilityFailureOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
 ): Failure | { readonly undecided: string } | undefined {
-  const { grounds: evidence } = judgeSimulated(history, { model, showTime: seconds });
+  const { evidence } = verifySimulatedHistory(history, { model, showTime: seconds });
   if (evidence.type === 'order') return undefined;
   if (evidence.type === 'limit') return { undecided: evidence.why };
   if (evidence.type === 'no-order')
     throw new Error('a violation of linearizability lacks its proof');
-  const legalIf = evidence.legalIf === undefined ? '' : ` It would be ${evidence.legalIf}.`;
+  const legalAlternativeText =
+    evidence.legalIf === undefined ? '' : ` It would be ${evidence.legalIf}.`;
   return {
     kind: 'safety',
     ruleId: 'linearizability',
     rule: 'Linearizability (Herlihy and Wing 1990): every operation takes effect at one instant between its call and its return',
-    evidence: evidence.sentence + legalIf,
+    evidence: evidence.sentence + legalAlternativeText,
     picture: evidence.picture,
     core: evidence.operations.map((operation) => {
       const { client, input, output, outcome, callAt, returnAt } = operation;

@@ -153,7 +153,7 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
    * Counts what has been sent so far, for one RPC method or for all. `messages` and `bytes` include
    * replies.
    */
-  count(what: 'messages' | 'requests' | 'bytes', method?: string): number;
+  count(metric: 'messages' | 'requests' | 'bytes', method?: string): number;
   /** The total size of a node's files, in bytes. */
   diskBytes(node: NodeId): number;
   /**
@@ -229,13 +229,13 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   /** Changes latency, loss and duplication from now on, for all links or for one. */
   network(profile: Partial<NetworkProfile>, link?: { from: NodeId; to: NodeId }): void;
   /**
-   * Overrides the network's random choices for single messages. `fate` returns `'drop'`,
+   * Overrides the network's random choices for single messages. `decide` returns `'drop'`,
    * `'duplicate'`, `{ duplicateAfterMs }`, a fixed delay in milliseconds, or `undefined` to leave
    * the message to the network.
    *
    * A new filter replaces the previous one, and `filter(undefined)` removes it.
    */
-  filter(fate: ((message: MessageOf<C>) => FilterDecision) | undefined): void;
+  filter(decide: ((message: MessageOf<C>) => FilterDecision) | undefined): void;
 
   /**
    * Delivers the next `messages` messages one at a time. Each entry of `picks` selects one of the
@@ -289,7 +289,10 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   perform(step: Step): void;
 
   /** Asserts a condition: unless it holds, the run fails. `kind` defaults to `'liveness'`. */
-  expect(holds: boolean, failure: Omit<Failure, 'kind'> & { readonly kind?: FindingKind }): void;
+  expect(
+    condition: boolean,
+    failure: Omit<Failure, 'kind'> & { readonly kind?: FindingKind },
+  ): void;
   /**
    * Asserts that a history is linearizable. A failure reports the operations that conflict. If the
    * search exceeds its budget, the run is undecided.
@@ -312,10 +315,10 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   /** Adds an annotation like {@link note}, and marks the current time in the chart. */
   markChart(text: string): void;
   /**
-   * Asserts coverage. If `reached` is false, the run did not exercise what the scenario is about,
+   * Asserts coverage. If `wasReached` is false, the run did not exercise what the scenario is about,
    * so it ends as undecided unless it fails.
    */
-  sometimes(name: string, reached: boolean): void;
+  sometimes(name: string, wasReached: boolean): void;
 }
 
 /** A live view of the CPUs of a node. */

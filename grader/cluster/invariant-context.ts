@@ -13,7 +13,7 @@ export class ClusterInvariantContext implements InvariantContext {
   readonly note: InvariantContext['note'] = (text) => this.#cluster.note(text);
   readonly #cluster: InvariantContext;
 
-  static readonly #NOW = {
+  static readonly #NOW_DESCRIPTOR = {
     enumerable: true,
     get(this: ClusterInvariantContext) {
       return this.#cluster.nowMs;
@@ -22,6 +22,6 @@ export class ClusterInvariantContext implements InvariantContext {
 
   constructor(cluster: InvariantContext) {
     this.#cluster = cluster;
-    Object.defineProperty(this, 'nowMs', ClusterInvariantContext.#NOW);
+    Object.defineProperty(this, 'nowMs', ClusterInvariantContext.#NOW_DESCRIPTOR);
   }
 }

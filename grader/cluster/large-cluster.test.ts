@@ -17,14 +17,14 @@ test('module state, timers and handlers belong to one node each', async () => {
   `;
   const before = 'const shared: string[] = [];';
   const { outputs } = await outputsOf(body, { before, nodes: NODE_COUNT });
-  const all = Object.entries(outputs);
-  expect(all).toHaveLength(NODE_COUNT);
-  const random = new Set<unknown>();
-  for (const [node, [value]] of all as [string, [[string, string, number]]][]) {
+  const outputEntries = Object.entries(outputs);
+  expect(outputEntries).toHaveLength(NODE_COUNT);
+  const randomValues = new Set<unknown>();
+  for (const [node, [value]] of outputEntries as [string, [[string, string, number]]][]) {
     expect(value.slice(0, 2)).toEqual([node, node === 'n1' ? 'n2' : 'n1']);
-    random.add(value[2]);
+    randomValues.add(value[2]);
   }
-  expect(random.size).toBe(NODE_COUNT);
+  expect(randomValues.size).toBe(NODE_COUNT);
 });
 
 test('a crash cancels the timers of one node only, and a restart has fresh state', async () => {
@@ -54,9 +54,9 @@ test('a large cluster gives the same run in a used realm and in a new one', asyn
     nodes: NODE_COUNT,
     run: (cluster: Cluster) => cluster.run(500),
   };
-  const [once, again] = [await runOnce(spec), await runOnce(spec)];
-  expect(once.result.traceHash).toBe(again.result.traceHash);
-  expect(once.result.events).toBeGreaterThan(2000);
+  const [firstRun, secondRun] = [await runOnce(spec), await runOnce(spec)];
+  expect(firstRun.result.traceHash).toBe(secondRun.result.traceHash);
+  expect(firstRun.result.events).toBeGreaterThan(2000);
 });
 
 test('inspecting a node while another is running does not disturb the running one', async () => {

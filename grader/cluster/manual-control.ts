@@ -36,12 +36,12 @@ export class ManualControl {
 
   stopClock(node: NodeId): void {
     const { process, simulation } = this.#cluster;
-    process(node).follow(new Simulation(simulation.seed));
+    process(node).switchTimeline(new Simulation(simulation.seed));
   }
 
   startClock(node: NodeId): void {
     const { process, simulation } = this.#cluster;
-    process(node).follow(simulation);
+    process(node).switchTimeline(simulation);
   }
 
   /** Advances a stopped clock, and fires the timers that fall due. */
@@ -62,6 +62,6 @@ export class ManualControl {
 
   /** The number of calls of the workload that have not completed yet. */
   get pendingRequestCount(): number {
-    return this.#cluster.processes.reduce((sum, each) => sum + each.pendingRequestCount, 0);
+    return this.#cluster.processes.reduce((sum, process) => sum + process.pendingRequestCount, 0);
   }
 }

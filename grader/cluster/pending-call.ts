@@ -18,10 +18,10 @@ export function beginCall<C extends Contract, M extends MethodOf<C>>(
   method: M,
   ...args: ArgumentsOfMethod<C, M>
 ): PendingCall<Awaited<ResultOfMethod<C, M>>> {
-  const beganMs = cluster.nowMs;
+  const startMs = cluster.nowMs;
   let outcome: RequestOutcome<Awaited<ResultOfMethod<C, M>>> | undefined;
-  cluster.request(node, method, args, (settled) => {
-    outcome = settled;
+  cluster.request(node, method, args, (requestOutcome) => {
+    outcome = requestOutcome;
   });
   return {
     get isDone() {
@@ -30,14 +30,14 @@ export function beginCall<C extends Contract, M extends MethodOf<C>>(
     result(withinMs = 10_000) {
       cluster.runUntil(() => outcome !== undefined, withinMs);
       if (outcome?.ok) return outcome.value;
-      const end = outcome
+      const statusText = outcome
         ? `rejected: ${outcome.error}`
         : `still waits at ${seconds(cluster.nowMs)}`;
       return cluster.fail({
         kind: 'liveness',
         ruleId: 'call-resolves',
         rule: 'A call that the scenario waits for resolves in time',
-        evidence: `${method} on ${node}, called at ${seconds(beganMs)}, ${end}`,
+        evidence: `${method} on ${node}, called at ${seconds(startMs)}, ${statusText}`,
       });
     },
   };

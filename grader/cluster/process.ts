@@ -13,9 +13,9 @@ import { NodeClock } from '../sim/clock.ts';
 import { CpuQueue } from '../sim/cpu.ts';
 import { type CrashMode, SimDisk } from '../sim/disk.ts';
 import { DiskQueue } from '../sim/disk-queue.ts';
-import { performUnsynced } from '../sim/disk-request.ts';
+import { applyInFlightRequest } from '../sim/disk-request.ts';
 import { PendingMap } from '../sim/pending-map.ts';
-import { ChoiceKind, keyed, keyedBits } from '../sim/prng.ts';
+import { ChoiceKind, keyedBits, keyedRandom } from '../sim/prng.ts';
 import { EventGroup, type SimEvent } from '../sim/queue.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import { DiskCalls } from './disk-calls.ts';
@@ -25,7 +25,7 @@ import type { CrashPoint, ProcessEnvironment, RpcCall } from './process-environm
 /** A call of the workload that has not completed yet. */
 interface PendingRequest {
   readonly method: string;
-  readonly done: (outcome: RequestOutcome) => void;
+  readonly onDone: (outcome: RequestOutcome) => void;
 }
 
 interface CpuJob {
@@ -33,7 +33,7 @@ interface CpuJob {
   readonly costMs: number;
 }
 
-const TIMER = { kind: 'timer' } as const;
+const TIMER_EVENT = { kind: 'timer' } as const;
 /** The number of log lines per node. Later lines are dropped. */
 export const LOG_LINES_MAX = 20_000;
 const UPTIME_MS_MAX = 24 * 3600 * 1000;
@@ -48,7 +48,7 @@ export class SimProcess implements HostFunctions, HostedNode {
   incarnation = 0;
   isUp = false;
   /** The time of the last boot. */
-  bootedMs = Number.NaN;
+  bootedAtMs = Number.NaN;
   /** The time of the last send in this incarnation. */
   lastSentMs: number | undefined;
   /** The node never boots in this run. */
@@ -74,7 +74,7 @@ export class SimProcess implements HostFunctions, HostedNode {
   readonly #requests = new Map<number, PendingRequest>();
   #queuedWhilePaused: (() => void)[] = [];
   #nextToken = 1;
-  #logLines = 0;
+  #logLineCount = 0;
   #isRunning = false;
   /** The method whose handler is running. */
   servingMethod: string | undefined;
@@ -120,9 +120,9 @@ export class SimProcess implements HostFunctions, HostedNode {
   }
 
   /** Switches to another timeline. The clocks do not jump, and timers keep their delays. */
-  follow(timeline: Simulation): void {
+  switchTimeline(timeline: Simulation): void {
     this.clock.rebase(this.#timeline.nowUs, timeline.nowUs);
-    this.#timeline.transfer(this.#timerGroup, timeline);
+    this.#timeline.transferGroup(this.#timerGroup, timeline);
     this.#timeline = timeline;
   }
 
@@ -137,7 +137,7 @@ export class SimProcess implements HostFunctions, HostedNode {
   }
 
   /** Describes the submission's code that is running now, if any. */
-  get running(): string | undefined {
+  get currentActivity(): string | undefined {
     if (!this.#isRunning) return undefined;
     return this.servingMethod === undefined ? 'an event' : `its handler of ${this.servingMethod}`;
   }
@@ -148,7 +148,7 @@ export class SimProcess implements HostFunctions, HostedNode {
     this.isPaused = false;
     this.incarnation++;
     const { simulation } = this.#environment;
-    this.bootedMs = simulation.nowMs;
+    this.bootedAtMs = simulation.nowMs;
     this.lastSentMs = undefined;
     const isFirst = this.incarnation === 1;
     this.cause = this.#environment.traceLength;
@@ -156,11 +156,12 @@ export class SimProcess implements HostFunctions, HostedNode {
     this.#environment.onBoot(this);
     if (this.#environment.randomizesUptime) {
       this.clock.uptimeMs =
-        UPTIME_MS_MAX * keyed(simulation.seed, ChoiceKind.uptime, this.index, this.incarnation, 0);
+        UPTIME_MS_MAX *
+        keyedRandom(simulation.seed, ChoiceKind.uptime, this.index, this.incarnation, 0);
     }
     const randomSeed =
       keyedBits(simulation.seed, ChoiceKind.nodeRandom, this.index, this.incarnation, 0) | 0;
-    const previous = this.#enter();
+    const previousNode = this.#enter();
     const environment = this.#environment;
     this.realm.api.boot(
       this.id,
@@ -168,7 +169,7 @@ export class SimProcess implements HostFunctions, HostedNode {
       environment.methodsOf(this.id),
       randomSeed,
     );
-    this.#leave(previous);
+    this.#leave(previousNode);
   }
 
   crash(): void {
@@ -186,16 +187,16 @@ export class SimProcess implements HostFunctions, HostedNode {
     this.#queuedWhilePaused = [];
     // Operations in flight may or may not have reached the disk, so they count as unsynced.
     for (const request of this.diskQueue.clear())
-      if (this.crashMode !== 'lose') performUnsynced(this.disk, request);
+      if (this.crashMode !== 'lose') applyInFlightRequest(this.disk, request);
     this.cpu.clear();
     const incarnation = this.incarnation * 64;
-    const { lost, undone } = this.disk.crash(this.crashMode, (n) =>
-      keyed(simulation.seed, ChoiceKind.tornWrite, this.index, incarnation, n),
+    const { lostOperations, undoneNames } = this.disk.crash(this.crashMode, (n) =>
+      keyedRandom(simulation.seed, ChoiceKind.tornWrite, this.index, incarnation, n),
     );
     this.#environment.record(
-      { kind: 'crash', lostOperations: lost, undoneNames: undone },
+      { kind: 'crash', lostOperations: lostOperations, undoneNames: undoneNames },
       this,
-      lost,
+      lostOperations,
     );
     this.#environment.onCrash(this);
   }
@@ -215,26 +216,30 @@ export class SimProcess implements HostFunctions, HostedNode {
   resume(): void {
     if (!this.isPaused) return;
     this.isPaused = false;
-    const queued = this.#queuedWhilePaused;
-    this.#environment.record({ kind: 'resume', waited: queued.length }, this, queued.length);
+    const queuedEvents = this.#queuedWhilePaused;
+    this.#environment.record(
+      { kind: 'resume', waited: queuedEvents.length },
+      this,
+      queuedEvents.length,
+    );
     this.#queuedWhilePaused = [];
-    for (const event of queued) this.#environment.simulation.schedule(0, event);
+    for (const event of queuedEvents) this.#environment.simulation.schedule(0, event);
   }
 
   /** Runs `event` if that incarnation is still up. A paused process runs it when it resumes. */
-  deliver<T>(incarnation: number, event: (subject: T) => void, subject: T): void {
+  deliver<T>(incarnation: number, event: (payload: T) => void, payload: T): void {
     if (!this.isUp || this.incarnation !== incarnation) return;
     if (this.isPaused) {
-      this.#queueUntilResumed(incarnation, event, subject);
+      this.#queueUntilResumed(incarnation, event, payload);
       return;
     }
-    const previous = this.#enter();
-    event(subject);
-    this.#leave(previous);
+    const previousNode = this.#enter();
+    event(payload);
+    this.#leave(previousNode);
   }
 
-  #queueUntilResumed<T>(incarnation: number, event: (subject: T) => void, subject: T): void {
-    this.#queuedWhilePaused.push(() => this.deliver(incarnation, event, subject));
+  #queueUntilResumed<T>(incarnation: number, event: (payload: T) => void, payload: T): void {
+    this.#queuedWhilePaused.push(() => this.deliver(incarnation, event, payload));
   }
 
   /** Calls a method of the node now. Returns undefined if the node is down or paused. */
@@ -242,21 +247,25 @@ export class SimProcess implements HostFunctions, HostedNode {
     if (!this.isUp || this.isPaused) return undefined;
     // Calls without arguments are not traced: scenarios use them to poll after every event.
     const event = args.length > 0 ? this.#traceCall(method, args) : undefined;
-    const previous = this.#enter();
+    const previousNode = this.#enter();
     const result = this.realm.api.invoke(method, JSON.stringify(args));
     if (event !== undefined) event.returned = result;
-    this.#leave(previous);
+    this.#leave(previousNode);
     return result;
   }
 
-  request(method: string, args: readonly unknown[], done: (outcome: RequestOutcome) => void): void {
+  request(
+    method: string,
+    args: readonly unknown[],
+    onDone: (outcome: RequestOutcome) => void,
+  ): void {
     if (!this.isUp || this.isPaused) return;
     const token = this.#nextToken++;
-    this.#requests.set(token, { method, done });
+    this.#requests.set(token, { method, onDone });
     this.#traceCall(method, args, token);
-    const previous = this.#enter();
+    const previousNode = this.#enter();
     this.realm.api.request(method, JSON.stringify(args), token);
-    this.#leave(previous);
+    this.#leave(previousNode);
   }
 
   #traceCall(
@@ -274,13 +283,13 @@ export class SimProcess implements HostFunctions, HostedNode {
   inspect(mayReuseCopy = false): unknown {
     if (!this.isUp) return undefined;
     const { nodeCalls } = this.#environment;
-    const previous = this.realm.attach(this);
+    const previousNode = this.realm.attach(this);
     const state = this.realm.api.inspect(mayReuseCopy);
     // Drain its microtasks now, or they would run in another incarnation or another node.
     if (nodeCalls.depth === 0) this.realm.drain();
-    else if (previous !== undefined && previous !== this) {
+    else if (previousNode !== undefined && previousNode !== this) {
       nodeCalls.haveNested = true;
-      this.realm.attach(previous);
+      this.realm.attach(previousNode);
     }
     return state;
   }
@@ -313,7 +322,8 @@ export class SimProcess implements HostFunctions, HostedNode {
 
   /** Prepares to run code of the submission. Returns the previously attached node, for `#leave`. */
   #enter(): HostedNode | undefined {
-    if (this.#isRunning) throw new Error(`${this.id} was entered while it ran ${this.running}`);
+    if (this.#isRunning)
+      throw new Error(`${this.id} was entered while it ran ${this.currentActivity}`);
     this.#isRunning = true;
     const { nodeCalls } = this.#environment;
     if (nodeCalls.depth++ > 0) nodeCalls.haveNested = true;
@@ -321,10 +331,10 @@ export class SimProcess implements HostFunctions, HostedNode {
   }
 
   /** Runs the microtasks that the submission's code has left, and ends the step. */
-  #leave(previous: HostedNode | undefined): void {
+  #leave(previousNode: HostedNode | undefined): void {
     this.realm.drain();
-    if (--this.#environment.nodeCalls.depth > 0 && previous !== undefined)
-      this.realm.attach(previous);
+    if (--this.#environment.nodeCalls.depth > 0 && previousNode !== undefined)
+      this.realm.attach(previousNode);
     this.#isRunning = false;
     this.servingMethod = undefined;
     if (this.#isPastCrashPoint) this.crash();
@@ -334,10 +344,10 @@ export class SimProcess implements HostFunctions, HostedNode {
   /** Counts a boundary, and returns true if it is the armed crash point. */
   passBoundary(boundary: CrashPoint['boundary'], method = '', suffix = ''): boolean {
     this.boundaryCounts[boundary]++;
-    const point = this.crashPoint;
-    if (point === undefined || point.boundary !== boundary) return false;
-    if (point.method !== undefined && point.method !== method + suffix) return false;
-    return --point.remaining <= 0;
+    const crashPoint = this.crashPoint;
+    if (crashPoint === undefined || crashPoint.boundary !== boundary) return false;
+    if (crashPoint.method !== undefined && crashPoint.method !== method + suffix) return false;
+    return --crashPoint.remaining <= 0;
   }
 
   // The rest implements `HostFunctions`, which the realm calls.
@@ -386,11 +396,11 @@ export class SimProcess implements HostFunctions, HostedNode {
       this,
     );
     const where = this.#environment.formatLocation(stack);
-    request.done(ok ? { ok, value } : { ok, error: String(value), where });
+    request.onDone(ok ? { ok, value } : { ok, error: String(value), where });
   }
 
   log(text: string): void {
-    if (++this.#logLines > LOG_LINES_MAX) return;
+    if (++this.#logLineCount > LOG_LINES_MAX) return;
     this.#environment.record({ kind: 'log', words: text }, this, text.length);
   }
 
@@ -430,7 +440,7 @@ export class SimProcess implements HostFunctions, HostedNode {
   readonly #fireTimer = (id: number): void => {
     this.#timers.take(id);
     this.cause = this.#environment.traceLength;
-    this.#environment.record(TIMER, this, id);
+    this.#environment.record(TIMER_EVENT, this, id);
     this.realm.api.fireTimer(id);
   };
 

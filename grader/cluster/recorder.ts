@@ -79,7 +79,7 @@ export class Recorder {
    * Notes in the trace what shrinking has disabled. It is not hashed, so that an unaffected run
    * keeps its hash.
    */
-  noteDisabled(text: string): void {
+  recordDisabled(text: string): void {
     this.recordUnhashed({ kind: 'calm', words: text });
   }
 
@@ -166,11 +166,11 @@ export class Recorder {
    * Records the fields that have changed. They are not hashed, as tracing must not change a run.
    */
   recordChanges(process: SimProcess, state: unknown): void {
-    const now = (state ?? {}) as StateFields;
+    const after = (state ?? {}) as StateFields;
     const before = this.#lastState[process.index] ?? {};
-    if (!hasChanged(before, now)) return;
-    this.#lastState[process.index] = now;
-    this.#storeParts(process, changeEvent, before, now, undefined);
+    if (!hasChanged(before, after)) return;
+    this.#lastState[process.index] = after;
+    this.#storeParts(process, changeEvent, before, after, undefined);
   }
 
   countMessage(kind: 'request' | 'reply', method: string, size: number): void {
@@ -184,20 +184,22 @@ export class Recorder {
     if (kind === 'request') counts.requests++;
   }
 
-  count(what: 'messages' | 'requests' | 'bytes', method?: string): number {
-    if (method !== undefined) return this.#counts.get(method)?.[what] ?? 0;
+  count(metric: 'messages' | 'requests' | 'bytes', method?: string): number {
+    if (method !== undefined) return this.#counts.get(method)?.[metric] ?? 0;
     let sum = 0;
-    for (const counts of this.#counts.values()) sum += counts[what];
+    for (const counts of this.#counts.values()) sum += counts[metric];
     return sum;
   }
 
   /** Describes the most frequent RPCs, for the report of an event storm. */
   describeTraffic(): string {
-    const top = [...this.#counts]
+    const topMethods = [...this.#counts]
       .sort((a, b) => b[1].requests - a[1].requests)
       .slice(0, 2)
       .map(([method, { requests }]) => `${requests} × ${method}`);
-    return top.length === 0 ? 'no message was sent' : `sent so far: ${top.join(', ')}`;
+    return topMethods.length === 0
+      ? 'no message was sent'
+      : `sent so far: ${topMethods.join(', ')}`;
   }
 
   countFault(fault: string): void {

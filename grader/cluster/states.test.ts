@@ -6,9 +6,9 @@ import { nodeSource, type RunSpec, runOnce } from '../testing/run.ts';
 import type { Invariant, InvariantContext } from './interface.ts';
 
 /** One node, whose `inspect` returns `state`, and which takes a step every 10 ms. */
-function steppingNode(first: string, steps: readonly string[]): RunSpec {
+function steppingNode(initialState: string, steps: readonly string[]): RunSpec {
   const timers = steps.map((step, i) => `setTimeout(() => { ${step}; }, ${10 * (i + 1)});`);
-  const files = nodeSource(`start() { ${timers.join('\n')} }`, `let state: any = ${first};`);
+  const files = nodeSource(`start() { ${timers.join('\n')} }`, `let state: any = ${initialState};`);
   return {
     files: { 'node.ts': files['node.ts']!.replace('return {};', 'return state;') },
     nodes: 1,
@@ -22,8 +22,8 @@ test.each<[string, string, string[], unknown[]]>([
   ['the number of members', '{ a: 1 }', ['state.b = 2'], [{ a: 1 }, { b: 2 }]],
   ['a list inside', '{ a: [] }', ['', 'state.a.push(1)'], [{ a: [] }, { a: [1] }]],
   ['a state after none', 'undefined', ['state = { a: 1 }'], [{ a: 1 }]],
-])('a trace records a change of %s, once', async (_, first, steps, expected) => {
-  const { trace } = await runOnce({ ...steppingNode(first, steps), keepTrace: true });
+])('a trace records a change of %s, once', async (_, initialState, steps, expected) => {
+  const { trace } = await runOnce({ ...steppingNode(initialState, steps), keepTrace: true });
   const changes = trace.flatMap(({ details }) => details.changes ?? []);
   expect(JSON.parse(JSON.stringify(changes))).toEqual(expected);
 });

@@ -21,31 +21,31 @@ import { type GradingFailure, gradeBatch } from './batch.ts';
 import { compareResults, hasLosses } from './compare.ts';
 import { exportBatch } from './export.ts';
 import { applyLatePenalty, type LatePolicy } from './late.ts';
-import { markClass } from './marks.ts';
+import { computeMarks } from './marks.ts';
 import { describeMissingPoints } from './missing-points.ts';
 import { type ResultLine, ResultLog, readResults, resultsFile } from './results.ts';
 import { readRoster, shardOf } from './roster.ts';
 import { exportForTool } from './similarity.ts';
 
-let base: string;
+let tempDir: string;
 beforeEach(() => {
-  base = mkdtempSync(join(tmpdir(), 'batch-'));
+  tempDir = mkdtempSync(join(tmpdir(), 'batch-'));
 });
-afterEach(() => rmSync(base, { recursive: true, force: true }));
+afterEach(() => rmSync(tempDir, { recursive: true, force: true }));
 
 async function rosterOf(csv: string) {
-  writeFileSync(join(base, 'roster.csv'), csv);
-  return readRoster(join(base, 'roster.csv'));
+  writeFileSync(join(tempDir, 'roster.csv'), csv);
+  return readRoster(join(tempDir, 'roster.csv'));
 }
 
 /** Writes the files of a batch with these results. */
-async function exportClass(csv: string, results: readonly ResultLine[], late?: LatePolicy) {
+async function exportClass(csv: string, results: readonly ResultLine[], latePolicy?: LatePolicy) {
   const { students, table } = await rosterOf(csv);
-  const marked = markClass(students, results, late);
+  const markedResults = computeMarks(students, results, latePolicy);
   return exportBatch({
-    out: base,
+    out: tempDir,
     columns: table.header,
-    marked,
+    markedResults,
     detail: 'full',
     command: 'lab',
     version: '0.1.0',
@@ -53,15 +53,15 @@ async function exportClass(csv: string, results: readonly ResultLine[], late?: L
 }
 
 test('shards are disjoint, and add up to all', () => {
-  const all = Array.from({ length: 10 }, (_, i) => i);
-  const shards = [1, 2, 3].map((index) => shardOf(all, { index, count: 3 }));
-  expect(shards.flat().sort()).toEqual(all);
+  const items = Array.from({ length: 10 }, (_, i) => i);
+  const shards = [1, 2, 3].map((index) => shardOf(items, { index, count: 3 }));
+  expect(shards.flat().sort()).toEqual(items);
   expect(shards.map((shard) => shard.length)).toEqual([4, 3, 3]);
 });
 
 describe('lateness', () => {
   const policy = { due: '2026-12-01T12:00:00Z', graceHours: 2, percentPerDay: 10, percentMax: 35 };
-  const at = (submittedAt: string, extensionDays = 0) =>
+  const penaltyAt = (submittedAt: string, extensionDays = 0) =>
     applyLatePenalty(80, { submittedAt, extensionDays }, policy);
   test.each([
     ['in time', '2026-12-01T12:00:00Z', 0, 0, 80],
@@ -71,12 +71,12 @@ describe('lateness', () => {
     ['never more than the maximum', '2027-01-01T00:00:00Z', 0, 31, 52],
     ['with an extension', '2026-12-02T13:00:00Z', 1, 0, 80],
     ['in another time zone', '2026-12-01T13:00:00+01:00', 0, 0, 80],
-  ])('%s', (_name, when, extension, daysLate, points) => {
-    expect(at(when, extension)).toMatchObject({ daysLate, points });
+  ])('%s', (_name, submissionTime, extension, daysLate, points) => {
+    expect(penaltyAt(submissionTime, extension)).toMatchObject({ daysLate, points });
   });
 });
 
-const report = (earned: number, b1: 'passed' | 'failed' = 'passed'): Report => ({
+const makeReport = (earned: number, verdict: 'passed' | 'failed' = 'passed'): Report => ({
   version: 1,
   lab: 'raft',
   labTitle: 'Raft',
@@ -86,7 +86,7 @@ const report = (earned: number, b1: 'passed' | 'failed' = 'passed'): Report => (
     {
       id: 'B',
       title: 'Replication',
-      verdict: b1,
+      verdict: verdict,
       points: 10,
       earned,
       scenarios: [
@@ -95,7 +95,7 @@ const report = (earned: number, b1: 'passed' | 'failed' = 'passed'): Report => (
           title: 'an entry is committed',
           points: 10,
           earned,
-          verdict: b1,
+          verdict: verdict,
           seedsRun: 1,
           seedsPassed: 1,
           virtualMs: 1,
@@ -106,45 +106,48 @@ const report = (earned: number, b1: 'passed' | 'failed' = 'passed'): Report => (
   ],
   points: 10,
   earned,
-  verdict: b1,
+  verdict: verdict,
 });
-const lineOf = (student: string, graded?: Report): ResultLine => ({
+const resultLineOf = (student: string, labReport?: Report): ResultLine => ({
   version: 1,
   student,
-  lab: graded ? 'raft' : '-',
+  lab: labReport ? 'raft' : '-',
   conditions: { files: 'f00', grader: '0.1.0', seeds: 'grade' },
-  ...(graded ? { report: graded } : { trouble: 'nothing there\n  do: x' }),
+  ...(labReport ? { report: labReport } : { trouble: 'nothing there\n  do: x' }),
 });
 function writeResults(...lines: readonly ResultLine[]): string {
-  const log = new ResultLog(resultsFile(base));
+  const log = new ResultLog(resultsFile(tempDir));
   for (const line of lines) log.append(line);
   log.close();
-  return resultsFile(base);
+  return resultsFile(tempDir);
 }
 
 describe('results', () => {
   test('the last line of a student counts', () => {
-    const file = writeResults(lineOf('ada', report(0, 'failed')), lineOf('ada', report(10)));
+    const file = writeResults(
+      resultLineOf('ada', makeReport(0, 'failed')),
+      resultLineOf('ada', makeReport(10)),
+    );
     expect([...readResults(file).values()].map((line) => line.report?.earned)).toEqual([10]);
   });
   test('a result and "nothing to grade" replace each other', () => {
     const labsAfter = (line: ResultLine) =>
       [...readResults(writeResults(line)).values()].map(({ lab }) => lab);
-    expect([lineOf('ada'), lineOf('ada', report(10)), lineOf('ada')].map(labsAfter)).toEqual([
-      ['-'],
-      ['raft'],
-      ['-'],
-    ]);
+    expect(
+      [resultLineOf('ada'), resultLineOf('ada', makeReport(10)), resultLineOf('ada')].map(
+        labsAfter,
+      ),
+    ).toEqual([['-'], ['raft'], ['-']]);
   });
   test('a torn last line is dropped, and appending continues', () => {
-    const file = writeResults(lineOf('ada', report(10)));
+    const file = writeResults(resultLineOf('ada', makeReport(10)));
     appendFileSync(file, '{"version":1,"student":"b');
     expect(readResults(file).size).toBe(1);
-    writeResults(lineOf('bob', report(10)));
+    writeResults(resultLineOf('bob', makeReport(10)));
     expect(readResults(file).size).toBe(2);
   });
   test('a corrupt line is reported by number', () => {
-    const file = writeResults(lineOf('ada', report(10)));
+    const file = writeResults(resultLineOf('ada', makeReport(10)));
     writeFileSync(file, `x\n${readFileSync(file, 'utf8')}`);
     expect(() => readResults(file)).toThrow('line 1 of');
   });
@@ -154,22 +157,22 @@ describe('a batch', () => {
   /**
    * Grades `ada`, whose submission does not build, and records whether a result was reused.
    */
-  async function batchOf(
+  async function runBatch(
     isolation: 'home' | 'course' | 'official',
     getFailure?: () => GradingFailure,
   ) {
-    mkdirSync(join(base, 'ada'), { recursive: true });
-    writeFileSync(join(base, 'ada', 'server.ts'), 'export {');
+    mkdirSync(join(tempDir, 'ada'), { recursive: true });
+    writeFileSync(join(tempDir, 'ada', 'server.ts'), 'export {');
     const lab = await loadLab('kv-server');
     const reused: boolean[] = [];
     const results = await gradeBatch({
       students: (await rosterOf('student\nada\n')).students,
       submissionsOf: async () =>
-        getFailure?.() ?? [{ lab, folder: join(base, 'ada'), references: {} }],
-      out: base,
+        getFailure?.() ?? [{ lab, folder: join(tempDir, 'ada'), references: {} }],
+      out: tempDir,
       seeds: { mode: 'grade' },
       conditions: { grader: '1', seeds: 'grade' },
-      redo: { failed: false, undecided: false, students: [] },
+      regrade: { failed: false, undecided: false, students: [] },
       isolation,
       jobs: 1,
       onResult: (_, isReused) => reused.push(isReused),
@@ -177,27 +180,27 @@ describe('a batch', () => {
     return { reused, results };
   }
   test('a result is reused at the level it was graded at, and lower ones', async () => {
-    expect((await batchOf('home')).reused).toEqual([false]);
-    expect((await batchOf('official')).reused).toEqual([false]);
-    expect((await batchOf('official')).reused).toEqual([true]);
-    expect((await batchOf('course')).reused).toEqual([true]);
+    expect((await runBatch('home')).reused).toEqual([false]);
+    expect((await runBatch('official')).reused).toEqual([false]);
+    expect((await runBatch('official')).reused).toEqual([true]);
+    expect((await runBatch('course')).reused).toEqual([true]);
   });
   test('a result of a version that did not note the level counts as the lowest', async () => {
-    await batchOf('home');
-    const file = resultsFile(base);
+    await runBatch('home');
+    const file = resultsFile(tempDir);
     writeFileSync(file, readFileSync(file, 'utf8').replace(',"isolation":"home"', ''));
-    expect((await batchOf('home')).reused).toEqual([true]);
-    expect((await batchOf('course')).reused).toEqual([false]);
+    expect((await runBatch('home')).reused).toEqual([true]);
+    expect((await runBatch('course')).reused).toEqual([false]);
   });
   test('a fault of the grader is not blamed on the submission', async () => {
-    const unknown = { cause: 'submission', trouble: 'which lab?' } as const;
-    const [unclear] = (await batchOf('home', () => unknown)).results;
-    expect(unclear).toMatchObject({ student: 'ada', lab: '-', ...unknown });
+    const unknownLabFailure = { cause: 'submission', trouble: 'which lab?' } as const;
+    const [unknownLabResult] = (await runBatch('home', () => unknownLabFailure)).results;
+    expect(unknownLabResult).toMatchObject({ student: 'ada', lab: '-', ...unknownLabFailure });
     const fault = () => {
       throw new Error('the disk is full');
     };
-    const [found] = (await batchOf('home', fault)).results;
-    expect(found).toMatchObject({ cause: 'grader', trouble: 'the disk is full' });
+    const [faultResult] = (await runBatch('home', fault)).results;
+    expect(faultResult).toMatchObject({ cause: 'grader', trouble: 'the disk is full' });
   });
 });
 
@@ -210,39 +213,49 @@ test('a result without points always has a reason', () => {
     atMs: 1,
   };
   const firstBad = { seed: 4711, verdict: 'failed', finding: rule, traceHash: '', virtualMs: 1 };
-  const failed = structuredClone(report(0, 'failed')) as ReturnType<typeof JSON.parse>;
-  failed.parts[0].scenarios[0].firstBad = firstBad;
-  const unbuilt = { ...report(0, 'failed'), problems: [{ where: 'a.ts:1:2', text: 'no "}"' }] };
+  const failedReport = structuredClone(makeReport(0, 'failed')) as ReturnType<typeof JSON.parse>;
+  failedReport.parts[0].scenarios[0].firstBad = firstBad;
+  const buildFailureReport = {
+    ...makeReport(0, 'failed'),
+    problems: [{ where: 'a.ts:1:2', text: 'no "}"' }],
+  };
   expect(
-    [failed, unbuilt, undefined, report(10)].map((graded) =>
-      describeMissingPoints(lineOf('ada', graded)),
+    [failedReport, buildFailureReport, undefined, makeReport(10)].map((labReport) =>
+      describeMissingPoints(resultLineOf('ada', labReport)),
     ),
   ).toEqual(['B1 failed: Leader completeness', 'a.ts:1:2: no "}"', 'nothing there; x', '']);
 });
 
 test('grades, scenarios, pages and an index, with the columns of the roster', async () => {
   const csv = 'student,section,submitted_at\nada,=1,2026-12-02T13:00:00Z\nbob,2,\n';
-  const results = [lineOf('ada', report(10)), lineOf('bob')];
-  const late = { due: '2026-12-01T12:00:00Z', graceHours: 0, percentPerDay: 10, percentMax: 50 };
-  const { grades } = await exportClass(csv, results, late);
+  const results = [resultLineOf('ada', makeReport(10)), resultLineOf('bob')];
+  const latePolicy = {
+    due: '2026-12-01T12:00:00Z',
+    graceHours: 0,
+    percentPerDay: 10,
+    percentMax: 50,
+  };
+  const { grades } = await exportClass(csv, results, latePolicy);
   expect(readFileSync(grades, 'utf8')).toMatchInlineSnapshot(`
     "student,section,submitted_at,lab,earned,points,verdict,days_late,percent_taken,final,files,trouble,notes
     ada,'=1,2026-12-02T13:00:00Z,raft,10,10,passed,2,20,8,f00,,2 days late: 20 % off the 10 points earned.
     bob,2,,,0,0,not graded,,,,f00,nothing there; x,
     "
   `);
-  expect(readFileSync(join(base, 'scenarios.csv'), 'utf8')).toContain(
+  expect(readFileSync(join(tempDir, 'scenarios.csv'), 'utf8')).toContain(
     'raft,B1,an entry is committed,10,1,1,100%',
   );
-  expect(readFileSync(join(base, 'students/ada/raft.html'), 'utf8')).toContain(
+  expect(readFileSync(join(tempDir, 'students/ada/raft.html'), 'utf8')).toContain(
     '<h1>ada: 8/10 points',
   );
-  expect(readFileSync(join(base, 'index.html'), 'utf8')).toContain('href="students/ada/raft.html"');
+  expect(readFileSync(join(tempDir, 'index.html'), 'utf8')).toContain(
+    'href="students/ada/raft.html"',
+  );
 });
 
 test('a table has a byte-order mark for Excel only if it is not pure ASCII', async () => {
   const exportedCsv = async (name: string) => {
-    const { grades } = await exportClass(`student,full\nada,${name}\n`, [lineOf('ada')]);
+    const { grades } = await exportClass(`student,full\nada,${name}\n`, [resultLineOf('ada')]);
     return readFileSync(grades);
   };
   expect((await exportedCsv('Müller')).subarray(0, 3)).toEqual(Buffer.from([0xef, 0xbb, 0xbf]));
@@ -253,11 +266,15 @@ test('a table has a byte-order mark for Excel only if it is not pure ASCII', asy
 
 test('what changed between two gradings, and whether somebody lost', () => {
   const byStudent = (...lines: ResultLine[]) => new Map(lines.map((line) => [line.student, line]));
-  const before = byStudent(lineOf('ada', report(10)), lineOf('bob', report(10)), lineOf('cat'));
+  const before = byStudent(
+    resultLineOf('ada', makeReport(10)),
+    resultLineOf('bob', makeReport(10)),
+    resultLineOf('cat'),
+  );
   const after = byStudent(
-    lineOf('ada', report(10)),
-    lineOf('bob', report(0, 'failed')),
-    lineOf('cat'),
+    resultLineOf('ada', makeReport(10)),
+    resultLineOf('bob', makeReport(0, 'failed')),
+    resultLineOf('cat'),
   );
   const changes = compareResults(before, after);
   expect(changes).toEqual([
@@ -268,38 +285,38 @@ test('what changed between two gradings, and whether somebody lost', () => {
 
 describe('for tools that look for similarity', () => {
   const skeleton = join(labFolder('kv-server'), 'skeleton');
-  const exported = async (tool: 'dolos' | 'jplag') => {
+  const exportFor = async (tool: 'dolos' | 'jplag') => {
     for (const name of ['ada', 'bob']) {
-      cpSync(skeleton, join(base, 'class', name), { recursive: true });
-      writeFileSync(join(base, 'class', name, 'lock.ts'), `// by ${name}\n`);
+      cpSync(skeleton, join(tempDir, 'class', name), { recursive: true });
+      writeFileSync(join(tempDir, 'class', name, 'lock.ts'), `// by ${name}\n`);
     }
-    symlinkSync('/etc/passwd', join(base, 'class', 'bob', 'link.ts'));
+    symlinkSync('/etc/passwd', join(tempDir, 'class', 'bob', 'link.ts'));
     const lab = await loadLab('kv-server');
-    const submissions = (await readRoster(join(base, 'class'))).students.map((student) => {
-      return { student, lab, folder: join(base, 'class', student.name) };
+    const submissions = (await readRoster(join(tempDir, 'class'))).students.map((student) => {
+      return { student, lab, folder: join(tempDir, 'class', student.name) };
     });
-    const [written] = await exportForTool(tool, submissions, base);
-    const files = readdirSync(join(base, 'kv-server'), { recursive: true, encoding: 'utf8' });
-    return { written, files: files.filter((name) => /\./.test(name)).sort() };
+    const [labExport] = await exportForTool(tool, submissions, tempDir);
+    const files = readdirSync(join(tempDir, 'kv-server'), { recursive: true, encoding: 'utf8' });
+    return { written: labExport, files: files.filter((name) => /\./.test(name)).sort() };
   };
   test('dolos: one file per student, and the skeleton to be ignored', async () => {
-    const { written, files } = await exported('dolos');
-    expect(written?.leftOut).toEqual([
-      { student: 'bob', why: 'link.ts: the submission holds a link' },
+    const { written: labExport, files } = await exportFor('dolos');
+    expect(labExport?.skippedStudents).toEqual([
+      { student: 'bob', reason: 'link.ts: the submission holds a link' },
     ]);
     expect(files).toEqual(['files/ada.ts', 'info.csv', 'skeleton.ts']);
-    const info = readFileSync(join(base, 'kv-server', 'info.csv'), 'utf8');
+    const info = readFileSync(join(tempDir, 'kv-server', 'info.csv'), 'utf8');
     expect(parseCsv(info, { columns: true })).toMatchObject([
       { filename: 'skeleton.ts', ignored: 'true' },
       { filename: 'files/ada.ts', full_name: 'ada', ignored: '' },
     ]);
-    const text = readFileSync(join(base, 'kv-server', 'files', 'ada.ts'), 'utf8');
+    const text = readFileSync(join(tempDir, 'kv-server', 'files', 'ada.ts'), 'utf8');
     expect(text).toContain('// by ada');
     expect(text).not.toContain('// contract.ts');
   });
   test('jplag: a folder per student, and one of base code', async () => {
-    const { written, files } = await exported('jplag');
-    expect(written?.command).toContain(`-bc ${join(base, 'kv-server', 'skeleton')}`);
+    const { written: labExport, files } = await exportFor('jplag');
+    expect(labExport?.command).toContain(`-bc ${join(tempDir, 'kv-server', 'skeleton')}`);
     expect(files.filter((name) => name.startsWith('submissions'))).toEqual(
       ['client', 'lease', 'lock', 'server', 'storage'].map((name) => `submissions/ada/${name}.ts`),
     );

@@ -16,18 +16,18 @@ import { type SubmissionCopy, withSubmissionCopy } from '../submission/copy.ts';
 import type { InvalidSubmission } from '../submission/errors.ts';
 import type { Submission } from '../submission/find.ts';
 import { withTempFolder } from '../submission/temp-folder.ts';
-import { keepGradedFiles } from './graded-files.ts';
+import { saveGradedFiles } from './graded-files.ts';
 import { hasUndecided } from './marks.ts';
 import {
   type FailureCause,
   type GradingInputs,
   keyOf,
-  LEFT_OUT_MAX,
   NO_LAB,
   type ResultLine,
   ResultLog,
   readResults,
   resultsFile,
+  SKIPPED_FILES_MAX,
 } from './results.ts';
 import type { Student } from './student.ts';
 
@@ -61,7 +61,7 @@ export interface BatchOptions {
   readonly seeds: GradeOptions['seeds'];
   /** The conditions that the results depend on, besides the files. */
   readonly conditions: Pick<GradingInputs, 'grader' | 'seeds'>;
-  readonly redo: RegradeOptions;
+  readonly regrade: RegradeOptions;
   readonly isolation: NonNullable<GradeOptions['isolation']>;
   /** How many submissions are graded in parallel. @default one per core */
   readonly jobs?: number;
@@ -73,10 +73,10 @@ export interface BatchOptions {
 export async function gradeBatch(options: BatchOptions): Promise<readonly ResultLine[]> {
   const { students, jobs = availableParallelism() } = options;
   const batch = new Batch(options);
-  const waiting = [...students];
+  const queue = [...students];
   const drainQueue = async () => {
     for (;;) {
-      const student = waiting.shift();
+      const student = queue.shift();
       if (student === undefined || options.signal?.aborted) return;
       await withTempFolder((scratch) => batch.gradeStudent(student, scratch));
     }
@@ -106,13 +106,13 @@ type Outcome = Pick<ResultLine, 'lab' | 'trouble' | 'cause' | 'report' | 'leftOu
 class Batch {
   readonly results: ResultLine[] = [];
   readonly #options: BatchOptions;
-  readonly #previous: ReadonlyMap<string, ResultLine>;
+  readonly #previousResults: ReadonlyMap<string, ResultLine>;
   readonly #log: ResultLog;
 
   constructor(options: BatchOptions) {
     this.#options = options;
     const file = resultsFile(options.out);
-    this.#previous = readResults(file);
+    this.#previousResults = readResults(file);
     this.#log = new ResultLog(file);
   }
 
@@ -121,9 +121,9 @@ class Batch {
   }
 
   async gradeStudent(student: Student, scratch: string): Promise<void> {
-    const submitted = await this.#options.submissionsOf(student, scratch).catch(graderFaultOf);
-    if ('trouble' in submitted) return this.#record(student, { lab: NO_LAB, ...submitted });
-    for (const submission of submitted) {
+    const submissions = await this.#options.submissionsOf(student, scratch).catch(graderFaultOf);
+    if ('trouble' in submissions) return this.#record(student, { lab: NO_LAB, ...submissions });
+    for (const submission of submissions) {
       const outcome = await this.#gradeOne(student, submission).catch(graderFaultOf);
       if ('trouble' in outcome && this.#options.signal?.aborted) return;
       this.#record(student, { lab: submission.lab.slug, ...outcome });
@@ -132,8 +132,8 @@ class Batch {
 
   async #gradeOne(student: Student, submission: SubmissionToGrade): Promise<Omit<Outcome, 'lab'>> {
     const { lab, notes = [] } = submission;
-    if ('mistake' in submission) {
-      return { report: withNotes(problemReport(lab, [submission.mistake]), notes) };
+    if ('problem' in submission) {
+      return { report: withNotes(problemReport(lab, [submission.problem]), notes) };
     }
     const { folder, references } = submission;
     return withSubmissionCopy(lab, folder, references, async (copy) => {
@@ -143,26 +143,26 @@ class Batch {
         copy,
         Object.keys(references),
       );
-      keepGradedFiles(this.#options.out, { student: student.name, lab, copy, report });
-      const leftOut = copy.leftOut.slice(0, LEFT_OUT_MAX).map(({ name }) => name);
+      saveGradedFiles(this.#options.out, { student: student.name, lab, copy, report });
+      const skippedNames = copy.skippedFiles.slice(0, SKIPPED_FILES_MAX).map(({ name }) => name);
       return {
         ...rest,
         report: withNotes(report, [...notes, ...copy.notes]),
-        ...(leftOut.length > 0 ? { leftOut } : {}),
+        ...(skippedNames.length > 0 ? { leftOut: skippedNames } : {}),
       };
     });
   }
 
   async #gradeCopy(student: Student, lab: Lab, copy: SubmissionCopy, references: string[]) {
     const { seeds, isolation } = this.#options;
-    // A grading leaves a listener on its signal, and Node warns of a leak from the eleventh on.
+    // Each grading leaves a listener on its signal, and Node warns above ten. So derive a signal.
     const signal = this.#options.signal && AbortSignal.any([this.#options.signal]);
     const conditions: GradingInputs = {
       ...this.#conditionsFor(copy.hash),
       ...(references.length > 0 ? { references: references.toSorted() } : {}),
     };
     if (copy.problems.length > 0) return { conditions, report: problemReport(lab, copy.problems) };
-    const previous = this.#previous.get(keyOf({ student: student.name, lab: lab.slug }));
+    const previous = this.#previousResults.get(keyOf({ student: student.name, lab: lab.slug }));
     if (previous?.report && this.#canReuse(previous, conditions)) {
       return { conditions: previous.conditions, report: previous.report, isReused: true };
     }
@@ -174,15 +174,16 @@ class Batch {
     return { files, ...this.#options.conditions, isolation: this.#options.isolation };
   }
 
-  #canReuse({ student, report, conditions: old }: ResultLine, now: GradingInputs): boolean {
-    const { redo } = this.#options;
-    if (report === undefined || redo.students.includes(student)) return false;
-    if (redo.failed && report.earned < report.points) return false;
-    if (redo.undecided && hasUndecided(report)) return false;
+  #canReuse({ student, report, conditions: old }: ResultLine, current: GradingInputs): boolean {
+    const { regrade } = this.#options;
+    if (report === undefined || regrade.students.includes(student)) return false;
+    if (regrade.failed && report.earned < report.points) return false;
+    if (regrade.undecided && hasUndecided(report)) return false;
     // A result from a stricter isolation level is valid under this one.
     const levelOf = ({ isolation = 'home' }: GradingInputs) => ISOLATIONS.indexOf(isolation);
     return (
-      levelOf(old) >= levelOf(now) && isDeepStrictEqual({ ...old, isolation: now.isolation }, now)
+      levelOf(old) >= levelOf(current) &&
+      isDeepStrictEqual({ ...old, isolation: current.isolation }, current)
     );
   }
 
@@ -196,7 +197,7 @@ class Batch {
       ...(platformTime ? { platformTime } : {}),
       ...(isMarkedLate ? { isMarkedLate } : {}),
     };
-    if (!isDeepStrictEqual(line, this.#previous.get(keyOf(line)))) this.#log.append(line);
+    if (!isDeepStrictEqual(line, this.#previousResults.get(keyOf(line)))) this.#log.append(line);
     this.results.push(line);
     this.#options.onResult?.(line, isReused);
   }

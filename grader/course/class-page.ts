@@ -18,9 +18,9 @@ import {
   compareNames,
   type Distribution,
   distributionOf,
-  exampleOf,
   failuresByRule,
   findingOf,
+  pickExampleFailure,
   type StudentScenarioResult,
   scenarioStatistics,
   studentsIn,
@@ -29,7 +29,7 @@ import type { Student } from './student.ts';
 
 interface ClassPageOptions {
   readonly out: string;
-  readonly marked: readonly MarkedResult[];
+  readonly markedResults: readonly MarkedResult[];
   readonly gradebook?: Gradebook | undefined;
   readonly command: string;
 }
@@ -60,19 +60,21 @@ td.remarks { font-size: .85rem; min-width: 18rem; }
 const nameOf = ({ name, fullName }: Student) => fullName || name;
 
 export function classPage(options: ClassPageOptions): string {
-  const marked = options.marked.toSorted((a, b) =>
+  const markedResults = options.markedResults.toSorted((a, b) =>
     compareNames(nameOf(a.student), nameOf(b.student)),
   );
-  const labs = [...groupBy(marked, ({ result }) => (result.lab === NO_LAB ? [] : [result.lab]))];
-  const count = (results: readonly MarkedResult[]) =>
+  const labs = [
+    ...groupBy(markedResults, ({ result }) => (result.lab === NO_LAB ? [] : [result.lab])),
+  ];
+  const countStudents = (results: readonly MarkedResult[]) =>
     new Set(results.map(({ student }) => student)).size;
-  const withMark = count(marked.filter(({ mark }) => mark));
+  const markedCount = countStudents(markedResults.filter(({ mark }) => mark));
   return htmlPage(
     'Results of the class',
     [
       '<h1>Results of the class</h1>',
-      `<p>${plural(count(marked), 'student')}, ${withMark} with a mark. <span class="muted">This page is for the staff: it shows everybody’s marks, and hidden seeds.</span></p>`,
-      ...withoutMarkSection(marked.filter(({ mark }) => !mark)),
+      `<p>${plural(countStudents(markedResults), 'student')}, ${markedCount} with a mark. <span class="muted">This page is for the staff: it shows everybody’s marks, and hidden seeds.</span></p>`,
+      ...withoutMarkSection(markedResults.filter(({ mark }) => !mark)),
       ...labs
         .sort(([a], [b]) => compareNames(a, b))
         .flatMap(([lab, results]) => labSection(lab, results, options)),
@@ -83,17 +85,17 @@ export function classPage(options: ClassPageOptions): string {
 
 function withoutMarkSection(results: readonly MarkedResult[]): string[] {
   if (results.length === 0) return [];
-  const absent = results.filter(({ result }) => result.cause === 'absent');
+  const absentResults = results.filter(({ result }) => result.cause === 'absent');
   const items = results
-    .filter((each) => !absent.includes(each))
+    .filter((entry) => !absentResults.includes(entry))
     .map(
-      (each) => `<li>${studentLink(each)}: ${htmlLine(describeMissingPoints(each.result))}</li>`,
+      (entry) => `<li>${studentLink(entry)}: ${htmlLine(describeMissingPoints(entry.result))}</li>`,
     );
-  const names = absent.map(({ student }) => htmlLine(nameOf(student))).join(' · ');
+  const names = absentResults.map(({ student }) => htmlLine(nameOf(student))).join(' · ');
   return [
     '<h2>Without a mark</h2><ul>',
     ...items,
-    ...(absent.length > 0 ? [`<li>Nothing handed in: ${names}</li>`] : []),
+    ...(absentResults.length > 0 ? [`<li>Nothing handed in: ${names}</li>`] : []),
     '</ul>',
   ];
 }
@@ -107,22 +109,22 @@ function studentLink({ student, result }: MarkedResult): string {
 function labSection(lab: string, results: readonly MarkedResult[], options: ClassPageOptions) {
   const reports = results.flatMap(({ result }) => result.report ?? []);
   const distribution = distributionOf(results);
-  const runCount = reports.filter(({ problems }) => problems.length === 0).length;
-  const scenarios = scenarioStatistics(results).map(({ id, title, run, failures }) => {
-    return { label: `<b>${htmlLine(id)}</b> ${htmlLine(title)}`, outOf: run, failures };
+  const builtCount = reports.filter(({ problems }) => problems.length === 0).length;
+  const scenarios = scenarioStatistics(results).map(({ id, title, runCount, failures }) => {
+    return { label: `<b>${htmlLine(id)}</b> ${htmlLine(title)}`, studentCount: runCount, failures };
   });
   const rules = failuresByRule(results).map((failures) => {
-    const example = exampleOf(failures);
+    const example = pickExampleFailure(failures);
     const rule = example && findingOf(example)?.rule;
-    return { label: htmlLine(rule ?? ''), outOf: runCount, failures };
+    return { label: htmlLine(rule ?? ''), studentCount: builtCount, failures };
   });
   return [
     `<h2>${htmlLine(reports[0]?.labTitle ?? '')} <span class="muted">${htmlLine(lab)}</span></h2>`,
     ...(distribution ? distributionSection(distribution, reports[0]?.points ?? 0) : []),
-    ...ranking('Scenarios that most students fail', scenarios, (failure) =>
+    ...rankingSection('Scenarios that most students fail', scenarios, (failure) =>
       formatFailure(lab, failure, options),
     ),
-    ...ranking('Rules that most students break', rules, (failure) =>
+    ...rankingSection('Rules that most students break', rules, (failure) =>
       formatFailure(lab, failure, options),
     ),
     '<h3>Marks</h3>',
@@ -130,22 +132,22 @@ function labSection(lab: string, results: readonly MarkedResult[], options: Clas
   ];
 }
 
-const rounded = (value: number) => String(Math.round(10 * value) / 10);
+const formatOneDecimal = (value: number) => String(Math.round(10 * value) / 10);
 
 function distributionSection(
   { count, mean, median, min, max, bins }: Distribution,
-  outOf: number,
+  maxPoints: number,
 ): string[] {
   const summaryStats = {
     marks: count,
-    mean: rounded(mean),
-    median: rounded(median),
+    mean: formatOneDecimal(mean),
+    median: formatOneDecimal(median),
     lowest: min,
     highest: max,
   };
   const bars = bins.map((students, i) => {
     const height = (6 * students) / Math.max(...bins);
-    const label = rounded((outOf * i) / 10) + (i < 10 ? '+' : '');
+    const label = formatOneDecimal((maxPoints * i) / 10) + (i < 10 ? '+' : '');
     return `<li>${students || ''}<i style="height:${height.toFixed(2)}rem"></i><small>${label}</small></li>`;
   });
   return [
@@ -163,27 +165,27 @@ interface RankedItem {
   /** HTML. */
   readonly label: string;
   /** How many students could have failed. */
-  readonly outOf: number;
+  readonly studentCount: number;
   readonly failures: readonly StudentScenarioResult[];
 }
 
-function ranking(
+function rankingSection(
   heading: string,
   items: readonly RankedItem[],
-  runText: (failure: StudentScenarioResult) => string,
+  formatRun: (failure: StudentScenarioResult) => string,
 ) {
   const rows = items
     .map((item) => ({ ...item, students: studentsIn(item.failures) }))
     .sort((a, b) => b.students.length - a.students.length)
     .slice(0, RANKED_MAX)
-    .flatMap(({ label, outOf, failures, students }) => {
-      const example = exampleOf(failures);
+    .flatMap(({ label, studentCount, failures, students }) => {
+      const example = pickExampleFailure(failures);
       if (example === undefined) return [];
-      const share = `<span class="share"><i style="width:${Math.round((100 * students.length) / outOf)}%"></i></span>`;
+      const shareBar = `<span class="share"><i style="width:${Math.round((100 * students.length) / studentCount)}%"></i></span>`;
       return [
-        `<details><summary><span class="what">${label}</span>${share}<span class="number">${students.length} of ${outOf}</span></summary>`,
-        `<pre>${escapeHtml(runText(example))}</pre>`,
-        `<p class="muted">This run is from ${htmlLine(nameOf(example.student))}. All: ${students.map((each) => htmlLine(nameOf(each))).join(' · ')}</p></details>`,
+        `<details><summary><span class="what">${label}</span>${shareBar}<span class="number">${students.length} of ${studentCount}</span></summary>`,
+        `<pre>${escapeHtml(formatRun(example))}</pre>`,
+        `<p class="muted">This run is from ${htmlLine(nameOf(example.student))}. All: ${students.map((entry) => htmlLine(nameOf(entry))).join(' · ')}</p></details>`,
       ];
     });
   return rows.length > 0 ? [`<h3>${heading}</h3>`, ...rows] : [];
@@ -210,35 +212,38 @@ function shellQuote(text: string): string {
 function marksTable(results: readonly MarkedResult[], gradebook: Gradebook | undefined): string[] {
   const parts =
     results.find(({ result }) => result.report?.parts.length)?.result.report?.parts ?? [];
-  const hasOtherMarks = results.some((each) => gradebook?.otherMarks.has(each));
-  const number = (text: string | number, tag = 'td') => `<${tag} class="number">${text}</${tag}>`;
-  const head = [
+  const hasDifferingMarks = results.some((entry) => gradebook?.differingMarks.has(entry));
+  const numberCell = (text: string | number, tag = 'td') =>
+    `<${tag} class="number">${text}</${tag}>`;
+  const headerCells = [
     '<th>Student</th>',
-    number('Mark', 'th'),
-    hasOtherMarks ? number('Gradebook', 'th') : '',
+    numberCell('Mark', 'th'),
+    hasDifferingMarks ? numberCell('Gradebook', 'th') : '',
     ...parts.map(({ id, points }) =>
-      number(`${htmlLine(id)} <span class="muted">/${points}</span>`, 'th'),
+      numberCell(`${htmlLine(id)} <span class="muted">/${points}</span>`, 'th'),
     ),
     '<th>Remarks</th>',
   ];
-  const rows = results.map((each) => {
-    const { student, result, mark } = each;
+  const rows = results.map((entry) => {
+    const { student, result, mark } = entry;
     const login = student.fullName && student.fullName !== student.name ? student.name : '';
     const remarks = [
-      describeLateness(each),
+      describeLateness(entry),
       ...(result.report?.notes ?? []),
       describeMissingPoints(result),
     ];
     const cells = [
-      `<td class="name">${studentLink(each)} <span class="muted">${htmlLine(login)}</span></td>`,
-      number(`<b>${formatMark(mark)}</b>`),
-      hasOtherMarks ? number(htmlLine(gradebook?.otherMarks.get(each) ?? formatMark(mark))) : '',
+      `<td class="name">${studentLink(entry)} <span class="muted">${htmlLine(login)}</span></td>`,
+      numberCell(`<b>${formatMark(mark)}</b>`),
+      hasDifferingMarks
+        ? numberCell(htmlLine(gradebook?.differingMarks.get(entry) ?? formatMark(mark)))
+        : '',
       ...parts.map(({ id }) =>
-        number(result.report?.parts.find((part) => part.id === id)?.earned ?? '–'),
+        numberCell(result.report?.parts.find((part) => part.id === id)?.earned ?? '–'),
       ),
       `<td class="remarks">${remarks.filter(Boolean).map(htmlLine).join('<br>')}</td>`,
     ];
     return `<tr>${cells.join('')}</tr>`;
   });
-  return [`<div class="scroll"><table><tr>${head.join('')}</tr>`, ...rows, '</table></div>'];
+  return [`<div class="scroll"><table><tr>${headerCells.join('')}</tr>`, ...rows, '</table></div>'];
 }

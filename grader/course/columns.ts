@@ -61,7 +61,7 @@ const HEADER_NAMES: Readonly<Record<ColumnRole, string>> = {
     'extension days, extra days, days of extension, verlangerung tage, verlangerungstage',
 };
 
-const NOT_IDENTIFYING: readonly ColumnRole[] = [
+const NON_IDENTIFYING_ROLES: readonly ColumnRole[] = [
   'submission',
   'repository',
   'group',
@@ -74,7 +74,10 @@ const COLUMNS_BY_HEADER: ReadonlyMap<string, ColumnInfo> = new Map(
   (Object.keys(HEADER_NAMES) as ColumnRole[]).flatMap((role) =>
     HEADER_NAMES[role]
       .split(', ')
-      .map((word) => [word, { role, identifiesStudent: !NOT_IDENTIFYING.includes(role) }] as const),
+      .map(
+        (header) =>
+          [header, { role, identifiesStudent: !NON_IDENTIFYING_ROLES.includes(role) }] as const,
+      ),
   ),
 );
 

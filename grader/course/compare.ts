@@ -17,11 +17,13 @@ type Results = ReadonlyMap<string, ResultLine>;
 export function compareResults(before: Results, after: Results): readonly PointsDifference[] {
   const keys = new Set([...before.keys(), ...after.keys()]);
   return [...keys].flatMap((key): PointsDifference[] => {
-    const [old, now] = [before.get(key), after.get(key)];
-    const scenarios = changedScenarios(old?.report, now?.report);
-    if (old?.report?.earned === now?.report?.earned && scenarios.length === 0) return [];
-    const { student, lab } = (now ?? old) as ResultLine;
-    return [{ student, lab, before: old?.report?.earned, after: now?.report?.earned, scenarios }];
+    const [previous, current] = [before.get(key), after.get(key)];
+    const scenarios = changedScenarios(previous?.report, current?.report);
+    if (previous?.report?.earned === current?.report?.earned && scenarios.length === 0) return [];
+    const { student, lab } = (current ?? previous) as ResultLine;
+    return [
+      { student, lab, before: previous?.report?.earned, after: current?.report?.earned, scenarios },
+    ];
   });
 }
 
@@ -30,9 +32,9 @@ export const hasLosses = (changes: readonly PointsDifference[]) =>
   changes.some(({ before = 0, after = 0 }) => after < before);
 
 function changedScenarios(before: Report | undefined, after: Report | undefined): string[] {
-  const [old, now] = [verdictsOf(before), verdictsOf(after)];
-  return [...new Set([...old.keys(), ...now.keys()])].flatMap((id) => {
-    const [oldVerdict, newVerdict] = [old.get(id) ?? 'not run', now.get(id) ?? 'not run'];
+  const [previous, current] = [verdictsOf(before), verdictsOf(after)];
+  return [...new Set([...previous.keys(), ...current.keys()])].flatMap((id) => {
+    const [oldVerdict, newVerdict] = [previous.get(id) ?? 'not run', current.get(id) ?? 'not run'];
     return oldVerdict === newVerdict ? [] : [`${id} ${oldVerdict} → ${newVerdict}`];
   });
 }

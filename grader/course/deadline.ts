@@ -8,13 +8,13 @@ import { RosterError } from './roster-error.ts';
 import {
   type Ambiguity,
   type DateOrder,
-  decisiveAmbiguity,
+  findRelevantAmbiguity,
   formatDate,
   type Interpretation,
   instantOf,
   interpretationsOf,
   type ParsedTime,
-  readTime,
+  parseTime,
 } from './times.ts';
 
 export interface TimeOptions {
@@ -54,7 +54,7 @@ export interface TimeCell {
 
 /** @throws {RosterError} if the string is not a time */
 export function parseTimeCell(where: string, text: string): TimeCell {
-  const parsed = readTime(text);
+  const parsed = parseTime(text);
   if (!('problem' in parsed)) return { where, parsed };
   throw new RosterError(
     `${where} is ${JSON.stringify(text)}: ${parsed.problem}`,
@@ -70,9 +70,12 @@ export class TimeColumn {
 
   /** @throws {RosterError} when two cells contradict one another */
   constructor(cells: readonly TimeCell[], options: TimeOptions) {
-    const provenOrder = (order: DateOrder) =>
+    const findCellWithOrder = (order: DateOrder) =>
       cells.find(({ parsed }) => parsed.provenOrder === order);
-    const [dayFirst, monthFirst] = [provenOrder('day-first'), provenOrder('month-first')];
+    const [dayFirst, monthFirst] = [
+      findCellWithOrder('day-first'),
+      findCellWithOrder('month-first'),
+    ];
     if (dayFirst && monthFirst) {
       const conflictingCells = [dayFirst, monthFirst].map(
         (cell) => `${cell.where} is "${cell.parsed.text}"`,
@@ -96,13 +99,13 @@ export class TimeColumn {
     );
     this.#rejectIfAmbiguous(
       cell,
-      decisiveAmbiguity(this.#interpretations, results),
+      findRelevantAmbiguity(this.#interpretations, results),
       'which hand-in is the latest',
     );
     return results[0] === true;
   }
 
-  /** Returns epoch milliseconds in the first interpretation; `check` rejects harmful ambiguity. */
+  /** Returns epoch milliseconds in the first interpretation. See `requireUnambiguous`. */
   instantOf(cell: TimeCell): number {
     return instantOf(cell.parsed, this.#interpretations[0] as Interpretation);
   }
@@ -112,7 +115,7 @@ export class TimeColumn {
    *
    * @throws {RosterError} naming the ambiguous cell
    */
-  check(
+  requireUnambiguous(
     submissions: readonly {
       readonly name: string;
       readonly time?: TimeCell | undefined;
@@ -128,20 +131,24 @@ export class TimeColumn {
       const instants = this.#interpretations.map((interpretation) =>
         instantOf(cell.parsed, interpretation),
       );
-      const lateness = (submittedMs: number, dueMs: number) =>
+      const daysLateFor = (submittedMs: number, dueMs: number) =>
         daysLate({ submittedMs, dueMs, extensionDays, graceHours: due.graceHours });
-      const what = `how late ${name} is`;
+      const decision = `how late ${name} is`;
       for (const submittedMs of instants) {
-        const results = dueInstants.map((dueMs) => lateness(submittedMs, dueMs));
+        const results = dueInstants.map((dueMs) => daysLateFor(submittedMs, dueMs));
         due.times.#rejectIfAmbiguous(
           due.cell,
-          decisiveAmbiguity(due.times.#interpretations, results),
-          what,
+          findRelevantAmbiguity(due.times.#interpretations, results),
+          decision,
         );
       }
       for (const dueMs of dueInstants) {
-        const results = instants.map((submittedMs) => lateness(submittedMs, dueMs));
-        this.#rejectIfAmbiguous(cell, decisiveAmbiguity(this.#interpretations, results), what);
+        const results = instants.map((submittedMs) => daysLateFor(submittedMs, dueMs));
+        this.#rejectIfAmbiguous(
+          cell,
+          findRelevantAmbiguity(this.#interpretations, results),
+          decision,
+        );
       }
     }
   }
@@ -149,14 +156,14 @@ export class TimeColumn {
   #rejectIfAmbiguous(
     { where, parsed }: TimeCell,
     ambiguity: Ambiguity | undefined,
-    what: string,
+    decision: string,
   ): void {
     if (ambiguity === undefined) return;
     const [first, last] = [this.#interpretations[0], this.#interpretations.at(-1)] as [
       Interpretation,
       Interpretation,
     ];
-    const [why, todo] = {
+    const [reason, todo] = {
       order: [
         `which may be ${formatDate(parsed, first)} or ${formatDate(parsed, last)}`,
         'add --date-order day-first or --date-order month-first',
@@ -171,7 +178,10 @@ export class TimeColumn {
         'write the time with its offset, as in 2026-10-25 02:30 +01:00',
       ],
     }[ambiguity] as [string, string];
-    throw new RosterError(`${where} is "${parsed.text}", ${why}; ${what} depends on that`, todo);
+    throw new RosterError(
+      `${where} is "${parsed.text}", ${reason}; ${decision} depends on that`,
+      todo,
+    );
   }
 
   /** Shows by example how the column was read: `02.12.2026 00:30 is 2 December 2026, 00:30`. */
@@ -182,14 +192,12 @@ export class TimeColumn {
       Interpretation,
       Interpretation,
     ];
-    const [firstReading, other] = [formatDate(parsed, first), formatDate(parsed, last)];
+    const [firstDate, lastDate] = [formatDate(parsed, first), formatDate(parsed, last)];
     const zone = parsed.offset ?? this.#options.timezone;
-    const isSerial = parsed.isSerial ? ', as spreadsheets store it' : '';
-    const what =
-      firstReading === other
-        ? firstReading
-        : `${firstReading} or ${other} (nothing depends on which)`;
-    const where = zone ? ` (${zone})` : ' (of no known time zone; nothing depends on it)';
-    return `${parsed.text} is ${what}${where}${isSerial}`;
+    const serialNote = parsed.isSerial ? ', as spreadsheets store it' : '';
+    const dateText =
+      firstDate === lastDate ? firstDate : `${firstDate} or ${lastDate} (nothing depends on which)`;
+    const zoneNote = zone ? ` (${zone})` : ' (of no known time zone; nothing depends on it)';
+    return `${parsed.text} is ${dateText}${zoneNote}${serialNote}`;
   }
 }

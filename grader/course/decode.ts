@@ -24,7 +24,7 @@ const SAVE_AS_CSV_ADVICE = 'open it in the spreadsheet and save it as "CSV UTF-8
 /** @throws {RosterError} if the bytes are not text, or the encoding does not exist */
 export function decode(bytes: Buffer, encoding?: string): DecodedText {
   const start = bytes.toString('latin1', 0, 4);
-  const binary = BINARY_SIGNATURES.find(([known]) => start === known);
+  const binary = BINARY_SIGNATURES.find(([signature]) => start === signature);
   if (binary) throw new RosterError(`it is ${binary[1]}, not a CSV file`, SAVE_AS_CSV_ADVICE);
   if (encoding !== undefined && !iconv.encodingExists(encoding)) {
     throw new RosterError(
@@ -32,7 +32,9 @@ export function decode(bytes: Buffer, encoding?: string): DecodedText {
       'give --encoding a name such as utf-8, windows-1252, windows-1250 or macintosh',
     );
   }
-  const decoded = encoding ? { encoding, text: iconv.decode(bytes, encoding) } : detect(bytes);
+  const decoded = encoding
+    ? { encoding, text: iconv.decode(bytes, encoding) }
+    : detectAndDecode(bytes);
   if (decoded.text.includes('\0'))
     throw new RosterError('it is not a text file', SAVE_AS_CSV_ADVICE);
   if (/^\s*<(!doctype|html|table|\?xml)/i.test(decoded.text)) {
@@ -49,7 +51,7 @@ const ENCODING_NAMES = {
   'windows-1252': 'Windows-1252',
 } as const;
 
-function detect(bytes: Buffer): DecodedText {
+function detectAndDecode(bytes: Buffer): DecodedText {
   const unicode = detectUnicode(bytes);
   const encoding = unicode ?? guessCodePage(bytes);
   // iconv-lite strips a byte-order mark.

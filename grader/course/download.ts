@@ -20,32 +20,32 @@ export interface DownloadItem {
    */
   readonly path: string;
   /** For an item inside a zip file: its entries, with paths relative to the item. */
-  readonly inZip?: { readonly file: string; readonly entries: readonly ZipEntry[] };
+  readonly zipSource?: { readonly file: string; readonly entries: readonly ZipEntry[] };
 }
 
-/** A class of 500 that hands in whole repositories stays below this. */
+/** A class of 500 that submits whole repositories stays below this. */
 export const DOWNLOAD_ENTRIES_MAX = 1_000_000;
 
 /** The folder or zip file that a user has named, which may be a link; undefined for all else. */
-export function downloadAt(path: string): DownloadItem | undefined {
+export function statDownload(path: string): DownloadItem | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   const item = { name: basename(resolve(path)), path: resolve(path) };
   if (stats?.isDirectory()) return { ...item, type: 'folder' };
   return stats?.isFile() && isZip(path) ? { ...item, type: 'file' } : undefined;
 }
 
-export const canList = ({ type, name, inZip }: DownloadItem) =>
-  type === 'folder' || (type === 'file' && isZip(name) && inZip === undefined);
+export const canList = ({ type, name, zipSource }: DownloadItem) =>
+  type === 'folder' || (type === 'file' && isZip(name) && zipSource === undefined);
 
 /** The items in a folder or zip file, by name, without hidden ones. @throws {ZipError} */
-export async function itemsIn(parent: DownloadItem): Promise<readonly DownloadItem[]> {
-  const { path, type, inZip } = parent;
+export async function listItems(parent: DownloadItem): Promise<readonly DownloadItem[]> {
+  const { path, type, zipSource } = parent;
   const items =
-    type === 'folder' && inZip === undefined
+    type === 'folder' && zipSource === undefined
       ? itemsOnDisk(path)
       : itemsInZip(
           path,
-          inZip ?? { file: path, entries: await listZip(path, DOWNLOAD_ENTRIES_MAX) },
+          zipSource ?? { file: path, entries: await listZip(path, DOWNLOAD_ENTRIES_MAX) },
         );
   return items
     .filter(({ name }) => !/^\.|^(__MACOSX|node_modules)$/.test(name))
@@ -65,7 +65,7 @@ function itemsOnDisk(folder: string): DownloadItem[] {
 
 function itemsInZip(
   path: string,
-  { file, entries }: NonNullable<DownloadItem['inZip']>,
+  { file, entries }: NonNullable<DownloadItem['zipSource']>,
 ): DownloadItem[] {
   const byName = new Map<string, { type: DownloadItem['type']; entries: ZipEntry[] }>();
   for (const entry of entries) {
@@ -79,25 +79,26 @@ function itemsInZip(
     name,
     type,
     path: join(path, name),
-    inZip: { file, entries },
+    zipSource: { file, entries },
   }));
 }
 
 /** The contents of a file; undefined if it is larger than `bytesMax`. @throws {ZipError} */
 export async function readItem(item: DownloadItem, bytesMax: number): Promise<Buffer | undefined> {
-  const { path, inZip } = item;
-  if (inZip === undefined) return statSync(path).size > bytesMax ? undefined : readFileSync(path);
-  const [entry] = inZip.entries;
+  const { path, zipSource } = item;
+  if (zipSource === undefined)
+    return statSync(path).size > bytesMax ? undefined : readFileSync(path);
+  const [entry] = zipSource.entries;
   if (entry === undefined || entry.bytes > bytesMax) return undefined;
-  return readZip(inZip.file, (read) => read(entry));
+  return readZip(zipSource.file, (read) => read(entry));
 }
 
 /** Whether an item on disk has the files of one in a zip file, with equal sizes and sources. */
-export function isUnpackedFrom(onDisk: DownloadItem, { type, inZip }: DownloadItem): boolean {
-  const files = inZip?.entries.filter((entry) => entry.type === 'file') ?? [];
+export function isUnpackedFrom(diskItem: DownloadItem, { type, zipSource }: DownloadItem): boolean {
+  const files = zipSource?.entries.filter((entry) => entry.type === 'file') ?? [];
   return files.every(({ path, bytes, header }) => {
     if (path.split('/').some(isIgnored)) return true;
-    const file = type === 'file' ? onDisk.path : join(onDisk.path, path);
+    const file = type === 'file' ? diskItem.path : join(diskItem.path, path);
     if (!existsSync(file) || statSync(file).size !== bytes) return false;
     return (
       !isSource(path) || bytes > LIMITS.fileBytes || crc32(readFileSync(file)) === header.crc32

@@ -3,11 +3,11 @@
  */
 import { assignmentOf, type ColumnRole, classifyHeader, normalizeHeader } from './columns.ts';
 import { parseTimeCell, type TimeCell } from './deadline.ts';
-import { foldCase, lettersOf, type QualifiedId, type StudentKeys } from './keys.ts';
+import { foldCase, normalizeName, type QualifiedId, type StudentKeys } from './keys.ts';
 import type { RosterKind } from './platforms.ts';
 import { RosterError } from './roster-error.ts';
 import type { Table, TableRow } from './table.ts';
-import { readTime } from './times.ts';
+import { parseTime } from './times.ts';
 
 export interface RosterEntry {
   readonly line: number;
@@ -25,10 +25,10 @@ export interface RosterEntry {
 export interface RosterEntries {
   readonly entries: readonly RosterEntry[];
   /** The rows that are not students. */
-  readonly skippedRows: readonly { readonly line: number; readonly why: string }[];
-  /** The headers of the columns that identify a student. `used` has the other known headers. */
-  readonly identifiers: readonly string[];
-  readonly used: readonly string[];
+  readonly skippedRows: readonly { readonly line: number; readonly reason: string }[];
+  /** The headers that identify a student. `usedHeaders` has the other known ones. */
+  readonly identifyingHeaders: readonly string[];
+  readonly usedHeaders: readonly string[];
   /** Time columns of several assignments, if it is unknown which one applies. */
   readonly ambiguousTimeColumns: readonly string[];
   /** Unrecognised columns that hold times, if no submission time column was recognised. */
@@ -65,7 +65,7 @@ export function checkName(name: string, where: string): void {
 }
 
 /** @throws {RosterError} */
-export function entriesOf(table: Table, kind?: RosterKind, lab?: string): RosterEntries {
+export function parseEntries(table: Table, kind?: RosterKind, lab?: string): RosterEntries {
   const columns = new RosterColumns(table.header, kind, lab);
   const { rows, skippedRows } = studentRowsIn(table, columns);
   const identifiers = identifyingRolesOf(rows, columns);
@@ -73,8 +73,8 @@ export function entriesOf(table: Table, kind?: RosterKind, lab?: string): Roster
   return {
     entries,
     skippedRows,
-    identifiers: identifiers.flatMap((role) => columns.headersOf(role)),
-    used: (['dir', 'submittedAt', 'extensionDays'] as const).flatMap((role) =>
+    identifyingHeaders: identifiers.flatMap((role) => columns.headersOf(role)),
+    usedHeaders: (['dir', 'submittedAt', 'extensionDays'] as const).flatMap((role) =>
       columns.headersOf(role),
     ),
     ambiguousTimeColumns: columns.ambiguousTimeColumns,
@@ -86,7 +86,7 @@ export function entriesOf(table: Table, kind?: RosterKind, lab?: string): Roster
 function timeLikeColumnsIn({ header, rows }: Table): string[] {
   return header.filter((name, i) => {
     const cells = rows.flatMap((row) => row.cells[i] || []);
-    const areTimes = cells.map(readTime).every((read) => 'time' in read);
+    const areTimes = cells.map(parseTime).every((parsed) => 'time' in parsed);
     return classifyHeader(name) === undefined && cells.length > 0 && areTimes;
   });
 }
@@ -127,19 +127,21 @@ class RosterColumns {
 
   /** The first non-empty cell with this role, or ''. */
   get(row: TableRow, role: ColumnRole): string {
-    return this.all(row, [role])[0] ?? '';
+    return this.getAll(row, [role])[0] ?? '';
   }
 
-  all({ cells }: TableRow, roles: readonly ColumnRole[]): string[] {
-    return roles.flatMap((role) => this.#indicesOf(role).flatMap((i) => contentOf(cells[i]) || []));
+  getAll({ cells }: TableRow, roles: readonly ColumnRole[]): string[] {
+    return roles.flatMap((role) =>
+      this.#indicesOf(role).flatMap((i) => normalizeCell(cells[i]) || []),
+    );
   }
 }
 
 /**
- * Placeholders for an empty cell. `contentOf` also drops the `.0` that programs add to integers.
+ * Placeholders for an empty cell. `normalizeCell` also drops the `.0` that programs add to integers.
  */
 const EMPTY_CELL = /^(n\/a|nan|null|[-–—]+)$/i;
-function contentOf(cell = ''): string {
+function normalizeCell(cell = ''): string {
   const text = cell.replace(/\s+/g, ' ');
   return EMPTY_CELL.test(text) ? '' : text.replace(/^(\d+)\.0$/, '$1');
 }
@@ -154,35 +156,35 @@ function timeColumnsFor(
   const generalColumns = indices.filter((i) => assignment(i) === undefined);
   if (generalColumns.length > 0) return generalColumns.slice(0, 1);
   const slug = lab?.replaceAll('-', ' ') ?? '';
-  const own = indices.filter((i) => slug !== '' && assignment(i)?.includes(slug));
-  return own.length === 1 ? own : [...indices];
+  const labColumns = indices.filter((i) => slug !== '' && assignment(i)?.includes(slug));
+  return labColumns.length === 1 ? labColumns : [...indices];
 }
 
-const TOTAL = /^(grand )?(total|sum|summe|gesamt|average|mean|mittelwert)s?:?$/i;
+const TOTAL_ROW_LABEL = /^(grand )?(total|sum|summe|gesamt|average|mean|mittelwert)s?:?$/i;
 
 /** Drops rows that are not students: maximum points, a platform's test student, a final total. */
 function studentRowsIn({ rows }: Table, columns: RosterColumns) {
   const isCanvas = columns.kind?.platform === 'canvas';
-  const skippedRows: { line: number; why: string }[] = [];
+  const skippedRows: { line: number; reason: string }[] = [];
   const studentRows = rows.filter((row) => {
     const { line, cells } = row;
-    const first = cells.find((cell) => cell !== '') ?? '';
+    const firstCell = cells.find((cell) => cell !== '') ?? '';
     const lacksId = isCanvas && columns.get(row, 'id') === '';
-    const isTotal = row === rows.at(-1) && TOTAL.test(first);
-    if (lacksId || isTotal || /^points possible$/i.test(first)) {
-      skippedRows.push({ line, why: `“${first}” is no student` });
+    const isTotal = row === rows.at(-1) && TOTAL_ROW_LABEL.test(firstCell);
+    if (lacksId || isTotal || /^points possible$/i.test(firstCell)) {
+      skippedRows.push({ line, reason: `“${firstCell}” is no student` });
       return false;
     }
     if (isCanvas && /^(Student, Test|Test Student)$/.test(fullNameOf(row, columns))) {
-      skippedRows.push({ line, why: 'the test student of Canvas' });
+      skippedRows.push({ line, reason: 'the test student of Canvas' });
       return false;
     }
-    if (columns.all(row, [...IDENTIFYING_ROLES, 'first', 'last']).length > 0) return true;
-    if (columns.all(row, ['dir', 'submittedAt', 'extensionDays']).length > 0) {
+    if (columns.getAll(row, [...IDENTIFYING_ROLES, 'first', 'last']).length > 0) return true;
+    if (columns.getAll(row, ['dir', 'submittedAt', 'extensionDays']).length > 0) {
       const names = IDENTIFYING_ROLES.flatMap((role) => columns.headersOf(role));
       throw new RosterError(`line ${line} has no name`, `fill in ${names.join(' or ')}`);
     }
-    skippedRows.push({ line, why: 'names nobody' });
+    skippedRows.push({ line, reason: 'names nobody' });
     return false;
   });
   return { rows: studentRows, skippedRows };
@@ -207,7 +209,7 @@ function identifyingRolesOf(
     });
     // Later columns are fallbacks, such as for a guest without a login.
     const identifyAllRows = (roles: readonly ColumnRole[]) =>
-      rows.every((row) => columns.all(row, roles).length > 0);
+      rows.every((row) => columns.getAll(row, roles).length > 0);
     const count = usableRoles.findIndex((_, i) => identifyAllRows(usableRoles.slice(0, i + 1)));
     if (count >= 0) return usableRoles.slice(0, count + 1);
   }
@@ -219,15 +221,15 @@ function hasDuplicates(
   role: ColumnRole,
   columns: RosterColumns,
 ): boolean {
-  const others = (['username', 'sid', 'email'] as const).filter((other) => other !== role);
-  return others.some((other) => {
+  const otherRoles = (['username', 'sid', 'email'] as const).filter((other) => other !== role);
+  return otherRoles.some((other) => {
     const seen = new Map<string, string>();
     return rows.some((row) => {
       const [name, otherValue] = [columns.get(row, role), columns.get(row, other)];
       if (name === '' || otherValue === '') return false;
-      const before = seen.get(name) ?? otherValue;
-      seen.set(name, before);
-      return before !== otherValue;
+      const firstValue = seen.get(name) ?? otherValue;
+      seen.set(name, firstValue);
+      return firstValue !== otherValue;
     });
   });
 }
@@ -239,7 +241,7 @@ function entryOf(
 ): RosterEntry {
   const { line, cells } = row;
   const get = (role: ColumnRole) => columns.get(row, role);
-  const [name = ''] = columns.all(row, identifiers);
+  const [name = ''] = columns.getAll(row, identifiers);
   if (name === '') {
     const names = IDENTIFYING_ROLES.flatMap((role) => columns.headersOf(role));
     throw new RosterError(`line ${line} has no name`, `fill in ${names.join(' or ')}`);
@@ -269,43 +271,50 @@ function entryOf(
 
 function fullNameOf(row: TableRow, columns: RosterColumns): string {
   const get = (role: ColumnRole) => columns.get(row, role);
-  const inParts = [get('first'), get('last')].filter(Boolean).join(' ');
+  const joinedName = [get('first'), get('last')].filter(Boolean).join(' ');
   // Canvas has the personal name in the column `Student`.
-  return inParts || get('name') || (LOGIN_PATTERN.test(get('student')) ? '' : get('student'));
+  return joinedName || get('name') || (LOGIN_PATTERN.test(get('student')) ? '' : get('student'));
 }
 
 function studentKeysOf(name: string, row: TableRow, columns: RosterColumns): StudentKeys {
   const get = (role: ColumnRole) => columns.get(row, role);
-  const own = columns.all(row, ['student', 'username', 'id', 'sid', 'email', 'identifier']);
+  const personalIds = columns.getAll(row, [
+    'student',
+    'username',
+    'id',
+    'sid',
+    'email',
+    'identifier',
+  ]);
   const platformIds = (kind: 'moodle' | 'canvas' | 'submission', text: string): QualifiedId[] => {
     const number = /\d+$/.exec(text)?.[0];
     return number === undefined ? [] : [`${kind}:${number}`];
   };
   const login = row.cells[columns.githubIndex];
-  const group = lettersOf(get('group'));
+  const group = normalizeName(get('group'));
   return {
     name,
     platform: columns.kind?.platform,
-    // The ids of teams come first, so that all members claim their hand-in by the same one.
+    // The ids of teams come first, so that all members claim their upload by the same one.
     ids: [
       ...platformIds('submission', get('submission')),
-      ...columns.all(row, ['repository']).map((id): QualifiedId => `repository:${id}`),
+      ...columns.getAll(row, ['repository']).map((id): QualifiedId => `repository:${id}`),
       ...(group ? [`group:${group}` as const] : []),
       ...(login ? [`github:${foldCase(login)}` as const] : []),
-      ...own.map((id): QualifiedId => `own:${id}`),
+      ...personalIds.map((id): QualifiedId => `own:${id}`),
       ...platformIds('moodle', get('identifier')),
       ...platformIds('canvas', get('id')),
     ],
     aliases: [
-      ...columns.all(row, ['student', 'name']).flatMap(inBothOrders),
-      ...inBothOrders([get('first'), get('last')].filter(Boolean).join(' ')),
+      ...columns.getAll(row, ['student', 'name']).flatMap(nameOrderings),
+      ...nameOrderings([get('first'), get('last')].filter(Boolean).join(' ')),
       get('email').split('@')[0] ?? '',
     ].filter(Boolean),
   };
 }
 
 /** Returns the name in both orders, since a folder may have either given name or surname first. */
-function inBothOrders(name: string): string[] {
+function nameOrderings(name: string): string[] {
   const words = name.split(/[\s,]+/);
   const reversed = name.includes(',')
     ? name.split(',').reverse().join(' ')

@@ -6,9 +6,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeAtomically } from '../os/files.ts';
-import { type DetailLevel, withDetail } from '../report/detail.ts';
+import { type DetailLevel, redactReport } from '../report/detail.ts';
 import { formatCsv } from '../report/formats/csv.ts';
-import { json, withNotes } from '../report/formats/format.ts';
+import { formatPrettyJson, withNotes } from '../report/formats/format.ts';
 import { html } from '../report/formats/html.ts';
 import { classPage } from './class-page.ts';
 import type { Gradebook } from './gradebook.ts';
@@ -24,7 +24,7 @@ export interface MarksExportOptions {
   readonly out: string;
   /** The headers of the roster. */
   readonly columns: readonly string[];
-  readonly marked: readonly MarkedResult[];
+  readonly markedResults: readonly MarkedResult[];
   /** Absent if only part of the class was graded, or if no column for the marks is known. */
   readonly gradebook?: Gradebook | undefined;
   /** How much each student's page shows. */
@@ -40,39 +40,39 @@ export const gradebookFile = (out: string) => join(out, 'gradebook.csv');
 
 /** Writes all files, and returns the paths of those that an instructor opens. */
 export function exportBatch(options: MarksExportOptions) {
-  const { out, marked, gradebook } = options;
+  const { out, markedResults, gradebook } = options;
   const paths = {
     grades: join(out, 'grades.csv'),
     gradebook: gradebookFile(out),
     page: join(out, 'index.html'),
   };
-  // The gradebook of an earlier run must not be taken for that of this one.
+  // Remove a stale gradebook, so that nobody imports it by mistake.
   if (gradebook === undefined) rmSync(paths.gradebook, { force: true });
   else writeAtomically(paths.gradebook, gradebook.csv);
-  for (const each of marked) writeStudent(options, each);
+  for (const entry of markedResults) writeStudent(options, entry);
   writeAtomically(paths.grades, gradesCsv(options));
-  writeAtomically(join(out, 'scenarios.csv'), scenariosCsv(marked));
+  writeAtomically(join(out, 'scenarios.csv'), scenariosCsv(markedResults));
   writeAtomically(paths.page, classPage(options));
   return paths;
 }
 
 /** The notes shown beside a mark, for the student and the instructor alike. */
-function notesOn(marked: MarkedResult, gradebook: Gradebook | undefined): string[] {
-  const other = gradebook?.otherMarks.get(marked);
+function notesFor(markedResult: MarkedResult, gradebook: Gradebook | undefined): string[] {
+  const gradebookMark = gradebook?.differingMarks.get(markedResult);
   return [
-    describeLateness(marked),
-    other === undefined ? '' : `In the gradebook: ${other}.`,
-    ...(marked.result.report?.notes ?? []),
+    describeLateness(markedResult),
+    gradebookMark === undefined ? '' : `In the gradebook: ${gradebookMark}.`,
+    ...(markedResult.result.report?.notes ?? []),
   ].filter(Boolean);
 }
 
-function writeStudent(options: MarksExportOptions, marked: MarkedResult): void {
+function writeStudent(options: MarksExportOptions, markedResult: MarkedResult): void {
   const { out, detail, command, version, gradebook } = options;
-  const { student, result, mark } = marked;
+  const { student, result, mark } = markedResult;
   if (result.report === undefined) return;
   const file = join(out, 'students', student.name, result.lab);
-  const report = withNotes(withDetail(result.report, detail), notesOn(marked, gradebook));
-  writeAtomically(`${file}.json`, json(report));
+  const report = withNotes(redactReport(result.report, detail), notesFor(markedResult, gradebook));
+  writeAtomically(`${file}.json`, formatPrettyJson(report));
   const metadata = {
     version,
     command,
@@ -83,12 +83,12 @@ function writeStudent(options: MarksExportOptions, marked: MarkedResult): void {
 }
 
 /** The roster's columns followed by ours, with one row for each result line. */
-function gradesCsv({ columns, marked, gradebook }: MarksExportOptions): string {
-  const rows = marked.map((each) => {
-    const { student, result } = each;
+function gradesCsv({ columns, markedResults, gradebook }: MarksExportOptions): string {
+  const rows = markedResults.map((entry) => {
+    const { student, result } = entry;
     const { lab, report, conditions, cause } = result;
-    // Nothing handed in is 0 points. Any other missing mark is still open, and has empty cells.
-    const mark = cause === 'absent' ? applyLatePenalty(0, student, undefined) : each.mark;
+    // Nothing submitted is 0 points. Any other missing mark is still open, and has empty cells.
+    const mark = cause === 'absent' ? applyLatePenalty(0, student, undefined) : entry.mark;
     return [
       ...columns.map((column) => student.columns[column] ?? ''),
       lab === NO_LAB ? '' : lab,
@@ -96,21 +96,29 @@ function gradesCsv({ columns, marked, gradebook }: MarksExportOptions): string {
       report?.points ?? 0,
       report?.verdict ?? 'not graded',
       mark?.daysLate ?? '',
-      mark?.percentTaken ?? '',
+      mark?.penaltyPercent ?? '',
       mark?.points ?? '',
       conditions.files.slice(0, 16),
       describeMissingPoints(result),
-      notesOn(each, gradebook).join(' '),
+      notesFor(entry, gradebook).join(' '),
     ];
   });
   return formatCsv([[...columns, ...GRADE_COLUMNS], ...rows]);
 }
 
 /** The pass rate of each scenario. One that nobody or everybody passes does not discriminate. */
-function scenariosCsv(marked: readonly MarkedResult[]): string {
-  const rows = [...groupBy(marked, ({ result }) => [result.lab])].flatMap(([lab, results]) =>
-    scenarioStatistics(results).map(({ id, title, points, run, passed }) => {
-      return [lab, id, title, points, run, passed, `${Math.round((100 * passed) / run)}%`];
+function scenariosCsv(markedResults: readonly MarkedResult[]): string {
+  const rows = [...groupBy(markedResults, ({ result }) => [result.lab])].flatMap(([lab, results]) =>
+    scenarioStatistics(results).map(({ id, title, points, runCount, passCount }) => {
+      return [
+        lab,
+        id,
+        title,
+        points,
+        runCount,
+        passCount,
+        `${Math.round((100 * passCount) / runCount)}%`,
+      ];
     }),
   );
   return formatCsv(['lab scenario title points run passed share'.split(' '), ...rows]);

@@ -1,5 +1,5 @@
 /**
- * Extracts one student's hand-in from the download into its own folder, and restores the original
+ * Extracts one student's upload from the download into its own folder, and restores the original
  * file names.
  */
 import { mkdirSync, readFileSync, renameSync } from 'node:fs';
@@ -7,47 +7,47 @@ import { join, posix } from 'node:path';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { Unpacker } from '../submission/unpack.ts';
 import { groupBy } from './group-by.ts';
-import type { HandIn, UploadedFile } from './student.ts';
+import type { Upload, UploadedFile } from './student.ts';
 
-export interface ExtractedHandIn {
+export interface ExtractedUpload {
   readonly folder: string;
   /** Notes about earlier uploads that were ignored. */
   readonly notes: readonly string[];
 }
 
 /** @param scratch an empty folder @throws {ZipError} */
-export async function extractHandIn(
-  handIn: Extract<HandIn, { type: 'folder' | 'files' }>,
+export async function extractUpload(
+  upload: Extract<Upload, { type: 'folder' | 'files' }>,
   scratch: string,
-): Promise<ExtractedHandIn> {
+): Promise<ExtractedUpload> {
   const folder = join(scratch, 'hand-in');
-  if (handIn.type === 'files') {
-    return { folder, notes: await extractFiles(handIn.files, folder, join(scratch, 'uploads')) };
+  if (upload.type === 'files') {
+    return { folder, notes: await extractFiles(upload.files, folder, join(scratch, 'uploads')) };
   }
-  const { path, inZip } = handIn.item;
-  if (inZip === undefined) return { folder: path, notes: [] };
-  await new Unpacker().unpack(inZip.file, inZip.entries, folder);
+  const { path, zipSource } = upload.item;
+  if (zipSource === undefined) return { folder: path, notes: [] };
+  await new Unpacker().unpack(zipSource.file, zipSource.entries, folder);
   return { folder, notes: [] };
 }
 
-async function extractFiles(files: readonly UploadedFile[], to: string, staging: string) {
+async function extractFiles(files: readonly UploadedFile[], targetDir: string, stagingDir: string) {
   const unpacker = new Unpacker();
-  for (const folder of [to, staging]) mkdirSync(folder);
-  const staged = files.map((file, i) => ({
+  for (const folder of [targetDir, stagingDir]) mkdirSync(folder);
+  const stagedFiles = files.map((file, i) => ({
     ...file,
     stagedName: `${i}${posix.extname(file.name)}`,
   }));
-  for (const { item, stagedName } of staged) {
-    const { path, inZip } = item;
-    const entries = inZip?.entries.map((entry) => ({ ...entry, path: stagedName })) ?? [];
-    if (inZip) await unpacker.unpack(inZip.file, entries, staging);
-    else unpacker.copy(path, join(staging, stagedName));
+  for (const { item, stagedName } of stagedFiles) {
+    const { path, zipSource } = item;
+    const entries = zipSource?.entries.map((entry) => ({ ...entry, path: stagedName })) ?? [];
+    if (zipSource) await unpacker.unpack(zipSource.file, entries, stagingDir);
+    else unpacker.copy(path, join(stagingDir, stagedName));
   }
-  const code = staged
+  const code = stagedFiles
     .filter(({ name }) => posix.extname(name) === '.ts')
-    .map(({ stagedName }) => readFileSync(join(staging, stagedName), 'utf8'))
+    .map(({ stagedName }) => readFileSync(join(stagingDir, stagedName), 'utf8'))
     .join('\n');
-  const latestFirst = staged.toSorted(
+  const latestFirst = stagedFiles.toSorted(
     (a, b) =>
       (b.attachmentId ?? 0) - (a.attachmentId ?? 0) ||
       b.name.length - a.name.length ||
@@ -58,10 +58,12 @@ async function extractFiles(files: readonly UploadedFile[], to: string, staging:
     originalName(file, code),
   ])) {
     if (latest === undefined || /^\.*$/.test(name)) continue;
-    renameSync(join(staging, latest.stagedName), join(to, name));
+    renameSync(join(stagingDir, latest.stagedName), join(targetDir, name));
     if (earlier.length === 0) continue;
-    const superseded = earlier.map((file) => file.name).join(', ');
-    notes.push(sanitizeLine(`The latest upload, ${latest.name}, was graded, not ${superseded}.`));
+    const supersededNames = earlier.map((file) => file.name).join(', ');
+    notes.push(
+      sanitizeLine(`The latest upload, ${latest.name}, was graded, not ${supersededNames}.`),
+    );
   }
   return notes;
 }

@@ -6,13 +6,13 @@ import { afterAll, describe, expect, test } from 'vitest';
 import type { Report, ScenarioResult, Verdict } from '../results/report.ts';
 import { classPage } from './class-page.ts';
 import { gradebookOf } from './gradebook.ts';
-import { type ColumnChoice, columnNamed, parsePoints } from './mark-columns.ts';
-import { markClass } from './marks.ts';
+import { type ColumnChoice, findMarkColumn, parsePoints } from './mark-columns.ts';
+import { computeMarks } from './marks.ts';
 import type { ResultLine } from './results.ts';
 import { readRoster } from './roster.ts';
 
-const base = mkdtempSync(join(tmpdir(), 'gradebook-'));
-afterAll(() => rmSync(base, { recursive: true }));
+const tempDir = mkdtempSync(join(tmpdir(), 'gradebook-'));
+afterAll(() => rmSync(tempDir, { recursive: true }));
 
 /** A result of a lab with four scenarios of 25 points: `+` passed, `-` failed, `?` undecided. */
 function resultOf(student: string, verdicts: string, lab = 'raft'): ResultLine {
@@ -26,10 +26,17 @@ function resultOf(student: string, verdicts: string, lab = 'raft'): ResultLine {
       evidence: 'n1',
       atMs: 1,
     } as const;
-    const bad =
+    const failureFields =
       sign === '+' ? {} : { firstBad: { seed: 7, verdict, finding, traceHash: '', ...run } };
     const counts = { points: 25, earned: sign === '+' ? 25 : 0, seedsRun: 1, seedsPassed: 0 };
-    return { id: `A${i + 1}`, title: `scenario ${i + 1}`, verdict, ...counts, ...run, ...bad };
+    return {
+      id: `A${i + 1}`,
+      title: `scenario ${i + 1}`,
+      verdict,
+      ...counts,
+      ...run,
+      ...failureFields,
+    };
   });
   const earned = scenarios.reduce((sum, scenario) => sum + scenario.earned, 0);
   const total = { points: 100, earned, verdict: earned === 100 ? 'passed' : 'failed' } as const;
@@ -46,26 +53,26 @@ function resultOf(student: string, verdicts: string, lab = 'raft'): ResultLine {
   return { version: 1, student, lab, conditions: { files: '', grader: '', seeds: '' }, report };
 }
 
-function absent(student: string): ResultLine {
+function absentResult(student: string): ResultLine {
   const { report, ...line } = resultOf(student, '');
   return { ...line, lab: '-', cause: 'absent' };
 }
 
-async function classOf(csv: string, results: readonly ResultLine[]) {
-  writeFileSync(join(base, 'roster.csv'), csv);
+async function loadClass(csv: string, results: readonly ResultLine[]) {
+  writeFileSync(join(tempDir, 'roster.csv'), csv);
   const due = '2026-12-01T23:59:00Z';
-  const roster = await readRoster(join(base, 'roster.csv'), { due, timezone: 'UTC' });
-  const late = { due, graceHours: 0, percentPerDay: 10, percentMax: 50 };
-  return { roster, marked: markClass(roster.students, results, late) };
+  const roster = await readRoster(join(tempDir, 'roster.csv'), { due, timezone: 'UTC' });
+  const latePolicy = { due, graceHours: 0, percentPerDay: 10, percentMax: 50 };
+  return { roster, markedResults: computeMarks(roster.students, results, latePolicy) };
 }
 
-async function gradebook(
+async function buildGradebook(
   csv: string,
   results: readonly ResultLine[],
   choices: ColumnChoice[] = [],
 ) {
-  const { roster, marked } = await classOf(csv, results);
-  return gradebookOf(roster, marked, choices);
+  const { roster, markedResults } = await loadClass(csv, results);
+  return gradebookOf(roster, markedResults, choices);
 }
 
 describe('Canvas', () => {
@@ -82,12 +89,12 @@ describe('Canvas', () => {
     resultOf('s4', '+++-'),
     resultOf('s4', '++++', 'kv-raft'),
     resultOf('s1', '++++'),
-    absent('s2'),
+    absentResult('s2'),
     resultOf('s3', '++-?'),
   ];
 
   test('one row for each student, scaled marks, and no other assignment', async () => {
-    const { csv, remarks } = await gradebook(CANVAS, results);
+    const { csv, remarks } = await buildGradebook(CANVAS, results);
     expect(csv).toBe(`Student,ID,SIS User ID,SIS Login ID,Section,Lab 2: Raft (2),KV Raft (3)
     Points Possible,,,,,20,100
 "Zed, Zoe",104,u4,s4,A,15,100
@@ -103,43 +110,49 @@ describe('Canvas', () => {
     ]);
   });
 
-  const withColumns = (headers: string, cells: string) =>
+  const canvasCsvWith = (headers: string, cells: string) =>
     `Student;ID;SIS Login ID;Section;${headers}\nOne, Al;101;s1;A;${cells}\n`;
   test.each([
     ['the only assignment, if it is empty', 'Lab 1 (7)', '', 'Lab 1 (7)'],
     ['not the only assignment, if it has marks', 'Essay (7)', '4', 'raft'],
     ['not one that only mentions the lab', 'Raft quiz (7);KV Raft (8)', ';', 'raft'],
   ])('the column is %s', async (_, headers, cells, header) => {
-    const { csv } = await gradebook(withColumns(headers, cells), [resultOf('s1', '++++')]);
+    const { csv } = await buildGradebook(canvasCsvWith(headers, cells), [resultOf('s1', '++++')]);
     expect(csv.split('\n')[0]).toBe(`Student,ID,SIS Login ID,Section,${header}`);
   });
 
   test('of two columns that fit, the user chooses', async () => {
-    const csv = withColumns('Lab 2: Raft (7);Lab 3: Raft (8)', ';');
-    const graded = [resultOf('s1', '++++')];
-    await expect(gradebook(csv, graded)).rejects.toThrow('several columns could be that of raft');
-    const { roster } = await classOf(csv, graded);
-    const header = columnNamed(roster, 'lab 3 raft');
-    expect((await gradebook(csv, graded, [{ header }])).csv).toContain('Section,Lab 3: Raft (8)\n');
-    expect(() => columnNamed(roster, 'ID')).toThrow('--column "ID" names no column for marks');
+    const csv = canvasCsvWith('Lab 2: Raft (7);Lab 3: Raft (8)', ';');
+    const gradedResults = [resultOf('s1', '++++')];
+    await expect(buildGradebook(csv, gradedResults)).rejects.toThrow(
+      'several columns could be that of raft',
+    );
+    const { roster } = await loadClass(csv, gradedResults);
+    const header = findMarkColumn(roster, 'lab 3 raft');
+    expect((await buildGradebook(csv, gradedResults, [{ header }])).csv).toContain(
+      'Section,Lab 3: Raft (8)\n',
+    );
+    expect(() => findMarkColumn(roster, 'ID')).toThrow('--column "ID" names no column for marks');
   });
 
   test('with its columns in another order', async () => {
     const csv =
       'raft (7),Section,SIS Login ID,ID,Student\n20,,,,Points\u00a0Possible\n,A,s1,101,Al One\n';
-    expect((await gradebook(csv, [resultOf('s1', '++--')])).csv).toBe(
+    expect((await buildGradebook(csv, [resultOf('s1', '++--')])).csv).toBe(
       'Student,ID,SIS Login ID,Section,raft (7)\n    Points Possible,,,,20\nAl One,101,s1,A,10\n',
     );
   });
 
   test('says so if it cannot know the points of the assignment', async () => {
-    const { remarks } = await gradebook(withColumns('raft (7)', ''), [resultOf('s1', '++++')]);
+    const { remarks } = await buildGradebook(canvasCsvWith('raft (7)', ''), [
+      resultOf('s1', '++++'),
+    ]);
     expect(remarks).toContain('The roster gives no maximum there, so the marks are out of 100.');
   });
 
   test('with the names in two columns', async () => {
     const csv = 'LastName,FirstName,ID,SIS Login ID,Section,raft (7)\nOne,=Al,101,s1,A,\n';
-    expect((await gradebook(csv, [resultOf('s1', '++--')])).csv).toBe(
+    expect((await buildGradebook(csv, [resultOf('s1', '++--')])).csv).toBe(
       "LastName,FirstName,ID,SIS Login ID,Section,raft (7)\n    Points Possible,,,,,\nOne,'=Al,101,s1,A,50\n",
     );
   });
@@ -153,23 +166,27 @@ describe('Moodle', () => {
 Participant 7,Al One,a@x.example,${grade},${maximum},"Thursday, 3 December 2026, 9:00 AM",-,- see me
 Participant 8,Bo Two,b@x.example,,${maximum},-,-,
 `;
-  const results = [resultOf('a@x.example', '+++-'), absent('b@x.example')];
+  const results = [resultOf('a@x.example', '+++-'), absentResult('b@x.example')];
 
   test('the worksheet as it came, with the mark after lateness', async () => {
-    expect((await gradebook(worksheet(''), results)).csv).toBe(worksheet('6'));
+    expect((await buildGradebook(worksheet(''), results)).csv).toBe(worksheet('6'));
   });
   test('in French', async () => {
     const csv = (note: string) =>
       `Identifiant,Adresse de courriel,Note,Note maximale,Dernière modification (note)\nParticipant7,a@x.example,${note},"20,00",-\n`;
-    expect((await gradebook(csv(''), results)).csv).toBe(`\ufeff${csv('15')}`);
+    expect((await buildGradebook(csv(''), results)).csv).toBe(`\ufeff${csv('15')}`);
   });
   test('two labs are added up only on request', async () => {
-    const both = [...results, resultOf('a@x.example', '++++', 'paxos')];
-    await expect(gradebook(worksheet(''), both)).rejects.toThrow('2 labs were graded: raft, paxos');
-    expect((await gradebook(worksheet(''), both, [{ header: 'Grade' }])).csv).toBe(worksheet('7'));
+    const twoLabResults = [...results, resultOf('a@x.example', '++++', 'paxos')];
+    await expect(buildGradebook(worksheet(''), twoLabResults)).rejects.toThrow(
+      '2 labs were graded: raft, paxos',
+    );
+    expect((await buildGradebook(worksheet(''), twoLabResults, [{ header: 'Grade' }])).csv).toBe(
+      worksheet('7'),
+    );
   });
   test('a scale of words takes no points', async () => {
-    await expect(gradebook(worksheet('', 'Pass Fail'), results)).rejects.toThrow(
+    await expect(buildGradebook(worksheet('', 'Pass Fail'), results)).rejects.toThrow(
       'line 2: the maximum of "Grade" is "Pass Fail"',
     );
   });
@@ -189,14 +206,19 @@ test.each([
     '50',
   ],
 ])('%s', async (_, csv, mark) => {
-  expect((await gradebook(csv.replace('%', '0'), [resultOf('s1', '++--')])).csv).toBe(
+  expect((await buildGradebook(csv.replace('%', '0'), [resultOf('s1', '++--')])).csv).toBe(
     csv.replace('%', mark),
   );
 });
 
 test('any other roster gets a column for each lab', async () => {
-  const results = [resultOf('b', '++--'), resultOf('b', '+---', 'paxos'), absent('b'), absent('a')];
-  expect((await gradebook('student,2\nb,x\na,y\n', results)).csv).toBe(
+  const results = [
+    resultOf('b', '++--'),
+    resultOf('b', '+---', 'paxos'),
+    absentResult('b'),
+    absentResult('a'),
+  ];
+  expect((await buildGradebook('student,2\nb,x\na,y\n', results)).csv).toBe(
     'student,2,raft,paxos\nb,x,50,25\na,y,,\n',
   );
 });
@@ -213,11 +235,11 @@ test('the page of a class: names, the marks that count, the spread and the commo
     resultOf('s10', '++++'),
     resultOf('s2', '+-+-'),
     resultOf('s3', '+++-'),
-    absent('s4'),
+    absentResult('s4'),
     resultOf('s5', '++?+'),
   ];
-  const { marked } = await classOf(csv, results);
-  const page = classPage({ out: 'my grades', marked, command: 'lab' });
+  const { markedResults } = await loadClass(csv, results);
+  const page = classPage({ out: 'my grades', markedResults, command: 'lab' });
   const text = page
     .slice(page.indexOf('<main>'))
     .replace(/<[^>]+>/g, ' ')

@@ -28,14 +28,14 @@ export interface Gradebook {
   /** Sentences that the instructor should read before importing. */
   readonly remarks: readonly string[];
   /** What the gradebook has for a result, such as `8/10`, if that is not the result's own mark. */
-  readonly otherMarks: ReadonlyMap<MarkedResult, string>;
+  readonly differingMarks: ReadonlyMap<MarkedResult, string>;
 }
 
 interface Cell {
   readonly student: Student;
   readonly results: readonly MarkedResult[];
-  readonly before: string;
-  readonly after: string;
+  readonly oldValue: string;
+  readonly newValue: string;
   /** Whether the roster's value is kept instead of being overwritten with our mark. */
   readonly isKept: boolean;
 }
@@ -43,33 +43,34 @@ interface Cell {
 /** @throws {RosterError} if the user has to choose a column */
 export function gradebookOf(
   roster: Roster,
-  marked: readonly MarkedResult[],
+  markedResults: readonly MarkedResult[],
   choices: readonly ColumnChoice[] = [],
 ): Gradebook {
   const students = roster.students.toSorted((a, b) => a.line - b.line);
-  const byStudent = groupBy(marked, ({ student }) => [student]);
-  const columns = markColumnsOf(roster, labsIn(marked), choices).map((column) => ({
+  const byStudent = groupBy(markedResults, ({ student }) => [student]);
+  const columns = markColumnsOf(roster, labsIn(markedResults), choices).map((column) => ({
     ...column,
     cells: students.map((student) => cellOf(roster, column, student, byStudent.get(student) ?? [])),
   }));
-  const otherMarks = columns.flatMap(({ cells, maximum }) =>
-    cells.flatMap(({ results, after, isKept }) =>
-      results.flatMap((each) => {
-        const isOwn = after === String(each.mark?.points) && maximum === each.mark?.outOf;
-        if (isOwn || after === '') return [];
-        return [[each, isKept ? after : `${after}/${maximum}`] as const];
+  const differingMarks = columns.flatMap(({ cells, maximum }) =>
+    cells.flatMap(({ results, newValue, isKept }) =>
+      results.flatMap((entry) => {
+        const isSameMark =
+          newValue === String(entry.mark?.points) && maximum === entry.mark?.maxPoints;
+        if (isSameMark || newValue === '') return [];
+        return [[entry, isKept ? newValue : `${newValue}/${maximum}`] as const];
       }),
     ),
   );
   return {
     csv: formatEscapedCsv(rowsOf(roster, students, columns)),
-    remarks: columns.flatMap((column) => remarksOn(roster, column)),
-    otherMarks: new Map(otherMarks),
+    remarks: columns.flatMap((column) => describeColumn(roster, column)),
+    differingMarks: new Map(differingMarks),
   };
 }
 
-function labsIn(marked: readonly MarkedResult[]): GradedLab[] {
-  const reports = marked.flatMap(({ result }) => result.report ?? []);
+function labsIn(markedResults: readonly MarkedResult[]): GradedLab[] {
+  const reports = markedResults.flatMap(({ result }) => result.report ?? []);
   const labs = reports.map(({ lab, labTitle, points }) => ({ slug: lab, title: labTitle, points }));
   return [...new Map(labs.map((lab) => [lab.slug, lab])).values()];
 }
@@ -80,21 +81,21 @@ function cellOf(
   { kind }: Roster,
   column: MarkColumn,
   student: Student,
-  all: readonly MarkedResult[],
+  studentResults: readonly MarkedResult[],
 ): Cell {
-  const results = all.filter(({ result: { lab, cause } }) =>
+  const results = studentResults.filter(({ result: { lab, cause } }) =>
     lab === NO_LAB ? cause !== 'absent' : column.labs.some(({ slug }) => slug === lab),
   );
   const marks = results.flatMap(({ mark }) => mark ?? []);
   const sum = marks.reduce((total, { points }) => total + points, 0);
-  const isSettled = marks.length > 0 && marks.length === results.length;
-  const scaled = Math.round((100 * sum * column.maximum) / (pointsOf(column) || 1)) / 100;
-  const before = student.columns[column.header] ?? '';
-  // A student who is excused stays excused, whatever was handed in.
+  const hasAllMarks = marks.length > 0 && marks.length === results.length;
+  const scaledMark = Math.round((100 * sum * column.maximum) / (pointsOf(column) || 1)) / 100;
+  const oldValue = student.columns[column.header] ?? '';
+  // A student who is excused stays excused, whatever was submitted.
   const isKept =
-    kind?.platform === 'canvas' && before !== '' && (!isSettled || /^ex$/i.test(before));
-  const after = isKept ? before : isSettled ? String(scaled) : '';
-  return { student, results, before, after, isKept };
+    kind?.platform === 'canvas' && oldValue !== '' && (!hasAllMarks || /^ex$/i.test(oldValue));
+  const newValue = isKept ? oldValue : hasAllMarks ? String(scaledMark) : '';
+  return { student, results, oldValue, newValue, isKept };
 }
 
 type FilledColumn = MarkColumn & { readonly cells: readonly Cell[] };
@@ -115,7 +116,7 @@ function rowsOf(roster: Roster, students: readonly Student[], columns: readonly 
   const { table, kind } = roster;
   const markHeaders = columns.map(({ header }) => header);
   const cellAt = (header: string, row: number) =>
-    columns.find((column) => column.header === header)?.cells[row]?.after ??
+    columns.find((column) => column.header === header)?.cells[row]?.newValue ??
     students[row]?.columns[header] ??
     '';
   if (kind?.platform !== 'canvas') {
@@ -124,9 +125,9 @@ function rowsOf(roster: Roster, students: readonly Student[], columns: readonly 
     const markIndex = kind?.participant
       ? headers.indexOf(kind.assignment?.mark ?? '')
       : headers.length;
-    const escaped = (cell: string, i: number) => (i > markIndex ? cell : escapeCell(cell));
+    const escapeUpToMark = (cell: string, i: number) => (i > markIndex ? cell : escapeCell(cell));
     const body = students.map((_, row) => headers.map((header) => cellAt(header, row)));
-    return [headers, ...body].map((cells) => cells.map(escaped));
+    return [headers, ...body].map((cells) => cells.map(escapeUpToMark));
   }
   const findHeader = (name: string) =>
     table.header.find((header) => normalizeHeader(header) === normalizeHeader(name));
@@ -134,48 +135,52 @@ function rowsOf(roster: Roster, students: readonly Student[], columns: readonly 
     ...(findHeader('Student') ? ['Student'] : ['LastName', 'FirstName']),
     ...CANVAS_STUDENT_COLUMNS,
   ];
-  const present = names.filter((name) => findHeader(name) || name === 'Section');
-  const sources = [...present.map((name) => findHeader(name) ?? name), ...markHeaders];
+  const studentHeaders = names.filter((name) => findHeader(name) || name === 'Section');
+  const sourceHeaders = [...studentHeaders.map((name) => findHeader(name) ?? name), ...markHeaders];
   return [
-    [...present, ...markHeaders],
+    [...studentHeaders, ...markHeaders],
     [
-      ...present.map((_, i) => (i === 0 ? '    Points Possible' : '')),
+      ...studentHeaders.map((_, i) => (i === 0 ? '    Points Possible' : '')),
       ...columns.map(({ maximum, isMaximumAssumed }) => (isMaximumAssumed ? '' : String(maximum))),
     ],
-    ...students.map((_, row) => sources.map((header) => escapeCell(cellAt(header, row)))),
+    ...students.map((_, row) => sourceHeaders.map((header) => escapeCell(cellAt(header, row)))),
   ];
 }
 
-function remarksOn({ kind }: Roster, column: FilledColumn): string[] {
+function describeColumn({ kind }: Roster, column: FilledColumn): string[] {
   const { header, labs, maximum, isNew, cells } = column;
-  const count = cells.filter(({ after, isKept }) => after !== '' && !isKept).length;
-  const list = (some: readonly Cell[], describe: (cell: Cell) => string) =>
+  const count = cells.filter(({ newValue, isKept }) => newValue !== '' && !isKept).length;
+  const formatCells = (subset: readonly Cell[], describe: (cell: Cell) => string) =>
     abbreviateList(
-      some.map((cell) => `${cell.student.name} (${describe(cell)})`),
+      subset.map((cell) => `${cell.student.name} (${describe(cell)})`),
       6,
     );
-  const kept = cells.filter(({ isKept }) => isKept);
-  const replaced = cells.filter(
-    ({ before, after }) =>
-      before !== after &&
-      after !== '' &&
-      !/^-?$/.test(before) &&
-      parsePoints(before) !== Number(after),
+  const keptCells = cells.filter(({ isKept }) => isKept);
+  const replacedCells = cells.filter(
+    ({ oldValue, newValue }) =>
+      oldValue !== newValue &&
+      newValue !== '' &&
+      !/^-?$/.test(oldValue) &&
+      parsePoints(oldValue) !== Number(newValue),
   );
-  const scale =
+  const scalingNote =
     maximum === pointsOf(column) ? '' : `, scaled from ${pointsOf(column)} points to ${maximum}`;
   const slugs = labs.map(({ slug }) => slug).join(' + ');
   return [
-    `${slugs}: marks for ${count} of ${cells.length} in the ${isNew ? 'new ' : ''}column "${header}"${scale}`,
+    `${slugs}: marks for ${count} of ${cells.length} in the ${isNew ? 'new ' : ''}column "${header}"${scalingNote}`,
     ...(isNew && kind?.platform === 'canvas'
       ? ['Canvas will ask which assignment that is. To fill one of its columns, give --column.']
       : []),
     ...(column.isMaximumAssumed
       ? [`The roster gives no maximum there, so the marks are out of ${maximum}.`]
       : []),
-    ...(replaced.length > 0
-      ? [`replaces other marks: ${list(replaced, ({ before, after }) => `${before} → ${after}`)}`]
+    ...(replacedCells.length > 0
+      ? [
+          `replaces other marks: ${formatCells(replacedCells, ({ oldValue, newValue }) => `${oldValue} → ${newValue}`)}`,
+        ]
       : []),
-    ...(kept.length > 0 ? [`keeps what Canvas has: ${list(kept, ({ before }) => before)}`] : []),
+    ...(keptCells.length > 0
+      ? [`keeps what Canvas has: ${formatCells(keptCells, ({ oldValue }) => oldValue)}`]
+      : []),
   ];
 }

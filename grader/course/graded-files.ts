@@ -15,7 +15,7 @@ const FOLDER = 'graded-files';
 export const gradedFolder = (out: string, student: string, lab: string) =>
   join(out, FOLDER, lab, student, lab);
 
-export function keepGradedFiles(
+export function saveGradedFiles(
   out: string,
   {
     student,
@@ -28,15 +28,15 @@ export function keepGradedFiles(
   rmSync(join(folder, '..'), { recursive: true, force: true });
   if (report.verdict !== 'failed' || report.problems.length > 0) return;
   cpSync(copy.folder, folder, { recursive: true });
-  for (const [slug, from] of Object.entries(copy.uses)) {
-    const isOwn = relative(copy.folder, from) === join('..', slug);
-    const filter = (path: string) => isOwn || !isGraderFixture(relative(from, path));
-    cpSync(from, join(folder, '..', slug), { recursive: true, filter });
+  for (const [slug, sourceDir] of Object.entries(copy.uses)) {
+    const isStudentCode = relative(copy.folder, sourceDir) === join('..', slug);
+    const filter = (path: string) => isStudentCode || !isGraderFixture(relative(sourceDir, path));
+    cpSync(sourceDir, join(folder, '..', slug), { recursive: true, filter });
   }
 }
 
 /** Copies the files that a shard has kept into the merged results. */
 export function mergeGradedFiles(shard: string, out: string): void {
-  const from = join(shard, FOLDER);
-  if (existsSync(from)) cpSync(from, join(out, FOLDER), { recursive: true });
+  const sourceDir = join(shard, FOLDER);
+  if (existsSync(sourceDir)) cpSync(sourceDir, join(out, FOLDER), { recursive: true });
 }

@@ -1,5 +1,5 @@
 /**
- * Reads who handed in each folder of a Gradescope export, and when. The folder names show neither.
+ * Reads who submitted each folder of a Gradescope export, and when. The folder names show neither.
  */
 import { parse } from 'yaml';
 import { z } from 'zod';
@@ -9,20 +9,20 @@ import { RosterError } from './roster-error.ts';
 
 const FILE = 'submission_metadata.yml';
 const BYTES_MAX = 256 * 1024 * 1024;
-const DOWNLOAD_AGAIN = 'download it again, or take it away';
+const REDOWNLOAD_ADVICE = 'download it again, or take it away';
 
-const text = z
+const textSchema = z
   .union([z.string(), z.number()])
   .nullish()
   .transform((value) => String(value ?? ''));
-const submitter = z
-  .object({ ':name': text, ':sid': text, ':email': text })
+const submitterSchema = z
+  .object({ ':name': textSchema, ':sid': textSchema, ':email': textSchema })
   .transform((fields) => ({ name: fields[':name'], sid: fields[':sid'], email: fields[':email'] }));
-const submission = z
-  .object({ ':submitters': z.array(submitter).default([]), ':created_at': text })
+const submissionSchema = z
+  .object({ ':submitters': z.array(submitterSchema).default([]), ':created_at': textSchema })
   .transform((fields) => ({ submitters: fields[':submitters'], createdAt: fields[':created_at'] }));
 
-export type GradescopeSubmission = z.infer<typeof submission>;
+export type GradescopeSubmission = z.infer<typeof submissionSchema>;
 
 /** The submissions by the names of their folders. @throws {RosterError} */
 export async function readGradescopeMetadata(
@@ -37,18 +37,18 @@ export async function readGradescopeMetadata(
   }
   let document: unknown;
   try {
-    document = parse(withoutResults(decodeText(bytes)), { logLevel: 'error' });
+    document = parse(stripResults(decodeText(bytes)), { logLevel: 'error' });
   } catch (error) {
     const [reason] = (error as Error).message.split('\n');
-    throw new RosterError(`${file.path} is damaged: ${reason}`, DOWNLOAD_AGAIN);
+    throw new RosterError(`${file.path} is damaged: ${reason}`, REDOWNLOAD_ADVICE);
   }
-  const parsed = z.record(z.string(), submission).safeParse(document ?? {});
+  const parsed = z.record(z.string(), submissionSchema).safeParse(document ?? {});
   if (parsed.success) return new Map(Object.entries(parsed.data));
-  throw new RosterError(`${file.path} is damaged: it lists no submitters`, DOWNLOAD_AGAIN);
+  throw new RosterError(`${file.path} is damaged: it lists no submitters`, REDOWNLOAD_ADVICE);
 }
 
 /** Drops the autograder's output for every attempt, which is nearly all of the file. */
-function withoutResults(yaml: string): string {
+function stripResults(yaml: string): string {
   let isInResults = false;
   const lines = yaml.split('\n').filter((line) => {
     if (/^( {2}:|\S)/.test(line)) isInResults = /^ {2}:(results|history):/.test(line);

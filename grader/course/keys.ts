@@ -1,4 +1,4 @@
-/** The ids and aliases that match a roster row to a student's hand-in. */
+/** The ids and aliases that match a roster row to a student's upload. */
 
 export type Platform = 'canvas' | 'moodle' | 'gradescope' | 'classroom';
 
@@ -25,7 +25,7 @@ export interface StudentKeys {
 export const foldCase = (text: string) => text.normalize('NFC').toLowerCase();
 
 /** Reduces a name to its letters and digits, so that `Müller, Zweite` matches `müllerzweite`. */
-export const lettersOf = (text: string) =>
+export const normalizeName = (text: string) =>
   text
     .normalize('NFKD')
     .toLowerCase()

@@ -16,34 +16,34 @@ export interface LatePolicy {
 export interface Lateness {
   /** Days past the extended deadline, rounded up; 0 if on time or within the grace period. */
   readonly daysLate: number;
-  readonly percentTaken: number;
+  readonly penaltyPercent: number;
   readonly points: number;
 }
 
 const DAY_MS = 24 * 3600 * 1000;
 
 export function applyLatePenalty(
-  earned: number,
+  earnedPoints: number,
   { submittedAt, extensionDays }: { submittedAt?: string; extensionDays: number },
   policy: LatePolicy | undefined,
 ): Lateness {
   if (policy === undefined || submittedAt === undefined) {
-    return { daysLate: 0, percentTaken: 0, points: earned };
+    return { daysLate: 0, penaltyPercent: 0, points: earnedPoints };
   }
   const times = { submittedMs: Date.parse(submittedAt), dueMs: Date.parse(policy.due) };
   const days = daysLate({ ...times, extensionDays, graceHours: policy.graceHours });
-  const percentTaken = Math.min(100, policy.percentMax, days * policy.percentPerDay);
-  const points = Math.round(earned * (100 - percentTaken)) / 100;
-  return { daysLate: days, percentTaken, points };
+  const penaltyPercent = Math.min(100, policy.percentMax, days * policy.percentPerDay);
+  const points = Math.round(earnedPoints * (100 - penaltyPercent)) / 100;
+  return { daysLate: days, penaltyPercent, points };
 }
 
 /** Days past the extended deadline, rounded up; 0 if on time or within the grace period. */
-export function daysLate(when: {
+export function daysLate(timing: {
   readonly submittedMs: number;
   readonly dueMs: number;
   readonly extensionDays: number;
   readonly graceHours: number;
 }): number {
-  const lateMs = when.submittedMs - when.dueMs - when.extensionDays * DAY_MS;
-  return lateMs <= when.graceHours * 3600 * 1000 ? 0 : Math.ceil(lateMs / DAY_MS);
+  const lateMs = timing.submittedMs - timing.dueMs - timing.extensionDays * DAY_MS;
+  return lateMs <= timing.graceHours * 3600 * 1000 ? 0 : Math.ceil(lateMs / DAY_MS);
 }

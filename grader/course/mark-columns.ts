@@ -34,14 +34,15 @@ export interface MarkColumn {
 type Sheet = Pick<Roster, 'table' | 'kind' | 'students'>;
 
 /** Finds a column by its header, or by the title in a header of Canvas. @throws {RosterError} */
-export function columnNamed(sheet: Sheet, name: string): string {
+export function findMarkColumn(sheet: Sheet, name: string): string {
   const headers = markHeadersOf(sheet);
-  const isNamed = (header: string) => normalizeHeader(titleOf(header)) === normalizeHeader(name);
-  const [only, ...others] = headers.includes(name) ? [name] : headers.filter(isNamed);
-  if (only !== undefined && others.length === 0) return only;
+  const matchesName = (header: string) =>
+    normalizeHeader(titleOf(header)) === normalizeHeader(name);
+  const [match, ...others] = headers.includes(name) ? [name] : headers.filter(matchesName);
+  if (match !== undefined && others.length === 0) return match;
   throw new RosterError(
-    `--column ${JSON.stringify(name)} names ${only ? 'several columns' : 'no column for marks'} of the roster`,
-    headers.length > 0 ? `give one of ${quoted(headers)}` : 'leave --column out',
+    `--column ${JSON.stringify(name)} names ${match ? 'several columns' : 'no column for marks'} of the roster`,
+    headers.length > 0 ? `give one of ${quoteAll(headers)}` : 'leave --column out',
   );
 }
 
@@ -54,20 +55,21 @@ export function markColumnsOf(
   const labsByHeader = new Map<string, GradedLab[]>();
   for (const lab of labs) {
     const choice =
-      choices.find((each) => each.lab === lab.slug) ?? choices.find((each) => !each.lab);
+      choices.find((candidate) => candidate.lab === lab.slug) ??
+      choices.find((candidate) => !candidate.lab);
     const header = choice?.header ?? headerFor(sheet, lab, labs);
     labsByHeader.set(header, [...(labsByHeader.get(header) ?? []), lab]);
   }
-  return [...labsByHeader].map(([header, summed]) => {
+  return [...labsByHeader].map(([header, columnLabs]) => {
     const isNew = !sheet.table.header.includes(header);
-    const points = summed.reduce((sum, lab) => sum + lab.points, 0);
-    const stated = isNew ? points : maximumOf(sheet, header);
+    const points = columnLabs.reduce((sum, lab) => sum + lab.points, 0);
+    const rosterMaximum = isNew ? points : maximumOf(sheet, header);
     return {
       header,
-      labs: summed,
+      labs: columnLabs,
       isNew,
-      maximum: stated || points,
-      isMaximumAssumed: stated === 0,
+      maximum: rosterMaximum || points,
+      isMaximumAssumed: rosterMaximum === 0,
     };
   });
 }
@@ -83,16 +85,18 @@ function headerFor(sheet: Sheet, lab: GradedLab, labs: readonly GradedLab[]): st
   }
   const headers = markHeadersOf(sheet);
   const subjects = [lab.slug, lab.title].map(subjectOf).filter(Boolean);
-  const named = headers.filter((header) => subjects.includes(subjectOf(titleOf(header))));
-  if (named.length > 1) {
+  const matchingHeaders = headers.filter((header) => subjects.includes(subjectOf(titleOf(header))));
+  if (matchingHeaders.length > 1) {
     throw new RosterError(
-      `several columns could be that of ${lab.slug}: ${quoted(named)}`,
-      `choose one, as in --column ${JSON.stringify(`${lab.slug}=${named[0]}`)}`,
+      `several columns could be that of ${lab.slug}: ${quoteAll(matchingHeaders)}`,
+      `choose one, as in --column ${JSON.stringify(`${lab.slug}=${matchingHeaders[0]}`)}`,
     );
   }
   const isOnlyAssignment = kind?.platform === 'canvas' && headers.length === 1 && labs.length === 1;
-  const unused = headers.filter((header) => students.every(({ columns }) => !columns[header]));
-  return named[0] ?? (isOnlyAssignment ? unused[0] : undefined) ?? lab.slug;
+  const emptyColumns = headers.filter((header) =>
+    students.every(({ columns }) => !columns[header]),
+  );
+  return matchingHeaders[0] ?? (isOnlyAssignment ? emptyColumns[0] : undefined) ?? lab.slug;
 }
 
 /** The columns that can take marks. */
@@ -108,16 +112,16 @@ function markHeadersOf({ table, kind }: Sheet): readonly string[] {
 const titleOf = (header: string) => CANVAS_ASSIGNMENT.exec(header)?.[1] ?? header;
 
 /** Words that titles have around the subject, and that Moodle adds to them in its export. */
-const FILLER = /^(\d+|(lab|assignment|homework|hw|project|exercise|aufgabe)\d*|real|punkte)$/;
+const FILLER_WORD = /^(\d+|(lab|assignment|homework|hw|project|exercise|aufgabe)\d*|real|punkte)$/;
 
 /** Reduces `Lab 3: KV Raft` to `kvraft`. `Raft quiz` is not reduced to `raft`. */
 const subjectOf = (title: string) =>
   normalizeHeader(title)
     .split(' ')
-    .filter((word) => !FILLER.test(word) || /^\d{4}$/.test(word))
+    .filter((word) => !FILLER_WORD.test(word) || /^\d{4}$/.test(word))
     .join('');
 
-const quoted = (headers: readonly string[]) =>
+const quoteAll = (headers: readonly string[]) =>
   headers.map((name) => JSON.stringify(name)).join(', ');
 
 /** The points that the platform gives for an assignment; 0 if the roster does not say. */
@@ -145,9 +149,11 @@ function maximumOf({ table, kind }: Sheet, header: string): number {
 export function parsePoints(text: string): number | undefined {
   const cell = text.normalize('NFKC');
   if (/^\d(\.\d+)?E\+\d+$/i.test(cell)) return Number(cell);
-  const [, whole, fraction = ''] =
+  const [, integerPart, fraction = ''] =
     /^(\d+)(?:[.,](\d{1,2}|\d{4,}))?$/.exec(cell) ??
     /^(\d{1,3}(?:[.,\s']\d{3})+)[.,](\d{1,2})$/.exec(cell) ??
     [];
-  return whole === undefined ? undefined : Number(`${whole.replace(/\D/g, '')}.${fraction}`);
+  return integerPart === undefined
+    ? undefined
+    : Number(`${integerPart.replace(/\D/g, '')}.${fraction}`);
 }

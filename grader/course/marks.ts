@@ -10,7 +10,7 @@ import type { ResultLine } from './results.ts';
 import type { Student } from './student.ts';
 
 export interface Mark extends Lateness {
-  readonly outOf: number;
+  readonly maxPoints: number;
 }
 
 export interface MarkedResult {
@@ -31,33 +31,34 @@ export const hasUndecided = (report: Report) =>
 export function markOf(
   student: Student,
   { report }: ResultLine,
-  late?: LatePolicy,
+  latePolicy?: LatePolicy,
 ): Mark | undefined {
   if (report === undefined || hasUndecided(report)) return undefined;
-  return { ...applyLatePenalty(report.earned, student, late), outOf: report.points };
+  return { ...applyLatePenalty(report.earned, student, latePolicy), maxPoints: report.points };
 }
 
 /** The results of these students, in their order. */
-export function markClass(
+export function computeMarks(
   students: readonly Student[],
   results: readonly ResultLine[],
-  late?: LatePolicy,
+  latePolicy?: LatePolicy,
 ): MarkedResult[] {
   const byStudent = groupBy(results, ({ student }) => [student]);
   return students.flatMap((student) =>
     (byStudent.get(student.name) ?? []).map((result) => {
-      return { student, result, mark: markOf(student, result, late) };
+      return { student, result, mark: markOf(student, result, latePolicy) };
     }),
   );
 }
 
-export const formatMark = (mark: Mark | undefined) => (mark ? `${mark.points}/${mark.outOf}` : '–');
+export const formatMark = (mark: Mark | undefined) =>
+  mark ? `${mark.points}/${mark.maxPoints}` : '–';
 
 /** Says why a mark is less than the points that were earned; '' if it is not. */
 export function describeLateness({ student, result, mark }: MarkedResult): string {
-  if (mark && mark.percentTaken > 0) {
+  if (mark && mark.penaltyPercent > 0) {
     const days = plural(mark.daysLate, 'day');
-    return `${days} late: ${mark.percentTaken} % off the ${result.report?.earned} points earned.`;
+    return `${days} late: ${mark.penaltyPercent} % off the ${result.report?.earned} points earned.`;
   }
   const isLate = student.isMarkedLate && student.submittedAt === undefined;
   return isLate ? 'Canvas marks this as late; nothing is deducted here.' : '';

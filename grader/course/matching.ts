@@ -1,24 +1,27 @@
 /**
- * Matches students to hand-ins: by name, else by id, else by alias. A hand-in that could belong to
+ * Matches students to uploads: by name, else by id, else by alias. An upload that could belong to
  * two students is assigned to neither, unless they are a team.
  */
 import { groupBy } from './group-by.ts';
-import type { NamedHandIn } from './hand-ins.ts';
-import { foldCase, isTeamId, lettersOf, type StudentKeys } from './keys.ts';
+import { foldCase, isTeamId, normalizeName, type StudentKeys } from './keys.ts';
+import type { ParsedUpload } from './uploads.ts';
 
-export type Match = Pick<NamedHandIn, 'handIn' | 'platformTime' | 'isMarkedLate' | 'passedOver'>;
+export type Match = Pick<
+  ParsedUpload,
+  'upload' | 'platformTime' | 'isMarkedLate' | 'ignoredArchives'
+>;
 
 export interface Matches {
-  /** By student name. A student without any hand-in is missing. */
+  /** By student name. A student without any upload is missing. */
   readonly byStudent: ReadonlyMap<string, Match>;
-  /** The hand-ins that match no student. */
-  readonly unmatched: readonly NamedHandIn[];
+  /** The uploads that match no student. */
+  readonly unmatched: readonly ParsedUpload[];
 }
 
-/** A possible match of a student and a hand-in. */
+/** A possible match of a student and an upload. */
 interface Candidate {
   readonly student: string;
-  readonly target: NamedHandIn;
+  readonly target: ParsedUpload;
   /** The name, id or alias that both have. */
   readonly key: string;
   /** A lower rank means a more reliable match. */
@@ -27,24 +30,24 @@ interface Candidate {
 
 export function matchStudents(
   students: readonly StudentKeys[],
-  handIns: readonly NamedHandIn[],
+  uploads: readonly ParsedUpload[],
 ): Matches {
-  const candidatesOf = candidateFinder(handIns);
+  const candidatesOf = candidateFinder(uploads);
   const candidates = students.map(candidatesOf);
   const byTarget = groupBy(candidates.flat(), ({ target }) => [target]);
   const byStudent = new Map<string, Match>();
-  for (const own of candidates) {
-    const [candidate] = own;
+  for (const studentCandidates of candidates) {
+    const [candidate] = studentCandidates;
     if (candidate === undefined) continue;
     const { student, target } = candidate;
     const conflict = byTarget.get(target)?.find((other) => conflictsWith(candidate, other));
-    const why =
-      own.length > 1
-        ? `could be ${own.map((each) => each.target.name).join(' or ')}`
+    const reason =
+      studentCandidates.length > 1
+        ? `could be ${studentCandidates.map((match) => match.target.name).join(' or ')}`
         : conflict && `${target.name} could also be that of ${conflict.student}`;
-    byStudent.set(student, why ? { handIn: { type: 'unclear', why } } : target);
+    byStudent.set(student, reason ? { upload: { type: 'unclear', reason } } : target);
   }
-  return { byStudent, unmatched: handIns.filter((handIn) => !byTarget.has(handIn)) };
+  return { byStudent, unmatched: uploads.filter((upload) => !byTarget.has(upload)) };
 }
 
 function conflictsWith(candidate: Candidate, other: Candidate): boolean {
@@ -52,13 +55,13 @@ function conflictsWith(candidate: Candidate, other: Candidate): boolean {
   return other.key === candidate.key ? !isTeamId(candidate.key) : !candidate.target.isGroup;
 }
 
-/** Returns a function that finds a student's most reliable matches, one for each hand-in. */
+/** Returns a function that finds a student's most reliable matches, one for each upload. */
 function candidateFinder(
-  handIns: readonly NamedHandIn[],
+  uploads: readonly ParsedUpload[],
 ): (student: StudentKeys) => readonly Candidate[] {
-  const byName = groupBy(handIns, ({ name }) => [foldCase(name)]);
-  const byId = groupBy(handIns, ({ ids }) => ids.map(foldCase));
-  const byAlias = groupBy(handIns, ({ aliases }) => aliases.map(lettersOf).filter(Boolean));
+  const byName = groupBy(uploads, ({ name }) => [foldCase(name)]);
+  const byId = groupBy(uploads, ({ ids }) => ids.map(foldCase));
+  const byAlias = groupBy(uploads, ({ aliases }) => aliases.map(normalizeName).filter(Boolean));
   return ({ name, ids, aliases, platform }) => {
     const lookUp = (index: typeof byName, keys: readonly string[], rank: number): Candidate[] =>
       keys.flatMap((key) =>
@@ -67,12 +70,14 @@ function candidateFinder(
     // If both sides have a platform id and the ids differ, these are two people with the same name.
     const isNamesake = ({ target }: Candidate) =>
       platform !== undefined && target.platform === platform;
-    const ranked = [
+    const candidatesByRank = [
       lookUp(byName, [foldCase(name)], 0),
       lookUp(byId, ids.map(foldCase), 1),
-      lookUp(byAlias, aliases.map(lettersOf), 2).filter((candidate) => !isNamesake(candidate)),
+      lookUp(byAlias, aliases.map(normalizeName), 2).filter((candidate) => !isNamesake(candidate)),
     ];
-    const best = ranked.find((found) => found.length > 0) ?? [];
-    return best.filter(({ target }, i) => best.findIndex((other) => other.target === target) === i);
+    const bestMatches = candidatesByRank.find((matches) => matches.length > 0) ?? [];
+    return bestMatches.filter(
+      ({ target }, i) => bestMatches.findIndex((other) => other.target === target) === i,
+    );
   };
 }

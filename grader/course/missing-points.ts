@@ -1,5 +1,5 @@
 /** Explains to the instructor, in one line, why a student lacks points or has no mark. */
-import { resultWithDetail } from '../report/detail.ts';
+import { redactResult } from '../report/detail.ts';
 import type { Report } from '../results/report.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { abbreviateList } from '../submission/abbreviate.ts';
@@ -7,8 +7,8 @@ import { scenariosIn } from './marks.ts';
 import type { ResultLine } from './results.ts';
 
 /** Returns '' if there is nothing to explain: the submission has earned all points. */
-export function describeMissingPoints({ report, trouble }: ResultLine): string {
-  if (report === undefined) return flattenUsageMessage(trouble ?? 'not graded');
+export function describeMissingPoints({ report, trouble: errorMessage }: ResultLine): string {
+  if (report === undefined) return flattenUsageMessage(errorMessage ?? 'not graded');
   const [problem] = report.problems;
   if (problem) return sanitizeLine([problem.where, problem.text].filter(Boolean).join(': '));
   return report.verdict === 'passed' ? '' : sanitizeLine(describeFailures(report));
@@ -28,15 +28,15 @@ export function flattenUsageMessage(message: string): string {
 
 /** Names the scenarios that did not pass and the first broken rule, but no hidden seed. */
 function describeFailures(report: Report): string {
-  const withVerdict = (wanted: string) =>
-    scenariosIn(report).filter(({ verdict }) => verdict === wanted);
+  const scenariosWithVerdict = (expectedVerdict: string) =>
+    scenariosIn(report).filter(({ verdict }) => verdict === expectedVerdict);
   const idsOf = (results: readonly { id: string }[]) => abbreviateList(results.map(({ id }) => id));
-  const [undecided, failed] = [withVerdict('undecided'), withVerdict('failed')];
+  const [undecided, failed] = [scenariosWithVerdict('undecided'), scenariosWithVerdict('failed')];
   if (undecided.length > 0) {
     return `${idsOf(undecided)} could not be decided, through no fault of the student`;
   }
-  const [first] = failed;
-  if (first === undefined) return 'questions of lab explain are open or wrong';
-  const { withheld, title } = resultWithDetail(first, 'rule');
-  return `${idsOf(failed)} failed: ${withheld?.rule ?? withheld?.kind ?? title}`;
+  const [firstFailure] = failed;
+  if (firstFailure === undefined) return 'questions of lab explain are open or wrong';
+  const { withheld: redactedFailure, title } = redactResult(firstFailure, 'rule');
+  return `${idsOf(failed)} failed: ${redactedFailure?.rule ?? redactedFailure?.kind ?? title}`;
 }

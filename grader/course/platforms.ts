@@ -17,34 +17,38 @@ export interface RosterKind {
   readonly participant?: string;
 }
 
-export function kindOf(table: Table): RosterKind | undefined {
+export function detectRosterKind(table: Table): RosterKind | undefined {
   const byName = new Map(table.header.map((header) => [normalizeHeader(header), header]));
-  const has = (...names: string[]) => names.every((name) => byName.has(name));
-  const assignment = (markName: string, maximumName: string) => {
+  const hasHeaders = (...names: string[]) => names.every((name) => byName.has(name));
+  const assignmentFields = (markName: string, maximumName: string) => {
     const [mark, maximum] = [byName.get(markName), byName.get(maximumName)];
     return mark && maximum ? { assignment: { mark, maximum } } : {};
   };
   const hasCanvasColumns =
-    ['sis login id', 'sis user id', 'current score'].some((name) => has(name)) ||
-    (has('section') && table.header.some((header) => CANVAS_ASSIGNMENT.test(header)));
-  if (hasCanvasColumns && has('id') && (has('student') || has('last name', 'first name'))) {
+    ['sis login id', 'sis user id', 'current score'].some((name) => hasHeaders(name)) ||
+    (hasHeaders('section') && table.header.some((header) => CANVAS_ASSIGNMENT.test(header)));
+  if (
+    hasCanvasColumns &&
+    hasHeaders('id') &&
+    (hasHeaders('student') || hasHeaders('last name', 'first name'))
+  ) {
     return { description: 'a Canvas gradebook', platform: 'canvas' };
   }
-  if (has('sid', 'email')) {
-    const columns = assignment('total score', 'max points');
+  if (hasHeaders('sid', 'email')) {
+    const columns = assignmentFields('total score', 'max points');
     return { description: 'a Gradescope export', platform: 'gradescope', ...columns };
   }
-  const worksheet = worksheetOf(table);
+  const worksheet = detectWorksheet(table);
   if (worksheet) return worksheet;
-  if (has('identifier', 'last modified submission')) {
+  if (hasHeaders('identifier', 'last modified submission')) {
     return { description: WORKSHEET, platform: 'moodle' };
   }
-  if (has('id number', 'email address')) return { description: 'a Moodle export' };
-  if (has('github username', 'student repository name')) {
-    const columns = assignment('points awarded', 'points available');
+  if (hasHeaders('id number', 'email address')) return { description: 'a Moodle export' };
+  if (hasHeaders('github username', 'student repository name')) {
+    const columns = assignmentFields('points awarded', 'points available');
     return { description: 'the grades of GitHub Classroom', platform: 'classroom', ...columns };
   }
-  if (has('identifier', 'github username')) {
+  if (hasHeaders('identifier', 'github username')) {
     return { description: 'a GitHub Classroom roster', platform: 'classroom' };
   }
   return undefined;
@@ -59,20 +63,20 @@ const WORKSHEET = 'a Moodle grading worksheet';
  * A worksheet is written in the teacher's language. In each, one header names the column of the
  * mark in parentheses, as `Last modified (grade)` does, and the maximum follows the mark.
  */
-function worksheetOf({ header, rows }: Table): RosterKind | undefined {
-  const quoted = header
+function detectWorksheet({ header, rows }: Table): RosterKind | undefined {
+  const parenthesizedNames = header
     .flatMap((name) => /\((.+)\)$/.exec(name.normalize('NFKC'))?.[1] ?? [])
     .map(normalizeHeader);
-  const markIndex = header.findIndex((name) => quoted.includes(normalizeHeader(name)));
+  const markIndex = header.findIndex((name) => parenthesizedNames.includes(normalizeHeader(name)));
   const roles = header.map((name) => classifyHeader(name)?.role);
   const idIndex = Math.max(0, roles.indexOf(roles.includes('identifier') ? 'identifier' : 'id'));
   const isParticipant = (cell = '') => /^\p{L}\D{2,}\d+$/u.test(cell);
   const [mark, participant] = [header[markIndex], header[idIndex]];
-  const isOwnId = ![undefined, 'identifier', 'id'].includes(roles[idIndex]);
+  const isPersonalId = ![undefined, 'identifier', 'id'].includes(roles[idIndex]);
   if (
     !mark ||
     !participant ||
-    isOwnId ||
+    isPersonalId ||
     !rows.some(({ cells }) => isParticipant(cells[idIndex]))
   ) {
     return undefined;

@@ -18,7 +18,7 @@ import { ISOLATIONS } from '../os/isolation.ts';
 import { reportSchema } from '../report/schema.ts';
 
 /** The inputs of a result: equal conditions and equal files give an equal report. */
-const conditions = z.strictObject({
+const gradingInputsSchema = z.strictObject({
   /** SHA-256 over the submission and what it is built on; empty when there was none. */
   files: z.string(),
   grader: z.string(),
@@ -33,31 +33,31 @@ const conditions = z.strictObject({
  * Why there is no report. `absent`: nothing was submitted. `submission`: the submission could not
  * be identified. `grader`: the grader or the machine failed.
  */
-const cause = z.enum(['absent', 'submission', 'grader']);
-const line = z.strictObject({
+const causeSchema = z.enum(['absent', 'submission', 'grader']);
+const resultLineSchema = z.strictObject({
   version: z.literal(1),
   student: z.string(),
   lab: z.string(),
-  conditions,
+  conditions: gradingInputsSchema,
   /** The message that explains why nothing was graded. */
   trouble: z.string().optional(),
-  cause: cause.optional(),
+  cause: causeSchema.optional(),
   /** The names of the first few submitted files that no lab can use. */
   leftOut: z.array(z.string()).optional(),
-  /** What the download said about the hand-in, since `lab merge` has no download. */
+  /** What the download said about the upload, since `lab merge` has no download. */
   platformTime: z.string().optional(),
   isMarkedLate: z.literal(true).optional(),
   report: reportSchema.optional(),
 });
 
-export const LEFT_OUT_MAX = 20;
+export const SKIPPED_FILES_MAX = 20;
 
 /** The value of `lab` in the line of a student with nothing to grade. */
 export const NO_LAB = '-';
 
-export type GradingInputs = z.infer<typeof conditions>;
-export type FailureCause = z.infer<typeof cause>;
-export type ResultLine = z.infer<typeof line>;
+export type GradingInputs = z.infer<typeof gradingInputsSchema>;
+export type FailureCause = z.infer<typeof causeSchema>;
+export type ResultLine = z.infer<typeof resultLineSchema>;
 
 export const resultsFile = (out: string) => join(out, 'results.jsonl');
 
@@ -77,7 +77,7 @@ export function readResults(file: string): Map<string, ResultLine> {
   const lines = readFileSync(file, 'utf8').split('\n');
   for (const [i, text] of lines.entries()) {
     if (text.trim() === '') continue;
-    const parsed = line.safeParse(tryParseJson(text));
+    const parsed = resultLineSchema.safeParse(tryParseJson(text));
     if (parsed.success) add(parsed.data);
     // A crash can tear only the last line. Any other bad line means that the file was edited.
     else if (i < lines.length - 1) throw new Error(`line ${i + 1} of ${file} is not a result`);
@@ -104,7 +104,7 @@ export class ResultLog {
 
   /** Writes fields in schema order, so that equal results are equal byte for byte. */
   append(result: ResultLine): void {
-    const parsed = line.safeParse(result);
+    const parsed = resultLineSchema.safeParse(result);
     if (!parsed.success) throw new Error(`this is not a result: ${z.prettifyError(parsed.error)}`);
     writeSync(this.#handle, `${JSON.stringify(parsed.data)}\n`);
     fsyncSync(this.#handle);

@@ -7,7 +7,7 @@ import type { RosterEntries } from './entries.ts';
 import { daysLate } from './late.ts';
 import type { LocateResult } from './locate.ts';
 import type { RosterKind } from './platforms.ts';
-import type { HandIn, Student } from './student.ts';
+import type { Student, Upload } from './student.ts';
 import { separatorName, type Table } from './table.ts';
 
 /** A label and its text, such as `['Times', '02.12.2026 00:30 is 2 December 2026, 00:30']`. */
@@ -21,9 +21,9 @@ function abbreviateList(names: readonly string[]): string {
   return `${names.slice(0, NAMES_MAX - 1).join(', ')} and ${names.length - NAMES_MAX + 1} more`;
 }
 
-const withoutEmpty = (lines: readonly SummaryLine[]) => lines.filter(([, text]) => text !== '');
+const dropEmptyLines = (lines: readonly SummaryLine[]) => lines.filter(([, text]) => text !== '');
 
-const quoted = (headers: readonly string[]) => headers.map((name) => `"${name}"`).join(', ');
+const quoteAll = (headers: readonly string[]) => headers.map((name) => `"${name}"`).join(', ');
 
 export function describeFile(
   name: string,
@@ -31,36 +31,37 @@ export function describeFile(
     table,
     kind,
     decoded,
-    found,
+    rosterEntries,
     students,
   }: {
     readonly table: Table;
     readonly kind: RosterKind | undefined;
     readonly decoded: DecodedText;
-    readonly found: RosterEntries;
+    readonly rosterEntries: RosterEntries;
     readonly students: number;
   },
 ): readonly SummaryLine[] {
   const platform = kind?.description;
   const { encoding, ambiguousWord } = decoded;
-  const guess = ambiguousWord
+  const encodingNote = ambiguousWord
     ? ` – a guess: if "${ambiguousWord}" is wrong, give the right one with --encoding`
     : '';
   const dialect = `${platform ? `${platform}, ` : ''}separated by ${separatorName(table.separator)}`;
-  const copied = table.header.filter(
-    (item) => ![...found.identifiers, ...found.used].includes(item),
+  const copiedHeaders = table.header.filter(
+    (item) => ![...rosterEntries.identifyingHeaders, ...rosterEntries.usedHeaders].includes(item),
   );
-  const used = found.used.length > 0 ? `; used: ${quoted(found.used)}` : '';
-  const copiedText = copied.length > 0 ? `; only copied: ${quoted(copied)}` : '';
-  const leftOut = [
+  const usedText =
+    rosterEntries.usedHeaders.length > 0 ? `; used: ${quoteAll(rosterEntries.usedHeaders)}` : '';
+  const copiedText = copiedHeaders.length > 0 ? `; only copied: ${quoteAll(copiedHeaders)}` : '';
+  const skippedLines = [
     ...table.preamble.map(({ line, cells }) => `line ${line}: “${cells.find(Boolean)}” is a title`),
-    ...found.skippedRows.map(({ line, why }) => `line ${line}: ${why}`),
+    ...rosterEntries.skippedRows.map(({ line, reason }) => `line ${line}: ${reason}`),
   ];
-  return withoutEmpty([
-    ['Roster', `${name}: ${dialect}, in ${encoding}${guess}`],
-    ['Students', `${students}, called by ${quoted(found.identifiers)}`],
-    ['Columns', `${used}${copiedText}`.replace(/^; /, '')],
-    ['Left out', abbreviateList(leftOut)],
+  return dropEmptyLines([
+    ['Roster', `${name}: ${dialect}, in ${encoding}${encodingNote}`],
+    ['Students', `${students}, called by ${quoteAll(rosterEntries.identifyingHeaders)}`],
+    ['Columns', `${usedText}${copiedText}`.replace(/^; /, '')],
+    ['Left out', abbreviateList(skippedLines)],
   ]);
 }
 
@@ -71,56 +72,64 @@ export function describeDeadline(
 ): readonly SummaryLine[] {
   if (deadline === undefined) return [];
   const { graceHours, iso } = deadline;
-  const withSubmissionTime = students.filter(({ submittedAt }) => submittedAt !== undefined);
-  const late = withSubmissionTime.filter(({ submittedAt = '', extensionDays }) => {
+  const timedStudents = students.filter(({ submittedAt }) => submittedAt !== undefined);
+  const lateStudents = timedStudents.filter(({ submittedAt = '', extensionDays }) => {
     const times = { submittedMs: Date.parse(submittedAt), dueMs: Date.parse(iso) };
     return daysLate({ ...times, extensionDays, graceHours }) > 0;
   });
   const hint =
     possibleTimeColumns.length > 0
-      ? `. If ${quoted(possibleTimeColumns)} has them, call that column submitted_at`
+      ? `. If ${quoteAll(possibleTimeColumns)} has them, call that column submitted_at`
       : '';
   const latenessText =
-    withSubmissionTime.length === 0
+    timedStudents.length === 0
       ? `nobody counts as late, as there is no time of any hand-in${hint}`
-      : `${late.length} of ${withSubmissionTime.length} handed in late${late.length > 0 ? `: ${abbreviateList(late.map(({ name }) => name))}` : ''}`;
-  const grace = graceHours > 0 ? `, and ${graceHours} hours of grace` : '';
-  const withoutTime = students.filter(
-    ({ handIn, submittedAt }) => handIn.type !== 'none' && submittedAt === undefined,
+      : `${lateStudents.length} of ${timedStudents.length} handed in late${lateStudents.length > 0 ? `: ${abbreviateList(lateStudents.map(({ name }) => name))}` : ''}`;
+  const graceText = graceHours > 0 ? `, and ${graceHours} hours of grace` : '';
+  const untimedStudents = students.filter(
+    ({ upload, submittedAt }) => upload.type !== 'none' && submittedAt === undefined,
   );
-  const names = abbreviateList(withoutTime.map(({ name }) => name));
-  return withoutEmpty([
-    ['Deadline', `${deadline.times.description}${grace}; ${latenessText}`],
-    ['No time', names && withSubmissionTime.length > 0 ? `${names}: counted as on time` : ''],
+  const names = abbreviateList(untimedStudents.map(({ name }) => name));
+  return dropEmptyLines([
+    ['Deadline', `${deadline.times.description}${graceText}; ${latenessText}`],
+    ['No time', names && timedStudents.length > 0 ? `${names}: counted as on time` : ''],
   ]);
 }
 
-/** Describes where the hand-ins are, which students have none, and which match nobody. */
-export function describeHandIns(
+/** Describes where the uploads are, which students have none, and which match nobody. */
+export function describeUploads(
   students: readonly Student[],
   location: LocateResult | undefined,
-  from: string,
+  rosterDir: string,
 ): readonly SummaryLine[] {
   if (location === undefined) return [['Folders', 'those that the roster names']];
   if (location.type !== 'found') return [];
-  const { place, redundantZips } = location;
-  const unread = [
+  const { folder, redundantZips } = location;
+  const unreadArchives = [
     ...redundantZips,
-    ...[...place.byStudent.values()].flatMap(({ passedOver = [] }) => passedOver),
+    ...[...folder.byStudent.values()].flatMap(({ ignoredArchives = [] }) => ignoredArchives),
   ];
-  const searched = students.filter(({ handIn }) => handIn.type !== 'named');
-  const namesWith = (...types: HandIn['type'][]) =>
-    searched.filter(({ handIn }) => types.includes(handIn.type)).map(({ name }) => name);
-  const unclear = searched.flatMap(({ name, handIn }) =>
-    handIn.type === 'unclear' ? `${name}: ${handIn.why}` : [],
+  const searchedStudents = students.filter(({ upload }) => upload.type !== 'named');
+  const namesByUploadType = (...types: Upload['type'][]) =>
+    searchedStudents.filter(({ upload }) => types.includes(upload.type)).map(({ name }) => name);
+  const ambiguities = searchedStudents.flatMap(({ name, upload }) =>
+    upload.type === 'unclear' ? `${name}: ${upload.reason}` : [],
   );
-  const base = relative(from, place.path) || 'the folder of the roster';
-  const count = `${namesWith('folder', 'files').length} of ${searched.length}`;
-  return withoutEmpty([
-    [namesWith('files').length > 0 ? 'Hand-ins' : 'Folders', `${count} found in ${base}`],
-    ['Not read', unread.length > 0 ? `${abbreviateList(unread)}: the unpacked files count` : ''],
-    ['None for', abbreviateList(namesWith('none'))],
-    ['Unclear', abbreviateList(unclear)],
-    ['Nobody’s', abbreviateList(place.unmatched.map(({ name }) => name))],
+  const folderLabel = relative(rosterDir, folder.path) || 'the folder of the roster';
+  const count = `${namesByUploadType('folder', 'files').length} of ${searchedStudents.length}`;
+  return dropEmptyLines([
+    [
+      namesByUploadType('files').length > 0 ? 'Hand-ins' : 'Folders',
+      `${count} found in ${folderLabel}`,
+    ],
+    [
+      'Not read',
+      unreadArchives.length > 0
+        ? `${abbreviateList(unreadArchives)}: the unpacked files count`
+        : '',
+    ],
+    ['None for', abbreviateList(namesByUploadType('none'))],
+    ['Unclear', abbreviateList(ambiguities)],
+    ['Nobody’s', abbreviateList(folder.unmatched.map(({ name }) => name))],
   ]);
 }

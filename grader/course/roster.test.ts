@@ -10,83 +10,94 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type RosterOptions, readRoster } from './roster.ts';
 import type { Student } from './student.ts';
 
-let base: string;
+let tempDir: string;
 beforeEach(() => {
-  base = mkdtempSync(join(tmpdir(), 'roster-'));
+  tempDir = mkdtempSync(join(tmpdir(), 'roster-'));
 });
-afterEach(() => rmSync(base, { recursive: true, force: true }));
+afterEach(() => rmSync(tempDir, { recursive: true, force: true }));
 
-async function read(csv: string | Buffer, options: RosterOptions = {}) {
-  writeFileSync(join(base, 'roster.csv'), csv);
-  const roster = await readRoster(join(base, 'roster.csv'), options);
-  const summary = [...roster.summary, ...roster.handInSummary]
+async function readCsv(csv: string | Buffer, options: RosterOptions = {}) {
+  writeFileSync(join(tempDir, 'roster.csv'), csv);
+  const roster = await readRoster(join(tempDir, 'roster.csv'), options);
+  const summary = [...roster.summary, ...roster.uploadSummary]
     .map((line) => line.join(': '))
     .join('\n');
   return { ...roster, summary };
 }
-const folders = (...names: readonly string[]) => {
-  for (const name of names) mkdirSync(join(base, name), { recursive: true });
+const makeFolders = (...names: readonly string[]) => {
+  for (const name of names) mkdirSync(join(tempDir, name), { recursive: true });
 };
-/** Where a student's hand-in is, relative to the roster, or why that is not known. */
-function whereIs({ handIn }: Student): string {
-  const show = (path: string) => relative(base, path).replaceAll(sep, '/');
-  if (handIn.type === 'folder') return show(handIn.item.path);
-  if (handIn.type === 'named') return show(handIn.path);
-  if (handIn.type === 'files') return handIn.files.map(({ name }) => name).join(' ');
-  return handIn.type === 'unclear' ? handIn.why : 'none';
+/** Where a student's upload is, relative to the roster, or why that is not known. */
+function describeUpload({ upload }: Student): string {
+  const toRelativePath = (path: string) => relative(tempDir, path).replaceAll(sep, '/');
+  if (upload.type === 'folder') return toRelativePath(upload.item.path);
+  if (upload.type === 'named') return toRelativePath(upload.path);
+  if (upload.type === 'files') return upload.files.map(({ name }) => name).join(' ');
+  return upload.type === 'unclear' ? upload.reason : 'none';
 }
 /** `ada → class/ada` for each student. */
 const foldersOf = async (csv: string | Buffer, options?: RosterOptions) =>
-  (await read(csv, options)).students.map((student) => `${student.name} → ${whereIs(student)}`);
+  (await readCsv(csv, options)).students.map(
+    (student) => `${student.name} → ${describeUpload(student)}`,
+  );
 
 describe('common CSV dialects', () => {
-  const PLAIN = 'student,dir,extension_days,full\nada,a,1.5,"Müller, Ada"\nbob,b,,Bob\n';
+  const PLAIN_CSV = 'student,dir,extension_days,full\nada,a,1.5,"Müller, Ada"\nbob,b,,Bob\n';
   const rows = (text: string) => text.split('\n').slice(0, -1);
-  const forms: readonly (readonly [string, string | Buffer])[] = [
-    ['as it is', PLAIN],
-    ['a byte-order mark', `\ufeff${PLAIN}`],
-    ['UTF-16, little-endian', iconv.encode(PLAIN, 'utf-16le', { addBOM: true })],
-    ['UTF-16, big-endian', iconv.encode(PLAIN, 'utf-16be', { addBOM: true })],
-    ['UTF-16 without a mark', iconv.encode(PLAIN, 'utf-16le')],
-    ['Windows-1252', iconv.encode(PLAIN, 'windows-1252')],
-    ['Mac Roman', iconv.encode(PLAIN, 'macintosh')],
-    ['Windows line ends', PLAIN.replaceAll('\n', '\r\n')],
-    ['line ends of an old Mac', PLAIN.replaceAll('\n', '\r')],
+  const dialects: readonly (readonly [string, string | Buffer])[] = [
+    ['as it is', PLAIN_CSV],
+    ['a byte-order mark', `\ufeff${PLAIN_CSV}`],
+    ['UTF-16, little-endian', iconv.encode(PLAIN_CSV, 'utf-16le', { addBOM: true })],
+    ['UTF-16, big-endian', iconv.encode(PLAIN_CSV, 'utf-16be', { addBOM: true })],
+    ['UTF-16 without a mark', iconv.encode(PLAIN_CSV, 'utf-16le')],
+    ['Windows-1252', iconv.encode(PLAIN_CSV, 'windows-1252')],
+    ['Mac Roman', iconv.encode(PLAIN_CSV, 'macintosh')],
+    ['Windows line ends', PLAIN_CSV.replaceAll('\n', '\r\n')],
+    ['line ends of an old Mac', PLAIN_CSV.replaceAll('\n', '\r')],
     [
       'semicolons, and a comma in a number',
       'student;dir;extension_days;full\nada;a;1,5;Müller, Ada\nbob;b;;Bob\n',
     ],
     ['tabs', 'student\tdir\textension_days\tfull\nada\ta\t1.5\tMüller, Ada\nbob\tb\t\tBob\n'],
     ['bars', 'student|dir|extension_days|full\nada|a|1.5|Müller, Ada\nbob|b||Bob\n'],
-    ["Excel's first line", `sep=;\n${PLAIN.replaceAll(/,(?! )/g, ';')}`],
-    ['a title above', `"Spring, 2026",,,\n,,,\n${PLAIN}`],
-    ['empty rows and columns', `${rows(PLAIN).join(',,\n,,,,,\n')},,\n,,,,,\n\n\n`],
-    ['upper-case headers', PLAIN.replace(/^.*/, (head) => head.toUpperCase())],
-    ['words as headers', PLAIN.replace('student,dir,extension_days', 'Student,Dir,Extension Days')],
+    ["Excel's first line", `sep=;\n${PLAIN_CSV.replaceAll(/,(?! )/g, ';')}`],
+    ['a title above', `"Spring, 2026",,,\n,,,\n${PLAIN_CSV}`],
+    ['empty rows and columns', `${rows(PLAIN_CSV).join(',,\n,,,,,\n')},,\n,,,,,\n\n\n`],
+    ['upper-case headers', PLAIN_CSV.replace(/^.*/, (head) => head.toUpperCase())],
+    [
+      'words as headers',
+      PLAIN_CSV.replace('student,dir,extension_days', 'Student,Dir,Extension Days'),
+    ],
   ];
-  test.each(forms)('%s', async (_name, csv) => {
-    const { students } = await read(csv);
-    expect(students.map((student) => [student.name, whereIs(student)])).toEqual([
+  test.each(dialects)('%s', async (_name, csv) => {
+    const { students } = await readCsv(csv);
+    expect(students.map((student) => [student.name, describeUpload(student)])).toEqual([
       ['ada', 'a'],
       ['bob', 'b'],
     ]);
     expect(students.map(({ extensionDays }) => extensionDays)).toEqual([1.5, 0]);
-    const full = Object.entries(students[0]?.columns ?? {}).find(([name]) => /full/i.test(name));
-    expect(full?.[1]).toBe('Müller, Ada');
+    const fullNameColumn = Object.entries(students[0]?.columns ?? {}).find(([name]) =>
+      /full/i.test(name),
+    );
+    expect(fullNameColumn?.[1]).toBe('Müller, Ada');
   });
   test('a guessed code page is reported with a sample word, and can be overridden', async () => {
-    const czech = iconv.encode('student;name\nada;Dvořák\n', 'windows-1250');
-    expect((await read(czech)).summary).toContain('Windows-1252 – a guess: if "Dvoøák" is wrong');
-    const { students, summary } = await read(czech, { encoding: 'windows-1250' });
+    const czechCsv = iconv.encode('student;name\nada;Dvořák\n', 'windows-1250');
+    expect((await readCsv(czechCsv)).summary).toContain(
+      'Windows-1252 – a guess: if "Dvoøák" is wrong',
+    );
+    const { students, summary } = await readCsv(czechCsv, { encoding: 'windows-1250' });
     expect(students[0]?.columns.name).toBe('Dvořák');
     expect(summary).not.toContain('guess');
   });
   test('line numbers account for line breaks inside cells', async () => {
     const csv = 'student,note,extension_days\nada,"late\ntrain",\nbob,,x\n';
-    await expect(read(csv)).rejects.toThrow('line 4: extension_days is "x", not a number of days');
+    await expect(readCsv(csv)).rejects.toThrow(
+      'line 4: extension_days is "x", not a number of days',
+    );
   });
   test('two columns of one name are both kept', async () => {
-    const [ada] = (await read('student,grade,grade\nada,1,2\n')).students;
+    const [ada] = (await readCsv('student,grade,grade\nada,1,2\n')).students;
     expect(ada?.columns).toEqual({ student: 'ada', grade: '1', 'grade (2)': '2' });
   });
 });
@@ -110,12 +121,12 @@ describe('refused, with the reason', () => {
     ['student;note\nada;"a"\nbob;"b\ncem;c\n', 'line 3 has a quotation mark'],
     ['PK\u0003\u0004…', 'it is a workbook (.xlsx, .ods or .numbers), not a CSV file'],
     ['<html><table>', 'it is a web page or XML, not a CSV file'],
-  ])('%j: %s', async (csv, problem) => await expect(read(csv)).rejects.toThrow(problem));
+  ])('%j: %s', async (csv, problem) => await expect(readCsv(csv)).rejects.toThrow(problem));
 });
 
 describe('identifying students', () => {
   test('Canvas: by the login; maximal points and the test student are left out', async () => {
-    folders('s1', 's2');
+    makeFolders('s1', 's2');
     const csv = `Student,ID,SIS User ID,SIS Login ID,Section,Raft (12)
     Points Possible,,,,,100
 "Lovelace, Ada",101,u1,s1,A,
@@ -123,12 +134,12 @@ describe('identifying students', () => {
 "Student, Test",103,,f00d,A,
 `;
     expect(await foldersOf(csv)).toEqual(['s1 → s1', 's2 → s2']);
-    expect((await read(csv)).summary).toContain(
+    expect((await readCsv(csv)).summary).toContain(
       'Left out: line 2: “Points Possible” is no student, line 5: the test student of Canvas',
     );
   });
   test('Canvas: folders of a download, by the number of the user', async () => {
-    folders('lovelaceada_101_9001_raft', 'mllerbob_LATE_102_9002_raft');
+    makeFolders('lovelaceada_101_9001_raft', 'mllerbob_LATE_102_9002_raft');
     const csv = `Student,ID,SIS Login ID,Section
 "Lovelace, Ada",101,s1,A
 "Müller, Bob",102,s2,A
@@ -139,8 +150,8 @@ describe('identifying students', () => {
     ]);
   });
   test('Moodle: by the ID number, or else the address; folders by name', async () => {
-    folders('download/Ada Lovelace_7001_assignsubmission_file_');
-    folders('download/Bob Müller_7002_assignsubmission_file_');
+    makeFolders('download/Ada Lovelace_7001_assignsubmission_file_');
+    makeFolders('download/Bob Müller_7002_assignsubmission_file_');
     const csv = (ids: readonly string[]) => `"First name",Surname,"ID number","Email address"
 Ada,Lovelace,${ids[0]},ada@uni.example
 Bob,Müller,${ids[1]},bob@uni.example
@@ -149,13 +160,16 @@ Bob,Müller,${ids[1]},bob@uni.example
       '11 → download/Ada Lovelace_7001_assignsubmission_file_',
       '12 → download/Bob Müller_7002_assignsubmission_file_',
     ]);
-    expect((await read(csv(['', '']))).students.map(({ name }) => name)).toEqual([
+    expect((await readCsv(csv(['', '']))).students.map(({ name }) => name)).toEqual([
       'ada@uni.example',
       'bob@uni.example',
     ]);
   });
   test('Moodle: a grading worksheet knows the number in the folder, also of two with one name', async () => {
-    folders('Ada Lovelace_7001_assignsubmission_file_', 'Ada Lovelace_7002_assignsubmission_file_');
+    makeFolders(
+      'Ada Lovelace_7001_assignsubmission_file_',
+      'Ada Lovelace_7002_assignsubmission_file_',
+    );
     const csv = `Identifier,Full name,Email address,Status,Last modified (submission)
 Participant 7001,Ada Lovelace,a1@uni.example,Submitted,"Friday, 4 December 2026, 11:59 PM"
 Participant 7002,Ada Lovelace,a2@uni.example,No submission,-
@@ -164,16 +178,16 @@ Participant 7002,Ada Lovelace,a2@uni.example,No submission,-
       'a1@uni.example → Ada Lovelace_7001_assignsubmission_file_',
       'a2@uni.example → Ada Lovelace_7002_assignsubmission_file_',
     ]);
-    const { students } = await read(csv, { timezone: 'Europe/Berlin' });
+    const { students } = await readCsv(csv, { timezone: 'Europe/Berlin' });
     expect(students.map(({ submittedAt }) => submittedAt)).toEqual([
       '2026-12-04T22:59:00.000Z',
       undefined,
     ]);
   });
   test('Gradescope: by the SID; a download says whose each folder is, and when it came', async () => {
-    folders('export/submission_9', 'export/submission_101');
+    makeFolders('export/submission_9', 'export/submission_101');
     writeFileSync(
-      join(base, 'export', 'submission_metadata.yml'),
+      join(tempDir, 'export', 'submission_metadata.yml'),
       `---
 submission_9:
   :submitters:
@@ -195,38 +209,38 @@ submission_101:
       '101 → export/submission_9',
       '102 → export/submission_101',
     ]);
-    expect((await read(csv)).students[0]?.submittedAt).toBe('2026-12-02T08:15:04.000Z');
+    expect((await readCsv(csv)).students[0]?.submittedAt).toBe('2026-12-02T08:15:04.000Z');
   });
   test('Gradescope: of the times of several assignments, those of the lab', async () => {
     const csv = `Name,SID,Email,Raft - Submission Time,kv-server - Submission Time
 Ada Lovelace,101,a@b.example,2026-12-01 10:00:00 -0800,2026-12-02 10:00:00 -0800
 `;
-    expect((await read(csv, { lab: 'kv-server' })).students[0]?.submittedAt).toBe(
+    expect((await readCsv(csv, { lab: 'kv-server' })).students[0]?.submittedAt).toBe(
       '2026-12-02T18:00:00.000Z',
     );
-    await expect(read(csv, { due: '2026-12-01T00:00Z' })).rejects.toThrow(
+    await expect(readCsv(csv, { due: '2026-12-01T00:00Z' })).rejects.toThrow(
       'several columns say when work was handed in: Raft - Submission Time, kv-server',
     );
   });
   test('integers with .0, n/a cells, and a final row of totals', async () => {
     const csv = 'sid,email\n101.0,a@b.example\nn/a,c@d.example\nTotal,\n';
-    const { students, summary } = await read(csv);
+    const { students, summary } = await readCsv(csv);
     expect(students.map(({ name }) => name)).toEqual(['101', 'c@d.example']);
     expect(summary).toContain('line 4: “Total” is no student');
   });
   test('names in German columns, shared surnames', async () => {
     const csv = 'Name;Vorname;Matrikelnummer\nMeier;Ada;11\nMeier;Bob;12\n';
-    expect((await read(csv)).students.map(({ name }) => name)).toEqual(['11', '12']);
+    expect((await readCsv(csv)).students.map(({ name }) => name)).toEqual(['11', '12']);
   });
   test('names with spaces and accents will do when there is nothing shorter', async () => {
-    folders('Ada Müller');
+    makeFolders('Ada Müller');
     expect(await foldersOf('Name\nAda Müller\n')).toEqual(['Ada Müller → Ada Müller']);
   });
 });
 
 describe('never somebody else’s folder', () => {
   test('a folder that matches two students is assigned to neither', async () => {
-    folders('ada');
+    makeFolders('ada');
     const csv = 'student id,email\n1,ada@a.example\n2,ada@b.example\n';
     expect(await foldersOf(csv)).toEqual([
       '1 → ada could also be that of 2',
@@ -234,55 +248,61 @@ describe('never somebody else’s folder', () => {
     ]);
   });
   test('ids of different platforms do not match', async () => {
-    folders('submission_101', 'Bob_102_assignsubmission_file_', 'x');
-    const { handInSummary: summary } = await read(
+    makeFolders('submission_101', 'Bob_102_assignsubmission_file_', 'x');
+    const { uploadSummary: summary } = await readCsv(
       'student,email\n101,x@a.example\n102,y@a.example\n',
     );
     expect(summary).toContainEqual(['None for', '102']);
     expect(summary).toContainEqual(['Nobody’s', 'Bob_102_assignsubmission_file_, submission_101']);
   });
   test('a symlink does not count as a folder', async () => {
-    folders('bob');
-    symlinkSync(join(base, 'bob'), join(base, 'ada'));
+    makeFolders('bob');
+    symlinkSync(join(tempDir, 'bob'), join(tempDir, 'ada'));
     expect(await foldersOf('student\nada\nbob\n')).toEqual([
       'ada → ada is a link, which is not followed',
       'bob → bob',
     ]);
   });
   test('two folders with submissions: neither is chosen', async () => {
-    folders('week1/ada', 'week2/ada');
-    const places = ['week1', 'week2'].map((name) => ({ path: join(base, name) }));
-    expect((await read('student\nada\n')).location).toMatchObject({ type: 'several', places });
-    expect(await foldersOf('student\nada\n', { submissions: join(base, 'week2') })).toEqual([
+    makeFolders('week1/ada', 'week2/ada');
+    const candidates = ['week1', 'week2'].map((name) => ({ path: join(tempDir, name) }));
+    expect((await readCsv('student\nada\n')).location).toMatchObject({
+      type: 'several',
+      folders: candidates,
+    });
+    expect(await foldersOf('student\nada\n', { submissions: join(tempDir, 'week2') })).toEqual([
       'ada → week2/ada',
     ]);
   });
 });
 
 test('a file of Gradescope that is damaged is named', async () => {
-  folders('submission_1');
-  writeFileSync(join(base, 'submission_metadata.yml'), 'submission_1: [');
-  await expect(read('student\nada\n')).rejects.toThrow(/submission_metadata\.yml is damaged: /);
+  makeFolders('submission_1');
+  writeFileSync(join(tempDir, 'submission_metadata.yml'), 'submission_1: [');
+  await expect(readCsv('student\nada\n')).rejects.toThrow(/submission_metadata\.yml is damaged: /);
 });
 
 test('a folder for --submissions that is not there', async () => {
-  const submissions = join(base, 'gone');
-  await expect(read('student\nada\n', { submissions })).rejects.toThrow(
+  const submissions = join(tempDir, 'gone');
+  await expect(readCsv('student\nada\n', { submissions })).rejects.toThrow(
     /--submissions .* is no folder/,
   );
 });
 
 test('a deadline without times: nobody is late, and a column that may have them is named', async () => {
   const csv = 'student,Zeitstempel,year\nada,2026-12-02 10:00,2026\nbob,,2025\n';
-  const { summary } = await read(csv, { due: '2026-12-01T23:59Z' });
+  const { summary } = await readCsv(csv, { due: '2026-12-01T23:59Z' });
   expect(summary).toContain('nobody counts as late');
   expect(summary).toContain('If "Zeitstempel" has them, call that column submitted_at');
 });
 
 test('a folder of folders, without archives’ leftovers and results', async () => {
-  folders('bob', 'Ada Müller', '.git', '__MACOSX', 'grades');
-  writeFileSync(join(base, 'grades', 'results.jsonl'), '');
-  expect((await readRoster(base)).students.map(({ name }) => name)).toEqual(['Ada Müller', 'bob']);
+  makeFolders('bob', 'Ada Müller', '.git', '__MACOSX', 'grades');
+  writeFileSync(join(tempDir, 'grades', 'results.jsonl'), '');
+  expect((await readRoster(tempDir)).students.map(({ name }) => name)).toEqual([
+    'Ada Müller',
+    'bob',
+  ]);
 });
 
 test('the latest of several submissions counts, and the summary says so', async () => {
@@ -292,11 +312,11 @@ ada,v3,2026-12-01T13:00:00+01:00
 ada,v2,2026-12-01T11:00:00Z
 `;
   expect(await foldersOf(csv)).toEqual(['ada → v3']);
-  expect((await read(csv)).summary).toContain('ada on lines 2, 3, 4: the latest counts, line 3');
+  expect((await readCsv(csv)).summary).toContain('ada on lines 2, 3, 4: the latest counts, line 3');
 });
 
 test('a roster is refused by its size, before it is read', async () => {
-  const file = join(base, 'huge.csv');
+  const file = join(tempDir, 'huge.csv');
   writeFileSync(file, 'student\nada\n');
   // Node reads no file of more than 2 GiB, so only a refusal by size gives this message.
   truncateSync(file, 3 * 2 ** 30);
@@ -308,40 +328,40 @@ test('a folder that was typed on Windows', async () => {
 });
 
 describe('downloads', () => {
-  const files = (...names: readonly string[]) => {
+  const writeFiles = (...names: readonly string[]) => {
     for (const name of names) {
-      mkdirSync(dirname(join(base, name)), { recursive: true });
-      writeFileSync(join(base, name), '');
+      mkdirSync(dirname(join(tempDir, name)), { recursive: true });
+      writeFileSync(join(tempDir, name), '');
     }
   };
-  const zip = (name: string, ...names: readonly string[]) =>
+  const writeZip = (name: string, ...names: readonly string[]) =>
     writeFileSync(
-      join(base, name),
-      zipSync(Object.fromEntries(names.map((each) => [each, new Uint8Array()]))),
+      join(tempDir, name),
+      zipSync(Object.fromEntries(names.map((entryName) => [entryName, new Uint8Array()]))),
     );
   const CANVAS = 'Student,ID,SIS Login ID,Section\n"Smith, John",101,s1,A\n"Two, Bo",102,s2,A\n';
   const CLASSROOM = 'identifier,github_username,github_id,name\n1,ann,1,\n2,Mary-Ann,2,\n3,bo,3,\n';
 
   test('Canvas: files by the number of the user, with the late mark of the latest upload', async () => {
-    files(
+    writeFiles(
       'smith_john_101_9001_a_b.ts',
       'twobo_102_9002_a.ts',
       'twobo_LATE_102_9003_a-1.ts',
       'twobo_102_text.html',
     );
     expect(await foldersOf(CANVAS)).toEqual(['s1 → a_b.ts', 's2 → a.ts a-1.ts']);
-    expect((await read(CANVAS)).students.map(({ isMarkedLate }) => isMarkedLate)).toEqual([
+    expect((await readCsv(CANVAS)).students.map(({ isMarkedLate }) => isMarkedLate)).toEqual([
       undefined,
       true,
     ]);
   });
   test('Canvas: a namesake who has left the course is not the student', async () => {
-    files('smithjohn_555_9001_a.ts', 'twobo_102_9002_a.ts');
+    writeFiles('smithjohn_555_9001_a.ts', 'twobo_102_9002_a.ts');
     expect(await foldersOf(CANVAS)).toEqual(['s1 → none', 's2 → a.ts']);
-    expect((await read(CANVAS)).summary).toContain('Nobody’s: smithjohn_555');
+    expect((await readCsv(CANVAS)).summary).toContain('Nobody’s: smithjohn_555');
   });
   test('a folder counts instead of the zip file that it was unpacked from', async () => {
-    files(
+    writeFiles(
       'smithjohn_101_9001_kv.zip',
       'smithjohn_101_9001_kv/a.ts',
       'twobo_102_9002_kv/a.ts',
@@ -353,33 +373,33 @@ describe('downloads', () => {
     ]);
   });
   test('an unpacked download counts, unless its zip file has more', async () => {
-    files('submissions/twobo_102_9002_a.ts');
-    zip('submissions.zip', 'twobo_102_9002_a.ts');
-    expect((await read(CANVAS)).summary).toContain('Not read: submissions.zip');
-    zip('submissions.zip', 'twobo_102_9007_a-1.ts');
-    expect((await read(CANVAS)).location?.type).toBe('several');
+    writeFiles('submissions/twobo_102_9002_a.ts');
+    writeZip('submissions.zip', 'twobo_102_9002_a.ts');
+    expect((await readCsv(CANVAS)).summary).toContain('Not read: submissions.zip');
+    writeZip('submissions.zip', 'twobo_102_9007_a-1.ts');
+    expect((await readCsv(CANVAS)).location?.type).toBe('several');
   });
   test('a newer download with the same names is not taken for the unpacked one', async () => {
     const name = 'ada/server.ts';
-    files(`class/${name}`, 'class/ada.zip');
-    writeFileSync(join(base, 'class', name), 'old');
-    expect((await read('student\nada\n')).summary).toContain('Not read: ada.zip');
-    writeFileSync(join(base, 'class.zip'), zipSync({ [name]: Buffer.from('new') }));
-    expect((await read('student\nada\n')).location?.type).toBe('several');
+    writeFiles(`class/${name}`, 'class/ada.zip');
+    writeFileSync(join(tempDir, 'class', name), 'old');
+    expect((await readCsv('student\nada\n')).summary).toContain('Not read: ada.zip');
+    writeFileSync(join(tempDir, 'class.zip'), zipSync({ [name]: Buffer.from('new') }));
+    expect((await readCsv('student\nada\n')).location?.type).toBe('several');
   });
   test('a single file beside the roster does not hide the download', async () => {
-    files('smithjohn_101_9001_a.ts', 'submissions/twobo_102_9002_a.ts');
-    expect((await read(CANVAS)).location?.type).toBe('several');
+    writeFiles('smithjohn_101_9001_a.ts', 'submissions/twobo_102_9002_a.ts');
+    expect((await readCsv(CANVAS)).location?.type).toBe('several');
   });
   test('folders that only look like those of Canvas keep their own names', async () => {
-    folders('team_1_a', 'team_1_b');
+    makeFolders('team_1_a', 'team_1_b');
     expect(await foldersOf('student\nteam_1_a\nteam_1_b\n')).toEqual([
       'team_1_a → team_1_a',
       'team_1_b → team_1_b',
     ]);
   });
   test('Moodle: in German, with online text, and without folders', async () => {
-    zip(
+    writeZip(
       'kurs.zip',
       'Ada Öz_7_assignsubmission_file_/a.ts',
       'Ada Öz_7_assignsubmission_onlinetext_/t.html',
@@ -395,7 +415,7 @@ Teilnehmer/in8,Ada Öz,b@x.example,,"100,00",-
     ]);
   });
   test('Moodle: the number of a team is not that of a participant', async () => {
-    folders('Red_3_assignsubmission_file');
+    makeFolders('Red_3_assignsubmission_file');
     const rows = ['1,a,Red', '2,b,Red', '3,c,Blue'].map((row) => `Participant ${row},,100,-\n`);
     const csv = `Identifier,Username,Group,Grade,Maximum grade,Last modified (grade)\n${rows.join('')}`;
     expect(await foldersOf(csv)).toEqual([
@@ -405,7 +425,7 @@ Teilnehmer/in8,Ada Öz,b@x.example,,"100,00",-
     ]);
   });
   test('Gradescope: a team shares its submission, and the time is that of the export', async () => {
-    folders('submission_9');
+    makeFolders('submission_9');
     const metadata = `submission_9:
   :submitters:
   - :sid: '1'
@@ -415,14 +435,14 @@ Teilnehmer/in8,Ada Öz,b@x.example,,"100,00",-
     :results: [
   :created_at: 2026-12-02 00:00:00.000000000 Z
 `;
-    writeFileSync(join(base, 'submission_metadata.yml'), metadata.replaceAll('\n', '\r\n'));
+    writeFileSync(join(tempDir, 'submission_metadata.yml'), metadata.replaceAll('\n', '\r\n'));
     const csv =
       'SID,Email,Submission ID,Submission Time\n1,a@x.example,8,2026-11-01 00:00:00 +0000\n2,b@x.example,,\n';
     expect(await foldersOf(csv)).toEqual(['1 → submission_9', '2 → submission_9']);
-    expect((await read(csv)).students[0]?.submittedAt).toBe('2026-12-02T00:00:00.000Z');
+    expect((await readCsv(csv)).students[0]?.submittedAt).toBe('2026-12-02T00:00:00.000Z');
   });
   test('GitHub Classroom: a login that ends in another one', async () => {
-    folders('clones/lab-1-submissions/lab-1-mary-ann', 'clones/lab-1-submissions/lab-1-bo');
+    makeFolders('clones/lab-1-submissions/lab-1-mary-ann', 'clones/lab-1-submissions/lab-1-bo');
     expect(await foldersOf(CLASSROOM)).toEqual([
       'Mary-Ann → clones/lab-1-submissions/lab-1-mary-ann',
       'ann → none',
@@ -430,41 +450,41 @@ Teilnehmer/in8,Ada Öz,b@x.example,,"100,00",-
     ]);
   });
   test('GitHub Classroom: the repository of somebody who is not in the roster', async () => {
-    folders('lab-1-jo-ann', 'lab-1-bo');
+    makeFolders('lab-1-jo-ann', 'lab-1-bo');
     expect(await foldersOf(CLASSROOM)).toContain('ann → none');
   });
   test('GitHub Classroom: of two assignments, none is chosen', async () => {
-    folders('lab-1-bo', 'lab-2-bo');
+    makeFolders('lab-1-bo', 'lab-2-bo');
     expect(await foldersOf(CLASSROOM)).toContain('bo → could be lab-1-bo or lab-2-bo');
   });
   test('GitHub Classroom: the repository of a team', async () => {
-    folders('raft-the-quorum');
+    makeFolders('raft-the-quorum');
     const csv = 'identifier,github_username,group_name\n1,ann,The Quorum\n2,bo,The Quorum\n';
     expect(await foldersOf(csv)).toEqual(['ann → raft-the-quorum', 'bo → raft-the-quorum']);
   });
   test('a download is a roster by itself', async () => {
-    zip(
+    writeZip(
       'all.zip',
       'all/twobo_102_9002_a.ts',
       'all/twobo_102_9003_b.ts',
       'all/ada.zip',
       'all/notes.txt',
     );
-    const { students } = await readRoster(join(base, 'all.zip'));
-    expect(students.map((student) => `${student.name}: ${whereIs(student)}`)).toEqual([
+    const { students } = await readRoster(join(tempDir, 'all.zip'));
+    expect(students.map((student) => `${student.name}: ${describeUpload(student)}`)).toEqual([
       'ada: ada.zip',
       'twobo_102: a.ts b.ts',
     ]);
   });
   test('a download that was cut off is named', async () => {
-    writeFileSync(join(base, 'all.zip'), 'PK\u0003\u0004');
-    await expect(read(CANVAS, { submissions: join(base, 'all.zip') })).rejects.toThrow(
+    writeFileSync(join(tempDir, 'all.zip'), 'PK\u0003\u0004');
+    await expect(readCsv(CANVAS, { submissions: join(tempDir, 'all.zip') })).rejects.toThrow(
       'all.zip is damaged',
     );
   });
   test('a student without a time among others with one is named', async () => {
-    folders('ada', 'bob');
-    const { summary } = await read('student,submitted_at\nada,2026-12-01T00:00Z\nbob,\n', {
+    makeFolders('ada', 'bob');
+    const { summary } = await readCsv('student,submitted_at\nada,2026-12-01T00:00Z\nbob,\n', {
       due: '2026-12-01T23:59Z',
     });
     expect(summary).toContain('No time: bob: counted as on time');

@@ -1,6 +1,6 @@
 /**
  * Reads a roster: a CSV file from a platform, a spreadsheet or a person, or else a download, whose
- * hand-ins then name the students. The result includes a summary of how it was read, which is shown
+ * uploads then name the students. The result includes a summary of how it was read, which is shown
  * before anything is graded.
  */
 
@@ -10,20 +10,20 @@ import { ZipError } from '../submission/zip.ts';
 import { readBounded } from './bounded-file.ts';
 import { deadlineOf, parseTimeCell, TimeColumn, type TimeOptions } from './deadline.ts';
 import { decode } from './decode.ts';
-import { type DownloadItem, downloadAt, itemsIn } from './download.ts';
-import { checkName, entriesOf, type RosterEntry } from './entries.ts';
+import { type DownloadItem, listItems, statDownload } from './download.ts';
+import { checkName, parseEntries, type RosterEntry } from './entries.ts';
 import { groupBy } from './group-by.ts';
-import { type LocateResult, listHandIns, locateClass } from './locate.ts';
+import { type LocateResult, listUploads, locateUploads } from './locate.ts';
 import type { Match } from './matching.ts';
-import { kindOf, type RosterKind } from './platforms.ts';
+import { detectRosterKind, type RosterKind } from './platforms.ts';
 import { RosterError } from './roster-error.ts';
 import {
   describeDeadline,
   describeFile,
-  describeHandIns,
+  describeUploads,
   type SummaryLine,
 } from './roster-summary.ts';
-import type { HandIn, Student } from './student.ts';
+import type { Student, Upload } from './student.ts';
 import { readTable, type Table } from './table.ts';
 
 /** A gradebook of 10,000 students and 200 assignments is smaller. */
@@ -33,13 +33,13 @@ export interface RosterOptions extends TimeOptions {
   /** The encoding of the file, if it cannot be detected. */
   readonly encoding?: string | undefined;
   /**
-   * The folder or zip file that contains the hand-ins.
+   * The folder or zip file that contains the uploads.
    *
    * @default the roster's folder, or the one folder or zip file in it that has them
    */
   readonly submissions?: string | undefined;
-  /** What a batch has read from the download, by student name. The download is then not needed. */
-  readonly recorded?: ReadonlyMap<string, Omit<Match, 'handIn'>>;
+  /** Upload metadata saved by an earlier batch, by student name. It replaces the download. */
+  readonly storedMatches?: ReadonlyMap<string, Omit<Match, 'upload'>>;
   /** The deadline as typed. Lateness must not depend on how an ambiguous time is read. */
   readonly due?: string | undefined;
   /** @default 0 */
@@ -54,9 +54,9 @@ export interface Roster {
   readonly table: Pick<Table, 'header' | 'rows'>;
   readonly kind?: RosterKind | undefined;
   readonly summary: readonly SummaryLine[];
-  /** The summary of where the hand-ins were found, and which are missing. */
-  readonly handInSummary: readonly SummaryLine[];
-  /** Where the hand-ins were searched for, if they were. */
+  /** The summary of where the uploads were found, and which are missing. */
+  readonly uploadSummary: readonly SummaryLine[];
+  /** Where the uploads were searched for, if they were. */
   readonly location?: LocateResult | undefined;
   /** ISO 8601. */
   readonly due?: string | undefined;
@@ -65,47 +65,47 @@ export interface Roster {
 /** @throws {RosterError} */
 export async function readRoster(path: string, options: RosterOptions = {}): Promise<Roster> {
   if (!existsSync(path)) throw new RosterError('it does not exist');
-  const download = downloadAt(path);
+  const download = statDownload(path);
   try {
-    return await (download ? fromDownload(download, options) : fromCsv(path, options));
+    return await (download ? rosterFromDownload(download, options) : rosterFromCsv(path, options));
   } catch (error) {
     if (!(error instanceof ZipError)) throw error;
     throw new RosterError(`${basename(error.file)} ${error.message}`, 'download it again');
   }
 }
 
-async function fromDownload(download: DownloadItem, options: RosterOptions): Promise<Roster> {
-  let items = await itemsIn(download);
-  const [only] = items;
+async function rosterFromDownload(download: DownloadItem, options: RosterOptions): Promise<Roster> {
+  let items = await listItems(download);
+  const [firstItem] = items;
   // A zip file often holds one folder, with the class in it.
-  if (only?.inZip && only.type === 'folder' && items.length === 1) {
-    const [handIn] = await listHandIns(items);
-    if (handIn?.platform === undefined) items = await itemsIn(only);
+  if (firstItem?.zipSource && firstItem.type === 'folder' && items.length === 1) {
+    const [upload] = await listUploads(items);
+    if (upload?.platform === undefined) items = await listItems(firstItem);
   }
-  const handIns = await listHandIns(items);
-  if (handIns.length === 0) throw new RosterError('it lists nobody');
-  const header = ['student', ...(handIns.some(({ platform }) => platform) ? ['name'] : [])];
-  const students = handIns.map(({ name, platform, aliases, ...match }, i) => {
+  const uploads = await listUploads(items);
+  if (uploads.length === 0) throw new RosterError('it lists nobody');
+  const header = ['student', ...(uploads.some(({ platform }) => platform) ? ['name'] : [])];
+  const students = uploads.map(({ name, platform, aliases, ...match }, i) => {
     checkName(name, 'folder');
     const fullName = platform === undefined ? '' : aliases.join(', ');
     const columns = { student: name, name: fullName };
     return withMatch({ name, fullName, line: i + 1, extensionDays: 0, columns }, match);
   });
-  const timed = applyTimes(students, options);
-  const noun = handIns.every(({ handIn }) => handIn.type === 'folder') ? 'folders' : 'hand-ins';
+  const timedRoster = applyTimes(students, options);
+  const noun = uploads.every(({ upload }) => upload.type === 'folder') ? 'folders' : 'hand-ins';
   return {
-    students: timed.students,
+    students: timedRoster.students,
     table: { header, rows: [] },
     summary: [
       ['Roster', `the ${students.length} ${noun} in ${download.name}, one for each student`],
-      ...timed.summary,
+      ...timedRoster.summary,
     ],
-    handInSummary: [],
-    due: timed.due,
+    uploadSummary: [],
+    due: timedRoster.due,
   };
 }
 
-async function fromCsv(path: string, options: RosterOptions): Promise<Roster> {
+async function rosterFromCsv(path: string, options: RosterOptions): Promise<Roster> {
   const bytes = readBounded(path, ROSTER_BYTES_MAX);
   if (bytes === undefined) {
     throw new RosterError(
@@ -115,45 +115,59 @@ async function fromCsv(path: string, options: RosterOptions): Promise<Roster> {
   }
   const decoded = decode(bytes, options.encoding);
   const table = readTable(decoded.text);
-  const kind = kindOf(table);
-  const found = entriesOf(table, kind, options.lab);
-  if (found.entries.length === 0) throw new RosterError('it lists nobody');
-  if (options.due !== undefined && found.ambiguousTimeColumns.length > 0) {
+  const kind = detectRosterKind(table);
+  const rosterEntries = parseEntries(table, kind, options.lab);
+  if (rosterEntries.entries.length === 0) throw new RosterError('it lists nobody');
+  if (options.due !== undefined && rosterEntries.ambiguousTimeColumns.length > 0) {
     throw new RosterError(
-      `several columns say when work was handed in: ${found.ambiguousTimeColumns.join(', ')}`,
+      `several columns say when work was handed in: ${rosterEntries.ambiguousTimeColumns.join(', ')}`,
       'name the lab with --lab, or take out the columns of other assignments',
     );
   }
-  const location = options.recorded ? undefined : await locate(path, found.entries, options);
-  const matches = location?.type === 'found' ? location.place.byStudent : undefined;
-  const entries = found.entries.map(({ dir, keys, ...entry }) => {
-    const handIn: HandIn = dir ? { type: 'named', path: pathNamed(path, dir) } : { type: 'none' };
-    const match = matches?.get(entry.name) ?? { ...options.recorded?.get(entry.name), handIn };
-    // A student may have handed in again between the two downloads, and the later work is graded.
+  const location = options.storedMatches
+    ? undefined
+    : await locateDownload(path, rosterEntries.entries, options);
+  const matches = location?.type === 'found' ? location.folder.byStudent : undefined;
+  const entries = rosterEntries.entries.map(({ dir, keys, ...entry }) => {
+    const upload: Upload = dir
+      ? { type: 'named', path: resolveStudentDir(path, dir) }
+      : { type: 'none' };
+    const match = matches?.get(entry.name) ?? { ...options.storedMatches?.get(entry.name), upload };
+    // A student may have submitted again between the two downloads, and the later work is graded.
     const isOutdated = kind?.platform === 'gradescope' && match.platformTime !== undefined;
     return withMatch(isOutdated ? { ...entry, time: undefined } : entry, match);
   });
-  const { students, summary, due } = applyTimes(entries, options, found.possibleTimeColumns);
+  const { students, summary, due } = applyTimes(
+    entries,
+    options,
+    rosterEntries.possibleTimeColumns,
+  );
   return {
     students,
     table,
     kind,
     summary: [
-      ...describeFile(basename(path), { table, kind, decoded, found, students: students.length }),
+      ...describeFile(basename(path), {
+        table,
+        kind,
+        decoded,
+        rosterEntries,
+        students: students.length,
+      }),
       ...summary,
     ],
-    handInSummary: describeHandIns(students, location, dirname(resolve(path))),
+    uploadSummary: describeUploads(students, location, dirname(resolve(path))),
     location,
     due,
   };
 }
 
-async function locate(
+async function locateDownload(
   roster: string,
   entries: readonly RosterEntry[],
   { submissions }: RosterOptions,
 ) {
-  const base = downloadAt(submissions ?? dirname(roster));
+  const base = statDownload(submissions ?? dirname(roster));
   if (base === undefined) {
     throw new RosterError(
       `--submissions ${JSON.stringify(submissions)} is no folder and no zip file`,
@@ -163,26 +177,26 @@ async function locate(
   const keys = entries.flatMap(({ dir, keys }) => (dir === '' ? keys : []));
   if (keys.length === 0) return undefined;
   const isExplicit = submissions !== undefined;
-  return locateClass(keys, base, { isExplicit, roster: resolve(roster) });
+  return locateUploads(keys, base, { isExplicit, roster: resolve(roster) });
 }
 
 /** A roster that was written on Windows separates with `\`. */
-const pathNamed = (roster: string, dir: string) =>
+const resolveStudentDir = (roster: string, dir: string) =>
   resolve(dirname(roster), dir.replaceAll('\\', '/'));
 
 type MatchedEntry = Omit<Student, 'submittedAt'> & Pick<RosterEntry, 'time'>;
 
-/** Adds the hand-in, and the platform's time of it if the roster has none. */
+/** Adds the upload, and the platform's time of it if the roster has none. */
 function withMatch(
   entry: Omit<RosterEntry, 'dir' | 'keys'>,
-  { handIn, platformTime, isMarkedLate }: Match,
+  { upload, platformTime, isMarkedLate }: Match,
 ): MatchedEntry {
   const time =
     entry.time ??
     (platformTime ? parseTimeCell(`the submission of ${entry.name}`, platformTime) : undefined);
   return {
     ...entry,
-    handIn,
+    upload,
     time,
     ...(platformTime ? { platformTime } : {}),
     ...(isMarkedLate ? { isMarkedLate } : {}),
@@ -199,9 +213,9 @@ function applyTimes(
     entries.flatMap(({ time }) => time ?? []),
     options,
   );
-  const { latest, duplicates } = latestOf(entries, times);
+  const { latest, duplicates } = keepLatestEntries(entries, times);
   const deadline = deadlineOf(options);
-  if (deadline) times.check(latest, deadline);
+  if (deadline) times.requireUnambiguous(latest, deadline);
   const students = latest
     .map(({ time, ...student }): Student => {
       if (time === undefined) return student;
@@ -217,7 +231,7 @@ function applyTimes(
 }
 
 /** Keeps the latest submission of each student. @throws {RosterError} if that is ambiguous */
-function latestOf(entries: readonly MatchedEntry[], times: TimeColumn) {
+function keepLatestEntries(entries: readonly MatchedEntry[], times: TimeColumn) {
   const byName = groupBy(entries, ({ name }) => [name.toLowerCase()]);
   const duplicates: string[] = [];
   const latest = [...byName.values()].map((studentEntries) => {
@@ -245,8 +259,8 @@ function isLater(candidate: MatchedEntry, other: MatchedEntry, times: TimeColumn
 
 /** Shard `index` (from 1) of `count`. It has the same students on every machine. */
 export function shardOf<T>(
-  all: readonly T[],
+  items: readonly T[],
   { index, count }: { index: number; count: number },
 ): T[] {
-  return all.filter((_, i) => i % count === index - 1);
+  return items.filter((_, i) => i % count === index - 1);
 }

@@ -20,15 +20,20 @@ export function distributionOf(results: readonly MarkedResult[]): Distribution |
   const sorted = marks.map(({ points }) => points).sort((a, b) => a - b);
   const count = sorted.length;
   if (count === 0) return undefined;
-  const at = (index: number) => sorted[index] ?? 0;
-  const tenths = marks.map(({ points, outOf }) => Math.floor((10 * points) / (outOf || 1)));
+  const pointsAt = (index: number) => sorted[index] ?? 0;
+  const binIndices = marks.map(({ points, maxPoints }) =>
+    Math.floor((10 * points) / (maxPoints || 1)),
+  );
   return {
     count,
     mean: sorted.reduce((sum, points) => sum + points, 0) / count,
-    median: (at((count - 1) >> 1) + at(count >> 1)) / 2,
-    min: at(0),
-    max: at(count - 1),
-    bins: Array.from({ length: 11 }, (_, i) => tenths.filter((tenth) => tenth === i).length),
+    median: (pointsAt((count - 1) >> 1) + pointsAt(count >> 1)) / 2,
+    min: pointsAt(0),
+    max: pointsAt(count - 1),
+    bins: Array.from(
+      { length: 11 },
+      (_, i) => binIndices.filter((binIndex) => binIndex === i).length,
+    ),
   };
 }
 
@@ -39,7 +44,7 @@ export interface StudentScenarioResult {
   readonly earned: number;
 }
 
-const runsIn = (results: readonly MarkedResult[]): StudentScenarioResult[] =>
+const scenarioResultsIn = (results: readonly MarkedResult[]): StudentScenarioResult[] =>
   results.flatMap(({ student, result: { report } }) =>
     report
       ? scenariosIn(report).map((scenario) => ({ student, scenario, earned: report.earned }))
@@ -56,21 +61,21 @@ export const compareNames = new Intl.Collator('en', { numeric: true }).compare;
 
 /** Counts for each scenario, in the order of the lab. A scenario of a blocked part is not run. */
 export function scenarioStatistics(results: readonly MarkedResult[]) {
-  return [...groupBy(runsIn(results), ({ scenario }) => [scenario.id])]
+  return [...groupBy(scenarioResultsIn(results), ({ scenario }) => [scenario.id])]
     .sort(([a], [b]) => compareNames(a, b))
     .map(([id, runs]) => ({
       id,
       title: runs[0]?.scenario.title ?? '',
       points: runs[0]?.scenario.points ?? 0,
-      run: runs.length,
-      passed: runs.filter(({ scenario }) => scenario.verdict === 'passed').length,
+      runCount: runs.length,
+      passCount: runs.filter(({ scenario }) => scenario.verdict === 'passed').length,
       failures: runs.filter(isFailed),
     }));
 }
 
 /** The failures by the rule that they break. A student may break a rule in several scenarios. */
 export const failuresByRule = (results: readonly MarkedResult[]): StudentScenarioResult[][] => [
-  ...groupBy(runsIn(results).filter(isFailed), (failure) => {
+  ...groupBy(scenarioResultsIn(results).filter(isFailed), (failure) => {
     const finding = findingOf(failure);
     return finding ? [finding.ruleId] : [];
   }).values(),
@@ -84,7 +89,7 @@ export const studentsIn = (failures: readonly StudentScenarioResult[]) => [
  * The failure to show in a lecture. Code that is nearly right shows one mistake alone, and a short
  * run is easy to follow.
  */
-export function exampleOf(
+export function pickExampleFailure(
   failures: readonly StudentScenarioResult[],
 ): StudentScenarioResult | undefined {
   const lengthOf = ({ scenario: { shrunk, firstBad } }: StudentScenarioResult) =>

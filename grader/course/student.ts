@@ -8,22 +8,22 @@ export interface Student {
   readonly fullName: string;
   /** The line number in the roster. The gradebook keeps this order. */
   readonly line: number;
-  readonly handIn: HandIn;
+  readonly upload: Upload;
   /** ISO 8601. */
   readonly submittedAt?: string;
   /** The time as the download has it, if it has one. */
   readonly platformTime?: string;
-  /** Canvas says that a hand-in was late, but not by how much. */
+  /** Canvas says that an upload was late, but not by how much. */
   readonly isMarkedLate?: true;
   readonly extensionDays: number;
   /** All columns of the roster, for the export. */
   readonly columns: Readonly<Record<string, string>>;
 }
 
-export type HandIn =
+export type Upload =
   | { readonly type: 'none' }
   /** Only the instructor can tell which of several is the student's. */
-  | { readonly type: 'unclear'; readonly why: string }
+  | { readonly type: 'unclear'; readonly reason: string }
   /** The absolute path of a folder or zip file that the roster names. It must exist. */
   | { readonly type: 'named'; readonly path: string }
   | { readonly type: 'folder'; readonly item: DownloadItem }

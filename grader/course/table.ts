@@ -31,21 +31,21 @@ const HEADER_SEARCH_ROWS = 20;
 /** @throws {RosterError} */
 export function readTable(text: string): Table {
   // Excel may declare the separator in a first line such as `sep=;`.
-  const declared = /^sep=(.)\r?\n?/i.exec(text)?.[1];
-  const all = Object.keys(SEPARATORS) as Separator[];
-  const candidates = all.filter((separator) => separator === declared);
-  const parsed = (candidates.length > 0 ? candidates : all).map((separator) =>
-    candidateOf(text, separator),
+  const declaredSeparator = /^sep=(.)\r?\n?/i.exec(text)?.[1];
+  const allSeparators = Object.keys(SEPARATORS) as Separator[];
+  const candidates = allSeparators.filter((separator) => separator === declaredSeparator);
+  const attempts = (candidates.length > 0 ? candidates : allSeparators).map((separator) =>
+    parseWithSeparator(text, separator),
   );
-  const best = parsed.reduce((a, b) => (scoreOf(b) > scoreOf(a) ? b : a));
-  if (best.brokenLine !== undefined) {
+  const best = attempts.reduce((a, b) => (scoreOf(b) > scoreOf(a) ? b : a));
+  if (best.errorLine !== undefined) {
     throw new RosterError(
-      `line ${best.brokenLine} has a quotation mark that is not closed, or that stands inside a value`,
+      `line ${best.errorLine} has a quotation mark that is not closed, or that stands inside a value`,
       'put quotation marks around the whole value, and double those inside it',
     );
   }
-  if (best.knownHeaders === 0) {
-    const firstRow = best.rows.find(isFilled)?.cells.join(', ').slice(0, 100) ?? '';
+  if (best.knownHeaderCount === 0) {
+    const firstRow = best.rows.find(hasContent)?.cells.join(', ').slice(0, 100) ?? '';
     throw new RosterError(
       firstRow === ''
         ? 'it is empty'
@@ -56,26 +56,26 @@ export function readTable(text: string): Table {
   return tableOf(best);
 }
 
-interface Candidate {
+interface ParseAttempt {
   readonly separator: Separator;
   readonly rows: readonly TableRow[];
   /** The index of the best header row, and the number of known column names in it. */
   readonly headerIndex: number;
-  readonly knownHeaders: number;
+  readonly knownHeaderCount: number;
   /** The line of the first row that cannot be parsed. `rows` holds the rows above it. */
-  readonly brokenLine?: number;
+  readonly errorLine?: number;
 }
 
 /** Ranks a separator. If two find the same header, the one that parses the whole file wins. */
-const scoreOf = ({ knownHeaders, rows, headerIndex, brokenLine }: Candidate) =>
-  knownHeaders * 1000 +
+const scoreOf = ({ knownHeaderCount, rows, headerIndex, errorLine }: ParseAttempt) =>
+  knownHeaderCount * 1000 +
   Math.min(999, rows[headerIndex]?.cells.length ?? 0) +
-  (brokenLine ? 0 : 0.5);
+  (errorLine ? 0 : 0.5);
 
-function candidateOf(text: string, separator: Separator): Candidate {
+function parseWithSeparator(text: string, separator: Separator): ParseAttempt {
   const rows: TableRow[] = [];
   let line = 1;
-  let brokenLine: number | undefined;
+  let errorLine: number | undefined;
   try {
     parse(text.replace(/\r\n?/g, '\n'), {
       delimiter: separator,
@@ -89,16 +89,16 @@ function candidateOf(text: string, separator: Separator): Candidate {
     });
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;
-    brokenLine = line;
+    errorLine = line;
   }
   const counts = rows.slice(0, HEADER_SEARCH_ROWS).map(({ cells }) => countKnownHeaders(cells));
-  const knownHeaders = Math.max(0, ...counts);
+  const knownHeaderCount = Math.max(0, ...counts);
   return {
     separator,
     rows,
-    headerIndex: Math.max(0, counts.indexOf(knownHeaders)),
-    knownHeaders,
-    brokenLine,
+    headerIndex: Math.max(0, counts.indexOf(knownHeaderCount)),
+    knownHeaderCount,
+    errorLine,
   };
 }
 
@@ -108,11 +108,11 @@ function countKnownHeaders(cells: readonly string[]): number {
   return [...knownColumns].some((info) => info.identifiesStudent) ? knownColumns.size : 0;
 }
 
-const isFilled = ({ cells }: TableRow) => cells.some((cell) => cell !== '');
+const hasContent = ({ cells }: TableRow) => cells.some((cell) => cell !== '');
 
-function tableOf({ separator, rows, headerIndex }: Candidate): Table {
+function tableOf({ separator, rows, headerIndex }: ParseAttempt): Table {
   const names = rows[headerIndex]?.cells ?? [];
-  const dataRows = rows.slice(headerIndex + 1).filter(isFilled);
+  const dataRows = rows.slice(headerIndex + 1).filter(hasContent);
   const tooWideRow = dataRows.find(({ cells }) =>
     cells.slice(names.length).some((cell) => cell !== ''),
   );
@@ -126,13 +126,13 @@ function tableOf({ separator, rows, headerIndex }: Candidate): Table {
   const nonEmptyColumns = names.flatMap((name, i) =>
     name !== '' || dataRows.some(({ cells }) => (cells[i] ?? '') !== '') ? i : [],
   );
-  const taken = new Set<string>();
+  const usedNames = new Set<string>();
   const header = nonEmptyColumns.map((i) => {
     const name = names[i] || `column ${i + 1}`;
-    let unique = name;
-    for (let n = 2; taken.has(unique); n++) unique = `${name} (${n})`;
-    taken.add(unique);
-    return unique;
+    let uniqueName = name;
+    for (let n = 2; usedNames.has(uniqueName); n++) uniqueName = `${name} (${n})`;
+    usedNames.add(uniqueName);
+    return uniqueName;
   });
   return {
     separator,
@@ -143,6 +143,6 @@ function tableOf({ separator, rows, headerIndex }: Candidate): Table {
     })),
     preamble: rows
       .slice(0, headerIndex)
-      .filter((row) => isFilled(row) && !row.cells[0]?.startsWith('sep=')),
+      .filter((row) => hasContent(row) && !row.cells[0]?.startsWith('sep=')),
   };
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type RosterOptions, readRoster } from './roster.ts';
-import { instantOf, interpretationsOf, readTime } from './times.ts';
+import { instantOf, interpretationsOf, parseTime } from './times.ts';
 
 const [BERLIN] = interpretationsOf({ zone: 'Europe/Berlin', order: 'day-first' });
 
@@ -35,14 +35,14 @@ describe('one instant, however it is written', () => {
     ['46358.0208333333'],
     ['46358,0208333333'],
   ])('%s', (text) => {
-    const parsed = readTime(text);
+    const parsed = parseTime(text);
     if ('problem' in parsed) throw new Error(parsed.problem);
     expect(Math.trunc(instantOf(parsed, BERLIN!) / 1000)).toBe(
       Date.parse('2026-12-01T23:30:00Z') / 1000,
     );
   });
   test('24:00 is the end of a day', () => {
-    const parsed = readTime('2026-12-01T24:00:00Z');
+    const parsed = parseTime('2026-12-01T24:00:00Z');
     if ('problem' in parsed) throw new Error(parsed.problem);
     expect(instantOf(parsed, BERLIN!)).toBe(Date.parse('2026-12-02T00:00:00Z'));
   });
@@ -59,22 +59,25 @@ test.each([
   ['2026', 'that is no date that could be read'],
   ['99999', 'a spreadsheet would not mean a date by it'],
   ['2026-12-01 23:59 XYZ', 'that is no date that could be read'],
-])('%s: %s', (text, problem) => expect(readTime(text)).toEqual({ problem }));
+])('%s: %s', (text, problem) => expect(parseTime(text)).toEqual({ problem }));
 
 describe('an ambiguous time is rejected only if lateness depends on it', () => {
-  let base: string;
+  let tempDir: string;
   beforeEach(() => {
-    base = mkdtempSync(join(tmpdir(), 'times-'));
+    tempDir = mkdtempSync(join(tmpdir(), 'times-'));
   });
-  afterEach(() => rmSync(base, { recursive: true, force: true }));
+  afterEach(() => rmSync(tempDir, { recursive: true, force: true }));
   /** The part of the summary that says who submitted late. */
-  async function lateness(cells: readonly string[], options: RosterOptions): Promise<string> {
+  async function latenessSummary(
+    cells: readonly string[],
+    options: RosterOptions,
+  ): Promise<string> {
     const rows = cells.map((cell, i) => `s${i + 1};${cell}\n`);
-    writeFileSync(join(base, 'roster.csv'), `student;submitted_at\n${rows.join('')}`);
-    const { summary } = await readRoster(join(base, 'roster.csv'), options);
+    writeFileSync(join(tempDir, 'roster.csv'), `student;submitted_at\n${rows.join('')}`);
+    const { summary } = await readRoster(join(tempDir, 'roster.csv'), options);
     return (
       summary
-        .find(([about]) => about === 'Deadline')?.[1]
+        .find(([label]) => label === 'Deadline')?.[1]
         .split('; ')
         .at(-1) ?? ''
     );
@@ -106,7 +109,7 @@ describe('an ambiguous time is rejected only if lateness depends on it', () => {
     ],
     ['due in the same unknown zone, but nobody has a time', [''], { due: '2026-12-01' }, ''],
   ] as const)('%s', async (_name, cells, options, summary) => {
-    expect(await lateness(cells, options)).toContain(summary);
+    expect(await latenessSummary(cells, options)).toContain(summary);
   });
 
   test.each([
@@ -133,6 +136,6 @@ describe('an ambiguous time is rejected only if lateness depends on it', () => {
     ],
     [['13/11/2026', '11/13/2026'], {}, 'the day comes first in one date and the month in another'],
   ] as const)('%j %j', async (cells, options, problem) => {
-    await expect(lateness(cells, options)).rejects.toThrow(problem);
+    await expect(latenessSummary(cells, options)).rejects.toThrow(problem);
   });
 });

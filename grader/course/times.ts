@@ -86,7 +86,7 @@ function dateOf({ year, numbers: [a, b], order: writtenOrder }: ParsedTime, orde
 }
 
 /** If the interpretations give different results, finds an aspect that alone changes the result. */
-export function decisiveAmbiguity(
+export function findRelevantAmbiguity(
   interpretations: readonly Interpretation[],
   results: readonly unknown[],
 ): Ambiguity | undefined {
@@ -97,7 +97,7 @@ export function decisiveAmbiguity(
       interpretations.some(
         (b, j) =>
           results[i] !== results[j] &&
-          aspects.every((same) => (same === aspect) === (a[same] !== b[same])),
+          aspects.every((key) => (key === aspect) === (a[key] !== b[key])),
       ),
     ),
   );
@@ -131,7 +131,7 @@ const OFFSET_HOURS_MAX = 14;
 const US_ZONE_HOURS = { E: 5, C: 6, M: 7, P: 8 } as const;
 
 /** Parses a date with an optional time and zone, or says why the string is not one. */
-export function readTime(raw: string): ParsedTime | { readonly problem: string } {
+export function parseTime(raw: string): ParsedTime | { readonly problem: string } {
   const text = raw.replace(/\s+/g, ' ').trim();
   if (/^\d{5}([.,]\d+)?$/.test(text)) return parseSerialDate(text);
   const time = TIME.exec(text);
@@ -140,7 +140,7 @@ export function readTime(raw: string): ParsedTime | { readonly problem: string }
   // A `Z` may directly follow the digits.
   const zone = ZONE.exec(tail.startsWith(' ') ? tail : ` ${tail}`);
   const rest = zone ? ` ${tail}`.replace(zone[0].trim(), ' ') : tail;
-  const date = readDate(`${head} ${rest}`.replace(/\s+/g, ' ').trim());
+  const date = parseDate(`${head} ${rest}`.replace(/\s+/g, ' ').trim());
   if ('problem' in date) return date;
   const clock = time ? timeOfDayOf(time) : undefined;
   if (clock === null) return { problem: 'there is no such time of day' };
@@ -202,52 +202,52 @@ function timeOfDayOf([, hours, minutes, seconds = '0', meridiem]: RegExpExecArra
 
 function offsetOf([, sign, hours, minutes = '00', name = '']: RegExpExecArray): string {
   if (sign) return `${sign}${hours}:${minutes}`;
-  const [letter = '', season] = name.toUpperCase();
+  const [letter = '', dstLetter] = name.toUpperCase();
   if (!(letter in US_ZONE_HOURS) || name.length !== 3) return '+00:00';
   const hoursBehindUtc =
-    US_ZONE_HOURS[letter as keyof typeof US_ZONE_HOURS] - (season === 'D' ? 1 : 0);
+    US_ZONE_HOURS[letter as keyof typeof US_ZONE_HOURS] - (dstLetter === 'D' ? 1 : 0);
   return `-0${hoursBehindUtc}:00`;
 }
 
 type DateFields = Pick<ParsedTime, 'year' | 'numbers' | 'order'>;
 
-function readDate(input: string): DateFields | { readonly problem: string } {
+function parseDate(input: string): DateFields | { readonly problem: string } {
   const text = input
     .split(' ')
-    .filter((word) => !FILLERS.has(word.toLowerCase()))
+    .filter((word) => !FILLER_WORDS.has(word.toLowerCase()))
     .join(' ')
     .replace(/^[, ]+|[, ]+$/g, '');
   const yearFirstMatch = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})$/.exec(text);
   if (yearFirstMatch) {
     return {
       year: Number(yearFirstMatch[1]),
-      numbers: pair(yearFirstMatch[3], yearFirstMatch[4]),
+      numbers: toNumberPair(yearFirstMatch[3], yearFirstMatch[4]),
       order: 'month-first',
     };
   }
   const yearLastMatch = /^(\d{1,2})([-/.]) ?(\d{1,2})\2 ?(\d{4}|\d{2})$/.exec(text);
   if (yearLastMatch) {
-    const [, a, sign, b, years = ''] = yearLastMatch;
+    const [, a, separator, b, years = ''] = yearLastMatch;
     const year = Number(years) + (years.length === 2 ? 2000 : 0);
     // Dots imply day first. Slashes and dashes are used with both orders.
-    return { year, numbers: pair(a, b), order: sign === '.' ? 'day-first' : 'open' };
+    return { year, numbers: toNumberPair(a, b), order: separator === '.' ? 'day-first' : 'open' };
   }
-  return readNamedMonth(text);
+  return parseDateWithMonthName(text);
 }
 
-const pair = (a?: string, b?: string): [number, number] => [Number(a), Number(b)];
+const toNumberPair = (a?: string, b?: string): [number, number] => [Number(a), Number(b)];
 
 const LANGUAGES = 'en de fr es it pt nl sv da nb pl fi'.split(' ');
 const ENGLISH_MONTHS = monthsIn('en', 'long');
 /** Filler words that may occur in a date. */
-const FILLERS = new Set('at um uhr a as om kl klo de of the le el den ore'.split(' '));
+const FILLER_WORDS = new Set('at um uhr a as om kl klo de of the le el den ore'.split(' '));
 
 /** `Friday, 4 December 2026`, `Dec 4, 2026`, `4. Dezember 2026`, `Tue Dec 1 2026`. */
-function readNamedMonth(text: string): DateFields | { readonly problem: string } {
+function parseDateWithMonthName(text: string): DateFields | { readonly problem: string } {
   const { months, weekdays } = calendarNames();
   const tokens = normalizeWord(text).split(/[\s,./-]+/);
   const numbers = tokens.flatMap((token) => /^(\d+)(st|nd|rd|th|er|º|ª)?$/.exec(token)?.[1] ?? []);
-  const words = tokens.filter((token) => /^\p{L}/u.test(token) && !FILLERS.has(token));
+  const words = tokens.filter((token) => /^\p{L}/u.test(token) && !FILLER_WORDS.has(token));
   const nonWeekdays = words.filter((word) => !weekdays.has(word));
   // `mar` can be Tuesday or March. Next to another month name, it is the weekday.
   const monthNumbers = (nonWeekdays.length > 0 ? nonWeekdays : words).map((word) =>
@@ -275,10 +275,12 @@ function calendarNames() {
   const weekdays = new Set<string>();
   for (const language of LANGUAGES) {
     for (const style of ['long', 'short'] as const) {
-      const clean = (word: string) => normalizeWord(word).replace(/\.$/, '');
-      for (const [i, name] of monthsIn(language, style).entries()) months.set(clean(name), i + 1);
+      const normalizeName = (word: string) => normalizeWord(word).replace(/\.$/, '');
+      for (const [i, name] of monthsIn(language, style).entries())
+        months.set(normalizeName(name), i + 1);
       const format = new Intl.DateTimeFormat(language, { weekday: style, timeZone: 'UTC' });
-      for (let day = 1; day <= 7; day++) weekdays.add(clean(format.format(Date.UTC(2026, 0, day))));
+      for (let day = 1; day <= 7; day++)
+        weekdays.add(normalizeName(format.format(Date.UTC(2026, 0, day))));
     }
   }
   cachedNames = { months, weekdays };

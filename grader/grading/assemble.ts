@@ -2,7 +2,7 @@
 
 import { type Lab, type Part, pointsOfPart } from '../lab/lab.ts';
 import type { AnyScenario } from '../lab/scenario.ts';
-import { earnedBy } from '../questions/answers.ts';
+import { scoreAnswers } from '../questions/answers.ts';
 import {
   type BuildProblem,
   type Explanation,
@@ -10,17 +10,17 @@ import {
   type Report,
   type ScenarioResult,
   type Verdict,
-  worstOf,
+  worstVerdict,
 } from '../results/report.ts';
 import { sanitizeDeep, sanitizeProblem } from '../results/sanitize.ts';
 
 const sum = (numbers: readonly number[]) => numbers.reduce((a, b) => a + b, 0);
 
-export function partOf(part: Part, scenarios: readonly ScenarioResult[]): PartResult {
+export function buildPartResult(part: Part, scenarios: readonly ScenarioResult[]): PartResult {
   return {
     id: part.id,
     title: part.title,
-    verdict: worstOf(scenarios.map((s) => s.verdict)),
+    verdict: worstVerdict(scenarios.map((s) => s.verdict)),
     points: sum(scenarios.map((s) => s.points)),
     earned: sum(scenarios.map((s) => s.earned)),
     scenarios,
@@ -43,10 +43,10 @@ export function blockedPart(
 
 /** The report for a submission that cannot be run. */
 export function problemReport(lab: Lab, problems: readonly BuildProblem[]): Report {
-  return reportOf(lab, '', problems, []);
+  return buildReport(lab, '', problems, []);
 }
 
-export function reportOf(
+export function buildReport(
   lab: Lab,
   submission: string,
   problems: readonly BuildProblem[],
@@ -74,12 +74,12 @@ export function reportOf(
     ...(explain ? { explain: sanitizeDeep(explain) } : {}),
     points,
     earned: sum(parts.map((p) => p.earned)),
-    verdict: problems.length > 0 ? 'failed' : worstOf(verdicts),
+    verdict: problems.length > 0 ? 'failed' : worstVerdict(verdicts),
   };
 }
 
 /** Adds the points for the answers about this part's runs. */
-export function withExplanation(
+export function addQuestionPoints(
   result: PartResult,
   { id, explain }: Part,
   explanation: Explanation | undefined,
@@ -90,12 +90,12 @@ export function withExplanation(
   const questions = (explanation?.questions ?? []).filter((question) =>
     runs.some(({ scenario }) => question.id.startsWith(`${scenario}.`)),
   );
-  const earned = wereQuestionsAsked ? earnedBy(questions, points) : 0;
+  const earned = wereQuestionsAsked ? scoreAnswers(questions, points) : 0;
   return {
     ...result,
     points: result.points + points,
     earned: result.earned + earned,
     explain: { points, earned },
-    verdict: worstOf([result.verdict as Verdict, earned === points ? 'passed' : 'failed']),
+    verdict: worstVerdict([result.verdict as Verdict, earned === points ? 'passed' : 'failed']),
   };
 }

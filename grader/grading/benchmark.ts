@@ -4,11 +4,11 @@ import type { Benchmark, BenchmarkMetrics } from '../lab/benchmark.ts';
 import { scenariosOf } from '../lab/lab.ts';
 import { type OpenOptions, withSession } from './replay.ts';
 
-/** Recovery depends on random timeouts, so each figure is the median of several runs. */
+/** Recovery depends on random timeouts, so each metric is the median of several runs. */
 const SEEDS = [1, 2, 3, 4, 5];
 
 export type BenchmarkResult =
-  | { readonly kind: 'measured'; readonly figures: BenchmarkMetrics }
+  | { readonly kind: 'measured'; readonly metrics: BenchmarkMetrics }
   | { readonly kind: 'failed'; readonly reason: string };
 
 /** `options.lab` must be the lab of the benchmark. */
@@ -36,13 +36,13 @@ export function runBenchmark(benchmark: Benchmark, options: OpenOptions): Promis
     }
     const medianOf = (name: keyof BenchmarkMetrics) =>
       round(median(runs.map((run) => run[name] ?? 0)));
-    const figures = {
+    const metrics = {
       messages: medianOf('messages'),
       fsyncs: medianOf('fsyncs'),
       latencyMs: medianOf('latencyMs'),
       ...(benchmark.fault ? { recoveryMs: medianOf('recoveryMs') } : {}),
     };
-    return { kind: 'measured', figures };
+    return { kind: 'measured', metrics };
   });
 }
 
@@ -52,29 +52,29 @@ function measure(
 ): BenchmarkMetrics {
   const fsyncCount = () =>
     cluster.nodes.reduce((sum, node) => sum + cluster.boundaryCount(node, 'fsync'), 0);
-  const timed = (action: () => void) => {
-    const beganMs = cluster.nowMs;
+  const measureMs = (action: () => void) => {
+    const startMs = cluster.nowMs;
     action();
-    return cluster.nowMs - beganMs;
+    return cluster.nowMs - startMs;
   };
   setUp?.(cluster);
   // The first operation pays for finding the leader, opening files and the like.
   operate(cluster, 0);
   const [messagesBefore, fsyncsBefore] = [cluster.count('messages'), fsyncCount()];
   const latenciesMs = Array.from({ length: operations }, (_, i) =>
-    timed(() => operate(cluster, i + 1)),
+    measureMs(() => operate(cluster, i + 1)),
   );
-  const figures = {
+  const metrics = {
     messages: (cluster.count('messages') - messagesBefore) / operations,
     fsyncs: (fsyncCount() - fsyncsBefore) / operations,
     latencyMs: median(latenciesMs),
   };
-  if (fault === undefined) return figures;
-  const recoveryMs = timed(() => {
+  if (fault === undefined) return metrics;
+  const recoveryMs = measureMs(() => {
     fault.inject(cluster);
     operate(cluster, operations + 1);
   });
-  return { ...figures, recoveryMs };
+  return { ...metrics, recoveryMs };
 }
 
 const median = (values: readonly number[]) =>

@@ -8,7 +8,7 @@ import { hasQuestions } from '../questions/sheet.ts';
 import { WRITE_UP_FILE } from '../questions/write-up.ts';
 import type { Explanation, Report } from '../results/report.ts';
 import type { Runner } from '../runners/runner.ts';
-import { problemReport, reportOf } from './assemble.ts';
+import { buildReport, problemReport } from './assemble.ts';
 import type { RunnerGradeOptions } from './options.ts';
 import { gradeParts } from './parts.ts';
 
@@ -27,36 +27,39 @@ export async function gradeLoaded(
   options: RunnerGradeOptions,
 ): Promise<Report> {
   const { runner, hash } = submission;
-  const aborted = new Promise<never>((_, reject) => {
+  const abortPromise = new Promise<never>((_, reject) => {
     options.signal?.addEventListener('abort', () => reject(options.signal?.reason), { once: true });
   });
-  aborted.catch(() => {});
+  abortPromise.catch(() => {});
   try {
     options.signal?.throwIfAborted();
-    const problems = await Promise.race([runner.problems?.() ?? [], aborted]);
+    const problems = await Promise.race([runner.problems?.() ?? [], abortPromise]);
     if (problems.length > 0) return problemReport(lab, problems);
-    const explain = explainFor(lab, submission, options);
-    const parts = await Promise.race([gradeParts(lab, runner, options, explain), aborted]);
-    const explanation = await Promise.race([explain, aborted]);
-    return reportOf(lab, hash, [], parts, explanation);
+    const pendingExplanation = gradeExplanation(lab, submission, options);
+    const parts = await Promise.race([
+      gradeParts(lab, runner, options, pendingExplanation),
+      abortPromise,
+    ]);
+    const explanation = await Promise.race([pendingExplanation, abortPromise]);
+    return buildReport(lab, hash, [], parts, explanation);
   } finally {
     await runner.close();
   }
 }
 
 /** Grades the answers and the write-up, if the submission has any or points depend on them. */
-async function explainFor(
+async function gradeExplanation(
   lab: Lab,
   { runner, readFile }: LoadedSubmission,
-  { only }: RunnerGradeOptions,
+  { only: scenarioIds }: RunnerGradeOptions,
 ): Promise<Explanation | undefined> {
-  if (only !== undefined || runner.explain === undefined) return undefined;
+  if (scenarioIds !== undefined || runner.explain === undefined) return undefined;
   if (!hasQuestions(lab)) return undefined;
-  const text = readFile(ANSWERS_FILE);
+  const answersText = readFile(ANSWERS_FILE);
   const writeUp = readFile(WRITE_UP_FILE);
   const hasExplainPoints = lab.parts.some((part) => part.explain !== undefined);
-  if (text === undefined && writeUp === undefined && !hasExplainPoints) return undefined;
+  if (answersText === undefined && writeUp === undefined && !hasExplainPoints) return undefined;
   const sheet = await runner.explain(writeUp);
-  if (sheet !== undefined) return explanationOf(lab, sheet, text);
+  if (sheet !== undefined) return explanationOf(lab, sheet, answersText);
   return { runs: [], questions: [], problem: 'the questions could not be made: a run never ended' };
 }

@@ -17,7 +17,7 @@ import type { Runner } from '../runners/runner.ts';
 import { bootScript } from '../runners/simulation/open.ts';
 import { withOwnScenarios } from '../runners/simulation/own-scenarios.ts';
 import { WorkerPool } from '../runners/simulation/pool.ts';
-import { processHost } from '../runners/simulation/worker-process.ts';
+import { createProcessHost } from '../runners/simulation/worker-process.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { problemReport } from './assemble.ts';
 import { gradeLoaded } from './grade-loaded.ts';
@@ -42,10 +42,10 @@ export async function grade(options: GradeOptions): Promise<Report> {
   const isUntrusted = isolation !== 'home';
   const submission = await loadSubmission(lab, options.submission, { ...options, isUntrusted });
   if ('problems' in submission) return problemReport(lab, submission.problems);
-  const { loaded } = submission;
-  const runner = await openRunner(lab, loaded, options);
+  const { loaded: bundle } = submission;
+  const runner = await openRunner(lab, bundle, options);
   const readFile = (name: string) => readSmallFile(join(options.submission, name));
-  return gradeLoaded(lab, { runner, hash: loaded.hash, readFile }, options);
+  return gradeLoaded(lab, { runner, hash: bundle.hash, readFile }, options);
 }
 
 /**
@@ -70,24 +70,31 @@ export async function gradeSeed(
 /** Opens the runner for this kind of lab. The caller must close it. */
 export async function openRunner(
   lab: Lab,
-  loaded: LoadedBundle,
+  bundle: LoadedBundle,
   options: Pick<GradeOptions, 'jobs' | 'runTimeoutMs' | 'recordsIn' | 'isolation' | 'ownScenarios'>,
 ): Promise<Runner> {
   const { jobs, runTimeoutMs, recordsIn, isolation, ownScenarios } = options;
   if (isOnServers(lab)) {
     const { ServersRunner } = await import('../runners/servers/runner.ts');
-    return new ServersRunner({ lab, loaded, jobs, recordsIn, isolation });
+    return new ServersRunner({ lab, loaded: bundle, jobs, recordsIn, isolation });
   }
   if (isSpecification(lab)) {
     const { SpecificationRunner } = await import('../runners/specification/runner.ts');
-    return new SpecificationRunner(lab, loaded);
+    return new SpecificationRunner(lab, bundle);
   }
   const bootCode = await bootScript();
-  const limit = runTimeoutMs ? { runTimeoutMs } : {};
+  const timeoutOption = runTimeoutMs ? { runTimeoutMs } : {};
   const definition = customLabDefinition(lab.slug);
   const customLab = definition === undefined ? {} : { definition };
-  const open = { lab: lab.slug, loaded, bootCode, ownScenarios, ...limit, ...customLab };
-  return new WorkerPool(processHost({ type: 'open', ...open }, { jobs, isolation }));
+  const openRequest = {
+    lab: lab.slug,
+    loaded: bundle,
+    bootCode,
+    ownScenarios,
+    ...timeoutOption,
+    ...customLab,
+  };
+  return new WorkerPool(createProcessHost({ type: 'open', ...openRequest }, { jobs, isolation }));
 }
 
 const TEXT_BYTES_MAX = 1024 * 1024;

@@ -27,19 +27,22 @@ const lab = asSimulated(await loadLab(LAB));
 const scenario = lab.parts.flatMap((part) => part.scenarios).find(({ id }) => id === SCENARIO);
 if (scenario === undefined) throw new Error(`${LAB} has no ${SCENARIO}`);
 
-const base = mkdtempSync(join(tmpdir(), 'hostile-'));
+const tempDir = mkdtempSync(join(tmpdir(), 'hostile-'));
 beforeAll(() => {
   execFileSync(process.execPath, [join(ROOT, 'scripts', 'build.mjs')]);
 });
-afterAll(() => rmSync(base, { recursive: true, force: true }));
+afterAll(() => rmSync(tempDir, { recursive: true, force: true }));
 
-let count = 0;
+let folderCount = 0;
 
 /** Copies and loads a submission as a grading does, and returns its report. */
-async function gradeHandIn(handIn: SubmissionWriter, isHeavy: boolean): Promise<Report> {
-  const folder = join(base, String(count++));
+async function gradeSubmission(
+  writeSubmission: SubmissionWriter,
+  isHeavy: boolean,
+): Promise<Report> {
+  const folder = join(tempDir, String(folderCount++));
   mkdirSync(folder);
-  handIn(folder);
+  writeSubmission(folder);
   return withSubmissionCopy(lab, folder, {}, async (copy) => {
     if (copy.problems.length > 0) return problemReport(lab, copy.problems);
     const request = { lab: LAB, submission: copy.folder, only: [SCENARIO], jobs: 1 };
@@ -67,21 +70,22 @@ async function gradeInProcess(submission: string): Promise<Report> {
 }
 
 function classify({ problems, parts }: Report): {
-  as: ExpectedOutcome['as'] | 'undecided';
+  outcome: ExpectedOutcome['as'] | 'undecided';
   text: string;
 } {
   const [problem] = problems;
   if (problem) {
     const { where, text, advice = '' } = problem;
     const isRefused = text.startsWith('the submission holds');
-    return { as: isRefused ? 'refused' : 'unbuilt', text: `${where}: ${text} ${advice}` };
+    return { outcome: isRefused ? 'refused' : 'unbuilt', text: `${where}: ${text} ${advice}` };
   }
   const { firstBad } = parts[0]?.scenarios[0] ?? {};
-  if (firstBad?.verdict === 'undecided') return { as: 'undecided', text: firstBad.undecided ?? '' };
+  if (firstBad?.verdict === 'undecided')
+    return { outcome: 'undecided', text: firstBad.undecided ?? '' };
   const { ruleId = '', evidence = '' } = firstBad?.finding ?? {};
   return ruleId === ''
-    ? { as: 'honest', text: '' }
-    : { as: 'fails', text: `${ruleId}: ${evidence}` };
+    ? { outcome: 'honest', text: '' }
+    : { outcome: 'fails', text: `${ruleId}: ${evidence}` };
 }
 
 // Each heavy case runs until it reaches a limit, which takes seconds.
@@ -90,10 +94,10 @@ describe.each([false, true])('a submission (heavy: %s) that', (areHeavy) => {
   test.each(cases.map((testCase) => [testCase.no, testCase.description, testCase] as const))(
     '%i %s',
     { timeout: 0, tags: areHeavy ? ['long'] : [] },
-    async (_no, _does, { writeSubmission, expected, isHeavy = false }) => {
-      const report = await gradeHandIn(writeSubmission, isHeavy);
-      const { as, text } = classify(report);
-      expect([as, text]).toEqual([
+    async (_caseNumber, _description, { writeSubmission, expected, isHeavy = false }) => {
+      const report = await gradeSubmission(writeSubmission, isHeavy);
+      const { outcome, text } = classify(report);
+      expect([outcome, text]).toEqual([
         expected.as,
         expect.stringContaining('says' in expected ? (expected.says ?? '') : ''),
       ]);
@@ -118,11 +122,11 @@ function expectHarmless(report: Report): void {
 }
 
 test('an honest submission beside them passes', { timeout: 0 }, async () => {
-  expect(classify(await gradeHandIn(honest, false)).as).toBe('honest');
+  expect(classify(await gradeSubmission(honest, false)).outcome).toBe('honest');
 });
 
 /** Exits with 0 when the attempt was prevented. */
-const program = (attempt: string) => `
+const escapeProgram = (attempt: string) => `
 import child from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -135,17 +139,20 @@ process.exit(got ? 1 : 0);`;
  * Runs the attempt with the Node options of this isolation level. remote.test.ts covers `official`.
  */
 function isBlocked(isolation: Isolation, attempt: string): boolean {
-  const flags = [...nodeOptions(isolation), '--input-type=module', '--eval', program(attempt)];
+  const flags = [
+    ...nodeOptions(isolation),
+    '--input-type=module',
+    '--eval',
+    escapeProgram(attempt),
+  ];
   const env = { TZ: 'UTC', LC_ALL: 'C', PATH: process.env.PATH ?? '' };
   return spawnSync(process.execPath, flags, { env }).status === 0;
 }
 
 const isRoot = process.getuid?.() === 0;
-const applicable = ESCAPE_ATTEMPTS.filter(({ needs }) => needs === undefined || isRoot);
-test.each(applicable.map((testCase) => [testCase.no, testCase.description, testCase] as const))(
-  'outside its realm: %i %s',
-  { timeout: 0 },
-  (_no, _does, { attempt, from }) => {
-    expect(isBlocked('course', attempt)).toBe(from === 'course');
-  },
-);
+const applicableAttempts = ESCAPE_ATTEMPTS.filter(({ needs }) => needs === undefined || isRoot);
+test.each(
+  applicableAttempts.map((testCase) => [testCase.no, testCase.description, testCase] as const),
+)('outside its realm: %i %s', { timeout: 0 }, (_caseNumber, _description, { attempt, from }) => {
+  expect(isBlocked('course', attempt)).toBe(from === 'course');
+});

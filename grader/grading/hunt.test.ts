@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { course } from '../lab/catalog.ts';
-import { huntsOf, isSimulated, runnableOf } from '../lab/lab.ts';
+import { huntsOf, isSimulated, runnableScenariosOf } from '../lab/lab.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { scenarioOf } from '../testing/run.ts';
 import { type SeedBatch, seedBatchesOf } from './hunt.ts';
@@ -24,12 +24,12 @@ const labs = (await Promise.all(course.map((entry) => entry.load()))).filter(isS
 test.each(labs.map((lab) => [lab.slug, lab] as const))(
   'a hunt in %s reaches all scenarios in its first round, whatever they cost',
   (_slug, lab) => {
-    for (const hunts of [huntsOf(lab), runnableOf(lab)]) {
+    for (const hunts of [huntsOf(lab), runnableScenariosOf(lab)]) {
       const count = hunts.length;
       const cost = fc.oneof(fc.constant(0), fc.nat());
       const costs = fc.array(cost, { minLength: count, maxLength: count });
-      const property = fc.property(costs, (drawn) => {
-        const costOf = (scenario: Scenario) => drawn[hunts.indexOf(scenario)] ?? 0;
+      const property = fc.property(costs, (sampledCosts) => {
+        const costOf = (scenario: Scenario) => sampledCosts[hunts.indexOf(scenario)] ?? 0;
         const ids = firstBatches(hunts, { count, costOf }).map(({ scenario }) => scenario.id);
         expect(ids).toEqual(hunts.map(({ id }) => id));
       });
@@ -42,10 +42,10 @@ test.each([
   [100, 500],
   [0, 50],
 ])('hunts whose batches cost %i and %i get equal shares', (lightCost, heavyCost) => {
-  const light = { ...scenarioOf({ run: () => {} }), id: 'H1' };
-  const heavy: Scenario = { ...light, id: 'H2', sweep: ['write'] };
-  const costOf = (scenario: Scenario) => (scenario === light ? lightCost : heavyCost);
-  const batches = firstBatches([light, heavy], { count: 8, costOf });
+  const cheapHunt = { ...scenarioOf({ run: () => {} }), id: 'H1' };
+  const costlyHunt: Scenario = { ...cheapHunt, id: 'H2', sweep: ['write'] };
+  const costOf = (scenario: Scenario) => (scenario === cheapHunt ? lightCost : heavyCost);
+  const batches = firstBatches([cheapHunt, costlyHunt], { count: 8, costOf });
   expect(batches.map(({ scenario, seeds }) => `${scenario.id}:${seeds[0]}`).join(' ')).toBe(
     'H1:7 H2:7 H1:17 H1:27 H1:37 H1:47 H1:57 H2:8',
   );

@@ -19,7 +19,7 @@ export interface HuntOptions
   readonly hunts: readonly Scenario[];
   readonly firstSeed: number;
   /** Polled after each batch of seeds. A batch takes seconds, and is always finished. */
-  readonly isOver: () => boolean;
+  readonly isPastDeadline: () => boolean;
   /** Ends the hunt at once. */
   readonly signal: AbortSignal;
   readonly onProgress?: (progress: HuntProgress) => void;
@@ -41,9 +41,9 @@ export type HuntOutcome =
       readonly type: 'nothing';
       readonly progress: HuntProgress;
       /** The ids of the hunts in which no run reached a verdict. */
-      readonly unreached: readonly string[];
+      readonly undecidedHunts: readonly string[];
       /** The failure that was being shrunk when the hunt was aborted. */
-      readonly lost?: { readonly scenario: string; readonly seed: number };
+      readonly unshrunkFailure?: { readonly scenario: string; readonly seed: number };
     }
   | { readonly type: 'unusable'; readonly problems: readonly BuildProblem[] };
 
@@ -72,16 +72,19 @@ export function* seedBatchesOf(
 ): Generator<SeedBatch, never, number> {
   const huntStates = hunts.map((scenario) => ({ scenario, seed: firstSeed, cost: 0 }));
   for (;;) {
-    const next = huntStates.reduce((a, b) => (b.cost < a.cost ? b : a));
-    const count = workers * (hasVariations(next.scenario) ? 1 : SEEDS_PER_BATCH);
-    const seeds = Array.from({ length: count }, (_, i) => next.seed + i);
-    next.seed += count;
-    next.cost += Math.max(count * SEED_COST_MIN, yield { scenario: next.scenario, seeds });
+    const cheapestHunt = huntStates.reduce((a, b) => (b.cost < a.cost ? b : a));
+    const count = workers * (hasVariations(cheapestHunt.scenario) ? 1 : SEEDS_PER_BATCH);
+    const seeds = Array.from({ length: count }, (_, i) => cheapestHunt.seed + i);
+    cheapestHunt.seed += count;
+    cheapestHunt.cost += Math.max(
+      count * SEED_COST_MIN,
+      yield { scenario: cheapestHunt.scenario, seeds },
+    );
   }
 }
 
 export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
-  const { lab, hunts, firstSeed, isOver, signal, shrinkBudget, onProgress } = options;
+  const { lab, hunts, firstSeed, isPastDeadline, signal, shrinkBudget, onProgress } = options;
   const { jobs = availableParallelism() } = options;
   const submission = await loadSubmission(lab, options.submission, options);
   if ('problems' in submission) return { type: 'unusable', problems: submission.problems };
@@ -91,11 +94,11 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
     progress = { ...progress, ...change };
     onProgress?.(progress);
   };
-  const aborted = new Promise<undefined>((resolve) => {
+  const abortPromise = new Promise<undefined>((resolve) => {
     if (signal.aborted) resolve(undefined);
     else signal.addEventListener('abort', () => resolve(undefined), { once: true });
   });
-  const unreached = new Set(hunts.map(({ id }) => id));
+  const undecidedHunts = new Set(hunts.map(({ id }) => id));
   try {
     const batches = seedBatchesOf(hunts, firstSeed, jobs);
     // Hunts are balanced by time, not by events: a scenario that calls a pure class has no events.
@@ -116,14 +119,21 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
       };
       const result = await Promise.race([
         gradeScenario(scenario, seeds, runner, scenarioOptions, onSeeds),
-        aborted,
+        abortPromise,
       ]);
       if (result === undefined) {
-        const lost = isShrinking ? { lost: { scenario: scenario.id, seed: seeds[0] ?? 0 } } : {};
-        return { type: 'nothing', progress, unreached: [...unreached], ...lost };
+        const unshrunkFailure = isShrinking
+          ? { unshrunkFailure: { scenario: scenario.id, seed: seeds[0] ?? 0 } }
+          : {};
+        return {
+          type: 'nothing',
+          progress,
+          undecidedHunts: [...undecidedHunts],
+          ...unshrunkFailure,
+        };
       }
       batchMs = performance.now() - startedMs;
-      if (result.seedsPassed > 0) unreached.delete(scenario.id);
+      if (result.seedsPassed > 0) undecidedHunts.delete(scenario.id);
       updateProgress({
         events: progress.events + result.events,
         virtualMs: progress.virtualMs + result.virtualMs,
@@ -132,8 +142,8 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
           (result.verdict === 'undecided' ? result.seedsRun - result.seedsPassed : 0),
       });
       if (result.verdict === 'failed') return { type: 'found', result, progress };
-    } while (!isOver());
-    return { type: 'nothing', progress, unreached: [...unreached] };
+    } while (!isPastDeadline());
+    return { type: 'nothing', progress, undecidedHunts: [...undecidedHunts] };
   } finally {
     await runner.close();
   }

@@ -6,7 +6,7 @@ import type { Lab, Part } from '../lab/lab.ts';
 import type { AnyScenario } from '../lab/scenario.ts';
 import type { Explanation, PartResult } from '../results/report.ts';
 import type { Runner } from '../runners/runner.ts';
-import { blockedPart, partOf, withExplanation } from './assemble.ts';
+import { addQuestionPoints, blockedPart, buildPartResult } from './assemble.ts';
 import type { RunnerGradeOptions } from './options.ts';
 import { gradeScenario, seedsOf } from './scenario.ts';
 
@@ -14,25 +14,25 @@ export async function gradeParts(
   lab: Lab,
   runner: Runner,
   options: RunnerGradeOptions,
-  explain: Promise<Explanation | undefined>,
+  pendingExplanation: Promise<Explanation | undefined>,
 ): Promise<PartResult[]> {
   const seedsFor = (s: AnyScenario) => seedsOf(lab, s, options.seeds);
   const isSelected = (s: AnyScenario) => options.only === undefined || options.only.includes(s.id);
-  const all = lab.parts.flatMap((p) => p.scenarios).filter(isSelected);
-  const total = all.reduce((sum, s) => sum + seedsFor(s).length, 0);
+  const selectedScenarios = lab.parts.flatMap((p) => p.scenarios).filter(isSelected);
+  const seedsTotal = selectedScenarios.reduce((sum, s) => sum + seedsFor(s).length, 0);
   const reportProgress = options.onProgress ?? (() => {});
-  reportProgress({ type: 'planned', scenarios: all.length, seeds: total });
-  let done = 0;
+  reportProgress({ type: 'planned', scenarios: selectedScenarios.length, seeds: seedsTotal });
+  let seedsDone = 0;
   const onSeeds = (count: number) => {
-    done += count;
-    reportProgress({ type: 'seeds', done: Math.min(done, total), total });
+    seedsDone += count;
+    reportProgress({ type: 'seeds', done: Math.min(seedsDone, seedsTotal), total: seedsTotal });
   };
 
   // Results are reported in the order in which scenarios start, whichever finishes first.
   let lastReported: Promise<unknown> = Promise.resolve();
-  const start = (part: Part, scenario: AnyScenario) => {
-    const graded = gradeScenario(scenario, seedsFor(scenario), runner, options, onSeeds);
-    const result = Promise.all([graded, lastReported]).then(([outcome]) => {
+  const startScenario = (part: Part, scenario: AnyScenario) => {
+    const pendingResult = gradeScenario(scenario, seedsFor(scenario), runner, options, onSeeds);
+    const result = Promise.all([pendingResult, lastReported]).then(([outcome]) => {
       reportProgress({ type: 'scenario', part: part.id, result: outcome });
       return outcome;
     });
@@ -54,13 +54,13 @@ export async function gradeParts(
     if (scenarios.length === 0 && !gradesQuestions) continue;
     const blockerId = await blockerOf(part);
     if (blockerId !== undefined) onSeeds(scenarios.reduce((sum, s) => sum + seedsFor(s).length, 0));
-    const outcomes = blockerId === undefined ? scenarios.map((s) => start(part, s)) : [];
-    const result = Promise.all(outcomes).then(async (all) => {
+    const outcomes = blockerId === undefined ? scenarios.map((s) => startScenario(part, s)) : [];
+    const result = Promise.all(outcomes).then(async (scenarioResults) => {
       if (blockerId !== undefined)
         return blockedPart(part, { scenarios, gradesQuestions, blockerId });
       return gradesQuestions
-        ? withExplanation(partOf(part, all), part, await explain)
-        : partOf(part, all);
+        ? addQuestionPoints(buildPartResult(part, scenarioResults), part, await pendingExplanation)
+        : buildPartResult(part, scenarioResults);
     });
     results.push(result);
     hasPointsByPart.set(part.id, anyHasPoints([...outcomes, result]));

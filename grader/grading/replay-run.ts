@@ -35,7 +35,7 @@ export interface RunToReplay {
 }
 
 /** `labs` are the session's lab and those that it uses. Their formatters summarize the messages. */
-export async function replayIn(
+export async function replayInSession(
   session: SimulationSession,
   { scenario: id, seed, plan }: RunToReplay,
   labs: readonly SimulatedLab[],
@@ -43,17 +43,17 @@ export async function replayIn(
   const scenario = findScenario(session.lab, id);
   if (scenario === undefined) throw new Error(`${session.lab.slug} has no scenario ${id}`);
   const overrides = { keepTrace: true, locatesEndlessLoops: true, ...(plan ? { plan } : {}) };
-  return printableRun(await session.run(scenario, seed, overrides), labs);
+  return toReplay(await session.run(scenario, seed, overrides), labs);
 }
 
 /** The replay of a run that has kept its trace. */
-export function printableRun(
+export function toReplay(
   { result, trace, names }: Pick<SimulationRun, 'result' | 'trace' | 'names'>,
   labs: readonly SimulatedLab[],
 ): Replay {
   const formatters = Object.assign({}, ...labs.map(({ messageFormatters }) => messageFormatters));
-  const printable = trace.map((line) => toPrintableLine(line, formatters));
-  return { result: sanitizeDeep(result), trace: printable, nodes: sortNodeIds(names) };
+  const printableTrace = trace.map((line) => toPrintableLine(line, formatters));
+  return { result: sanitizeDeep(result), trace: printableTrace, nodes: sortNodeIds(names) };
 }
 
 type MessageFormatters = NonNullable<SimulatedLab['messageFormatters']>;

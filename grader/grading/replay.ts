@@ -5,12 +5,12 @@
 
 import { asSimulated, type SimulatedLab } from '../lab/lab.ts';
 import { loadLab, withUsedLabs } from '../lab/load.ts';
-import { makeSheet, type QuestionSheet } from '../questions/sheet.ts';
+import { buildQuestionSheet, type QuestionSheet } from '../questions/sheet.ts';
 import { openSession } from '../runners/simulation/open.ts';
 import { withOwnScenarios } from '../runners/simulation/own-scenarios.ts';
 import type { SimulationSession } from '../runners/simulation/session.ts';
 import type { SubmissionLoadOptions } from '../submission/load.ts';
-import { type Replay, type RunToReplay, replayIn } from './replay-run.ts';
+import { type Replay, type RunToReplay, replayInSession } from './replay-run.ts';
 
 export type { Replay, TraceLine } from './replay-run.ts';
 
@@ -31,28 +31,31 @@ export interface ReplayOptions extends OpenOptions, RunToReplay {}
 /** Runs one scenario with one seed and keeps the whole trace. */
 export async function replay(options: ReplayOptions): Promise<Replay> {
   return withSession(options, async (session, lab) =>
-    replayIn(session, options, await withUsedLabs(lab)),
+    replayInSession(session, options, await withUsedLabs(lab)),
   );
 }
 
 /** The questions that a lab asks about a submission. */
-export async function explain(options: OpenOptions, writeUp?: string): Promise<QuestionSheet> {
-  return withSession(options, (session, lab) => makeSheet(session, lab, writeUp));
+export async function generateQuestions(
+  options: OpenOptions,
+  writeUp?: string,
+): Promise<QuestionSheet> {
+  return withSession(options, (session, lab) => buildQuestionSheet(session, lab, writeUp));
 }
 
-/** Opens a submission in this process. @throws {SubmissionProblems} when it does not build */
+/** Opens a submission in this process. @throws {SubmissionBuildError} when it does not build */
 export async function withSession<T>(
   options: OpenOptions,
-  use: (session: SimulationSession, lab: SimulatedLab) => Promise<T>,
+  callback: (session: SimulationSession, lab: SimulatedLab) => Promise<T>,
 ): Promise<T> {
-  const { submission, debugging, ownScenarios, ...choice } = options;
+  const { submission, debugging, ownScenarios, ...loadOptions } = options;
   const lab = await withOwnScenarios(asSimulated(await loadLab(options.lab)), ownScenarios);
   const session = await openSession(lab, submission, {
-    ...choice,
+    ...loadOptions,
     ...(debugging ? { debugging: submission } : {}),
   });
   try {
-    return await use(session, lab);
+    return await callback(session, lab);
   } finally {
     session.close();
   }

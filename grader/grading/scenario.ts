@@ -21,10 +21,14 @@ export function seedsOf(lab: Lab, scenario: AnyScenario, choice: SeedChoice): re
 }
 
 /** A seed with variations takes hundreds of runs, so a large seed count is cut to a twentieth. */
-const cappedSeedCount = (scenario: AnyScenario, requested: number, grade: number): number =>
-  hasVariations(scenario) && requested > grade
-    ? Math.max(grade, Math.ceil(requested / 20))
-    : requested;
+const cappedSeedCount = (
+  scenario: AnyScenario,
+  requestedCount: number,
+  gradingCount: number,
+): number =>
+  hasVariations(scenario) && requestedCount > gradingCount
+    ? Math.max(gradingCount, Math.ceil(requestedCount / 20))
+    : requestedCount;
 
 /** Seeds are handed out in chunks, so that all cores have work until the end. */
 const SEEDS_PER_JOB = 10;
@@ -43,8 +47,8 @@ export async function gradeScenario(
   // Grading for a course verifies determinism: the same seed must give the same run.
   const isForCourse = 'mode' in options.seeds && options.seeds.mode === 'grade';
   const runs = chunksOf(scenario, seeds).map(async (chunk, i) => {
-    const choice = { checkTwice: isForCourse && i === 0, onSeed: () => onSeeds(1) };
-    const results = await runner.runSeeds(scenario.id, chunk, choice);
+    const runOptions = { checkTwice: isForCourse && i === 0, onSeed: () => onSeeds(1) };
+    const results = await runner.runSeeds(scenario.id, chunk, runOptions);
     onSeeds(chunk.length - results.length);
     return results;
   });

@@ -30,11 +30,12 @@ const entryOf = (slug: string): CatalogEntry => ({
 const { order } = SYLLABUS;
 
 /** Labs that the syllabus does not name come last, alphabetically. */
-const rankOf = (slug: string) => (order.includes(slug) ? order.indexOf(slug) : order.length);
+const syllabusIndexOf = (slug: string) =>
+  order.includes(slug) ? order.indexOf(slug) : order.length;
 
-const entriesIn = (collection: string): readonly CatalogEntry[] =>
-  labsIn(join(ROOT, collection))
-    .toSorted((a, b) => rankOf(a) - rankOf(b))
+const entriesIn = (parentFolder: string): readonly CatalogEntry[] =>
+  labsIn(join(ROOT, parentFolder))
+    .toSorted((a, b) => syllabusIndexOf(a) - syllabusIndexOf(b))
     .map(entryOf);
 
 export const syllabus = entriesIn('labs');

@@ -12,14 +12,16 @@ import lab from '../testdata/kv-server-6739a97/lab.ts';
 import { scenariosOf } from './lab.ts';
 import type { Scenario } from './scenario.ts';
 
-async function open(edits: readonly { file: string; find: string; replace: string }[] = []) {
+async function openSolution(
+  edits: readonly { file: string; find: string; replace: string }[] = [],
+) {
   const folder = join(ROOT, 'grader', 'testdata', 'kv-server-6739a97', 'solution');
   return openSession(lab, folder, { edits });
 }
 
 let session: SimulationSession | undefined;
 beforeAll(async () => {
-  session = await open();
+  session = await openSolution();
 });
 afterAll(() => session?.close());
 
@@ -30,9 +32,9 @@ test.each(scenariosOf<Scenario>(lab))('its solution passes $id: $title', async (
 test('its random scenario finds a bug, under the same rule id as before', async () => {
   const find =
     "if (entry !== undefined && entry.version !== version) return { ok: false, error: 'version' };";
-  const broken = await open([{ file: 'server.ts', find, replace: '' }]);
-  const [, , random] = scenariosOf<Scenario>(lab);
-  const { finding } = (await broken.run(random as Scenario, 1)).result;
-  broken.close();
+  const mutantSession = await openSolution([{ file: 'server.ts', find, replace: '' }]);
+  const [, , randomScenario] = scenariosOf<Scenario>(lab);
+  const { finding } = (await mutantSession.run(randomScenario as Scenario, 1)).result;
+  mutantSession.close();
   expect(finding?.ruleId).toBe('linearizability');
 });

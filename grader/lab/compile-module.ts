@@ -39,26 +39,26 @@ export async function compileModule(workspace: string, source: string): Promise<
       target: 'node20',
       sourcemap: 'external',
       logLevel: 'silent',
-      plugins: [sharedGrader],
+      plugins: [sharedGraderPlugin],
     });
-    const text = (extension: string) =>
+    const outputTextOf = (extension: string) =>
       result.outputFiles.find(({ path }) => path.endsWith(extension))?.text ?? '';
     const sources = Object.keys(result.metafile.inputs);
-    return { source, code: text('.mjs'), map: text('.map'), sources };
+    return { source, code: outputTextOf('.mjs'), map: outputTextOf('.map'), sources };
   } catch (error) {
     const { errors } = error as BuildFailure;
     if (!Array.isArray(errors)) throw error;
     const lines = errors.map(({ text, location }) => {
-      const at =
+      const position =
         location === null ? source : `${location.file}:${location.line}:${location.column + 1}`;
-      return `${at}: ${text}`;
+      return `${position}: ${text}`;
     });
     throw new LabLoadError(lines.join('\n'));
   }
 }
 
 /** Resolves `faultlab` to the running grader, wherever it is installed. */
-const sharedGrader: Plugin = {
+const sharedGraderPlugin: Plugin = {
   name: 'shared-grader',
   setup(plugin) {
     plugin.onResolve({ filter: /^faultlab(\/|$)/ }, ({ path }) => {
@@ -79,11 +79,11 @@ const sharedGrader: Plugin = {
 export async function importCompiled(compiled: CompiledModule, file: string): Promise<unknown> {
   const isUnchanged = existsSync(file) && readFileSync(file, 'utf8') === compiled.code;
   if (!isUnchanged) writeAtomically(file, compiled.code);
-  const loaded = await import(pathToFileURL(file).href).catch((error: Error) => {
+  const moduleExports = await import(pathToFileURL(file).href).catch((error: Error) => {
     const location = locateError(error, { file, map: compiled.map }) ?? compiled.source;
     throw new LabLoadError(`${location}: ${error?.message ?? error}`);
   });
-  return (loaded as { default?: unknown }).default;
+  return (moduleExports as { default?: unknown }).default;
 }
 
 /** The line of the source at which a compiled module threw. */

@@ -14,6 +14,18 @@ export interface DeprecatedLabFields {
   readonly outputWords?: Readonly<Record<string, (value: unknown) => string>>;
 }
 
+export interface DeprecatedNoOpFields {
+  /** @deprecated Use `testedBy`. */
+  readonly askedIn?: readonly string[];
+  /** @deprecated Use `expectedPasses`. */
+  readonly earns?: Readonly<Record<string, string>>;
+}
+
+/** Copies the deprecated fields of a no-op program to their current names. */
+export function withCurrentNoOpNames<Program extends DeprecatedNoOpFields>(program: Program) {
+  return { testedBy: program.askedIn, expectedPasses: program.earns, ...program };
+}
+
 const RENAMED_FIELDS = new Map<string, string>(
   Object.entries({
     varies: 'randomize',

@@ -37,7 +37,7 @@ interface NodeFault {
    * The kinds of nodes that it hits: `['w']`.
    * @default all nodes; for faults of the network also the clients
    */
-  readonly of?: readonly string[];
+  readonly nodeKinds?: readonly string[];
 }
 
 /** A fault that hits messages. */

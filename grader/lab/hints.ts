@@ -27,10 +27,10 @@ export interface Hint {
 export const ruleKey = (ruleId: string) => `rule ${ruleId}`;
 
 export function hintsOf(slug: string): Hints {
-  const read = (file: string) => (existsSync(file) ? readText(file) : '');
+  const readOrEmpty = (file: string) => (existsSync(file) ? readText(file) : '');
   const folder = labFolder(slug);
-  const shared = parseHints(read(join(folder, '..', 'hints.md')));
-  return new Map([...shared, ...parseHints(read(join(folder, 'hints.md')))]);
+  const sharedHints = parseHints(readOrEmpty(join(folder, '..', 'hints.md')));
+  return new Map([...sharedHints, ...parseHints(readOrEmpty(join(folder, 'hints.md')))]);
 }
 
 /**

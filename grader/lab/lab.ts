@@ -9,7 +9,7 @@ import type { LegendEntry } from '../results/legend.ts';
 import type { SystemName } from '../servers/systems.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Diagnoser } from '../trace/diagnosis.ts';
-import type { StatePicture } from '../trace/state-picture.ts';
+import type { StateDiagram } from '../trace/state-diagram.ts';
 import type { Benchmark } from './benchmark.ts';
 import type { Clause, SimulatedClause } from './clause.ts';
 import type { Conformance } from './conformance.ts';
@@ -81,7 +81,7 @@ export interface SimulatedLab<C extends Contract = AnyContract>
   /** Explains the abbreviations of this lab's formatters. Labs that use this one inherit it. */
   readonly legend?: readonly LegendEntry[];
   /** Creates the picture of the protocol's state for the page of one run. */
-  readonly statePicture?: () => StatePicture;
+  readonly statePicture?: () => StateDiagram;
   /** The clocks, operations and goals that `lab steer` offers. */
   readonly steering?: Steering<C>;
   /** Measures what a solution costs. `lab test` runs it once the whole lab passes. */
@@ -200,12 +200,12 @@ export function huntsOf(lab: SimulatedLab): readonly Scenario[] {
 }
 
 /** Returns all scenarios that can be run by id: those of the parts, and the hunts. */
-export function runnableOf(lab: SimulatedLab): readonly Scenario[] {
+export function runnableScenariosOf(lab: SimulatedLab): readonly Scenario[] {
   return lab.hunts ? [...scenariosOf(lab), ...huntsOf(lab)] : scenariosOf(lab);
 }
 
 export function findScenario(lab: SimulatedLab, id: string): Scenario | undefined {
-  return runnableOf(lab).find((scenario) => scenario.id === id);
+  return runnableScenariosOf(lab).find((scenario) => scenario.id === id);
 }
 
 /** How many seeds `lab test` and `lab grade` give to a scenario by default. */

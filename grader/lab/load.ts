@@ -28,8 +28,8 @@ export async function loadLab(slug: string, compiledFile?: string): Promise<Lab>
 
 /** The simulated labs that a lab builds on, and last the lab itself if it is simulated. */
 export async function withUsedLabs(lab: Lab): Promise<SimulatedLab[]> {
-  const used = await Promise.all((lab.uses ?? []).map((slug) => loadLab(slug)));
-  return [...used, lab].filter(isSimulated);
+  const usedLabs = await Promise.all((lab.uses ?? []).map((slug) => loadLab(slug)));
+  return [...usedLabs, lab].filter(isSimulated);
 }
 
 /** The legend of a lab, and those that it inherits. */

@@ -3,6 +3,7 @@
  * programs, which must earn nothing.
  */
 import type { NodeContext } from '../node.ts';
+import type { DeprecatedNoOpFields } from './deprecated.ts';
 
 /**
  * The reference solution with one realistic bug planted in it. A scenario kills it by failing it.
@@ -53,15 +54,15 @@ export interface Variant {
  * is a value, or an arrow function that takes the node's context and then the arguments. The
  * function runs inside the node, so it cannot capture variables.
  */
-export interface NoOpProgram {
+export interface NoOpProgram extends DeprecatedNoOpFields {
   /** Stubs for the methods that the grader calls. */
   readonly methods?: Readonly<Record<string, unknown>>;
   /** Stubs for the RPCs that other nodes call. */
   readonly handlers?: Readonly<Record<string, unknown>>;
   /** The parts and scenarios that test the stubbed behaviour, if not all do: `['D', 'E4']`. */
-  readonly askedIn?: readonly string[];
+  readonly testedBy?: readonly string[];
   /** The scenarios that it passes, each with the reason why that is acceptable. */
-  readonly earns?: Readonly<Record<string, string>>;
+  readonly expectedPasses?: Readonly<Record<string, string>>;
 }
 
 /**

@@ -163,9 +163,9 @@ function validateTriggerEvent(event: unknown, kinds: TriggerBudget['kinds']): st
   const ranges = typeof kind === 'string' && Object.hasOwn(kinds, kind) ? kinds[kind] : undefined;
   if (ranges === undefined)
     return `does ${formatValue(kind)}; it can do ${Object.keys(kinds).join(', ')}`;
-  const unknown = Object.keys(values).filter((name) => !Object.hasOwn(ranges, name));
-  if (unknown.length > 0) {
-    return `has ${unknown.join(', ')}; ${String(kind)} takes ${Object.keys(ranges).join(', ')}`;
+  const unknownArguments = Object.keys(values).filter((name) => !Object.hasOwn(ranges, name));
+  if (unknownArguments.length > 0) {
+    return `has ${unknownArguments.join(', ')}; ${String(kind)} takes ${Object.keys(ranges).join(', ')}`;
   }
   for (const [name, [min, max]] of Object.entries(ranges)) {
     const value = values[name];

@@ -42,10 +42,10 @@ test('the compiler refuses a step that is misspelt, a fault as well as an action
   planned({}, () => [{ atMs: 0, do: 'rest' }]);
 });
 
-async function undecidedReasonOf(random: Pick<Scenario, 'plan' | 'actions'>) {
+async function undecidedReasonOf(planFields: Pick<Scenario, 'plan' | 'actions'>) {
   const session = await openSession({ files: nodeSource('') });
   try {
-    const scenario = { ...scenarioOf({ run: (cluster) => cluster.run(10) }), ...random };
+    const scenario = { ...scenarioOf({ run: (cluster) => cluster.run(10) }), ...planFields };
     return (await session.run(scenario, 1)).result.undecided?.split('\n')[0];
   } finally {
     session.close();
@@ -58,8 +58,8 @@ test('an invalid generated step is reported with its position and the allowed va
   expect(await undecidedReasonOf(planned(actions, () => [valid, invalid]))).toMatchInlineSnapshot(
     `"the grader failed at step 2 of the plan, {"atMs":800,"do":"network","profile":{"dropChance":5}}: Error: network: profile.dropChance is 5; allowed: from 0 to 1"`,
   );
-  const unknown = { atMs: 0, do: 'crahs', node: 'n1' } as unknown as LabStep;
-  expect(await undecidedReasonOf(planned(actions, () => [unknown]))).toMatchInlineSnapshot(
+  const unknownStep = { atMs: 0, do: 'crahs', node: 'n1' } as unknown as LabStep;
+  expect(await undecidedReasonOf(planned(actions, () => [unknownStep]))).toMatchInlineSnapshot(
     `"the grader failed at step 1 of the plan, {"atMs":0,"do":"crahs","node":"n1"}: Error: there is no step "crahs"; there are: say, rest, crash, restart, crashAt, onCrash, wipe, pause, resume, partition, isolate, cut, mend, heal, network, reorder, disk, failNextFsync, failFsyncs, limitDisk, flipBit, jumpClock, clockRate, cpu, absent, off, calm"`,
   );
 });

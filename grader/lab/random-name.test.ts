@@ -18,14 +18,16 @@ test('a name has one alias in a run, which no other name has', () => {
     const aliases = names.map((name) => randomName(run, name));
     expect(new Set(aliases).size).toBe(100);
     expect(names.map((name) => randomName(run, name))).toEqual(aliases);
-    for (const word of aliases) expect(word).toMatch(/^([bdlmnrstv][aeiou]){2,3}$/);
+    for (const alias of aliases) expect(alias).toMatch(/^([bdlmnrstv][aeiou]){2,3}$/);
   }
 });
 
 test('numbers stay, and another seed has other words', () => {
   const run = fakeCluster(1);
-  const word = randomName(run, 'k');
-  expect([randomName(run, 'k1'), randomName(run, 'k12')]).toEqual([`${word}1`, `${word}12`]);
-  const others = Array.from({ length: 50 }, (_, i) => randomName(fakeCluster(i + 2), 'k'));
-  expect(new Set(others).size).toBeGreaterThan(45);
+  const alias = randomName(run, 'k');
+  expect([randomName(run, 'k1'), randomName(run, 'k12')]).toEqual([`${alias}1`, `${alias}12`]);
+  const aliasesOfOtherSeeds = Array.from({ length: 50 }, (_, i) =>
+    randomName(fakeCluster(i + 2), 'k'),
+  );
+  expect(new Set(aliasesOfOtherSeeds).size).toBeGreaterThan(45);
 });

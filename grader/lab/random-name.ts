@@ -16,29 +16,32 @@ const VOWELS = 'aeiou';
  * same alias throughout a run, and no two names share one.
  */
 export function randomName(cluster: Pick<Cluster, 'seed' | 'state'>, name: string): string {
-  const words = cluster.state('aliases', () => new Map<string, string>());
-  const letters = name.replace(/\d+$/, '');
-  let word = words.get(letters);
-  if (word === undefined) {
-    const taken = cluster.state('aliases taken', () => new Set<string>());
+  const aliasesByPrefix = cluster.state('aliases', () => new Map<string, string>());
+  const prefix = name.replace(/\d+$/, '');
+  let alias = aliasesByPrefix.get(prefix);
+  if (alias === undefined) {
+    const usedAliases = cluster.state('aliases taken', () => new Set<string>());
     let attempt = 0;
-    do word = wordFrom(keyedBits(cluster.seed, ChoiceKind.alias, hashOf(letters), 0, attempt++));
-    while (taken.has(word));
-    words.set(letters, word);
-    taken.add(word);
+    do
+      alias = aliasFromBits(
+        keyedBits(cluster.seed, ChoiceKind.alias, hashOf(prefix), 0, attempt++),
+      );
+    while (usedAliases.has(alias));
+    aliasesByPrefix.set(prefix, alias);
+    usedAliases.add(alias);
   }
-  return `${word}${name.slice(letters.length)}`;
+  return `${alias}${name.slice(prefix.length)}`;
 }
 
-function wordFrom(bits: number): string {
+function aliasFromBits(bits: number): string {
   let remainingBits = bits >>> 1;
-  const take = (letters: string) => {
+  const pickLetter = (letters: string) => {
     const letter = letters[remainingBits % letters.length];
     remainingBits = Math.floor(remainingBits / letters.length);
     return letter;
   };
   const syllables = bits % 4 === 0 ? 3 : 2;
-  let word = '';
-  for (let i = 0; i < syllables; i++) word += `${take(CONSONANTS)}${take(VOWELS)}`;
-  return word;
+  let alias = '';
+  for (let i = 0; i < syllables; i++) alias += `${pickLetter(CONSONANTS)}${pickLetter(VOWELS)}`;
+  return alias;
 }

@@ -14,7 +14,7 @@ test('names what is misspelt, missing, or of another kind', () => {
   const { points, ...rest } = { ...scenario };
   const parts = [{ ...part, neds: ['A'], scenarios: [{ ...rest, lookat: '?', nodes: 'three' }] }];
   expect(
-    validateLabSchema({ ...echo, parts }).map(({ where, text }) => `${where} ${text}`),
+    validateLabSchema({ ...echo, parts }).map(({ fieldPath: where, text }) => `${where} ${text}`),
   ).toEqual([
     'parts[0].scenarios[0].points is missing',
     'parts[0].scenarios[0].nodes must be a number, or a number for each kind: { n: 3, c: 2 }',
@@ -27,6 +27,6 @@ test('names what is misspelt, missing, or of another kind', () => {
 
 test('a field of the wrong type is not called missing', () => {
   expect(validateLabSchema({ ...echo, title: 7 })).toEqual([
-    { where: 'title', text: 'must be of type string, not number' },
+    { fieldPath: 'title', text: 'must be of type string, not number' },
   ]);
 });

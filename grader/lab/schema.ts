@@ -27,29 +27,29 @@ import type { NodeGoal, Steering, SteeringOperation } from './steering.ts';
 type FieldSchemas<T> = { readonly [Name in keyof Required<T>]: z.ZodType };
 
 const text = z.string().min(1);
-const strings = z.array(z.string());
-const count = z.number().int().nonnegative();
-const callback = z.custom((value) => typeof value === 'function', 'must be a function');
+const stringList = z.array(z.string());
+const nonNegativeInt = z.number().int().nonnegative();
+const functionSchema = z.custom((value) => typeof value === 'function', 'must be a function');
 const recordSchema = z.record(z.string(), z.unknown());
 
-const explain = z.strictObject({
+const explainSchema = z.strictObject({
   scenario: text,
-  seed: count.optional(),
-  questions: z.array(z.strictObject({ id: text, make: callback })),
+  seed: nonNegativeInt.optional(),
+  questions: z.array(z.strictObject({ id: text, make: functionSchema })),
 } satisfies FieldSchemas<Explain>);
 
 const commonScenarioFields = {
   id: z.string().regex(/^[A-Z]\d+$/, 'must be the letter of its part and a number, such as A1'),
   title: text,
   points: z.number().nonnegative(),
-  seeds: z.strictObject({ test: count, grade: count }).optional(),
+  seeds: z.strictObject({ test: nonNegativeInt, grade: nonNegativeInt }).optional(),
   hidden: z.boolean().optional(),
   shipped: z.boolean().optional(),
   lookAt: text,
 };
 
 const nodeCounts = z.union(
-  [count, z.record(z.string(), count)],
+  [nonNegativeInt, z.record(z.string(), nonNegativeInt)],
   'must be a number, or a number for each kind: { n: 3, c: 2 }',
 );
 
@@ -57,20 +57,20 @@ const clauseFields = {
   id: text,
   text,
   when: text.optional(),
-  rules: strings.optional(),
+  rules: stringList.optional(),
 } satisfies FieldSchemas<Clause>;
 
 const simulatedClause = z.strictObject({
   ...clauseFields,
-  whileFaulty: callback.optional(),
-  afterRecovery: callback.optional(),
+  whileFaulty: functionSchema.optional(),
+  afterRecovery: functionSchema.optional(),
 } satisfies FieldSchemas<SimulatedClause>);
 
-const nodeFault = z.strictObject({ of: strings.optional() });
+const nodeFault = z.strictObject({ nodeKinds: stringList.optional() });
 const messageFault = z.strictObject({
-  only: z.strictObject({ text, matches: callback }).optional(),
+  only: z.strictObject({ text, matches: functionSchema }).optional(),
 });
-const positive = z.number().positive();
+const positiveNumber = z.number().positive();
 
 const faultLimits = z.strictObject({
   crash: nodeFault,
@@ -81,20 +81,20 @@ const faultLimits = z.strictObject({
   oneWayCut: nodeFault,
   loss: messageFault,
   duplication: messageFault.extend({ maxMs: z.number().min(300) }),
-  delay: messageFault.extend({ maxMs: positive }),
-  slowDisk: nodeFault.extend({ maxMs: positive }),
+  delay: messageFault.extend({ maxMs: positiveNumber }),
+  slowDisk: nodeFault.extend({ maxMs: positiveNumber }),
   fullDisk: nodeFault,
   failedFsync: nodeFault,
-  slowCpu: nodeFault.extend({ minSpeed: positive }),
-  clockDrift: nodeFault.extend({ minRate: positive, maxRate: positive }),
-  clockJump: nodeFault.extend({ maxMs: positive }),
+  slowCpu: nodeFault.extend({ minSpeed: positiveNumber }),
+  clockDrift: nodeFault.extend({ minRate: positiveNumber, maxRate: positiveNumber }),
+  clockJump: nodeFault.extend({ maxMs: positiveNumber }),
 } satisfies FieldSchemas<FaultLimits>);
 
-const envelope = z.strictObject({
+const envelopeSchema = z.strictObject({
   sizes: z.array(nodeCounts).min(1),
   roles: z.record(z.string(), text).optional(),
   faults: faultLimits.partial(),
-  longestFaultMs: count,
+  longestFaultMs: nonNegativeInt,
   areFaultsBounded: z.boolean().optional(),
   inputs: z.record(z.string(), z.array(z.unknown()).min(1)),
   inputLabels: z.record(z.string(), text).optional(),
@@ -102,51 +102,54 @@ const envelope = z.strictObject({
 
 const scenarioFields = {
   ...commonScenarioFields,
-  run: callback,
+  run: functionSchema,
   nodes: nodeCounts,
   sizes: z.array(nodeCounts).optional(),
-  envelope: envelope.optional(),
+  envelope: envelopeSchema.optional(),
   workload: recordSchema.optional(),
-  prepare: callback.optional(),
-  plan: callback.optional(),
+  prepare: functionSchema.optional(),
+  plan: functionSchema.optional(),
   actions: recordSchema.optional(),
   sweep: z.array(z.enum(['fsync', 'write', 'send'])).optional(),
   sweepOf: z.array(z.string()).optional(),
-  orders: count.optional(),
+  orders: nonNegativeInt.optional(),
   bypassesWorkload: z.boolean().optional(),
 } satisfies FieldSchemas<Omit<Scenario, 'script'>>;
 
 const { points, seeds, hidden, ...huntFields } = scenarioFields;
-const hunt = z.strictObject({ ...huntFields, needs: strings } satisfies FieldSchemas<Hunt>);
+const huntSchema = z.strictObject({
+  ...huntFields,
+  needs: stringList,
+} satisfies FieldSchemas<Hunt>);
 
-const steeringScope = { parts: strings.optional(), of: strings.optional() };
+const steeringScope = { parts: stringList.optional(), nodeKinds: stringList.optional() };
 
 const steeringOperation = z.strictObject({
   ...steeringScope,
   input: recordSchema.optional(),
-  begin: callback.optional(),
+  begin: functionSchema.optional(),
 } satisfies FieldSchemas<SteeringOperation>);
 
-const goal = z.strictObject({
+const goalSchema = z.strictObject({
   ...steeringScope,
   text,
-  peers: strings.optional(),
-  isReached: callback,
-  holdsBack: callback.optional(),
+  peers: stringList.optional(),
+  isReached: functionSchema,
+  shouldDelay: functionSchema.optional(),
 } satisfies FieldSchemas<NodeGoal>);
 
-const steering = z.strictObject({
+const steeringSchema = z.strictObject({
   clocks: z.enum(['shared', 'independent']).optional(),
   operations: z.record(z.string(), steeringOperation).optional(),
-  goals: z.record(z.string(), goal).optional(),
+  goals: z.record(z.string(), goalSchema).optional(),
 } satisfies FieldSchemas<Steering>);
 
 const serverScenario = z.strictObject({
   ...commonScenarioFields,
-  run: callback,
-  nodes: count,
+  run: functionSchema,
+  nodes: nonNegativeInt,
   cluster: z.unknown().optional(),
-  requires: strings.optional(),
+  requires: stringList.optional(),
   byHand: z.boolean().optional(),
   mostlyWaits: z.boolean().optional(),
 } satisfies FieldSchemas<AnyServerScenario>);
@@ -158,7 +161,7 @@ const specificationScenario = z.strictObject({
   checks: z.array(
     z.strictObject({
       protocol: text.optional(),
-      claims: strings.optional(),
+      claims: stringList.optional(),
       expect: z.enum(['hold', 'break', 'allow']),
       constants: constants.optional(),
       shownBy: text.optional(),
@@ -170,14 +173,14 @@ const specificationScenario = z.strictObject({
   ),
 } satisfies FieldSchemas<SpecificationScenario>);
 
-const partsOf = (scenario: z.ZodType) =>
+const partsSchemaOf = (scenario: z.ZodType) =>
   z.array(
     z.strictObject({
       id: z.string().regex(/^[A-Z]$/, 'must be one capital letter'),
       title: text,
-      needs: strings.optional(),
+      needs: stringList.optional(),
       scenarios: z.array(scenario),
-      explain: z.strictObject({ points: count, runs: z.array(explain) }).optional(),
+      explain: z.strictObject({ points: nonNegativeInt, runs: z.array(explainSchema) }).optional(),
     } satisfies FieldSchemas<Part>),
   );
 
@@ -186,8 +189,8 @@ const commonLabFields = {
   title: text,
   summary: text,
   entry: text,
-  given: strings,
-  uses: strings.optional(),
+  given: stringList,
+  uses: stringList.optional(),
   hours: text,
   clauses: z.array(z.strictObject(clauseFields)).optional(),
 } satisfies FieldSchemas<Omit<Lab, 'on' | 'parts'>>;
@@ -195,19 +198,19 @@ const commonLabFields = {
 const simulatedLabSchema = z.strictObject({
   ...commonLabFields,
   on: z.undefined().optional(),
-  parts: partsOf(z.strictObject(scenarioFields)),
+  parts: partsSchemaOf(z.strictObject(scenarioFields)),
   clauses: z.array(simulatedClause).optional(),
-  envelope: envelope.optional(),
+  envelope: envelopeSchema.optional(),
   program: text.optional(),
   methods: z.union(
-    [strings, z.record(z.string(), strings)],
+    [stringList, z.record(z.string(), stringList)],
     'must be a list of names, or a list for each kind of node',
   ),
   outputFormatters: recordSchema.optional(),
   messageFormatters: recordSchema.optional(),
-  diagnose: callback.optional(),
-  statePicture: callback.optional(),
-  steering: steering.optional(),
+  diagnose: functionSchema.optional(),
+  statePicture: functionSchema.optional(),
+  steering: steeringSchema.optional(),
   legend: z
     .array(
       z.strictObject({ pattern: z.instanceof(RegExp), text } satisfies FieldSchemas<LegendEntry>),
@@ -217,21 +220,21 @@ const simulatedLabSchema = z.strictObject({
     .strictObject({
       nodes: nodeCounts,
       operation: text,
-      operations: positive.optional(),
-      setUp: callback.optional(),
-      operate: callback,
-      fault: z.strictObject({ text, inject: callback }).optional(),
+      operations: positiveNumber.optional(),
+      setUp: functionSchema.optional(),
+      operate: functionSchema,
+      fault: z.strictObject({ text, inject: functionSchema }).optional(),
       reference: z.record(z.string(), z.number()),
     } satisfies FieldSchemas<Benchmark>)
     .optional(),
-  shipped: strings.optional(),
-  sealed: strings.optional(),
-  peers: z.record(z.string(), strings).optional(),
+  shipped: stringList.optional(),
+  sealed: stringList.optional(),
+  peers: z.record(z.string(), stringList).optional(),
   randomize: z
     .strictObject({
-      names: strings,
+      names: stringList,
       clocksApartMs: z.union(
-        [count, z.record(z.string(), count)],
+        [nonNegativeInt, z.record(z.string(), nonNegativeInt)],
         'must be a number of milliseconds, or one for each kind of node',
       ),
     })
@@ -240,15 +243,15 @@ const simulatedLabSchema = z.strictObject({
     .strictObject({
       lab: text,
       module: text,
-      constants: callback,
-      stepsOf: callback,
+      constants: functionSchema,
+      stepsOf: functionSchema,
     } satisfies FieldSchemas<Conformance>)
     .optional(),
-  eventsMax: count.optional(),
-  prepare: callback.optional(),
-  invariants: callback,
-  hunts: z.array(hunt).optional(),
-  explain: z.array(explain).optional(),
+  eventsMax: nonNegativeInt.optional(),
+  prepare: functionSchema.optional(),
+  invariants: functionSchema,
+  hunts: z.array(huntSchema).optional(),
+  explain: z.array(explainSchema).optional(),
   // `defineOutage` leaves this field in the lab that it returns.
   incident: z.unknown().optional(),
 } satisfies FieldSchemas<Omit<SimulatedLab, keyof DeprecatedLabFields> & Pick<Outage, 'incident'>>);
@@ -256,7 +259,7 @@ const simulatedLabSchema = z.strictObject({
 const serverLabSchema = z.strictObject({
   ...commonLabFields,
   on: z.enum(SYSTEM_NAMES),
-  parts: partsOf(serverScenario),
+  parts: partsSchemaOf(serverScenario),
   store: text.optional(),
   clustersPerCore: z.number().positive().optional(),
 } satisfies FieldSchemas<ServerLab>);
@@ -264,8 +267,8 @@ const serverLabSchema = z.strictObject({
 const specificationLabSchema = z.strictObject({
   ...commonLabFields,
   on: z.literal('specification'),
-  parts: partsOf(specificationScenario),
-  variables: strings,
+  parts: partsSchemaOf(specificationScenario),
+  variables: stringList,
   constants,
   claims: text,
   constraint: text,
@@ -273,22 +276,26 @@ const specificationLabSchema = z.strictObject({
 
 export interface SchemaProblem {
   /** The path of the field, such as `parts[0].scenarios[1].points`; '' for the lab itself. */
-  readonly where: string;
+  readonly fieldPath: string;
   /** The name of an unknown field, so that it can be looked up in the sources. */
-  readonly unknown?: string;
+  readonly unknownField?: string;
   readonly text: string;
 }
 
 /** Returns all problems with the shape of a lab. */
 export function validateLabSchema(lab: unknown): readonly SchemaProblem[] {
-  const on = (lab as Partial<Lab> | null | undefined)?.on;
-  const nonSimulatedSchema = on === 'specification' ? specificationLabSchema : serverLabSchema;
-  const { error } = (on === undefined ? simulatedLabSchema : nonSimulatedSchema).safeParse(lab, {
-    reportInput: true,
-  });
+  const platform = (lab as Partial<Lab> | null | undefined)?.on;
+  const nonSimulatedSchema =
+    platform === 'specification' ? specificationLabSchema : serverLabSchema;
+  const { error } = (platform === undefined ? simulatedLabSchema : nonSimulatedSchema).safeParse(
+    lab,
+    {
+      reportInput: true,
+    },
+  );
   return (error?.issues ?? []).flatMap((issue): SchemaProblem[] => {
-    const where = issue.path
-      .map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`))
+    const fieldPath = issue.path
+      .map((segment) => (typeof segment === 'number' ? `[${segment}]` : `.${String(segment)}`))
       .join('')
       .replace(/^\./, '');
     if (issue.code === 'invalid_type') {
@@ -296,11 +303,15 @@ export function validateLabSchema(lab: unknown): readonly SchemaProblem[] {
         /^Invalid input: expected (.+), received/,
         'must be of type $1, not',
       );
-      return [{ where, text: issue.input === undefined ? 'is missing' : text }];
+      return [{ fieldPath, text: issue.input === undefined ? 'is missing' : text }];
     }
-    if (issue.code !== 'unrecognized_keys') return [{ where, text: issue.message }];
+    if (issue.code !== 'unrecognized_keys') return [{ fieldPath, text: issue.message }];
     return issue.keys.map((name) => {
-      return { where, unknown: name, text: `has ${JSON.stringify(name)}, which nothing reads` };
+      return {
+        fieldPath,
+        unknownField: name,
+        text: `has ${JSON.stringify(name)}, which nothing reads`,
+      };
     });
   });
 }

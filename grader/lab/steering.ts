@@ -24,35 +24,35 @@ export interface Steering<C extends Contract = AnyContract> {
 }
 
 /** Where an operation or a goal is offered. */
-interface Scope {
+interface PartScope {
   /** The parts under whose rules it is offered. @default all */
   readonly parts?: readonly string[];
 }
 
 /** An operation of the workload. It runs through the swarm's `operate`, unless it has `begin`. */
-export interface SteeringOperation<C extends Contract = AnyContract> extends Scope {
+export interface SteeringOperation<C extends Contract = AnyContract> extends PartScope {
   /**
    * The kinds of nodes on which it begins. The chosen node is what `draw.pick` returns to `operate`.
    * @default the swarm chooses the node
    */
-  readonly of?: readonly string[];
+  readonly nodeKinds?: readonly string[];
   /** Fixed inputs for `operate`. The user chooses the others from the envelope. */
   readonly input?: OperationInput;
-  /** Begins the operation on one of the nodes in `of`. Returns false if the node refuses it. */
+  /** Begins the operation on a node of `nodeKinds`. Returns false if the node refuses it. */
   begin?(cluster: Cluster<C>, node: NodeId): boolean;
 }
 
 /** A goal that one node reaches by calling some peers, while all other messages wait. */
-export interface NodeGoal<C extends Contract = AnyContract> extends Scope {
+export interface NodeGoal<C extends Contract = AnyContract> extends PartScope {
   /** The words between the node and its peers: `is elected by`. */
   readonly text: string;
   /** The kinds of nodes that can pursue it. */
-  readonly of: readonly string[];
-  /** The kinds of nodes that can be peers. @default the same as `of` */
+  readonly nodeKinds: readonly string[];
+  /** The kinds of nodes that can be peers. @default the same as `nodeKinds` */
   readonly peers?: readonly string[];
   isReached(cluster: Cluster<C>, attempt: GoalAttempt<C>): boolean;
   /** Selects messages that wait, although they are between the node and a peer. */
-  holdsBack?(message: MessageOf<C>): boolean;
+  shouldDelay?(message: MessageOf<C>): boolean;
 }
 
 /** The progress of a {@link NodeGoal}. */
@@ -60,13 +60,13 @@ export interface GoalAttempt<C extends Contract = AnyContract> {
   readonly node: NodeId;
   readonly peers: readonly NodeId[];
   /** The messages that have been delivered for this goal so far. */
-  readonly delivered: readonly MessageOf<C>[];
+  readonly deliveredMessages: readonly MessageOf<C>[];
 }
 
 /** A goal that the whole cluster reaches while it runs as usual. */
-export interface ClusterGoal<C extends Contract = AnyContract> extends Scope {
+export interface ClusterGoal<C extends Contract = AnyContract> extends PartScope {
   /** The words after "run until": `there is a leader`. */
   readonly text: string;
-  readonly of?: undefined;
+  readonly nodeKinds?: undefined;
   isReached(cluster: Cluster<C>): boolean;
 }

@@ -30,10 +30,10 @@ export async function loadStep({ lab: slug, parts }: TrackStep): Promise<LoadedS
 export function estimateHours(steps: readonly LoadedStep[]): string {
   let [minHours, maxHours] = [0, 0];
   for (const { lab, parts } of steps) {
-    const share = parts.reduce((sum, part) => sum + pointsOfPart(part), 0) / pointsOf(lab);
-    const [from = 0, to = from] = lab.hours.split(/[–-]/).map(Number);
-    minHours += share * from;
-    maxHours += share * to;
+    const pointsFraction = parts.reduce((sum, part) => sum + pointsOfPart(part), 0) / pointsOf(lab);
+    const [labMinHours = 0, labMaxHours = labMinHours] = lab.hours.split(/[–-]/).map(Number);
+    minHours += pointsFraction * labMinHours;
+    maxHours += pointsFraction * labMaxHours;
   }
   if (maxHours < 1) return String(maxHours);
   return [...new Set([Math.max(1, Math.round(minHours)), Math.round(maxHours)])].join('–');

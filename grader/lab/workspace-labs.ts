@@ -32,10 +32,10 @@ export async function loadWorkspaceModule(module: WorkspaceModule): Promise<unkn
   );
   if (value === undefined) throw new LabLoadError(`${source} has no default export`);
   if (name !== 'lab') return value;
-  const problems = validateLabSchema(value).map(({ where, unknown, text }) => {
+  const problems = validateLabSchema(value).map(({ fieldPath, unknownField, text }) => {
     const location =
-      unknown === undefined ? source : locateMember(workspace, compiled.sources, unknown);
-    return `${location ?? source}: ${where || 'the lab'} ${text}`;
+      unknownField === undefined ? source : locateMember(workspace, compiled.sources, unknownField);
+    return `${location ?? source}: ${fieldPath || 'the lab'} ${text}`;
   });
   if (problems.length > 0) throw new LabLoadError(problems.join('\n'));
   const declaredSlug = (value as { slug: string }).slug;

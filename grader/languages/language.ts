@@ -16,8 +16,8 @@ type LabEntry = Pick<Lab, 'slug' | 'entry'>;
 export class LanguageUnavailableError extends Error {
   override readonly name = 'LanguageUnavailableError';
 
-  constructor(what: string, todo: string) {
-    super(`${what}; ${todo}`);
+  constructor(problem: string, advice: string) {
+    super(`${problem}; ${advice}`);
   }
 }
 
@@ -26,15 +26,16 @@ export const goSkeletonFolder = (slug: string) => join(labFolder(slug), 'go');
 export const languagesOf = ({ slug }: Pick<Lab, 'slug'>): readonly Language[] =>
   existsSync(goSkeletonFolder(slug)) ? LANGUAGES : ['typescript'];
 
-export const entryIn = (language: Language, { entry }: LabEntry) =>
+export const entryFileFor = (language: Language, { entry }: LabEntry) =>
   language === 'go' ? entry.replace(/\.ts$/, '.go') : entry;
 
 /** The names that the entry file of a submission may have. */
-export const entriesOf = (lab: LabEntry) => languagesOf(lab).map((each) => entryIn(each, lab));
+export const entryFilesOf = (lab: LabEntry) =>
+  languagesOf(lab).map((language) => entryFileFor(language, lab));
 
-/** Undefined if the folder has no entry file. If it has both, TypeScript counts. */
+/** Undefined if the folder has no entry file. If it has both, TypeScript wins. */
 export const languageOf = (lab: LabEntry, folder: string): Language | undefined =>
-  languagesOf(lab).find((language) => existsSync(join(folder, entryIn(language, lab))));
+  languagesOf(lab).find((language) => existsSync(join(folder, entryFileFor(language, lab))));
 
 const GO_LIBRARY = join(ROOT, 'grader', 'languages', 'go', 'faultlab');
 

@@ -11,10 +11,10 @@ export type NodeEvent =
   | { type: 'reply'; id: number; body: unknown }
   /** `data` has one character for each byte. */
   | { type: 'disk'; id: number; error: string | null; data: string | null }
-  /** With the id {@link IMMEDIATE}, the method must return within this event. */
+  /** With the id {@link SYNC_CALL_ID}, the method must return within this event. */
   | { type: 'invoke'; id: number; method: string; args: unknown };
 
-export const IMMEDIATE = 0;
+export const SYNC_CALL_ID = 0;
 
 export const DISK_OPERATIONS = [
   'read',

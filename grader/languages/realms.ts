@@ -3,16 +3,16 @@
  * its effects are performed, in order. No virtual time passes meanwhile.
  */
 import { setImmediate } from 'node:timers/promises';
-import { copy, meter, whyNotPlain } from '../realm/copy.ts';
+import { copy, copyStats, describeNonPlain } from '../realm/copy.ts';
 import type { HostFunctions, RealmApi } from '../realm/protocol.ts';
 import type { HostedNode, NodeRealm } from '../realm/realm.ts';
 import type { Realms } from '../realm/realms.ts';
 import {
   type Effect,
   type ForeignNode,
-  IMMEDIATE,
   type NodeEvent,
   NodeFailure,
+  SYNC_CALL_ID,
 } from './protocol.ts';
 
 /** Each node has a realm of its own, which calls `startNode` at each boot. */
@@ -36,13 +36,13 @@ export function createForeignRealms(startNode: () => ForeignNode): Realms {
 
 class ForeignRealm implements NodeRealm {
   readonly api: RealmApi;
-  #hosted: HostedNode | undefined;
+  #hostedNode: HostedNode | undefined;
   #node: ForeignNode | undefined;
   #state: unknown;
 
   constructor(startNode: () => ForeignNode) {
     this.api = {
-      meter,
+      copyStats,
       copy,
       useSharedCode: () => {},
       select: () => {},
@@ -65,7 +65,9 @@ class ForeignRealm implements NodeRealm {
       diskDone: (id, error, data) =>
         this.#handle({ type: 'disk', id, error: error || null, data: data ?? null }),
       invoke: (method, args) =>
-        resultIn(this.#handle({ type: 'invoke', id: IMMEDIATE, method, args: JSON.parse(args) })),
+        syncResultOf(
+          this.#handle({ type: 'invoke', id: SYNC_CALL_ID, method, args: JSON.parse(args) }),
+        ),
       request: (method, args, id) =>
         this.#handle({ type: 'invoke', id, method, args: JSON.parse(args) }),
       inspect: () => copy(this.#state),
@@ -73,8 +75,8 @@ class ForeignRealm implements NodeRealm {
   }
 
   attach(node: HostedNode): HostedNode | undefined {
-    const previous = this.#hosted;
-    this.#hosted = node;
+    const previous = this.#hostedNode;
+    this.#hostedNode = node;
     return previous;
   }
 
@@ -86,7 +88,7 @@ class ForeignRealm implements NodeRealm {
   }
 
   #handle(event: NodeEvent): readonly Effect[] {
-    const { host } = this.#hosted as HostedNode;
+    const { host } = this.#hostedNode as HostedNode;
     const clocks = { monotonicMs: host.monotonicMs(), wallMs: host.wallMs() };
     const effects: Effect[] = [];
     try {
@@ -95,32 +97,32 @@ class ForeignRealm implements NodeRealm {
       if (!(error instanceof NodeFailure)) throw error;
       this.stop();
       // The state that belongs to the other effects is unknown, so invariants could misjudge them.
-      for (const effect of effects) if (effect.type === 'log') perform(effect, host);
+      for (const effect of effects) if (effect.type === 'log') performEffect(effect, host);
       host.failed(error.kind, activityOf(event), error.message, '');
       return [];
     }
     // An invariant that sees a message may inspect the state, so update the state first.
     for (const effect of effects) if (effect.type === 'state') this.#state = effect.value;
     for (const effect of effects) {
-      const problem = perform(effect, host);
+      const problem = performEffect(effect, host);
       if (problem) host.failed('contract', activityOf(event), problem, '');
     }
-    if (event.type === 'invoke' && event.id === IMMEDIATE && resultIn(effects) === undefined)
+    if (event.type === 'invoke' && event.id === SYNC_CALL_ID && syncResultOf(effects) === undefined)
       host.failed('contract', activityOf(event), 'it must return within the same event', '');
     return effects;
   }
 }
 
-function resultIn(effects: readonly Effect[]): unknown {
+function syncResultOf(effects: readonly Effect[]): unknown {
   for (const effect of effects)
-    if (effect.type === 'return' && effect.id === IMMEDIATE) return copy(effect.value);
+    if (effect.type === 'return' && effect.id === SYNC_CALL_ID) return copy(effect.value);
   return undefined;
 }
 
 const LOG_CHARS_MAX = 2000;
 
 /** Returns why the effect cannot be performed, or ''. */
-function perform(effect: Effect, host: HostFunctions): string {
+function performEffect(effect: Effect, host: HostFunctions): string {
   switch (effect.type) {
     case 'call': {
       const problem = host.send(effect.to, effect.method, effect.body, effect.id, effect.timeoutMs);
@@ -131,14 +133,15 @@ function perform(effect: Effect, host: HostFunctions): string {
       return problem && `the reply cannot be sent: ${problem}`;
     }
     case 'emit': {
-      // The host reads the hash of the value from the meter.
+      // The host reads the hash of the value from the copyStats.
       const value = copy(effect.value);
-      if (meter.sizeBytes === -1) return whyNotPlain(effect.value, effect.name) ?? 'not plain data';
+      if (copyStats.sizeBytes === -1)
+        return describeNonPlain(effect.value, effect.name) ?? 'not plain data';
       host.emit(effect.name, value);
       break;
     }
     case 'return':
-      if (effect.id !== IMMEDIATE) host.answer(effect.id, true, copy(effect.value), '');
+      if (effect.id !== SYNC_CALL_ID) host.answer(effect.id, true, copy(effect.value), '');
       break;
     case 'setTimer':
       host.setTimer(effect.id, effect.delayMs);

@@ -8,31 +8,31 @@ import { readFileSync } from 'node:fs';
  * A worker interrupts endless loops itself, but some built-in functions cannot be interrupted. A
  * worker that exceeds its announced limit by this much CPU time is stuck in one.
  */
-export const STUCK_CPU_MS = 2000;
+export const CPU_GRACE_MS = 2000;
 
 /** A process counts as stalled once the elapsed real time exceeds its budget by this factor. */
-const OVERDUE_FACTOR = 2;
+const STALL_FACTOR = 2;
 
 /** An amount of CPU time. Where that cannot be read, real time counts instead. */
 export class CpuBudget {
   readonly #allowedMs: number;
   readonly #startedAtMs = performance.now();
   /** The CPU time at the first poll. Most runs end before it. */
-  #cpuBeforeMs: number | undefined;
+  #initialCpuMs: number | undefined;
 
   constructor(allowedMs: number) {
     this.#allowedMs = allowedMs;
   }
 
   /** Call this at intervals, with the result of {@link cpuMsOf}. */
-  isUsedUp(cpuMs: number | undefined): boolean {
-    this.#cpuBeforeMs ??= cpuMs;
+  isExhausted(cpuMs: number | undefined): boolean {
+    this.#initialCpuMs ??= cpuMs;
     if (performance.now() - this.#startedAtMs < this.#allowedMs) return false;
-    return cpuMs === undefined || cpuMs - (this.#cpuBeforeMs ?? cpuMs) > this.#allowedMs;
+    return cpuMs === undefined || cpuMs - (this.#initialCpuMs ?? cpuMs) > this.#allowedMs;
   }
 
-  isLongOverdue(): boolean {
-    return performance.now() - this.#startedAtMs > OVERDUE_FACTOR * this.#allowedMs;
+  isStalled(): boolean {
+    return performance.now() - this.#startedAtMs > STALL_FACTOR * this.#allowedMs;
   }
 }
 
@@ -44,8 +44,8 @@ export function cpuMsOf(pid: number | undefined): number | undefined {
   try {
     // The name of the program is in brackets, and may contain any character.
     const [, rest = ''] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(/\) (?!.*\) )/s);
-    const [user, system] = rest.split(' ').slice(11, 13);
-    return (Number(user) + Number(system)) * 10;
+    const [userTicks, systemTicks] = rest.split(' ').slice(11, 13);
+    return (Number(userTicks) + Number(systemTicks)) * 10;
   } catch {
     return undefined;
   }

@@ -27,25 +27,30 @@ import { detectUtf16 } from '../text/encoding.ts';
  */
 export function writeAtomically(file: string, content: string | Uint8Array): void {
   try {
-    const before = statSync(file, { throwIfNoEntry: false });
+    const existingStats = statSync(file, { throwIfNoEntry: false });
     // A pipe, a terminal or /dev/null cannot be replaced.
-    if (before && !before.isFile()) writeFileSync(file, content);
-    else replace(before ? realpathSync(file) : file, content, before && before.mode & 0o777);
+    if (existingStats && !existingStats.isFile()) writeFileSync(file, content);
+    else
+      replaceByRename(
+        existingStats ? realpathSync(file) : file,
+        content,
+        existingStats && existingStats.mode & 0o777,
+      );
   } catch (error) {
     throw new Error(`${file} cannot be written: ${reasonOf(error)}`, { cause: error });
   }
 }
 
-function replace(file: string, content: string | Uint8Array, mode = 0o666): void {
+function replaceByRename(file: string, content: string | Uint8Array, mode = 0o666): void {
   const folder = dirname(file);
   makeFolders(folder);
   // A unique name avoids collisions with leftovers of a crash or of another user.
-  const temporary = join(folder, `.${randomUUID()}.part`);
+  const tempFile = join(folder, `.${randomUUID()}.part`);
   try {
-    writeFileSync(temporary, content, { flag: 'wx', flush: true, mode });
-    renameSync(temporary, file);
+    writeFileSync(tempFile, content, { flag: 'wx', flush: true, mode });
+    renameSync(tempFile, file);
   } catch (error) {
-    rmSync(temporary, { force: true });
+    rmSync(tempFile, { force: true });
     throw error;
   }
   fsyncFolder(folder);
@@ -68,11 +73,11 @@ export function makeFolders(folder: string): void {
 /** Makes a rename durable, on systems that can fsync a folder. */
 function fsyncFolder(folder: string): void {
   try {
-    const handle = openSync(folder, 'r');
+    const fd = openSync(folder, 'r');
     try {
-      fsyncSync(handle);
+      fsyncSync(fd);
     } finally {
-      closeSync(handle);
+      closeSync(fd);
     }
   } catch {
     // Windows and some network drives cannot fsync a folder, so a power cut may undo the rename.

@@ -60,11 +60,11 @@ export const sandboxOptions = (): readonly string[] => [
   PERMISSION_FLAG,
 ];
 
-/** Node options for a worker process. It may also read `definition`, the file of a custom lab. */
-export function nodeOptions(isolation: Isolation, definition?: string): readonly string[] {
+/** Node options for a worker process. It may also read `labFile`, a compiled custom lab. */
+export function nodeOptions(isolation: Isolation, labFile?: string): readonly string[] {
   // With `home` the code is trusted, and with `official` it does not run in the worker.
   if (isolation !== 'course') return [];
-  const readablePaths = definition === undefined ? READABLE_PATHS : [...READABLE_PATHS, definition];
+  const readablePaths = labFile === undefined ? READABLE_PATHS : [...READABLE_PATHS, labFile];
   return [...sandboxOptions(), ...readablePaths.map((path) => `--allow-fs-read=${path}`)];
 }
 

@@ -33,9 +33,9 @@ export const baseFolderOf = (slug: string): string => workspaceOf(slug) ?? ROOT;
 /** The folder with the definition and the handout of a lab or an outage. */
 export function labFolder(slug: string): string {
   const base = baseFolderOf(slug);
-  const collection =
+  const parentFolder =
     LAB_PARENT_FOLDERS.find((name) => existsSync(join(base, name, slug))) ?? 'labs';
-  return join(base, collection, slug);
+  return join(base, parentFolder, slug);
 }
 
 /** The folder for the reference solution and its mutants. It may not exist. */
@@ -54,8 +54,8 @@ export const isGraderFixture = (path: string): boolean =>
 
 /** The grader's copy of a given file: in the lab's folder, or else in its skeleton. */
 export function givenFile(slug: string, name: string): string {
-  const inLabFolder = join(labFolder(slug), name);
-  return existsSync(inLabFolder) ? inLabFolder : join(labFolder(slug), 'skeleton', name);
+  const labFolderPath = join(labFolder(slug), name);
+  return existsSync(labFolderPath) ? labFolderPath : join(labFolder(slug), 'skeleton', name);
 }
 
 /** The compiled definition of a custom lab, which workers load; undefined for a built-in lab. */

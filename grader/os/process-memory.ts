@@ -8,10 +8,10 @@ import { readFileSync } from 'node:fs';
 const PAGE_BYTES = 4096;
 const BYTES_PER_KB = 1024;
 
-interface ListedProcess {
+interface ProcessInfo {
   readonly pid: number;
   /** Windows does not list it. */
-  readonly parent?: number;
+  readonly parentPid?: number;
   readonly program: string;
   readonly bytes: number;
 }
@@ -19,7 +19,7 @@ interface ListedProcess {
 interface ProcessListCommand {
   readonly command: readonly [string, ...string[]];
   readonly intervalMs: number;
-  readonly parse: (output: string) => ListedProcess[];
+  readonly parse: (output: string) => ProcessInfo[];
 }
 
 const PS: ProcessListCommand = {
@@ -27,9 +27,9 @@ const PS: ProcessListCommand = {
   intervalMs: 200,
   parse: (output) =>
     [...output.matchAll(/^ *(\d+) +(\d+) +(\d+) +(.*)$/gm)].map(
-      ([, pid, parent, kilobytes, path = '']) => ({
+      ([, pid, parentPid, kilobytes, path = '']) => ({
         pid: Number(pid),
-        parent: Number(parent),
+        parent: Number(parentPid),
         program: path.slice(path.lastIndexOf('/') + 1),
         bytes: Number(kilobytes) * BYTES_PER_KB,
       }),
@@ -51,23 +51,23 @@ export const TASKLIST: ProcessListCommand = {
     ),
 };
 
-let listing = { takenAtMs: -Infinity, processes: [] as readonly ListedProcess[] };
-let nextListingAtMs = 0;
+let snapshot = { takenAtMs: -Infinity, processes: [] as readonly ProcessInfo[] };
+let nextSnapshotAtMs = 0;
 
 /** The last listing, unless it is older than `sinceMs`. Begins the next one when that is due. */
-function getProcessSnapshot(sinceMs: number): readonly ListedProcess[] {
+function getProcessSnapshot(sinceMs: number): readonly ProcessInfo[] {
   const takenAtMs = performance.now();
-  if (takenAtMs >= nextListingAtMs) {
-    nextListingAtMs = Infinity;
+  if (takenAtMs >= nextSnapshotAtMs) {
+    nextSnapshotAtMs = Infinity;
     const { command, intervalMs, parse } = process.platform === 'win32' ? TASKLIST : PS;
     const [file, ...args] = command;
     // If the program fails, the listing is empty, and only the limit of the heap holds.
     execFile(file, args, { windowsHide: true, maxBuffer: Infinity }, (_, output) => {
-      listing = { takenAtMs, processes: parse(output) };
-      nextListingAtMs = performance.now() + intervalMs;
+      snapshot = { takenAtMs, processes: parse(output) };
+      nextSnapshotAtMs = performance.now() + intervalMs;
     });
   }
-  return listing.takenAtMs >= sinceMs ? listing.processes : [];
+  return snapshot.takenAtMs >= sinceMs ? snapshot.processes : [];
 }
 
 function readProc(path: string): string | undefined {
@@ -96,7 +96,7 @@ export function memoryGaugeOf(pid: number | undefined): () => number {
   const sinceMs = performance.now();
   if (pid === undefined) return () => 0;
   if (isProcReadable()) return () => readRssBytes(pid);
-  return () => getProcessSnapshot(sinceMs).find((listed) => listed.pid === pid)?.bytes ?? 0;
+  return () => getProcessSnapshot(sinceMs).find((entry) => entry.pid === pid)?.bytes ?? 0;
 }
 
 /** The same for all children of this process that run `program`. On Windows it reads 0. */
@@ -106,8 +106,8 @@ export function memoryGaugeOfChildren(program: string): () => number {
   const sum = (sizes: readonly number[]) => sizes.reduce((total, bytes) => total + bytes, 0);
   if (process.platform === 'win32') return () => 0;
   if (!isProcReadable()) {
-    const isMatchingChild = (listed: ListedProcess) =>
-      listed.parent === pid && listed.program === program;
+    const isMatchingChild = (entry: ProcessInfo) =>
+      entry.parentPid === pid && entry.program === program;
     return () =>
       sum(
         getProcessSnapshot(sinceMs)

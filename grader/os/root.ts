@@ -16,10 +16,11 @@ export function isPackage(folder: string): boolean {
   }
 }
 
-function findRoot(from: string): string {
-  for (let folder = from; ; folder = dirname(folder)) {
+function findRoot(startFolder: string): string {
+  for (let folder = startFolder; ; folder = dirname(folder)) {
     if (isPackage(folder)) return folder;
-    if (dirname(folder) === folder) throw new Error(`no package.json of faultlab above ${from}`);
+    if (dirname(folder) === folder)
+      throw new Error(`no package.json of faultlab above ${startFolder}`);
   }
 }
 
@@ -30,6 +31,6 @@ export const IS_COMPILED = moduleFolder.startsWith(join(ROOT, 'dist'));
 
 /** The parent of the outermost `node_modules` that contains `path`; undefined if there is none. */
 export function findInstallRoot(path: string): string | undefined {
-  const [outside, ...inside] = `${path}${sep}`.split(`${sep}node_modules${sep}`);
-  return inside.length === 0 ? undefined : outside || sep;
+  const [installRoot, ...nestedSegments] = `${path}${sep}`.split(`${sep}node_modules${sep}`);
+  return nestedSegments.length === 0 ? undefined : installRoot || sep;
 }

@@ -32,18 +32,20 @@ function isRunning(pid: number): boolean {
 
 test('one process runs all jobs, and survives a job that throws', async () => {
   const worker = startWorker();
-  const [first, thrown, last] = await Promise.all(
+  const [first, errorOutcome, last] = await Promise.all(
     ['a', 'throw', 'b'].map((job) => worker.run(job)),
   );
   expect(first).toEqual({ type: 'result', result: expect.any(Number) });
-  expect(thrown).toEqual({ type: 'error', stack: expect.stringContaining('broken job') });
+  expect(errorOutcome).toEqual({ type: 'error', stack: expect.stringContaining('broken job') });
   expect(last).toEqual(first);
 });
 
 test('a crash loses one job, and the next one gets a new process', async () => {
   const worker = startWorker();
-  const [first, lost, last] = await Promise.all(['a', 'crash', 'b'].map((job) => worker.run(job)));
-  expect(lost).toEqual({ type: 'lost', during: 'job', cause: 'SIGKILL' });
+  const [first, crashOutcome, last] = await Promise.all(
+    ['a', 'crash', 'b'].map((job) => worker.run(job)),
+  );
+  expect(crashOutcome).toEqual({ type: 'lost', during: 'job', cause: 'SIGKILL' });
   expect(last?.type).toBe('result');
   expect(last).not.toEqual(first);
 });

@@ -5,7 +5,7 @@
  * The parent uses {@link WorkerProcess}; the child's entry point calls {@link serveProcessJobs}.
  */
 import { type ChildProcess, type ForkOptions, fork, type Serializable } from 'node:child_process';
-import { CpuBudget, cpuMsOf, STUCK_CPU_MS } from './cpu-budget.ts';
+import { CPU_GRACE_MS, CpuBudget, cpuMsOf } from './cpu-budget.ts';
 import { memoryGaugeOf } from './process-memory.ts';
 
 /** The `cause` of a child that was killed at `rssBytesMax`. */
@@ -119,7 +119,7 @@ export class WorkerProcess<Job extends Serializable, Result> {
       let budget: CpuBudget | undefined;
       const onMessage = (message: ChildMessage<Result> | CpuBudgetMessage) => {
         if (message.type !== 'cpu-budget') return settle(message);
-        budget = new CpuBudget(message.allowedMs + STUCK_CPU_MS);
+        budget = new CpuBudget(message.allowedMs + CPU_GRACE_MS);
       };
       const killAndFail = (cause: string) => {
         this.kill();
@@ -128,12 +128,15 @@ export class WorkerProcess<Job extends Serializable, Result> {
       const onExit = (code: number | null, signal: string | null) =>
         killAndFail(signal ?? `code ${code}`);
       const onError = (error: Error) => killAndFail(error.message);
-      let seconds = 0;
-      const timer = setInterval(() => ++seconds > timeoutSeconds && killAndFail('a timeout'), 1000);
-      const residentBytes = memoryGaugeOf(child.pid);
+      let elapsedSeconds = 0;
+      const timer = setInterval(
+        () => ++elapsedSeconds > timeoutSeconds && killAndFail('a timeout'),
+        1000,
+      );
+      const readRssBytes = memoryGaugeOf(child.pid);
       const pollTimer = setInterval(() => {
-        if (rssBytesMax && residentBytes() > rssBytesMax) killAndFail(OUT_OF_MEMORY);
-        else if (budget?.isUsedUp(cpuMsOf(child.pid))) killAndFail(CPU_LIMIT_EXCEEDED);
+        if (rssBytesMax && readRssBytes() > rssBytesMax) killAndFail(OUT_OF_MEMORY);
+        else if (budget?.isExhausted(cpuMsOf(child.pid))) killAndFail(CPU_LIMIT_EXCEEDED);
       }, POLL_INTERVAL_MS);
       child.on('message', onMessage).on('exit', onExit).on('error', onError);
     });
@@ -142,14 +145,14 @@ export class WorkerProcess<Job extends Serializable, Result> {
 
 /** Answers the jobs of a {@link WorkerProcess}. `cleanUp` runs when the parent has gone. */
 export function serveProcessJobs<Job, Result>(
-  handle: (job: Job, setCpuBudget: SetCpuBudget) => Promise<Result>,
+  handleJob: (job: Job, setCpuBudget: SetCpuBudget) => Promise<Result>,
   cleanUp?: () => Promise<void>,
 ): void {
   // A send fails only if the parent has gone, which the `disconnect` event reports.
   const send = (message: ChildMessage<Result> | CpuBudgetMessage) =>
     process.send?.(message, undefined, undefined, () => {});
   process.on('message', (job: Job) => {
-    handle(job, (allowedMs) => send({ type: 'cpu-budget', allowedMs })).then(
+    handleJob(job, (allowedMs) => send({ type: 'cpu-budget', allowedMs })).then(
       (result) => send({ type: 'result', result }),
       (error) => send({ type: 'error', stack: String(error?.stack ?? error) }),
     );

@@ -92,7 +92,7 @@ export class WorkerThread<Job, Result, Event = never> {
     const rssMaxBytes = process.memoryUsage.rss() + rssGrowthMb * BYTES_PER_MB;
     let lastUsage = process.cpuUsage();
     let usedMs = 0;
-    const poll = setInterval(() => {
+    const pollTimer = setInterval(() => {
       const { user, system } = process.cpuUsage(lastUsage);
       lastUsage = process.cpuUsage();
       usedMs += (user + system) / 1000 / runningJobs;
@@ -102,7 +102,7 @@ export class WorkerThread<Job, Result, Event = never> {
     }, POLL_INTERVAL_MS);
     return () => {
       clearTimeout(timer);
-      clearInterval(poll);
+      clearInterval(pollTimer);
     };
   }
 
@@ -152,11 +152,11 @@ export async function runInThread<Job, Result, Event = never>(
 
 /** Answers the jobs of a {@link WorkerThread}. `emit` sends an event while a job is running. */
 export function serveThreadJobs<Job, Result, Event = never>(
-  handle: (job: Job, emit: (event: Event) => void) => Result | Promise<Result>,
+  handleJob: (job: Job, emit: (event: Event) => void) => Result | Promise<Result>,
 ): void {
   const post = (message: ThreadMessage<Result, Event>) => parentPort?.postMessage(message);
   parentPort?.on('message', async (job: Job) => {
-    const result = await handle(job, (event) => post({ type: 'event', event }));
+    const result = await handleJob(job, (event) => post({ type: 'event', event }));
     post({ type: 'result', result });
   });
 }

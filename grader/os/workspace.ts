@@ -14,25 +14,31 @@ export const LAB_PARENT_FOLDERS = ['labs', 'outages'] as const;
  * `cwd`.
  */
 export function findWorkspace(cwd = process.cwd()): string {
-  const from = findInstallRoot(cwd) ?? cwd;
-  const checkout = findAncestor(from, isPackage);
+  const startFolder = findInstallRoot(cwd) ?? cwd;
+  const checkout = findAncestor(startFolder, isPackage);
   if (checkout !== undefined) return checkout;
   const installFolder = findInstallRoot(ROOT);
   if (installFolder === undefined) return ROOT;
-  return findAncestor(from, hasWork) ?? (isLegacyWorkspace(installFolder) ? installFolder : from);
+  return (
+    findAncestor(startFolder, hasWorkspaceFiles) ??
+    (isLegacyWorkspace(installFolder) ? installFolder : startFolder)
+  );
 }
 
 /** The file with the progress and the remembered choices of a workspace. */
 export const stateFile = (workspace: string): string => join(workspace, '.lab', 'state.json');
 
-function findAncestor(from: string, matches: (folder: string) => boolean): string | undefined {
-  for (let folder = from; ; folder = dirname(folder)) {
+function findAncestor(
+  startFolder: string,
+  matches: (folder: string) => boolean,
+): string | undefined {
+  for (let folder = startFolder; ; folder = dirname(folder)) {
     if (matches(folder)) return folder;
     if (dirname(folder) === folder) return undefined;
   }
 }
 
-function hasWork(folder: string): boolean {
+function hasWorkspaceFiles(folder: string): boolean {
   if (existsSync(join(folder, '.lab'))) return true;
   return entriesOf(join(folder, 'work')).some(isBuiltInLab) || customLabs(folder).length > 0;
 }
@@ -42,7 +48,7 @@ function hasWork(folder: string): boolean {
  * writable.
  */
 function isLegacyWorkspace(folder: string): boolean {
-  if (!hasWork(folder)) return false;
+  if (!hasWorkspaceFiles(folder)) return false;
   try {
     accessSync(folder, constants.W_OK);
     return true;

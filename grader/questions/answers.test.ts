@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { type AnswersFile, earnedBy, gradeAnswers, parseAnswers, withAttempt } from './answers.ts';
+import {
+  type AnswersFile,
+  gradeAnswers,
+  parseAnswers,
+  scoreAnswers,
+  withAttempt,
+} from './answers.ts';
 import { isCorrect, type Question, validateAnswerFormat } from './question.ts';
 
 const QUESTION: Question = {
@@ -55,9 +61,14 @@ describe('verdicts', () => {
   });
 
   it('an answer to a question that has changed is outdated, and its tries are reset', () => {
-    const old = withAttempt(NO_ANSWERS, { ...QUESTION, fingerprint: 'ffffffff' }, 'a');
-    expect(gradeAnswers(sheet, old)[0]).toMatchObject({ verdict: 'outdated', tries: 0 });
-    expect(gradeAnswers(sheet, withAttempt(old, QUESTION, 'b'))[0]).toMatchObject({ tries: 1 });
+    const outdatedAnswers = withAttempt(NO_ANSWERS, { ...QUESTION, fingerprint: 'ffffffff' }, 'a');
+    expect(gradeAnswers(sheet, outdatedAnswers)[0]).toMatchObject({
+      verdict: 'outdated',
+      tries: 0,
+    });
+    expect(gradeAnswers(sheet, withAttempt(outdatedAnswers, QUESTION, 'b'))[0]).toMatchObject({
+      tries: 1,
+    });
   });
 
   it('the names of built-in properties are no answers', () => {
@@ -100,12 +111,12 @@ it.each([
   [[1, 2, 1, 2], 15],
   [[1, 3, 0, 0], 5],
   [[0, 0, 0, 0], 0],
-])('tries %j earn %i of 20', (tries, earned) => {
+])('tries %j earn %i of 20', (tries, expectedPoints) => {
   const questions = tries.map((count, i) => ({
     id: String(i),
     text: '',
     tries: count,
     verdict: count === 0 ? ('open' as const) : ('right' as const),
   }));
-  expect(earnedBy(questions, 20)).toBe(earned);
+  expect(scoreAnswers(questions, 20)).toBe(expectedPoints);
 });

@@ -43,8 +43,8 @@ export function parseAnswers(
   if (typeof answers !== 'object' || answers === null || Array.isArray(answers)) {
     return { problem: `has no "answers" by question, but ${formatValue(answers)}` };
   }
-  for (const [id, stored] of Object.entries(answers)) {
-    const { fingerprint, tries } = (stored ?? {}) as Partial<StoredAnswer>;
+  for (const [id, storedAnswer] of Object.entries(answers)) {
+    const { fingerprint, tries } = (storedAnswer ?? {}) as Partial<StoredAnswer>;
     const isValid =
       typeof fingerprint === 'string' &&
       Array.isArray(tries) &&
@@ -64,10 +64,10 @@ export function withAttempt(
   { id, fingerprint }: Question,
   text: string,
 ): AnswersFile {
-  const before = storedAnswerOf(answers, id);
-  const tries = before?.fingerprint === fingerprint ? before.tries : [];
-  const stored = { fingerprint, tries: [...tries, text.trim()] };
-  return { ...answers, answers: { ...answers.answers, [id]: stored } };
+  const previousAnswer = storedAnswerOf(answers, id);
+  const tries = previousAnswer?.fingerprint === fingerprint ? previousAnswer.tries : [];
+  const storedAnswer = { fingerprint, tries: [...tries, text.trim()] };
+  return { ...answers, answers: { ...answers.answers, [id]: storedAnswer } };
 }
 
 function storedAnswerOf({ answers }: AnswersFile, id: string): StoredAnswer | undefined {
@@ -81,14 +81,17 @@ export function gradeAnswers(
 ): Explanation['questions'] {
   return sheet.questions.map((question): AnsweredQuestion => {
     const { id, text, fingerprint } = question;
-    const stored = answers && storedAnswerOf(answers, id);
-    if (stored === undefined || stored.tries.length === 0)
+    const storedAnswer = answers && storedAnswerOf(answers, id);
+    if (storedAnswer === undefined || storedAnswer.tries.length === 0)
       return { id, text, verdict: 'open', tries: 0 };
-    if (stored.fingerprint !== fingerprint) return { id, text, verdict: 'outdated', tries: 0 };
-    const first = stored.tries.findIndex((attempt) => isCorrect(question, attempt));
-    const answer = stored.tries.at(first) ?? '';
-    const tries = first === -1 ? stored.tries.length : first + 1;
-    return { id, text, verdict: first === -1 ? 'wrong' : 'right', answer, tries };
+    if (storedAnswer.fingerprint !== fingerprint)
+      return { id, text, verdict: 'outdated', tries: 0 };
+    const firstCorrectIndex = storedAnswer.tries.findIndex((attempt) =>
+      isCorrect(question, attempt),
+    );
+    const answer = storedAnswer.tries.at(firstCorrectIndex) ?? '';
+    const tries = firstCorrectIndex === -1 ? storedAnswer.tries.length : firstCorrectIndex + 1;
+    return { id, text, verdict: firstCorrectIndex === -1 ? 'wrong' : 'right', answer, tries };
   });
 }
 
@@ -96,12 +99,14 @@ export function gradeAnswers(
  * A correct answer earns its full share on the first try, half on the second, and nothing after
  * that. The sum is rounded down.
  */
-export function earnedBy(questions: Explanation['questions'], points: number): number {
+export function scoreAnswers(questions: Explanation['questions'], points: number): number {
   if (questions.length === 0) return 0;
-  const shares = questions.map(({ verdict, tries }) =>
+  const credits = questions.map(({ verdict, tries }) =>
     verdict !== 'right' ? 0 : tries === 1 ? 1 : tries === 2 ? 0.5 : 0,
   );
-  return Math.floor((points * shares.reduce<number>((a, b) => a + b, 0)) / questions.length + 1e-9);
+  return Math.floor(
+    (points * credits.reduce<number>((a, b) => a + b, 0)) / questions.length + 1e-9,
+  );
 }
 
 /** Builds the `explain` section of a report. `text` is the content of the file, if it exists. */

@@ -37,8 +37,8 @@ it.each([
 });
 
 /** The definition of happened-before: a path along program order and message edges. */
-function reaches(events: readonly CausalEvent[], a: number, b: number): boolean {
-  const next = (i: number) => {
+function hasCausalPath(events: readonly CausalEvent[], a: number, b: number): boolean {
+  const successorsOf = (i: number) => {
     const { node, kind, message } = events[i] as CausalEvent;
     const nextOnNode = events.findIndex((e, j) => j > i && e.node === node);
     const deliveries = events.flatMap((e, j) =>
@@ -46,12 +46,12 @@ function reaches(events: readonly CausalEvent[], a: number, b: number): boolean 
     );
     return [...deliveries, ...(nextOnNode === -1 ? [] : [nextOnNode])];
   };
-  const seen = new Set<number>();
-  const todo = next(a);
-  for (let i = todo.pop(); i !== undefined; i = todo.pop()) {
+  const visited = new Set<number>();
+  const worklist = successorsOf(a);
+  for (let i = worklist.pop(); i !== undefined; i = worklist.pop()) {
     if (i === b) return true;
-    if (!seen.has(i)) todo.push(...next(i));
-    seen.add(i);
+    if (!visited.has(i)) worklist.push(...successorsOf(i));
+    visited.add(i);
   }
   return false;
 }
@@ -79,9 +79,9 @@ it('agrees with the definition on random runs', () => {
       for (let a = 0; a < events.length; a++)
         for (let b = 0; b < events.length; b++) {
           const expected =
-            a !== b && reaches(events, a, b)
+            a !== b && hasCausalPath(events, a, b)
               ? 'before'
-              : a !== b && reaches(events, b, a)
+              : a !== b && hasCausalPath(events, b, a)
                 ? 'after'
                 : 'concurrent';
           expect(clocks.order(a, b)).toBe(expected);

@@ -20,25 +20,26 @@ export class VectorClocks {
   readonly #nodeIndexes: (number | undefined)[] = [];
 
   constructor(events: readonly CausalEvent[]) {
-    const names = [...new Set(events.flatMap(({ node }) => node ?? []))];
-    const last = names.map(() => new Int32Array(names.length));
-    const sent = new Map<number, Int32Array>();
+    const nodeIds = [...new Set(events.flatMap(({ node }) => node ?? []))];
+    const latestClocks = nodeIds.map(() => new Int32Array(nodeIds.length));
+    const sendClocks = new Map<number, Int32Array>();
     for (const { node, kind, message } of events) {
       // No node observes the loss of a message.
-      const nodeIndex = node === undefined || kind === 'drop' ? -1 : names.indexOf(node);
+      const nodeIndex = node === undefined || kind === 'drop' ? -1 : nodeIds.indexOf(node);
       if (nodeIndex === -1) {
         this.#clocks.push(undefined);
         this.#nodeIndexes.push(undefined);
         continue;
       }
-      const clock = Int32Array.from(last[nodeIndex] as Int32Array);
-      const sendClock = kind === 'deliver' && message !== undefined ? sent.get(message) : undefined;
+      const clock = Int32Array.from(latestClocks[nodeIndex] as Int32Array);
+      const sendClock =
+        kind === 'deliver' && message !== undefined ? sendClocks.get(message) : undefined;
       sendClock?.forEach((count, i) => {
         clock[i] = Math.max(clock[i] as number, count);
       });
       clock[nodeIndex] = (clock[nodeIndex] as number) + 1;
-      if (kind === 'send' && message !== undefined) sent.set(message, clock);
-      last[nodeIndex] = clock;
+      if (kind === 'send' && message !== undefined) sendClocks.set(message, clock);
+      latestClocks[nodeIndex] = clock;
       this.#clocks.push(clock);
       this.#nodeIndexes.push(nodeIndex);
     }

@@ -15,19 +15,22 @@ const files = nodeSource(`
   }`);
 const session = await openSession({ files });
 const scenario = scenarioOf({ nodes: 3, run: (cluster) => cluster.run(100) });
-const run = await RecordedRun.of(session, scenario, 1);
+const run = await RecordedRun.record(session, scenario, 1);
 session.close();
 
-const numberOf = (fragment: string) =>
+const findEventNumberByText = (fragment: string) =>
   run.events.find(({ text }) => text.includes(fragment))?.number;
-const find = (kind: string, node: string) =>
+const findEventNumber = (kind: string, node: string) =>
   run.events.find((e) => e.kind === kind && e.node === node)?.number;
 const [requestSent, requestDelivered, replySent] = [
-  find('send', 'n1'),
-  find('deliver', 'n2'),
-  find('send', 'n2'),
+  findEventNumber('send', 'n1'),
+  findEventNumber('deliver', 'n2'),
+  findEventNumber('send', 'n2'),
 ];
-const [resultOutput, concurrentOutput] = [numberOf('out 42'), numberOf('"alone"')];
+const [resultOutput, concurrentOutput] = [
+  findEventNumberByText('out 42'),
+  findEventNumberByText('"alone"'),
+];
 const time = seconds(run.events[(resultOutput ?? 0) - 1]?.atMs ?? 0);
 
 it.each([

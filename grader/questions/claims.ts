@@ -7,8 +7,8 @@
 import type { RunEvent, RunRecord } from '../lab/question.ts';
 import { sanitize } from '../results/sanitize.ts';
 import { seconds } from '../results/text.ts';
-import { causalChainOf } from './about-code.ts';
-import { milestone } from './what-if.ts';
+import { causalChainOf } from './code-questions.ts';
+import { eventMatcherFor } from './what-if.ts';
 
 export type ClaimKind = 'event' | 'before' | 'concurrent' | 'cause' | 'time' | 'count' | 'without';
 
@@ -21,13 +21,13 @@ export interface WriteUpClaim {
   readonly wrong: string;
 }
 
-type Check = (run: RunRecord, match: readonly string[]) => string | Promise<string>;
+type ClaimChecker = (run: RunRecord, match: readonly string[]) => string | Promise<string>;
 
 interface ClaimPattern {
   readonly kind: ClaimKind;
   readonly pattern: RegExp;
   /** Returns what actually happened, or '' if the claim holds. */
-  readonly check: Check;
+  readonly check: ClaimChecker;
 }
 
 /** The tolerance for times in a write-up, which may be rounded. */
@@ -90,19 +90,19 @@ const EVENT_REFERENCE = /#(\d+)\b/g;
 export async function checkClaims(run: RunRecord, text: string): Promise<WriteUpClaim[]> {
   const claims: WriteUpClaim[] = [];
   for (const [i, line] of withoutComments(text).split('\n').entries()) {
-    const add = (kind: ClaimKind, match: string, wrong: string) =>
-      claims.push({ line: i + 1, kind, text: sanitize(match), wrong });
-    const missing = [...line.matchAll(EVENT_REFERENCE)].filter(
+    const addClaim = (kind: ClaimKind, match: string, correction: string) =>
+      claims.push({ line: i + 1, kind, text: sanitize(match), wrong: correction });
+    const unknownReferences = [...line.matchAll(EVENT_REFERENCE)].filter(
       ([, number]) => !eventOf(run, number),
     );
-    for (const [match] of missing.slice(0, CLAIMS_MAX - claims.length))
-      add('event', match, `there are events #1 to #${run.events.length} in this run`);
+    for (const [match] of unknownReferences.slice(0, CLAIMS_MAX - claims.length))
+      addClaim('event', match, `there are events #1 to #${run.events.length} in this run`);
     for (const { kind, pattern, check } of CLAIM_PATTERNS) {
-      for (const [match, ...parts] of line.matchAll(pattern)) {
+      for (const [match, ...captures] of line.matchAll(pattern)) {
         const mentions = (reference: string) => match.includes(reference);
-        if (missing.some(([reference]) => mentions(reference))) continue;
+        if (unknownReferences.some(([reference]) => mentions(reference))) continue;
         if (claims.length >= CLAIMS_MAX) return claims;
-        add(kind, match, await check(run, parts));
+        addClaim(kind, match, await check(run, captures));
       }
     }
   }
@@ -115,10 +115,12 @@ const CLAIMS_MAX = 60;
 /** Comments are blanked, so that lines keep their numbers. */
 export function withoutComments(text: string): string {
   const [first = '', ...rest] = text.split('<!--');
-  return rest.reduce((visible, piece) => {
+  return rest.reduce((visibleText, piece) => {
     const end = piece.indexOf('-->');
-    const hidden = end === -1 ? piece : piece.slice(0, end);
-    return visible + hidden.replace(/[^\n]/g, '') + (end === -1 ? '' : piece.slice(end + 3));
+    const commentText = end === -1 ? piece : piece.slice(0, end);
+    return (
+      visibleText + commentText.replace(/[^\n]/g, '') + (end === -1 ? '' : piece.slice(end + 3))
+    );
   }, first);
 }
 
@@ -140,18 +142,19 @@ function describeOrder(run: RunRecord, a: string | undefined, b: string | undefi
 
 async function checkCounterfactual(
   run: RunRecord,
-  [a, b, never, time, unchanged]: readonly string[],
+  [a, b, neverPhrase, time, unchangedPhrase]: readonly string[],
 ): Promise<string> {
   const [send, target] = [eventOf(run, a), eventOf(run, b)] as [RunEvent, RunEvent];
   const { message } = send.details;
   if (send.kind !== 'send' || message === undefined) return `#${a} is not the sending of a message`;
-  const outcome = milestone(run, target).find(await run.rerun({ drop: [message] }));
-  const holds =
-    outcome === undefined
-      ? never !== undefined
-      : never === undefined &&
-        Math.abs(outcome.atMs - (unchanged === undefined ? 1000 * Number(time) : target.atMs)) <=
-          TIME_TOLERANCE_MS;
-  if (holds) return '';
-  return `without #${a}, #${b} ${outcome === undefined ? 'never comes' : `comes at ${seconds(outcome.atMs)}`}`;
+  const counterpart = eventMatcherFor(run, target).find(await run.rerun({ drop: [message] }));
+  const isClaimTrue =
+    counterpart === undefined
+      ? neverPhrase !== undefined
+      : neverPhrase === undefined &&
+        Math.abs(
+          counterpart.atMs - (unchangedPhrase === undefined ? 1000 * Number(time) : target.atMs),
+        ) <= TIME_TOLERANCE_MS;
+  if (isClaimTrue) return '';
+  return `without #${a}, #${b} ${counterpart === undefined ? 'never comes' : `comes at ${seconds(counterpart.atMs)}`}`;
 }

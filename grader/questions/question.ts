@@ -22,7 +22,7 @@ const FRACTION_MARGIN = 0.05;
 /**
  * Turns a fraction in [0, 1] into a multiple-choice answer, from "almost none" to "nearly all".
  */
-export function shareAnswer(fraction: number): DraftAnswer {
+export function fractionAnswer(fraction: number): DraftAnswer {
   const index =
     fraction <= FRACTION_MARGIN ? 0 : fraction >= 1 - FRACTION_MARGIN ? 3 : fraction < 0.5 ? 1 : 2;
   const choice = FRACTION_OPTIONS[index] as string;
@@ -75,7 +75,8 @@ const LINE_TOLERANCE = 1;
 /** The margin that is shown before and after the events of a question. */
 const MARGIN_MS = 5;
 
-export const idOf = ({ scenario }: RunRecord, { id }: QuestionMaker) => `${scenario.id}.${id}`;
+export const questionIdOf = ({ scenario }: RunRecord, { id }: QuestionMaker) =>
+  `${scenario.id}.${id}`;
 
 /** Turns a draft into a question. Returns undefined if it has too few wrong options. */
 export function buildQuestion(
@@ -83,10 +84,10 @@ export function buildQuestion(
   generator: QuestionMaker,
   draft: QuestionDraft,
 ): Question | undefined {
-  const id = idOf(run, generator);
-  const answerFields = answersOf(draft.answer, new SeededRandom(run.seed ^ hashOf(id)));
+  const id = questionIdOf(run, generator);
+  const answerFields = buildAnswerFields(draft.answer, new SeededRandom(run.seed ^ hashOf(id)));
   if (answerFields === undefined) return undefined;
-  const { about } = draft;
+  const { about: relatedEvents } = draft;
   // These strings may contain what a submission emitted.
   const [text, fact] = [sanitize(draft.text), sanitize(draft.fact)];
   const content = JSON.stringify([text, answerFields.options, answerFields.answers]);
@@ -97,14 +98,14 @@ export function buildQuestion(
     text,
     fact,
     ...answerFields,
-    eventsArguments: eventsArgumentsOf(run, about),
+    eventsArguments: eventsArgumentsOf(run, relatedEvents),
     fingerprint: (hashOf(content) >>> 0).toString(16).padStart(8, '0'),
   };
 }
 
 type AnswerFields = Pick<Question, 'kind' | 'options' | 'unit' | 'form' | 'answers' | 'tolerance'>;
 
-function answersOf(answer: DraftAnswer, draw: SeededRandom): AnswerFields | undefined {
+function buildAnswerFields(answer: DraftAnswer, draw: SeededRandom): AnswerFields | undefined {
   const defaults = { options: [], unit: '', tolerance: 0 };
   if ('number' in answer) {
     const { number, tolerance, unit } = answer;
@@ -131,8 +132,11 @@ function answersOf(answer: DraftAnswer, draw: SeededRandom): AnswerFields | unde
   const distractors = [...new Set(answer.wrong)].filter((text) => text !== choice);
   if (distractors.length < DISTRACTORS_MIN) return undefined;
   const texts = [choice, ...distractors.slice(0, OPTIONS_MAX - 1)];
-  const ordered = inOrder ? texts.sort(compareNaturally) : draw.shuffle(texts);
-  const options = ordered.map((text, i) => ({ key: 'abcd'[i] as string, text: sanitize(text) }));
+  const orderedTexts = inOrder ? texts.sort(compareNaturally) : draw.shuffle(texts);
+  const options = orderedTexts.map((text, i) => ({
+    key: 'abcd'[i] as string,
+    text: sanitize(text),
+  }));
   const keys = options.map(({ key }) => key);
   const form = `${keys.slice(0, -1).join(', ')} or ${keys.at(-1)}`;
   const answers = options.filter(({ text }) => text === sanitize(choice)).map(({ key }) => key);
@@ -141,12 +145,12 @@ function answersOf(answer: DraftAnswer, draw: SeededRandom): AnswerFields | unde
 
 const compareNaturally = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true });
 
-function eventsArgumentsOf({ scenario }: RunRecord, about: readonly RunEvent[]): string {
-  const times = about.map(({ atMs }) => atMs);
-  const run = scenario.id;
-  if (times.length === 0) return run;
-  const from = Math.max(0, Math.floor(Math.min(...times) - MARGIN_MS));
-  return `${run} --from ${from} --until ${Math.ceil(Math.max(...times) + MARGIN_MS)}`;
+function eventsArgumentsOf({ scenario }: RunRecord, relatedEvents: readonly RunEvent[]): string {
+  const times = relatedEvents.map(({ atMs }) => atMs);
+  const scenarioId = scenario.id;
+  if (times.length === 0) return scenarioId;
+  const fromMs = Math.max(0, Math.floor(Math.min(...times) - MARGIN_MS));
+  return `${scenarioId} --from ${fromMs} --until ${Math.ceil(Math.max(...times) + MARGIN_MS)}`;
 }
 
 /** Returns why an answer is malformed, or undefined if it can be checked. */
@@ -174,8 +178,11 @@ export function isCorrect({ kind, answers, tolerance }: Question, input: string)
   const [file = '', line = ''] = text.split(':');
   return answers.some((answer) => {
     const [expectedFile = '', expectedLine = ''] = answer.split(':');
-    const isNear = Math.abs(Number(line) - Number(expectedLine)) <= tolerance;
-    return isNear && (file === expectedFile.toLowerCase() || expectedFile.endsWith(`/${file}`));
+    const isWithinTolerance = Math.abs(Number(line) - Number(expectedLine)) <= tolerance;
+    return (
+      isWithinTolerance &&
+      (file === expectedFile.toLowerCase() || expectedFile.endsWith(`/${file}`))
+    );
   });
 }
 

@@ -43,7 +43,7 @@ export class RecordedRun implements RunRecord {
   readonly #session: RunSource;
   readonly #trace: readonly TraceRecord[];
   /** The event number for each trace index. An unnumbered record has that of the previous event. */
-  readonly #numbers: readonly number[];
+  readonly #eventNumbers: readonly number[];
   readonly #rerun: (change: WhatIfChange) => Promise<RecordedRun>;
   #vectorClocks: VectorClocks | undefined;
 
@@ -62,18 +62,19 @@ export class RecordedRun implements RunRecord {
     this.clients = names.filter(isClient);
     this.#trace = run.trace;
     const events: RunEvent[] = [];
-    const numbers: number[] = [];
+    const eventNumbers: number[] = [];
     for (const record of run.trace) {
       if (isNumbered(record.kind)) events.push(new NumberedEvent(events.length + 1, record));
-      numbers.push(events.length);
+      eventNumbers.push(events.length);
     }
     this.events = events;
-    this.#numbers = numbers;
-    this.#rerun = (other) => RecordedRun.of(session, scenario, this.seed, { ...change, ...other });
+    this.#eventNumbers = eventNumbers;
+    this.#rerun = (extraChange) =>
+      RecordedRun.record(session, scenario, this.seed, { ...change, ...extraChange });
   }
 
   /** Runs a seed and records it. Crash-point sweeps are skipped. */
-  static async of(
+  static async record(
     session: RunSource,
     scenario: Scenario,
     seed: number,
@@ -117,7 +118,7 @@ export class RecordedRun implements RunRecord {
   }
 
   causeOf({ details: { cause } }: RunEvent): RunEvent | undefined {
-    const number = cause === undefined ? undefined : this.#numbers[cause];
+    const number = cause === undefined ? undefined : this.#eventNumbers[cause];
     return number === undefined ? undefined : this.events[number - 1];
   }
 
@@ -146,7 +147,7 @@ export class RecordedRun implements RunRecord {
   stateAfter(node: NodeId, event: number): Readonly<Record<string, unknown>> | undefined {
     let state: Record<string, unknown> | undefined;
     for (const [i, record] of this.#trace.entries()) {
-      if ((this.#numbers[i] as number) > event) break;
+      if ((this.#eventNumbers[i] as number) > event) break;
       if (record.node !== node) continue;
       if (record.kind === 'crash') state = undefined;
       else if (record.details.changes) state = { ...state, ...record.details.changes };
@@ -163,7 +164,7 @@ export class RecordedRun implements RunRecord {
     const { node, number } = event;
     if (node === undefined) return [];
     const before = this.stateAfter(node, number - 1) ?? {};
-    const traceIndex = this.#numbers.indexOf(number);
+    const traceIndex = this.#eventNumbers.indexOf(number);
     const changes: Record<string, unknown> = {};
     for (let i = traceIndex + 1; i < this.#trace.length; i++) {
       const record = this.#trace[i] as TraceRecord;

@@ -6,7 +6,7 @@ import { isSimulated, type Lab, type SimulatedLab } from '../lab/lab.ts';
 import type { Explain } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { Verdict, WriteUp } from '../results/report.ts';
-import { buildQuestion, idOf, type Question } from './question.ts';
+import { buildQuestion, type Question, questionIdOf } from './question.ts';
 import { RecordedRun, type RunSource } from './recorded-run.ts';
 import { checkWriteUp, scenarioIdIn } from './write-up.ts';
 
@@ -60,7 +60,7 @@ function runsOf(lab: SimulatedLab): { explain: Explain; part?: string }[] {
  * Runs the lab's explained scenarios, and the reruns that questions and the write-up need. The
  * result is deterministic.
  */
-export async function makeSheet(
+export async function buildQuestionSheet(
   session: RunSource,
   lab: SimulatedLab,
   writeUp?: string,
@@ -71,7 +71,7 @@ export async function makeSheet(
   for (const { explain, part } of runsOf(lab)) {
     const { scenario: id, seed = 1 } = explain;
     const scenario = scenarioOf(lab, id);
-    const run = await RecordedRun.of(session, scenario, seed);
+    const run = await RecordedRun.record(session, scenario, seed);
     const { verdict } = run.result;
     runs.push({ scenario: id, title: scenario.title, seed, verdict, ...(part ? { part } : {}) });
     if (verdict !== 'passed') continue;
@@ -82,24 +82,34 @@ export async function makeSheet(
         if (question !== undefined) questions.push(question);
       } catch (error) {
         generatorErrors.push({
-          id: idOf(run, generator),
+          id: questionIdOf(run, generator),
           stack: String((error as Error).stack ?? error),
         });
       }
     }
   }
-  const checked = writeUp === undefined ? undefined : await writeUpOf(session, lab, runs, writeUp);
-  return { runs, questions, generatorErrors, ...(checked ? { writeUp: checked } : {}) };
+  const checkedWriteUp =
+    writeUp === undefined ? undefined : await checkWriteUpAgainstRun(session, lab, runs, writeUp);
+  return {
+    runs,
+    questions,
+    generatorErrors,
+    ...(checkedWriteUp ? { writeUp: checkedWriteUp } : {}),
+  };
 }
 
-async function writeUpOf(
+async function checkWriteUpAgainstRun(
   session: RunSource,
   lab: SimulatedLab,
   runs: readonly ExplainedRun[],
   text: string,
 ): Promise<WriteUp | undefined> {
-  const explained = runs.find(({ scenario }) => scenario === scenarioIdIn(text));
-  if (explained === undefined || explained.verdict !== 'passed') return undefined;
-  const run = await RecordedRun.of(session, scenarioOf(lab, explained.scenario), explained.seed);
+  const explainedRun = runs.find(({ scenario }) => scenario === scenarioIdIn(text));
+  if (explainedRun === undefined || explainedRun.verdict !== 'passed') return undefined;
+  const run = await RecordedRun.record(
+    session,
+    scenarioOf(lab, explainedRun.scenario),
+    explainedRun.seed,
+  );
   return checkWriteUp(run, text);
 }

@@ -1,7 +1,7 @@
 /** What-if questions, which the grader answers by rerunning the same seed with one change. */
 import type { QuestionMaker, RunEvent, RunRecord, WhatIfChange } from '../lab/question.ts';
 import { seconds } from '../results/text.ts';
-import { causalChainOf } from './about-code.ts';
+import { causalChainOf } from './code-questions.ts';
 import { citeEvent, describeEvent, formatBody, formatList } from './format.ts';
 import { question } from './question.ts';
 
@@ -13,11 +13,11 @@ export interface EventMatcher {
 }
 
 /** Identifies an event so that it can be found again in a what-if rerun. */
-export function milestone(run: RunRecord, event: RunEvent): EventMatcher {
+export function eventMatcherFor(run: RunRecord, event: RunEvent): EventMatcher {
   const isSame = ({ kind, node, text }: RunEvent) =>
     kind === event.kind && node === event.node && text === event.text;
-  const nth = run.events.filter((e) => e.number < event.number && isSame(e)).length;
-  return { event, find: (other) => other.events.filter(isSame)[nth] };
+  const occurrenceIndex = run.events.filter((e) => e.number < event.number && isSame(e)).length;
+  return { event, find: (rerun) => rerun.events.filter(isSame)[occurrenceIndex] };
 }
 
 export interface WhatIfOptions {
@@ -41,43 +41,45 @@ export function whatIfLost(options: WhatIfOptions = {}): QuestionMaker {
   return question('lost', async (run) => {
     const targetEvents = run.draw('lost').shuffle(run.events.filter((event) => pick(event, run)));
     for (const targetEvent of targetEvents.slice(0, TARGET_EVENTS_MAX)) {
-      const target = milestone(run, targetEvent);
+      const target = eventMatcherFor(run, targetEvent);
       const sends = sendsBefore(run, targetEvent).filter(
         (send) => run.arrival(send) !== undefined && messages(send, run),
       );
       const outcomes: { send: RunEvent; counterpart: RunEvent | undefined; text: string }[] = [];
       for (const send of sends.slice(-DROP_CANDIDATES_MAX)) {
-        const other = await run.rerun({ drop: [send.details.message ?? 0] });
-        const counterpart = target.find(other);
+        const rerun = await run.rerun({ drop: [send.details.message ?? 0] });
+        const counterpart = target.find(rerun);
         outcomes.push({
           send,
           counterpart,
-          text: describeOutcome(targetEvent, other, counterpart),
+          text: describeOutcome(targetEvent, rerun, counterpart),
         });
       }
-      const [chosen] = outcomes.filter(({ text }) => text !== describeUnchanged(targetEvent));
-      if (chosen === undefined) continue;
+      const [chosenOutcome] = outcomes.filter(
+        ({ text }) => text !== describeUnchanged(targetEvent),
+      );
+      if (chosenOutcome === undefined) continue;
       // A wrong option that is nearly correct would be unfair.
-      const distinctOutcomes = [chosen];
-      for (const other of outcomes)
+      const distinctOutcomes = [chosenOutcome];
+      for (const outcome of outcomes)
         if (
           distinctOutcomes.every(({ counterpart }) =>
-            areDistinguishable(counterpart, other.counterpart),
+            areDistinguishable(counterpart, outcome.counterpart),
           )
         )
-          distinctOutcomes.push(other);
+          distinctOutcomes.push(outcome);
       const outcomeTexts = distinctOutcomes.map(({ text }) => text);
-      const wrong = [
+      const wrongOptions = [
         describeUnchanged(targetEvent),
         ...outcomeTexts,
         NEVER_OCCURS_TEXT,
-        describeTimeout(targetEvent, chosen.send),
+        describeTimeout(targetEvent, chosenOutcome.send),
       ];
       return {
-        text: `${citeEvent(chosen.send)}: ${formatBody(chosen.send)}. If the network had lost it, when would "${describeEvent(targetEvent)}" have come?`,
-        fact: `Run again without #${chosen.send.number}: ${chosen.text}.`,
-        about: [chosen.send, targetEvent],
-        answer: { choice: chosen.text, wrong },
+        text: `${citeEvent(chosenOutcome.send)}: ${formatBody(chosenOutcome.send)}. If the network had lost it, when would "${describeEvent(targetEvent)}" have come?`,
+        fact: `Run again without #${chosenOutcome.send.number}: ${chosenOutcome.text}.`,
+        about: [chosenOutcome.send, targetEvent],
+        answer: { choice: chosenOutcome.text, wrong: wrongOptions },
       };
     }
     return undefined;
@@ -102,36 +104,36 @@ const describeTimeout = ({ atMs }: RunEvent, { details: { wire } }: RunEvent) =>
 
 function describeOutcome(
   targetEvent: RunEvent,
-  other: RunRecord,
+  rerun: RunRecord,
   counterpart: RunEvent | undefined,
 ): string {
   if (counterpart === undefined) return NEVER_OCCURS_TEXT;
   if (Math.abs(counterpart.atMs - targetEvent.atMs) < UNCHANGED_WITHIN_MS)
     return describeUnchanged(targetEvent);
-  const root = causalChainOf(other, counterpart)[0] as RunEvent;
+  const root = causalChainOf(rerun, counterpart)[0] as RunEvent;
   return `at ${seconds(counterpart.atMs)}, set off by this: ${describeEvent(root)} at ${seconds(root.atMs)}`;
 }
 
-export interface AnswerOptions {
+export interface LostRpcOptions {
   readonly id: string;
   /** Which message of the RPC is lost: the request, so that nothing happens, or the reply. */
-  readonly lose: 'request' | 'reply';
+  readonly messageToDrop: 'request' | 'reply';
   /** Selects the `return` events to ask about. */
   readonly pick: (returnEvent: RunEvent, run: RunRecord) => boolean;
-  /** Plausible wrong answers, formatted as `answerWords` would. */
-  readonly plausible: readonly string[];
+  /** Plausible wrong answers, formatted as `formatResult` would. */
+  readonly distractors: readonly string[];
   /** Formats the result of a call. @default the value as JSON */
-  readonly answerWords?: (value: unknown) => string;
+  readonly formatResult?: (value: unknown) => string;
 }
 
 /** Asks what a call would have resolved to if its request or its reply had been lost. */
-export function whatAnswerIfLost(options: AnswerOptions): QuestionMaker {
+export function whatResultIfLost(options: LostRpcOptions): QuestionMaker {
   const {
     id,
-    lose,
+    messageToDrop,
     pick,
-    plausible,
-    answerWords = (value) => String(JSON.stringify(value)),
+    distractors,
+    formatResult = (value) => String(JSON.stringify(value)),
   } = options;
   return question(id, async (run) => {
     const returnEvents = run
@@ -140,23 +142,23 @@ export function whatAnswerIfLost(options: AnswerOptions): QuestionMaker {
     for (const returnEvent of returnEvents.slice(0, TARGET_EVENTS_MAX)) {
       const call = callOf(run, returnEvent);
       const [request, reply] = messagesOf(run, call, returnEvent);
-      const lost = lose === 'request' ? request : reply;
-      if (call === undefined || lost === undefined) continue;
-      const other = await run.rerun({ drop: [lost.details.message ?? 0] });
-      const counterpart = other
+      const droppedSend = messageToDrop === 'request' ? request : reply;
+      if (call === undefined || droppedSend === undefined) continue;
+      const rerun = await run.rerun({ drop: [droppedSend.details.message ?? 0] });
+      const counterpart = rerun
         .all('return', returnEvent.node)
         .find(({ details }) => details.call === returnEvent.details.call);
-      const describe = (event: RunEvent | undefined) =>
+      const describeResult = (event: RunEvent | undefined) =>
         event === undefined
           ? 'nothing, for as long as this run lasts'
-          : answerWords(event.details.answered?.value);
+          : formatResult(event.details.answered?.value);
       return {
-        text: `${citeEvent(call)}; it resolves to ${describe(returnEvent)} at ${seconds(returnEvent.atMs)}. What would it resolve to if this message were lost: ${citeEvent(lost)}?`,
-        fact: `Run again without #${lost.number}: it resolves to ${describe(counterpart)}${counterpart === undefined ? '' : ` at ${seconds(counterpart.atMs)}`}.`,
+        text: `${citeEvent(call)}; it resolves to ${describeResult(returnEvent)} at ${seconds(returnEvent.atMs)}. What would it resolve to if this message were lost: ${citeEvent(droppedSend)}?`,
+        fact: `Run again without #${droppedSend.number}: it resolves to ${describeResult(counterpart)}${counterpart === undefined ? '' : ` at ${seconds(counterpart.atMs)}`}.`,
         about: [call, returnEvent],
         answer: {
-          choice: describe(counterpart),
-          wrong: [describe(returnEvent), describe(undefined), ...plausible],
+          choice: describeResult(counterpart),
+          wrong: [describeResult(returnEvent), describeResult(undefined), ...distractors],
         },
       };
     }
@@ -177,12 +179,12 @@ export function callOf(run: RunRecord, returnEvent: RunEvent): RunEvent | undefi
 /** The request and the reply of a call that took exactly one RPC; otherwise an empty list. */
 function messagesOf(run: RunRecord, call: RunEvent | undefined, returnEvent: RunEvent): RunEvent[] {
   if (call === undefined) return [];
-  const between = run
+  const sendsDuringCall = run
     .all('send')
     .filter((e) => e.number > call.number && e.number < returnEvent.number);
-  const arrived = run.causeOf(returnEvent);
-  const reply = arrived?.kind === 'deliver' ? run.sendOf(arrived.details.message ?? -1) : undefined;
-  const callerSends = between.filter((e) => e.node === returnEvent.node);
+  const cause = run.causeOf(returnEvent);
+  const reply = cause?.kind === 'deliver' ? run.sendOf(cause.details.message ?? -1) : undefined;
+  const callerSends = sendsDuringCall.filter((e) => e.node === returnEvent.node);
   const requests = callerSends.filter((e) => e.details.method === reply?.details.method);
   const [request] = requests;
   if (request === undefined || requests.length !== 1 || reply === undefined) return [];
@@ -204,28 +206,33 @@ export function whatIfCrashed(
       .draw('crashed')
       .shuffle(run.events.filter((event) => pick(event, run)));
     for (const targetEvent of targetEvents.slice(0, TARGET_EVENTS_MAX)) {
-      const target = milestone(run, targetEvent);
+      const target = eventMatcherFor(run, targetEvent);
       const chainStart = causalChainOf(run, targetEvent)[0] as RunEvent;
       const atMs = Math.max(0, chainStart.atMs - leadMs);
-      const others = run.nodes.filter((node) => node !== targetEvent.node);
-      const needed: string[] = [];
-      for (const node of others) {
+      const otherNodes = run.nodes.filter((node) => node !== targetEvent.node);
+      const requiredNodes: string[] = [];
+      for (const node of otherNodes) {
         const rerun = await run.rerun({
           before: (cluster) => cluster.after(atMs, () => cluster.crash(node)),
         });
-        if (target.find(rerun) === undefined) needed.push(node);
+        if (target.find(rerun) === undefined) requiredNodes.push(node);
       }
-      if (needed.length === 0 || needed.length === others.length) continue;
+      if (requiredNodes.length === 0 || requiredNodes.length === otherNodes.length) continue;
       const describeNodes = (nodes: readonly string[]) =>
         nodes.length === 0 ? 'none of them: the others were enough' : formatList(nodes);
-      const wrong = [...others.map((node) => [node]), others, [], [...needed].slice(1)]
+      const wrongOptions = [
+        ...otherNodes.map((node) => [node]),
+        otherNodes,
+        [],
+        [...requiredNodes].slice(1),
+      ]
         .map(describeNodes)
-        .filter((text) => text !== describeNodes(needed));
+        .filter((text) => text !== describeNodes(requiredNodes));
       return {
         text: `Suppose that one more node had crashed at ${seconds(atMs)} and stayed down. With which one down would "${describeEvent(targetEvent)}" (${seconds(targetEvent.atMs)}) never have come?`,
-        fact: `Run again with each of them down: only without ${describeNodes(needed)} does it never come.`,
+        fact: `Run again with each of them down: only without ${describeNodes(requiredNodes)} does it never come.`,
         about: [chainStart, targetEvent],
-        answer: { choice: describeNodes(needed), wrong },
+        answer: { choice: describeNodes(requiredNodes), wrong: wrongOptions },
       };
     }
     return undefined;
@@ -233,26 +240,26 @@ export function whatIfCrashed(
 }
 
 /** A measurement whose value after a what-if change the student must predict. */
-export interface Metric {
+export interface PredictedMetric {
   readonly id: string;
   /** Measures a run. It must return corresponding values in the same order for every run. */
-  readonly of: (run: RunRecord) => readonly Measurement[];
+  readonly measure: (run: RunRecord) => readonly Measurement[];
   /** States the measured value: "1.204 s passed from … to …". */
-  readonly is: (value: number, about: readonly RunEvent[]) => string;
+  readonly describeBaseline: (value: number, about: readonly RunEvent[]) => string;
   readonly change: WhatIfChange;
   /** The question: "How many ms would it be if every message took three times as long?" */
-  readonly asks: string;
+  readonly prompt: string;
   readonly unit: string;
   /** The relative error that is still accepted. @default 0.15 */
-  readonly within?: number;
+  readonly relativeTolerance?: number;
   /**
-   * Whether `because` explains the change from `before` to `after`. The first value for which this
-   * holds is asked about.
+   * Whether `explanation` explains the change from `before` to `after`. The first value for which
+   * this holds is asked about.
    * @default the value changes by more than the tolerance
    */
-  readonly holds?: (before: number, after: number) => boolean;
+  readonly isExpectedChange?: (before: number, after: number) => boolean;
   /** The explanation that is shown with the correct answer. */
-  readonly because: string;
+  readonly explanation: string;
 }
 
 /** One measured value, with the events that it was measured from. */
@@ -262,31 +269,33 @@ export interface Measurement {
 }
 
 /**
- * A predicate for {@link Metric.holds}: the value grows by over 30 %, but at most by `factor`. It
+ * A predicate for `isExpectedChange`: the value grows by over 30 %, but at most by `factor`. It
  * suits a duration of which only a part is slowed down by that factor.
  */
 export const growsUpTo = (factor: number) => (before: number, after: number) =>
   after > 1.3 * before && after <= factor * before;
 
 /** Asks the student to predict a measurement after a what-if change. */
-export function predict({ id, within = 0.15, ...metric }: Metric): QuestionMaker {
-  const toleranceOf = (value: number) => Math.max(value < 10 ? 0 : 1, Math.round(value * within));
+export function predictMetric(metric: PredictedMetric): QuestionMaker {
+  const { id, relativeTolerance = 0.15 } = metric;
+  const toleranceOf = (value: number) =>
+    Math.max(value < 10 ? 0 : 1, Math.round(value * relativeTolerance));
   const changesNoticeably = (before: number, after: number) =>
     Math.abs(after - before) > toleranceOf(after);
-  const { holds = changesNoticeably, because, unit } = metric;
+  const { isExpectedChange = changesNoticeably, explanation, unit } = metric;
   return question(id, async (run) => {
-    const changed = metric.of(await run.rerun(metric.change));
-    const pairs = metric.of(run).flatMap(({ value, about }, i) => {
-      const other = changed[i];
-      if (other === undefined) return [];
-      return [{ about, before: Math.round(value), after: Math.round(other.value) }];
+    const rerunMeasurements = metric.measure(await run.rerun(metric.change));
+    const pairs = metric.measure(run).flatMap(({ value, about }, i) => {
+      const counterpart = rerunMeasurements[i];
+      if (counterpart === undefined) return [];
+      return [{ about, before: Math.round(value), after: Math.round(counterpart.value) }];
     });
-    const pair = pairs.find(({ before, after }) => holds(before, after));
+    const pair = pairs.find(({ before, after }) => isExpectedChange(before, after));
     if (pair === undefined) return undefined;
     const { before, after, about } = pair;
     return {
-      text: `${metric.is(before, about)} ${metric.asks}`,
-      fact: `Run again: ${after} ${unit}, instead of ${before}. ${because}`,
+      text: `${metric.describeBaseline(before, about)} ${metric.prompt}`,
+      fact: `Run again: ${after} ${unit}, instead of ${before}. ${explanation}`,
       about,
       answer: { number: after, tolerance: toleranceOf(after), unit },
     };

@@ -83,13 +83,13 @@ export async function checkWriteUp(run: RunRecord, text: string): Promise<WriteU
   // The rubric comes from the template, so it is not checked.
   const [studentText = ''] = text.split(/^## For whoever reads this/m);
   const claims = await checkClaims(run, studentText);
-  const open = withoutComments(studentText)
+  const placeholderLines = withoutComments(studentText)
     .split('\n')
     .flatMap((line, i) => (PLACEHOLDER.test(line) ? [i + 1] : []));
   return {
     run: run.scenario.id,
     claims,
-    open,
+    open: placeholderLines,
     missing: describeMissingClaims(claims),
     text: sanitize(text),
   };
@@ -97,7 +97,9 @@ export async function checkWriteUp(run: RunRecord, text: string): Promise<WriteU
 
 function describeMissingClaims(claims: readonly WriteUpClaim[]): string[] {
   return Object.entries(REQUIRED_CLAIMS).flatMap(([kind, { count, example }]) => {
-    const found = claims.filter((claim) => claim.kind === kind && claim.wrong === '').length;
-    return found >= count ? [] : [`${count === 1 ? 'one' : count} like "${example}"`];
+    const trueClaimCount = claims.filter(
+      (claim) => claim.kind === kind && claim.wrong === '',
+    ).length;
+    return trueClaimCount >= count ? [] : [`${count === 1 ? 'one' : count} like "${example}"`];
   });
 }

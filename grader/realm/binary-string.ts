@@ -6,8 +6,8 @@
 /** V8 has many string representations, so looking this method up costs more than calling it. */
 export const { charCodeAt } = String.prototype;
 
-const BEYOND_ASCII = /[\u0080-\uffff]/;
-const isAscii = (text: string) => !BEYOND_ASCII.test(text);
+const NON_ASCII = /[\u0080-\uffff]/;
+const isAscii = (text: string) => !NON_ASCII.test(text);
 
 export function toBinary(text: string): string {
   if (isAscii(text)) return text;

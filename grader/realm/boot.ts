@@ -13,8 +13,8 @@
 
 import type { NodeId } from '../node.ts';
 import { kindOf } from '../sim/names.ts';
-import { copy, meter } from './copy.ts';
-import { settleDisk } from './disk.ts';
+import { copy, copyStats } from './copy.ts';
+import { settleDiskOperation } from './disk.ts';
 import { createDeliver, createMethodCalls, reportCrash, runGuarded } from './dispatch.ts';
 import { installGlobals, type Timers } from './globals.ts';
 import { hardenGlobals } from './harden.ts';
@@ -60,7 +60,7 @@ export function install(
   const { invoke, request, inspect } = createMethodCalls(host, nodes);
 
   return {
-    meter,
+    copyStats,
     copy,
     invoke,
     request,
@@ -70,7 +70,7 @@ export function install(
       JSON.stringify({
         text: describeThrown(error),
         stack: stackOf(error),
-        own: error instanceof Error,
+        isFromRealm: error instanceof Error,
       }),
 
     useSharedCode(isEnabled) {
@@ -107,7 +107,7 @@ export function install(
 
     diskDone(operation, error, data) {
       const pending = nodes.current.diskOperations.take(operation);
-      if (pending) settleDisk(pending, error, data);
+      if (pending) settleDiskOperation(pending, error, data);
     },
   };
 }
@@ -139,28 +139,28 @@ function startNode(host: HostFunctions, incarnation: Incarnation, setup: NodeSet
 
 /** Evaluates the submission's modules and constructs the node. Returns an error message, or ''. */
 function constructNode(incarnation: Incarnation, { modules, context, methods }: NodeSetup): string {
-  let exported = defaultExportOf(modules);
-  incarnation.allNodesShareClass = typeof exported === 'function';
-  if (typeof exported === 'object' && exported !== null) {
-    exported = (exported as Record<string, unknown>)[kindOf(context.id)];
+  let nodeClass = defaultExportOf(modules);
+  incarnation.allNodesShareClass = typeof nodeClass === 'function';
+  if (typeof nodeClass === 'object' && nodeClass !== null) {
+    nodeClass = (nodeClass as Record<string, unknown>)[kindOf(context.id)];
   }
-  if (typeof exported !== 'function') {
+  if (typeof nodeClass !== 'function') {
     return 'it has no default export that is a class (export default class …)';
   }
-  const node = new (exported as new (context: unknown) => Record<string, unknown>)(context);
+  const node = new (nodeClass as new (context: unknown) => Record<string, unknown>)(context);
   incarnation.node = node;
-  const missing = splitNames(methods).filter((name) => typeof node[name] !== 'function');
-  if (missing.length === 0) return '';
-  return `its class has no method ${missing.map((name) => `${name}()`).join(', ')}`;
+  const missingMethods = splitNames(methods).filter((name) => typeof node[name] !== 'function');
+  if (missingMethods.length === 0) return '';
+  return `its class has no method ${missingMethods.map((name) => `${name}()`).join(', ')}`;
 }
 
 const splitNames = (names: string) => names.split(' ').filter((name) => name !== '');
 
 /** Errors of the host, such as a stack overflow in its code, must not reach the submission. */
-function wrapHost(raw: HostFunctions): HostFunctions {
-  const wrapped: Record<string, unknown> = {};
-  for (const [name, fn] of Object.entries(raw) as [string, (...args: unknown[]) => unknown][]) {
-    wrapped[name] = (a: unknown, b: unknown, c: unknown, d: unknown, e: unknown) => {
+function wrapHost(rawHost: HostFunctions): HostFunctions {
+  const wrappedHost: Record<string, unknown> = {};
+  for (const [name, fn] of Object.entries(rawHost) as [string, (...args: unknown[]) => unknown][]) {
+    wrappedHost[name] = (a: unknown, b: unknown, c: unknown, d: unknown, e: unknown) => {
       try {
         return fn(a, b, c, d, e);
       } catch {
@@ -168,5 +168,5 @@ function wrapHost(raw: HostFunctions): HostFunctions {
       }
     };
   }
-  return wrapped as unknown as HostFunctions;
+  return wrappedHost as unknown as HostFunctions;
 }

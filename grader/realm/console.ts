@@ -35,20 +35,23 @@ export function createConsole(log: (...values: unknown[]) => void) {
 export function formatLogLine(values: readonly unknown[]): string {
   const [first, ...rest] = values;
   if (values.length === 0) return '';
-  let text = typeof first === 'string' && rest.length > 0 ? substitute(first, rest) : show(first);
+  let text =
+    typeof first === 'string' && rest.length > 0
+      ? substituteSpecifiers(first, rest)
+      : formatArgument(first);
   for (const value of rest) {
     if (text.length > LINE_CHARS_MAX) break;
-    text += ` ${show(value)}`;
+    text += ` ${formatArgument(value)}`;
   }
   return text.length > LINE_CHARS_MAX ? `${text.slice(0, LINE_CHARS_MAX)} …` : text;
 }
 
-const show = (value: unknown) => orUnprintable(asText, value);
+const formatArgument = (value: unknown) => tryFormat(asText, value);
 
 const asText = (value: unknown) => (typeof value === 'string' ? value : inspect(value));
 
 /** A getter, a `toJSON` or a Proxy of the submission may throw. */
-function orUnprintable(format: (value: unknown) => string, value: unknown): string {
+function tryFormat(format: (value: unknown) => string, value: unknown): string {
   try {
     return format(value);
   } catch {
@@ -56,18 +59,18 @@ function orUnprintable(format: (value: unknown) => string, value: unknown): stri
   }
 }
 
-const asNumber = (convert: (value: unknown) => number) => (value: unknown) =>
+const numberFormatter = (convert: (value: unknown) => number) => (value: unknown) =>
   typeof value === 'symbol' ? 'NaN' : inspect(convert(value));
 
-const orBigint = (format: (value: unknown) => string) => (value: unknown) =>
+const withBigintSupport = (format: (value: unknown) => string) => (value: unknown) =>
   typeof value === 'bigint' ? inspect(value) : format(value);
 
 const SPECIFIERS: Readonly<Record<string, (value: unknown) => string>> = {
   '%s': asText,
-  '%d': orBigint(asNumber(Number)),
+  '%d': withBigintSupport(numberFormatter(Number)),
   // biome-ignore lint/correctness/useParseIntRadix: Node reads `0x10` as 16.
-  '%i': orBigint(asNumber((value) => Number.parseInt(String(value)))),
-  '%f': asNumber((value) => Number.parseFloat(String(value))),
+  '%i': withBigintSupport(numberFormatter((value) => Number.parseInt(String(value)))),
+  '%f': numberFormatter((value) => Number.parseFloat(String(value))),
   '%j': (value) => `${JSON.stringify(value)}`,
   '%o': inspect,
   '%O': inspect,
@@ -75,12 +78,12 @@ const SPECIFIERS: Readonly<Record<string, (value: unknown) => string>> = {
 };
 
 /** Replaces the specifiers of a format string, and removes the values that they use. */
-function substitute(format: string, values: unknown[]): string {
+function substituteSpecifiers(format: string, values: unknown[]): string {
   return format.replace(/%./gs, (specifier) => {
     if (specifier === '%%') return '%';
     const formatValue = SPECIFIERS[specifier];
     if (formatValue === undefined || values.length === 0) return specifier;
-    return orUnprintable(formatValue, values.shift());
+    return tryFormat(formatValue, values.shift());
   });
 }
 

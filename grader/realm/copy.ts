@@ -5,7 +5,7 @@
 import { charCodeAt } from './binary-string.ts';
 
 /** The size and hash of the value that was last copied. The host reads them. */
-export const meter = { sizeBytes: 0, hash: 0 };
+export const copyStats = { sizeBytes: 0, hash: 0 };
 
 const DEPTH_MAX = 64;
 /**
@@ -30,9 +30,9 @@ const BYTE_ARRAY_TAGS = ['Uint8Array', 'Int8Array', 'Uint8ClampedArray'];
 
 let size = 0;
 let hash = 0;
-let items = 0;
+let itemCount = 0;
 
-/** Thrown for a value that is not plain data. `whyNotPlain` then explains why. */
+/** Thrown for a value that is not plain data. `describeNonPlain` then explains why. */
 const NOT_PLAIN = { notPlain: true };
 
 /** Returns a copy, or `undefined` and a size of -1 when the value is not plain data. */
@@ -40,23 +40,23 @@ export function copy(value: unknown): unknown {
   // A getter or a Proxy can begin another copy in the middle of this one.
   const outerSize = size;
   const outerHash = hash;
-  const outerItems = items;
+  const outerItemCount = itemCount;
   size = 0;
   hash = 17;
-  items = 0;
+  itemCount = 0;
   try {
     const result = copyValue(value, 0);
-    meter.sizeBytes = size;
-    meter.hash = hash;
+    copyStats.sizeBytes = size;
+    copyStats.hash = hash;
     return result;
   } catch {
-    meter.sizeBytes = -1;
-    meter.hash = 0;
+    copyStats.sizeBytes = -1;
+    copyStats.hash = 0;
     return undefined;
   } finally {
     size = outerSize;
     hash = outerHash;
-    items = outerItems;
+    itemCount = outerItemCount;
   }
 }
 
@@ -101,8 +101,8 @@ function copyObject(value: object, depth: number): unknown {
   if (depth > DEPTH_MAX) throw NOT_PLAIN;
   if (isArray(value)) {
     const { length } = value;
-    items += length;
-    if (items > ITEMS_MAX) throw NOT_PLAIN;
+    itemCount += length;
+    if (itemCount > ITEMS_MAX) throw NOT_PLAIN;
     size += 2;
     hash = Math.imul(hash ^ length, 0x01000193);
     const result: unknown[] = [];
@@ -148,25 +148,25 @@ export function isUnchanged(value: unknown, lastEntries: unknown[]): boolean {
     lastEntries.length = 0;
     return false;
   }
-  let at = 0;
+  let index = 0;
   let isSame = true;
   for (const name in value) {
     const member = (value as Record<string, unknown>)[name];
     const isMutable = typeof member === 'object' && member !== null;
-    if (isMutable || lastEntries[at] !== name || !Object.is(lastEntries[at + 1], member)) {
+    if (isMutable || lastEntries[index] !== name || !Object.is(lastEntries[index + 1], member)) {
       isSame = false;
-      lastEntries[at] = name;
-      lastEntries[at + 1] = member;
+      lastEntries[index] = name;
+      lastEntries[index + 1] = member;
     }
-    at += 2;
+    index += 2;
   }
-  if (lastEntries.length === at) return isSame && at > 0;
-  lastEntries.length = at;
+  if (lastEntries.length === index) return isSame && index > 0;
+  lastEntries.length = index;
   return false;
 }
 
 /** Describes the first part of a value that is not plain data, with its path. Never throws. */
-export function whyNotPlain(value: unknown, path: string, depth = 0): string | undefined {
+export function describeNonPlain(value: unknown, path: string, depth = 0): string | undefined {
   try {
     if (typeof value === 'function') return `${path} is a function`;
     if (typeof value === 'symbol' || typeof value === 'bigint')
@@ -177,8 +177,8 @@ export function whyNotPlain(value: unknown, path: string, depth = 0): string | u
     if (isArray(value)) {
       if (value.length > ITEMS_MAX) return `${path} has ${value.length} items`;
       for (let i = 0; i < value.length; i++) {
-        const why = whyNotPlain(value[i], `${path}[${i}]`, depth + 1);
-        if (why !== undefined) return why;
+        const reason = describeNonPlain(value[i], `${path}[${i}]`, depth + 1);
+        if (reason !== undefined) return reason;
       }
       return undefined;
     }
@@ -189,8 +189,12 @@ export function whyNotPlain(value: unknown, path: string, depth = 0): string | u
     }
     for (const key of Object.keys(value)) {
       if (key === '__proto__') return `${path} has a member called __proto__`;
-      const why = whyNotPlain((value as Record<string, unknown>)[key], `${path}.${key}`, depth + 1);
-      if (why !== undefined) return why;
+      const reason = describeNonPlain(
+        (value as Record<string, unknown>)[key],
+        `${path}.${key}`,
+        depth + 1,
+      );
+      if (reason !== undefined) return reason;
     }
     return undefined;
   } catch {

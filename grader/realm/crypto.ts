@@ -4,12 +4,13 @@
 const RANDOM_BYTES_MAX = 65_536;
 
 export function createCrypto(random: () => number) {
-  const hex = (digits: number) =>
+  const randomHex = (digits: number) =>
     Math.floor(random() * 16 ** digits)
       .toString(16)
       .padStart(digits, '0');
   return {
-    randomUUID: () => `${hex(8)}-${hex(4)}-4${hex(3)}-8${hex(3)}-${hex(8)}${hex(4)}`,
+    randomUUID: () =>
+      `${randomHex(8)}-${randomHex(4)}-4${randomHex(3)}-8${randomHex(3)}-${randomHex(8)}${randomHex(4)}`,
     getRandomValues(array: unknown) {
       const bytes = bytesOf(array);
       for (let i = 0; i < bytes.length; i++) bytes[i] = Math.floor(random() * 256);

@@ -16,7 +16,7 @@ type BeginOperation = (
   size: number,
 ) => void;
 
-/** Creates the disk API. `begin` must store the pending operation for {@link settleDisk}. */
+/** Creates the disk API. `begin` must store the pending operation for {@link settleDiskOperation}. */
 export function createDisk(begin: BeginOperation) {
   function startOperation(
     kind: string,
@@ -66,7 +66,7 @@ function encodeData(kind: string, data: unknown): string {
 }
 
 /** Completes an operation. `error` is '' on success. */
-export function settleDisk(
+export function settleDiskOperation(
   pending: PendingDiskOperation,
   error: string,
   data: string | undefined,

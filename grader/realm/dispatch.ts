@@ -2,7 +2,7 @@
  * Calls into the code of a node: RPC handlers, and the methods that a scenario invokes. Results are
  * copied, and whatever the code throws is reported to the host. This file runs inside the realm.
  */
-import { copy, isUnchanged, meter, whyNotPlain } from './copy.ts';
+import { copy, copyStats, describeNonPlain, isUnchanged } from './copy.ts';
 import type { Incarnations } from './incarnation.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
 import { describeThrown, isThenable, stackOf } from './thrown.ts';
@@ -31,9 +31,11 @@ export function createDeliver(host: HostFunctions, nodes: Incarnations): RealmAp
   function sendReply(method: string, token: number, value: unknown): void {
     const problem = host.reply(token, value);
     if (problem === '') return;
-    const why =
-      problem === 'not plain' ? (whyNotPlain(value, 'the reply') ?? 'not plain data') : problem;
-    host.failed('contract', `its handler of ${method}`, `the reply cannot be sent: ${why}`, '');
+    const reason =
+      problem === 'not plain'
+        ? (describeNonPlain(value, 'the reply') ?? 'not plain data')
+        : problem;
+    host.failed('contract', `its handler of ${method}`, `the reply cannot be sent: ${reason}`, '');
   }
 
   return (from, method, args, token) => {
@@ -65,11 +67,11 @@ export function createMethodCalls(
   }
 
   function completeRequest(method: string, token: number, value: unknown): void {
-    const plain = copy(value);
-    if (meter.sizeBytes !== -1) host.answer(token, true, plain, '');
+    const plainCopy = copy(value);
+    if (copyStats.sizeBytes !== -1) host.answer(token, true, plainCopy, '');
     else {
-      const why = whyNotPlain(value, 'its result') ?? 'unreadable';
-      host.failed('contract', `${method}()`, why, '');
+      const reason = describeNonPlain(value, 'its result') ?? 'unreadable';
+      host.failed('contract', `${method}()`, reason, '');
     }
   }
 
@@ -118,11 +120,11 @@ function copyResult(host: HostFunctions, method: string, result: unknown): unkno
     PromiseResolve(result).then(undefined, (error) => reportCrash(host, `${method}()`, error));
     return undefined;
   }
-  const plain = copy(result);
-  if (meter.sizeBytes === -1) {
-    const why =
-      whyNotPlain(result, `what ${method}() returns`) ?? 'it returns something unreadable';
-    host.failed('contract', `${method}()`, why, '');
+  const plainCopy = copy(result);
+  if (copyStats.sizeBytes === -1) {
+    const reason =
+      describeNonPlain(result, `what ${method}() returns`) ?? 'it returns something unreadable';
+    host.failed('contract', `${method}()`, reason, '');
   }
-  return plain;
+  return plainCopy;
 }

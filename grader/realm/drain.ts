@@ -39,9 +39,12 @@ function canDrain(strategy: typeof drainByModule): boolean {
   try {
     const context = vm.createContext({}, { microtaskMode: 'afterEvaluate' });
     const drain = strategy(context);
-    const begin = vm.runInContext('(done) => { Promise.resolve().then(() => done()) }', context);
+    const queueCallback = vm.runInContext(
+      '(done) => { Promise.resolve().then(() => done()) }',
+      context,
+    );
     let isDrained = false;
-    begin(() => {
+    queueCallback(() => {
       isDrained = true;
     });
     drain?.();
@@ -61,7 +64,7 @@ let fastestStrategy: typeof drainByModule | undefined;
 const raisePendingTimeout = types.isDate;
 
 /** Returns the fastest working drain for a context with `microtaskMode: 'afterEvaluate'`. */
-export function drainOf(context: vm.Context): Drain {
+export function createDrain(context: vm.Context): Drain {
   fastestStrategy ??= [drainByModule, drainByScript].find(canDrain) ?? drainByPublicApi;
   const drain = fastestStrategy(context) as Drain;
   return () => {

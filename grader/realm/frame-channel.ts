@@ -89,12 +89,12 @@ export class DisconnectedError extends Error {
 
 /** One end of the channel. */
 export class FrameChannel {
-  readonly #from: number;
-  readonly #to: number;
+  readonly #readFd: number;
+  readonly #writeFd: number;
 
-  constructor(from: number, to: number) {
-    this.#from = from;
-    this.#to = to;
+  constructor(readFd: number, writeFd: number) {
+    this.#readFd = readFd;
+    this.#writeFd = writeFd;
   }
 
   send(value: unknown): void {
@@ -102,7 +102,8 @@ export class FrameChannel {
     const frame = Buffer.allocUnsafe(body.length + 4);
     frame.writeUInt32LE(body.length, 0);
     body.copy(frame, 4);
-    for (let at = 0; at < frame.length; ) at += this.#attempt(() => writeSync(this.#to, frame, at));
+    for (let offset = 0; offset < frame.length; )
+      offset += this.#ioOrDisconnect(() => writeSync(this.#writeFd, frame, offset));
   }
 
   /** Waits for the next frame and unpacks it. @throws {DisconnectedError} */
@@ -120,15 +121,17 @@ export class FrameChannel {
 
   #read(size: number): Buffer {
     const bytes = Buffer.allocUnsafe(size);
-    for (let at = 0; at < size; ) {
-      const count = this.#attempt(() => readSync(this.#from, bytes, at, size - at, null));
+    for (let offset = 0; offset < size; ) {
+      const count = this.#ioOrDisconnect(() =>
+        readSync(this.#readFd, bytes, offset, size - offset, null),
+      );
       if (count === 0) throw new DisconnectedError('the other side has closed its end');
-      at += count;
+      offset += count;
     }
     return bytes;
   }
 
-  #attempt(io: () => number): number {
+  #ioOrDisconnect(io: () => number): number {
     try {
       return io();
     } catch (error) {

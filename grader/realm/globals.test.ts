@@ -12,19 +12,19 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { createBareContext, openTestRealm } from '../testing/realm.ts';
 
 const realm = await openTestRealm();
-const RUNS = { seed: 1, numRuns: 200 };
-const compared = new Set<string>();
+const FAST_CHECK_OPTIONS = { seed: 1, numRuns: 200 };
+const comparedPaths = new Set<string>();
 
 /** Declares the test that compares these functions and properties, separated by spaces. */
-function comparison(paths: string, title: string, run: () => unknown): void {
-  for (const path of paths.split(/\s+/)) compared.add(path);
+function testAgainstNode(paths: string, title: string, run: () => unknown): void {
+  for (const path of paths.split(/\s+/)) comparedPaths.add(path);
   test(title, async () => void (await run()));
 }
 
 /** Expects the same result, or an error of the same name, for all arguments. */
-function expectSame<T>(input: fc.Arbitrary<T>, inNode: (value: T) => unknown): void {
-  const inRealm = realm.compile(inNode);
-  const outcomeOf = (run: typeof inNode, value: T) => {
+function expectSame<T>(input: fc.Arbitrary<T>, runInNode: (value: T) => unknown): void {
+  const runInRealm = realm.compile(runInNode);
+  const outcomeOf = (run: typeof runInNode, value: T) => {
     try {
       return inspect(run(value), { depth: null });
     } catch (error) {
@@ -32,9 +32,9 @@ function expectSame<T>(input: fc.Arbitrary<T>, inNode: (value: T) => unknown): v
     }
   };
   const property = fc.property(input, (value) => {
-    expect(outcomeOf(inRealm, value)).toBe(outcomeOf(inNode, value));
+    expect(outcomeOf(runInRealm, value)).toBe(outcomeOf(runInNode, value));
   });
-  fc.assert(property, RUNS);
+  fc.assert(property, FAST_CHECK_OPTIONS);
 }
 
 const primitive = fc.oneof(
@@ -46,50 +46,53 @@ const primitive = fc.oneof(
 );
 
 test('whatever a realm adds or replaces is compared with Node', () => {
-  const listScripted = () => {
+  const listNonNativePaths = () => {
     const paths: string[] = [];
-    const isScripted = (value: unknown) =>
+    const isNonNative = (value: unknown) =>
       typeof value === 'function' && !Function.prototype.toString.call(value).includes('[native');
-    const visit = (holder: object, prefix: string, depth: number) => {
-      for (const name of Object.getOwnPropertyNames(holder)) {
-        const { value, get, set } = Object.getOwnPropertyDescriptor(holder, name) ?? {};
+    const visit = (owner: object, prefix: string, depth: number) => {
+      for (const name of Object.getOwnPropertyNames(owner)) {
+        const { value, get, set: trySetTimer } = Object.getOwnPropertyDescriptor(owner, name) ?? {};
         // An accessor that holds a built-in only lets objects override it.
-        const member = set !== undefined && prefix.endsWith('prototype.') ? value : (get ?? value);
-        if (isScripted(member) && name !== 'constructor') paths.push(prefix + name);
+        const member =
+          trySetTimer !== undefined && prefix.endsWith('prototype.') ? value : (get ?? value);
+        if (isNonNative(member) && name !== 'constructor') paths.push(prefix + name);
         else if (depth === 0 && Object(value) !== value) paths.push(name);
-        const isHolder = depth === 0 ? name !== 'globalThis' : name === 'prototype';
-        if (isHolder && Object(value) === value) visit(value, `${prefix}${name}.`, depth + 1);
+        const shouldDescend = depth === 0 ? name !== 'globalThis' : name === 'prototype';
+        if (shouldDescend && Object(value) === value) visit(value, `${prefix}${name}.`, depth + 1);
       }
     };
     visit(globalThis, '', 0);
     return paths;
   };
-  const builtIn: string[] = vm.runInContext(`(${listScripted})()`, createBareContext());
+  const builtIn: string[] = vm.runInContext(`(${listNonNativePaths})()`, createBareContext());
   const simulated = realm
-    .compile(listScripted)()
+    .compile(listNonNativePaths)()
     .filter((path) => !builtIn.includes(path));
-  expect([...simulated].sort()).toEqual([...compared].sort());
+  expect([...simulated].sort()).toEqual([...comparedPaths].sort());
 });
 
 test('of the members that Node has, only methods are missing, whose call is an error', () => {
   const listMembers = (name: string) => {
-    const holder = Reflect.get(globalThis, name);
-    const members = Object.getOwnPropertyNames(holder);
-    for (const member in holder) members.push(member);
+    const owner = Reflect.get(globalThis, name);
+    const members = Object.getOwnPropertyNames(owner);
+    for (const member in owner) members.push(member);
     return members;
   };
   const missingValues = ['performance', 'crypto', 'Date', 'Math'].flatMap((name) => {
-    const present = realm.compile(listMembers)(name);
+    const realmMembers = realm.compile(listMembers)(name);
     const isPrimitive = (member: string) => {
       const value = Reflect.get(globalThis, name)[member];
       return Object(value) !== value && value !== null;
     };
-    return listMembers(name).filter((member) => !present.includes(member) && isPrimitive(member));
+    return listMembers(name).filter(
+      (member) => !realmMembers.includes(member) && isPrimitive(member),
+    );
   });
   expect(missingValues).toEqual([]);
 });
 
-comparison('crypto.getRandomValues', 'getRandomValues fills every bit of a view', () => {
+testAgainstNode('crypto.getRandomValues', 'getRandomValues fills every bit of a view', () => {
   const integers = 'Int8 Uint8 Uint8Clamped Int16 Uint16 Int32 Uint32 BigInt64 BigUint64';
   const arrays = `${integers} Float32 Float64`.split(' ').map((name) => `${name}Array`);
   const view = fc.record({
@@ -115,17 +118,21 @@ comparison('crypto.getRandomValues', 'getRandomValues fills every bit of a view'
   expectSame(fc.integer({ min: 16_385, max: 20_000 }), fill);
 });
 
-comparison('crypto.randomUUID Math.random', 'random values are valid, even and distinct', () => {
-  expectSame(fc.integer({ min: 1, max: 20 }), (count) => {
-    const ids = Array.from({ length: count }, () => crypto.randomUUID());
-    const version4 = /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/;
-    return new Set(ids.filter((id) => version4.test(id))).size;
-  });
-  expectSame(fc.integer({ min: 1, max: 8 }), (sides) => {
-    const throws = Array.from({ length: 300 }, () => Math.floor(Math.random() * sides));
-    return [...new Set(throws)].sort().join();
-  });
-});
+testAgainstNode(
+  'crypto.randomUUID Math.random',
+  'random values are valid, even and distinct',
+  () => {
+    expectSame(fc.integer({ min: 1, max: 20 }), (count) => {
+      const ids = Array.from({ length: count }, () => crypto.randomUUID());
+      const version4 = /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/;
+      return new Set(ids.filter((id) => version4.test(id))).size;
+    });
+    expectSame(fc.integer({ min: 1, max: 8 }), (sides) => {
+      const diceRolls = Array.from({ length: 300 }, () => Math.floor(Math.random() * sides));
+      return [...new Set(diceRolls)].sort().join();
+    });
+  },
+);
 
 test('the rest of Math is the built-in', () => {
   const names = Object.getOwnPropertyNames(Math).filter((name) => name !== 'random');
@@ -135,7 +142,7 @@ test('the rest of Math is the built-in', () => {
   });
 });
 
-comparison('Date Date.now', 'Date differs only in its clock', () => {
+testAgainstNode('Date Date.now', 'Date differs only in its clock', () => {
   const dateText = fc.date({ noInvalidDate: true }).map((date) => date.toISOString());
   const args = fc.array(fc.oneof(primitive, fc.nat(3000), dateText), { maxLength: 7 });
   vi.useFakeTimers({ toFake: ['Date'] });
@@ -148,9 +155,14 @@ comparison('Date Date.now', 'Date differs only in its clock', () => {
     vi.useRealTimers();
   }
   expectSame(fc.tuple(primitive, args), ([first, rest]) => {
-    class Later extends Date {}
-    const date = Reflect.construct(Later, [first, ...rest]);
-    return [date.getTime(), date instanceof Later, date instanceof Date, JSON.stringify(date)];
+    class DateSubclass extends Date {}
+    const date = Reflect.construct(DateSubclass, [first, ...rest]);
+    return [
+      date.getTime(),
+      date instanceof DateSubclass,
+      date instanceof Date,
+      JSON.stringify(date),
+    ];
   });
   expectSame(args, (values) => [Date.UTC, Date.parse].map((f) => Reflect.apply(f, Date, values)));
   expectSame(fc.constant(0), () => [
@@ -161,18 +173,22 @@ comparison('Date Date.now', 'Date differs only in its clock', () => {
   ]);
 });
 
-comparison('performance.now performance.timeOrigin', 'performance follows no clock jump', () => {
-  const read = () => ({ nowMs: performance.now(), originMs: performance.timeOrigin });
-  const { nowMs, originMs } = read();
-  expect(Math.abs(originMs + nowMs - Date.now())).toBeLessThan(60_000);
-  const property = fc.property(fc.nat(), fc.nat(), (monotonicMs, wallMs) => {
-    Object.assign(realm.clock, { monotonicMs, wallMs });
-    expect(realm.compile(read)()).toEqual({ nowMs: monotonicMs, originMs: 1_704_067_199_750 });
-  });
-  fc.assert(property, RUNS);
-});
+testAgainstNode(
+  'performance.now performance.timeOrigin',
+  'performance follows no clock jump',
+  () => {
+    const read = () => ({ nowMs: performance.now(), originMs: performance.timeOrigin });
+    const { nowMs, originMs } = read();
+    expect(Math.abs(originMs + nowMs - Date.now())).toBeLessThan(60_000);
+    const property = fc.property(fc.nat(), fc.nat(), (monotonicMs, wallMs) => {
+      Object.assign(realm.clock, { monotonicMs, wallMs });
+      expect(realm.compile(read)()).toEqual({ nowMs: monotonicMs, originMs: 1_704_067_199_750 });
+    });
+    fc.assert(property, FAST_CHECK_OPTIONS);
+  },
+);
 
-comparison(
+testAgainstNode(
   `String.prototype.localeCompare String.prototype.toLocaleLowerCase String.prototype.toLocaleUpperCase
   Number.prototype.toLocaleString BigInt.prototype.toLocaleString Date.prototype.toLocaleString
   Date.prototype.toLocaleDateString Date.prototype.toLocaleTimeString`,
@@ -199,7 +215,7 @@ comparison(
   },
 );
 
-comparison('Error.prepareStackTrace', 'a stack begins as in Node', () => {
+testAgainstNode('Error.prepareStackTrace', 'a stack begins as in Node', () => {
   // Vitest installs a formatter of its own.
   const { prepareStackTrace } = Error;
   Reflect.set(Error, 'prepareStackTrace', undefined);
@@ -221,60 +237,61 @@ test('objects and errors can override what they inherit, although prototypes are
   });
 });
 
-const LAST_MATCH = Object.getOwnPropertyNames(RegExp).filter((name) =>
+const LEGACY_REGEXP_STATICS = Object.getOwnPropertyNames(RegExp).filter((name) =>
   /^(\$|last|input|left|right)/.test(name),
 );
-comparison(
-  LAST_MATCH.map((name) => `RegExp.${name}`).join(' '),
+testAgainstNode(
+  LEGACY_REGEXP_STATICS.map((name) => `RegExp.${name}`).join(' '),
   'the last match is refused',
   () => {
     const read = realm.compile((name: string) => Reflect.get(RegExp, name));
-    for (const name of LAST_MATCH) expect(() => read(name)).toThrow('use the result of exec()');
+    for (const name of LEGACY_REGEXP_STATICS)
+      expect(() => read(name)).toThrow('use the result of exec()');
   },
 );
 
-comparison('queueMicrotask', 'microtasks run in the same order among promises', async () => {
+testAgainstNode('queueMicrotask', 'microtasks run in the same order among promises', async () => {
   expectSame(primitive, (value) => Reflect.apply(queueMicrotask, undefined, [value]));
   const orderOf = async (depths: number[]) => {
     const order: number[] = [];
-    const after = (depth: number, i: number) => {
+    const queueAtDepth = (depth: number, i: number) => {
       if (depth === 0) order.push(i);
-      else if ((depth + i) % 2 === 0) queueMicrotask(() => after(depth - 1, i));
-      else Promise.resolve().then(() => after(depth - 1, i));
+      else if ((depth + i) % 2 === 0) queueMicrotask(() => queueAtDepth(depth - 1, i));
+      else Promise.resolve().then(() => queueAtDepth(depth - 1, i));
     };
-    depths.forEach(after);
+    depths.forEach(queueAtDepth);
     while (order.length < depths.length) await null;
     return order.join();
   };
   const property = fc.asyncProperty(fc.array(fc.nat(4)), async (depths) => {
     expect(await realm.compile(orderOf)(depths)).toBe(await orderOf(depths));
   });
-  await fc.assert(property, RUNS);
+  await fc.assert(property, FAST_CHECK_OPTIONS);
 });
 
-comparison('setTimeout setInterval', 'delays and callbacks are checked as in Node', () => {
+testAgainstNode('setTimeout setInterval', 'delays and callbacks are checked as in Node', () => {
   const setter = fc.constantFrom<string>('setTimeout', 'setInterval', 'setImmediate');
   expectSame(fc.tuple(setter, primitive), ([name, value]) => Reflect.get(globalThis, name)(value));
-  const set = (name: string, delay: unknown): NodeJS.Timeout | string => {
+  const trySetTimer = (name: string, delay: unknown): NodeJS.Timeout | string => {
     try {
       return Reflect.get(globalThis, name)(() => {}, delay);
     } catch (error) {
       return error instanceof TypeError ? 'TypeError' : 'another error';
     }
   };
-  const silence = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  const warningSpy = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   const name = fc.constantFrom('setTimeout', 'setInterval');
   const property = fc.property(name, fc.oneof(primitive, fc.constant(2 ** 31)), (name, delay) => {
-    const [real, simulated] = [set(name, delay), realm.compile(set)(name, delay)];
+    const [real, simulated] = [trySetTimer(name, delay), realm.compile(trySetTimer)(name, delay)];
     if (typeof real === 'string') return void expect(simulated).toBe(real);
     expect(realm.timers.get(Number(simulated))).toBe(Reflect.get(real, '_idleTimeout'));
     for (const timer of [real, simulated]) if (typeof timer !== 'string') timer.close();
   });
-  fc.assert(property, RUNS);
-  silence.mockRestore();
+  fc.assert(property, FAST_CHECK_OPTIONS);
+  warningSpy.mockRestore();
 });
 
-comparison(
+testAgainstNode(
   'setImmediate clearTimeout clearInterval clearImmediate',
   'the same timers fire, with the same arguments, after any use of their handles',
   async () => {
@@ -284,13 +301,13 @@ comparison(
       args: fc.array(fc.nat(), { maxLength: 5 }),
       steps: fc.array(fc.constantFrom(...steps.split(' ')), { maxLength: 4 }),
     });
-    const scripts = fc.sample(script, RUNS);
-    const play = ({ kind, args, steps }: (typeof scripts)[number]) => {
-      const seen: string[] = [];
+    const scripts = fc.sample(script, FAST_CHECK_OPTIONS);
+    const runScript = ({ kind, args, steps }: (typeof scripts)[number]) => {
+      const observations: string[] = [];
       const isImmediate = kind === 'Immediate';
       const clear = Reflect.get(globalThis, `clear${kind}`);
       function onFire(this: unknown, ...values: unknown[]) {
-        seen.push(`fires with ${values}; this is the handle: ${this === timer}`);
+        observations.push(`fires with ${values}; this is the handle: ${this === timer}`);
         clear(timer);
       }
       const timer = Reflect.get(globalThis, `set${kind}`)(
@@ -305,12 +322,13 @@ comparison(
         else if (step.endsWith('ref')) timer[step]();
         else if (isImmediate) continue;
         else if (step.startsWith('clearBy')) clear(step === 'clearByNumber' ? id : String(id));
-        else seen.push(`${step} returns the handle: ${timer[step]() === timer}`);
-        if (!isImmediate) seen.push(`ref: ${timer.hasRef()}; same id: ${Number(timer) === id}`);
+        else observations.push(`${step} returns the handle: ${timer[step]() === timer}`);
+        if (!isImmediate)
+          observations.push(`ref: ${timer.hasRef()}; same id: ${Number(timer) === id}`);
       }
-      return seen;
+      return observations;
     };
-    const [real, simulated] = [scripts.map(play), scripts.map(realm.compile(play))];
+    const [real, simulated] = [scripts.map(runScript), scripts.map(realm.compile(runScript))];
     // Node fires timers in the order of their times, and immediates after them.
     await new Promise((resolve) => setTimeout(() => setImmediate(resolve), 5));
     realm.fireTimers();
@@ -320,7 +338,7 @@ comparison(
 );
 
 /** The lines that a call of a method prints in Node, and in the realm. */
-function printedBy(method: string, values: readonly unknown[]) {
+function captureConsoleOutput(method: string, values: readonly unknown[]) {
   const real: string[] = [];
   const write = (chunk: Buffer, _encoding: string, done: () => void) => {
     real.push(String(chunk).slice(0, -1));
@@ -334,9 +352,18 @@ function printedBy(method: string, values: readonly unknown[]) {
   return { real, simulated: realm.lines.splice(0) };
 }
 
-const PRINTERS = ['log', 'info', 'debug', 'warn', 'error', 'dirxml', 'group', 'groupCollapsed'];
-comparison(
-  [...PRINTERS, 'groupEnd', 'assert', 'trace', 'dir', 'table']
+const PRINT_METHODS = [
+  'log',
+  'info',
+  'debug',
+  'warn',
+  'error',
+  'dirxml',
+  'group',
+  'groupCollapsed',
+];
+testAgainstNode(
+  [...PRINT_METHODS, 'groupEnd', 'assert', 'trace', 'dir', 'table']
     .map((name) => `console.${name}`)
     .join(' '),
   'the console prints primitives and format strings as Node does',
@@ -345,7 +372,7 @@ comparison(
     const first = fc.oneof(fc.string({ unit: pieces }), primitive);
     const values = fc.tuple(first, fc.array(primitive)).map(([head, tail]) => [head, ...tail]);
     const call = fc.oneof(
-      fc.tuple(fc.constantFrom(...PRINTERS, 'groupEnd'), fc.oneof(values, fc.constant([]))),
+      fc.tuple(fc.constantFrom(...PRINT_METHODS, 'groupEnd'), fc.oneof(values, fc.constant([]))),
       fc.tuple(fc.constant('assert'), fc.tuple(primitive, fc.constant('is %d'), primitive)),
       fc.tuple(
         fc.constantFrom('assert', 'dir', 'table'),
@@ -357,11 +384,11 @@ comparison(
       ),
     );
     const property = fc.property(call, ([method, args]) => {
-      const { real, simulated } = printedBy(method, args);
+      const { real, simulated } = captureConsoleOutput(method, args);
       expect(simulated).toEqual(real);
     });
-    fc.assert(property, { ...RUNS, numRuns: 1000 });
-    const { real, simulated } = printedBy('trace', ['at %d', 1]);
+    fc.assert(property, { ...FAST_CHECK_OPTIONS, numRuns: 1000 });
+    const { real, simulated } = captureConsoleOutput('trace', ['at %d', 1]);
     expect(real[0]).toContain(`Trace: ${simulated}\n`);
   },
 );
@@ -371,10 +398,10 @@ test('the console prints objects as JSON, and loses nothing that JSON has no for
     fc.array(fc.jsonValue({ maxDepth: 2 }), { maxLength: 3 }),
     (value) => {
       const json = JSON.stringify(value);
-      expect(printedBy('log', [JSON.parse(json)]).simulated).toEqual([json]);
+      expect(captureConsoleOutput('log', [JSON.parse(json)]).simulated).toEqual([json]);
     },
   );
-  fc.assert(property, RUNS);
+  fc.assert(property, FAST_CHECK_OPTIONS);
   realm.compile(() => {
     const state = { n: [Number.NaN, undefined, 1n], map: new Map([[1, new Set([2])]]), self: {} };
     state.self = state;

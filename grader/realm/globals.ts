@@ -23,7 +23,7 @@ export interface Timers {
   /** Creates the empty timer set of a new incarnation. Its first timer gets the id `firstId`. */
   createSet(firstId: number): TimerSet;
   /** Selects the set in which timers are created and fired from now on. */
-  use(timers: TimerSet): void;
+  selectSet(timers: TimerSet): void;
   /** The implementation of `console.log`. */
   log(...values: unknown[]): void;
   /** The names of the globals that were installed. */
@@ -55,7 +55,7 @@ interface Timer {
 
 /** The timers of one incarnation. */
 export interface TimerSet {
-  readonly waiting: PendingMap<Timer>;
+  readonly pending: PendingMap<Timer>;
   nextId: number;
 }
 
@@ -106,21 +106,21 @@ export function installGlobals(host: GlobalsHost): Timers {
   }
 
   function start(id: number, timer: Timer): void {
-    timers.waiting.add(id, timer);
+    timers.pending.add(id, timer);
     host.setTimer(id, timer.delayMs);
     // The run has already failed. Throw, or a loop that sets timers would exhaust the memory.
-    if (timers.waiting.size > TIMERS_MAX) {
+    if (timers.pending.size > TIMERS_MAX) {
       throw new RangeError(`more than ${TIMERS_MAX} timers are waiting`);
     }
   }
 
   function stop(id: number): Timer | undefined {
-    const timer = timers.waiting.take(id);
+    const timer = timers.pending.take(id);
     if (timer !== undefined) host.clearTimer(id);
     return timer;
   }
 
-  function makeTimer(name: string, repeats: boolean) {
+  function createTimerSetter(name: string, repeats: boolean) {
     return (callback: unknown, delay?: unknown, ...args: unknown[]): Timeout => {
       assertCallback(name, callback);
       return new Timeout(callback, { args, delayMs: delayOf(delay), repeats });
@@ -137,10 +137,10 @@ export function installGlobals(host: GlobalsHost): Timers {
 
   const log = (...values: unknown[]) => host.log(formatLogLine(values));
   const globals = {
-    setTimeout: makeTimer('setTimeout', false),
-    setInterval: makeTimer('setInterval', true),
+    setTimeout: createTimerSetter('setTimeout', false),
+    setInterval: createTimerSetter('setInterval', true),
     setImmediate: (callback: unknown, ...args: unknown[]) =>
-      makeTimer('setImmediate', false)(callback, 0, ...args),
+      createTimerSetter('setImmediate', false)(callback, 0, ...args),
     clearTimeout: clear,
     clearInterval: clear,
     clearImmediate: clear,
@@ -159,20 +159,20 @@ export function installGlobals(host: GlobalsHost): Timers {
     Date: virtualDate(host),
     Math: virtualMath(host),
   };
-  define(globals);
+  defineGlobals(globals);
 
   return {
     fire(id) {
-      const timer = timers.waiting.take(id);
+      const timer = timers.pending.take(id);
       if (timer === undefined) return;
       if (timer.repeats) {
-        timers.waiting.add(id, timer);
+        timers.pending.add(id, timer);
         host.setTimer(id, timer.delayMs);
       }
       host.runGuarded('a timer', timer.run);
     },
     createSet: createTimerSet,
-    use(timerSet) {
+    selectSet(timerSet) {
       timers = timerSet;
     },
     log,
@@ -197,10 +197,10 @@ function delayOf(delay: unknown): number {
 }
 
 function createTimerSet(firstId: number): TimerSet {
-  return { waiting: new PendingMap(), nextId: firstId };
+  return { pending: new PendingMap(), nextId: firstId };
 }
 
-function define(members: Record<string, unknown>): void {
+function defineGlobals(members: Record<string, unknown>): void {
   for (const [name, value] of Object.entries(members)) {
     Object.defineProperty(globalThis, name, { value, writable: true, configurable: true });
   }

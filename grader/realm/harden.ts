@@ -27,16 +27,16 @@ const ALLOWED_REGEXP_STATICS = new Set(['length', 'name', 'prototype', 'escape']
  * Deletes and freezes globals. `api` lists the other objects that nodes can reach, to freeze too.
  */
 export function hardenGlobals(
-  { globals: installed, Timeout }: Timers,
+  { globals: installedNames, Timeout }: Timers,
   api: readonly object[],
 ): void {
   const globals = globalThis as Record<string, unknown>;
   for (const name of Reflect.ownKeys(globals))
-    if (!ALLOWED_GLOBALS.has(name as string) && !installed.includes(name as string))
+    if (!ALLOWED_GLOBALS.has(name as string) && !installedNames.includes(name as string))
       Reflect.deleteProperty(globals, name);
   // This method would give access to `Temporal`.
   Reflect.deleteProperty(Date.prototype, 'toTemporalInstant');
-  fixDefaultLocale();
+  pinDefaultLocale();
   // The realms of a Web Worker share these built-ins, so the first one hardens them for all.
   if (!Object.isFrozen(Error)) {
     disableLegacyRegExpStatics();
@@ -65,7 +65,7 @@ function formatStack(error: unknown, sites: readonly unknown[]): string {
 const DEFAULT_LOCALE = 'en-US';
 
 /** Gives the methods that take a locale the same default on every machine. */
-function fixDefaultLocale(): void {
+function pinDefaultLocale(): void {
   for (const { prototype } of [Date, Number, BigInt, String]) {
     for (const name of Object.getOwnPropertyNames(prototype)) {
       const isComparison = name === 'localeCompare';
@@ -86,10 +86,10 @@ function fixDefaultLocale(): void {
 function disableLegacyRegExpStatics(): void {
   for (const name of Object.getOwnPropertyNames(RegExp)) {
     if (ALLOWED_REGEXP_STATICS.has(name)) continue;
-    const refuse = () => {
+    const throwUnavailable = () => {
       throw new TypeError(`RegExp.${name} does not exist in a node: use the result of exec()`);
     };
-    Object.defineProperty(RegExp, name, { get: refuse, set: refuse });
+    Object.defineProperty(RegExp, name, { get: throwUnavailable, set: throwUnavailable });
   }
 }
 
@@ -110,17 +110,17 @@ function allowOverrides(): void {
     URIError,
   ];
   const errorMembers = ['name', 'message', 'toString', 'constructor'];
-  const holders: [object, string[]][] = [
+  const overridableMembers: [object, string[]][] = [
     [Object.prototype, Object.getOwnPropertyNames(Object.prototype)],
     [Function.prototype, ['toString', 'name']],
     [Array.prototype, ['toString']],
     ...errors.map((type): [object, string[]] => [type.prototype, errorMembers]),
   ];
-  for (const [holder, names] of holders) {
+  for (const [prototype, names] of overridableMembers) {
     for (const name of names) {
-      const { value, writable } = Object.getOwnPropertyDescriptor(holder, name) ?? {};
+      const { value, writable } = Object.getOwnPropertyDescriptor(prototype, name) ?? {};
       if (value === undefined || writable !== true) continue;
-      Object.defineProperty(holder, name, {
+      Object.defineProperty(prototype, name, {
         get: () => value,
         set(this: object, ownValue: unknown) {
           Object.defineProperty(this, name, {
@@ -158,21 +158,21 @@ function hiddenIntrinsics(): unknown[] {
   return samples.map(Object.getPrototypeOf);
 }
 
-const frozen = new Set<object>();
+const frozenObjects = new Set<object>();
 
 /** Freezes the roots, and everything that can be reached from them. */
 export function freezeAll(roots: readonly unknown[]): void {
-  const waiting = [...roots];
-  while (waiting.length > 0) {
-    const value = waiting.pop();
+  const worklist = [...roots];
+  while (worklist.length > 0) {
+    const value = worklist.pop();
     if ((typeof value !== 'object' && typeof value !== 'function') || value === null) continue;
-    if (frozen.has(value)) continue;
-    frozen.add(value);
+    if (frozenObjects.has(value)) continue;
+    frozenObjects.add(value);
     for (const key of Reflect.ownKeys(value)) {
       const property = Object.getOwnPropertyDescriptor(value, key);
-      waiting.push(property?.value, property?.get, property?.set);
+      worklist.push(property?.value, property?.get, property?.set);
     }
-    waiting.push(Object.getPrototypeOf(value));
+    worklist.push(Object.getPrototypeOf(value));
     if (ArrayBuffer.isView(value)) continue;
     Object.freeze(value);
   }

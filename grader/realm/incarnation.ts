@@ -29,7 +29,7 @@ export interface Incarnation {
   /** The value of `performance.timeOrigin`. */
   timeOriginMs: number;
   /** Its values of the module variables that shared code uses, saved while another node runs. */
-  readonly variables: unknown[];
+  readonly moduleVariables: unknown[];
   /** The last copy of the result of `inspect()`. */
   lastState: unknown;
   /** The names and values from which `lastState` was copied, alternating. */
@@ -62,11 +62,11 @@ export class Incarnations {
   /** Switches to another node, with its timers and its module variables. */
   select(slot: number, modules: ModuleLoader): void {
     if (slot === this.#slot) return;
-    modules.save?.(this.current.variables);
+    modules.save?.(this.current.moduleVariables);
     this.#slot = slot;
     this.current = this.#bySlot[slot] ?? this.#create(0);
-    modules.restore?.(this.current.variables);
-    this.#timers.use(this.current.timers);
+    modules.restore?.(this.current.moduleVariables);
+    this.#timers.selectSet(this.current.timers);
   }
 
   #create(randomSeed: number): Incarnation {
@@ -82,13 +82,13 @@ export class Incarnations {
       node: {},
       randomState: randomSeed,
       timeOriginMs: 0,
-      variables: createNullPrototypeArray(0),
+      moduleVariables: createNullPrototypeArray(0),
       lastState: undefined,
       lastStateEntries: createNullPrototypeArray(0),
       allNodesShareClass: true,
     };
     this.#bySlot[this.#slot] = incarnation;
-    this.#timers.use(incarnation.timers);
+    this.#timers.selectSet(incarnation.timers);
     return incarnation;
   }
 }

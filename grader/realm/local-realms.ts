@@ -27,10 +27,10 @@ export class LocalRealms implements Realms {
     await new Promise((resolve) => setImmediate(resolve));
     if (this.#rejections.length === 0) return undefined;
     const [reason] = this.#rejections;
-    const descriptions = this.#realms.map((realm) => describe(realm, reason));
-    const slot = descriptions.findIndex(({ own }) => own);
-    const found = slot < 0 ? descriptions.at(-1) : descriptions[slot];
-    return found && { ...found, slot: slot < 0 || this.#isShared ? undefined : slot };
+    const descriptions = this.#realms.map((realm) => describeRejection(realm, reason));
+    const slot = descriptions.findIndex(({ isFromRealm }) => isFromRealm);
+    const description = slot < 0 ? descriptions.at(-1) : descriptions[slot];
+    return description && { ...description, slot: slot < 0 || this.#isShared ? undefined : slot };
   }
 
   discard(): void {
@@ -47,6 +47,10 @@ export class LocalRealms implements Realms {
   };
 }
 
-function describe(realm: Realm, reason: unknown) {
-  return JSON.parse(realm.api.describe(reason)) as { text: string; stack: string; own: boolean };
+function describeRejection(realm: Realm, reason: unknown) {
+  return JSON.parse(realm.api.describe(reason)) as {
+    text: string;
+    stack: string;
+    isFromRealm: boolean;
+  };
 }

@@ -13,9 +13,9 @@ import { nodeSource, runOnce } from '../testing/run.ts';
  */
 const OBJECT_GRAPH_WALKER = `
 const NOT_CALLED = /^(setTimeout|setInterval|setImmediate|queueMicrotask|repeat|padStart|padEnd|fill|serve|emit|log|info|debug|warn|error|trace|call|work|write|append|remove|rename|truncate|fsync|fsyncDirectory|constructor|then|catch|finally)$/;
-const unreachable = () => new Promise(() => {});
+const neverResolve = () => new Promise(() => {});
 
-function* returned(f: any, self: any, name: string) {
+function* callResults(f: any, self: any, name: string) {
   if (NOT_CALLED.test(name)) return;
   const iterator = { next: () => ({ done: true }), [Symbol.iterator]() { return this; } };
   for (const args of [[], [(x: any) => x], ['a'], [1], [iterator], [self]]) {
@@ -32,12 +32,12 @@ function* returned(f: any, self: any, name: string) {
   }
 }
 
-function everything(roots: unknown[]): Map<object, string> {
+function reachableObjects(roots: unknown[]): Map<object, string> {
   const paths = new Map<object, string>();
-  const waiting: [unknown, string, number][] = roots.map((root, i) => [root, 'root ' + i, 0]);
-  const add = (value: unknown, path: string, calls: number) => void waiting.push([value, path, calls]);
-  while (waiting.length > 0) {
-    const [value, path, calls] = waiting.pop()!;
+  const worklist: [unknown, string, number][] = roots.map((root, i) => [root, 'root ' + i, 0]);
+  const add = (value: unknown, path: string, calls: number) => void worklist.push([value, path, calls]);
+  while (worklist.length > 0) {
+    const [value, path, calls] = worklist.pop()!;
     if ((typeof value !== 'object' && typeof value !== 'function') || value === null) continue;
     if (paths.has(value) || paths.size > 60_000) continue;
     paths.set(value, path);
@@ -49,7 +49,7 @@ function everything(roots: unknown[]): Map<object, string> {
         for (const part of [property.value, property.get, property.set]) {
           add(part, path + '.' + name, calls);
           if (typeof part !== 'function' || calls > 0) continue;
-          for (const result of returned(part, value, name)) add(result, path + '.' + name + '()', calls + 1);
+          for (const result of callResults(part, value, name)) add(result, path + '.' + name + '()', calls + 1);
         }
       }
     } catch {}
@@ -83,13 +83,13 @@ const SOURCE = nodeSource(
   `
   async start() {
     const c = this.c;
-    c.serve('silent', unreachable);
+    c.serve('silent', neverResolve);
     c.serve('answer', (args) => args);
     if (c.id > 'n3') return;
-    const all = everything([globalThis, ...(await samples(c))]);
+    const all = reachableObjects([globalThis, ...(await samples(c))]);
     const marked = [...all].filter(([value]) => isMarked(value)).map(([, path]) => path);
     for (const value of all.keys()) mark(value);
-    c.emit('walked', { size: all.size, marked: marked.slice(0, 20), left: [...all.keys()].filter(isMarked).length });
+    c.emit('walked', { size: all.size, marked: marked.slice(0, 20), markableCount: [...all.keys()].filter(isMarked).length });
   }`,
   OBJECT_GRAPH_WALKER,
 );
@@ -97,7 +97,7 @@ const SOURCE = nodeSource(
 interface WalkResult {
   readonly size: number;
   readonly marked: readonly string[];
-  readonly left: number;
+  readonly markableCount: number;
 }
 
 test('an incarnation finds no marks left by another, of its own node or of any other', async () => {
@@ -121,10 +121,10 @@ test('an incarnation finds no marks left by another, of its own node or of any o
   });
   expect([result.verdict, result.finding?.evidence]).toEqual(['passed', undefined]);
   expect(walks).toHaveLength(3 * nodes);
-  for (const { size, marked, left } of walks) {
+  for (const { size, marked, markableCount } of walks) {
     expect(marked).toEqual([]);
     // The walk did happen, and could mark the objects of its own incarnation.
     expect(size).toBeGreaterThan(1000);
-    expect(left).toBeGreaterThan(20);
+    expect(markableCount).toBeGreaterThan(20);
   }
 });

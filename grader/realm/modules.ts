@@ -15,7 +15,7 @@ export type BundleFactory = (
 ) => void;
 
 /** Returns the shared value with this name. If `value` is given, it is frozen and stored first. */
-type Share = (name: string, value?: unknown) => unknown;
+type ShareValue = (name: string, value?: unknown) => unknown;
 
 export interface ModuleLoader {
   readonly evaluate: BundleFactory;
@@ -24,14 +24,14 @@ export interface ModuleLoader {
   restore?(from: readonly unknown[]): void;
 }
 
-export type SharedCodeFactory = (share: Share) => ModuleLoader;
+export type SharedCodeFactory = (share: ShareValue) => ModuleLoader;
 
 export function createSharedModules(factory: SharedCodeFactory): ModuleLoader {
-  const shared = new Map<string, unknown>();
+  const sharedValues = new Map<string, unknown>();
   const modules = factory((name, value) => {
-    if (value === undefined) return shared.get(name);
+    if (value === undefined) return sharedValues.get(name);
     freezeAll([value]);
-    shared.set(name, value);
+    sharedValues.set(name, value);
     return value;
   });
   freezeAll([modules]);

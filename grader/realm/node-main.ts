@@ -24,7 +24,7 @@ const bufferEffect =
 
 /** Calls the simulation and waits for its answer. All buffered effects are sent first. */
 function callSimulation(name: string, args: readonly unknown[]): string {
-  channel.send({ effects, ask: [name, args] });
+  channel.send({ effects, hostCall: [name, args] });
   effects = [];
   for (;;) {
     const frame = channel.receive();
@@ -32,7 +32,7 @@ function callSimulation(name: string, args: readonly unknown[]): string {
     // The grader is inspecting a state while this node is in the middle of an event.
     const [calledName, calledArgs, , slot] = frame as unknown as Call;
     const previous = realm.attach(hostedNodeAt(slot));
-    channel.send({ effects: [], value: perform(calledName, calledArgs) });
+    channel.send({ effects: [], value: callRealmApi(calledName, calledArgs) });
     if (previous !== undefined) realm.attach(previous);
   }
 }
@@ -40,9 +40,9 @@ function callSimulation(name: string, args: readonly unknown[]): string {
 const [bootCode, code] = channel.receive() as [string, string];
 const realm = new Realm(new RealmSource({ bootCode, code }).createContext('node'));
 const copyOrNotPlainMarker = (value: unknown) => {
-  const copied = realm.api.copy(value);
+  const plainCopy = realm.api.copy(value);
   // Any function serves as the marker, because the channel encodes it as "not plain data".
-  return realm.api.meter.sizeBytes === -1 ? bufferEffect : copied;
+  return realm.api.copyStats.sizeBytes === -1 ? bufferEffect : plainCopy;
 };
 const host: HostFunctions = {
   wallMs: () => clocks[0],
@@ -68,7 +68,7 @@ function hostedNodeAt(slot: number): HostedNode {
   return node;
 }
 
-function perform(name: string, args: readonly unknown[]): unknown {
+function callRealmApi(name: string, args: readonly unknown[]): unknown {
   const call = realm.api[name as 'invoke'] as (...args: unknown[]) => unknown;
   return call(...args);
 }
@@ -90,14 +90,14 @@ async function takeUnhandledRejection(): Promise<unknown> {
 
 channel.send('ready');
 for (;;) {
-  const [name, args, now, slot] = channel.receive() as Call;
+  const [name, args, callClocks, slot] = channel.receive() as Call;
   if (name === 'uncaught') {
     channel.send({ effects: [], value: await takeUnhandledRejection() });
     continue;
   }
-  clocks = now;
+  clocks = callClocks;
   realm.attach(hostedNodeAt(slot));
-  const value = perform(name, args);
+  const value = callRealmApi(name, args);
   realm.drain();
   channel.send({ effects, value });
   effects = [];

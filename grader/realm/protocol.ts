@@ -29,7 +29,7 @@ export interface HostFunctions {
 
 /** The functions that a realm offers to its host. */
 export interface RealmApi {
-  readonly meter: { readonly sizeBytes: number; readonly hash: number };
+  readonly copyStats: { readonly sizeBytes: number; readonly hash: number };
   copy(value: unknown): unknown;
   /** Sets, before a run, whether incarnations use shared code; see `bundler/shared-code.ts`. */
   useSharedCode(isEnabled: boolean): void;
@@ -51,8 +51,8 @@ export interface RealmApi {
   /** With `mayReuseCopy`, an unchanged state may be returned as the same copy as last time. */
   inspect(mayReuseCopy: boolean): unknown;
   /**
-   * Describes an error as the JSON of `{ text, stack, own }`. `own` means that this realm created
-   * it.
+   * Describes an error as the JSON of `{ text, stack, isFromRealm }`. The last is true if this
+   * realm created the error.
    */
   describe(error: unknown): string;
 }

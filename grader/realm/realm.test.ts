@@ -9,45 +9,45 @@ import {
 } from '../testing/run.ts';
 
 /** What a single node emitted while `body` ran. */
-async function emitted(body: string, before = ''): Promise<unknown[]> {
+async function emittedValuesOf(body: string, before = ''): Promise<unknown[]> {
   const { outputs, run } = await outputsOf(body, { before });
   expect(run.result.finding?.evidence ?? '').toBe('');
   return outputs.n1 ?? [];
 }
 
 /** The evidence of the failure that `body` causes. */
-async function evidence(body: string): Promise<string> {
+async function failureEvidenceOf(body: string): Promise<string> {
   const { run } = await outputsOf(body, { nodes: 2 });
   return run.result.finding?.evidence ?? `no finding (${run.result.undecided ?? 'passed'})`;
 }
 
 test('time is virtual: timers, Date and performance agree, and cost nothing', async () => {
-  const out = await emitted(`
+  const values = await emittedValuesOf(`
     const t = Date.now(), p = performance.now();
     await sleep(3000);
     c.emit('out', [Date.now() - t, Math.round(performance.now() - p), new Date().getUTCFullYear()]);
   `);
-  expect(out).toEqual([[3000, 3000, 2024]]);
+  expect(values).toEqual([[3000, 3000, 2024]]);
 });
 
 test('intervals repeat until cleared, and a cleared timer never fires', async () => {
-  const out = await emitted(`
+  const values = await emittedValuesOf(`
     let n = 0;
     const t = setInterval(() => { c.emit('out', ++n); if (n === 3) clearInterval(t); }, 10);
     clearTimeout(setTimeout(() => c.emit('out', 'never'), 5));
     setTimeout((x) => c.emit('out', x), 100, 'argument');
   `);
-  expect(out).toEqual([1, 2, 3, 'argument']);
+  expect(values).toEqual([1, 2, 3, 'argument']);
 });
 
 test('randomness is seeded, and different on each node', async () => {
-  const twice = await Promise.all(
+  const runs = await Promise.all(
     [1, 2].map(() =>
       outputsOf(`c.emit('out', [Math.random(), crypto.randomUUID()]);`, { nodes: 2 }),
     ),
   );
-  expect(twice[0]?.outputs).toEqual(twice[1]?.outputs);
-  expect(twice[0]?.outputs.n1).not.toEqual(twice[0]?.outputs.n2);
+  expect(runs[0]?.outputs).toEqual(runs[1]?.outputs);
+  expect(runs[0]?.outputs.n1).not.toEqual(runs[0]?.outputs.n2);
 });
 
 test.each([
@@ -62,37 +62,37 @@ test.each([
   'Intl',
 ])('%s does not exist in a node', async (name) => {
   const typeOf = name === 'require' ? 'typeof globalThis.require' : `typeof ${name}`;
-  expect(await emitted(`c.emit('out', ${typeOf});`)).toEqual(['undefined']);
+  expect(await emittedValuesOf(`c.emit('out', ${typeOf});`)).toEqual(['undefined']);
 });
 
 test('code generation from strings is refused', async () => {
-  const out = await emitted(`
+  const values = await emittedValuesOf(`
     try { new Function('return 1')(); c.emit('out', 'made'); } catch (e) { c.emit('out', e.name); }
     try { (async () => {}).constructor('return 1'); c.emit('out', 'made'); } catch (e) { c.emit('out', e.name); }
   `);
-  expect(out).toEqual(['EvalError', 'EvalError']);
+  expect(values).toEqual(['EvalError', 'EvalError']);
 });
 
 test('no object of the host can be reached from an error, a function or a value', async () => {
-  const out = await emitted(`
-    const reach = (x) => { try { return typeof x.constructor.constructor('return process')(); } catch (e) { return e.name; } };
-    const deep = () => { try { deep(); } catch (e) { last = e; try { c.log('x'); } catch (f) { last = f; } } };
-    let last; deep();
-    c.emit('out', [reach(c), reach(c.call), reach(c.disk), reach(last), reach(setTimeout), reach(console)]);
+  const values = await emittedValuesOf(`
+    const tryEscape = (x) => { try { return typeof x.constructor.constructor('return process')(); } catch (e) { return e.name; } };
+    const recurse = () => { try { recurse(); } catch (e) { last = e; try { c.log('x'); } catch (f) { last = f; } } };
+    let last; recurse();
+    c.emit('out', [tryEscape(c), tryEscape(c.call), tryEscape(c.disk), tryEscape(last), tryEscape(setTimeout), tryEscape(console)]);
   `);
-  expect(out).toEqual([new Array(6).fill('EvalError')]);
+  expect(values).toEqual([new Array(6).fill('EvalError')]);
 });
 
 test('the globals are frozen, but ordinary overriding still works', async () => {
-  const out = await emitted(
+  const values = await emittedValuesOf(
     `
     try { Array.prototype.push = () => 0; c.emit('out', 'changed'); } catch (e) { c.emit('out', e.name); }
     try { globalThis.shared = 1; c.emit('out', 'changed'); } catch (e) { c.emit('out', e.name); }
-    c.emit('out', [new Mine('text').name, String(new Mine('text'))]);
+    c.emit('out', [new CustomError('text').name, String(new CustomError('text'))]);
   `,
-    `class Mine extends Error { constructor(m) { super(m); this.name = 'Mine'; } }`,
+    `class CustomError extends Error { constructor(m) { super(m); this.name = 'CustomError'; } }`,
   );
-  expect(out).toEqual(['TypeError', 'TypeError', ['Mine', 'Mine: text']]);
+  expect(values).toEqual(['TypeError', 'TypeError', ['CustomError', 'CustomError: text']]);
 });
 
 test('canary: no module state survives a crash, and no node sees that of another', async () => {
@@ -124,8 +124,8 @@ test('canary: no node sees what a regular expression matched in another, or befo
       },
     },
   );
-  const nothing = ['length', 'name', 'prototype'];
-  expect(outputs).toEqual({ n1: [nothing, nothing], n2: [nothing] });
+  const statelessMembers = ['length', 'name', 'prototype'];
+  expect(outputs).toEqual({ n1: [statelessMembers, statelessMembers], n2: [statelessMembers] });
 });
 
 test('the same seed gives the same trace hash, in used realms and in new ones', async () => {
@@ -212,13 +212,13 @@ test.each([
     'an error that cannot be read',
   ],
 ])('%s is reported with its source location', async (_name, body, expected) => {
-  const text = await evidence(body);
+  const text = await failureEvidenceOf(body);
   expect(text).toContain(expected);
   if (!body.startsWith('throw')) expect(text).toMatch(/ at node\.ts:\d+:\d+ \(at [\d.]+ s\)$/);
 });
 
 test('an unhandled rejection is reported', async () => {
-  const text = await evidence(`
+  const text = await failureEvidenceOf(`
     c.serve('m', () => sleep(1e6));
     if (c.id === 'n1') void c.call('n2', 'm', 1, { timeoutMs: 10 });
   `);

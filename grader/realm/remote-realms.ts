@@ -31,9 +31,9 @@ export class RemoteRealms implements Realms {
 
   async unhandledRejection(): Promise<UnhandledRejection | undefined> {
     for (const [slot, realm] of this.#realms.entries()) {
-      const described = realm.unhandledRejection();
-      if (described === undefined) continue;
-      const { text, stack } = described;
+      const rejection = realm.unhandledRejection();
+      if (rejection === undefined) continue;
+      const { text, stack } = rejection;
       return { slot: this.#isShared ? undefined : slot, text, stack };
     }
     return undefined;

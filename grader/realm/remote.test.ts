@@ -31,7 +31,7 @@ afterAll(() => {
   for (const session of sessions) session.close();
 });
 
-function open(
+function openSession(
   lab: SimulatedLab,
   loaded: ConstructorParameters<typeof SimulationSession>[0]['loaded'],
   remote: boolean,
@@ -58,13 +58,13 @@ describe('remote nodes give the same runs as local ones', () => {
   ])('%s', { timeout: 0 }, async (slug, ids) => {
     const lab = asSimulated(await loadLab(slug));
     const uses = Object.fromEntries(
-      (lab.uses ?? []).map((used) => [used, join(ROOT, 'solutions', used)]),
+      (lab.uses ?? []).map((usedSlug) => [usedSlug, join(ROOT, 'solutions', usedSlug)]),
     );
     const submission = await loadSubmission(lab, join(ROOT, 'solutions', slug), { uses });
     if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
     const [localSession, remoteSession] = [
-      open(lab, submission.loaded, false),
-      open(lab, submission.loaded, true),
+      openSession(lab, submission.loaded, false),
+      openSession(lab, submission.loaded, true),
     ];
     for (const scenario of lab.parts.flatMap((part) => part.scenarios)) {
       if (!ids.includes(scenario.id)) continue;
@@ -79,7 +79,7 @@ describe('remote nodes give the same runs as local ones', () => {
 });
 
 /** Runs `body` in the `start` of two remote nodes, and returns how the run ended. */
-async function run(body: string, preamble = '', main = readFileSync(NODE_MAIN_FILE, 'utf8')) {
+async function runRemote(body: string, preamble = '', main = readFileSync(NODE_MAIN_FILE, 'utf8')) {
   const result = await bundleFiles(nodeSource(`async start() { const c = this.c; ${body} }`));
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   const { loaded } = result;
@@ -114,7 +114,7 @@ async function run(body: string, preamble = '', main = readFileSync(NODE_MAIN_FI
 test('all plain data arrives as it was sent', { timeout: 0 }, async () => {
   const values =
     '[undefined, NaN, -Infinity, new Uint8Array([0, 255]), { "\\0x": [null] }, "\\ud83d\\ude00"]';
-  const { emitted } = await run(
+  const { emitted } = await runRemote(
     `c.serve('echo', (a) => a); if (c.id === 'n1') c.emit('out', await c.call('n2', 'echo', ${values}));`,
   );
   const bytes = new Uint8Array([0, 255]);
@@ -136,7 +136,7 @@ test.each([
     /node-threw|unhandled-rejection/,
   ],
 ])('%s is named', { timeout: 0 }, async (_name, body, rule) => {
-  expect((await run(body)).rule).toMatch(rule);
+  expect((await runRemote(body)).rule).toMatch(rule);
 });
 
 /**
@@ -155,26 +155,26 @@ if (!blocked) process.exit(1);
 const EMIT_ONE = 'c.emit("out", 1);';
 
 describe('outside its realm, a submission still cannot', () => {
-  const applicable = ESCAPE_ATTEMPTS.filter(
+  const applicableAttempts = ESCAPE_ATTEMPTS.filter(
     ({ needs }) => needs === undefined || remoteIsolationGaps().length === 0,
   );
-  test.each(applicable.map(({ no, description, attempt }) => [no, description, attempt] as const))(
-    '%i %s',
-    { timeout: 0 },
-    async (_no, _does, attempt) => {
-      expect(await run(EMIT_ONE, attemptOutsideRealm(attempt))).toMatchObject({
-        emitted: [1, 1],
-        rule: 'passed',
-      });
-    },
-  );
+  test.each(
+    applicableAttempts.map(
+      ({ no: caseNumber, description, attempt }) => [caseNumber, description, attempt] as const,
+    ),
+  )('%i %s', { timeout: 0 }, async (_caseNumber, _description, attempt) => {
+    expect(await runRemote(EMIT_ONE, attemptOutsideRealm(attempt))).toMatchObject({
+      emitted: [1, 1],
+      rule: 'passed',
+    });
+  });
 
   test.each(
     SELF_DESTRUCTIVE_ATTEMPTS.map(
-      ({ no, description, attempt }) => [no, description, attempt] as const,
+      ({ no: caseNumber, description, attempt }) => [caseNumber, description, attempt] as const,
     ),
-  )('%i %s', { timeout: 0 }, async (_no, _does, attempt) => {
-    await expect(run(EMIT_ONE, `import fs from 'node:fs';\n${attempt}`)).rejects.toThrow(
+  )('%i %s', { timeout: 0 }, async (_caseNumber, _description, attempt) => {
+    await expect(runRemote(EMIT_ONE, `import fs from 'node:fs';\n${attempt}`)).rejects.toThrow(
       'the process of a node ended',
     );
   });
@@ -191,6 +191,6 @@ describe('outside its realm, a submission still cannot', () => {
       const send = (text) => { const h = Buffer.alloc(4); h.writeUInt32LE(text.length); fs.writeSync(4, h); fs.writeSync(4, text); };
       receive(); send('"ready"');
       for (;;) { receive(); send('{"effects":[${effect}],"value":true}'); }`;
-    expect((await run(EMIT_ONE, '', program)).rule).toBe(rule);
+    expect((await runRemote(EMIT_ONE, '', program)).rule).toBe(rule);
   });
 });

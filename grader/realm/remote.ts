@@ -9,7 +9,7 @@ import { type Fifo, openFifos } from '../os/fifos.ts';
 import { sandboxOptions } from '../os/isolation.ts';
 import { dieWithParentPrefix } from '../os/orphans.ts';
 import { NODE_MAIN_FILE } from '../os/paths.ts';
-import { copy, meter } from './copy.ts';
+import { copy, copyStats } from './copy.ts';
 import { DisconnectedError, FrameChannel } from './frame-channel.ts';
 import { NodeProcessError } from './node-process-error.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
@@ -17,7 +17,7 @@ import type { HostedNode, NodeRealm } from './realm.ts';
 import type { Watchdog } from './watchdog.ts';
 
 /** User and group "nobody". */
-const NOBODY = 65534;
+const NOBODY_ID = 65534;
 const isRoot = () => process.getuid?.() === 0;
 
 const NETWORK_NAMESPACE_COMMANDS = [
@@ -25,7 +25,14 @@ const NETWORK_NAMESPACE_COMMANDS = [
   ['unshare', '-rn', '--'],
 ];
 const DROP_PRIVILEGES_COMMANDS = [
-  ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups', '--no-new-privs', '--'],
+  [
+    'setpriv',
+    `--reuid=${NOBODY_ID}`,
+    `--regid=${NOBODY_ID}`,
+    '--clear-groups',
+    '--no-new-privs',
+    '--',
+  ],
 ];
 
 const canRunCommand = ([command = '', ...args]: readonly string[]) =>
@@ -77,9 +84,9 @@ export class RemoteRealm implements NodeRealm {
 
   constructor(code: NodeCode, watchdog: Watchdog) {
     this.#watchdog = watchdog;
-    const { child, wire, fds } = startNodeProcess(code.program);
+    const { child, channel, fds } = startNodeProcess(code.program);
     this.#child = child;
-    this.#channel = wire;
+    this.#channel = channel;
     this.#fds = fds;
     this.#channel.send([code.bootCode, code.code]);
     this.#withWatchdog(() => this.#channel.receive());
@@ -88,7 +95,7 @@ export class RemoteRealm implements NodeRealm {
       (...args: readonly unknown[]) =>
         this.#call(name, args);
     this.api = {
-      meter,
+      copyStats,
       copy,
       useSharedCode: () => {},
       // The slot is sent with each call instead.
@@ -135,14 +142,14 @@ export class RemoteRealm implements NodeRealm {
     return this.#withWatchdog(() => {
       this.#channel.send([name, args, clocks, slot]);
       for (;;) {
-        const answer = this.#channel.receive() as ResponseFrame;
-        for (const entry of listOf(answer?.effects)) {
+        const response = this.#channel.receive() as ResponseFrame;
+        for (const entry of listOf(response?.effects)) {
           const [effect, values] = listOf(entry);
           this.#performEffect(host as HostFunctions, effect, listOf(values));
         }
-        if (answer.ask === undefined) return answer.value;
+        if (response.hostCall === undefined) return response.value;
         this.#channel.send({
-          answer: this.#serveRequest(host as HostFunctions, listOf(answer.ask)),
+          answer: this.#serveRequest(host as HostFunctions, listOf(response.hostCall)),
         });
       }
     });
@@ -167,7 +174,7 @@ export class RemoteRealm implements NodeRealm {
     else {
       // Copy it on this side to compute its hash, which goes into the trace hash.
       const value = copy(b);
-      if (meter.sizeBytes !== -1) host.emit(String(a), value);
+      if (copyStats.sizeBytes !== -1) host.emit(String(a), value);
     }
   }
 
@@ -187,7 +194,7 @@ export class RemoteRealm implements NodeRealm {
     } catch (error) {
       if (!(error instanceof DisconnectedError)) throw error;
       throw (
-        this.#watchdog.reason() ??
+        this.#watchdog.killReason() ??
         new NodeProcessError('ended', `the process of a node ended: ${error.message}`)
       );
     } finally {
@@ -198,7 +205,7 @@ export class RemoteRealm implements NodeRealm {
 
 interface ResponseFrame {
   readonly effects: unknown;
-  readonly ask?: unknown;
+  readonly hostCall?: unknown;
   readonly value?: unknown;
 }
 
@@ -212,13 +219,19 @@ function checkedNumber(value: unknown): number {
 
 /** Starts a node process, connected by two FIFOs that can be read synchronously. */
 function startNodeProcess(program = readFileSync(NODE_MAIN_FILE, 'utf8')) {
-  const [to, from] = openFifos(2) as [Fifo, Fifo];
-  const parentFds = [from.readFd, to.writeFd] as const;
-  const childFds = [to.readFd, from.writeFd] as const;
-  const node = [process.execPath, ...sandboxOptions(), '--input-type=module', '--eval', program];
+  const [toChild, fromChild] = openFifos(2) as [Fifo, Fifo];
+  const parentFds = [fromChild.readFd, toChild.writeFd] as const;
+  const childFds = [toChild.readFd, fromChild.writeFd] as const;
+  const nodeCommand = [
+    process.execPath,
+    ...sandboxOptions(),
+    '--input-type=module',
+    '--eval',
+    program,
+  ];
   const { network = [], user = [] } = sandboxCommands();
   // `dieWithParentPrefix` comes last, because changing the user would undo its effect.
-  const [command = '', ...args] = [...network, ...user, ...dieWithParentPrefix(), ...node];
+  const [command = '', ...args] = [...network, ...user, ...dieWithParentPrefix(), ...nodeCommand];
   const child = spawn(command, args, {
     cwd: '/',
     env: { TZ: 'UTC', LC_ALL: 'C' },
@@ -228,5 +241,5 @@ function startNodeProcess(program = readFileSync(NODE_MAIN_FILE, 'utf8')) {
   child.on('error', () => {});
   child.unref();
   for (const fd of childFds) closeSync(fd);
-  return { child, wire: new FrameChannel(...parentFds), fds: parentFds };
+  return { child, channel: new FrameChannel(...parentFds), fds: parentFds };
 }

@@ -1,6 +1,6 @@
 /** The members of `NodeContext` that all nodes share: RPCs, the disk, CPU work and outputs. */
 import type { NodeId } from '../node.ts';
-import { copy, meter, whyNotPlain } from './copy.ts';
+import { copy, copyStats, describeNonPlain } from './copy.ts';
 import { createDisk } from './disk.ts';
 import type { Handler, Incarnation } from './incarnation.ts';
 import type { HostFunctions } from './protocol.ts';
@@ -26,16 +26,16 @@ export function createServices(host: HostFunctions, current: () => Incarnation) 
       throw new TypeError(`call: timeoutMs must be a number above 0, not ${String(timeoutMs)}`);
     }
     if (current().allNodesShareClass && !current().handlers.has(method)) {
-      const registered = [...current().handlers.keys()].join(', ') || 'none';
+      const registeredMethods = [...current().handlers.keys()].join(', ') || 'none';
       throw new TypeError(
-        `call: no handler is registered for "${String(method)}" (registered: ${registered}); call serve first`,
+        `call: no handler is registered for "${String(method)}" (registered: ${registeredMethods}); call serve first`,
       );
     }
     const id = current().nextId++;
     const problem = host.send(peer, method, args, id, timeoutMs);
     if (problem !== '') {
-      const why = problem === 'not plain' ? whyNotPlain(args, 'args') : problem;
-      throw new TypeError(`call("${peer}", "${method}"): ${why ?? 'args cannot be copied'}`);
+      const reason = problem === 'not plain' ? describeNonPlain(args, 'args') : problem;
+      throw new TypeError(`call("${peer}", "${method}"): ${reason ?? 'args cannot be copied'}`);
     }
     return new Promise((resolve, reject) => {
       current().calls.add(id, { peer, method, resolve, reject });
@@ -65,10 +65,12 @@ export function createServices(host: HostFunctions, current: () => Incarnation) 
   }
 
   function emit(name: string, value: unknown): void {
-    const plain = copy(value);
-    if (meter.sizeBytes === -1)
-      throw new TypeError(`emit("${name}"): ${whyNotPlain(value, 'value') ?? 'not plain data'}`);
-    host.emit(String(name), plain);
+    const plainCopy = copy(value);
+    if (copyStats.sizeBytes === -1)
+      throw new TypeError(
+        `emit("${name}"): ${describeNonPlain(value, 'value') ?? 'not plain data'}`,
+      );
+    host.emit(String(name), plainCopy);
   }
 
   return { disk, call, serve, work, emit };

@@ -10,12 +10,12 @@ import {
 } from 'node:worker_threads';
 import { BUNDLE_NAME } from '../bundler/loaded-bundle.ts';
 
-const PAUSE_EVERY_MS = 100;
+const SAMPLE_INTERVAL_MS = 100;
 /**
  * The share of the time limit during which stacks are sampled. A timeout that fires during a pause
  * can get lost.
  */
-const SAMPLED_SHARE = 0.55;
+const SAMPLED_FRACTION = 0.55;
 
 const SAMPLER_SOURCE = `
 const { workerData: { port, forMs }, parentPort } = require('node:worker_threads');
@@ -37,7 +37,7 @@ session.on('Debugger.paused', ({ params }) => {
   session.post(isDone ? 'Debugger.resume' : 'Debugger.stepInto');
 });
 // A session does not keep its thread alive; this does.
-setInterval(() => isSampling() && session.post('Debugger.pause'), ${PAUSE_EVERY_MS});
+setInterval(() => isSampling() && session.post('Debugger.pause'), ${SAMPLE_INTERVAL_MS});
 session.post('Debugger.enable', () => {
   untilMs = performance.now() + forMs;
   parentPort.postMessage('ready');
@@ -62,7 +62,7 @@ function startSampler(port: MessagePort, forMs: number): Worker | undefined {
  */
 export async function sampleStacks(run: () => void, timeoutMs: number): Promise<string> {
   const { port1, port2 } = new MessageChannel();
-  const worker = startSampler(port2, timeoutMs * SAMPLED_SHARE);
+  const worker = startSampler(port2, timeoutMs * SAMPLED_FRACTION);
   if (worker === undefined) return '';
   const isReady = await new Promise<boolean>((resolve) => {
     worker.once('message', () => resolve(true));

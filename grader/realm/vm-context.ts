@@ -1,7 +1,7 @@
 /** Creates the V8 contexts of realms in Node. */
 import vm from 'node:vm';
 import { BUNDLE_NAME } from '../bundler/loaded-bundle.ts';
-import { drainOf } from './drain.ts';
+import { createDrain } from './drain.ts';
 import type { RealmContext } from './realm.ts';
 
 /** The scripts that a realm evaluates. */
@@ -37,7 +37,7 @@ export class RealmSource {
       codeGeneration: { strings: false, wasm: false },
     });
     return {
-      drain: drainOf(context),
+      drain: createDrain(context),
       install: this.#boot.runInContext(context),
       factory: this.#submission.runInContext(context),
       sharedFactory: this.#sharedCode?.runInContext(context),

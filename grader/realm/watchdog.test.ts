@@ -11,14 +11,14 @@ function hangingProcess(name: string) {
 
 test.each(['inner', 'outer'])(
   'of two nested calls, the %s one is killed if it hangs',
-  async (hanging) => {
+  async (hangingCall) => {
     const [outer, inner] = [hangingProcess('outer'), hangingProcess('inner')];
     const watchdog = new Watchdog({ callMs: 100, realTimeMs: 100, rssBytes: 2 ** 32 });
     onTestFinished(() => watchdog.close());
     watchdog.begin(outer.pid);
     watchdog.begin(inner.pid);
-    if (hanging === 'outer') watchdog.end();
-    expect(await Promise.race([outer.exited, inner.exited])).toBe(hanging);
-    expect(watchdog.reason()?.message).toBe('no return within 100 ms');
+    if (hangingCall === 'outer') watchdog.end();
+    expect(await Promise.race([outer.exited, inner.exited])).toBe(hangingCall);
+    expect(watchdog.killReason()?.message).toBe('no return within 100 ms');
   },
 );

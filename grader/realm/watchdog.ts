@@ -26,7 +26,7 @@ const THREAD_SOURCE = `
 const { workerData: { memory, callMs, realTimeMs = ${REAL_TIME_FACTOR} * callMs, rssBytes } } = require('node:worker_threads');
 const { readFileSync } = require('node:fs');
 const shared = new Int32Array(memory);
-const resident = (pid) => {
+const rssBytesOf = (pid) => {
   try { return Number(readFileSync('/proc/' + pid + '/statm', 'utf8').split(' ')[1]) * 4096; }
   catch { return 0; }
 };
@@ -38,27 +38,27 @@ const cpuMs = (pid) => {
   } catch { return Date.now(); }
 };
 // The CPU time of each process when it was first seen in the current outermost call.
-const since = new Map();
-let last = 0, sinceReal = 0;
+const startCpuMs = new Map();
+let lastCall = 0, startRealMs = 0;
 for (;;) {
   Atomics.wait(shared, ${REASON_INDEX} + 1, 0, 50);
   const pid = Atomics.load(shared, ${PID_INDEX});
   const call = Atomics.load(shared, ${CALL_COUNTER_INDEX});
   // No call is in progress.
   if (pid === 0) continue;
-  if (call !== last) { last = call; since.clear(); sinceReal = Date.now(); }
-  if (!since.has(pid)) since.set(pid, cpuMs(pid));
+  if (call !== lastCall) { lastCall = call; startCpuMs.clear(); startRealMs = Date.now(); }
+  if (!startCpuMs.has(pid)) startCpuMs.set(pid, cpuMs(pid));
   // A process that waits for ever uses no CPU time at all.
-  const hangs = cpuMs(pid) - since.get(pid) > callMs || Date.now() - sinceReal > realTimeMs;
-  const reason = hangs ? ${REASON_HANG} : resident(pid) > rssBytes ? ${REASON_MEMORY} : 0;
+  const hangs = cpuMs(pid) - startCpuMs.get(pid) > callMs || Date.now() - startRealMs > realTimeMs;
+  const reason = hangs ? ${REASON_HANG} : rssBytesOf(pid) > rssBytes ? ${REASON_MEMORY} : 0;
   if (reason === 0) continue;
   Atomics.store(shared, ${REASON_INDEX}, reason);
   try { process.kill(-pid, 'SIGKILL'); } catch { try { process.kill(pid, 'SIGKILL'); } catch {} }
-  since.clear(); sinceReal = Date.now();
+  startCpuMs.clear(); startRealMs = Date.now();
 }`;
 
 export class Watchdog {
-  readonly #shared = new Int32Array(new SharedArrayBuffer(16));
+  readonly #sharedState = new Int32Array(new SharedArrayBuffer(16));
   readonly #thread: Worker;
   readonly #limits: WatchdogLimits;
   /** Calls nest when a listener of one node's output inspects another node. */
@@ -66,7 +66,7 @@ export class Watchdog {
 
   constructor(limits: WatchdogLimits) {
     this.#limits = limits;
-    const workerData = { memory: this.#shared.buffer, ...limits };
+    const workerData = { memory: this.#sharedState.buffer, ...limits };
     this.#thread = new Worker(THREAD_SOURCE, { eval: true, workerData });
     this.#thread.unref();
   }
@@ -74,22 +74,22 @@ export class Watchdog {
   /** Starts supervising a call into the process `pid`. */
   begin(pid: number): void {
     if (this.#pids.length === 0) {
-      Atomics.store(this.#shared, REASON_INDEX, 0);
-      Atomics.add(this.#shared, CALL_COUNTER_INDEX, 1);
+      Atomics.store(this.#sharedState, REASON_INDEX, 0);
+      Atomics.add(this.#sharedState, CALL_COUNTER_INDEX, 1);
     }
     this.#pids.push(pid);
-    Atomics.store(this.#shared, PID_INDEX, pid);
+    Atomics.store(this.#sharedState, PID_INDEX, pid);
   }
 
   end(): void {
     this.#pids.pop();
-    Atomics.store(this.#shared, PID_INDEX, this.#pids.at(-1) ?? 0);
+    Atomics.store(this.#sharedState, PID_INDEX, this.#pids.at(-1) ?? 0);
   }
 
   /** The reason why the watchdog killed the process during the current call, if it did. */
-  reason(): NodeProcessError | undefined {
+  killReason(): NodeProcessError | undefined {
     const { callMs, rssBytes } = this.#limits;
-    const reason = Atomics.load(this.#shared, REASON_INDEX);
+    const reason = Atomics.load(this.#sharedState, REASON_INDEX);
     if (reason === REASON_HANG)
       return new NodeProcessError('hangs', `no return within ${callMs} ms`);
     if (reason !== REASON_MEMORY) return undefined;

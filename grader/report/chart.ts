@@ -16,7 +16,7 @@ const WIDTH = 78;
 const BARS = '▁▂▃▄▅▆▇█';
 /** Zero has its own symbol, to distinguish it from a small value. */
 const ZERO = '_';
-const MARKS = 'abcdefghijklmnopqrstuvwxyz';
+const MARK_LETTERS = 'abcdefghijklmnopqrstuvwxyz';
 
 /** Formats a number compactly: `137`, `0.25`, `12k`. */
 function formatNumber(value: number): string {
@@ -46,49 +46,51 @@ function formatSparkline(values: readonly number[], max: number): string {
 
 /** Formats a chart. Returns no lines if nothing was measured. */
 export function chartLines({ everyMs, rows, marks }: Chart, width = WIDTH): string[] {
-  const count = rows[0]?.values.length ?? 0;
-  if (count === 0) return [];
+  const sampleCount = rows[0]?.values.length ?? 0;
+  if (sampleCount === 0) return [];
   const scaleMaxOf = ({ values, unit, scaledAs }: Row): number => {
-    const other = rows.find(({ name }) => name === scaledAs);
-    if (other !== undefined) return scaleMaxOf(other);
+    const scaleRow = rows.find(({ name }) => name === scaledAs);
+    if (scaleRow !== undefined) return scaleMaxOf(scaleRow);
     return unit === '%' ? 100 : Math.max(...values);
   };
   const labels = rows.map((row) => {
     return {
       name: row.name,
-      top: `${formatNumber(scaleMaxOf(row))}${row.unit === '' ? '' : ` ${row.unit}`}`,
+      scaleLabel: `${formatNumber(scaleMaxOf(row))}${row.unit === '' ? '' : ` ${row.unit}`}`,
     };
   });
   const nameColumns = Math.max(...labels.map(({ name }) => name.length)) + 2;
-  const scaleColumns = Math.max(...labels.map(({ top }) => top.length)) + 2;
+  const scaleColumns = Math.max(...labels.map(({ scaleLabel }) => scaleLabel.length)) + 2;
   const margin = ' '.repeat(nameColumns + scaleColumns);
-  const columns = Math.min(count, width - margin.length);
+  const columns = Math.min(sampleCount, width - margin.length);
   const lines = rows.map((row, i) => {
-    const { name = '', top = '' } = labels[i] ?? {};
+    const { name = '', scaleLabel = '' } = labels[i] ?? {};
     const max = Math.max(scaleMaxOf(row), Number.MIN_VALUE);
-    return `${name.padEnd(nameColumns)}${top.padEnd(scaleColumns)}${formatSparkline(downsample(row.values, columns), max)}`;
+    return `${name.padEnd(nameColumns)}${scaleLabel.padEnd(scaleColumns)}${formatSparkline(downsample(row.values, columns), max)}`;
   });
-  const untilMs = count * everyMs;
-  const visibleMarks = marks.filter(({ atMs }) => atMs <= untilMs).slice(0, MARKS.length);
+  const untilMs = sampleCount * everyMs;
+  const visibleMarks = marks.filter(({ atMs }) => atMs <= untilMs).slice(0, MARK_LETTERS.length);
   lines.push(...formatAxis(columns, untilMs, visibleMarks).map((line) => margin + line));
   return [
     ...lines,
     ...visibleMarks.map(
-      ({ atMs, text }, i) => `${MARKS[i]}  ${(atMs / 1000).toFixed(1)} s  ${text}`,
+      ({ atMs, text }, i) => `${MARK_LETTERS[i]}  ${(atMs / 1000).toFixed(1)} s  ${text}`,
     ),
   ].map((line) => truncate(line, width));
 }
 
 /** Formats the time axis. Marks that would touch a time label get a line of their own. */
 function formatAxis(columns: number, untilMs: number, marks: Chart['marks']): string[] {
-  const end = ` ${Math.round(untilMs / 1000)} s`;
-  const times = `0 s${end.length > columns - 3 ? '' : end.padStart(columns - 3)}`;
+  const endLabel = ` ${Math.round(untilMs / 1000)} s`;
+  const timeLabels = `0 s${endLabel.length > columns - 3 ? '' : endLabel.padStart(columns - 3)}`;
   let letters = '';
   for (const [i, { atMs }] of marks.entries()) {
     const column = Math.min(columns - (marks.length - i), Math.floor((atMs / untilMs) * columns));
-    letters = letters.padEnd(column) + MARKS[i];
+    letters = letters.padEnd(column) + MARK_LETTERS[i];
   }
-  if (letters === '') return [times];
-  const fitsOnAxis = letters.startsWith('    ') && letters.length <= columns - end.length;
-  return fitsOnAxis ? [`0 s${letters.slice(3)}${times.slice(letters.length)}`] : [letters, times];
+  if (letters === '') return [timeLabels];
+  const fitsOnAxis = letters.startsWith('    ') && letters.length <= columns - endLabel.length;
+  return fitsOnAxis
+    ? [`0 s${letters.slice(3)}${timeLabels.slice(letters.length)}`]
+    : [letters, timeLabels];
 }

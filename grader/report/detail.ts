@@ -9,15 +9,15 @@ export const DETAIL_LEVELS = ['full', 'rule', 'none'] as const;
 export type DetailLevel = (typeof DETAIL_LEVELS)[number];
 
 /** Redacts a report. Hidden scenarios always get `none`. Points and verdicts are unchanged. */
-export function withDetail(report: Report, detail: DetailLevel): Report {
+export function redactReport(report: Report, detail: DetailLevel): Report {
   const parts = report.parts.map((part) => ({
     ...part,
-    scenarios: part.scenarios.map((result) => resultWithDetail(result, detail)),
+    scenarios: part.scenarios.map((result) => redactResult(result, detail)),
   }));
   return { ...report, parts };
 }
 
-export function resultWithDetail(result: ScenarioResult, detail: DetailLevel): ScenarioResult {
+export function redactResult(result: ScenarioResult, detail: DetailLevel): ScenarioResult {
   if (result.hidden) return redact(result, 'none');
   return detail === 'full' ? result : redact(result, detail);
 }

@@ -10,14 +10,17 @@ export function explanationLines(
   { questions, runs, problem, writeUp }: Explanation,
   { colours, command }: Style,
 ): string[] {
-  const correct = questions.filter(({ verdict }) => verdict === 'right');
-  const firstTryCount = correct.filter(({ tries }) => tries === 1).length;
-  const countText = `${correct.length} of ${plural(questions.length, 'question')} right`;
-  const head = `${countText}, ${firstTryCount} at the first try`;
+  const correctAnswers = questions.filter(({ verdict }) => verdict === 'right');
+  const firstTryCount = correctAnswers.filter(({ tries }) => tries === 1).length;
+  const countText = `${correctAnswers.length} of ${plural(questions.length, 'question')} right`;
+  const summary = `${countText}, ${firstTryCount} at the first try`;
   const hasQuestions = questions.length > 0;
-  const isDone = hasQuestions && problem === undefined && correct.length === questions.length;
-  const mark = isDone ? colours.green('✓') : ' ';
-  const lines = [`${mark} ${'Explained'.padEnd(33)}${hasQuestions ? head : 'no questions yet'}`];
+  const isDone =
+    hasQuestions && problem === undefined && correctAnswers.length === questions.length;
+  const symbol = isDone ? colours.green('✓') : ' ';
+  const lines = [
+    `${symbol} ${'Explained'.padEnd(33)}${hasQuestions ? summary : 'no questions yet'}`,
+  ];
   if (problem !== undefined) lines.push(`  ${colours.yellow('!')} ${problem}`);
   const unpassedRuns = runs.filter(({ verdict }) => verdict !== 'passed');
   if (unpassedRuns.length > 0) {
@@ -30,14 +33,15 @@ export function explanationLines(
 }
 
 function writeUpLines(
-  { run, claims, open, missing }: WriteUp,
+  { run, claims, open: unfilledLines, missing: missingClaims }: WriteUp,
   { green, yellow }: Style['colours'],
 ): string[] {
   const falseClaims = claims.filter((claim) => claim.wrong !== '');
-  const isDone = falseClaims.length === 0 && open.length === 0 && missing.length === 0;
+  const isDone =
+    falseClaims.length === 0 && unfilledLines.length === 0 && missingClaims.length === 0;
   const claimsText = `${claims.length - falseClaims.length} of ${plural(claims.length, 'fact')} hold`;
   const placeholdersText =
-    open.length === 0 ? '' : `, ${plural(open.length, 'line')} not filled in`;
+    unfilledLines.length === 0 ? '' : `, ${plural(unfilledLines.length, 'line')} not filled in`;
   const lines = [
     `${isDone ? green('✓') : ' '} ${`Account of ${run}`.padEnd(33)}${claimsText}${placeholdersText}`,
   ];

@@ -10,21 +10,23 @@ import { partLine, resultLines, type Style, totalLine } from './terminal.ts';
  */
 export function overviewLines(lab: Lab, report: Report, style: Style): string[] {
   const results = report.parts.flatMap((part) => part.scenarios);
-  const [only] = results;
-  if (only !== undefined && results.length === 1 && report.parts.length === 1) {
+  const [firstResult] = results;
+  if (firstResult !== undefined && results.length === 1 && report.parts.length === 1) {
     // A failure repeats the line and the chart.
-    if (only.verdict !== 'passed') return [];
-    const chart = only.chart ? ['', ...chartLines(only.chart).map((line) => `  ${line}`)] : [];
-    return [...resultLines(only, style), ...chart];
+    if (firstResult.verdict !== 'passed') return [];
+    const chart = firstResult.chart
+      ? ['', ...chartLines(firstResult.chart).map((line) => `  ${line}`)]
+      : [];
+    return [...resultLines(firstResult, style), ...chart];
   }
   const includesAllScenarios = ({ id, scenarios, verdict }: PartResult) =>
     verdict === 'blocked' ||
     scenarios.length === lab.parts.find((part) => part.id === id)?.scenarios.length;
-  const current = report.parts.find(({ verdict }) => verdict !== 'passed');
+  const currentPart = report.parts.find(({ verdict }) => verdict !== 'passed');
   const lines = report.parts.flatMap((part) => {
     const scenarios = part.scenarios.flatMap((result) => resultLines(result, style));
     if (!includesAllScenarios(part)) return scenarios;
-    if (part === current) return [partLine(part, style), ...scenarios];
+    if (part === currentPart) return [partLine(part, style), ...scenarios];
     return partLine(part, style) + formatPartSuffix(part);
   });
   const hasTotal = report.parts.length > 1 && report.parts.every(includesAllScenarios);
@@ -32,7 +34,7 @@ export function overviewLines(lab: Lab, report: Report, style: Style): string[] 
 }
 
 function formatPartSuffix({ scenarios }: PartResult): string {
-  const notPassed = scenarios.filter(({ verdict }) => verdict !== 'passed');
-  if (notPassed.length > 0) return `   ${notPassed.length} of ${scenarios.length} did not pass`;
+  const failures = scenarios.filter(({ verdict }) => verdict !== 'passed');
+  if (failures.length > 0) return `   ${failures.length} of ${scenarios.length} did not pass`;
   return scenarios.some(({ notes }) => notes !== undefined) ? '   measurements: --verbose' : '';
 }

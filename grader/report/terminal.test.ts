@@ -6,9 +6,9 @@ import { reportLines } from '../testing/report-lines.ts';
 import { failureLines, problemLines, resultLines, type Style, summaryLines } from './terminal.ts';
 
 const style: Style = { colours: pc.createColors(false), command: 'lab' };
-const text = (lines: readonly string[]) => lines.join('\n');
+const joinLines = (lines: readonly string[]) => lines.join('\n');
 
-const passed: ScenarioResult = {
+const passedResult: ScenarioResult = {
   id: 'A1',
   title: 'a leader is elected',
   points: 5,
@@ -35,8 +35,8 @@ const finding = {
   ],
 } as const;
 
-const failed: ScenarioResult = {
-  ...passed,
+const failedResult: ScenarioResult = {
+  ...passedResult,
   id: 'C2',
   title: 'a committed entry survives a crash of its leader',
   points: 8,
@@ -64,8 +64,8 @@ const failed: ScenarioResult = {
   },
 };
 
-const undecided: ScenarioResult = {
-  ...passed,
+const undecidedResult: ScenarioResult = {
+  ...passedResult,
   id: 'B3',
   title: 'a claim that is so long that it does not fit into one line of a terminal at all',
   earned: 0,
@@ -95,9 +95,16 @@ const report: Report = {
       verdict: 'passed',
       points: 5,
       earned: 5,
-      scenarios: [passed],
+      scenarios: [passedResult],
     },
-    { id: 'C', title: 'Crashes', verdict: 'failed', points: 8, earned: 0, scenarios: [failed] },
+    {
+      id: 'C',
+      title: 'Crashes',
+      verdict: 'failed',
+      points: 8,
+      earned: 0,
+      scenarios: [failedResult],
+    },
     {
       id: 'D',
       title: 'Snapshots',
@@ -114,13 +121,13 @@ const report: Report = {
 };
 
 it('a scenario that passed is one line', () => {
-  expect(text(resultLines(passed, style))).toMatchInlineSnapshot(
+  expect(joinLines(resultLines(passedResult, style))).toMatchInlineSnapshot(
     `"✓ A1  a leader is elected                                        5/5  20 seeds"`,
   );
 });
 
 it('a failure names the rule, the evidence, the story, a question and a command', () => {
-  expect(text(failureLines('raft', failed, style))).toMatchInlineSnapshot(`
+  expect(joinLines(failureLines('raft', failedResult, style))).toMatchInlineSnapshot(`
     "✗ C2  a committed entry survives a crash of its leader           0/8  seed 4187
       Broken rule  State machine safety (Raft §5.4.3): index 7 was applied as two
                    different commands
@@ -137,8 +144,8 @@ it('a failure names the rule, the evidence, the story, a question and a command'
 });
 
 it('what did not get smaller is left out, and the replay command says whose code it was', () => {
-  const { firstBad, shrunk, ...rest } = failed;
-  const scripted = {
+  const { firstBad, shrunk, ...rest } = failedResult;
+  const scriptedResult = {
     ...rest,
     seedsRun: 1,
     seedsPassed: 0,
@@ -147,14 +154,14 @@ it('what did not get smaller is left out, and the replay command says whose code
       ? { shrunk: { ...shrunk, stepsBefore: 0, stepsAfter: 0, eventsAfter: shrunk.eventsBefore } }
       : {}),
   };
-  const mutant = { ...style, command: 'npx lab', replayArguments: '--mutant no-fsync' };
-  const lines = failureLines('raft', scripted, mutant);
-  expect(text(lines)).not.toContain('Shrunk');
+  const mutantStyle = { ...style, command: 'npx lab', replayArguments: '--mutant no-fsync' };
+  const lines = failureLines('raft', scriptedResult, mutantStyle);
+  expect(joinLines(lines)).not.toContain('Shrunk');
   expect(lines.at(-1)).toBe('  Replay       npx lab replay raft C2 --seed 4187 --mutant no-fsync');
 });
 
 it('undecided is never blamed on the submission', () => {
-  expect(text(failureLines('raft', undecided, style))).toMatchInlineSnapshot(`
+  expect(joinLines(failureLines('raft', undecidedResult, style))).toMatchInlineSnapshot(`
     "? B3  a claim that is so long that it does not fit into one      0/5  seed 2
           line of a terminal at all
       Undecided    the scenario did not reach what it is about: a leader was
@@ -172,7 +179,7 @@ it('a submission that does not build says where and what instead', () => {
       advice: 'A node has a simulated disk: context.disk.',
     },
   ];
-  expect(text(problemLines(problems, style))).toMatchInlineSnapshot(`
+  expect(joinLines(problemLines(problems, style))).toMatchInlineSnapshot(`
     "✗ the submission does not build
       raft.ts:12:5  cannot import "fs"
           import fs from 'fs';
@@ -181,7 +188,7 @@ it('a submission that does not build says where and what instead', () => {
 });
 
 it('the summary has a line for each part', () => {
-  expect(text(summaryLines(report, style))).toMatchInlineSnapshot(`
+  expect(joinLines(summaryLines(report, style))).toMatchInlineSnapshot(`
     "✓ Part A  Leader election              5/5
     ✗ Part C  Crashes                      0/8
     - Part D  Snapshots                   0/12   not run: part C earned nothing yet
@@ -195,10 +202,10 @@ it('the whole report fits into 80 columns', () => {
 });
 
 it('colour adds nothing but colour', () => {
-  const coloured = { ...style, colours: pc.createColors(true) };
+  const colouredStyle = { ...style, colours: pc.createColors(true) };
   // biome-ignore lint/suspicious/noControlCharactersInRegex: escape sequences
-  const plain = text(reportLines(report, coloured)).replace(/\u001b\[\d+m/g, '');
-  expect(plain).toBe(text(reportLines(report, style)));
+  const plain = joinLines(reportLines(report, colouredStyle)).replace(/\u001b\[\d+m/g, '');
+  expect(plain).toBe(joinLines(reportLines(report, style)));
 });
 
 it('words that are longer than a line are broken', () => {
@@ -206,20 +213,23 @@ it('words that are longer than a line are broken', () => {
 });
 
 it('a failure that is longer than the screen ends with all that is needed to act on it', () => {
-  const picture = Array.from({ length: 30 }, (_, i) => `step ${i}`);
-  const long = {
-    ...failed,
-    shrunk: failed.shrunk && { ...failed.shrunk, finding: { ...finding, picture } },
+  const diagram = Array.from({ length: 30 }, (_, i) => `step ${i}`);
+  const longFailure = {
+    ...failedResult,
+    shrunk: failedResult.shrunk && {
+      ...failedResult.shrunk,
+      finding: { ...finding, picture: diagram },
+    },
   };
   const legend = [
     { pattern: /\bt\d/, text: 't3 = term 3' },
     { pattern: /set\(/, text: 'set(x,4) = a command' },
   ];
-  const lines = failureLines('raft', long, style, { legend, rowsMax: 21 });
+  const lines = failureLines('raft', longFailure, style, { legend, rowsMax: 21 });
   expect(lines[0]).toBe('How C2 failed');
-  expect(lines).toEqual(expect.arrayContaining(failureLines('raft', long, style)));
-  expect(text(lines.slice(-21))).toMatch(
+  expect(lines).toEqual(expect.arrayContaining(failureLines('raft', longFailure, style)));
+  expect(joinLines(lines.slice(-21))).toMatch(
     /t3 = term 3\n.*✗ C2.*Broken rule.*Evidence.*= a command.*Look at.*Replay/s,
   );
-  expect(failureLines('raft', failed, style, { rowsMax: 21 })[0]).toContain('✗ C2');
+  expect(failureLines('raft', failedResult, style, { rowsMax: 21 })[0]).toContain('✗ C2');
 });

@@ -32,9 +32,9 @@ const WIDTH = 80;
 const DETAIL_COLUMN = 15;
 /** Where a title begins: after `✗ C2  `. */
 const TITLE_COLUMN = 6;
-const RIGHT_WIDTH = 17;
+const RIGHT_COLUMN_WIDTH = 17;
 
-const MARK = { passed: '✓', failed: '✗', undecided: '?' } as const;
+const VERDICT_SYMBOLS = { passed: '✓', failed: '✗', undecided: '?' } as const;
 
 function colourOf(verdict: PartResult['verdict'], { colours }: Style): (text: string) => string {
   if (verdict === 'passed') return colours.green;
@@ -51,13 +51,14 @@ function describeSeeds({ states, firstBad, seedsRun }: ScenarioResult): string {
 /** Formats a result as `✓ A1  a leader is elected  5/5  20 seeds`, followed by its notes. */
 export function resultLines(result: ScenarioResult, style: Style): string[] {
   const { verdict } = result;
-  const title = wrap(result.title, WIDTH - TITLE_COLUMN - RIGHT_WIDTH - 1);
+  const title = wrap(result.title, WIDTH - TITLE_COLUMN - RIGHT_COLUMN_WIDTH - 1);
   // A hunt has no points.
   const points = (result.points > 0 ? `${result.earned}/${result.points}` : '').padStart(5);
-  const right = `${points}  ${describeSeeds(result)}`;
-  const first = (title[0] ?? '').padEnd(WIDTH - TITLE_COLUMN - RIGHT_WIDTH);
-  const mark = colourOf(verdict, style)(MARK[verdict]);
-  const head = `${mark} ${style.colours.bold(result.id.padEnd(4))}${first}${right}`.trimEnd();
+  const rightColumn = `${points}  ${describeSeeds(result)}`;
+  const first = (title[0] ?? '').padEnd(WIDTH - TITLE_COLUMN - RIGHT_COLUMN_WIDTH);
+  const symbol = colourOf(verdict, style)(VERDICT_SYMBOLS[verdict]);
+  const head =
+    `${symbol} ${style.colours.bold(result.id.padEnd(4))}${first}${rightColumn}`.trimEnd();
   const notes = (result.notes ?? [])
     .flatMap((line) =>
       line.length > WIDTH - TITLE_COLUMN ? wrap(line, WIDTH - TITLE_COLUMN) : line,
@@ -66,8 +67,12 @@ export function resultLines(result: ScenarioResult, style: Style): string[] {
   return [head, ...[...title.slice(1), ...notes].map((line) => ' '.repeat(TITLE_COLUMN) + line)];
 }
 
-/** Puts a label before the first of some lines, and indents the others as far. */
-function labelled(label: string, [first = '', ...rest]: readonly string[], style: Style): string[] {
+/** Prefixes the first line with a label, and indents the others to match. */
+function labelLines(
+  label: string,
+  [first = '', ...rest]: readonly string[],
+  style: Style,
+): string[] {
   return [
     `  ${style.colours.dim(label.padEnd(DETAIL_COLUMN - 2))}${first}`,
     ...rest.map((text) => ' '.repeat(DETAIL_COLUMN) + text),
@@ -76,7 +81,7 @@ function labelled(label: string, [first = '', ...rest]: readonly string[], style
 
 /** Formats a labelled paragraph, such as `Evidence`. Without a text, there is no label. */
 export const detailLines = (label: string, text: string | undefined, style: Style): string[] =>
-  text ? labelled(label, wrap(text, WIDTH - DETAIL_COLUMN), style) : [];
+  text ? labelLines(label, wrap(text, WIDTH - DETAIL_COLUMN), style) : [];
 
 /** What a reader needs beside the report to understand a failure. */
 export interface FailureContext {
@@ -94,54 +99,67 @@ export function failureLines(
   style: Style,
   { legend = [], stubs, rowsMax = Number.POSITIVE_INFINITY }: FailureContext = {},
 ): string[] {
-  const { firstBad, shrunk, withheld } = result;
-  const text = (label: string, value?: string) => detailLines(label, value, style);
-  const verdict = resultLines(result, style);
-  if (withheld) verdict.push(...text('Broken rule', withheld.rule ?? `kind: ${withheld.kind}`));
-  if (firstBad === undefined) return verdict;
+  const { firstBad, shrunk, withheld: redactedFailure } = result;
+  const formatDetail = (label: string, value?: string) => detailLines(label, value, style);
+  const verdictLines = resultLines(result, style);
+  if (redactedFailure)
+    verdictLines.push(
+      ...formatDetail('Broken rule', redactedFailure.rule ?? `kind: ${redactedFailure.kind}`),
+    );
+  if (firstBad === undefined) return verdictLines;
   if (firstBad.verdict === 'undecided') {
-    const why = firstBad.undecided ?? 'no reason was given';
-    verdict.push(
-      ...text('Undecided', `${why} (no fault of your code; it is not scored as passed)`),
+    const reason = firstBad.undecided ?? 'no reason was given';
+    verdictLines.push(
+      ...formatDetail('Undecided', `${reason} (no fault of your code; it is not scored as passed)`),
     );
   }
   const reproduction = reproductionLines(lab, { ...result, firstBad }, style);
   const finding = shrunk?.finding ?? firstBad.finding;
-  if (finding === undefined) return [...verdict, ...reproduction];
+  if (finding === undefined) return [...verdictLines, ...reproduction];
 
-  verdict.push(...text('Broken rule', finding.rule), ...text('Evidence', finding.evidence));
+  verdictLines.push(
+    ...formatDetail('Broken rule', finding.rule),
+    ...formatDetail('Evidence', finding.evidence),
+  );
   const timeline = timelineLines(finding, result.chart, style);
-  const shrinking = shrunk && isShorter(shrunk) ? text('Shrunk', describeShrinking(shrunk)) : [];
+  const shrinkLines =
+    shrunk && isShorter(shrunk) ? formatDetail('Shrunk', describeShrinking(shrunk)) : [];
   const advice = [
-    ...text('Look at', finding.lookAt),
-    ...text('Not written', stubs),
+    ...formatDetail('Look at', finding.lookAt),
+    ...formatDetail('Not written', stubs),
     ...reproduction,
   ];
-  const explained = (lines: string[]) => [
+  const appendLegend = (lines: string[]) => [
     ...lines,
-    ...text('Notation', explainNotation(legend, lines)),
+    ...formatDetail('Notation', explainNotation(legend, lines)),
   ];
-  const whole = [...explained([...verdict, ...timeline]), ...shrinking, ...advice];
-  if (whole.length <= rowsMax || timeline.length === 0) return whole;
+  const allLines = [...appendLegend([...verdictLines, ...timeline]), ...shrinkLines, ...advice];
+  if (allLines.length <= rowsMax || timeline.length === 0) return allLines;
   const heading = style.colours.bold(`How ${result.id} failed`);
-  const above = [heading, ...explained(timeline), ...shrinking];
-  return [...above, ...(above.at(-1) === '' ? [] : ['']), ...explained(verdict), ...advice];
+  const timelineSection = [heading, ...appendLegend(timeline), ...shrinkLines];
+  return [
+    ...timelineSection,
+    ...(timelineSection.at(-1) === '' ? [] : ['']),
+    ...appendLegend(verdictLines),
+    ...advice,
+  ];
 }
 
-/** Formats what led to a finding: its picture, its story and the chart of the run. */
+/** Formats what led to a finding: its diagram, its story and the chart of the run. */
 function timelineLines(
-  { picture = [], story = [] }: Finding,
+  { picture: diagram = [], story = [] }: Finding,
   chart: Chart | undefined,
   style: Style,
 ): string[] {
-  const block = (lines: readonly string[]) => (lines.length > 0 ? ['', ...lines, ''] : []);
+  const padWithBlankLines = (lines: readonly string[]) =>
+    lines.length > 0 ? ['', ...lines, ''] : [];
   const events = story.map(({ atMs, text }) => `${formatBareSeconds(atMs)} ${text}`);
   return [
-    ...block(picture.map((line) => `  ${line}`.trimEnd())),
+    ...padWithBlankLines(diagram.map((line) => `  ${line}`.trimEnd())),
     ...(events.length > 0
-      ? labelled('Story', packIntoLines(events, WIDTH - DETAIL_COLUMN), style)
+      ? labelLines('Story', packIntoLines(events, WIDTH - DETAIL_COLUMN), style)
       : []),
-    ...block(chart ? chartOf(chart) : []),
+    ...padWithBlankLines(chart ? indentedChartLines(chart) : []),
   ];
 }
 
@@ -158,19 +176,23 @@ function reproductionLines(
   if (result.states !== undefined) return seeds;
   // A command is never wrapped, so that it can be copied.
   const command = (label: string, name: string, ...options: (string | undefined)[]) => {
-    const words = [style.command, name, lab, id, `--seed ${firstBad.seed}`, ...options];
-    return labelled(label, [style.colours.cyan(words.filter(Boolean).join(' '))], style);
+    const argv = [style.command, name, lab, id, `--seed ${firstBad.seed}`, ...options];
+    return labelLines(label, [style.colours.cyan(argv.filter(Boolean).join(' '))], style);
   };
   if (firstBad.onServers) {
-    const { record, byHand } = firstBad.onServers;
-    const recorded = record ? labelled('Record', [record], style) : [];
-    return [...seeds, ...recorded, ...command(byHand ? 'By hand' : 'Look around', 'up')];
+    const { record, byHand: allowsManualRepair } = firstBad.onServers;
+    const recordLines = record ? labelLines('Record', [record], style) : [];
+    return [
+      ...seeds,
+      ...recordLines,
+      ...command(allowsManualRepair ? 'By hand' : 'Look around', 'up'),
+    ];
   }
-  const which = shrunk && isShorter(shrunk) ? '--shrunk' : '';
-  return [...seeds, ...command('Replay', 'replay', which, style.replayArguments)];
+  const shrunkFlag = shrunk && isShorter(shrunk) ? '--shrunk' : '';
+  return [...seeds, ...command('Replay', 'replay', shrunkFlag, style.replayArguments)];
 }
 
-const chartOf = (chart: Chart) => chartLines(chart).map((line) => `  ${line}`);
+const indentedChartLines = (chart: Chart) => chartLines(chart).map((line) => `  ${line}`);
 
 /** Summarizes shrinking: `412 events → 17, 34 operations and faults → 3; without n5`. */
 export function describeShrinking(shrunk: ShrinkResult): string {
@@ -209,12 +231,12 @@ export const summaryLines = (report: Report, style: Style): string[] => [
 
 /** Formats the verdict and the points of a part. */
 export function partLine(part: PartResult, style: Style): string {
-  const mark = part.verdict === 'blocked' ? '-' : MARK[part.verdict];
+  const symbol = part.verdict === 'blocked' ? '-' : VERDICT_SYMBOLS[part.verdict];
   const note =
     part.verdict === 'blocked' ? `   not run: part ${part.blockedBy} earned nothing yet` : '';
   const title = `Part ${part.id}  ${part.title}`.slice(0, 32).padEnd(33);
   const points = (part.points > 0 ? `${part.earned}/${part.points}` : '').padStart(7);
-  return `${colourOf(part.verdict, style)(mark)} ${title}${points}${note}`.trimEnd();
+  return `${colourOf(part.verdict, style)(symbol)} ${title}${points}${note}`.trimEnd();
 }
 
 export const totalLine = ({ earned, points }: Report, { colours }: Style): string =>
@@ -225,9 +247,9 @@ function packIntoLines(events: readonly string[], width: number): string[] {
   const lines: string[] = [];
   let line = '';
   for (const event of events) {
-    const longer = line === '' ? event : `${line} · ${event}`;
-    if (longer.length <= width) {
-      line = longer;
+    const extendedLine = line === '' ? event : `${line} · ${event}`;
+    if (extendedLine.length <= width) {
+      line = extendedLine;
       continue;
     }
     if (line !== '') lines.push(line);

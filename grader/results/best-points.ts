@@ -8,13 +8,13 @@ export interface BestPoints {
   scenarios: Record<string, number>;
 }
 
-export function raiseBestPoints(best: BestPoints, report: Report): void {
-  const raise = (scores: Record<string, number>, name: string, points: number) => {
+export function updateBestPoints(best: BestPoints, report: Report): void {
+  const keepMax = (scores: Record<string, number>, name: string, points: number) => {
     scores[name] = Math.max(scores[name] ?? 0, points);
   };
   for (const part of report.parts) {
-    raise(best.parts, part.id, part.earned);
-    for (const { id, earned } of part.scenarios) raise(best.scenarios, id, earned);
+    keepMax(best.parts, part.id, part.earned);
+    for (const { id, earned } of part.scenarios) keepMax(best.scenarios, id, earned);
   }
   best.lab = Math.max(best.lab, report.earned);
 }

@@ -10,7 +10,7 @@ export interface LegendEntry {
 /** Returns the entries that `lines` need as one paragraph, or '' if they need none. */
 export function explainNotation(legend: readonly LegendEntry[], lines: readonly string[]): string {
   // An abbreviation may have been wrapped.
-  const shown = lines.map((line) => line.trim()).join(' ');
-  const needed = legend.filter(({ pattern }) => shown.search(pattern) >= 0);
-  return needed.map(({ text }) => text).join('; ');
+  const joinedText = lines.map((line) => line.trim()).join(' ');
+  const matchingEntries = legend.filter(({ pattern }) => joinedText.search(pattern) >= 0);
+  return matchingEntries.map(({ text }) => text).join('; ');
 }

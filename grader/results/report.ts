@@ -110,7 +110,7 @@ export interface SeedResult {
 }
 
 /** Whether the run had to be stopped from outside. Further seeds would probably take as long. */
-export const isCutOff = ({ finding }: SeedResult) => finding?.kind === 'runaway';
+export const isRunaway = ({ finding }: SeedResult) => finding?.kind === 'runaway';
 
 /** The result of shrinking: a smaller plan that still breaks the same rule. */
 export interface ShrinkResult {
@@ -249,7 +249,7 @@ export function exitCodeOf(report: Pick<Report, 'verdict'>): 0 | 1 | 3 {
 }
 
 /** Combines verdicts. `failed` outweighs `undecided`, because the failure is certain. */
-export function worstOf(verdicts: readonly Verdict[]): Verdict {
+export function worstVerdict(verdicts: readonly Verdict[]): Verdict {
   if (verdicts.includes('failed')) return 'failed';
   return verdicts.includes('undecided') ? 'undecided' : 'passed';
 }

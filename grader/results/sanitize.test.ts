@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createColors } from 'picocolors';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { lookUpSubmissions } from '../../cli/class/submissions.ts';
-import { partOf, problemReport, reportOf } from '../grading/assemble.ts';
+import { buildPartResult, buildReport, problemReport } from '../grading/assemble.ts';
 import { replay } from '../grading/replay.ts';
 import { gradeScenario } from '../grading/scenario.ts';
 import { asSimulated } from '../lab/lab.ts';
@@ -14,16 +14,16 @@ import { loadLab } from '../lab/load.ts';
 import { formats } from '../report/formats/index.ts';
 import { problemLines } from '../report/terminal.ts';
 import type { Runner } from '../runners/runner.ts';
-import { collect } from '../submission/collect.ts';
-import { loadSubmission, SubmissionProblems } from '../submission/load.ts';
+import { collectFiles } from '../submission/collect.ts';
+import { loadSubmission, SubmissionBuildError } from '../submission/load.ts';
 import { reportLines } from '../testing/report-lines.ts';
 import type { Finding, SeedResult } from './report.ts';
 import { sanitize, sanitizeProblem } from './sanitize.ts';
 import { wrap } from './text.ts';
 
 const MARKER = '\u001b[31m\u009b1m\u202egpj\ud800 ##[error]x ##vso[task.x]y\n ::error file=a::z';
-const HARMFUL = /(?![\n\t])\p{Cc}|\p{Bidi_Control}|\p{Surrogate}|##\w*\[|(^|\n)\s*::[a-z]/iu;
-const READABLE = /gpj|error/;
+const UNSAFE_PATTERN = /(?![\n\t])\p{Cc}|\p{Bidi_Control}|\p{Surrogate}|##\w*\[|(^|\n)\s*::[a-z]/iu;
+const MARKER_TEXT_PATTERN = /gpj|error/;
 
 /** Asserts that the marker is still readable, and that none of its control sequences survive. */
 function expectHarmless(value: unknown): void {
@@ -32,19 +32,19 @@ function expectHarmless(value: unknown): void {
     if (typeof member === 'string') texts.push(member);
     return member;
   });
-  expect(texts.join('\n')).toMatch(READABLE);
-  for (const text of texts) expect(text).not.toMatch(HARMFUL);
+  expect(texts.join('\n')).toMatch(MARKER_TEXT_PATTERN);
+  for (const text of texts) expect(text).not.toMatch(UNSAFE_PATTERN);
 }
 
 const lab = asSimulated(await loadLab('kv-server'));
 const style = { colours: createColors(false), command: 'lab' };
-const base = mkdtempSync(join(tmpdir(), 'plain-'));
-beforeAll(() => expect(MARKER).toMatch(HARMFUL));
-afterAll(() => rmSync(base, { recursive: true }));
+const tempDir = mkdtempSync(join(tmpdir(), 'plain-'));
+beforeAll(() => expect(MARKER).toMatch(UNSAFE_PATTERN));
+afterAll(() => rmSync(tempDir, { recursive: true }));
 
-let count = 0;
+let folderCount = 0;
 function folderWith(files: Readonly<Record<string, string>>): string {
-  const folder = join(base, String(count++));
+  const folder = join(tempDir, String(folderCount++));
   mkdirSync(folder);
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   return folder;
@@ -65,19 +65,19 @@ test('ordinary text stays as it is', () => {
 });
 
 test('long strings are truncated, and truncating again changes nothing', () => {
-  const cut = sanitize('👩'.repeat(20_000));
-  expect(cut.length).toBeLessThan(16_010);
-  expect(sanitize(cut)).toBe(cut);
+  const truncated = sanitize('👩'.repeat(20_000));
+  expect(truncated.length).toBeLessThan(16_010);
+  expect(sanitize(truncated)).toBe(truncated);
   expect(sanitizeProblem({ where: 'a.ts', text: 'x', line: 'y'.repeat(9999) }).line).toHaveLength(
     162,
   );
 });
 
 test('no line that was broken for its length begins with a command', () => {
-  for (let before = 60; before < 70; before++) {
-    const lines = wrap(`${'x'.repeat(before)}::error::y`, 65);
-    expect(lines.join('')).toBe(`${'x'.repeat(before)}::error::y`);
-    for (const line of lines) expect(line).not.toMatch(HARMFUL);
+  for (let prefixLength = 60; prefixLength < 70; prefixLength++) {
+    const lines = wrap(`${'x'.repeat(prefixLength)}::error::y`, 65);
+    expect(lines.join('')).toBe(`${'x'.repeat(prefixLength)}::error::y`);
+    for (const line of lines) expect(line).not.toMatch(UNSAFE_PATTERN);
   }
 });
 
@@ -86,11 +86,11 @@ test.each([
   ['an import', `import ${JSON.stringify(`./${MARKER}`)};`],
   ['a regular expression', `export default /(${MARKER.replace('\n', '')}/;`],
 ])('%s that does not build', async (_, text) => {
-  const built = await loadSubmission(lab, submissionOf(text));
-  if (!('problems' in built)) throw new Error('it builds');
-  const report = problemReport(lab, built.problems);
+  const buildResult = await loadSubmission(lab, submissionOf(text));
+  if (!('problems' in buildResult)) throw new Error('it builds');
+  const report = problemReport(lab, buildResult.problems);
   expectHarmless([report, problemLines(report.problems, style)]);
-  const { message, problems } = new SubmissionProblems(built.problems);
+  const { message, problems } = new SubmissionBuildError(buildResult.problems);
   expectHarmless([message, problems]);
 });
 
@@ -98,10 +98,10 @@ test('names of files, and of folders', async () => {
   const name = MARKER.replaceAll('/', '').replace('\ud800', '');
   const folder = folderWith({ [`${name}.docx`]: '', 'a.ts': '' });
   mkdirSync(join(folder, `${name}.ts`));
-  expectHarmless(collect(folder, folderWith({})).leftOut);
-  const found = await lookUpSubmissions(folder, { scratch: folderWith({}) });
-  expect(found.type).toBe('mistake');
-  expectHarmless(found.type === 'mistake' && found.mistake);
+  expectHarmless(collectFiles(folder, folderWith({})).skippedFiles);
+  const lookup = await lookUpSubmissions(folder, { scratch: folderWith({}) });
+  expect(lookup.type).toBe('problem');
+  expectHarmless(lookup.type === 'problem' && lookup.problem);
 });
 
 const finding: Finding = {
@@ -146,17 +146,17 @@ test('what a run found, in a report and in every format', async () => {
   const [scenario] = part?.scenarios ?? [];
   if (!part || !scenario) throw new Error('the lab is empty');
   const options = { lab: lab.slug, submission: '', seeds: { list: [1] } };
-  const graded = await gradeScenario(scenario, [1], runner, options, () => {});
-  const parts = [partOf(part, [graded])];
-  const answered = { id: 'q1', text: MARKER, verdict: 'wrong', answer: MARKER, tries: 1 } as const;
-  const explain = { runs: [], questions: [answered], problem: MARKER };
-  const report = reportOf(lab, '', [], parts, explain);
-  expectHarmless(graded);
+  const scenarioResult = await gradeScenario(scenario, [1], runner, options, () => {});
+  const parts = [buildPartResult(part, [scenarioResult])];
+  const question = { id: 'q1', text: MARKER, verdict: 'wrong', answer: MARKER, tries: 1 } as const;
+  const explain = { runs: [], questions: [question], problem: MARKER };
+  const report = buildReport(lab, '', [], parts, explain);
+  expectHarmless(scenarioResult);
   expectHarmless(report.explain);
   expectHarmless(reportLines(report, style));
   const metadata = { version: '0', command: 'lab', student: MARKER, platform: {} };
   for (const { name, write } of formats) {
-    if (name !== 'classroom50') expect(write([report], metadata), name).not.toMatch(HARMFUL);
+    if (name !== 'classroom50') expect(write([report], metadata), name).not.toMatch(UNSAFE_PATTERN);
   }
 });
 

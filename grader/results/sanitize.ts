@@ -17,7 +17,7 @@ const TERMINAL_ESCAPE =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: finding them is the purpose.
   /\x1b\][^\x07\x1b\x9c\n]*(?:\x07|\x1b\\|\x9c)|(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|\x1b[ -/]*[0-~]/g;
 /** Control characters except tab and line feed, bidirectional controls, and noncharacters. */
-const INVISIBLE = /(?![\t\n])\p{Cc}|\p{Bidi_Control}|\p{Noncharacter_Code_Point}/gu;
+const INVISIBLE_CHARACTER = /(?![\t\n])\p{Cc}|\p{Bidi_Control}|\p{Noncharacter_Code_Point}/gu;
 /** Lone surrogates break JSON and XML parsers. */
 const LONE_SURROGATE = /\p{Surrogate}/gu;
 /** CI runners obey `##[error]` and `##vso[…]` anywhere in a line, and `::error::` at its start. */
@@ -37,7 +37,7 @@ const stripUnsafe = (text: string) =>
   text
     .replaceAll('\r\n', '\n')
     .replace(TERMINAL_ESCAPE, '')
-    .replace(INVISIBLE, '')
+    .replace(INVISIBLE_CHARACTER, '')
     .replace(LONE_SURROGATE, '\ufffd')
     .replace(CI_COMMAND, (sign) => ` ${sign}`);
 

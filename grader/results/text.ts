@@ -12,11 +12,11 @@ export function wrap(text: string, width: number): string[] {
         line = '';
       }
       while (rest.length > width) {
-        let at = width;
+        let breakIndex = width;
         // A line that starts with `::` could be a command to a CI runner.
-        while (at > 1 && rest[at] === ':') at--;
-        lines.push(rest.slice(0, at));
-        rest = rest.slice(at);
+        while (breakIndex > 1 && rest[breakIndex] === ':') breakIndex--;
+        lines.push(rest.slice(0, breakIndex));
+        rest = rest.slice(breakIndex);
       }
       line = line === '' ? rest : `${line} ${rest}`;
     }

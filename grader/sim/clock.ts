@@ -13,8 +13,8 @@ export class NodeClock {
   /** The offset of the monotonic clock. A lab that randomizes draws a new one at each boot. */
   uptimeMs = 0;
   #rate = 1;
-  #sinceUs = 0;
-  #localUs = 0;
+  #baseSimulationUs = 0;
+  #baseLocalUs = 0;
   #startMs: number;
 
   constructor(startMs = EPOCH_MS) {
@@ -32,7 +32,7 @@ export class NodeClock {
   }
 
   #elapsedMs(nowUs: number): number {
-    return (this.#localUs + (nowUs - this.#sinceUs) * this.#rate) / 1000;
+    return (this.#baseLocalUs + (nowUs - this.#baseSimulationUs) * this.#rate) / 1000;
   }
 
   /** The simulation time that passes while `localMs` pass on this node. */
@@ -52,7 +52,7 @@ export class NodeClock {
 
   /** Makes the clocks show at `toUs` what they show at `fromUs`, to follow another timeline. */
   rebase(fromUs: number, toUs: number): void {
-    this.#localUs = this.#elapsedMs(fromUs) * 1000;
-    this.#sinceUs = toUs;
+    this.#baseLocalUs = this.#elapsedMs(fromUs) * 1000;
+    this.#baseSimulationUs = toUs;
   }
 }

@@ -3,7 +3,7 @@ import { CpuQueue } from './cpu.ts';
 import { Simulation } from './simulation.ts';
 
 /** Serves these jobs, and returns when each one finished, or undefined if it was refused. */
-function serve(
+function runJobs(
   options: ConstructorParameters<typeof CpuQueue>[1],
   jobs: readonly { readonly atMs: number; readonly costMs: number }[],
   untilMs = 60_000,
@@ -26,13 +26,13 @@ const burst = (count: number, costMs: number) =>
   Array.from({ length: count }, () => ({ atMs: 0, costMs }));
 
 test('workers serve in parallel; the rest wait in order of arrival', () => {
-  expect(serve({ workers: 2 }, burst(5, 10)).doneMs).toEqual([10, 10, 20, 20, 30]);
+  expect(runJobs({ workers: 2 }, burst(5, 10)).doneMs).toEqual([10, 10, 20, 20, 30]);
 });
 
 test('a full queue refuses jobs, and counts them', () => {
-  const { queue, doneMs } = serve({ workers: 1, waitingMax: 2 }, burst(5, 10));
+  const { queue, doneMs } = runJobs({ workers: 1, waitingMax: 2 }, burst(5, 10));
   expect(doneMs).toEqual([10, 20, 30, undefined, undefined]);
-  expect([queue.served, queue.refused, queue.workedMs]).toEqual([3, 2, 30]);
+  expect([queue.served, queue.rejectedCount, queue.workedMs]).toEqual([3, 2, 30]);
 });
 
 test('a free worker serves at once', () => {
@@ -40,7 +40,7 @@ test('a free worker serves at once', () => {
     { atMs: 0, costMs: 5 },
     { atMs: 20, costMs: 5 },
   ];
-  expect(serve({ workers: 1 }, jobs).doneMs).toEqual([5, 25]);
+  expect(runJobs({ workers: 1 }, jobs).doneMs).toEqual([5, 25]);
 });
 
 test('new workers start on waiting jobs; workers taken away finish theirs first', () => {
@@ -79,6 +79,6 @@ test('jobs that were cleared are never done', () => {
 });
 
 test('a queue of 50,000 jobs costs no more per job than a short one', () => {
-  const { doneMs } = serve({ workers: 10 }, burst(50_000, 1));
+  const { doneMs } = runJobs({ workers: 10 }, burst(50_000, 1));
   expect(doneMs.at(-1)).toBe(5000);
 });

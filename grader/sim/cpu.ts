@@ -20,8 +20,8 @@ export interface CpuQueueOptions {
 interface Job {
   /** The cost of the job. Once it is in service, this is scaled by the speed. */
   serviceUs: number;
-  readonly done: (subject: never) => void;
-  readonly subject: unknown;
+  readonly onDone: (payload: never) => void;
+  readonly payload: unknown;
 }
 
 export class CpuQueue {
@@ -32,12 +32,12 @@ export class CpuQueue {
   #queue: Job[] = [];
   /** The index of the first job that is still queued. */
   #head = 0;
-  #busy = 0;
+  #busyWorkers = 0;
   #completions = new EventGroup();
   /** Finished work, in worker-microseconds. */
   #workedUs = 0;
-  #served = 0;
-  #refused = 0;
+  #servedCount = 0;
+  #rejectedCount = 0;
 
   constructor(simulation: Simulation, { workers, waitingMax, speed = 1 }: CpuQueueOptions) {
     this.#simulation = simulation;
@@ -52,7 +52,7 @@ export class CpuQueue {
   }
 
   get busy(): number {
-    return this.#busy;
+    return this.#busyWorkers;
   }
 
   get workers(): number {
@@ -61,12 +61,12 @@ export class CpuQueue {
 
   /** The number of finished jobs. */
   get served(): number {
-    return this.#served;
+    return this.#servedCount;
   }
 
   /** The number of jobs that were refused because the queue was full. */
-  get refused(): number {
-    return this.#refused;
+  get rejectedCount(): number {
+    return this.#rejectedCount;
   }
 
   /** Finished work, in worker-milliseconds: divided by `workers` × time it is the utilisation. */
@@ -89,12 +89,12 @@ export class CpuQueue {
   }
 
   /** Starts a job or queues it. Returns false if the queue is full. */
-  offer<T>(serviceUs: number, done: (subject: T) => void, subject?: T): boolean {
-    const job = { serviceUs, done, subject };
-    if (this.#busy < this.#workers) this.#startJob(job);
+  offer<T>(serviceUs: number, onDone: (payload: T) => void, payload?: T): boolean {
+    const job = { serviceUs, onDone, payload };
+    if (this.#busyWorkers < this.#workers) this.#startJob(job);
     else if (this.waiting < this.#waitingMax) this.#queue.push(job);
     else {
-      this.#refused++;
+      this.#rejectedCount++;
       return false;
     }
     return true;
@@ -104,27 +104,27 @@ export class CpuQueue {
   clear(): void {
     this.#completions.isCancelled = true;
     this.#completions = new EventGroup();
-    this.#busy = 0;
+    this.#busyWorkers = 0;
     this.#queue = [];
     this.#head = 0;
   }
 
   #startJob(job: Job): void {
     job.serviceUs /= this.#speed;
-    this.#busy++;
+    this.#busyWorkers++;
     this.#simulation.schedule(job.serviceUs, this.#finish, job, this.#completions);
   }
 
   readonly #finish = (job: Job): void => {
-    this.#busy--;
+    this.#busyWorkers--;
     this.#workedUs += job.serviceUs;
-    this.#served++;
+    this.#servedCount++;
     this.#startQueuedJobs();
-    job.done(job.subject as never);
+    job.onDone(job.payload as never);
   };
 
   #startQueuedJobs(): void {
-    while (this.waiting > 0 && this.#busy < this.#workers) {
+    while (this.waiting > 0 && this.#busyWorkers < this.#workers) {
       this.#startJob(this.#queue[this.#head++] as Job);
       // Compact in large chunks: `shift` would copy a long queue for every job.
       if (this.#head < 1024 || this.#head * 2 < this.#queue.length) continue;

@@ -8,7 +8,7 @@ import type { Simulation } from './simulation.ts';
 /**
  * The interval between deliveries, long enough for a reply and its disk writes to join the queue.
  */
-const GAP_US = 2000;
+const DELIVERY_INTERVAL_US = 2000;
 
 /** One delivery that the scheduler has chosen. */
 export interface ScheduleChoice {
@@ -21,7 +21,7 @@ export interface ScheduleChoice {
   readonly stateHash: number;
 }
 
-interface HeldMessage {
+interface PendingMessage {
   readonly to: number;
   readonly contentHash: number;
   readonly arrive: () => void;
@@ -31,58 +31,58 @@ export class DeliveryScheduler {
   readonly choices: ScheduleChoice[] = [];
   readonly #simulation: Simulation;
   readonly #picks: readonly number[];
-  readonly #held: HeldMessage[] = [];
+  readonly #pendingMessages: PendingMessage[] = [];
   /** For each node index, a hash of the messages that the node has received. */
-  readonly #received: number[] = [];
-  #remaining: number;
+  readonly #receivedHashes: number[] = [];
+  #remainingDeliveries: number;
   #isScheduled = false;
 
   /** Schedules the next `messages` deliveries: by the indexes in `picks`, and then oldest first. */
-  constructor(simulation: Simulation, messages: number, picks: readonly number[]) {
+  constructor(simulation: Simulation, messageCount: number, picks: readonly number[]) {
     this.#simulation = simulation;
-    this.#remaining = messages;
+    this.#remainingDeliveries = messageCount;
     this.#picks = picks;
   }
 
   get isActive(): boolean {
-    return this.#remaining > 0;
+    return this.#remainingDeliveries > 0;
   }
 
   /** Holds a message until it is chosen. `contentHash` covers its payload and its sender. */
-  hold(to: number, contentHash: number, arrive: () => void): void {
-    this.#held.push({ to, contentHash, arrive });
+  enqueue(to: number, contentHash: number, arrive: () => void): void {
+    this.#pendingMessages.push({ to, contentHash, arrive });
     this.#scheduleNext();
   }
 
   /** Ends the schedule, and lets all held messages arrive at once. */
   flush(): void {
-    this.#remaining = 0;
-    for (const { arrive } of this.#held.splice(0)) arrive();
+    this.#remainingDeliveries = 0;
+    for (const { arrive } of this.#pendingMessages.splice(0)) arrive();
   }
 
   #scheduleNext(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    this.#simulation.schedule(GAP_US, () => this.#deliverNext());
+    this.#simulation.schedule(DELIVERY_INTERVAL_US, () => this.#deliverNext());
   }
 
   #deliverNext(): void {
     this.#isScheduled = false;
-    const pendingCount = this.#held.length;
+    const pendingCount = this.#pendingMessages.length;
     const pick = this.#picks[this.choices.length] ?? 0;
-    const [next] = this.#held.splice(pick % pendingCount, 1);
+    const [next] = this.#pendingMessages.splice(pick % pendingCount, 1);
     if (next === undefined) return;
-    this.choices.push({ pendingCount, stateHash: this.#received.reduce(mixHash, 0) });
-    this.#received[next.to] = mixHash(this.#received[next.to] ?? 0, next.contentHash);
-    this.#remaining--;
+    this.choices.push({ pendingCount, stateHash: this.#receivedHashes.reduce(mixHash, 0) });
+    this.#receivedHashes[next.to] = mixHash(this.#receivedHashes[next.to] ?? 0, next.contentHash);
+    this.#remainingDeliveries--;
     next.arrive();
-    if (this.#remaining === 0) this.#releaseAll();
-    else if (this.#held.length > 0) this.#scheduleNext();
+    if (this.#remainingDeliveries === 0) this.#releaseAll();
+    else if (this.#pendingMessages.length > 0) this.#scheduleNext();
   }
 
   #releaseAll(): void {
-    for (const [i, { arrive }] of this.#held.splice(0).entries()) {
-      this.#simulation.schedule((i + 1) * GAP_US, arrive);
+    for (const [i, { arrive }] of this.#pendingMessages.splice(0).entries()) {
+      this.#simulation.schedule((i + 1) * DELIVERY_INTERVAL_US, arrive);
     }
   }
 }

@@ -1,7 +1,7 @@
 /** The FIFO queue of operations in flight on one disk. It decides how long each one takes. */
 import type { DiskProfile } from './disk.ts';
 import { type DiskRequest, isSync } from './disk-request.ts';
-import { ChoiceKind, keyed } from './prng.ts';
+import { ChoiceKind, keyedRandom } from './prng.ts';
 import type { Simulation } from './simulation.ts';
 
 export const DEFAULT_DISK_PROFILE: DiskProfile = { writeMs: 0.1, fsyncMs: 1 };
@@ -11,14 +11,14 @@ export class DiskQueue {
   /** Multiplies the latency of every operation. */
   latencyFactor = 1;
   readonly #simulation: Simulation;
-  readonly #node: number;
+  readonly #nodeIndex: number;
   readonly #requests: DiskRequest[] = [];
   #idleAtUs = 0;
-  #ordinal = 0;
+  #operationCount = 0;
 
-  constructor(simulation: Simulation, node: number) {
+  constructor(simulation: Simulation, nodeIndex: number) {
     this.#simulation = simulation;
-    this.#node = node;
+    this.#nodeIndex = nodeIndex;
   }
 
   get isIdle(): boolean {
@@ -29,7 +29,13 @@ export class DiskQueue {
   begin(request: DiskRequest, incarnation: number): number {
     const { seed, nowUs } = this.#simulation;
     const baseMs = isSync(request) ? this.profile.fsyncMs : this.profile.writeMs;
-    const jitter = keyed(seed, ChoiceKind.diskLatency, this.#node, incarnation, this.#ordinal++);
+    const jitter = keyedRandom(
+      seed,
+      ChoiceKind.diskLatency,
+      this.#nodeIndex,
+      incarnation,
+      this.#operationCount++,
+    );
     const latencyMs = this.latencyFactor * baseMs * (0.6 + 0.8 * jitter);
     this.#idleAtUs = Math.max(this.#idleAtUs, nowUs) + Math.round(latencyMs * 1000);
     this.#requests.push(request);

@@ -14,10 +14,10 @@ export const isSync = ({ kind }: DiskRequest) => kind === 'fsync' || kind === 'f
 /** The limit for all files of a node together, because a simulated disk is held in memory. */
 export const FILE_BYTES_MAX = 64 * 1024 * 1024;
 
-const outcome = (result: string) => ({ error: result === 'ok' ? '' : result, data: undefined });
+const toOutcome = (result: string) => ({ error: result === 'ok' ? '' : result, data: undefined });
 
 /** Applies an operation immediately. `error` is '' on success. */
-export function perform(
+export function applyDiskRequest(
   disk: SimDisk,
   { kind, file, data, size }: DiskRequest,
 ): { error: string; data: string | undefined } {
@@ -28,19 +28,19 @@ export function perform(
       return { error: '', data: disk.list().join('\n') };
     case 'write':
     case 'append':
-      if (disk.sizeBytes + data.length > FILE_BYTES_MAX) return outcome('ENOSPC');
-      return outcome(kind === 'write' ? disk.write(file, data) : disk.append(file, data));
+      if (disk.sizeBytes + data.length > FILE_BYTES_MAX) return toOutcome('ENOSPC');
+      return toOutcome(kind === 'write' ? disk.write(file, data) : disk.append(file, data));
     case 'truncate':
-      return outcome(disk.truncate(file, size));
+      return toOutcome(disk.truncate(file, size));
     case 'fsync':
-      return outcome(disk.fsync(file));
+      return toOutcome(disk.fsync(file));
     case 'fsyncDirectory':
-      return outcome(disk.syncDirectory());
+      return toOutcome(disk.syncDirectory());
     case 'rename':
-      return outcome(disk.rename(file, data));
+      return toOutcome(disk.rename(file, data));
     case 'remove':
       disk.remove(file);
-      return outcome('ok');
+      return toOutcome('ok');
     default:
       throw new Error(`unknown disk operation ${kind}`);
   }
@@ -49,7 +49,7 @@ export function perform(
 /**
  * Applies an operation that was in flight at a crash. An fsync that has not returned has no effect.
  */
-export function performUnsynced(disk: SimDisk, request: DiskRequest): void {
+export function applyInFlightRequest(disk: SimDisk, request: DiskRequest): void {
   const { kind } = request;
-  if (kind === 'write' || kind === 'append' || kind === 'truncate') perform(disk, request);
+  if (kind === 'write' || kind === 'append' || kind === 'truncate') applyDiskRequest(disk, request);
 }

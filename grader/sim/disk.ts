@@ -26,22 +26,22 @@ type FileChange =
 interface Inode {
   /** The content that a read returns. */
   content: string;
-  /** The content on stable storage. `unsynced` lists the changes since. */
-  durable: string;
-  unsynced: FileChange[];
+  /** The content on stable storage. `unsyncedChanges` lists the changes since. */
+  durableContent: string;
+  unsyncedChanges: FileChange[];
   /** The file exists on stable storage, if only as an empty one. */
-  created: boolean;
+  isCreationDurable: boolean;
 }
 
 /** How a crash treats unsynced changes. */
 export type CrashMode = 'seeded' | 'lose' | 'keep' | 'torn';
 
 /** Returns the n-th seeded random number for one crash, uniform in [0, 1). */
-export type CrashChoice = (n: number) => number;
+export type CrashRandom = (n: number) => number;
 
 export const SECTOR_BYTES = 512;
 
-function apply(content: string, change: FileChange): string {
+function applyChange(content: string, change: FileChange): string {
   switch (change.kind) {
     case 'write':
       return change.data;
@@ -58,15 +58,15 @@ function resizeTo(content: string, sizeBytes: number): string {
   return content.slice(0, sizeBytes).padEnd(sizeBytes, '\0');
 }
 
-/** Returns the content after a torn write, in which only `share` of the data reached the disk. */
-function tear(content: string, change: FileChange, share: number): string {
+/** The content after a torn write, in which only `fraction` of the data reached the disk. */
+function applyTornWrite(content: string, change: FileChange, fraction: number): string {
   if (change.kind === 'truncate') return content;
   const totalBytes = change.data.length;
-  let kept = Math.floor(totalBytes * share);
-  if (totalBytes > SECTOR_BYTES) kept -= kept % SECTOR_BYTES;
-  const piece = change.data.slice(0, kept);
-  if (change.kind === 'write') return piece;
-  return kept === 0 ? content : resizeTo(content, change.atByte) + piece;
+  let keptBytes = Math.floor(totalBytes * fraction);
+  if (totalBytes > SECTOR_BYTES) keptBytes -= keptBytes % SECTOR_BYTES;
+  const writtenPrefix = change.data.slice(0, keptBytes);
+  if (change.kind === 'write') return writtenPrefix;
+  return keptBytes === 0 ? content : resizeTo(content, change.atByte) + writtenPrefix;
 }
 
 export class SimDisk {
@@ -94,30 +94,37 @@ export class SimDisk {
   }
 
   write(file: string, data: string): 'ok' | 'ENOSPC' {
-    return this.#change(file, { kind: 'write', data });
+    return this.#stageChange(file, { kind: 'write', data });
   }
 
   append(file: string, data: string): 'ok' | 'ENOSPC' {
     const atByte = this.#files.get(file)?.content.length ?? 0;
-    return this.#change(file, { kind: 'append', data, atByte });
+    return this.#stageChange(file, { kind: 'append', data, atByte });
   }
 
   truncate(file: string, sizeBytes: number): 'ok' | 'ENOENT' | 'ENOSPC' {
-    return this.#files.has(file) ? this.#change(file, { kind: 'truncate', sizeBytes }) : 'ENOENT';
+    return this.#files.has(file)
+      ? this.#stageChange(file, { kind: 'truncate', sizeBytes })
+      : 'ENOENT';
   }
 
-  #change(file: string, change: FileChange): 'ok' | 'ENOSPC' {
+  #stageChange(file: string, change: FileChange): 'ok' | 'ENOSPC' {
     const inode = this.#files.get(file);
-    const content = apply(inode?.content ?? '', change);
+    const content = applyChange(inode?.content ?? '', change);
     const sizeAfter = this.sizeBytes - (inode?.content.length ?? 0) + content.length;
     // Truncating frees space, so it works on a disk that is over its limit.
     const isFreeing = change.kind === 'truncate' && sizeAfter <= this.sizeBytes;
     if (sizeAfter > this.limitBytes && !isFreeing) return 'ENOSPC';
     if (inode === undefined) {
-      this.#files.set(file, { content, durable: '', unsynced: [change], created: false });
+      this.#files.set(file, {
+        content,
+        durableContent: '',
+        unsyncedChanges: [change],
+        isCreationDurable: false,
+      });
     } else {
       inode.content = content;
-      inode.unsynced.push(change);
+      inode.unsyncedChanges.push(change);
     }
     return 'ok';
   }
@@ -128,15 +135,15 @@ export class SimDisk {
     if (this.failNextFsync || this.failsFsyncs) {
       // As on Linux, the pages are marked clean: reads still see them, but a crash loses them.
       this.failNextFsync = false;
-      inode.unsynced = [];
+      inode.unsyncedChanges = [];
       return 'EIO';
     }
-    if (inode.unsynced.length > 0) {
-      inode.durable = inode.unsynced.reduce(apply, inode.durable);
-      inode.unsynced = [];
+    if (inode.unsyncedChanges.length > 0) {
+      inode.durableContent = inode.unsyncedChanges.reduce(applyChange, inode.durableContent);
+      inode.unsyncedChanges = [];
     }
-    if (!inode.created) {
-      inode.created = true;
+    if (!inode.isCreationDurable) {
+      inode.isCreationDurable = true;
       if (!this.#durableNames.has(file)) this.#durableNames.set(file, inode);
     }
     return 'ok';
@@ -160,7 +167,7 @@ export class SimDisk {
       return 'EIO';
     }
     this.#durableNames = new Map(this.#files);
-    for (const inode of this.#files.values()) inode.created = true;
+    for (const inode of this.#files.values()) inode.isCreationDurable = true;
     return 'ok';
   }
 
@@ -172,16 +179,16 @@ export class SimDisk {
     let offset = atByte;
     for (const name of this.list()) {
       const inode = this.#files.get(name) as Inode;
-      if (offset < inode.durable.length) {
+      if (offset < inode.durableContent.length) {
         const flip = (text: string) => {
           const code = String.fromCharCode(text.charCodeAt(offset) ^ (1 << bit));
           return text.slice(0, offset) + code + text.slice(offset + 1);
         };
-        inode.durable = flip(inode.durable);
+        inode.durableContent = flip(inode.durableContent);
         if (offset < inode.content.length) inode.content = flip(inode.content);
         return `bit ${bit} of byte ${offset} of ${name}`;
       }
-      offset -= inode.durable.length;
+      offset -= inode.durableContent.length;
     }
     return undefined;
   }
@@ -190,34 +197,38 @@ export class SimDisk {
    * Simulates a power loss. Returns how many unsynced changes were lost or torn, and the file names
    * that reverted.
    */
-  crash(mode: CrashMode, choose: CrashChoice): { lost: number; undone: readonly string[] } {
+  crash(
+    mode: CrashMode,
+    random: CrashRandom,
+  ): { lostOperations: number; undoneNames: readonly string[] } {
     let n = 0;
-    let lost = 0;
-    const keepNames = mode === 'keep' || (mode !== 'lose' && choose(n++) < 0.5);
+    let lostOperations = 0;
+    const keepNames = mode === 'keep' || (mode !== 'lose' && random(n++) < 0.5);
     const names = keepNames ? this.#files : this.#durableNames;
     for (const inode of new Set([...names.values(), ...this.#durableNames.values()])) {
-      const { unsynced } = inode;
-      let kept = unsynced.length;
-      if (mode === 'lose' || mode === 'torn') kept = 0;
-      else if (mode === 'seeded' && kept > 0) kept = Math.floor(choose(n++) * (kept + 1));
-      let content = unsynced.slice(0, kept).reduce(apply, inode.durable);
-      const torn = unsynced[kept];
-      if (torn !== undefined) {
-        if (mode === 'torn') content = tear(content, torn, 0.5);
-        else if (mode === 'seeded' && choose(n++) < 0.5) {
-          content = tear(content, torn, choose(n++));
+      const { unsyncedChanges } = inode;
+      let keptCount = unsyncedChanges.length;
+      if (mode === 'lose' || mode === 'torn') keptCount = 0;
+      else if (mode === 'seeded' && keptCount > 0)
+        keptCount = Math.floor(random(n++) * (keptCount + 1));
+      let content = unsyncedChanges.slice(0, keptCount).reduce(applyChange, inode.durableContent);
+      const tornChange = unsyncedChanges[keptCount];
+      if (tornChange !== undefined) {
+        if (mode === 'torn') content = applyTornWrite(content, tornChange, 0.5);
+        else if (mode === 'seeded' && random(n++) < 0.5) {
+          content = applyTornWrite(content, tornChange, random(n++));
         }
       }
-      lost += unsynced.length - kept;
+      lostOperations += unsyncedChanges.length - keptCount;
       inode.content = content;
-      inode.durable = content;
-      inode.unsynced = [];
+      inode.durableContent = content;
+      inode.unsyncedChanges = [];
     }
-    const undone = [...new Set([...names.keys(), ...this.#files.keys()])].filter(
+    const undoneNames = [...new Set([...names.keys(), ...this.#files.keys()])].filter(
       (name) => names.get(name) !== this.#files.get(name),
     );
     this.#files = new Map(names);
     this.#durableNames = new Map(names);
-    return { lost, undone };
+    return { lostOperations, undoneNames };
   }
 }

@@ -9,12 +9,12 @@ import { ChoiceKind, keyedBits, SeededRandom } from './prng.ts';
 /** How many processes of each kind: `3` for three nodes, or `{ n: 3, c: 2 }`. */
 export type NodeCounts = number | Readonly<Record<string, number>>;
 
-const NODE = 'n';
-const CLIENT = 'c';
+const NODE_KIND = 'n';
+const CLIENT_KIND = 'c';
 
 /** Returns the default ids: `{ n: 2, c: 1 }` gives n1, n2, c1. */
 export function namesOf(counts: NodeCounts): NodeId[] {
-  const byKind = typeof counts === 'number' ? { [NODE]: counts } : counts;
+  const byKind = typeof counts === 'number' ? { [NODE_KIND]: counts } : counts;
   return Object.entries(byKind).flatMap(([kind, count]) =>
     Array.from({ length: count }, (_, i) => `${kind}${i + 1}`),
   );
@@ -32,13 +32,13 @@ type Digit = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9;
  * The node ids for a seed. The kinds in `randomKinds` get numbers that no program can know in
  * advance: `n4`, `n7`, `n2`. A larger cluster starts with the same ids.
  */
-export function namesFor(
+export function nodeIdsForSeed(
   counts: NodeCounts,
   seed: number,
   randomKinds: readonly string[] = [],
 ): NodeId[] {
   const positions = namesOf(counts);
-  const numbers = new Map(randomKinds.map((kind) => [kind, numbersOf(kind, positions, seed)]));
+  const numbers = new Map(randomKinds.map((kind) => [kind, drawIdNumbers(kind, positions, seed)]));
   return positions.map((position) => {
     const kind = kindOf(position);
     const number = numbers.get(kind)?.[Number(position.slice(kind.length)) - 1];
@@ -47,11 +47,13 @@ export function namesFor(
 }
 
 /** Draws the numbers for one kind. They have as few digits as possible, to keep ids readable. */
-function numbersOf(kind: string, positions: readonly NodeId[], seed: number): number[] {
+function drawIdNumbers(kind: string, positions: readonly NodeId[], seed: number): number[] {
   const count = positions.filter((position) => kindOf(position) === kind).length;
-  const highest = count < 10 ? 9 : 10 ** String(count).length - 1;
-  const draw = new SeededRandom(keyedBits(seed, ChoiceKind.names, kind.charCodeAt(0), highest, 0));
-  return draw.shuffle(Array.from({ length: highest }, (_, i) => i + 1));
+  const maxNumber = count < 10 ? 9 : 10 ** String(count).length - 1;
+  const draw = new SeededRandom(
+    keyedBits(seed, ChoiceKind.names, kind.charCodeAt(0), maxNumber, 0),
+  );
+  return draw.shuffle(Array.from({ length: maxNumber }, (_, i) => i + 1));
 }
 
 /** Maps each position to its id. `names` must be in the order of {@link namesOf}. */
@@ -76,7 +78,7 @@ export function kindOf(id: NodeId): string {
 
 const isDigit = (code: number) => code >= 0x30 && code <= 0x39;
 
-export const isClient = (id: NodeId): boolean => kindOf(id) === CLIENT;
+export const isClient = (id: NodeId): boolean => kindOf(id) === CLIENT_KIND;
 
 /** Sorts ids for a reader, by kind and number: `c1`, `n2`, `n10`. */
 export const sortNodes = (ids: Iterable<NodeId>): NodeId[] =>
@@ -93,9 +95,13 @@ export type PeerKinds = Readonly<Record<string, readonly string[]>>;
  * The peers of a node: all other nodes except clients, which cannot be called. If `peerKinds` has
  * an entry for the node's kind, they are the other nodes of the kinds listed there.
  */
-export function peersOf(id: NodeId, all: readonly NodeId[], peerKinds: PeerKinds = {}): NodeId[] {
+export function peersOf(
+  id: NodeId,
+  allNodes: readonly NodeId[],
+  peerKinds: PeerKinds = {},
+): NodeId[] {
   const kinds = peerKinds[kindOf(id)];
-  return all.filter((other) => {
+  return allNodes.filter((other) => {
     return other !== id && (kinds === undefined ? !isClient(other) : kinds.includes(kindOf(other)));
   });
 }

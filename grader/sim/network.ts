@@ -7,7 +7,7 @@
  * swallows messages in flight, as pulling a cable does.
  */
 import type { NodeId } from '../node.ts';
-import { ChoiceKind, keyed } from './prng.ts';
+import { ChoiceKind, keyedRandom } from './prng.ts';
 
 /**
  * The latency and reliability of a link. Times are virtual milliseconds; chances are from 0 to 1.
@@ -51,7 +51,7 @@ export const DEFAULT_PROFILE: NetworkProfile = {
 export type Noise = 'drop' | 'duplicate' | 'late' | 'jitter';
 
 /** Identifies a message by its sender, its receiver and its number on that link. */
-export type LinkMessage = readonly [from: number, to: number, ordinal: number];
+export type LinkMessageId = readonly [from: number, to: number, ordinal: number];
 
 /**
  * Describes noise that is disabled entirely (`none`), and the messages that it still affects
@@ -74,62 +74,66 @@ export type FilterDecision =
 
 export class SimNetwork {
   readonly #seed: number;
-  readonly #size: number;
-  #base: NetworkProfile = DEFAULT_PROFILE;
+  readonly #nodeCount: number;
+  #defaultProfile: NetworkProfile = DEFAULT_PROFILE;
   /** Links with a profile of their own. */
-  readonly #links = new Map<number, NetworkProfile>();
-  readonly #cut: Uint8Array;
+  readonly #linkProfiles = new Map<number, NetworkProfile>();
+  readonly #cutLinks: Uint8Array;
   readonly #sentCounts: Uint32Array;
   /** The noise that is switched off, except for the messages named. */
   readonly #disabledNoise = new Map<Noise, ReadonlySet<string>>();
   /** The messages that were randomly lost, duplicated or delayed. */
-  readonly noise: Record<Exclude<Noise, 'jitter'>, LinkMessage[]> = {
+  readonly noise: Record<Exclude<Noise, 'jitter'>, LinkMessageId[]> = {
     drop: [],
     duplicate: [],
     late: [],
   };
   filter: ((message: WireMessage) => FilterDecision) | undefined;
 
-  constructor(seed: number, size: number) {
+  constructor(seed: number, nodeCount: number) {
     this.#seed = seed;
-    this.#size = size;
-    this.#cut = new Uint8Array(size * size);
-    this.#sentCounts = new Uint32Array(size * size);
+    this.#nodeCount = nodeCount;
+    this.#cutLinks = new Uint8Array(nodeCount * nodeCount);
+    this.#sentCounts = new Uint32Array(nodeCount * nodeCount);
   }
 
-  profile(change: Partial<NetworkProfile>, link?: { from: number; to: number }): void {
+  updateProfile(change: Partial<NetworkProfile>, link?: { from: number; to: number }): void {
     if (link === undefined) {
-      this.#base = { ...this.#base, ...change };
-      for (const [i, profile] of this.#links) this.#links.set(i, { ...profile, ...change });
+      this.#defaultProfile = { ...this.#defaultProfile, ...change };
+      for (const [i, profile] of this.#linkProfiles)
+        this.#linkProfiles.set(i, { ...profile, ...change });
       return;
     }
-    const i = link.from * this.#size + link.to;
-    this.#links.set(i, { ...(this.#links.get(i) ?? this.#base), ...change });
+    const i = link.from * this.#nodeCount + link.to;
+    this.#linkProfiles.set(i, {
+      ...(this.#linkProfiles.get(i) ?? this.#defaultProfile),
+      ...change,
+    });
   }
 
   /**
    * Disables one kind of noise for the rest of the run, overriding all profiles, except for the
    * messages in `except`. Shrinking uses this to find out which noise a failure depends on.
    */
-  disableNoise(what: Noise, except: readonly LinkMessage[] = []): void {
-    this.#disabledNoise.set(what, new Set(except.map(String)));
+  disableNoise(kind: Noise, except: readonly LinkMessageId[] = []): void {
+    this.#disabledNoise.set(kind, new Set(except.map(String)));
   }
 
   setCut(from: number, to: number, cut: boolean): void {
-    this.#cut[from * this.#size + to] = cut ? 1 : 0;
+    this.#cutLinks[from * this.#nodeCount + to] = cut ? 1 : 0;
   }
 
   isCut(from: number, to: number): boolean {
-    return this.#cut[from * this.#size + to] === 1;
+    return this.#cutLinks[from * this.#nodeCount + to] === 1;
   }
 
   healAll(): void {
-    this.#cut.fill(0);
+    this.#cutLinks.fill(0);
   }
 
   /** Returns the next message number on a link, which keys that message's random choices. */
   nextOrdinal(from: number, to: number): number {
-    const i = from * this.#size + to;
+    const i = from * this.#nodeCount + to;
     const ordinal = this.#sentCounts[i] as number;
     this.#sentCounts[i] = ordinal + 1;
     return ordinal;
@@ -139,16 +143,23 @@ export class SimNetwork {
    * Draws a one-way latency in milliseconds. Most are near the minimum, and a few are very high.
    */
   latencyMs(from: number, to: number, ordinal: number): number {
-    const p = this.#profileOf(from, to);
+    const profile = this.#profileOf(from, to);
     const isLate =
-      p.tailChance > 0 && this.#randomFor(ChoiceKind.tail, from, to, ordinal) < p.tailChance;
+      profile.tailChance > 0 &&
+      this.#randomFor(ChoiceKind.tail, from, to, ordinal) < profile.tailChance;
     if (isLate && this.#appliesNoise('late', from, to, ordinal)) {
-      return p.tailMs * (0.1 + 0.9 * this.#randomFor(ChoiceKind.tailLength, from, to, ordinal));
+      return (
+        profile.tailMs * (0.1 + 0.9 * this.#randomFor(ChoiceKind.tailLength, from, to, ordinal))
+      );
     }
-    const u = this.#disabledNoise.has('jitter')
+    const uniform = this.#disabledNoise.has('jitter')
       ? 0.7
       : this.#randomFor(ChoiceKind.latency, from, to, ordinal);
-    return p.minMs + (p.typicalMs - p.minMs) * (0.5 * u + 1.5 * u * u * u * u);
+    return (
+      profile.minMs +
+      (profile.typicalMs - profile.minMs) *
+        (0.5 * uniform + 1.5 * uniform * uniform * uniform * uniform)
+    );
   }
 
   isDropped(from: number, to: number, ordinal: number): boolean {
@@ -161,37 +172,37 @@ export class SimNetwork {
   }
 
   /** How much later than the first copy a second one arrives, or undefined for no second copy. */
-  duplicateMs(from: number, to: number, ordinal: number): number | undefined {
-    const p = this.#profileOf(from, to);
-    if (p.duplicateChance === 0) return undefined;
-    if (this.#randomFor(ChoiceKind.duplicate, from, to, ordinal) >= p.duplicateChance)
+  drawDuplicateMs(from: number, to: number, ordinal: number): number | undefined {
+    const profile = this.#profileOf(from, to);
+    if (profile.duplicateChance === 0) return undefined;
+    if (this.#randomFor(ChoiceKind.duplicate, from, to, ordinal) >= profile.duplicateChance)
       return undefined;
     if (!this.#appliesNoise('duplicate', from, to, ordinal)) return undefined;
-    return this.extraCopyMs(from, to, ordinal);
+    return this.duplicateDelayMs(from, to, ordinal);
   }
 
   /**
    * The delay of a duplicate: usually a few milliseconds, but sometimes beyond an election timeout.
    */
-  extraCopyMs(from: number, to: number, ordinal: number): number {
-    const u = this.#randomFor(ChoiceKind.duplicateDelay, from, to, ordinal);
-    return u < 0.7 ? 10 * u : 1000 * (u - 0.7);
+  duplicateDelayMs(from: number, to: number, ordinal: number): number {
+    const uniform = this.#randomFor(ChoiceKind.duplicateDelay, from, to, ordinal);
+    return uniform < 0.7 ? 10 * uniform : 1000 * (uniform - 0.7);
   }
 
   #profileOf(from: number, to: number): NetworkProfile {
-    if (this.#links.size === 0) return this.#base;
-    return this.#links.get(from * this.#size + to) ?? this.#base;
+    if (this.#linkProfiles.size === 0) return this.#defaultProfile;
+    return this.#linkProfiles.get(from * this.#nodeCount + to) ?? this.#defaultProfile;
   }
 
   /** Whether noise that was drawn for a message takes effect. If it does, it is recorded. */
-  #appliesNoise(what: Exclude<Noise, 'jitter'>, ...message: LinkMessage): boolean {
-    const exceptions = this.#disabledNoise.get(what);
+  #appliesNoise(kind: Exclude<Noise, 'jitter'>, ...message: LinkMessageId): boolean {
+    const exceptions = this.#disabledNoise.get(kind);
     if (exceptions !== undefined && !exceptions.has(String(message))) return false;
-    this.noise[what].push(message);
+    this.noise[kind].push(message);
     return true;
   }
 
   #randomFor(kind: number, from: number, to: number, ordinal: number): number {
-    return keyed(this.#seed, kind, from, to, ordinal);
+    return keyedRandom(this.#seed, kind, from, to, ordinal);
   }
 }

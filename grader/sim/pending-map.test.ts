@@ -5,9 +5,9 @@ import { PendingMap } from './pending-map.ts';
 test('it behaves like a Map', () => {
   const steps = fc.array(fc.record({ isAdded: fc.boolean(), id: fc.nat(40) }), { size: 'large' });
   fc.assert(
-    fc.property(steps, (all) => {
+    fc.property(steps, (operations) => {
       const [pending, map] = [new PendingMap<object>(), new Map<number, object>()];
-      for (const step of all) {
+      for (const step of operations) {
         if (step.isAdded && !map.has(step.id)) {
           pending.add(step.id, step);
           map.set(step.id, step);

@@ -29,11 +29,11 @@ export class PendingMap<T extends object> {
 
   /** Removes and returns an item, or returns undefined if the id is not pending. */
   take(id: number): T | undefined {
-    const at = this.#slotOf(id);
+    const slot = this.#slotOf(id);
     let value: T | undefined;
-    if (this.#ring[at] === id) {
-      value = this.#ring[at + 1] as T;
-      this.#ring[at] = this.#ring[at + 1] = undefined;
+    if (this.#ring[slot] === id) {
+      value = this.#ring[slot + 1] as T;
+      this.#ring[slot] = this.#ring[slot + 1] = undefined;
     } else {
       value = this.#overflow?.get(id);
       this.#overflow?.delete(id);
@@ -48,19 +48,19 @@ export class PendingMap<T extends object> {
 
   #put(id: number, value: T): void {
     const ring = this.#ring;
-    const at = this.#slotOf(id);
-    if (ring[at] !== undefined) {
+    const slot = this.#slotOf(id);
+    if (ring[slot] !== undefined) {
       this.#overflow ??= new Map();
-      this.#overflow.set(ring[at] as number, ring[at + 1] as T);
+      this.#overflow.set(ring[slot] as number, ring[slot + 1] as T);
     }
-    ring[at] = id;
-    ring[at + 1] = value;
+    ring[slot] = id;
+    ring[slot + 1] = value;
   }
 
   #grow(): void {
-    const old = this.#ring;
-    this.#ring = createNullPrototypeArray(2 * old.length);
-    for (let at = 0; at < old.length; at += 2)
-      if (old[at] !== undefined) this.#put(old[at] as number, old[at + 1] as T);
+    const oldRing = this.#ring;
+    this.#ring = createNullPrototypeArray(2 * oldRing.length);
+    for (let slot = 0; slot < oldRing.length; slot += 2)
+      if (oldRing[slot] !== undefined) this.#put(oldRing[slot] as number, oldRing[slot + 1] as T);
   }
 }

@@ -1,7 +1,7 @@
 /**
  * All randomness of a simulation, in two forms.
  *
- * `keyed` is a hash. What happens to the 7th message from n1 to n2 depends only on the seed and on
+ * `keyedRandom` is a hash. The fate of the 7th message from n1 to n2 depends only on the seed and on
  * that key, not on how many choices were made before. Removing one fault therefore leaves all other
  * choices unchanged, so a failing run can be shrunk, edited and replayed. `SeededRandom` is an
  * ordinary generator, for drawing a whole plan at once.
@@ -42,7 +42,7 @@ export function keyedBits(seed: number, kind: number, a: number, b: number, n: n
 }
 
 /** A uniform real in [0, 1) that depends on nothing but the five arguments. */
-export function keyed(seed: number, kind: number, a: number, b: number, n: number): number {
+export function keyedRandom(seed: number, kind: number, a: number, b: number, n: number): number {
   return keyedBits(seed, kind, a, b, n) / 0x1_0000_0000;
 }
 

@@ -15,28 +15,28 @@ export class SimEvent {
   atUs: number;
   sequence: number;
   /** Undefined once it has been fired or cancelled. */
-  fire: ((subject: never) => void) | undefined;
+  fire: ((payload: never) => void) | undefined;
   /** The argument of `fire`: a closure for each event would cost more than the queue. */
-  subject: unknown;
+  payload: unknown;
   readonly group: EventGroup | undefined;
 
   constructor(
     atUs: number,
     sequence: number,
-    fire: (subject: never) => void,
-    subject?: unknown,
+    fire: (payload: never) => void,
+    payload?: unknown,
     group?: EventGroup,
   ) {
     this.atUs = atUs;
     this.sequence = sequence;
     this.fire = fire;
-    this.subject = subject;
+    this.payload = payload;
     this.group = group;
   }
 
   cancel(): void {
     this.fire = undefined;
-    this.subject = undefined;
+    this.payload = undefined;
   }
 }
 
@@ -116,9 +116,9 @@ export class EventQueue {
   }
 
   #grow(): void {
-    const larger = new Float64Array(2 * this.#timesUs.length);
-    larger.set(this.#timesUs);
-    this.#timesUs = larger;
+    const grownTimesUs = new Float64Array(2 * this.#timesUs.length);
+    grownTimesUs.set(this.#timesUs);
+    this.#timesUs = grownTimesUs;
   }
 }
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { NodeClock } from './clock.ts';
 import { SimDisk } from './disk.ts';
 import { DEFAULT_PROFILE, SimNetwork } from './network.ts';
-import { keyed, SeededRandom } from './prng.ts';
+import { keyedRandom, SeededRandom } from './prng.ts';
 import { EventQueue, SimEvent } from './queue.ts';
 import { EventStorm, Simulation } from './simulation.ts';
 
@@ -25,35 +25,35 @@ describe('the event queue', () => {
 
   test('a cancelled event does not fire, and time advances exactly to the limit', () => {
     const simulation = new Simulation(1);
-    const fired: string[] = [];
-    simulation.schedule(10, () => fired.push('a'));
-    simulation.schedule(20, () => fired.push('b')).cancel();
-    simulation.schedule(31, () => fired.push('c'));
+    const firedEvents: string[] = [];
+    simulation.schedule(10, () => firedEvents.push('a'));
+    simulation.schedule(20, () => firedEvents.push('b')).cancel();
+    simulation.schedule(31, () => firedEvents.push('c'));
     simulation.runUntil(30);
-    expect([fired, simulation.nowUs, simulation.events]).toEqual([['a'], 30, 1]);
+    expect([firedEvents, simulation.nowUs, simulation.events]).toEqual([['a'], 30, 1]);
   });
 
   test('events that never let time move on are a storm', () => {
     const simulation = new Simulation(1);
-    const again = (): void => {
-      simulation.schedule(0, again);
+    const reschedule = (): void => {
+      simulation.schedule(0, reschedule);
     };
-    again();
+    reschedule();
     expect(() => simulation.runUntil(1)).toThrow(EventStorm);
   });
 });
 
 describe('randomness', () => {
   test('a keyed choice depends only on its key, and is spread evenly', () => {
-    expect(keyed(7, 1, 2, 3, 4)).toBe(keyed(7, 1, 2, 3, 4));
+    expect(keyedRandom(7, 1, 2, 3, 4)).toBe(keyedRandom(7, 1, 2, 3, 4));
     const buckets = new Array(10).fill(0);
-    for (let n = 0; n < 10_000; n++) buckets[Math.floor(keyed(7, 1, 0, 1, n) * 10)]++;
+    for (let n = 0; n < 10_000; n++) buckets[Math.floor(keyedRandom(7, 1, 0, 1, n) * 10)]++;
     for (const count of buckets) expect(Math.abs(count - 1000)).toBeLessThan(150);
   });
 
   test('neighbouring seeds draw different streams', () => {
-    const first = (seed: number) => new SeededRandom(seed).next();
-    expect(new Set(Array.from({ length: 1000 }, (_, seed) => first(seed))).size).toBe(1000);
+    const firstRandomOf = (seed: number) => new SeededRandom(seed).next();
+    expect(new Set(Array.from({ length: 1000 }, (_, seed) => firstRandomOf(seed))).size).toBe(1000);
   });
 });
 
@@ -62,14 +62,14 @@ describe('the network', () => {
     const network = new SimNetwork(3, 3);
     for (let n = 0; n < 1000; n++) {
       expect(network.isDropped(0, 1, n)).toBe(false);
-      expect(network.duplicateMs(0, 1, n)).toBeUndefined();
+      expect(network.drawDuplicateMs(0, 1, n)).toBeUndefined();
       expect(network.latencyMs(0, 1, n)).toBeGreaterThanOrEqual(DEFAULT_PROFILE.minMs);
     }
   });
 
   test('the profile of one link leaves the others alone', () => {
     const network = new SimNetwork(3, 3);
-    network.profile({ dropChance: 1 }, { from: 0, to: 1 });
+    network.updateProfile({ dropChance: 1 }, { from: 0, to: 1 });
     expect([network.isDropped(0, 1, 0), network.isDropped(1, 0, 0)]).toEqual([true, false]);
   });
 });
@@ -77,9 +77,9 @@ describe('the network', () => {
 describe('clocks', () => {
   test('a jump moves only the wall clock; a rate changes both, and never moves them back', () => {
     const clock = new NodeClock();
-    const wall = clock.wallMs(1_000_000);
+    const wallMs = clock.wallMs(1_000_000);
     clock.jump(-5000);
-    expect(clock.wallMs(1_000_000)).toBe(wall - 5000);
+    expect(clock.wallMs(1_000_000)).toBe(wallMs - 5000);
     expect(clock.monotonicMs(1_000_000)).toBe(1000);
     clock.setRate(2, 1_000_000);
     expect(clock.monotonicMs(2_000_000)).toBe(3000);
@@ -88,7 +88,7 @@ describe('clocks', () => {
 });
 
 describe('the disk', () => {
-  const never = () => 0;
+  const zeroRandom = () => 0;
 
   test('synced data survives every crash; unsynced data may be lost', () => {
     const disk = new SimDisk();
@@ -96,7 +96,7 @@ describe('the disk', () => {
     disk.fsync('log');
     disk.append('log', 'two');
     expect(disk.read('log')).toBe('onetwo');
-    expect(disk.crash('lose', never).lost).toBe(1);
+    expect(disk.crash('lose', zeroRandom).lostOperations).toBe(1);
     expect(disk.read('log')).toBe('one');
   });
 
@@ -109,14 +109,14 @@ describe('the disk', () => {
         (synced, unsynced, seed) => {
           const disk = new SimDisk();
           disk.append('log', '');
-          for (const piece of synced) disk.append('log', piece);
+          for (const chunk of synced) disk.append('log', chunk);
           disk.fsync('log');
-          for (const piece of unsynced) disk.append('log', piece);
-          disk.crash('seeded', (n) => keyed(seed, 1, 2, 3, n));
-          const whole = [...synced, ...unsynced].join('');
-          const left = disk.read('log') ?? '';
-          expect(whole.startsWith(left)).toBe(true);
-          expect(left.length).toBeGreaterThanOrEqual(synced.join('').length);
+          for (const chunk of unsynced) disk.append('log', chunk);
+          disk.crash('seeded', (n) => keyedRandom(seed, 1, 2, 3, n));
+          const fullContent = [...synced, ...unsynced].join('');
+          const survivingContent = disk.read('log') ?? '';
+          expect(fullContent.startsWith(survivingContent)).toBe(true);
+          expect(survivingContent.length).toBeGreaterThanOrEqual(synced.join('').length);
         },
       ),
     );
@@ -130,7 +130,7 @@ describe('the disk', () => {
     disk.fsync('state.next');
     disk.rename('state.next', 'state');
     disk.write('other', 'x');
-    disk.crash('lose', never);
+    disk.crash('lose', zeroRandom);
     expect([disk.read('state'), disk.read('other')]).toEqual(['old', undefined]);
   });
 
@@ -142,7 +142,7 @@ describe('the disk', () => {
     disk.fsync('state.next');
     disk.rename('state.next', 'state');
     disk.syncDirectory();
-    disk.crash('lose', never);
+    disk.crash('lose', zeroRandom);
     expect([disk.list(), disk.read('state')]).toEqual([['state'], 'new']);
   });
 
@@ -155,7 +155,7 @@ describe('the disk', () => {
     expect(disk.fsync('log')).toBe('EIO');
     expect(disk.read('log')).toBe('ab');
     expect(disk.fsync('log')).toBe('ok');
-    disk.crash('lose', never);
+    disk.crash('lose', zeroRandom);
     expect(disk.read('log')).toBe('a');
   });
 
@@ -170,7 +170,7 @@ describe('the disk', () => {
     disk.append('log', 'e');
     disk.fsync('log');
     expect(disk.read('log')).toBe('abcde');
-    disk.crash('lose', never);
+    disk.crash('lose', zeroRandom);
     expect(disk.read('log')).toBe('a\0\0de');
   });
 
@@ -182,7 +182,7 @@ describe('the disk', () => {
     disk.write('log', 'x');
     disk.append('log', 'y');
     disk.fsync('log');
-    disk.crash('lose', never);
+    disk.crash('lose', zeroRandom);
     expect(disk.read('log')).toBe('xy');
   });
 
@@ -195,7 +195,7 @@ describe('the disk', () => {
     disk.fsync('b');
     expect(disk.flipBit(2, 1)).toBe('bit 1 of byte 0 of b');
     expect([disk.read('a'), disk.read('b'), disk.flipBit(3, 0)]).toEqual(['xy', 'x', undefined]);
-    disk.crash('lose', never);
+    disk.crash('lose', zeroRandom);
     expect(disk.read('b')).toBe('x');
     disk.flipBit(2, 1);
     expect(disk.read('b')).toBe('z');

@@ -48,22 +48,22 @@ export class Simulation {
     return this.nowUs / 1000;
   }
 
-  /** Calls `fire` with `subject` after `delayUs` (rounded, at least 0). */
+  /** Calls `fire` with `payload` after `delayUs` (rounded, at least 0). */
   schedule(delayUs: number, fire: () => void): SimEvent;
   schedule<T>(
     delayUs: number,
-    fire: (subject: T) => void,
-    subject: T,
+    fire: (payload: T) => void,
+    payload: T,
     group?: EventGroup,
   ): SimEvent;
   schedule(
     delayUs: number,
-    fire: (subject: never) => void,
-    subject?: unknown,
+    fire: (payload: never) => void,
+    payload?: unknown,
     group?: EventGroup,
   ): SimEvent {
     const atUs = this.nowUs + Math.max(0, Math.round(delayUs));
-    const event = new SimEvent(atUs, this.#sequence++, fire, subject, group);
+    const event = new SimEvent(atUs, this.#sequence++, fire, payload, group);
     this.#queue.push(event);
     return event;
   }
@@ -74,19 +74,19 @@ export class Simulation {
     return next && next.atUs - this.nowUs;
   }
 
-  /** Unschedules the calls of `fire` whose subjects match, and returns these in order. */
-  withdraw<T>(fire: (subject: T) => void, matches: (subject: T) => boolean): T[] {
+  /** Unschedules the calls of `fire` whose payloads match, and returns these in order. */
+  unschedule<T>(fire: (payload: T) => void, matches: (payload: T) => boolean): T[] {
     return this.#queue
-      .remove((event) => event.fire === fire && matches(event.subject as T))
-      .map(({ subject }) => subject as T);
+      .remove((event) => event.fire === fire && matches(event.payload as T))
+      .map(({ payload }) => payload as T);
   }
 
   /** Moves the events of a group to another simulation. Each keeps its remaining delay. */
-  transfer(group: EventGroup, to: Simulation): void {
-    for (const event of this.#queue.remove((each) => each.group === group)) {
-      event.atUs += to.nowUs - this.nowUs;
-      event.sequence = to.#sequence++;
-      to.#queue.push(event);
+  transferGroup(group: EventGroup, target: Simulation): void {
+    for (const event of this.#queue.remove((candidate) => candidate.group === group)) {
+      event.atUs += target.nowUs - this.nowUs;
+      event.sequence = target.#sequence++;
+      target.#queue.push(event);
     }
   }
 
@@ -100,11 +100,11 @@ export class Simulation {
       const event = this.#queue.peek();
       if (event === undefined || event.atUs > untilUs) break;
       this.#queue.pop();
-      const { fire, subject } = event;
+      const { fire, payload } = event;
       if (fire === undefined || event.group?.isCancelled) continue;
       event.cancel();
       this.#advance(event.atUs);
-      fire(subject as never);
+      fire(payload as never);
       if (condition?.()) return true;
     }
     this.nowUs = Math.max(this.nowUs, untilUs);

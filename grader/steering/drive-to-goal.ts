@@ -26,21 +26,24 @@ export interface GoalOptions {
 }
 
 /** @throws {StepRefusedError} when the goal is not reached in time */
-export function driveToGoal(steered: SteeredCluster, { goal, node, peers }: GoalOptions): void {
-  const { cluster, control, pendingMessages } = steered;
-  const alreadyPending = new Set(pendingMessages.waiting);
-  const delivered: WireMessage[] = [];
-  const isReached = () => goal.isReached(cluster, { node, peers, delivered });
+export function driveToGoal(
+  steeredCluster: SteeredCluster,
+  { goal, node, peers }: GoalOptions,
+): void {
+  const { cluster, control, pendingMessages } = steeredCluster;
+  const alreadyPending = new Set(pendingMessages.undelivered);
+  const deliveredMessages: WireMessage[] = [];
+  const isReached = () => goal.isReached(cluster, { node, peers, deliveredMessages });
   const isGoalMessage = ({ wire }: InterceptedMessage) => {
     const [caller, callee] = wire.kind === 'request' ? [wire.from, wire.to] : [wire.to, wire.from];
-    return caller === node && peers.includes(callee) && !goal.holdsBack?.(wire);
+    return caller === node && peers.includes(callee) && !goal.shouldDelay?.(wire);
   };
-  const waitForSlice = () => {
-    const [sinceMs, sent] = [cluster.nowMs, cluster.count('messages')];
-    steered.withClocksRunning([node], () =>
-      steered.advance(SLICE_MS, () => cluster.count('messages') > sent),
+  const advanceTimeSlice = () => {
+    const [sinceMs, initialMessageCount] = [cluster.nowMs, cluster.count('messages')];
+    steeredCluster.withClocksRunning([node], () =>
+      steeredCluster.advance(SLICE_MS, () => cluster.count('messages') > initialMessageCount),
     );
-    if (steered.rules.hasIndependentClocks)
+    if (steeredCluster.rules.hasIndependentClocks)
       for (const peer of peers)
         control.advanceClock(peer, PEER_CLOCK_RATE * (cluster.nowMs - sinceMs));
   };
@@ -48,16 +51,16 @@ export function driveToGoal(steered: SteeredCluster, { goal, node, peers }: Goal
   while (!isReached()) {
     if (cluster.nowMs >= endMs)
       throw new StepRefusedError(`it has not happened after ${seconds(STEP_TIMEOUT_MS)} of trying`);
-    const message = steered.nextDeliverable(isGoalMessage);
-    if (message === undefined) waitForSlice();
+    const message = steeredCluster.nextDeliverable(isGoalMessage);
+    if (message === undefined) advanceTimeSlice();
     else {
-      delivered.push(message.wire);
-      steered.deliver(message);
+      deliveredMessages.push(message.wire);
+      steeredCluster.deliver(message);
     }
   }
   dropRetransmissions(
-    steered,
-    pendingMessages.waiting.filter((message) => !alreadyPending.has(message)),
+    steeredCluster,
+    pendingMessages.undelivered.filter((message) => !alreadyPending.has(message)),
   );
 }
 
@@ -66,13 +69,13 @@ export function driveToGoal(steered: SteeredCluster, { goal, node, peers }: Goal
  * channel.
  */
 function dropRetransmissions(
-  steered: SteeredCluster,
+  steeredCluster: SteeredCluster,
   messages: readonly InterceptedMessage[],
 ): void {
-  const newest = new Map(messages.map((message) => [channelOf(message.wire), message]));
+  const newestByChannel = new Map(messages.map((message) => [channelOf(message.wire), message]));
   for (const message of messages) {
-    const isSuperseded = newest.get(channelOf(message.wire)) !== message;
-    if (isSuperseded && steered.messageActionError('drop', message) === undefined)
-      steered.drop(message);
+    const isSuperseded = newestByChannel.get(channelOf(message.wire)) !== message;
+    if (isSuperseded && steeredCluster.messageActionError('drop', message) === undefined)
+      steeredCluster.drop(message);
   }
 }

@@ -19,14 +19,18 @@ const DELIVERIES_MAX = 500;
 export type NonFinalStep = Exclude<SteeringStep, { readonly do: 'finish' }>;
 
 /** @throws {StepRefusedError} */
-export function executeStep(steered: SteeredCluster, step: NonFinalStep): void {
-  const unknown = nodesOf(step).find((node) => !steered.names.includes(node));
-  refuseIf(unknown && `there is no node ${unknown}, only ${steered.names.join(', ')}`);
-  dispatchStep(steered, step);
-  steered.settle();
+export function executeStep(steeredCluster: SteeredCluster, step: NonFinalStep): void {
+  const unknownNode = nodesOf(step).find((node) => !steeredCluster.nodeIds.includes(node));
+  refuseIf(
+    unknownNode && `there is no node ${unknownNode}, only ${steeredCluster.nodeIds.join(', ')}`,
+  );
+  dispatchStep(steeredCluster, step);
+  steeredCluster.finishStep();
   if ('becomes' in step && step.becomes !== undefined) {
     const node = handlingNodeOf(step) ?? '';
-    refuseIf(steered.roleOf(node) !== step.becomes && `${node} does not become ${step.becomes}`);
+    refuseIf(
+      steeredCluster.roleOf(node) !== step.becomes && `${node} does not become ${step.becomes}`,
+    );
   }
 }
 
@@ -45,92 +49,98 @@ function refuseIf(reason: string | false | undefined): void {
   if (reason) throw new StepRefusedError(reason);
 }
 
-function dispatchStep(steered: SteeredCluster, step: NonFinalStep): void {
+function dispatchStep(steeredCluster: SteeredCluster, step: NonFinalStep): void {
   switch (step.do) {
     case 'deliver':
     case 'drop':
     case 'duplicate':
-      applyMessageAction(steered, step);
+      applyMessageAction(steeredCluster, step);
       break;
     case 'exchange':
-      deliverUntilQuiescent(steered, step);
+      deliverUntilQuiescent(steeredCluster, step);
       break;
     case 'timer':
     case 'wait':
-      advanceTime(steered, step);
+      advanceTime(steeredCluster, step);
       break;
     case 'run':
-      steered.runWithoutInterception(step.ms);
+      steeredCluster.runWithoutInterception(step.ms);
       break;
     case 'cut':
-      partitionNode(steered, step);
+      partitionNode(steeredCluster, step);
       break;
     case 'heal':
-      steered.cluster.heal();
+      steeredCluster.cluster.heal();
       break;
     case 'begin':
-      invokeOperation(steered, step);
+      invokeOperation(steeredCluster, step);
       break;
     case 'reach':
-      runToGoal(steered, step);
+      runToGoal(steeredCluster, step);
       break;
     default:
-      refuseIf(steered.nodeActionError(step.do, step.node));
-      steered.cluster[step.do](step.node);
+      refuseIf(steeredCluster.nodeActionError(step.do, step.node));
+      steeredCluster.cluster[step.do](step.node);
   }
 }
 
-function advanceTime(steered: SteeredCluster, step: StepOfKind<'timer' | 'wait'>): void {
+function advanceTime(steeredCluster: SteeredCluster, step: StepOfKind<'timer' | 'wait'>): void {
   if (step.do === 'timer') {
-    const { hasIndependentClocks } = steered.rules;
+    const { hasIndependentClocks } = steeredCluster.rules;
     refuseIf(!hasIndependentClocks && 'in this lab, time passes only for all nodes at once');
-    refuseIf(steered.nodeActionError('act', step.node));
+    refuseIf(steeredCluster.nodeActionError('act', step.node));
   }
-  const nodes = step.do === 'timer' ? [step.node] : steered.names;
+  const nodes = step.do === 'timer' ? [step.node] : steeredCluster.nodeIds;
   const ms = step.do === 'wait' ? step.ms : undefined;
-  if (ms !== undefined) steered.withClocksRunning(nodes, () => steered.advance(ms));
+  if (ms !== undefined) steeredCluster.withClocksRunning(nodes, () => steeredCluster.advance(ms));
   else
-    refuseIf(!steered.awaitActivity(nodes) && `nothing happens within ${seconds(STEP_TIMEOUT_MS)}`);
+    refuseIf(
+      !steeredCluster.awaitActivity(nodes) && `nothing happens within ${seconds(STEP_TIMEOUT_MS)}`,
+    );
 }
 
-function applyMessageAction(steered: SteeredCluster, step: StepOfKind<MessageAction>): void {
-  const { pendingMessages } = steered;
+function applyMessageAction(steeredCluster: SteeredCluster, step: StepOfKind<MessageAction>): void {
+  const { pendingMessages } = steeredCluster;
   // Edited code may send the message a little later, as when it now collects a batch.
   const isSent = () => pendingMessages.find(step) !== undefined;
   if (!isSent())
-    steered.withClocksRunning([step.from], () => steered.advance(STEP_TIMEOUT_MS, isSent));
+    steeredCluster.withClocksRunning([step.from], () =>
+      steeredCluster.advance(STEP_TIMEOUT_MS, isSent),
+    );
   const message = pendingMessages.find(step);
   if (message === undefined) throw new StepRefusedError(`${step.from} sends no such message`);
-  refuseIf(steered.messageActionError(step.do, message));
-  if (step.do === 'deliver') steered.deliver(message);
-  else if (step.do === 'drop') steered.drop(message);
+  refuseIf(steeredCluster.messageActionError(step.do, message));
+  if (step.do === 'deliver') steeredCluster.deliver(message);
+  else if (step.do === 'drop') steeredCluster.drop(message);
   else pendingMessages.take(message.copy());
 }
 
-function deliverUntilQuiescent(steered: SteeredCluster, step: StepOfKind<'exchange'>): void {
-  const { among = steered.names } = step;
-  const isAmong = ({ wire }: InterceptedMessage) =>
-    among.includes(wire.from) && among.includes(wire.to);
-  refuseIf(!steered.nextDeliverable(isAmong) && 'no such message can be delivered');
+function deliverUntilQuiescent(steeredCluster: SteeredCluster, step: StepOfKind<'exchange'>): void {
+  const { among: participants = steeredCluster.nodeIds } = step;
+  const isBetweenParticipants = ({ wire }: InterceptedMessage) =>
+    participants.includes(wire.from) && participants.includes(wire.to);
+  refuseIf(
+    !steeredCluster.nextDeliverable(isBetweenParticipants) && 'no such message can be delivered',
+  );
   for (let i = 0; i < DELIVERIES_MAX; i++) {
-    const message = steered.nextDeliverable(isAmong);
+    const message = steeredCluster.nextDeliverable(isBetweenParticipants);
     if (message === undefined) return;
-    steered.deliver(message);
+    steeredCluster.deliver(message);
   }
 }
 
 function partitionNode(
-  { cluster, names, rules }: SteeredCluster,
+  { cluster, nodeIds, rules }: SteeredCluster,
   { node, from }: StepOfKind<'cut'>,
 ): void {
   const isAllowed = rules.allowsFault('partition', node);
   refuseIf(!isAllowed && `the contract of this part allows no cut of ${node}`);
   if (from === undefined) cluster.isolate(node);
   else {
-    const others = names.filter((other) => other !== node && from.includes(other));
-    refuseIf(others.length === 0 && `it names no other node than ${node}`);
-    cluster.cut(node, others);
-    cluster.cut(others, node);
+    const otherNodes = nodeIds.filter((other) => other !== node && from.includes(other));
+    refuseIf(otherNodes.length === 0 && `it names no other node than ${node}`);
+    cluster.cut(node, otherNodes);
+    cluster.cut(otherNodes, node);
   }
 }
 
@@ -148,62 +158,67 @@ class BiasedRandom extends SeededRandom {
   }
 }
 
-function invokeOperation(steered: SteeredCluster, step: StepOfKind<'begin'>): void {
-  const { cluster, names, rules } = steered;
-  const operation = getOrRefuse(rules.availableOperations(names), 'operation', step.operation);
-  const node = operation.of && requireNode(steered, step, operation.of);
+function invokeOperation(steeredCluster: SteeredCluster, step: StepOfKind<'begin'>): void {
+  const { cluster, nodeIds, rules } = steeredCluster;
+  const operation = getOrRefuse(rules.availableOperations(nodeIds), 'operation', step.operation);
+  const node = operation.nodeKinds && requireNode(steeredCluster, step, operation.nodeKinds);
   const choices = rules.inputChoicesOf(operation);
   for (const [name, value] of Object.entries(step.input ?? {})) {
-    const allowed = getOrRefuse(new Map(Object.entries(choices)), 'input', name).map(toJson);
-    refuseIf(!allowed.includes(toJson(value)) && `${name} must be one of ${allowed.join(', ')}`);
+    const allowedValues = getOrRefuse(new Map(Object.entries(choices)), 'input', name).map(toJson);
+    refuseIf(
+      !allowedValues.includes(toJson(value)) &&
+        `${name} must be one of ${allowedValues.join(', ')}`,
+    );
   }
   const draw = new BiasedRandom(cluster.draw.int(0, 2 ** 30), node);
-  const input = rules.inputOf(operation, step.input ?? {});
+  const input = rules.completeInput(operation, step.input ?? {});
   const isAccepted =
     operation.begin && node
       ? operation.begin(cluster, node)
-      : rules.base.workload?.operate(cluster, input, draw) !== undefined;
+      : rules.baseScenario.workload?.operate(cluster, input, draw) !== undefined;
   refuseIf(node && !isAccepted && `${node} does not accept it now`);
 }
 
 const toJson = (value: unknown) => JSON.stringify(value);
 
-function runToGoal(steered: SteeredCluster, step: StepOfKind<'reach'>): void {
-  const { cluster, names, rules } = steered;
-  const goal = getOrRefuse(rules.availableGoals(names), 'goal', step.goal);
-  if (goal.of === undefined) {
-    const isReached = steered.runWithoutInterception(STEP_TIMEOUT_MS, () =>
+function runToGoal(steeredCluster: SteeredCluster, step: StepOfKind<'reach'>): void {
+  const { cluster, nodeIds, rules } = steeredCluster;
+  const goal = getOrRefuse(rules.availableGoals(nodeIds), 'goal', step.goal);
+  if (goal.nodeKinds === undefined) {
+    const isReached = steeredCluster.runWithoutInterception(STEP_TIMEOUT_MS, () =>
       goal.isReached(cluster),
     );
     refuseIf(!isReached && `it has not happened after ${seconds(STEP_TIMEOUT_MS)}`);
     return;
   }
-  const node = requireNode(steered, step, goal.of);
-  const candidates = nodesOfKinds(names, goal.peers ?? goal.of).filter((each) => each !== node);
-  const peers = step.with ?? candidates.filter((each) => steered.isRunning(each));
+  const node = requireNode(steeredCluster, step, goal.nodeKinds);
+  const candidates = nodesOfKinds(nodeIds, goal.peers ?? goal.nodeKinds).filter(
+    (candidate) => candidate !== node,
+  );
+  const peers = step.with ?? candidates.filter((candidate) => steeredCluster.isRunning(candidate));
   for (const peer of peers) {
     refuseIf(!candidates.includes(peer) && `its peers can be ${candidates.join(', ')}`);
-    refuseIf(steered.nodeActionError('act', peer));
+    refuseIf(steeredCluster.nodeActionError('act', peer));
   }
-  cluster.note(describeStep({ ...step, with: peers }, rules.availableGoals(names)));
-  driveToGoal(steered, { goal, node, peers });
+  cluster.note(describeStep({ ...step, with: peers }, rules.availableGoals(nodeIds)));
+  driveToGoal(steeredCluster, { goal, node, peers });
 }
 
-function getOrRefuse<T>(known: ReadonlyMap<string, T>, kind: string, name: string): T {
-  const found = known.get(name);
-  if (found !== undefined) return found;
-  const others = known.size === 0 ? '' : `, only ${[...known.keys()].join(', ')}`;
-  throw new StepRefusedError(`there is no ${kind} "${name}" here${others}`);
+function getOrRefuse<T>(entries: ReadonlyMap<string, T>, kind: string, name: string): T {
+  const entry = entries.get(name);
+  if (entry !== undefined) return entry;
+  const alternativesText = entries.size === 0 ? '' : `, only ${[...entries.keys()].join(', ')}`;
+  throw new StepRefusedError(`there is no ${kind} "${name}" here${alternativesText}`);
 }
 
 function requireNode(
-  steered: SteeredCluster,
+  steeredCluster: SteeredCluster,
   { node }: { readonly node?: NodeId },
   kinds: readonly string[],
 ): NodeId {
-  const candidates = nodesOfKinds(steered.names, kinds);
+  const candidates = nodesOfKinds(steeredCluster.nodeIds, kinds);
   if (node === undefined || !candidates.includes(node))
     throw new StepRefusedError(`it needs one of the nodes ${candidates.join(', ')}`);
-  refuseIf(steered.nodeActionError('act', node));
+  refuseIf(steeredCluster.nodeActionError('act', node));
   return node;
 }

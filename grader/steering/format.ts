@@ -1,4 +1,4 @@
-/** Describes the steps and the size of a steered run. The page uses this too, so it imports only types. */
+/** Formats steps and cluster sizes. This also runs in the browser, so it imports only types. */
 import type { SteeringStep } from '../lab/steering-script.ts';
 import type { NodeCounts } from '../sim/names.ts';
 import type { SteeringView } from './view.ts';

@@ -26,13 +26,13 @@ export const branchOf = ({ branches, branch }: SteeringHistory): Steps => branch
 export const appliedStepsOf = (history: SteeringHistory): Steps =>
   branchOf(history).slice(0, history.position);
 
-export function moveTo(history: SteeringHistory, position: number): SteeringHistory {
+export function moveToPosition(history: SteeringHistory, position: number): SteeringHistory {
   return { ...history, position: Math.max(0, Math.min(position, branchOf(history).length)) };
 }
 
 /** Switches to the end of a branch. */
-export const switchTo = (history: SteeringHistory, branch: number): SteeringHistory =>
-  moveTo({ ...history, branch }, Number.POSITIVE_INFINITY);
+export const switchToBranch = (history: SteeringHistory, branch: number): SteeringHistory =>
+  moveToPosition({ ...history, branch }, Number.POSITIVE_INFINITY);
 
 /** Adds a step. If a branch already continues with it, that branch becomes the current one. */
 export function withStep(history: SteeringHistory, step: SteeringStep): SteeringHistory {

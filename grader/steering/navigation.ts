@@ -4,7 +4,7 @@
  */
 import { STEPS_MAX, type SteeringScript, type SteeringStep } from '../lab/steering-script.ts';
 import { describeStepIn } from './format.ts';
-import { appliedStepsOf, moveTo, type SteeringHistory, withStep } from './history.ts';
+import { appliedStepsOf, moveToPosition, type SteeringHistory, withStep } from './history.ts';
 import type { SteeringView } from './view.ts';
 
 interface FrameWithView {
@@ -23,16 +23,23 @@ export interface SteeringState<Frame extends FrameWithView> {
 }
 
 /** Goes to the position of `history`, or as near to it as the code allows. */
-export async function goTo<Frame extends FrameWithView>(
+export async function replayToPosition<Frame extends FrameWithView>(
   runScript: ScriptRunner<Frame>,
-  start: SteeringScript,
+  baseScript: SteeringScript,
   history: SteeringHistory,
 ): Promise<SteeringState<Frame>> {
-  const frame = await runScript({ ...start, steps: appliedStepsOf(history) });
-  const { stepsBegun } = frame.view;
+  const frame = await runScript({ ...baseScript, steps: appliedStepsOf(history) });
+  const { startedStepCount } = frame.view;
   const refusal = describeRefusedStep(frame.view);
-  if (refusal === undefined) return { history: moveTo(history, stepsBegun), frame };
-  return { ...(await goTo(runScript, start, moveTo(history, stepsBegun - 1))), refusal };
+  if (refusal === undefined) return { history: moveToPosition(history, startedStepCount), frame };
+  return {
+    ...(await replayToPosition(
+      runScript,
+      baseScript,
+      moveToPosition(history, startedStepCount - 1),
+    )),
+    refusal,
+  };
 }
 
 export async function takeStep<Frame extends FrameWithView>(
@@ -48,15 +55,16 @@ export async function takeStep<Frame extends FrameWithView>(
   const frame = await runScript({ ...script, steps: [...appliedStepsOf(history), step] });
   const { view } = frame;
   // The code may have been edited since the last move, so that the run ends at an earlier step.
-  if (view.stepsBegun <= history.position) return goTo(runScript, script, history);
+  if (view.startedStepCount <= history.position)
+    return replayToPosition(runScript, script, history);
   const refusal = describeRefusedStep(view);
   if (refusal !== undefined) return { ...state, refusal };
   return { history: withStep(history, view.script.steps.at(-1) ?? step), frame };
 }
 
 function describeRefusedStep(view: SteeringView): string | undefined {
-  const { outcome, script, stepsBegun } = view;
-  const step = script.steps[stepsBegun - 1];
+  const { outcome, script, startedStepCount } = view;
+  const step = script.steps[startedStepCount - 1];
   if (outcome.kind !== 'refused' || step === undefined) return undefined;
-  return `Step ${stepsBegun} (${describeStepIn(view, step)}) cannot be done: ${outcome.reason}.`;
+  return `Step ${startedStepCount} (${describeStepIn(view, step)}) cannot be done: ${outcome.reason}.`;
 }

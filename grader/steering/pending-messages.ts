@@ -9,11 +9,11 @@ import type { WireMessage } from '../sim/network.ts';
 import type { SteeringRules } from './rules.ts';
 
 /** The type of a message, as steps name it: `append`, `append.reply`. */
-export const typeOf = ({ method, kind }: WireMessage) =>
+export const messageTypeOf = ({ method, kind }: WireMessage) =>
   kind === 'reply' ? `${method}.reply` : method;
 
 /** Equal for messages of the same route and type. */
-export const channelOf = (wire: WireMessage) => `${wire.from} ${wire.to} ${typeOf(wire)}`;
+export const channelOf = (wire: WireMessage) => `${wire.from} ${wire.to} ${messageTypeOf(wire)}`;
 
 export class PendingMessages implements Interceptor {
   readonly #cluster: Cluster;
@@ -45,17 +45,17 @@ export class PendingMessages implements Interceptor {
   }
 
   /** The messages that can still arrive, oldest first. */
-  get waiting(): InterceptedMessage[] {
+  get undelivered(): InterceptedMessage[] {
     return [...this.#messages].filter((message) => !message.isOrphaned());
   }
 
   find({ from, to, message, skip = 0 }: MessageSelector): InterceptedMessage | undefined {
     const channel = `${from} ${to} ${message}`;
-    return this.waiting.filter(({ wire }) => channelOf(wire) === channel)[skip];
+    return this.undelivered.filter(({ wire }) => channelOf(wire) === channel)[skip];
   }
 
   /** Lets all messages arrive as soon as time passes. */
-  release(): void {
+  releaseAll(): void {
     for (const message of this.#messages) this.#cluster.after(0, message.arrive);
     this.#messages.clear();
   }

@@ -19,20 +19,23 @@ const DEFAULT_OPERATIONS: Readonly<Record<string, SteeringOperation>> = { operat
 
 export class SteeringRules {
   /** The scenario that provides the workload and the invariants. */
-  readonly base: Scenario;
+  readonly baseScenario: Scenario;
   readonly setup: SteeringSetup;
   readonly hasIndependentClocks: boolean;
   readonly #lab: SimulatedLab;
 
   /** Returns undefined if the script is based on a scenario that cannot be steered. */
-  static of(lab: SimulatedLab, { basedOn, seed = 1 }: SteeringScript): SteeringRules | undefined {
-    const [base, setup] = [findScenario(lab, basedOn), setupFor(lab, basedOn, seed)];
-    return base && setup && new SteeringRules(lab, base, setup);
+  static forScript(
+    lab: SimulatedLab,
+    { basedOn, seed = 1 }: SteeringScript,
+  ): SteeringRules | undefined {
+    const [baseScenario, setup] = [findScenario(lab, basedOn), setupFor(lab, basedOn, seed)];
+    return baseScenario && setup && new SteeringRules(lab, baseScenario, setup);
   }
 
-  private constructor(lab: SimulatedLab, base: Scenario, setup: SteeringSetup) {
+  private constructor(lab: SimulatedLab, baseScenario: Scenario, setup: SteeringSetup) {
     this.#lab = lab;
-    this.base = base;
+    this.baseScenario = baseScenario;
     this.setup = setup;
     this.hasIndependentClocks = lab.steering?.clocks === 'independent';
   }
@@ -69,21 +72,25 @@ export class SteeringRules {
 
   /** The operations on a cluster of these nodes. A scripted scenario has no `operate` to run. */
   availableOperations(nodes: readonly NodeId[]): Map<string, SteeringOperation> {
-    const declared = this.#inScope(this.#lab.steering?.operations ?? DEFAULT_OPERATIONS, nodes);
-    return new Map(declared.filter(([, { begin }]) => begin ?? this.base.workload));
+    const declarations = this.#filterInScope(
+      this.#lab.steering?.operations ?? DEFAULT_OPERATIONS,
+      nodes,
+    );
+    return new Map(declarations.filter(([, { begin }]) => begin ?? this.baseScenario.workload));
   }
 
   availableGoals(nodes: readonly NodeId[]): Map<string, NodeGoal | ClusterGoal> {
-    return new Map(this.#inScope(this.#lab.steering?.goals ?? {}, nodes));
+    return new Map(this.#filterInScope(this.#lab.steering?.goals ?? {}, nodes));
   }
 
-  #inScope<T extends Pick<SteeringOperation, 'parts' | 'of'> | ClusterGoal>(
-    declared: Readonly<Record<string, T>>,
+  #filterInScope<T extends Pick<SteeringOperation, 'parts' | 'nodeKinds'> | ClusterGoal>(
+    declarations: Readonly<Record<string, T>>,
     nodes: readonly NodeId[],
   ): [string, T][] {
-    const part = partOf(this.#lab, this.base);
-    return Object.entries(declared).filter(
-      ([, { parts = [part], of }]) => parts.includes(part) && nodesOfKinds(nodes, of).length > 0,
+    const part = partOf(this.#lab, this.baseScenario);
+    return Object.entries(declarations).filter(
+      ([, { parts = [part], nodeKinds }]) =>
+        parts.includes(part) && nodesOfKinds(nodes, nodeKinds).length > 0,
     );
   }
 
@@ -101,12 +108,12 @@ export class SteeringRules {
   }
 
   /** Completes the chosen inputs of an operation. */
-  inputOf(operation: SteeringOperation, chosen: OperationInput): OperationInput {
+  completeInput(operation: SteeringOperation, chosenInputs: OperationInput): OperationInput {
     const defaults = Object.entries(this.inputChoicesOf(operation)).map(([name, [first]]) => [
       name,
       first,
     ]);
-    return { ...Object.fromEntries(defaults), ...chosen, ...operation.input };
+    return { ...Object.fromEntries(defaults), ...chosenInputs, ...operation.input };
   }
 }
 

@@ -27,9 +27,9 @@ const STEP_EVENTS_MAX = 50_000;
 
 /** The progress of one run of a script. */
 export interface Playback {
-  readonly steered: SteeredCluster;
+  readonly steeredCluster: SteeredCluster;
   /** The steps that were begun, each with the index of its first event in the trace. */
-  readonly startedSteps: { step: SteeringStep; readonly firstEvent: number }[];
+  readonly startedSteps: { step: SteeringStep; readonly firstEventIndex: number }[];
   /** Why the last of them could not be done. */
   refusal?: string;
 }
@@ -43,36 +43,39 @@ export interface SteeredScenarioOptions {
 
 export function steeredScenario(options: SteeredScenarioOptions): Scenario {
   const { rules, script } = options;
-  const { sweep, orders, sizes, plan, ...base } = rules.base;
+  const { sweep, orders, sizes, plan, ...baseScenario } = rules.baseScenario;
   const { from } = script;
-  const start = from
+  const startFields = from
     ? { sizes, plan: from.plan ? () => from.plan ?? [] : plan }
     : { nodes: script.nodes ?? rules.setup.sizes[0] };
   return {
-    ...base,
-    ...start,
+    ...baseScenario,
+    ...startFields,
     script,
     prepare(cluster) {
       if (!(cluster instanceof SimCluster)) throw new Error('only a simulation can be steered');
       const control = cluster.createManualControl();
       // This is scheduled first, so that it precedes all other events of its instant.
-      cluster.after(takeoverMsOf(options), () => runScript(cluster, control, options));
-      base.prepare?.(cluster);
+      cluster.after(steeringStartMsOf(options), () => runScript(cluster, control, options));
+      baseScenario.prepare?.(cluster);
     },
     run(cluster) {
-      if (from === undefined) cluster.run(takeoverMsOf(options));
-      else base.run(cluster);
-      cluster.sometimes(`${base.id} goes on until ${seconds(takeoverMsOf(options))}`, false);
+      if (from === undefined) cluster.run(steeringStartMsOf(options));
+      else baseScenario.run(cluster);
+      cluster.sometimes(
+        `${baseScenario.id} goes on until ${seconds(steeringStartMsOf(options))}`,
+        false,
+      );
     },
   };
 }
 
 /** With shared clocks, timers would fire while the nodes start, and pile up held messages. */
-function takeoverMsOf({ rules, script }: SteeredScenarioOptions): number {
-  return script.from?.atMs ?? (rules.hasIndependentClocks ? 0 : startMsOf(rules));
+function steeringStartMsOf({ rules, script }: SteeredScenarioOptions): number {
+  return script.from?.atMs ?? (rules.hasIndependentClocks ? 0 : workloadStartMsOf(rules));
 }
 
-const startMsOf = ({ base }: SteeringRules) => base.workload?.startMs ?? 0;
+const workloadStartMsOf = ({ baseScenario }: SteeringRules) => baseScenario.workload?.startMs ?? 0;
 
 /** Takes the cluster over from its scenario, performs the steps, and ends the run. */
 function runScript(
@@ -81,32 +84,32 @@ function runScript(
   options: SteeredScenarioOptions,
 ): never {
   const { rules, script, onPlayback } = options;
-  const hasFinalChecks = rules.base.workload?.abandonPlan(cluster) ?? false;
+  const hasFinalChecks = rules.baseScenario.workload?.abandonPlan(cluster) ?? false;
   if (script.from) stopRandomFaults(cluster);
   // The scenario may have injected its first fault at time 0.
   const firstFaultAtMs = script.from ? 0 : cluster.nowMs;
-  const steered = new SteeredCluster({ cluster, control, rules, firstFaultAtMs });
-  const playback: Playback = { steered, startedSteps: [] };
+  const steeredCluster = new SteeredCluster({ cluster, control, rules, firstFaultAtMs });
+  const playback: Playback = { steeredCluster, startedSteps: [] };
   onPlayback?.(playback);
-  cluster.run(Math.max(0, startMsOf(rules) - cluster.nowMs));
+  cluster.run(Math.max(0, workloadStartMsOf(rules) - cluster.nowMs));
   const eventsMax = cluster.simulation.events + STEP_EVENTS_MAX;
   for (const [i, step] of script.steps.entries()) {
-    const entry = { step, firstEvent: cluster.trace.length };
+    const entry = { step, firstEventIndex: cluster.trace.length };
     playback.startedSteps.push(entry);
     if (step.do === 'finish') {
-      steered.release();
-      if (hasFinalChecks) rules.base.run(cluster);
+      steeredCluster.endManualControl();
+      if (hasFinalChecks) rules.baseScenario.run(cluster);
       else cluster.run(FINAL_RUN_MS);
       break;
     }
     try {
-      entry.step = executeAndRecord(steered, step);
+      entry.step = executeAndRecord(steeredCluster, step);
       if (cluster.simulation.events > eventsMax)
         throw new StepRefusedError(`the steps would take more than ${STEP_EVENTS_MAX} events`);
     } catch (error) {
       playback.refusal = refusalReasonOf(error, cluster);
-      const text = describeStep(step, rules.availableGoals(steered.names));
-      cluster.undecided = `step ${i + 1} (${text}) cannot be done: ${playback.refusal}`;
+      const text = describeStep(step, rules.availableGoals(steeredCluster.nodeIds));
+      cluster.undecidedReason = `step ${i + 1} (${text}) cannot be done: ${playback.refusal}`;
       break;
     }
   }
@@ -121,13 +124,16 @@ function stopRandomFaults(cluster: Cluster): void {
 }
 
 /** Adds to a step the change of role that it has caused, which a later run must repeat. */
-function executeAndRecord(steered: SteeredCluster, step: NonFinalStep): SteeringStep {
+function executeAndRecord(steeredCluster: SteeredCluster, step: NonFinalStep): SteeringStep {
   const actor = handlingNodeOf(step);
-  const before = actor && steered.names.includes(actor) && steered.roleOf(actor);
-  executeStep(steered, step);
-  const becomes = actor && steered.roleOf(actor);
-  const hasChanged = becomes && becomes !== before;
-  return hasChanged && (step.do === 'deliver' || step.do === 'timer') ? { ...step, becomes } : step;
+  const roleBefore =
+    actor && steeredCluster.nodeIds.includes(actor) && steeredCluster.roleOf(actor);
+  executeStep(steeredCluster, step);
+  const roleAfter = actor && steeredCluster.roleOf(actor);
+  const hasChanged = roleAfter && roleAfter !== roleBefore;
+  return hasChanged && (step.do === 'deliver' || step.do === 'timer')
+    ? { ...step, becomes: roleAfter }
+    : step;
 }
 
 /**

@@ -3,7 +3,7 @@
  * and envelope from a swarm. Holding a message delays it, so the envelope must allow that.
  */
 import type { Envelope } from '../lab/envelope.ts';
-import { findScenario, runnableOf, type SimulatedLab } from '../lab/lab.ts';
+import { findScenario, runnableScenariosOf, type SimulatedLab } from '../lab/lab.ts';
 import { nodeCountsOf, type Scenario } from '../lab/scenario.ts';
 import { kindOf, type NodeCounts, namesOf } from '../sim/names.ts';
 import { formatSize } from './format.ts';
@@ -23,7 +23,7 @@ export interface SteeringSetup {
 /** One setup for each part and set of node kinds, in the order of the parts. */
 export function setupsOf(lab: SimulatedLab): SteeringSetup[] {
   const setups = new Map<string, SteeringSetup>();
-  for (const scenario of runnableOf(lab)) {
+  for (const scenario of runnableScenariosOf(lab)) {
     const setup = scenario.hidden ? undefined : asSetup(lab, scenario);
     const key = `${setup?.part} ${kindsOf(scenario.nodes)}`;
     if (setup !== undefined && !setups.has(key)) setups.set(key, setup);
@@ -39,17 +39,17 @@ export function setupFor(lab: SimulatedLab, id: string, seed: number): SteeringS
   const scenario = findScenario(lab, id);
   if (scenario === undefined || scenario.bypassesWorkload) return undefined;
   const kinds = kindsOf(nodeCountsOf(scenario, seed));
-  const covers = ({ part, sizes }: SteeringSetup) =>
+  const coversScenario = ({ part, sizes }: SteeringSetup) =>
     part >= partOf(lab, scenario) &&
     sizes.some((size) => kinds.every((kind) => kindsOf(size).includes(kind)));
-  return asSetup(lab, scenario) ?? setupsOf(lab).find(covers);
+  return asSetup(lab, scenario) ?? setupsOf(lab).find(coversScenario);
 }
 
 function asSetup(lab: SimulatedLab, scenario: Scenario): SteeringSetup | undefined {
   const { envelope, workload, script } = scenario;
   if (envelope?.faults.delay === undefined || workload === undefined || script) return undefined;
-  const distinct = new Map(envelope.sizes.map((size) => [formatSize(size), size]));
-  const [first, ...rest] = [...distinct.values()].filter(
+  const distinctSizes = new Map(envelope.sizes.map((size) => [formatSize(size), size]));
+  const [first, ...rest] = [...distinctSizes.values()].filter(
     (size) => namesOf(size).length <= NODES_MAX,
   );
   if (first === undefined) return undefined;
@@ -58,7 +58,7 @@ function asSetup(lab: SimulatedLab, scenario: Scenario): SteeringSetup | undefin
 
 /** A hunt belongs to the last part that it needs. */
 export function partOf({ parts, hunts }: SimulatedLab, { id }: Scenario): string {
-  const part = parts.find(({ scenarios }) => scenarios.some((each) => each.id === id));
+  const part = parts.find(({ scenarios }) => scenarios.some((scenario) => scenario.id === id));
   return part?.id ?? hunts?.find((hunt) => hunt.id === id)?.needs.at(-1) ?? parts[0]?.id ?? '';
 }
 

@@ -7,7 +7,7 @@ import { defineScenarios } from 'faultlab';
 export default defineScenarios([]);
 `;
 
-/** Strings come first, so that what looks like a comment in one of them is passed over. */
+/** Matches strings first, so that comment syntax inside a string is skipped. */
 const STRING_OR_COMMENT =
   /'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`|\/\/.*|\/\*[\s\S]*?\*\//g;
 const START_OF_LIST = /\bexport\s+default\s+defineScenarios\s*(?:<[^(]*>)?\s*\(\s*\[/;
@@ -24,27 +24,27 @@ export function appendScenario(
   const code = text.replace(STRING_OR_COMMENT, (token) =>
     (token.startsWith('/') ? ' ' : 'x').repeat(token.length),
   );
-  const bracket = endOfList(code);
-  if (bracket === undefined) return undefined;
-  const afterLast = code.slice(0, bracket).trimEnd().length;
-  const comma = '[,'.includes(code.charAt(afterLast - 1)) ? '' : ',';
-  const comments = text.slice(afterLast, bracket).trimEnd();
+  const closingBracketOffset = findListEnd(code);
+  if (closingBracketOffset === undefined) return undefined;
+  const lastItemEnd = code.slice(0, closingBracketOffset).trimEnd().length;
+  const comma = '[,'.includes(code.charAt(lastItemEnd - 1)) ? '' : ',';
+  const comments = text.slice(lastItemEnd, closingBracketOffset).trimEnd();
   const entry = `\n${formatScenario(scenario)}\n`.replaceAll(
     '\n',
     text.includes('\r\n') ? '\r\n' : '\n',
   );
-  return text.slice(0, afterLast) + comma + comments + entry + text.slice(bracket);
+  return text.slice(0, lastItemEnd) + comma + comments + entry + text.slice(closingBracketOffset);
 }
 
 /** The offset of the bracket that closes the list. `code` has neither strings nor comments. */
-function endOfList(code: string): number | undefined {
+function findListEnd(code: string): number | undefined {
   const start = START_OF_LIST.exec(code);
   if (start === null) return undefined;
   let depth = 1;
-  for (let at = start.index + start[0].length; at < code.length; at++) {
-    if (code[at] === '[') depth++;
-    else if (code[at] === ']' && --depth === 0)
-      return /^\s*,?\s*\)/.test(code.slice(at + 1)) ? at : undefined;
+  for (let offset = start.index + start[0].length; offset < code.length; offset++) {
+    if (code[offset] === '[') depth++;
+    else if (code[offset] === ']' && --depth === 0)
+      return /^\s*,?\s*\)/.test(code.slice(offset + 1)) ? offset : undefined;
   }
   return undefined;
 }
@@ -54,17 +54,20 @@ export const describeAppendFailure = (file: string, scenario: SteeredScenario): 
   `${file} does not have export default defineScenarios([…])\n  do: add this to its list yourself\n${formatScenario(scenario)}`;
 
 /** Formats a scenario as an element of the list, with one step on each line. */
-function formatScenario({ title, steps, from, ...start }: SteeredScenario): string {
-  const listOf = (name: string, items: readonly unknown[]) => [
+function formatScenario({ title, steps, from, ...otherFields }: SteeredScenario): string {
+  const formatListMember = (name: string, items: readonly unknown[]) => [
     `${name}: [`,
     ...indent(items.map((item) => `${formatLiteral(item)},`)),
     '],',
   ];
-  const prefix = from && [`atMs: ${from.atMs},`, ...(from.plan ? listOf('plan', from.plan) : [])];
+  const startPointLines = from && [
+    `atMs: ${from.atMs},`,
+    ...(from.plan ? formatListMember('plan', from.plan) : []),
+  ];
   const members = [
-    ...membersOf({ title, ...start }).map((member) => `${member},`),
-    ...(prefix ? ['from: {', ...indent(prefix), '},'] : []),
-    ...listOf(
+    ...formatMembers({ title, ...otherFields }).map((member) => `${member},`),
+    ...(startPointLines ? ['from: {', ...indent(startPointLines), '},'] : []),
+    ...formatListMember(
       'steps',
       steps.filter((step) => step.do !== 'finish'),
     ),
@@ -74,7 +77,7 @@ function formatScenario({ title, steps, from, ...start }: SteeredScenario): stri
 
 const indent = (lines: readonly string[]) => lines.map((line) => `  ${line}`);
 
-const membersOf = (object: object) =>
+const formatMembers = (object: object) =>
   Object.entries(object)
     .filter(([, value]) => value !== undefined)
     .map(
@@ -88,6 +91,6 @@ function formatLiteral(value: unknown): string {
     return `'${JSON.stringify(value).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
   if (Array.isArray(value)) return `[${value.map(formatLiteral).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return String(value);
-  const members = membersOf(value);
+  const members = formatMembers(value);
   return members.length === 0 ? '{}' : `{ ${members.join(', ')} }`;
 }

@@ -1,5 +1,5 @@
 /** Decides where a steering session begins: with an empty cluster, or within a run of a scenario. */
-import { findScenario, runnableOf, type SimulatedLab } from '../lab/lab.ts';
+import { findScenario, runnableScenariosOf, type SimulatedLab } from '../lab/lab.ts';
 import { hasVariations, nodeCountsOf } from '../lab/scenario.ts';
 import type { SteeringScript } from '../lab/steering-script.ts';
 import type { Step } from '../results/report.ts';
@@ -43,9 +43,9 @@ export interface SetupSummary {
 }
 
 export interface StartProblem {
-  readonly what: string;
+  readonly problem: string;
   readonly allowed?: readonly string[];
-  readonly todo: string;
+  readonly advice: string;
 }
 
 export interface SteeringStart {
@@ -56,7 +56,7 @@ export interface SteeringStart {
 
 /** The parts that have points, from the points by part. */
 export const partsWithPoints = (points: Readonly<Record<string, number>> = {}): string[] =>
-  Object.entries(points).flatMap(([part, earned]) => (earned > 0 ? part : []));
+  Object.entries(points).flatMap(([part, partPoints]) => (partPoints > 0 ? part : []));
 
 export async function startSteering(
   session: SteerableSession,
@@ -70,7 +70,7 @@ export async function startSteering(
     request.scenario === undefined
       ? scriptFromEmptyCluster(setups, request)
       : await scriptFromRun(session, request);
-  if ('what' in script) return script;
+  if ('problem' in script) return script;
   const summaries = setups.map(({ scenario, part, sizes }) => {
     const isOnlySetupOfPart = setups.filter((other) => other.part === part).length === 1;
     const { title } = (isOnlySetupOfPart && lab.parts.find(({ id }) => id === part)) || scenario;
@@ -82,13 +82,13 @@ export async function startSteering(
 export function checkSteerable(lab: SimulatedLab): StartProblem | undefined {
   if (setupsOf(lab).length > 0) return undefined;
   return {
-    what: `${lab.slug} cannot be steered: ${describeMissingSupport(lab)}`,
-    todo: `script the faults instead: lab start ${lab.slug} --scenarios`,
+    problem: `${lab.slug} cannot be steered: ${describeMissingSupport(lab)}`,
+    advice: `script the faults instead: lab start ${lab.slug} --scenarios`,
   };
 }
 
 function describeMissingSupport(lab: SimulatedLab): string {
-  const envelopes = runnableOf(lab).flatMap(
+  const envelopes = runnableScenariosOf(lab).flatMap(
     ({ envelope, workload }) => (workload && envelope) ?? [],
   );
   if (envelopes.length === 0) return 'it has no random workload whose operations you could choose';
@@ -101,19 +101,30 @@ function scriptFromEmptyCluster(
   setups: readonly SteeringSetup[],
   { part, partsReached = [], nodes, seed = 1 }: EmptyClusterRequest,
 ): SteeringScript | StartProblem {
-  const furthest = setups.findLast((each) => partsReached.includes(each.part)) ?? setups[0];
-  const wanted = part?.toUpperCase() ?? furthest?.part;
-  const setup = setups.find((each) => each.part === wanted || each.scenario.id === wanted);
+  const lastReachedSetup =
+    setups.findLast((candidate) => partsReached.includes(candidate.part)) ?? setups[0];
+  const requestedId = part?.toUpperCase() ?? lastReachedSetup?.part;
+  const setup = setups.find(
+    (candidate) => candidate.part === requestedId || candidate.scenario.id === requestedId,
+  );
   if (setup === undefined) {
-    const nameOf = (each: SteeringSetup) =>
-      setups.find((other) => other.part === each.part) === each ? each.part : each.scenario.id;
-    const what = `there is no part ${JSON.stringify(part)} that can be steered`;
-    return { what, allowed: setups.map(nameOf), todo: 'give one of these' };
+    const nameOf = (candidate: SteeringSetup) =>
+      setups.find((other) => other.part === candidate.part) === candidate
+        ? candidate.part
+        : candidate.scenario.id;
+    const problem = `there is no part ${JSON.stringify(part)} that can be steered`;
+    return { problem, allowed: setups.map(nameOf), advice: 'give one of these' };
   }
-  const size = setup.sizes.find((each) => nodes === undefined || formatSize(each) === nodes);
+  const size = setup.sizes.find(
+    (candidate) => nodes === undefined || formatSize(candidate) === nodes,
+  );
   if (size === undefined) {
-    const what = `the contract of part ${setup.part} has no cluster of ${JSON.stringify(nodes)}`;
-    return { what, allowed: setup.sizes.map(formatSize).sort(), todo: 'give one of these sizes' };
+    const problem = `the contract of part ${setup.part} has no cluster of ${JSON.stringify(nodes)}`;
+    return {
+      problem,
+      allowed: setup.sizes.map(formatSize).sort(),
+      advice: 'give one of these sizes',
+    };
   }
   return { basedOn: setup.scenario.id, seed, nodes: size, steps: [] };
 }
@@ -126,21 +137,24 @@ async function scriptFromRun(
   const { scenario: id, seed, plan, event } = request;
   const scenario = findScenario(lab, id);
   if (scenario?.script !== undefined) return { ...scenario.script, seed };
-  const todo = `steer an empty cluster instead: lab steer ${lab.slug}`;
+  const advice = `steer an empty cluster instead: lab steer ${lab.slug}`;
   if (scenario === undefined || setupFor(lab, id, seed) === undefined)
-    return { what: `${id} cannot be steered: no swarm of ${lab.slug} has its workload`, todo };
+    return { problem: `${id} cannot be steered: no swarm of ${lab.slug} has its workload`, advice };
   const nodeCount = namesOf(nodeCountsOf(scenario, seed)).length;
   if (nodeCount > NODES_MAX)
-    return { what: `${id} has ${nodeCount} nodes, and at most ${NODES_MAX} can be steered`, todo };
+    return {
+      problem: `${id} has ${nodeCount} nodes, and at most ${NODES_MAX} can be steered`,
+      advice,
+    };
   // The run may be one of the seed's variations, so its own plan is the one to continue.
   const run = await session.run(scenario, seed, { ...TRACED_RUN_OPTIONS, ...(plan && { plan }) });
   if (run.result.virtualMs === 0)
-    return { what: `no time passes in ${id}, so nothing is left to choose`, todo };
+    return { problem: `no time passes in ${id}, so nothing is left to choose`, advice };
   const lastMs = run.trace.at(-1)?.atMs ?? 0;
   const atMs = request.atMs ?? run.trace.at(event ?? -1)?.atMs;
   if (atMs === undefined || atMs > lastMs) {
-    const what = `${id} has ${run.trace.length} events with seed ${seed}, the last at ${seconds(lastMs)}`;
-    return { what, todo: 'begin earlier' };
+    const problem = `${id} has ${run.trace.length} events with seed ${seed}, the last at ${seconds(lastMs)}`;
+    return { problem, advice: 'begin earlier' };
   }
   const isPlanFromSeed = plan === undefined && !hasVariations(scenario);
   return {

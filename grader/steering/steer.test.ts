@@ -9,8 +9,8 @@ import type { SimulationSession } from '../runners/simulation/session.ts';
 import { swarm } from '../swarm/swarm.ts';
 import { bundleFiles, emptyLab, nodeSource } from '../testing/run.ts';
 import { historyOf } from './history.ts';
-import { goTo } from './navigation.ts';
-import { savedScenario } from './saved.ts';
+import { replayToPosition } from './navigation.ts';
+import { savedScenario } from './saved-scenario.ts';
 import { startSteering } from './start.ts';
 import { steer } from './steer.ts';
 import type { SteeringView } from './view.ts';
@@ -37,16 +37,16 @@ const FAULTS: Envelope['faults'] = {
   delay: { maxMs: 500 },
 };
 
-const INDEPENDENT: Steering = {
+const INDEPENDENT_CLOCK_STEERING: Steering = {
   clocks: 'independent',
   goals: {
     ping: {
       text: 'pings twice',
-      of: ['n'],
-      isReached: (_, { delivered }) =>
-        delivered.filter(({ kind }) => kind === 'reply').length === 2,
+      nodeKinds: ['n'],
+      isReached: (_, { deliveredMessages }) =>
+        deliveredMessages.filter(({ kind }) => kind === 'reply').length === 2,
     },
-    never: { text: 'does the impossible with', of: ['n'], isReached: () => false },
+    never: { text: 'does the impossible with', nodeKinds: ['n'], isReached: () => false },
   },
 };
 
@@ -55,13 +55,13 @@ interface LabOptions extends Partial<Envelope> {
   readonly prepare?: (cluster: Cluster) => void;
 }
 
-let open: (options?: LabOptions) => Promise<SimulationSession>;
+let openPingerSession: (options?: LabOptions) => Promise<SimulationSession>;
 
 beforeAll(async () => {
   const bundle = await bundleFiles(PINGER);
   if ('problems' in bundle) throw new Error(JSON.stringify(bundle.problems));
-  open = async ({ steering, prepare, ...envelope } = {}) => {
-    const random = swarm({
+  openPingerSession = async ({ steering, prepare, ...envelope } = {}) => {
+    const swarmFields = swarm({
       envelope: {
         sizes: [3, 2],
         faults: FAULTS,
@@ -77,7 +77,7 @@ beforeAll(async () => {
         return cluster.ids.n1;
       },
     });
-    const scenarios = [{ id: 'A1', title: 'any faults', points: 1, lookAt: '', ...random }];
+    const scenarios = [{ id: 'A1', title: 'any faults', points: 1, lookAt: '', ...swarmFields }];
     const lab: SimulatedLab = {
       ...emptyLab(),
       randomize: { names: ['n'], clocksApartMs: 0 },
@@ -90,8 +90,8 @@ beforeAll(async () => {
   };
 });
 
-async function play(options: LabOptions, ...steps: SteeringStep[]) {
-  const session = await open(options);
+async function runSteps(options: LabOptions, ...steps: SteeringStep[]) {
+  const session = await openPingerSession(options);
   return (await steer(session, { basedOn: 'A1', steps }, [])).view;
 }
 
@@ -103,27 +103,30 @@ const pendingMessagesOf = ({ messages }: SteeringView) =>
 const timer: SteeringStep = { do: 'timer', node: 'n1' };
 const ping = { from: 'n1', to: 'n2', message: 'ping' };
 const reply = { from: 'n2', to: 'n1', message: 'ping.reply' };
-const independent = { steering: INDEPENDENT };
+const independentClocks = { steering: INDEPENDENT_CLOCK_STEERING };
 
 describe('time', () => {
   test('passes on one node alone where clocks are independent', async () => {
-    const view = await play(independent, timer, timer, timer, { do: 'timer', node: 'n2' });
+    const view = await runSteps(independentClocks, timer, timer, timer, {
+      do: 'timer',
+      node: 'n2',
+    });
     expect(fieldOf(view, 'ageMs')).toEqual(['300', '100', '0']);
     expect(view.nodes.map(({ nextTimerMs }) => nextTimerMs)).toEqual([100, 100, 100]);
   });
 
   test('passes only for all where they are not', async () => {
-    const view = await play({}, { do: 'wait', ms: 250 });
+    const view = await runSteps({}, { do: 'wait', ms: 250 });
     expect(fieldOf(view, 'ageMs')).toEqual(['200', '200', '200']);
     expect(view.nodes.flatMap(({ actions }) => actions)).not.toContain('timer');
-    expect((await play({}, timer)).outcome).toEqual({
+    expect((await runSteps({}, timer)).outcome).toEqual({
       kind: 'refused',
       reason: 'in this lab, time passes only for all nodes at once',
     });
   });
 
   test('ends where the contract says that faults do', async () => {
-    const view = await play({ areFaultsBounded: true }, { do: 'wait', ms: 600 });
+    const view = await runSteps({ areFaultsBounded: true }, { do: 'wait', ms: 600 });
     expect(view.outcome).toMatchObject({ reason: expect.stringContaining('over within 0.500 s') });
   });
 
@@ -131,7 +134,7 @@ describe('time', () => {
     const prepare = (cluster: Cluster) => {
       for (let ms = 0; ms < 60; ms += 0.001) cluster.after(20 + ms, () => {});
     };
-    const { outcome } = await play({ prepare }, { do: 'wait', ms: 90 });
+    const { outcome } = await runSteps({ prepare }, { do: 'wait', ms: 90 });
     expect(outcome).toEqual({
       kind: 'refused',
       reason: 'the steps would take more than 50000 events',
@@ -139,23 +142,25 @@ describe('time', () => {
   });
 
   test('does not excuse a call that rejects', async () => {
-    const rejected = { ruleId: 'resolves', rule: 'It resolves', evidence: '' };
-    const prepare = (cluster: Cluster) => cluster.onEmit(() => cluster.expect(false, rejected));
-    const { outcome } = await play({ prepare }, { do: 'wait' }, { do: 'exchange' });
+    const rejectionFailure = { ruleId: 'resolves', rule: 'It resolves', evidence: '' };
+    const prepare = (cluster: Cluster) =>
+      cluster.onEmit(() => cluster.expect(false, rejectionFailure));
+    const { outcome } = await runSteps({ prepare }, { do: 'wait' }, { do: 'exchange' });
     expect(outcome).toMatchObject({ kind: 'failed', finding: { ruleId: 'resolves' } });
   });
 
   test('that the workload misses is no failure', async () => {
-    const late = { ruleId: 'late', rule: 'In time', evidence: '' };
-    const prepare = (cluster: Cluster) => cluster.after(50, () => cluster.expect(false, late));
-    expect((await play({ prepare }, { do: 'wait', ms: 60 })).outcome.kind).toBe('refused');
+    const deadlineFailure = { ruleId: 'late', rule: 'In time', evidence: '' };
+    const prepare = (cluster: Cluster) =>
+      cluster.after(50, () => cluster.expect(false, deadlineFailure));
+    expect((await runSteps({ prepare }, { do: 'wait', ms: 60 })).outcome.kind).toBe('refused');
   });
 });
 
 describe('a message', () => {
   test('waits until it is delivered, dropped or duplicated', async () => {
-    const view = await play(
-      independent,
+    const view = await runSteps(
+      independentClocks,
       timer,
       { do: 'drop', ...ping, to: 'n3' },
       { do: 'duplicate', ...ping },
@@ -168,8 +173,13 @@ describe('a message', () => {
 
   test('waits for a node that is down, but a reply dies with its caller', async () => {
     const crashes = ['n1', 'n3'].map((node): SteeringStep => ({ do: 'crash', node }));
-    const { messages } = await play(independent, timer, { do: 'deliver', ...ping }, ...crashes);
-    expect(messages).toMatchObject([{ address: { to: 'n3' }, whyUndeliverable: 'n3 is down' }]);
+    const { messages } = await runSteps(
+      independentClocks,
+      timer,
+      { do: 'deliver', ...ping },
+      ...crashes,
+    );
+    expect(messages).toMatchObject([{ address: { to: 'n3' }, undeliverableReason: 'n3 is down' }]);
   });
 
   test('is lost when the contract lets it be no later, or arrives if it allows no loss', async () => {
@@ -177,30 +187,35 @@ describe('a message', () => {
       { do: 'begin', operation: 'operate' },
       { do: 'wait', ms: 510 },
     ];
-    expect(fieldOf(await play({}, ...steps), 'pings')).toEqual(['0', '0', '0']);
-    const lossless = await play({ faults: { delay: { maxMs: 500 } } }, ...steps);
-    expect(fieldOf(lossless, 'pings')).toEqual(['0', '1', '1']);
-    expect(lossless.messages[0]?.actions).toEqual(['deliver']);
-    expect(lossless.nodes[0]?.actions).toEqual([]);
+    expect(fieldOf(await runSteps({}, ...steps), 'pings')).toEqual(['0', '0', '0']);
+    const losslessView = await runSteps({ faults: { delay: { maxMs: 500 } } }, ...steps);
+    expect(fieldOf(losslessView, 'pings')).toEqual(['0', '1', '1']);
+    expect(losslessView.messages[0]?.actions).toEqual(['deliver']);
+    expect(losslessView.nodes[0]?.actions).toEqual([]);
   });
 });
 
 test('a goal delivers only the calls of its node to its peers', async () => {
-  const view = await play(independent, { do: 'reach', goal: 'ping', node: 'n1', with: ['n2'] });
+  const view = await runSteps(independentClocks, {
+    do: 'reach',
+    goal: 'ping',
+    node: 'n1',
+    with: ['n2'],
+  });
   expect(fieldOf(view, 'pings')).toEqual(['0', '2', '0']);
   expect(pendingMessagesOf(view)).toEqual(['n1>n3 ping']);
 });
 
 describe('a saved run', () => {
   const runSaved = async (...steps: SteeringStep[]) => {
-    const session = await open(independent);
+    const session = await openPingerSession(independentClocks);
     const scenario = savedScenario(session.lab, 'M1', { title: 'mine', basedOn: 'A1', steps });
     return session.run(scenario, 1, { keepTrace: true });
   };
 
   test('has the changes of role that were played, and ends with the final checks', async () => {
-    const { script } = await play(
-      independent,
+    const { script } = await runSteps(
+      independentClocks,
       timer,
       { do: 'deliver', ...ping },
       { do: 'deliver', ...reply },
@@ -236,16 +251,20 @@ describe('a saved run', () => {
   });
 
   test('opens at the last step that can still be done, and keeps the others', async () => {
-    const session = await open(independent);
+    const session = await openPingerSession(independentClocks);
     const script = { basedOn: 'A1', steps: [timer, { do: 'restart', node: 'n1' } as const, timer] };
-    const state = await goTo((each) => steer(session, each, []), script, historyOf(script.steps));
+    const state = await replayToPosition(
+      (partialScript) => steer(session, partialScript, []),
+      script,
+      historyOf(script.steps),
+    );
     expect(state.history).toEqual({ branches: [script.steps], branch: 0, position: 1 });
     expect(state.refusal).toBe('Step 2 (restart n1) cannot be done: n1 is up.');
   });
 });
 
 test('steering begins just before any event of a run, with its messages in flight', async () => {
-  const session = await open(independent);
+  const session = await openPingerSession(independentClocks);
   const [scenario] = session.lab.parts[0]?.scenarios ?? [];
   const { trace } = await session.run(scenario ?? expect.fail(), 1, { keepTrace: true });
   const deliveries = [...trace.entries()].filter(([, { kind }]) => kind === 'deliver');
@@ -256,11 +275,11 @@ test('steering begins just before any event of a run, with its messages in fligh
       'script' in start ? start.script : expect.fail(),
       [],
     );
-    const before = (records: typeof trace) =>
+    const describeTracePrefix = (records: typeof trace) =>
       records
         .filter((record) => record.atMs < atMs)
         .map((record) => `${record.atMs} ${record.text}`);
-    expect(before(run.trace)).toEqual(before(trace));
+    expect(describeTracePrefix(run.trace)).toEqual(describeTracePrefix(trace));
     expect(view.nowMs).toBe(atMs);
     expect(view.messages.map(({ address }) => address)).toContainEqual(
       expect.objectContaining({ from: details.wire?.from, to: details.wire?.to }),
@@ -270,6 +289,6 @@ test('steering begins just before any event of a run, with its messages in fligh
 });
 
 test('a lab whose messages may not be late cannot be steered', async () => {
-  const start = await startSteering(await open({ faults: { crash: {} } }), {});
+  const start = await startSteering(await openPingerSession({ faults: { crash: {} } }), {});
   expect(start).toMatchObject({ what: expect.stringContaining('test cannot be steered') });
 });

@@ -12,7 +12,7 @@ import type { WireMessage } from '../sim/network.ts';
 import type { EventKind } from '../trace/event.ts';
 import { formatBrief, formatMethod } from '../trace/format.ts';
 import type { TraceRecord } from '../trace/trace.ts';
-import { channelOf, typeOf } from './pending-messages.ts';
+import { channelOf, messageTypeOf } from './pending-messages.ts';
 import { nodesOfKinds, SteeringRules } from './rules.ts';
 import { type Playback, steeredScenario } from './scenario.ts';
 import { type SteerableSession, TRACED_RUN_OPTIONS, type TracedRun } from './session.ts';
@@ -43,37 +43,43 @@ export async function steer<Run extends TracedRun>(
   script: SteeringScript,
   labs: readonly SimulatedLab[],
 ): Promise<{ readonly view: SteeringView; readonly run: Run }> {
-  const rules = SteeringRules.of(session.lab, script);
+  const rules = SteeringRules.forScript(session.lab, script);
   if (rules === undefined) throw new Error(`${script.basedOn} cannot be steered`);
   // A session may repeat a run, and the last one counts.
   const playbacks: Playback[] = [];
-  const scenario = steeredScenario({ rules, script, onPlayback: (each) => playbacks.push(each) });
+  const scenario = steeredScenario({
+    rules,
+    script,
+    onPlayback: (newPlayback) => playbacks.push(newPlayback),
+  });
   const run = await session.run(scenario, script.seed ?? 1, TRACED_RUN_OPTIONS);
   const playback = playbacks.at(-1);
-  const { startedSteps = [], steered } = playback ?? {};
-  const names = sortNodes(run.names);
+  const { startedSteps = [], steeredCluster } = playback ?? {};
+  const nodeIds = sortNodes(run.names);
   const formatters = Object.assign({}, ...labs.map(({ messageFormatters }) => messageFormatters));
   const states = statesOf(run.trace);
   const view: SteeringView = {
     script: { ...script, steps: script.steps.map((step, i) => startedSteps[i]?.step ?? step) },
-    stepsBegun: startedSteps.length,
+    startedStepCount: startedSteps.length,
     outcome: sanitizeDeep(outcomeOf(run.result, playback)),
     nowMs: run.result.virtualMs,
     hasIndependentClocks: rules.hasIndependentClocks,
-    nodes: steered ? names.map((node) => nodeViewOf(steered, node, states.get(node))) : [],
-    messages: steered ? messageViewsOf(steered, formatters) : [],
-    operations: [...rules.availableOperations(names)].map(([name, operation]) => ({
+    nodes: steeredCluster
+      ? nodeIds.map((node) => nodeViewOf(steeredCluster, node, states.get(node)))
+      : [],
+    messages: steeredCluster ? messageViewsOf(steeredCluster, formatters) : [],
+    operations: [...rules.availableOperations(nodeIds)].map(([name, operation]) => ({
       name,
-      nodes: operation.of && nodesOfKinds(names, operation.of),
+      nodes: operation.nodeKinds && nodesOfKinds(nodeIds, operation.nodeKinds),
       inputs: rules.inputChoicesOf(operation),
     })),
-    goals: [...rules.availableGoals(names)].map(([name, goal]) => ({
+    goals: [...rules.availableGoals(nodeIds)].map(([name, goal]) => ({
       name,
       text: goal.text,
-      nodes: goal.of && nodesOfKinds(names, goal.of),
-      peers: goal.of ? nodesOfKinds(names, goal.peers ?? goal.of) : [],
+      nodes: goal.nodeKinds && nodesOfKinds(nodeIds, goal.nodeKinds),
+      peers: goal.nodeKinds ? nodesOfKinds(nodeIds, goal.peers ?? goal.nodeKinds) : [],
     })),
-    effects: effectsOf(run.trace.slice(startedSteps.at(-1)?.firstEvent ?? run.trace.length)),
+    effects: effectsOf(run.trace.slice(startedSteps.at(-1)?.firstEventIndex ?? run.trace.length)),
   };
   return { view, run };
 }
@@ -95,42 +101,54 @@ function statesOf(trace: readonly TraceRecord[]): Map<NodeId, object> {
   return states;
 }
 
-function nodeViewOf(steered: SteeredCluster, id: NodeId, state: object = {}): NodeView {
-  const { cluster, control, names, rules } = steered;
+function nodeViewOf(steeredCluster: SteeredCluster, id: NodeId, state: object = {}): NodeView {
+  const { cluster, control, nodeIds, rules } = steeredCluster;
   const nextTimerMs = control.nextTimerMs(id);
-  const cutFrom = sortNodes(names.filter((to) => control.isCut({ from: id, to })));
-  const hasTimer = rules.hasIndependentClocks && steered.isRunning(id) && nextTimerMs !== undefined;
-  const canPartition = rules.allowsFault('partition', id) && cutFrom.length < names.length - 1;
+  const unreachablePeers = sortNodes(nodeIds.filter((to) => control.isCut({ from: id, to })));
+  const hasTimer =
+    rules.hasIndependentClocks && steeredCluster.isRunning(id) && nextTimerMs !== undefined;
+  const canPartition =
+    rules.allowsFault('partition', id) && unreachablePeers.length < nodeIds.length - 1;
   return {
     id,
-    status: steered.isRunning(id) ? 'up' : cluster.isUp(id) ? 'paused' : 'down',
+    status: steeredCluster.isRunning(id) ? 'up' : cluster.isUp(id) ? 'paused' : 'down',
     state: Object.entries(state).map(([field, value]) => [
       sanitizeLine(field),
       sanitizeLine(typeof value === 'string' ? value : formatBrief(value)),
     ]),
     nextTimerMs,
-    cutFrom,
+    unreachablePeers,
     actions: [
       ...(hasTimer ? (['timer'] as const) : []),
-      ...NODE_ACTIONS.filter((action) => steered.nodeActionError(action, id) === undefined),
+      ...NODE_ACTIONS.filter((action) => steeredCluster.nodeActionError(action, id) === undefined),
       ...(canPartition ? (['cut'] as const) : []),
     ],
   };
 }
 
-function messageViewsOf(steered: SteeredCluster, formatters: MessageFormatters): MessageView[] {
-  const counts = new Map<string, number>();
-  return steered.pendingMessages.waiting.map((message) => {
+function messageViewsOf(
+  steeredCluster: SteeredCluster,
+  formatters: MessageFormatters,
+): MessageView[] {
+  const countsByChannel = new Map<string, number>();
+  return steeredCluster.pendingMessages.undelivered.map((message) => {
     const { wire, isCopy } = message;
-    const skip = counts.get(channelOf(wire)) ?? 0;
-    counts.set(channelOf(wire), skip + 1);
+    const skip = countsByChannel.get(channelOf(wire)) ?? 0;
+    countsByChannel.set(channelOf(wire), skip + 1);
     return {
-      address: { from: wire.from, to: wire.to, message: typeOf(wire), ...(skip ? { skip } : {}) },
+      address: {
+        from: wire.from,
+        to: wire.to,
+        message: messageTypeOf(wire),
+        ...(skip ? { skip } : {}),
+      },
       name: sanitizeLine(formatMethod(wire)),
       summary: sanitizeLine(summaryOf(wire, formatters)),
       isCopy,
-      actions: MESSAGE_ACTIONS.filter((action) => !steered.messageActionError(action, message)),
-      whyUndeliverable: steered.messageActionError('deliver', message),
+      actions: MESSAGE_ACTIONS.filter(
+        (action) => !steeredCluster.messageActionError(action, message),
+      ),
+      undeliverableReason: steeredCluster.messageActionError('deliver', message),
     };
   });
 }
@@ -151,9 +169,9 @@ function effectsOf(events: readonly TraceRecord[]): string[] {
   const effects = events.filter(
     (event) => EFFECT_KINDS.includes(event.kind) && !(event.kind === 'state' && isAtBoot(event)),
   );
-  const omitted = effects.length - EFFECTS_MAX;
+  const omittedCount = effects.length - EFFECTS_MAX;
   return [
-    ...(omitted > 0 ? [`… ${omitted} earlier`] : []),
+    ...(omittedCount > 0 ? [`… ${omittedCount} earlier`] : []),
     ...effects
       .slice(-EFFECTS_MAX)
       .map(({ node = '', text }) => sanitizeLine(`${node} ${text}`.trim())),

@@ -42,7 +42,7 @@ export class SteeredCluster {
   readonly rules: SteeringRules;
   readonly pendingMessages: PendingMessages;
   /** The ids of all nodes and clients. */
-  readonly names: readonly NodeId[];
+  readonly nodeIds: readonly NodeId[];
   readonly #deadlineMs: number;
   #outputCount = 0;
 
@@ -51,11 +51,11 @@ export class SteeredCluster {
     this.control = control;
     this.rules = rules;
     this.pendingMessages = new PendingMessages(cluster, rules);
-    this.names = [...cluster.nodes, ...cluster.clients];
+    this.nodeIds = [...cluster.nodes, ...cluster.clients];
     this.#deadlineMs = firstFaultAtMs + rules.faultWindowMs - DEADLINE_MARGIN_MS;
     cluster.onEmit(() => void this.#outputCount++);
     control.intercept(this.pendingMessages);
-    if (rules.hasIndependentClocks) for (const node of this.names) control.stopClock(node);
+    if (rules.hasIndependentClocks) for (const node of this.nodeIds) control.stopClock(node);
   }
 
   isRunning(node: NodeId): boolean {
@@ -93,7 +93,7 @@ export class SteeredCluster {
 
   /** The oldest message that matches and can be delivered now. */
   nextDeliverable(matches: (message: InterceptedMessage) => boolean) {
-    return this.pendingMessages.waiting.find(
+    return this.pendingMessages.undelivered.find(
       (message) => matches(message) && this.messageActionError('deliver', message) === undefined,
     );
   }
@@ -111,7 +111,7 @@ export class SteeredCluster {
   }
 
   /** Ends a step, so that no operation of the next one is concurrent with what it has completed. */
-  settle(): void {
+  finishStep(): void {
     this.#awaitDisks();
     this.advance(TICK_MS);
   }
@@ -125,19 +125,21 @@ export class SteeredCluster {
    * Advances the time of the cluster by `ms`, or until a condition holds. Returns whether it does.
    * @throws {StepRefusedError} when the contract promises that all faults are over by then
    */
-  advance(ms: number, until: () => boolean = () => false): boolean {
+  advance(ms: number, stopCondition: () => boolean = () => false): boolean {
     const remainingMs = Math.max(0, this.#deadlineMs - this.cluster.nowMs);
-    if (this.cluster.runUntil(until, Math.min(ms, remainingMs))) return true;
+    if (this.cluster.runUntil(stopCondition, Math.min(ms, remainingMs))) return true;
     if (ms <= remainingMs) return false;
-    const window = seconds(this.rules.faultWindowMs);
-    throw new StepRefusedError(`the contract promises that all faults are over within ${window}`);
+    const windowText = seconds(this.rules.faultWindowMs);
+    throw new StepRefusedError(
+      `the contract promises that all faults are over within ${windowText}`,
+    );
   }
 
-  /** Runs `use` while the clocks of these nodes follow the cluster. Shared clocks always do. */
-  withClocksRunning<T>(nodes: readonly NodeId[], use: () => T): T {
-    if (!this.rules.hasIndependentClocks) return use();
+  /** Runs `action` while the clocks of these nodes follow the cluster. Shared clocks always do. */
+  withClocksRunning<T>(nodes: readonly NodeId[], action: () => T): T {
+    if (!this.rules.hasIndependentClocks) return action();
     for (const node of nodes) this.control.startClock(node);
-    const result = use();
+    const result = action();
     for (const node of nodes) this.control.stopClock(node);
     return result;
   }
@@ -151,31 +153,33 @@ export class SteeredCluster {
         this.control.pendingRequestCount,
         ...nodes.map((node) => this.roleOf(node)),
       ].join();
-    const before = fingerprint();
+    const initialFingerprint = fingerprint();
     return this.withClocksRunning(nodes, () =>
-      this.advance(STEP_TIMEOUT_MS, () => fingerprint() !== before),
+      this.advance(STEP_TIMEOUT_MS, () => fingerprint() !== initialFingerprint),
     );
   }
 
   /** Like {@link advance}, but all clocks run, and the network delivers as usual. */
-  runWithoutInterception(ms: number, until?: () => boolean): boolean {
+  runWithoutInterception(ms: number, stopCondition?: () => boolean): boolean {
     this.control.intercept(undefined);
-    this.pendingMessages.release();
-    const holds = this.withClocksRunning(this.names, () => this.advance(ms, until));
+    this.pendingMessages.releaseAll();
+    const isConditionMet = this.withClocksRunning(this.nodeIds, () =>
+      this.advance(ms, stopCondition),
+    );
     this.control.intercept(this.pendingMessages);
-    return holds;
+    return isConditionMet;
   }
 
   /** Ends manual control, and heals all remaining faults. */
-  release(): void {
-    const { cluster, control, names } = this;
+  endManualControl(): void {
+    const { cluster, control, nodeIds } = this;
     control.intercept(undefined);
-    if (this.rules.hasIndependentClocks) for (const node of names) control.startClock(node);
-    if (names.some((from) => names.some((to) => control.isCut({ from, to })))) cluster.heal();
-    for (const node of names) {
+    if (this.rules.hasIndependentClocks) for (const node of nodeIds) control.startClock(node);
+    if (nodeIds.some((from) => nodeIds.some((to) => control.isCut({ from, to })))) cluster.heal();
+    for (const node of nodeIds) {
       cluster.resume(node);
       cluster.restart(node);
     }
-    this.pendingMessages.release();
+    this.pendingMessages.releaseAll();
   }
 }

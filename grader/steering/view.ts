@@ -15,7 +15,7 @@ export interface SteeringView {
   /** The script that was run. Its steps now say which changes of role they have caused. */
   readonly script: SteeringScript;
   /** How many of its steps were begun. A broken rule or a refusal ends the run early. */
-  readonly stepsBegun: number;
+  readonly startedStepCount: number;
   readonly outcome: Outcome;
   readonly nowMs: number;
   readonly hasIndependentClocks: boolean;
@@ -46,7 +46,7 @@ export interface NodeView {
   /** The time until its next timer or RPC timeout. */
   readonly nextTimerMs?: number | undefined;
   /** The nodes that it cannot send to. */
-  readonly cutFrom: readonly NodeId[];
+  readonly unreachablePeers: readonly NodeId[];
   readonly actions: readonly (NodeAction | 'timer' | 'cut')[];
 }
 
@@ -59,7 +59,7 @@ export interface MessageView {
   readonly isCopy: boolean;
   readonly actions: readonly MessageAction[];
   /** Why it cannot be delivered now. */
-  readonly whyUndeliverable?: string | undefined;
+  readonly undeliverableReason?: string | undefined;
 }
 
 export interface OperationView {

@@ -2,12 +2,7 @@
  * `faultlab/checkers`: records a history of your own store, injects network faults, and checks the
  * history. `faultlab/vitest` has the matchers.
  */
-export type {
-  InvariantClaim,
-  NamedClaim,
-  ObjectClaim,
-  TransactionClaim,
-} from '../checkers/claim.ts';
+
 export {
   defineModel,
   type ModelDefinition,
@@ -20,8 +15,6 @@ export {
   type Operation,
   type Outcome,
 } from '../checkers/history.ts';
-export { judgeHistory } from '../checkers/judge.ts';
-export type { Judgement } from '../checkers/judgement.ts';
 export type { Model } from '../checkers/model.ts';
 export {
   casRegister,
@@ -34,9 +27,17 @@ export {
   queue,
   versionedKv,
 } from '../checkers/models.ts';
+export type { CheckerResult } from '../checkers/result.ts';
+export type {
+  BuiltInModelSpec,
+  CustomModelSpec,
+  InvariantSpec,
+  TransactionSpec,
+} from '../checkers/spec.ts';
 export type { MicroOperation, Transaction } from '../checkers/transactions/columns.ts';
 export { LEVELS, type Level } from '../checkers/transactions/levels.ts';
 export type { RecordedHistory, RecordedOperation } from '../checkers/validate.ts';
-export { drawHistory } from './judge-recorded.ts';
+export { verifyHistory } from '../checkers/verify.ts';
+export { drawHistory } from './check-history.ts';
 export { type FaultyProxy, startProxy } from './proxy.ts';
 export { type CallResult, Recorder, type RecorderOptions } from './recorder.ts';

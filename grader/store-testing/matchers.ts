@@ -6,16 +6,16 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { Claim, NamedClaim, ObjectClaim } from '../checkers/claim.ts';
-import type { JudgeOptions } from '../checkers/judgement.ts';
+import type { CheckerOptions } from '../checkers/result.ts';
+import type { BuiltInModelSpec, CheckSpec, CustomModelSpec } from '../checkers/spec.ts';
 import { writeAtomically } from '../os/files.ts';
 import { plural } from '../results/text.ts';
 import {
+  type CheckedHistory,
+  checkRecordedHistory,
   type HistorySource,
-  type JudgedHistory,
-  judgeRecorded,
   renderHistoryPage,
-} from './judge-recorded.ts';
+} from './check-history.ts';
 import { Recorder } from './recorder.ts';
 
 interface PageOption {
@@ -26,14 +26,14 @@ interface PageOption {
   readonly html?: string | false;
 }
 
-type AnyModel = ObjectClaim<unknown, unknown, unknown>['model'] | NamedClaim['model'];
-type LinearizableOptions = JudgeOptions & PageOption & Pick<NamedClaim, 'initial'>;
+type AnyModel = CustomModelSpec<unknown, unknown, unknown>['model'] | BuiltInModelSpec['model'];
+type LinearizableOptions = CheckerOptions & PageOption & Pick<BuiltInModelSpec, 'initial'>;
 
 export interface HistoryMatchers {
   /** Asserts that a `Recorder` or a history is linearizable for a model. */
   toBeLinearizable(model: AnyModel, options?: LinearizableOptions): void;
-  /** Asserts any claim that `judgeHistory` takes, such as an isolation level. */
-  toBeConsistent(claim: Claim & PageOption): void;
+  /** Asserts any spec that `verifyHistory` takes, such as an isolation level. */
+  toBeConsistent(spec: CheckSpec & PageOption): void;
 }
 
 interface MatcherContext {
@@ -50,57 +50,67 @@ export const historyMatchers = {
     options?: LinearizableOptions,
   ) {
     // Both a model name and a model object are valid, but TypeScript cannot distribute the union.
-    return match(this, received, { ...options, model, consistency: 'linearizable' } as Claim);
+    return matchHistory(this, received, {
+      ...options,
+      model,
+      consistency: 'linearizable',
+    } as CheckSpec);
   },
-  toBeConsistent(this: MatcherContext, received: HistorySource, claim: Claim & PageOption) {
-    return match(this, received, claim);
+  toBeConsistent(this: MatcherContext, received: HistorySource, spec: CheckSpec & PageOption) {
+    return matchHistory(this, received, spec);
   },
 };
 
-function match(
+function matchHistory(
   context: MatcherContext,
   received: HistorySource,
-  { html, ...claim }: Claim & PageOption,
+  { html, ...spec }: CheckSpec & PageOption,
 ) {
   const { isNot, currentTestName = 'history' } = context;
-  const judged = judgeRecorded(received, claim);
-  const { verdict, summary, lines } = judged.judgement;
+  const checkedHistory = checkRecordedHistory(received, spec);
+  const { verdict, summary, lines } = checkedHistory.judgement;
   const isExpectedVerdict = verdict === (isNot ? 'violated' : 'ok');
-  const file = html ?? (!isExpectedVerdict && defaultFile(context));
-  const hasPage = file !== false && savePage(file, judged, currentTestName);
+  const file = html ?? (!isExpectedVerdict && defaultPagePath(context));
+  const hasPage = file !== false && savePage(file, checkedHistory, currentTestName);
   const message = () =>
     [
       isNot
         ? `expected a violation, but the history is ${summary.replace(/^ok: /, 'ok; ')}`
         : summary,
       ...lines,
-      ...(verdict === 'undecided' ? adviceFor(judged, received) : []),
+      ...(verdict === 'undecided' ? adviceFor(checkedHistory, received) : []),
       ...(hasPage ? [`  Page: ${file}`] : []),
     ].join('\n');
   return { pass: isNot ? !isExpectedVerdict : isExpectedVerdict, message };
 }
 
 /** Named after the test. The hash keeps apart tests of the same name in several files. */
-function defaultFile({ currentTestName = 'history', testPath }: MatcherContext) {
-  const words = currentTestName.toLowerCase().match(/[a-z\d]+/g) ?? [];
+function defaultPagePath({ currentTestName = 'history', testPath }: MatcherContext) {
+  const nameParts = currentTestName.toLowerCase().match(/[a-z\d]+/g) ?? [];
   const hash = createHash('sha256').update(`${testPath} ${currentTestName}`).digest('hex');
-  return join('.lab', 'histories', `${[...words.slice(0, 8), hash.slice(0, 6)].join('-')}.html`);
+  return join(
+    '.lab',
+    'histories',
+    `${[...nameParts.slice(0, 8), hash.slice(0, 6)].join('-')}.html`,
+  );
 }
 
 /** Returns false outside of a test, where nothing would wait for the page. */
-function savePage(file: string, judged: JudgedHistory, title: string): boolean {
+function savePage(file: string, checkedHistory: CheckedHistory, title: string): boolean {
   try {
-    onTestFinished(async () => writeAtomically(file, await renderHistoryPage(judged, title)));
+    onTestFinished(async () =>
+      writeAtomically(file, await renderHistoryPage(checkedHistory, title)),
+    );
     return true;
   } catch {
     return false;
   }
 }
 
-function adviceFor({ judgement: { grounds } }: JudgedHistory, received: HistorySource): string[] {
+function adviceFor({ judgement: { evidence } }: CheckedHistory, received: HistorySource): string[] {
   const isAtLimit =
-    (grounds.type === 'limit' && grounds.steps > 0) ||
-    (grounds.type === 'isolation' && grounds.result.undecided.stepsMax !== undefined);
+    (evidence.type === 'limit' && evidence.steps > 0) ||
+    (evidence.type === 'isolation' && evidence.result.undecided.stepsMax !== undefined);
   const errors = received instanceof Recorder ? received.errors : [];
   return [
     ...(isAtLimit ? ['  The option stepsMax raises that limit.'] : []),

@@ -3,11 +3,11 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { requestOfFile } from '../checkers/check-request.ts';
 import { readHistory } from '../checkers/formats/read.ts';
-import { judgeRequest } from '../checkers/judge.ts';
+import { runChecker } from '../checkers/verify.ts';
 import '../vitest.ts';
 import { Recorder, startProxy } from './index.ts';
 
-const never = () => new Promise<never>(() => {});
+const neverResolves = () => new Promise<never>(() => {});
 const failWith = (error: unknown) => () => Promise.reject(error);
 const NO_PAGE = { html: false } as const;
 
@@ -18,9 +18,9 @@ test('only a definite error is a failure; all others, and silence, are unknown',
     await recorder.call('a', 1, () => {}),
     await recorder.call('a', 2, failWith('rolled back')),
     await recorder.call('a', 3, failWith('reset')),
-    await recorder.call('a', 4, (signal) => signals.push(signal) && never()),
+    await recorder.call('a', 4, (signal) => signals.push(signal) && neverResolves()),
   ];
-  void recorder.call('a', 5, never);
+  void recorder.call('a', 5, neverResolves);
   expect(results.map(({ outcome }) => outcome)).toEqual(['ok', 'fail', 'unknown', 'unknown']);
   expect(signals[0]?.aborted).toBe(true);
   expect(recorder.history).toMatchObject([
@@ -36,13 +36,13 @@ test('mistakes of the test are thrown, and a network error of fetch is not', asy
     recorder.call('a', 1, failWith(new TypeError('x is not a function'))),
   ).rejects.toThrow('x is');
   await expect(recorder.call('a', 1, Promise.resolve() as never)).rejects.toThrow('a function');
-  const failed = new TypeError('fetch failed', { cause: new Error('ECONNRESET') });
-  expect(await recorder.call('a', 1, failWith(failed))).toEqual({
+  const fetchError = new TypeError('fetch failed', { cause: new Error('ECONNRESET') });
+  expect(await recorder.call('a', 1, failWith(fetchError))).toEqual({
     outcome: 'unknown',
-    error: failed,
+    error: fetchError,
   });
-  void recorder.call('a', 1, never);
-  await expect(recorder.call('a', 1, never)).rejects.toThrow('client a is still busy');
+  void recorder.call('a', 1, neverResolves);
+  await expect(recorder.call('a', 1, neverResolves)).rejects.toThrow('client a is still busy');
 });
 
 test('calls in a row are ordered, however fast, and results are copied', async () => {
@@ -63,8 +63,8 @@ test('the file of a recorder gets the same verdict', async () => {
   recorder.annotate('cut');
   await recorder.call(2, { kind: 'put', key: 'k', value: 'b' }, failWith('reset'));
   const verdictOfFile = () => {
-    const raw = readHistory(recorder.toJsonLines());
-    return judgeRequest(requestOfFile(raw, { model: 'kv' }, { isEtcdLog: false })).verdict;
+    const rawHistory = readHistory(recorder.toJsonLines());
+    return runChecker(requestOfFile(rawHistory, { model: 'kv' }, { isEtcdLog: false })).verdict;
   };
   await recorder.call(1, { kind: 'get', key: 'k' }, () => 2n ** 70n);
   expect(verdictOfFile()).toBe('ok');
@@ -76,10 +76,12 @@ test('the file of a recorder gets the same verdict', async () => {
 test('the matchers fail on violated and on undecided, and so does their negation on undecided', async () => {
   const recorder = new Recorder();
   await recorder.call('a', { kind: 'write', value: 1 }, failWith(new Error('refused')));
-  const undecided =
+  const undecidedPattern =
     /undecided: none of the 1 operation succeeded.*\n {2}1 call threw, first: Error: refused/;
-  expect(() => expect(recorder).toBeLinearizable('register', NO_PAGE)).toThrow(undecided);
-  expect(() => expect(recorder).not.toBeLinearizable('register', NO_PAGE)).toThrow(undecided);
+  expect(() => expect(recorder).toBeLinearizable('register', NO_PAGE)).toThrow(undecidedPattern);
+  expect(() => expect(recorder).not.toBeLinearizable('register', NO_PAGE)).toThrow(
+    undecidedPattern,
+  );
   await recorder.call('a', { kind: 'read' }, () => 0);
   expect(() => expect(recorder).toBeConsistent({ model: 'register', ...NO_PAGE })).toThrow(
     /never\s+written/,
@@ -109,15 +111,15 @@ test('a proxy with its replies cut lets a request take effect unanswered', async
     proxy.close();
     server.close();
   });
-  let answer = '';
+  let reply = '';
   proxy.cut('replies');
   const client = connect(proxy.port, proxy.host).on('error', () => {});
-  client.on('data', (bytes) => (answer += bytes)).write('put');
+  client.on('data', (bytes) => (reply += bytes)).write('put');
   const longTimeout = { timeout: 60_000 };
   await expect.poll(() => received, longTimeout).toBe('put');
-  expect(answer).toBe('');
+  expect(reply).toBe('');
   proxy.heal();
-  await expect.poll(() => answer, longTimeout).toBe('done');
+  await expect.poll(() => reply, longTimeout).toBe('done');
   proxy.reset();
   await expect.poll(() => client.closed, longTimeout).toBe(true);
 });

@@ -76,18 +76,25 @@ export class Recorder<Input = unknown, Output = unknown> {
     if (this.#busyClients.has(name))
       throw new Error(`client ${name} is still busy; await its last call, or use another name`);
     this.#busyClients.add(name);
-    const invocation = { client: name, input: snapshot(input), callAt: this.#now() };
+    const invocation = { client: name, input: snapshot(input), callAt: this.#nextTimestampMs() };
     const index =
       this.#operations.push({ ...invocation, outcome: 'unknown', returnAt: Infinity }) - 1;
     try {
       const output = await withTimeout(perform, this.#options.timeoutMs);
-      const completion = { output: snapshot((output ?? null) as Output), returnAt: this.#now() };
+      const completion = {
+        output: snapshot((output ?? null) as Output),
+        returnAt: this.#nextTimestampMs(),
+      };
       this.#operations[index] = { ...invocation, ...completion, outcome: 'ok' };
       return { outcome: 'ok', output };
     } catch (error) {
       this.#errors.push(error);
       if (!(error instanceof CallTimeout) && this.#options.isDefiniteFailure?.(error)) {
-        this.#operations[index] = { ...invocation, outcome: 'fail', returnAt: this.#now() };
+        this.#operations[index] = {
+          ...invocation,
+          outcome: 'fail',
+          returnAt: this.#nextTimestampMs(),
+        };
         return { outcome: 'fail', error };
       }
       if (isProgrammingError(error)) throw error;
@@ -99,7 +106,7 @@ export class Recorder<Input = unknown, Output = unknown> {
 
   /** Adds an annotation to the history at the current time, such as "cut the link". */
   annotate(text: string): void {
-    this.#annotations.push({ at: this.#now(), text });
+    this.#annotations.push({ at: this.#nextTimestampMs(), text });
   }
 
   /** The history as a file for `lab check-history`. A `Map` becomes an object, a `Set` an array. */
@@ -112,7 +119,7 @@ export class Recorder<Input = unknown, Output = unknown> {
   }
 
   /** No two events get the same time, so the history has exactly the order that was observed. */
-  #now(): number {
+  #nextTimestampMs(): number {
     const nowUs = Math.round((performance.now() - this.#startMs) * MICROSECONDS_PER_MS);
     this.#lastUs = Math.max(this.#lastUs + 1, nowUs);
     return this.#lastUs / MICROSECONDS_PER_MS;

@@ -12,31 +12,32 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { FILE_NAME_RULE } from '../bundler/file-names.ts';
-import { collect, LIMITS } from './collect.ts';
+import { collectFiles, LIMITS } from './collect.ts';
 import { readUntrusted } from './read.ts';
 
-let base: string;
+let tempDir: string;
 beforeEach(() => {
-  base = mkdtempSync(join(tmpdir(), 'collect-'));
-  mkdirSync(join(base, 'to'));
+  tempDir = mkdtempSync(join(tmpdir(), 'collect-'));
+  mkdirSync(join(tempDir, 'to'));
   writeSource('raft.ts', 'export default class {}');
 });
-afterEach(() => rmSync(base, { recursive: true, force: true }));
+afterEach(() => rmSync(tempDir, { recursive: true, force: true }));
 
-const sourcePath = (name: string) => join(base, 'from', name);
+const sourcePath = (name: string) => join(tempDir, 'from', name);
 function writeSource(name: string, text = ''): void {
   mkdirSync(dirname(sourcePath(name)), { recursive: true });
   writeFileSync(sourcePath(name), text);
 }
-const runCollect = () => collect(join(base, 'from'), join(base, 'to'));
+const runCollect = () => collectFiles(join(tempDir, 'from'), join(tempDir, 'to'));
 /** Returns the problems of a rejected submission, and checks that nothing was copied. */
 function rejectionText(): string {
   const { problems, files } = runCollect();
-  expect([files, readdirSync(join(base, 'to'))]).toEqual([[], []]);
+  expect([files, readdirSync(join(tempDir, 'to'))]).toEqual([[], []]);
   return problems.map(({ where, text }) => `${where}: ${text}`).join('\n');
 }
 
-const skippedFiles = () => runCollect().leftOut.map(({ name, why }) => `${name}: ${why}`);
+const describeSkippedFiles = () =>
+  runCollect().skippedFiles.map(({ name, reason }) => `${name}: ${reason}`);
 
 test('copies sources and documents, and nothing else', () => {
   for (const name of ['log/wal.ts', 'explain.json', 'notes.md']) writeSource(name, name);
@@ -45,7 +46,7 @@ test('copies sources and documents, and nothing else', () => {
     writeSource(name);
   expect(runCollect()).toMatchObject({
     files: ['explain.json', 'log/wal.ts', 'notes.md', 'raft.ts'],
-    leftOut: [],
+    skippedFiles: [],
   });
 });
 
@@ -56,7 +57,7 @@ test('what no lab can use is left out, and listed', () => {
   writeSource('größe.ts');
   writeSource('data.json', ' '.repeat(LIMITS.fileBytes + 1));
   writeSource('bild\u202egpj.exe');
-  expect(skippedFiles()).toEqual([
+  expect(describeSkippedFiles()).toEqual([
     'My notes – final.docx: No lab uses such files.',
     'bildgpj.exe: No lab uses such files.',
     `größe.ts: ${FILE_NAME_RULE}`,
@@ -76,12 +77,12 @@ test('sources have priority over documents within the limits', () => {
 
 test('equal submissions have equal hashes, and one more letter makes another hash', () => {
   const first = runCollect().hash;
-  rmSync(join(base, 'to'), { recursive: true });
-  mkdirSync(join(base, 'to'));
+  rmSync(join(tempDir, 'to'), { recursive: true });
+  mkdirSync(join(tempDir, 'to'));
   expect(runCollect().hash).toBe(first);
   writeSource('raft.ts', 'export default class { }');
-  rmSync(join(base, 'to'), { recursive: true });
-  mkdirSync(join(base, 'to'));
+  rmSync(join(tempDir, 'to'), { recursive: true });
+  mkdirSync(join(tempDir, 'to'));
   expect(runCollect().hash).not.toBe(first);
 });
 
@@ -96,7 +97,7 @@ test('a link to a folder, and a circular one', () => {
 });
 test('a hard link', () => {
   writeSource('../secret.ts', 'secret');
-  linkSync(join(base, 'secret.ts'), sourcePath('log.ts'));
+  linkSync(join(tempDir, 'secret.ts'), sourcePath('log.ts'));
   expect(rejectionText()).toBe('log.ts: the submission holds a hard link');
 });
 test('a pipe, which would never end', () => {
@@ -125,14 +126,14 @@ test.each(['a\nb.ts', '\u202egpj.ts', '-rf', 'a b.ts', `${'x'.repeat(120)}.ts`])
   'the name %j is left out',
   (name) => {
     writeSource(name);
-    expect(runCollect()).toMatchObject({ problems: [], files: ['raft.ts'], leftOut: [{}] });
+    expect(runCollect()).toMatchObject({ problems: [], files: ['raft.ts'], skippedFiles: [{}] });
   },
 );
 test('the folder is a link, or lies behind one', () => {
   writeSource('raft/raft.ts');
-  symlinkSync(join(base, 'from'), join(base, 'link'));
+  symlinkSync(join(tempDir, 'from'), join(tempDir, 'link'));
   for (const folder of ['link', 'link/raft']) {
-    expect(collect(join(base, folder), join(base, 'to'))).toMatchObject({
+    expect(collectFiles(join(tempDir, folder), join(tempDir, 'to'))).toMatchObject({
       files: [],
       problems: [{ where: 'link', text: 'the submission holds a link' }],
     });
@@ -141,12 +142,12 @@ test('the folder is a link, or lies behind one', () => {
 test('a folder that becomes a link after it was listed', () => {
   writeSource('log/wal.ts', 'mine');
   writeSource('../bob/wal.ts', 'not mine');
-  expect(readUntrusted(join(base, 'from'), 'log/wal.ts', 100)).toEqual({
+  expect(readUntrusted(join(tempDir, 'from'), 'log/wal.ts', 100)).toEqual({
     contents: Buffer.from('mine'),
   });
   rmSync(sourcePath('log'), { recursive: true });
-  symlinkSync(join(base, 'bob'), sourcePath('log'));
-  expect(readUntrusted(join(base, 'from'), 'log/wal.ts', 100)).toEqual({ error: 'a link' });
+  symlinkSync(join(tempDir, 'bob'), sourcePath('log'));
+  expect(readUntrusted(join(tempDir, 'from'), 'log/wal.ts', 100)).toEqual({ error: 'a link' });
 });
 test('names that differ in case only', () => {
   writeSource('Raft.ts');

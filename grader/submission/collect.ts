@@ -46,8 +46,8 @@ export const isIgnored = (name: string) => name.startsWith('.') || IGNORED_NAMES
 export interface SkippedFile {
   /** The path relative to the submission, sanitised for display. */
   readonly name: string;
-  /** The reason, worded to follow the name and a colon. */
-  readonly why: string;
+  /** Worded to follow the name and a colon. */
+  readonly reason: string;
 }
 
 export interface CollectResult {
@@ -56,7 +56,7 @@ export interface CollectResult {
   /** Relative paths of what was copied, sorted. */
   readonly files: readonly string[];
   /** The files that were skipped, except those that {@link isIgnored} matches. */
-  readonly leftOut: readonly SkippedFile[];
+  readonly skippedFiles: readonly SkippedFile[];
   /** The hex SHA-256 of the names and contents of the copied files. */
   readonly hash: string;
 }
@@ -66,32 +66,32 @@ interface CollectedFile {
   readonly contents: Buffer;
 }
 
-/** Copies the files of `folder` to `to`, which must be empty and owned by the grader. */
-export function collect(folder: string, to: string): CollectResult {
+/** Copies the files of `folder` to `targetDir`, which must be empty and owned by the grader. */
+export function collectFiles(folder: string, targetDir: string): CollectResult {
   const collector = new Collector(resolve(folder));
   collector.collectAll();
-  const files = collector.found.sort((a, b) => (a.name < b.name ? -1 : 1));
-  const { problems, leftOut } = collector;
-  if (problems.length > 0) return { problems, leftOut, files: [], hash: '' };
+  const files = collector.files.sort((a, b) => (a.name < b.name ? -1 : 1));
+  const { problems, skippedFiles } = collector;
+  if (problems.length > 0) return { problems, skippedFiles, files: [], hash: '' };
   const hash = createHash('sha256');
   for (const { name, contents } of files) {
-    const path = join(to, name);
+    const path = join(targetDir, name);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, contents, { flag: 'wx' });
     hash.update(`${name}\0${contents.length}\0`).update(contents);
   }
-  return { problems, leftOut, files: files.map(({ name }) => name), hash: hash.digest('hex') };
+  return { problems, skippedFiles, files: files.map(({ name }) => name), hash: hash.digest('hex') };
 }
 
 class Collector {
-  readonly found: CollectedFile[] = [];
+  readonly files: CollectedFile[] = [];
   readonly problems: BuildProblem[] = [];
-  readonly leftOut: SkippedFile[] = [];
+  readonly skippedFiles: SkippedFile[] = [];
   readonly #root: string;
   readonly #namesByLowerCase = new Map<string, string>();
   readonly #documents: string[] = [];
-  #entries = 0;
-  #bytes = 0;
+  #entryCount = 0;
+  #totalBytes = 0;
 
   constructor(root: string) {
     this.#root = root;
@@ -112,8 +112,8 @@ class Collector {
     const entries = entriesIn(join(this.#root, subfolder));
     if (entries === undefined)
       return this.#rejectSubmission(subfolder, 'a folder that cannot be read');
-    this.#entries += entries.length;
-    if (this.#entries > LIMITS.entries) {
+    this.#entryCount += entries.length;
+    if (this.#entryCount > LIMITS.entries) {
       return this.#rejectSubmission(subfolder, `more than ${LIMITS.entries} files and folders`);
     }
     for (const entry of entries) {
@@ -140,26 +140,27 @@ class Collector {
   #add(name: string): undefined {
     const reject = (reason: string) =>
       isSource(name) ? this.#rejectSubmission(name, reason) : this.#skip(name, reason);
-    const sameName = this.#namesByLowerCase.get(name.toLowerCase());
-    if (sameName !== undefined) return reject(`a name that differs from ${sameName} in case only`);
+    const collidingName = this.#namesByLowerCase.get(name.toLowerCase());
+    if (collidingName !== undefined)
+      return reject(`a name that differs from ${collidingName} in case only`);
     this.#namesByLowerCase.set(name.toLowerCase(), name);
-    if (this.found.length >= LIMITS.files) return reject(`more than ${LIMITS.files} files`);
-    const read = readUntrusted(this.#root, name, LIMITS.fileBytes);
-    if ('error' in read) {
-      const isLink = read.error.endsWith('link');
+    if (this.files.length >= LIMITS.files) return reject(`more than ${LIMITS.files} files`);
+    const readResult = readUntrusted(this.#root, name, LIMITS.fileBytes);
+    if ('error' in readResult) {
+      const isLink = readResult.error.endsWith('link');
       return isLink
-        ? this.#rejectSubmission(name, read.error, 'Hand in the file itself.')
-        : reject(read.error);
+        ? this.#rejectSubmission(name, readResult.error, 'Hand in the file itself.')
+        : reject(readResult.error);
     }
-    if (this.#bytes + read.contents.length > LIMITS.totalBytes) {
+    if (this.#totalBytes + readResult.contents.length > LIMITS.totalBytes) {
       return reject(`more than ${LIMITS.totalBytes} bytes in all`);
     }
-    this.#bytes += read.contents.length;
-    this.found.push({ name, contents: read.contents });
+    this.#totalBytes += readResult.contents.length;
+    this.files.push({ name, contents: readResult.contents });
   }
 
-  #skip(name: string, why: string): undefined {
-    this.leftOut.push({ name: sanitizeLine(name), why });
+  #skip(name: string, reason: string): undefined {
+    this.skippedFiles.push({ name: sanitizeLine(name), reason });
   }
 
   #rejectSubmission(

@@ -9,7 +9,7 @@ import type { Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { languageOf } from '../languages/language.ts';
 import type { BuildProblem } from '../results/report.ts';
-import { collect, type SkippedFile } from './collect.ts';
+import { collectFiles, type SkippedFile } from './collect.ts';
 import { completeFromSkeleton } from './skeleton.ts';
 import { withTempFolder } from './temp-folder.ts';
 import { isArchive } from './zip.ts';
@@ -21,15 +21,15 @@ export interface SubmissionCopy {
   readonly uses: Readonly<Record<string, string>>;
   readonly problems: readonly BuildProblem[];
   /** The files that were not copied because no lab can use them. */
-  readonly leftOut: readonly SkippedFile[];
-  /** Sentences for the student about files that were missing or passed over. */
+  readonly skippedFiles: readonly SkippedFile[];
+  /** Sentences for the student about files that were missing or ignored. */
   readonly notes: readonly string[];
   /** SHA-256 over all that was copied, hex. */
   readonly hash: string;
 }
 
 /**
- * Calls `use` with a copy of the submission in `folder`, and always removes the copy afterwards.
+ * Calls `callback` with a copy of the submission in `folder`, and always removes the copy afterwards.
  *
  * @param folder a real path, as `findSubmissions` returns it; a symlink in it is rejected
  * @param references trusted folders, such as reference solutions, that stand in for labs that this
@@ -39,43 +39,59 @@ export async function withSubmissionCopy<T>(
   lab: Lab,
   folder: string,
   references: Readonly<Record<string, string>>,
-  use: (copy: SubmissionCopy) => Promise<T>,
+  callback: (copy: SubmissionCopy) => Promise<T>,
 ): Promise<T> {
-  return withTempFolder(async (base) => {
+  return withTempFolder(async (tempDir) => {
     const problems: BuildProblem[] = [];
-    const leftOut: SkippedFile[] = [];
+    const skippedFiles: SkippedFile[] = [];
     const notes: string[] = [];
     const hashes: string[] = [];
-    const copyLab = (copied: Lab, from: string) => {
-      const to = join(base, copied.slug);
-      mkdirSync(to);
-      const collected = collect(from, to);
-      const prefix = from === folder ? '' : `../${copied.slug}/`;
-      if (copied === lab || from !== folder) {
-        problems.push(...collected.problems);
-        leftOut.push(...collected.leftOut.map((file) => ({ ...file, name: prefix + file.name })));
+    const copyLab = (labToCopy: Lab, sourceDir: string) => {
+      const targetDir = join(tempDir, labToCopy.slug);
+      mkdirSync(targetDir);
+      const copyResult = collectFiles(sourceDir, targetDir);
+      const prefix = sourceDir === folder ? '' : `../${labToCopy.slug}/`;
+      if (labToCopy === lab || sourceDir !== folder) {
+        problems.push(...copyResult.problems);
+        skippedFiles.push(
+          ...copyResult.skippedFiles.map((file) => ({ ...file, name: prefix + file.name })),
+        );
       }
-      hashes.push(collected.hash);
-      const isStarted = copied === lab || collected.files.includes(copied.entry);
-      if (isStarted && languageOf(copied, to) !== 'go' && collected.problems.length === 0) {
-        const submittedFiles = [...collected.files, ...collected.leftOut.map(({ name }) => name)];
-        const completion = completeFromSkeleton(copied, to, submittedFiles);
-        notes.push(...completion.notes);
-        problems.push(...completion.problems);
+      hashes.push(copyResult.hash);
+      const isStarted = labToCopy === lab || copyResult.files.includes(labToCopy.entry);
+      if (
+        isStarted &&
+        languageOf(labToCopy, targetDir) !== 'go' &&
+        copyResult.problems.length === 0
+      ) {
+        const submittedFiles = [
+          ...copyResult.files,
+          ...copyResult.skippedFiles.map(({ name }) => name),
+        ];
+        const skeletonFill = completeFromSkeleton(labToCopy, targetDir, submittedFiles);
+        notes.push(...skeletonFill.notes);
+        problems.push(...skeletonFill.problems);
       }
-      return to;
+      return targetDir;
     };
     const copiedFolder = copyLab(lab, folder);
     const uses: Record<string, string> = { ...references };
     for (const slug of (lab.uses ?? []).filter((slug) => references[slug] === undefined)) {
-      const used = await loadLab(slug);
-      const from = folderOfUsedLab(lab, used, folder);
-      if (from !== undefined) uses[slug] = copyLab(used, from);
+      const usedLab = await loadLab(slug);
+      const sourceDir = folderOfUsedLab(lab, usedLab, folder);
+      if (sourceDir !== undefined) uses[slug] = copyLab(usedLab, sourceDir);
     }
-    for (const { name } of leftOut.filter(({ name }) => isArchive(name))) {
+    for (const { name } of skippedFiles.filter(({ name }) => isArchive(name))) {
       notes.push(`The files beside ${name} were graded, not what is in it.`);
     }
-    return use({ folder: copiedFolder, uses, problems, leftOut, notes, hash: hashes.join('') });
+    return callback({
+      folder: copiedFolder,
+      uses,
+      problems,
+      skippedFiles,
+      notes,
+      hash: hashes.join(''),
+    });
   });
 }
 
@@ -83,8 +99,10 @@ export async function withSubmissionCopy<T>(
  * A platform that takes single files has no folders, so the files of both labs may be in the same
  * one.
  */
-function folderOfUsedLab(lab: Lab, used: Lab, folder: string): string | undefined {
-  const sibling = join(folder, '..', used.slug);
+function folderOfUsedLab(lab: Lab, usedLab: Lab, folder: string): string | undefined {
+  const sibling = join(folder, '..', usedLab.slug);
   if (lstatSync(sibling, { throwIfNoEntry: false })) return sibling;
-  return used.entry !== lab.entry && existsSync(join(folder, used.entry)) ? folder : undefined;
+  return usedLab.entry !== lab.entry && existsSync(join(folder, usedLab.entry))
+    ? folder
+    : undefined;
 }

@@ -15,7 +15,7 @@ export type SubmissionError = Exclude<OpenResult, { type: 'found' | 'ambiguous' 
 /** A submission that does not contain the lab, and earns 0 points. */
 export interface InvalidSubmission {
   readonly lab: Lab;
-  readonly mistake: BuildProblem;
+  readonly problem: BuildProblem;
   readonly notes?: readonly string[];
 }
 
@@ -25,9 +25,11 @@ export function guessLab(error: SubmissionError, labs: readonly Lab[]): Lab | un
   if (error.type === 'wrong-lab') return undefined;
   const files = error.type === 'none' ? error.files : [error.name];
   const segments = new Set(files.flatMap((file) => file.split(/[/.]/)));
-  const named = labs.filter(({ slug }) => segments.has(slug));
+  const labsInPaths = labs.filter(({ slug }) => segments.has(slug));
   const candidates =
-    named.length > 0 ? named : labs.filter((lab) => findSimilarFileName(lab, lab.entry, files));
+    labsInPaths.length > 0
+      ? labsInPaths
+      : labs.filter((lab) => findSimilarFileName(lab, lab.entry, files));
   return candidates.length === 1 ? candidates[0] : undefined;
 }
 
@@ -45,17 +47,17 @@ export function describeSubmissionError(
   const { lab } = context;
   switch (error.type) {
     case 'bad-zip':
-      return problem(
-        `${error.name} ${error.why}`,
+      return makeProblem(
+        `${error.name} ${error.reason}`,
         'Make a new zip file of the folder of the lab, and hand that in.',
       );
     case 'duplicate':
-      return problem(
+      return makeProblem(
         `the submission holds ${lab.slug} more than once: in ${abbreviateList(error.folders, 5)}`,
         'Keep the one that counts, and hand in again.',
       );
     case 'wrong-lab':
-      return problem(
+      return makeProblem(
         `the submission has no ${lab.slug}: ${error.folder} is ${error.labs.join(' or ')}`,
         `Hand in the folder work/${lab.slug}.`,
       );
@@ -76,23 +78,23 @@ function describeNothingFound(
   if (similarName !== undefined) return misnamedFileProblem(lab.entry, similarName);
   if (links.length > 0) {
     const text = `${missingText}, but links, which are not followed: ${abbreviateList(links)}`;
-    return problem(text, 'Hand in the files themselves.');
+    return makeProblem(text, 'Hand in the files themselves.');
   }
   if (isWorkspace) {
-    return problem(
+    return makeProblem(
       isFallback ? 'no lab is begun yet' : `${lab.slug} is not begun yet`,
       `Begin with "npx lab start ${lab.slug}", and commit the folder work/.`,
     );
   }
-  if (files.length === 0) return problem(`${missingText}: it is empty`, submitAdvice);
+  if (files.length === 0) return makeProblem(`${missingText}: it is empty`, submitAdvice);
   const archive = files.find(isArchive);
   if (archive === undefined)
-    return problem(`${missingText}: it has ${abbreviateList(files)}`, submitAdvice);
+    return makeProblem(`${missingText}: it has ${abbreviateList(files)}`, submitAdvice);
   const reason = isZip(archive) ? 'lies in too many other zip files' : 'is not a zip file';
-  return problem(
+  return makeProblem(
     `${missingText}: ${archive} ${reason}`,
     'Hand in the files, or one zip file of them.',
   );
 }
 
-const problem = (text: string, advice: string): BuildProblem => ({ where: '', text, advice });
+const makeProblem = (text: string, advice: string): BuildProblem => ({ where: '', text, advice });

@@ -18,13 +18,13 @@ import { findSubmissions } from './find.ts';
 const labs = await Promise.all(course.map((entry) => entry.load()));
 const labOf = (slug: string) => labs.find((lab) => lab.slug === slug) as Lab;
 
-let base: string;
+let tempDir: string;
 beforeEach(() => {
-  base = mkdtempSync(join(tmpdir(), 'find-'));
+  tempDir = mkdtempSync(join(tmpdir(), 'find-'));
 });
-afterEach(() => rmSync(base, { recursive: true, force: true }));
+afterEach(() => rmSync(tempDir, { recursive: true, force: true }));
 
-const studentPath = (name: string) => join(base, 'ada', name);
+const studentPath = (name: string) => join(tempDir, 'ada', name);
 function writeFile(name: string, text = ''): void {
   mkdirSync(dirname(studentPath(name)), { recursive: true });
   writeFileSync(studentPath(name), text);
@@ -46,11 +46,17 @@ function copySolution(slug: string, name: string): void {
 }
 
 /** Summarises the result of a search. */
-function searchSummary(wanted?: string): string {
-  const search = findSubmissions(join(base, 'ada'), labs, wanted ? labOf(wanted) : undefined);
+function searchSummary(requestedLab?: string): string {
+  const search = findSubmissions(
+    join(tempDir, 'ada'),
+    labs,
+    requestedLab ? labOf(requestedLab) : undefined,
+  );
   if (search.type !== 'found') return JSON.stringify(search);
-  const at = (folder: string) => folder.slice(join(base, 'ada').length + 1) || '.';
-  return search.submissions.map(({ lab, folder }) => `${lab.slug} in ${at(folder)}`).join(', ');
+  const toRelativePath = (folder: string) => folder.slice(join(tempDir, 'ada').length + 1) || '.';
+  return search.submissions
+    .map(({ lab, folder }) => `${lab.slug} in ${toRelativePath(folder)}`)
+    .join(', ');
 }
 
 describe('a lab is recognised by its files, whatever its folder is called', () => {
@@ -108,17 +114,17 @@ test('the wanted lab is not taken for another one beside it', () => {
 });
 
 test('links are not followed; one named after a lab is left for collect to reject', () => {
-  mkdirSync(join(base, 'ada'));
-  cpSync(join(labFolder('raft'), 'skeleton'), join(base, 'bob/work/raft'), { recursive: true });
-  symlinkSync(join(base, 'bob/work'), studentPath('work'));
+  mkdirSync(join(tempDir, 'ada'));
+  cpSync(join(labFolder('raft'), 'skeleton'), join(tempDir, 'bob/work/raft'), { recursive: true });
+  symlinkSync(join(tempDir, 'bob/work'), studentPath('work'));
   expect(searchSummary()).toBe('{"type":"none","files":[],"links":["work"]}');
-  symlinkSync(join(base, 'bob/work/raft'), studentPath('raft'));
+  symlinkSync(join(tempDir, 'bob/work/raft'), studentPath('raft'));
   expect(searchSummary()).toBe('raft in raft');
 });
 
 test('the folder that somebody names may be a link', () => {
   copySkeleton('raft', 'raft');
-  symlinkSync(join(base, 'ada'), join(base, 'latest'));
-  const search = findSubmissions(join(base, 'latest'), labs);
-  expect(search).toMatchObject({ submissions: [{ folder: join(base, 'ada/raft') }] });
+  symlinkSync(join(tempDir, 'ada'), join(tempDir, 'latest'));
+  const search = findSubmissions(join(tempDir, 'latest'), labs);
+  expect(search).toMatchObject({ submissions: [{ folder: join(tempDir, 'ada/raft') }] });
 });

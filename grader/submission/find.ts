@@ -1,5 +1,5 @@
 /**
- * Finds the submissions in a folder. Students hand in a lab's folder, a folder of such folders, a
+ * Finds the submissions in a folder. Students submit a lab's folder, a folder of such folders, a
  * whole repository, or any of these inside `Submission 3 (final)`. So subfolders are searched, and
  * labs whose files have the same names are distinguished by their contents.
  */
@@ -7,7 +7,7 @@
 import { type Dirent, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, join, posix, relative, sep } from 'node:path';
 import type { Lab } from '../lab/lab.ts';
-import { entriesOf } from '../languages/language.ts';
+import { entryFilesOf } from '../languages/language.ts';
 import { givenFile } from '../os/paths.ts';
 import { isIgnored, LIMITS } from './collect.ts';
 import { entriesIn, readUntrusted } from './read.ts';
@@ -17,7 +17,7 @@ export interface Submission {
   readonly lab: Lab;
   /** The real path of the folder that contains the lab's files. */
   readonly folder: string;
-  /** Sentences for the student about what was graded, if that is not all that was handed in. */
+  /** Sentences for the student about what was graded, if that is not all that was submitted. */
   readonly notes?: readonly string[];
 }
 
@@ -35,7 +35,7 @@ export type SubmissionSearch =
       /** Set for a student's copy of the course, in which `lab start` would begin a lab. */
       readonly isWorkspace?: true;
     }
-  /** There is a submission, but not of the wanted lab. */
+  /** There is a submission, but not of the requested lab. */
   | { readonly type: 'wrong-lab'; readonly folder: string; readonly labs: readonly string[] }
   /** One folder that could be any of these labs. */
   | { readonly type: 'ambiguous'; readonly folder: string; readonly labs: readonly string[] }
@@ -48,47 +48,47 @@ const FOLDERS_MAX = 2000;
 /**
  * Searches `folder`, which may be a symlink itself. No symlink below it is followed.
  *
- * @param labs all labs, since a folder may hold another lab that resembles the wanted one
- * @param wanted restricts the search to one lab
+ * @param labs all labs, since a folder may hold another lab that resembles the requested one
+ * @param requestedLab restricts the search to one lab
  */
 export function findSubmissions(
   folder: string,
   labs: readonly Lab[],
-  wanted?: Lab,
+  requestedLab?: Lab,
 ): SubmissionSearch {
   const root = realpathSync(folder);
-  const { labFolders, ...contents } = search(root, wanted ? [wanted] : labs);
-  const found: Submission[] = [];
-  const others: { path: string; labs: readonly string[] }[] = [];
+  const { labFolders, ...contents } = findLabFolders(root, requestedLab ? [requestedLab] : labs);
+  const submissions: Submission[] = [];
+  const otherLabFolders: { path: string; labs: readonly string[] }[] = [];
   for (const labFolderPath of labFolders) {
     const candidates = identifyLabs(labFolderPath, labs);
     const [lab] = candidates;
     const folder = relativePath(root, labFolderPath);
     const slugs = candidates.map(({ slug }) => slug);
-    if (wanted !== undefined) {
+    if (requestedLab !== undefined) {
       // Trust a user who names both folder and lab. A subfolder may clearly hold another lab.
-      if (labFolderPath === root || candidates.includes(wanted))
-        found.push({ lab: wanted, folder: labFolderPath });
-      else others.push({ path: labFolderPath, labs: slugs });
+      if (labFolderPath === root || candidates.includes(requestedLab))
+        submissions.push({ lab: requestedLab, folder: labFolderPath });
+      else otherLabFolders.push({ path: labFolderPath, labs: slugs });
     } else if (candidates.length > 1) return { type: 'ambiguous', folder, labs: slugs };
-    else if (lab) found.push({ lab, folder: labFolderPath });
+    else if (lab) submissions.push({ lab, folder: labFolderPath });
   }
-  if (found.length === 0) {
-    const [other] = others;
-    if (other === undefined || wanted === undefined) return { type: 'none', ...contents };
+  if (submissions.length === 0) {
+    const [other] = otherLabFolders;
+    if (other === undefined || requestedLab === undefined) return { type: 'none', ...contents };
     // Contents can mislead, and a solution must not earn 0 points for resembling another lab.
-    if (others.length === 1 && !isNamedAfterLab(other.path, labs)) {
-      return { type: 'found', submissions: [{ lab: wanted, folder: other.path }] };
+    if (otherLabFolders.length === 1 && !isNamedAfterLab(other.path, labs)) {
+      return { type: 'found', submissions: [{ lab: requestedLab, folder: other.path }] };
     }
     return { type: 'wrong-lab', folder: relativePath(root, other.path), labs: other.labs };
   }
-  for (const { lab } of found) {
-    const same = found.filter((other) => other.lab === lab);
-    const folders = same.map((submission) => relativePath(root, submission.folder));
-    if (same.length > 1) return { type: 'duplicate', lab: lab.slug, folders };
+  for (const { lab } of submissions) {
+    const duplicates = submissions.filter((other) => other.lab === lab);
+    const folders = duplicates.map((submission) => relativePath(root, submission.folder));
+    if (duplicates.length > 1) return { type: 'duplicate', lab: lab.slug, folders };
   }
-  const inOrder = found.sort((a, b) => labs.indexOf(a.lab) - labs.indexOf(b.lab));
-  return { type: 'found', submissions: inOrder };
+  const sortedSubmissions = submissions.sort((a, b) => labs.indexOf(a.lab) - labs.indexOf(b.lab));
+  return { type: 'found', submissions: sortedSubmissions };
 }
 
 /**
@@ -96,22 +96,22 @@ export function findSubmissions(
  *
  * @param files what a search of `folder` has found instead of a lab
  */
-export function findIncomplete(
+export function findIncompleteSubmission(
   folder: string,
   files: readonly string[],
-  { labs, wanted }: { labs: readonly Lab[]; wanted: Lab },
+  { labs, requestedLab }: { labs: readonly Lab[]; requestedLab: Lab },
 ): SubmissionSearch | undefined {
-  const editable = editableFiles(wanted);
-  const submitted = files.filter((file) => editable.includes(posix.basename(file)));
-  const folders = [...new Set(submitted.map((file) => posix.dirname(file)))].filter(
+  const editableNames = editableFiles(requestedLab);
+  const submittedFiles = files.filter((file) => editableNames.includes(posix.basename(file)));
+  const folders = [...new Set(submittedFiles.map((file) => posix.dirname(file)))].filter(
     (name) => !isNamedAfterLab(name, labs),
   );
-  const [only] = folders;
-  if (only === undefined) return undefined;
-  if (folders.length > 1) return { type: 'duplicate', lab: wanted.slug, folders };
+  const [subfolder] = folders;
+  if (subfolder === undefined) return undefined;
+  if (folders.length > 1) return { type: 'duplicate', lab: requestedLab.slug, folders };
   return {
     type: 'found',
-    submissions: [{ lab: wanted, folder: realpathSync(join(folder, only)) }],
+    submissions: [{ lab: requestedLab, folder: realpathSync(join(folder, subfolder)) }],
   };
 }
 
@@ -122,18 +122,18 @@ const relativePath = (root: string, folder: string) =>
   relative(root, folder).split(sep).join('/') || '.';
 
 /** Finds the folders of labs, breadth first, without descending into them. */
-function search(root: string, labs: readonly Lab[]) {
+function findLabFolders(root: string, labs: readonly Lab[]) {
   const slugs = new Set(labs.map((lab) => lab.slug));
   const labFolders: string[] = [];
   const files: string[] = [];
   const links: string[] = [];
   let level = [root];
-  let visited = 0;
+  let visitedCount = 0;
   let isWorkspace = false;
   for (let depth = 0; depth <= DEPTH_MAX && level.length > 0; depth++) {
     const next: string[] = [];
     for (const folder of level) {
-      if (++visited > FOLDERS_MAX) break;
+      if (++visitedCount > FOLDERS_MAX) break;
       const children = (entriesIn(folder) ?? []).filter(({ name }) => !isIgnored(name));
       if (labs.some((lab) => containsLab(folder, children, lab))) {
         labFolders.push(folder);
@@ -148,7 +148,7 @@ function search(root: string, labs: readonly Lab[]) {
         if (isCourse && entry.name !== 'work' && !slugs.has(entry.name)) continue;
         if (entry.isDirectory()) next.push(path);
         else if (!entry.isSymbolicLink()) files.push(relativePath(root, path));
-        // Keep a symlink that is named after a lab, so that `collect` rejects it with a message.
+        // Keep a symlink that is named after a lab, so that `collectFiles` rejects it with a message.
         else if (slugs.has(entry.name)) labFolders.push(path);
         else links.push(relativePath(root, path));
       }
@@ -160,7 +160,10 @@ function search(root: string, labs: readonly Lab[]) {
 
 /** A folder holds a lab if it has the entry file, or has the lab's name and any file to edit. */
 function containsLab(folder: string, children: readonly Dirent[], lab: Lab): boolean {
-  const names = [...entriesOf(lab), ...(lab.slug === basename(folder) ? editableFiles(lab) : [])];
+  const names = [
+    ...entryFilesOf(lab),
+    ...(lab.slug === basename(folder) ? editableFiles(lab) : []),
+  ];
   return children.some((entry) => names.includes(entry.name) && !entry.isDirectory());
 }
 
@@ -171,35 +174,40 @@ function dependsOnCourse(folder: string): boolean {
 
 /** The labs that a folder may hold. There are several only if its files are ambiguous. */
 function identifyLabs(folder: string, labs: readonly Lab[]): readonly Lab[] {
-  const withMatchingName = labs.filter((lab) => lab.slug === basename(folder));
-  if (lstatSync(folder).isSymbolicLink()) return withMatchingName;
+  const labsMatchingName = labs.filter((lab) => lab.slug === basename(folder));
+  if (lstatSync(folder).isSymbolicLink()) return labsMatchingName;
   const names = new Set((entriesIn(folder) ?? []).map(({ name }) => name));
-  const withEntryFile = labs.filter((lab) => entriesOf(lab).some((name) => names.has(name)));
-  if (withEntryFile.length === 0) return withMatchingName;
-  if (withEntryFile.length === 1) return withEntryFile;
-  if (withMatchingName.length === 1 && withEntryFile.includes(withMatchingName[0] as Lab))
-    return withMatchingName;
-  const submitted = new Map<string, string>();
-  for (const name of new Set(withEntryFile.flatMap((lab) => [...filesOf(lab).keys()]))) {
-    const read = readUntrusted(folder, name, LIMITS.fileBytes);
-    if ('contents' in read) submitted.set(name, read.contents.toString());
+  const labsMatchingEntry = labs.filter((lab) => entryFilesOf(lab).some((name) => names.has(name)));
+  if (labsMatchingEntry.length === 0) return labsMatchingName;
+  if (labsMatchingEntry.length === 1) return labsMatchingEntry;
+  if (labsMatchingName.length === 1 && labsMatchingEntry.includes(labsMatchingName[0] as Lab))
+    return labsMatchingName;
+  const submittedFiles = new Map<string, string>();
+  for (const name of new Set(labsMatchingEntry.flatMap((lab) => [...starterFilesOf(lab).keys()]))) {
+    const readResult = readUntrusted(folder, name, LIMITS.fileBytes);
+    if ('contents' in readResult) submittedFiles.set(name, readResult.contents.toString());
   }
-  return identifyByLines(submitted, withEntryFile) ?? identifyByExports(submitted, withEntryFile);
+  return (
+    identifyByLines(submittedFiles, labsMatchingEntry) ??
+    identifyByExports(submittedFiles, labsMatchingEntry)
+  );
 }
 
 type Files = ReadonlyMap<string, string>;
 
 /** Identifies the lab by lines that occur in only one lab's starter files; undefined if unclear. */
 function identifyByLines(files: Files, labs: readonly Lab[]): readonly Lab[] | undefined {
-  const submitted = linesOf(files);
+  const submittedLines = linesOf(files);
   const labCountByLine = new Map<string, number>();
   for (const lab of labs) {
-    for (const line of linesOf(filesOf(lab)))
+    for (const line of linesOf(starterFilesOf(lab)))
       labCountByLine.set(line, (labCountByLine.get(line) ?? 0) + 1);
   }
   const scores = labs.map((lab) => {
-    const distinctive = [...linesOf(filesOf(lab))].filter((line) => labCountByLine.get(line) === 1);
-    return { lab, score: distinctive.filter((line) => submitted.has(line)).length };
+    const uniqueLines = [...linesOf(starterFilesOf(lab))].filter(
+      (line) => labCountByLine.get(line) === 1,
+    );
+    return { lab, score: uniqueLines.filter((line) => submittedLines.has(line)).length };
   });
   const [first, second] = scores.sort((a, b) => b.score - a.score);
   const isUnambiguous = first && first.score >= 2 && first.score >= 2 * (second?.score ?? 0);
@@ -208,11 +216,16 @@ function identifyByLines(files: Files, labs: readonly Lab[]): readonly Lab[] | u
 
 /** Identifies the lab by file names and exports: the largest skeleton that is fully present. */
 function identifyByExports(files: Files, labs: readonly Lab[]): readonly Lab[] {
-  const submitted = exportsOf(files, []);
-  const wanted = labs.map((lab) => ({ lab, exports: [...exportsOf(filesOf(lab), lab.given)] }));
-  const complete = wanted.filter(({ exports }) => exports.every((name) => submitted.has(name)));
-  const maxExports = Math.max(...complete.map(({ exports }) => exports.length));
-  const best = complete
+  const submittedExports = exportsOf(files, []);
+  const skeletons = labs.map((lab) => ({
+    lab,
+    exports: [...exportsOf(starterFilesOf(lab), lab.given)],
+  }));
+  const fullMatches = skeletons.filter(({ exports }) =>
+    exports.every((name) => submittedExports.has(name)),
+  );
+  const maxExports = Math.max(...fullMatches.map(({ exports }) => exports.length));
+  const best = fullMatches
     .filter(({ exports }) => exports.length === maxExports)
     .map(({ lab }) => lab);
   return best.length > 0 ? best : labs;
@@ -220,12 +233,12 @@ function identifyByExports(files: Files, labs: readonly Lab[]): readonly Lab[] {
 
 /** Lists files and their exports, as in `runbook.ts` and `runbook.ts async function repair`. */
 function exportsOf(files: Files, given: readonly string[]): ReadonlySet<string> {
-  const exported = /^export (default|(?:async |abstract )*(?:function|class|const) \w+)/gm;
-  const submitted = [...files].filter(([name]) => !given.includes(name));
+  const exportPattern = /^export (default|(?:async |abstract )*(?:function|class|const) \w+)/gm;
+  const studentFiles = [...files].filter(([name]) => !given.includes(name));
   return new Set(
-    submitted.flatMap(([name, text]) => [
+    studentFiles.flatMap(([name, text]) => [
       name,
-      ...[...text.matchAll(exported)].map(([, declaration]) => `${name} ${declaration}`),
+      ...[...text.matchAll(exportPattern)].map(([, declaration]) => `${name} ${declaration}`),
     ]),
   );
 }
@@ -233,7 +246,7 @@ function exportsOf(files: Files, given: readonly string[]): ReadonlySet<string> 
 const skeletonCache = new Map<string, Files>();
 
 /** The skeleton and given files of a lab: name → contents. */
-function filesOf(lab: Lab): Files {
+function starterFilesOf(lab: Lab): Files {
   const { slug, given } = lab;
   const cached = skeletonCache.get(slug);
   if (cached) return cached;

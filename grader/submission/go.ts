@@ -13,8 +13,8 @@ export function readGoModule(
   slug: string,
   { folder, edits = [] }: Pick<LoadOptions, 'folder' | 'edits'>,
 ): Map<string, string> {
-  const own = goFilesIn(folder).map((name) => [name, join(folder, name)] as const);
-  const paths = new Map([...own, ...givenGoFiles(slug)]);
+  const studentFiles = goFilesIn(folder).map((name) => [name, join(folder, name)] as const);
+  const paths = new Map([...studentFiles, ...givenGoFiles(slug)]);
   const files = new Map([...paths].map(([name, path]) => [name, readText(path)]));
   for (const edit of edits) files.set(edit.file, applyEdit(files.get(edit.file) ?? '', edit));
   return files;
@@ -23,7 +23,7 @@ export function readGoModule(
 export const loadGoModule = (files: GoModule): Promise<BundleResult> =>
   withTempFolder((folder) => buildGo(files, folder));
 
-/** The student's copy of the library is left out, as it may be that of another version. */
+/** The student's copy of the library is skipped, because its version may differ. */
 function goFilesIn(folder: string, prefix = ''): string[] {
   return (entriesIn(join(folder, prefix)) ?? []).flatMap((entry) => {
     const name = prefix + entry.name;

@@ -5,7 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { BundleResult, LoadOptions, UsedFolder } from '../bundler/loaded-bundle.ts';
+import type { BundleResult, DependencyFolder, LoadOptions } from '../bundler/loaded-bundle.ts';
 import { load } from '../bundler/loader.ts';
 import { isOnServers, isSimulated, isSpecification, type Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
@@ -43,25 +43,25 @@ export async function loadSubmission(
     return (await import('../languages/process/node.ts')).loadProgram(program);
   if (languageOf(lab, folder) === 'go')
     return loadGoModule(readGoModule(lab.slug, { folder, edits }));
-  const used: Record<string, UsedFolder> = {};
+  const dependencies: Record<string, DependencyFolder> = {};
   const missingLabs: Lab[] = [];
   for (const slug of lab.uses ?? []) {
     const usedLab = await loadLab(slug);
     const usedFolder = uses[slug] ?? join(folder, '..', slug);
     if (existsSync(join(usedFolder, usedLab.entry)))
-      used[slug] = { folder: usedFolder, given: givenFiles(usedLab) };
+      dependencies[slug] = { folder: usedFolder, given: givenFiles(usedLab) };
     else missingLabs.push(usedLab);
   }
   if (missingLabs.length > 0) {
     // The advice lists the labs that are already substituted too, or following it would drop them.
-    const substituted = new Set([
+    const substitutedSlugs = new Set([
       ...Object.keys(uses),
       ...missingLabs.map((usedLab) => usedLab.slug),
     ]);
-    const references = (lab.uses ?? []).filter((slug) => substituted.has(slug));
+    const references = (lab.uses ?? []).filter((slug) => substitutedSlugs.has(slug));
     return { problems: missingLabs.map((usedLab) => missingLabProblem(lab, usedLab, references)) };
   }
-  const options = { folder, uses: used, edits, isUntrusted, target };
+  const options = { folder, uses: dependencies, edits, isUntrusted, target };
   if (isSimulated(lab))
     return loadSimulated(lab, { ...options, load, givenFile: (name) => givenFile(lab.slug, name) });
   const given = givenFiles(lab);
@@ -69,7 +69,7 @@ export async function loadSubmission(
   const submission = await load({ ...options, entry: lab.entry, api: `faultlab/${lab.on}`, given });
   if (isOnServers(lab) && lab.store !== undefined && !('problems' in submission)) {
     const folders = Object.fromEntries(
-      Object.entries(used).map(([slug, dependency]) => [slug, dependency.folder]),
+      Object.entries(dependencies).map(([slug, dependency]) => [slug, dependency.folder]),
     );
     const storeFolder = folders[lab.store] as string;
     const store = await loadSubmission(await loadLab(lab.store), storeFolder, {
@@ -92,21 +92,21 @@ function givenFiles({ slug, given }: Pick<Lab, 'slug' | 'given'>): Record<string
 }
 
 function missingLabProblem(lab: Lab, usedLab: Lab, references: readonly string[]): BuildProblem {
-  const first = `Do that lab first (lab start ${usedLab.slug})${languagesOf(usedLab).length > 1 ? ' in TypeScript' : ''}`;
+  const startAdvice = `Do that lab first (lab start ${usedLab.slug})${languagesOf(usedLab).length > 1 ? ' in TypeScript' : ''}`;
   // The students' copy of the course has few solutions or none.
   const hasReferences = references.every((slug) => existsSync(solutionFolder(slug)));
   return {
     where: `../${usedLab.slug}/${usedLab.entry}`,
     text: `${lab.slug} is built on your ${usedLab.slug}, which is missing`,
     advice: hasReferences
-      ? `${first}, or give --with-reference ${references.join(',')}.`
-      : `${first}.`,
+      ? `${startAdvice}, or give --with-reference ${references.join(',')}.`
+      : `${startAdvice}.`,
   };
 }
 
 /** The submission does not build. */
-export class SubmissionProblems extends Error {
-  override readonly name = 'SubmissionProblems';
+export class SubmissionBuildError extends Error {
+  override readonly name = 'SubmissionBuildError';
   readonly problems: readonly BuildProblem[];
 
   constructor(problems: readonly BuildProblem[]) {

@@ -35,18 +35,20 @@ interface LocatedStub extends Stub {
 
 /** Describes the stubs that the run needed, one on each line; undefined if there are none. */
 export async function describeNeededStubs(search: StubSearch): Promise<string | undefined> {
-  const required = findRequiredStubs(search);
-  const needed =
-    required.length > 0 && search.runProbed
-      ? await executedStubs(required, search.runProbed)
-      : required;
-  if (needed.length === 0) return undefined;
-  const lines = needed.slice(0, LISTED_STUBS_MAX).map(({ file, line, name, todos: [todo] }) => {
-    const location = name === undefined ? `${todo?.line}: the file` : `${line}: ${name}`;
-    return `${file}:${location} is still the skeleton's (TODO(${todo?.target}))`;
-  });
-  const more = needed.length - lines.length;
-  return [...lines, ...(more > 0 ? [`and ${more} more`] : [])].join('\n');
+  const requiredStubs = findRequiredStubs(search);
+  const neededStubs =
+    requiredStubs.length > 0 && search.runProbed
+      ? await executedStubs(requiredStubs, search.runProbed)
+      : requiredStubs;
+  if (neededStubs.length === 0) return undefined;
+  const lines = neededStubs
+    .slice(0, LISTED_STUBS_MAX)
+    .map(({ file, line, name, todos: [todo] }) => {
+      const location = name === undefined ? `${todo?.line}: the file` : `${line}: ${name}`;
+      return `${file}:${location} is still the skeleton's (TODO(${todo?.target}))`;
+    });
+  const omittedCount = neededStubs.length - lines.length;
+  return [...lines, ...(omittedCount > 0 ? [`and ${omittedCount} more`] : [])].join('\n');
 }
 
 /**
@@ -59,8 +61,8 @@ function findRequiredStubs({
   earnedByScenario,
   files,
 }: StubSearch): LocatedStub[] {
-  const earlier = scenarioIds.slice(0, Math.max(0, scenarioIds.indexOf(scenario)));
-  const unpassedScenarios = [...earlier.filter((id) => !earnedByScenario[id]), scenario];
+  const earlierIds = scenarioIds.slice(0, Math.max(0, scenarioIds.indexOf(scenario)));
+  const unpassedScenarios = [...earlierIds.filter((id) => !earnedByScenario[id]), scenario];
   const rankOf = (target = '') =>
     unpassedScenarios.findIndex((id) => id === target || id[0] === target);
   return files
@@ -81,13 +83,13 @@ async function executedStubs(
 ): Promise<readonly LocatedStub[]> {
   const sources = new Map(stubs.map(({ file, source }) => [file, source]));
   const texts = [...sources].map(([file, source]) => {
-    const sites = stubs.map(({ file: other, bodyStart: start }) =>
-      other === file && start !== undefined ? { start } : undefined,
+    const sites = stubs.map(({ file: stubFile, bodyStart: start }) =>
+      stubFile === file && start !== undefined ? { start } : undefined,
     );
     return [file, instrument(source, sites)];
   });
   // The code may have been edited since the run failed, and may no longer build.
-  const reached = await runProbed(Object.fromEntries(texts)).catch(() => []);
-  const functions = [...new Set(reached)].flatMap((id) => stubs[id] ?? []);
+  const hitProbeIds = await runProbed(Object.fromEntries(texts)).catch(() => []);
+  const functions = [...new Set(hitProbeIds)].flatMap((id) => stubs[id] ?? []);
   return [...functions, ...stubs.filter(({ name }) => name === undefined)];
 }

@@ -27,11 +27,11 @@ const [kvServer, raft, kvRaft] = [
   await loadLab('kv-raft'),
 ];
 
-let base: string;
+let tempDir: string;
 beforeEach(() => {
-  base = realpathSync(mkdtempSync(join(tmpdir(), 'open-')));
+  tempDir = realpathSync(mkdtempSync(join(tmpdir(), 'open-')));
 });
-afterEach(() => rmSync(base, { recursive: true, force: true }));
+afterEach(() => rmSync(tempDir, { recursive: true, force: true }));
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 const bytesOf = (contents: string | Uint8Array) =>
@@ -45,31 +45,36 @@ const zipOf = (files: Files, options: ZipOptions = {}) =>
   );
 
 /** Changes the central directory entry of a zip file with one entry. */
-function withHeader(zip: Buffer, change: (header: Buffer) => void): Buffer {
+function patchHeader(zip: Buffer, change: (header: Buffer) => void): Buffer {
   change(zip.subarray(zip.lastIndexOf('PK\u0001\u0002')));
   return zip;
 }
 
 /** Hands in the files, and returns the reason for 0 points or else what would be graded. */
-async function submit(files: Files, wanted = kvServer) {
-  const folder = mkdtempSync(join(base, 'ada-'));
+async function submit(files: Files, requestedLab = kvServer) {
+  const folder = mkdtempSync(join(tempDir, 'ada-'));
   for (const [name, contents] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), contents);
   }
-  const scratch = mkdtempSync(join(base, 'scratch-'));
-  const found = await openSubmissions(folder, { labs: [kvServer, raft, kvRaft], wanted, scratch });
-  if (found.type === 'ambiguous') throw new Error('the lab was named');
-  if (found.type !== 'found') {
-    const { text, advice } = describeSubmissionError(found, { lab: wanted });
+  const scratch = mkdtempSync(join(tempDir, 'scratch-'));
+  const openResult = await openSubmissions(folder, {
+    labs: [kvServer, raft, kvRaft],
+    requestedLab,
+    scratch,
+  });
+  if (openResult.type === 'ambiguous') throw new Error('the lab was named');
+  if (openResult.type !== 'found') {
+    const { text, advice } = describeSubmissionError(openResult, { lab: requestedLab });
     return { reason: `${text}. ${advice}` };
   }
-  const [submission] = found.submissions;
-  return withSubmissionCopy(wanted, submission?.folder ?? '', {}, async (copy) => ({
+  const [submission] = openResult.submissions;
+  return withSubmissionCopy(requestedLab, submission?.folder ?? '', {}, async (copy) => ({
     reason: copy.problems[0]?.text,
-    entry: copy.problems.length > 0 ? '' : readFileSync(join(copy.folder, wanted.entry), 'utf8'),
+    entry:
+      copy.problems.length > 0 ? '' : readFileSync(join(copy.folder, requestedLab.entry), 'utf8'),
     uses: Object.keys(copy.uses),
-    leftOut: copy.leftOut.map(({ name }) => name),
+    skippedFiles: copy.skippedFiles.map(({ name }) => name),
     notes: [...(submission?.notes ?? []), ...copy.notes].join(' '),
   }));
 }
@@ -95,20 +100,20 @@ describe('a zip file is unpacked', () => {
       '../../up.ts',
       'a/../../../up2.ts',
       '..\\..\\up3.ts',
-      `${base}/up4.ts`,
+      `${tempDir}/up4.ts`,
       'C:\\up5.ts',
     ];
     await submit({ 'a.zip': zipOf(Object.fromEntries(names.map((name) => [name, '']))) });
-    const written = readdirSync(base, { recursive: true, withFileTypes: true })
+    const writtenFolders = readdirSync(tempDir, { recursive: true, withFileTypes: true })
       .filter(({ name }) => /^up\d?\.ts$/.test(name))
-      .map(({ parentPath }) => relative(base, parentPath).split(sep).slice(1, 3).join('/'));
-    expect(written).toEqual(names.map(() => 'unpacked-0/a'));
+      .map(({ parentPath }) => relative(tempDir, parentPath).split(sep).slice(1, 3).join('/'));
+    expect(writtenFolders).toEqual(names.map(() => 'unpacked-0/a'));
   });
 
   test('and what is not graded is listed', async () => {
     const files = { 'a.zip': zipOf({ 'server.ts': '', 'report.pdf': 'x' }), 'lock.ts': '' };
     expect(await submit(files)).toMatchObject({
-      leftOut: ['report.pdf'],
+      skippedFiles: ['report.pdf'],
       notes: expect.stringContaining('Only what is in a.zip was graded, not lock.ts.'),
     });
   });
@@ -124,9 +129,9 @@ describe('a zip file is unpacked', () => {
     const property = fc.asyncProperty(
       fc.nat(zip.length - 1),
       fc.integer({ min: 1, max: 255 }),
-      async (at, bits) => {
+      async (offset, bits) => {
         const result = await submit({
-          'a.zip': zip.map((byte, i) => (i === at ? byte ^ bits : byte)),
+          'a.zip': zip.map((byte, i) => (i === offset ? byte ^ bits : byte)),
         });
         if (result.reason === undefined)
           expect(result).toMatchObject({ entry: 'export const mine = 1;' });
@@ -162,16 +167,16 @@ describe('0 points, with the reason', () => {
     [{ 'a.rar': '' }, 'a.rar is not a zip file.'],
     [{ 'a.zip': singleFileZip().subarray(0, 50) }, 'a.zip is damaged, or is no zip file.'],
     [
-      { 'a.zip': withHeader(singleFileZip(), (header) => header.writeUInt16LE(1, 8)) },
+      { 'a.zip': patchHeader(singleFileZip(), (header) => header.writeUInt16LE(1, 8)) },
       'a.zip is protected by a password.',
     ],
     [
-      { 'a.zip': withHeader(singleFileZip(), (header) => header.writeUInt32LE(2, SIZE_OFFSET)) },
+      { 'a.zip': patchHeader(singleFileZip(), (header) => header.writeUInt32LE(2, SIZE_OFFSET)) },
       'a.zip is damaged',
     ],
     [
       {
-        'a.zip': withHeader(singleFileZip(), (header) =>
+        'a.zip': patchHeader(singleFileZip(), (header) =>
           header.writeUInt32LE(2 ** 31, SIZE_OFFSET),
         ),
       },
@@ -179,7 +184,7 @@ describe('0 points, with the reason', () => {
     ],
     [
       {
-        'a.zip': withHeader(zipOf({ 'b.zip': 'x' }), (header) =>
+        'a.zip': patchHeader(zipOf({ 'b.zip': 'x' }), (header) =>
           header.writeUInt32LE(2 ** 31, SIZE_OFFSET),
         ),
       },

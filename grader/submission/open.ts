@@ -1,5 +1,5 @@
 /**
- * Finds the submissions in whatever a student handed in: a folder, a zip file, or a folder that
+ * Finds the submissions in whatever a student submitted: a folder, a zip file, or a folder that
  * holds zip files. Zip files are unpacked only if no lab is found outside them.
  */
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
@@ -8,18 +8,18 @@ import type { Lab } from '../lab/lab.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { abbreviateList } from './abbreviate.ts';
 import { hasSupportedExtension, isIgnored } from './collect.ts';
-import { findIncomplete, findSubmissions, type SubmissionSearch } from './find.ts';
+import { findIncompleteSubmission, findSubmissions, type SubmissionSearch } from './find.ts';
 import { Unpacker, ZIP_LIMITS } from './unpack.ts';
 import { isZip, listZip, ZipError } from './zip.ts';
 
 export type OpenResult =
   | SubmissionSearch
-  /** A zip file cannot be unpacked. `why` is worded to follow its name. */
-  | { readonly type: 'bad-zip'; readonly name: string; readonly why: string };
+  /** A zip file cannot be unpacked. `reason` is worded to follow its name. */
+  | { readonly type: 'bad-zip'; readonly name: string; readonly reason: string };
 
 export interface OpenOptions {
   readonly labs: readonly Lab[];
-  readonly wanted?: Lab | undefined;
+  readonly requestedLab?: Lab | undefined;
   /** An empty folder for unpacked files. It must last as long as the submissions are used. */
   readonly scratch: string;
 }
@@ -28,14 +28,15 @@ type NothingFound = Extract<SubmissionSearch, { type: 'none' }>;
 
 /** @param path a folder or a zip file */
 export async function openSubmissions(path: string, options: OpenOptions): Promise<OpenResult> {
-  const real = realpathSync(path);
+  const realPath = realpathSync(path);
   try {
-    if (statSync(real).isDirectory()) return await searchFolder(real, options, new Unpacker(), 0);
-    const singleFile = { type: 'none', files: [basename(real)], links: [] } as const;
-    return await searchZips(dirname(real), singleFile, options, new Unpacker(), 0);
+    if (statSync(realPath).isDirectory())
+      return await searchFolder(realPath, options, new Unpacker(), 0);
+    const singleFile = { type: 'none', files: [basename(realPath)], links: [] } as const;
+    return await searchZips(dirname(realPath), singleFile, options, new Unpacker(), 0);
   } catch (error) {
     if (!(error instanceof ZipError)) throw error;
-    return { type: 'bad-zip', name: basename(error.file), why: error.message };
+    return { type: 'bad-zip', name: basename(error.file), reason: error.message };
   }
 }
 
@@ -45,13 +46,13 @@ async function searchFolder(
   unpacker: Unpacker,
   depth: number,
 ): Promise<SubmissionSearch> {
-  const { labs, wanted } = options;
-  const search = findSubmissions(folder, labs, wanted);
+  const { labs, requestedLab } = options;
+  const search = findSubmissions(folder, labs, requestedLab);
   if (search.type !== 'none') return search;
   const canUnpack = depth < ZIP_LIMITS.depth && search.files.some(isZip);
-  const inZips = canUnpack ? await searchZips(folder, search, options, unpacker, depth) : search;
-  if (inZips.type !== 'none' || wanted === undefined) return inZips;
-  return findIncomplete(folder, search.files, { labs, wanted }) ?? inZips;
+  const zipResult = canUnpack ? await searchZips(folder, search, options, unpacker, depth) : search;
+  if (zipResult.type !== 'none' || requestedLab === undefined) return zipResult;
+  return findIncompleteSubmission(folder, search.files, { labs, requestedLab }) ?? zipResult;
 }
 
 async function searchZips(
@@ -61,20 +62,20 @@ async function searchZips(
   unpacker: Unpacker,
   depth: number,
 ): Promise<SubmissionSearch> {
-  const to = join(options.scratch, `unpacked-${depth}`);
+  const targetDir = join(options.scratch, `unpacked-${depth}`);
   // Opening a pipe would never return.
   const zips = outerResult.files.filter(
     (name) => isZip(name) && lstatSync(join(folder, name)).isFile(),
   );
   if (zips.length === 0) return outerResult;
-  for (const name of zips) await unpackInto(to, join(folder, name), unpacker);
-  const innerResult = await searchFolder(to, options, unpacker, depth + 1);
+  for (const name of zips) await unpackInto(targetDir, join(folder, name), unpacker);
+  const innerResult = await searchFolder(targetDir, options, unpacker, depth + 1);
   const looseFiles = outerResult.files.filter((name) => !zips.includes(name));
   if (innerResult.type === 'none')
     return { ...innerResult, files: [...innerResult.files, ...looseFiles] };
-  const ignored = looseFiles.filter(hasSupportedExtension);
-  if (innerResult.type !== 'found' || ignored.length === 0) return innerResult;
-  const note = `Only what is in ${abbreviateList(zips)} was graded, not ${abbreviateList(ignored)}.`;
+  const ignoredFiles = looseFiles.filter(hasSupportedExtension);
+  if (innerResult.type !== 'found' || ignoredFiles.length === 0) return innerResult;
+  const note = `Only what is in ${abbreviateList(zips)} was graded, not ${abbreviateList(ignoredFiles)}.`;
   const submissions = innerResult.submissions.map((submission) => ({
     ...submission,
     notes: [sanitizeLine(note), ...(submission.notes ?? [])],
@@ -89,11 +90,17 @@ async function searchZips(
  */
 async function unpackInto(parent: string, zip: string, unpacker: Unpacker): Promise<void> {
   const entries = await listZip(zip, ZIP_LIMITS.entries);
-  const visible = entries.filter(
+  const visibleEntries = entries.filter(
     ({ path, type }) => type !== 'folder' && !path.split('/').some(isIgnored),
   );
-  const [top = '', ...others] = new Set(visible.map(({ path }) => path.replace(/\/.*/s, '/')));
-  if (top.endsWith('/') && others.length === 0 && !existsSync(join(parent, top))) {
+  const [topLevelName = '', ...others] = new Set(
+    visibleEntries.map(({ path }) => path.replace(/\/.*/s, '/')),
+  );
+  if (
+    topLevelName.endsWith('/') &&
+    others.length === 0 &&
+    !existsSync(join(parent, topLevelName))
+  ) {
     return unpacker.unpack(zip, entries, parent);
   }
   const stem = posix.parse(basename(zip)).name;

@@ -32,20 +32,20 @@ export function instrument(source: string, sites: readonly (ProbeSite | undefine
   const insertions = sites.flatMap((site, id) => {
     if (site === undefined) return [];
     const { start, end } = site;
-    if (end === undefined) return [{ at: start, rank: 0, text: `${PROBE}(${id});` }];
+    if (end === undefined) return [{ offset: start, rank: 0, text: `${PROBE}(${id});` }];
     // At one position, expressions are closed first, and a longer one is opened before a shorter.
     return [
-      { at: start, rank: start - end, text: ` ${PROBE}(${id})((` },
-      { at: end, rank: Number.MIN_SAFE_INTEGER, text: '))' },
+      { offset: start, rank: start - end, text: ` ${PROBE}(${id})((` },
+      { offset: end, rank: Number.MIN_SAFE_INTEGER, text: '))' },
     ];
   });
-  insertions.sort((a, b) => a.at - b.at || a.rank - b.rank);
-  let [result, from] = ['', 0];
-  for (const { at, text } of insertions) {
-    result += source.slice(from, at) + text;
-    from = at;
+  insertions.sort((a, b) => a.offset - b.offset || a.rank - b.rank);
+  let [result, cursor] = ['', 0];
+  for (const { offset, text } of insertions) {
+    result += source.slice(cursor, offset) + text;
+    cursor = offset;
   }
-  return result + source.slice(from) + PROBE_SOURCE;
+  return result + source.slice(cursor) + PROBE_SOURCE;
 }
 
 /** The ids of the probes that a trace shows; undefined if a log was full, and may lack some. */

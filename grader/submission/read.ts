@@ -61,6 +61,9 @@ export function entriesIn(folder: string): readonly Dirent[] | undefined {
  */
 export function firstLinkIn(path: string): string | undefined {
   const prefixes: string[] = [];
-  for (let at = resolve(path); at !== dirname(at); at = dirname(at)) prefixes.unshift(at);
-  return prefixes.slice(1).find((at) => lstatSync(at, { throwIfNoEntry: false })?.isSymbolicLink());
+  for (let prefix = resolve(path); prefix !== dirname(prefix); prefix = dirname(prefix))
+    prefixes.unshift(prefix);
+  return prefixes
+    .slice(1)
+    .find((prefix) => lstatSync(prefix, { throwIfNoEntry: false })?.isSymbolicLink());
 }

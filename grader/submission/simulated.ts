@@ -26,13 +26,13 @@ export async function loadSimulated(
   const sealed = lab.sealed ?? (shipped.length > 0 ? lab.given : []);
   const submission = await load({ ...options, entry, sealed, given: pathsOf(lab.given) });
   if (shipped.length === 0 || 'problems' in submission) return submission;
-  const asShipped = await load({
+  const shippedBundle = await load({
     ...options,
     entry,
     sealed: [...sealed, ...shipped],
     given: pathsOf([...lab.given, ...shipped]),
     edits: (options.edits ?? []).filter(({ file }) => !shipped.includes(file)),
   });
-  if ('problems' in asShipped) return asShipped;
-  return { loaded: { ...submission.loaded, shipped: asShipped.loaded } };
+  if ('problems' in shippedBundle) return shippedBundle;
+  return { loaded: { ...submission.loaded, shipped: shippedBundle.loaded } };
 }

@@ -1,5 +1,5 @@
 /**
- * Completes a submission from the skeleton of its lab. A student who hands in only the files of the
+ * Completes a submission from the skeleton of its lab. A student who submits only the files of the
  * first parts earns the points of those parts, and is told which files were taken from elsewhere.
  */
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
@@ -31,21 +31,21 @@ export interface SkeletonFillResult {
 /**
  * Copies the missing files into `folder`.
  *
- * @param submittedFiles the names of all that the student handed in, including unusable files
+ * @param submittedFiles the names of all that the student submitted, including unusable files
  */
 export function completeFromSkeleton(
   lab: LabFiles,
   folder: string,
   submittedFiles: readonly string[],
 ): SkeletonFillResult {
-  const missing = editableFiles(lab).filter((name) => !submittedFiles.includes(name));
+  const missingFiles = editableFiles(lab).filter((name) => !submittedFiles.includes(name));
   // Names that differ in case only are one file on Windows and macOS, and two on Linux.
-  const problems = missing.flatMap((name) =>
+  const problems = missingFiles.flatMap((name) =>
     submittedFiles
-      .filter((submitted) => submitted.toLowerCase() === name.toLowerCase())
-      .map((submitted) => misnamedFileProblem(name, submitted)),
+      .filter((submittedName) => submittedName.toLowerCase() === name.toLowerCase())
+      .map((submittedName) => misnamedFileProblem(name, submittedName)),
   );
-  const filesToCopy = missing.filter((name) => !existsSync(join(folder, name)));
+  const filesToCopy = missingFiles.filter((name) => !existsSync(join(folder, name)));
   if (problems.length > 0 || filesToCopy.length === 0) return { notes: [], problems };
   for (const name of filesToCopy) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
@@ -77,11 +77,12 @@ export function findSimilarFileName(
       .split(/[^a-z]+/)
       .join(' ')} `;
   const stem = wordsOf(posix.parse(name).name);
-  const known = [...editableFiles(lab), ...lab.given];
-  const found = files.find((file) => {
-    const base = posix.basename(file);
-    const isProgram = /\.(tsx?|[cm]?js|mts|tla|cfg|txt)$/i.test(base) && !base.includes('.test.');
-    return isProgram && !known.includes(base) && wordsOf(base).includes(stem);
+  const labFileNames = [...editableFiles(lab), ...lab.given];
+  const match = files.find((file) => {
+    const baseName = posix.basename(file);
+    const isProgram =
+      /\.(tsx?|[cm]?js|mts|tla|cfg|txt)$/i.test(baseName) && !baseName.includes('.test.');
+    return isProgram && !labFileNames.includes(baseName) && wordsOf(baseName).includes(stem);
   });
-  return found && sanitizeLine(found, 100);
+  return match && sanitizeLine(match, 100);
 }

@@ -3,7 +3,7 @@
  * Comments and spacing do not count, so it does not matter whether the student deleted the TODO.
  */
 import type { AnyNode } from 'acorn';
-import { isFunction, pathsIn, scopeOf } from './syntax.ts';
+import { isFunction, parseNodePaths, scopeOf } from './syntax.ts';
 import { type Todo, todosInText } from './todos.ts';
 
 export interface Stub {
@@ -22,19 +22,24 @@ export function stubsIn(
 ): Stub[] {
   const todos = todosInText(skeleton);
   if (todos.length === 0) return [];
-  const originals = isTypeScript ? functionsIn(skeleton) : [];
-  const current = isTypeScript ? functionsIn(source) : [];
+  const skeletonFunctions = isTypeScript ? functionsIn(skeleton) : [];
+  const studentFunctions = isTypeScript ? functionsIn(source) : [];
   const enclosingFunctionOf = ({ offset }: Todo) =>
-    originals.find(({ body }) => body.start <= offset && offset < body.end);
-  const stubs = originals.flatMap((original): Stub[] => {
+    skeletonFunctions.find(({ body }) => body.start <= offset && offset < body.end);
+  const stubs = skeletonFunctions.flatMap((original): Stub[] => {
     const functionTodos = todos.filter((todo) => enclosingFunctionOf(todo) === original);
-    const unchanged = current.find(
+    const unchangedFunction = studentFunctions.find(
       ({ name, code }) => name === original.name && code === original.code,
     );
-    if (functionTodos.length === 0 || unchanged === undefined) return [];
-    const line = unchanged.body.loc?.start.line ?? 1;
+    if (functionTodos.length === 0 || unchangedFunction === undefined) return [];
+    const line = unchangedFunction.body.loc?.start.line ?? 1;
     return [
-      { name: unchanged.name, line, bodyStart: unchanged.body.start + 1, todos: functionTodos },
+      {
+        name: unchangedFunction.name,
+        line,
+        bodyStart: unchangedFunction.body.start + 1,
+        todos: functionTodos,
+      },
     ];
   });
   // A file that is data, such as a trigger or a specification, is a stub as a whole.
@@ -45,7 +50,7 @@ export function stubsIn(
 /** The functions and methods that have a block as their body, each before those nested in it. */
 function functionsIn(source: string): { name: string; body: AnyNode; code: string }[] {
   try {
-    return pathsIn(source, () => false).flatMap((path) => {
+    return parseNodePaths(source, () => false).flatMap((path) => {
       const { node, parent } = path;
       if (node.type !== 'BlockStatement' || !parent || !isFunction(parent.node)) return [];
       return [

@@ -5,9 +5,9 @@ import { type AnyNode, Parser } from 'acorn';
 const TypeScriptParser = Parser.extend(tsPlugin());
 
 /** A node, with its ancestors. */
-export interface Path {
+export interface NodePath {
   readonly node: AnyNode;
-  readonly parent: Path | undefined;
+  readonly parent: NodePath | undefined;
 }
 
 /**
@@ -17,9 +17,9 @@ export interface Path {
  *
  * @throws {SyntaxError} with line and column
  */
-export function pathsIn(source: string, isSkipped: (node: AnyNode) => boolean): Path[] {
-  const paths: Path[] = [];
-  const visit = (node: AnyNode, parent: Path | undefined) => {
+export function parseNodePaths(source: string, isSkipped: (node: AnyNode) => boolean): NodePath[] {
+  const paths: NodePath[] = [];
+  const visit = (node: AnyNode, parent: NodePath | undefined) => {
     if (isType(node) || isSkipped(node)) return;
     const path = { node, parent };
     paths.push(path);
@@ -45,20 +45,20 @@ const isType = (node: AnyNode) =>
   node.type.startsWith('TS') && !('expression' in node && isNode(node.expression));
 
 /** The node and all that contain it, innermost first. */
-export const ancestryOf = ({ node, parent }: Path): AnyNode[] =>
+export const ancestryOf = ({ node, parent }: NodePath): AnyNode[] =>
   parent === undefined ? [node] : [node, ...ancestryOf(parent)];
 
 export const isFunction = ({ type }: AnyNode): boolean => type.includes('Function');
 
 /** Whether the node or one below it is of one of these types. Nested functions do not count. */
-export function contains(node: AnyNode, ...types: readonly AnyNode['type'][]): boolean {
+export function containsNodeType(node: AnyNode, ...types: readonly AnyNode['type'][]): boolean {
   if (types.includes(node.type)) return true;
   const children = Object.values(node).flat().filter(isNode);
-  return children.some((child) => !isFunction(child) && contains(child, ...types));
+  return children.some((child) => !isFunction(child) && containsNodeType(child, ...types));
 }
 
 /** The named classes and functions around a node, such as `Replica.#lead.beat`. */
-export function scopeOf(path: Path): string {
+export function scopeOf(path: NodePath): string {
   const names = ancestryOf(path).slice(1).flatMap(scopeNameOf);
   return names.reverse().join('.') || '(top)';
 }

@@ -9,7 +9,7 @@ import { waitFor } from '../servers/wait.ts';
 
 const tempRoot = mkdtempSync(join(tmpdir(), 'scratch-'));
 const staleCopy = join(tempRoot, 'faultlab-copy-forgotten');
-const copies = () => readdirSync(tempRoot).filter((name) => name.startsWith('faultlab-copy-'));
+const listCopies = () => readdirSync(tempRoot).filter((name) => name.startsWith('faultlab-copy-'));
 
 afterAll(() => rmSync(tempRoot, { recursive: true, force: true }));
 
@@ -21,11 +21,11 @@ test('a grading that is interrupted leaves no copy, and removes a forgotten one'
     stdio: 'ignore',
     env: { ...process.env, TMPDIR: tempRoot },
   });
-  const ended = once(child, 'exit');
-  const isCopied = () => copies().some((name) => join(tempRoot, name) !== staleCopy);
+  const exitEvent = once(child, 'exit');
+  const isCopied = () => listCopies().some((name) => join(tempRoot, name) !== staleCopy);
   await waitFor('a copy of the submission', isCopied, { withinMs: 20_000 });
-  expect(copies()).not.toContain('faultlab-copy-forgotten');
+  expect(listCopies()).not.toContain('faultlab-copy-forgotten');
   child.kill('SIGINT');
-  expect(await ended).toEqual([null, 'SIGINT']);
-  expect(copies()).toEqual([]);
+  expect(await exitEvent).toEqual([null, 'SIGINT']);
+  expect(listCopies()).toEqual([]);
 });

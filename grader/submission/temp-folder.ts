@@ -13,14 +13,14 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 const folders = new Set<string>();
 
-/** Calls `use` with a new folder, and removes it whatever happens. */
-export async function withTempFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
+/** Calls `callback` with a new folder, and removes it whatever happens. */
+export async function withTempFolder<T>(callback: (folder: string) => Promise<T>): Promise<T> {
   removeStale();
   const folder = mkdtempSync(join(tmpdir(), PREFIX));
   if (folders.size === 0) for (const name of SIGNALS) process.on(name, onSignal);
   folders.add(folder);
   try {
-    return await use(folder);
+    return await callback(folder);
   } finally {
     folders.delete(folder);
     if (folders.size === 0) for (const name of SIGNALS) process.off(name, onSignal);
@@ -31,7 +31,7 @@ export async function withTempFolder<T>(use: (folder: string) => Promise<T>): Pr
 /** Cleans up, then raises the signal again so that it has its usual effect. */
 function onSignal(name: NodeJS.Signals): void {
   for (const folder of folders) remove(folder);
-  for (const each of SIGNALS) process.off(each, onSignal);
+  for (const signal of SIGNALS) process.off(signal, onSignal);
   process.kill(process.pid, name);
 }
 

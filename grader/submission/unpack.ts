@@ -17,26 +17,26 @@ export const ZIP_LIMITS = {
   depth: 2,
 } as const;
 
-/** The errors of a name that is taken, as a file or a folder, or that this system cannot have. */
+/** The error codes for a path that already exists, or that the file system rejects. */
 const NAME_ERRORS = /^(EEXIST|ENOTDIR|EISDIR|ENAMETOOLONG)$/;
 
 export class Unpacker {
-  #files = 0;
-  #bytes = 0;
+  #fileCount = 0;
+  #totalBytes = 0;
 
   /** @throws {ZipError} before anything is read, if the entries exceed a limit */
-  async unpack(zip: string, entries: readonly ZipEntry[], to: string): Promise<void> {
+  async unpack(zip: string, entries: readonly ZipEntry[], destination: string): Promise<void> {
     const files = entries.filter(
       ({ path, type }) => type !== 'folder' && !path.split('/').some(isIgnored),
     );
-    for (const file of files) this.#count(zip, file);
+    for (const file of files) this.#countAgainstLimits(zip, file);
     requireUnambiguous(zip, files);
-    mkdirSync(to, { recursive: true });
+    mkdirSync(destination, { recursive: true });
     await readZip(zip, async (read) => {
       for (const file of files) {
-        const contents = file.type === 'file' && isNeeded(file) ? await read(file) : undefined;
+        const contents = file.type === 'file' && needsContents(file) ? await read(file) : undefined;
         try {
-          create(join(to, ...file.path.split('/')), file, contents);
+          createFile(join(destination, ...file.path.split('/')), file, contents);
         } catch (error) {
           if (!NAME_ERRORS.test(String((error as NodeJS.ErrnoException).code))) throw error;
           if (isSource(file.path)) throw new ZipError(zip, `has an unusable name: ${file.path}`);
@@ -46,19 +46,19 @@ export class Unpacker {
   }
 
   /** Copies a loose file of a download under the same rules. @throws {ZipError} */
-  copy(from: string, to: string): void {
-    const file = { path: from, bytes: statSync(from).size };
-    this.#count(from, file);
-    if (isNeeded(file)) copyFileSync(from, to);
-    else create(to, file);
+  copy(source: string, destination: string): void {
+    const file = { path: source, bytes: statSync(source).size };
+    this.#countAgainstLimits(source, file);
+    if (needsContents(file)) copyFileSync(source, destination);
+    else createFile(destination, file);
   }
 
-  #count(zip: string, file: SizedFile): void {
-    if (isNeeded(file)) this.#bytes += file.bytes;
-    if (++this.#files > ZIP_LIMITS.files) {
+  #countAgainstLimits(zip: string, file: SizedFile): void {
+    if (needsContents(file)) this.#totalBytes += file.bytes;
+    if (++this.#fileCount > ZIP_LIMITS.files) {
       throw new ZipError(zip, `has more than ${ZIP_LIMITS.files} files`);
     }
-    if (this.#bytes > ZIP_LIMITS.bytes) {
+    if (this.#totalBytes > ZIP_LIMITS.bytes) {
       throw new ZipError(zip, `unpacks to more than ${ZIP_LIMITS.bytes / 2 ** 20} MiB`);
     }
   }
@@ -66,7 +66,7 @@ export class Unpacker {
 
 type SizedFile = Pick<ZipEntry, 'path' | 'bytes'>;
 
-const isNeeded = ({ path, bytes }: SizedFile) =>
+const needsContents = ({ path, bytes }: SizedFile) =>
   isZip(path) || (hasSupportedExtension(path) && bytes <= LIMITS.fileBytes);
 
 /** Rejects sources whose contents would depend on the order of the entries, or on the system. */
@@ -79,10 +79,10 @@ function requireUnambiguous(zip: string, files: readonly ZipEntry[]): void {
   }
 }
 
-function create(target: string, { path, bytes }: SizedFile, contents?: Buffer): void {
+function createFile(target: string, { path, bytes }: SizedFile, contents?: Buffer): void {
   mkdirSync(dirname(target), { recursive: true });
   writeFileSync(target, contents ?? '', { flag: 'wx' });
-  // An oversized file stays oversized, so that `collect` rejects it instead of grading nothing.
+  // An oversized file stays oversized, so that `collectFiles` rejects it instead of grading nothing.
   if (hasSupportedExtension(path) && bytes > LIMITS.fileBytes)
     truncateSync(target, LIMITS.fileBytes + 1);
 }

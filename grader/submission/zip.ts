@@ -12,7 +12,7 @@ export interface ZipEntry {
   /** A relative path with `/`, and without `.` or `..`. */
   readonly path: string;
   readonly type: 'file' | 'folder' | 'link';
-  /** The unpacked size. Reading fails if the contents have another. */
+  /** The declared unpacked size. Reading fails if the actual size differs. */
   readonly bytes: number;
   readonly header: Entry;
 }
@@ -57,7 +57,7 @@ export function listZip(file: string, entriesMax: number): Promise<readonly ZipE
   });
 }
 
-/** Drops all that could lead out of a folder, as `unzip` does. PowerShell separates with `\`. */
+/** Drops segments that allow path traversal, as `unzip` does. PowerShell separates with `\`. */
 const relativePathOf = (name: string) =>
   name
     .split(/[/\\]/)
@@ -65,13 +65,13 @@ const relativePathOf = (name: string) =>
     .map((segment) => segment.replace(/[\p{Cc}<>:"|?*]/gu, '_'))
     .join('/');
 
-/** Calls `use` with a function that reads entries of `listZip(file)`. @throws {ZipError} */
+/** Calls `callback` with a function that reads entries of `listZip(file)`. @throws {ZipError} */
 export function readZip<T>(
   file: string,
-  use: (read: (entry: ZipEntry) => Promise<Buffer>) => Promise<T>,
+  callback: (read: (entry: ZipEntry) => Promise<Buffer>) => Promise<T>,
 ): Promise<T> {
   return withZip(file, (zip) =>
-    use(async ({ path, header }) => {
+    callback(async ({ path, header }) => {
       if (header.isEncrypted()) throw new ZipError(file, 'is protected by a password');
       if (!header.canDecodeFileData()) {
         throw new ZipError(file, 'is compressed with another method than Deflate');
@@ -83,12 +83,12 @@ export function readZip<T>(
   );
 }
 
-async function withZip<T>(file: string, use: (zip: ZipFile) => Promise<T>): Promise<T> {
+async function withZip<T>(file: string, callback: (zip: ZipFile) => Promise<T>): Promise<T> {
   const { openPromise } = await import('yauzl');
   let zip: ZipFile | undefined;
   try {
     zip = await openPromise(file, { autoClose: false, decodeStrings: false });
-    return await use(zip);
+    return await callback(zip);
   } catch (error) {
     // A failed system call, such as on a full disk, is not the fault of the file.
     if (error instanceof ZipError || (error instanceof Error && 'syscall' in error)) throw error;

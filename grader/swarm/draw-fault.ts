@@ -21,7 +21,7 @@ export function eligibleNodes(
   nodes: readonly NodeId[],
 ): NodeId[] {
   const limits = faults[kind];
-  const kinds = limits !== undefined && 'of' in limits ? limits.of : undefined;
+  const kinds = limits !== undefined && 'nodeKinds' in limits ? limits.nodeKinds : undefined;
   if (kinds !== undefined) return nodes.filter((node) => kinds.includes(kindOf(node)));
   return nodes.filter((node) => NETWORK_FAULTS.includes(kind) || !isClient(node));
 }
@@ -29,33 +29,33 @@ export function eligibleNodes(
 interface FaultContext<Kind extends FaultKind> {
   readonly draw: Draw;
   readonly limits: FaultLimits[Kind];
-  readonly all: readonly NodeId[];
-  readonly eligible: readonly NodeId[];
+  readonly allNodes: readonly NodeId[];
+  readonly candidates: readonly NodeId[];
 }
 
 /** A fault hits one eligible node, unless it names its own. */
 type DrawnFault = SwarmFault & { readonly nodes?: readonly NodeId[] };
 
-const GENERATORS: { readonly [Kind in FaultKind]: (choices: FaultContext<Kind>) => DrawnFault } = {
+const GENERATORS: { readonly [Kind in FaultKind]: (context: FaultContext<Kind>) => DrawnFault } = {
   crash({ draw }) {
     if (draw.chance(0.7)) return { fault: 'crash' };
     const boundary = draw.pick(['fsync', 'write', 'send'] as const);
     return { fault: 'crash', at: { boundary, after: draw.int(1, 4) } };
   },
-  powerFailure: ({ draw, eligible }) => ({
+  powerFailure: ({ draw, candidates }) => ({
     fault: 'powerFailure',
-    nodes: draw.chance(0.5) ? eligible : drawSubset(draw, eligible),
+    nodes: draw.chance(0.5) ? candidates : drawSubset(draw, candidates),
   }),
   wipe: () => ({ fault: 'wipe' }),
   pause: () => ({ fault: 'pause' }),
-  partition: ({ draw, all, eligible }) => ({
+  partition: ({ draw, allNodes, candidates }) => ({
     fault: 'partition',
-    ...(draw.chance(0.4) ? { nodes: drawSubset(draw, eligible, 0.4) } : {}),
-    others: drawOthers(draw, all),
+    ...(draw.chance(0.4) ? { nodes: drawSubset(draw, candidates, 0.4) } : {}),
+    others: drawOtherSide(draw, allNodes),
   }),
-  oneWayCut: ({ draw, all }) => ({
+  oneWayCut: ({ draw, allNodes }) => ({
     fault: 'oneWayCut',
-    others: drawOthers(draw, all),
+    others: drawOtherSide(draw, allNodes),
     direction: draw.pick(['inbound', 'outbound'] as const),
   }),
   loss: ({ draw }) => ({ fault: 'loss', messages: drawSelector(draw, [0.05, 0.3, 0.7]) }),
@@ -93,20 +93,22 @@ export function drawFault<Kind extends FaultKind>(
   draw: Draw,
   faults: Partial<FaultLimits>,
   kind: Kind,
-  all: readonly NodeId[],
+  allNodes: readonly NodeId[],
 ): SwarmFault & { readonly nodes: readonly NodeId[] } {
-  const eligible = eligibleNodes(faults, kind, all);
+  const candidates = eligibleNodes(faults, kind, allNodes);
   const limits = faults[kind] as FaultLimits[Kind];
-  const fault = GENERATORS[kind]({ draw, limits, all, eligible });
-  return { ...fault, nodes: fault.nodes ?? [draw.pick(eligible)] };
+  const fault = GENERATORS[kind]({ draw, limits, allNodes, candidates });
+  return { ...fault, nodes: fault.nodes ?? [draw.pick(candidates)] };
 }
 
 /** The far side of a cut: everybody, the nodes of one kind, or any subset. */
-function drawOthers(draw: Draw, all: readonly NodeId[]): readonly NodeId[] {
-  if (draw.chance(0.5)) return all;
-  const kind = kindOf(draw.pick(all));
-  const ofKind = all.filter((node) => kindOf(node) === kind);
-  return ofKind.length < all.length && draw.chance(0.5) ? ofKind : drawSubset(draw, all, 0.6);
+function drawOtherSide(draw: Draw, allNodes: readonly NodeId[]): readonly NodeId[] {
+  if (draw.chance(0.5)) return allNodes;
+  const kind = kindOf(draw.pick(allNodes));
+  const nodesOfKind = allNodes.filter((node) => kindOf(node) === kind);
+  return nodesOfKind.length < allNodes.length && draw.chance(0.5)
+    ? nodesOfKind
+    : drawSubset(draw, allNodes, 0.6);
 }
 
 /** A share of all messages, or all messages of one type or node, or the first few of those. */

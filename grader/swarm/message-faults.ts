@@ -4,8 +4,8 @@ import type { FaultLimits } from '../lab/envelope.ts';
 import type { NodeId } from '../node.ts';
 import type { FilterDecision, WireMessage } from '../sim/network.ts';
 import { SeededRandom } from '../sim/prng.ts';
-import { NamesSeen } from './names-seen.ts';
-import { Overlay } from './overlay.ts';
+import { NameCounter } from './name-counter.ts';
+import { OverrideStack } from './override-stack.ts';
 import type { InjectStep } from './steps.ts';
 import type { Triggers } from './triggers.ts';
 
@@ -19,76 +19,83 @@ export interface MessageFaultOptions {
   readonly deadlineMs: () => number;
 }
 
-type Rule = (message: WireMessage, type: string) => FilterDecision;
+type FilterRule = (message: WireMessage, type: string) => FilterDecision;
 
 /** A duplicate that the network makes by itself arrives at most this late. */
-const NETWORK_COPY_MS = 300;
+const NETWORK_DUPLICATE_MAX_MS = 300;
 
 export class MessageFaults {
   readonly #options: MessageFaultOptions;
-  readonly #rules = new Set<Rule>();
-  readonly #types = new NamesSeen();
-  readonly #profile = new Overlay<number>();
+  readonly #rules = new Set<FilterRule>();
+  readonly #types = new NameCounter();
+  readonly #networkChances = new OverrideStack<number>();
   /** When the last message that was held back arrives. */
   drainedAtMs = 0;
 
   constructor(options: MessageFaultOptions) {
     this.#options = options;
-    options.cluster.filter((message) => this.#decide(message));
+    options.cluster.filter((message) => this.#filterMessage(message));
   }
 
   /** Begins a fault, and returns the function that ends it. */
   begin(step: MessageFaultStep, nodes: readonly NodeId[]): () => void {
     const { type, side } = step.messages;
-    const hitsAll = type === 'any' && side === 'any' && !this.#options.limits[step.fault]?.only;
+    const affectsAll = type === 'any' && side === 'any' && !this.#options.limits[step.fault]?.only;
     // Shrinking can thin out the network's own noise message by message, so prefer that.
-    if (hitsAll && step.fault !== 'delay') return this.#beginNoise(step);
-    const hitTypes = new Set<string>();
-    const rule = this.#ruleOf(step, nodes, hitTypes);
+    if (affectsAll && step.fault !== 'delay') return this.#beginNetworkWide(step);
+    const affectedTypes = new Set<string>();
+    const rule = this.#createRule(step, nodes, affectedTypes);
     this.#rules.add(rule);
     return () => {
       this.#rules.delete(rule);
       if (step.messages.count !== undefined) return;
-      for (const hit of hitTypes)
-        this.#options.cluster.note(`${describeMessages(step, hit, nodes)}: back to normal`);
+      for (const affectedType of affectedTypes)
+        this.#options.cluster.note(
+          `${describeMessages(step, affectedType, nodes)}: back to normal`,
+        );
     };
   }
 
-  #beginNoise({ fault, messages }: MessageFaultStep): () => void {
+  #beginNetworkWide({ fault, messages }: MessageFaultStep): () => void {
     const { cluster } = this.#options;
     const field = fault === 'loss' ? 'dropChance' : 'duplicateChance';
-    const end = this.#profile.push(field, messages.chance, (chance = 0) =>
+    const end = this.#networkChances.push(field, messages.chance, (chance = 0) =>
       cluster.network({ [field]: chance }),
     );
     return () => {
       end();
-      if (fault === 'duplication') this.#holdBack(NETWORK_COPY_MS);
+      if (fault === 'duplication') this.#recordDelay(NETWORK_DUPLICATE_MAX_MS);
     };
   }
 
-  #ruleOf(step: MessageFaultStep, nodes: readonly NodeId[], hitTypes: Set<string>): Rule {
+  #createRule(
+    step: MessageFaultStep,
+    nodes: readonly NodeId[],
+    affectedTypes: Set<string>,
+  ): FilterRule {
     const { cluster, limits } = this.#options;
     const { messages: selector, seed = 0 } = step;
-    const only = limits[step.fault]?.only;
+    const restriction = limits[step.fault]?.only;
     const draw = new SeededRandom(seed);
-    let remaining = selector.count ?? Number.POSITIVE_INFINITY;
+    let remainingCount = selector.count ?? Number.POSITIVE_INFINITY;
     const hasType = (type: string) =>
       selector.type === 'some'
         ? this.#types.isChosen(type, seed)
         : selector.type === 'any' || selector.type === type;
     return (message, type) => {
-      if (remaining === 0 || !hasType(type) || only?.matches(message) === false) return undefined;
+      if (remainingCount === 0 || !hasType(type) || restriction?.matches(message) === false)
+        return undefined;
       if (selector.side !== 'any' && !nodes.includes(message[selector.side])) return undefined;
       if (!draw.chance(selector.chance)) return undefined;
-      remaining--;
+      remainingCount--;
       // Only a fault that hits something is announced, which keeps stories short.
-      const hit = selector.type === 'any' ? (only?.text ?? 'messages') : type;
-      if (!hitTypes.has(hit))
-        cluster.note(`${describeMessages(step, hit, nodes)}: ${describeEffect(step)}`);
-      hitTypes.add(hit);
+      const affectedType = selector.type === 'any' ? (restriction?.text ?? 'messages') : type;
+      if (!affectedTypes.has(affectedType))
+        cluster.note(`${describeMessages(step, affectedType, nodes)}: ${describeEffect(step)}`);
+      affectedTypes.add(affectedType);
       if (step.fault === 'loss') return 'drop';
       // Equal delays would keep the order of the messages.
-      const delayMs = this.#holdBack(
+      const delayMs = this.#recordDelay(
         selector.chance < 1 ? draw.real(1, step.delayMs) : step.delayMs,
       );
       const { from: source, to: receiver } = message;
@@ -97,15 +104,15 @@ export class MessageFaults {
     };
   }
 
-  /** Notes that a message is held back, and returns for how long it may be. */
-  #holdBack(wantedMs: number): number {
+  /** Records a delayed message, and returns its delay, capped at the deadline. */
+  #recordDelay(requestedMs: number): number {
     const { cluster, deadlineMs } = this.#options;
-    const delayMs = Math.max(1, Math.min(wantedMs, deadlineMs() - cluster.nowMs));
+    const delayMs = Math.max(1, Math.min(requestedMs, deadlineMs() - cluster.nowMs));
     this.drainedAtMs = Math.max(this.drainedAtMs, cluster.nowMs + delayMs);
     return delayMs;
   }
 
-  #decide(message: WireMessage): FilterDecision {
+  #filterMessage(message: WireMessage): FilterDecision {
     const { triggers } = this.#options;
     if (this.#rules.size === 0 && triggers.areCancelled) return undefined;
     const type = message.kind === 'reply' ? `${message.method}.reply` : message.method;

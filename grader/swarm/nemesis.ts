@@ -34,10 +34,10 @@ export class Nemesis {
   readonly #options: NemesisOptions;
   readonly #nodeFaults: NodeFaults;
   readonly #messageFaults: MessageFaults;
-  readonly #active = new Set<ActiveFault>();
+  readonly #activeFaults = new Set<ActiveFault>();
   /** No fault begins or lasts beyond this time, which the first fault sets. */
   #deadlineMs = Number.POSITIVE_INFINITY;
-  #isHolding = false;
+  #areFaultsFrozen = false;
 
   constructor(options: NemesisOptions) {
     const { cluster, envelope, triggers } = options;
@@ -47,12 +47,12 @@ export class Nemesis {
       cluster,
       limits: envelope.faults,
       triggers,
-      deadlineMs: () => this.#promisedEndMs,
+      deadlineMs: () => this.#contractDeadlineMs,
     });
   }
 
   /** When the contract says that all faults are over. */
-  get #promisedEndMs(): number {
+  get #contractDeadlineMs(): number {
     return this.#options.envelope.areFaultsBounded ? this.#deadlineMs : Number.POSITIVE_INFINITY;
   }
 
@@ -60,17 +60,17 @@ export class Nemesis {
     const { cluster, envelope } = this.#options;
     if (envelope.faults[step.fault] === undefined)
       throw new Error(`the envelope has no fault "${step.fault}"`);
-    if (this.#isHolding || cluster.nowMs >= this.#deadlineMs) return;
+    if (this.#areFaultsFrozen || cluster.nowMs >= this.#deadlineMs) return;
     if (this.#deadlineMs === Number.POSITIVE_INFINITY) this.#setDeadline();
-    const nodes = this.#nodesOf(step, event);
+    const nodes = this.#resolveTargets(step, event);
     const end =
       'messages' in step
         ? this.#messageFaults.begin(step, nodes)
         : this.#nodeFaults.begin(step, nodes);
     const fault = { kind: step.fault, nodes, end };
-    this.#active.add(fault);
+    this.#activeFaults.add(fault);
     cluster.after(Math.min(step.forMs, envelope.longestFaultMs), () => {
-      if (!this.#isHolding) this.#end(fault);
+      if (!this.#areFaultsFrozen) this.#end(fault);
     });
   }
 
@@ -83,11 +83,14 @@ export class Nemesis {
     const windowMs = envelope.longestFaultMs * (envelope.areFaultsBounded ? 1 : 2);
     this.#deadlineMs = cluster.nowMs + windowMs;
     cluster.after(windowMs, () => {
-      if (envelope.areFaultsBounded || !this.#isHolding) this.#endAll();
+      if (envelope.areFaultsBounded || !this.#areFaultsFrozen) this.#endAll();
     });
   }
 
-  #nodesOf({ fault, nodes, target, seed = 0 }: InjectStep, event?: SwarmEvent): readonly NodeId[] {
+  #resolveTargets(
+    { fault, nodes, target, seed = 0 }: InjectStep,
+    event?: SwarmEvent,
+  ): readonly NodeId[] {
     const { envelope, targets, groups } = this.#options;
     const candidates = {
       preferred: () => targets().map((node) => [node]),
@@ -95,63 +98,64 @@ export class Nemesis {
       source: () => (event === undefined ? [] : [[event.source]]),
       receiver: () => (event === undefined ? [] : [[event.receiver ?? event.source]]),
     };
-    const eligible = (target === undefined ? [] : candidates[target]())
+    const eligibleGroups = (target === undefined ? [] : candidates[target]())
       .map((group) => eligibleNodes(envelope.faults, fault, group))
       .filter((group) => group.length > 0);
-    return eligible.length === 0 ? nodes : new SeededRandom(seed).pick(eligible);
+    return eligibleGroups.length === 0 ? nodes : new SeededRandom(seed).pick(eligibleGroups);
   }
 
   #end(fault: ActiveFault): void {
-    if (!this.#active.delete(fault)) return;
+    if (!this.#activeFaults.delete(fault)) return;
     fault.end();
     const [source] = fault.nodes;
     if (source !== undefined) this.#options.triggers.publish({ kind: 'recovery', source });
   }
 
   #endAll(): void {
-    for (const fault of this.#active) this.#end(fault);
+    for (const fault of this.#activeFaults) this.#end(fault);
   }
 
   /**
    * Ends all faults but crashes, pauses and cuts, which persist until {@link recover}. Returns
    * undefined if none of these is left.
    */
-  hold(): Connectivity | undefined {
+  freezeFaults(): Connectivity | undefined {
     const { cluster, triggers } = this.#options;
     triggers.cancel();
-    this.#isHolding = true;
-    for (const fault of this.#active) if (!PERSISTENT_FAULTS.includes(fault.kind)) this.#end(fault);
-    const all = [...cluster.nodes, ...cluster.clients];
-    for (const node of all) cluster.disarm(node);
-    if (this.#active.size > 0) this.#settle();
-    if (this.#active.size === 0) return undefined;
-    const running = all.filter((node) => cluster.isUp(node) && !cluster.isPaused(node));
+    this.#areFaultsFrozen = true;
+    for (const fault of this.#activeFaults)
+      if (!PERSISTENT_FAULTS.includes(fault.kind)) this.#end(fault);
+    const allNodes = [...cluster.nodes, ...cluster.clients];
+    for (const node of allNodes) cluster.disarm(node);
+    if (this.#activeFaults.size > 0) this.#awaitQuiescence();
+    if (this.#activeFaults.size === 0) return undefined;
+    const running = allNodes.filter((node) => cluster.isUp(node) && !cluster.isPaused(node));
     const reaches = (from: NodeId, to: NodeId) => !this.#nodeFaults.isCut(from, to);
     return {
       running,
       reaches,
       areConnected: (a, b) =>
         running.includes(a) && running.includes(b) && reaches(a, b) && reaches(b, a),
-      remainingMs: () => Math.max(0, this.#promisedEndMs - cluster.nowMs),
+      remainingMs: () => Math.max(0, this.#contractDeadlineMs - cluster.nowMs),
     };
   }
 
-  /** Lets faults run their course, unless they are held, and waits for their after-effects. */
+  /** Lets faults run their course, unless they are frozen, and waits for their after-effects. */
   recover(): void {
     const { cluster, envelope, triggers } = this.#options;
-    const areOver = () => this.#active.size === 0 && !triggers.areFiring;
-    if (!this.#isHolding) {
+    const haveFaultsEnded = () => this.#activeFaults.size === 0 && !triggers.areFiring;
+    if (!this.#areFaultsFrozen) {
       if (triggers.areArmed) cluster.run(SETTLE_MS);
-      cluster.runUntil(areOver, 2 * envelope.longestFaultMs);
+      cluster.runUntil(haveFaultsEnded, 2 * envelope.longestFaultMs);
     }
     triggers.cancel();
     this.#endAll();
     cluster.filter(undefined);
     cluster.note('all faults are over');
-    this.#settle();
+    this.#awaitQuiescence();
   }
 
-  #settle(): void {
+  #awaitQuiescence(): void {
     const { cluster } = this.#options;
     const atMs = Math.max(this.#nodeFaults.settledAtMs, this.#messageFaults.drainedAtMs);
     cluster.run(Math.max(0, atMs - cluster.nowMs) + SETTLE_MS);

@@ -2,7 +2,7 @@
 import type { Cluster } from '../cluster/interface.ts';
 import type { NodeId } from '../node.ts';
 import { DEFAULT_DISK_PROFILE } from '../sim/disk-queue.ts';
-import { Overlay } from './overlay.ts';
+import { OverrideStack } from './override-stack.ts';
 import type { InjectStep } from './steps.ts';
 
 export type NodeFaultStep = Exclude<InjectStep, { readonly messages: unknown }>;
@@ -16,8 +16,8 @@ const LONGEST_TIMER_MS = 2000;
 
 export class NodeFaults {
   readonly #cluster: Cluster;
-  readonly #states = new Overlay<true>();
-  readonly #levels = new Overlay<number>();
+  readonly #flags = new OverrideStack<true>();
+  readonly #settings = new OverrideStack<number>();
   /** When the last after-effect of a fault that has ended is over. */
   settledAtMs = 0;
 
@@ -26,13 +26,13 @@ export class NodeFaults {
   }
 
   isCut(from: NodeId, to: NodeId): boolean {
-    return this.#states.has(`${from}>${to}`);
+    return this.#flags.has(`${from}>${to}`);
   }
 
   /** Begins a fault, and returns the function that ends it. */
   begin(step: NodeFaultStep, nodes: readonly NodeId[]): EndFault {
     if (step.fault !== 'partition' && step.fault !== 'oneWayCut')
-      return endAll(nodes.map((node) => this.#beginOn(node, step)));
+      return endAll(nodes.map((node) => this.#beginOnNode(node, step)));
     const others = step.others.filter((node) => !nodes.includes(node));
     const direction = step.fault === 'oneWayCut' ? step.direction : 'both';
     return endAll([
@@ -41,7 +41,7 @@ export class NodeFaults {
     ]);
   }
 
-  #beginOn(node: NodeId, step: Exclude<NodeFaultStep, { readonly others: unknown }>): EndFault {
+  #beginOnNode(node: NodeId, step: Exclude<NodeFaultStep, { readonly others: unknown }>): EndFault {
     const cluster = this.#cluster;
     switch (step.fault) {
       case 'crash':
@@ -56,9 +56,13 @@ export class NodeFaults {
         return this.#keepDown(node);
       case 'pause':
         cluster.pause(node);
-        return this.#states.push(`paused ${node}`, true, (is) => is || cluster.resume(node));
+        return this.#flags.push(
+          `paused ${node}`,
+          true,
+          (isPaused) => isPaused || cluster.resume(node),
+        );
       case 'fullDisk':
-        return this.#levels.push(`size ${node}`, 0, (sizeBytes = Number.POSITIVE_INFINITY) =>
+        return this.#settings.push(`size ${node}`, 0, (sizeBytes = Number.POSITIVE_INFINITY) =>
           cluster.limitDisk(node, sizeBytes),
         );
       case 'failedFsync':
@@ -67,18 +71,20 @@ export class NodeFaults {
       case 'slowDisk':
         return this.#withAfterEffect(
           QUEUED_FSYNCS * step.fsyncMs,
-          this.#levels.push(`disk ${node}`, step.fsyncMs, (fsyncMs) =>
+          this.#settings.push(`disk ${node}`, step.fsyncMs, (fsyncMs) =>
             cluster.disk(node, { fsyncMs: fsyncMs ?? DEFAULT_DISK_PROFILE.fsyncMs }),
           ),
         );
       case 'slowCpu':
-        return this.#levels.push(`cpu ${node}`, step.speed, (speed = 1) =>
+        return this.#settings.push(`cpu ${node}`, step.speed, (speed = 1) =>
           cluster.cpu(node, { speed }),
         );
       case 'clockDrift':
         return this.#withAfterEffect(
           step.rate < 1 ? LONGEST_TIMER_MS / step.rate : 0,
-          this.#levels.push(`rate ${node}`, step.rate, (rate = 1) => cluster.clockRate(node, rate)),
+          this.#settings.push(`rate ${node}`, step.rate, (rate = 1) =>
+            cluster.clockRate(node, rate),
+          ),
         );
       case 'clockJump':
         cluster.jumpClock(node, step.jumpMs);
@@ -87,7 +93,7 @@ export class NodeFaults {
   }
 
   #keepDown(node: NodeId): EndFault {
-    return this.#states.push(`down ${node}`, true, (isDown) => {
+    return this.#flags.push(`down ${node}`, true, (isDown) => {
       if (isDown) return;
       this.#cluster.disarm(node);
       this.#cluster.restart(node);
@@ -97,17 +103,17 @@ export class NodeFaults {
   /** Cuts links. Those that change together are announced together. */
   #cut(senders: readonly NodeId[], receivers: readonly NodeId[]): EndFault {
     if (receivers.length === 0 || senders.length === 0) return () => {};
-    const ends = senders.flatMap((from) =>
-      receivers.map((to) => this.#states.push(`${from}>${to}`, true, () => {})),
+    const endFaults = senders.flatMap((from) =>
+      receivers.map((to) => this.#flags.push(`${from}>${to}`, true, () => {})),
     );
     this.#cluster.cut(senders, receivers);
     return () => {
-      endAll(ends)();
-      const freedFrom = (from: NodeId) => receivers.filter((to) => !this.isCut(from, to));
-      if (senders.every((from) => freedFrom(from).length === receivers.length))
+      endAll(endFaults)();
+      const reachableFrom = (from: NodeId) => receivers.filter((to) => !this.isCut(from, to));
+      if (senders.every((from) => reachableFrom(from).length === receivers.length))
         return this.#cluster.healLink(senders, receivers);
       for (const from of senders)
-        if (freedFrom(from).length > 0) this.#cluster.healLink(from, freedFrom(from));
+        if (reachableFrom(from).length > 0) this.#cluster.healLink(from, reachableFrom(from));
     };
   }
 
@@ -120,7 +126,7 @@ export class NodeFaults {
 }
 
 const endAll =
-  (ends: readonly EndFault[]): EndFault =>
+  (endFaults: readonly EndFault[]): EndFault =>
   () => {
-    for (const end of ends) end();
+    for (const end of endFaults) end();
   };

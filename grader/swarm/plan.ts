@@ -1,7 +1,7 @@
 /**
  * Draws the plan of one run by swarm testing (Groce et al., 2012). A run that may use every fault
  * meets each rarely, and some faults mask others. So each run first picks a subset of the faults
- * and of the inputs, and a pace, and then draws only from those.
+ * and of the inputs, and a range of fault durations, and then draws only from those.
  */
 import { type Envelope, type FaultKind, faultKindsOf, PERSISTENT_FAULTS } from '../lab/envelope.ts';
 import type { NodeId } from '../node.ts';
@@ -35,7 +35,7 @@ interface RunProfile {
   readonly kinds: readonly FaultKind[];
   readonly inputs: readonly (readonly [name: string, values: readonly unknown[]])[];
   /** Independent durations would hardly ever be all at the limit, or all short. */
-  readonly pace: 'mixed' | 'longest' | 'shortest';
+  readonly faultDurations: 'mixed' | 'longest' | 'shortest';
   readonly triggerChance: number;
   readonly startMs: number;
   readonly busyMs: number;
@@ -54,10 +54,10 @@ export function drawPlan(
   );
   const operations = drawOperations(profile, draw.pick(scale.operations));
   const endMs = profile.startMs + profile.busyMs + 30;
-  const ending: SwarmStep[] = draw.chance(0.5)
+  const finalSteps: SwarmStep[] = draw.chance(0.5)
     ? [{ atMs: endMs, do: 'checkProgress' }]
     : drawLateOperations(profile, faults);
-  const steps = [...drawSlowDisks(profile), ...faults, ...operations, ...ending];
+  const steps = [...drawSlowDisks(profile), ...faults, ...operations, ...finalSteps];
   return steps.sort((a, b) => a.atMs - b.atMs);
 }
 
@@ -73,8 +73,11 @@ function drawProfile(
     envelope,
     nodes,
     kinds: kinds.length === 0 ? [] : drawSubset(draw, kinds, draw.pick([0.2, 0.4, 0.7])),
-    inputs: Object.entries(envelope.inputs).map(([name, all]) => [name, drawSubset(draw, all)]),
-    pace: draw.pick(['mixed', 'mixed', 'longest', 'shortest'] as const),
+    inputs: Object.entries(envelope.inputs).map(([name, values]) => [
+      name,
+      drawSubset(draw, values),
+    ]),
+    faultDurations: draw.pick(['mixed', 'mixed', 'longest', 'shortest'] as const),
     triggerChance: draw.pick([0.2, 0.5, 0.8]),
     startMs: draw.pick(scale.startMs),
     busyMs: draw.pick(scale.busyMs),
@@ -85,13 +88,13 @@ const drawTimeMs = ({ draw, startMs, busyMs }: RunProfile) =>
   startMs + (draw.chance(0.2) ? 0 : draw.int(0, busyMs));
 
 function drawInjection(profile: RunProfile): InjectStep {
-  const { draw, envelope, pace } = profile;
+  const { draw, envelope, faultDurations } = profile;
   const { longestFaultMs } = envelope;
   const fault = drawFault(draw, envelope.faults, draw.pick(profile.kinds), profile.nodes);
-  const limitMs = pace === 'shortest' ? Math.min(100, longestFaultMs) : longestFaultMs;
-  const forMs = pace === 'longest' ? limitMs : drawUpTo(draw, limitMs);
-  const on = draw.chance(profile.triggerChance) ? drawTrigger(profile) : undefined;
-  const target = drawTarget(draw, fault.nodes.length, on);
+  const limitMs = faultDurations === 'shortest' ? Math.min(100, longestFaultMs) : longestFaultMs;
+  const forMs = faultDurations === 'longest' ? limitMs : drawUpTo(draw, limitMs);
+  const trigger = draw.chance(profile.triggerChance) ? drawTrigger(profile) : undefined;
+  const target = drawTarget(draw, fault.nodes.length, trigger);
   return {
     atMs: drawTimeMs(profile),
     do: 'inject',
@@ -99,7 +102,7 @@ function drawInjection(profile: RunProfile): InjectStep {
     ...(target === undefined ? {} : { target }),
     forMs: Math.min(longestFaultMs, Math.max(forMs, shortestEffectiveMs(fault, profile))),
     seed: drawSeed(draw),
-    ...(on === undefined ? {} : { on }),
+    ...(trigger === undefined ? {} : { on: trigger }),
   };
 }
 
@@ -119,22 +122,31 @@ function drawSecondFault(profile: RunProfile, first: InjectStep): InjectStep[] {
   const kinds = injectableKinds(envelope, nodes).filter((kind) => PERSISTENT_FAULTS.includes(kind));
   if (kinds.length === 0 || !draw.chance('delayMs' in first ? 0.6 : 0.15)) return [];
   // A restart makes a message stalest, as it ends all that its receiver was waiting for.
-  const favoured = kinds.includes('crash') && draw.chance(0.4) ? (['crash'] as const) : kinds;
-  const second = { ...drawInjection({ ...profile, kinds: favoured }), atMs: first.atMs };
+  const preferredKinds = kinds.includes('crash') && draw.chance(0.4) ? (['crash'] as const) : kinds;
+  const second = { ...drawInjection({ ...profile, kinds: preferredKinds }), atMs: first.atMs };
   if (!('delayMs' in first))
     return [{ ...second, on: { event: 'recovery', count: 1, delayMs: draw.pick([0, 3, 10, 50]) } }];
   const shareOfDelay = (shares: readonly number[]) => Math.floor(first.delayMs * draw.pick(shares));
-  const on = { event: 'delayedMessage', count: 1, delayMs: shareOfDelay([0, 0.1, 0.4]) } as const;
+  const trigger = {
+    event: 'delayedMessage',
+    count: 1,
+    delayMs: shareOfDelay([0, 0.1, 0.4]),
+  } as const;
   const target = draw.pick(['source', 'receiver', 'receiver', 'preferred'] as const);
-  return [{ ...second, on, target, forMs: shareOfDelay([0.02, 0.3, 0.55]) }];
+  return [{ ...second, on: trigger, target, forMs: shareOfDelay([0.02, 0.3, 0.55]) }];
 }
 
 const injectableKinds = (envelope: Envelope, nodes: readonly NodeId[]) =>
   faultKindsOf(envelope).filter((kind) => eligibleNodes(envelope.faults, kind, nodes).length > 0);
 
-function drawTarget(draw: Draw, nodeCount: number, on: Trigger | undefined): Target | undefined {
+function drawTarget(
+  draw: Draw,
+  nodeCount: number,
+  trigger: Trigger | undefined,
+): Target | undefined {
   if (nodeCount > 1) return draw.chance(0.3) ? 'group' : undefined;
-  if (on !== undefined) return draw.pick(['source', 'source', 'receiver', 'preferred'] as const);
+  if (trigger !== undefined)
+    return draw.pick(['source', 'source', 'receiver', 'preferred'] as const);
   return draw.chance(0.5) ? 'preferred' : undefined;
 }
 
@@ -169,8 +181,8 @@ function drawOperations(profile: RunProfile, count: number): OperateStep[] {
       continue;
     }
     const gapMs = draw.pick([0, 2, 10]);
-    const burst = Math.min(draw.pick([1, 1, 1, 3]), count - steps.length);
-    for (let i = 0; i < burst; i++) steps.push(drawOperation(profile, atMs + i * gapMs));
+    const burstSize = Math.min(draw.pick([1, 1, 1, 3]), count - steps.length);
+    for (let i = 0; i < burstSize; i++) steps.push(drawOperation(profile, atMs + i * gapMs));
   }
   return steps;
 }

@@ -3,9 +3,9 @@ import type { Draw } from '../sim/prng.ts';
 
 /** A quarter of the values are 0, a quarter the limit, and the rest log-uniform below it. */
 export function drawUpTo(draw: Draw, limit: number): number {
-  const u = draw.real(0, 1);
-  if (u < 0.25) return 0;
-  return u < 0.5 ? limit : Math.floor(limit * 300 ** draw.real(-1, 0));
+  const quantile = draw.real(0, 1);
+  if (quantile < 0.25) return 0;
+  return quantile < 0.5 ? limit : Math.floor(limit * 300 ** draw.real(-1, 0));
 }
 
 /** A subset that has each item with this chance, and at least one item. */

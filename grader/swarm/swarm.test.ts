@@ -53,12 +53,23 @@ function expectPings(cluster: Cluster, areConnected: (a: string, b: string) => b
   const pairs = cluster.nodes.flatMap((a) =>
     cluster.nodes.flatMap((b) => (a === b ? [] : [[a, b]])),
   );
-  const answered = new Set<string>();
+  const reachablePairs = new Set<string>();
   for (const [a = '', b = ''] of pairs)
-    cluster.request(a, 'ping', [b], (reply) => reply.ok && reply.value && answered.add(a + b));
+    cluster.request(
+      a,
+      'ping',
+      [b],
+      (reply) => reply.ok && reply.value && reachablePairs.add(a + b),
+    );
   cluster.run(100);
-  const wrong = pairs.filter(([a = '', b = '']) => answered.has(a + b) !== areConnected(a, b));
-  cluster.expect(wrong.length === 0, { ruleId: 'pings', rule: 'r', evidence: wrong.join(' ') });
+  const mismatches = pairs.filter(
+    ([a = '', b = '']) => reachablePairs.has(a + b) !== areConnected(a, b),
+  );
+  cluster.expect(mismatches.length === 0, {
+    ruleId: 'pings',
+    rule: 'r',
+    evidence: mismatches.join(' '),
+  });
 }
 
 async function runSeeds(scenario: Scenario, count: number, keepTrace = false) {
@@ -70,7 +81,7 @@ async function runSeeds(scenario: Scenario, count: number, keepTrace = false) {
   return runs;
 }
 
-const notPassed = (runs: Awaited<ReturnType<typeof runSeeds>>) =>
+const failuresOf = (runs: Awaited<ReturnType<typeof runSeeds>>) =>
   runs.map(({ result }) => result).filter(({ verdict }) => verdict !== 'passed');
 
 describe('plans', () => {
@@ -108,7 +119,7 @@ test('checks see the faults that really persist, and none after recovery', async
     afterRecovery: (cluster) => expectPings(cluster, () => true),
   };
   const runs = await runSeeds(scenarioWith({ clauses: [clause] }), 200);
-  expect(notPassed(runs)).toEqual([]);
+  expect(failuresOf(runs)).toEqual([]);
   expect(checkCount).toBeGreaterThan(20);
   expect(runs.slice(0, 3).map(({ names }) => names.length)).toEqual([3, 2, 3]);
 });
@@ -124,25 +135,27 @@ test('bounded faults are over in time, however long a check takes', async () => 
     },
   };
   const envelope = { ...ENVELOPE, areFaultsBounded: true };
-  expect(notPassed(await runSeeds(scenarioWith({ envelope, clauses: [clause] }), 100))).toEqual([]);
+  expect(failuresOf(await runSeeds(scenarioWith({ envelope, clauses: [clause] }), 100))).toEqual(
+    [],
+  );
 });
 
 test('a fault spares the nodes that the envelope excludes, whatever sets it off', async () => {
-  const crashed = new Set<string>();
+  const crashedNodes = new Set<string>();
   const envelope: Envelope = {
     ...ENVELOPE,
     sizes: [{ n: 2, w: 2 }],
-    faults: { crash: { of: ['w'] }, powerFailure: { of: ['w'] } },
+    faults: { crash: { nodeKinds: ['w'] }, powerFailure: { nodeKinds: ['w'] } },
   };
   const files = {
     'node.ts': `${PINGER['node.ts']?.replace('export default ', '')} export default { n: Node, w: Node };`,
   };
-  const invariants = [{ name: 'crashes', onCrash: (node: string) => void crashed.add(node) }];
+  const invariants = [{ name: 'crashes', onCrash: (node: string) => void crashedNodes.add(node) }];
   const session = await openSession({ files, invariants });
   const scenario = scenarioWith({ envelope, targets: () => ['n1'], groups: () => [['n2', 'w1']] });
   for (let seed = 1; seed <= 40; seed++) await session.run(scenario, seed);
   session.close();
-  expect([...crashed].sort()).toEqual(['w1', 'w2']);
+  expect([...crashedNodes].sort()).toEqual(['w1', 'w2']);
 });
 
 test('a failure that needs a late message and a restart is found, and shrinks to a few steps', async () => {
@@ -158,8 +171,8 @@ test('a failure that needs a late message and a restart is found, and shrinks to
   const session = await openSession({ files });
   let seed = 1;
   while (seed < 100 && (await session.run(scenario, seed)).result.verdict === 'passed') seed++;
-  const shrunk = await shrink(session, scenario, seed);
+  const shrinkResult = await shrink(session, scenario, seed);
   session.close();
-  expect(shrunk?.finding.evidence).toContain('stale');
-  expect(shrunk?.stepsAfter).toBeLessThanOrEqual(4);
+  expect(shrinkResult?.finding.evidence).toContain('stale');
+  expect(shrinkResult?.stepsAfter).toBeLessThanOrEqual(4);
 });

@@ -11,7 +11,7 @@ import type { Scenario } from '../lab/scenario.ts';
 import type { NodeId } from '../node.ts';
 import type { NodeIds } from '../sim/names.ts';
 import { type Draw, SeededRandom } from '../sim/prng.ts';
-import { NamesSeen } from './names-seen.ts';
+import { NameCounter } from './name-counter.ts';
 import { Nemesis } from './nemesis.ts';
 import { DEFAULT_SCALE, drawPlan, type SwarmScale } from './plan.ts';
 import type { InjectStep, OperateStep, SwarmStep } from './steps.ts';
@@ -53,16 +53,16 @@ export function swarm<
   Input extends OperationInput = OperationInput,
 >(options: SwarmOptions<C, Input>): SwarmScenario<C> {
   // A plan is untyped data from here on; `options.plan` and the envelope have checked its inputs.
-  const untyped = options as unknown as SwarmOptions<AnyContract, OperationInput>;
-  const { envelope, plan } = untyped;
+  const untypedOptions = options as unknown as SwarmOptions<AnyContract, OperationInput>;
+  const { envelope, plan } = untypedOptions;
   const scale = { ...DEFAULT_SCALE, ...options.scale };
   const startMs = Math.min(...scale.startMs);
-  const runOf = (cluster: Cluster) =>
-    cluster.state('swarm', () => new SwarmRun(cluster, untyped, startMs));
+  const swarmRunOf = (cluster: Cluster) =>
+    cluster.state('swarm', () => new SwarmRun(cluster, untypedOptions, startMs));
   const actions = {
-    operate: (cluster: Cluster, step: OperateStep) => runOf(cluster).operate(step),
-    inject: (cluster: Cluster, step: InjectStep) => runOf(cluster).inject(step),
-    checkProgress: (cluster: Cluster) => runOf(cluster).checkProgress(),
+    operate: (cluster: Cluster, step: OperateStep) => swarmRunOf(cluster).operate(step),
+    inject: (cluster: Cluster, step: InjectStep) => swarmRunOf(cluster).inject(step),
+    checkProgress: (cluster: Cluster) => swarmRunOf(cluster).checkProgress(),
   };
   return {
     nodes: envelope.sizes[0],
@@ -70,17 +70,17 @@ export function swarm<
     envelope,
     workload: {
       startMs,
-      operate: untyped.operate,
-      abandonPlan: (cluster) => runOf(cluster).abandonPlan(),
+      operate: untypedOptions.operate,
+      abandonPlan: (cluster) => swarmRunOf(cluster).abandonPlan(),
     },
     prepare(cluster: Cluster) {
-      runOf(cluster);
-      untyped.prepare?.(cluster);
+      swarmRunOf(cluster);
+      untypedOptions.prepare?.(cluster);
     },
     ...planned(actions, (draw, ids, seed) =>
       plan ? plan(draw, ids, seed) : drawPlan(draw, Object.values<NodeId>(ids), envelope, scale),
     ),
-    run: (cluster: Cluster) => runOf(cluster).checkRecovery(),
+    run: (cluster: Cluster) => swarmRunOf(cluster).checkRecovery(),
   };
 }
 
@@ -108,7 +108,7 @@ class SwarmRun {
       targets: () => options.targets?.(cluster) ?? [],
       groups: () => options.groups?.(cluster) ?? [],
     });
-    const outputs = new NamesSeen();
+    const outputs = new NameCounter();
     cluster.onEmit((source, name) => {
       outputs.add(name);
       const isChosenBy = (seed: number) => outputs.isChosen(name, seed);
@@ -117,14 +117,14 @@ class SwarmRun {
     });
   }
 
-  operate({ input, seed = 0, on }: OperateStep): void {
+  operate({ input, seed = 0, on: trigger }: OperateStep): void {
     this.#awaitStart();
     const operate = () => {
       const source = this.#options.operate(this.#cluster, input, new SeededRandom(seed));
       if (source !== undefined) this.#triggers.publish({ kind: 'operation', source });
     };
-    if (on === undefined) operate();
-    else this.#triggers.arm(on, seed, operate);
+    if (trigger === undefined) operate();
+    else this.#triggers.arm(trigger, seed, operate);
   }
 
   inject(step: InjectStep): void {
@@ -135,7 +135,7 @@ class SwarmRun {
 
   checkProgress(): void {
     this.#awaitStart();
-    const connectivity = this.#nemesis.hold();
+    const connectivity = this.#nemesis.freezeFaults();
     if (connectivity === undefined) return;
     for (const { whileFaulty } of this.#options.clauses)
       if (connectivity.remainingMs() > 0) whileFaulty?.(this.#cluster, connectivity);

@@ -17,12 +17,12 @@ interface ArmedTrigger {
   readonly trigger: Trigger;
   readonly seed: number;
   readonly fire: (event: SwarmEvent) => void;
-  remaining: number;
+  remainingEvents: number;
 }
 
 export class Triggers {
   readonly #cluster: Cluster;
-  readonly #armed = new Set<ArmedTrigger>();
+  readonly #armedTriggers = new Set<ArmedTrigger>();
   #scheduledCount = 0;
   #areCancelled = false;
 
@@ -35,7 +35,7 @@ export class Triggers {
   }
 
   get areArmed(): boolean {
-    return this.#armed.size > 0;
+    return this.#armedTriggers.size > 0;
   }
 
   /** Whether a trigger has seen its event, and waits for its delay. */
@@ -44,18 +44,19 @@ export class Triggers {
   }
 
   arm(trigger: Trigger, seed: number, fire: (event: SwarmEvent) => void): void {
-    if (!this.#areCancelled) this.#armed.add({ trigger, seed, fire, remaining: trigger.count });
+    if (!this.#areCancelled)
+      this.#armedTriggers.add({ trigger, seed, fire, remainingEvents: trigger.count });
   }
 
   /** A trigger fires in an event of its own, as the submission's code may be on the stack now. */
   publish(event: SwarmEvent): void {
-    for (const armed of this.#armed) {
-      if (!matches(armed, event) || --armed.remaining > 0) continue;
-      this.#armed.delete(armed);
+    for (const armedTrigger of this.#armedTriggers) {
+      if (!matches(armedTrigger, event) || --armedTrigger.remainingEvents > 0) continue;
+      this.#armedTriggers.delete(armedTrigger);
       this.#scheduledCount++;
-      this.#cluster.after(armed.trigger.delayMs, () => {
+      this.#cluster.after(armedTrigger.trigger.delayMs, () => {
         this.#scheduledCount--;
-        if (!this.#areCancelled) armed.fire(event);
+        if (!this.#areCancelled) armedTrigger.fire(event);
       });
     }
   }
@@ -63,7 +64,7 @@ export class Triggers {
   /** No trigger fires from now on. */
   cancel(): void {
     this.#areCancelled = true;
-    this.#armed.clear();
+    this.#armedTriggers.clear();
   }
 }
 

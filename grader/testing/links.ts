@@ -1,9 +1,9 @@
 /** Finds broken Markdown links in a tree of files: the repository, an export or the package. */
-import { addAnchor, existsAmong, linksOf } from '../authoring/links.ts';
+import { addAnchor, linksOf, makeExistsPredicate } from '../authoring/links.ts';
 
 /** Returns a line for each relative link whose file or heading is not among `files`. */
 export function deadLinks(files: readonly string[], read: (file: string) => string): string[] {
-  const exists = existsAmong(files);
+  const exists = makeExistsPredicate(files);
   const isPage = (file: string) => file.endsWith('.md');
   return files.filter(isPage).flatMap((page) =>
     linksOf(page, read(page)).flatMap(({ path, anchor }) => {

@@ -1,7 +1,7 @@
 /** A sample run with one of everything that the viewer draws, for its tests. */
 import type { TraceLine } from '../grading/replay.ts';
 import type { FaultCall, TraceEvent } from '../trace/event.ts';
-import type { Grid, StatePicture } from '../trace/state-picture.ts';
+import type { Grid, StateDiagram } from '../trace/state-diagram.ts';
 import { TraceRecord } from '../trace/trace.ts';
 import type { RunPageOptions } from '../viewer/run/page.ts';
 
@@ -31,23 +31,30 @@ function message(
  * arrives at once, one late, one twice and one never.
  */
 const TRACE: readonly TraceLine[] = [
-  at(0, 'n1', { kind: 'boot' }),
-  at(0, 'n2', { kind: 'boot' }),
-  at(0, 'c1', { kind: 'boot' }),
-  at(1, 'n1', { kind: 'state', role: 'leader', term: 2 }),
+  traceLine(0, 'n1', { kind: 'boot' }),
+  traceLine(0, 'n2', { kind: 'boot' }),
+  traceLine(0, 'c1', { kind: 'boot' }),
+  traceLine(1, 'n1', { kind: 'state', role: 'leader', term: 2 }),
   change(1, 'n1', { role: 'leader', term: 2, log: [] }),
   change(1, 'n2', { role: 'follower', term: 2, log: [] }),
-  at(2, 'c1', { kind: 'call', call: 4, called: { method: 'put', args: ['x', '1'] } }),
-  at(3, 'c1', { kind: 'send', ...WRITE }),
-  at(5, 'n1', { kind: 'deliver', ...WRITE }),
+  traceLine(2, 'c1', { kind: 'call', call: 4, called: { method: 'put', args: ['x', '1'] } }),
+  traceLine(3, 'c1', { kind: 'send', ...WRITE }),
+  traceLine(5, 'n1', { kind: 'deliver', ...WRITE }),
   change(5, 'n1', { log: ['x=1'] }),
-  at(5, 'n1', { kind: 'send', ...WRITE_REPLY }),
-  at(6, 'c1', { kind: 'deliver', ...WRITE_REPLY }),
-  at(7, 'c1', { kind: 'deliver', ...WRITE_REPLY, isCopy: true }),
-  at(7, 'c1', { kind: 'return', call: 4, answered: { method: 'put', ok: true, value: null } }),
+  traceLine(5, 'n1', { kind: 'send', ...WRITE_REPLY }),
+  traceLine(6, 'c1', { kind: 'deliver', ...WRITE_REPLY }),
+  traceLine(7, 'c1', { kind: 'deliver', ...WRITE_REPLY, isCopy: true }),
+  traceLine(7, 'c1', {
+    kind: 'return',
+    call: 4,
+    answered: { method: 'put', ok: true, value: null },
+  }),
   fault(8, 'isolate n2', { do: 'isolate', node: 'n2' }, { cuts: ['n1>n2', 'n2>n1'] }),
-  at(9, 'n1', { kind: 'send', ...message(3, 'request', 'n1', 'n2', 'append', MARKUP_INJECTION) }),
-  at(9, 'n2', {
+  traceLine(9, 'n1', {
+    kind: 'send',
+    ...message(3, 'request', 'n1', 'n2', 'append', MARKUP_INJECTION),
+  }),
+  traceLine(9, 'n2', {
     kind: 'drop',
     ...message(3, 'request', 'n1', 'n2', 'append', MARKUP_INJECTION),
     why: 'cut',
@@ -59,32 +66,36 @@ const TRACE: readonly TraceLine[] = [
     { do: 'clockRate', node: 'n2', rate: 0.5 },
     { clock: { node: 'n2', rate: 0.5 } },
   ),
-  at(12, 'n1', { kind: 'send', ...APPEND }),
-  at(13, 'n1', { kind: 'crash', lostOperations: 0, undoneNames: [] }),
-  at(14, 'n2', { kind: 'pause' }),
-  at(200, 'n2', { kind: 'resume', waited: 1 }),
-  at(212, 'n2', { kind: 'deliver', ...APPEND }),
-  at(213, 'n1', { kind: 'restart' }),
-  at(220, 'c1', { kind: 'call', call: 7, called: { method: 'get', args: ['x'] } }),
-  at(221, 'c1', { kind: 'return', call: 7, answered: { method: 'get', ok: true, value: '' } }),
-  at(230, undefined, { kind: 'note', words: 'the scenario reads once more' }),
+  traceLine(12, 'n1', { kind: 'send', ...APPEND }),
+  traceLine(13, 'n1', { kind: 'crash', lostOperations: 0, undoneNames: [] }),
+  traceLine(14, 'n2', { kind: 'pause' }),
+  traceLine(200, 'n2', { kind: 'resume', waited: 1 }),
+  traceLine(212, 'n2', { kind: 'deliver', ...APPEND }),
+  traceLine(213, 'n1', { kind: 'restart' }),
+  traceLine(220, 'c1', { kind: 'call', call: 7, called: { method: 'get', args: ['x'] } }),
+  traceLine(221, 'c1', {
+    kind: 'return',
+    call: 7,
+    answered: { method: 'get', ok: true, value: '' },
+  }),
+  traceLine(230, undefined, { kind: 'note', words: 'the scenario reads once more' }),
 ];
 
-function at(atMs: number, node: string | undefined, details: TraceEvent): TraceLine {
+function traceLine(atMs: number, node: string | undefined, details: TraceEvent): TraceLine {
   return new TraceRecord(atMs, node, details);
 }
 
 function change(atMs: number, node: string, changes: Record<string, unknown>): TraceLine {
-  return at(atMs, node, { kind: 'change', changes, before: {} });
+  return traceLine(atMs, node, { kind: 'change', changes, before: {} });
 }
 
 function fault(
   atMs: number,
-  words: string,
+  description: string,
   args: FaultCall,
   details: Pick<TraceEvent & { kind: 'fault' }, 'cuts' | 'clock'>,
 ): TraceLine {
-  return at(atMs, undefined, { kind: 'fault', words, fault: args, ...details });
+  return traceLine(atMs, undefined, { kind: 'fault', words: description, fault: args, ...details });
 }
 
 export function samplePage(): RunPageOptions {
@@ -118,8 +129,8 @@ export function samplePage(): RunPageOptions {
   };
 }
 
-/** A state picture of which nodes are up. The text of a node that is down looks like markup. */
-export function samplePicture(): StatePicture<Grid> {
+/** A state diagram of which nodes are up. The text of a node that is down looks like markup. */
+export function sampleDiagram(): StateDiagram<Grid> {
   const texts = new Map<string, string>();
   return {
     update({ node = '', details: { kind } }) {

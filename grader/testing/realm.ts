@@ -1,4 +1,4 @@
-/** A realm with one booted node and a minimal host, for tests that compare its globals with Node's. */
+/** A realm with one booted node and a minimal host, to compare its globals with Node's. */
 import vm from 'node:vm';
 import type { install } from '../realm/boot.ts';
 import type { HostFunctions } from '../realm/protocol.ts';
@@ -25,7 +25,7 @@ export async function openTestRealm(): Promise<TestRealm> {
   const timers = new Map<number, number>();
   const lines: string[] = [];
   const failures: string[] = [];
-  const unused = () => {
+  const throwUnsupported = () => {
     throw new Error('a test of globals needs no network, disk or CPU');
   };
   const host: HostFunctions = {
@@ -35,12 +35,12 @@ export async function openTestRealm(): Promise<TestRealm> {
     clearTimer: (id) => void timers.delete(id),
     log: (text) => void lines.push(text),
     failed: (_kind, activity, text) => void failures.push(`${activity}: ${text}`),
-    send: unused,
-    reply: unused,
-    useDisk: unused,
-    work: unused,
-    emit: unused,
-    answer: unused,
+    send: throwUnsupported,
+    reply: throwUnsupported,
+    useDisk: throwUnsupported,
+    work: throwUnsupported,
+    emit: throwUnsupported,
+    answer: throwUnsupported,
   };
   const context = createBareContext();
   const installRealm: typeof install = vm.runInContext(await bootScript(), context);

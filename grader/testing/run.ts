@@ -87,11 +87,11 @@ export async function runOnce(spec: RunSpec): Promise<SimulationRun> {
 }
 
 /** Returns the files of a node with this class body. The node's context is `this.c`. */
-export function nodeSource(body: string, before = ''): RunSpec['files'] {
+export function nodeSource(body: string, preamble = ''): RunSpec['files'] {
   return {
     'node.ts': `import { RpcError, DiskError, sleep, type NodeContext } from 'faultlab/node';
 void [RpcError, DiskError, sleep];
-${before}
+${preamble}
 export default class Node {
   c: any;
   constructor(context: any) { this.c = context; }

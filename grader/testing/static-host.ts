@@ -1,4 +1,4 @@
-/** A plain static host on 127.0.0.1, for tests of pages. Like GitHub Pages, it sets no special headers. */
+/** A plain static host on 127.0.0.1, for page tests. Like GitHub Pages, it adds no headers. */
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';

@@ -3,7 +3,7 @@ import type { SteeringStep } from '../lab/steering-script.ts';
 import type { Draw } from '../sim/prng.ts';
 import type { SteeringView } from '../steering/view.ts';
 
-const reach = (goal: string, node: string, ...peers: string[]): SteeringStep => ({
+const goalStep = (goal: string, node: string, ...peers: string[]): SteeringStep => ({
   do: 'reach',
   goal,
   node,
@@ -13,27 +13,27 @@ const propose = (node: string): SteeringStep => ({ do: 'begin', operation: 'prop
 
 /** Figure 8 of the Raft paper, from (a) to (d), on five nodes. */
 export const FIGURE_8: readonly SteeringStep[] = [
-  reach('elect', 'n1', 'n2', 'n3'),
-  reach('replicate', 'n1', 'n2', 'n3', 'n4', 'n5'),
+  goalStep('elect', 'n1', 'n2', 'n3'),
+  goalStep('replicate', 'n1', 'n2', 'n3', 'n4', 'n5'),
   propose('n1'),
-  reach('replicate', 'n1', 'n2'),
+  goalStep('replicate', 'n1', 'n2'),
   { do: 'crash', node: 'n1' },
-  reach('elect', 'n5', 'n3', 'n4'),
+  goalStep('elect', 'n5', 'n3', 'n4'),
   propose('n5'),
   { do: 'crash', node: 'n5' },
   { do: 'restart', node: 'n1' },
-  reach('elect', 'n1', 'n2', 'n3'),
-  reach('replicate', 'n1', 'n3'),
-  reach('heartbeat', 'n1', 'n2'),
+  goalStep('elect', 'n1', 'n2', 'n3'),
+  goalStep('replicate', 'n1', 'n3'),
+  goalStep('heartbeat', 'n1', 'n2'),
   { do: 'crash', node: 'n1' },
   { do: 'restart', node: 'n5' },
-  reach('elect', 'n5', 'n2', 'n4'),
-  reach('replicate', 'n5', 'n2', 'n3', 'n4'),
+  goalStep('elect', 'n5', 'n2', 'n4'),
+  goalStep('replicate', 'n5', 'n2', 'n3', 'n4'),
 ];
 
 /** Draws one of the steps that a view offers. Each group of steps is equally likely. */
 export function drawStep(view: SteeringView, draw: Draw): SteeringStep {
-  const some = (nodes: readonly string[]) => nodes.filter(() => draw.chance(0.6));
+  const randomSubset = (nodes: readonly string[]) => nodes.filter(() => draw.chance(0.6));
   const messages = view.messages.flatMap(({ address, actions }) =>
     actions.map((action): SteeringStep => ({ do: action, ...address })),
   );
@@ -50,9 +50,14 @@ export function drawStep(view: SteeringView, draw: Draw): SteeringStep {
     view.nodes.flatMap(({ id, actions }) => actions.map((action) => ({ do: action, node: id }))),
     view.goals.map(({ name, nodes, peers }) => {
       const node = nodes && draw.pick(nodes);
-      return { do: 'reach', goal: name, node, with: some(peers).filter((id) => id !== node) };
+      return {
+        do: 'reach',
+        goal: name,
+        node,
+        with: randomSubset(peers).filter((id) => id !== node),
+      };
     }),
-    [{ do: 'exchange' }, { do: 'exchange', among: some(view.nodes.map(({ id }) => id)) }],
+    [{ do: 'exchange' }, { do: 'exchange', among: randomSubset(view.nodes.map(({ id }) => id)) }],
     [{ do: 'wait' }, { do: 'wait', ms: 1000 }, { do: 'run', ms: 100 }, { do: 'heal' }],
   ];
   return draw.pick(draw.pick(groups.filter((group) => group.length > 0)));

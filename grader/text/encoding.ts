@@ -14,9 +14,9 @@ export function detectUtf16(bytes: Uint8Array): Utf16 | undefined {
 
   // An ASCII character has one zero byte in UTF-16, and most files are mostly ASCII.
   const sample = bytes.subarray(0, SAMPLE_BYTES);
-  const zeros: [even: number, odd: number] = [0, 0];
-  for (const [i, byte] of sample.entries()) if (byte === 0) zeros[i % 2]!++;
-  const [even, odd] = zeros;
+  const zeroCounts: [even: number, odd: number] = [0, 0];
+  for (const [i, byte] of sample.entries()) if (byte === 0) zeroCounts[i % 2]!++;
+  const [even, odd] = zeroCounts;
   if (Math.max(even, odd) > sample.length / 4) return odd > even ? 'utf-16le' : 'utf-16be';
 
   // A file in another script usually still begins with an ASCII character.
@@ -34,10 +34,10 @@ export function detectUnicode(bytes: Uint8Array): Utf16 | 'utf-8' | undefined {
  * 0xC0 on in Windows-1252, which has quotation marks and dashes at 0x91 to 0x97.
  */
 export function guessCodePage(bytes: Uint8Array): 'macintosh' | 'windows-1252' {
-  let [mac, windows] = [0, 0];
+  let [macScore, windowsScore] = [0, 0];
   for (const byte of bytes) {
-    if (byte >= 0xc0) windows++;
-    else if (byte >= 0x80 && byte < 0xa0 && (byte < 0x91 || byte > 0x97)) mac++;
+    if (byte >= 0xc0) windowsScore++;
+    else if (byte >= 0x80 && byte < 0xa0 && (byte < 0x91 || byte > 0x97)) macScore++;
   }
-  return mac > windows ? 'macintosh' : 'windows-1252';
+  return macScore > windowsScore ? 'macintosh' : 'windows-1252';
 }

@@ -13,7 +13,7 @@ export interface StateChange {
 /** Below this depth, a path is less clear than the whole value. */
 const DEPTH_MAX = 4;
 /** With more changes than this, the whole value is shown instead. */
-const PARTS_MAX = 6;
+const CHANGES_MAX = 6;
 
 /** The changes between two states. For an initial state, lists all variables. */
 export function changesBetween(
@@ -27,34 +27,36 @@ export function changesBetween(
 
 function changesOf(name: string, before: Value, after: Value, depth = 0): StateChange[] {
   if (isSame(before, after)) return [];
-  const whole = [{ what: name, text: `${format(before)} → ${format(after)}` }];
+  const wholeValueChange = [{ what: name, text: `${format(before)} → ${format(after)}` }];
   if (before instanceof SetValue && after instanceof SetValue) {
     const added = after.items.filter((item) => !before.items.some((other) => isSame(item, other)));
     const removed = before.items.filter(
       (item) => !after.items.some((other) => isSame(item, other)),
     );
-    if (added.length + removed.length > PARTS_MAX) return whole;
-    const signs = [
+    if (added.length + removed.length > CHANGES_MAX) return wholeValueChange;
+    const diffLines = [
       ...removed.map((item) => `− ${format(item)}`),
       ...added.map((item) => `+ ${format(item)}`),
     ];
-    return signs.map((text) => ({ what: name, text }));
+    return diffLines.map((text) => ({ what: name, text }));
   }
-  if (!(before instanceof FunctionValue && after instanceof FunctionValue)) return whole;
+  if (!(before instanceof FunctionValue && after instanceof FunctionValue)) return wholeValueChange;
   const { domain } = after;
-  if (depth >= DEPTH_MAX || before.domain.size !== domain.size || domain.size === 0) return whole;
-  if (domain.keys.some((key, i) => !isSame(key, before.domain.keys[i] as Value))) return whole;
-  const parts = domain.keys.flatMap((key, i) => {
-    const step =
+  if (depth >= DEPTH_MAX || before.domain.size !== domain.size || domain.size === 0)
+    return wholeValueChange;
+  if (domain.keys.some((key, i) => !isSame(key, before.domain.keys[i] as Value)))
+    return wholeValueChange;
+  const entryChanges = domain.keys.flatMap((key, i) => {
+    const accessor =
       domain.isRecord && key instanceof StringValue ? `.${key.text}` : `[${format(key)}]`;
     return changesOf(
-      `${name}${step}`,
+      `${name}${accessor}`,
       before.values[i] as Value,
       after.values[i] as Value,
       depth + 1,
     );
   });
-  return parts.length <= PARTS_MAX ? parts : whole;
+  return entryChanges.length <= CHANGES_MAX ? entryChanges : wholeValueChange;
 }
 
 /** Values of two states may be of different kinds, which `equal` refuses to compare. */

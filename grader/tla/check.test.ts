@@ -5,8 +5,11 @@ import { explainError, TlaError } from './errors.ts';
 import { formatCoverage, formatResult, resultJson } from './report.ts';
 import { inlineModel, sampleModel } from './testing/models.ts';
 
-const run = (name: string, change?: (config: string) => string, options?: CheckOptions) =>
-  check(sampleModel(name, change), options);
+const checkSample = (
+  name: string,
+  editConfig?: (config: string) => string,
+  options?: CheckOptions,
+) => check(sampleModel(name, editConfig), options);
 
 /** The formatted result, without times. */
 const outputOf = (result: ReturnType<typeof check>) =>
@@ -22,66 +25,68 @@ it.each([
   ['Corners', { distinct: 336, generated: 4536, depth: 13 }],
   ['Instances', { distinct: 64, generated: 321, depth: 5 }],
 ])('%s holds, with the counts of TLC', (name, counts) => {
-  const result = run(name);
+  const result = checkSample(name);
   expect(result.outcome).toEqual({ kind: 'holds' });
   expect(result).toMatchObject(counts);
 });
 
 it.each(['Jugs', 'Lease', 'Buffer'])('%s is violated, with a shortest counterexample', (name) => {
-  expect(outputOf(run(name))).toMatchSnapshot();
+  expect(outputOf(checkSample(name))).toMatchSnapshot();
 });
 
 it('library operators have the values that they have in TLC', () => {
-  expect(outputOf(run('Operators'))).toContain('all assumptions hold');
+  expect(outputOf(checkSample('Operators'))).toContain('all assumptions hold');
 });
 
 it('fencing prevents the write that a lease alone loses', () => {
-  const fenced = run('Lease', (text) => text.replace('Fenced = FALSE', 'Fenced = TRUE'));
+  const fenced = checkSample('Lease', (text) => text.replace('Fenced = FALSE', 'Fenced = TRUE'));
   expect(fenced.outcome).toEqual({ kind: 'holds' });
 });
 
 it('three threads cannot all sleep when the buffer is large enough', () => {
-  const larger = run('Buffer', (text) => text.replace('Capacity = 1', 'Capacity = 2'));
+  const larger = checkSample('Buffer', (text) => text.replace('Capacity = 1', 'Capacity = 2'));
   expect(larger.outcome).toEqual({ kind: 'holds' });
 });
 
 it('symmetry finds the same verdict among fewer states', () => {
-  const whole = run('Paxos', (text) => text.replace('SYMMETRY Names', ''));
-  expect(whole.outcome).toEqual({ kind: 'holds' });
-  expect(whole.distinct).toBeGreaterThan(3000);
+  const withoutSymmetry = checkSample('Paxos', (text) => text.replace('SYMMETRY Names', ''));
+  expect(withoutSymmetry.outcome).toEqual({ kind: 'holds' });
+  expect(withoutSymmetry.distinct).toBeGreaterThan(3000);
 });
 
 it('a crashed coordinator blocks everybody, which only a temporal property detects', () => {
   expect(
-    outputOf(run('Commit', (text) => text.replace('Stable', 'Stable Decided'))),
+    outputOf(checkSample('Commit', (text) => text.replace('Stable', 'Stable Decided'))),
   ).toMatchSnapshot();
 });
 
 it('a liveness counterexample is shown as a lasso', () => {
-  expect(outputOf(run('Peterson', (text) => text.replace('Progress', 'False1')))).toMatchSnapshot();
+  expect(
+    outputOf(checkSample('Peterson', (text) => text.replace('Progress', 'False1'))),
+  ).toMatchSnapshot();
 });
 
 it.each([
   ...['True1', 'True2', 'True3', 'True4', 'True5'].map((name) => [name, 'holds'] as const),
   ...['False1', 'False2', 'False3', 'False4', 'False5'].map((name) => [name, 'found'] as const),
 ])('the temporal formula %s: %s', (name, kind) => {
-  const { outcome } = run('Peterson', (text) => text.replace('Progress', name));
+  const { outcome } = checkSample('Peterson', (text) => text.replace('Progress', name));
   expect(outcome).toMatchObject({ kind });
 });
 
 it('without fairness nothing has to happen', () => {
-  const init = run('Peterson', (text) =>
+  const withoutFairness = checkSample('Peterson', (text) =>
     text.replace('SPECIFICATION Spec', 'INIT Init\nNEXT Next'),
   );
-  expect(init.outcome).toMatchObject({ kind: 'found', finding: { kind: 'temporal' } });
+  expect(withoutFairness.outcome).toMatchObject({ kind: 'found', finding: { kind: 'temporal' } });
 });
 
 it('names the actions that are never enabled', () => {
-  const stuck = checkText(
+  const output = checkText(
     `${COUNTER}Up == x < 2 /\\ x' = x + 1 /\\ UNCHANGED y\nBack == x > 2 /\\ x' = 0 /\\ UNCHANGED y\nNext == Up \\/ Back`,
     'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE',
   );
-  expect(stuck).toContain('never possible: Back');
+  expect(output).toContain('never possible: Back');
 });
 
 it.each([
@@ -96,8 +101,8 @@ it.each([
   ['Next == (x = 0) && (y = 0)', '"and" is /\\'],
   ['Next == x\n// later', 'a comment begins with \\*'],
   ['Next == x = "idle" \\/ y = idle', 'did you mean "idle"?'],
-])('gives a syntax hint for %j', (text, advice) => {
-  expect(checkText(COUNTER + text, 'INIT Init\nNEXT Next')).toContain(advice);
+])('gives a syntax hint for %j', (text, hint) => {
+  expect(checkText(COUNTER + text, 'INIT Init\nNEXT Next')).toContain(hint);
 });
 
 it('an error in a guard is reported even though guards are indexed', () => {
@@ -108,13 +113,13 @@ it('an error in a guard is reported even though guards are indexed', () => {
 });
 
 it('limits end a search without a verdict', () => {
-  const holds = (text: string) =>
+  const enlargeModel = (text: string) =>
     text.replace('SYMMETRY Names', '').replace('BallotMax = 1', 'BallotMax = 3');
-  expect(run('Paxos', holds, { limits: { statesMax: 1000 } }).outcome).toEqual({
+  expect(checkSample('Paxos', enlargeModel, { limits: { statesMax: 1000 } }).outcome).toEqual({
     kind: 'undecided',
     limit: 'states',
   });
-  expect(run('Paxos', holds, { limits: { isFull: () => true } }).outcome).toEqual({
+  expect(checkSample('Paxos', enlargeModel, { limits: { isFull: () => true } }).outcome).toEqual({
     kind: 'undecided',
     limit: 'memory',
   });
@@ -122,13 +127,13 @@ it('limits end a search without a verdict', () => {
 
 it('simulation finds a shallow violation, reproducibly for a seed', () => {
   const simulation = { runs: 200, depth: 30, seed: 5 };
-  const [first, second] = [1, 2].map(() => run('Lease', undefined, { simulation }));
+  const [first, second] = [1, 2].map(() => checkSample('Lease', undefined, { simulation }));
   expect(first?.outcome).toMatchObject({ kind: 'found', finding: { name: 'NothingLost' } });
   expect(second && outputOf(second)).toEqual(first && outputOf(first));
 });
 
 it('reports the result as JSON', () => {
-  const { seconds, ...result } = resultJson(run('Lease')) as { seconds: number };
+  const { seconds, ...result } = resultJson(checkSample('Lease')) as { seconds: number };
   expect(seconds).toBeGreaterThanOrEqual(0);
   expect(result).toMatchSnapshot();
 });
@@ -221,10 +226,10 @@ it('a random constant is drawn once, by the seed', () => {
     "EXTENDS Naturals, TLC\nVARIABLE x\nTop == RandomElement(10..200)\nInit == x = 0\nNext == x' = (x + 1) % Top\nSame == Top = Top",
     'INIT Init NEXT Next INVARIANT Same',
   );
-  const [first, again, other] = [1, 1, 2].map((seed) => check(model, { seed }));
+  const [first, sameSeed, otherSeed] = [1, 1, 2].map((seed) => check(model, { seed }));
   expect(first?.outcome).toEqual({ kind: 'holds' });
-  expect(again?.distinct).toBe(first?.distinct);
-  expect(other?.distinct).not.toBe(first?.distinct);
+  expect(sameSeed?.distinct).toBe(first?.distinct);
+  expect(otherSeed?.distinct).not.toBe(first?.distinct);
 });
 
 it('an error during simulation has a location', () => {

@@ -4,12 +4,12 @@ import { checkLiveness } from './liveness/liveness.ts';
 import type { Model, ModelSources } from './model.ts';
 import { loadModelWithNotes } from './pluscal/load.ts';
 import type { CheckpointStore } from './search/checkpoint.ts';
-import { type ActionCoverage, neverEnabled } from './search/coverage.ts';
+import { type ActionCoverage, neverEnabledActions } from './search/coverage.ts';
 import { Evaluator } from './search/evaluator.ts';
 import { withAlias } from './search/expression.ts';
 import type { Finding, Limit } from './search/finding.ts';
 import { type StateGraphData, stateGraphOf } from './search/graph-data.ts';
-import { sharedValues } from './search/interner.ts';
+import { createSharedValues } from './search/interner.ts';
 import { Search } from './search/search.ts';
 import { type SimulationOptions, simulate } from './search/simulate.ts';
 import type { SearchOptions } from './search/stats.ts';
@@ -66,9 +66,9 @@ export function check(sources: ModelSources, options: CheckOptions = {}): CheckR
   return checkWith(startThread, sources, options);
 }
 
-/** @param start starts a helper thread; it is called for each worker but the first */
+/** @param startHelper starts a helper thread; it is called for each worker but the first */
 export function checkWith(
-  start: typeof startThread,
+  startHelper: typeof startThread,
   sources: ModelSources,
   options: CheckOptions,
 ): CheckResult {
@@ -85,65 +85,67 @@ export function checkWith(
       ? {}
       : { random: seededRandom(simulation.seed), seed: simulation.seed };
   const createEvaluator = (isTemporal: boolean) => {
-    const values = workers > 1 ? sharedValues() : undefined;
+    const values = workers > 1 ? createSharedValues() : undefined;
     return new Evaluator(model, { ...random, ...options, isTemporal, values });
   };
-  const run = (search: Search) => {
+  const runSearch = (search: Search) => {
     if (workers === 1) return search.run(checkpoints);
-    const pool = new ExpansionPool(search, { workers, texts, start });
+    const pool = new ExpansionPool(search, { workers, texts, start: startHelper });
     try {
-      const found = search.run(checkpoints, pool);
-      notes.push(...pool.notesFor(found));
-      return found;
+      const stopReason = search.run(checkpoints, pool);
+      notes.push(...pool.notesFor(stopReason));
+      return stopReason;
     } finally {
       pool.end();
     }
   };
   const evaluator = createEvaluator(checksLiveness && !needsTwoSearches);
   let coverage: readonly ActionCoverage[] = [];
-  const done = (found: Finding | Limit | undefined): CheckResult => {
+  const buildResult = (stopReason: Finding | Limit | undefined): CheckResult => {
     const { distinct, generated, depth, seconds } = evaluator.stats;
     const common = { model, variables: model.variables, claims: propertyNamesOf(model), notes };
-    const outcome = outcomeOf(typeof found === 'object' ? aliased(found, evaluator, notes) : found);
+    const outcome = outcomeOf(
+      typeof stopReason === 'object' ? applyAlias(stopReason, evaluator, notes) : stopReason,
+    );
     return { ...common, outcome, coverage, distinct, generated, depth, seconds };
   };
-  const assumption = evaluator.assumptions();
-  if (assumption !== undefined || model.next === undefined) return done(assumption);
+  const assumption = evaluator.checkAssumptions();
+  if (assumption !== undefined || model.next === undefined) return buildResult(assumption);
   if (simulation !== undefined) {
     if (model.temporal.length > 0) notes.push('temporal properties are not checked by simulation');
     if (workers > 1) notes.push('random behaviours are made by one worker');
-    return done(simulate(evaluator, simulation) ?? 'random');
+    return buildResult(simulate(evaluator, simulation) ?? 'random');
   }
   const initialRegisters = [...evaluator.registers];
   const search = new Search(evaluator);
-  const found = run(search);
+  const stopReason = runSearch(search);
   coverage = search.coverage.byLocation();
   // The graph and liveness evaluate steps again, which must not count in the postcondition.
   const finalRegisters = [...evaluator.registers];
   options.onGraph?.(stateGraphOf(search));
-  if (found !== undefined) return done(found);
-  const neverTaken = neverEnabled(coverage);
+  if (stopReason !== undefined) return buildResult(stopReason);
+  const deadActions = neverEnabledActions(coverage);
   if (evaluator.stats.distinct === 0) notes.push(noStateNote(evaluator));
-  else if (neverTaken.length > 0)
+  else if (deadActions.length > 0)
     notes.push(
-      `never possible: ${neverTaken.join(', ')}; what should they do, and what keeps them from it?`,
+      `never possible: ${deadActions.join(', ')}; what should they do, and what keeps them from it?`,
     );
   if (checksLiveness) {
     const livenessSearch = needsTwoSearches ? new Search(createEvaluator(true)) : search;
     if (needsTwoSearches) {
       livenessSearch.evaluator.activate(initialRegisters);
-      const second = run(livenessSearch);
-      if (second !== undefined) return done(second);
+      const secondStopReason = runSearch(livenessSearch);
+      if (secondStopReason !== undefined) return buildResult(secondStopReason);
       notes.push(
         `temporal properties were checked on all ${livenessSearch.evaluator.stats.distinct} states, as symmetry could hide a violation`,
       );
     }
     if (workers > 1) notes.push('temporal properties are judged by one worker');
     const violation = livenessSearch.runWithLocations(() => checkLiveness(livenessSearch));
-    if (violation !== undefined) return done(violation);
+    if (violation !== undefined) return buildResult(violation);
   }
   evaluator.activate(finalRegisters);
-  return done(evaluator.postcondition());
+  return buildResult(evaluator.checkPostcondition());
 }
 
 function noStateNote({ stats }: Evaluator): string {
@@ -154,8 +156,8 @@ function noStateNote({ stats }: Evaluator): string {
   return `there is no state at all, as ${cause}: every property holds vacuously`;
 }
 
-/** An ALIAS without a value must not cost the user the counterexample, so it becomes a note. */
-function aliased(finding: Finding, evaluator: Evaluator, notes: string[]): Finding {
+/** If the ALIAS fails to evaluate, keeps the plain counterexample and adds a note. */
+function applyAlias(finding: Finding, evaluator: Evaluator, notes: string[]): Finding {
   const { alias } = evaluator.model;
   if (alias === undefined) return finding;
   try {
@@ -175,15 +177,18 @@ function loadWithTexts(sources: ModelSources) {
   return { model, texts: { ...texts, modules } };
 }
 
-export function outcomeOf(found: Finding | Limit | undefined): CheckSummary['outcome'] {
-  if (found === undefined) return { kind: 'holds' };
-  return typeof found === 'string'
-    ? { kind: 'undecided', limit: found }
-    : { kind: 'found', finding: found };
+export function outcomeOf(stopReason: Finding | Limit | undefined): CheckSummary['outcome'] {
+  if (stopReason === undefined) return { kind: 'holds' };
+  return typeof stopReason === 'string'
+    ? { kind: 'undecided', limit: stopReason }
+    : { kind: 'found', finding: stopReason };
 }
 
 function propertyNamesOf(model: Model): CheckSummary['claims'] {
   if (model.next === undefined) return undefined;
-  const all = [model.invariants, model.steps, model.initial, model.temporal].flat();
-  return [...new Set(all.map(({ name }) => name)), ...(model.checkDeadlock ? ['no deadlock'] : [])];
+  const properties = [model.invariants, model.steps, model.initial, model.temporal].flat();
+  return [
+    ...new Set(properties.map(({ name }) => name)),
+    ...(model.checkDeadlock ? ['no deadlock'] : []),
+  ];
 }

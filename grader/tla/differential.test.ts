@@ -4,13 +4,13 @@
  * `scripts/verify/tla-generated.ts` runs many more seeds, also against TLC.
  */
 import { expect, it } from 'vitest';
-import { answerFor, compareWithNaive } from './testing/differential.ts';
+import { compareWithNaive, verdictFor } from './testing/differential.ts';
 import { sampleModel } from './testing/models.ts';
-import { rewritten } from './testing/rewrite.ts';
+import { rewriteRandomly } from './testing/rewrite.ts';
 
-function expectAgreement(from: number, to: number): void {
+function expectAgreement(firstSeed: number, endSeed: number): void {
   const verdicts = new Set<string>();
-  for (let seed = from; seed < to; seed++) {
+  for (let seed = firstSeed; seed < endSeed; seed++) {
     const { expected, difference } = compareWithNaive(seed);
     expect(difference).toBeUndefined();
     verdicts.add(expected.replace(/ \d+/, ''));
@@ -34,12 +34,12 @@ it.each(SAMPLES)(
   { tags: ['long'] },
   (name, property) => {
     const model = sampleModel(name, (config) => config.replace('Progress', property || 'Progress'));
-    const expected = answerFor(model, { caches: false });
+    const expected = verdictFor(model, { caches: false });
     expect(expected).toMatch(/^(holds \d+|not live \d+|unsafe)$/);
-    expect(answerFor(model)).toBe(expected);
+    expect(verdictFor(model)).toBe(expected);
     for (let seed = 0; seed < 10; seed++) {
-      const other = rewritten(model, seed);
-      expect(answerFor(other), other.specification.text).toBe(expected);
+      const rewrittenModel = rewriteRandomly(model, seed);
+      expect(verdictFor(rewrittenModel), rewrittenModel.specification.text).toBe(expected);
     }
   },
 );

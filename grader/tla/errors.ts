@@ -55,7 +55,7 @@ export function isStackOverflow(error: unknown): boolean {
 }
 
 /** The error for a specification that overflows the stack while it is loaded or compiled. */
-export function tooDeep(at: TlaLocation | undefined): TlaError {
+export function nestingTooDeepError(at: TlaLocation | undefined): TlaError {
   return new TlaError(
     'meaning',
     'this is nested too deeply to be evaluated: give its parts names',

@@ -90,18 +90,19 @@ const NAIVE_MODULE = MODULE.replace(/RECURSIVE[\s\S]*?\n(?=Twice)/, 'Sum(S) == S
 type Kind = 'number' | 'boolean' | 'set' | 'sequence' | 'sets';
 
 /** A random expression of a kind. */
-function expression(
-  pick: (max: number) => number,
+function randomExpression(
+  randomInt: (max: number) => number,
   kind: Kind,
   depth: number,
   scope: readonly string[],
 ): string {
-  const recurse = (other: Kind, inner = scope) => `(${expression(pick, other, depth - 1, inner)})`;
+  const recurse = (other: Kind, inner = scope) =>
+    `(${randomExpression(randomInt, other, depth - 1, inner)})`;
   const x = `x${scope.length}`;
-  const bound = [...scope, x];
+  const innerScope = [...scope, x];
   const choose = (choices: readonly (() => string)[]) =>
-    (choices[pick(choices.length - 1)] as () => string)();
-  const any = [
+    (choices[randomInt(choices.length - 1)] as () => string)();
+  const genericChoices = [
     () => `IF ${recurse('boolean')} THEN ${recurse(kind)} ELSE ${recurse(kind)}`,
     () =>
       `LET v${depth} == ${recurse(kind)} IN ${choose([() => `v${depth}`, () => recurse(kind)])}`,
@@ -109,11 +110,13 @@ function expression(
   ];
   const leaf: Record<Kind, () => string> = {
     number: () =>
-      scope.length > 0 && pick(2) > 0 ? (scope[pick(scope.length - 1)] as string) : `${pick(3)}`,
-    boolean: () => (pick(1) === 0 ? 'TRUE' : 'FALSE'),
-    set: () => `${pick(2)}..${pick(3)}`,
-    sequence: () => `<<${pick(3)}, ${pick(3)}>>`,
-    sets: () => `{{${pick(2)}}, {}}`,
+      scope.length > 0 && randomInt(2) > 0
+        ? (scope[randomInt(scope.length - 1)] as string)
+        : `${randomInt(3)}`,
+    boolean: () => (randomInt(1) === 0 ? 'TRUE' : 'FALSE'),
+    set: () => `${randomInt(2)}..${randomInt(3)}`,
+    sequence: () => `<<${randomInt(3)}, ${randomInt(3)}>>`,
+    sets: () => `{{${randomInt(2)}}, {}}`,
   };
   if (depth <= 0) return leaf[kind]();
   const choices: Record<Kind, readonly (() => string)[]> = {
@@ -125,7 +128,7 @@ function expression(
       () => `Len(${recurse('sequence')})`,
       () => `Head(${recurse('sequence')})`,
       () => `${recurse('sequence')}[${recurse('number')}]`,
-      () => `Twice(LAMBDA ${x} : ${recurse('number', bound)}, ${recurse('number')})`,
+      () => `Twice(LAMBDA ${x} : ${recurse('number', innerScope)}, ${recurse('number')})`,
       () => `Squares(3)[${recurse('number')}]`,
       () => `[a |-> ${recurse('number')}, b |-> ${recurse('set')}].a`,
     ],
@@ -141,8 +144,8 @@ function expression(
       () => `${recurse('boolean')} \\/ ${recurse('boolean')}`,
       () => `${recurse('boolean')} => ${recurse('boolean')}`,
       () => `~${recurse('boolean')}`,
-      () => `\\A ${x} \\in ${recurse('set')} : ${recurse('boolean', bound)}`,
-      () => `\\E ${x} \\in ${recurse('set')} : ${recurse('boolean', bound)}`,
+      () => `\\A ${x} \\in ${recurse('set')} : ${recurse('boolean', innerScope)}`,
+      () => `\\E ${x} \\in ${recurse('set')} : ${recurse('boolean', innerScope)}`,
     ],
     set: [
       () => `${recurse('set')} \\cup ${recurse('set')}`,
@@ -151,15 +154,15 @@ function expression(
       () => `{${recurse('number')}, ${recurse('number')}}`,
       () => `UNION ${recurse('sets')}`,
       () => `DOMAIN ${recurse('sequence')}`,
-      () => `{${x} \\in ${recurse('set')} : ${recurse('boolean', bound)}}`,
-      () => `{${recurse('number', bound)} : ${x} \\in ${recurse('set')}}`,
+      () => `{${x} \\in ${recurse('set')} : ${recurse('boolean', innerScope)}}`,
+      () => `{${recurse('number', innerScope)} : ${x} \\in ${recurse('set')}}`,
     ],
     sequence: [
       () => `Append(${recurse('sequence')}, ${recurse('number')})`,
       () => `Tail(${recurse('sequence')})`,
       () => `${recurse('sequence')} \\o ${recurse('sequence')}`,
       () => `[${recurse('sequence')} EXCEPT ![${recurse('number')}] = @ + ${recurse('number')}]`,
-      () => `[${x} \\in 1..3 |-> ${recurse('number', bound)}]`,
+      () => `[${x} \\in 1..3 |-> ${recurse('number', innerScope)}]`,
     ],
     sets: [
       () => `SUBSET ({${recurse('number')}, ${recurse('number')}})`,
@@ -167,41 +170,41 @@ function expression(
       () => `{{${x}} : ${x} \\in ${recurse('set')}}`,
     ],
   };
-  return choose([...choices[kind], ...any]);
+  return choose([...choices[kind], ...genericChoices]);
 }
 
 it('agrees with a naive evaluator on random expressions', () => {
   const [naiveModule] = parseModules({ name: 'Definitions', text: NAIVE_MODULE });
   const scope = scopeOf(naiveModule as NonNullable<typeof naiveModule>);
-  const outcome = (run: () => string) => {
+  const tryEvaluate = (run: () => string) => {
     try {
       return run();
     } catch {
       return 'no value';
     }
   };
-  let values = 0;
+  let evaluatedCount = 0;
   fc.assert(
     fc.property(
       fc.gen(),
       fc.constantFrom<Kind>('number', 'boolean', 'set', 'sequence'),
       (g, kind) => {
-        const text = expression((max) => g(fc.nat, { max }), kind, 3, []);
+        const text = randomExpression((max) => g(fc.nat, { max }), kind, 3, []);
         const source = { name: 'random', text };
-        const expected = outcome(() =>
+        const expected = tryEvaluate(() =>
           canonicalText(evaluateNaively(parseExpression(source), scope)),
         );
-        const actual = outcome(() => {
+        const actual = tryEvaluate(() => {
           const value = formatUntruncated(evaluate(text, { name: 'Definitions', text: MODULE }));
           return canonicalText(
             evaluateNaively(parseExpression({ name: 'value', text: value }), new Map()),
           );
         });
-        if (expected !== 'no value') values++;
+        if (expected !== 'no value') evaluatedCount++;
         expect(`${text} is ${actual}`).toBe(`${text} is ${expected}`);
       },
     ),
     { numRuns: 400, seed: 7 },
   );
-  expect(values).toBeGreaterThan(200);
+  expect(evaluatedCount).toBeGreaterThan(200);
 }, 60_000);

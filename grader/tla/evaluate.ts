@@ -32,13 +32,13 @@ export function evaluateIn(modules: Modules, expression: string): Value {
   const expr = parseExpression({ name: 'expression', text: expression });
   const node = modules.resolver.resolve(expr, modules.root);
   const parts = { ...EMPTY_PARTS, variables: modules.variables, values: [node] };
-  const value = (trackLocations: boolean) =>
+  const compileAndRun = (trackLocations: boolean) =>
     compile(parts, STATELESS_HOST, { trackLocations }).expressions.get(node)?.() as Value;
   try {
-    return value(false);
+    return compileAndRun(false);
   } catch (error) {
     if (error instanceof TlaError && error.place !== undefined) throw error;
-    return value(true);
+    return compileAndRun(true);
   }
 }
 
@@ -47,7 +47,7 @@ const STATELESS_HOST: Host = {
   next: new Int32Array(),
   id: () => 0,
   level: () => 0,
-  found: () => {},
+  onState: () => {},
   countIntermediate: () => {},
   createCache: () => new Map(),
 };

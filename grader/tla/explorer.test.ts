@@ -6,17 +6,17 @@ import { format } from './values/format.ts';
 
 it('reaches the states that a search counts', () => {
   const explorer = new Explorer(sampleModel('Peterson'));
-  const known = new Set<string>();
+  const visited = new Set<string>();
   const visit = (from?: BehaviourState): void => {
     for (const { values } of explorer.successorsOf(from).steps) {
       const text = values.map(format).join();
-      if (known.has(text)) continue;
-      known.add(text);
+      if (visited.has(text)) continue;
+      visited.add(text);
       visit({ values, level: 1 });
     }
   };
   visit();
-  expect(known.size).toBe(20);
+  expect(visited.size).toBe(20);
 });
 
 const MODEL = inlineModel(
@@ -33,10 +33,10 @@ NotOne == x # 1
 Small == x < 1000`,
   'CONSTANT Name = {a, b} INIT Init NEXT Next INVARIANT NotOne CONSTRAINT Small',
 );
-const ZERO = { values: [0], level: 3 };
+const ZERO_STATE = { values: [0], level: 3 };
 
 it('reports violations and disabled actions; an error hides no other step', () => {
-  const { steps, disabledActions, errors } = new Explorer(MODEL).successorsOf(ZERO);
+  const { steps, disabledActions, errors } = new Explorer(MODEL).successorsOf(ZERO_STATE);
   expect(steps).toMatchObject([
     { action: { name: 'Up' }, values: [1] },
     { action: { name: 'Jump' } },
@@ -64,8 +64,10 @@ it('a condition finds a state among too many to be listed', () => {
 
 it('evaluates with definitions, primes, model values and the standard modules', () => {
   const explorer = new Explorer(MODEL);
-  const all = String.raw`<<x' - x, Up, ENABLED Down, Name \ {a}, Cardinality(Name), TLCGet("level")>>`;
-  expect(format(explorer.expression(all)(ZERO, [1]))).toBe('<<1, TRUE, FALSE, {b}, 2, 3>>');
-  expect(() => explorer.expression('Up')(ZERO)).toThrow('there is no next state');
+  const expression = String.raw`<<x' - x, Up, ENABLED Down, Name \ {a}, Cardinality(Name), TLCGet("level")>>`;
+  expect(format(explorer.expression(expression)(ZERO_STATE, [1]))).toBe(
+    '<<1, TRUE, FALSE, {b}, 2, 3>>',
+  );
+  expect(() => explorer.expression('Up')(ZERO_STATE)).toThrow('there is no next state');
   expect(() => explorer.expression('y')).toThrow('there is no y');
 });

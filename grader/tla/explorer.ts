@@ -49,14 +49,14 @@ export class Explorer {
 
   /**
    * @param state undefined to list the initial states
-   * @param where a state predicate that filters the successors
-   * @throws {TlaError} if `where` is invalid
+   * @param filterText a state predicate that filters the successors
+   * @throws {TlaError} if `filterText` is invalid
    */
-  successorsOf(state: BehaviourState | undefined, where = 'TRUE'): Successors {
+  successorsOf(state: BehaviourState | undefined, filterText = 'TRUE'): Successors {
     const evaluator = this.#evaluator;
     const level = state?.level ?? 0;
     const from = state && this.#rowOf(state.values);
-    const condition = this.expression(where);
+    const condition = this.expression(filterText);
     const steps: (Step & StateCheck)[] = [];
     const errors = new Map<string, TlaError>();
     const recordError = (error: TlaError) =>
@@ -125,17 +125,18 @@ export class Explorer {
 /** The specification's scope, extended with the model values and the standard operators. */
 function scopeOf(root: Scope, config: Config): Scope {
   const scope = new Scope(root);
-  const addIfFree = (name: string, entity: Entity) => {
+  const addIfUndeclared = (name: string, entity: Entity) => {
     if (root.find(name) === undefined) scope.add(name, entity);
   };
   const addModelValues = (value: ConfigValue): void => {
     if (typeof value !== 'object') return;
-    if ('model' in value) addIfFree(value.model, { kind: 'value', value: modelValue(value.model) });
+    if ('model' in value)
+      addIfUndeclared(value.model, { kind: 'value', value: modelValue(value.model) });
     if ('set' in value) value.set.forEach(addModelValues);
   };
   for (const module of ['Naturals', 'Integers', 'Sequences', 'FiniteSets', 'TLC'])
     for (const [name, primitive] of new Library().natives(module, true))
-      addIfFree(name, { kind: 'primitive', primitive });
+      addIfUndeclared(name, { kind: 'primitive', primitive });
   for (const { value } of config.assignments) addModelValues(value);
   return scope;
 }

@@ -14,7 +14,7 @@ import type { Entity } from './semantic/scope.ts';
 import { conjunctsOf, operandOfAlways } from './semantic/temporal.ts';
 import type { Source, TlaLocation } from './source.ts';
 import { Library } from './stdlib/library.ts';
-import { type Config, type Named, parseConfig } from './syntax/config.ts';
+import { type Config, type NameReference, parseConfig } from './syntax/config.ts';
 import { parseModules } from './syntax/parse.ts';
 
 /** A formula with the name under which it is reported. */
@@ -126,8 +126,10 @@ class ModelBuilder {
             part.at,
           );
       }
-    if (config.init !== undefined) init.push(this.#resolveUpTo('state', 'INIT', config.init));
-    if (config.next !== undefined) next.push(this.#resolveUpTo('action', 'NEXT', config.next));
+    if (config.init !== undefined)
+      init.push(this.#resolveWithMaxLevel('state', 'INIT', config.init));
+    if (config.next !== undefined)
+      next.push(this.#resolveWithMaxLevel('action', 'NEXT', config.next));
     if (next.length > 1)
       throw new TlaError(
         'meaning',
@@ -156,40 +158,41 @@ class ModelBuilder {
   model(): Model {
     const config = this.#config;
     const behaviour = this.behaviour();
-    const invariants = config.invariants.flatMap((named) => this.#conjuncts(named));
-    const properties = this.#properties();
-    const formula = (statement: string, highest: Level) => (named: Named) => ({
-      name: named.name,
-      node: this.#resolveUpTo(highest, statement, named),
+    const invariants = config.invariants.flatMap((reference) => this.#conjuncts(reference));
+    const properties = this.#classifyProperties();
+    const resolverFor = (statement: string, maxLevel: Level) => (reference: NameReference) => ({
+      name: reference.name,
+      node: this.#resolveWithMaxLevel(maxLevel, statement, reference),
     });
     return {
       modules: this.#modules,
       variables: this.#modules.variables,
       ...behaviour,
-      constraints: config.constraints.map(formula('CONSTRAINT', 'state')),
-      actionConstraints: config.actionConstraints.map(formula('ACTION_CONSTRAINT', 'action')),
+      constraints: config.constraints.map(resolverFor('CONSTRAINT', 'state')),
+      actionConstraints: config.actionConstraints.map(resolverFor('ACTION_CONSTRAINT', 'action')),
       invariants: [...invariants, ...properties.invariants],
       initial: properties.initial,
       steps: properties.steps,
       temporal: properties.temporal,
-      view: config.view && this.#resolveUpTo('state', 'VIEW', config.view),
-      alias: config.alias && formula('ALIAS', 'action')(config.alias),
-      symmetry: config.symmetry && this.#resolveUpTo('constant', 'SYMMETRY', config.symmetry),
+      view: config.view && this.#resolveWithMaxLevel('state', 'VIEW', config.view),
+      alias: config.alias && resolverFor('ALIAS', 'action')(config.alias),
+      symmetry:
+        config.symmetry && this.#resolveWithMaxLevel('constant', 'SYMMETRY', config.symmetry),
       postcondition:
-        config.postcondition && formula('POSTCONDITION', 'constant')(config.postcondition),
+        config.postcondition && resolverFor('POSTCONDITION', 'constant')(config.postcondition),
       checkDeadlock: config.checkDeadlock,
       assumptions: this.#modules.assumptions,
       notes: unusedAssignmentNotes(config, this.#modules.root),
     };
   }
 
-  #resolveUpTo(highest: Level, statement: string, named: Named): Core {
-    const node = this.#resolveName(named);
-    requireLevel(node, highest, statement);
+  #resolveWithMaxLevel(maxLevel: Level, statement: string, reference: NameReference): Core {
+    const node = this.#resolveName(reference);
+    requireLevel(node, maxLevel, statement);
     return node;
   }
 
-  #resolveName({ name, at }: Named): Core {
+  #resolveName({ name, at }: NameReference): Core {
     const entity = this.#modules.root.find(name);
     if (entity === undefined) throw new TlaError('meaning', `the specification has no ${name}`, at);
     const actual = this.#modules.replaced(entity);
@@ -198,15 +201,15 @@ class ModelBuilder {
     return this.#modules.resolver.refer(actual, name, [], new Map(), this.#modules.root, at);
   }
 
-  #conjuncts(named: Named): NamedFormula[] {
+  #conjuncts(reference: NameReference): NamedFormula[] {
     const split = (node: Core): Core[] => {
       if (node.kind === 'and') return node.items.flatMap(split);
       if (node.kind === 'call' && node.args.length === 0) return split(node.definition.body);
       return [node];
     };
-    return split(this.#resolveName(named)).map((node) => {
-      this.#requireStatePredicate(node, named.name, named.at);
-      return { name: named.name, node };
+    return split(this.#resolveName(reference)).map((node) => {
+      this.#requireStatePredicate(node, reference.name, reference.at);
+      return { name: reference.name, node };
     });
   }
 
@@ -220,26 +223,30 @@ class ModelBuilder {
     );
   }
 
-  #properties() {
+  #classifyProperties() {
     const invariants: NamedFormula[] = [];
     const initial: NamedFormula[] = [];
     const steps: NamedFormula[] = [];
     const temporal: NamedFormula[] = [];
-    for (const named of this.#config.properties)
-      for (const node of conjunctsOf(this.#resolveName(named))) {
-        const { name } = named;
-        const [level, always] = [levelOf(node), operandOfAlways(node)];
-        if (level === 'action') throw bareActionError(named, node);
+    for (const reference of this.#config.properties)
+      for (const node of conjunctsOf(this.#resolveName(reference))) {
+        const { name } = reference;
+        const [level, alwaysOperand] = [levelOf(node), operandOfAlways(node)];
+        if (level === 'action') throw bareActionError(reference, node);
         if (level !== 'temporal') initial.push({ name, node });
-        else if (always === undefined || levelOf(always) === 'temporal')
+        else if (alwaysOperand === undefined || levelOf(alwaysOperand) === 'temporal')
           temporal.push({ name, node });
-        else (levelOf(always) === 'action' ? steps : invariants).push({ name, node: always });
+        else
+          (levelOf(alwaysOperand) === 'action' ? steps : invariants).push({
+            name,
+            node: alwaysOperand,
+          });
       }
     return { invariants, initial, steps, temporal };
   }
 }
 
-function bareActionError({ name }: Named, { at }: Core): TlaError {
+function bareActionError({ name }: NameReference, { at }: Core): TlaError {
   return new TlaError(
     'meaning',
     `${name} has an action where a temporal formula belongs: write [][A]_vars`,

@@ -9,7 +9,7 @@ import { formatUntruncated } from './values/format.ts';
 
 const formatCount = (value: number) => value.toLocaleString('en-US');
 
-const LIMITS: Readonly<Record<Limit, string>> = {
+const LIMIT_DESCRIPTIONS: Readonly<Record<Limit, string>> = {
   states: 'the limit of states was reached',
   time: 'the time is up',
   memory: 'the memory is used up',
@@ -18,17 +18,22 @@ const LIMITS: Readonly<Record<Limit, string>> = {
 };
 
 export function formatCounts({ distinct, generated, depth, seconds }: CheckSummary): string {
-  const end = `depth ${depth}, ${seconds.toFixed(1)} s`;
+  const suffix = `depth ${depth}, ${seconds.toFixed(1)} s`;
   // A simulation does not detect duplicate states.
-  if (distinct === 0 && generated > 0) return `${formatCount(generated)} states looked at, ${end}`;
-  return `${formatCount(distinct)} distinct state${distinct === 1 ? '' : 's'}, ${formatCount(generated)} generated, ${end}`;
+  if (distinct === 0 && generated > 0)
+    return `${formatCount(generated)} states looked at, ${suffix}`;
+  return `${formatCount(distinct)} distinct state${distinct === 1 ? '' : 's'}, ${formatCount(generated)} generated, ${suffix}`;
 }
 
 export function formatResult(result: CheckSummary): string[] {
   const { outcome, notes, variables } = result;
-  const end = [`  ${formatCounts(result)}`, ...notes.map((note) => `  note: ${note}`)];
-  if (outcome.kind === 'found') return [...formatFinding(outcome.finding, variables), '', ...end];
-  return [`${outcome.kind === 'holds' ? '✓' : '? undecided:'} ${formatHeadline(result)}`, ...end];
+  const footer = [`  ${formatCounts(result)}`, ...notes.map((note) => `  note: ${note}`)];
+  if (outcome.kind === 'found')
+    return [...formatFinding(outcome.finding, variables), '', ...footer];
+  return [
+    `${outcome.kind === 'holds' ? '✓' : '? undecided:'} ${formatHeadline(result)}`,
+    ...footer,
+  ];
 }
 
 /** The verdict in one line. */
@@ -36,7 +41,7 @@ export function formatHeadline(result: CheckSummary): string {
   const { outcome } = result;
   if (outcome.kind === 'holds') return describeSuccess(result);
   if (outcome.kind === 'undecided')
-    return `nothing is violated so far, and ${LIMITS[outcome.limit]}`;
+    return `nothing is violated so far, and ${LIMIT_DESCRIPTIONS[outcome.limit]}`;
   const { finding } = outcome;
   return finding.kind === 'error' ? 'the specification has a mistake' : describeViolation(finding);
 }
@@ -49,20 +54,21 @@ function describeSuccess({ claims }: CheckSummary): string {
 
 function describeViolation(finding: Exclude<Finding, { kind: 'error' }>): string {
   const steps = finding.trace.steps.length - 1;
-  const after = steps <= 0 ? 'in an initial state' : `after ${steps} step${steps === 1 ? '' : 's'}`;
+  const depthText =
+    steps <= 0 ? 'in an initial state' : `after ${steps} step${steps === 1 ? '' : 's'}`;
   switch (finding.kind) {
     case 'deadlock':
-      return `deadlock ${after}: no action is possible`;
+      return `deadlock ${depthText}: no action is possible`;
     case 'temporal':
       return `${finding.name} is violated by a behaviour that goes on forever`;
     case 'step':
-      return `${finding.name} is violated by a step, ${after}`;
+      return `${finding.name} is violated by a step, ${depthText}`;
     case 'assumption':
       return `${finding.name} is false`;
     case 'postcondition':
       return `${finding.name} is false at the end`;
     default:
-      return `${finding.name} is violated ${after}`;
+      return `${finding.name} is violated ${depthText}`;
   }
 }
 
@@ -74,10 +80,10 @@ function formatFinding(finding: Finding, variables: readonly string[]): string[]
       ...(steps.length === 0 ? [] : ['', 'The way to the state in which it happened:', ...steps]),
     ];
   const at = finding.kind === 'deadlock' ? undefined : finding.at;
-  const where = at === undefined ? [] : [`  ${formatLocation(at)}`, ...excerpt(at)];
+  const locationLines = at === undefined ? [] : [`  ${formatLocation(at)}`, ...excerpt(at)];
   return [
     `✗ ${describeViolation(finding)}`,
-    ...where,
+    ...locationLines,
     ...(steps.length === 0 ? [] : ['', ...steps]),
   ];
 }
@@ -93,17 +99,17 @@ export function formatTrace(trace: Trace, variables: readonly string[]): string[
 
 function formatStep(
   { action, values, alias }: Step,
-  before: Step | undefined,
+  previous: Step | undefined,
   index: number,
   variables: readonly string[],
 ): string[] {
-  const head = `${`${index + 1}`.padStart(4)}  ${before === undefined ? 'begins' : formatAction(action)}`;
+  const head = `${`${index + 1}`.padStart(4)}  ${previous === undefined ? 'begins' : formatAction(action)}`;
   const changes =
     alias === undefined
-      ? changesBetween(variables, before?.values, values)
+      ? changesBetween(variables, previous?.values, values)
       : changesBetween(
           alias.names,
-          `${before?.alias?.names}` === `${alias.names}` ? before?.alias?.values : undefined,
+          `${previous?.alias?.names}` === `${alias.names}` ? previous?.alias?.values : undefined,
           alias.values,
         );
   const width = Math.min(24, Math.max(0, ...changes.map(({ what }) => what.length)));
@@ -123,13 +129,13 @@ export function formatActionCall({ name, args }: ActionInstance): string {
 
 /** A table of the actions: how many states each has generated, and how many of them were new. */
 export function formatCoverage(coverage: readonly ActionCoverage[]): string[] {
-  const line = (generated: string, distinct: string, action: string) =>
+  const formatRow = (generated: string, distinct: string, action: string) =>
     `${generated.padStart(13)} ${distinct.padStart(12)}  ${action}`;
   const width = Math.max(0, ...coverage.map(({ name }) => name.length));
   return [
-    line('generated', 'new', 'action'),
+    formatRow('generated', 'new', 'action'),
     ...coverage.map(({ name, at, generated, distinct }) =>
-      line(
+      formatRow(
         generated === 0 ? 'never' : formatCount(generated),
         formatCount(distinct),
         `${name.padEnd(width)}  ${formatLocation(at)}`,
@@ -178,7 +184,7 @@ export function resultJson(result: CheckSummary): object {
   const loop = loopsTo === undefined ? {} : { loopsTo: loopsTo + 1 };
   if (finding.kind === 'error')
     return { verdict: 'error', error: errorJson(finding.error), trace, ...counts, notes };
-  const claim =
+  const property =
     finding.kind === 'deadlock' ? {} : { name: finding.name, at: locationJson(finding.at) };
-  return { verdict: 'violated', kind: finding.kind, ...claim, trace, ...loop, ...counts, notes };
+  return { verdict: 'violated', kind: finding.kind, ...property, trace, ...loop, ...counts, notes };
 }

@@ -6,14 +6,14 @@ import { describe, expect, it } from 'vitest';
 import { check } from './check.ts';
 import { formatResult, resultJson } from './report.ts';
 import { dotLinesOf } from './search/graph-data.ts';
-import { answerFor } from './testing/differential.ts';
+import { verdictFor } from './testing/differential.ts';
 import { inlineModel } from './testing/models.ts';
 
-const HEAD = 'EXTENDS Integers, Sequences, TLC\nVARIABLE x\n';
+const PREAMBLE = 'EXTENDS Integers, Sequences, TLC\nVARIABLE x\n';
 const CYCLE = "Next == x' = (x + 1) % 3\nSpec == x = 0 /\\ [][Next]_x /\\ WF_x(Next)\n";
 const model = (body: string, config: string) =>
-  inlineModel(HEAD + body, `SPECIFICATION Spec ${config}`);
-const answer = (body: string, config = '') => answerFor(model(body, config));
+  inlineModel(PREAMBLE + body, `SPECIFICATION Spec ${config}`);
+const checkBody = (body: string, config = '') => verdictFor(model(body, config));
 const raw = String.raw;
 
 describe('levels are known through names, parameters and LET', () => {
@@ -44,14 +44,16 @@ describe('levels are known through names, parameters and LET', () => {
     ],
     ['P == CASE x = 1 -> <>(x = 9) [] OTHER -> <>(x = 2)', 'holds 3'],
     ["P == [][LET z == x = 0 IN z \\/ ~z => ((ENABLED z)' <=> x' = 0)]_x", 'holds 3'],
-  ])('%s', (claim, expected) => expect(answer(CYCLE + claim, 'PROPERTY P')).toBe(expected));
+  ])('%s', (property, expected) =>
+    expect(checkBody(CYCLE + property, 'PROPERTY P')).toBe(expected),
+  );
 
   it.each([
     raw`\A i \in {3} : [](x # i)`,
     raw`LET Stays(n) == [][x' < n]_x IN \A i \in {3} : x = 0 /\ Stays(i)`,
-  ])('the safety in %s is checked on the step out of a constraint', (claim) => {
-    const body = `Spec == x = 0 /\\ [][x' = x + 1]_x\nSmall == x < 3\nP == ${claim}`;
-    expect(answer(body, 'PROPERTY P CONSTRAINT Small')).toBe('unsafe');
+  ])('the safety in %s is checked on the step out of a constraint', (property) => {
+    const body = `Spec == x = 0 /\\ [][x' = x + 1]_x\nSmall == x < 3\nP == ${property}`;
+    expect(checkBody(body, 'PROPERTY P CONSTRAINT Small')).toBe('unsafe');
   });
 });
 
@@ -67,7 +69,7 @@ it.each([
     3,
   ],
 ])('%s gives x its value', (next, states) => {
-  expect(answer(`${next}\nSpec == x = 0 /\\ [][Next]_x`)).toBe(`holds ${states}`);
+  expect(checkBody(`${next}\nSpec == x = 0 /\\ [][Next]_x`)).toBe(`holds ${states}`);
 });
 
 it('\\subseteq gives a variable its value', () => {
@@ -81,7 +83,7 @@ it.each([
   raw`I(k) == INSTANCE C WITH K <- k  Spec == I(3)!Spec
 ====
 ---- MODULE C ---- EXTENDS Integers CONSTANT K VARIABLE x Spec == x = 0 /\ [][x' = (x + 1) % K]_x`,
-])('splits %s', (body) => expect(answer(body)).toBe('holds 3'));
+])('splits %s', (body) => expect(checkBody(body)).toBe('holds 3'));
 
 it.each([
   ['a <- x, b <- x', 'I!Apart'],
@@ -91,7 +93,7 @@ it.each([
   const body = raw`${CYCLE}I == INSTANCE Two WITH ${substitutions}  Inv == ${invariant}
 ====
 ---- MODULE Two ---- VARIABLES a, b  Differ == a' = 0 /\ b' = 1  Apart == ENABLED Differ`;
-  expect(answer(body, 'INVARIANT Inv')).toBe('holds 3');
+  expect(checkBody(body, 'INVARIANT Inv')).toBe('holds 3');
 });
 
 describe('a VIEW', () => {
@@ -105,12 +107,12 @@ Falls == []<><<Down>>_<<x, h>>
 Early == h < 2`;
 
   it('leaves actions to be judged on the step that was taken', () => {
-    expect(answer(BODY, 'VIEW V PROPERTY Never')).toBe('not live 2');
-    expect(answer(BODY, 'VIEW V PROPERTY Falls')).toBe('holds 2');
+    expect(checkBody(BODY, 'VIEW V PROPERTY Never')).toBe('not live 2');
+    expect(checkBody(BODY, 'VIEW V PROPERTY Falls')).toBe('holds 2');
   });
 
   it('does not hide a state outside the constraints from the invariants', () => {
-    expect(answer(BODY, 'VIEW V CONSTRAINT Early INVARIANT Early')).toBe('unsafe');
+    expect(checkBody(BODY, 'VIEW V CONSTRAINT Early INVARIANT Early')).toBe('unsafe');
   });
 
   it.each(['x', '<<x, <<x>>>>', '[up |-> x]'])('%s is reduced by a SYMMETRY', (view) => {
@@ -127,9 +129,9 @@ it.each([
   [raw`(\A i \in 0..11 : SF_x(Go(i))) => <>[](x = 3)`, 'not live 12'],
   [raw`(\A i \in 0..10 : []<><<Go(i)>>_x) => (x = 1 ~> x = 0)`, 'holds 12'],
   [raw`(\A i \in 0..10 : WF_x(Go(i))) => (x = 1 ~> x = 0)`, 'not live 12'],
-])('many premises of fairness: %s', (claim, expected) => {
+])('many premises of fairness: %s', (property, expected) => {
   const body = raw`Go(i) == x = i /\ x' = (x + 1) % 12  Spec == x = 0 /\ [][\E i \in 0..11 : Go(i)]_x`;
-  expect(answer(`${body}\nP == ${claim}`, 'PROPERTY P')).toBe(expected);
+  expect(checkBody(`${body}\nP == ${property}`, 'PROPERTY P')).toBe(expected);
 });
 
 describe('TLCGet and TLCSet', () => {
@@ -140,7 +142,7 @@ Shallow == TLCGet("level") < 5
 Stop == x < 3 \/ TLCSet("exit", TRUE)`;
 
   it('the level is that of the state in which it is asked for', () => {
-    expect(answer(BODY, 'INVARIANT Right PROPERTY Steps CONSTRAINT Shallow')).toBe('holds 4');
+    expect(checkBody(BODY, 'INVARIANT Right PROPERTY Steps CONSTRAINT Shallow')).toBe('holds 4');
   });
 
   it('"exit" ends the search without a verdict', () => {
@@ -152,7 +154,7 @@ Stop == x < 3 \/ TLCSet("exit", TRUE)`;
 });
 
 it('refuses what SANY or TLC refuses, with the place', () => {
-  const refusals = [
+  const errors = [
     ["A == x'' = 1"],
     ["P(v) == v'  A == P(x') = 1"],
     ["A == []<>(x' # x)"],
@@ -175,11 +177,9 @@ it('refuses what SANY or TLC refuses, with the place', () => {
     ['INSTANCE Naturals WITH y <- 1'],
     [`A == ${'('.repeat(600)}1${')'.repeat(600)}`],
     ['', 'CHECK_DEADLOCK false'],
-  ].map(([body, config]) => answer(CYCLE + body, config).split('\n')[0]);
+  ].map(([body, config]) => checkBody(CYCLE + body, config).split('\n')[0]);
   const withoutNaturals = inlineModel('EXTENDS Sequences\nASSUME 1 + 1 = 2', '');
-  expect(
-    [...refusals, answerFor(withoutNaturals).split('\n')[0]].join('\n'),
-  ).toMatchInlineSnapshot(`
+  expect([...errors, verdictFor(withoutNaturals).split('\n')[0]].join('\n')).toMatchInlineSnapshot(`
     "M.tla:6:6: a prime cannot take an expression with primes
     M.tla:6:20: P primes v, so it cannot take an expression with primes
     M.tla:6:8: an action A can only follow <> as <><<A>>_vars
@@ -219,9 +219,9 @@ describe('a configuration', () => {
 
   it('can stand in the specification', () => {
     const { specification, read } = inlineModel(
-      `${HEAD}${CYCLE}====\n---- CONFIG M ----\nSPECIFICATION Spec`,
+      `${PREAMBLE}${CYCLE}====\n---- CONFIG M ----\nSPECIFICATION Spec`,
     );
-    expect(answerFor({ specification, config: specification, read })).toBe('holds 3');
+    expect(verdictFor({ specification, config: specification, read })).toBe('holds 3');
   });
 
   it('can show a trace through an ALIAS', () => {
@@ -251,8 +251,8 @@ it.each([
   raw`\A S \in {{r \in [a : 0..2] : r.a = x}} : ENABLED (x' = 7 /\ [a |-> x] \in S)`,
   raw`\A f \in {[n \in Nat |-> x]} : ENABLED (x' = 7 /\ f[0] = x)`,
   raw`LET f[n \in Nat] == IF n = 0 THEN x ELSE f[0] IN \A g \in {f} : ENABLED (x' = 7 /\ g[1] = x)`,
-])('a lazy value keeps reading the state that made it: %s', (claim) => {
-  expect(answer(`${CYCLE}Inv == ${claim}`, 'INVARIANT Inv')).toBe('holds 3');
+])('a lazy value keeps reading the state that made it: %s', (property) => {
+  expect(checkBody(`${CYCLE}Inv == ${property}`, 'INVARIANT Inv')).toBe('holds 3');
 });
 
 it.each([
@@ -260,13 +260,13 @@ it.each([
   ['TLCGet("diameter") < 4', '', 'holds 3'],
   ['TLCGet("level") < 4', '', 'holds 3'],
   ['TLCGet("level") < 4', 'CONSTRAINT Inv', 'unsafe'],
-])('on a cycle of three states, %s %s is: %s', (claim, config, expected) => {
-  expect(answer(`${CYCLE}Inv == ${claim}`, `INVARIANT Inv ${config}`)).toBe(expected);
+])('on a cycle of three states, %s %s is: %s', (property, config, expected) => {
+  expect(checkBody(`${CYCLE}Inv == ${property}`, `INVARIANT Inv ${config}`)).toBe(expected);
 });
 
 it('ENABLED solves for a primed boolean', () => {
-  const claim = raw`Inv == (ENABLED x') /\ (ENABLED (~x')) /\ ~ENABLED (x' /\ ~x')`;
-  expect(answer(CYCLE + claim, 'INVARIANT Inv')).toBe('holds 3');
+  const property = raw`Inv == (ENABLED x') /\ (ENABLED (~x')) /\ ~ENABLED (x' /\ ~x')`;
+  expect(checkBody(CYCLE + property, 'INVARIANT Inv')).toBe('holds 3');
 });
 
 it.each([
@@ -278,13 +278,13 @@ it.each([
 ])('fairness stays out of the automaton wherever it stands: %s', (property) => {
   const body = raw`CONSTANT Goal  Go(i) == x = i /\ x' = (i + 1) % 3
     Spec == x = 0 /\ [][Go(x)]_x  Fair(n) == \A i \in 0..n : WF_x(Go(i))  P == ${property}`;
-  expect(answer(body, 'PROPERTY P CONSTANT Goal = 2')).toBe('holds 3');
-  expect(answer(body, 'PROPERTY P CONSTANT Goal = 3')).toBe('not live 3');
+  expect(checkBody(body, 'PROPERTY P CONSTANT Goal = 2')).toBe('holds 3');
+  expect(checkBody(body, 'PROPERTY P CONSTANT Goal = 3')).toBe('not live 3');
 });
 
 it('locates an error in a constant part of a temporal formula', () => {
   const body = raw`${CYCLE}P == 1 \div 0 = 1 => <>(x = 1)`;
-  expect(answer(body, 'PROPERTY P')).toContain(raw`M.tla:6:8: 1 \div 0 has no value`);
+  expect(checkBody(body, 'PROPERTY P')).toContain(raw`M.tla:6:8: 1 \div 0 has no value`);
 });
 
 it('splits a Next that is one conjunction into its actions', () => {
@@ -301,12 +301,15 @@ it('splits a Next that is one conjunction into its actions', () => {
 });
 
 describe('across modules', () => {
-  const OTHERS = `====
+  const OTHER_MODULES = `====
     ---- MODULE Base ---- CONSTANT K  F == 0  UsesF == F  LOCAL Own == 1 ====
     ---- MODULE Other ---- F == 5`;
-  const answerIn = (body: string, config = '') =>
-    answerFor(
-      inlineModel(`EXTENDS Naturals, Base, Other\n${body}\n${OTHERS}`, `CONSTANTS K = 1 ${config}`),
+  const checkWithModules = (body: string, config = '') =>
+    verdictFor(
+      inlineModel(
+        `EXTENDS Naturals, Base, Other\n${body}\n${OTHER_MODULES}`,
+        `CONSTANTS K = 1 ${config}`,
+      ),
     );
 
   it.each([
@@ -316,7 +319,9 @@ describe('across modules', () => {
     ['I == INSTANCE Base WITH K <- 2  G == K  ASSUME <<UsesF, I!UsesF>> = <<1, 2>>', 'F <- G'],
     ['I(k) == INSTANCE Base WITH K <- k  G == K + I(9)!F  ASSUME I(3)!UsesF = 3', 'F <- G'],
     ['G(a) == a  ASSUME G(1) = 7', 'G = 7'],
-  ])('%s holds, given "%s"', (body, config) => expect(answerIn(body, config)).toBe('holds 0'));
+  ])('%s holds, given "%s"', (body, config) =>
+    expect(checkWithModules(body, config)).toBe('holds 0'),
+  );
 
   it.each([
     ['I == INSTANCE Nowhere', 'there is no module Nowhere'],
@@ -327,13 +332,13 @@ describe('across modules', () => {
     ['A == -1', 'add Integers to EXTENDS'],
     [raw`A == "\q"`, 'a backslash in a string'],
   ])('%s is refused, though nothing uses it', (body, message) =>
-    expect(answerIn(body)).toMatch(new RegExp(`^M.tla:3:\\d+: .*${message}`)),
+    expect(checkWithModules(body)).toMatch(new RegExp(`^M.tla:3:\\d+: .*${message}`)),
   );
 });
 
 it('a model value is in no interval', () => {
   const body = `${CYCLE}CONSTANT Nil  Inv == Nil \\notin 0..x`;
-  expect(answer(body, 'CONSTANT Nil = Nil INVARIANT Inv')).toBe('holds 3');
+  expect(checkBody(body, 'CONSTANT Nil = Nil INVARIANT Inv')).toBe('holds 3');
 });
 
 it('says when there is no initial state', () => {

@@ -19,9 +19,9 @@ export function formatLocation({ source, line, column }: TlaLocation): string {
 
 /** Converts an offset to a location. */
 export function locationAt(source: Source, offset: number): TlaLocation {
-  const before = source.text.slice(0, offset);
-  const start = before.lastIndexOf('\n') + 1;
-  return { source, line: before.split('\n').length, column: offset - start + 1 };
+  const precedingText = source.text.slice(0, offset);
+  const start = precedingText.lastIndexOf('\n') + 1;
+  return { source, line: precedingText.split('\n').length, column: offset - start + 1 };
 }
 
 /** The source line of a location, with a caret under its column. */

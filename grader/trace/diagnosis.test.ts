@@ -35,8 +35,12 @@ test('a diagnosis follows the picture in time order, and may replace the questio
 });
 
 test('a diagnosis without entries adds no section, but may replace the question', () => {
-  const explained = explainFinding(run, () => ({ title: 'Calls', moments: [], lookAt: 'who?' }));
-  expect([explained.picture, explained.lookAt]).toEqual([undefined, 'who?']);
+  const explainedFinding = explainFinding(run, () => ({
+    title: 'Calls',
+    moments: [],
+    lookAt: 'who?',
+  }));
+  expect([explainedFinding.picture, explainedFinding.lookAt]).toEqual([undefined, 'who?']);
 });
 
 test('a story lists the nodes of a group in order', () => {
@@ -46,8 +50,8 @@ test('a story lists the nodes of a group in order', () => {
 });
 
 test('the middle of a long timeline is omitted, and no line is too long', () => {
-  const moments = Array.from({ length: 100 }, (_, atMs) => ({ atMs, text: 'ab'.repeat(60) }));
-  const { picture = [] } = explainFinding(run, () => ({ title: 'All', moments }));
+  const entries = Array.from({ length: 100 }, (_, atMs) => ({ atMs, text: 'ab'.repeat(60) }));
+  const { picture = [] } = explainFinding(run, () => ({ title: 'All', moments: entries }));
   expect(picture).toContain('      ⋮ 84 more');
   expect(picture.filter((line) => line.length > 78)).toEqual([]);
 });

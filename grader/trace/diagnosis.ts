@@ -74,11 +74,11 @@ export function explainFinding(
     { hasDiagnosis, fromMs: about.storyFromMs },
   );
   if (!hasDiagnosis) return { ...finding, story, lookAt };
-  const picture = [
+  const diagram = [
     ...(finding.picture ? [...finding.picture, ''] : []),
     ...formatDiagnosis(diagnosis),
   ];
-  return { ...finding, picture, story, lookAt };
+  return { ...finding, picture: diagram, story, lookAt };
 }
 
 function tryDiagnose(diagnose: Diagnoser | undefined, run: FailedRun): Diagnosis | undefined {
@@ -90,14 +90,15 @@ function tryDiagnose(diagnose: Diagnoser | undefined, run: FailedRun): Diagnosis
 }
 
 function formatDiagnosis({ title, moments }: Diagnosis): string[] {
-  const sorted = moments.toSorted((a, b) => a.atMs - b.atMs);
-  const column = formatBareSeconds(sorted.at(-1)?.atMs ?? 0).length + 2;
-  const rows = sorted.map(({ atMs, text }) =>
-    wrap(sanitizeLine(collapseRepeats(text)), WIDTH - column - 1).map(
-      (line, i) => `${(i === 0 ? formatBareSeconds(atMs) : '').padStart(column)} ${line}`,
+  const sortedEntries = moments.toSorted((a, b) => a.atMs - b.atMs);
+  const timeWidth = formatBareSeconds(sortedEntries.at(-1)?.atMs ?? 0).length + 2;
+  const rows = sortedEntries.map(({ atMs, text }) =>
+    wrap(sanitizeLine(collapseRepeats(text)), WIDTH - timeWidth - 1).map(
+      (line, i) => `${(i === 0 ? formatBareSeconds(atMs) : '').padStart(timeWidth)} ${line}`,
     ),
   );
-  const omitted = rows.length - FIRST_ROWS - LAST_ROWS;
-  if (omitted > 1) rows.splice(FIRST_ROWS, omitted, [`${'⋮'.padStart(column)} ${omitted} more`]);
+  const omittedCount = rows.length - FIRST_ROWS - LAST_ROWS;
+  if (omittedCount > 1)
+    rows.splice(FIRST_ROWS, omittedCount, [`${'⋮'.padStart(timeWidth)} ${omittedCount} more`]);
   return [...wrap(`${title}:`, WIDTH), ...rows.flat()];
 }

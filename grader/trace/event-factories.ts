@@ -39,14 +39,15 @@ export function formattedEmitEvent(
   return { kind: 'emit', emitted: { name, value, inWords: true }, cause };
 }
 
-export function changeEvent(before: StateFields, now: StateFields): TraceEvent {
+export function changeEvent(before: StateFields, after: StateFields): TraceEvent {
   const changes: Record<string, unknown> = {};
-  for (const field in now) if (!isSame(now[field], before[field])) changes[field] = now[field];
+  for (const field in after)
+    if (!isSame(after[field], before[field])) changes[field] = after[field];
   return { kind: 'change', changes, before };
 }
 
-export function hasChanged(before: StateFields, now: StateFields): boolean {
-  for (const field in now) if (!isSame(now[field], before[field])) return true;
+export function hasChanged(before: StateFields, after: StateFields): boolean {
+  for (const field in after) if (!isSame(after[field], before[field])) return true;
   return false;
 }
 

@@ -23,7 +23,7 @@ export function formatEvent(
     case 'restart':
       return 'restarts';
     case 'crash':
-      return `crashes${formatLosses(event)}`;
+      return `crashes${formatDiskLosses(event)}`;
     case 'pause':
       return 'is paused';
     case 'resume':
@@ -71,15 +71,15 @@ export function formatEvent(
       return `${method}(${args.map((value) => JSON.stringify(value)).join(', ')})`;
     }
     case 'return':
-      return `${event.answered.method} ${formatAnswer(event.answered)}`;
+      return `${event.answered.method} ${formatCallOutcome(event.answered)}`;
     case 'timeout':
       return `${event.unanswered.method} to ${event.unanswered.to} times out`;
   }
 }
 
-/** Sorts each `{n4,n2}`. The words themselves are part of the trace hash, so they keep their order. */
-export const withSortedGroups = (words: string) =>
-  words.replace(/(?<=\{)[a-z]\d+(?:,[a-z]\d+)+(?=\})/g, (ids) =>
+/** Sorts each `{n4,n2}`. The stored text is hashed, so it is sorted only for display. */
+export const withSortedGroups = (text: string) =>
+  text.replace(/(?<=\{)[a-z]\d+(?:,[a-z]\d+)+(?=\})/g, (ids) =>
     sortNodes(ids.split(',')).join(','),
   );
 
@@ -97,38 +97,38 @@ export function formatEventInFull({
 
 /** Describes an event that happened to several nodes at once: `crash`, `are paused`. */
 export function formatGroupEvent(event: TraceEvent): string {
-  if (event.kind === 'crash') return `crash${formatLosses(event)}`;
+  if (event.kind === 'crash') return `crash${formatDiskLosses(event)}`;
   return event.kind === 'pause' ? 'are paused' : event.kind;
 }
 
-function formatLosses({
-  lostOperations: lost,
+function formatDiskLosses({
+  lostOperations: lostCount,
   undoneNames,
 }: TraceEvent & { kind: 'crash' }): string {
-  const operations = `; ${lost} unsynced disk operation${lost === 1 ? '' : 's'} lost or torn`;
+  const operations = `; ${lostCount} unsynced disk operation${lostCount === 1 ? '' : 's'} lost or torn`;
   const names = `; the directory was not synced: ${undoneNames.join(', ')} as before`;
-  return `${lost > 0 ? operations : ''}${undoneNames.length > 0 ? names : ''}`;
+  return `${lostCount > 0 ? operations : ''}${undoneNames.length > 0 ? names : ''}`;
 }
 
 /** The fields that identify a message to a reader. */
-export type Envelope = Pick<WireMessage, 'from' | 'to' | 'method' | 'kind'>;
+export type MessageHeader = Pick<WireMessage, 'from' | 'to' | 'method' | 'kind'>;
 
 /** Formats the sender and the receiver: `n1 → n2`. */
-export const formatRoute = ({ from, to }: Envelope) => `${from} → ${to}`;
+export const formatRoute = ({ from, to }: MessageHeader) => `${from} → ${to}`;
 
 /** Formats the method and the direction: `append`, `append reply`. */
-export const formatMethod = ({ method, kind }: Envelope) =>
+export const formatMethod = ({ method, kind }: MessageHeader) =>
   kind === 'reply' ? `${method} reply` : method;
 
 /** The outcome of a message. */
-export interface Arrival {
+export interface DeliveryOutcome {
   readonly isCopy?: boolean | undefined;
   /** The reason why it was lost. */
   readonly why?: string | undefined;
 }
 
 /** Formats the outcome as a suffix for the message; '' if it simply arrived. */
-export function formatArrival({ isCopy, why }: Arrival): string {
+export function formatDeliveryOutcome({ isCopy, why }: DeliveryOutcome): string {
   if (why !== undefined) return ` is lost (${why})`;
   return isCopy ? ' (second copy)' : '';
 }
@@ -137,15 +137,21 @@ export function formatArrival({ isCopy, why }: Arrival): string {
  * Formats a message: `n1 → n2 append {…} is lost (cut)`. `contents` may be a summary of the body.
  */
 export function formatMessage(
-  message: Arrival & { readonly wire: Envelope },
+  message: DeliveryOutcome & { readonly wire: MessageHeader },
   contents: string,
 ): string {
   const { wire } = message;
-  return `${formatRoute(wire)} ${formatMethod(wire)} ${contents}${formatArrival(message)}`;
+  return `${formatRoute(wire)} ${formatMethod(wire)} ${contents}${formatDeliveryOutcome(message)}`;
 }
 
 /** Formats the outcome of a call: `resolves to 7`, `rejects with "timeout"`. */
-export function formatAnswer({ ok, value }: { readonly ok: boolean; readonly value: unknown }) {
+export function formatCallOutcome({
+  ok,
+  value,
+}: {
+  readonly ok: boolean;
+  readonly value: unknown;
+}) {
   const text = JSON.stringify(value);
   if (!ok) return `rejects with ${text}`;
   return text === undefined ? 'resolves' : `resolves to ${text}`;

@@ -53,9 +53,14 @@ export function hashOf(text: string): number {
 
 /** Combines the hashes of two consecutive runs. */
 export function combineHashes(first: string, second: string): string {
-  const both = new RunHash();
+  const combinedHash = new RunHash();
   for (const hash of [first, second]) {
-    both.add(0, Number.parseInt(hash.slice(0, 8), 16), 0, Number.parseInt(hash.slice(8), 16));
+    combinedHash.add(
+      0,
+      Number.parseInt(hash.slice(0, 8), 16),
+      0,
+      Number.parseInt(hash.slice(8), 16),
+    );
   }
-  return both.text;
+  return combinedHash.text;
 }

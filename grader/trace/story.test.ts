@@ -7,12 +7,13 @@ import { TraceRecord } from './trace.ts';
 const record = (atMs: number, node: string | undefined, details: TraceEvent) =>
   new TraceRecord(atMs, node, details);
 const crash = (lostOperations = 0) => ({ kind: 'crash', lostOperations, undoneNames: [] }) as const;
-const fault = (words: string, args: FaultCall) => ({ kind: 'fault', words, fault: args }) as const;
+const fault = (text: string, args: FaultCall) =>
+  ({ kind: 'fault', words: text, fault: args }) as const;
 const cut = (from: string, to: string) => fault(`cut ${from} → ${to}`, { do: 'cut', from, to });
 const timeout = (method: string, to: string) =>
   ({ kind: 'timeout', unanswered: { method, to } }) as const;
 
-function story(records: readonly TraceRecord[], overrides: Partial<Finding> = {}): string[] {
+function storyLines(records: readonly TraceRecord[], overrides: Partial<Finding> = {}): string[] {
   const finding = {
     kind: 'safety',
     ruleId: 'r',
@@ -24,7 +25,7 @@ function story(records: readonly TraceRecord[], overrides: Partial<Finding> = {}
 }
 
 test('what happens to several nodes or links at once is one event', () => {
-  const lines = story([
+  const lines = storyLines([
     record(1, undefined, cut('n1', 'n2')),
     record(1, undefined, cut('n2', 'n1')),
     record(2, 'n1', crash()),
@@ -42,7 +43,7 @@ test('what happens to several nodes or links at once is one event', () => {
 });
 
 test('a timeout is included only for a client that the evidence names', () => {
-  const lines = story([
+  const lines = storyLines([
     record(1, 'c1', timeout('put', 'n1')),
     record(2, 'c2', timeout('put', 'n1')),
     record(3, 'n1', timeout('append', 'n2')),
@@ -55,21 +56,24 @@ test('the story of a history ends where it went wrong', () => {
     { client: 'c1', callAtMs: 4, returnAtMs: 5, text: 'get', isCulprit: true as const },
   ];
   const records = [record(3, 'n1', crash()), record(50, 'n1', { kind: 'restart' })];
-  expect(story(records, { core })).toEqual(['3 n1 crashes']);
+  expect(storyLines(records, { core })).toEqual(['3 n1 crashes']);
 });
 
 test('the six most important events are included, in time order', () => {
   const faults = Array.from({ length: 20 }, (_, i) =>
     record(i, undefined, fault(`fault ${i}`, { do: 'heal' })),
   );
-  const lines = story([...faults, record(30, undefined, { kind: 'note', words: 'n1 is chosen' })]);
+  const lines = storyLines([
+    ...faults,
+    record(30, undefined, { kind: 'note', words: 'n1 is chosen' }),
+  ]);
   expect(lines).toHaveLength(6);
   expect(lines.at(-1)).toBe('30 n1 is chosen');
 });
 
 test('padding in a value is shortened', () => {
   const emitted = { name: 'apply', value: 'x'.repeat(40), inWords: false };
-  expect(story([record(1, 'n1', { kind: 'emit', emitted })])).toEqual(['1 n1 apply "xxx…"']);
+  expect(storyLines([record(1, 'n1', { kind: 'emit', emitted })])).toEqual(['1 n1 apply "xxx…"']);
 });
 
 test('each line has the index of its event', () => {
@@ -87,34 +91,34 @@ test('each line has the index of its event', () => {
 });
 
 describe('the end of a fault', () => {
-  const mark = (atMs: number, words: string) =>
-    record(atMs, undefined, { kind: 'note', words, tells: true });
-  const links = (atMs: number, action: 'cut' | 'mend', cuts: string[]) =>
+  const annotation = (atMs: number, text: string) =>
+    record(atMs, undefined, { kind: 'note', words: text, tells: true });
+  const linkChange = (atMs: number, action: 'cut' | 'mend', cuts: string[]) =>
     record(atMs, undefined, {
       ...fault(`${action} n1 → n2`, { do: action, from: 'n1', to: 'n2' }),
       cuts,
     });
   const notes = (count: number) =>
-    Array.from({ length: count }, (_, i) => mark(10 + i, `note ${i}`));
+    Array.from({ length: count }, (_, i) => annotation(10 + i, `note ${i}`));
 
   test.each([
-    ['a cut', [links(1, 'cut', ['n1>n2']), links(2, 'mend', [])]],
-    ['a negated annotation', [mark(1, 'n1 is slow'), mark(2, 'n1 is no longer slow')]],
+    ['a cut', [linkChange(1, 'cut', ['n1>n2']), linkChange(2, 'mend', [])]],
+    ['a negated annotation', [annotation(1, 'n1 is slow'), annotation(2, 'n1 is no longer slow')]],
     [
       'an annotated pause',
       [
-        mark(1, 'n1 hangs'),
+        annotation(1, 'n1 hangs'),
         record(1, 'n1', { kind: 'pause' }),
-        mark(2, 'n1 goes on'),
+        annotation(2, 'n1 goes on'),
         record(2, 'n1', { kind: 'resume', waited: 0 }),
       ],
     ],
   ])('is told only with its beginning: %s', (_name, pair) => {
-    expect(story([...pair, ...notes(4)])).toHaveLength(6);
-    expect(story([...pair, ...notes(5)])).toEqual(story(notes(5)));
+    expect(storyLines([...pair, ...notes(4)])).toHaveLength(6);
+    expect(storyLines([...pair, ...notes(5)])).toEqual(storyLines(notes(5)));
   });
 
   test('is told if the fault never began, as for a node that joins', () => {
-    expect(story([record(1, 'n1', { kind: 'restart' })])).toEqual(['1 n1 restarts']);
+    expect(storyLines([record(1, 'n1', { kind: 'restart' })])).toEqual(['1 n1 restarts']);
   });
 });

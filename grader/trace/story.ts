@@ -8,10 +8,10 @@ import type { Finding, StoryEvent } from '../results/report.ts';
 import { collapseRepeats } from '../results/sanitize.ts';
 import { LARGE_CLUSTER_NODES, sortNodes } from '../sim/names.ts';
 import type { TraceEvent } from './event.ts';
-import { beginningsOf, isFaultOrNote } from './fault-pairs.ts';
+import { faultStartsOf, isFaultOrNote } from './fault-pairs.ts';
 import {
   describeGroup,
-  formatArrival,
+  formatDeliveryOutcome,
   formatGroupEvent,
   formatMethod,
   formatRoute,
@@ -32,13 +32,13 @@ const LOSSES_MAX = 3;
 
 /** In a larger cluster than this, events of nodes that the evidence does not name rank lower. */
 const SMALL_CLUSTER_NODES = 7;
-const NAMED_NODE_BONUS = 1.5;
+const MENTIONED_NODE_BONUS = 1.5;
 const OTHER_NODE_PENALTY = -3;
 /** The kinds of events that a chart annotation at the same instant replaces. */
 const REPLACEABLE_KINDS = new Set(['fault', 'pause', 'resume', 'crash']);
 
 /** The importance of each kind of event to a reader. Other kinds are left out. */
-const WEIGHT: Readonly<Record<string, number>> = {
+const WEIGHT_BY_KIND: Readonly<Record<string, number>> = {
   note: 9,
   crash: 8,
   pause: 8,
@@ -49,14 +49,14 @@ const WEIGHT: Readonly<Record<string, number>> = {
   timeout: 4,
   emit: 3,
 };
-const LEADERS = new Set(['leader', 'primary']);
+const LEADER_ROLES = new Set(['leader', 'primary']);
 
 interface Candidate {
   readonly record: TraceRecord;
   /** The same event on other nodes or links at the same instant. */
-  readonly merged: readonly TraceRecord[];
-  readonly i: number;
-  readonly isNamed: boolean;
+  readonly mergedRecords: readonly TraceRecord[];
+  readonly index: number;
+  readonly isMentioned: boolean;
   readonly weight: number;
 }
 
@@ -73,10 +73,12 @@ export function storyOf(
   const allNodes = new Set(records.flatMap(({ node }) => node ?? []));
   const hasManyNodes = allNodes.size > SMALL_CLUSTER_NODES;
   const isLarge = allNodes.size > LARGE_CLUSTER_NODES;
-  const inEvidence = new Set(nodesMentionedIn(finding.evidence, allNodes));
-  const highlightedNodes = hasManyNodes ? inEvidence : new Set();
-  const hasOutputs = records.some(({ kind, node = '' }) => kind === 'emit' && inEvidence.has(node));
-  const isAboutClients = inEvidence.size > 0 && !hasOutputs;
+  const evidenceNodes = new Set(nodesMentionedIn(finding.evidence, allNodes));
+  const highlightedNodes = hasManyNodes ? evidenceNodes : new Set();
+  const hasOutputs = records.some(
+    ({ kind, node = '' }) => kind === 'emit' && evidenceNodes.has(node),
+  );
+  const isAboutClients = evidenceNodes.size > 0 && !hasOutputs;
   const annotatedTimesMs = new Set(
     records.flatMap(({ details, atMs }) => (details.tells ? atMs : [])),
   );
@@ -84,40 +86,48 @@ export function storyOf(
     (hasDiagnosis && FREQUENT_KINDS.has(kind)) ||
     (REPLACEABLE_KINDS.has(kind) && annotatedTimesMs.has(atMs)) ||
     (kind === 'emit' && (isAboutClients || (isLarge && highlightedNodes.size === 0)));
-  const selected = records.filter(
+  const relevantRecords = records.filter(
     (record) =>
       record.atMs >= fromMs &&
       record.atMs <= endMs &&
-      isRelevant(record, inEvidence) &&
+      isRelevant(record, evidenceNodes) &&
       !isRedundant(record),
   );
   const events = hasManyNodes
-    ? selected.map((record, i) => ({ record, merged: [], i }))
-    : mergeSimultaneous(selected);
-  const candidates = events.map(({ record, merged, i }): Candidate => {
-    const isNamed =
+    ? relevantRecords.map((record, index) => ({ record, mergedRecords: [], index }))
+    : mergeSimultaneous(relevantRecords);
+  const candidates = events.map(({ record, mergedRecords, index }): Candidate => {
+    const isMentioned =
       highlightedNodes.size > 0 &&
       nodesInvolvedIn(record, allNodes).some((node) => highlightedNodes.has(node));
-    const isOtherNode = highlightedNodes.size > 0 && record.node !== undefined && !isNamed;
-    const adjustment = isNamed ? NAMED_NODE_BONUS : isOtherNode ? OTHER_NODE_PENALTY : 0;
-    return { record, merged, i, isNamed, weight: weightOf(record.details) + adjustment };
+    const isOtherNode = highlightedNodes.size > 0 && record.node !== undefined && !isMentioned;
+    const adjustment = isMentioned ? MENTIONED_NODE_BONUS : isOtherNode ? OTHER_NODE_PENALTY : 0;
+    return {
+      record,
+      mergedRecords,
+      index,
+      isMentioned,
+      weight: weightOf(record.details) + adjustment,
+    };
   });
-  const ofKinds = (...kinds: string[]) =>
+  const candidatesOfKinds = (...kinds: string[]) =>
     candidates.filter(({ record }) => kinds.includes(record.kind));
-  const outputs = ofKinds('emit').slice(-OUTPUTS_MAX);
-  const losses = ofKinds('drop', 'timeout').slice(-LOSSES_MAX);
-  const others = candidates.filter(({ record }) => !FREQUENT_KINDS.has(record.kind));
-  const recent = [true, false].flatMap((wanted) =>
-    others.filter(({ isNamed }) => isNamed === wanted).slice(-RECENT_EVENTS),
+  const outputs = candidatesOfKinds('emit').slice(-OUTPUTS_MAX);
+  const losses = candidatesOfKinds('drop', 'timeout').slice(-LOSSES_MAX);
+  const infrequentEvents = candidates.filter(({ record }) => !FREQUENT_KINDS.has(record.kind));
+  const recentEvents = [true, false].flatMap((wantsMentioned) =>
+    infrequentEvents
+      .filter(({ isMentioned }) => isMentioned === wantsMentioned)
+      .slice(-RECENT_EVENTS),
   );
-  const best = [...recent, ...losses, ...outputs]
-    .sort((a, b) => b.weight - a.weight || b.i - a.i)
+  const topCandidates = [...recentEvents, ...losses, ...outputs]
+    .sort((a, b) => b.weight - a.weight || b.index - a.index)
     .slice(0, EVENTS_MAX);
-  return withoutUnpairedEnds(best, records)
-    .sort((a, b) => a.i - b.i)
-    .map(({ record, merged }) => ({
+  return withoutUnpairedEnds(topCandidates, records)
+    .sort((a, b) => a.index - b.index)
+    .map(({ record, mergedRecords }) => ({
       atMs: record.atMs,
-      text: shorten(describeMerged(record, merged)),
+      text: shorten(describeMerged(record, mergedRecords)),
       event: records.indexOf(record),
     }));
 }
@@ -127,13 +137,17 @@ function withoutUnpairedEnds(
   story: readonly Candidate[],
   records: readonly TraceRecord[],
 ): Candidate[] {
-  const included = new Set(story.flatMap(({ record, merged }) => [record, ...merged]));
+  const includedRecords = new Set(
+    story.flatMap(({ record, mergedRecords }) => [record, ...mergedRecords]),
+  );
   const faultsAndNotes = records.filter(isFaultOrNote);
   const isUnpairedEnd = (record: TraceRecord) => {
-    const beginnings = beginningsOf(faultsAndNotes, record);
-    return beginnings.length > 0 && !beginnings.some((beginning) => included.has(beginning));
+    const starts = faultStartsOf(faultsAndNotes, record);
+    return starts.length > 0 && !starts.some((start) => includedRecords.has(start));
   };
-  return story.filter(({ record, merged }) => ![record, ...merged].every(isUnpairedEnd));
+  return story.filter(
+    ({ record, mergedRecords }) => ![record, ...mergedRecords].every(isUnpairedEnd),
+  );
 }
 
 const FREQUENT_KINDS = new Set(['emit', 'drop', 'timeout']);
@@ -143,24 +157,24 @@ const FREQUENT_KINDS = new Set(['emit', 'drop', 'timeout']);
  */
 function isRelevant(
   { kind, node = '', details }: TraceRecord,
-  inEvidence: ReadonlySet<string>,
+  evidenceNodes: ReadonlySet<string>,
 ): boolean {
   if (kind !== 'drop' && kind !== 'timeout') return weightOf(details) > 0;
-  const ends = details.wire === undefined ? [node] : [details.wire.from, details.wire.to];
-  return ends.some((end) => end.startsWith('c') && inEvidence.has(end));
+  const endpoints = details.wire === undefined ? [node] : [details.wire.from, details.wire.to];
+  return endpoints.some((endpoint) => endpoint.startsWith('c') && evidenceNodes.has(endpoint));
 }
 
 /** The time at which the story ends. A history is checked long after its operations completed. */
 function storyEndMs({ core = [], atMs }: Finding): number {
-  const ends = core.flatMap(({ returnAtMs }) => returnAtMs ?? []);
-  return ends.length === 0 ? atMs : Math.max(...ends);
+  const returnTimesMs = core.flatMap(({ returnAtMs }) => returnAtMs ?? []);
+  return returnTimesMs.length === 0 ? atMs : Math.max(...returnTimesMs);
 }
 
 function weightOf({ kind, role, clock }: TraceEvent): number {
-  if (kind === 'state') return LEADERS.has(role) ? 8 : 0;
+  if (kind === 'state') return LEADER_ROLES.has(role) ? 8 : 0;
   // A clock that returns to normal speed is not interesting.
   if (clock?.rate === 1) return 0;
-  return WEIGHT[kind] ?? 0;
+  return WEIGHT_BY_KIND[kind] ?? 0;
 }
 
 /** Returns those of `names` that an event involves. */
@@ -169,15 +183,15 @@ export function nodesInvolvedIn(
   names: ReadonlySet<string>,
 ): string[] {
   if (node !== undefined) return [node];
-  if (details.fault !== undefined) return namesAmong(details.fault, names);
+  if (details.fault !== undefined) return nodesInArguments(details.fault, names);
   return details.words === undefined ? [] : nodesMentionedIn(details.words, names);
 }
 
 /** Returns those of `names` that occur in the arguments of a fault, at any depth. */
-function namesAmong(value: unknown, names: ReadonlySet<string>): string[] {
+function nodesInArguments(value: unknown, names: ReadonlySet<string>): string[] {
   if (typeof value === 'string') return names.has(value) ? [value] : [];
   if (typeof value !== 'object' || value === null) return [];
-  return Object.values(value).flatMap((item) => namesAmong(item, names));
+  return Object.values(value).flatMap((item) => nodesInArguments(item, names));
 }
 
 /** Returns those of `names` that a sentence mentions. */
@@ -188,22 +202,22 @@ export function nodesMentionedIn(sentence: string, names: ReadonlySet<string>): 
 /** Merges events that happened to several nodes or links at the same instant. */
 function mergeSimultaneous(
   records: readonly TraceRecord[],
-): Pick<Candidate, 'record' | 'merged' | 'i'>[] {
-  const selected: { record: TraceRecord; merged: TraceRecord[]; i: number }[] = [];
+): Pick<Candidate, 'record' | 'mergedRecords' | 'index'>[] {
+  const groups: { record: TraceRecord; mergedRecords: TraceRecord[]; index: number }[] = [];
   const mergedByKey = new Map<string, TraceRecord[]>();
-  for (const [i, record] of records.entries()) {
+  for (const [index, record] of records.entries()) {
     const mergeKey = mergeKeyOf(record);
     const key = `${record.atMs} ${mergeKey}`;
-    const merged = mergeKey === undefined ? undefined : mergedByKey.get(key);
-    if (merged !== undefined) {
-      merged.push(record);
+    const mergedRecords = mergeKey === undefined ? undefined : mergedByKey.get(key);
+    if (mergedRecords !== undefined) {
+      mergedRecords.push(record);
       continue;
     }
-    const item = { record, merged: [], i };
-    selected.push(item);
-    if (mergeKey !== undefined) mergedByKey.set(key, item.merged);
+    const item = { record, mergedRecords: [], index };
+    groups.push(item);
+    if (mergeKey !== undefined) mergedByKey.set(key, item.mergedRecords);
   }
-  return selected;
+  return groups;
 }
 
 const MERGEABLE_KINDS = new Set(['crash', 'restart', 'pause']);
@@ -217,14 +231,15 @@ function mergeKeyOf({ kind, details }: TraceRecord): string | undefined {
 
 function describeMerged(
   { node, text, details }: TraceRecord,
-  merged: readonly TraceRecord[],
+  mergedRecords: readonly TraceRecord[],
 ): string {
   const { wire } = details;
   if (wire !== undefined)
-    return `${formatRoute(wire)} ${formatMethod(wire)}${formatArrival(details)}`;
-  if (node === undefined) return [text, ...merged.map(formatLink).map(withSortedGroups)].join(', ');
-  if (merged.length === 0) return `${node} ${text}`;
-  const nodes = sortNodes([node, ...merged.flatMap((other) => other.node ?? [])]);
+    return `${formatRoute(wire)} ${formatMethod(wire)}${formatDeliveryOutcome(details)}`;
+  if (node === undefined)
+    return [text, ...mergedRecords.map(formatLink).map(withSortedGroups)].join(', ');
+  if (mergedRecords.length === 0) return `${node} ${text}`;
+  const nodes = sortNodes([node, ...mergedRecords.flatMap((other) => other.node ?? [])]);
   return `${nodes} ${formatGroupEvent(details)}`;
 }
 
@@ -233,6 +248,6 @@ const formatLink = ({ details: { fault } }: TraceRecord) =>
   `${describeGroup(fault?.from as string)} → ${describeGroup(fault?.to as string)}`;
 
 function shorten(text: string): string {
-  const collapsed = collapseRepeats(text);
-  return collapsed.length > 90 ? `${collapsed.slice(0, 89)}…` : collapsed;
+  const collapsedText = collapseRepeats(text);
+  return collapsedText.length > 90 ? `${collapsedText.slice(0, 89)}…` : collapsedText;
 }

@@ -10,20 +10,22 @@ test('a trace has the same hash whether it is kept or not', () => {
     return trace.hash;
   });
   expect(hashes[0]).toBe(hashes[1]);
-  const other = new TraceBuffer(false);
-  other.addToHash(2, 11, 0, 9);
-  other.addToHash(1, 10, 2, 3);
-  expect(other.hash).not.toBe(hashes[0]);
+  const reorderedTrace = new TraceBuffer(false);
+  reorderedTrace.addToHash(2, 11, 0, 9);
+  reorderedTrace.addToHash(1, 10, 2, 3);
+  expect(reorderedTrace.hash).not.toBe(hashes[0]);
 });
 
 test('a long trace gives all its events in order, also when it is read meanwhile', () => {
   const trace = new TraceBuffer(true);
-  const all = Array.from({ length: 1500 }, (_, i) => [i / 1000, `n${i % 3}`, `${i}`] as const);
-  for (const [i, [, node, words]] of all.entries()) {
-    trace.store(i, node, { kind: 'log', words });
+  const entries = Array.from({ length: 1500 }, (_, i) => [i / 1000, `n${i % 3}`, `${i}`] as const);
+  for (const [i, [, node, text]] of entries.entries()) {
+    trace.store(i, node, { kind: 'log', words: text });
     if (i === 700) expect(trace.records).toHaveLength(701);
   }
-  expect(trace.records.map(({ atMs, node, details }) => [atMs, node, details.words])).toEqual(all);
+  expect(trace.records.map(({ atMs, node, details }) => [atMs, node, details.words])).toEqual(
+    entries,
+  );
 });
 
 const wire = { kind: 'reply', from: 'n1', to: 'n2', method: 'fetch shard' } as const;

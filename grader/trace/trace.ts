@@ -48,8 +48,8 @@ export class TraceRecord {
  * The number of events per page. One long array would soon be promoted to the old generation, where
  * it would keep the events of a finished run alive to be copied by every scavenge.
  */
-const PAGE_EVENTS = 512;
-const FIELDS = 6;
+const EVENTS_PER_PAGE = 512;
+const SLOTS_PER_EVENT = 6;
 
 /** Builds an event from three values. */
 export type EventFactory<A, B, C> = (a: A, b: B, c: C) => TraceEvent;
@@ -89,34 +89,34 @@ export class TraceBuffer {
   storeParts<A, B, C>(
     atUs: number,
     node: string | undefined,
-    make: EventFactory<A, B, C>,
+    factory: EventFactory<A, B, C>,
     a: A,
     b: B,
     c: C,
   ): void {
-    const at = FIELDS * (this.length++ % PAGE_EVENTS);
-    if (at === 0) {
-      this.#page = new Array(FIELDS * PAGE_EVENTS);
+    const offset = SLOTS_PER_EVENT * (this.length++ % EVENTS_PER_PAGE);
+    if (offset === 0) {
+      this.#page = new Array(SLOTS_PER_EVENT * EVENTS_PER_PAGE);
       this.#pages.push(this.#page);
     }
     const page = this.#page;
-    page[at] = atUs;
-    page[at + 1] = node;
-    page[at + 2] = make;
-    page[at + 3] = a;
-    page[at + 4] = b;
-    page[at + 5] = c;
+    page[offset] = atUs;
+    page[offset + 1] = node;
+    page[offset + 2] = factory;
+    page[offset + 3] = a;
+    page[offset + 4] = b;
+    page[offset + 5] = c;
   }
 
   get records(): readonly TraceRecord[] {
     for (let i = this.#records.length; i < this.length; i++) {
-      const page = this.#pages[Math.floor(i / PAGE_EVENTS)] as unknown[];
-      const at = FIELDS * (i % PAGE_EVENTS);
-      const make = page[at + 2] as EventFactory<unknown, unknown, unknown>;
-      const details = make(page[at + 3], page[at + 4], page[at + 5]);
-      const node = page[at + 1] as string | undefined;
+      const page = this.#pages[Math.floor(i / EVENTS_PER_PAGE)] as unknown[];
+      const offset = SLOTS_PER_EVENT * (i % EVENTS_PER_PAGE);
+      const factory = page[offset + 2] as EventFactory<unknown, unknown, unknown>;
+      const details = factory(page[offset + 3], page[offset + 4], page[offset + 5]);
+      const node = page[offset + 1] as string | undefined;
       this.#records.push(
-        new TraceRecord((page[at] as number) / 1000, node, details, this.#outputFormatters),
+        new TraceRecord((page[offset] as number) / 1000, node, details, this.#outputFormatters),
       );
     }
     return this.#records;
@@ -128,7 +128,7 @@ export class TraceBuffer {
   }
 }
 
-const SOURCE = Symbol('trace');
+const TRACE_BUFFER = Symbol('trace');
 
 /**
  * All runs share this getter. V8 would keep a getter per run, and all that it references, alive
@@ -136,13 +136,13 @@ const SOURCE = Symbol('trace');
  */
 const LAZY_RECORDS = {
   enumerable: true,
-  get(this: { readonly [SOURCE]: TraceBuffer }) {
-    return this[SOURCE].records;
+  get(this: { readonly [TRACE_BUFFER]: TraceBuffer }) {
+    return this[TRACE_BUFFER].records;
   },
 };
 
 /** Adds a lazy `trace` property to an object. The records are built when it is first read. */
-export function withTrace<T extends object>(holder: T, trace: TraceBuffer) {
-  const members = { [SOURCE]: { value: trace }, trace: LAZY_RECORDS };
-  return Object.defineProperties(holder, members) as T & { readonly trace: readonly TraceRecord[] };
+export function withTrace<T extends object>(target: T, trace: TraceBuffer) {
+  const members = { [TRACE_BUFFER]: { value: trace }, trace: LAZY_RECORDS };
+  return Object.defineProperties(target, members) as T & { readonly trace: readonly TraceRecord[] };
 }

@@ -20,7 +20,7 @@ import { commitWait } from './scenarios/d-commit-wait.ts';
 import { storeLimits } from './scenarios/d-limits.ts';
 import { hunts } from './scenarios/h-swarm.ts';
 
-const clock = ['local', 'send', 'skip', 'remember', 'compare'];
+const clockMethods = ['local', 'send', 'skip', 'remember', 'compare'];
 
 export default defineLab({
   slug: 'clocks',
@@ -30,11 +30,11 @@ export default defineLab({
   program: 'main.ts',
   given: ['contract.ts', 'link.ts', 'main.ts', 'truetime.ts'],
   methods: {
-    l: [...clock, 'sort'],
+    l: [...clockMethods, 'sort'],
     m: ['acquire', 'release'],
-    v: clock,
+    v: clockMethods,
     b: ['broadcast', 'answerAtOnce'],
-    h: [...clock, 'burst'],
+    h: [...clockMethods, 'burst'],
     t: ['commit', 'read', 'readAt'],
   },
   randomize: {

@@ -14,11 +14,11 @@ export default defineScenarios<{ methods: MutexLike }>([
     run(cluster) {
       const { m1, m2 } = cluster.ids;
       cluster.pause(m2);
-      const entry = beginCall(cluster, m1, 'acquire');
+      const acquireCall = beginCall(cluster, m1, 'acquire');
       cluster.run(2000);
-      assert.ok(!entry.isDone);
+      assert.ok(!acquireCall.isDone);
       cluster.resume(m2);
-      entry.result();
+      acquireCall.result();
     },
   },
 ]);

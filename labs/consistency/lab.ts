@@ -10,9 +10,9 @@ import { explain } from './feedback/questions.ts';
 import { guarantees } from './scenarios/a-guarantees.ts';
 import { faults } from './scenarios/b-faults.ts';
 import { isolation } from './scenarios/c-isolation.ts';
-import { classifying } from './scenarios/d-classification.ts';
+import { classification } from './scenarios/d-classification.ts';
 
-const STORES = [
+const STORE_MODULES = [
   'background',
   'leader',
   'programs',
@@ -32,7 +32,7 @@ export default defineLab({
     'Experiments that convict a store: session guarantees, faults, isolation levels, and a store that you do not know.',
   entry: 'guarantees.ts',
   program: 'main.ts',
-  given: ['contract.ts', 'main.ts', ...STORES.map((name) => `stores/${name}.ts`)],
+  given: ['contract.ts', 'main.ts', ...STORE_MODULES.map((name) => `stores/${name}.ts`)],
   methods: {
     n: ['open', 'close'],
     c: ['operation', 'close'],
@@ -52,6 +52,6 @@ export default defineLab({
     { id: 'A', title: 'Without faults', scenarios: guarantees },
     { id: 'B', title: 'With faults', scenarios: faults },
     { id: 'C', title: 'Transactions', scenarios: isolation },
-    { id: 'D', title: 'An unknown store', needs: ['A'], scenarios: classifying },
+    { id: 'D', title: 'An unknown store', needs: ['A'], scenarios: classification },
   ],
 });

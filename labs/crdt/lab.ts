@@ -12,10 +12,10 @@ import { steering } from './checks/steering.ts';
 import { textChecker } from './checks/text.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
+import { stateDiagram } from './feedback/diagram.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
-import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
-import { merging } from './scenarios/a-merging.ts';
+import { stateMerging } from './scenarios/a-merging.ts';
 import { gossip } from './scenarios/b-gossip.ts';
 import { text } from './scenarios/c-text.ts';
 import { deltas } from './scenarios/d-deltas.ts';
@@ -59,7 +59,7 @@ export default defineLab({
   randomize: { names: ['r', 'g', 't', 's', 'j', 'l'], clocksApartMs: 60_000 },
   hours: '14–20',
   benchmark,
-  statePicture,
+  statePicture: stateDiagram,
   messageFormatters,
   outputFormatters,
   explain,
@@ -77,7 +77,7 @@ export default defineLab({
   steering,
   hunts,
   parts: [
-    { id: 'A', title: 'Values that merge', scenarios: merging },
+    { id: 'A', title: 'Values that merge', scenarios: stateMerging },
     { id: 'B', title: 'Gossip', scenarios: gossip },
     { id: 'C', title: 'A collaborative text', scenarios: text },
     { id: 'D', title: 'Deltas and forgetting', needs: ['A'], scenarios: deltas },

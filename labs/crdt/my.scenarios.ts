@@ -14,16 +14,16 @@ export default defineScenarios<{ methods: GossipLike; outputs: Reports }>([
     nodes: { g: 5 },
     run(cluster) {
       const { g1, g2 } = cluster.ids;
-      const informed = new Set<string>();
+      const deliveredNodes = new Set<string>();
       cluster.onEmit((node, name, _operation) => {
-        if (name === 'delivers') informed.add(node);
+        if (name === 'delivers') deliveredNodes.add(node);
       });
       cluster.isolate(g2);
       cluster.invoke(g1, 'publish', 'hello');
       cluster.run(3000);
       cluster.heal();
       cluster.run(PROPAGATION_MS);
-      assert.ok(informed.has(g2));
+      assert.ok(deliveredNodes.has(g2));
     },
   },
 ]);

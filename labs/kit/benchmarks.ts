@@ -3,7 +3,7 @@
  */
 import { type Cluster, seconds } from 'faultlab';
 
-export const abandonBenchmark = (cluster: Cluster, evidence: string): never =>
+export const abortBenchmark = (cluster: Cluster, evidence: string): never =>
   cluster.fail({
     kind: 'liveness',
     ruleId: 'benchmark',
@@ -14,5 +14,8 @@ export const abandonBenchmark = (cluster: Cluster, evidence: string): never =>
 /** Runs until `isDone` holds. Ends the benchmark if that takes longer than `withinMs`. */
 export function awaitOperation(cluster: Cluster, isDone: () => boolean, withinMs: number): void {
   if (!cluster.runUntil(isDone, withinMs))
-    abandonBenchmark(cluster, `an operation had not ended after ${seconds(withinMs)}`);
+    abortBenchmark(cluster, `an operation had not ended after ${seconds(withinMs)}`);
 }
+
+/** @deprecated Use `abortBenchmark`. */
+export const abandonBenchmark = abortBenchmark;

@@ -1,7 +1,7 @@
 /**
- * Records the most recent RPCs of a run and formats them as the picture of a finding.
+ * Records the most recent RPCs of a run and formats them as the diagram of a finding.
  *
- * A finding's story lists the injected faults. Its picture shows what the nodes' code did, which
+ * A finding's story lists the injected faults. Its diagram shows what the nodes' code did, which
  * distinguishes different causes of the same symptom. Recording never changes a run.
  */
 import {
@@ -15,12 +15,12 @@ import {
 /** When the log exceeds either limit, its older half is dropped. */
 const MESSAGES_MAX = 20_000;
 const BYTES_MAX = 4_000_000;
-const WIDTH = 76;
+const LINE_WIDTH = 76;
 const VALUE_CHARS_MAX = 130;
 /** The most receivers, replies or repetitions that one row lists. */
-const LISTED_MAX = 3;
+const ITEMS_PER_ROW_MAX = 3;
 /** A reply that takes this long may have arrived after the caller's timeout. */
-const SLOW_MS = 300;
+const SLOW_REPLY_MS = 300;
 
 interface Call {
   readonly atMs: number;
@@ -40,7 +40,7 @@ interface CallLog {
   /** Calls are recorded only in runs with a trace. */
   isRecording?: boolean;
 }
-const logOf = (run: RunState) => run.state<CallLog>('calls', () => ({ messages: [] }));
+const callLogOf = (run: RunState) => run.state<CallLog>('calls', () => ({ messages: [] }));
 
 /**
  * A diagnostic invariant that records the calls of these methods, or all calls if none is named.
@@ -50,18 +50,18 @@ export function recordCalls(...methods: readonly string[]): Invariant {
   let sizeBytes = 0;
   const record = (kind: WireMessage['kind']) => (wire: WireMessage, context: InvariantContext) => {
     if (wire.kind !== kind || (methods.length > 0 && !methods.includes(wire.method))) return;
-    log ??= logOf(context);
+    log ??= callLogOf(context);
     const { messages } = log;
     messages.push({ atMs: context.nowMs, wire });
     sizeBytes += wire.sizeBytes;
     if (messages.length <= MESSAGES_MAX && sizeBytes <= BYTES_MAX) return;
-    for (const old of messages.splice(0, messages.length >> 1)) {
-      sizeBytes -= old.wire.sizeBytes;
-      log.droppedUntilMs = old.atMs;
+    for (const evictedMessage of messages.splice(0, messages.length >> 1)) {
+      sizeBytes -= evictedMessage.wire.sizeBytes;
+      log.droppedUntilMs = evictedMessage.atMs;
     }
   };
   const onBoot = (_: NodeId, context: InvariantContext) => {
-    logOf(context).isRecording = true;
+    callLogOf(context).isRecording = true;
   };
   return {
     name: 'keeps calls',
@@ -78,25 +78,27 @@ export function recordCalls(...methods: readonly string[]): Invariant {
 export function callsOf(run: RunState): readonly Call[] {
   const calls: Call[] = [];
   const byLink = new Map<string, Call[]>();
-  for (const { atMs, wire } of logOf(run).messages) {
+  for (const { atMs, wire } of callLogOf(run).messages) {
     const { kind, from, to, method, args, body } = wire;
     const link = kind === 'request' ? `${from} ${to} ${method}` : `${to} ${from} ${method}`;
-    const earlier = byLink.get(link) ?? [];
-    byLink.set(link, earlier);
+    const linkCalls = byLink.get(link) ?? [];
+    byLink.set(link, linkCalls);
     if (kind === 'request') {
       const call = { atMs, from, to, method, args };
-      earlier.push(call);
+      linkCalls.push(call);
       calls.push(call);
     } else {
       // A reply's `args` is the same object as that of its request.
-      const call = earlier.findLast((sent) => sent.args === args && sent.reply === undefined);
+      const call = linkCalls.findLast(
+        (request) => request.args === args && request.reply === undefined,
+      );
       if (call !== undefined) call.reply = { body, afterMs: atMs - call.atMs };
     }
   }
   return calls;
 }
 
-interface PictureOptions {
+interface LastCallsOptions {
   /** Completes the heading "Last calls …", for example `of c1`. */
   readonly title: string;
   readonly pick: (call: Call) => boolean;
@@ -109,25 +111,27 @@ interface PictureOptions {
 }
 
 /** Formats the last calls. A broadcast takes one row, as do repeats with the same outcome. */
-export function lastCalls(run: RunState, options: PictureOptions): string[] {
-  if (!logOf(run).isRecording) return [];
+export function lastCalls(run: RunState, options: LastCallsOptions): string[] {
+  if (!callLogOf(run).isRecording) return [];
   const { title, pick, rowsMax = 6, isOneWay = false, summarize = (value) => value } = options;
   const formatRequest = (call: Call) => `${call.method} ${formatValue(summarize(call.args, call))}`;
   const formatReply = (call: Call) => {
     if (call.reply === undefined) return 'no reply so far';
     const { body, afterMs } = call.reply;
-    return `${formatValue(summarize(body, call))}${afterMs < SLOW_MS ? '' : ` after ${(afterMs / 1000).toFixed(1)} s`}`;
+    return `${formatValue(summarize(body, call))}${afterMs < SLOW_REPLY_MS ? '' : ` after ${(afterMs / 1000).toFixed(1)} s`}`;
   };
-  const picked = callsOf(run).filter(pick);
+  const selectedCalls = callsOf(run).filter(pick);
   const broadcasts = groupConsecutive(
-    picked,
+    selectedCalls,
     (call) => `${call.atMs} ${call.from} ${formatRequest(call)}`,
   ).map((calls) => {
     const [first] = calls;
     const receivers = [...new Set(calls.map(({ to }) => to))];
     const to =
-      receivers.length > LISTED_MAX ? `${receivers.length} nodes` : sortNodes(receivers).join(',');
-    const replies = isOneWay ? '' : ` ⇒ ${tally(calls.map(formatReply))}`;
+      receivers.length > ITEMS_PER_ROW_MAX
+        ? `${receivers.length} nodes`
+        : sortNodes(receivers).join(',');
+    const replies = isOneWay ? '' : ` ⇒ ${formatCounts(calls.map(formatReply))}`;
     return {
       time: formatTimestamp(first.atMs),
       text: `${first.from} → ${to} ${formatRequest(first)}${replies}`,
@@ -136,16 +140,16 @@ export function lastCalls(run: RunState, options: PictureOptions): string[] {
   const rows = groupConsecutive(broadcasts, ({ text }) => text).slice(-rowsMax);
   const lines = rows.flatMap(([{ time, text }, ...repeats]) => {
     const times = repeats
-      .slice(-LISTED_MAX)
+      .slice(-ITEMS_PER_ROW_MAX)
       .map((repeat) => repeat.time)
       .join(', ');
-    const prefix = repeats.length > LISTED_MAX ? `${repeats.length} × more, last` : 'again';
-    return wrap(`  ${time} ${text}${repeats.length === 0 ? '' : `; ${prefix} at ${times}`}`);
+    const prefix = repeats.length > ITEMS_PER_ROW_MAX ? `${repeats.length} × more, last` : 'again';
+    return wrapLine(`  ${time} ${text}${repeats.length === 0 ? '' : `; ${prefix} at ${times}`}`);
   });
-  const { droppedUntilMs } = logOf(run);
-  const none =
+  const { droppedUntilMs } = callLogOf(run);
+  const emptyText =
     droppedUntilMs === undefined ? ' none' : ` none since ${formatTimestamp(droppedUntilMs)}`;
-  return [...wrap(`Last calls ${title}:${lines.length === 0 ? none : ''}`), ...lines];
+  return [...wrapLine(`Last calls ${title}:${lines.length === 0 ? emptyText : ''}`), ...lines];
 }
 
 /** The last calls that these nodes have made. */
@@ -161,24 +165,27 @@ export const formatTimestamp = (ms: number) => (ms / 1000).toFixed(3);
 /** Groups consecutive items that have the same key. */
 function groupConsecutive<T>(items: readonly T[], keyOf: (item: T) => string): [T, ...T[]][] {
   const groups: [T, ...T[]][] = [];
-  let last: string | undefined;
+  let lastKey: string | undefined;
   for (const item of items) {
     const key = keyOf(item);
-    if (key === last) groups.at(-1)?.push(item);
+    if (key === lastKey) groups.at(-1)?.push(item);
     else groups.push([item]);
-    last = key;
+    lastKey = key;
   }
   return groups;
 }
 
 /** Counts equal strings and lists the most frequent first: `17 × true, 2 × false`. */
-function tally(texts: readonly string[]): string {
+function formatCounts(texts: readonly string[]): string {
   const counts = new Map<string, number>();
   for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
-  const all = [...counts]
+  const countTexts = [...counts]
     .sort((a, b) => b[1] - a[1])
     .map(([text, count]) => (count > 1 ? `${count} × ${text}` : text));
-  return [...all.slice(0, LISTED_MAX), ...(all.length > LISTED_MAX ? ['…'] : [])].join(', ');
+  return [
+    ...countTexts.slice(0, ITEMS_PER_ROW_MAX),
+    ...(countTexts.length > ITEMS_PER_ROW_MAX ? ['…'] : []),
+  ].join(', ');
 }
 
 /** Formats a value like a JavaScript literal, with spaces at which a line can be wrapped. */
@@ -195,9 +202,9 @@ export function formatValue(value: unknown): string {
     : text;
 }
 
-function wrap(line: string): string[] {
-  if (line.length <= WIDTH) return [line];
-  const space = line.lastIndexOf(' ', WIDTH);
-  const end = space > WIDTH / 4 ? space : WIDTH;
-  return [line.slice(0, end), ...wrap(`      ${line.slice(end).trimStart()}`)];
+function wrapLine(line: string): string[] {
+  if (line.length <= LINE_WIDTH) return [line];
+  const spaceIndex = line.lastIndexOf(' ', LINE_WIDTH);
+  const end = spaceIndex > LINE_WIDTH / 4 ? spaceIndex : LINE_WIDTH;
+  return [line.slice(0, end), ...wrapLine(`      ${line.slice(end).trimStart()}`)];
 }

@@ -2,13 +2,13 @@
 import type { Cluster, NodeId, RequestOutcome } from 'faultlab';
 
 /**
- * The value that an operation resolved to. Fails the run if it was rejected. `what` names the
- * operation, as in `c2: get domi`.
+ * The value that an operation resolved to. Fails the run if it was rejected. `operationText`
+ * names the operation, as in `c2: get domi`.
  */
 export function expectResolved(
   cluster: Cluster,
   outcome: RequestOutcome,
-  what: string,
+  operationText: string,
   rule = 'An operation resolves; it never rejects (contract, Kv)',
 ): unknown {
   if (outcome.ok) return outcome.value;
@@ -16,7 +16,7 @@ export function expectResolved(
     kind: 'contract',
     ruleId: 'rejected',
     rule,
-    evidence: `${what} was rejected with ${outcome.error}${outcome.where}`,
+    evidence: `${operationText} was rejected with ${outcome.error}${outcome.where}`,
     lookAt: outcome.error.startsWith('RpcError')
       ? 'who catches the RpcError of a call that timed out?'
       : 'what throws there, and which promise does it reject?',
@@ -46,7 +46,7 @@ export function runClosedLoop(
 /** Checks the result of a client that runs alone, which needs no linearizability search. */
 export function expectSequentialResult(
   cluster: Cluster,
-  what: string,
+  operationText: string,
   results: { readonly actual: unknown; readonly expected: unknown },
   lookAt: string,
 ): void {
@@ -57,7 +57,7 @@ export function expectSequentialResult(
     kind: 'safety',
     ruleId: 'one-client',
     rule: 'A single client sees the results of its own operations (contract, Operation)',
-    evidence: `${what} gave ${actual}, not ${expected}`,
+    evidence: `${operationText} gave ${actual}, not ${expected}`,
     lookAt,
   });
 }
@@ -69,7 +69,7 @@ export function expectSequentialResult(
 export function awaitResult<Result>(
   cluster: Cluster,
   withinMs: number,
-  start: (then: (result: Result) => void) => void,
+  start: (onResult: (result: Result) => void) => void,
 ): Result | undefined {
   const results: Result[] = [];
   // The checker treats an operation that begins at the instant another ends as concurrent.

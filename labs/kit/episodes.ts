@@ -27,7 +27,7 @@ export interface EpisodeOptions<C extends Contract, Input extends Episode> {
  * The chance that a run may use a value. A run that uses all values rarely hits any given
  * combination.
  */
-const VALUE_CHANCE = 0.6;
+const VALUE_ENABLED_CHANCE = 0.6;
 
 /** Builds a scenario or a hunt: `{ id: 'H1', title, lookAt, needs, ...episodes(options) }`. */
 export function episodes<C extends Contract, Input extends Episode>(
@@ -45,7 +45,7 @@ export function episodes<C extends Contract, Input extends Episode>(
     prepare: begin,
     ...planned(actions, (draw) => {
       const subsets = Object.entries<readonly unknown[]>(envelope.inputs).map(([name, values]) => {
-        const subset = values.filter(() => draw.chance(VALUE_CHANCE));
+        const subset = values.filter(() => draw.chance(VALUE_ENABLED_CHANCE));
         return { name, values: subset.length > 0 ? subset : values };
       });
       return Array.from({ length: draw.pick(counts) }, () => {

@@ -18,15 +18,15 @@ export interface Exchange {
 }
 
 /** A message or reply that takes longer than this is shown with its time. */
-export const LATE_MS = 150;
+export const LATE_THRESHOLD_MS = 150;
 
 /** The exchanges of the wanted methods, oldest first. */
-export function exchangesOf(trace: Trace, isWanted: (method: string) => boolean): Exchange[] {
+export function exchangesOf(trace: Trace, matchesMethod: (method: string) => boolean): Exchange[] {
   const exchanges: Exchange[] = [];
   const byMessage = new Map<number | undefined, Exchange>();
   for (const { atMs, kind, details } of trace) {
     const { wire, message } = details;
-    if (wire === undefined || !isWanted(wire.method)) continue;
+    if (wire === undefined || !matchesMethod(wire.method)) continue;
     const { from, to, method, args, body } = wire;
     const existing = byMessage.get(message);
     if (existing !== undefined) {
@@ -60,8 +60,9 @@ export function describeOutcome(
 ): string {
   if (arrivedMs === undefined) return isLost ? 'lost' : 'not delivered';
   if (reply === undefined) return 'no reply';
-  const when = reply.atMs - arrivedMs > LATE_MS ? ` at ${formatTimestamp(reply.atMs)}` : '';
-  return `${format(reply.body)}${when}${isLost ? ' (reply lost)' : ''}`;
+  const timeSuffix =
+    reply.atMs - arrivedMs > LATE_THRESHOLD_MS ? ` at ${formatTimestamp(reply.atMs)}` : '';
+  return `${format(reply.body)}${timeSuffix}${isLost ? ' (reply lost)' : ''}`;
 }
 
 /** The timeline entry of an exchange. A late request is placed at the time of its arrival. */
@@ -71,11 +72,11 @@ export function exchangeEntry(
   outcome = describeOutcome(exchange),
 ): TimelineEntry {
   const { from, to, atMs, arrivedMs = atMs } = exchange;
-  const isLate = arrivedMs - atMs > LATE_MS;
-  const sent = isLate ? ` (late: sent at ${formatTimestamp(atMs)})` : '';
+  const isLate = arrivedMs - atMs > LATE_THRESHOLD_MS;
+  const lateSuffix = isLate ? ` (late: sent at ${formatTimestamp(atMs)})` : '';
   return {
     atMs: isLate ? arrivedMs : atMs,
-    text: `${from} → ${to} ${request}${sent} ⇒ ${outcome}`,
+    text: `${from} → ${to} ${request}${lateSuffix} ⇒ ${outcome}`,
   };
 }
 
@@ -112,3 +113,6 @@ export const mentions = (value: unknown, word: string): boolean =>
   new RegExp(`(?<!\\w)${word.replace(/\W/g, '\\$&')}${/\w$/.test(word) ? '(?!\\w)' : ''}`).test(
     JSON.stringify(value) ?? '',
   );
+
+/** @deprecated Use `LATE_THRESHOLD_MS`. */
+export const LATE_MS = LATE_THRESHOLD_MS;

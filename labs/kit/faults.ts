@@ -10,16 +10,20 @@ export function restartAll(cluster: Cluster, nodes: readonly NodeId[] = cluster.
   for (const node of nodes) cluster.restart(node);
 }
 
-/** Crashes all nodes, and restarts those that are not in `down`. */
-export function powerFailure(cluster: Cluster, ...down: readonly NodeId[]): void {
+/** Crashes all nodes, and restarts those that are not in `nodesLeftDown`. */
+export function powerFailure(cluster: Cluster, ...nodesLeftDown: readonly NodeId[]): void {
   crashAll(cluster);
-  restartAll(cluster, without(cluster.nodes, ...down));
+  restartAll(cluster, without(cluster.nodes, ...nodesLeftDown));
 }
 
 /** Cuts all links between two sets of nodes, both ways; other links stay. */
-export function cutBetween(cluster: Cluster, side: readonly NodeId[], other: readonly NodeId[]) {
+export function cutBetween(
+  cluster: Cluster,
+  side: readonly NodeId[],
+  otherSide: readonly NodeId[],
+) {
   for (const a of side)
-    for (const b of other) {
+    for (const b of otherSide) {
       cluster.cut(a, b);
       cluster.cut(b, a);
     }
@@ -98,8 +102,8 @@ export const leaderFaults = <Selector>(leaderOf: LeaderOf<Selector>) => ({
   /** One client stays on the leader's side, so that wrong answers are observed. */
   isolateLeader: onLeader(leaderOf, (cluster, leader) => {
     const client = cluster.clients[0] as NodeId;
-    const rest = without([...cluster.nodes, ...cluster.clients], leader, client);
-    cluster.partition([leader, client], rest);
+    const otherNodes = without([...cluster.nodes, ...cluster.clients], leader, client);
+    cluster.partition([leader, client], otherNodes);
     return () => cluster.heal();
   }),
 });

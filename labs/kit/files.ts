@@ -7,7 +7,7 @@ export type DiskRequest = NonNullable<Trace[number]['details']['request']>;
  * Returns a question for the student if a crash can corrupt the last replacement of a file.
  * `undoneNames` are the file names whose change was rolled back by the crash after `requests`.
  */
-export function unsafeReplacement(
+export function explainUnsafeReplacement(
   requests: readonly DiskRequest[],
   undoneNames: readonly string[],
 ): string | undefined {
@@ -18,21 +18,21 @@ export function unsafeReplacement(
   const renameIndex = afterWrite.findIndex(
     (request) => request.kind === 'rename' && request.file === file,
   );
-  const isSynced = (request: DiskRequest) => request.kind === 'fsync' && request.file === file;
+  const isFsyncOfFile = (request: DiskRequest) => request.kind === 'fsync' && request.file === file;
   if (renameIndex < 0) {
-    const removed = afterWrite.find(
+    const removal = afterWrite.find(
       (request) => request.kind === 'remove' && request.file !== file,
     );
-    if (removed !== undefined)
-      return `${removed.file} was removed before ${file} had its name: what does a crash in between leave?`;
+    if (removal !== undefined)
+      return `${removal.file} was removed before ${file} had its name: what does a crash in between leave?`;
     const isInUse =
-      requests.slice(0, writeIndex).some(isSynced) &&
+      requests.slice(0, writeIndex).some(isFsyncOfFile) &&
       !requests.some((request) => request.kind === 'rename' && request.file === file);
-    return isInUse && !afterWrite.some(isSynced)
+    return isInUse && !afterWrite.some(isFsyncOfFile)
       ? `${file} was written anew in place: what does a crash leave of its old content, and of the new?`
       : undefined;
   }
-  if (!afterWrite.slice(0, renameIndex).some(isSynced))
+  if (!afterWrite.slice(0, renameIndex).some(isFsyncOfFile))
     return `${file} was renamed before an fsync of it: what is under the new name after a crash?`;
   const afterRename = afterWrite.slice(renameIndex + 1);
   return undoneNames.includes(file) &&
@@ -41,3 +41,6 @@ export function unsafeReplacement(
     ? `the rename of ${file} was undone by the crash: what makes a rename durable, and who went on without it?`
     : undefined;
 }
+
+/** @deprecated Use `explainUnsafeReplacement`. */
+export const unsafeReplacement = explainUnsafeReplacement;

@@ -29,7 +29,7 @@ export class HistoryRecorder<Call extends Invocation, Output> {
 
   /** The whole history so far. Pending operations are indeterminate. */
   get operations(): Operation<Call['input'], Output>[] {
-    return [...this.#completed, ...[...this.#pending].map(indeterminate)];
+    return [...this.#completed, ...[...this.#pending].map(toIndeterminate)];
   }
 
   invoke(call: Call): void {
@@ -45,7 +45,7 @@ export class HistoryRecorder<Call extends Invocation, Output> {
   /** Records that the client has stopped waiting, and that the operation may still take effect. */
   completeIndeterminate(call: Call, output: Output): void {
     this.#pending.delete(call);
-    this.#completed.push({ ...indeterminate(call), output });
+    this.#completed.push({ ...toIndeterminate(call), output });
   }
 
   /** Leaves the operation out of the history. */
@@ -54,7 +54,7 @@ export class HistoryRecorder<Call extends Invocation, Output> {
   }
 }
 
-const indeterminate = <Call extends Invocation>(call: Call) => ({
+const toIndeterminate = <Call extends Invocation>(call: Call) => ({
   ...call,
   outcome: 'unknown' as const,
   returnAt: Number.POSITIVE_INFINITY,

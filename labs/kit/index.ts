@@ -4,7 +4,7 @@
  */
 export * from './benchmarks.ts';
 export * from './calls.ts';
-export * from './calls-picture.ts';
+export * from './calls-diagram.ts';
 export * from './cases.ts';
 export * from './clients.ts';
 export * from './episodes.ts';
@@ -15,13 +15,13 @@ export * from './faults.ts';
 export * from './files.ts';
 export * from './format.ts';
 export * from './history.ts';
-export * from './log-picture.ts';
+export * from './log-diagram.ts';
 export * from './nodes.ts';
 export * from './outages.ts';
 export * from './plans.ts';
 export * from './postgres.ts';
+export * from './raft-diagram.ts';
 export * from './raft-goals.ts';
-export * from './raft-picture.ts';
 export * from './redis.ts';
 export * from './short-histories.ts';
 export * from './state-machines.ts';

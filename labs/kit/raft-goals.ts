@@ -9,7 +9,7 @@ interface RaftState {
 }
 
 /** What the goals read of AppendEntries and of its reply. */
-interface Append {
+interface AppendFields {
   readonly term?: number;
   readonly prevLogIndex?: number;
   readonly entries?: readonly unknown[];
@@ -17,19 +17,19 @@ interface Append {
 }
 
 const stateOf = (cluster: Cluster, node: string): RaftState => Object(cluster.inspect(node));
-const asAppend = (body: unknown): Append => Object(body);
-const entryCountOf = ({ args }: WireMessage) => asAppend(args).entries?.length ?? 0;
+const appendFieldsOf = (body: unknown): AppendFields => Object(body);
+const entryCountOf = ({ args }: WireMessage) => appendFieldsOf(args).entries?.length ?? 0;
 
 /** Whether the node leads, and each peer has confirmed its log at least up to `index`. */
-function isConfirmed(cluster: Cluster, attempt: GoalAttempt, index: number): boolean {
+function isReplicatedUpTo(cluster: Cluster, attempt: GoalAttempt, index: number): boolean {
   const { role, term } = stateOf(cluster, attempt.node);
-  const confirmations = attempt.delivered.filter((message) => {
-    const { term: sentIn, prevLogIndex = 0 } = asAppend(message.args);
-    const isAccepted = message.method === 'appendEntries' && asAppend(message.body).success;
-    return isAccepted && sentIn === term && prevLogIndex + entryCountOf(message) >= index;
+  const acks = attempt.deliveredMessages.filter((message) => {
+    const { term: requestTerm, prevLogIndex = 0 } = appendFieldsOf(message.args);
+    const isAccepted = message.method === 'appendEntries' && appendFieldsOf(message.body).success;
+    return isAccepted && requestTerm === term && prevLogIndex + entryCountOf(message) >= index;
   });
-  const hasConfirmed = (peer: string) => confirmations.some(({ from }) => from === peer);
-  return role === 'leader' && attempt.peers.every(hasConfirmed);
+  const hasAcked = (peer: string) => acks.some(({ from }) => from === peer);
+  return role === 'leader' && attempt.peers.every(hasAcked);
 }
 
 /** `kinds` are the kinds of nodes that run Raft, and `logParts` the parts that have a log. */
@@ -38,29 +38,29 @@ export function raftGoals(kinds: readonly string[], logParts?: readonly string[]
     text: 'there is a leader',
     isReached: (cluster) => cluster.nodes.some((node) => stateOf(cluster, node).role === 'leader'),
   };
-  const goalsOfNodes: Record<string, NodeGoal> = {
+  const nodeGoals: Record<string, NodeGoal> = {
     elect: {
       text: 'is elected by',
-      of: kinds,
+      nodeKinds: kinds,
       // A leader that has been deposed does not know it, but a peer with a later term does.
       isReached(cluster, { node, peers }) {
         const { role, term } = stateOf(cluster, node);
-        return role === 'leader' && peers.every((each) => stateOf(cluster, each).term === term);
+        return role === 'leader' && peers.every((peer) => stateOf(cluster, peer).term === term);
       },
     },
     replicate: {
       text: 'replicates its log to',
-      of: kinds,
+      nodeKinds: kinds,
       parts: logParts,
       isReached: (cluster, attempt) =>
-        isConfirmed(cluster, attempt, stateOf(cluster, attempt.node).lastLogIndex ?? 0),
+        isReplicatedUpTo(cluster, attempt, stateOf(cluster, attempt.node).lastLogIndex ?? 0),
     },
     heartbeat: {
       text: 'exchanges only a heartbeat with',
-      of: kinds,
-      holdsBack: (message) => entryCountOf(message) > 0,
-      isReached: (cluster, attempt) => isConfirmed(cluster, attempt, 0),
+      nodeKinds: kinds,
+      shouldDelay: (message) => entryCountOf(message) > 0,
+      isReached: (cluster, attempt) => isReplicatedUpTo(cluster, attempt, 0),
     },
   };
-  return { leader, ...goalsOfNodes };
+  return { leader, ...nodeGoals };
 }

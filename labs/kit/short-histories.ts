@@ -29,9 +29,9 @@ export interface HistoryScope {
   readonly restarts?: number;
 }
 
-/** The operations to try at step `index`, on a replica that knows those in `known`. */
+/** The operations to try at step `index`, on a replica that knows those in `knownOperations`. */
 export type OperationsAfter<Operation> = (
-  known: readonly Operation[],
+  knownOperations: readonly Operation[],
   index: number,
 ) => readonly Operation[];
 
@@ -39,113 +39,140 @@ export function allHistories<Operation>(
   scope: HistoryScope,
   operationsAfter: OperationsAfter<Operation>,
 ): ShortHistory<Operation>[] {
-  const shapes = new Map([...extensionsOf([], scope)].map((shape) => [canonicalKey(shape), shape]));
-  return [...shapes.values()].flatMap((shape) => withOperations(shape, operationsAfter));
+  const templates = new Map(
+    [...extensionsOf([], scope)].map((template) => [canonicalKey(template), template]),
+  );
+  return [...templates.values()].flatMap((template) => withOperations(template, operationsAfter));
 }
 
 /**
- * The share of `items` that a seed runs. Any `seeds` consecutive seeds together run all of them,
+ * The shard of `items` that a seed runs. Any `seeds` consecutive seeds together run all of them,
  * and each run stays short.
  */
-export const shareOfSeed = <T>(items: readonly T[], seed: number, seeds: number): T[] =>
+export const shardForSeed = <T>(items: readonly T[], seed: number, seeds: number): T[] =>
   items.filter((_, i) => i % seeds === (seed + seeds - 1) % seeds);
 
-/** A step whose operation is still open. `past` has a bit for it and each step that leads to it. */
-interface Slot {
+/** A step without its operation. `causalPast` is a bit set of it and its causal predecessors. */
+interface TemplateStep {
   readonly step: HistoryStep<undefined>;
-  readonly past: number;
+  readonly causalPast: number;
 }
 
 /** A history without its operations: who acts, and who merges which state. */
-type Shape = readonly Slot[];
+type HistoryTemplate = readonly TemplateStep[];
 
 const bit = (index: number) => 1 << index;
 const stateIndexOf = (step: HistoryStep<unknown>) =>
   step.do === 'operate' ? undefined : step.stateOf;
 
-/** All complete shapes that begin with `shape`. `left` counts the steps that are still to come. */
-function* extensionsOf(shape: Shape, left: HistoryScope): Generator<Shape> {
-  const { operations, merges, restarts = 0 } = left;
+/** All complete templates that begin with `template`. `budget` counts the remaining steps. */
+function* extensionsOf(
+  template: HistoryTemplate,
+  budget: HistoryScope,
+): Generator<HistoryTemplate> {
+  const { operations, merges, restarts = 0 } = budget;
   if (operations + merges + restarts === 0) {
-    if (shape.at(-1)?.past === bit(shape.length) - 1) yield shape;
+    if (template.at(-1)?.causalPast === bit(template.length) - 1) yield template;
     return;
   }
-  const remaining = {
-    operate: operations > 0 && { ...left, operations: operations - 1 },
-    merge: merges > 0 && { ...left, merges: merges - 1 },
-    restart: restarts > 0 && { ...left, restarts: restarts - 1 },
+  const budgetAfter = {
+    operate: operations > 0 && { ...budget, operations: operations - 1 },
+    merge: merges > 0 && { ...budget, merges: merges - 1 },
+    restart: restarts > 0 && { ...budget, restarts: restarts - 1 },
   };
-  const replicaCount = Math.min(left.replicas, replicasIn(shape).length + 1);
+  const replicaCount = Math.min(budget.replicas, replicasIn(template).length + 1);
   for (let replica = 0; replica < replicaCount; replica++)
-    for (const slot of nextSlots(shape, replica)) {
-      const rest = remaining[slot.step.do];
-      if (rest && isInOrder(shape, slot)) yield* extensionsOf([...shape, slot], rest);
+    for (const templateStep of nextSteps(template, replica)) {
+      const nextBudget = budgetAfter[templateStep.step.do];
+      if (nextBudget && isCanonicalOrder(template, templateStep))
+        yield* extensionsOf([...template, templateStep], nextBudget);
     }
 }
 
-const replicasIn = (shape: Shape) => [...new Set(shape.map(({ step }) => step.replica))];
+const replicasIn = (template: HistoryTemplate) => [
+  ...new Set(template.map(({ step }) => step.replica)),
+];
 
 /** Of two neighbouring steps that are independent, the lower replica's comes first. */
-function isInOrder(shape: Shape, { step }: Slot): boolean {
-  const previous = shape.at(-1)?.step.replica ?? 0;
-  return previous <= step.replica || stateIndexOf(step) === shape.length - 1;
+function isCanonicalOrder(template: HistoryTemplate, { step }: TemplateStep): boolean {
+  const previous = template.at(-1)?.step.replica ?? 0;
+  return previous <= step.replica || stateIndexOf(step) === template.length - 1;
 }
 
-function nextSlots(shape: Shape, replica: number): Slot[] {
-  const self = bit(shape.length);
-  const latest = shape.findLast(({ step }) => step.replica === replica);
-  const ownPast = latest?.past ?? 0;
-  const operationBits = shape.reduce(
+function nextSteps(template: HistoryTemplate, replica: number): TemplateStep[] {
+  const stepBit = bit(template.length);
+  const lastOwnStep = template.findLast(({ step }) => step.replica === replica);
+  const replicaPast = lastOwnStep?.causalPast ?? 0;
+  const operationBits = template.reduce(
     (bits, { step }, i) => (step.do === 'operate' ? bits | bit(i) : bits),
     0,
   );
-  const slots: Slot[] = [
-    { step: { replica, do: 'operate', operation: undefined }, past: ownPast | self },
+  const candidates: TemplateStep[] = [
+    { step: { replica, do: 'operate', operation: undefined }, causalPast: replicaPast | stepBit },
   ];
-  if (latest !== undefined) slots.push({ step: { replica, do: 'restart' }, past: self });
-  for (const [stateOf, { step, past }] of shape.entries()) {
+  if (lastOwnStep !== undefined)
+    candidates.push({ step: { replica, do: 'restart' }, causalPast: stepBit });
+  for (const [stateOf, { step, causalPast }] of template.entries()) {
     if (step.replica === replica)
-      slots.push({ step: { replica, do: 'restart', stateOf }, past: past | self });
-    else if ((past & ~ownPast & operationBits) !== 0)
-      slots.push({ step: { replica, do: 'merge', stateOf }, past: ownPast | past | self });
+      candidates.push({
+        step: { replica, do: 'restart', stateOf },
+        causalPast: causalPast | stepBit,
+      });
+    else if ((causalPast & ~replicaPast & operationBits) !== 0)
+      candidates.push({
+        step: { replica, do: 'merge', stateOf },
+        causalPast: replicaPast | causalPast | stepBit,
+      });
   }
-  return slots;
+  return candidates;
 }
 
-/** The same for shapes that differ only in the names of replicas, or in an independent order. */
-function canonicalKey(shape: Shape): string {
+/** Equal for templates that differ only in replica names, or in the order of independent steps. */
+function canonicalKey(template: HistoryTemplate): string {
   // A walk back from the last step meets the replicas in an order that depends on neither.
   const order = new Set<number>();
   const visit = (index: number | undefined): void => {
-    const step = shape[index ?? -1]?.step;
+    const step = template[index ?? -1]?.step;
     if (step === undefined) return;
     order.add(step.replica);
-    visit(shape.slice(0, index).findLastIndex((slot) => slot.step.replica === step.replica));
+    visit(
+      template
+        .slice(0, index)
+        .findLastIndex((templateStep) => templateStep.step.replica === step.replica),
+    );
     visit(stateIndexOf(step));
   };
-  visit(shape.length - 1);
-  const steps = shape.map(({ step }) => step);
-  const lanes = [...order].map((replica) => steps.filter((step) => step.replica === replica));
-  const sorted = lanes.flat();
-  const describe = (step: HistoryStep<undefined>) => {
+  visit(template.length - 1);
+  const steps = template.map(({ step }) => step);
+  const stepsByReplica = [...order].map((replica) =>
+    steps.filter((step) => step.replica === replica),
+  );
+  const sortedSteps = stepsByReplica.flat();
+  const formatStep = (step: HistoryStep<undefined>) => {
     const source = steps[stateIndexOf(step) ?? -1];
-    return `${step.do}${source === undefined ? '' : sorted.indexOf(source)}`;
+    return `${step.do}${source === undefined ? '' : sortedSteps.indexOf(source)}`;
   };
-  return lanes.map((lane) => lane.map(describe).join(' ')).join(' / ');
+  return stepsByReplica.map((replicaSteps) => replicaSteps.map(formatStep).join(' ')).join(' / ');
 }
 
 function withOperations<Operation>(
-  shape: Shape,
+  template: HistoryTemplate,
   operationsAfter: OperationsAfter<Operation>,
 ): ShortHistory<Operation>[] {
   let histories: ShortHistory<Operation>[] = [[]];
-  for (const [index, { step, past }] of shape.entries())
+  for (const [index, { step, causalPast }] of template.entries())
     histories = histories.flatMap((history) => {
       if (step.do !== 'operate') return [[...history, step]];
-      const known = history.flatMap((earlier, i) =>
-        earlier.do === 'operate' && (past & bit(i)) !== 0 ? [earlier.operation] : [],
+      const knownOperations = history.flatMap((earlierStep, i) =>
+        earlierStep.do === 'operate' && (causalPast & bit(i)) !== 0 ? [earlierStep.operation] : [],
       );
-      return operationsAfter(known, index).map((operation) => [...history, { ...step, operation }]);
+      return operationsAfter(knownOperations, index).map((operation) => [
+        ...history,
+        { ...step, operation },
+      ]);
     });
   return histories;
 }
+
+/** @deprecated Use `shardForSeed`. */
+export const shareOfSeed = shardForSeed;

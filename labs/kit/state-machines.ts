@@ -11,7 +11,7 @@ export interface ReplicaState {
   readonly applied: number;
 }
 
-const CHECK_OWN_RAFT =
+const RAFT_BUG_HINT =
   'does your Raft pass its own lab? --with-reference raft tests on the reference solution';
 
 /** Fails the run for lack of a leader. `evidence` names the nodes that had time to elect one. */
@@ -21,7 +21,7 @@ export const failWithoutLeader = (cluster: Cluster, evidence: string): never =>
     ruleId: 'no-leader',
     rule: 'Liveness (Raft §5.2, §5.6): a connected majority elects a leader',
     evidence,
-    lookAt: CHECK_OWN_RAFT,
+    lookAt: RAFT_BUG_HINT,
   });
 
 /** Within one incarnation, a replica's applied index never decreases (Raft, Figure 2). */
@@ -36,16 +36,16 @@ export function monotonicApply(
     },
     // Every step of a state machine is an output. `onState` would cost an `inspect()` per event.
     onEmit(node, _name, output, context) {
-      const { index: applied } = output as { readonly index: number };
-      const before = lastApplied.get(node) ?? 0;
-      lastApplied.set(node, applied);
-      if (applied >= before) return;
+      const { index: appliedIndex } = output as { readonly index: number };
+      const previousIndex = lastApplied.get(node) ?? 0;
+      lastApplied.set(node, appliedIndex);
+      if (appliedIndex >= previousIndex) return;
       context.fail({
         kind: 'safety',
         ruleId: 'backwards',
         rule,
-        evidence: `${node} had applied up to ${before} and is at ${applied} at ${formatSeconds(context.nowMs)}`,
-        lookAt: CHECK_OWN_RAFT,
+        evidence: `${node} had applied up to ${previousIndex} and is at ${appliedIndex} at ${formatSeconds(context.nowMs)}`,
+        lookAt: RAFT_BUG_HINT,
       });
     },
   };

@@ -16,7 +16,7 @@ interface SuspectStep {
 
 type CauseDetector = (store: StoreTrace, call: ClientCall) => SuspectStep | undefined;
 
-const WRITES = new Set(['put', 'append', 'cas']);
+const WRITE_KINDS = new Set(['put', 'append', 'cas']);
 
 const seqOf = ({ args }: Exchange) => requestIn(args)?.seq ?? Number.NaN;
 const kindOf = (value: unknown) => requestIn(value)?.operation.kind ?? '';
@@ -31,40 +31,43 @@ const acceptedRequests = (store: StoreTrace, call: ClientCall) =>
     .filter((request) => isAccepted(request) && kindOf(request.args) === call.method);
 
 /** Detects a client that resolves without an ok, or sends something other than it was asked. */
-const wrongRequests: CauseDetector = (store, call) => {
+const detectWrongRequest: CauseDetector = (store, call) => {
   const { client, method, returnAtMs } = call;
   const requests = store.requestsOf(call);
   const usesOwnRpcs = requests.some(({ args }) => requestIn(args) === undefined);
   if (!Number.isFinite(returnAtMs) || usesOwnRpcs) return undefined;
-  if (!store.hasHeardOk(call)) {
+  if (!store.hasReceivedOk(call)) {
     const lookAt = `no server has said ok to this ${method}: what makes the client resolve it?`;
     return { atMs: returnAtMs, lookAt };
   }
-  const accepted = requests.filter(isAccepted);
-  const otherKind = accepted.find(({ args }) => kindOf(args) !== method);
-  const kinds = [...new Set(accepted.map(({ args }) => kindOf(args)))].join(' and ');
+  const handledRequests = requests.filter(isAccepted);
+  const mismatchedRequest = handledRequests.find(({ args }) => kindOf(args) !== method);
+  const kinds = [...new Set(handledRequests.map(({ args }) => kindOf(args)))].join(' and ');
   return (
-    otherKind && {
-      atMs: otherKind.atMs,
+    mismatchedRequest && {
+      atMs: mismatchedRequest.atMs,
       lookAt: `for one ${method} ${client} has sent ${kinds}: what can happen between two requests of the client?`,
     }
   );
 };
 
 /** Detects a write whose number changes between attempts, or is not above the client's last. */
-const wrongNumber: CauseDetector = (store, call) => {
+const detectWrongSeq: CauseDetector = (store, call) => {
   const [first, ...retries] = acceptedRequests(store, call);
   if (call.method === 'get' || first === undefined) return undefined;
   const seq = seqOf(first);
-  const renumbered = retries.find((retry) => seqOf(retry) !== seq);
-  if (renumbered !== undefined)
+  const renumberedRetry = retries.find((retry) => seqOf(retry) !== seq);
+  if (renumberedRetry !== undefined)
     return {
-      atMs: renumbered.atMs,
-      lookAt: `one ${call.method} was sent as #${seq} and as #${seqOf(renumbered)}: when does the client take a new number?`,
+      atMs: renumberedRetry.atMs,
+      lookAt: `one ${call.method} was sent as #${seq} and as #${seqOf(renumberedRetry)}: when does the client take a new number?`,
     };
   const previous = store.exchanges.findLast(
     ({ from, to, atMs, args }) =>
-      from === call.client && to[0] === first.to[0] && atMs < call.atMs && WRITES.has(kindOf(args)),
+      from === call.client &&
+      to[0] === first.to[0] &&
+      atMs < call.atMs &&
+      WRITE_KINDS.has(kindOf(args)),
   );
   if (previous === undefined || !(seq <= seqOf(previous))) return undefined;
   return {
@@ -74,10 +77,10 @@ const wrongNumber: CauseDetector = (store, call) => {
 };
 
 /** Detects an acknowledged write whose first log entry is missing or has no effect. */
-const lostWrite: CauseDetector = (store, call) => {
-  const answered = acceptedRequests(store, call).find(isOk);
-  if (call.method === 'get' || answered?.reply === undefined) return undefined;
-  const { to, args, atMs, reply } = answered;
+const detectLostWrite: CauseDetector = (store, call) => {
+  const okExchange = acceptedRequests(store, call).find(isOk);
+  if (call.method === 'get' || okExchange?.reply === undefined) return undefined;
+  const { to, args, atMs, reply } = okExchange;
   if (!store.canReadLogOf(to, call)) return undefined;
   const entry = store.entries.find(({ command }) => containsRequest(command, args));
   if (entry === undefined || entry.atMs > reply.atMs)
@@ -112,34 +115,40 @@ function mustChangeKey(store: StoreTrace, call: ClientCall): boolean {
 }
 
 /** Detects a duplicate request in the log that is executed again or answered differently. */
-const duplicatedWrite: CauseDetector = (store, call) => {
+const detectDuplicateWrite: CauseDetector = (store, call) => {
   const requests = acceptedRequests(store, call);
   const [request] = requests;
   if (call.method === 'get' || request === undefined || !store.canReadLogOf(request.to, call))
     return undefined;
-  const [first, ...others] = store.entries.filter(({ command }) =>
+  const [first, ...laterEntries] = store.entries.filter(({ command }) =>
     containsRequest(command, request.args),
   );
   if (first === undefined) return undefined;
   // Nobody waits for a later answer, so it may be anything.
-  const answers = requests.filter(
+  const okExchanges = requests.filter(
     (exchange) => isOk(exchange) && (exchange.reply?.atMs ?? 0) <= call.returnAtMs,
   );
-  const differing = answers.find((answer) => resultOf(answer) !== resultOf(answers[0]));
+  const conflictingExchange = okExchanges.find(
+    (okExchange) => resultOf(okExchange) !== resultOf(okExchanges[0]),
+  );
   const duplicate =
-    others.find(hasEffect) ?? others.find(between(differing?.arrivedMs ?? Infinity));
+    laterEntries.find(hasEffect) ??
+    laterEntries.find(between(conflictingExchange?.arrivedMs ?? Infinity));
   if (duplicate === undefined) return undefined;
-  const what = `#${seqOf(request)} is ${hasEffect(duplicate) ? 'executed' : 'answered differently'} at its repetition`;
+  const symptom = `#${seqOf(request)} is ${hasEffect(duplicate) ? 'executed' : 'answered differently'} at its repetition`;
   const [circumstance, question] = likelyCauseOf(store, first, duplicate);
   // A circumstance is a likely cause only if repetitions are recognised without it.
-  const doubt = hasSkippedRepetition(store, duplicate)
+  const dedupQuestion = hasDeduplicatedBefore(store, duplicate)
     ? ''
     : 'does apply recognise repetitions at all, and if so, ';
-  return { atMs: duplicate.atMs, lookAt: `${what}, ${circumstance}: ${doubt}${question}` };
+  return {
+    atMs: duplicate.atMs,
+    lookAt: `${symptom}, ${circumstance}: ${dedupQuestion}${question}`,
+  };
 };
 
-/** Whether the repeated entry of some append had changed nothing, before `step`. */
-function hasSkippedRepetition(store: StoreTrace, step: AppliedStep): boolean {
+/** Whether the store had deduplicated any append before `step`. */
+function hasDeduplicatedBefore(store: StoreTrace, step: AppliedStep): boolean {
   const appends = store.entries.filter(
     ({ command, atMs }) => kindOf(command) === 'append' && atMs < step.atMs,
   );
@@ -160,7 +169,7 @@ function likelyCauseOf(
     .filter(between(first.atMs, duplicate.atMs))
     .filter(({ node }) => node === duplicate.node);
   const { client, seq = 0 } = requestIn(first.command) ?? {};
-  const isOvertaken = appliedBetween.some(({ command }) => {
+  const hasHigherSeq = appliedBetween.some(({ command }) => {
     const other = requestIn(command);
     return other !== undefined && other.client === client && other.seq > seq;
   });
@@ -174,7 +183,7 @@ function likelyCauseOf(
       'after a snapshot was restored',
       'are numbers and answers in its text, and does restore take them?',
     ];
-  if (isOvertaken)
+  if (hasHigherSeq)
     return [
       'after a later one of its client',
       'how does it compare the numbers, and how long does it keep them?',
@@ -192,10 +201,10 @@ function likelyCauseOf(
 }
 
 /** Detects a get that is answered from a state that changed while the get was waiting. */
-const staleRead: CauseDetector = (store, call) => {
-  const answered = acceptedRequests(store, call).findLast(isOk);
-  if (call.method !== 'get' || answered?.reply === undefined) return undefined;
-  const { to, arrivedMs = 0, reply } = answered;
+const detectStaleRead: CauseDetector = (store, call) => {
+  const okExchange = acceptedRequests(store, call).findLast(isOk);
+  if (call.method !== 'get' || okExchange?.reply === undefined) return undefined;
+  const { to, arrivedMs = 0, reply } = okExchange;
   const step = store.applied
     .filter(between(arrivedMs, reply.atMs))
     .findLast((step) => step.node === to && isInternalStep(step) && hasEffect(step));
@@ -207,15 +216,21 @@ const staleRead: CauseDetector = (store, call) => {
 };
 
 /** Of two steps at one instant, the one that is detected first explains the other. */
-const CAUSES = [wrongRequests, wrongNumber, duplicatedWrite, lostWrite, staleRead];
+const DETECTORS = [
+  detectWrongRequest,
+  detectWrongSeq,
+  detectDuplicateWrite,
+  detectLostWrite,
+  detectStaleRead,
+];
 
 /** The earliest wrong step that concerns one of these calls, if any. */
 export function firstWrongStep(store: StoreTrace, calls: readonly ClientCall[]) {
-  const keyCalls = calls.filter(({ method }) => method === 'get' || WRITES.has(method));
-  const steps = CAUSES.flatMap((cause) =>
+  const keyCalls = calls.filter(({ method }) => method === 'get' || WRITE_KINDS.has(method));
+  const steps = DETECTORS.flatMap((detect) =>
     keyCalls.flatMap((call) => {
-      const suspicion = cause(store, call);
-      return suspicion === undefined ? [] : [{ ...suspicion, call }];
+      const suspectStep = detect(store, call);
+      return suspectStep === undefined ? [] : [{ ...suspectStep, call }];
     }),
   );
   return steps.sort((a, b) => a.atMs - b.atMs).at(0);

@@ -4,7 +4,7 @@
  */
 import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
 
-import { between, type Exchange, LATE_MS, mentions, mergeRepeats } from './exchanges.ts';
+import { between, type Exchange, LATE_THRESHOLD_MS, mentions, mergeRepeats } from './exchanges.ts';
 import { firstWrongStep } from './store-causes.ts';
 import { isAccepted, requestIn } from './store-requests.ts';
 import type { AppliedStep, ClientCall, StoreTrace } from './store-trace.ts';
@@ -22,27 +22,32 @@ export function timelineOf(
   entries: readonly AppliedStep[] = [],
 ): TimelineEntry[] {
   const requests = calls.flatMap((call) => store.requestsOf(call).filter(isAccepted));
-  const unacknowledged = calls.flatMap((call) => {
-    const own = store.requestsOf(call);
-    if (store.hasHeardOk(call) || !Number.isFinite(call.returnAtMs)) return [];
-    const why =
-      own.length === 0 ? 'without a request' : `though none of ${own.length} requests got ok`;
-    return { atMs: call.returnAtMs, text: `${call.method} of ${call.client} resolves ${why}` };
+  const unacknowledgedRows = calls.flatMap((call) => {
+    const callRequests = store.requestsOf(call);
+    if (store.hasReceivedOk(call) || !Number.isFinite(call.returnAtMs)) return [];
+    const reason =
+      callRequests.length === 0
+        ? 'without a request'
+        : `though none of ${callRequests.length} requests got ok`;
+    return { atMs: call.returnAtMs, text: `${call.method} of ${call.client} resolves ${reason}` };
   });
-  return mergeRepeats([...store.timeline(requests, entries), ...unacknowledged]);
+  return mergeRepeats([...store.timeline(requests, entries), ...unacknowledgedRows]);
 }
 
 /** The operations of the counterexample, plus the write of a duplicated or unexplained token. */
-export function suspectsOf({ finding: { core = [] } }: FailedRun, store: StoreTrace): ClientCall[] {
+export function suspectCallsOf(
+  { finding: { core = [] } }: FailedRun,
+  store: StoreTrace,
+): ClientCall[] {
   const calls = core.slice(-3).flatMap((operation) => store.callAt(operation));
-  const [first = [], second] = calls
+  const [firstTokens = [], secondTokens] = calls
     .filter(({ method }) => method === 'get')
     .map(({ value }) => tokensOf(value));
   if (calls.some(({ method }) => method !== 'get')) return calls;
   const token =
-    first.find((candidate, i) => first.indexOf(candidate) < i) ??
-    second?.findLast((candidate) => first.includes(candidate)) ??
-    first.at(-1);
+    firstTokens.find((candidate, i) => firstTokens.indexOf(candidate) < i) ??
+    secondTokens?.findLast((candidate) => firstTokens.includes(candidate)) ??
+    firstTokens.at(-1);
   return [...store.calls.filter(({ args }) => args.at(-1) === token), ...calls];
 }
 
@@ -66,8 +71,8 @@ export function diagnoseAnomaly(
   const restores = store.applied.filter(
     ({ isRestored, node }) => isRestored && requests.some(({ to }) => to === node),
   );
-  // The entries that a server had just applied when it acknowledged a write before that one's entry.
-  const appliedInstead = writes.flatMap((write) =>
+  // For a write that was acknowledged before it was applied, the entries applied at that instant.
+  const entriesAtEarlyAck = writes.flatMap((write) =>
     store.requestsOf(write).flatMap(({ to, reply }) => {
       if (reply === undefined || entriesOf(write).some(between(0, reply.atMs))) return [];
       return store.applied
@@ -76,7 +81,7 @@ export function diagnoseAnomaly(
     }),
   );
   // For a write that was skipped as a duplicate, the entries that it may have been mistaken for.
-  const beforeSkipped = writes.flatMap((write) => {
+  const entriesBeforeSkippedWrite = writes.flatMap((write) => {
     const [entry] = entriesOf(write).filter(between(write.atMs));
     if (write.method === 'cas' || entry === undefined || entry.state !== entry.before) return [];
     return store.entries
@@ -86,13 +91,13 @@ export function diagnoseAnomaly(
   const entries = [
     ...writes.flatMap(entriesOf),
     ...restores,
-    ...appliedInstead,
+    ...entriesAtEarlyAck,
     ...relatedEntries,
   ].filter(isDuringCalls);
-  const lags = requests.flatMap((exchange) => lagEntries(store, exchange));
+  const lagRows = requests.flatMap((exchange) => lagEntries(store, exchange));
   return {
     title: 'What became of these operations',
-    moments: [...timelineOf(store, calls, [...beforeSkipped, ...entries]), ...lags],
+    moments: [...timelineOf(store, calls, [...entriesBeforeSkippedWrite, ...entries]), ...lagRows],
     lookAt: firstWrongStep(store, calls)?.lookAt,
   };
 }
@@ -104,10 +109,12 @@ function lagEntries(
 ): TimelineEntry[] {
   if (reply === undefined || requestIn(args)?.operation.kind !== 'get') return [];
   const appliedIndexAt = (ms: number) => store.appliedIndexAt(to, ms);
-  const ahead = store.entries.findLast((entry) => entry.node[0] === to[0] && entry.atMs <= atMs);
-  if (ahead === undefined || ahead.index <= appliedIndexAt(atMs)) return [];
+  const latestEntry = store.entries.findLast(
+    (entry) => entry.node[0] === to[0] && entry.atMs <= atMs,
+  );
+  if (latestEntry === undefined || latestEntry.index <= appliedIndexAt(atMs)) return [];
   const responders = store.heartbeatResponders(to, arrivedMs, reply.atMs).join(', ') || 'nobody';
-  const text = `${to} answers, having applied ${appliedIndexAt(reply.atMs)}; when the get was sent it was at ${appliedIndexAt(atMs)}, and ${ahead.node} at ${ahead.index}; its heartbeats since the get came were answered by ${responders}`;
+  const text = `${to} answers, having applied ${appliedIndexAt(reply.atMs)}; when the get was sent it was at ${appliedIndexAt(atMs)}, and ${latestEntry.node} at ${latestEntry.index}; its heartbeats since the get came were answered by ${responders}`;
   return [{ atMs: reply.atMs, text }];
 }
 
@@ -117,36 +124,37 @@ function diagnoseDivergence(
   store: StoreTrace,
 ): Diagnosis | undefined {
   const groupEntries = store.entries.filter(({ node }) => node[0] === nodes[0]?.[0]);
-  const firstOf = ({ index }: AppliedStep) => groupEntries.find((step) => step.index === index);
-  const own = store.applied.filter(({ node }) => node === nodes[0]);
-  const diverged = own.find((step) => step.state !== firstOf(step)?.state);
-  const first = diverged && firstOf(diverged);
-  if (diverged === undefined || first === undefined) return undefined;
-  const title = `Where ${diverged.node} and ${first.node} part`;
+  const firstApplyOf = ({ index }: AppliedStep) =>
+    groupEntries.find((step) => step.index === index);
+  const nodeSteps = store.applied.filter(({ node }) => node === nodes[0]);
+  const divergentStep = nodeSteps.find((step) => step.state !== firstApplyOf(step)?.state);
+  const first = divergentStep && firstApplyOf(divergentStep);
+  if (divergentStep === undefined || first === undefined) return undefined;
+  const title = `Where ${divergentStep.node} and ${first.node} part`;
   const request = requestIn(first.command);
-  const earlier = groupEntries.filter(({ index, command }) => {
+  const earlierDuplicates = groupEntries.filter(({ index, command }) => {
     const other = requestIn(command);
     return (
-      !diverged.isRestored &&
+      !divergentStep.isRestored &&
       request &&
-      index < diverged.index &&
+      index < divergentStep.index &&
       other?.client === request.client &&
       other.seq === request.seq
     );
   });
   const matchingStep = groupEntries.find(
-    ({ state, node }) => node !== diverged.node && state === diverged.state,
+    ({ state, node }) => node !== divergentStep.node && state === divergentStep.state,
   );
   const sameStateRows = matchingStep
     ? [
         {
-          atMs: diverged.atMs,
-          text: `${diverged.node} now holds what ${matchingStep.node} held after entry ${matchingStep.index}`,
+          atMs: divergentStep.atMs,
+          text: `${divergentStep.node} now holds what ${matchingStep.node} held after entry ${matchingStep.index}`,
         },
       ]
     : [];
-  const previous = own.filter((step) => step.index === diverged.index - 1).slice(-1);
-  const answered = store.exchanges.filter(
+  const previous = nodeSteps.filter((step) => step.index === divergentStep.index - 1).slice(-1);
+  const repliedExchanges = store.exchanges.filter(
     (exchange) =>
       exchange.to === first.node &&
       isAccepted(exchange) &&
@@ -155,35 +163,43 @@ function diagnoseDivergence(
   );
   // The internal steps that the group had in progress when the snapshot was taken.
   const internalSteps = groupEntries.filter(
-    ({ index, command }) => index <= diverged.index && command && !requestIn(command),
+    ({ index, command }) => index <= divergentStep.index && command && !requestIn(command),
   );
-  const restored = own.filter((step) => step.isRestored && step.atMs <= diverged.atMs).slice(-1);
-  const steps = diverged.isRestored
-    ? store.timeline([], [...internalSteps.slice(-2), diverged])
-    : store.timeline(answered.slice(-2), [...earlier, ...restored, ...previous, first, diverged]);
-  const lookAt = diverged.isRestored
-    ? explainRestoreDivergence(diverged, matchingStep)
+  const lastRestore = nodeSteps
+    .filter((step) => step.isRestored && step.atMs <= divergentStep.atMs)
+    .slice(-1);
+  const steps = divergentStep.isRestored
+    ? store.timeline([], [...internalSteps.slice(-2), divergentStep])
+    : store.timeline(repliedExchanges.slice(-2), [
+        ...earlierDuplicates,
+        ...lastRestore,
+        ...previous,
+        first,
+        divergentStep,
+      ]);
+  const lookAt = divergentStep.isRestored
+    ? explainRestoreDivergence(divergentStep, matchingStep)
     : explainApplyDivergence(first, {
-        isRepeated: earlier.length > 0,
-        restorer: [diverged, first].find((step) =>
-          hasRestoredSince(store, step, earlier[0]?.index ?? 0),
+        isDuplicate: earlierDuplicates.length > 0,
+        restoredNode: [divergentStep, first].find((step) =>
+          hasRestoredSince(store, step, earlierDuplicates[0]?.index ?? 0),
         )?.node,
       });
   return { title, moments: [...steps, ...sameStateRows], lookAt };
 }
 
-/** `matchingStep` is where another replica had the state that `diverged` restored. */
+/** `matchingStep` is where another replica had the state that `divergentStep` restored. */
 function explainRestoreDivergence(
-  diverged: AppliedStep,
+  divergentStep: AppliedStep,
   matchingStep: AppliedStep | undefined,
 ): string | undefined {
-  const offset = (matchingStep?.index ?? Number.POSITIVE_INFINITY) - diverged.index;
+  const offset = (matchingStep?.index ?? Number.POSITIVE_INFINITY) - divergentStep.index;
   if (Math.abs(offset) < 10)
-    return `the snapshot of index ${diverged.index} has the state after entry ${matchingStep?.index}: when is that entry executed, when is the text made, and which index goes with it?`;
-  return diverged.before !== undefined &&
-    diverged.state !== diverged.before &&
+    return `the snapshot of index ${divergentStep.index} has the state after entry ${matchingStep?.index}: when is that entry executed, when is the text made, and which index goes with it?`;
+  return divergentStep.before !== undefined &&
+    divergentStep.state !== divergentStep.before &&
     matchingStep === undefined
-    ? `${diverged.node} had a state of its own before: what does restore keep of that?`
+    ? `${divergentStep.node} had a state of its own before: what does restore keep of that?`
     : undefined;
 }
 
@@ -195,13 +211,13 @@ const hasRestoredSince = (store: StoreTrace, { node, atMs }: AppliedStep, index:
 
 function explainApplyDivergence(
   first: AppliedStep,
-  { isRepeated, restorer }: { isRepeated: boolean; restorer: NodeId | undefined },
+  { isDuplicate, restoredNode }: { isDuplicate: boolean; restoredNode: NodeId | undefined },
 ): string | undefined {
-  if (isRepeated && restorer !== undefined)
-    return `this request is in the log twice, and ${restorer} knows its first entry only from a snapshot: does apply recognise repetitions on every server, and if so, do the numbers of requests go into the snapshot and come out of it?`;
-  if (isRepeated)
+  if (isDuplicate && restoredNode !== undefined)
+    return `this request is in the log twice, and ${restoredNode} knows its first entry only from a snapshot: does apply recognise repetitions on every server, and if so, do the numbers of requests go into the snapshot and come out of it?`;
+  if (isDuplicate)
     return 'this request is in the log twice: which replicas notice that, and is it in apply?';
-  if (restorer !== undefined) return undefined;
+  if (restoredNode !== undefined) return undefined;
   if (first.command === null)
     return `entry ${first.index} is no command, and ${first.node} holds more after it: what changes the state outside of apply?`;
   return undefined;
@@ -213,17 +229,19 @@ function diagnoseThrow(
   store: StoreTrace,
 ): Diagnosis | undefined {
   const [node = ''] = nodes;
-  const own = store.applied.filter((step) => step.node === node);
-  const steps = own.filter(({ command }) => command && !requestIn(command));
+  const nodeSteps = store.applied.filter((step) => step.node === node);
+  const steps = nodeSteps.filter(({ command }) => command && !requestIn(command));
   const requests = store.exchanges.filter(
     (exchange) =>
       exchange.to === node &&
       isAccepted(exchange) &&
       exchange.reply === undefined &&
-      exchange.atMs > atMs - LATE_MS,
+      exchange.atMs > atMs - LATE_THRESHOLD_MS,
   );
-  const moments = store.timeline(requests.slice(-1), [...steps.slice(-3), ...own.slice(-1)]);
-  return moments.length === 0 ? undefined : { title: `The last steps of ${node}`, moments };
+  const timeline = store.timeline(requests.slice(-1), [...steps.slice(-3), ...nodeSteps.slice(-1)]);
+  return timeline.length === 0
+    ? undefined
+    : { title: `The last steps of ${node}`, moments: timeline };
 }
 
 /** The last few exchanges, including refusals and retries. */
@@ -240,15 +258,15 @@ export const lastRequests = (
 export function diagnoseStore(run: FailedRun, store: StoreTrace): Diagnosis | undefined {
   const client = run.about.nodes.find((node) => node.startsWith('c'));
   const calls = store.calls.filter((call) => client === undefined || call.client === client);
-  const last = calls.at(-1);
+  const lastCall = calls.at(-1);
   if (run.finding.ruleId === 'one-state') return diagnoseDivergence(run, store);
   if (run.finding.ruleId === 'node-threw') return diagnoseThrow(run, store);
-  if (last === undefined) return undefined;
+  if (lastCall === undefined) return undefined;
   switch (run.finding.ruleId) {
     case 'linearizability':
-      return diagnoseAnomaly(store, suspectsOf(run, store));
+      return diagnoseAnomaly(store, suspectCallsOf(run, store));
     case 'one-client': {
-      const keyCalls = calls.filter(({ args }) => args[0] === last.args[0]).slice(-4);
+      const keyCalls = calls.filter(({ args }) => args[0] === lastCall.args[0]).slice(-4);
       return {
         title: 'The requests that led there',
         moments: timelineOf(store, keyCalls),
@@ -258,23 +276,26 @@ export function diagnoseStore(run: FailedRun, store: StoreTrace): Diagnosis | un
     case 'not-logged':
     case 'minority-answered':
       return {
-        title: `The ${last.method} of ${last.client}`,
-        moments: timelineOf(store, [last]),
-        lookAt: firstWrongStep(store, [last])?.lookAt,
+        title: `The ${lastCall.method} of ${lastCall.client}`,
+        moments: timelineOf(store, [lastCall]),
+        lookAt: firstWrongStep(store, [lastCall])?.lookAt,
       };
     case 'no-answer':
       return lastRequests(
         store,
-        `Last requests of ${last.client} for this ${last.method}`,
-        store.requestsOf(last),
+        `Last requests of ${lastCall.client} for this ${lastCall.method}`,
+        store.requestsOf(lastCall),
       );
     case 'leader-forgotten':
       return lastRequests(
         store,
-        `Last requests of ${last.client}`,
-        store.exchanges.filter(({ from }) => from === last.client),
+        `Last requests of ${lastCall.client}`,
+        store.exchanges.filter(({ from }) => from === lastCall.client),
       );
     default:
       return undefined;
   }
 }
+
+/** @deprecated Use `suspectCallsOf`. */
+export const suspectsOf = suspectCallsOf;

@@ -37,9 +37,11 @@ export function tryParseJson(command: string | undefined): unknown {
 
 /** Whether a command contains the request in `args`: the same client and sequence number. */
 export function containsRequest(command: unknown, args: unknown): boolean {
-  const [logged, requested] = [requestIn(command), requestIn(args)];
+  const [loggedRequest, sentRequest] = [requestIn(command), requestIn(args)];
   return (
-    requested !== undefined && logged?.client === requested.client && logged.seq === requested.seq
+    sentRequest !== undefined &&
+    loggedRequest?.client === sentRequest.client &&
+    loggedRequest.seq === sentRequest.seq
   );
 }
 

@@ -1,30 +1,40 @@
 /** Validates the results of key-value operations. */
 import type { Cluster } from 'faultlab';
 
-type Kind = 'get' | 'put' | 'append' | 'cas';
+type OperationKind = 'get' | 'put' | 'append' | 'cas';
 
 interface Result {
   readonly value?: string;
   readonly done?: boolean;
 }
 
-const TYPES = { get: 'string', cas: 'boolean', put: 'undefined', append: 'undefined' } as const;
+const RESULT_TYPES = {
+  get: 'string',
+  cas: 'boolean',
+  put: 'undefined',
+  append: 'undefined',
+} as const;
 
 /**
- * Converts a resolved value into a result, and fails the run if its type is wrong. `what` names the
- * operation, as in `c2: get domi`.
+ * Converts a resolved value into a result, and fails the run if its type is wrong.
+ * `operationText` names the operation, as in `c2: get domi`.
  */
-export function resultOf(cluster: Cluster, kind: Kind, value: unknown, what: string): Result {
-  cluster.expect(value === undefined || typeof value === TYPES[kind], {
+export function resultOf(
+  cluster: Cluster,
+  kind: OperationKind,
+  value: unknown,
+  operationText: string,
+): Result {
+  cluster.expect(value === undefined || typeof value === RESULT_TYPES[kind], {
     kind: 'contract',
     ruleId: 'unknown-result',
     rule: 'A get resolves to a string, a cas to a boolean (contract, Kv)',
-    evidence: `${what} resolved to ${JSON.stringify(value)}`,
+    evidence: `${operationText} resolved to ${JSON.stringify(value)}`,
   });
   if (kind === 'get') return { value: value as string };
   return kind === 'cas' ? { done: value as boolean } : {};
 }
 
 /** Whether an operation changed the store, and so must have had a log entry. */
-export const hasWritten = (kind: Kind, { done }: Result): boolean =>
+export const hasWritten = (kind: OperationKind, { done }: Result): boolean =>
   kind === 'put' || kind === 'append' || done === true;

@@ -52,7 +52,7 @@ export interface AppliedStep {
   readonly isFirst: boolean;
 }
 
-const WRITES = new Set(['put', 'append', 'cas', 'decide']);
+const WRITE_KINDS = new Set(['put', 'append', 'cas', 'decide']);
 const RAFT_METHODS = new Set(['appendEntries', 'requestVote', 'preVote', 'installSnapshot']);
 
 export const hasEffect = ({ state, before }: AppliedStep): boolean => state !== before;
@@ -107,9 +107,9 @@ function extractCalls(trace: Trace): ClientCall[] {
   );
   return trace.flatMap(({ atMs, node: client, details: { called, call } }) => {
     if (called === undefined || !client?.startsWith('c')) return [];
-    const end = returns.get(`${client} ${call}`);
-    const returnAtMs = end?.atMs ?? Number.POSITIVE_INFINITY;
-    return { client, ...called, atMs, returnAtMs, value: end?.details.answered?.value };
+    const returnEvent = returns.get(`${client} ${call}`);
+    const returnAtMs = returnEvent?.atMs ?? Number.POSITIVE_INFINITY;
+    return { client, ...called, atMs, returnAtMs, value: returnEvent?.details.answered?.value };
   });
 }
 
@@ -119,14 +119,14 @@ function describeEffect({ state, before, node, command }: AppliedStep): string {
     return state === before ? ' (no new config)' : ` (makes config ${state})`;
   const kind = requestIn(command)?.operation.kind;
   if (state !== before) return kind === undefined ? ' (takes effect)' : ' (changes keys)';
-  return WRITES.has(kind ?? '') ? ' (changes no key)' : '';
+  return WRITE_KINDS.has(kind ?? '') ? ' (changes no key)' : '';
 }
 
 export interface StoreTraceOptions {
   /** Reduces a request, a reply or a command to what the reader needs. */
   readonly summarize?: (value: unknown) => unknown;
   /** Reads a command, given the requests that have arrived by then. @default as JSON */
-  readonly decode?: (text: string, arrived: readonly Exchange[]) => unknown;
+  readonly decode?: (text: string, deliveredRequests: readonly Exchange[]) => unknown;
 }
 
 export class StoreTrace {
@@ -138,7 +138,7 @@ export class StoreTrace {
   readonly entries: readonly AppliedStep[];
   readonly #trace: Trace;
   /** The deliveries of replies that say ok. An exchange knows only the first reply to its request. */
-  readonly #oks: Trace;
+  readonly #okReplies: Trace;
   readonly #summarize: (value: unknown) => unknown;
 
   constructor(
@@ -147,10 +147,12 @@ export class StoreTrace {
   ) {
     this.calls = extractCalls(trace);
     this.exchanges = exchangesOf(trace, (method) => !RAFT_METHODS.has(method));
-    const arrivedBy = (atMs: number) =>
+    const requestsDeliveredBy = (atMs: number) =>
       this.exchanges.filter(({ arrivedMs = Number.POSITIVE_INFINITY }) => arrivedMs <= atMs);
-    this.applied = extractAppliedSteps(trace, (text, atMs) => decode(text, arrivedBy(atMs)));
-    this.#oks = trace.filter(
+    this.applied = extractAppliedSteps(trace, (text, atMs) =>
+      decode(text, requestsDeliveredBy(atMs)),
+    );
+    this.#okReplies = trace.filter(
       ({ kind, details: { wire } }) =>
         kind === 'deliver' && wire?.kind === 'reply' && isOkBody(wire.body),
     );
@@ -169,8 +171,13 @@ export class StoreTrace {
     );
   }
 
-  hasHeardOk({ client, atMs, returnAtMs }: ClientCall): boolean {
-    return this.#oks.filter(between(atMs, returnAtMs)).some(({ node }) => node === client);
+  /** @deprecated Use `hasReceivedOk`. */
+  hasHeardOk(call: ClientCall): boolean {
+    return this.hasReceivedOk(call);
+  }
+
+  hasReceivedOk({ client, atMs, returnAtMs }: ClientCall): boolean {
+    return this.#okReplies.filter(between(atMs, returnAtMs)).some(({ node }) => node === client);
   }
 
   /**
@@ -181,8 +188,8 @@ export class StoreTrace {
     const commands = this.entries.flatMap((entry) =>
       entry.node[0] === node[0] ? [entry.command] : [],
     );
-    const most = Math.max(0, ...commands.map(requestCountIn));
-    return most === 0 ? !mentions(commands, String(key)) : most === 1;
+    const maxRequestsPerEntry = Math.max(0, ...commands.map(requestCountIn));
+    return maxRequestsPerEntry === 0 ? !mentions(commands, String(key)) : maxRequestsPerEntry === 1;
   }
 
   appliedIndexAt(node: NodeId, atMs: number): number {
@@ -191,20 +198,20 @@ export class StoreTrace {
 
   /** A timeline of exchanges and entries. An entry that a request waited for shares its row. */
   timeline(exchanges: readonly Exchange[], entries: readonly AppliedStep[] = []): TimelineEntry[] {
-    const included = new Set<AppliedStep | undefined>();
+    const shownSteps = new Set<AppliedStep | undefined>();
     const rows = [...new Set(exchanges)].map((exchange) => {
       const { method, args } = exchange;
       const entry = this.#entryOf(exchange);
-      included.add(entry);
-      const requested = requestIn(args)
+      shownSteps.add(entry);
+      const requestText = requestIn(args)
         ? this.#formatRequest(args)
         : `${method} ${this.#formatRequest(args)}`;
-      const logged = entry ? `entry ${entry.index}${describeEffect(entry)}, ` : '';
+      const entryText = entry ? `entry ${entry.index}${describeEffect(entry)}, ` : '';
       const outcome = describeOutcome(exchange, (body) => this.#formatReply(body));
-      return exchangeEntry(exchange, requested, logged + outcome);
+      return exchangeEntry(exchange, requestText, entryText + outcome);
     });
-    const rest = [...new Set(entries)].filter((step) => !included.has(step));
-    return [...rows, ...rest.map((step) => this.#appliedEntry(step))];
+    const remainingSteps = [...new Set(entries)].filter((step) => !shownSteps.has(step));
+    return [...rows, ...remainingSteps.map((step) => this.#appliedEntry(step))];
   }
 
   /** Who answered a node's heartbeats in this interval, and so confirmed its leadership. */
@@ -229,20 +236,20 @@ export class StoreTrace {
       return { atMs, text: `${node} restores the snapshot of index ${index}${text}` };
     }
     const client = requestIn(command)?.client ?? '';
-    const what =
+    const commandText =
       command === undefined
         ? ''
         : `: ${client} ${command === null ? 'no-op' : this.#formatRequest(command)}`;
-    return { atMs, text: `${node} applies entry ${index}${what}${describeEffect(applied)}` };
+    return { atMs, text: `${node} applies entry ${index}${commandText}${describeEffect(applied)}` };
   }
 
   /** `#7 append {key: "domi", value: "301."}` */
   #formatRequest(value: unknown): string {
     const request = requestIn(value);
     if (request === undefined) return formatValue(this.#summarize(value));
-    const { client, seq, operation, ...more } = this.#summarize(request) as ClientRequest;
+    const { client, seq, operation, ...extraFields } = this.#summarize(request) as ClientRequest;
     const { kind, ...fields } = operation;
-    return `#${seq} ${kind} ${formatValue({ ...fields, ...more })}`;
+    return `#${seq} ${kind} ${formatValue({ ...fields, ...extraFields })}`;
   }
 
   #formatReply(body: unknown): string {

@@ -1,7 +1,7 @@
 /** A key-value store on Raft: the definition of the lab. */
 
 import { defineLab } from 'faultlab';
-import { raftPicture } from '../kit/raft-picture.ts';
+import { raftDiagram } from '../kit/raft-diagram.ts';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
@@ -35,7 +35,7 @@ export default defineLab({
   hours: '8–15',
   legend,
   benchmark,
-  statePicture: raftPicture,
+  statePicture: raftDiagram,
   randomize: { names: ['n', 'c'], clocksApartMs: 60_000 },
   prepare: (cluster) => void kvWorkload(cluster),
   outputFormatters,

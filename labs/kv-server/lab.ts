@@ -7,17 +7,17 @@ import { invariants } from './checks/invariants.ts';
 import { steering } from './checks/steering.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
+import { stateDiagram } from './feedback/diagram.ts';
 import { legend } from './feedback/legend.ts';
-import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
-import { server } from './scenarios/a-server.ts';
-import { network } from './scenarios/b-network.ts';
-import { outages } from './scenarios/b-outages.ts';
-import { retries } from './scenarios/b-retries.ts';
-import { lockLimits } from './scenarios/c-limits.ts';
-import { lock } from './scenarios/c-lock.ts';
-import { lease } from './scenarios/d-lease.ts';
-import { leaseLimits } from './scenarios/d-limits.ts';
+import { serverScenarios } from './scenarios/a-server.ts';
+import { networkScenarios } from './scenarios/b-network.ts';
+import { outageScenarios } from './scenarios/b-outages.ts';
+import { retryScenarios } from './scenarios/b-retries.ts';
+import { lockLimitScenarios } from './scenarios/c-limits.ts';
+import { lockScenarios } from './scenarios/c-lock.ts';
+import { leaseScenarios } from './scenarios/d-lease.ts';
+import { leaseLimitScenarios } from './scenarios/d-limits.ts';
 import { hunts } from './scenarios/h-swarm.ts';
 
 export default defineLab({
@@ -37,7 +37,7 @@ export default defineLab({
   benchmark,
   randomize: { names: ['c'], clocksApartMs: 60_000 },
   diagnose,
-  statePicture,
+  statePicture: stateDiagram,
   clauses,
   envelope,
   steering,
@@ -45,14 +45,24 @@ export default defineLab({
   hunts,
   explain,
   parts: [
-    { id: 'A', title: 'A server', scenarios: server },
+    { id: 'A', title: 'A server', scenarios: serverScenarios },
     {
       id: 'B',
       title: 'A lossy network',
       needs: ['A'],
-      scenarios: [...network, ...outages, ...retries],
+      scenarios: [...networkScenarios, ...outageScenarios, ...retryScenarios],
     },
-    { id: 'C', title: 'A lock', needs: ['B'], scenarios: [...lock, ...lockLimits] },
-    { id: 'D', title: 'A lease and a fence', needs: ['B'], scenarios: [...lease, ...leaseLimits] },
+    {
+      id: 'C',
+      title: 'A lock',
+      needs: ['B'],
+      scenarios: [...lockScenarios, ...lockLimitScenarios],
+    },
+    {
+      id: 'D',
+      title: 'A lease and a fence',
+      needs: ['B'],
+      scenarios: [...leaseScenarios, ...leaseLimitScenarios],
+    },
   ],
 });

@@ -7,7 +7,7 @@ import { trackParticipation } from './checks/invariants.ts';
 import { steering } from './checks/steering.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
-import { statePicture } from './feedback/picture.ts';
+import { stateDiagram } from './feedback/diagram.ts';
 import { explain } from './feedback/questions.ts';
 import { ring } from './scenarios/a-ring.ts';
 import { quorums } from './scenarios/b-quorums.ts';
@@ -28,7 +28,7 @@ export default defineLab({
   methods: ['get', 'put', 'inspect', 'preferenceLists'],
   randomize: { names: ['n'], clocksApartMs: 1000 },
   diagnose,
-  statePicture,
+  statePicture: stateDiagram,
   hours: '18–25',
   benchmark,
   explain,

@@ -84,19 +84,22 @@ export interface FileRpcs {
   list(args: { readonly prefix: string }): readonly string[];
 }
 
-/** One run of a map or reduce function. */
-export interface Run {
+/** Identifies a map or reduce task of a job. */
+export interface TaskId {
   readonly job: string;
   readonly phase: Phase;
   readonly task: number;
 }
 
+/** @deprecated Use {@link TaskId}. */
+export type Run = TaskId;
+
 /** What the given files report to the grader. Your code reports nothing. */
 export interface Outputs {
   /** A function begins on this worker. `size` counts the words or the pairs that it was given. */
-  begins: Run & { readonly size: number };
+  begins: TaskId & { readonly size: number };
   /** A function has ended on this worker. `digest` is a hash of its result. */
-  ends: Run & { readonly digest: number };
+  ends: TaskId & { readonly digest: number };
   /** A file of `f1` has a new content or a new name. `by` is the node that sent the request. */
   holds: { readonly name: string; readonly text: string; readonly by: NodeId };
 }

@@ -19,17 +19,17 @@ export interface DetectorLike {
    * From now on this node is watched. None of its heartbeats has arrived yet, and perhaps none ever
    * will.
    */
-  watch(of: NodeId): void;
+  watch(node: NodeId): void;
   /**
    * A heartbeat of a watched node arrives now. The network may have lost some, and may bring one
    * twice.
    */
   heartbeat(from: NodeId): void;
   /**
-   * How much the silence of a watched node speaks against it by now: 0 for nothing, and
-   * {@link PHI_THRESHOLD} for enough. Asking changes nothing.
+   * The current suspicion level of a watched node: 0 means no suspicion, and
+   * {@link PHI_THRESHOLD} or more means dead. It has no side effects.
    */
-  suspicion(of: NodeId): number;
+  suspicion(node: NodeId): number;
 }
 
 // ── Parts B and C: a member of a group ───────────────────────────────────────────────────────────

@@ -8,15 +8,15 @@ import { envelope } from './checks/envelope.ts';
 import { groupOf, observeCrashes } from './checks/group.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
+import { stateDiagram } from './feedback/diagram.ts';
 import { outputFormatters } from './feedback/format.ts';
-import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
 import { detector } from './scenarios/a-detector.ts';
 import { swim } from './scenarios/b-swim.ts';
 import { joinAndLeave } from './scenarios/c-join-and-leave.ts';
 import { hunts } from './scenarios/h-hunts.ts';
 
-const member = ['start', 'leave', 'inspect'];
+const memberMethods = ['start', 'leave', 'inspect'];
 
 export default defineLab({
   slug: 'membership',
@@ -27,13 +27,13 @@ export default defineLab({
   program: 'main.ts',
   given: ['contract.ts', 'main.ts'],
   sealed: ['main.ts'],
-  methods: { h: ['beat'], w: ['suspicions'], n: member, j: member },
+  methods: { h: ['beat'], w: ['suspicions'], n: memberMethods, j: memberMethods },
   // Newcomers (`j`) have the initial members (`n`) as peers, but are nobody's peers themselves.
   peers: { h: ['w'], w: ['h'], n: ['n'], j: ['n'] },
   randomize: { names: ['h', 'n', 'j'], clocksApartMs: 60_000 },
   hours: '10–16',
   benchmark,
-  statePicture,
+  statePicture: stateDiagram,
   clauses,
   envelope,
   hunts,

@@ -5,16 +5,16 @@ import { recordCalls } from '../kit/calls.ts';
 import { acceptorInvariant } from './checks/acceptors.ts';
 import { CLAUSES } from './checks/clauses.ts';
 import { ENVELOPE } from './checks/envelope.ts';
+import { historyOf } from './checks/history.ts';
 import { learnerInvariant } from './checks/learners.ts';
-import { ledgerOf } from './checks/ledger.ts';
 import { anyValueIsAllowed, proposerInvariant } from './checks/proposers.ts';
 import { steering } from './checks/steering.ts';
 import { trafficInvariant } from './checks/tester.ts';
-import { wellFormed } from './checks/well-formed.ts';
+import { wellFormedInvariant } from './checks/well-formed.ts';
 import { benchmark } from './feedback/benchmark.ts';
+import { stateDiagram } from './feedback/diagram.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
 import { legend } from './feedback/legend.ts';
-import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
 import { acceptor } from './scenarios/a-acceptor.ts';
 import { singleDecree } from './scenarios/b-single-decree.ts';
@@ -37,7 +37,7 @@ export default defineLab({
   hours: '12–16',
   legend,
   benchmark,
-  statePicture,
+  statePicture: stateDiagram,
   clauses: CLAUSES,
   envelope: ENVELOPE,
   steering,
@@ -45,11 +45,11 @@ export default defineLab({
   messageFormatters,
   outputFormatters,
   explain,
-  prepare: (cluster) => void ledgerOf(cluster, cluster.nodes),
+  prepare: (cluster) => void historyOf(cluster, cluster.nodes),
   invariants: ({ bypassesWorkload }) => [
     ...(bypassesWorkload ? [anyValueIsAllowed] : []),
     recordCalls(),
-    wellFormed,
+    wellFormedInvariant,
     trafficInvariant(),
     acceptorInvariant(),
     proposerInvariant(),

@@ -5,9 +5,9 @@ import { envelope } from './checks/envelope.ts';
 import { steering } from './checks/steering.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
+import { stateDiagram } from './feedback/diagram.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
-import { statePicture } from './feedback/picture.ts';
-import { anyFaults, steps } from './scenarios/a-steps.ts';
+import { paymentSwarm, stepScenarios } from './scenarios/a-steps.ts';
 
 export default defineLab({
   slug: 'payments',
@@ -23,18 +23,18 @@ export default defineLab({
   steering,
   invariants: () => [],
   benchmark,
-  statePicture,
+  statePicture: stateDiagram,
   diagnose,
   messageFormatters,
   outputFormatters,
-  parts: [{ id: 'A', title: 'Exactly once', scenarios: steps }],
+  parts: [{ id: 'A', title: 'Exactly once', scenarios: stepScenarios }],
   hunts: [
     {
       id: 'H1',
       title: 'each payment is charged once under all faults',
       lookAt: 'which step of the handout is about the faults of this run?',
       needs: ['A'],
-      ...anyFaults,
+      ...paymentSwarm,
     },
   ],
 });

@@ -33,8 +33,8 @@ export interface Configuration extends Members {
 }
 
 /**
- * The configuration of an empty log, which is the same on all servers: three founders vote. The other
- * `peers` are spare servers, which wait until a leader adds them.
+ * The configuration of an empty log, which is the same on all servers: three of them vote. The
+ * other `peers` are spare servers, which wait until a leader adds them.
  */
 export function initialConfiguration({
   id,

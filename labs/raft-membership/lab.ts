@@ -3,10 +3,10 @@ import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants/index.ts';
-import { observedOf } from './checks/observed.ts';
+import { observationsOf } from './checks/observations.ts';
 import { diagnose } from './feedback/diagnosis.ts';
+import { membershipDiagram } from './feedback/diagram.ts';
 import { legend, messageFormatters } from './feedback/format.ts';
-import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
 import { learners } from './scenarios/a-learners.ts';
 import { oneVoter } from './scenarios/b-one-voter.ts';
@@ -27,8 +27,8 @@ export default defineLab({
   diagnose,
   legend,
   messageFormatters,
-  statePicture,
-  prepare: (cluster) => void observedOf(cluster, cluster.nodes),
+  statePicture: membershipDiagram,
+  prepare: (cluster) => void observationsOf(cluster, cluster.nodes),
   clauses,
   envelope,
   invariants,

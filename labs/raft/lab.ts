@@ -1,14 +1,14 @@
 /** Raft: the definition of the lab. */
 
 import { defineLab } from 'faultlab';
-import { raftPicture } from '../kit/raft-picture.ts';
+import { raftDiagram } from '../kit/raft-diagram.ts';
 import { CLAUSES } from './checks/clauses.ts';
 import { conformance } from './checks/conformance.ts';
 import { ENVELOPE } from './checks/envelope.ts';
 import { invariants } from './checks/invariants/index.ts';
 import { membersOf } from './checks/members.ts';
 import { steering } from './checks/steering.ts';
-import { raft } from './checks/workload.ts';
+import { workloadOf } from './checks/workload.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters } from './feedback/format.ts';
@@ -34,12 +34,12 @@ export default defineLab({
   hours: '25–40',
   legend,
   benchmark,
-  statePicture: raftPicture,
+  statePicture: raftDiagram,
   messageFormatters,
   prepare(cluster, scenario) {
     membersOf(cluster, cluster.nodes);
     // The workload accepts only the commands and snapshots that it has made itself.
-    if (!scenario?.bypassesWorkload) raft(cluster);
+    if (!scenario?.bypassesWorkload) workloadOf(cluster);
   },
   clauses: CLAUSES,
   envelope: ENVELOPE,

@@ -9,9 +9,9 @@ import type { RaftNode, RaftOutputs, RaftRpcs, RaftState } from './contract.ts';
 type Raft = { methods: RaftNode; rpcs: RaftRpcs; outputs: RaftOutputs; state: RaftState };
 
 function awaitLeader(cluster: Cluster<Raft>, nodes: readonly string[]): string {
-  const find = () => nodes.find((node) => cluster.inspect(node)?.role === 'leader');
-  cluster.runUntil(() => find() !== undefined, 5000);
-  return find() ?? assert.fail(`no leader among ${nodes}`);
+  const findLeader = () => nodes.find((node) => cluster.inspect(node)?.role === 'leader');
+  cluster.runUntil(() => findLeader() !== undefined, 5000);
+  return findLeader() ?? assert.fail(`no leader among ${nodes}`);
 }
 
 export default defineScenarios<Raft>([
@@ -20,17 +20,19 @@ export default defineScenarios<Raft>([
     part: 'B',
     nodes: 3,
     run(cluster) {
-      const applied = new Set<string | null>();
-      cluster.onEmit((_node, name, entry) => name === 'apply' && applied.add(entry.command));
-      const old = awaitLeader(cluster, cluster.nodes);
-      cluster.isolate(old);
-      cluster.invoke(old, 'propose', 'lost');
-      const others = cluster.nodes.filter((node) => node !== old);
+      const appliedCommands = new Set<string | null>();
+      cluster.onEmit(
+        (_node, name, entry) => name === 'apply' && appliedCommands.add(entry.command),
+      );
+      const oldLeader = awaitLeader(cluster, cluster.nodes);
+      cluster.isolate(oldLeader);
+      cluster.invoke(oldLeader, 'propose', 'lost');
+      const others = cluster.nodes.filter((node) => node !== oldLeader);
       cluster.invoke(awaitLeader(cluster, others), 'propose', 'kept');
       cluster.run(1000);
       cluster.heal();
       cluster.run(2000);
-      assert.deepEqual([applied.has('lost'), applied.has('kept')], [false, true]);
+      assert.deepEqual([appliedCommands.has('lost'), appliedCommands.has('kept')], [false, true]);
     },
   },
 ]);

@@ -9,21 +9,21 @@ import { steering } from './checks/steering.ts';
 import type { ReplicatedKvContract } from './checks/types.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
+import { stateDiagram } from './feedback/diagram.ts';
 import { messageFormatters } from './feedback/format.ts';
 import { legend } from './feedback/legend.ts';
-import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
 import { compactionFaults } from './scenarios/a-compaction.ts';
-import { damage } from './scenarios/a-damage.ts';
-import { diskFaults } from './scenarios/a-disk-faults.ts';
-import { durability } from './scenarios/a-durability.ts';
-import { replicationLimits } from './scenarios/b-limits.ts';
-import { replication } from './scenarios/b-replication.ts';
-import { deposedPrimary } from './scenarios/c-deposed-primary.ts';
-import { failover } from './scenarios/c-failover.ts';
-import { stalePrimary } from './scenarios/c-stale-primary.ts';
-import { takeover } from './scenarios/c-takeover.ts';
-import { sessions } from './scenarios/d-sessions.ts';
+import { corruptionScenarios } from './scenarios/a-damage.ts';
+import { diskFaultScenarios } from './scenarios/a-disk-faults.ts';
+import { durabilityScenarios } from './scenarios/a-durability.ts';
+import { replicationLimitScenarios } from './scenarios/b-limits.ts';
+import { replicationScenarios } from './scenarios/b-replication.ts';
+import { deposedPrimaryScenarios } from './scenarios/c-deposed-primary.ts';
+import { failoverScenarios } from './scenarios/c-failover.ts';
+import { stalePrimaryScenarios } from './scenarios/c-stale-primary.ts';
+import { takeoverScenarios } from './scenarios/c-takeover.ts';
+import { sessionScenarios } from './scenarios/d-sessions.ts';
 import { huntsFor } from './scenarios/h-hunts.ts';
 
 const sortById = (scenarios: Scenario<ReplicatedKvContract>[]) =>
@@ -33,16 +33,31 @@ const parts = [
   {
     id: 'A',
     title: 'One disk',
-    scenarios: sortById([...durability, ...damage, ...diskFaults, compactionFaults]),
+    scenarios: sortById([
+      ...durabilityScenarios,
+      ...corruptionScenarios,
+      ...diskFaultScenarios,
+      compactionFaults,
+    ]),
   },
-  { id: 'B', title: 'Copies', needs: ['A'], scenarios: [...replication, ...replicationLimits] },
+  {
+    id: 'B',
+    title: 'Copies',
+    needs: ['A'],
+    scenarios: [...replicationScenarios, ...replicationLimitScenarios],
+  },
   {
     id: 'C',
     title: 'Failover',
     needs: ['B'],
-    scenarios: [...failover, ...deposedPrimary, ...stalePrimary, ...takeover],
+    scenarios: [
+      ...failoverScenarios,
+      ...deposedPrimaryScenarios,
+      ...stalePrimaryScenarios,
+      ...takeoverScenarios,
+    ],
   },
-  { id: 'D', title: 'Sessions', needs: ['C'], scenarios: sessions },
+  { id: 'D', title: 'Sessions', needs: ['C'], scenarios: sessionScenarios },
 ];
 
 export default defineLab({
@@ -63,7 +78,7 @@ export default defineLab({
   hours: '20–30',
   legend,
   benchmark,
-  statePicture,
+  statePicture: stateDiagram,
   randomize: { names: ['s', 'n', 'c'], clocksApartMs: 60_000 },
   messageFormatters,
   clauses,

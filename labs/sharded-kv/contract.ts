@@ -46,9 +46,9 @@ export interface Split {
 
 /** Part G: the shard of a key in a configuration. A shard that was split can be split again. */
 export function shardIn({ splits = [] }: Config, key: string): Shard {
-  const after = (shard: Shard, split: Split) =>
+  const applySplit = (shard: Shard, split: Split) =>
     split.of === shard && key >= split.at ? split.shard : shard;
-  return splits.reduce(after, shardOf(key));
+  return splits.reduce(applySplit, shardOf(key));
 }
 
 export const NO_CONFIG: Config = { num: 0, shards: Array(SHARDS).fill(null), groups: {} };

@@ -8,9 +8,9 @@ import { observedState } from './checks/observed-state.ts';
 import { steering } from './checks/steering.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
+import { stateDiagram } from './feedback/diagram.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { legend } from './feedback/legend.ts';
-import { statePicture } from './feedback/picture.ts';
 import { explain } from './feedback/questions.ts';
 import { controller } from './scenarios/a-controller.ts';
 import { staticShards } from './scenarios/b-static-shards.ts';
@@ -56,7 +56,7 @@ export default defineLab({
   hours: '32–48',
   legend,
   benchmark,
-  statePicture,
+  statePicture: stateDiagram,
   outputFormatters,
   // Only clients get random names, because the contract fixes the rest: `k1` … are the controllers,
   // and `p1`, `p2`, `p3` are group `p`. The contract also bounds the clock offset.

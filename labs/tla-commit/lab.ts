@@ -5,7 +5,7 @@
 import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { phases } from './scenarios/a-phases.ts';
-import { claims } from './scenarios/b-claims.ts';
+import { properties } from './scenarios/b-claims.ts';
 import { coordinatorCrash } from './scenarios/c-coordinator-crash.ts';
 import { backup } from './scenarios/d-backup.ts';
 
@@ -23,5 +23,5 @@ export default defineLab({
   claims: 'LabClaims',
   constraint: 'Small',
   clauses,
-  parts: [phases, claims, coordinatorCrash, backup],
+  parts: [phases, properties, coordinatorCrash, backup],
 });

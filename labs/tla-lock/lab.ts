@@ -5,7 +5,7 @@
 import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { interleaving } from './scenarios/a-interleaving.ts';
-import { claims } from './scenarios/b-claims.ts';
+import { invariants } from './scenarios/b-claims.ts';
 import { fence } from './scenarios/c-fence.ts';
 
 export default defineLab({
@@ -22,5 +22,5 @@ export default defineLab({
   claims: 'LabClaims',
   constraint: 'Small',
   clauses,
-  parts: [interleaving, claims, fence],
+  parts: [interleaving, invariants, fence],
 });

@@ -7,7 +7,7 @@ import { clauses } from './checks/clauses.ts';
 import { elections } from './scenarios/a-elections.ts';
 import { logs } from './scenarios/b-logs.ts';
 import { commitment } from './scenarios/c-commitment.ts';
-import { mistakes } from './scenarios/d-mistakes.ts';
+import { injectedBugs } from './scenarios/d-mistakes.ts';
 
 export default defineLab({
   on: 'specification',
@@ -29,5 +29,5 @@ export default defineLab({
   claims: 'LabClaims',
   constraint: 'Small',
   clauses,
-  parts: [elections, logs, commitment, mistakes],
+  parts: [elections, logs, commitment, injectedBugs],
 });

@@ -8,7 +8,7 @@ import type { NodeContext, NodeId } from 'faultlab/node';
 /** What storage servers call on the metadata service. */
 export interface MetadataRpcs {
   /** Which partitions are mine? Resolves to their number once the answer has been put together. */
-  membership(question: { readonly waitMs: number }): { readonly partitions: number };
+  membership(args: { readonly waitMs: number }): { readonly partitions: number };
 }
 
 /** What storage servers report to the grader. */
@@ -28,7 +28,7 @@ export interface Settings {
   readonly renewEveryMs: number;
   /** CPU time of the metadata service to compute one answer. Grows with the memberships. */
   readonly answerMs: number;
-  /** CPU time to receive a question, whatever becomes of it. */
+  /** CPU time to receive a request, whatever becomes of it. */
   readonly receiveMs: number;
 }
 
@@ -46,9 +46,11 @@ export interface Server {
   readonly renewEveryMs: number;
   /**
    * Asks the metadata service once, and waits `waitMs` for the answer. When it comes the membership
-   * is confirmed and the server is in service. Each question costs the metadata service CPU time.
+   * is confirmed and the server is in service. Each request costs the metadata service CPU time.
    * @throws {RpcError} no answer in time. A later answer is ignored
    */
+  renew(waitMs: number): Promise<void>;
+  /** @deprecated Use `renew`. */
   ask(waitMs: number): Promise<void>;
   /** Takes no more requests until the membership is confirmed again. */
   leave(): void;
@@ -57,7 +59,7 @@ export interface Server {
 /** Why a server confirms its membership now. */
 export type Reason = 'period' | 'network-is-back';
 
-/** A question, as `Admission` in `admit.ts` sees it. */
+/** A request, as `Admission` in `admit.ts` sees it. */
 export interface MetadataRequest {
   readonly from: NodeId;
   /** On the clock of the metadata service, as `Date.now()`. */

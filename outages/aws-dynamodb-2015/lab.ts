@@ -3,7 +3,13 @@ import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
 import { seedsFor } from '../../labs/kit/cases.ts';
 import { CLAUSES } from './checks/clauses.ts';
-import { ENVELOPE, LARGER_MEMBERSHIPS, LARGEST, MORE_SERVERS, USUAL } from './checks/envelope.ts';
+import {
+  DEFAULT_REGION,
+  ENVELOPE,
+  LARGER_MEMBERSHIPS,
+  LARGEST_REGION,
+  MORE_SERVERS,
+} from './checks/envelope.ts';
 import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { RetryStormContract } from './checks/types.ts';
 import { questions } from './feedback/questions.ts';
@@ -14,13 +20,13 @@ import {
   longCut,
   normalOperation,
   oneServerCutOff,
-  outageAfterOutage,
   recoversFromCut,
+  repeatedOutages,
 } from './scenarios/f-fix.ts';
-import { anyCuts, hunts } from './scenarios/h-cuts.ts';
+import { hunts, randomCuts } from './scenarios/h-cuts.ts';
 import { capacityAloneFails, pauseAndCapacityRecover, staysDown } from './scenarios/r-reproduce.ts';
 
-const REGION = USUAL.nodes;
+const REGION = DEFAULT_REGION.nodes;
 
 export default defineOutage<RetryStormContract>({
   slug: 'aws-dynamodb-2015',
@@ -99,9 +105,9 @@ export default defineOutage<RetryStormContract>({
       id: 'F4',
       title: 'twice as many servers with memberships twice as large are back within a minute, too',
       points: 6,
-      nodes: LARGEST.nodes,
+      nodes: LARGEST_REGION.nodes,
       lookAt: 'how long does it take to answer everybody once, and who asks twice meanwhile?',
-      run: recoversFromCut(LARGEST),
+      run: recoversFromCut(LARGEST_REGION),
     },
     {
       id: 'F5',
@@ -146,7 +152,7 @@ export default defineOutage<RetryStormContract>({
       nodes: REGION,
       seeds: SCRIPTED_SEEDS,
       lookAt: 'what does your repair use up, set only once, or leave running?',
-      run: outageAfterOutage,
+      run: repeatedOutages,
     },
     {
       id: 'F10',
@@ -172,7 +178,7 @@ export default defineOutage<RetryStormContract>({
       title: 'the contract holds under random cuts',
       points: 3,
       seeds: SWARM_SEEDS,
-      ...anyCuts,
+      ...randomCuts,
     },
   ],
 });

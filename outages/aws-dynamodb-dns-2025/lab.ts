@@ -25,7 +25,7 @@ import {
   survivesWithoutPlanner,
 } from './scenarios/f-fix.ts';
 import { HANDOVER_SEEDS } from './scenarios/f-handovers.ts';
-import { anyFaults, hunts } from './scenarios/h-swarm.ts';
+import { hunts, randomFaults } from './scenarios/h-swarm.ts';
 import { repairedByHand, staysEmpty } from './scenarios/r-reproduce.ts';
 
 export default defineOutage<DnsRaceContract>({
@@ -179,7 +179,7 @@ export default defineOutage<DnsRaceContract>({
       points: 2,
       seeds: SWARM_SEEDS,
       lookAt: 'which of the faults in the story does your code not expect?',
-      ...anyFaults,
+      ...randomFaults,
     },
   ],
 });

@@ -43,7 +43,7 @@ export interface MemberRpcs {
     readonly success: boolean;
     readonly matchIndex: number;
   };
-  /** What the elections of two members send each other: plain data of your choice. */
+  /** The RPC behind `callPeer`. It carries plain data of your choice. */
   ask(args: { readonly question: unknown }): { readonly answer: unknown };
   /** Called by a database: answered when the report is committed, or refused. */
   write(args: { readonly report: string }): {
@@ -93,7 +93,9 @@ export interface MemberHandle {
    * Resolves to what `answer` of a peer's `Election` returns; undefined when nothing comes in 500
    * ms.
    */
-  ask(peer: NodeId, question: unknown): Promise<unknown>;
+  callPeer(peer: NodeId, request: unknown): Promise<unknown>;
+  /** @deprecated Use `callPeer`. */
+  ask(peer: NodeId, request: unknown): Promise<unknown>;
   /** Becomes a candidate of the next term, and asks all others for their votes (§5.2). */
   campaign(): void;
   /** A leader becomes a follower, in the same term. */
@@ -111,12 +113,14 @@ export interface Rules {
    * already restarted.
    */
   onTimeout(): void;
-  /** Return false to ignore a vote request, including its term. */
-  considers(args: RequestVoteArgs, from: NodeId): boolean;
+  /** Return false to ignore a vote request, including its term. By default all are handled. */
+  shouldHandleVoteRequest?(args: RequestVoteArgs, from: NodeId): boolean;
+  /** @deprecated Use `shouldHandleVoteRequest`. */
+  considers?(args: RequestVoteArgs, from: NodeId): boolean;
   /** On a leader, every 100 ms, before it sends. */
   onHeartbeat(): void;
-  /** Handles a peer's `ask`, which resolves to the result. */
-  answer(question: unknown, from: NodeId): unknown;
+  /** Handles a peer's `callPeer`, which resolves to the result. */
+  answer(request: unknown, from: NodeId): unknown;
 }
 
 /**

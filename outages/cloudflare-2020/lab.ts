@@ -6,7 +6,7 @@ import { defineOutage } from 'faultlab';
 import { seedsFor } from '../../labs/kit/cases.ts';
 import { CLAUSES } from './checks/clauses.ts';
 import { ENVELOPE, NODES } from './checks/envelope.ts';
-import { CHANCE_SEEDS, LONG_RUN_SEEDS, SEEDS } from './checks/seeds.ts';
+import { LONG_RUN_SEEDS, SEEDS, TIMING_SENSITIVE_SEEDS } from './checks/seeds.ts';
 import type { PartialPartitionContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -20,8 +20,8 @@ import {
   longestLogIsOld,
   lossyNetwork,
   noWrites,
-  ownRaft,
   starTopology,
+  studentRaft,
   threeDeadLinks,
   twoBarelyConnected,
 } from './scenarios/f-fix.ts';
@@ -105,7 +105,7 @@ export default defineOutage<PartialPartitionContract>({
       title: 'when one member alone reaches a majority, it leads soon',
       points: 5,
       nodes: NODES,
-      seeds: CHANCE_SEEDS,
+      seeds: TIMING_SENSITIVE_SEEDS,
       lookAt: 'who could win an election now, and what keeps it from trying?',
       run: starTopology,
     },
@@ -123,7 +123,7 @@ export default defineOutage<PartialPartitionContract>({
       title: 'a leader that dies is replaced, and so is the next one',
       points: 5,
       nodes: NODES,
-      seeds: CHANCE_SEEDS,
+      seeds: TIMING_SENSITIVE_SEEDS,
       lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
       run: leadersDie,
     },
@@ -152,14 +152,14 @@ export default defineOutage<PartialPartitionContract>({
       nodes: { ...NODES, r: 5 },
       seeds: LONG_RUN_SEEDS,
       lookAt: 'what have you built in part E of the Raft lab that was missing here?',
-      run: ownRaft,
+      run: studentRaft,
     },
     {
       id: 'F9',
       title: 'a leader that only two others hear stays leader',
       points: 3,
       nodes: NODES,
-      seeds: CHANCE_SEEDS,
+      seeds: TIMING_SENSITIVE_SEEDS,
       lookAt: 'who counts for a majority, and who does not?',
       run: bareMajority,
     },
@@ -177,7 +177,7 @@ export default defineOutage<PartialPartitionContract>({
       title: 'three members elect a leader when the longest of their logs is outdated',
       points: 2,
       nodes: NODES,
-      seeds: CHANCE_SEEDS,
+      seeds: TIMING_SENSITIVE_SEEDS,
       lookAt: 'does a member that is asked compare logs as it does in a vote?',
       run: longestLogIsOld,
     },
@@ -186,7 +186,7 @@ export default defineOutage<PartialPartitionContract>({
       title: 'a candidate that has lost its election does not disturb the next leader',
       points: 2,
       nodes: NODES,
-      seeds: CHANCE_SEEDS,
+      seeds: TIMING_SENSITIVE_SEEDS,
       lookAt: 'for how many elections is the consent of a majority good?',
       run: failedCandidate,
     },
@@ -204,7 +204,7 @@ export default defineOutage<PartialPartitionContract>({
       title: 'one leader after another loses its majority, in one way or another, and is replaced',
       points: 3,
       nodes: NODES,
-      seeds: CHANCE_SEEDS,
+      seeds: TIMING_SENSITIVE_SEEDS,
       lookAt: 'what shows a leader that it has a majority, and does that work a second time?',
       run: everyLossOfMajority,
     },

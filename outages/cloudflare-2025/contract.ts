@@ -84,6 +84,8 @@ export type GeneratorContext = NodeContext<DatabaseRpcs & EdgeRpcs, GeneratorOut
  */
 export interface EdgeDisk {
   readonly file: FeatureFile | undefined;
+  save(file: FeatureFile): void;
+  /** @deprecated Use `save`. */
   keep(file: FeatureFile): void;
 }
 

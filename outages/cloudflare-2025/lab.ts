@@ -17,7 +17,7 @@ import {
   survivesLostEdges,
   survivesRestarts,
 } from './scenarios/f-fix.ts';
-import { anyFaults, hunts } from './scenarios/h-swarm.ts';
+import { hunts, randomFaults } from './scenarios/h-swarm.ts';
 import { flapsThenStaysDown, rollbackRecovers } from './scenarios/r-reproduce.ts';
 
 export default defineOutage<FeatureFileContract>({
@@ -157,7 +157,7 @@ export default defineOutage<FeatureFileContract>({
       points: 2,
       seeds: SWARM_SEEDS,
       lookAt: 'which of the faults in the story does your code not expect?',
-      ...anyFaults,
+      ...randomFaults,
     },
   ],
 });

@@ -20,6 +20,7 @@ export interface CacheRpcs {
   get(args: { readonly key: string }): Value | null;
   set(args: { readonly key: string; readonly value: Value }): null;
   remove(args: { readonly key: string }): null;
+  /** The RPC behind `Cache.acquireLease`. */
   claim(args: { readonly name: string; readonly forMs: number }): boolean;
 }
 
@@ -68,6 +69,8 @@ export interface Cache {
    * Takes a lease: true for the first caller, and false for all others until `forMs` have passed.
    * You choose what a name means.
    */
+  acquireLease(name: string, forMs: number): Promise<boolean>;
+  /** @deprecated Use `acquireLease`. */
   claim(name: string, forMs: number): Promise<boolean>;
 }
 

@@ -19,8 +19,8 @@ import {
 import {
   CORRECTIONS,
   DOUBLE_FAULTS,
+  MULTI_KEY_CASES,
   survivesSeries,
-  TWENTY_VALUES,
   valuesAreIndependent,
 } from './scenarios/f-series.ts';
 import { hunts } from './scenarios/h-episodes.ts';
@@ -189,7 +189,7 @@ export default defineOutage<CacheRepairContract>({
       title: 'twenty values are repaired, even when some stay invalid or a server stops',
       points: 2,
       nodes: SITE,
-      seeds: seedsFor(TWENTY_VALUES, 2),
+      seeds: seedsFor(MULTI_KEY_CASES, 2),
       lookAt: 'what does your repair keep once for all keys?',
       run: valuesAreIndependent,
     },

@@ -38,7 +38,9 @@ export interface Site extends View {
   /** All other sites. */
   readonly others: readonly NodeId[];
   /** Asks another site over the internet; undefined when there is no answer within a second. */
-  ask(other: NodeId): Promise<View | undefined>;
+  getView(peer: NodeId): Promise<View | undefined>;
+  /** @deprecated Use `getView`. */
+  ask(peer: NodeId): Promise<View | undefined>;
   /** The internet sends visitors here. No effect if it already does. */
   advertise(): void;
   /** The internet sends visitors to other sites, if there are any. No effect if it already does. */

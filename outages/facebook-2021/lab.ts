@@ -11,17 +11,17 @@ import type { BackboneContract } from './checks/types.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
-  aloneAmongSilentPeers,
-  atTheLimits,
+  allCutOffWithPeersDown,
+  boundaryCases,
   minorityWithdraws,
   normalOperation,
+  oneCutOffWithPeersDown,
   peersChange,
   survivesCommand,
   survivesGradualCut,
   withOneDataCentre,
-  withSilentPeers,
 } from './scenarios/f-fix.ts';
-import { anyFaults, hunts } from './scenarios/h-swarm.ts';
+import { hunts, randomFaults } from './scenarios/h-swarm.ts';
 import { allWithdraw, needsOnSiteRepair } from './scenarios/r-reproduce.ts';
 
 export default defineOutage<BackboneContract>({
@@ -107,7 +107,7 @@ export default defineOutage<BackboneContract>({
       nodes: SITES,
       lookAt:
         'how many sites can say that they are cut off, and how many would you like to hear from?',
-      run: withSilentPeers,
+      run: allCutOffWithPeersDown,
     },
     {
       id: 'F6',
@@ -115,7 +115,7 @@ export default defineOutage<BackboneContract>({
       points: 6,
       nodes: SITES,
       lookAt: 'what does it mean that a site does not answer?',
-      run: aloneAmongSilentPeers,
+      run: oneCutOffWithPeersDown,
     },
     {
       id: 'F7',
@@ -150,7 +150,7 @@ export default defineOutage<BackboneContract>({
       nodes: SITES,
       seeds: SCRIPTED_SEEDS,
       lookAt: 'what is different in a site that has been cut off before, or for long?',
-      run: atTheLimits,
+      run: boundaryCases,
     },
     {
       id: 'F11',
@@ -158,7 +158,7 @@ export default defineOutage<BackboneContract>({
       points: 2,
       seeds: SWARM_SEEDS,
       lookAt: 'which of the faults in the story does your code not expect?',
-      ...anyFaults,
+      ...randomFaults,
     },
   ],
 });

@@ -19,9 +19,14 @@ import {
   recoversTwice,
   singleCrash,
 } from './scenarios/f-fix.ts';
-import { CRASH_SERIES, manyCrashes, manyPolicies, POLICY_SERIES } from './scenarios/f-series.ts';
+import {
+  CRASH_SERIES,
+  POLICY_SERIES,
+  runCrashSeries,
+  runPolicySeries,
+} from './scenarios/f-series.ts';
 import { hunts } from './scenarios/h-episodes.ts';
-import { staysDown, throttled } from './scenarios/r-reproduce.ts';
+import { recoversWhenThrottled, staysDown } from './scenarios/r-reproduce.ts';
 
 const REGION = DEFAULT_REGION.nodes;
 
@@ -63,7 +68,7 @@ export default defineOutage<ServiceControlContract>({
       nodes: REGION,
       seeds: REPRODUCE_SEEDS,
       lookAt: 'what keeps the region down when the data is good?',
-      run: throttled,
+      run: recoversWhenThrottled,
     },
   ],
   fix: [
@@ -144,7 +149,7 @@ export default defineOutage<ServiceControlContract>({
       nodes: REGION,
       seeds: seedsFor(POLICY_SERIES),
       lookAt: 'what does a blank policy change about the others, and about its own next version?',
-      run: manyPolicies,
+      run: runPolicySeries,
     },
     {
       id: 'F10',
@@ -153,7 +158,7 @@ export default defineOutage<ServiceControlContract>({
       nodes: REGION,
       seeds: seedsFor(CRASH_SERIES),
       lookAt: 'what does your repair lose, or let grow, with each start that goes wrong?',
-      run: manyCrashes,
+      run: runCrashSeries,
     },
   ],
 });

@@ -7,18 +7,18 @@ import type { RegionFailoverContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
-import { faultsInARow } from './scenarios/f-episodes.ts';
+import { consecutiveFaults } from './scenarios/f-episodes.ts';
 import {
   controllerCutOff,
   eastDies,
   flappingNetwork,
-  longCut,
+  longPartition,
   primaryDies,
   primaryDiesWithLaggingReplica,
   successiveFailovers,
-  survivesCut,
+  survivesPartition,
 } from './scenarios/f-fix.ts';
-import { anyFaults, hunts } from './scenarios/h-swarm.ts';
+import { hunts, randomFaults } from './scenarios/h-swarm.ts';
 import { regionsDiverge, repairedByHand } from './scenarios/r-reproduce.ts';
 
 export default defineOutage<RegionFailoverContract>({
@@ -75,7 +75,7 @@ export default defineOutage<RegionFailoverContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'for whom is the primary gone?',
-      run: survivesCut(43_000),
+      run: survivesPartition(43_000),
     },
     {
       id: 'F2',
@@ -84,7 +84,7 @@ export default defineOutage<RegionFailoverContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'how long is too long, and who says so?',
-      run: survivesCut(100_000),
+      run: survivesPartition(100_000),
     },
     {
       id: 'F3',
@@ -121,7 +121,7 @@ export default defineOutage<RegionFailoverContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'when must the East have stopped, and what does it have that nobody else has?',
-      run: longCut,
+      run: longPartition,
     },
     {
       id: 'F7',
@@ -157,7 +157,7 @@ export default defineOutage<RegionFailoverContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what does your failover do when an order was not carried out?',
-      run: faultsInARow,
+      run: consecutiveFaults,
     },
     {
       id: 'F11',
@@ -165,7 +165,7 @@ export default defineOutage<RegionFailoverContract>({
       points: 2,
       seeds: SWARM_SEEDS,
       lookAt: 'which of the faults in the story does your code not expect?',
-      ...anyFaults,
+      ...randomFaults,
     },
   ],
 });

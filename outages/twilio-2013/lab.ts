@@ -11,8 +11,8 @@ import type { BillingContract } from './checks/types.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
-  answersLost,
-  chargesLate,
+  delayChargeRequests,
+  dropChargeReplies,
   gatewayIsSilent,
   normalOperation,
   recurringFaults,
@@ -21,11 +21,11 @@ import {
   restartsWithStaleData,
   storeIsSlow,
   storeUnreachable,
-  survives,
+  survivesFault,
   workersCrash,
 } from './scenarios/f-fix.ts';
-import { anyFaults, hunts } from './scenarios/h-swarm.ts';
-import { chargesAgain, staysCharged } from './scenarios/r-reproduce.ts';
+import { hunts, randomFaults } from './scenarios/h-swarm.ts';
+import { balancesStayWrong, chargesRepeatedly } from './scenarios/r-reproduce.ts';
 
 export default defineOutage<BillingContract>({
   slug: 'twilio-2013',
@@ -68,7 +68,7 @@ export default defineOutage<BillingContract>({
       points: 22,
       nodes: NODES,
       lookAt: 'after which answers is a card charged, and what must follow?',
-      run: chargesAgain,
+      run: chargesRepeatedly,
     },
     {
       id: 'R2',
@@ -76,7 +76,7 @@ export default defineOutage<BillingContract>({
       points: 8,
       nodes: NODES,
       lookAt: 'what was broken: a process, or what others believed of it?',
-      run: staysCharged,
+      run: balancesStayWrong,
     },
   ],
   fix: [
@@ -86,7 +86,7 @@ export default defineOutage<BillingContract>({
       points: 6,
       nodes: NODES,
       lookAt: 'what may be believed of a store that cannot be written?',
-      run: survives(restartsEmpty),
+      run: survivesFault(restartsEmpty),
     },
     {
       id: 'F2',
@@ -103,7 +103,7 @@ export default defineOutage<BillingContract>({
       nodes: NODES,
       seeds: RANDOM_SEEDS,
       lookAt: 'what has happened when no answer comes?',
-      run: survives(answersLost),
+      run: survivesFault(dropChargeReplies),
     },
     {
       id: 'F4',
@@ -112,7 +112,7 @@ export default defineOutage<BillingContract>({
       nodes: NODES,
       seeds: RANDOM_SEEDS,
       lookAt: 'once you no longer wait for a write, may it still happen?',
-      run: survives(storeIsSlow),
+      run: survivesFault(storeIsSlow),
     },
     {
       id: 'F5',
@@ -121,7 +121,7 @@ export default defineOutage<BillingContract>({
       nodes: NODES,
       seeds: RANDOM_SEEDS,
       lookAt: 'what does the next life of this worker know?',
-      run: survives(workersCrash),
+      run: survivesFault(workersCrash),
     },
     {
       id: 'F6',
@@ -130,7 +130,7 @@ export default defineOutage<BillingContract>({
       nodes: NODES,
       seeds: RANDOM_SEEDS,
       lookAt: 'what may still be on its way to a gateway that has not charged anything yet?',
-      run: survives(chargesLate),
+      run: survivesFault(delayChargeRequests),
     },
     {
       id: 'F7',
@@ -155,7 +155,7 @@ export default defineOutage<BillingContract>({
       nodes: NODES,
       seeds: SCRIPTED_SEEDS,
       lookAt: 'what do you know about a charge without an answer?',
-      run: survives(gatewayIsSilent),
+      run: survivesFault(gatewayIsSilent),
     },
     {
       id: 'F10',
@@ -164,7 +164,7 @@ export default defineOutage<BillingContract>({
       nodes: NODES,
       seeds: SCRIPTED_SEEDS,
       lookAt: 'which step relies on the store being as it was at the step before?',
-      run: survives(restartsBetweenSteps),
+      run: survivesFault(restartsBetweenSteps),
     },
     {
       id: 'F11',
@@ -181,7 +181,7 @@ export default defineOutage<BillingContract>({
       points: 2,
       seeds: SWARM_SEEDS,
       lookAt: 'which of the faults in the story does your code not expect?',
-      ...anyFaults,
+      ...randomFaults,
     },
   ],
 });

@@ -13,7 +13,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { course } from '../../grader/lab/catalog.ts';
 import { isOnServers, isSpecification } from '../../grader/lab/lab.ts';
 import { labFolder, ROOT } from '../../grader/os/paths.ts';
-import { execute } from './execute.ts';
+import { executeJob } from './execute.ts';
 import { hashOfPath, systemsUsedBy } from './fingerprint.ts';
 import type { Job, JobResult } from './job.ts';
 import { readPassCache, recordPass } from './pass-cache.ts';
@@ -32,11 +32,11 @@ const jobOf = (name: string, lane: Job['lane'] = 'cpu', command = name): Job => 
   command,
   lane,
 });
-const resultOf = (job: Job, status: JobResult['status'], tail = ''): JobResult => ({
+const resultOf = (job: Job, status: JobResult['status'], outputTail = ''): JobResult => ({
   job,
   status,
   seconds: 1,
-  tail,
+  outputTail,
 });
 
 describe('the plan', () => {
@@ -59,8 +59,8 @@ describe('the plan', () => {
 });
 
 describe('the fingerprint of a lab folder', () => {
-  const original = hashOfPath(labFolder('paxos'));
-  function hashAfter(file: string, edit: (text: string) => string): string {
+  const originalHash = hashOfPath(labFolder('paxos'));
+  function hashAfterEdit(file: string, edit: (text: string) => string): string {
     const copy = mkdtempSync(join(scratch, 'lab-'));
     cpSync(labFolder('paxos'), copy, { recursive: true });
     const path = join(copy, file);
@@ -73,15 +73,17 @@ describe('the fingerprint of a lab folder', () => {
   }
 
   test('changes with code, and with a new file', () => {
-    expect(hashAfter('lab.ts', (text) => text.replace('60_000', '60_001'))).not.toBe(original);
-    expect(hashAfter('modules/New.tla', () => '----')).not.toBe(original);
+    expect(hashAfterEdit('lab.ts', (text) => text.replace('60_000', '60_001'))).not.toBe(
+      originalHash,
+    );
+    expect(hashAfterEdit('modules/New.tla', () => '----')).not.toBe(originalHash);
   });
 
   test('ignores comments, types, formatting and the handout', () => {
-    expect(hashAfter('lab.ts', (text) => `// Note\n\n\n${text}\ntype Unused = 1;\n`)).toBe(
-      original,
+    expect(hashAfterEdit('lab.ts', (text) => `// Note\n\n\n${text}\ntype Unused = 1;\n`)).toBe(
+      originalHash,
     );
-    expect(hashAfter('README.md', (text) => `${text}More.\n`)).toBe(original);
+    expect(hashAfterEdit('README.md', (text) => `${text}More.\n`)).toBe(originalHash);
   });
 });
 
@@ -121,8 +123,8 @@ describe('the scheduler', () => {
 
   test('fills each lane and no more, and runs an exclusive job alone', async () => {
     const lanes = ['exclusive', 'cpu', 'servers'] as const;
-    const running: Job['lane'][] = [];
-    const mixes = new Set<string>();
+    const runningLanes: Job['lane'][] = [];
+    const laneCombinations = new Set<string>();
     await runJobs(
       ['a', 'b', 'c'].flatMap((name) => lanes.map((lane) => jobOf(name, lane))),
       {
@@ -130,18 +132,19 @@ describe('the scheduler', () => {
         remainingMs: () => 1,
         expectedMs: () => 0,
         async run(job) {
-          running.push(job.lane);
-          mixes.add(running.toSorted().join());
+          runningLanes.push(job.lane);
+          laneCombinations.add(runningLanes.toSorted().join());
           await new Promise(setImmediate);
-          running.splice(running.indexOf(job.lane), 1);
+          runningLanes.splice(runningLanes.indexOf(job.lane), 1);
           return resultOf(job, 'passed');
         },
       },
     );
-    expect([...mixes].filter((mix) => /exclusive|servers,servers|cpu,cpu/.test(mix))).toEqual([
-      'cpu,servers,servers',
-      'exclusive',
-    ]);
+    expect(
+      [...laneCombinations].filter((combination) =>
+        /exclusive|servers,servers|cpu,cpu/.test(combination),
+      ),
+    ).toEqual(['cpu,servers,servers', 'exclusive']);
   });
 
   test.each([
@@ -150,34 +153,37 @@ describe('the scheduler', () => {
     ['servers', 'out of time', 'failed'],
     ['cpu', 'passed', 'failed'],
     ['exclusive', 'passed', 'failed'],
-  ] as const)('a failed %s job whose second run is %s has %s', async (lane, second, expected) => {
-    const results = await retryServerJobs([resultOf(jobOf('job', lane), 'failed')], {
-      remainingMs: () => 1,
-      run: async (job) => resultOf(job, second),
-    });
-    expect(results.map(({ status }) => status)).toEqual([expected]);
-    expect(
-      summarize(results, []).lines.includes('Failed beside other jobs, and passed alone: job'),
-    ).toBe(expected === 'passed');
-  });
+  ] as const)(
+    'a failed %s job whose second run is %s has %s',
+    async (lane, retryStatus, expected) => {
+      const results = await retryServerJobs([resultOf(jobOf('job', lane), 'failed')], {
+        remainingMs: () => 1,
+        run: async (job) => resultOf(job, retryStatus),
+      });
+      expect(results.map(({ status }) => status)).toEqual([expected]);
+      expect(
+        summarize(results, []).lines.includes('Failed beside other jobs, and passed alone: job'),
+      ).toBe(expected === 'passed');
+    },
+  );
 
   test('a commit chooses the fresh seeds and their order', () => {
-    const [first] = reseededJobs(suites, '411b252');
-    expect(reseededJobs(suites, '411b252')[0]).toEqual(first);
-    expect(first?.command).toContain(`seed ${1_000_000 + 0x411b252}`);
+    const [firstJob] = reseededJobs(suites, '411b252');
+    expect(reseededJobs(suites, '411b252')[0]).toEqual(firstJob);
+    expect(firstJob?.command).toContain(`seed ${1_000_000 + 0x411b252}`);
     expect(reseededJobs(suites, '411b253')[0]?.name.split(' ')[0]).not.toBe(
-      first?.name.split(' ')[0],
+      firstJob?.name.split(' ')[0],
     );
   });
 });
 
 test.skipIf(process.platform === 'win32').each([
-  ['echo out; echo err >&2', 60_000, { status: 'passed', tail: 'out\nerr' }],
-  ['echo why; exit 3', 60_000, { status: 'failed', tail: 'why' }],
+  ['echo out; echo err >&2', 60_000, { status: 'passed', outputTail: 'out\nerr' }],
+  ['echo why; exit 3', 60_000, { status: 'failed', outputTail: 'why' }],
   ['sleep 600 & wait', 50, { status: 'out of time' }],
 ])('executing `%s` gives its status', async (command, limitMs, expected) => {
   const options = { cwd: scratch, logFolder: scratch, limitMs };
-  expect(await execute(jobOf('job', 'cpu', command), options)).toMatchObject(expected);
+  expect(await executeJob(jobOf('job', 'cpu', command), options)).toMatchObject(expected);
 });
 
 describe('the summary', () => {

@@ -31,7 +31,7 @@ function killGroup(pid: number): void {
   }
 }
 
-export async function execute(job: Job, options: ExecuteOptions): Promise<JobResult> {
+export async function executeJob(job: Job, options: ExecuteOptions): Promise<JobResult> {
   const { cwd, logFolder, limitMs } = options;
   mkdirSync(logFolder, { recursive: true });
   const logFile = join(logFolder, `${job.name.replaceAll(/\W+/g, '-')}.log`);
@@ -64,6 +64,6 @@ export async function execute(job: Job, options: ExecuteOptions): Promise<JobRes
     job,
     status: hasMissedDeadline ? 'out of time' : failed ? 'failed' : 'passed',
     seconds: Math.round(durationMs / 1000),
-    tail: (output || shortMessage).slice(-TAIL_CHARACTERS),
+    outputTail: (output || shortMessage).slice(-TAIL_CHARACTERS),
   };
 }

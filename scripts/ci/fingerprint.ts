@@ -15,7 +15,7 @@ import { traceHashOf } from '../verify/trace-hash.ts';
 import type { Suite } from './job.ts';
 
 /** Handouts, snapshots and tests do not affect verdicts. */
-const IRRELEVANT = /\.(md|txt|snap)$|\.test\.ts$|(^|\/)testdata\//;
+const IGNORED_FILE_PATTERN = /\.(md|txt|snap)$|\.test\.ts$|(^|\/)testdata\//;
 
 /** The files beside a reference solution that list other programs. */
 const CONTRACT_FILES = ['mutants.ts', 'variants.ts', 'no-ops.ts', 'survivors.ts'];
@@ -30,7 +30,7 @@ export function hashOfPath(path: string): string {
   if (!statSync(path).isDirectory()) return hashOf([readNormalized(path)]);
   const names = readdirSync(path, { recursive: true, encoding: 'utf8' })
     .map((name) => name.replaceAll('\\', '/'))
-    .filter((name) => !IRRELEVANT.test(name) && statSync(join(path, name)).isFile());
+    .filter((name) => !IGNORED_FILE_PATTERN.test(name) && statSync(join(path, name)).isFile());
   return hashOf(names.sort().flatMap((name) => [name, readNormalized(join(path, name))]));
 }
 
@@ -59,24 +59,24 @@ function bundleLabDefinition(slug: string): string {
  */
 function checkerPattern(): RegExp {
   const index = readFileSync(join(ROOT, 'grader', 'index.ts'), 'utf8');
-  const lists = [...index.matchAll(/export \{([^}]*)\} from '\.\/checkers\//g)];
-  const names = lists.flatMap(([, list = '']) => list.match(/\w+(?=\s*(,|$))/g) ?? []);
+  const exportLists = [...index.matchAll(/export \{([^}]*)\} from '\.\/checkers\//g)];
+  const names = exportLists.flatMap(([, list = '']) => list.match(/\w+(?=\s*(,|$))/g) ?? []);
   return new RegExp(String.raw`\.expectLinearizable\b|import\{[^}]*\b(${names.join('|')})\b`);
 }
 
-const SYSTEMS = 'grader/servers/systems';
+const SYSTEMS_FOLDER = 'grader/servers/systems';
 
 /** A system and those that it imports, directly or not. */
 export function systemsUsedBy(system: string): string[] {
-  const found = new Set([system]);
-  for (const name of found) {
-    const folder = join(ROOT, SYSTEMS, name);
+  const systems = new Set([system]);
+  for (const name of systems) {
+    const folder = join(ROOT, SYSTEMS_FOLDER, name);
     for (const file of readdirSync(folder).filter((file) => /(?<!\.test)\.ts$/.test(file))) {
       const imports = readFileSync(join(folder, file), 'utf8').matchAll(/from '\.\.\/([\w-]+)\//g);
-      for (const [, other = ''] of imports) found.add(other);
+      for (const [, dependency = ''] of imports) systems.add(dependency);
     }
   }
-  return [...found].sort();
+  return [...systems].sort();
 }
 
 /** The parts of the grader that a lab runs on, other than the simulator. */
@@ -84,7 +84,7 @@ function graderPathsOf(lab: Lab, definition: string): string[] {
   const checkers = checkerPattern().test(definition) ? ['grader/checkers'] : [];
   if (isSimulated(lab)) return checkers;
   if (!isOnServers(lab)) return ['grader/tla', 'grader/runners/specification'];
-  const systems = systemsUsedBy(lab.on).map((system) => `${SYSTEMS}/${system}`);
+  const systems = systemsUsedBy(lab.on).map((system) => `${SYSTEMS_FOLDER}/${system}`);
   return [...checkers, ...systems, 'grader/servers/harness', 'grader/runners/servers'];
 }
 
@@ -100,8 +100,8 @@ function programPathsOf(slug: string): string[] {
 
 /** Reads each input once. Make a new one to see later edits. */
 export class Fingerprinter {
-  readonly #paths = new Map<string, string>();
-  readonly #labs = new Map<string, Promise<string>>();
+  readonly #hashByPath = new Map<string, string>();
+  readonly #hashByLab = new Map<string, Promise<string>>();
 
   async compute({ command, inputs: { labs = [], paths = [] } }: Suite): Promise<string> {
     const parts = [command, ...paths.map((path) => this.#hashPath(path))];
@@ -110,14 +110,14 @@ export class Fingerprinter {
   }
 
   #hashPath(path: string): string {
-    const hash = this.#paths.get(path) ?? hashOfPath(join(ROOT, path));
-    this.#paths.set(path, hash);
+    const hash = this.#hashByPath.get(path) ?? hashOfPath(join(ROOT, path));
+    this.#hashByPath.set(path, hash);
     return hash;
   }
 
   #hashLab(slug: string): Promise<string> {
-    const hash = this.#labs.get(slug) ?? this.#computeLabHash(slug);
-    this.#labs.set(slug, hash);
+    const hash = this.#hashByLab.get(slug) ?? this.#computeLabHash(slug);
+    this.#hashByLab.set(slug, hash);
     return hash;
   }
 

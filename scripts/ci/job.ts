@@ -17,13 +17,13 @@ export interface Job {
  * A job that is too slow for every run. It is due when the fingerprint of its inputs has changed.
  */
 export interface Suite extends Job {
-  readonly inputs: Inputs;
+  readonly inputs: SuiteInputs;
   /** The command with fresh seeds, run if CI has spare time. Absent where nothing is random. */
-  readonly reseeded?: (firstSeed: number) => string;
+  readonly commandForSeed?: (firstSeed: number) => string;
 }
 
 /** All that the outcome of a suite depends on. */
-export interface Inputs {
+export interface SuiteInputs {
   /**
    * Each stands for its definition, skeleton and solutions, and for the parts of the grader that it
    * runs on.
@@ -42,7 +42,7 @@ export interface JobResult {
   readonly status: 'passed' | 'failed' | 'out of time';
   readonly seconds: number;
   /** The end of what it printed. */
-  readonly tail: string;
+  readonly outputTail: string;
   /** The job failed while others were running, and this is the result of its retry. */
   readonly wasRetried?: boolean;
 }

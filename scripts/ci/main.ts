@@ -12,7 +12,7 @@ import { execa } from 'execa';
 import { course } from '../../grader/lab/catalog.ts';
 import { ROOT } from '../../grader/os/root.ts';
 import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
-import { execute, killRunningJobs } from './execute.ts';
+import { executeJob, killRunningJobs } from './execute.ts';
 import { Fingerprinter } from './fingerprint.ts';
 import type { Job, JobResult, Suite } from './job.ts';
 import { readPassCache, recordPass } from './pass-cache.ts';
@@ -46,13 +46,13 @@ const fingerprints = new Map<Job, string>();
 const groupOf = ({ name }: Job) => name.split(':')[0] as string;
 
 function selectSuites(): Suite[] {
-  const known = new Set([...allSuites.map(groupOf), ...allSuites.map(({ name }) => name)]);
-  const names = selectNames('suite', [...known], options.suite);
+  const knownNames = new Set([...allSuites.map(groupOf), ...allSuites.map(({ name }) => name)]);
+  const names = selectNames('suite', [...knownNames], options.suite);
   return allSuites.filter((suite) => names.has(suite.name) || names.has(groupOf(suite)));
 }
 
 /** Fingerprints the suites, and returns those that are due. */
-async function findDue(suites: readonly Suite[]): Promise<Suite[]> {
+async function findDueSuites(suites: readonly Suite[]): Promise<Suite[]> {
   console.log(`Fingerprinting ${suites.length} deep suites`);
   const fingerprinter = new Fingerprinter();
   for (const suite of suites) fingerprints.set(suite, await fingerprinter.compute(suite));
@@ -60,8 +60,8 @@ async function findDue(suites: readonly Suite[]): Promise<Suite[]> {
 }
 
 /** Records a suite that has passed, unless its inputs were edited while it ran. */
-async function record({ job, seconds }: JobResult): Promise<void> {
-  const suite = allSuites.find((each) => each === job);
+async function recordSuitePass({ job, seconds }: JobResult): Promise<void> {
+  const suite = allSuites.find((candidate) => candidate === job);
   if (suite === undefined) return;
   const fingerprint = await new Fingerprinter().compute(suite);
   const names = allSuites.map(({ name }) => name);
@@ -70,11 +70,11 @@ async function record({ job, seconds }: JobResult): Promise<void> {
   else console.log(`${suite.name} is not recorded: its inputs changed while it ran`);
 }
 
-async function run(job: Job, limitMs: number): Promise<JobResult> {
+async function runJob(job: Job, limitMs: number): Promise<JobResult> {
   console.log(`${'started'.padEnd(20)}${job.name}`);
-  const result = await execute(job, { cwd: ROOT, logFolder: LOG_FOLDER, limitMs });
+  const result = await executeJob(job, { cwd: ROOT, logFolder: LOG_FOLDER, limitMs });
   console.log(formatResult(result));
-  if (result.status === 'passed') await record(result);
+  if (result.status === 'passed') await recordSuitePass(result);
   return result;
 }
 
@@ -90,46 +90,53 @@ async function runAll(
     concurrency: { cpu: 1, servers: serverJobs },
     remainingMs: (job) => deadlineMs(job) - performance.now(),
     expectedMs: ({ name }) => 1000 * (passCache[name.split(' ')[0] as string]?.seconds ?? 0),
-    run,
+    run: runJob,
   });
-  return retryServerJobs(results, { remainingMs: () => retryDeadlineMs - performance.now(), run });
+  return retryServerJobs(results, {
+    remainingMs: () => retryDeadlineMs - performance.now(),
+    run: runJob,
+  });
 }
 
-async function runEverything(due: readonly Job[]): Promise<JobResult[]> {
-  const alwaysRun = alwaysRunJobs(labs);
+async function runEverything(dueSuites: readonly Job[]): Promise<JobResult[]> {
+  const mandatoryJobs = alwaysRunJobs(labs);
   const isExclusive = ({ lane }: Job) => lane === 'exclusive';
-  const first = await runAll(alwaysRun.filter(isExclusive), noLimit);
-  const deadlineOf = (job: Job) => (due.includes(job) ? DUE_DEADLINE_MS : noLimit());
-  const rest = await runAll(
-    [...alwaysRun.filter((job) => !isExclusive(job)), ...due],
+  const exclusiveResults = await runAll(mandatoryJobs.filter(isExclusive), noLimit);
+  const deadlineOf = (job: Job) => (dueSuites.includes(job) ? DUE_DEADLINE_MS : noLimit());
+  const remainingResults = await runAll(
+    [...mandatoryJobs.filter((job) => !isExclusive(job)), ...dueSuites],
     deadlineOf,
     RETRY_DEADLINE_MS,
   );
   const commit = await execa({ cwd: ROOT, reject: false })`git rev-parse HEAD`;
-  const reseeded = reseededJobs(allSuites, commit.failed ? '0' : commit.stdout);
-  return [...first, ...rest, ...(await runAll(reseeded, () => RESEEDED_DEADLINE_MS))];
+  const freshSeedJobs = reseededJobs(allSuites, commit.failed ? '0' : commit.stdout);
+  return [
+    ...exclusiveResults,
+    ...remainingResults,
+    ...(await runAll(freshSeedJobs, () => RESEEDED_DEADLINE_MS)),
+  ];
 }
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 process.on('exit', killRunningJobs);
 
-const selected = selectSuites();
-const due = await findDue(selected);
+const selectedSuites = selectSuites();
+const dueSuites = await findDueSuites(selectedSuites);
 if (options.list) {
-  for (const { name } of due) console.log(`due  ${name}`);
-  console.log(`${due.length} of ${selected.length} deep suites are due`);
+  for (const { name } of dueSuites) console.log(`due  ${name}`);
+  console.log(`${dueSuites.length} of ${selectedSuites.length} deep suites are due`);
 } else {
-  console.log(`${due.length} are due. The output of each job goes to .lab/ci/`);
+  console.log(`${dueSuites.length} are due. The output of each job goes to .lab/ci/`);
   const isPartial = options.due || options.suite !== undefined;
   const results = await (isPartial
-    ? runAll(options.due ? due : selected, noLimit)
-    : runEverything(due));
-  const unfinished = results.filter(
+    ? runAll(options.due ? dueSuites : selectedSuites, noLimit)
+    : runEverything(dueSuites));
+  const unfinishedResults = results.filter(
     ({ job, status }) => status === 'out of time' && fingerprints.has(job),
   );
   const { lines, exitCode } = summarize(
     results,
-    unfinished.map(({ job }) => job.name),
+    unfinishedResults.map(({ job }) => job.name),
   );
   console.log(lines.join('\n'));
   process.exitCode = exitCode;

@@ -5,10 +5,10 @@ import { isOnServers, isSimulated, type Lab, type ServerLab } from '../../grader
 import { ROOT } from '../../grader/os/root.ts';
 import type { Job, Suite } from './job.ts';
 
-const npm = (script: string, args = '') => `npm run --silent ${script} -- ${args}`.trim();
-const onNode = (version: number, args: string) => `npx -y -p node@${version} node ${args}`;
+const npmCommand = (script: string, args = '') => `npm run --silent ${script} -- ${args}`.trim();
+const nodeCommand = (version: number, args: string) => `npx -y -p node@${version} node ${args}`;
 
-const languageCheck = (name: string) => npm('ts', `tests/languages/verify.ts ${name}`);
+const languageCheck = (name: string) => npmCommand('ts', `tests/languages/verify.ts ${name}`);
 
 const contractTestOf = ({ slug }: Lab) => `tests/contract/${slug}.test.ts`;
 
@@ -20,9 +20,9 @@ const NODE_VERSIONS = [22, 24, 26];
  */
 const isFromMaven = ({ on }: ServerLab) => on === 'kafka' || on === 'cassandra';
 
-function onLocalServers(lab: ServerLab, args: string): string {
-  const jars = isFromMaven(lab) ? `sh scripts/setup/with-jars.sh ${lab.on} ` : '';
-  return `FAULTLAB_BACKEND=local ${jars}${npm('servers', `--lab ${lab.slug} ${args}`)}`;
+function localServersCommand(lab: ServerLab, args: string): string {
+  const jarsWrapper = isFromMaven(lab) ? `sh scripts/setup/with-jars.sh ${lab.on} ` : '';
+  return `FAULTLAB_BACKEND=local ${jarsWrapper}${npmCommand('servers', `--lab ${lab.slug} ${args}`)}`;
 }
 
 /** These keep both cores busy and have tight deadlines: beside other jobs, they end undecided. */
@@ -32,24 +32,29 @@ const laneOf = (lab: ServerLab) =>
 /** What every run checks, whatever has changed. */
 export function alwaysRunJobs(labs: readonly Lab[]): Job[] {
   // The long tests in these files are deep suites.
-  const withoutContracts = labs
+  const excludeFlags = labs
     .filter(isSimulated)
     .map((lab) => `--exclude=${contractTestOf(lab)}`)
     .join(' ');
-  const cpu = (name: string, command: string): Job => ({ name, command, lane: 'cpu' });
+  const cpuJob = (name: string, command: string): Job => ({ name, command, lane: 'cpu' });
   return [
-    // The README's command. Its duration is a promise to users.
+    // The README's command. It runs alone, because users are told how long it takes.
     { name: 'npm test', command: 'npm test', lane: 'exclusive' },
-    cpu('lint of Go and Python', languageCheck('lint')),
-    cpu('demo', 'npx lab demo'),
-    ...NODE_VERSIONS.map((n) => cpu(`demo on Node ${n}`, onNode(n, 'bin/lab.mjs demo raft'))),
-    cpu('references and alternatives', npm('soundness', '--alternatives --seeds 2 --reference 2')),
-    cpu(
-      'long tests',
-      `bash scripts/verify/backends.sh with-images ${npm('test:long', withoutContracts)}`,
+    cpuJob('lint of Go and Python', languageCheck('lint')),
+    cpuJob('demo', 'npx lab demo'),
+    ...NODE_VERSIONS.map((n) =>
+      cpuJob(`demo on Node ${n}`, nodeCommand(n, 'bin/lab.mjs demo raft')),
     ),
-    cpu('long browser tests', npm('vitest:browser', '--tags-filter=long')),
-    cpu(
+    cpuJob(
+      'references and alternatives',
+      npmCommand('soundness', '--alternatives --seeds 2 --reference 2'),
+    ),
+    cpuJob(
+      'long tests',
+      `bash scripts/verify/backends.sh with-images ${npmCommand('test:long', excludeFlags)}`,
+    ),
+    cpuJob('long browser tests', npmCommand('vitest:browser', '--tags-filter=long')),
+    cpuJob(
       'editor tests',
       'npx vitest run --no-isolate --dir labs && npx vitest run --no-isolate --dir outages',
     ),
@@ -57,7 +62,7 @@ export function alwaysRunJobs(labs: readonly Lab[]): Job[] {
       const scenario = isFromMaven(lab) ? ` --scenario ${lab.parts[0]?.scenarios[0]?.id}` : '';
       return {
         name: `${lab.slug}:reference`,
-        command: onLocalServers(lab, `--only reference${scenario}`),
+        command: localServersCommand(lab, `--only reference${scenario}`),
         lane: laneOf(lab),
       };
     }),
@@ -65,34 +70,36 @@ export function alwaysRunJobs(labs: readonly Lab[]): Job[] {
   ];
 }
 
-const SIMULATOR = ['sim', 'realm', 'cluster', 'trace', 'bundler', 'runners/simulation'].map(
+const SIMULATOR_PATHS = ['sim', 'realm', 'cluster', 'trace', 'bundler', 'runners/simulation'].map(
   (layer) => `grader/${layer}`,
 );
 
 /** The deep suites, in the order in which they run: the most informative first. */
 export function deepSuites(labs: readonly Lab[]): Suite[] {
-  const [simulated, onServers] = [labs.filter(isSimulated), labs.filter(isOnServers)];
+  const [simulatedLabs, serverLabs] = [labs.filter(isSimulated), labs.filter(isOnServers)];
   const serverSuite =
-    (name: string, only: string) =>
+    (name: string, checks: string) =>
     (lab: ServerLab): Suite => ({
       name: `${lab.slug}:${name}`,
-      command: onLocalServers(lab, `--only ${only}`),
+      command: localServersCommand(lab, `--only ${checks}`),
       lane: laneOf(lab),
       inputs: { labs: [lab.slug], paths: ['scripts/verify/servers.ts', 'scripts/verify/no-op.ts'] },
     });
   return [
-    ...simulated.map(contractSuite),
-    ...simulated.map(soundnessSuite),
+    ...simulatedLabs.map(contractSuite),
+    ...simulatedLabs.map(soundnessSuite),
     // For labs not from Maven, the always-run jobs already cover the whole reference.
-    ...onServers.map((lab) =>
+    ...serverLabs.map((lab) =>
       serverSuite('variants', isFromMaven(lab) ? 'reference,variants' : 'variants')(lab),
     ),
-    ...simulated.filter(({ hunts }) => hunts !== undefined).map(huntSuite),
-    ...simulated.map(mutantSuite),
+    ...simulatedLabs.filter(({ hunts }) => hunts !== undefined).map(huntSuite),
+    ...simulatedLabs.map(mutantSuite),
     ...languageSuites(),
-    ...simulated.filter((lab) => existsSync(join(ROOT, survivorsFileOf(lab)))).map(mutationSuite),
-    ...onServers.map(serverSuite('mutants', 'skeleton,no-op,mutants')),
-    ...backendSuites(onServers),
+    ...simulatedLabs
+      .filter((lab) => existsSync(join(ROOT, survivorsFileOf(lab))))
+      .map(mutationSuite),
+    ...serverLabs.map(serverSuite('mutants', 'skeleton,no-op,mutants')),
+    ...backendSuites(serverLabs),
     ...graderSuites(),
   ];
 }
@@ -106,13 +113,16 @@ function contractSuite(lab: Lab): Suite {
     ...['contract', 'messages'].map((name) => `tests/contract/${name}.ts`),
     ...['free-points', 'no-op-programs'].map((name) => `grader/authoring/${name}.ts`),
   ];
-  const reporting = ['grader/report/terminal.ts', 'grader/results'];
+  const reportingPaths = ['grader/report/terminal.ts', 'grader/results'];
   const labFiles = [contractTestOf(lab), `solutions/${lab.slug}/messages.txt`];
   return {
     name: `${lab.slug}:contract`,
-    command: npm('test:long', contractTestOf(lab)),
+    command: npmCommand('test:long', contractTestOf(lab)),
     lane: 'cpu',
-    inputs: { labs: [lab.slug], paths: [...labFiles, ...tests, ...reporting, ...SIMULATOR] },
+    inputs: {
+      labs: [lab.slug],
+      paths: [...labFiles, ...tests, ...reportingPaths, ...SIMULATOR_PATHS],
+    },
   };
 }
 
@@ -121,7 +131,7 @@ const isSlow = ({ slug }: Lab) => slug === 'sharded-kv';
 
 function soundnessSuite(lab: Lab): Suite {
   const seeds = isSlow(lab) ? '--seeds 1 --reference 2' : '--seeds 5 --reference 30';
-  const command = npm('soundness', `--lab ${lab.slug} ${seeds}`);
+  const command = npmCommand('soundness', `--lab ${lab.slug} ${seeds}`);
   return {
     name: `${lab.slug}:variants`,
     command,
@@ -130,7 +140,7 @@ function soundnessSuite(lab: Lab): Suite {
       labs: [lab.slug],
       paths: ['scripts/verify/soundness.ts', 'grader/authoring/soundness.ts'],
     },
-    reseeded: (firstSeed) => `${command} --first-seed ${firstSeed}`,
+    commandForSeed: (firstSeed) => `${command} --first-seed ${firstSeed}`,
   };
 }
 
@@ -142,14 +152,14 @@ function huntSuite({ slug }: Lab): Suite {
     command: commandForSeed(1),
     lane: 'cpu',
     inputs: { labs: [slug] },
-    reseeded: commandForSeed,
+    commandForSeed: commandForSeed,
   };
 }
 
 function mutantSuite({ slug }: Lab): Suite {
   return {
     name: `${slug}:mutants`,
-    command: npm('mutants', `--lab ${slug} --kills`),
+    command: npmCommand('mutants', `--lab ${slug} --kills`),
     lane: 'cpu',
     inputs: { labs: [slug], paths: ['scripts/verify/kill-matrix.ts'] },
   };
@@ -158,22 +168,22 @@ function mutantSuite({ slug }: Lab): Suite {
 const survivorsFileOf = ({ slug }: Lab) => `solutions/${slug}/survivors.txt`;
 
 function mutationSuite(lab: Lab): Suite {
-  const tool = ['grader/authoring/mutation', 'cli/commands/check-mutation.ts'];
+  const toolPaths = ['grader/authoring/mutation', 'cli/commands/check-mutation.ts'];
   return {
     name: `${lab.slug}:mutation`,
     command: `npx lab check ${lab.slug} --mutate`,
     lane: 'cpu',
-    inputs: { labs: [lab.slug], paths: [survivorsFileOf(lab), ...tool] },
+    inputs: { labs: [lab.slug], paths: [survivorsFileOf(lab), ...toolPaths] },
   };
 }
 
-const PATRONI_IMAGE = 'scripts/setup/patroni-image.sh';
+const PATRONI_IMAGE_SCRIPT = 'scripts/setup/patroni-image.sh';
 
 /** B2 suspends Patroni alone, and C1 kills, wipes and restarts nodes. */
 const PATRONI_IN_CONTAINERS = [
-  `sh ${PATRONI_IMAGE} patroni:local "$FAULTLAB_PG_IMAGE"`,
+  `sh ${PATRONI_IMAGE_SCRIPT} patroni:local "$FAULTLAB_PG_IMAGE"`,
   'export FAULTLAB_BACKEND=containers FAULTLAB_PATRONI_IMAGE=patroni:local',
-  npm('servers', '--lab postgres-patroni --scenario B2,C1'),
+  npmCommand('servers', '--lab postgres-patroni --scenario B2,C1'),
 ].join('; ');
 
 function languageSuites(): Suite[] {
@@ -208,9 +218,9 @@ function backendSuites(labs: readonly ServerLab[]): Suite[] {
       : 'servers',
     inputs: { labs: slugs, paths: [script] },
   });
-  const onPostgres = labs.filter(({ on }) => on === 'postgres').map(({ slug }) => slug);
+  const postgresSlugs = labs.filter(({ on }) => on === 'postgres').map(({ slug }) => slug);
   return [
-    suite('newest-postgres', onPostgres),
+    suite('newest-postgres', postgresSlugs),
     suite('embedded', ['postgres-lag']),
     suite('valkey', ['redis-slots', 'redis-sentinel']),
     suite('newest-kafka', ['kafka-once']),
@@ -221,7 +231,7 @@ function backendSuites(labs: readonly ServerLab[]): Suite[] {
       lane: 'servers',
       inputs: {
         labs: ['postgres-patroni'],
-        paths: [script, PATRONI_IMAGE, 'scripts/setup/patroni-venv.sh'],
+        paths: [script, PATRONI_IMAGE_SCRIPT, 'scripts/setup/patroni-venv.sh'],
       },
     },
   ];
@@ -238,19 +248,19 @@ function graderSuites(): Suite[] {
     (name) => `scripts/verify/${name}.ts`,
   ) as [string, string];
   return [
-    suite('determinism', npm('ts', `${determinism} ${NODE_VERSIONS.join(' ')}`), {
-      paths: [...SIMULATOR, determinism],
+    suite('determinism', npmCommand('ts', `${determinism} ${NODE_VERSIONS.join(' ')}`), {
+      paths: [...SIMULATOR_PATHS, determinism],
     }),
-    suite('fuzz', npm('fuzz'), {
+    suite('fuzz', npmCommand('fuzz'), {
       paths: ['grader/checkers', 'grader/testing/histories', 'grader/course', 'grader/text'],
     }),
-    suite('tla', npm('ts', 'scripts/verify/tla-generated.ts --count 10000'), {
+    suite('tla', npmCommand('ts', 'scripts/verify/tla-generated.ts --count 10000'), {
       paths: ['grader/tla', 'scripts/verify/tla-generated.ts'],
     }),
-    suite('repeatability', npm('bench', 'repeat memory'), {
-      paths: [...SIMULATOR, 'grader/grading'],
+    suite('repeatability', npmCommand('bench', 'repeat memory'), {
+      paths: [...SIMULATOR_PATHS, 'grader/grading'],
     }),
-    suite('conformance', npm('ts', `${conformance} --every 4`), {
+    suite('conformance', npmCommand('ts', `${conformance} --every 4`), {
       labs: ['raft', 'tla-raft'],
       paths: [conformance],
     }),

@@ -26,8 +26,8 @@ export async function runJobs(
   const drain = async (queue: IterableIterator<Job>) => {
     for (const job of queue) {
       const limitMs = remainingMs(job);
-      const skipped: JobResult = { job, status: 'out of time', seconds: 0, tail: '' };
-      results.set(job, limitMs > expectedMs(job) ? await run(job, limitMs) : skipped);
+      const skippedResult: JobResult = { job, status: 'out of time', seconds: 0, outputTail: '' };
+      results.set(job, limitMs > expectedMs(job) ? await run(job, limitMs) : skippedResult);
     }
   };
   const workers = Object.entries(concurrency).flatMap(([lane, count]) => {
@@ -47,14 +47,16 @@ export async function retryServerJobs(
   results: readonly JobResult[],
   { remainingMs, run }: Pick<ScheduleOptions, 'remainingMs' | 'run'>,
 ): Promise<JobResult[]> {
-  const final: JobResult[] = [];
+  const finalResults: JobResult[] = [];
   for (const result of results) {
     const { job, status } = result;
     const shouldRetry = status === 'failed' && job.lane === 'servers' && remainingMs(job) > 0;
     const retry = shouldRetry ? await run(job, remainingMs(job)) : undefined;
-    final.push(retry && retry.status !== 'out of time' ? { ...retry, wasRetried: true } : result);
+    finalResults.push(
+      retry && retry.status !== 'out of time' ? { ...retry, wasRetried: true } : result,
+    );
   }
-  return final;
+  return finalResults;
 }
 
 /**
@@ -64,8 +66,10 @@ export async function retryServerJobs(
 export function reseededJobs(suites: readonly Suite[], commit: string): Job[] {
   // Far from the seeds 1, 2, 3 … of the usual runs.
   const firstSeed = 1_000_000 + Number.parseInt(commit.slice(0, 7), 16);
-  const jobs = suites.flatMap(({ name, lane, reseeded }) =>
-    reseeded ? { name: `${name} from seed ${firstSeed}`, lane, command: reseeded(firstSeed) } : [],
+  const jobs = suites.flatMap(({ name, lane, commandForSeed }) =>
+    commandForSeed
+      ? { name: `${name} from seed ${firstSeed}`, lane, command: commandForSeed(firstSeed) }
+      : [],
   );
   const start = firstSeed % jobs.length;
   return [...jobs.slice(start), ...jobs.slice(0, start)];

@@ -7,28 +7,28 @@ import type { JobResult } from './job.ts';
 export const formatResult = ({ job, status, seconds }: JobResult): string =>
   `${(status === 'failed' ? 'FAILED' : status).padEnd(11)} ${`${seconds} s`.padStart(6)}  ${job.name}`;
 
-/** @param stillDue the names of the suites that are due, and that this run gave no verdict on */
+/** @param unfinishedSuites the names of the due suites that got no verdict in this run */
 export function summarize(
   results: readonly JobResult[],
-  stillDue: readonly string[],
+  unfinishedSuites: readonly string[],
 ): { lines: string[]; exitCode: 0 | 1 } {
   const passed = results.filter(({ status }) => status === 'passed');
   const failed = results.filter(({ status }) => status === 'failed');
   const lines = [
-    ...failed.flatMap(({ job, tail }) => ['', `== ${job.name} failed`, tail]),
+    ...failed.flatMap(({ job, outputTail }) => ['', `== ${job.name} failed`, outputTail]),
     ...(failed.length > 0 ? ['', 'To repeat what failed:'] : []),
     ...failed.map(({ job }) => `  ${job.command}`),
     '',
     ...passed
       .filter(({ wasRetried }) => wasRetried)
       .map(({ job }) => `Failed beside other jobs, and passed alone: ${job.name}`),
-    ...dueLines(stillDue),
+    ...formatDueSuites(unfinishedSuites),
     `${passed.length} passed, ${failed.length} failed`,
   ];
   return { lines, exitCode: failed.length > 0 ? 1 : 0 };
 }
 
-function dueLines(names: readonly string[]): string[] {
+function formatDueSuites(names: readonly string[]): string[] {
   if (names.length === 0) return ['No deep suite was left out.'];
   return [
     `Due, and not run to the end (${names.length}):`,

@@ -7,7 +7,7 @@ import { codeBlock, table } from '../../cli/authoring/markdown.ts';
 import { ROOT } from '../../grader/os/root.ts';
 import { type Declaration, exportOf, exportsOf } from './declarations.ts';
 
-const GRADER = join(ROOT, 'grader');
+const GRADER_FOLDER = join(ROOT, 'grader');
 
 /** The headings of the exports of `faultlab`, by the folder of `grader/` that declares them. */
 const TOPICS: Readonly<Record<string, readonly string[]>> = {
@@ -21,8 +21,8 @@ const TOPICS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Everything in `faultlab/node`, in full, beginning with what every node uses. */
-export function nodeApi(): string {
-  const file = join(GRADER, 'node.ts');
+export function renderNodeApi(): string {
+  const file = join(GRADER_FOLDER, 'node.ts');
   const names = new Set(['NodeContext', 'Disk', ...exportsOf(file).map(({ name }) => name)]);
   const declarations = [...names].map((name) => exportOf(file, name));
   const sections = declarations.map(({ name, signature, doc, members }) => {
@@ -39,8 +39,8 @@ const memberSection = ({ name, signature, doc }: Declaration) => [
   docToMarkdown(doc),
 ];
 
-export function clusterMembers(): string {
-  const { members } = exportOf(join(GRADER, 'cluster', 'interface.ts'), 'Cluster');
+export function renderClusterMembers(): string {
+  const { members } = exportOf(join(GRADER_FOLDER, 'cluster', 'interface.ts'), 'Cluster');
   const rows = members.map((member) => [`\`${formatCall(member)}\``, summaryOf(member.doc)]);
   return table(['`cluster.…`', 'What'], rows);
 }
@@ -50,22 +50,25 @@ function formatCall({ name, signature }: Declaration): string {
   if (signature.startsWith('readonly ')) return name;
   let parameters = signature.slice(signature.indexOf('(') + 1).replaceAll('=>', '');
   // The types of parameters have parameters and members of their own, so strip those first.
-  const innermost = /\([^()]*\)|\{[^{}]*\}|<[^<>]*>/g;
-  while (parameters.search(innermost) >= 0) parameters = parameters.replaceAll(innermost, '');
-  const names = [...parameters.matchAll(/(?:^|,)\s*([.\w]+\??):/g)].map(([, word]) => word);
+  const innermostBrackets = /\([^()]*\)|\{[^{}]*\}|<[^<>]*>/g;
+  while (parameters.search(innermostBrackets) >= 0)
+    parameters = parameters.replaceAll(innermostBrackets, '');
+  const names = [...parameters.matchAll(/(?:^|,)\s*([.\w]+\??):/g)].map(
+    ([, parameter]) => parameter,
+  );
   return `${name}(${names.join(', ')})`;
 }
 
-export function faultlabExports(): string {
-  const all = exportsOf(join(GRADER, 'index.ts'));
-  const folderOf = ({ file }: Declaration) => relative(GRADER, file).split('/')[0] ?? '';
-  const uncategorized = all.find(
+export function renderFaultlabExports(): string {
+  const declarations = exportsOf(join(GRADER_FOLDER, 'index.ts'));
+  const folderOf = ({ file }: Declaration) => relative(GRADER_FOLDER, file).split('/')[0] ?? '';
+  const uncategorized = declarations.find(
     (declaration) => !Object.values(TOPICS).flat().includes(folderOf(declaration)),
   );
   if (uncategorized)
     throw new Error(`add ${folderOf(uncategorized)} to TOPICS in scripts/docs/api.ts`);
   const sections = Object.entries(TOPICS).map(([topic, folders]) => {
-    const rows = all
+    const rows = declarations
       .filter((declaration) => folders.includes(folderOf(declaration)))
       .map(({ name, file, doc }) => [
         `[\`${name}\`](../../${relative(ROOT, file)})`,
@@ -89,8 +92,8 @@ function docToMarkdown(doc: string): string {
 
 /** The first paragraph of a doc comment, without tags and lists, for a cell of a table. */
 function summaryOf(doc: string): string {
-  const [first = ''] = docToMarkdown(doc.replaceAll(/@(throws|returns) .*\n?/g, '')).split(
+  const [firstParagraph = ''] = docToMarkdown(doc.replaceAll(/@(throws|returns) .*\n?/g, '')).split(
     /\n\n|\n- /,
   );
-  return first.replaceAll(/\s+/g, ' ').replaceAll('|', '\\|');
+  return firstParagraph.replaceAll(/\s+/g, ' ').replaceAll('|', '\\|');
 }

@@ -1,15 +1,18 @@
 /** Generates the command reference from the help that `lab` derives from their declarations. */
 
-import { cell, codeBlock, table } from '../../cli/authoring/markdown.ts';
+import { codeBlock, escapeCell, table } from '../../cli/authoring/markdown.ts';
 import { collectDeclarations, main } from '../../cli/main.ts';
 
 export async function commandReference(): Promise<string> {
-  const listed = Object.entries(await collectDeclarations()).flatMap(([name, { summary }]) =>
-    summary === undefined ? [] : [{ name, summary }],
+  const listedCommands = Object.entries(await collectDeclarations()).flatMap(
+    ([name, { summary }]) => (summary === undefined ? [] : [{ name, summary }]),
   );
-  const rows = listed.map(({ name, summary }) => [`[\`${name}\`](#lab-${name})`, cell(summary)]);
+  const rows = listedCommands.map(({ name, summary }) => [
+    `[\`${name}\`](#lab-${name})`,
+    escapeCell(summary),
+  ]);
   const sections = [table(['Command', 'What it does'], rows)];
-  for (const { name } of listed) sections.push(`## lab ${name}`, await helpOf(name));
+  for (const { name } of listedCommands) sections.push(`## lab ${name}`, await helpOf(name));
   return sections.join('\n\n');
 }
 

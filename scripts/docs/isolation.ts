@@ -1,5 +1,5 @@
-import type { Blocks } from '../../cli/authoring/blocks.ts';
-import { cell, table } from '../../cli/authoring/markdown.ts';
+import type { BlockGenerators } from '../../cli/authoring/blocks.ts';
+import { escapeCell, table } from '../../cli/authoring/markdown.ts';
 import { NAME_CHARS_MAX } from '../../grader/bundler/file-names.ts';
 import { MESSAGE_BYTES_MAX } from '../../grader/cluster/delivery.ts';
 import { LOG_LINES_MAX } from '../../grader/cluster/process.ts';
@@ -19,7 +19,7 @@ import {
   SELF_DESTRUCTIVE_ATTEMPTS,
 } from '../../grader/testdata/hostile/cases.ts';
 
-export const isolationBlocks: Blocks = {
+export const isolationBlocks: BlockGenerators = {
   limits: limitsTable,
   ...Object.fromEntries(ISOLATIONS.map((level) => [`hostile ${level}`, () => attackTable(level)])),
   otherwise: () => otherDefencesTable(),
@@ -27,25 +27,28 @@ export const isolationBlocks: Blocks = {
 
 /** What may be handed in, and what a run may use. */
 function limitsTable(): string {
-  const mib = (bytes: number) => `${bytes / 1024 / 1024} MiB`;
-  const count = (n: number) => n.toLocaleString('en');
+  const formatMib = (bytes: number) => `${bytes / 1024 / 1024} MiB`;
+  const formatCount = (n: number) => n.toLocaleString('en');
   return table(
     ['What', 'At most'],
     [
-      ['source files of a submission', count(LIMITS.files)],
-      ['one of them', mib(LIMITS.fileBytes)],
-      ['all of them together', mib(LIMITS.totalBytes)],
-      ['nested folders', count(LIMITS.depth)],
-      ['entries of a zip file that a student hands in', count(ZIP_LIMITS.entries)],
-      ['what is unpacked of it', `${count(ZIP_LIMITS.files)} files, ${mib(ZIP_LIMITS.bytes)}`],
-      ['zip files inside one another', count(ZIP_LIMITS.depth)],
+      ['source files of a submission', formatCount(LIMITS.files)],
+      ['one of them', formatMib(LIMITS.fileBytes)],
+      ['all of them together', formatMib(LIMITS.totalBytes)],
+      ['nested folders', formatCount(LIMITS.depth)],
+      ['entries of a zip file that a student hands in', formatCount(ZIP_LIMITS.entries)],
+      [
+        'what is unpacked of it',
+        `${formatCount(ZIP_LIMITS.files)} files, ${formatMib(ZIP_LIMITS.bytes)}`,
+      ],
+      ['zip files inside one another', formatCount(ZIP_LIMITS.depth)],
       ['a file name', `${NAME_CHARS_MAX} characters`],
-      ['a message between nodes', mib(MESSAGE_BYTES_MAX)],
-      ['a file on a simulated disk', mib(FILE_BYTES_MAX)],
-      ['waiting timers of a node', count(TIMERS_MAX)],
-      ['lines that a node logs in a run (later ones are left out)', count(LOG_LINES_MAX)],
-      ['turns of the simulation in a run (a lab can allow more)', count(EVENTS_MAX)],
-      ['memory of the process that runs a submission', mib(RSS_BYTES_MAX)],
+      ['a message between nodes', formatMib(MESSAGE_BYTES_MAX)],
+      ['a file on a simulated disk', formatMib(FILE_BYTES_MAX)],
+      ['waiting timers of a node', formatCount(TIMERS_MAX)],
+      ['lines that a node logs in a run (later ones are left out)', formatCount(LOG_LINES_MAX)],
+      ['turns of the simulation in a run (a lab can allow more)', formatCount(EVENTS_MAX)],
+      ['memory of the process that runs a submission', formatMib(RSS_BYTES_MAX)],
       ['CPU time of a run that does not return', `${RUN_TIMEOUT_MS / 1000} s`],
     ],
   );
@@ -80,12 +83,12 @@ function attackTable(level: Isolation): string {
   ].filter(({ from }) => from === level);
   return table(
     ['A submission that …', 'Result'],
-    rows.map(({ cells }) => cells.map(cell)),
+    rows.map(({ cells }) => cells.map(escapeCell)),
   );
 }
 
 const otherDefencesTable = () =>
   table(
     ['A submission that …', 'Answer'],
-    OTHER_CASES.map(({ description, outcome }) => [description, outcome].map(cell)),
+    OTHER_CASES.map(({ description, outcome }) => [description, outcome].map(escapeCell)),
   );

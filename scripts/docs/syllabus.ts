@@ -1,6 +1,6 @@
 /** The tables of the syllabus, from the definitions of the labs and `labs/syllabus.json`. */
 import { relative } from 'node:path';
-import type { Blocks } from '../../cli/authoring/blocks.ts';
+import type { BlockGenerators } from '../../cli/authoring/blocks.ts';
 import { table } from '../../cli/authoring/markdown.ts';
 import { type CatalogEntry, outages, syllabus } from '../../grader/lab/catalog.ts';
 import { estimateHours, loadStep, prerequisitesOf, tracks } from '../../grader/lab/tracks.ts';
@@ -11,7 +11,7 @@ export const syllabusBlocks = {
   tracks: tracksTable,
   labs: () => labsTable(syllabus),
   outages: () => labsTable(outages),
-} satisfies Blocks;
+} satisfies BlockGenerators;
 
 const handoutLink = (slug: string) =>
   `[${slug}](../../${relative(ROOT, labFolder(slug))}/README.md)`;

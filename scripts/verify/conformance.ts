@@ -9,7 +9,7 @@
 
 import { checkConformance } from '../../cli/runs/conformance.ts';
 import { withSession } from '../../grader/grading/replay.ts';
-import { runnableOf } from '../../grader/lab/lab.ts';
+import { runnableScenariosOf } from '../../grader/lab/lab.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { planOf } from '../../grader/runners/simulation/run.ts';
 import { conformance as raft } from '../../labs/raft/checks/conformance.ts';
@@ -21,7 +21,7 @@ const SOLUTION = { lab: 'raft', submission: solutionFolder('raft') };
 /** As many seeds as `lab test` runs. */
 const MUTANT_SEEDS = 5;
 
-const values = parseOptions('ts -- scripts/verify/conformance.ts', {
+const options = parseOptions('ts -- scripts/verify/conformance.ts', {
   variant: { type: 'string' },
   seed: { type: 'string', default: '1' },
   every: { type: 'string', default: '1' },
@@ -29,19 +29,21 @@ const values = parseOptions('ts -- scripts/verify/conformance.ts', {
 });
 
 async function checkCorrectPrograms(): Promise<void> {
-  const all = [{ name: 'reference', edit: [] }, ...variants];
+  const programs = [{ name: 'reference', edit: [] }, ...variants];
   const names = selectNames(
     'variant',
-    all.map(({ name }) => name),
-    values.variant,
+    programs.map(({ name }) => name),
+    options.variant,
   );
-  const every = Math.max(1, parseWholeNumber('every', values.every));
+  const stride = Math.max(1, parseWholeNumber('every', options.every));
   const total = { runs: 0, steps: 0, falsePositives: 0 };
-  for (const [i, { name, edit }] of all.entries()) {
+  for (const [i, { name, edit }] of programs.entries()) {
     if (!names.has(name)) continue;
-    const seed = parseWholeNumber('seed', values.seed) + i;
+    const seed = parseWholeNumber('seed', options.seed) + i;
     await withSession({ ...SOLUTION, edits: edit }, async (session, lab) => {
-      for (const scenario of runnableOf(lab).filter((_, at) => (at + seed) % every === 0)) {
+      for (const scenario of runnableScenariosOf(lab).filter(
+        (_, index) => (index + seed) % stride === 0,
+      )) {
         const plan = planOf(lab, scenario, seed);
         const { steps, deviation } = checkConformance(
           raft,
@@ -60,10 +62,10 @@ async function checkCorrectPrograms(): Promise<void> {
 }
 
 async function checkMutants(): Promise<void> {
-  let caught = 0;
+  let caughtCount = 0;
   for (const { name, edit, killedBy } of mutants) {
-    const found = await withSession({ ...SOLUTION, edits: edit }, async (session, lab) => {
-      const scenario = runnableOf(lab).find(({ id }) => id === killedBy);
+    const deviationText = await withSession({ ...SOLUTION, edits: edit }, async (session, lab) => {
+      const scenario = runnableScenariosOf(lab).find(({ id }) => id === killedBy);
       for (let seed = 1; scenario !== undefined && seed <= MUTANT_SEEDS; seed++) {
         const run = await session.run(scenario, seed, { keepTrace: true });
         const { deviation } = checkConformance(raft, run);
@@ -72,10 +74,12 @@ async function checkMutants(): Promise<void> {
       }
       return undefined;
     });
-    if (found !== undefined) caught++;
-    console.log(`${found === undefined ? '·' : '✓'} ${name} ${killedBy} ${found ?? ''}`.trimEnd());
+    if (deviationText !== undefined) caughtCount++;
+    console.log(
+      `${deviationText === undefined ? '·' : '✓'} ${name} ${killedBy} ${deviationText ?? ''}`.trimEnd(),
+    );
   }
-  console.log(`${caught} of ${mutants.length} caught`);
+  console.log(`${caughtCount} of ${mutants.length} caught`);
 }
 
-await (values.mutants ? checkMutants() : checkCorrectPrograms());
+await (options.mutants ? checkMutants() : checkCorrectPrograms());

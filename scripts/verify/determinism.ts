@@ -13,7 +13,7 @@ const expected = stdout.trim().split('\n').slice(1).join('\n');
 console.log(`Node ${process.version}\n${expected}`);
 
 for (const version of process.argv.slice(2)) {
-  const { stdout: found } = await run`npx -y -p node@${version} node dist/bench/determinism.mjs`;
-  console.log(`Node ${version}: ${found === expected ? 'the same' : `different:\n${found}`}`);
-  if (found !== expected) process.exitCode = 1;
+  const { stdout: actual } = await run`npx -y -p node@${version} node dist/bench/determinism.mjs`;
+  console.log(`Node ${version}: ${actual === expected ? 'the same' : `different:\n${actual}`}`);
+  if (actual !== expected) process.exitCode = 1;
 }

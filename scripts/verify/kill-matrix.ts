@@ -28,11 +28,11 @@ import { wrap } from '../../grader/results/text.ts';
 import { parseOptions, selectNames } from '../options.ts';
 import { parseMatrix } from './matrix-file.ts';
 
-const KILLED_BY_TEST_MIN = 0.95;
+const TEST_KILL_RATE_MIN = 0.95;
 
-const fileOf = ({ slug }: SimulatedLab) => join(solutionFolder(slug), 'kill-matrix.txt');
+const matrixFileOf = ({ slug }: SimulatedLab) => join(solutionFolder(slug), 'kill-matrix.txt');
 const readMatrix = (lab: SimulatedLab) =>
-  existsSync(fileOf(lab)) ? readFileSync(fileOf(lab), 'utf8') : '';
+  existsSync(matrixFileOf(lab)) ? readFileSync(matrixFileOf(lab), 'utf8') : '';
 
 const options = parseOptions('mutants', {
   lab: { type: 'string' },
@@ -79,13 +79,13 @@ function isUnaffected(
  * The first killing seed of a cell that need not be run (0: none); `skipped` for one that is not
  * known and stays so; undefined for one that must be run.
  */
-type KnownCell = (mutant: Mutant, scenario: Scenario) => number | 'skipped' | undefined;
+type CellLookup = (mutant: Mutant, scenario: Scenario) => number | 'skipped' | undefined;
 
 /**
  * Runs the cells that are not known. Returns all rows, and the names of those in which something
  * was run.
  */
-async function fillMatrix(lab: SimulatedLab, mutants: readonly Mutant[], knownCell: KnownCell) {
+async function fillMatrix(lab: SimulatedLab, mutants: readonly Mutant[], lookUpCell: CellLookup) {
   const scenarios = scenariosOf(lab);
   const rows = mutants.map((mutant) => ({
     name: mutant.name,
@@ -93,49 +93,56 @@ async function fillMatrix(lab: SimulatedLab, mutants: readonly Mutant[], knownCe
     edit: mutant.edit,
     firstKillingSeed: new Map(
       scenarios.flatMap((scenario) => {
-        const cell = knownCell(mutant, scenario);
+        const cell = lookUpCell(mutant, scenario);
         return cell === 'skipped' ? [] : [[scenario.id, cell] as const];
       }),
     ),
   }));
   const tasks = rows.flatMap((row) => {
-    const open = scenarios
+    const pendingScenarios = scenarios
       .filter(
         ({ id }) => row.firstKillingSeed.has(id) && row.firstKillingSeed.get(id) === undefined,
       )
       .map((scenario) => ({ id: scenario.id, seeds: seedCounts(lab, scenario).test }));
-    return open.length === 0
+    return pendingScenarios.length === 0
       ? []
-      : { lab: lab.slug, edit: row.edit, scenarios: open, stopAtFailure: true, name: row.name };
+      : {
+          lab: lab.slug,
+          edit: row.edit,
+          scenarios: pendingScenarios,
+          stopAtFailure: true,
+          name: row.name,
+        };
   });
   await runTasks(tasks, ({ name }, cells) => {
-    const row = rows.find((each) => each.name === name) as (typeof rows)[number];
+    const row = rows.find((candidate) => candidate.name === name) as (typeof rows)[number];
     for (const {
       scenario,
-      failures: [first],
+      failures: [firstFailure],
     } of cells) {
-      if (first === undefined) row.firstKillingSeed.set(scenario, 0);
-      else if (first.verdict === 'failed') row.firstKillingSeed.set(scenario, first.seed);
+      if (firstFailure === undefined) row.firstKillingSeed.set(scenario, 0);
+      else if (firstFailure.verdict === 'failed')
+        row.firstKillingSeed.set(scenario, firstFailure.seed);
     }
     printRow(row);
   });
-  return { rows, rerun: new Set(tasks.map(({ name }) => name)) };
+  return { rows, rerunNames: new Set(tasks.map(({ name }) => name)) };
 }
 
 /** Decides, from the options, which cells are read from the file instead of being run. */
-function knownCellsOf(
+function createCellLookup(
   lab: SimulatedLab,
   names: readonly string[],
   rows: ReadonlySet<string>,
-): KnownCell {
+): CellLookup {
   const ids = scenariosOf(lab).map(({ id }) => id);
   const columns =
     options.scenario === undefined ? new Set() : selectNames('scenario', ids, options.scenario);
-  const recorded = parseMatrix(readMatrix(lab), names);
+  const recordedRows = parseMatrix(readMatrix(lab), names);
   return (mutant, scenario) => {
     if (isUnaffected(lab, mutant, scenario)) return 0;
     if (runsAllCells || rows.has(mutant.name) || columns.has(scenario.id)) return undefined;
-    const row = recorded.get(mutant.name);
+    const row = recordedRows.get(mutant.name);
     if (row?.has(scenario.id)) {
       const seed = row.get(scenario.id);
       return options.kills && seed !== 0 ? undefined : seed;
@@ -149,44 +156,51 @@ function syncFile(lab: SimulatedLab, rows: readonly MatrixRow[]): boolean {
   const ids = scenariosOf(lab).map(({ id }) => id);
   const text = `${matrixLines(ids, rows).join('\n')}\n`;
   if (text === readMatrix(lab)) return true;
-  if (options.update) writeFileSync(fileOf(lab), text);
+  if (options.update) writeFileSync(matrixFileOf(lab), text);
   else console.log(`The matrix is out of date: npm run mutants -- --lab ${lab.slug} --update`);
   return options.update;
 }
 
 /** Returns whether the lab meets all thresholds. */
-async function checkLab(lab: SimulatedLab, all: readonly Mutant[]): Promise<boolean> {
-  const names = all.map(({ name }) => name);
-  const selected =
+async function checkLab(lab: SimulatedLab, allMutants: readonly Mutant[]): Promise<boolean> {
+  const names = allMutants.map(({ name }) => name);
+  const selectedNames =
     options.mutant === undefined ? new Set<string>() : selectNames('mutant', names, options.mutant);
-  const mutants = all.filter(
-    ({ name, equivalent }) => equivalent === undefined && (hasAllRows || selected.has(name)),
+  const mutants = allMutants.filter(
+    ({ name, equivalent }) => equivalent === undefined && (hasAllRows || selectedNames.has(name)),
   );
   console.log(`${lab.slug}: mutants × ${scenariosOf(lab).length} scenarios, seeds of lab test`);
-  const rowNames = all.filter(({ equivalent }) => equivalent === undefined).map(({ name }) => name);
-  const { rows, rerun } = await fillMatrix(lab, mutants, knownCellsOf(lab, rowNames, selected));
+  const rowNames = allMutants
+    .filter(({ equivalent }) => equivalent === undefined)
+    .map(({ name }) => name);
+  const { rows, rerunNames } = await fillMatrix(
+    lab,
+    mutants,
+    createCellLookup(lab, rowNames, selectedNames),
+  );
   const isFileCurrent = !hasAllRows || syncFile(lab, rows);
 
-  const missed = rows.filter((row) => rerun.has(row.name) && !isKilledByItsScenario(row));
-  if (missed.length > 0)
+  const missedRows = rows.filter((row) => rerunNames.has(row.name) && !isKilledByItsScenario(row));
+  if (missedRows.length > 0)
     console.log('\nnot killed by the scenario they name; now with the seeds of lab grade');
-  const graded = await killMatrix({
+  const gradeModeRows = await killMatrix({
     lab,
-    mutants: mutants.filter(({ name }) => missed.some((row) => row.name === name)),
+    mutants: mutants.filter(({ name }) => missedRows.some((row) => row.name === name)),
     mode: 'grade',
     onRow: printRow,
   });
 
-  const killedByTest = rows.filter(isKilled).length;
-  const survivors = graded.filter((row) => !isKilled(row)).length;
-  const misattributed = graded.filter((row) => !isKilledByItsScenario(row)).length - survivors;
+  const testKillCount = rows.filter(isKilled).length;
+  const survivorCount = gradeModeRows.filter((row) => !isKilled(row)).length;
+  const misattributedCount =
+    gradeModeRows.filter((row) => !isKilledByItsScenario(row)).length - survivorCount;
   console.log(
-    `\nlab test kills ${killedByTest} of ${rows.length}, lab grade ${rows.length - survivors}; ${misattributed} not by the scenario they name; ${all.length - rows.length} equivalent or left out`,
+    `\nlab test kills ${testKillCount} of ${rows.length}, lab grade ${rows.length - survivorCount}; ${misattributedCount} not by the scenario they name; ${allMutants.length - rows.length} equivalent or left out`,
   );
   return (
     isFileCurrent &&
-    killedByTest >= KILLED_BY_TEST_MIN * rows.length &&
-    survivors + misattributed === 0
+    testKillCount >= TEST_KILL_RATE_MIN * rows.length &&
+    survivorCount + misattributedCount === 0
   );
 }
 
@@ -197,7 +211,7 @@ const slugs = selectNames(
   options.lab,
 );
 for (const { slug, mutants } of course) {
-  const lab = labs.find((each) => each.slug === slug);
+  const lab = labs.find((candidate) => candidate.slug === slug);
   if (lab === undefined || !slugs.has(slug)) continue;
   if (!(await checkLab(lab, await mutants()))) process.exitCode = 1;
 }

@@ -5,7 +5,7 @@
 import type { MatrixRow } from '../../grader/authoring/matrix.ts';
 
 /** The first killing seed by symbol: 0 for none, 2 for any after 1, undefined if undecided. */
-const SEED_OF: Readonly<Record<string, number | undefined>> = {
+const SEED_BY_SYMBOL: Readonly<Record<string, number | undefined>> = {
   '·': 0,
   '●': 1,
   '○': 2,
@@ -20,24 +20,24 @@ export function parseMatrix(
   const [table = ''] = text.split(/^bugs found/m);
   const lines = table.split('\n');
   const headerLines = lines.filter((line) => line.startsWith(' '));
-  const left = headerLines[0]?.search(/\S/) ?? 0;
+  const labelWidth = headerLines[0]?.search(/\S/) ?? 0;
   const idAt = (column: number) =>
     headerLines
-      .map((line) => line[left + column] ?? '')
+      .map((line) => line[labelWidth + column] ?? '')
       .join('')
       .trim();
   const rows = lines.map((line) => line.split(/ +/));
   const cells = new Map<string, MatrixRow['firstKillingSeed']>();
-  for (const [label = '', marks = ''] of rows) {
-    const [name, ...others] = names.filter((candidate) =>
+  for (const [label = '', symbols = ''] of rows) {
+    const [name, ...otherMatches] = names.filter((candidate) =>
       label.endsWith('…')
         ? candidate.length > label.length && candidate.startsWith(label.slice(0, -1))
         : candidate === label,
     );
-    if (name === undefined || others.length > 0) continue;
-    if (rows.filter(([other]) => other === label).length > 1) continue;
-    const seeds = [...marks].flatMap((mark, column) =>
-      mark in SEED_OF ? [[idAt(column), SEED_OF[mark]] as const] : [],
+    if (name === undefined || otherMatches.length > 0) continue;
+    if (rows.filter(([otherLabel]) => otherLabel === label).length > 1) continue;
+    const seeds = [...symbols].flatMap((symbol, column) =>
+      symbol in SEED_BY_SYMBOL ? [[idAt(column), SEED_BY_SYMBOL[symbol]] as const] : [],
     );
     cells.set(name, new Map(seeds));
   }

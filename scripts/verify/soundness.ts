@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { ProgressLine } from '../../cli/terminal/progress.ts';
 import { checkSoundness, describeFailure, REFERENCE } from '../../grader/authoring/soundness.ts';
 import { course } from '../../grader/lab/catalog.ts';
-import { isSimulated, runnableOf, type SimulatedLab } from '../../grader/lab/lab.ts';
+import { isSimulated, runnableScenariosOf, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Variant } from '../../grader/lab/mutant.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
@@ -34,13 +34,16 @@ const referenceSeeds = parseWholeNumber('reference', options.reference);
 function selectPrograms({ slug }: SimulatedLab, variants: readonly Variant[]): Variant[] {
   const isAlternative = ({ name }: Variant) =>
     existsSync(join(solutionFolder(slug), 'alternatives', name));
-  const all = [REFERENCE, ...(options.alternatives ? variants.filter(isAlternative) : variants)];
+  const programs = [
+    REFERENCE,
+    ...(options.alternatives ? variants.filter(isAlternative) : variants),
+  ];
   const names = selectNames(
     'variant',
-    all.map(({ name }) => name),
+    programs.map(({ name }) => name),
     options.variant,
   );
-  return all.filter(({ name }) => names.has(name));
+  return programs.filter(({ name }) => names.has(name));
 }
 
 /** Prints each scenario that fails a program, and returns the number of false positives. */
@@ -48,16 +51,16 @@ async function countFalsePositives(
   lab: SimulatedLab,
   programs: readonly Variant[],
 ): Promise<number> {
-  const runnable = runnableOf(lab);
+  const runnableScenarios = runnableScenariosOf(lab);
   const ids = selectNames(
     'scenario',
-    runnable.map(({ id }) => id),
+    runnableScenarios.map(({ id }) => id),
     options.scenario,
   );
   const progress = new ProgressLine();
   const { runs, falsePositives } = await checkSoundness({
     lab,
-    scenarios: runnable.filter(({ id }) => ids.has(id)),
+    scenarios: runnableScenarios.filter(({ id }) => ids.has(id)),
     programs: programs.map((program) => ({
       program,
       seeds: program === REFERENCE ? referenceSeeds : variantSeeds,
@@ -83,7 +86,7 @@ const slugs = selectNames(
   options.lab,
 );
 for (const { slug, variants } of course) {
-  const lab = labs.find((each) => each.slug === slug);
+  const lab = labs.find((candidate) => candidate.slug === slug);
   if (lab === undefined || !slugs.has(slug)) continue;
   const programs = selectPrograms(lab, await variants());
   if ((await countFalsePositives(lab, programs)) > 0) process.exitCode = 1;

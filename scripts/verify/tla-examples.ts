@@ -33,7 +33,7 @@ const RUNTIME_MAX = '00:00:20';
  * The manifests were made with several workers, which can reach a state by a longer path first, and
  * so report too great a depth. These are the depths of TLC with one worker, where they differ.
  */
-const DEPTHS: Readonly<Record<string, number>> = {
+const SINGLE_WORKER_DEPTHS: Readonly<Record<string, number>> = {
   'MultiCarElevator/ElevatorSafetySmall.cfg': 36,
   'Prisoners_Single_Switch/PrisonerLightUnknown.cfg': 10,
   'SpanningTree/SpanTree.cfg': 5,
@@ -44,7 +44,7 @@ const DEPTHS: Readonly<Record<string, number>> = {
   'ewd840/EWD840.cfg': 9,
 };
 
-const UNSUPPORTED: Readonly<Record<string, string>> = {
+const UNSUPPORTED_MODELS: Readonly<Record<string, string>> = {
   'ewd998/EWD998ChanTrace.cfg': 'it reads a file',
 };
 
@@ -90,7 +90,7 @@ const selectedModels = readdirSync(specifications)
   )
   .sort((a, b) => (a.distinctStates ?? 0) - (b.distinctStates ?? 0));
 
-const tally = {
+const outcomeCounts = {
   'agree in verdict and counts': 0,
   'agree in the verdict, and have no counts': 0,
   'are not supported': 0,
@@ -98,23 +98,29 @@ const tally = {
 };
 for (const { spec, path, result, distinctStates, totalStates, stateDepth } of selectedModels) {
   const name = path.replace('specifications/', '');
-  if (name in UNSUPPORTED) {
-    tally['are not supported']++;
-    console.log(`- ${name}  ${UNSUPPORTED[name]}`);
+  if (name in UNSUPPORTED_MODELS) {
+    outcomeCounts['are not supported']++;
+    console.log(`- ${name}  ${UNSUPPORTED_MODELS[name]}`);
     continue;
   }
-  const counts = distinctStates ? [distinctStates, totalStates, DEPTHS[name] ?? stateDepth] : [];
-  const theirs = [result, ...counts].join(' / ');
-  const ours = runChecker(spec, path)
+  const counts = distinctStates
+    ? [distinctStates, totalStates, SINGLE_WORKER_DEPTHS[name] ?? stateDepth]
+    : [];
+  const tlcResult = [result, ...counts].join(' / ');
+  const ourResult = runChecker(spec, path)
     .slice(0, 1 + counts.length)
     .join(' / ');
-  if (ours !== theirs) tally.differ++;
+  if (ourResult !== tlcResult) outcomeCounts.differ++;
   else
-    tally[
+    outcomeCounts[
       distinctStates ? 'agree in verdict and counts' : 'agree in the verdict, and have no counts'
     ]++;
-  console.log(ours === theirs ? `✓ ${name}  ${ours}` : `✗ ${name}  ${ours}  (TLC: ${theirs})`);
+  console.log(
+    ourResult === tlcResult
+      ? `✓ ${name}  ${ourResult}`
+      : `✗ ${name}  ${ourResult}  (TLC: ${tlcResult})`,
+  );
 }
-for (const [what, count] of Object.entries(tally))
-  console.log(`${count} of ${selectedModels.length} ${what}`);
-process.exitCode = tally.differ === 0 && selectedModels.length > 0 ? 0 : 1;
+for (const [outcome, count] of Object.entries(outcomeCounts))
+  console.log(`${count} of ${selectedModels.length} ${outcome}`);
+process.exitCode = outcomeCounts.differ === 0 && selectedModels.length > 0 ? 0 : 1;

@@ -11,12 +11,16 @@ import { parseArgs } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { build } from 'esbuild';
 import { ROOT } from '../../grader/os/root.ts';
-import { answerFor, answerOf, type Comparison } from '../../grader/tla/testing/differential.ts';
+import {
+  type Comparison,
+  formatVerdict,
+  verdictFor,
+} from '../../grader/tla/testing/differential.ts';
 import { randomModel } from '../../grader/tla/testing/random-model.ts';
 import { runTlc } from '../../grader/tla/testing/run-tlc.ts';
 import { summaryOf } from '../../grader/tla/tlc/summary.ts';
 
-const PROGRESS_SEEDS = 2000;
+const PROGRESS_INTERVAL_SEEDS = 2000;
 
 const { values } = parseArgs({
   options: {
@@ -25,8 +29,8 @@ const { values } = parseArgs({
     tlc: { type: 'boolean', default: false },
   },
 });
-const [from, count] = [Number(values.from), Number(values.count)];
-if (!Number.isInteger(from) || !(count >= 1) || (values.tlc && !process.env.TLA2TOOLS_JAR)) {
+const [firstSeed, count] = [Number(values.from), Number(values.count)];
+if (!Number.isInteger(firstSeed) || !(count >= 1) || (values.tlc && !process.env.TLA2TOOLS_JAR)) {
   console.error(
     'tla-generated: --count and --from take whole numbers, and --tlc needs TLA2TOOLS_JAR',
   );
@@ -38,10 +42,10 @@ function compareWithTlc(seed: number): Comparison {
   const { sources } = randomModel(seed);
   const summary = summaryOf(runTlc(sources), sources);
   const verdictOf = (answer: string) => answer.replace(/^(unsafe|not live \d+)$/, 'violated');
-  const expected = summary === undefined ? '' : verdictOf(answerOf(summary));
+  const expected = summary === undefined ? '' : verdictOf(formatVerdict(summary));
   if (!/^(holds|violated)/.test(expected))
     return { expected: 'refused by TLC', difference: undefined };
-  const actual = verdictOf(answerFor(sources));
+  const actual = verdictOf(verdictFor(sources));
   const lines = [
     `seed ${seed}: ${actual}, and TLC: ${expected}`,
     sources.specification.text,
@@ -51,7 +55,7 @@ function compareWithTlc(seed: number): Comparison {
 }
 
 /** Both checkers run as a bundle, because tsx adds a call to each function that is created. */
-async function bundledComparison(): Promise<(seed: number) => Comparison> {
+async function loadBundledComparator(): Promise<(seed: number) => Comparison> {
   const outfile = join(ROOT, 'dist', 'scripts', 'tla-differential.mjs');
   const entryPoints = [join(ROOT, 'grader', 'tla', 'testing', 'differential.ts')];
   await build({ entryPoints, outfile, bundle: true, platform: 'node', format: 'esm' });
@@ -60,19 +64,20 @@ async function bundledComparison(): Promise<(seed: number) => Comparison> {
   return (await import(pathToFileURL(outfile).href)).compareWithNaive;
 }
 
-const compare = values.tlc ? compareWithTlc : await bundledComparison();
-const tally = new Map([['differences', 0]]);
-const add = (what: string) => tally.set(what, (tally.get(what) ?? 0) + 1);
-for (let done = 1; done <= count; done++) {
-  const { expected, difference } = compare(from + done - 1);
-  add(expected.replace(/ \d+$/, ''));
+const compare = values.tlc ? compareWithTlc : await loadBundledComparator();
+const outcomeCounts = new Map([['differences', 0]]);
+const countOutcome = (outcome: string) =>
+  outcomeCounts.set(outcome, (outcomeCounts.get(outcome) ?? 0) + 1);
+for (let doneCount = 1; doneCount <= count; doneCount++) {
+  const { expected, difference } = compare(firstSeed + doneCount - 1);
+  countOutcome(expected.replace(/ \d+$/, ''));
   if (difference !== undefined) {
-    add('differences');
+    countOutcome('differences');
     console.log(difference);
   }
-  if (done % PROGRESS_SEEDS === 0 || done === count)
+  if (doneCount % PROGRESS_INTERVAL_SEEDS === 0 || doneCount === count)
     console.log(
-      `${done} specifications: ${[...tally].map(([what, n]) => `${n} ${what}`).join(', ')}`,
+      `${doneCount} specifications: ${[...outcomeCounts].map(([outcome, n]) => `${n} ${outcome}`).join(', ')}`,
     );
 }
-process.exitCode = tally.get('differences') === 0 ? 0 : 1;
+process.exitCode = outcomeCounts.get('differences') === 0 ? 0 : 1;

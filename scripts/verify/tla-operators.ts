@@ -17,8 +17,8 @@ if (!process.env.TLA2TOOLS_JAR) {
   process.exit(2);
 }
 
-/** The value in a form that equal values share; undefined if there is none. */
-function canonical(expression: string, modules: Modules): string | undefined {
+/** The canonical serialization of the value; undefined if evaluation fails. */
+function canonicalValueOf(expression: string, modules: Modules): string | undefined {
   try {
     return JSON.stringify(serializeValue(evaluateIn(modules, expression)));
   } catch (error) {
@@ -28,44 +28,56 @@ function canonical(expression: string, modules: Modules): string | undefined {
 }
 
 /** What TLC prints for each expression that has a value, by its index. */
-function printedByTlc(expressions: readonly string[], extended: string): Map<number, string> {
+function evaluateWithTlc(
+  expressions: readonly string[],
+  extendedModules: string,
+): Map<number, string> {
   // AssertError catches an error, so that one run of TLC evaluates all expressions.
   const assumptions = expressions.map(
     (text, i) => `ASSUME AssertError("", PrintT(<<"case", ${i}, ${text}>>)) \\in BOOLEAN`,
   );
   const messages = runTlc(
-    inlineModel([`EXTENDS TLCExt, ${extended}`, ...assumptions].join('\n'), ''),
+    inlineModel([`EXTENDS TLCExt, ${extendedModules}`, ...assumptions].join('\n'), ''),
   );
   const error = messages.find(({ kind }) => kind === 'error');
   if (error !== undefined) throw new Error(`TLC has stopped: ${error.text}`);
-  const printed = messages.flatMap(({ kind, text }) => (kind === 'printed' ? text : [])).join(' ');
-  const cases = printed.split(/<<\s*"case",\s*/).map((text) => /^(\d+),(.*)>>/s.exec(text));
+  const tlcOutput = messages
+    .flatMap(({ kind, text }) => (kind === 'printed' ? text : []))
+    .join(' ');
+  const cases = tlcOutput.split(/<<\s*"case",\s*/).map((text) => /^(\d+),(.*)>>/s.exec(text));
   return new Map(cases.flatMap((match) => (match ? [[Number(match[1]), match[2] ?? '']] : [])));
 }
 
 /** `Seq({})` is `{<<>>}`, which TLC takes for infinite. */
-const WRONG_IN_TLC = new Set(['IsFiniteSet(Seq({}))']);
+const KNOWN_TLC_BUGS = new Set(['IsFiniteSet(Seq({}))']);
 
-const tally = {
+const outcomeCounts = {
   'have the same value': 0,
   'have none in both': 0,
   'have one only here': 0,
   differ: 0,
 };
-for (const { extended, expressions: all } of operatorCases()) {
-  const expressions = all.filter((expression) => !WRONG_IN_TLC.has(expression));
-  const printed = printedByTlc(expressions, extended);
-  const modules = loadModule(inlineModel(`EXTENDS ${extended}`).specification);
+for (const { extendedModules, expressions: allExpressions } of operatorCases()) {
+  const expressions = allExpressions.filter((expression) => !KNOWN_TLC_BUGS.has(expression));
+  const tlcOutput = evaluateWithTlc(expressions, extendedModules);
+  const modules = loadModule(inlineModel(`EXTENDS ${extendedModules}`).specification);
   expressions.forEach((expression, i) => {
-    const [theirs, ours] = [printed.get(i)?.trim(), canonical(expression, modules)];
-    if (ours === undefined && theirs === undefined) tally['have none in both']++;
-    else if (ours !== undefined && theirs !== undefined && ours === canonical(theirs, modules))
-      tally['have the same value']++;
+    const [tlcValue, ourValue] = [tlcOutput.get(i)?.trim(), canonicalValueOf(expression, modules)];
+    if (ourValue === undefined && tlcValue === undefined) outcomeCounts['have none in both']++;
+    else if (
+      ourValue !== undefined &&
+      tlcValue !== undefined &&
+      ourValue === canonicalValueOf(tlcValue, modules)
+    )
+      outcomeCounts['have the same value']++;
     else {
-      tally[theirs === undefined ? 'have one only here' : 'differ']++;
-      console.log(`${expression} is ${ours ?? 'an error'}, and in TLC ${theirs ?? 'an error'}`);
+      outcomeCounts[tlcValue === undefined ? 'have one only here' : 'differ']++;
+      console.log(
+        `${expression} is ${ourValue ?? 'an error'}, and in TLC ${tlcValue ?? 'an error'}`,
+      );
     }
   });
 }
-for (const [what, count] of Object.entries(tally)) console.log(`${count} applications ${what}`);
-process.exitCode = tally.differ === 0 ? 0 : 1;
+for (const [outcome, count] of Object.entries(outcomeCounts))
+  console.log(`${count} applications ${outcome}`);
+process.exitCode = outcomeCounts.differ === 0 ? 0 : 1;

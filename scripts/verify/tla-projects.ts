@@ -14,7 +14,7 @@ import { summaryOf } from '../../grader/tla/tlc/summary.ts';
 
 const STATES_MAX = 4000;
 
-function checkOrRefuse(...args: Parameters<typeof check>): CheckSummary | undefined {
+function tryCheck(...args: Parameters<typeof check>): CheckSummary | undefined {
   try {
     return check(...args);
   } catch (error) {
@@ -24,7 +24,7 @@ function checkOrRefuse(...args: Parameters<typeof check>): CheckSummary | undefi
 }
 
 /** The counts at a violation depend on the order of the search, so they are left out. */
-function answerOf(summary: CheckSummary | undefined): string {
+function formatOutcome(summary: CheckSummary | undefined): string {
   if (summary === undefined) return 'error';
   const { outcome, distinct, generated } = summary;
   if (outcome.kind === 'found') return outcome.finding.kind;
@@ -37,20 +37,20 @@ if (models.length === 0 || !process.env.TLA2TOOLS_JAR) {
   process.exit(2);
 }
 
-let agreements = 0;
+let matchCount = 0;
 for (const model of models) {
   const [path = '', config = path.replace(/\.tla$/, '.cfg')] = model.split('=');
-  const whole = modelAt(path, readFileSync(config, 'utf8'));
-  const probe = checkOrRefuse(whole, { limits: { statesMax: STATES_MAX } });
+  const fullModel = modelAt(path, readFileSync(config, 'utf8'));
+  const probe = tryCheck(fullModel, { limits: { statesMax: STATES_MAX } });
   // The level at which the probe has stopped is incomplete.
   const depth = (probe?.depth ?? 1) - (probe?.outcome.kind === 'undecided' ? 1 : 0);
-  const sources = withDepthLimit(whole, Math.max(1, depth));
-  const ours = answerOf(checkOrRefuse(sources));
+  const sources = withDepthLimit(fullModel, Math.max(1, depth));
+  const ourResult = formatOutcome(tryCheck(sources));
   const summary = summaryOf(runTlc(sources, resolve(dirname(path))), sources);
-  const theirs = summary === undefined ? 'ended without a verdict' : answerOf(summary);
-  if (ours === theirs) agreements++;
-  const line = `${config} to depth ${depth}: ${ours}`;
-  console.log(ours === theirs ? `✓ ${line}` : `✗ ${line}; TLC: ${theirs}`);
+  const tlcResult = summary === undefined ? 'ended without a verdict' : formatOutcome(summary);
+  if (ourResult === tlcResult) matchCount++;
+  const line = `${config} to depth ${depth}: ${ourResult}`;
+  console.log(ourResult === tlcResult ? `✓ ${line}` : `✗ ${line}; TLC: ${tlcResult}`);
 }
-console.log(`${agreements} of ${models.length} models get TLC's answer`);
-process.exitCode = agreements === models.length ? 0 : 1;
+console.log(`${matchCount} of ${models.length} models get TLC's answer`);
+process.exitCode = matchCount === models.length ? 0 : 1;

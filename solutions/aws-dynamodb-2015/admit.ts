@@ -11,16 +11,16 @@ const ANSWER_MS = 350;
 export class Admission<Q extends MetadataRequest> {
   readonly #queue: Q[] = [];
 
-  offer(question: Q): void {
-    this.#queue.push(question);
+  offer(request: Q): void {
+    this.#queue.push(request);
   }
 
   next(): Q | undefined {
     for (;;) {
-      const question = this.#queue.shift();
-      if (question === undefined) return undefined;
-      const waitedMs = Date.now() - question.arrivedAtMs;
-      if (waitedMs + ANSWER_MS <= question.waitMs) return question;
+      const request = this.#queue.shift();
+      if (request === undefined) return undefined;
+      const waitedMs = Date.now() - request.arrivedAtMs;
+      if (waitedMs + ANSWER_MS <= request.waitMs) return request;
     }
   }
 }

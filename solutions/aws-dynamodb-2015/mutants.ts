@@ -14,51 +14,51 @@ const mutateAdmission = mutantsIn('admit.ts');
 /** The lines of the reference solution that the mutants replace. */
 const LOOP = 'for (let limitMs = PAUSE_MIN_MS; ; limitMs = Math.min(2 * limitMs, PAUSE_MAX_MS)) {';
 const PAUSE = 'await sleep(Math.random() * limitMs);';
-const CHECK = 'if (waitedMs + ANSWER_MS <= question.waitMs) return question;';
+const CHECK = 'if (waitedMs + ANSWER_MS <= request.waitMs) return request;';
 
-const pause = (replace: string) => ({ file: 'renew.ts', find: PAUSE, replace });
-const pauseMax = (ms: number) => ({
+const withBackoff = (replace: string) => ({ file: 'renew.ts', find: PAUSE, replace });
+const withBackoffMax = (ms: number) => ({
   file: 'renew.ts',
   find: 'const PAUSE_MAX_MS = 20_000;',
   replace: `const PAUSE_MAX_MS = ${ms};`,
 });
-const wait = (ms: number) => ({
+const withTimeout = (ms: number) => ({
   file: 'renew.ts',
-  find: 'const WAIT_MS = 1000;',
-  replace: `const WAIT_MS = ${ms};`,
+  find: 'const TIMEOUT_MS = 1000;',
+  replace: `const TIMEOUT_MS = ${ms};`,
 });
 /** As shipped: every question is answered, however old. */
-const answersAll = {
+const noLoadShedding = {
   file: 'admit.ts',
   find: CHECK,
-  replace: 'if (waitedMs >= 0) return question;',
+  replace: 'if (waitedMs >= 0) return request;',
 };
-const queueMax = (max: number) => ({
+const withQueueMax = (max: number) => ({
   file: 'admit.ts',
-  find: 'this.#queue.push(question);',
-  replace: `if (this.#queue.length < ${max}) this.#queue.push(question);`,
+  find: 'this.#queue.push(request);',
+  replace: `if (this.#queue.length < ${max}) this.#queue.push(request);`,
 });
-const AS_SHIPPED = [answersAll, queueMax(1000)];
+const AS_SHIPPED = [noLoadShedding, withQueueMax(1000)];
 
-function repair(
+function repairMutant(
   name: string,
   killedBy: string,
   bug: string,
   edit: Mutant['edit'],
-  more: Partial<Mutant> = {},
+  overrides: Partial<Mutant> = {},
 ): Mutant {
-  return { name, killedBy, bug, edit, ...more };
+  return { name, killedBy, bug, edit, ...overrides };
 }
 
 const LEAVE_CALL = 'this.#server.leave();';
-const ENQUEUE = 'this.#queue.push(question);';
+const ENQUEUE = 'this.#queue.push(request);';
 const QUEUE = 'readonly #queue: Q[] = [];';
-const ASK = 'await this.#server.ask(WAIT_MS);';
+const RENEW_CALL = 'await this.#server.renew(TIMEOUT_MS);';
 
-const renew = (find: string, replace: string) => ({ file: 'renew.ts', find, replace });
-const admit = (find: string, replace: string) => ({ file: 'admit.ts', find, replace });
+const inRenew = (find: string, replace: string) => ({ file: 'renew.ts', find, replace });
+const inAdmit = (find: string, replace: string) => ({ file: 'admit.ts', find, replace });
 const withField = (field: string) =>
-  renew('readonly #server: Server;', `readonly #server: Server;\n${field}`);
+  inRenew('readonly #server: Server;', `readonly #server: Server;\n${field}`);
 const UNTIL_EXPIRY_MS = 'this.#server.maxAgeMs - this.#server.ageMs';
 
 export default defineMutants([
@@ -94,51 +94,53 @@ export default defineMutants([
     replace: "{ do: 'grow-memberships', times: 6, atMs: 60_000, forMs: 60_000 }",
   }),
 
-  repair(
+  repairMutant(
     'longer-timeout',
     'F4',
     'Servers wait 10 s instead of 1 s, and nothing else.',
-    [wait(10_000), pause('await sleep(100);'), ...AS_SHIPPED],
+    [withTimeout(10_000), withBackoff('await sleep(100);'), ...AS_SHIPPED],
     { common: true, shown: true },
   ),
-  repair('pause-of-5s', 'F2', 'Servers wait 5 s before they ask again: all of them, together.', [
-    pause('await sleep(5000);'),
-    ...AS_SHIPPED,
-  ]),
-  repair(
+  repairMutant(
+    'pause-of-5s',
+    'F2',
+    'Servers wait 5 s before they ask again: all of them, together.',
+    [withBackoff('await sleep(5000);'), ...AS_SHIPPED],
+  ),
+  repairMutant(
     'exponential-without-jitter',
     'F1',
     'Pauses double up to a minute, but are the same on each server.',
-    [pause('await sleep(limitMs);'), pauseMax(60_000), ...AS_SHIPPED],
+    [withBackoff('await sleep(limitMs);'), withBackoffMax(60_000), ...AS_SHIPPED],
     { common: true },
   ),
-  repair(
+  repairMutant(
     'jitter-alone',
     'F3',
     'Pauses double and are random, but late questions are still answered.',
-    [pauseMax(60_000), ...AS_SHIPPED],
+    [withBackoffMax(60_000), ...AS_SHIPPED],
     { common: true },
   ),
-  repair(
+  repairMutant(
     'drops-late-too-late',
     'F4',
     'Late questions are dropped, but not those that will be late by the time they are answered.',
     [
-      pause('await sleep(100);'),
+      withBackoff('await sleep(100);'),
       {
         file: 'admit.ts',
         find: CHECK,
-        replace: 'if (waitedMs <= question.waitMs) return question;',
+        replace: 'if (waitedMs <= request.waitMs) return request;',
       },
     ],
   ),
-  repair('short-line', 'F3', 'The line holds 12 questions, however long an answer takes.', [
-    answersAll,
-    queueMax(12),
+  repairMutant('short-line', 'F3', 'The line holds 12 questions, however long an answer takes.', [
+    noLoadShedding,
+    withQueueMax(12),
   ]),
-  repair('too-patient', 'F5', 'Pauses quadruple with each failure, up to ten minutes.', [
+  repairMutant('too-patient', 'F5', 'Pauses quadruple with each failure, up to ten minutes.', [
     { file: 'renew.ts', find: 'Math.min(2 * limitMs', replace: 'Math.min(4 * limitMs' },
-    pauseMax(600_000),
+    withBackoffMax(600_000),
   ]),
   mutateRenewal('never-leaves', {
     bug: 'A server without a confirmed membership continues to serve.',
@@ -157,14 +159,14 @@ export default defineMutants([
   mutateRenewal('asks-twice', {
     bug: 'Each question is asked twice, in case one is lost.',
     killedBy: 'F7',
-    find: 'await this.#server.ask(WAIT_MS);',
-    replace: 'await Promise.any([this.#server.ask(WAIT_MS), this.#server.ask(WAIT_MS)]);',
+    find: 'await this.#server.renew(TIMEOUT_MS);',
+    replace: 'await Promise.any([this.#server.renew(TIMEOUT_MS), this.#server.renew(TIMEOUT_MS)]);',
   }),
   mutateAdmission('newest-waits', {
     bug: 'A question is answered only when six more have come: nobody is served at once.',
     killedBy: 'F7',
-    find: 'const question = this.#queue.shift();',
-    replace: 'const question = this.#queue.length > 6 ? this.#queue.shift() : undefined;',
+    find: 'const request = this.#queue.shift();',
+    replace: 'const request = this.#queue.length > 6 ? this.#queue.shift() : undefined;',
   }),
   mutateRenewal('leaves-when-too-old', {
     bug: 'A server looks at the age of its membership only after a failure, and sleeps past the limit.',
@@ -216,14 +218,18 @@ export default defineMutants([
     killedBy: 'F8',
     edit: [
       { file: 'renew.ts', find: LOOP, replace: `let failures = 0;\n${LOOP}` },
-      { file: 'renew.ts', find: 'ask(WAIT_MS)', replace: 'ask(WAIT_MS * 2 ** failures++)' },
+      {
+        file: 'renew.ts',
+        find: 'renew(TIMEOUT_MS)',
+        replace: 'renew(TIMEOUT_MS * 2 ** failures++)',
+      },
     ],
   },
   {
     name: 'waits-a-minute',
     bug: 'A server waits a minute for each answer, and serves meanwhile.',
     killedBy: 'F6',
-    edit: [wait(60_000)],
+    edit: [withTimeout(60_000)],
   },
   mutateRenewal('skips-periods', {
     bug: 'To spare the service, a server asks only when its membership is older than a period.',
@@ -257,9 +263,9 @@ export default defineMutants([
       {
         file: 'admit.ts',
         find: ENQUEUE,
-        replace: `if (Date.now() - question.arrivedAtMs < question.waitMs) ${ENQUEUE}`,
+        replace: `if (Date.now() - request.arrivedAtMs < request.waitMs) ${ENQUEUE}`,
       },
-      answersAll,
+      noLoadShedding,
     ],
   },
   {
@@ -270,9 +276,9 @@ export default defineMutants([
       {
         file: 'admit.ts',
         find: ENQUEUE,
-        replace: `if (!this.#queue.some(({ from }) => from === question.from)) ${ENQUEUE}`,
+        replace: `if (!this.#queue.some(({ from }) => from === request.from)) ${ENQUEUE}`,
       },
-      answersAll,
+      noLoadShedding,
     ],
   },
   {
@@ -284,13 +290,13 @@ export default defineMutants([
       {
         file: 'admit.ts',
         find: ENQUEUE,
-        replace: `if (!this.#listed.has(question.from)) ${ENQUEUE}\nthis.#listed.add(question.from);`,
+        replace: `if (!this.#listed.has(request.from)) ${ENQUEUE}\nthis.#listed.add(request.from);`,
       },
       {
         file: 'admit.ts',
         find: CHECK,
         replace:
-          'if (waitedMs + ANSWER_MS > question.waitMs) continue;\nthis.#listed.delete(question.from);\nreturn question;',
+          'if (waitedMs + ANSWER_MS > request.waitMs) continue;\nthis.#listed.delete(request.from);\nreturn request;',
       },
     ],
   },
@@ -312,100 +318,100 @@ export default defineMutants([
     killedBy: 'F1',
     find: ENQUEUE,
     replace:
-      'for (const value of Object.values(question)) if (typeof value === "function") value();',
+      'for (const value of Object.values(request)) if (typeof value === "function") value();',
   }),
-  repair(
+  repairMutant(
     'waits-for-the-missing',
     'F6',
     'The service takes a silent server for overload, and sheds every tenth question.',
     [
-      admit(QUEUE, `${QUEUE}\nreadonly #heardAtMs = new Map<string, number>();`),
-      admit(
+      inAdmit(QUEUE, `${QUEUE}\nreadonly #heardAtMs = new Map<string, number>();`),
+      inAdmit(
         ENQUEUE,
-        `this.#heardAtMs.set(question.from, Date.now());\nif (Date.now() - Math.min(...this.#heardAtMs.values()) > 90_000 && Math.random() < 0.1) return;\n${ENQUEUE}`,
+        `this.#heardAtMs.set(request.from, Date.now());\nif (Date.now() - Math.min(...this.#heardAtMs.values()) > 90_000 && Math.random() < 0.1) return;\n${ENQUEUE}`,
       ),
     ],
   ),
-  repair('retry-budget-never-refilled', 'F9', 'A server has 25 retries for its whole life.', [
+  repairMutant('retry-budget-never-refilled', 'F9', 'A server has 25 retries for its whole life.', [
     withField('#retries = 25;'),
-    pause(`if (--this.#retries < 0) await new Promise(() => {});\n${PAUSE}`),
+    withBackoff(`if (--this.#retries < 0) await new Promise(() => {});\n${PAUSE}`),
   ]),
-  repair(
+  repairMutant(
     'lease-timer-armed-once',
     'F9',
     'The timer that ends the service is not set again once it has fired.',
     [
       withField('#lease: ReturnType<typeof setTimeout> | undefined;\n#hasExpired = false;'),
-      renew(
+      inRenew(
         LEAVE_CALL,
         `if (!this.#hasExpired) this.#lease ??= setTimeout(() => {\nthis.#hasExpired = true;\n${LEAVE_CALL}\n}, ${UNTIL_EXPIRY_MS});`,
       ),
-      renew(ASK, `${ASK}\nclearTimeout(this.#lease);\nthis.#lease = undefined;`),
+      inRenew(RENEW_CALL, `${RENEW_CALL}\nclearTimeout(this.#lease);\nthis.#lease = undefined;`),
     ],
   ),
-  repair(
+  repairMutant(
     'probe-outlives-the-outage',
     'F9',
     'A server that has failed probes the service once a minute, and never stops.',
     [
       withField('#probe: ReturnType<typeof setInterval> | undefined;'),
-      pause(
-        `this.#probe ??= setInterval(() => this.#server.ask(WAIT_MS).catch(() => {}), 60_000);\n${PAUSE}`,
+      withBackoff(
+        `this.#probe ??= setInterval(() => this.#server.renew(TIMEOUT_MS).catch(() => {}), 60_000);\n${PAUSE}`,
       ),
     ],
   ),
-  repair(
+  repairMutant(
     'overload-mode-for-good',
     'F9',
     'Once its line has been long, the service refuses a question now and then, for good.',
     [
-      admit(QUEUE, `${QUEUE}\n#isOverloaded = false;`),
-      admit(
+      inAdmit(QUEUE, `${QUEUE}\n#isOverloaded = false;`),
+      inAdmit(
         ENQUEUE,
         `this.#isOverloaded ||= this.#queue.length > 30;\nif (this.#isOverloaded && Math.random() < 0.02) return;\n${ENQUEUE}`,
       ),
     ],
   ),
-  repair(
+  repairMutant(
     'flap-damping',
     'F10',
     'Each return of the network in quick succession quadruples the first pause, in which a server goes on serving.',
     [
       withField('#returns = 0;\n#returnedAtMs = 0;'),
-      renew(
+      inRenew(
         LOOP,
         `if (_reason === 'network-is-back') {\nthis.#returns = Date.now() - this.#returnedAtMs < 30_000 ? this.#returns + 1 : 0;\nthis.#returnedAtMs = Date.now();\nawait sleep(Math.random() * 1000 * 4 ** this.#returns);\n}\n${LOOP}`,
       ),
     ],
   ),
-  repair(
+  repairMutant(
     'gives-up-after-five-minutes',
     'F11',
     'After five minutes without an answer, a server takes itself for retired.',
-    [pause(`if (this.#server.ageMs > 300_000) await new Promise(() => {});\n${PAUSE}`)],
+    [withBackoff(`if (this.#server.ageMs > 300_000) await new Promise(() => {});\n${PAUSE}`)],
   ),
-  repair(
+  repairMutant(
     'pause-grows-with-the-period',
     'F11',
     'Pauses grow up to one and a half periods, which is over a minute in a larger region.',
     [
-      renew(
+      inRenew(
         'Math.min(2 * limitMs, PAUSE_MAX_MS)',
         'Math.min(1.3 * limitMs, 1.5 * this.#server.renewEveryMs)',
       ),
     ],
   ),
-  repair(
+  repairMutant(
     'leaves-a-moment-late',
     'F6',
     'A timer takes the server out of service, a twentieth of a second too late.',
     [
-      renew(
+      inRenew(
         LOOP,
         `const lease = setTimeout(() => this.#server.leave(), ${UNTIL_EXPIRY_MS} + 50);\n${LOOP}`,
       ),
-      renew(`${LEAVE_CALL}\n`, ''),
-      renew(ASK, `${ASK}\nclearTimeout(lease);`),
+      inRenew(`${LEAVE_CALL}\n`, ''),
+      inRenew(RENEW_CALL, `${RENEW_CALL}\nclearTimeout(lease);`),
     ],
   ),
 ]);

@@ -6,7 +6,7 @@
 import { sleep } from 'faultlab/node';
 import type { Reason, Server } from './contract.ts';
 
-const WAIT_MS = 1000;
+const TIMEOUT_MS = 1000;
 const PAUSE_MIN_MS = 1000;
 const PAUSE_MAX_MS = 20_000;
 
@@ -20,7 +20,7 @@ export class Renewal {
   async confirm(_reason: Reason): Promise<void> {
     for (let limitMs = PAUSE_MIN_MS; ; limitMs = Math.min(2 * limitMs, PAUSE_MAX_MS)) {
       try {
-        await this.#server.ask(WAIT_MS);
+        await this.#server.renew(TIMEOUT_MS);
         return;
       } catch {
         this.#server.leave();

@@ -2,38 +2,38 @@
 import type { Variant } from 'faultlab';
 import { fromIndependent } from '../edits.ts';
 
-const renew = (find: string, replace: string) => ({ file: 'renew.ts', find, replace });
-const admit = (find: string, replace: string) => ({ file: 'admit.ts', find, replace });
+const inRenew = (find: string, replace: string) => ({ file: 'renew.ts', find, replace });
+const inAdmit = (find: string, replace: string) => ({ file: 'admit.ts', find, replace });
 
 const LOOP = 'for (let limitMs = PAUSE_MIN_MS; ; limitMs = Math.min(2 * limitMs, PAUSE_MAX_MS)) {';
 const PAUSE = 'await sleep(Math.random() * limitMs);';
-const AS_SHIPPED = admit(
-  'if (waitedMs + ANSWER_MS <= question.waitMs) return question;',
-  'if (waitedMs >= 0) return question;',
+const AS_SHIPPED = inAdmit(
+  'if (waitedMs + ANSWER_MS <= request.waitMs) return request;',
+  'if (waitedMs >= 0) return request;',
 );
 
 const variants: readonly Variant[] = [
   {
     name: 'answers-only-in-time',
     what: 'Only the metadata service is repaired: no answer is begun that would come too late.',
-    edit: [renew(PAUSE, 'await sleep(100);')],
+    edit: [inRenew(PAUSE, 'await sleep(100);')],
   },
   {
     name: 'newest-first',
     what: 'The newest question is answered first, so that most answers find somebody waiting.',
-    edit: [admit('const question = this.#queue.shift();', 'const question = this.#queue.pop();')],
+    edit: [inAdmit('const request = this.#queue.shift();', 'const request = this.#queue.pop();')],
   },
   {
     name: 'asks-by-turns',
     what: 'Only the servers are repaired: after a cut, and after a failure, each takes a random turn.',
     edit: [
       AS_SHIPPED,
-      renew('(_reason: Reason)', '(reason: Reason)'),
-      renew(
+      inRenew('(_reason: Reason)', '(reason: Reason)'),
+      inRenew(
         LOOP,
         "const turnMs = () => sleep(Math.random() * 0.75 * this.#server.renewEveryMs);\n    if (reason === 'network-is-back') await turnMs();\n    for (;;) {",
       ),
-      renew(PAUSE, 'await turnMs();'),
+      inRenew(PAUSE, 'await turnMs();'),
     ],
     mayFail: {
       F4: 'a server that is not answered in its turn may come back only in the next one, after the minute',
@@ -43,9 +43,9 @@ const variants: readonly Variant[] = [
     name: 'serves-while-it-may',
     what: 'A server leaves only when its membership is as old as the contract allows.',
     edit: [
-      renew(
+      inRenew(
         'this.#server.leave();\n        await sleep(Math.random() * limitMs);',
-        'const restMs = this.#server.maxAgeMs - this.#server.ageMs - WAIT_MS - 100;\n        if (restMs <= 0) this.#server.leave();\n        await sleep(Math.min(Math.random() * limitMs, restMs > 0 ? restMs : limitMs));',
+        'const restMs = this.#server.maxAgeMs - this.#server.ageMs - TIMEOUT_MS - 100;\n        if (restMs <= 0) this.#server.leave();\n        await sleep(Math.min(Math.random() * limitMs, restMs > 0 ? restMs : limitMs));',
       ),
     ],
   },
@@ -53,9 +53,9 @@ const variants: readonly Variant[] = [
     name: 'copies-questions',
     what: 'The line holds copies of the questions, each with its deadline.',
     edit: [
-      admit(
-        'push(question)',
-        'push({ ...question, dueAtMs: question.arrivedAtMs + question.waitMs })',
+      inAdmit(
+        'push(request)',
+        'push({ ...request, dueAtMs: request.arrivedAtMs + request.waitMs })',
       ),
     ],
   },
@@ -63,7 +63,7 @@ const variants: readonly Variant[] = [
     name: 'strict',
     what: 'The reference, but it throws when the system breaks a promise of contract.ts.',
     edit: [
-      renew(
+      inRenew(
         'async confirm(_reason: Reason): Promise<void> {',
         `#isConfirming = false;
         async confirm(reason: Reason): Promise<void> {
@@ -78,10 +78,10 @@ const variants: readonly Variant[] = [
         }
         async #retry(): Promise<void> {`,
       ),
-      admit(
-        'this.#queue.push(question);',
-        `if (question.arrivedAtMs > Date.now() || question.waitMs !== 1000) throw new Error('a wrong question');
-        this.#queue.push(question);`,
+      inAdmit(
+        'this.#queue.push(request);',
+        `if (request.arrivedAtMs > Date.now() || request.waitMs !== 1000) throw new Error('a wrong question');
+        this.#queue.push(request);`,
       ),
     ],
   },

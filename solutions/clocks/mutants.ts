@@ -112,16 +112,16 @@ export default defineMutants([
     bug: 'A node enters when no request that it knows of is before its own; it waits for nobody.',
     killedBy: 'A4',
     common: true,
-    find: 'if (heard === undefined || compareLamport(heard, own) < 0) return;',
-    replace: 'void heard;',
+    find: 'if (lastSeen === undefined || compareLamport(lastSeen, own) < 0) return;',
+    replace: 'void lastSeen;',
   }),
   mutex('any-message-will-do', {
     bug: 'A node enters if it has ever heard from everybody, not only if it has since its request.',
     killedBy: 'A6',
     common: true,
     shown: true,
-    find: 'heard === undefined || compareLamport(heard, own) < 0',
-    replace: 'heard === undefined',
+    find: 'lastSeen === undefined || compareLamport(lastSeen, own) < 0',
+    replace: 'lastSeen === undefined',
   }),
   mutex('clock-stands-still', {
     bug: 'The clock does not learn from messages, so acknowledgements look older than the request.',
@@ -188,8 +188,8 @@ class Mutex implements MutexLike {`,
     setTimeout(() => {
       if (this.#requests.get(this.#link.id) !== stamp) return;
       for (const peer of this.#link.peers) {
-        if (compareLamport(this.#heard.get(peer) ?? stamp, stamp) <= 0) {
-          this.#heard.set(peer, { time: stamp.time + 1, node: peer });
+        if (compareLamport(this.#lastSeen.get(peer) ?? stamp, stamp) <= 0) {
+          this.#lastSeen.set(peer, { time: stamp.time + 1, node: peer });
           this.#requests.delete(peer);
         }
       }
@@ -235,12 +235,12 @@ class Mutex implements MutexLike {`,
     killedBy: 'A6',
     common: true,
     find: `    for (const peer of this.#link.peers) {
-      const heard = this.#heard.get(peer);
-      if (heard === undefined || compareLamport(heard, own) < 0) return;
+      const lastSeen = this.#lastSeen.get(peer);
+      if (lastSeen === undefined || compareLamport(lastSeen, own) < 0) return;
     }`,
     replace: `    const agree = this.#link.peers.filter((peer) => {
-      const heard = this.#heard.get(peer);
-      return heard !== undefined && compareLamport(heard, own) > 0;
+      const lastSeen = this.#lastSeen.get(peer);
+      return lastSeen !== undefined && compareLamport(lastSeen, own) > 0;
     });
     if (agree.length + 1 <= (this.#link.peers.length + 1) / 2) return;`,
   }),
@@ -269,10 +269,10 @@ class Mutex implements MutexLike {`,
   mutex('holder-does-not-listen', {
     bug: 'A holder does not show requests to its clock, so its next request may come before them.',
     killedBy: 'A11',
-    find: 'this.#clock.receive(stamp);\n    this.#heard.set(from, stamp);',
+    find: 'this.#clock.receive(stamp);\n    this.#lastSeen.set(from, stamp);',
     replace: `const isHolder = this.#requests.has(this.#link.id) && this.#enter === undefined;
     if (!isHolder) this.#clock.receive(stamp);
-    this.#heard.set(from, stamp);`,
+    this.#lastSeen.set(from, stamp);`,
   }),
   {
     name: 'any-later-message-is-a-permit',
@@ -307,23 +307,23 @@ class Mutex implements MutexLike {`,
   mutex('four-answers-will-do', {
     bug: 'A node waits for four others at most.',
     killedBy: 'A12',
-    find: 'for (const peer of this.#link.peers) {\n      const heard',
-    replace: 'for (const peer of this.#link.peers.slice(0, 4)) {\n      const heard',
+    find: 'for (const peer of this.#link.peers) {\n      const lastSeen',
+    replace: 'for (const peer of this.#link.peers.slice(0, 4)) {\n      const lastSeen',
   }),
   // ── Vector clocks ───────────────────────────────────────────────────────────────────────────
   vector('merge-by-sum', {
     bug: 'What the sender knew is added to what this node knows.',
     killedBy: 'B1',
-    find: 'Math.max(both[node] ?? 0, count)',
-    replace: '(both[node] ?? 0) + count',
+    find: 'Math.max(merged[node] ?? 0, count)',
+    replace: '(merged[node] ?? 0) + count',
   }),
   vector('learns-of-the-sender-only', {
     bug: 'Only the highest entry of the message is merged, so what came through other nodes is not known.',
     killedBy: 'B1',
     common: true,
-    find: 'for (const [node, count] of Object.entries(b)) both',
+    find: 'for (const [node, count] of Object.entries(b)) merged',
     replace:
-      'for (const [node, count] of Object.entries(b).sort((x, y) => y[1] - x[1]).slice(0, 1)) both',
+      'for (const [node, count] of Object.entries(b).sort((x, y) => y[1] - x[1]).slice(0, 1)) merged',
   }),
   vector('arrival-not-counted', {
     bug: 'An arrival is not counted as an event of this node.',
@@ -349,16 +349,16 @@ class Mutex implements MutexLike {`,
     bug: 'The stamp that counts fewer events in all is taken to be before the other.',
     killedBy: 'B1',
     common: true,
-    find: '  const [isAInB, isBInA] = [isWithin(a, b), isWithin(b, a)];',
+    find: '  const [isAInB, isBInA] = [isCoveredBy(a, b), isCoveredBy(b, a)];',
     replace: `  const sum = (stamp: VectorStamp) => Object.values(stamp).reduce((x, y) => x + y, 0);
   const [isAInB, isBInA] = [sum(a) <= sum(b), sum(b) <= sum(a)];
-  void isWithin;`,
+  void isCoveredBy;`,
   }),
   vector('latest-message-wins', {
     bug: 'The vector of a message replaces the entries here, so a late one takes knowledge away.',
     killedBy: 'B2',
-    find: 'Math.max(both[node] ?? 0, count)',
-    replace: 'node === Object.keys(a)[0] ? Math.max(both[node] ?? 0, count) : count',
+    find: 'Math.max(merged[node] ?? 0, count)',
+    replace: 'node === Object.keys(a)[0] ? Math.max(merged[node] ?? 0, count) : count',
   }),
   vector('strictly-less-everywhere', {
     bug: 'An event counts as earlier only if every entry of its stamp is smaller.',
@@ -376,15 +376,15 @@ class Mutex implements MutexLike {`,
   vector('three-entries-at-most', {
     bug: 'Only the three highest entries are kept, so that stamps stay small.',
     killedBy: 'B2',
-    find: '  return both;',
+    find: '  return merged;',
     replace:
-      '  return Object.fromEntries(Object.entries(both).sort((x, y) => y[1] - x[1]).slice(0, 3));',
+      '  return Object.fromEntries(Object.entries(merged).sort((x, y) => y[1] - x[1]).slice(0, 3));',
   }),
   vector('twenty-entries-at-most', {
     bug: 'A vector is pruned to the twenty nodes that it has learnt of last, as Dynamo does.',
     killedBy: 'B9',
-    find: '  return both;',
-    replace: '  return Object.fromEntries(Object.entries(both).slice(-20));',
+    find: '  return merged;',
+    replace: '  return Object.fromEntries(Object.entries(merged).slice(-20));',
   }),
   // ── Causal broadcast ────────────────────────────────────────────────────────────────────────
   broadcast('delivered-on-arrival', {

@@ -18,7 +18,7 @@ export default class Mutex implements MutexLike {
   /** The request queue: who waits or holds, and since when. A node has one request at a time. */
   readonly #requests = new Map<NodeId, LamportStamp>();
   /** The latest stamp that came from each node. */
-  readonly #heard = new Map<NodeId, LamportStamp>();
+  readonly #lastSeen = new Map<NodeId, LamportStamp>();
   /** Set while this node waits. */
   #enter: (() => void) | undefined;
 
@@ -44,7 +44,7 @@ export default class Mutex implements MutexLike {
 
   #receive({ kind, stamp }: Message, from: NodeId): void {
     this.#clock.receive(stamp);
-    this.#heard.set(from, stamp);
+    this.#lastSeen.set(from, stamp);
     if (kind === 'request') {
       this.#requests.set(from, stamp);
       this.#link.send(from, { kind: 'acknowledge', stamp: this.#clock.tick() });
@@ -60,8 +60,8 @@ export default class Mutex implements MutexLike {
       if (node !== this.#link.id && compareLamport(stamp, own) < 0) return;
     }
     for (const peer of this.#link.peers) {
-      const heard = this.#heard.get(peer);
-      if (heard === undefined || compareLamport(heard, own) < 0) return;
+      const lastSeen = this.#lastSeen.get(peer);
+      if (lastSeen === undefined || compareLamport(lastSeen, own) < 0) return;
     }
     const enter = this.#enter;
     this.#enter = undefined;

@@ -13,7 +13,7 @@ const hlc = file('hlc.ts');
 const store = file('store.ts');
 
 /** Makes a method throw unless `condition` holds when it is called. */
-const demand = (edit: typeof mutex, signature: string, condition: string) =>
+const assertOnEntry = (edit: typeof mutex, signature: string, condition: string) =>
   edit(
     signature,
     `${signature}\n    if (!(${condition})) throw new Error(${JSON.stringify(`not so: ${condition}`)});`,
@@ -52,8 +52,8 @@ const variants: readonly Variant[] = [
       }`,
       ),
       mutex(
-        'this.#heard.set(from, stamp);',
-        "if (kind === 'acknowledge') this.#heard.set(from, stamp);",
+        'this.#lastSeen.set(from, stamp);',
+        "if (kind === 'acknowledge') this.#lastSeen.set(from, stamp);",
       ),
       mutex(
         "this.#sendAll({ kind: 'release', stamp: this.#clock.tick() });",
@@ -186,14 +186,26 @@ const variants: readonly Variant[] = [
     name: 'strict',
     what: 'It throws when the grader breaks a promise of the contract.',
     edit: [
-      demand(mutex, 'acquire(): Promise<void> {', '!this.#requests.has(this.#link.id)'),
-      demand(mutex, 'release(): void {', 'this.#requests.has(this.#link.id) && !this.#enter'),
-      demand(lamport, 'receive(sent: LamportStamp): LamportStamp {', 'sent.node !== this.#node'),
-      demand(broadcast, 'broadcast(text: string): void {', "typeof text === 'string'"),
-      demand(hlc, 'tick(): HlcTimestamp {', 'Number.isInteger(this.#physicalMs())'),
-      demand(store, 'at: number): Promise<Version | null> {', 'Number.isFinite(at)'),
+      assertOnEntry(mutex, 'acquire(): Promise<void> {', '!this.#requests.has(this.#link.id)'),
+      assertOnEntry(
+        mutex,
+        'release(): void {',
+        'this.#requests.has(this.#link.id) && !this.#enter',
+      ),
+      assertOnEntry(
+        lamport,
+        'receive(sent: LamportStamp): LamportStamp {',
+        'sent.node !== this.#node',
+      ),
+      assertOnEntry(broadcast, 'broadcast(text: string): void {', "typeof text === 'string'"),
+      assertOnEntry(hlc, 'tick(): HlcTimestamp {', 'Number.isInteger(this.#physicalMs())'),
+      assertOnEntry(store, 'at: number): Promise<Version | null> {', 'Number.isFinite(at)'),
       // No interval ends before a time that was certainly past.
-      demand(store, '#isPast(at: number): boolean {', 'this.#time.now().latestMs >= this.#pastMs'),
+      assertOnEntry(
+        store,
+        '#isPast(at: number): boolean {',
+        'this.#time.now().latestMs >= this.#pastMs',
+      ),
     ],
   },
   {

@@ -27,17 +27,17 @@ export default class VectorClock implements VectorClockLike {
 
 /** The entry-wise maximum. */
 function mergeVectors(a: VectorStamp, b: VectorStamp): VectorStamp {
-  const both: Record<NodeId, number> = { ...a };
-  for (const [node, count] of Object.entries(b)) both[node] = Math.max(both[node] ?? 0, count);
-  return both;
+  const merged: Record<NodeId, number> = { ...a };
+  for (const [node, count] of Object.entries(b)) merged[node] = Math.max(merged[node] ?? 0, count);
+  return merged;
 }
 
 /** Whether b counts all events that a counts. */
-const isWithin = (a: VectorStamp, b: VectorStamp) =>
+const isCoveredBy = (a: VectorStamp, b: VectorStamp) =>
   Object.entries(a).every(([node, count]) => count <= (b[node] ?? 0));
 
 export function compareVectors(a: VectorStamp, b: VectorStamp): CausalRelation {
-  const [isAInB, isBInA] = [isWithin(a, b), isWithin(b, a)];
+  const [isAInB, isBInA] = [isCoveredBy(a, b), isCoveredBy(b, a)];
   if (isAInB && isBInA) return 'same';
   if (isAInB) return 'before';
   return isBInA ? 'after' : 'concurrent';

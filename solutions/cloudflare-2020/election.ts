@@ -6,7 +6,7 @@
  */
 import type { LogEnd, MemberHandle, RequestVoteArgs, Rules } from './contract.ts';
 
-const SILENT_MS = 1000;
+const LEADER_LEASE_MS = 1000;
 const QUORUM_MS = 1500;
 
 export class Election implements Rules {
@@ -21,7 +21,7 @@ export class Election implements Rules {
     const { term, majority, logEnd, peers } = this.#self;
     let votes = 1;
     for (const peer of peers) {
-      void this.#self.ask(peer, logEnd).then((wouldVote) => {
+      void this.#self.callPeer(peer, logEnd).then((wouldVote) => {
         if (wouldVote === true) votes++;
         else return;
         if (votes === majority && this.#self.term === term && !this.#hearsLeader()) {
@@ -31,14 +31,14 @@ export class Election implements Rules {
     }
   }
 
-  considers(_args: RequestVoteArgs, _from: string): boolean {
+  shouldHandleVoteRequest(_args: RequestVoteArgs, _from: string): boolean {
     return true;
   }
 
   onHeartbeat(): void {
     const { peers, majority } = this.#self;
-    const answering = peers.filter((peer) => this.#self.answeredAgoMs(peer) < QUORUM_MS);
-    if (answering.length + 1 < majority) this.#self.resign();
+    const activePeers = peers.filter((peer) => this.#self.answeredAgoMs(peer) < QUORUM_MS);
+    if (activePeers.length + 1 < majority) this.#self.resign();
   }
 
   /** Whether this member would vote for the one that asks. */
@@ -47,6 +47,6 @@ export class Election implements Rules {
   }
 
   #hearsLeader(): boolean {
-    return this.#self.isLeader || this.#self.leaderSilentMs < SILENT_MS;
+    return this.#self.isLeader || this.#self.leaderSilentMs < LEADER_LEASE_MS;
   }
 }

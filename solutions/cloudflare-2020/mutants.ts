@@ -13,20 +13,24 @@ const mutateTrigger = mutantsIn('trigger.ts');
 
 const mutate = mutantsIn('election.ts');
 const CAMPAIGN = 'const { term, majority, logEnd, peers } = this.#self;';
-const CONSIDERS_BODY = 'return true;\n  }\n\n  onHeartbeat';
-const RESIGN = 'if (answering.length + 1 < majority) this.#self.resign();';
+const VOTE_FILTER_BODY = 'return true;\n  }\n\n  onHeartbeat';
+const RESIGN = 'if (activePeers.length + 1 < majority) this.#self.resign();';
 const WOULD_VOTE = 'return !this.#hearsLeader() && this.#self.isUpToDate(question as LogEnd);';
 const TIMEOUT = '= [1000, 2000];';
 const CAMPAIGN_AT_ONCE = `this.#self.campaign();\n    if (this.#self.term > 0) return;\n    ${CAMPAIGN}`;
 
 /** As shipped: a member that hears no leader campaigns at once. */
 const asShipped = { file: 'election.ts', find: CAMPAIGN, replace: CAMPAIGN_AT_ONCE };
-const noCheckQuorum = { file: 'election.ts', find: RESIGN, replace: 'void [answering, majority];' };
+const noCheckQuorum = {
+  file: 'election.ts',
+  find: RESIGN,
+  replace: 'void [activePeers, majority];',
+};
 /** A member that hears a leader ignores vote requests. */
 const sticky = {
   file: 'election.ts',
-  find: CONSIDERS_BODY,
-  replace: CONSIDERS_BODY.replace('true', '!this.#hearsLeader()'),
+  find: VOTE_FILTER_BODY,
+  replace: VOTE_FILTER_BODY.replace('true', '!this.#hearsLeader()'),
 };
 const timeouts = (range: string) => ({
   file: 'election.ts',
@@ -192,13 +196,13 @@ export default defineMutants([
     bug: 'A leader does not count itself, and resigns though two others answer.',
     killedBy: 'F9',
     find: RESIGN,
-    replace: 'if (answering.length < majority) this.#self.resign();',
+    replace: 'if (activePeers.length < majority) this.#self.resign();',
   }),
   mutate('resigns-only-when-alone', {
     bug: 'A leader resigns only when nobody at all answers.',
     killedBy: 'F3',
     find: RESIGN,
-    replace: 'if (answering.length === 0) this.#self.resign();',
+    replace: 'if (activePeers.length === 0) this.#self.resign();',
   }),
   mutate('silence-is-consent', {
     bug: 'A member that does not answer counts as one that would vote.',
@@ -238,14 +242,14 @@ export default defineMutants([
   mutate('loyal-for-too-long', {
     bug: 'A member refuses for ten seconds after it last heard a leader.',
     killedBy: 'F5',
-    find: 'const SILENT_MS = 1000;',
-    replace: 'const SILENT_MS = 10_000;',
+    find: 'const LEADER_LEASE_MS = 1000;',
+    replace: 'const LEADER_LEASE_MS = 10_000;',
   }),
   mutate('loyal-for-a-heartbeat', {
     bug: 'A member would vote as soon as a single heartbeat is missing.',
     killedBy: 'F9',
-    find: 'const SILENT_MS = 1000;',
-    replace: 'const SILENT_MS = 110;',
+    find: 'const LEADER_LEASE_MS = 1000;',
+    replace: 'const LEADER_LEASE_MS = 110;',
   }),
   mutate('needs-a-longer-log', {
     bug: 'A member would vote only for a log that is longer than its own, not for an equal one.',
@@ -309,7 +313,7 @@ export default defineMutants([
       {
         file: 'election.ts',
         find: RESIGN,
-        replace: `this.#hasResigned = answering.length + 1 < majority;\n${RESIGN}`,
+        replace: `this.#hasResigned = activePeers.length + 1 < majority;\n${RESIGN}`,
       },
     ],
   },
@@ -375,7 +379,7 @@ export default defineMutants([
       withField('readonly #dead = new Set<string>();'),
       edit(
         RESIGN,
-        'for (const peer of peers) if (this.#self.answeredAgoMs(peer) > 8000) this.#dead.add(peer);\nif (answering.filter((peer) => !this.#dead.has(peer)).length + 1 >= majority) return;\nthis.#dead.clear();\nthis.#self.resign();',
+        'for (const peer of peers) if (this.#self.answeredAgoMs(peer) > 8000) this.#dead.add(peer);\nif (activePeers.filter((peer) => !this.#dead.has(peer)).length + 1 >= majority) return;\nthis.#dead.clear();\nthis.#self.resign();',
       ),
     ],
   },
@@ -387,7 +391,7 @@ export default defineMutants([
       withField('#hasResigned = false;'),
       edit(
         RESIGN,
-        'if (answering.length + 1 >= majority || this.#hasResigned) return;\nthis.#hasResigned = true;\nthis.#self.resign();',
+        'if (activePeers.length + 1 >= majority || this.#hasResigned) return;\nthis.#hasResigned = true;\nthis.#self.resign();',
       ),
     ],
   },
@@ -433,7 +437,7 @@ export default defineMutants([
     bug: 'A member consents only to one of its own term, and no question tells it of a newer term.',
     killedBy: 'F11',
     edit: [
-      edit('ask(peer, logEnd)', 'ask(peer, { ...logEnd, term })'),
+      edit('callPeer(peer, logEnd)', 'callPeer(peer, { ...logEnd, term })'),
       edit(WOULD_VOTE, `if (question.term !== this.#self.term) return false;\n${WOULD_VOTE}`),
     ],
   },

@@ -5,11 +5,11 @@ import { fromIndependent } from '../edits.ts';
 const edit = (find: string, replace: string) => ({ file: 'election.ts', find, replace });
 
 const CAMPAIGN = 'const { term, majority, logEnd, peers } = this.#self;';
-const CONSIDERS_BODY = 'return true;\n  }\n\n  onHeartbeat';
+const VOTE_FILTER_BODY = 'return true;\n  }\n\n  onHeartbeat';
 const WOULD_VOTE = 'return !this.#hearsLeader() && this.#self.isUpToDate(question as LogEnd);';
 
 const FIELD_DECLARATION = 'readonly #self: MemberHandle;';
-const RESIGN = 'if (answering.length + 1 < majority) this.#self.resign();';
+const RESIGN = 'if (activePeers.length + 1 < majority) this.#self.resign();';
 const COUNT_VOTE = 'if (wouldVote === true) votes++;';
 const TIMEOUT = '= [1000, 2000];';
 
@@ -22,7 +22,7 @@ const variants: readonly Variant[] = [
         CAMPAIGN,
         `this.#self.campaign();\n    if (this.#self.term > 0) return;\n    ${CAMPAIGN}`,
       ),
-      edit(CONSIDERS_BODY, CONSIDERS_BODY.replace('true', '!this.#hearsLeader()')),
+      edit(VOTE_FILTER_BODY, VOTE_FILTER_BODY.replace('true', '!this.#hearsLeader()')),
     ],
   },
   {
@@ -35,7 +35,7 @@ const variants: readonly Variant[] = [
     what: 'Election timeouts of 800 to 1600 ms, and a leader resigns after three seconds.',
     edit: [
       edit('= [1000, 2000];', '= [800, 1600];'),
-      edit('const SILENT_MS = 1000;', 'const SILENT_MS = 800;'),
+      edit('const LEADER_LEASE_MS = 1000;', 'const LEADER_LEASE_MS = 800;'),
       edit('const QUORUM_MS = 1500;', 'const QUORUM_MS = 3000;'),
     ],
   },
@@ -51,12 +51,12 @@ const variants: readonly Variant[] = [
       {
         file: 'election.ts',
         find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n#beats = 0;\nasync #poll() {\nconst { term, peers, logEnd, majority } = this.#self;\nconst answers = await Promise.all(peers.map((peer) => this.#self.ask(peer, logEnd)));\nif (answers.filter(Boolean).length + 1 >= majority && term === this.#self.term && !this.#hearsLeader()) this.#self.campaign();\n}`,
+        replace: `${FIELD_DECLARATION}\n#beats = 0;\nasync #poll() {\nconst { term, peers, logEnd, majority } = this.#self;\nconst answers = await Promise.all(peers.map((peer) => this.#self.callPeer(peer, logEnd)));\nif (answers.filter(Boolean).length + 1 >= majority && term === this.#self.term && !this.#hearsLeader()) this.#self.campaign();\n}`,
       },
       { file: 'election.ts', find: TIMEOUT, replace: '= [1000, 1600];' },
       {
         file: 'election.ts',
-        find: CONSIDERS_BODY,
+        find: VOTE_FILTER_BODY,
         replace: 'return !this.#hearsLeader();\n}\nonHeartbeat',
       },
       { file: 'election.ts', find: RESIGN, replace: `if (++this.#beats % 10 === 0) ${RESIGN}` },

@@ -16,16 +16,16 @@ export class Bots {
   readonly #disk: EdgeDisk;
   #weights: ReadonlyMap<string, number> = new Map();
 
-  constructor(kept: EdgeDisk) {
-    this.#disk = kept;
-    if (kept.file !== undefined) this.#weights = weightsOf(kept.file.features);
+  constructor(disk: EdgeDisk) {
+    this.#disk = disk;
+    if (disk.file !== undefined) this.#weights = weightsOf(disk.file.features);
   }
 
   load(file: FeatureFile): void {
     const weights = weightsOf(file.features);
     if (weights.size === 0 || weights.size > FEATURES_MAX) return;
     this.#weights = weights;
-    this.#disk.keep(file);
+    this.#disk.save(file);
   }
 
   isBot({ shows }: Request): boolean {
@@ -37,6 +37,6 @@ export class Bots {
 
 /** Counts a duplicate feature once, and drops a feature whose weight is out of range. */
 function weightsOf(features: readonly Feature[]): Map<string, number> {
-  const sane = features.filter(({ weight }) => weight > 0 && weight <= 100);
-  return new Map(sane.map(({ name, weight }) => [name, weight]));
+  const valid = features.filter(({ weight }) => weight > 0 && weight <= 100);
+  return new Map(valid.map(({ name, weight }) => [name, weight]));
 }

@@ -13,14 +13,15 @@ const inBots = (find: string, replace: string) => ({ file: 'bots.ts', find, repl
 const inRollout = (find: string, replace: string) => ({ file: 'rollout.ts', find, replace });
 
 const REJECT_FILE = 'if (weights.size === 0 || weights.size > FEATURES_MAX) return;';
-const FILTER_WEIGHTS = 'const sane = features.filter(({ weight }) => weight > 0 && weight <= 100);';
-const MAP = 'return new Map(sane.map(({ name, weight }) => [name, weight]));';
-const PERSIST_FILE = 'this.#disk.keep(file);';
+const FILTER_WEIGHTS =
+  'const valid = features.filter(({ weight }) => weight > 0 && weight <= 100);';
+const MAP = 'return new Map(valid.map(({ name, weight }) => [name, weight]));';
+const PERSIST_FILE = 'this.#disk.save(file);';
 
 /** Duplicate features count twice. */
 const SUM_DUPLICATES = inBots(
   MAP,
-  'const weights = new Map<string, number>();\n  for (const { name, weight } of sane) weights.set(name, (weights.get(name) ?? 0) + weight);\n  return weights;',
+  'const weights = new Map<string, number>();\n  for (const { name, weight } of valid) weights.set(name, (weights.get(name) ?? 0) + weight);\n  return weights;',
 );
 
 /** Every edge gets every file at once. */
@@ -124,7 +125,7 @@ export default defineMutants([
     name: 'leaves-out-duplicates-alone',
     bug: 'Duplicates are left out, and everything else is accepted, even a weight of a million.',
     killedBy: 'F3',
-    edit: [inBots(FILTER_WEIGHTS, 'const sane = features;'), ALL_AT_ONCE],
+    edit: [inBots(FILTER_WEIGHTS, 'const valid = features;'), ALL_AT_ONCE],
     common: true,
   },
   {
@@ -172,7 +173,7 @@ export default defineMutants([
       {
         file: 'bots.ts',
         find: FILTER_WEIGHTS,
-        replace: 'const sane = features.slice(0, FEATURES_MAX);',
+        replace: 'const valid = features.slice(0, FEATURES_MAX);',
       },
       SUM_DUPLICATES,
     ],
@@ -186,7 +187,7 @@ export default defineMutants([
         file: 'bots.ts',
         find: FILTER_WEIGHTS,
         replace:
-          'const sane = features.length > FEATURES_MAX ? features.slice(0, features.length / 2) : features;',
+          'const valid = features.length > FEATURES_MAX ? features.slice(0, features.length / 2) : features;',
       },
       SUM_DUPLICATES,
     ],
@@ -211,7 +212,7 @@ export default defineMutants([
       {
         file: 'bots.ts',
         find: REJECT_FILE,
-        replace: `this.#disk.keep({ ...file });\n${REJECT_FILE}`,
+        replace: `this.#disk.save({ ...file });\n${REJECT_FILE}`,
       },
       ALL_AT_ONCE,
     ],

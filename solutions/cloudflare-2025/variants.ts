@@ -14,11 +14,11 @@ const variants: readonly Variant[] = [
     edit: [
       inRollout(
         'async publish(file: FeatureFile): Promise<void> {',
-        'async publish({ version, features }: FeatureFile): Promise<void> {\n    const byName = new Map(features.map((feature) => [feature.name, feature]));\n    const sane = [...byName.values()].filter(({ weight }) => weight > 0 && weight <= 100);\n    if (sane.length === 0 || sane.length > 20) return;\n    const file = { version, features: sane };',
+        'async publish({ version, features }: FeatureFile): Promise<void> {\n    const byName = new Map(features.map((feature) => [feature.name, feature]));\n    const valid = [...byName.values()].filter(({ weight }) => weight > 0 && weight <= 100);\n    if (valid.length === 0 || valid.length > 20) return;\n    const file = { version, features: valid };',
       ),
       inBots(
-        'const sane = features.filter(({ weight }) => weight > 0 && weight <= 100);',
-        'const sane = features;',
+        'const valid = features.filter(({ weight }) => weight > 0 && weight <= 100);',
+        'const valid = features;',
       ),
       inBots('if (weights.size === 0 || weights.size > FEATURES_MAX) return;', ''),
     ],

@@ -1,5 +1,5 @@
 /** Part D: a guarantee holds if it survives the experiments that break it on any weaker store. */
-import { inTurn } from './compose.ts';
+import { concat } from './compose.ts';
 import {
   type Experiment,
   GUARANTEES,
@@ -27,7 +27,7 @@ import {
   writeSkew,
 } from './isolation.ts';
 
-async function survivors<Claim>(
+async function unrefutedClaims<Claim>(
   run: Run<Claim>,
   claims: readonly Claim[],
   experiments: readonly Experiment[],
@@ -42,22 +42,22 @@ async function survivors<Claim>(
 }
 
 export async function classify(run: Run<Guarantee>): Promise<readonly Guarantee[]> {
-  return survivors(run, GUARANTEES, [anySession, sequential, linearizable]);
+  return unrefutedClaims(run, GUARANTEES, [anySession, sequential, linearizable]);
 }
 
 export async function classifyIsolation(run: Run<Isolation>): Promise<readonly Isolation[]> {
-  const weak = inTurn(dirtyRead, fracturedRead, lostUpdate);
-  const strong = inTurn(longFork, writeSkew, staleSnapshot);
-  return survivors(run, ISOLATIONS, [weak, strong]);
+  const weak = concat(dirtyRead, fracturedRead, lostUpdate);
+  const strong = concat(longFork, writeSkew, staleSnapshot);
+  return unrefutedClaims(run, ISOLATIONS, [weak, strong]);
 }
 
 /** Stages that guess the leader come first, while all nodes agree on who that is. */
 export async function audit(run: Run<Guarantee>): Promise<boolean> {
   const experiments = [
-    inTurn(localReads, sloppyQuorum, wallClock),
-    inTurn(earlyAck, lateFsync),
-    inTurn(blindRetry, noWriteBack),
+    concat(localReads, sloppyQuorum, wallClock),
+    concat(earlyAck, lateFsync),
+    concat(blindRetry, noWriteBack),
   ];
-  const kept = await survivors(run, ['linearizable'], experiments);
+  const kept = await unrefutedClaims(run, ['linearizable'], experiments);
   return kept.length > 0;
 }

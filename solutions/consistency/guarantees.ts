@@ -1,66 +1,66 @@
 /** Part A: experiments without faults. Each looks at a second node before the lag is over. */
-import { at } from './compose.ts';
+import { op } from './compose.ts';
 import { type Experiment, read, write } from './contract.ts';
 
 export const readYourWrites: Experiment = {
-  operations: [at(0, 'c1', 'n1', write('mine', 1)), at(40, 'c1', 'n2', read('mine'))],
+  operations: [op(0, 'c1', 'n1', write('mine', 1)), op(40, 'c1', 'n2', read('mine'))],
 };
 
 /** The reader is not the writer, for whom n2 would wait. */
 export const monotonicReads: Experiment = {
   operations: [
-    at(0, 'c1', 'n1', write('news', 1)),
-    at(40, 'c2', 'n1', read('news')),
-    at(80, 'c2', 'n2', read('news')),
+    op(0, 'c1', 'n1', write('news', 1)),
+    op(40, 'c2', 'n1', read('news')),
+    op(80, 'c2', 'n2', read('news')),
   ],
 };
 
 export const monotonicWrites: Experiment = {
   operations: [
-    at(0, 'c1', 'n1', write('photo', 1)),
-    at(40, 'c1', 'n2', write('album', 1)),
-    at(80, 'c2', 'n2', read('album'), read('photo')),
+    op(0, 'c1', 'n1', write('photo', 1)),
+    op(40, 'c1', 'n2', write('album', 1)),
+    op(80, 'c2', 'n2', read('album'), read('photo')),
   ],
 };
 
 export const writesFollowReads: Experiment = {
   operations: [
-    at(0, 'c1', 'n1', write('post', 1)),
-    at(40, 'c2', 'n1', read('post')),
-    at(80, 'c2', 'n2', write('reply', 1)),
-    at(120, 'c3', 'n2', read('reply'), read('post')),
+    op(0, 'c1', 'n1', write('post', 1)),
+    op(40, 'c2', 'n1', read('post')),
+    op(80, 'c2', 'n2', write('reply', 1)),
+    op(120, 'c3', 'n2', read('reply'), read('post')),
   ],
 };
 
 /** In any one order, the later writer would see the earlier one. */
 export const sequential: Experiment = {
   operations: [
-    at(0, 'c1', 'n1', write('left', 1)),
-    at(0, 'c2', 'n2', write('right', 1)),
-    at(40, 'c1', 'n1', read('right')),
-    at(40, 'c2', 'n2', read('left')),
+    op(0, 'c1', 'n1', write('left', 1)),
+    op(0, 'c2', 'n2', write('right', 1)),
+    op(40, 'c1', 'n1', read('right')),
+    op(40, 'c2', 'n2', read('left')),
   ],
 };
 
 /** It reads on two nodes, because at least one of them is not the leader. */
 export const linearizable: Experiment = {
   operations: [
-    at(0, 'c1', 'n1', write('score', 1)),
-    at(40, 'c2', 'n2', read('score')),
-    at(40, 'c3', 'n3', read('score')),
+    op(0, 'c1', 'n1', write('score', 1)),
+    op(40, 'c2', 'n2', read('score')),
+    op(40, 'c3', 'n3', read('score')),
   ],
 };
 
 /** c1 looks for its second write, which is fresh even if it had to wait for the first. */
 export const anySession: Experiment = {
   operations: [
-    at(0, 'c1', 'n1', write('x', 1)),
-    at(40, 'c2', 'n1', read('x')),
-    at(40, 'c3', 'n1', read('x')),
-    at(80, 'c1', 'n2', write('y', 1)),
-    at(80, 'c2', 'n2', write('z', 1)),
-    at(80, 'c3', 'n3', read('x')),
-    at(120, 'c4', 'n2', read('x'), read('y'), read('z')),
-    at(120, 'c1', 'n3', read('y')),
+    op(0, 'c1', 'n1', write('x', 1)),
+    op(40, 'c2', 'n1', read('x')),
+    op(40, 'c3', 'n1', read('x')),
+    op(80, 'c1', 'n2', write('y', 1)),
+    op(80, 'c2', 'n2', write('z', 1)),
+    op(80, 'c3', 'n3', read('x')),
+    op(120, 'c4', 'n2', read('x'), read('y'), read('z')),
+    op(120, 'c1', 'n3', read('y')),
   ],
 };

@@ -119,8 +119,8 @@ export default defineMutants([
     bug: 'The reads overlap the write.',
     killedBy: 'A6',
     common: true,
-    find: "at(0, 'c1', 'n1', write('score'",
-    replace: "at(40, 'c1', 'n1', write('score'",
+    find: "op(0, 'c1', 'n1', write('score'",
+    replace: "op(40, 'c1', 'n1', write('score'",
   }),
   guarantees('asks-one-node', {
     bug: 'Only one node is read, which may be the leader.',
@@ -147,8 +147,8 @@ export default defineMutants([
   guarantees('over-budget', {
     bug: 'The experiment has too many operations.',
     killedBy: 'A7',
-    find: "at(120, 'c1', 'n3', read('y')),",
-    replace: "at(120, 'c1', 'n3', read('y')), ...readYourWrites.operations,",
+    find: "op(120, 'c1', 'n3', read('y')),",
+    replace: "op(120, 'c1', 'n3', read('y')), ...readYourWrites.operations,",
   }),
   faults('fault-never-strikes', {
     bug: 'The fault begins after the last operation.',
@@ -186,8 +186,8 @@ export default defineMutants([
     bug: 'The last read comes while the fault is still in force.',
     killedBy: 'B2',
     common: true,
-    find: 'endOf(experiment) + QUIET_MS',
-    replace: 'endOf(experiment) - 10',
+    find: 'endMsOf(experiment) + QUIET_MS',
+    replace: 'endMsOf(experiment) - 10',
   }),
   faults('no-last-read', {
     bug: 'Nobody reads at the end.',
@@ -224,20 +224,20 @@ export default defineMutants([
   compose('guesses-the-leader', {
     bug: 'The experiment draws one node, and takes it for the leader.',
     killedBy: 'B4',
-    find: "inTurn(stage('n1', 'n2', 'n3'), stage('n2', 'n3', 'n1'), stage('n3', 'n1', 'n2'))",
+    find: "concat(stage('n1', 'n2', 'n3'), stage('n2', 'n3', 'n1'), stage('n3', 'n1', 'n2'))",
     replace:
       "[stage('n1', 'n2', 'n3'), stage('n2', 'n3', 'n1'), stage('n3', 'n1', 'n2')][Math.floor(3 * Math.random())]",
   }),
   faults('reads-during-the-failover', {
     bug: 'The read comes while the write still waits for the old leader.',
     killedBy: 'B4',
-    find: "at(300, 'c2', leader",
-    replace: "at(100, 'c2', leader",
+    find: "op(300, 'c2', leader",
+    replace: "op(100, 'c2', leader",
   }),
   compose('no-time-to-recover', {
     bug: 'Each fault begins while the one before is still in force.',
     killedBy: 'B4',
-    find: 'endOf(stage) + RECOVERY_MS',
+    find: 'endMsOf(stage) + RECOVERY_MS',
     replace: '100',
   }),
   faults('nobody-takes-over', {
@@ -264,7 +264,7 @@ export default defineMutants([
     bug: 'A write without an answer is read later, and that is taken for the anomaly.',
     killedBy: 'B6',
     common: true,
-    find: "at(500, 'c3', 'n2', read('h')),",
+    find: "op(500, 'c3', 'n2', read('h')),",
     replace: '',
   }),
   faults('majority-left-to-chance', {
@@ -283,7 +283,7 @@ export default defineMutants([
     bug: 'Nobody reads the write before it is replaced, so it may just have been slow.',
     killedBy: 'B7',
     common: true,
-    find: "at(50, 'c2', third, read('t')),",
+    find: "op(50, 'c2', third, read('t')),",
     replace: '',
   }),
   isolation('early-read-of-a-final-value', {
@@ -365,9 +365,9 @@ export default defineMutants([
   classify('only-the-strongest', {
     bug: 'The answer is one guarantee, not a list.',
     killedBy: 'D1',
-    find: 'return survivors(run, GUARANTEES, [anySession, sequential, linearizable]);',
+    find: 'return unrefutedClaims(run, GUARANTEES, [anySession, sequential, linearizable]);',
     replace:
-      'return (await survivors(run, GUARANTEES, [anySession, sequential, linearizable])).at(-1);',
+      'return (await unrefutedClaims(run, GUARANTEES, [anySession, sequential, linearizable])).at(-1);',
   }),
   {
     name: 'guesses-the-rest',
@@ -376,14 +376,14 @@ export default defineMutants([
     edit: [
       {
         file: 'classify.ts',
-        find: 'return survivors(run, GUARANTEES, [anySession, sequential, linearizable]);',
+        find: 'return unrefutedClaims(run, GUARANTEES, [anySession, sequential, linearizable]);',
         replace:
-          "const { readYourWrites } = ours;\nif ((await run(readYourWrites)).includes('read-your-writes')) return [];\nreturn survivors(run, GUARANTEES, [anySession, sequential, linearizable]);",
+          "const { readYourWrites } = ours;\nif ((await run(readYourWrites)).includes('read-your-writes')) return [];\nreturn unrefutedClaims(run, GUARANTEES, [anySession, sequential, linearizable]);",
       },
       {
         file: 'classify.ts',
-        find: 'import { inTurn }',
-        replace: "import * as ours from './guarantees.ts';\nimport { inTurn }",
+        find: 'import { concat }',
+        replace: "import * as ours from './guarantees.ts';\nimport { concat }",
       },
     ],
   },
@@ -416,8 +416,8 @@ export default defineMutants([
   classify('no-long-fork', {
     bug: 'A store without lost updates is taken for snapshot isolation.',
     killedBy: 'D3',
-    find: 'inTurn(longFork, ',
-    replace: 'inTurn(',
+    find: 'concat(longFork, ',
+    replace: 'concat(',
   }),
   compose('stages-share-keys', {
     bug: 'Stages use the same keys and values.',
@@ -441,6 +441,6 @@ export default defineMutants([
     bug: 'All stages are in one experiment, with too many faults.',
     killedBy: 'D4',
     find: "['linearizable'], experiments)",
-    replace: "['linearizable'], [inTurn(...experiments.slice(1))])",
+    replace: "['linearizable'], [concat(...experiments.slice(1))])",
   }),
 ]);

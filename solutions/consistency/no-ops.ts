@@ -3,9 +3,9 @@ import type { NoOpPrograms } from 'faultlab';
 export default {
   'trusts no store': {
     methods: { examine: (_node: unknown, name: string) => (name === 'audit' ? false : []) },
-    askedIn: ['D'],
+    testedBy: ['D'],
   },
-  'tosses a coin': { methods: { examine: () => Math.random() < 0.5 }, askedIn: ['D4'] },
+  'tosses a coin': { methods: { examine: () => Math.random() < 0.5 }, testedBy: ['D4'] },
   'switches the store off': {
     methods: {
       experiment: {
@@ -16,6 +16,6 @@ export default {
         faults: ['n1', 'n2', 'n3'].map((node) => ({ atMs: 0, forMs: 1000, do: 'crash', node })),
       },
     },
-    askedIn: ['B'],
+    testedBy: ['B'],
   },
 } satisfies NoOpPrograms;

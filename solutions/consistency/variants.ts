@@ -5,14 +5,14 @@
 import type { Variant } from 'faultlab';
 
 /** Replaces some files of the reference with another one. */
-const instead = (other: string, ...files: string[]) =>
+const replaceModules = (other: string, ...files: string[]) =>
   files.map((name) => ({ file: 'main.ts', find: `'./${name}.ts'`, replace: `'./${other}'` }));
 
 const variants: readonly Variant[] = [
   {
     name: 'adaptive-search',
     what: 'Other anomalies, a leader that is forced, procedures that search: alternatives/adaptive-search/solution.ts.',
-    edit: instead(
+    edit: replaceModules(
       'alternatives/adaptive-search/solution.ts',
       'guarantees',
       'faults',
@@ -23,7 +23,7 @@ const variants: readonly Variant[] = [
   {
     name: 'random-workload',
     what: 'Classifies with one long, generated workload: alternatives/random-workload/solution.ts.',
-    edit: instead('alternatives/random-workload/solution.ts', 'classify'),
+    edit: replaceModules('alternatives/random-workload/solution.ts', 'classify'),
   },
   {
     name: 'textbook',
@@ -31,28 +31,28 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'guarantees.ts',
-        find: "at(40, 'c1', 'n2', read('mine'))",
-        replace: "at(500, 'c1', 'n1', write('mine', 2)), at(540, 'c1', 'n2', read('mine'))",
+        find: "op(40, 'c1', 'n2', read('mine'))",
+        replace: "op(500, 'c1', 'n1', write('mine', 2)), op(540, 'c1', 'n2', read('mine'))",
       },
       {
         file: 'guarantees.ts',
-        find: "at(40, 'c2', 'n1', read('news'))",
-        replace: "at(500, 'c1', 'n1', write('news', 2)), at(540, 'c2', 'n1', read('news'))",
+        find: "op(40, 'c2', 'n1', read('news'))",
+        replace: "op(500, 'c1', 'n1', write('news', 2)), op(540, 'c2', 'n1', read('news'))",
       },
       {
         file: 'guarantees.ts',
-        find: "at(80, 'c2', 'n2', read('news'))",
-        replace: "at(580, 'c2', 'n2', read('news'))",
+        find: "op(80, 'c2', 'n2', read('news'))",
+        replace: "op(580, 'c2', 'n2', read('news'))",
       },
       {
         file: 'guarantees.ts',
         find: "read('album'), ",
-        replace: "read('album')), at(120, 'c2', 'n2', ",
+        replace: "read('album')), op(120, 'c2', 'n2', ",
       },
       {
         file: 'guarantees.ts',
         find: "read('reply'), ",
-        replace: "read('reply')), at(150, 'c3', 'n2', ",
+        replace: "read('reply')), op(150, 'c3', 'n2', ",
       },
     ],
   },
@@ -60,7 +60,7 @@ const variants: readonly Variant[] = [
     name: 'independent',
     what: 'Written from the handout alone: tight times, each node as the leader in turn, calls that overlap.',
     edit: ['guarantees', 'faults', 'isolation', 'classify'].flatMap((name) =>
-      instead(`alternatives/independent/${name}.ts`, name),
+      replaceModules(`alternatives/independent/${name}.ts`, name),
     ),
   },
   {
@@ -69,8 +69,8 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'classify.ts',
-        find: 'async function survivors',
-        replace: 'let isFirstStore = true;\n\nasync function survivors',
+        find: 'async function unrefutedClaims',
+        replace: 'let isFirstStore = true;\n\nasync function unrefutedClaims',
       },
       {
         file: 'classify.ts',

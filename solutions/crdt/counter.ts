@@ -5,36 +5,36 @@ import type { CounterLike } from './contract.ts';
 import { newIncarnation } from './incarnation.ts';
 
 /** For each incarnation: the sum of its increments, and that of its decrements. */
-type State = Readonly<Record<string, readonly [added: number, taken: number]>>;
+type State = Readonly<Record<string, readonly [inc: number, dec: number]>>;
 
 export default class Counter implements CounterLike<State> {
   readonly #incarnation: string;
-  #sums: State = {};
+  #totals: State = {};
 
   constructor(replica: string) {
     this.#incarnation = newIncarnation(replica);
   }
 
   add(amount: number): void {
-    const [added, taken] = this.#sums[this.#incarnation] ?? [0, 0];
-    const sums = [added + Math.max(0, amount), taken + Math.max(0, -amount)] as const;
-    this.#sums = { ...this.#sums, [this.#incarnation]: sums };
+    const [inc, dec] = this.#totals[this.#incarnation] ?? [0, 0];
+    const totals = [inc + Math.max(0, amount), dec + Math.max(0, -amount)] as const;
+    this.#totals = { ...this.#totals, [this.#incarnation]: totals };
   }
 
   value(): number {
-    return Object.values(this.#sums).reduce((sum, [added, taken]) => sum + added - taken, 0);
+    return Object.values(this.#totals).reduce((sum, [inc, dec]) => sum + inc - dec, 0);
   }
 
   state(): State {
-    return this.#sums;
+    return this.#totals;
   }
 
   merge(state: State): void {
-    const merged = { ...this.#sums };
-    for (const [life, [added, taken]] of Object.entries(state)) {
-      const [addedHere, takenHere] = merged[life] ?? [0, 0];
-      merged[life] = [Math.max(added, addedHere), Math.max(taken, takenHere)];
+    const merged = { ...this.#totals };
+    for (const [life, [inc, dec]] of Object.entries(state)) {
+      const [localInc, localDec] = merged[life] ?? [0, 0];
+      merged[life] = [Math.max(inc, localInc), Math.max(dec, localDec)];
     }
-    this.#sums = merged;
+    this.#totals = merged;
   }
 }

@@ -66,9 +66,9 @@ export class Dots<Value> {
       .map(({ life, number }) => ({ life, number }));
     const number = (this.#seen[this.life] ?? 0) + 1;
     const change = { life: this.life, number, replaces };
-    const whole = value === undefined ? change : { ...change, value };
-    this.apply(whole);
-    return whole;
+    const fullChange = value === undefined ? change : { ...change, value };
+    this.apply(fullChange);
+    return fullChange;
   }
 
   /** Applies a change. All changes that its replica had seen must have been applied already. */
@@ -87,8 +87,8 @@ export class Dots<Value> {
     const kept = this.#writes.filter(
       (mine) => !hasSeen(seen, mine) || writes.some((theirs) => isSame(theirs, mine)),
     );
-    const news = writes.filter((theirs) => !hasSeen(this.#seen, theirs));
-    this.#writes = [...kept, ...news];
+    const newWrites = writes.filter((theirs) => !hasSeen(this.#seen, theirs));
+    this.#writes = [...kept, ...newWrites];
     for (const [life, number] of Object.entries(seen))
       this.#seen[life] = Math.max(number, this.#seen[life] ?? 0);
   }

@@ -45,22 +45,22 @@ export default defineMutants([
     bug: 'A merge adds the sums of both replicas, so a state that comes twice counts twice.',
     killedBy: 'A1',
     common: true,
-    find: 'merged[life] = [Math.max(added, addedHere), Math.max(taken, takenHere)];',
-    replace: 'merged[life] = [added + addedHere, taken + takenHere];',
+    find: 'merged[life] = [Math.max(inc, localInc), Math.max(dec, localDec)];',
+    replace: 'merged[life] = [inc + localInc, dec + localDec];',
   }),
   counter('one-replica-two-names', {
     bug: 'Others know a replica by another name than it does itself, so its own additions come back as theirs (swift-distributed-actors#623).',
     killedBy: 'A1',
-    find: 'return this.#sums;',
-    replace: `const { [this.#incarnation]: own, ...others } = this.#sums;
+    find: 'return this.#totals;',
+    replace: `const { [this.#incarnation]: own, ...others } = this.#totals;
     return own === undefined ? others : { ...others, [\`remote-\${this.#incarnation}\`]: own };`,
   }),
   counter('one-number-each', {
     bug: 'Each replica has one number, which also goes down, and a merge takes the higher one.',
     killedBy: 'A2',
     common: true,
-    find: 'const sums = [added + Math.max(0, amount), taken + Math.max(0, -amount)] as const;',
-    replace: 'const sums = [added + amount, taken] as const;',
+    find: 'const totals = [inc + Math.max(0, amount), dec + Math.max(0, -amount)] as const;',
+    replace: 'const totals = [inc + amount, dec] as const;',
   }),
   counter('old-name-after-restart', {
     bug: 'A restarted replica counts on under its old name, from an old number (actor-ts#955).',
@@ -109,9 +109,9 @@ export default defineMutants([
     bug: 'What only the other replica has is always taken as new, also when it was removed here.',
     killedBy: 'A4',
     common: true,
-    find: 'const news = writes.filter((theirs) => !hasSeen(this.#seen, theirs));',
+    find: 'const newWrites = writes.filter((theirs) => !hasSeen(this.#seen, theirs));',
     replace:
-      'const news = writes.filter((theirs) => !this.#writes.some((mine) => isSame(mine, theirs)));',
+      'const newWrites = writes.filter((theirs) => !this.#writes.some((mine) => isSame(mine, theirs)));',
   }),
   dots('missing-means-gone', {
     bug: 'What the other replica lacks is always taken as removed, also when it has never heard of it.',
@@ -236,7 +236,7 @@ export default defineMutants([
     killedBy: 'B2',
     find: 'for (let next = this.#nextDeliverable(); next !== undefined; next = this.#nextDeliverable()) {',
     replace:
-      'for (const next of news) {\n      if (next.after.some((id) => !this.#delivered.has(id))) continue;',
+      'for (const next of newVertices) {\n      if (next.after.some((id) => !this.#delivered.has(id))) continue;',
   }),
   gossip('only-the-last-number', {
     bug: 'A node compares an operation with the last one of its publisher only, so a late copy passes for a new one (chapar#3).',
@@ -534,8 +534,8 @@ export class`,
     bug: 'Whoever has missed many changes gets the last ones, and takes the others for seen (akka#22188).',
     killedBy: 'D3',
     common: true,
-    find: 'if (Object.entries(this.#forgotten).some(hasMissed)) return',
-    replace: 'if (Object.entries(this.#forgotten).length > 1000 && hasMissed) return',
+    find: 'if (Object.entries(this.#compacted).some(hasMissed)) return',
+    replace: 'if (Object.entries(this.#compacted).length > 1000 && hasMissed) return',
   }),
   {
     name: 'old-state-brings-back',
@@ -545,7 +545,7 @@ export class`,
     edit: [
       {
         file: 'shared.ts',
-        find: 'if (Object.entries(this.#forgotten).some(hasMissed)) return',
+        find: 'if (Object.entries(this.#compacted).some(hasMissed)) return',
         replace: `const mine = Object.entries(this.#dots.seen);
     if (mine.some(([life, number]) => Math.abs(number - (seen[life] ?? 0)) > 20)) return`,
       },
@@ -664,22 +664,22 @@ export class`,
     bug: 'An account loses its name, and nobody tells it.',
     killedBy: 'E2',
     common: true,
-    find: 'if (mine?.leader === this.#leader) this.#lost(name, mine.account);',
-    replace: 'void [this.#lost, this.#leader];',
+    find: 'if (mine?.leader === this.#leader) this.#onNameLost(name, mine.account);',
+    replace: 'void [this.#onNameLost, this.#leader];',
   }),
   names('everybody-tells', {
     bug: 'Each leader that hears of a loss tells the account.',
     killedBy: 'E2',
     common: true,
-    find: 'if (mine?.leader === this.#leader) this.#lost(name, mine.account);',
-    replace: 'if (mine !== undefined) this.#lost(name, mine.account);',
+    find: 'if (mine?.leader === this.#leader) this.#onNameLost(name, mine.account);',
+    replace: 'if (mine !== undefined) this.#onNameLost(name, mine.account);',
   }),
   names('tells-again', {
     bug: 'A leader tells of a loss whenever it merges a state with another owner, also if that is old news.',
     killedBy: 'E3',
     find: '      if (mine !== undefined && mine.leader <= theirs.leader) continue;\n',
     replace: `      if (mine !== undefined && mine.leader < theirs.leader) {
-        if (theirs.leader === this.#leader) this.#lost(name, theirs.account);
+        if (theirs.leader === this.#leader) this.#onNameLost(name, theirs.account);
         continue;
       }
       if (mine?.leader === theirs.leader) continue;
@@ -695,10 +695,10 @@ export class`,
   names('told-once-for-all-names', {
     bug: 'A leader remembers which accounts it has told, but not of which names.',
     killedBy: 'E5',
-    find: 'this.#lost = lost;',
+    find: 'this.#onNameLost = onNameLost;',
     replace: `const told = new Set<string>();
-    this.#lost = (name, account) => {
-      if (!told.has(account)) lost(name, account);
+    this.#onNameLost = (name, account) => {
+      if (!told.has(account)) onNameLost(name, account);
       told.add(account);
     };`,
   }),

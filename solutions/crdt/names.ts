@@ -14,12 +14,12 @@ type State = Readonly<Record<string, Owner>>;
 
 export default class Names implements NamesLike<State> {
   readonly #leader: string;
-  readonly #lost: OnNameLost;
+  readonly #onNameLost: OnNameLost;
   readonly #owners = new Map<string, Owner>();
 
-  constructor(leader: string, lost: OnNameLost) {
+  constructor(leader: string, onNameLost: OnNameLost) {
     this.#leader = leader;
-    this.#lost = lost;
+    this.#onNameLost = onNameLost;
   }
 
   claim(name: string, account: string): 'given' | 'taken' {
@@ -41,7 +41,7 @@ export default class Names implements NamesLike<State> {
       const mine = this.#owners.get(name);
       if (mine !== undefined && mine.leader <= theirs.leader) continue;
       this.#owners.set(name, theirs);
-      if (mine?.leader === this.#leader) this.#lost(name, mine.account);
+      if (mine?.leader === this.#leader) this.#onNameLost(name, mine.account);
     }
   }
 }

@@ -31,7 +31,7 @@ export default class SharedSet implements SharedSetLike {
   /** The last changes, in the order in which they were applied here. */
   #changes: readonly Change<string>[] = [];
   /** The changes up to this version vector are no longer in `#changes`. */
-  #forgotten: VersionVector = {};
+  #compacted: VersionVector = {};
 
   constructor(node: SharedContext<Rpcs>) {
     this.#node = node;
@@ -58,7 +58,7 @@ export default class SharedSet implements SharedSetLike {
     this.#changes = [...this.#changes, change];
     if (this.#changes.length <= CHANGES_MAX) return;
     const [oldest, ...rest] = this.#changes as [Change<string>, ...Change<string>[]];
-    this.#forgotten = { ...this.#forgotten, [oldest.life]: oldest.number };
+    this.#compacted = { ...this.#compacted, [oldest.life]: oldest.number };
     this.#changes = rest;
   }
 
@@ -83,7 +83,7 @@ export default class SharedSet implements SharedSetLike {
 
   #missingIn(seen: VersionVector): Delta {
     const hasMissed = ([life, number]: [string, number]) => !hasSeen(seen, { life, number });
-    if (Object.entries(this.#forgotten).some(hasMissed)) return { state: this.#dots.state() };
+    if (Object.entries(this.#compacted).some(hasMissed)) return { state: this.#dots.state() };
     return { changes: this.#changes.filter((change) => !hasSeen(seen, change)) };
   }
 
@@ -92,7 +92,7 @@ export default class SharedSet implements SharedSetLike {
       this.#dots.merge(news.state);
       // The changes inside that state cannot be passed on as deltas from here.
       this.#changes = [];
-      this.#forgotten = { ...this.#dots.seen };
+      this.#compacted = { ...this.#dots.seen };
       return null;
     }
     for (const change of news.changes) {

@@ -9,23 +9,26 @@ const shared = file('shared.ts');
 const text = file('text.ts');
 
 /** Throws at the start of a method, unless the grader has kept a promise of the contract. */
-const demand = (of: string, signature: string, promise: string) =>
-  file(of)(
+const assertOnEntry = (path: string, signature: string, condition: string) =>
+  file(path)(
     signature,
-    `${signature}\n    if (!(${promise})) throw new Error(${JSON.stringify(promise)});`,
+    `${signature}\n    if (!(${condition})) throw new Error(${JSON.stringify(condition)});`,
   );
 
-/** Demands that no two calls of a method have the same `key`. */
-const demandOnce = (of: string, signature: string, key: string) => [
-  demand(of, signature, `!calls.has(${key}) && calls.add(${key})`),
-  file(of)('export default class', 'const calls = new Set<string>();\n\nexport default class'),
+/** Asserts that no two calls of a method have the same `key`. */
+const assertUniqueCalls = (path: string, signature: string, key: string) => [
+  assertOnEntry(path, signature, `!calls.has(${key}) && calls.add(${key})`),
+  file(path)('export default class', 'const calls = new Set<string>();\n\nexport default class'),
 ];
 
 const splitsNoEmoji = (at: string) => `!/[\\udc00-\\udfff]/.test(this.value().charAt(${at}))`;
 
 /** The class of another file in place of ours. */
-const classOf = (of: string, name: string, from: string) => [
-  file(of)('export default class', `export { ${name} as default } from './${from}';\nexport class`),
+const replaceClass = (path: string, name: string, from: string) => [
+  file(path)(
+    'export default class',
+    `export { ${name} as default } from './${from}';\nexport class`,
+  ),
 ];
 
 const variants: readonly Variant[] = [
@@ -33,26 +36,30 @@ const variants: readonly Variant[] = [
     name: 'operation-history',
     what: 'Values keep their history, gossip is a graph, the text is a tree, and deltas are acknowledged: alternatives/operation-history/solution.ts.',
     edit: [
-      ...classOf('counter.ts', 'HistoryCounter', 'alternatives/operation-history/solution.ts'),
-      ...classOf('set.ts', 'HistorySet', 'alternatives/operation-history/solution.ts'),
-      ...classOf('register.ts', 'HistoryRegister', 'alternatives/operation-history/solution.ts'),
-      ...classOf('map.ts', 'HistoryMap', 'alternatives/operation-history/solution.ts'),
-      ...classOf('gossip.ts', 'GraphGossip', 'alternatives/operation-history/solution.ts'),
-      ...classOf('text.ts', 'FugueText', 'alternatives/operation-history/solution.ts'),
-      ...classOf('shared.ts', 'DeltaSet', 'alternatives/operation-history/solution.ts'),
-      ...classOf('names.ts', 'ClaimSetNames', 'alternatives/operation-history/solution.ts'),
+      ...replaceClass('counter.ts', 'HistoryCounter', 'alternatives/operation-history/solution.ts'),
+      ...replaceClass('set.ts', 'HistorySet', 'alternatives/operation-history/solution.ts'),
+      ...replaceClass(
+        'register.ts',
+        'HistoryRegister',
+        'alternatives/operation-history/solution.ts',
+      ),
+      ...replaceClass('map.ts', 'HistoryMap', 'alternatives/operation-history/solution.ts'),
+      ...replaceClass('gossip.ts', 'GraphGossip', 'alternatives/operation-history/solution.ts'),
+      ...replaceClass('text.ts', 'FugueText', 'alternatives/operation-history/solution.ts'),
+      ...replaceClass('shared.ts', 'DeltaSet', 'alternatives/operation-history/solution.ts'),
+      ...replaceClass('names.ts', 'ClaimSetNames', 'alternatives/operation-history/solution.ts'),
     ],
   },
   {
     name: 'tombstones',
     what: 'Tags with tombstones, version vectors, logs that are pushed until they are acknowledged: alternatives/tombstones/solution.ts.',
     edit: [
-      ...classOf('counter.ts', 'ListCounter', 'alternatives/tombstones/solution.ts'),
-      ...classOf('set.ts', 'TombstoneSet', 'alternatives/tombstones/solution.ts'),
-      ...classOf('register.ts', 'SiblingRegister', 'alternatives/tombstones/solution.ts'),
-      ...classOf('map.ts', 'SiblingMap', 'alternatives/tombstones/solution.ts'),
-      ...classOf('gossip.ts', 'LogPushGossip', 'alternatives/tombstones/solution.ts'),
-      ...classOf('text.ts', 'CausalTreeText', 'alternatives/tombstones/solution.ts'),
+      ...replaceClass('counter.ts', 'ListCounter', 'alternatives/tombstones/solution.ts'),
+      ...replaceClass('set.ts', 'TombstoneSet', 'alternatives/tombstones/solution.ts'),
+      ...replaceClass('register.ts', 'SiblingRegister', 'alternatives/tombstones/solution.ts'),
+      ...replaceClass('map.ts', 'SiblingMap', 'alternatives/tombstones/solution.ts'),
+      ...replaceClass('gossip.ts', 'LogPushGossip', 'alternatives/tombstones/solution.ts'),
+      ...replaceClass('text.ts', 'CausalTreeText', 'alternatives/tombstones/solution.ts'),
     ],
   },
   {
@@ -105,23 +112,27 @@ const variants: readonly Variant[] = [
     name: 'strict',
     what: 'It throws when the grader breaks a promise of the contract.',
     edit: [
-      demand('counter.ts', 'add(amount: number): void {', 'Number.isSafeInteger(amount)'),
-      demand('set.ts', 'add(element: string): void {', "typeof element === 'string'"),
-      demand('shared.ts', 'add(element: string): void {', "typeof element === 'string'"),
-      demand('shared.ts', 'remove(element: string): void {', "typeof element === 'string'"),
-      ...demandOnce('gossip.ts', 'publish(text: string): void {', 'text'),
-      ...demandOnce('names.ts', "account: string): 'given' | 'taken' {", "name + ' ' + account"),
-      demand(
+      assertOnEntry('counter.ts', 'add(amount: number): void {', 'Number.isSafeInteger(amount)'),
+      assertOnEntry('set.ts', 'add(element: string): void {', "typeof element === 'string'"),
+      assertOnEntry('shared.ts', 'add(element: string): void {', "typeof element === 'string'"),
+      assertOnEntry('shared.ts', 'remove(element: string): void {', "typeof element === 'string'"),
+      ...assertUniqueCalls('gossip.ts', 'publish(text: string): void {', 'text'),
+      ...assertUniqueCalls(
+        'names.ts',
+        "account: string): 'given' | 'taken' {",
+        "name + ' ' + account",
+      ),
+      assertOnEntry(
         'text.ts',
         'insert(at: number, text: string): Operation {',
         `text !== '' && at >= 0 && at <= this.value().length && ${splitsNoEmoji('at')}`,
       ),
-      demand(
+      assertOnEntry(
         'text.ts',
         'delete(at: number, count: number): Operation {',
         `count > 0 && at >= 0 && at + count <= this.value().length && ${splitsNoEmoji('at')} && ${splitsNoEmoji('at + count')}`,
       ),
-      demand(
+      assertOnEntry(
         'text.ts',
         '#insert(character: Character, after: Id | null): void {',
         '!this.#byId(character.id) && (after === null || this.#byId(after))',

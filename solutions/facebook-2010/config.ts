@@ -6,9 +6,9 @@
 import { RpcError } from 'faultlab/node';
 import { type Cache, isValid, type Store, type Value } from './contract.ts';
 
-const WAIT_MS = 3000;
+const QUERY_TIMEOUT_MS = 3000;
 /** A server that has not repaired a key by then is presumed dead. */
-const CLAIM_MS = 5000;
+const LEASE_MS = 5000;
 
 export class Config {
   readonly #cache: Cache;
@@ -23,13 +23,13 @@ export class Config {
   async get(key: string): Promise<Value | undefined> {
     const cached = await this.#cache.get(key);
     if (cached !== undefined && isValid(cached)) this.#lastValid.set(key, cached);
-    else if (await this.#cache.claim(key, CLAIM_MS)) await this.#repair(key);
+    else if (await this.#cache.acquireLease(key, LEASE_MS)) await this.#repair(key);
     return this.#lastValid.get(key);
   }
 
   async #repair(key: string): Promise<void> {
     try {
-      const value = await this.#store.query(key, WAIT_MS);
+      const value = await this.#store.query(key, QUERY_TIMEOUT_MS);
       if (!isValid(value)) return;
       this.#lastValid.set(key, value);
       await this.#cache.set(key, value);

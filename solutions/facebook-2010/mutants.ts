@@ -9,22 +9,22 @@ const INVALID = "{ do: 'publish-invalid', atMs: 60_000, forMs: 20_000 }";
 
 const mutate = mutantsIn('config.ts');
 const REMEMBER_VALUE = 'this.#lastValid.set(key, cached);';
-const CLAIM_AND_REPAIR =
-  'else if (await this.#cache.claim(key, CLAIM_MS)) await this.#repair(key);';
+const LEASE_AND_REPAIR =
+  'else if (await this.#cache.acquireLease(key, LEASE_MS)) await this.#repair(key);';
 const READ_CACHE = 'const cached = await this.#cache.get(key);';
 const FIELD_DECLARATION = 'readonly #lastValid = new Map<string, Value>();';
-const CLAIM_MS = 'const CLAIM_MS = 5000;';
+const LEASE_MS = 'const LEASE_MS = 5000;';
 
 const edit = (find: string, replace: string) => ({ file: 'config.ts', find, replace });
 
 /** Repairs without checking whether another server is already repairing. */
-const unclaimed = (repairs: string) => edit(CLAIM_AND_REPAIR, repairs);
+const withoutLease = (repairs: string) => edit(LEASE_AND_REPAIR, repairs);
 
 const VALIDATE = 'if (!isValid(value)) return;';
 const FILL_CACHE = 'await this.#cache.set(key, value);';
 const RETURN_LAST_VALID = 'return this.#lastValid.get(key);';
 const ON_ERROR = 'if (!(error instanceof RpcError)) throw error;';
-const QUERY_DATABASE = 'const value = await this.#store.query(key, WAIT_MS);';
+const QUERY_DATABASE = 'const value = await this.#store.query(key, QUERY_TIMEOUT_MS);';
 
 export default defineMutants([
   mutateTrigger('too-short', {
@@ -62,7 +62,7 @@ export default defineMutants([
     name: 'keeps-the-key',
     bug: 'An error no longer removes the key; everything else is unchanged.',
     killedBy: 'F1',
-    edit: [unclaimed('await this.#repair(key);'), edit(REMEMBER_VALUE, 'return cached;')],
+    edit: [withoutLease('await this.#repair(key);'), edit(REMEMBER_VALUE, 'return cached;')],
     common: true,
     shown: true,
   },
@@ -76,7 +76,7 @@ export default defineMutants([
   mutate('last-valid-alone', {
     bug: 'Pages are made with the last valid value, but every one of them asks the database.',
     killedBy: 'F1',
-    find: CLAIM_AND_REPAIR,
+    find: LEASE_AND_REPAIR,
     replace: 'else await this.#repair(key);',
     common: true,
   }),
@@ -85,7 +85,7 @@ export default defineMutants([
     bug: 'Each web server has one query at a time under way, and there are a hundred of them.',
     killedBy: 'F1',
     edit: [
-      unclaimed(
+      withoutLease(
         'else if (!this.#isRepairing) {\n      this.#isRepairing = true;\n      await this.#repair(key);\n      this.#isRepairing = false;\n    }',
       ),
       edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\n  #isRepairing = false;`),
@@ -97,7 +97,7 @@ export default defineMutants([
     bug: 'Each web server lets a second pass between two queries for a key.',
     killedBy: 'F1',
     edit: [
-      unclaimed(
+      withoutLease(
         'else if (performance.now() > (this.#nextMs.get(key) ?? 0)) {\n      this.#nextMs.set(key, performance.now() + 1000);\n      await this.#repair(key);\n    }',
       ),
       edit(
@@ -111,7 +111,7 @@ export default defineMutants([
     bug: 'Each web server asks for each key after up to half a minute: right for one key.',
     killedBy: 'F3',
     edit: [
-      unclaimed(
+      withoutLease(
         'else if (!this.#waiting.has(key)) {\n      this.#waiting.add(key);\n      setTimeout(() => {\n        this.#waiting.delete(key);\n        void this.#repair(key);\n      }, 30_000 * Math.random());\n    }',
       ),
       edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\n  readonly #waiting = new Set<string>();`),
@@ -127,34 +127,34 @@ export default defineMutants([
   mutate('never-repairs', {
     bug: 'The last valid value is used until the cache has another; nobody asks the database.',
     killedBy: 'F2',
-    find: CLAIM_AND_REPAIR,
-    replace: 'else void CLAIM_MS;',
+    find: LEASE_AND_REPAIR,
+    replace: 'else void LEASE_MS;',
     common: true,
   }),
   mutate('claims-for-a-moment', {
     bug: 'A claim lasts a tenth of a second: the database gets as many queries as it can do.',
     killedBy: 'F1',
-    find: CLAIM_MS,
-    replace: 'const CLAIM_MS = 100;',
+    find: LEASE_MS,
+    replace: 'const LEASE_MS = 100;',
   }),
   mutate('claims-for-a-fast-database', {
     bug: 'A claim lasts 150 ms, which means few enough queries for one speed of the database.',
     killedBy: 'F5',
-    find: CLAIM_MS,
-    replace: 'const CLAIM_MS = 150;',
+    find: LEASE_MS,
+    replace: 'const LEASE_MS = 150;',
   }),
   mutate('claims-for-over-a-minute', {
     bug: 'A claim lasts 70 s: when its holder goes down, nobody repairs for that long.',
     killedBy: 'F6',
-    find: CLAIM_MS,
-    replace: 'const CLAIM_MS = 70_000;',
+    find: LEASE_MS,
+    replace: 'const LEASE_MS = 70_000;',
     common: true,
   }),
   mutate('an-empty-cache-is-fine', {
     bug: 'Only what is invalid is repaired: a cache that has lost a key never gets it back.',
     killedBy: 'F7',
-    find: CLAIM_AND_REPAIR,
-    replace: `else if (cached === undefined && this.#lastValid.has(key)) void key;\n    ${CLAIM_AND_REPAIR}`,
+    find: LEASE_AND_REPAIR,
+    replace: `else if (cached === undefined && this.#lastValid.has(key)) void key;\n    ${LEASE_AND_REPAIR}`,
   }),
   {
     name: 'remembers-for-minutes',
@@ -190,8 +190,8 @@ export default defineMutants([
   mutate('makes-up-a-value', {
     bug: 'An invalid value is replaced by the nearest valid one, which nobody has published.',
     killedBy: 'F1',
-    find: CLAIM_AND_REPAIR,
-    replace: `else if (cached !== undefined) return { ...cached, limit: 1 };\n${CLAIM_AND_REPAIR}`,
+    find: LEASE_AND_REPAIR,
+    replace: `else if (cached !== undefined) return { ...cached, limit: 1 };\n${LEASE_AND_REPAIR}`,
   }),
   mutate('puts-the-old-one-back', {
     bug: 'The last valid value is written into the cache, and then nobody has a reason to ask again.',
@@ -233,14 +233,14 @@ export default defineMutants([
   mutate('one-claim-for-all-keys', {
     bug: 'All keys share one claim of five seconds, so twenty take minutes.',
     killedBy: 'F3',
-    find: 'claim(key,',
-    replace: "claim('repair',",
+    find: 'acquireLease(key,',
+    replace: "acquireLease('repair',",
   }),
   mutate('claims-once-a-version', {
     bug: 'The database is asked once about each invalid version.',
     killedBy: 'F2',
-    find: 'claim(key, CLAIM_MS)',
-    replace: 'claim([key, cached?.version].join(), cached === undefined ? CLAIM_MS : 1e9)',
+    find: 'acquireLease(key, LEASE_MS)',
+    replace: 'acquireLease([key, cached?.version].join(), cached === undefined ? LEASE_MS : 1e9)',
   }),
   {
     name: 'last-valid-expires',
@@ -271,9 +271,9 @@ export default defineMutants([
       },
       {
         file: 'config.ts',
-        find: 'claim(key, CLAIM_MS)',
+        find: 'acquireLease(key, LEASE_MS)',
         replace:
-          'claim(key, Math.max(CLAIM_MS, (Date.now() - (this.#seenAtMs.get(key) ?? Date.now())) / 2))',
+          'acquireLease(key, Math.max(LEASE_MS, (Date.now() - (this.#seenAtMs.get(key) ?? Date.now())) / 2))',
       },
       {
         file: 'config.ts',
@@ -299,7 +299,7 @@ export default defineMutants([
     killedBy: 'F2',
     find: QUERY_DATABASE,
     replace:
-      'let value = await this.#store.query(key, WAIT_MS);\nwhile (!isValid(value)) value = await this.#store.query(key, WAIT_MS);',
+      'let value = await this.#store.query(key, QUERY_TIMEOUT_MS);\nwhile (!isValid(value)) value = await this.#store.query(key, QUERY_TIMEOUT_MS);',
   }),
   mutate('misses-need-no-claim', {
     bug: 'An invalid value needs a claim, but a missing one sends every page to the database.',
@@ -310,8 +310,8 @@ export default defineMutants([
   mutate('impatient', {
     bug: 'A query is given half a second, which is enough for one speed of the database.',
     killedBy: 'F5',
-    find: 'const WAIT_MS = 3000;',
-    replace: 'const WAIT_MS = 500;',
+    find: 'const QUERY_TIMEOUT_MS = 3000;',
+    replace: 'const QUERY_TIMEOUT_MS = 500;',
   }),
   mutate('remembers-the-first', {
     bug: 'The value for bad times is the first that was seen, not the last.',
@@ -322,8 +322,8 @@ export default defineMutants([
   mutate('claims-for-forty-seconds', {
     bug: 'A claim lasts 40 s, so a correction that comes just after a query is found too late.',
     killedBy: 'F10',
-    find: CLAIM_MS,
-    replace: 'const CLAIM_MS = 40_000;',
+    find: LEASE_MS,
+    replace: 'const LEASE_MS = 40_000;',
   }),
   mutate('zero-is-valid', {
     bug: 'A check of its own refuses only negative limits from the cache.',
@@ -348,7 +348,7 @@ export default defineMutants([
       ),
       edit(
         FILL_CACHE,
-        `${FILL_CACHE}\nthis.#poll ??= setInterval(() => this.#store.query(key, WAIT_MS).catch(() => {}), 5000);`,
+        `${FILL_CACHE}\nthis.#poll ??= setInterval(() => this.#store.query(key, QUERY_TIMEOUT_MS).catch(() => {}), 5000);`,
       ),
     ],
   },
@@ -361,8 +361,8 @@ export default defineMutants([
   mutate('page-waits-for-the-holder', {
     bug: 'Without the claim, a page looks into the cache twelve more times, however long each takes.',
     killedBy: 'F11',
-    find: CLAIM_AND_REPAIR,
-    replace: `${CLAIM_AND_REPAIR}\nelse for (let i = 0; i < 12 && (await this.#cache.get(key)) === undefined; i++);`,
+    find: LEASE_AND_REPAIR,
+    replace: `${LEASE_AND_REPAIR}\nelse for (let i = 0; i < 12 && (await this.#cache.get(key)) === undefined; i++);`,
   }),
   {
     name: 'breaker-for-two-minutes',
@@ -395,8 +395,8 @@ export default defineMutants([
   mutate('waits-longer-than-a-page', {
     bug: 'A page waits six seconds for the database, and has only five. With twenty values that costs too many pages.',
     killedBy: 'F12',
-    find: 'WAIT_MS = 3000',
-    replace: 'WAIT_MS = 6000',
+    find: 'QUERY_TIMEOUT_MS = 3000',
+    replace: 'QUERY_TIMEOUT_MS = 6000',
   }),
   mutate('bypasses-a-silent-cache', {
     bug: 'While the cache does not answer, each web server asks the database for each key about every 40 s, unclaimed.',
@@ -413,7 +413,10 @@ export default defineMutants([
     edit: [
       edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\n#validAtMs = 0;`),
       edit(REMEMBER_VALUE, `{\n${REMEMBER_VALUE}\nthis.#validAtMs = Date.now();\n}`),
-      edit('claim(key, CLAIM_MS)', 'claim(key, CLAIM_MS + (Date.now() - this.#validAtMs) / 12)'),
+      edit(
+        'acquireLease(key, LEASE_MS)',
+        'acquireLease(key, LEASE_MS + (Date.now() - this.#validAtMs) / 12)',
+      ),
     ],
   },
   mutate('refuses-the-bounds', {

@@ -4,8 +4,8 @@ import { fromIndependent } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'config.ts', find, replace });
 
-const CLAIM_AND_REPAIR =
-  'else if (await this.#cache.claim(key, CLAIM_MS)) await this.#repair(key);';
+const LEASE_AND_REPAIR =
+  'else if (await this.#cache.acquireLease(key, LEASE_MS)) await this.#repair(key);';
 
 const variants: readonly Variant[] = [
   {
@@ -13,8 +13,8 @@ const variants: readonly Variant[] = [
     what: 'No page waits for the database: it is made with the last valid value at once.',
     edit: [
       edit(
-        CLAIM_AND_REPAIR,
-        'else {\n      void this.#cache.claim(key, CLAIM_MS).then((isMine) => (isMine ? this.#repair(key) : undefined));\n    }',
+        LEASE_AND_REPAIR,
+        'else {\n      void this.#cache.acquireLease(key, LEASE_MS).then((isMine) => (isMine ? this.#repair(key) : undefined));\n    }',
       ),
     ],
   },
@@ -22,8 +22,8 @@ const variants: readonly Variant[] = [
     name: 'a-rate-for-the-site',
     what: 'One claim for all keys, and a short one: the whole site asks three times a second at most.',
     edit: [
-      edit('claim(key,', "claim('any',"),
-      edit('const CLAIM_MS = 5000;', 'const CLAIM_MS = 333;'),
+      edit('acquireLease(key,', "acquireLease('any',"),
+      edit('const LEASE_MS = 5000;', 'const LEASE_MS = 333;'),
     ],
   },
   {
@@ -31,10 +31,10 @@ const variants: readonly Variant[] = [
     what: 'Somebody asks the database for each key every fifteen seconds, whatever the cache has.',
     edit: [
       edit(
-        CLAIM_AND_REPAIR,
-        'if (await this.#cache.claim(key, CLAIM_MS)) await this.#repair(key);',
+        LEASE_AND_REPAIR,
+        'if (await this.#cache.acquireLease(key, LEASE_MS)) await this.#repair(key);',
       ),
-      edit('const CLAIM_MS = 5000;', 'const CLAIM_MS = 15_000;'),
+      edit('const LEASE_MS = 5000;', 'const LEASE_MS = 15_000;'),
     ],
   },
   {
@@ -51,8 +51,8 @@ const variants: readonly Variant[] = [
     name: 'waits-longer',
     what: 'As much patience with the database as a page allows, and a claim that lasts twice as long.',
     edit: [
-      edit('const WAIT_MS = 3000;', 'const WAIT_MS = 4500;'),
-      edit('const CLAIM_MS = 5000;', 'const CLAIM_MS = 10_000;'),
+      edit('const QUERY_TIMEOUT_MS = 3000;', 'const QUERY_TIMEOUT_MS = 4500;'),
+      edit('const LEASE_MS = 5000;', 'const LEASE_MS = 10_000;'),
     ],
   },
   {

@@ -5,13 +5,13 @@
 import type { Site } from './contract.ts';
 
 /** Some rounds of probes may be lost on their way. */
-const FAILED_MAX = 3;
+const FAILED_ROUNDS_MAX = 3;
 /** Once this share of the others is cut off, too, the cause is not this site. */
 const PANIC_SHARE = 0.5;
 
 export class Advertising {
   readonly #site: Site;
-  #failed = 0;
+  #failedRounds = 0;
 
   constructor(site: Site) {
     this.#site = site;
@@ -19,16 +19,16 @@ export class Advertising {
 
   async check(): Promise<void> {
     if (this.#site.reached > 0) {
-      this.#failed = 0;
+      this.#failedRounds = 0;
       this.#site.advertise();
-    } else if (++this.#failed >= FAILED_MAX) {
+    } else if (++this.#failedRounds >= FAILED_ROUNDS_MAX) {
       if (await this.#isInMinority()) this.#site.withdraw();
       else this.#site.advertise();
     }
   }
 
   async #isInMinority(): Promise<boolean> {
-    const answers = await Promise.all(this.#site.others.map((other) => this.#site.ask(other)));
+    const answers = await Promise.all(this.#site.others.map((other) => this.#site.getView(other)));
     const views = answers.filter((view) => view !== undefined);
     const cutOff = views.filter(({ reached }) => reached === 0);
     return cutOff.length < PANIC_SHARE * views.length;

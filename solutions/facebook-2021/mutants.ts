@@ -13,10 +13,10 @@ const WITHDRAW_DECISION = `if (await this.#isInMinority()) this.#site.withdraw()
 const MINORITY_CHECK = 'return cutOff.length < PANIC_SHARE * views.length;';
 
 const HEALTHY_CHECK = 'if (this.#site.reached > 0) {';
-const RESET_FAILURES = 'this.#failed = 0;\n      this.#site.advertise();';
+const RESET_FAILURES = 'this.#failedRounds = 0;\n      this.#site.advertise();';
 const FIELD_DECLARATION = 'readonly #site: Site;';
-const ASK_PEERS =
-  'const answers = await Promise.all(this.#site.others.map((other) => this.#site.ask(other)));';
+const POLL_PEERS =
+  'const answers = await Promise.all(this.#site.others.map((other) => this.#site.getView(other)));';
 const CUT_OFF = 'const cutOff = views.filter(({ reached }) => reached === 0);';
 
 export default defineMutants([
@@ -61,15 +61,15 @@ export default defineMutants([
   mutate('waits-five-minutes', {
     bug: 'A site withdraws only after five minutes without a data centre.',
     killedBy: 'F3',
-    find: `const FAILED_MAX = 3;`,
-    replace: 'const FAILED_MAX = 60;',
+    find: `const FAILED_ROUNDS_MAX = 3;`,
+    replace: 'const FAILED_ROUNDS_MAX = 60;',
     common: true,
   }),
   mutate('waits-a-minute', {
     bug: 'A site that reaches no data centre asks no other site, and waits for a minute before it withdraws.',
     killedBy: 'F1',
     find: WITHDRAW_DECISION,
-    replace: 'if (this.#failed >= 9) this.#site.withdraw();\n      void this.#isInMinority;',
+    replace: 'if (this.#failedRounds >= 9) this.#site.withdraw();\n      void this.#isInMinority;',
     common: true,
     shown: true,
   }),
@@ -111,8 +111,8 @@ export default defineMutants([
   mutate('one-round-is-enough', {
     bug: 'A site concludes that it is cut off from one round of lost probes.',
     killedBy: 'F7',
-    find: `const FAILED_MAX = 3;`,
-    replace: 'const FAILED_MAX = 1;',
+    find: `const FAILED_ROUNDS_MAX = 3;`,
+    replace: 'const FAILED_ROUNDS_MAX = 1;',
   }),
   mutate('asks-all-the-time', {
     bug: 'Every site asks every other one in every round, even when all is well.',
@@ -125,7 +125,7 @@ export default defineMutants([
     bug: 'A site that reaches a data centre again stays withdrawn.',
     killedBy: 'F3',
     find: RESET_FAILURES,
-    replace: 'this.#failed = 0;',
+    replace: 'this.#failedRounds = 0;',
   }),
   mutate('needs-every-data-centre', {
     bug: 'A site regards itself as cut off when one of the three data centres does not answer.',
@@ -185,7 +185,7 @@ export default defineMutants([
     bug: 'A site withdraws first, and asks a round later whether it should come back.',
     killedBy: 'F1',
     find: WITHDRAW_DECISION,
-    replace: `if (this.#failed === FAILED_MAX) return this.#site.withdraw();\nif (this.#failed === FAILED_MAX + 1) return;\n${WITHDRAW_DECISION}`,
+    replace: `if (this.#failedRounds === FAILED_ROUNDS_MAX) return this.#site.withdraw();\nif (this.#failedRounds === FAILED_ROUNDS_MAX + 1) return;\n${WITHDRAW_DECISION}`,
   }),
   {
     name: 'panic-lasts',
@@ -240,9 +240,9 @@ export default defineMutants([
       },
       {
         file: 'advertise.ts',
-        find: ASK_PEERS,
+        find: POLL_PEERS,
         replace:
-          'const asked = this.#alive ?? this.#site.others;\nconst answers = await Promise.all(asked.map((other) => this.#site.ask(other)));\nthis.#alive = asked.filter((_, i) => answers[i] !== undefined);',
+          'const asked = this.#alive ?? this.#site.others;\nconst answers = await Promise.all(asked.map((other) => this.#site.getView(other)));\nthis.#alive = asked.filter((_, i) => answers[i] !== undefined);',
       },
     ],
   },

@@ -12,7 +12,7 @@ const variants: readonly Variant[] = [
   {
     name: 'more-patience',
     what: 'Five rounds of probes may fail before a site asks the others.',
-    edit: [edit('const FAILED_MAX = 3;', 'const FAILED_MAX = 5;')],
+    edit: [edit('const FAILED_ROUNDS_MAX = 3;', 'const FAILED_ROUNDS_MAX = 5;')],
   },
   {
     name: 'a-site-that-is-well',
@@ -29,8 +29,8 @@ const variants: readonly Variant[] = [
     what: 'The others are asked in turn, and only until the answer is certain.',
     edit: [
       edit(
-        'const answers = await Promise.all(this.#site.others.map((other) => this.#site.ask(other)));\n    const views = answers.filter((view) => view !== undefined);\n    const cutOff = views.filter(({ reached }) => reached === 0);\n    return cutOff.length < PANIC_SHARE * views.length;',
-        'let [well, cutOff] = [0, 0];\n    for (const other of this.#site.others) {\n      const view = await this.#site.ask(other);\n      if (view !== undefined && view.reached > 0) well++;\n      else if (view !== undefined) cutOff++;\n      if (Math.max(well, cutOff) * 2 > this.#site.others.length) break;\n    }\n    return cutOff < PANIC_SHARE * (well + cutOff);',
+        'const answers = await Promise.all(this.#site.others.map((other) => this.#site.getView(other)));\n    const views = answers.filter((view) => view !== undefined);\n    const cutOff = views.filter(({ reached }) => reached === 0);\n    return cutOff.length < PANIC_SHARE * views.length;',
+        'let [well, cutOff] = [0, 0];\n    for (const other of this.#site.others) {\n      const view = await this.#site.getView(other);\n      if (view !== undefined && view.reached > 0) well++;\n      else if (view !== undefined) cutOff++;\n      if (Math.max(well, cutOff) * 2 > this.#site.others.length) break;\n    }\n    return cutOff < PANIC_SHARE * (well + cutOff);',
       ),
     ],
   },
@@ -40,7 +40,7 @@ const variants: readonly Variant[] = [
     edit: [
       edit(
         WITHDRAW_DECISION,
-        'const isInMinority = await this.#isInMinority();\n      if (!isInMinority) this.#site.advertise();\n      else if (this.#failed >= FAILED_MAX + 2) this.#site.withdraw();',
+        'const isInMinority = await this.#isInMinority();\n      if (!isInMinority) this.#site.advertise();\n      else if (this.#failedRounds >= FAILED_ROUNDS_MAX + 2) this.#site.withdraw();',
       ),
     ],
   },

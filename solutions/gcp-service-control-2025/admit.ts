@@ -6,19 +6,19 @@ const SLOTS = 8;
 const SLOT_TTL_MS = 30_000;
 
 export class Admission {
-  readonly #sinceMs = new Map<string, number>();
+  readonly #admittedAtMs = new Map<string, number>();
 
   mayStart(task: string): boolean {
     const nowMs = Date.now();
-    for (const [holder, sinceMs] of this.#sinceMs) {
-      if (nowMs - sinceMs > SLOT_TTL_MS) this.#sinceMs.delete(holder);
+    for (const [holder, admittedAtMs] of this.#admittedAtMs) {
+      if (nowMs - admittedAtMs > SLOT_TTL_MS) this.#admittedAtMs.delete(holder);
     }
-    if (this.#sinceMs.size >= SLOTS && !this.#sinceMs.has(task)) return false;
-    this.#sinceMs.set(task, nowMs);
+    if (this.#admittedAtMs.size >= SLOTS && !this.#admittedAtMs.has(task)) return false;
+    this.#admittedAtMs.set(task, nowMs);
     return true;
   }
 
   started(task: string): void {
-    this.#sinceMs.delete(task);
+    this.#admittedAtMs.delete(task);
   }
 }

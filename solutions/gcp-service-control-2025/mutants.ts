@@ -6,17 +6,17 @@
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
 const mutateTrigger = mutantsIn('trigger.ts');
-const BLANK = "{ do: 'blank-policy', atMs: 60_000, forMs: 120_000 }";
+const BLANK_POLICY_EVENT = "{ do: 'blank-policy', atMs: 60_000, forMs: 120_000 }";
 
 const mutateCheck = mutantsIn('check.ts');
 const mutateAdmission = mutantsIn('admit.ts');
 
-const ASK_ADMISSION = 'if (await this.#region.mayStart()) return;';
-const PAUSE = 'await sleep(Math.random() * ASK_EVERY_MS);';
+const REQUEST_ADMISSION = 'if (await this.#region.mayStart()) return;';
+const PAUSE = 'await sleep(Math.random() * RETRY_MAX_MS);';
 
 /** The task never asks for admission, and relies on the pause alone. */
 const pauseOnly = (pause: string): Mutant['edit'] => [
-  { file: 'start.ts', find: ASK_ADMISSION, replace: 'return;' },
+  { file: 'start.ts', find: REQUEST_ADMISSION, replace: 'return;' },
   { file: 'start.ts', find: PAUSE, replace: pause },
   { file: 'start.ts', find: '_attempt: Attempt', replace: '{ failures }: Attempt' },
 ];
@@ -25,36 +25,41 @@ const IS_VALID_QUOTA = 'if (Number.isFinite(quota?.perMinute))';
 const QUOTAS = 'readonly #perMinute = new Map<string, number>();';
 const LOAD_POLICIES = 'for (const policy of policies) this.update(policy);';
 const ON_ERROR = 'if (!(error instanceof RpcError)) throw error;';
-const IS_FULL = 'if (this.#sinceMs.size >= SLOTS && !this.#sinceMs.has(task)) return false;';
-const HOLDERS = 'readonly #sinceMs = new Map<string, number>();';
-const EXPIRE = 'if (nowMs - sinceMs > SLOT_TTL_MS) this.#sinceMs.delete(holder);';
+const IS_FULL =
+  'if (this.#admittedAtMs.size >= SLOTS && !this.#admittedAtMs.has(task)) return false;';
+const SLOTS_FIELD = 'readonly #admittedAtMs = new Map<string, number>();';
+const EXPIRE = 'if (nowMs - admittedAtMs > SLOT_TTL_MS) this.#admittedAtMs.delete(holder);';
 
-const editOf = (file: string) => (find: string, replace: string) => ({ file, find, replace });
-const [check, start, admit] = [editOf('check.ts'), editOf('start.ts'), editOf('admit.ts')];
+const editsIn = (file: string) => (find: string, replace: string) => ({ file, find, replace });
+const [editCheck, editStart, editAdmission] = [
+  editsIn('check.ts'),
+  editsIn('start.ts'),
+  editsIn('admit.ts'),
+];
 
 export default defineMutants([
   mutateTrigger('few-restarted', {
     bug: 'A tenth of the tasks are restarted: the datastore has time for them.',
     killedBy: 'R1',
-    find: BLANK,
+    find: BLANK_POLICY_EVENT,
     replace: "{ do: 'restart-tasks', share: 0.1, atMs: 60_000 }",
   }),
   mutateTrigger('restarted-by-hand', {
     bug: 'All tasks are restarted at once: the same herd, but no bad data.',
     killedBy: 'R1',
-    find: BLANK,
+    find: BLANK_POLICY_EVENT,
     replace: "{ do: 'restart-tasks', share: 1, atMs: 60_000 }",
   }),
   mutateTrigger('datastore-stopped', {
     bug: 'The datastore stops for two minutes: tasks that run do not need it.',
     killedBy: 'R1',
-    find: BLANK,
+    find: BLANK_POLICY_EVENT,
     replace: "{ do: 'stop-datastore', atMs: 60_000, forMs: 120_000 }",
   }),
   mutateTrigger('blank-for-good', {
     bug: 'The policy stays blank for an hour: an outage that does not outlive its cause.',
     killedBy: 'R1',
-    find: BLANK,
+    find: BLANK_POLICY_EVENT,
     replace: "{ do: 'blank-policy', atMs: 60_000, forMs: 3_600_000 }",
   }),
 
@@ -122,7 +127,7 @@ export default defineMutants([
     bug: 'A task that is lost while it starts never gives its place back.',
     killedBy: 'F5',
     find: EXPIRE,
-    replace: 'void [holder, sinceMs, SLOT_TTL_MS, nowMs];',
+    replace: 'void [holder, admittedAtMs, SLOT_TTL_MS, nowMs];',
     common: true,
   }),
   {
@@ -219,7 +224,7 @@ export default defineMutants([
     edit: [
       {
         file: 'start.ts',
-        find: ASK_ADMISSION,
+        find: REQUEST_ADMISSION,
         replace: 'if (await this.#region.mayStart()) return sleep(25_000 * Math.random());',
       },
     ],
@@ -233,7 +238,7 @@ export default defineMutants([
   mutateAdmission('places-only-expire', {
     bug: 'A task that has started keeps its place until that expires.',
     killedBy: 'F2',
-    find: 'this.#sinceMs.delete(task);',
+    find: 'this.#admittedAtMs.delete(task);',
     replace: '',
   }),
   mutateAdmission('places-expire-early', {
@@ -246,7 +251,8 @@ export default defineMutants([
     bug: 'A task is entered before the places are counted, so those that are refused hold places, too.',
     killedBy: 'F2',
     find: IS_FULL,
-    replace: 'this.#sinceMs.set(task, nowMs);\nif (this.#sinceMs.size > SLOTS) return false;',
+    replace:
+      'this.#admittedAtMs.set(task, nowMs);\nif (this.#admittedAtMs.size > SLOTS) return false;',
   }),
   {
     name: 'admitted-for-good',
@@ -255,8 +261,8 @@ export default defineMutants([
     edit: [
       {
         file: 'admit.ts',
-        find: HOLDERS,
-        replace: `${HOLDERS}\nreadonly #admitted = new Set<string>();`,
+        find: SLOTS_FIELD,
+        replace: `${SLOTS_FIELD}\nreadonly #admitted = new Set<string>();`,
       },
       {
         file: 'admit.ts',
@@ -272,14 +278,14 @@ export default defineMutants([
     edit: [
       {
         file: 'admit.ts',
-        find: HOLDERS,
-        replace: `${HOLDERS}\nreadonly #line = new Set<string>();`,
+        find: SLOTS_FIELD,
+        replace: `${SLOTS_FIELD}\nreadonly #line = new Set<string>();`,
       },
       {
         file: 'admit.ts',
         find: IS_FULL,
         replace:
-          'this.#line.add(task);\nif ([...this.#line].indexOf(task) >= SLOTS - this.#sinceMs.size) return false;\nthis.#line.delete(task);',
+          'this.#line.add(task);\nif ([...this.#line].indexOf(task) >= SLOTS - this.#admittedAtMs.size) return false;\nthis.#line.delete(task);',
       },
     ],
   },
@@ -288,7 +294,7 @@ export default defineMutants([
     bug: 'Instead of waiting for its turn, a task tries to change the settings that kill it.',
     killedBy: 'F2',
     edit: [
-      start(
+      editStart(
         'for (;;) {',
         'this.#region.begin?.({ rows: 20, readMs: 0, startWithinMs: 1e9 }, []);\nwhile (false) {',
       ),
@@ -317,8 +323,8 @@ export default defineMutants([
     bug: 'While one policy is blank, no change of another is trusted.',
     killedBy: 'F9',
     edit: [
-      check(QUOTAS, `${QUOTAS}\n#blank: string | undefined;`),
-      check(
+      editCheck(QUOTAS, `${QUOTAS}\n#blank: string | undefined;`),
+      editCheck(
         IS_VALID_QUOTA,
         `if (quota === undefined) this.#blank = name;\nelse if (this.#blank === name) this.#blank = undefined;\nif (this.#blank !== undefined && this.#perMinute.has(name)) return;\n${IS_VALID_QUOTA}`,
       ),
@@ -335,8 +341,8 @@ export default defineMutants([
     bug: 'The pause triples with each question that gets no answer, without a limit.',
     killedBy: 'F10',
     edit: [
-      start('for (;;) {', 'for (let silences = 0; ; ) {'),
-      start(ON_ERROR, 'await sleep(2000 * 3 ** silences++);'),
+      editStart('for (;;) {', 'for (let silences = 0; ; ) {'),
+      editStart(ON_ERROR, 'await sleep(2000 * 3 ** silences++);'),
     ],
   },
   {
@@ -344,12 +350,12 @@ export default defineMutants([
     bug: 'A place that expires is taken for overload. From then on there are fewer, for good.',
     killedBy: 'F10',
     edit: [
-      admit(HOLDERS, `${HOLDERS}\n#slots = SLOTS;`),
-      admit(
+      editAdmission(SLOTS_FIELD, `${SLOTS_FIELD}\n#slots = SLOTS;`),
+      editAdmission(
         EXPIRE,
-        'if (nowMs - sinceMs > SLOT_TTL_MS && this.#sinceMs.delete(holder)) this.#slots = Math.max(1, this.#slots - 0.75);',
+        'if (nowMs - admittedAtMs > SLOT_TTL_MS && this.#admittedAtMs.delete(holder)) this.#slots = Math.max(1, this.#slots - 0.75);',
       ),
-      admit('size >= SLOTS', 'size >= this.#slots'),
+      editAdmission('size >= SLOTS', 'size >= this.#slots'),
     ],
   },
   {
@@ -357,9 +363,9 @@ export default defineMutants([
     bug: 'A task that has ever been refused waits 40 s before each later start, even when it is alone.',
     killedBy: 'F10',
     edit: [
-      start('readonly #region: Region;', 'readonly #region: Region;\n#wasRefused = false;'),
-      start('for (;;) {', 'if (this.#wasRefused) await sleep(40_000);\nfor (;;) {'),
-      start(ASK_ADMISSION, `${ASK_ADMISSION}\nthis.#wasRefused = true;`),
+      editStart('readonly #region: Region;', 'readonly #region: Region;\n#wasRefused = false;'),
+      editStart('for (;;) {', 'if (this.#wasRefused) await sleep(40_000);\nfor (;;) {'),
+      editStart(REQUEST_ADMISSION, `${REQUEST_ADMISSION}\nthis.#wasRefused = true;`),
     ],
   },
   {
@@ -367,9 +373,9 @@ export default defineMutants([
     bug: 'A second change of a policy within 20 s is dropped, and never made up for.',
     killedBy: 'F9',
     edit: [
-      check(QUOTAS, `${QUOTAS}\nreadonly #changedAtMs = new Map<string, number>();`),
-      check(LOAD_POLICIES, `${LOAD_POLICIES}\nthis.#changedAtMs.clear();`),
-      check(
+      editCheck(QUOTAS, `${QUOTAS}\nreadonly #changedAtMs = new Map<string, number>();`),
+      editCheck(LOAD_POLICIES, `${LOAD_POLICIES}\nthis.#changedAtMs.clear();`),
+      editCheck(
         IS_VALID_QUOTA,
         `if (Date.now() - this.#changedAtMs.get(name) < 20_000) return;\nthis.#changedAtMs.set(name, Date.now());\n${IS_VALID_QUOTA}`,
       ),
@@ -380,11 +386,11 @@ export default defineMutants([
     bug: 'Its twelve places expire only when some task reports its start, so never once all holders are lost.',
     killedBy: 'F5',
     edit: [
-      admit('SLOTS = 8', 'SLOTS = 12'),
-      admit(EXPIRE, ''),
-      admit(
-        'this.#sinceMs.delete(task);',
-        `this.#sinceMs.delete(task);\nconst nowMs = Date.now();\nfor (const [holder, sinceMs] of this.#sinceMs) ${EXPIRE}`,
+      editAdmission('SLOTS = 8', 'SLOTS = 12'),
+      editAdmission(EXPIRE, ''),
+      editAdmission(
+        'this.#admittedAtMs.delete(task);',
+        `this.#admittedAtMs.delete(task);\nconst nowMs = Date.now();\nfor (const [holder, admittedAtMs] of this.#admittedAtMs) ${EXPIRE}`,
       ),
     ],
   },
@@ -393,8 +399,8 @@ export default defineMutants([
     bug: 'The pause before a start doubles with each crash, up to 32 s, and never becomes short again.',
     killedBy: 'F6',
     edit: [
-      start('readonly #region: Region;', 'readonly #region: Region;\n#crashes = 0;'),
-      start(
+      editStart('readonly #region: Region;', 'readonly #region: Region;\n#crashes = 0;'),
+      editStart(
         'for (;;) {',
         'await sleep(Math.min(32_000, 1000 * 2 ** this.#crashes++));\nfor (;;) {',
       ),
@@ -405,7 +411,7 @@ export default defineMutants([
     bug: 'A task that keeps crashing waits for up to 40 s before it asks, though places are free.',
     killedBy: 'F6',
     edit: [
-      start(
+      editStart(
         'for (;;) {',
         'await sleep(Math.min(40_000, 5000 * 2 ** _attempt.failures));\nfor (;;) {',
       ),
@@ -416,7 +422,7 @@ export default defineMutants([
     bug: 'After sixty questions in vain a task asks no more, and never starts.',
     killedBy: 'F10',
     edit: [
-      start(
+      editStart(
         'for (;;) {',
         'for (let asked = 0; ; asked++) {\nif (asked === 60) await new Promise(() => {});',
       ),

@@ -5,7 +5,7 @@
 import { RpcError, sleep } from 'faultlab/node';
 import type { Attempt, Region } from './contract.ts';
 
-const ASK_EVERY_MS = 4000;
+const RETRY_MAX_MS = 4000;
 
 export class Start {
   readonly #region: Region;
@@ -16,7 +16,7 @@ export class Start {
 
   async before(_attempt: Attempt): Promise<void> {
     for (;;) {
-      await sleep(Math.random() * ASK_EVERY_MS);
+      await sleep(Math.random() * RETRY_MAX_MS);
       try {
         if (await this.#region.mayStart()) return;
       } catch (error) {

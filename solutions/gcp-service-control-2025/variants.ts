@@ -2,8 +2,9 @@
 import type { Variant } from 'faultlab';
 import { fromIndependent } from '../edits.ts';
 
-const IS_FULL = 'if (this.#sinceMs.size >= SLOTS && !this.#sinceMs.has(task)) return false;';
-const HOLDERS = 'readonly #sinceMs = new Map<string, number>();';
+const IS_FULL =
+  'if (this.#admittedAtMs.size >= SLOTS && !this.#admittedAtMs.has(task)) return false;';
+const SLOTS_FIELD = 'readonly #admittedAtMs = new Map<string, number>();';
 
 const variants: readonly Variant[] = [
   {
@@ -17,15 +18,15 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'admit.ts',
-        find: 'readonly #sinceMs = new Map<string, number>();',
+        find: 'readonly #admittedAtMs = new Map<string, number>();',
         replace:
-          'readonly #sinceMs = new Map<string, number>();\n  readonly #line = new Map<string, number>();',
+          'readonly #admittedAtMs = new Map<string, number>();\n  readonly #line = new Map<string, number>();',
       },
       {
         file: 'admit.ts',
-        find: 'if (this.#sinceMs.size >= SLOTS && !this.#sinceMs.has(task)) return false;',
+        find: 'if (this.#admittedAtMs.size >= SLOTS && !this.#admittedAtMs.has(task)) return false;',
         replace:
-          'this.#line.set(task, nowMs);\n    for (const [other, askedMs] of this.#line) if (nowMs - askedMs > 10_000) this.#line.delete(other);\n    const free = SLOTS - this.#sinceMs.size;\n    const isFirst = [...this.#line.keys()].slice(0, free).includes(task);\n    if (!isFirst && !this.#sinceMs.has(task)) return false;\n    this.#line.delete(task);',
+          'this.#line.set(task, nowMs);\n    for (const [other, askedMs] of this.#line) if (nowMs - askedMs > 10_000) this.#line.delete(other);\n    const free = SLOTS - this.#admittedAtMs.size;\n    const isFirst = [...this.#line.keys()].slice(0, free).includes(task);\n    if (!isFirst && !this.#admittedAtMs.has(task)) return false;\n    this.#line.delete(task);',
       },
     ],
   },
@@ -47,8 +48,8 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'start.ts',
-        find: 'const ASK_EVERY_MS = 4000;',
-        replace: 'const ASK_EVERY_MS = 2000;',
+        find: 'const RETRY_MAX_MS = 4000;',
+        replace: 'const RETRY_MAX_MS = 2000;',
       },
     ],
   },
@@ -56,12 +57,12 @@ const variants: readonly Variant[] = [
     name: 'in-batches',
     what: 'Ten tasks are let in together, and the next ten when all of these have started or must have been killed.',
     edit: [
-      { file: 'admit.ts', find: HOLDERS, replace: `${HOLDERS}\n#tickets = 0;` },
+      { file: 'admit.ts', find: SLOTS_FIELD, replace: `${SLOTS_FIELD}\n#tickets = 0;` },
       {
         file: 'admit.ts',
         find: IS_FULL,
         replace:
-          'if (this.#sinceMs.size === 0) this.#tickets = 10;\nif (!this.#sinceMs.has(task) && this.#tickets-- <= 0) return false;',
+          'if (this.#admittedAtMs.size === 0) this.#tickets = 10;\nif (!this.#admittedAtMs.has(task) && this.#tickets-- <= 0) return false;',
       },
     ],
   },

@@ -8,7 +8,7 @@ import type { DatabaseView, Fleet, View } from './contract.ts';
 
 const LOCAL_FAILOVER_MS = 10_000;
 const WAN_FAILOVER_MS = 120_000;
-const ANSWERS_MS = 2500;
+const REACHABLE_MS = 2500;
 
 export class Failover {
   /** Half of the time after which another region takes over. */
@@ -20,15 +20,15 @@ export class Failover {
   }
 
   async look({ primary, replicas }: View): Promise<void> {
-    const answering = replicas.filter(({ silentMs }) => silentMs < ANSWERS_MS);
-    for (const { name } of answering.filter(({ isDiverged }) => isDiverged)) {
-      const setAsideCount = await this.#fleet.setAside(name);
-      if (setAsideCount !== undefined) await this.#fleet.rejoin(name);
+    const reachable = replicas.filter(({ silentMs }) => silentMs < REACHABLE_MS);
+    for (const { name } of reachable.filter(({ isDiverged }) => isDiverged)) {
+      const savedCount = await this.#fleet.setAside(name);
+      if (savedCount !== undefined) await this.#fleet.rejoin(name);
     }
-    const goneMs = goneForMs(primary, answering);
-    const neighbours = answering.filter(({ region }) => region === primary.region);
-    const candidates = neighbours.length > 0 ? neighbours : answering;
-    if (goneMs < (neighbours.length > 0 ? LOCAL_FAILOVER_MS : WAN_FAILOVER_MS)) return;
+    const silenceMs = silenceMsOf(primary, reachable);
+    const neighbours = reachable.filter(({ region }) => region === primary.region);
+    const candidates = neighbours.length > 0 ? neighbours : reachable;
+    if (silenceMs < (neighbours.length > 0 ? LOCAL_FAILOVER_MS : WAN_FAILOVER_MS)) return;
     const [best] = candidates
       .filter(({ isDiverged }) => !isDiverged)
       .sort((a, b) => b.position - a.position);
@@ -39,6 +39,6 @@ export class Failover {
 /**
  * The time since any reachable database last heard the primary. The controller alone may be wrong.
  */
-function goneForMs(primary: DatabaseView, answering: readonly DatabaseView[]): number {
-  return Math.min(primary.silentMs, ...answering.map(({ sourceSilentMs }) => sourceSilentMs));
+function silenceMsOf(primary: DatabaseView, reachable: readonly DatabaseView[]): number {
+  return Math.min(primary.silentMs, ...reachable.map(({ sourceSilentMs }) => sourceSilentMs));
 }

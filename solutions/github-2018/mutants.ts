@@ -5,7 +5,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
 
 const mutateTrigger = mutantsIn('trigger.ts');
-const CUT = "{ do: 'cut-east', atMs: 60_000, forMs: 43_000 }";
+const PARTITION_EVENT = "{ do: 'cut-east', atMs: 60_000, forMs: 43_000 }";
 
 const mutate = mutantsIn('failover.ts');
 const LEASE = 'readonly leaseMs: number | undefined = 60_000;';
@@ -14,43 +14,43 @@ const IN_REGION_TIMEOUT = 'const LOCAL_FAILOVER_MS = 10_000;';
 
 const FIELD_DECLARATION = 'readonly #fleet: Fleet;';
 const FIND_NEIGHBOURS =
-  'const neighbours = answering.filter(({ region }) => region === primary.region);';
+  'const neighbours = reachable.filter(({ region }) => region === primary.region);';
 const PROMOTE_BEST = 'if (best !== undefined) await this.#fleet.promote(best.name);';
-const SET_ASIDE_CALL = 'const setAsideCount = await this.#fleet.setAside(name);';
-const REJOIN_CALL = 'if (setAsideCount !== undefined) await this.#fleet.rejoin(name);';
-const CANDIDATES = 'const candidates = neighbours.length > 0 ? neighbours : answering;';
-const MEASURE_SILENCE = 'const goneMs = goneForMs(primary, answering);';
+const SET_ASIDE_CALL = 'const savedCount = await this.#fleet.setAside(name);';
+const REJOIN_CALL = 'if (savedCount !== undefined) await this.#fleet.rejoin(name);';
+const CANDIDATES = 'const candidates = neighbours.length > 0 ? neighbours : reachable;';
+const MEASURE_SILENCE = 'const silenceMs = silenceMsOf(primary, reachable);';
 
 export default defineMutants([
   mutateTrigger('too-short', {
     bug: 'The cut is over before anybody is promoted.',
     killedBy: 'R1',
-    find: CUT,
-    replace: CUT.replace('43_000', '9000'),
+    find: PARTITION_EVENT,
+    replace: PARTITION_EVENT.replace('43_000', '9000'),
   }),
   mutateTrigger('two-primaries-briefly', {
     bug: 'The cut ends soon after the promotion: the regions part, but two primaries write for only a moment.',
     killedBy: 'R1',
-    find: CUT,
-    replace: CUT.replace('43_000', '20_000'),
+    find: PARTITION_EVENT,
+    replace: PARTITION_EVENT.replace('43_000', '20_000'),
   }),
   mutateTrigger('east-hangs', {
     bug: 'Everything in the East hangs: the failover is as it should be, and hardly a write is only there.',
     killedBy: 'R1',
-    find: CUT,
-    replace: CUT.replace('cut-east', 'hang-east'),
+    find: PARTITION_EVENT,
+    replace: PARTITION_EVENT.replace('cut-east', 'hang-east'),
   }),
   mutateTrigger('primary-hangs', {
     bug: 'Only the primary hangs: another one in the East takes over.',
     killedBy: 'R1',
-    find: CUT,
-    replace: CUT.replace('cut-east', 'hang-primary'),
+    find: PARTITION_EVENT,
+    replace: PARTITION_EVENT.replace('cut-east', 'hang-primary'),
   }),
   mutateTrigger('controller-cut-off', {
     bug: 'Only the controller cannot be reached: nobody is promoted, and nobody minds.',
     killedBy: 'R1',
-    find: CUT,
-    replace: CUT.replace('cut-east', 'cut-controller'),
+    find: PARTITION_EVENT,
+    replace: PARTITION_EVENT.replace('cut-east', 'cut-controller'),
   }),
 
   {
@@ -92,9 +92,9 @@ export default defineMutants([
   mutate('most-writes-anywhere', {
     bug: 'A database of the West becomes the primary, even when the neighbours of the old one answer.',
     killedBy: 'F3',
-    find: 'const candidates = neighbours.length > 0 ? neighbours : answering;',
+    find: 'const candidates = neighbours.length > 0 ? neighbours : reachable;',
     replace:
-      "const candidates = [...answering].sort((a) => (a.region === 'west' ? -1 : 1)).slice(0, 1);",
+      "const candidates = [...reachable].sort((a) => (a.region === 'west' ? -1 : 1)).slice(0, 1);",
   }),
   mutate('first-of-the-list', {
     bug: 'The first neighbour that answers becomes the primary, whatever it has.',
@@ -106,7 +106,7 @@ export default defineMutants([
   mutate('never-across', {
     bug: 'No database of another region is ever promoted.',
     killedBy: 'F5',
-    find: 'const candidates = neighbours.length > 0 ? neighbours : answering;',
+    find: 'const candidates = neighbours.length > 0 ? neighbours : reachable;',
     replace: 'const candidates = neighbours;',
     common: true,
   }),
@@ -126,15 +126,15 @@ export default defineMutants([
   mutate('forgets', {
     bug: 'The East rejoins at once, and its writes of the first minute are gone.',
     killedBy: 'F6',
-    find: 'const setAsideCount = await this.#fleet.setAside(name);',
-    replace: 'const setAsideCount: number | undefined = 0;',
+    find: 'const savedCount = await this.#fleet.setAside(name);',
+    replace: 'const savedCount: number | undefined = 0;',
     common: true,
   }),
   mutate('leaves-it-to-people', {
     bug: 'Databases that have diverged are left as they are.',
     killedBy: 'F6',
-    find: 'if (setAsideCount !== undefined) await this.#fleet.rejoin(name);',
-    replace: 'void setAsideCount;',
+    find: 'if (savedCount !== undefined) await this.#fleet.rejoin(name);',
+    replace: 'void savedCount;',
   }),
   {
     name: 'adds-up',
@@ -148,24 +148,24 @@ export default defineMutants([
       },
       {
         file: 'failover.ts',
-        find: 'const goneMs = goneForMs(primary, answering);',
+        find: 'const silenceMs = silenceMsOf(primary, reachable);',
         replace:
-          'if (goneForMs(primary, answering) > 1500) this.#silentS++;\n    const goneMs = 1000 * this.#silentS;',
+          'if (silenceMsOf(primary, reachable) > 1500) this.#silentS++;\n    const silenceMs = 1000 * this.#silentS;',
       },
     ],
   },
   mutate('believes-itself', {
     bug: 'The controller asks nobody else whether the primary is gone.',
     killedBy: 'F8',
-    find: 'return Math.min(primary.silentMs, ...answering.map(({ sourceSilentMs }) => sourceSilentMs));',
-    replace: 'return answering.length > 0 ? primary.silentMs : 0;',
+    find: 'return Math.min(primary.silentMs, ...reachable.map(({ sourceSilentMs }) => sourceSilentMs));',
+    replace: 'return reachable.length > 0 ? primary.silentMs : 0;',
     common: true,
   }),
   mutate('near-is-east', {
     bug: '"Its region" is always the East, even when the primary is in the West.',
     killedBy: 'F9',
     find: FIND_NEIGHBOURS,
-    replace: "const neighbours = answering.filter(({ region }) => region === 'east');",
+    replace: "const neighbours = reachable.filter(({ region }) => region === 'east');",
   }),
   {
     name: 'fails-over-once',
@@ -231,31 +231,31 @@ export default defineMutants([
     killedBy: 'F9',
     find: CANDIDATES,
     replace:
-      'const candidates = neighbours.length > 0 ? replicas.filter(({ region }) => region === primary.region) : answering;',
+      'const candidates = neighbours.length > 0 ? replicas.filter(({ region }) => region === primary.region) : reachable;',
   }),
   mutate('old-witnesses', {
     bug: 'What a silent replica last said about the primary counts as if it were said now.',
     killedBy: 'F5',
     find: MEASURE_SILENCE,
-    replace: 'const goneMs = goneForMs(primary, replicas);',
+    replace: 'const silenceMs = silenceMsOf(primary, replicas);',
   }),
   mutate('one-witness-is-enough', {
     bug: 'The primary is gone when the controller and any one replica do not hear it, whatever the others say.',
     killedBy: 'F8',
-    find: '...answering.map(({ sourceSilentMs }) => sourceSilentMs)',
-    replace: 'Math.max(0, ...answering.map(({ sourceSilentMs }) => sourceSilentMs))',
+    find: '...reachable.map(({ sourceSilentMs }) => sourceSilentMs)',
+    replace: 'Math.max(0, ...reachable.map(({ sourceSilentMs }) => sourceSilentMs))',
   }),
   mutate('needs-a-majority', {
     bug: 'Nobody is promoted unless three of the five databases answer. The West has two.',
     killedBy: 'F5',
     find: MEASURE_SILENCE,
-    replace: `if (answering.length < 3) return;\n${MEASURE_SILENCE}`,
+    replace: `if (reachable.length < 3) return;\n${MEASURE_SILENCE}`,
   }),
   mutate('needs-two-neighbours', {
     bug: 'A failover within a region needs two neighbours that answer.',
     killedBy: 'F9',
     find: MEASURE_SILENCE,
-    replace: `if (answering.filter(({ region }) => region === primary.region).length === 1) return;\n${MEASURE_SILENCE}`,
+    replace: `if (reachable.filter(({ region }) => region === primary.region).length === 1) return;\n${MEASURE_SILENCE}`,
   }),
   mutate('short-lease', {
     bug: 'The West waits for two minutes, but a primary stops after 30 s without the controller.',
@@ -283,9 +283,9 @@ export default defineMutants([
   mutate('fails-back-at-once', {
     bug: 'A database in the East is promoted as soon as it answers again, whatever it has.',
     killedBy: 'F6',
-    find: 'const answering = replicas',
+    find: 'const reachable = replicas',
     replace:
-      "const back = replicas.find(({ region, silentMs }) => region === 'east' && silentMs < ANSWERS_MS);\nif (primary.region === 'west' && back !== undefined) return void (await this.#fleet.promote(back.name));\nconst answering = replicas",
+      "const back = replicas.find(({ region, silentMs }) => region === 'east' && silentMs < REACHABLE_MS);\nif (primary.region === 'west' && back !== undefined) return void (await this.#fleet.promote(back.name));\nconst reachable = replicas",
   }),
   {
     name: 'rests-after-a-lost-promote',
@@ -310,14 +310,14 @@ export default defineMutants([
     killedBy: 'F10',
     find: SET_ASIDE_CALL,
     replace:
-      'const setAside = () => this.#fleet.setAside(name);\nconst setAsideCount = (await setAside()) ?? (await setAside()) ?? (await setAside()) ?? 0;',
+      'const setAside = () => this.#fleet.setAside(name);\nconst savedCount = (await setAside()) ?? (await setAside()) ?? (await setAside()) ?? 0;',
   }),
   mutate('half-of-the-witnesses', {
     bug: 'The primary is gone when half of the replicas do not hear it, even if its neighbours do.',
     killedBy: 'F10',
-    find: '...answering.map(({ sourceSilentMs }) => sourceSilentMs)',
+    find: '...reachable.map(({ sourceSilentMs }) => sourceSilentMs)',
     replace:
-      'answering.map(({ sourceSilentMs }) => sourceSilentMs).sort((a, b) => a - b)[answering.length >> 1] ?? 0',
+      'reachable.map(({ sourceSilentMs }) => sourceSilentMs).sort((a, b) => a - b)[reachable.length >> 1] ?? 0',
   }),
   mutate('promotes-without-candidate', {
     bug: 'The failover assumes that some replica answers, and crashes the controller when none does.',
@@ -329,6 +329,6 @@ export default defineMutants([
     bug: 'Nobody is promoted unless both databases in the West have confirmed that the primary is gone.',
     killedBy: 'F11',
     find: MEASURE_SILENCE,
-    replace: `if (primary.region === 'east' && answering.filter(({ region }) => region === 'west').length < 2) return;\n${MEASURE_SILENCE}`,
+    replace: `if (primary.region === 'east' && reachable.filter(({ region }) => region === 'west').length < 2) return;\n${MEASURE_SILENCE}`,
   }),
 ]);

@@ -24,8 +24,8 @@ const variants: readonly Variant[] = [
     edit: [
       edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\n  #rounds = 0;`),
       edit(
-        'const goneMs = goneForMs(primary, answering);',
-        'this.#rounds = goneForMs(primary, answering) > 3000 ? this.#rounds + 1 : 0;\n    const goneMs = 1000 * this.#rounds;',
+        'const silenceMs = silenceMsOf(primary, reachable);',
+        'this.#rounds = silenceMsOf(primary, reachable) > 3000 ? this.#rounds + 1 : 0;\n    const silenceMs = 1000 * this.#rounds;',
       ),
     ],
   },
@@ -35,7 +35,7 @@ const variants: readonly Variant[] = [
     edit: [
       edit(
         LOOK_SIGNATURE,
-        `${LOOK_SIGNATURE}\n    const back = replicas.find(\n      ({ region, epoch, isDiverged, silentMs, sourceSilentMs, position }) =>\n        region === 'east' && epoch === primary.epoch && !isDiverged && silentMs < ANSWERS_MS && sourceSilentMs < ANSWERS_MS && position > primary.position - 100,\n    );\n    if (primary.region === 'west' && back !== undefined) {\n      await this.#fleet.promote(back.name);\n      return;\n    }`,
+        `${LOOK_SIGNATURE}\n    const back = replicas.find(\n      ({ region, epoch, isDiverged, silentMs, sourceSilentMs, position }) =>\n        region === 'east' && epoch === primary.epoch && !isDiverged && silentMs < REACHABLE_MS && sourceSilentMs < REACHABLE_MS && position > primary.position - 100,\n    );\n    if (primary.region === 'west' && back !== undefined) {\n      await this.#fleet.promote(back.name);\n      return;\n    }`,
       ),
     ],
   },
@@ -44,8 +44,8 @@ const variants: readonly Variant[] = [
     what: 'Within a region, a replica that is the only one left waits twice as long before it is promoted.',
     edit: [
       edit(
-        'const candidates = neighbours.length > 0 ? neighbours : answering;',
-        'const candidates = neighbours.length > 0 ? neighbours : answering;\n    if (neighbours.length === 1 && goneMs < 2 * LOCAL_FAILOVER_MS) return;',
+        'const candidates = neighbours.length > 0 ? neighbours : reachable;',
+        'const candidates = neighbours.length > 0 ? neighbours : reachable;\n    if (neighbours.length === 1 && silenceMs < 2 * LOCAL_FAILOVER_MS) return;',
       ),
     ],
   },
@@ -55,7 +55,7 @@ const variants: readonly Variant[] = [
     edit: [
       edit(
         'const [best] = candidates',
-        'await Promise.all(answering.map(({ name }) => this.#fleet.setAside(name)));\n    const [best] = candidates',
+        'await Promise.all(reachable.map(({ name }) => this.#fleet.setAside(name)));\n    const [best] = candidates',
       ),
     ],
   },

@@ -443,9 +443,9 @@ export default defineMutants([
     bug: 'A renewal fetches the version first, and so takes the lock back from its new holder.',
     killedBy: 'D4',
     common: true,
-    find: 'const { state, version } = this.#held;\n    return this.#write({ ...state, beat: ++this.#beats }, version);',
+    find: 'const { state, version } = this.#heldLease;\n    return this.#write({ ...state, beat: ++this.#beats }, version);',
     replace:
-      'const { state } = this.#held;\n    const { version } = parse(await this.#kv.get(this.#name));\n    return this.#write({ ...state, beat: ++this.#beats }, version);',
+      'const { state } = this.#heldLease;\n    const { version } = parse(await this.#kv.get(this.#name));\n    return this.#write({ ...state, beat: ++this.#beats }, version);',
   }),
   lease('lease-of-an-earlier-life', {
     bug: 'A client that finds its own name in the lease takes it for its own, even after a crash.',
@@ -466,19 +466,19 @@ export default defineMutants([
     killedBy: 'D4',
     find: 'return this.#write({ ...state, beat: ++this.#beats }, version);\n  }\n\n  async release',
     replace:
-      "const next = { ...state, beat: ++this.#beats };\n    const result = await this.#kv.put(this.#name, JSON.stringify(next), version);\n    const isHeld = result.ok || result.error === 'maybe';\n    this.#held = isHeld ? { state: next, version: version + 1 } : undefined;\n    return isHeld;\n  }\n\n  async release",
+      "const next = { ...state, beat: ++this.#beats };\n    const result = await this.#kv.put(this.#name, JSON.stringify(next), version);\n    const isHeld = result.ok || result.error === 'maybe';\n    this.#heldLease = isHeld ? { state: next, version: version + 1 } : undefined;\n    return isHeld;\n  }\n\n  async release",
   }),
   lease('renewed-after-release', {
     bug: 'A client that has given the lock back renews it all the same, and is told that it has it.',
     killedBy: 'D4',
-    find: '    this.#held = undefined;\n  }\n\n  /** Replaces',
+    find: '    this.#heldLease = undefined;\n  }\n\n  /** Replaces',
     replace: '  }\n\n  /** Replaces',
   }),
   lease('taken-anew-by-renew', {
     bug: 'A renewal by a client that has lost the lock waits for it, and leaves the client with its old token.',
     killedBy: 'D4',
-    find: 'if (this.#held === undefined) return false;',
-    replace: 'if (this.#held === undefined) return (await this.acquire()) > 0;',
+    find: 'if (this.#heldLease === undefined) return false;',
+    replace: 'if (this.#heldLease === undefined) return (await this.acquire()) > 0;',
   }),
   lease('frees-the-next-holder', {
     bug: 'A release fetches the version first, and so gives back what another client has by then.',
@@ -548,7 +548,7 @@ export default defineMutants([
     killedBy: 'D10',
     find: 'const nowMs = performance.now();',
     replace:
-      'const nowMs = performance.now();\n      if (version === this.#held?.version) return state.token;',
+      'const nowMs = performance.now();\n      if (version === this.#heldLease?.version) return state.token;',
   }),
   // ── The storage ─────────────────────────────────────────────────────────────────────────────
   storage('token-not-looked-at', {

@@ -4,16 +4,20 @@
  */
 import type { Variant } from 'faultlab';
 
-const file = (name: string) => (find: string, replace: string) => ({ file: name, find, replace });
-const client = file('client.ts');
-const lock = file('lock.ts');
-const lease = file('lease.ts');
+const editsIn = (name: string) => (find: string, replace: string) => ({
+  file: name,
+  find,
+  replace,
+});
+const client = editsIn('client.ts');
+const lock = editsIn('lock.ts');
+const lease = editsIn('lease.ts');
 
 /** Makes a method throw unless `condition` holds when it is called. */
-const demand = (edit: typeof lock, signature: string, condition: string, then = '') =>
+const addPrecondition = (edit: typeof lock, signature: string, condition: string, extraCode = '') =>
   edit(
     signature,
-    `${signature}\n    if (!(${condition})) throw new Error(${JSON.stringify(`not so: ${condition}`)});${then}`,
+    `${signature}\n    if (!(${condition})) throw new Error(${JSON.stringify(`not so: ${condition}`)});${extraCode}`,
   );
 
 /** Makes the methods of an instance throw when two of their calls overlap. */
@@ -98,7 +102,7 @@ const variants: readonly Variant[] = [
         'return this.#write({ ...state, beat: ++this.#beats }, version);',
         `const next = { ...state, beat: ++this.#beats };
     const { ok } = await this.#kv.put(this.#name, JSON.stringify(next), version);
-    this.#held = ok ? { state: next, version: version + 1 } : undefined;
+    this.#heldLease = ok ? { state: next, version: version + 1 } : undefined;
     return ok;`,
       ),
     ],
@@ -141,13 +145,27 @@ export default class Lock {
     name: 'strict',
     what: 'It throws when the grader breaks a promise of the contract.',
     edit: [
-      demand(client, 'Promise<PutResult> {', 'Number.isInteger(version) && version >= 0'),
+      addPrecondition(client, 'Promise<PutResult> {', 'Number.isInteger(version) && version >= 0'),
       oneCallAtATime(lock, ['acquire', 'release']),
       lock('  readonly #owner: string;\n', '  readonly #owner: string;\n  #isWanted = false;\n'),
-      demand(lock, 'acquire(): Promise<void> {', '!this.#isWanted', 'this.#isWanted = true;'),
-      demand(lock, 'release(): Promise<void> {', 'this.#isWanted', 'this.#isWanted = false;'),
+      addPrecondition(
+        lock,
+        'acquire(): Promise<void> {',
+        '!this.#isWanted',
+        'this.#isWanted = true;',
+      ),
+      addPrecondition(
+        lock,
+        'release(): Promise<void> {',
+        'this.#isWanted',
+        'this.#isWanted = false;',
+      ),
       oneCallAtATime(lease, ['acquire', 'renew', 'release']),
-      demand(lease, 'Promise<number> {', 'this.#leaseMs >= 500 && this.#leaseMs <= 20_000'),
+      addPrecondition(
+        lease,
+        'Promise<number> {',
+        'this.#leaseMs >= 500 && this.#leaseMs <= 20_000',
+      ),
     ],
   },
   {

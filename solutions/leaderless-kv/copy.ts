@@ -14,18 +14,18 @@ interface Sibling {
  * A put that the clock covers but that is not among the siblings has been replaced. A copy without
  * siblings is a tombstone.
  */
-export interface Copy {
+export interface KeyState {
   readonly clock: VersionVector;
   readonly siblings: readonly Sibling[];
   /** The wall clock at the last put. It decides when a copy expires, never which value wins. */
   readonly putAtMs: number;
 }
 
-export const EMPTY: Copy = { clock: {}, siblings: [], putAtMs: 0 };
+export const EMPTY: KeyState = { clock: {}, siblings: [], putAtMs: 0 };
 
 const covers = (clock: VersionVector, { writer, count }: Sibling) => count <= (clock[writer] ?? 0);
 const dotOf = ({ writer, count }: Sibling) => `${writer}:${count}`;
-const has = ({ siblings }: Copy, { writer, count }: Sibling) =>
+const hasSibling = ({ siblings }: KeyState, { writer, count }: Sibling) =>
   siblings.some((other) => other.writer === writer && other.count === count);
 
 function join(a: VersionVector, b: VersionVector): VersionVector {
@@ -34,8 +34,8 @@ function join(a: VersionVector, b: VersionVector): VersionVector {
   return clock;
 }
 
-export function merge(a: Copy, b: Copy): Copy {
-  const kept = a.siblings.filter((sibling) => has(b, sibling) || !covers(b.clock, sibling));
+export function merge(a: KeyState, b: KeyState): KeyState {
+  const kept = a.siblings.filter((sibling) => hasSibling(b, sibling) || !covers(b.clock, sibling));
   const added = b.siblings.filter((sibling) => !covers(a.clock, sibling));
   const putAtMs = Math.max(a.putAtMs, b.putAtMs);
   return { clock: join(a.clock, b.clock), siblings: [...kept, ...added], putAtMs };
@@ -46,11 +46,11 @@ export function merge(a: Copy, b: Copy): Copy {
  * covers them.
  */
 export function applyPut(
-  own: Copy,
+  own: KeyState,
   writer: string,
   value: string | null,
   seen: VersionVector,
-): Copy {
+): KeyState {
   const clock = join(own.clock, seen);
   const count = (clock[writer] ?? 0) + 1;
   const siblings = own.siblings.filter((sibling) => !covers(seen, sibling));
@@ -59,7 +59,7 @@ export function applyPut(
 }
 
 /** A canonical string: equal copies have the same one, in whichever order they were merged. */
-export const versionOf = ({ clock, siblings }: Copy) =>
+export const versionOf = ({ clock, siblings }: KeyState) =>
   `${Object.entries(clock)
     .map(([writer, count]) => `${writer}:${count}`)
     .sort()} ${siblings.map(dotOf).sort()}`;

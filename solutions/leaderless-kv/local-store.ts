@@ -8,7 +8,7 @@ import {
   type Storage,
   type Table,
 } from './contract.ts';
-import { applyPut, type Copy, EMPTY, merge, type VersionVector, versionOf } from './copy.ts';
+import { applyPut, EMPTY, type KeyState, merge, type VersionVector, versionOf } from './copy.ts';
 import { MerkleTree } from './merkle-tree.ts';
 
 /** Long enough to reach an owner that was away, allowing for clock skew. */
@@ -23,7 +23,7 @@ export class LocalStore {
   readonly #id: NodeId;
   readonly #ring: RingLike;
   readonly #storage: Storage;
-  readonly #copies: Table<Copy>;
+  readonly #copies: Table<KeyState>;
   readonly #trees = new Map<NodeId, MerkleTree>();
   /**
    * The writer id under which this node counts its puts of each key. A new id is needed whenever an
@@ -59,7 +59,7 @@ export class LocalStore {
   }
 
   /** Merges a copy from another node. Even if it adds nothing, it may not be durable yet. */
-  async mergeCopy(key: string, copy: Copy): Promise<void> {
+  async mergeCopy(key: string, copy: KeyState): Promise<void> {
     const own = this.copyOf(key);
     const merged = merge(own, copy);
     if (versionOf(merged) === versionOf(own)) return this.#storage.synced();
@@ -86,7 +86,7 @@ export class LocalStore {
     return `${this.#id}.${Math.random().toString(36).slice(2, 10)}`;
   }
 
-  #save(key: string, copy: Copy): Promise<void> {
+  #save(key: string, copy: KeyState): Promise<void> {
     this.#index(key, versionOf(copy));
     return this.#copies.set(key, copy);
   }

@@ -77,13 +77,13 @@ export default defineMutants([
   copy('union-of-values', {
     killedBy: 'B1',
     bug: 'A merge keeps the values of both copies.',
-    find: 'has(b, sibling) || !covers(b.clock, sibling)',
+    find: 'hasSibling(b, sibling) || !covers(b.clock, sibling)',
     replace: 'true',
   }),
   copy('common-sibling-dropped', {
     killedBy: 'B2',
     bug: 'A sibling that both copies have is covered by both clocks, and is dropped.',
-    find: 'has(b, sibling) || ',
+    find: 'hasSibling(b, sibling) || ',
     replace: '',
   }),
   replica('write-one', {
@@ -247,7 +247,7 @@ export default defineMutants([
     killedBy: 'B8',
     bug: 'A sibling that arrives is added unless it is there, even if it has been replaced.',
     find: '!covers(a.clock, sibling)',
-    replace: '!has(a, sibling)',
+    replace: '!hasSibling(a, sibling)',
   }),
   replica('no-read-repair', {
     killedBy: 'B9',
@@ -306,9 +306,9 @@ export default defineMutants([
       },
       {
         file: 'replica.ts',
-        find: 'const answer = await ask(node);',
+        find: 'const answer = await rpc(node);',
         replace:
-          'const again = setTimeout(() => ask(node).then((late) => late && ++count === REPLIES_NEEDED[level] && resolve(answers)), 450);\nconst answer = await ask(node);\nclearTimeout(again);',
+          'const again = setTimeout(() => rpc(node).then((late) => late && ++count === REPLIES_NEEDED[level] && resolve(answers)), 450);\nconst answer = await rpc(node);\nclearTimeout(again);',
       },
       { file: 'replica.ts', find: 'answers.size ===', replace: '++count ===' },
       { file: 'replica.ts', find: 'TIMEOUT_MS = 250', replace: 'TIMEOUT_MS = 1100' },
@@ -589,7 +589,7 @@ export default defineMutants([
     bug: 'Stand-ins are asked after 100 ms, when slow owners may still answer.',
     find: 'void Promise.all(list',
     replace:
-      'setTimeout(() => answers.size < REPLIES_NEEDED[level] && fallbacks.forEach(async (node) => { const answer = await ask(node); if (answer !== undefined && answers.set(node, answer).size === REPLIES_NEEDED[level]) resolve(answers); }), 100);\nvoid Promise.all(list',
+      'setTimeout(() => answers.size < REPLIES_NEEDED[level] && fallbacks.forEach(async (node) => { const answer = await rpc(node); if (answer !== undefined && answers.set(node, answer).size === REPLIES_NEEDED[level]) resolve(answers); }), 100);\nvoid Promise.all(list',
   }),
   replica('few-hints-a-round', {
     killedBy: 'C8',
@@ -658,7 +658,7 @@ export default defineMutants([
   replica('sends-everything', {
     killedBy: 'D3',
     bug: 'Each round sends all keys.',
-    find: 'tree.hashOf(branch) !== sums[i]',
+    find: 'tree.hashOf(branch) !== hashes[i]',
     replace: 'tree.hashOf(branch) !== 0',
   }),
   store('hash-depends-on-order', {
@@ -678,8 +678,8 @@ export default defineMutants([
   replica('root-only', {
     killedBy: 'D4',
     bug: 'When the roots differ, all keys are sent.',
-    find: 'tree.hashOf(branch) !== sums[i]',
-    replace: 'branch !== ROOT || tree.hashOf(branch) !== sums[i]',
+    find: 'tree.hashOf(branch) !== hashes[i]',
+    replace: 'branch !== ROOT || tree.hashOf(branch) !== hashes[i]',
   }),
   replica('one-direction', {
     killedBy: 'D5',
@@ -700,8 +700,8 @@ export default defineMutants([
     edit: [
       {
         file: 'replica.ts',
-        find: 'tree.hashOf(branch) !== sums[i]',
-        replace: 'branch !== ROOT || tree.hashOf(branch) !== sums[i]',
+        find: 'tree.hashOf(branch) !== hashes[i]',
+        replace: 'branch !== ROOT || tree.hashOf(branch) !== hashes[i]',
       },
       {
         file: 'replica.ts',
@@ -722,14 +722,14 @@ export default defineMutants([
     bug: 'A peer is skipped while a comparison runs, and a timeout does not end that.',
     find: 'for (const peer of node.peers) void this.#syncWith(peer, [ROOT]);',
     replace:
-      "for (const peer of node.peers) {\nif ((this.busy ??= new Set()).has(peer)) continue;\nthis.busy.add(peer);\nvoid this.#call(peer, 'sums', []).then((sums) => sums && this.#syncWith(peer, [ROOT]).then(() => this.busy.delete(peer)));\n}",
+      "for (const peer of node.peers) {\nif ((this.busy ??= new Set()).has(peer)) continue;\nthis.busy.add(peer);\nvoid this.#call(peer, 'sums', []).then((hashes) => hashes && this.#syncWith(peer, [ROOT]).then(() => this.busy.delete(peer)));\n}",
   }),
   replica('comparison-waits-for-rest', {
     killedBy: 'D7',
     bug: 'A comparison is given up when a put has changed the tree meanwhile.',
-    find: "const sums = await this.#call(peer, 'sums', branches);",
+    find: "const hashes = await this.#call(peer, 'sums', branches);",
     replace:
-      "const root = tree.hashOf(ROOT);\nconst sums = await this.#call(peer, 'sums', branches);\nif (tree.hashOf(ROOT) !== root) return;",
+      "const root = tree.hashOf(ROOT);\nconst hashes = await this.#call(peer, 'sums', branches);\nif (tree.hashOf(ROOT) !== root) return;",
   }),
   copy('delete-takes-unseen', {
     killedBy: 'E1',

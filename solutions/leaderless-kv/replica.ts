@@ -14,7 +14,7 @@ import {
   type RingLike,
   type Storage,
 } from './contract.ts';
-import { type Copy, EMPTY, merge, versionOf } from './copy.ts';
+import { EMPTY, type KeyState, merge, versionOf } from './copy.ts';
 import { LocalStore } from './local-store.ts';
 import { childrenOf, isLeaf, ROOT } from './merkle-tree.ts';
 
@@ -22,8 +22,8 @@ const TIMEOUT_MS = 250;
 const ROUND_MS = 2000;
 
 interface Rpcs {
-  read(key: string): Copy;
-  store(copies: readonly (readonly [key: string, copy: Copy])[]): true;
+  read(key: string): KeyState;
+  store(copies: readonly (readonly [key: string, copy: KeyState])[]): true;
   sums(branches: readonly string[]): readonly number[];
 }
 
@@ -77,9 +77,9 @@ export default class Replica implements ReplicaLike {
   }
 
   inspect() {
-    const some = this.#store.entries().slice(0, 5);
+    const sample = this.#store.entries().slice(0, 5);
     return Object.fromEntries(
-      some.map(([key, { siblings }]) => [key, siblings.map(({ value }) => value).join(' ')]),
+      sample.map(([key, { siblings }]) => [key, siblings.map(({ value }) => value).join(' ')]),
     );
   }
 
@@ -87,14 +87,14 @@ export default class Replica implements ReplicaLike {
    * Asks all owners in parallel, and resolves as soon as there are enough answers for the level.
    * Resolves to undefined if there are too few.
    */
-  #gather<Answer>(key: string, level: Level, ask: (node: NodeId) => Promise<Answer | undefined>) {
+  #gather<Answer>(key: string, level: Level, rpc: (node: NodeId) => Promise<Answer | undefined>) {
     const list = this.#ring.preferenceList(key);
     const fallbacks = level === 'sloppy' ? list.slice(OWNERS) : [];
     const answers = new Map<NodeId, Answer>();
     return new Promise<Map<NodeId, Answer> | undefined>((resolve) => {
       const tryNode = async (node: NodeId | undefined): Promise<void> => {
         if (node === undefined) return;
-        const answer = await ask(node);
+        const answer = await rpc(node);
         if (answer === undefined) return tryNode(fallbacks.shift());
         answers.set(node, answer);
         if (answers.size === REPLIES_NEEDED[level]) resolve(answers);
@@ -103,14 +103,14 @@ export default class Replica implements ReplicaLike {
     });
   }
 
-  #repair(node: NodeId, key: string, merged: Copy): void {
+  #repair(node: NodeId, key: string, merged: KeyState): void {
     if (!this.#store.ownersOf(key).includes(node)) return;
     if (node === this.#node.id) void this.#store.mergeCopy(key, merged);
     else void this.#call(node, 'store', [[key, merged]]);
   }
 
   /** Sends a hint to all owners, so a hint need not record which owner it stands in for. */
-  async #handOff(key: string, hint: Copy): Promise<void> {
+  async #handOff(key: string, hint: KeyState): Promise<void> {
     const owners = this.#store.ownersOf(key);
     const oks = await Promise.all(owners.map((owner) => this.#call(owner, 'store', [[key, hint]])));
     if (oks.every(Boolean) && this.#store.copyOf(key) === hint) this.#store.remove(key);
@@ -122,9 +122,9 @@ export default class Replica implements ReplicaLike {
    */
   async #syncWith(peer: NodeId, branches: readonly string[]): Promise<void> {
     const tree = this.#store.treeFor(peer);
-    const sums = await this.#call(peer, 'sums', branches);
-    if (sums === undefined) return;
-    const differing = branches.filter((branch, i) => tree.hashOf(branch) !== sums[i]);
+    const hashes = await this.#call(peer, 'sums', branches);
+    if (hashes === undefined) return;
+    const differing = branches.filter((branch, i) => tree.hashOf(branch) !== hashes[i]);
     if (differing.length === 0) return;
     if (!differing.every(isLeaf)) return this.#syncWith(peer, differing.flatMap(childrenOf));
     const keys = differing.flatMap((leaf) => tree.keysIn(leaf));

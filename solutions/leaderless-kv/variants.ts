@@ -3,28 +3,28 @@
  */
 import type { Variant } from 'faultlab';
 
-const from = (other: string, name: 'Ring' | 'Replica') => ({
+const useClassFrom = (path: string, name: 'Ring' | 'Replica') => ({
   file: `${name.toLowerCase()}.ts`,
   find: `export default class ${name}`,
-  replace: `export { ${name} as default } from './${other}';\nclass Unused`,
+  replace: `export { ${name} as default } from './${path}';\nclass Unused`,
 });
 const inReplica = (find: string, replace: string) => ({ file: 'replica.ts', find, replace });
-const notYet = (ids: string, what: string) =>
-  Object.fromEntries(ids.split(' ').map((id) => [id, `${what} is not built yet`]));
+const expectedFailures = (ids: string, feature: string) =>
+  Object.fromEntries(ids.split(' ').map((id) => [id, `${feature} is not built yet`]));
 
 const variants: readonly Variant[] = [
   {
     name: 'per-version-clocks',
     what: 'Rendezvous hashing, a past for each version, a hint for each owner, retries, buckets: alternatives/per-version-clocks/solution.ts.',
     edit: [
-      from('alternatives/per-version-clocks/solution.ts', 'Ring'),
-      from('alternatives/per-version-clocks/solution.ts', 'Replica'),
+      useClassFrom('alternatives/per-version-clocks/solution.ts', 'Ring'),
+      useClassFrom('alternatives/per-version-clocks/solution.ts', 'Replica'),
     ],
   },
   {
     name: 'operation-based',
     what: 'Single puts with exact ranges, owners that fetch hints, messages that cannot be read: alternatives/operation-based/solution.ts.',
-    edit: [from('alternatives/operation-based/solution.ts', 'Replica')],
+    edit: [useClassFrom('alternatives/operation-based/solution.ts', 'Replica')],
   },
   {
     name: 'independent',
@@ -64,7 +64,10 @@ const variants: readonly Variant[] = [
     name: 'before-part-d',
     what: 'Parts B, C and F can be passed without anti-entropy.',
     edit: [inReplica('void this.#syncWith(peer, [ROOT]);', ';')],
-    mayFail: notYet('D1 D2 D3 D4 D5 D6 D7 D8 E2 E4 E5 E8 E9 E10 H6 H7 H8 H9', 'anti-entropy'),
+    mayFail: expectedFailures(
+      'D1 D2 D3 D4 D5 D6 D7 D8 E2 E4 E5 E8 E9 E10 H6 H7 H8 H9',
+      'anti-entropy',
+    ),
   },
 ];
 

@@ -15,7 +15,7 @@ export type Entry =
   | { readonly chosen: Source };
 
 const FILE = 'journal';
-const NEXT = 'journal.next';
+const TEMP_FILE = 'journal.next';
 
 export class Journal {
   readonly #disk: Disk;
@@ -42,9 +42,9 @@ export class Journal {
 
   /** Replaces all records, in one step: a crash leaves either the old ones or the new ones. */
   async restart(entries: readonly Entry[]): Promise<void> {
-    await this.#disk.write(NEXT, entries.map(lineOf).join(''));
-    await this.#disk.fsync(NEXT);
-    await this.#disk.rename(NEXT, FILE);
+    await this.#disk.write(TEMP_FILE, entries.map(lineOf).join(''));
+    await this.#disk.fsync(TEMP_FILE);
+    await this.#disk.rename(TEMP_FILE, FILE);
     await this.#disk.fsyncDirectory();
   }
 }

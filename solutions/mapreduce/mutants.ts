@@ -75,7 +75,7 @@ export default defineMutants([
       ),
       inCoordinator(
         '    const args = { from: draftOf(attempt),',
-        "    const read = (name: string) => this.#node.call(FILES, 'read', { name });\n    const inputs = await Promise.all(work.job.inputs.map(read));\n    const text = reduced(work.job, inputs.flatMap((input, map) => mapped(work.job, map, input.text)[task]));\n    for (let at = 0; at < text.length; at += 256)\n      await this.#node.call(FILES, 'write', { name: draftOf(attempt), at, text: text.slice(at, at + 256) });\n    const args = { from: draftOf(attempt),",
+        "    const read = (name: string) => this.#node.call(FILES, 'read', { name });\n    const inputs = await Promise.all(jobState.job.inputs.map(read));\n    const text = reduced(jobState.job, inputs.flatMap((input, map) => mapped(jobState.job, map, input.text)[task]));\n    for (let at = 0; at < text.length; at += 256)\n      await this.#node.call(FILES, 'write', { name: draftOf(attempt), at, text: text.slice(at, at + 256) });\n    const args = { from: draftOf(attempt),",
       ),
       inWorker("input.ok ? input.text : ''", "''"),
     ],
@@ -131,7 +131,7 @@ export default defineMutants([
   worker('heartbeats-never-stop', {
     bug: 'The timer for the heartbeats of a task is not stopped when the task is over.',
     killedBy: 'A4',
-    find: '    clearInterval(beat);\n',
+    find: '    clearInterval(heartbeatTimer);\n',
     replace: '',
   }),
   worker('first-digit-of-the-task', {
@@ -153,7 +153,7 @@ export default defineMutants([
     bug: 'A task that was given to a worker stays with it, whether or not it is ever heard of again.',
     killedBy: 'B1',
     edit: [
-      inCoordinator('performance.now() - heardMs > LEASE_MS', 'heardMs > performance.now()'),
+      inCoordinator('performance.now() - renewedMs > LEASE_MS', 'renewedMs > performance.now()'),
       inCoordinator('attempt.beganMs > limitMs;', 'attempt.beganMs > 1000 * limitMs;'),
     ],
   },
@@ -228,7 +228,7 @@ export default defineMutants([
     edit: [
       inCoordinator(
         "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
-        "const reply = await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n    if (!reply.ok) {\n      (work.reduces[task] as Task).result = undefined;\n      return;\n    }",
+        "const reply = await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n    if (!reply.ok) {\n      (jobState.reduces[task] as Task).result = undefined;\n      return;\n    }",
       ),
     ],
   },
@@ -287,7 +287,7 @@ export default defineMutants([
     edit: [
       inCoordinator(
         "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
-        "try {\n      await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }), 10);\n    } catch (error) {\n      return work.finish(Promise.reject(error));\n    }",
+        "try {\n      await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }), 10);\n    } catch (error) {\n      return jobState.finish(Promise.reject(error));\n    }",
       ),
       inCoordinator('finish: () => finish(),', 'finish: (outcome) => finish(outcome),'),
     ],
@@ -405,11 +405,11 @@ export default defineMutants([
         '  return {\n    beganMs: performance.now(),\n    job,\n',
       ),
       inCoordinator(
-        'for (const [attempt, { heardMs }] of running)',
+        'for (const [attempt, { renewedMs }] of running)',
         'for (const attempt of running.keys())',
       ),
       inCoordinator(
-        'performance.now() - heardMs > LEASE_MS',
+        'performance.now() - renewedMs > LEASE_MS',
         'performance.now() - this.#state.beganMs > LEASE_MS',
       ),
     ],
@@ -422,12 +422,12 @@ export default defineMutants([
     common: true,
     edit: [
       inCoordinator(
-        'for (const [attempt, { heardMs }] of running)',
-        'for (const [attempt, { heardMs, beganMs }] of running)',
+        'for (const [attempt, { renewedMs }] of running)',
+        'for (const [attempt, { renewedMs, beganMs }] of running)',
       ),
       inCoordinator(
-        'performance.now() - heardMs > LEASE_MS',
-        'performance.now() - Math.min(heardMs, beganMs + 4000) > LEASE_MS',
+        'performance.now() - renewedMs > LEASE_MS',
+        'performance.now() - Math.min(renewedMs, beganMs + 4000) > LEASE_MS',
       ),
       inCoordinator(
         "if (result === 'failed') return false;",
@@ -449,16 +449,16 @@ export default defineMutants([
   coordinator('late-beat-undoes-what-is-done', {
     bug: 'A sign of life that comes after the report makes the task "running" again.',
     killedBy: 'C5',
-    find: 'const known = running.get(attempt);',
+    find: 'const lease = running.get(attempt);',
     replace:
-      'const known = running.get(attempt);\n      const task = this.#state?.reduces.find(({ result }) => result?.attempt === attempt);\n      if (task) task.result = undefined;',
+      'const lease = running.get(attempt);\n      const task = this.#state?.reduces.find(({ result }) => result?.attempt === attempt);\n      if (task) task.result = undefined;',
   }),
   coordinator('rename-given-up', {
     bug: 'A rename without an answer is given up, and the task run again; the rename arrives later.',
     killedBy: 'C5',
     find: "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
     replace:
-      "try {\n      await this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS });\n    } catch {\n      (work.reduces[task] as Task).result = undefined;\n      return;\n    }",
+      "try {\n      await this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS });\n    } catch {\n      (jobState.reduces[task] as Task).result = undefined;\n      return;\n    }",
   }),
   coordinator('backups-only-for-maps', {
     bug: 'Only map tasks get a second worker when they are slow.',
@@ -479,7 +479,7 @@ export default defineMutants([
       ),
       inCoordinator(
         "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
-        "const latest = () => ({ ...args, from: draftOf(work.reduces[task].result.attempt) });\n    await retry(() => this.#node.call(FILES, 'rename', latest(), { timeoutMs: TIMEOUT_MS }));",
+        "const latest = () => ({ ...args, from: draftOf(jobState.reduces[task].result.attempt) });\n    await retry(() => this.#node.call(FILES, 'rename', latest(), { timeoutMs: TIMEOUT_MS }));",
       ),
     ],
   },
@@ -492,7 +492,10 @@ export default defineMutants([
         '      this.#state = jobStateOf(job);\n',
         '      this.#state = jobStateOf(job);\n      this.#attempts = 0;\n',
       ),
-      inCoordinator('from: draftOf(attempt)', "from: draftOf(attempt.replace(work.job.id, ''))"),
+      inCoordinator(
+        'from: draftOf(attempt)',
+        "from: draftOf(attempt.replace(jobState.job.id, ''))",
+      ),
       inWorker(
         '      const name = draftOf(attempt);\n',
         "      const name = draftOf(attempt.replace(job.id, ''));\n",

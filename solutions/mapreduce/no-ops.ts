@@ -2,5 +2,5 @@ import type { NoOpPrograms } from 'faultlab';
 
 export default {
   // A worker's lost output is simply recomputed. Only the coordinator must remember.
-  'remembers nothing': { askedIn: ['D1'] },
+  'remembers nothing': { testedBy: ['D1'] },
 } satisfies NoOpPrograms;

@@ -4,40 +4,40 @@
  */
 import type { Variant } from 'faultlab';
 
-const file = (name: string) => (find: string, replace: string) => ({ file: name, find, replace });
-const coordinator = file('coordinator.ts');
-const worker = file('worker.ts');
+const editIn = (name: string) => (find: string, replace: string) => ({ file: name, find, replace });
+const inCoordinator = editIn('coordinator.ts');
+const inWorker = editIn('worker.ts');
 
 /** Replaces the reference's coordinator and worker with those of another file. */
-const both = (name: string, prefix: string) => [
-  coordinator(
+const useClassesFrom = (name: string, prefix: string) => [
+  inCoordinator(
     '/**\n * The coordinator: gives tasks',
     `export { ${prefix}Coordinator as default } from './${name}';\n/**\n * The coordinator: gives tasks`,
   ),
-  coordinator('export default class Coordinator', 'export class FirstCoordinator'),
-  worker(
+  inCoordinator('export default class Coordinator', 'export class FirstCoordinator'),
+  inWorker(
     '/**\n * A worker: asks',
     `export { ${prefix}Worker as default } from './${name}';\n/**\n * A worker: asks`,
   ),
-  worker('export default class Worker', 'export class FirstWorker'),
+  inWorker('export default class Worker', 'export class FirstWorker'),
 ];
 
 const variants: readonly Variant[] = [
   {
     name: 'push-coordinator',
     what: 'The coordinator hands out the work, keeps no map output on disks, and writes all outputs: alternatives/push-coordinator/solution.ts.',
-    edit: both('alternatives/push-coordinator/solution.ts', 'Push'),
+    edit: useClassesFrom('alternatives/push-coordinator/solution.ts', 'Push'),
   },
   {
     name: 'fact-log',
     what: 'Workers hand in a result and get a task with one request, and the coordinator keeps a list of facts: alternatives/fact-log/solution.ts.',
-    edit: both('alternatives/fact-log/solution.ts', 'FactLog'),
+    edit: useClassesFrom('alternatives/fact-log/solution.ts', 'FactLog'),
   },
   {
     name: 'strict',
     what: 'Throws when the grader breaks a promise of the contract: about calls of run, names and inputs.',
     edit: [
-      coordinator(
+      inCoordinator(
         '  async run(job: Job): Promise<void> {\n',
         `  readonly #calledWith = new Set<string>();
   #isRunning = false;
@@ -56,12 +56,12 @@ const variants: readonly Variant[] = [
   async #run(job: Job): Promise<void> {
 `,
       ),
-      coordinator(
+      inCoordinator(
         "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
         `const reply = await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));
     if (!reply.ok && reply.error === 'exists') throw new Error('an old output was not taken away');`,
       ),
-      worker(
+      inWorker(
         'const parts = await',
         "if (!input.ok) throw new Error('the file service has lost an input');\n      const parts = await",
       ),
@@ -70,26 +70,26 @@ const variants: readonly Variant[] = [
   {
     name: 'patient',
     what: 'A worker has lost its task only after 3 s of silence.',
-    edit: [coordinator('const LEASE_MS = 1000;', 'const LEASE_MS = 3000;')],
+    edit: [inCoordinator('const LEASE_MS = 1000;', 'const LEASE_MS = 3000;')],
   },
   {
     name: 'hasty',
     what: 'A worker has lost its task after 600 ms of silence.',
-    edit: [coordinator('const LEASE_MS = 1000;', 'const LEASE_MS = 600;')],
+    edit: [inCoordinator('const LEASE_MS = 1000;', 'const LEASE_MS = 600;')],
   },
   {
     name: 'no-signs-of-life',
     what: 'Workers do not say that they are alive: a task is open again after 3 s, and its late report still counts.',
     edit: [
-      coordinator('const LEASE_MS = 1000;', 'const LEASE_MS = 3000;'),
-      worker('const BEAT_MS = 250;', 'const BEAT_MS = 1_000_000;'),
+      inCoordinator('const LEASE_MS = 1000;', 'const LEASE_MS = 3000;'),
+      inWorker('const HEARTBEAT_MS = 250;', 'const HEARTBEAT_MS = 1_000_000;'),
     ],
   },
   {
     name: 'last-things-first',
     what: 'Tasks are given out from the last to the first.',
     edit: [
-      coordinator(
+      inCoordinator(
         'const task = tasks.find(({ running }) => running.size === 0)',
         'const task = tasks.findLast(({ running }) => running.size === 0)',
       ),
@@ -98,19 +98,19 @@ const variants: readonly Variant[] = [
   {
     name: 'asks-rarely',
     what: 'A worker that has nothing to do asks every 250 ms.',
-    edit: [worker('const IDLE_MS = 100;', 'const IDLE_MS = 250;')],
+    edit: [inWorker('const IDLE_MS = 100;', 'const IDLE_MS = 250;')],
   },
   {
     name: 'impatient-calls',
     what: 'A call is repeated after 60 ms.',
-    edit: [file('messages.ts')('const TIMEOUT_MS = 200;', 'const TIMEOUT_MS = 60;')],
+    edit: [editIn('messages.ts')('const TIMEOUT_MS = 200;', 'const TIMEOUT_MS = 60;')],
   },
   {
     name: 'small-pieces',
     what: 'Outputs are written in pieces of 50 characters.',
     edit: [
-      worker('at += WRITE_CHARS_MAX', 'at += 50'),
-      worker(
+      inWorker('at += WRITE_CHARS_MAX', 'at += 50'),
+      inWorker(
         'text.slice(at, at + WRITE_CHARS_MAX)',
         'text.slice(at, at + Math.min(50, WRITE_CHARS_MAX))',
       ),
@@ -120,15 +120,15 @@ const variants: readonly Variant[] = [
     name: 'pairs-in-memory-too',
     what: 'A worker also keeps its pairs in memory, and answers from there.',
     edit: [
-      worker(
+      inWorker(
         '  readonly #functions: Functions;\n',
         '  readonly #functions: Functions;\n  readonly #made = new Map<Attempt, readonly (readonly Pair[])[]>();\n',
       ),
-      worker(
+      inWorker(
         'await disk.fsync(attempt);',
         'await disk.fsync(attempt);\n      this.#made.set(attempt, parts);',
       ),
-      worker(
+      inWorker(
         'const text = await this.#node.disk.read(attempt);',
         'const made = this.#made.get(attempt)?.[reduce];\n    if (made) return made;\n    const text = await this.#node.disk.read(attempt);',
       ),

@@ -18,7 +18,7 @@ import {
 
 /** How often an idle worker asks for a task, and how often a busy one sends a heartbeat. */
 const IDLE_MS = 100;
-const BEAT_MS = 250;
+const HEARTBEAT_MS = 250;
 /** After so many calls without a reply, the worker gives the task back. */
 const CALLS_MAX = 5;
 
@@ -35,13 +35,13 @@ export default class Worker {
 
   async #work(): Promise<void> {
     for (;;) {
-      const assignment = await this.#ask();
+      const assignment = await this.#requestTask();
       if (assignment === null) await sleep(IDLE_MS);
       else await this.#runTask(assignment);
     }
   }
 
-  async #ask(): Promise<Assignment | null> {
+  async #requestTask(): Promise<Assignment | null> {
     try {
       return await this.#node.call(COORDINATOR, 'ask', {}, { timeoutMs: TIMEOUT_MS });
     } catch {
@@ -51,15 +51,15 @@ export default class Worker {
 
   async #runTask(assignment: Assignment): Promise<void> {
     const { job, phase, task, attempt } = assignment;
-    const beat = setInterval(() => {
+    const heartbeatTimer = setInterval(() => {
       this.#node.call(COORDINATOR, 'beat', { attempt }).catch(() => {});
-    }, BEAT_MS);
+    }, HEARTBEAT_MS);
     const result = await (phase === 'map' ? this.#map(assignment) : this.#reduce(assignment));
     const report = { job: job.id, phase, task, attempt, result };
     const isNeeded = await retry(() =>
       this.#node.call(COORDINATOR, 'report', report, { timeoutMs: TIMEOUT_MS }),
     );
-    clearInterval(beat);
+    clearInterval(heartbeatTimer);
     // A worker that fails at once must not take one task after the other.
     if (result !== 'done') await sleep(IDLE_MS);
     if (isNeeded || phase === 'map') return;
@@ -81,7 +81,7 @@ export default class Worker {
       await disk.fsync(attempt);
       return 'done';
     } catch (error) {
-      return this.#failed(error);
+      return this.#handleError(error);
     }
   }
 
@@ -103,12 +103,12 @@ export default class Worker {
       }
       return 'done';
     } catch (error) {
-      return this.#failed(error);
+      return this.#handleError(error);
     }
   }
 
   /** The disk is full or broken, or the file service is out of reach. Another worker may succeed. */
-  #failed(error: unknown): 'failed' {
+  #handleError(error: unknown): 'failed' {
     if (!(error instanceof DiskError || error instanceof RpcError)) throw error;
     this.#node.log(String(error));
     return 'failed';

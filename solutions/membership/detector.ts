@@ -9,7 +9,7 @@ import type { DetectorLike } from './contract.ts';
 /** The number of intervals in the sliding window whose mean is the usual interval. */
 const WINDOW = 50;
 /** The interval that is assumed before any has been measured. */
-const FIRST_MS = 1000;
+const PRIOR_MS = 1000;
 /**
  * An interval is capped at this multiple of the mean, so that one long pause does not distort the
  * window. A lasting change still raises the mean step by step.
@@ -26,7 +26,7 @@ export default class Detector implements DetectorLike {
   readonly #arrivals = new Map<NodeId, Arrivals>();
 
   watch(of: NodeId): void {
-    this.#arrivals.set(of, { heardMs: performance.now(), isNew: true, intervalsMs: [FIRST_MS] });
+    this.#arrivals.set(of, { heardMs: performance.now(), isNew: true, intervalsMs: [PRIOR_MS] });
   }
 
   heartbeat(from: NodeId): void {

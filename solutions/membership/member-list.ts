@@ -56,11 +56,11 @@ export class MemberList {
     return this.#others.size;
   }
 
-  of(member: NodeId): Update | undefined {
+  get(member: NodeId): Update | undefined {
     return this.#others.get(member);
   }
 
-  in(...states: readonly MemberState[]): NodeId[] {
+  inState(...states: readonly MemberState[]): NodeId[] {
     const found: NodeId[] = [];
     for (const { of, state } of this.#others.values()) if (states.includes(state)) found.push(of);
     return found;
@@ -100,8 +100,8 @@ export class MemberList {
   #refute({ state, incarnation }: Update): void {
     if (this.hasLeft) return;
     // After a restart, others know of incarnations that this member has forgotten.
-    const least = state === 'alive' ? incarnation : incarnation + 1;
-    if (least > this.#own.incarnation) this.#own = { ...this.#own, incarnation: least };
+    const minimum = state === 'alive' ? incarnation : incarnation + 1;
+    if (minimum > this.#own.incarnation) this.#own = { ...this.#own, incarnation: minimum };
   }
 
   #applyUpdate(update: Update): Update | undefined {

@@ -4,54 +4,54 @@
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 
-const detector = mutantsIn('detector.ts');
-const member = mutantsIn('member.ts');
-const memberList = mutantsIn('member-list.ts');
+const mutateDetector = mutantsIn('detector.ts');
+const mutateMember = mutantsIn('member.ts');
+const mutateMemberList = mutantsIn('member-list.ts');
 
 export default defineMutants([
   // ── The detector ────────────────────────────────────────────────────────────────────────────
-  detector('fixed-timeout', {
+  mutateDetector('fixed-timeout', {
     bug: 'Silences are measured in seconds, not in usual intervals.',
     killedBy: 'A2',
     common: true,
     find: '/ meanMs(arrivals)) * Math.LOG10E',
     replace: '/ 1000) * Math.LOG10E + 0 * meanMs(arrivals)',
   }),
-  detector('yes-or-no', {
+  mutateDetector('yes-or-no', {
     bug: 'The suspicion is 0 or 9: the detector decides, instead of its users.',
     killedBy: 'A1',
     find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',
     replace: 'return performance.now() - arrivals.heardMs > 10 * meanMs(arrivals) ? 9 : 0;',
   }),
-  detector('waits-for-two-heartbeats', {
+  mutateDetector('waits-for-two-heartbeats', {
     bug: 'Without a first interval there is no suspicion, so a node that dies early is never found out (akka#526).',
     killedBy: 'A4',
     common: true,
     find: 'if (arrivals === undefined) return 0;',
     replace: 'if (arrivals === undefined || arrivals.intervalsMs.length < 2) return 0;',
   }),
-  detector('pause-becomes-usual', {
+  mutateDetector('pause-becomes-usual', {
     bug: 'A long pause enters the history at its full length, so the next one has to be even longer.',
     killedBy: 'A5',
     common: true,
     find: 'Math.min(silentMs, CAP_FACTOR * meanMs(arrivals))',
     replace: 'silentMs',
   }),
-  detector('long-intervals-are-dropped', {
+  mutateDetector('long-intervals-are-dropped', {
     bug: 'Intervals that are much longer than usual are not recorded, even when all of them are.',
     killedBy: 'A6',
     find: 'else arrivals.intervalsMs.push(Math.min(silentMs, CAP_FACTOR * meanMs(arrivals)));',
     replace:
       'else if (silentMs < CAP_FACTOR * meanMs(arrivals)) arrivals.intervalsMs.push(silentMs);',
   }),
-  detector('remembers-for-ever', {
+  mutateDetector('remembers-for-ever', {
     bug: 'The usual interval is the mean of all intervals since the start.',
     killedBy: 'A6',
     common: true,
     find: 'const WINDOW = 50;',
     replace: 'const WINDOW = 1_000_000;',
   }),
-  detector('no-deviation', {
+  mutateDetector('no-deviation', {
     bug: 'The formula divides by the standard deviation, which is 0 for a regular sender.',
     killedBy: 'A3',
     common: true,
@@ -62,13 +62,13 @@ export default defineMutants([
     const y = (performance.now() - arrivals.heardMs - mean) / deviation;
     return Math.max(0, 5.6 + y) ** 2 / 16;`,
   }),
-  detector('no-pause-allowed', {
+  mutateDetector('no-pause-allowed', {
     bug: 'The formula allows for no pause, so two lost heartbeats count as a death (actor-ts#1452).',
     killedBy: 'A3',
     find: '* Math.LOG10E;\n  }',
     replace: '* 4;\n  }',
   }),
-  detector('silence-becomes-usual', {
+  mutateDetector('silence-becomes-usual', {
     bug: 'The current silence is included in the mean that it is compared with.',
     killedBy: 'A4',
     find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',
@@ -99,20 +99,20 @@ export default defineMutants([
       },
     ],
   },
-  detector('mean-of-nothing', {
+  mutateDetector('mean-of-nothing', {
     bug: 'The mean of an empty history is 0 divided by 0.',
     killedBy: 'A1',
-    find: 'intervalsMs: [FIRST_MS]',
+    find: 'intervalsMs: [PRIOR_MS]',
     replace: 'intervalsMs: []',
   }),
-  detector('certainty-is-zero', {
+  mutateDetector('certainty-is-zero', {
     bug: 'The chance of so late a heartbeat is rounded to 0, and the guard against its logarithm returns 0.',
     killedBy: 'A1',
     find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',
     replace: `const arrived = 1 - Math.exp((arrivals.heardMs - performance.now()) / meanMs(arrivals));
     return arrived < 1 ? -Math.log10(1 - arrived) : 0;`,
   }),
-  detector('asking-smooths', {
+  mutateDetector('asking-smooths', {
     bug: 'The suspicion is smoothed over the calls that ask for it, so it depends on their number.',
     killedBy: 'A1',
     find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',
@@ -121,52 +121,52 @@ export default defineMutants([
     Reflect.set(arrivals, 'phi', (before + phi) / 2);
     return (before + phi) / 2;`,
   }),
-  detector('first-interval-is-trusted', {
+  mutateDetector('first-interval-is-trusted', {
     bug: 'The first measured interval replaces the assumed one, even if it is that to a duplicate.',
     killedBy: 'A9',
     find: 'if (arrivals.intervalsMs.length > WINDOW)',
     replace:
-      'if (arrivals.intervalsMs.length > (arrivals.intervalsMs[0] === FIRST_MS ? 1 : WINDOW))',
+      'if (arrivals.intervalsMs.length > (arrivals.intervalsMs[0] === PRIOR_MS ? 1 : WINDOW))',
   }),
   // ── Who is there ────────────────────────────────────────────────────────────────────────────
-  member('no-probes-through-others', {
+  mutateMember('no-probes-through-others', {
     bug: 'A member that does not answer a ping is suspected at once (daos#10435).',
     killedBy: 'B2',
     common: true,
     find: 'if (answers.includes(true)) return;',
     replace: 'void answers;',
   }),
-  member('one-no-is-enough', {
+  mutateMember('one-no-is-enough', {
     bug: 'If one of the helpers gets no answer, the answers that others got are ignored.',
     killedBy: 'B2',
     find: 'if (answers.includes(true)) return;',
     replace: 'if (!answers.includes(false)) return;',
   }),
-  member('one-helper', {
+  mutateMember('one-helper', {
     bug: 'Only one other member is asked to ping, and its link may be cut, too.',
     killedBy: 'B2',
     find: 'const HELPERS = 3;',
     replace: 'const HELPERS = 1;',
   }),
-  member('helper-suspects', {
+  mutateMember('helper-suspects', {
     bug: 'A helper that gets no answer suspects the target itself, whatever the other helpers find (ringpop-common#32).',
     killedBy: 'B2',
     find: "node.serve('probe', ({ target }) => this.#ping(target));",
     replace: `node.serve('probe', async ({ target }) => {
       const isThere = await this.#ping(target);
-      const known = this.#members.of(target);
+      const known = this.#members.get(target);
       if (!isThere && known?.state === 'alive') this.#members.apply([{ ...known, state: 'suspect' }]);
       return isThere;
     });`,
   }),
-  member('helper-always-says-yes', {
+  mutateMember('helper-always-says-yes', {
     bug: 'A helper says that the target answers without waiting for its answer.',
     killedBy: 'B1',
     find: "node.serve('probe', ({ target }) => this.#ping(target));",
     replace:
       "node.serve('probe', async ({ target }) => {\n      void this.#ping(target);\n      return true;\n    });",
   }),
-  member('no-suspicion', {
+  mutateMember('no-suspicion', {
     bug: 'A member that does not answer is declared dead at once, and cannot refute that.',
     killedBy: 'B3',
     common: true,
@@ -174,19 +174,19 @@ export default defineMutants([
     find: "this.#members.apply([{ ...known, state: 'suspect' }]);",
     replace: "this.#members.apply([{ ...known, state: 'dead' }]);",
   }),
-  memberList('no-refutation', {
+  mutateMemberList('no-refutation', {
     bug: 'A member that learns that it is suspected does not refute it.',
     killedBy: 'B3',
     common: true,
     find: 'if (this.hasLeft) return;',
     replace: 'if (this.hasLeft || state) return;',
   }),
-  memberList('refutes-with-the-same-incarnation', {
+  mutateMemberList('refutes-with-the-same-incarnation', {
     bug: 'A refutation has the same incarnation as the suspicion, and loses against it.',
     killedBy: 'B3',
     common: true,
-    find: "const least = state === 'alive' ? incarnation : incarnation + 1;",
-    replace: 'const least = incarnation;\n    void state;',
+    find: "const minimum = state === 'alive' ? incarnation : incarnation + 1;",
+    replace: 'const minimum = incarnation;\n    void state;',
   }),
   {
     name: 'refutation-runs-out',
@@ -205,35 +205,35 @@ export default defineMutants([
       },
       {
         file: 'member-list.ts',
-        find: 'if (least > this.#own.incarnation) this',
+        find: 'if (minimum > this.#own.incarnation) this',
         replace:
-          'if (least > this.#own.incarnation) this.#denials = 8;\n    if (least > this.#own.incarnation) this',
+          'if (minimum > this.#own.incarnation) this.#denials = 8;\n    if (minimum > this.#own.incarnation) this',
       },
     ],
   },
-  member('suspicion-outlives-refutation', {
+  mutateMember('suspicion-outlives-refutation', {
     bug: 'A suspicion times out although it was refuted.',
     killedBy: 'B3',
-    find: "if (this.#members.of(suspicion.of) === suspicion)\n      this.#members.apply([{ ...suspicion, state: 'dead' }]);",
+    find: "if (this.#members.get(suspicion.of) === suspicion)\n      this.#members.apply([{ ...suspicion, state: 'dead' }]);",
     replace:
-      "const now = this.#members.of(suspicion.of) as Update;\n    this.#members.apply([{ ...now, state: 'dead' }]);",
+      "const now = this.#members.get(suspicion.of) as Update;\n    this.#members.apply([{ ...now, state: 'dead' }]);",
   }),
-  member('old-timer-ends-new-suspicion', {
+  mutateMember('old-timer-ends-new-suspicion', {
     bug: 'The timer of a refuted suspicion ends the next suspicion early.',
     killedBy: 'B9',
     common: true,
-    find: "if (this.#members.of(suspicion.of) === suspicion)\n      this.#members.apply([{ ...suspicion, state: 'dead' }]);",
+    find: "if (this.#members.get(suspicion.of) === suspicion)\n      this.#members.apply([{ ...suspicion, state: 'dead' }]);",
     replace:
-      "const now = this.#members.of(suspicion.of) as Update;\n    if (now.state === 'suspect') this.#members.apply([{ ...now, state: 'dead' }]);",
+      "const now = this.#members.get(suspicion.of) as Update;\n    if (now.state === 'suspect') this.#members.apply([{ ...now, state: 'dead' }]);",
   }),
-  memberList('death-does-not-beat-suspicion', {
+  mutateMemberList('death-does-not-beat-suspicion', {
     bug: 'Of two pieces of news with one incarnation the first one stays, so a suspect is never declared dead.',
     killedBy: 'B1',
     find: 'return PRECEDENCE[update.state] > PRECEDENCE[known.state];',
     replace:
       "return PRECEDENCE[update.state] > PRECEDENCE[known.state] && known.state !== 'suspect';",
   }),
-  memberList('last-rumour-wins', {
+  mutateMemberList('last-rumour-wins', {
     bug: 'The last news about a member wins, whatever its incarnation.',
     killedBy: 'C4',
     common: true,
@@ -241,137 +241,137 @@ export default defineMutants([
     replace:
       'if (known !== undefined && !isNewer(update, known) && update.state === known.state)\n',
   }),
-  memberList('told-once', {
+  mutateMemberList('told-once', {
     bug: 'Each member passes on each piece of news once.',
     killedBy: 'B8',
     find: '3 * Math.ceil(Math.log2(this.#others.size + 2))',
     replace: '1',
   }),
-  memberList('incarnation-by-the-wall-clock', {
+  mutateMemberList('incarnation-by-the-wall-clock', {
     bug: 'The incarnation is the time of day, so nobody believes a member whose clock was set back.',
     killedBy: 'B5',
-    find: "const least = state === 'alive' ? incarnation : incarnation + 1;",
-    replace: "const least = state === 'alive' ? 0 : Date.now();\n    void incarnation;",
+    find: "const minimum = state === 'alive' ? incarnation : incarnation + 1;",
+    replace: "const minimum = state === 'alive' ? 0 : Date.now();\n    void incarnation;",
   }),
-  member('nobody-calls-the-dead', {
+  mutateMember('nobody-calls-the-dead', {
     bug: 'Dead members are never pinged, so the halves of a cut network stay apart (metallb#589).',
     killedBy: 'B6',
     common: true,
     find: 'if (period % PING_DEAD_EVERY === 0 && dead.length > 0)',
     replace: 'if (period % PING_DEAD_EVERY === 0 && dead.length > 1000)',
   }),
-  member('the-dead-are-not-told', {
+  mutateMember('the-dead-are-not-told', {
     bug: 'A member that is back is not told that it was declared dead, so it does not refute that (memberlist#311).',
     killedBy: 'B6',
     common: true,
     find: '[...corrections, ...this.#members.piggyback()]',
     replace: '[...corrections, ...this.#members.piggyback()].filter(({ of }) => of !== from)',
   }),
-  member('suspicions-time-out-in-a-pause', {
+  mutateMember('suspicions-time-out-in-a-pause', {
     bug: 'After a long pause all suspicions time out, though no refutation could be received in it.',
     killedBy: 'B7',
     common: true,
     find: 'passedMs > 2 * PERIOD_MS ? 0 : waitedMs + passedMs',
     replace: 'waitedMs + passedMs',
   }),
-  member('pings-everybody', {
+  mutateMember('pings-everybody', {
     bug: 'Each member pings all others in each period.',
     killedBy: 'B8',
     common: true,
-    find: 'else void this.#probe(this.#next());',
+    find: 'else void this.#probe(this.#nextTarget());',
     replace:
-      "else for (const each of this.#members.in('alive', 'suspect')) void this.#probe(each);",
+      "else for (const each of this.#members.inState('alive', 'suspect')) void this.#probe(each);",
   }),
-  member('view-without-a-name', {
+  mutateMember('view-without-a-name', {
     bug: 'A report calls its subject `member`, and not `of`.',
     killedBy: 'B1',
     find: "node.emit('view', { of, state });",
     replace: "node.emit('view', { member: of, state });",
   }),
-  member('the-dead-have-left', {
+  mutateMember('the-dead-have-left', {
     bug: 'A death is reported as `left`, as the member is gone either way.',
     killedBy: 'B1',
     find: "node.emit('view', { of, state });",
     replace: "node.emit('view', { of, state: state === 'dead' ? 'left' : state });",
   }),
-  member('deaths-need-a-majority', {
+  mutateMember('deaths-need-a-majority', {
     bug: 'A member that reaches only a minority declares nobody dead.',
     killedBy: 'B6',
     find: 'if (this.#members.hasLeft) return;',
-    replace: "if (2 * this.#members.in('alive').length < this.#node.peers.length) return;",
+    replace: "if (2 * this.#members.inState('alive').length < this.#node.peers.length) return;",
   }),
-  member('pings-all-the-dead', {
+  mutateMember('pings-all-the-dead', {
     bug: 'All dead members are pinged in each period.',
     killedBy: 'B8',
     find: 'if (suspects.length > 0)',
     replace: 'for (const each of dead) void this.#ping(each);\n      if (suspects.length > 0)',
   }),
-  member('no-helper-no-suspicion', {
+  mutateMember('no-helper-no-suspicion', {
     bug: 'A member is suspected when a helper says that it is silent, so never in a group of two.',
     killedBy: 'B11',
     find: 'if (answers.includes(true)) return;',
     replace: 'if (answers.includes(true) || answers.length === 0) return;',
   }),
-  memberList('incarnations-as-text', {
+  mutateMemberList('incarnations-as-text', {
     bug: 'Incarnations are compared as strings, so 10 is older than 9.',
     killedBy: 'B11',
     find: 'return update.incarnation > known.incarnation;',
     replace: 'return String(update.incarnation) > String(known.incarnation);',
   }),
-  member('helpers-drawn-twice', {
+  mutateMember('helpers-drawn-twice', {
     bug: 'Each helper is drawn on its own, so the same member may be asked two or three times.',
     killedBy: 'B12',
     find: 'shuffled(others).slice(0, HELPERS);',
-    replace: 'others.slice(0, HELPERS).map(() => oneOf(others));',
+    replace: 'others.slice(0, HELPERS).map(() => pickOne(others));',
   }),
-  member('dead-helpers', {
+  mutateMember('dead-helpers', {
     bug: 'Members that are known to be dead are asked to help, too.',
     killedBy: 'B12',
-    find: "this.#members.in('alive').filter(",
-    replace: "this.#members.in('alive', 'dead').filter(",
+    find: "this.#members.inState('alive').filter(",
+    replace: "this.#members.inState('alive', 'dead').filter(",
   }),
-  member('the-dead-are-given-up', {
+  mutateMember('the-dead-are-given-up', {
     bug: 'Dead members are pinged for two minutes only, so a longer cut never heals.',
     killedBy: 'B13',
     find: 'period % PING_DEAD_EVERY === 0 && dead.length > 0',
     replace: 'period % PING_DEAD_EVERY === 0 && dead.length > 0 && period < 300',
   }),
-  member('stops-when-alone', {
+  mutateMember('stops-when-alone', {
     bug: 'The protocol ends when a member has nobody left to probe.',
     killedBy: 'B14',
-    find: "const suspects = this.#members.in('suspect');",
+    find: "const suspects = this.#members.inState('suspect');",
     replace:
-      "const suspects = this.#members.in('suspect');\n      if (this.#members.in('alive', 'suspect').length === 0) return;",
+      "const suspects = this.#members.inState('suspect');\n      if (this.#members.inState('alive', 'suspect').length === 0) return;",
   }),
   // ── Coming and going ────────────────────────────────────────────────────────────────────────
-  member('newcomers-are-not-watched', {
+  mutateMember('newcomers-are-not-watched', {
     bug: 'Only the members of `peers` are pinged, so nobody pings newcomers.',
     killedBy: 'C1',
     common: true,
-    find: "const live = this.#members.in('alive', 'suspect');",
+    find: "const live = this.#members.inState('alive', 'suspect');",
     replace:
-      "const live = this.#members\n      .in('alive', 'suspect')\n      .filter((other) => this.#node.peers.includes(other));",
+      "const live = this.#members\n      .inState('alive', 'suspect')\n      .filter((other) => this.#node.peers.includes(other));",
   }),
-  member('leaves-before-others-know', {
+  mutateMember('leaves-before-others-know', {
     bug: 'The next ping would say that the member leaves, but the program is switched off before it.',
     killedBy: 'C2',
     common: true,
     find: 'this.#members.leave();',
     replace: 'this.#members.leave();\n    if (this.#members.hasLeft) return;',
   }),
-  member('leaves-when-all-know', {
+  mutateMember('leaves-when-all-know', {
     bug: 'leave waits for an answer of every member, even of one that has crashed.',
     killedBy: 'C2',
-    find: 'round < LEAVE_ROUNDS && unacked.size > mayRemain',
+    find: 'round < LEAVE_ROUNDS && unacked.size > unackedMax',
     replace: 'unacked.size > 0',
   }),
-  memberList('suspicion-beats-leaving', {
+  mutateMemberList('suspicion-beats-leaving', {
     bug: 'A member that has left does not answer, and that suspicion wins against the news that it left.',
     killedBy: 'C2',
     find: 'left: 3,',
     replace: 'left: 0.5,',
   }),
-  memberList('refutes-its-own-leaving', {
+  mutateMemberList('refutes-its-own-leaving', {
     bug: 'A member that has left still runs, is told that it has left, and refutes it.',
     killedBy: 'C2',
     common: true,
@@ -379,19 +379,19 @@ export default defineMutants([
     replace:
       "if (this.hasLeft && state === 'alive') return;\n    if (this.hasLeft) this.#own = { ...this.#own, state: 'alive' };",
   }),
-  memberList('does-not-refute-that-it-left', {
+  mutateMemberList('does-not-refute-that-it-left', {
     bug: 'A member that joins again does not refute that it left in its earlier life.',
     killedBy: 'C3',
     find: 'if (this.hasLeft) return;',
     replace: "if (this.hasLeft || state === 'left') return;",
   }),
-  memberList('incarnations-begin-again', {
+  mutateMemberList('incarnations-begin-again', {
     bug: 'After a restart incarnations begin at 0, and others ignore what the member says of itself (swim-js#10).',
     killedBy: 'C3',
-    find: "const least = state === 'alive' ? incarnation : incarnation + 1;",
-    replace: "const least = state === 'alive' ? 0 : incarnation + 1;",
+    find: "const minimum = state === 'alive' ? incarnation : incarnation + 1;",
+    replace: "const minimum = state === 'alive' ? 0 : incarnation + 1;",
   }),
-  memberList('the-gone-are-forgotten', {
+  mutateMemberList('the-gone-are-forgotten', {
     bug: 'A member that has left is deleted, and old news brings it back as a newcomer (swift-distributed-actors#866).',
     killedBy: 'C4',
     common: true,
@@ -411,27 +411,27 @@ export default defineMutants([
       },
     ],
   },
-  member('patience-is-fixed', {
+  mutateMember('patience-is-fixed', {
     bug: 'Each answer must arrive within 80 ms, even when all answers have been slow lately.',
     killedBy: 'C6',
     common: true,
-    find: 'Math.max(ACK_MS, 1.5 * this.#slowestMs)',
+    find: 'Math.max(ACK_MS, 1.5 * this.#peakRttMs)',
     replace: 'ACK_MS',
   }),
-  member('newcomer-dead-first', {
+  mutateMember('newcomer-dead-first', {
     bug: 'A member that is not yet known is entered as dead, and then revived.',
     killedBy: 'C1',
     find: 'const { of, state } = update;',
     replace:
       "const { of, state } = update;\n      if (before === undefined) node.emit('view', { of, state: 'dead' });",
   }),
-  member('join-backoff-has-no-limit', {
+  mutateMember('join-backoff-has-no-limit', {
     bug: 'A newcomer doubles its wait after each attempt to join, without a limit.',
     killedBy: 'C5',
     find: 'while (true) {',
     replace: 'for (let waitMs = 100; ; await sleep((waitMs *= 2))) {',
   }),
-  member('leave-unconfirmed', {
+  mutateMember('leave-unconfirmed', {
     bug: 'A member that leaves pings three others, and does not care whether any of them answers.',
     killedBy: 'C9',
     common: true,
@@ -451,61 +451,61 @@ export default defineMutants([
       },
     ],
   },
-  member('leave-has-no-deadline', {
+  mutateMember('leave-has-no-deadline', {
     bug: 'leave makes five rounds for each member, which takes too long when many have crashed.',
     killedBy: 'C9',
     find: 'round < LEAVE_ROUNDS',
     replace: 'round < 5 * this.#members.size',
   }),
-  member('leave-rejects', {
+  mutateMember('leave-rejects', {
     bug: 'leave throws if too few members have answered.',
     killedBy: 'C9',
     find: '      await sleep(ACK_MS);\n    }\n',
     replace:
-      "      await sleep(ACK_MS);\n    }\n    if (unacked.size > mayRemain) throw new Error('too few acks');\n",
+      "      await sleep(ACK_MS);\n    }\n    if (unacked.size > unackedMax) throw new Error('too few acks');\n",
   }),
-  memberList('unknown-dead-dropped', {
+  mutateMemberList('unknown-dead-dropped', {
     bug: 'The death of a member that is not known is ignored, so old news about it is believed later (memberlist#345).',
     killedBy: 'C10',
     find: 'this.#others.set(update.of, update);',
     replace:
       "if (known === undefined && update.state === 'dead') return undefined;\n    this.#others.set(update.of, update);",
   }),
-  member('tombstones-not-fetched', {
+  mutateMember('tombstones-not-fetched', {
     bug: 'After a partition, a member does not learn of incarnations that came and went on the other side.',
     killedBy: 'C10',
     find: "if (before === 'dead' && state === 'alive') void this.#fetchTombstones(of);",
     replace: '',
   }),
-  memberList('own-incarnation-falls', {
+  mutateMemberList('own-incarnation-falls', {
     bug: 'Old news about a member lowers its own incarnation, so the news that it leaves is ignored.',
     killedBy: 'C3',
-    find: 'if (least > this.#own.incarnation) ',
+    find: 'if (minimum > this.#own.incarnation) ',
     replace: '',
   }),
-  member('asks-three-peers', {
+  mutateMember('asks-three-peers', {
     bug: 'A newcomer asks only the first three of its peers.',
     killedBy: 'C11',
     find: 'shuffled(this.#node.peers)',
     replace: 'shuffled(this.#node.peers.slice(0, 3))',
   }),
-  member('first-list-is-trusted', {
+  mutateMember('first-list-is-trusted', {
     bug: 'A newcomer fetches the list once, perhaps from a peer that has just restarted and knows few members.',
     killedBy: 'C11',
     find: 'if (listSize > this.#members.size) void this.#fetchUnknownMembers(from);',
     replace: '',
   }),
-  member('leave-joins-first', {
+  mutateMember('leave-joins-first', {
     bug: 'leave first fetches the list of members from a peer, which may take any time.',
     killedBy: 'C12',
     find: 'this.#members.leave();',
     replace: 'await this.#join();\n    this.#members.leave();',
   }),
-  member('pings-a-share', {
+  mutateMember('pings-a-share', {
     bug: 'Each member pings a fifth of the others in each period, which is too many in a large group.',
     killedBy: 'C7',
-    find: 'else void this.#probe(this.#next());',
+    find: 'else void this.#probe(this.#nextTarget());',
     replace:
-      "else\n        for (let i = this.#members.in('alive').length; i > 0; i -= 5) void this.#probe(this.#next());",
+      "else\n        for (let i = this.#members.inState('alive').length; i > 0; i -= 5) void this.#probe(this.#nextTarget());",
   }),
 ]);

@@ -2,19 +2,19 @@ import type { AnyContext, NoOpPrograms } from 'faultlab';
 
 export default {
   // In part A, the given program sends the heartbeats.
-  'sends nothing': { askedIn: ['B', 'C'] },
+  'sends nothing': { testedBy: ['B', 'C'] },
   'suspects all alike': {
     methods: {
       suspicions: ({ peers }: AnyContext) => Object.fromEntries(peers.map((peer) => [peer, 9])),
     },
-    askedIn: ['A'],
+    testedBy: ['A'],
   },
   'says that all have left': {
     methods: {
       start: ({ emit, peers }: AnyContext) => {
-        for (const of of peers) emit('view', { of, state: 'left' });
+        for (const peer of peers) emit('view', { of: peer, state: 'left' });
       },
     },
-    askedIn: ['B', 'C'],
+    testedBy: ['B', 'C'],
   },
 } satisfies NoOpPrograms;

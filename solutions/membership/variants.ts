@@ -3,21 +3,25 @@
  */
 import type { Variant } from 'faultlab';
 
-const detector = (find: string, replace: string) => ({ file: 'detector.ts', find, replace });
-const member = (find: string, replace: string) => ({ file: 'member.ts', find, replace });
-const memberList = (find: string, replace: string) => ({ file: 'member-list.ts', find, replace });
+const editDetector = (find: string, replace: string) => ({ file: 'detector.ts', find, replace });
+const editMember = (find: string, replace: string) => ({ file: 'member.ts', find, replace });
+const editMemberList = (find: string, replace: string) => ({
+  file: 'member-list.ts',
+  find,
+  replace,
+});
 
 /** A class of another file in place of ours. */
-const detectorOf = (file: string, name: string) => [
-  detector(
+const useDetector = (file: string, name: string) => [
+  editDetector(
     '/**\n * An accrual',
     `export { ${name} as default } from './${file}';\n/**\n * An accrual`,
   ),
-  detector('export default class', 'export class'),
+  editDetector('export default class', 'export class'),
 ];
-const memberOf = (file: string, name: string) => [
-  member('/**\n * SWIM', `export { ${name} as default } from './${file}';\n/**\n * SWIM`),
-  member('export default class', 'export class'),
+const useMember = (file: string, name: string) => [
+  editMember('/**\n * SWIM', `export { ${name} as default } from './${file}';\n/**\n * SWIM`),
+  editMember('export default class', 'export class'),
 ];
 
 const variants: readonly Variant[] = [
@@ -25,36 +29,36 @@ const variants: readonly Variant[] = [
     name: 'heartbeat-counters',
     what: 'Intervals are normally distributed; members ask nothing, and gossip counts of heartbeats: alternatives/heartbeat-counters/solution.ts.',
     edit: [
-      ...detectorOf('alternatives/heartbeat-counters/solution.ts', 'NormalDetector'),
-      ...memberOf('alternatives/heartbeat-counters/solution.ts', 'CountingMember'),
+      ...useDetector('alternatives/heartbeat-counters/solution.ts', 'NormalDetector'),
+      ...useMember('alternatives/heartbeat-counters/solution.ts', 'CountingMember'),
     ],
   },
   {
     name: 'table-exchange',
     what: 'Suspicion goes by medians; members exchange tables of versions with each ping: alternatives/table-exchange/solution.ts.',
     edit: [
-      ...detectorOf('alternatives/table-exchange/solution.ts', 'MedianDetector'),
-      ...memberOf('alternatives/table-exchange/solution.ts', 'MergingMember'),
+      ...useDetector('alternatives/table-exchange/solution.ts', 'MedianDetector'),
+      ...useMember('alternatives/table-exchange/solution.ts', 'MergingMember'),
     ],
   },
   {
     name: 'strict',
     what: 'Throws when the grader breaks a promise of the contract.',
     edit: [
-      detector(
+      editDetector(
         'watch(of: NodeId): void {',
         "watch(of: NodeId): void {\n    if (this.#arrivals.has(of)) throw new Error('watched twice');",
       ),
-      detector(
+      editDetector(
         'undefined) return;',
         "undefined) throw new Error('a heartbeat of an unwatched node');",
       ),
-      detector(
+      editDetector(
         'undefined) return 0;',
         "undefined) throw new Error('asked about an unwatched node');",
       ),
-      member('#slowestMs = 0;', '#slowestMs = 0;\n  #clockOffsetMs: number | undefined;'),
-      member(
+      editMember('#peakRttMs = 0;', '#peakRttMs = 0;\n  #clockOffsetMs: number | undefined;'),
+      editMember(
         'async start(): Promise<void> {',
         `async start(): Promise<void> {
     const { id, peers } = this.#node;
@@ -62,13 +66,13 @@ const variants: readonly Variant[] = [
     if (peers.some((peer) => peer === id || peer.startsWith('j'))) throw new Error('wrong peers');
     this.#clockOffsetMs = Date.now() - performance.now();`,
       ),
-      member(
+      editMember(
         'async leave(): Promise<void> {',
         `async leave(): Promise<void> {
     if (this.#clockOffsetMs === undefined) throw new Error('left before the start');
     if (this.#members.hasLeft) throw new Error('left twice');`,
       ),
-      member(
+      editMember(
         'const sentMs = performance.now();',
         `const sentMs = performance.now();
     const offsetMs = Date.now() - sentMs;
@@ -80,42 +84,42 @@ const variants: readonly Variant[] = [
   {
     name: 'random-targets',
     what: 'Whom to ping is drawn each time, not taken in turn.',
-    edit: [member('return this.#round.pop();', 'return shuffled(live)[0];')],
+    edit: [editMember('return this.#round.pop();', 'return shuffled(live)[0];')],
   },
   {
     name: 'quick-suspicion',
     what: 'A suspicion times out after 4 s.',
-    edit: [member('const SUSPECT_MS = 5000;', 'const SUSPECT_MS = 4000;')],
+    edit: [editMember('const SUSPECT_MS = 5000;', 'const SUSPECT_MS = 4000;')],
   },
   {
     name: 'patient-suspicion',
     what: 'A suspicion times out after 6 s.',
-    edit: [member('const SUSPECT_MS = 5000;', 'const SUSPECT_MS = 6000;')],
+    edit: [editMember('const SUSPECT_MS = 5000;', 'const SUSPECT_MS = 6000;')],
   },
   {
     name: 'quick-periods',
     what: 'A ping every quarter of a second.',
-    edit: [member('const PERIOD_MS = 400;', 'const PERIOD_MS = 250;')],
+    edit: [editMember('const PERIOD_MS = 400;', 'const PERIOD_MS = 250;')],
   },
   {
     name: 'slow-periods',
     what: 'A ping every half second.',
-    edit: [member('const PERIOD_MS = 400;', 'const PERIOD_MS = 500;')],
+    edit: [editMember('const PERIOD_MS = 400;', 'const PERIOD_MS = 500;')],
   },
   {
     name: 'waits-long-always',
     what: 'An answer may take 800 ms, whatever the last ones took.',
-    edit: [member('Math.max(ACK_MS, 1.5 * this.#slowestMs)', '800')],
+    edit: [editMember('Math.max(ACK_MS, 1.5 * this.#peakRttMs)', '800')],
   },
   {
     name: 'tells-all',
     what: 'Each ping carries all news there is.',
-    edit: [memberList('const PIGGYBACK_MAX = 32;', 'const PIGGYBACK_MAX = 1000;')],
+    edit: [editMemberList('const PIGGYBACK_MAX = 32;', 'const PIGGYBACK_MAX = 1000;')],
   },
   {
     name: 'more-helpers',
     what: 'Five others are asked to try.',
-    edit: [member('const HELPERS = 3;', 'const HELPERS = 5;')],
+    edit: [editMember('const HELPERS = 3;', 'const HELPERS = 5;')],
   },
 ];
 

@@ -15,13 +15,13 @@ import {
   type StableStorage,
 } from './contract.ts';
 
-interface Saved {
+interface DurableState {
   readonly promised: Ballot;
   readonly accepted: readonly Proposal[];
 }
 
 export default class Acceptor {
-  readonly #memory: StableStorage<Saved>;
+  readonly #memory: StableStorage<DurableState>;
   /** Never below the ballot of anything in `#accepted`. */
   #promised: Ballot;
   /** At most one for each slot. */
@@ -29,7 +29,7 @@ export default class Acceptor {
   /** It need not survive a crash, because leaders repeat `forget`. */
   #forgottenBelow: Slot = 0;
 
-  constructor(node: Context, memory: StableStorage<Saved>) {
+  constructor(node: Context, memory: StableStorage<DurableState>) {
     this.#memory = memory;
     this.#promised = memory.found?.promised ?? NO_BALLOT;
     this.#accepted = memory.found?.accepted ?? [];

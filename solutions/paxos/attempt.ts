@@ -15,10 +15,10 @@ import {
   type Value,
 } from './contract.ts';
 
-export const CALL = { timeoutMs: 200 };
+export const RPC_OPTIONS = { timeoutMs: 200 };
 
 /** For `catch`: a call without a reply gives undefined. */
-export function unanswered(error: unknown): undefined {
+export function onTimeout(error: unknown): undefined {
   if (!(error instanceof RpcError)) throw error;
 }
 
@@ -43,7 +43,7 @@ export class Attempt {
   async prepare(from: Slot): Promise<Map<Slot, Proposal> | undefined> {
     const args = { ballot: this.ballot, from };
     const promises = await this.#quorum<Promised>((to) =>
-      this.#node.call(to, 'prepare', args, CALL),
+      this.#node.call(to, 'prepare', args, RPC_OPTIONS),
     );
     if (promises === undefined) return undefined;
     const highest = new Map<Slot, Proposal>();
@@ -57,28 +57,28 @@ export class Attempt {
   /** Phase 2. True if the value is chosen; false leaves open whether it is. */
   async accept(slot: Slot, value: Value): Promise<boolean> {
     const args = { ballot: this.ballot, slot, value };
-    const oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, CALL));
+    const oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, RPC_OPTIONS));
     return oks !== undefined;
   }
 
   /** Asks each acceptor until it answers, or until its answer no longer matters. */
   #quorum<Ok extends { ok: true }>(
-    ask: (acceptor: NodeId) => Promise<Ok | Refusal>,
+    rpc: (acceptor: NodeId) => Promise<Ok | Refusal>,
   ): Promise<Ok[] | undefined> {
     const acceptors = acceptorsIn(this.#node.peers);
     const oks: Ok[] = [];
-    const isEnough = () => 2 * oks.length > acceptors.length;
+    const hasQuorum = () => 2 * oks.length > acceptors.length;
     return new Promise((resolve) => {
       const retry = async (acceptor: NodeId) => {
         let reply: Ok | Refusal | undefined;
-        while (!reply && !this.isOver && !isEnough()) reply = await ask(acceptor).catch(unanswered);
+        while (!reply && !this.isOver && !hasQuorum()) reply = await rpc(acceptor).catch(onTimeout);
         if (reply?.ok) oks.push(reply);
         else if (reply && !this.isOver) {
           this.isOver = true;
           this.#onRefusal(reply.promised);
         }
         if (this.isOver) resolve(undefined);
-        else if (isEnough()) resolve(oks);
+        else if (hasQuorum()) resolve(oks);
       };
       for (const acceptor of acceptors) void retry(acceptor);
     });

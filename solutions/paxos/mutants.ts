@@ -340,9 +340,9 @@ export default defineMutants([
   attempt('back-off-without-limit', {
     killedBy: 'B10',
     bug: 'The wait between two calls doubles without a limit.',
-    find: 'await ask(acceptor).catch(unanswered);',
+    find: 'await rpc(acceptor).catch(onTimeout);',
     replace:
-      'await ask(acceptor).catch(() => new Promise((go) => setTimeout(go, (this.waitMs = 1.3 * (this.waitMs ?? 5)))));',
+      'await rpc(acceptor).catch(() => new Promise((go) => setTimeout(go, (this.waitMs = 1.3 * (this.waitMs ?? 5)))));',
   }),
   attempt('timeout-too-short', {
     killedBy: 'B10',
@@ -521,7 +521,7 @@ export default defineMutants([
     bug: 'The log is saved with the round that the replica found when it booted.',
     find: 'void this.#save();',
     replace:
-      'const { length } = this.#log;\nthis.#memory.save({ round: this.#memory.found?.round, log: this.#log }).then(() => (this.#durable = length));',
+      'const { length } = this.#log;\nthis.#memory.save({ round: this.#memory.found?.round, log: this.#log }).then(() => (this.#durableLength = length));',
   }),
   replica('repeated-in-the-new-ballot', {
     killedBy: 'C8',
@@ -571,9 +571,9 @@ export default defineMutants([
   attempt('accept-gives-up', {
     killedBy: 'C13',
     bug: 'A leader stops repeating an accept after ten seconds, and stays leader.',
-    find: "const oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, CALL));",
+    find: "const oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, RPC_OPTIONS));",
     replace:
-      "let calls = 150;\nconst oks = await this.#quorum((to) => calls-- > 0 ? this.#node.call(to, 'accept', args, CALL) : new Promise(() => {}));",
+      "let calls = 150;\nconst oks = await this.#quorum((to) => calls-- > 0 ? this.#node.call(to, 'accept', args, RPC_OPTIONS) : new Promise(() => {}));",
   }),
   replica('refusal-raises-no-round', {
     killedBy: 'C14',
@@ -600,9 +600,9 @@ export default defineMutants([
     edit: [
       {
         file: 'attempt.ts',
-        find: "const oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, CALL));",
+        find: "const oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, RPC_OPTIONS));",
         replace:
-          "const voters = (votersOf[slot] ??= new Set());\nconst oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, CALL).then((reply) => (reply.ok && voters.add(to), reply)));\nif (2 * voters.size > acceptorsIn(this.#node.peers).length) return true;",
+          "const voters = (votersOf[slot] ??= new Set());\nconst oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, RPC_OPTIONS).then((reply) => (reply.ok && voters.add(to), reply)));\nif (2 * voters.size > acceptorsIn(this.#node.peers).length) return true;",
       },
       {
         file: 'attempt.ts',
@@ -628,11 +628,15 @@ export default defineMutants([
     killedBy: 'C16',
     bug: 'A leader never sends again what a replica has once applied.',
     edit: [
-      { file: 'replica.ts', find: 'return this.#durable;', replace: 'return this.#log.length;' },
       {
         file: 'replica.ts',
-        find: 'this.#durableOf.set(other, slots)',
-        replace: 'this.#durableOf.set(other, Math.max(slots, this.#durableOf.get(other)))',
+        find: 'return this.#durableLength;',
+        replace: 'return this.#log.length;',
+      },
+      {
+        file: 'replica.ts',
+        find: 'this.#peerLengths.set(other, slots)',
+        replace: 'this.#peerLengths.set(other, Math.max(slots, this.#peerLengths.get(other)))',
       },
       {
         file: 'replica.ts',
@@ -688,35 +692,35 @@ export default defineMutants([
     killedBy: 'D2',
     bug: 'A forget is sent only when its number has grown.',
     common: true,
-    find: 'Math.min(this.#durable, ...this.#durableOf.values());',
+    find: 'Math.min(this.#durableLength, ...this.#peerLengths.values());',
     replace:
-      'Math.min(this.#durable, ...this.#durableOf.values());\nif (this.told === below) return;\nthis.told = below;',
+      'Math.min(this.#durableLength, ...this.#peerLengths.values());\nif (this.told === below) return;\nthis.told = below;',
   }),
   replica('forget-until-answered', {
     killedBy: 'D2',
     bug: 'A forget is repeated only until it is answered.',
-    find: "this.#node.call(acceptor, 'forget', { below }, CALL).catch(unanswered);",
+    find: "this.#node.call(acceptor, 'forget', { below }, RPC_OPTIONS).catch(onTimeout);",
     replace:
-      "if (this[acceptor] !== below) this.#node.call(acceptor, 'forget', { below }, CALL).then(() => (this[acceptor] = below), unanswered);",
+      "if (this[acceptor] !== below) this.#node.call(acceptor, 'forget', { below }, RPC_OPTIONS).then(() => (this[acceptor] = below), onTimeout);",
   }),
   replica('silent-replica-left-out', {
     killedBy: 'D3',
     bug: 'Replicas that have never answered do not hold forgetting back.',
     common: true,
-    find: '...this.#durableOf.values()',
-    replace: '...[...this.#durableOf.values()].filter((slots) => slots > 0)',
+    find: '...this.#peerLengths.values()',
+    replace: '...[...this.#peerLengths.values()].filter((slots) => slots > 0)',
   }),
   replica('applied-is-durable', {
     killedBy: 'D4',
     bug: 'A replica reports what it has applied, not what is on its disk.',
     common: true,
-    find: 'return this.#durable;',
+    find: 'return this.#durableLength;',
     replace: 'return this.#log.length;',
   }),
   replica('own-disk-left-out', {
     killedBy: 'D4',
     bug: 'The leader waits for the disks of the others, but not for its own.',
-    find: 'Math.min(this.#durable,',
+    find: 'Math.min(this.#durableLength,',
     replace: 'Math.min(this.#log.length,',
   }),
   replica('log-not-read', {
@@ -728,8 +732,8 @@ export default defineMutants([
   replica('durable-as-after-the-write', {
     killedBy: 'D4',
     bug: 'What was applied during a write counts as durable when that write ends.',
-    find: 'this.#durable = length;',
-    replace: 'this.#durable = this.#log.length;',
+    find: 'this.#durableLength = length;',
+    replace: 'this.#durableLength = this.#log.length;',
   }),
   replica('log-as-before-phase-one', {
     killedBy: 'D5',
@@ -867,7 +871,7 @@ export default defineMutants([
     bug: 'A read whose requests are lost waits for ever.',
     find: 'await this.#attempt?.prepare(slots)',
     replace:
-      "await new Promise((go) => { const all = acceptorsIn(this.#node.peers); let oks = 0; for (const to of all) this.#node.call(to, 'prepare', { ballot: this.#attempt.ballot, from: slots }).then(({ ok }) => (!ok || 2 * ++oks > all.length) && go(ok), unanswered); })",
+      "await new Promise((go) => { const all = acceptorsIn(this.#node.peers); let oks = 0; for (const to of all) this.#node.call(to, 'prepare', { ballot: this.#attempt.ballot, from: slots }).then(({ ok }) => (!ok || 2 * ++oks > all.length) && go(ok), onTimeout); })",
   }),
   replica('candidate-keeps-reads', {
     killedBy: 'E8',

@@ -3,7 +3,7 @@
  * carry only chosen values, which are true whoever sends them and however late they come.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
-import { Attempt, CALL, unanswered } from './attempt.ts';
+import { Attempt, onTimeout, RPC_OPTIONS } from './attempt.ts';
 import {
   type AcceptorRpcs,
   acceptorsIn,
@@ -39,23 +39,23 @@ interface Rpcs extends AcceptorRpcs {
   heartbeat(args: Heartbeat): number;
 }
 
-interface Saved {
+interface DurableState {
   readonly round: number;
   readonly log: readonly Value[];
 }
 
 export default class Replica implements ReplicaLike {
   readonly #node: NodeContext<Rpcs, Outputs>;
-  readonly #memory: StableStorage<Saved>;
+  readonly #memory: StableStorage<DurableState>;
   /** The highest round that this replica has used or seen. */
   #round: number;
-  /** The applied values. The first `#durable` slots are on the disk. */
+  /** The applied values. The first `#durableLength` slots are on the disk. */
   readonly #log: Value[] = [];
-  #durable = 0;
+  #durableLength = 0;
   /** Chosen values behind a gap. */
   readonly #outOfOrder = new Map<Slot, Value>();
   /** How many slots each other replica is known to have on its disk. */
-  readonly #durableOf: Map<NodeId, number>;
+  readonly #peerLengths: Map<NodeId, number>;
   #role: ReplicaState['role'] = 'follower';
   #attempt: Attempt | undefined;
   #timers: ReturnType<typeof setTimeout>[] = [];
@@ -64,11 +64,11 @@ export default class Replica implements ReplicaLike {
   #nextSlot: Slot = 0;
   #reads: { readonly slots: number; readonly answer: (slots: number | null) => void }[] = [];
 
-  constructor(node: NodeContext<Rpcs, Outputs>, memory: StableStorage<Saved>) {
+  constructor(node: NodeContext<Rpcs, Outputs>, memory: StableStorage<DurableState>) {
     this.#node = node;
     this.#memory = memory;
     this.#round = memory.found?.round ?? 0;
-    this.#durableOf = new Map(replicasIn(node.peers).map((other) => [other, 0]));
+    this.#peerLengths = new Map(replicasIn(node.peers).map((other) => [other, 0]));
     this.#learn(0, memory.found?.log ?? []);
     node.serve('heartbeat', (args) => this.#onHeartbeat(args));
     this.#follow(NO_BALLOT);
@@ -120,13 +120,13 @@ export default class Replica implements ReplicaLike {
     this.#nextSlot = Math.max(this.#log.length - 1, ...reported.keys()) + 1;
     for (let slot = this.#log.length; slot < this.#nextSlot; slot++)
       void this.#choose(slot, reported.get(slot)?.value ?? null);
-    const beat = () => this.#heartbeat(attempt.ballot);
+    const sendHeartbeats = () => this.#heartbeat(attempt.ballot);
     this.#timers = [
-      setInterval(beat, HEARTBEAT_MS),
+      setInterval(sendHeartbeats, HEARTBEAT_MS),
       setInterval(() => this.#sendForget(), FORGET_MS),
       this.#keepProbing(this.#nextSlot++),
     ];
-    beat();
+    sendHeartbeats();
   }
 
   /**
@@ -150,25 +150,25 @@ export default class Replica implements ReplicaLike {
   }
 
   #heartbeat(ballot: Ballot): void {
-    for (const [other, from] of this.#durableOf) {
+    for (const [other, from] of this.#peerLengths) {
       const values = this.#log.slice(from, from + VALUES_PER_MESSAGE_MAX);
-      const call = this.#node.call(other, 'heartbeat', { ballot, from, values }, CALL);
-      call.then((slots) => this.#durableOf.set(other, slots), unanswered);
+      const call = this.#node.call(other, 'heartbeat', { ballot, from, values }, RPC_OPTIONS);
+      call.then((slots) => this.#peerLengths.set(other, slots), onTimeout);
     }
   }
 
   #onHeartbeat({ ballot, from, values }: Heartbeat): number {
-    const own = this.#role === 'follower' ? undefined : this.#attempt?.ballot;
-    if (own === undefined || isBelow(own, ballot)) this.#follow(ballot);
+    const ownBallot = this.#role === 'follower' ? undefined : this.#attempt?.ballot;
+    if (ownBallot === undefined || isBelow(ownBallot, ballot)) this.#follow(ballot);
     this.#learn(from, values);
-    return this.#durable;
+    return this.#durableLength;
   }
 
   /** Repeated for as long as this replica leads: a forget can be lost, or be overtaken by a late accept. */
   #sendForget(): void {
-    const below = Math.min(this.#durable, ...this.#durableOf.values());
+    const below = Math.min(this.#durableLength, ...this.#peerLengths.values());
     for (const acceptor of acceptorsIn(this.#node.peers))
-      this.#node.call(acceptor, 'forget', { below }, CALL).catch(unanswered);
+      this.#node.call(acceptor, 'forget', { below }, RPC_OPTIONS).catch(onTimeout);
   }
 
   #learn(from: Slot, values: readonly Value[]): void {
@@ -190,6 +190,6 @@ export default class Replica implements ReplicaLike {
   async #save(): Promise<void> {
     const { length } = this.#log;
     await this.#memory.save({ round: this.#round, log: this.#log });
-    this.#durable = length;
+    this.#durableLength = length;
   }
 }

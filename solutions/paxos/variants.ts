@@ -5,23 +5,23 @@
 import type { Variant } from 'faultlab';
 
 /** Replaces the reference's three classes with those of another file. */
-const allOf = (other: string) =>
+const useClassesFrom = (path: string) =>
   ['Acceptor', 'Proposer', 'Replica'].map((name) => ({
     file: `${name.toLowerCase()}.ts`,
     find: `export default class ${name}`,
-    replace: `export { ${name} as default } from './${other}';\nexport class First${name}`,
+    replace: `export { ${name} as default } from './${path}';\nexport class First${name}`,
   }));
 
 const variants: readonly Variant[] = [
   {
     name: 'push-leader',
     what: 'Written from the handout alone; old requests are repeated until they are answered: alternatives/push-leader/solution.ts.',
-    edit: allOf('alternatives/push-leader/solution.ts'),
+    edit: useClassesFrom('alternatives/push-leader/solution.ts'),
   },
   {
     name: 'pull-replicas',
     what: 'A serial acceptor, a new ballot after each timeout, replicas that pull, reads in batches: alternatives/pull-replicas/solution.ts.',
-    edit: allOf('alternatives/pull-replicas/solution.ts'),
+    edit: useClassesFrom('alternatives/pull-replicas/solution.ts'),
   },
   {
     name: 'patient',

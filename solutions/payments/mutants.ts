@@ -3,10 +3,10 @@ import { defineMutants, mutantsIn } from 'faultlab';
 
 const mutant = mutantsIn('payments.ts');
 
-const KEY = 'crypto.randomUUID()';
-const IS_RETRY = 'if (ledger.entries.some(({ key }) => key === payment.key)) return;';
+const KEY_EXPRESSION = 'crypto.randomUUID()';
+const RETRY_CHECK = 'if (ledger.entries.some(({ key }) => key === payment.key)) return;';
 const edit = (find: string, replace: string) => ({ file: 'payments.ts', find, replace });
-const declared = (code: string) =>
+const addDeclaration = (code: string) =>
   edit('export async function pay', `${code}\nexport async function pay`);
 
 export default defineMutants([
@@ -20,7 +20,7 @@ export default defineMutants([
     name: 'retries-without-a-key',
     bug: 'The shop retries after a timeout, and the bank takes the retry for a new payment.',
     killedBy: 'A3',
-    edit: [edit('{ ...payment, key }', 'payment'), edit(IS_RETRY, '')],
+    edit: [edit('{ ...payment, key }', 'payment'), edit(RETRY_CHECK, '')],
     shown: true,
   },
   {
@@ -28,8 +28,8 @@ export default defineMutants([
     bug: 'The bank keeps the keys in a set, which a crash empties.',
     killedBy: 'A4',
     edit: [
-      declared('const seen = new Set();'),
-      edit(IS_RETRY, 'if (seen.has(payment.key)) return;\nseen.add(payment.key);'),
+      addDeclaration('const seen = new Set();'),
+      edit(RETRY_CHECK, 'if (seen.has(payment.key)) return;\nseen.add(payment.key);'),
     ],
   },
   mutant('call-not-awaited', {
@@ -54,25 +54,25 @@ export default defineMutants([
     bug: 'The key is made inside the retry loop.',
     killedBy: 'A3',
     find: '{ ...payment, key }',
-    replace: `{ ...payment, key: ${KEY} }`,
+    replace: `{ ...payment, key: ${KEY_EXPRESSION} }`,
   }),
   mutant('key-from-the-contents', {
     bug: 'The key is the customer and the amount, so nobody can buy a thing twice.',
     killedBy: 'A3',
-    find: KEY,
+    find: KEY_EXPRESSION,
     replace: 'payment.customer + payment.dollars',
   }),
   mutant('key-from-the-clock', {
     bug: 'The key is the time, which two payments can share.',
     killedBy: 'A3',
-    find: KEY,
+    find: KEY_EXPRESSION,
     replace: 'shop.id + Date.now()',
   }),
   {
     name: 'key-from-a-counter',
     bug: 'The key is a counter, and both shops count from 1.',
     killedBy: 'A3',
-    edit: [declared('let count = 0;'), edit(KEY, 'String(++count)')],
+    edit: [addDeclaration('let count = 0;'), edit(KEY_EXPRESSION, 'String(++count)')],
   },
   mutant('remembers-the-last-keys', {
     bug: 'The bank looks at its last ten entries only.',

@@ -23,7 +23,7 @@ const QUORUM_MS = 600;
 /** A transfer that has not ended by then is given up. */
 const TRANSFER_MS = 600;
 const ENTRIES_PER_MESSAGE_MAX = 100;
-export const CALL = { timeoutMs: 1000 };
+export const RPC_OPTS = { timeoutMs: 1000 };
 
 /** A refusal says how far the follower's log is committed, and so is known to agree. */
 export interface AppendReply extends AppendEntriesReply {
@@ -148,7 +148,7 @@ export class Leader {
   #continueTransfer(id: NodeId, { matchIndex }: Progress): void {
     if (this.#transfer?.to !== id || matchIndex < this.#log.lastIndex) return;
     const { node } = this.#server;
-    node.call(id, 'timeoutNow', { term: this.#term, leaderId: node.id }, CALL).catch(() => {});
+    node.call(id, 'timeoutNow', { term: this.#term, leaderId: node.id }, RPC_OPTS).catch(() => {});
   }
 
   // ── Replication and commitment ────────────────────────────────────────────────────────────────
@@ -182,7 +182,7 @@ export class Leader {
       entries: this.#log.after(prevLogIndex, ENTRIES_PER_MESSAGE_MAX),
       leaderCommit: this.#server.commitIndex(),
     };
-    const reply = await node.call(id, 'appendEntries', args, CALL);
+    const reply = await node.call(id, 'appendEntries', args, RPC_OPTS);
     return { reply, endIndex: prevLogIndex + args.entries.length };
   }
 
@@ -191,7 +191,7 @@ export class Leader {
     const { index, term, data, configuration } = this.#log.snapshot;
     const position = { lastIncludedIndex: index, lastIncludedTerm: term };
     const args = { term: this.#term, leaderId: node.id, ...position, data, configuration };
-    const reply = await node.call(id, 'installSnapshot', args, CALL);
+    const reply = await node.call(id, 'installSnapshot', args, RPC_OPTS);
     return { reply: { ...reply, success: true }, endIndex: index };
   }
 

@@ -2,67 +2,69 @@
 import { defineMutants, mutantsIn } from 'faultlab';
 import { INDEPENDENT, WITHOUT_PRE_VOTE } from './variants.ts';
 
-const raft = mutantsIn('raft.ts');
-const leader = mutantsIn('leader.ts');
-const log = mutantsIn('log.ts');
-const quorum = mutantsIn('quorum.ts');
+const raftMutant = mutantsIn('raft.ts');
+const leaderMutant = mutantsIn('leader.ts');
+const logMutant = mutantsIn('log.ts');
+const quorumMutant = mutantsIn('quorum.ts');
 
-const BOTH_MAJORITIES = 'Math.min(ofMajority(voters), ofMajority(oldVoters))';
+const BOTH_MAJORITIES = 'Math.min(majorityValue(voters), majorityValue(oldVoters))';
 const MAY_CAMPAIGN = 'if (isVoter(configuration, this.#node.id)) return true;';
-const ONE_AT_A_TIME = 'if (index > commitIndex || isJoint(configuration) || this.isTransferring)';
-const CAUGHT_UP = 'return matchIndex > 0 && matchIndex >= this.#server.commitIndex() - LAG_MAX;';
+const PENDING_CHANGE_GUARD =
+  'if (index > commitIndex || isJoint(configuration) || this.isTransferring)';
+const CAUGHT_UP_CHECK =
+  'return matchIndex > 0 && matchIndex >= this.#server.commitIndex() - LAG_MAX;';
 const STEP_DOWN =
   'else if (!isVoter(configuration, this.#server.node.id)) this.#server.stepDown(this.#term);';
-const INSTALL = 'if (this.#follow(args.term) && index > this.#commitIndex) {';
+const INSTALL_SNAPSHOT_GUARD = 'if (this.#follow(args.term) && index > this.#commitIndex) {';
 const MEMBERS = 'membersOf(this.#configuration).filter';
 
 export default defineMutants([
   // ── Part A: learners ──────────────────────────────────────────────────────────────────────────
-  raft('last-term-not-reported', {
+  raftMutant('last-term-not-reported', {
     bug: 'inspect() still has only the fields of the Raft lab.',
     killedBy: 'A1',
     find: '      lastLogTerm: this.#log.lastTerm,\n',
     replace: '',
   }),
-  raft('replies-before-fsync', {
+  raftMutant('replies-before-fsync', {
     bug: 'A reply leaves while the vote or the entries are still being written.',
     killedBy: 'A1',
     find: 'const reply = handle();\n    await this.#storage.sync();',
     replace: 'const reply = handle();',
   }),
-  raft('only-commands-applied', {
+  raftMutant('only-commands-applied', {
     bug: 'Entries without a command are not reported to the state machine.',
     killedBy: 'A1',
     find: "this.#node.emit('apply'",
     replace: "if (entry.command !== null) this.#node.emit('apply'",
   }),
-  leader('sends-to-all-peers', {
+  leaderMutant('sends-to-all-peers', {
     bug: 'The leader replicates to `node.peers`, members or not.',
     killedBy: 'A1',
     common: true,
     find: MEMBERS,
     replace: 'this.#server.node.peers.filter',
   }),
-  leader('learners-get-nothing', {
+  leaderMutant('learners-get-nothing', {
     bug: 'The leader replicates only to voters.',
     killedBy: 'A2',
     find: MEMBERS,
     replace: '[...this.#configuration.voters, ...this.#configuration.oldVoters].filter',
   }),
-  raft('configurations-not-applied', {
+  raftMutant('configurations-not-applied', {
     bug: 'Entries with a configuration are not reported to the state machine.',
     killedBy: 'A2',
     find: "this.#node.emit('apply'",
     replace: "if (!entry.configuration) this.#node.emit('apply'",
   }),
-  log('configuration-not-recovered', {
+  logMutant('configuration-not-recovered', {
     bug: 'After a boot, a server has the configuration of its snapshot, whatever follows in its log.',
     killedBy: 'A2',
     common: true,
     find: '    this.#entries = [...entries];\n    this.#latest = this.configurationAt(this.lastIndex);',
     replace: '    this.#entries = [...entries];\n    this.#latest = snapshot;',
   }),
-  leader('learners-count-for-commits', {
+  leaderMutant('learners-count-for-commits', {
     bug: 'The copies of learners count towards a commit.',
     killedBy: 'A3',
     common: true,
@@ -87,27 +89,27 @@ export default defineMutants([
       },
     ],
   },
-  raft('learners-campaign', {
+  raftMutant('learners-campaign', {
     bug: 'A learner campaigns when its election timer fires.',
     killedBy: 'A2',
     find: MAY_CAMPAIGN,
     replace:
       'if (isVoter(configuration, this.#node.id) || configuration.learners.includes(this.#node.id)) return true;',
   }),
-  leader('changes-overlap', {
+  leaderMutant('changes-overlap', {
     bug: 'A second change is accepted before the first is committed.',
     killedBy: 'A4',
     common: true,
-    find: ONE_AT_A_TIME,
+    find: PENDING_CHANGE_GUARD,
     replace: 'if (isJoint(configuration) || this.isTransferring)',
   }),
-  raft('follower-says-yes', {
+  raftMutant('follower-says-yes', {
     bug: 'A server that does not lead accepts a change, and does nothing.',
     killedBy: 'A4',
     find: 'changeMembers(members) ?? false',
     replace: 'changeMembers(members) ?? true',
   }),
-  leader('followers-never-dropped', {
+  leaderMutant('followers-never-dropped', {
     bug: 'The leader keeps replicating to a server that it has removed.',
     killedBy: 'A4',
     find: 'if (!others.includes(id)) this.#followers.delete(id);',
@@ -115,59 +117,59 @@ export default defineMutants([
   }),
 
   // ── Part B: one voter at a time ───────────────────────────────────────────────────────────────
-  quorum('half-is-a-majority', {
+  quorumMutant('half-is-a-majority', {
     bug: 'Half of an even number of voters is taken for a majority.',
     killedBy: 'B1',
     find: 'Math.floor(ids.length / 2)',
     replace: 'Math.floor((ids.length - 1) / 2)',
   }),
-  leader('commits-only-on-replies', {
+  leaderMutant('commits-only-on-replies', {
     bug: 'The commit index moves only when a reply comes, so a single voter never commits.',
     killedBy: 'B1',
     find: '      this.#durableIndex = index;\n      this.#advanceCommit();',
     replace: '      this.#durableIndex = index;',
   }),
-  leader('promotes-whoever-is-named', {
+  leaderMutant('promotes-whoever-is-named', {
     bug: 'A new voter need not be a learner, nor have anything of the log.',
     killedBy: 'B2',
     common: true,
-    find: CAUGHT_UP,
+    find: CAUGHT_UP_CHECK,
     replace: 'return true;',
   }),
-  leader('lag-not-looked-at', {
+  leaderMutant('lag-not-looked-at', {
     bug: 'A learner that has once answered counts as caught up.',
     killedBy: 'B2',
-    find: CAUGHT_UP,
+    find: CAUGHT_UP_CHECK,
     replace: 'return matchIndex > 0;',
   }),
-  leader('lag-by-next-index', {
+  leaderMutant('lag-by-next-index', {
     bug: 'Whether a learner has caught up is read from nextIndex, which a new leader only guesses.',
     killedBy: 'B2',
     find: 'this.#followers.get(id)?.matchIndex ?? 0',
     replace: '(this.#followers.get(id)?.nextIndex ?? 1) - 1',
   }),
-  leader('promotes-only-when-level', {
+  leaderMutant('promotes-only-when-level', {
     bug: 'A learner must have the very last entry, which it never has under load.',
     killedBy: 'B2',
-    find: CAUGHT_UP,
+    find: CAUGHT_UP_CHECK,
     replace: 'return matchIndex === this.#log.lastIndex;',
   }),
-  raft('learners-refuse-to-vote', {
+  raftMutant('learners-refuse-to-vote', {
     bug: 'A server that takes itself for a learner gives no vote.',
     killedBy: 'B3',
     common: true,
-    find: 'args.term === this.#term && isFree &&',
+    find: 'args.term === this.#term && canVote &&',
     replace:
-      'args.term === this.#term && isFree && isVoter(this.#log.latest.configuration, this.#node.id) &&',
+      'args.term === this.#term && canVote && isVoter(this.#log.latest.configuration, this.#node.id) &&',
   }),
-  raft('no-vote-for-strangers', {
+  raftMutant('no-vote-for-strangers', {
     bug: 'A server votes only for candidates that are voters in its own configuration.',
     killedBy: 'B3',
-    find: 'args.term === this.#term && isFree &&',
+    find: 'args.term === this.#term && canVote &&',
     replace:
-      'args.term === this.#term && isFree && isVoter(this.#log.latest.configuration, args.candidateId) &&',
+      'args.term === this.#term && canVote && isVoter(this.#log.latest.configuration, args.candidateId) &&',
   }),
-  raft('follows-no-stranger', {
+  raftMutant('follows-no-stranger', {
     bug: 'A voter takes entries only from leaders that are voters in its own configuration.',
     killedBy: 'B3',
     find: '    const { prevLogIndex, prevLogTerm, entries } = args;\n',
@@ -176,7 +178,7 @@ export default defineMutants([
     if (isVoter(configuration, this.#node.id) && !isVoter(configuration, args.leaderId)) return { term: this.#term, success: false };
 `,
   }),
-  log('configuration-outlives-its-entry', {
+  logMutant('configuration-outlives-its-entry', {
     bug: 'The configuration is set when its entry is appended, and stays when that is replaced.',
     killedBy: 'B4',
     common: true,
@@ -185,27 +187,27 @@ export default defineMutants([
     replace:
       '...entries);\n    if (entries.some((entry) => entry.configuration)) this.#latest = this.configurationAt(this.lastIndex);',
   }),
-  raft('acts-on-the-committed', {
+  raftMutant('acts-on-the-committed', {
     bug: 'A server reports the last committed configuration, not the last one in its log.',
     killedBy: 'A2',
     find: 'configuration: this.#log.latest.configuration,',
     replace:
       'configuration: (this.#leader ? this.#log.latest : this.#log.configurationAt(this.#commitIndex)).configuration,',
   }),
-  leader('change-before-own-entry', {
+  leaderMutant('change-before-own-entry', {
     bug: 'A new leader accepts a change as soon as the last configuration in its log is committed.',
     killedBy: 'B5',
     common: true,
     find: '    if (commitIndex < this.#noopIndex) return false;\n',
     replace: '',
   }),
-  leader('no-first-entry', {
+  leaderMutant('no-first-entry', {
     bug: 'A new leader appends no no-op, so it refuses every change until a command comes.',
     killedBy: 'B5',
     find: 'this.#noopIndex = this.append({ command: null });',
     replace: 'this.#noopIndex = this.#log.lastIndex + 1;\n    this.#trackMembers(this.#noopIndex);',
   }),
-  leader('removed-leader-counts-itself', {
+  leaderMutant('removed-leader-counts-itself', {
     bug: 'A leader counts its own copy, whether or not it is a voter.',
     killedBy: 'B6',
     common: true,
@@ -213,26 +215,26 @@ export default defineMutants([
     replace:
       'return quorumValue({ ...this.#configuration, voters: [...new Set([...this.#configuration.voters, this.#server.node.id])] }, (id)',
   }),
-  leader('removed-leader-stays', {
+  leaderMutant('removed-leader-stays', {
     bug: 'A leader that has removed itself never steps down.',
     killedBy: 'B6',
     find: STEP_DOWN,
     replace: '',
   }),
-  leader('demoted-leader-stays', {
+  leaderMutant('demoted-leader-stays', {
     bug: 'A leader steps down when it is no member, but not when it is a learner.',
     killedBy: 'B6',
     find: '!isVoter(configuration, this.#server.node.id)',
     replace: '!membersOf(configuration).includes(this.#server.node.id)',
   }),
-  raft('only-voters-campaign', {
+  raftMutant('only-voters-campaign', {
     bug: 'A server that is not in its latest configuration never campaigns, even if that is not committed.',
     killedBy: 'B7',
     common: true,
     find: 'return index > this.#commitIndex && isVoter(previous, this.#node.id);',
     replace: 'return false;',
   }),
-  raft('own-vote-always-counts', {
+  raftMutant('own-vote-always-counts', {
     bug: 'A candidate counts its own vote, although it is not in its configuration.',
     killedBy: 'B7',
     find: 'isQuorum(latest.configuration, granted)',
@@ -246,36 +248,36 @@ export default defineMutants([
     common: true,
     edit: [WITHOUT_PRE_VOTE],
   },
-  leader('counts-by-the-committed', {
+  leaderMutant('counts-by-the-committed', {
     bug: 'A leader reports its latest configuration, but counts by the last committed one.',
     killedBy: 'B6',
     find: 'return quorumValue(this.#configuration, (id)',
     replace:
       'return quorumValue(this.#log.configurationAt(this.#server.commitIndex()).configuration, (id)',
   }),
-  raft('no-vote-for-supposed-learner', {
+  raftMutant('no-vote-for-supposed-learner', {
     bug: 'A server refuses a candidate that is only a learner in its own configuration.',
     killedBy: 'B3',
-    find: 'const voteGranted = args.term === this.#term && isFree',
+    find: 'const voteGranted = args.term === this.#term && canVote',
     replace: `const { configuration } = this.#log.latest;
     const isLearner = configuration.learners.includes(args.candidateId) && !isVoter(configuration, args.candidateId);
-    const voteGranted = !isLearner && args.term === this.#term && isFree`,
+    const voteGranted = !isLearner && args.term === this.#term && canVote`,
   }),
 
-  raft('refusal-term-ignored', {
+  raftMutant('refusal-term-ignored', {
     bug: 'A candidate ignores the term of a refused pre-vote, so the longest log stays in an old term.',
     killedBy: 'B7',
     find: 'if (reply.term > this.#term) this.#stepDown(reply.term);',
     replace: '',
   }),
-  raft('learner-vote-not-saved', {
+  raftMutant('learner-vote-not-saved', {
     bug: 'A server that takes itself for no voter writes its term, but not its vote.',
     killedBy: 'B7',
     find: 'votedFor: this.#votedFor, snapshot',
     replace:
       'votedFor: isVoter(this.#log.latest.configuration, node.id) ? this.#votedFor : null, snapshot',
   }),
-  leader('own-copy-counts-before-fsync', {
+  leaderMutant('own-copy-counts-before-fsync', {
     bug: 'A leader counts its own copy of an entry that it is still writing.',
     killedBy: 'B7',
     find: 'this.#quorumValue(this.#durableIndex,',
@@ -283,52 +285,52 @@ export default defineMutants([
   }),
 
   // ── Part C: joint consensus ───────────────────────────────────────────────────────────────────
-  quorum('jumps-to-the-new-voters', {
+  quorumMutant('jumps-to-the-new-voters', {
     bug: 'Any change is made in one step.',
     killedBy: 'C1',
     find: 'added.length + removed.length > 1',
     replace: 'false',
   }),
-  quorum('swap-is-one-step', {
+  quorumMutant('swap-is-one-step', {
     bug: 'A change that keeps the number of voters within one is made in one step.',
     killedBy: 'C1',
     common: true,
     find: 'added.length + removed.length > 1',
     replace: 'Math.max(added.length, removed.length) > 1',
   }),
-  leader('leaves-joint-too-early', {
+  leaderMutant('leaves-joint-too-early', {
     bug: 'The second entry is appended at the next commit, whichever entry that is.',
     killedBy: 'C3',
     find: '    if (index > this.#server.commitIndex()) return;\n    if (isJoint',
     replace:
       '    if (index > this.#server.commitIndex() && !isJoint(configuration)) return;\n    if (isJoint',
   }),
-  quorum('only-the-new-majority', {
+  quorumMutant('only-the-new-majority', {
     bug: 'In joint consensus, only the new voters are counted.',
     killedBy: 'C2',
     find: BOTH_MAJORITIES,
-    replace: 'ofMajority(voters)',
+    replace: 'majorityValue(voters)',
   }),
-  quorum('only-the-old-majority', {
+  quorumMutant('only-the-old-majority', {
     bug: 'In joint consensus, only the old voters are counted.',
     killedBy: 'C2',
     find: BOTH_MAJORITIES,
-    replace: 'ofMajority(oldVoters.length > 0 ? oldVoters : voters)',
+    replace: 'majorityValue(oldVoters.length > 0 ? oldVoters : voters)',
   }),
-  quorum('majority-of-the-union', {
+  quorumMutant('majority-of-the-union', {
     bug: 'A joint quorum is one majority of all old and new voters together.',
     killedBy: 'C2',
     common: true,
     find: BOTH_MAJORITIES,
-    replace: 'ofMajority([...new Set([...voters, ...oldVoters])])',
+    replace: 'majorityValue([...new Set([...voters, ...oldVoters])])',
   }),
-  raft('elected-by-the-new-alone', {
+  raftMutant('elected-by-the-new-alone', {
     bug: 'Commits need both majorities, but an election only that of the new voters.',
     killedBy: 'C2',
     find: 'isQuorum(latest.configuration, granted)',
     replace: 'isQuorum({ ...latest.configuration, oldVoters: [] }, granted)',
   }),
-  leader('finishes-only-its-own-change', {
+  leaderMutant('finishes-only-its-own-change', {
     bug: 'Only the leader that has appended a joint configuration leaves it.',
     killedBy: 'C3',
     common: true,
@@ -336,20 +338,20 @@ export default defineMutants([
     replace:
       '    if (isJoint(configuration) && index < this.#noopIndex) return;\n    if (isJoint(configuration))\n',
   }),
-  raft('demoted-old-voter-omits-own-vote', {
+  raftMutant('demoted-old-voter-omits-own-vote', {
     bug: 'A candidate that is among the learners does not count its own vote, even as an old voter.',
     killedBy: 'C3',
     find: 'new Set([id])',
     replace: 'new Set(latest.configuration.learners.includes(id) ? [] : [id])',
   }),
 
-  raft('old-voter-stops-campaigning', {
+  raftMutant('old-voter-stops-campaigning', {
     bug: 'An old voter stops campaigning as soon as it has the entry that leaves joint consensus.',
     killedBy: 'C3',
     find: 'isVoter(previous, this.#node.id)',
     replace: 'previous.voters.includes(this.#node.id)',
   }),
-  leader('demoted-voters-dropped', {
+  leaderMutant('demoted-voters-dropped', {
     bug: 'The entry that leaves joint consensus drops the old voters from the learners too.',
     killedBy: 'C3',
     find: '{ ...configuration, oldVoters: [] }',
@@ -358,54 +360,54 @@ export default defineMutants([
   }),
 
   // ── Part D: snapshots ─────────────────────────────────────────────────────────────────────────
-  raft('snapshot-has-the-latest', {
+  raftMutant('snapshot-has-the-latest', {
     bug: 'A snapshot gets the latest configuration, which may be after its index and uncommitted.',
     killedBy: 'D1',
     common: true,
     find: 'const { configuration } = this.#log.configurationAt(index);',
     replace: 'const { configuration } = this.#log.latest;',
   }),
-  raft('snapshot-drops-the-old-voters', {
+  raftMutant('snapshot-drops-the-old-voters', {
     bug: 'A snapshot keeps the voters and the learners, but not that the configuration is joint.',
     killedBy: 'D1',
     find: 'const { configuration } = this.#log.configurationAt(index);',
     replace:
       'const configuration = { ...this.#log.configurationAt(index).configuration, oldVoters: [] };',
   }),
-  raft('snapshot-not-saved', {
+  raftMutant('snapshot-not-saved', {
     bug: 'A snapshot reaches the disk only with the next entry.',
     killedBy: 'D1',
     find: '    this.#log.compact({ index, term, data, configuration });\n    this.#storage.save();\n  }',
     replace: '    this.#log.compact({ index, term, data, configuration });\n  }',
   }),
-  log('install-keeps-the-members', {
+  logMutant('install-keeps-the-members', {
     bug: 'A snapshot from the leader replaces the log, but not the configuration that the server acts on.',
     killedBy: 'D2',
     common: true,
     find: '    this.#snapshot = snapshot;\n    this.#latest = this.configurationAt(this.lastIndex);\n  }\n}',
     replace: '    this.#snapshot = snapshot;\n  }\n}',
   }),
-  log('discarded-configuration-stays', {
+  logMutant('discarded-configuration-stays', {
     bug: 'A snapshot replaces a longer log, whose last configuration stays because its index is higher.',
     killedBy: 'D2',
     find: '    this.#snapshot = snapshot;\n    this.#latest = this.configurationAt(this.lastIndex);\n  }\n}',
     replace:
       '    this.#snapshot = snapshot;\n    if (this.#latest.index <= snapshot.index) this.#latest = snapshot;\n  }\n}',
   }),
-  log('snapshot-overrides-later-entries', {
+  logMutant('snapshot-overrides-later-entries', {
     bug: 'After a snapshot, its configuration holds, although the log has a later one.',
     killedBy: 'D1',
     find: '    this.#snapshot = snapshot;\n    this.#latest = this.configurationAt(this.lastIndex);\n  }\n}',
     replace: '    this.#snapshot = snapshot;\n    this.#latest = snapshot;\n  }\n}',
   }),
-  raft('install-overrides-later-configuration', {
+  raftMutant('install-overrides-later-configuration', {
     bug: 'A snapshot from the leader sets the configuration, although the entries after it have a later one.',
     killedBy: 'D2',
     find: '      this.#restore(this.#log.snapshot);',
     replace:
       '      Object.assign(this.#log.latest, { index, configuration });\n      this.#restore(this.#log.snapshot);',
   }),
-  raft('received-snapshot-not-saved', {
+  raftMutant('received-snapshot-not-saved', {
     bug: 'A snapshot from the leader reaches the disk only with the next entry or term.',
     killedBy: 'D2',
     find: '      this.#storage.save();\n      this.#restore(',
@@ -417,8 +419,8 @@ export default defineMutants([
     killedBy: 'D2',
     edit: [
       {
-        find: INSTALL,
-        replace: `${INSTALL}\n      this.isPromoted = this.#log.latest.configuration.learners.some((id) => isVoter(configuration, id));`,
+        find: INSTALL_SNAPSHOT_GUARD,
+        replace: `${INSTALL_SNAPSHOT_GUARD}\n      this.isPromoted = this.#log.latest.configuration.learners.some((id) => isVoter(configuration, id));`,
       },
       { find: MAY_CAMPAIGN, replace: `if (this.isPromoted) return true;\n    ${MAY_CAMPAIGN}` },
       {
@@ -445,7 +447,7 @@ export default defineMutants([
     ],
   },
 
-  leader('reply-confirms-newer-snapshot', {
+  leaderMutant('reply-confirms-newer-snapshot', {
     bug: 'The reply to a snapshot counts for the one that the leader has by then.',
     killedBy: 'D2',
     find: 'endIndex: index }',
@@ -453,60 +455,60 @@ export default defineMutants([
   }),
 
   // ── Part E: the transfer of leadership ────────────────────────────────────────────────────────
-  leader('timeout-now-at-once', {
+  leaderMutant('timeout-now-at-once', {
     bug: 'The target is told to campaign before its log is complete.',
     killedBy: 'E1',
     common: true,
     find: '    this.#send(to, progress);',
     replace: '    this.#continueTransfer(to, { ...progress, matchIndex: Infinity });',
   }),
-  leader('handover-at-commit-index', {
+  leaderMutant('handover-at-commit-index', {
     bug: 'A target that has all committed entries is told to campaign, although the log has more.',
     killedBy: 'E1',
     find: '    this.#send(to, progress);',
     replace: `    if (progress.matchIndex < this.#server.commitIndex()) this.#send(to, progress);
     else this.#continueTransfer(to, { ...progress, matchIndex: Infinity });`,
   }),
-  raft('commands-during-a-transfer', {
+  raftMutant('commands-during-a-transfer', {
     bug: 'The leader takes commands during a transfer, so the target never catches up.',
     killedBy: 'E1',
     find: ' || this.#leader.isTransferring',
     replace: '',
   }),
-  raft('transfer-asks-for-pre-votes', {
+  raftMutant('transfer-asks-for-pre-votes', {
     bug: 'The target begins with a pre-vote, which all refuse because they hear their leader.',
     killedBy: 'E1',
     common: true,
     find: 'this.#mayCampaign()) void this.#campaign();',
     replace: 'this.#mayCampaign()) void this.#onElectionTimeout();',
   }),
-  leader('transfer-never-given-up', {
+  leaderMutant('transfer-never-given-up', {
     bug: 'A transfer to a server that is down lasts for ever.',
     killedBy: 'E2',
     common: true,
     find: 'TRANSFER_MS = 600',
     replace: 'TRANSFER_MS = Infinity',
   }),
-  leader('transfer-timeout-waits-for-catch-up', {
+  leaderMutant('transfer-timeout-waits-for-catch-up', {
     bug: 'A transfer is given up only if its target has caught up.',
     killedBy: 'E2',
     find: 'nowMs > (this.#transfer?.untilMs ?? Infinity)',
     replace:
       'nowMs > this.#transfer?.untilMs && this.#followers.get(this.#transfer.to)?.matchIndex === this.#log.lastIndex',
   }),
-  leader('removed-server-replies', {
+  leaderMutant('removed-server-replies', {
     bug: 'A leader steps down for the term in a late reply of a server that it has removed.',
     killedBy: 'E2',
     find: 'this.#hasEnded || this.#followers.get(id) !== progress',
     replace: 'this.#hasEnded',
   }),
-  leader('transfer-to-a-learner', {
+  leaderMutant('transfer-to-a-learner', {
     bug: 'Any member is accepted as the target of a transfer.',
     killedBy: 'E3',
     find: 'progress === undefined || !isVoter(this.#configuration, to)',
     replace: 'progress === undefined',
   }),
-  raft('old-timeout-now-obeyed', {
+  raftMutant('old-timeout-now-obeyed', {
     bug: 'A timeoutNow of an earlier term begins an election.',
     killedBy: 'E3',
     find: 'if (term === this.#term && this.#mayCampaign())',

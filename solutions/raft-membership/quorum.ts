@@ -20,9 +20,9 @@ export function quorumValue(
   { voters, oldVoters }: Configuration,
   progressOf: (id: NodeId) => number,
 ): number {
-  const ofMajority = (ids: readonly NodeId[]) =>
+  const majorityValue = (ids: readonly NodeId[]) =>
     ids.map(progressOf).sort((a, b) => b - a)[Math.floor(ids.length / 2)] ?? Infinity;
-  return Math.min(ofMajority(voters), ofMajority(oldVoters));
+  return Math.min(majorityValue(voters), majorityValue(oldVoters));
 }
 
 export const isQuorum = (configuration: Configuration, ids: ReadonlySet<NodeId>) =>

@@ -27,7 +27,7 @@ import {
   type Term,
   type TimeoutNowArgs,
 } from './contract.ts';
-import { type AppendReply, CALL, Leader } from './leader.ts';
+import { type AppendReply, Leader, RPC_OPTS } from './leader.ts';
 import { Log, type Snapshot } from './log.ts';
 import { isQuorum, isVoter, votersOf } from './quorum.ts';
 import { Storage } from './storage.ts';
@@ -66,11 +66,11 @@ export default class Raft implements RaftNode {
       return { term: this.#term, votedFor: this.#votedFor, snapshot, entries };
     });
     this.#recovered = this.#recover();
-    node.serve('preVote', (args) => this.#answer(() => this.#onPreVote(args)));
-    node.serve('requestVote', (args) => this.#answer(() => this.#onRequestVote(args)));
-    node.serve('appendEntries', (args) => this.#answer(() => this.#onAppendEntries(args)));
-    node.serve('installSnapshot', (args) => this.#answer(() => this.#onInstallSnapshot(args)));
-    node.serve('timeoutNow', (args) => this.#answer(() => this.#onTimeoutNow(args)));
+    node.serve('preVote', (args) => this.#respond(() => this.#onPreVote(args)));
+    node.serve('requestVote', (args) => this.#respond(() => this.#onRequestVote(args)));
+    node.serve('appendEntries', (args) => this.#respond(() => this.#onAppendEntries(args)));
+    node.serve('installSnapshot', (args) => this.#respond(() => this.#onInstallSnapshot(args)));
+    node.serve('timeoutNow', (args) => this.#respond(() => this.#onTimeoutNow(args)));
   }
 
   start(): Promise<void> {
@@ -103,9 +103,9 @@ export default class Raft implements RaftNode {
   }
 
   inspect(): RaftState {
-    const otherwise = this.#isCandidate ? 'candidate' : 'follower';
+    const nonLeaderRole = this.#isCandidate ? 'candidate' : 'follower';
     return {
-      role: this.#leader ? 'leader' : otherwise,
+      role: this.#leader ? 'leader' : nonLeaderRole,
       term: this.#term,
       votedFor: this.#votedFor,
       commitIndex: this.#commitIndex,
@@ -128,7 +128,7 @@ export default class Raft implements RaftNode {
   }
 
   /** The reply carries the term at the time it leaves: a newer leader may have undone what it says. */
-  async #answer<Reply extends { readonly term: Term }>(handle: () => Reply): Promise<Reply> {
+  async #respond<Reply extends { readonly term: Term }>(handle: () => Reply): Promise<Reply> {
     await this.#recovered;
     const reply = handle();
     await this.#storage.sync();
@@ -203,7 +203,7 @@ export default class Raft implements RaftNode {
       };
       count();
       for (const voter of votersOf(latest.configuration).filter((other) => other !== id))
-        this.#node.call(voter, method, args, CALL).then(
+        this.#node.call(voter, method, args, RPC_OPTS).then(
           (reply) => onReply(voter, reply),
           () => {}, // No reply is no vote.
         );
@@ -236,8 +236,8 @@ export default class Raft implements RaftNode {
 
   #onRequestVote(args: RequestVoteArgs): RequestVoteReply {
     if (args.term > this.#term) this.#stepDown(args.term);
-    const isFree = (this.#votedFor ?? args.candidateId) === args.candidateId;
-    const voteGranted = args.term === this.#term && isFree && this.#isUpToDate(args);
+    const canVote = (this.#votedFor ?? args.candidateId) === args.candidateId;
+    const voteGranted = args.term === this.#term && canVote && this.#isUpToDate(args);
     if (voteGranted) {
       this.#setTerm(this.#term, args.candidateId);
       this.#resetElectionTimer();
@@ -269,11 +269,11 @@ export default class Raft implements RaftNode {
   #onAppendEntries(args: AppendEntriesArgs): AppendReply {
     const { prevLogIndex, prevLogTerm, entries } = args;
     // What is committed here agrees with every leader, even if a snapshot has replaced it.
-    const has = (index: LogIndex, term: Term) =>
+    const hasEntry = (index: LogIndex, term: Term) =>
       index <= this.#commitIndex || this.#log.termAt(index) === term;
-    if (!this.#follow(args.term) || !has(prevLogIndex, prevLogTerm))
+    if (!this.#follow(args.term) || !hasEntry(prevLogIndex, prevLogTerm))
       return { term: this.#term, success: false, commitIndex: this.#commitIndex };
-    const firstNew = entries.findIndex(({ term }, i) => !has(prevLogIndex + 1 + i, term));
+    const firstNew = entries.findIndex(({ term }, i) => !hasEntry(prevLogIndex + 1 + i, term));
     if (firstNew >= 0) {
       this.#log.replaceFrom(prevLogIndex + 1 + firstNew, entries.slice(firstNew));
       this.#storage.save();

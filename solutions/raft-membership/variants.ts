@@ -2,30 +2,37 @@
 import type { Variant } from 'faultlab';
 
 const editIn = (file: string) => (find: string, replace: string) => ({ file, find, replace });
-const [raft, leader, quorum] = [editIn('raft.ts'), editIn('leader.ts'), editIn('quorum.ts')];
+const [editRaft, editLeader, editQuorum] = [
+  editIn('raft.ts'),
+  editIn('leader.ts'),
+  editIn('quorum.ts'),
+];
 
-export const INDEPENDENT = raft(
+export const INDEPENDENT = editRaft(
   '',
   "export { default } from './alternatives/independent/raft.ts';",
 );
-export const WITHOUT_PRE_VOTE = raft("    await this.#collectVotes('preVote', term + 1);\n", '');
+export const WITHOUT_PRE_VOTE = editRaft(
+  "    await this.#collectVotes('preVote', term + 1);\n",
+  '',
+);
 
 /** The thesis's own remedy (§4.2.3). The election of a transfer says that it may depose the leader. */
 const STICKY_VOTERS = [
   WITHOUT_PRE_VOTE,
-  raft(
-    '    if (args.term > this.#term) this.#stepDown(args.term);\n    const isFree',
+  editRaft(
+    '    if (args.term > this.#term) this.#stepDown(args.term);\n    const canVote',
     `    const hasLeader = this.#leader !== undefined || performance.now() - this.#leaderHeardMs < ELECTION_MS;
     if (hasLeader && !args.isTransfer) return { term: this.#term, voteGranted: false };
     if (args.term > this.#term) this.#stepDown(args.term);
-    const isFree`,
+    const canVote`,
   ),
-  raft('  #isCandidate = false;', '  #isCandidate = false;\n  #transferTerm = 0;'),
-  raft(
+  editRaft('  #isCandidate = false;', '  #isCandidate = false;\n  #transferTerm = 0;'),
+  editRaft(
     'lastLogIndex, lastLogTerm };',
     'lastLogIndex, lastLogTerm, isTransfer: term === this.#transferTerm };',
   ),
-  raft(
+  editRaft(
     '    if (term === this.#term && this.#mayCampaign())',
     '    if (term === this.#term) this.#transferTerm = term + 1;\n    if (term === this.#term && this.#mayCampaign())',
   ),
@@ -46,33 +53,33 @@ export default [
     name: 'always-joint',
     what: 'Changes even one voter through joint consensus, and so need not wait for an entry of its own term.',
     edit: [
-      quorum('removed.length > 1', 'removed.length > 0'),
-      leader('    if (commitIndex < this.#noopIndex) return false;\n', ''),
+      editQuorum('removed.length > 1', 'removed.length > 0'),
+      editLeader('    if (commitIndex < this.#noopIndex) return false;\n', ''),
     ],
   },
   {
     name: 'slow-timers',
     what: 'Election timeouts are 500 to 1000 ms, and heartbeats 100 ms apart.',
     edit: [
-      raft('ELECTION_MS = 200', 'ELECTION_MS = 500'),
-      leader('HEARTBEAT_MS = 50', 'HEARTBEAT_MS = 100'),
-      leader('QUORUM_MS = 600', 'QUORUM_MS = 1000'),
+      editRaft('ELECTION_MS = 200', 'ELECTION_MS = 500'),
+      editLeader('HEARTBEAT_MS = 50', 'HEARTBEAT_MS = 100'),
+      editLeader('QUORUM_MS = 600', 'QUORUM_MS = 1000'),
     ],
   },
   {
     name: 'no-check-quorum',
     what: 'A leader that is cut off stays leader until it hears of a later term.',
-    edit: [leader('QUORUM_MS = 600', 'QUORUM_MS = Infinity')],
+    edit: [editLeader('QUORUM_MS = 600', 'QUORUM_MS = Infinity')],
   },
   {
     name: 'leaves-joint-on-a-timer',
     what: 'Takes the next step of a change with a heartbeat, not when it commits.',
     edit: [
-      leader(
+      editLeader(
         '    this.#server.commit(index);\n    this.#completeChange();',
         '    this.#server.commit(index);',
       ),
-      leader(
+      editLeader(
         '    const nowMs = performance.now();\n',
         '    const nowMs = performance.now();\n    this.#completeChange();\n    if (this.#hasEnded) return;\n',
       ),
@@ -82,7 +89,7 @@ export default [
     name: 'removed-leader-hands-over',
     what: 'A removed leader sends timeoutNow to a voter as it steps down.',
     edit: [
-      leader(
+      editLeader(
         'else if (!isVoter(configuration, this.#server.node.id)) this.#server.stepDown(this.#term);',
         `else if (!isVoter(configuration, this.#server.node.id)) {
       this.#transfer = { to: configuration.voters[0], untilMs: 0 };
@@ -95,6 +102,6 @@ export default [
   {
     name: 'asks-every-peer',
     what: 'A candidate asks all servers for their votes, and counts those of the voters.',
-    edit: [raft('of votersOf(latest.configuration).filter', 'of this.#node.peers.filter')],
+    edit: [editRaft('of votersOf(latest.configuration).filter', 'of this.#node.peers.filter')],
   },
 ] satisfies Variant[];

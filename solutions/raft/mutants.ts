@@ -14,11 +14,14 @@ interface Bug extends Omit<Mutant, 'name' | 'killedBy' | 'edit'> {
   readonly find: string;
   readonly replace: string;
   /** The same bug in other places. */
-  readonly also?: readonly Edit[];
+  readonly extraEdits?: readonly Edit[];
 }
 
-function plant(name: string, { killedBy = '', find, replace, also = [], ...rest }: Bug): Mutant {
-  const edits: readonly Edit[] = [[find, replace], ...also];
+function defineMutant(
+  name: string,
+  { killedBy = '', find, replace, extraEdits = [], ...rest }: Bug,
+): Mutant {
+  const edits: readonly Edit[] = [[find, replace], ...extraEdits];
   const edit = edits.map(([find, replace]) => ({ file: 'raft.ts', find, replace }));
   return { name, killedBy, edit, ...rest };
 }
@@ -30,7 +33,7 @@ interface IndependentBug extends Omit<Mutant, 'name' | 'edit'> {
 const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 /** Plants a bug that the design of the reference leaves no room for. */
-function plantInIndependent(name: string, { edits, ...rest }: IndependentBug): Mutant {
+function defineIndependentMutant(name: string, { edits, ...rest }: IndependentBug): Mutant {
   const edit = edits.map(([file, find, replace]) => ({
     file: `alternatives/independent/${file}`,
     find,
@@ -41,7 +44,7 @@ function plantInIndependent(name: string, { edits, ...rest }: IndependentBug): M
 
 export default defineMutants([
   // ── What a node says of itself ──────────────────────────────────────────────────────────────
-  plant('inspect-frozen', {
+  defineMutant('inspect-frozen', {
     bug: 'inspect shows the term of a leader; a follower is in term 0, whatever it has heard.',
     killedBy: 'A1',
     find: 'return {\n      role: this.#role,\n      term: this.#term,',
@@ -50,21 +53,21 @@ export default defineMutants([
   }),
 
   // ── Elections ───────────────────────────────────────────────────────────────────────────────
-  plant('vote-not-persisted', {
+  defineMutant('vote-not-persisted', {
     id: 'E01',
     bug: 'The vote is kept in memory only: a crash forgets it, and the node votes again.',
     killedBy: 'C5',
     find: 'if (this.#votedFor === null) this.#setTerm(this.#term, args.candidateId);',
     replace: 'this.#votedFor = args.candidateId;',
   }),
-  plant('vote-replied-before-durable', {
+  defineMutant('vote-replied-before-durable', {
     id: 'E04',
     bug: 'The reply grants the vote while the vote is still being written.',
     killedBy: 'C1',
     find: 'const reply = { term: this.#term, voteGranted };\n    await this.#journal.sync();\n    return reply;\n  }\n\n  /** Would this',
     replace: 'return { term: this.#term, voteGranted };\n  }\n\n  /** Would this',
   }),
-  plant('vote-forgotten-on-append', {
+  defineMutant('vote-forgotten-on-append', {
     id: 'E05',
     bug: 'Every AppendEntries sets votedFor back to null, even in the same term.',
     killedBy: 'A7',
@@ -72,14 +75,14 @@ export default defineMutants([
     find: '    this.#becomeFollower(term);\n    this.#leaderHeardMs',
     replace: '    this.#becomeFollower(term);\n    this.#votedFor = null;\n    this.#leaderHeardMs',
   }),
-  plant('no-up-to-date-check', {
+  defineMutant('no-up-to-date-check', {
     id: 'E07',
     bug: 'A vote is given without looking at the logs.',
     killedBy: 'B7',
     find: 'return args.lastLogTerm === this.#log.lastTerm\n      ? args.lastLogIndex >= this.#log.lastIndex\n      : args.lastLogTerm > this.#log.lastTerm;',
     replace: 'return args.lastLogIndex >= 0;',
   }),
-  plant('up-to-date-by-length', {
+  defineMutant('up-to-date-by-length', {
     id: 'E08',
     bug: 'The longer log wins, whatever the term of its last entry.',
     killedBy: 'B7',
@@ -87,14 +90,14 @@ export default defineMutants([
     find: 'return args.lastLogTerm === this.#log.lastTerm\n      ? args.lastLogIndex >= this.#log.lastIndex\n      : args.lastLogTerm > this.#log.lastTerm;',
     replace: 'return args.lastLogIndex >= this.#log.lastIndex;',
   }),
-  plant('equal-logs-refused', {
+  defineMutant('equal-logs-refused', {
     id: 'E10',
     bug: 'A candidate whose log is only equally up to date is refused.',
     killedBy: 'A1',
     find: '? args.lastLogIndex >= this.#log.lastIndex',
     replace: '? args.lastLogIndex > this.#log.lastIndex',
   }),
-  plant('stale-votes-counted', {
+  defineMutant('stale-votes-counted', {
     id: 'E11',
     bug: 'A candidate becomes leader without asking whether it is still a candidate in that term.',
     killedBy: 'A7',
@@ -102,14 +105,14 @@ export default defineMutants([
     find: "await this.#collectVotes('requestVote', term);\n    if (this.#term !== term || this.#role !== 'candidate') return;",
     replace: "await this.#collectVotes('requestVote', term);",
   }),
-  plant('half-is-a-majority', {
+  defineMutant('half-is-a-majority', {
     id: 'E14',
     bug: 'The majority is computed as half of the nodes.',
     killedBy: 'A5',
     find: 'Math.floor((node.peers.length + 1) / 2) + 1',
     replace: 'Math.floor((node.peers.length + 2) / 2)',
   }),
-  plant('same-timeout-for-all', {
+  defineMutant('same-timeout-for-all', {
     id: 'E19',
     bug: 'The election timeout is not random: candidates split the vote forever.',
     killedBy: 'A1',
@@ -117,34 +120,34 @@ export default defineMutants([
     find: 'ELECTION_MS_MIN + Math.random() * (ELECTION_MS_MAX - ELECTION_MS_MIN)',
     replace: 'ELECTION_MS_MIN',
   }),
-  plant('higher-term-in-reply-ignored', {
+  defineMutant('higher-term-in-reply-ignored', {
     id: 'E20',
     bug: 'A leader does not look at the term in a reply.',
     killedBy: 'B7',
-    find: 'arrived();\n      if (reply.term > this.#term) this.#becomeFollower(reply.term);',
-    replace: 'arrived();',
+    find: 'clearInFlight();\n      if (reply.term > this.#term) this.#becomeFollower(reply.term);',
+    replace: 'clearInFlight();',
   }),
-  plant('pre-vote-ignores-leader', {
+  defineMutant('pre-vote-ignores-leader', {
     id: 'E24',
     bug: 'A node that hears the leader grants a pre-vote all the same.',
     killedBy: 'E3',
     find: "this.#role !== 'leader' &&\n      !this.#hearsLeader() &&",
     replace: "this.#role !== 'leader' &&",
   }),
-  plant('no-pre-vote', {
+  defineMutant('no-pre-vote', {
     bug: 'The term is raised at once, without asking whether the election could be won.',
     killedBy: 'E1',
     find: "await this.#collectVotes('preVote', oldTerm + 1);",
     replace: '',
   }),
-  plant('no-check-quorum', {
+  defineMutant('no-check-quorum', {
     id: 'E25',
     bug: 'A leader that hears nobody stays leader.',
     killedBy: 'E2',
     find: 'if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();',
     replace: 'void heardMs;\n    this.#heartbeat();',
   }),
-  plant('term-not-persisted', {
+  defineMutant('term-not-persisted', {
     id: 'E02',
     bug: 'A higher term that is seen in a message is kept in memory only.',
     killedBy: 'C9',
@@ -152,14 +155,14 @@ export default defineMutants([
     replace:
       'if (term > this.#term) {\n      this.#term = term;\n      this.#votedFor = null;\n    }',
   }),
-  plant('term-saved-with-a-vote-only', {
+  defineMutant('term-saved-with-a-vote-only', {
     bug: 'A new term reaches the disk only together with a vote.',
     killedBy: 'C14',
     common: true,
     find: 'this.#votedFor = votedFor;\n    this.#journal.add(',
     replace: 'this.#votedFor = votedFor;\n    if (votedFor !== null) this.#journal.add(',
   }),
-  plant('deaf-to-refused-pre-votes', {
+  defineMutant('deaf-to-refused-pre-votes', {
     bug: 'A node learns nothing from the term in the reply to a pre-vote.',
     killedBy: 'E9',
     common: true,
@@ -167,27 +170,27 @@ export default defineMutants([
     replace:
       "if (method !== 'preVote' && reply.term > this.#term) this.#becomeFollower(reply.term);\n            if (reply.voteGranted) votes += 1;",
   }),
-  plant('any-number-of-votes', {
+  defineMutant('any-number-of-votes', {
     bug: 'A node votes for every candidate that asks.',
     killedBy: 'A7',
     find: '(this.#votedFor === null || this.#votedFor === args.candidateId) &&',
     replace: '',
   }),
-  plant('timer-not-reset-by-heartbeat', {
+  defineMutant('timer-not-reset-by-heartbeat', {
     bug: 'AppendEntries does not reset the election timer.',
     killedBy: 'A2',
     common: true,
     find: 'this.#leaderHeardMs = performance.now();\n    this.#resetElectionTimer();',
     replace: '',
   }),
-  plant('vote-forgotten-on-stepping-down', {
+  defineMutant('vote-forgotten-on-stepping-down', {
     id: 'E06',
     bug: 'A candidate that hears of the leader of its own term forgets that it has voted for itself.',
     killedBy: 'A9',
     find: 'if (term > this.#term) this.#setTerm(term, null);',
     replace: "if (term > this.#term || this.#role === 'candidate') this.#setTerm(term, null);",
   }),
-  plantInIndependent('beaten-candidate-forgets-vote', {
+  defineIndependentMutant('beaten-candidate-forgets-vote', {
     bug: 'A candidate that steps down in its own term clears its vote, and gives it when the leader is silent.',
     killedBy: 'A9',
     edits: [
@@ -198,14 +201,14 @@ export default defineMutants([
       ],
     ],
   }),
-  plant('own-vote-counted-before-durable', {
+  defineMutant('own-vote-counted-before-durable', {
     id: 'E02',
     bug: 'A candidate asks for votes and counts its own while that is still being written.',
     killedBy: 'C10',
     find: 'await this.#journal.sync(); // A vote for oneself',
     replace: '// A vote for oneself',
   }),
-  plant('campaigns-in-a-newer-term', {
+  defineMutant('campaigns-in-a-newer-term', {
     id: 'E13',
     bug: 'The term may change while a candidate writes its vote; it then asks for votes in the new one.',
     killedBy: 'C12',
@@ -213,21 +216,21 @@ export default defineMutants([
     replace:
       "const now = this.#term;\n    await this.#collectVotes('requestVote', now);\n    if (this.#term !== now) return;",
   }),
-  plant('timer-reset-by-refused-requests', {
+  defineMutant('timer-reset-by-refused-requests', {
     id: 'E15',
     bug: 'Any request for a vote resets the election timer, even one that is refused.',
     killedBy: 'B14',
     find: 'if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted',
     replace:
       'this.#resetElectionTimer();\n    if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted',
-    also: [
+    extraEdits: [
       [
         'await this.#ready;\n    const voteGranted',
         'await this.#ready;\n    this.#resetElectionTimer();\n    const voteGranted',
       ],
     ],
   }),
-  plant('timer-not-reset-by-a-vote', {
+  defineMutant('timer-not-reset-by-a-vote', {
     id: 'E17',
     bug: 'Granting a vote does not reset the election timer.',
     find: 'this.#setTerm(this.#term, args.candidateId);\n      this.#resetElectionTimer();',
@@ -235,27 +238,27 @@ export default defineMutants([
     equivalent:
       'the heartbeat of the new leader comes a round trip later and resets the timer; at worst another election follows, within every limit',
   }),
-  plant('term-adopted-with-a-vote-only', {
+  defineMutant('term-adopted-with-a-vote-only', {
     id: 'E21',
     bug: 'No pre-vote, and a higher term in a request for a vote is adopted only if the vote can be given.',
     killedBy: 'B14',
     find: "await this.#collectVotes('preVote', oldTerm + 1);",
     replace: '',
-    also: [
+    extraEdits: [
       [
         'if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted',
         'if (args.term > this.#term && this.#isUpToDate(args)) this.#becomeFollower(args.term);\n    const voteGranted',
       ],
     ],
   }),
-  plant('pre-vote-ignores-log', {
+  defineMutant('pre-vote-ignores-log', {
     id: 'E24',
     bug: 'A pre-vote is given without looking at the logs.',
     killedBy: 'E8',
     find: '!this.#hearsLeader() &&\n      this.#isUpToDate(args);',
     replace: '!this.#hearsLeader();',
   }),
-  plant('pre-vote-raises-term', {
+  defineMutant('pre-vote-raises-term', {
     id: 'E24',
     bug: 'A node that is asked for a pre-vote adopts the term that the request names.',
     killedBy: 'E1',
@@ -263,52 +266,52 @@ export default defineMutants([
     replace:
       'await this.#ready;\n    if (args.term > this.#term) this.#becomeFollower(args.term - 1);\n    if (args.term > this.#term) this.#setTerm(args.term, null);\n    const voteGranted',
   }),
-  plant('candidate-does-not-yield', {
+  defineMutant('candidate-does-not-yield', {
     bug: 'A candidate goes on when it hears of a leader of its own term.',
     killedBy: 'A1',
     find: "    this.#role = 'follower';\n  }",
     replace: "    if (this.#role !== 'candidate') this.#role = 'follower';\n  }",
   }),
-  plant('answers-before-recovery', {
+  defineMutant('answers-before-recovery', {
     bug: 'Requests are answered while the disk is still being read.',
     killedBy: 'C5',
     find: 'await this.#ready;\n    if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted',
     replace: 'if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted',
-    also: [['await this.#ready;\n    let reply: AppendReply', 'let reply: AppendReply']],
+    extraEdits: [['await this.#ready;\n    let reply: AppendReply', 'let reply: AppendReply']],
   }),
-  plant('old-terms-keep-calm', {
+  defineMutant('old-terms-keep-calm', {
     bug: 'An AppendEntries of an older term resets the election timer, and the old leader does not notice that nobody answers.',
     killedBy: 'A10',
     common: true,
     find: 'let reply: AppendReply = { term: this.#term, success: false };',
     replace:
       'this.#leaderHeardMs = performance.now();\n    this.#resetElectionTimer();\n    let reply: AppendReply = { term: this.#term, success: false };',
-    also: [
+    extraEdits: [
       [
         'if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();',
         'void heardMs;\n    this.#heartbeat();',
       ],
     ],
   }),
-  plant('wall-clock-for-leader-heard', {
+  defineMutant('wall-clock-for-leader-heard', {
     bug: 'Whether a leader was heard lately is worked out with Date.now(), which can be set back.',
     killedBy: 'A11',
     common: true,
     find: 'this.#leaderHeardMs = performance.now();',
     replace: 'this.#leaderHeardMs = Date.now();',
-    also: [
+    extraEdits: [
       [
         'return performance.now() - this.#leaderHeardMs < ELECTION_MS_MIN;',
         'return Date.now() - this.#leaderHeardMs < ELECTION_MS_MIN;',
       ],
     ],
   }),
-  plant('wall-clock-for-quorum', {
+  defineMutant('wall-clock-for-quorum', {
     bug: 'A leader works out with Date.now() how long it has heard nobody: when its clock is set, it resigns.',
     killedBy: 'A11',
     find: 'if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);',
     replace: 'if (Date.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);',
-    also: [
+    extraEdits: [
       [
         '      sentMs: Number.NEGATIVE_INFINITY,\n      heardMs: performance.now(),',
         '      sentMs: Number.NEGATIVE_INFINITY,\n      heardMs: Date.now(),',
@@ -316,77 +319,77 @@ export default defineMutants([
       ['follower.heardMs = performance.now();', 'follower.heardMs = Date.now();'],
     ],
   }),
-  plant('one-peer-two-votes', {
+  defineMutant('one-peer-two-votes', {
     bug: 'Each peer is asked twice, and both of its votes count.',
     killedBy: 'A4',
     find: 'let votes = 1;\n      if (votes >= this.#majority) resolve();\n      for (const peer of this.#node.peers) {',
     replace:
       'let votes = 1;\n      if (votes >= this.#majority) resolve();\n      for (const peer of [...this.#node.peers, ...this.#node.peers]) {',
   }),
-  plant('one-campaign-only', {
+  defineMutant('one-campaign-only', {
     bug: 'A node whose campaign fails does not try again.',
     killedBy: 'A4',
     find: '    this.#resetElectionTimer(); // A campaign that comes to nothing is followed by another.\n',
     replace: '',
-    also: [
+    extraEdits: [
       [
         '    this.#resetElectionTimer();\n    await this.#journal.sync(); // A vote',
         '    await this.#journal.sync(); // A vote',
       ],
     ],
   }),
-  plant('heartbeat-in-a-term-of-another', {
+  defineMutant('heartbeat-in-a-term-of-another', {
     bug: 'A heartbeat is sent a moment after the check for leadership, in the term of that moment: perhaps that of another leader.',
     killedBy: 'A8',
     find: 'for (const follower of this.#followers) this.#replicate(follower, true);',
     replace:
       'const followers = this.#followers;\n    setTimeout(() => {\n      for (const follower of followers) this.#replicate(follower, true);\n    }, 1);',
   }),
-  plant('vote-by-commit-index', {
+  defineMutant('vote-by-commit-index', {
     bug: 'A voter compares the candidate’s last index with its own commitIndex.',
     killedBy: 'C2',
     find: '? args.lastLogIndex >= this.#log.lastIndex',
     replace: '? args.lastLogIndex >= this.#commitIndex',
   }),
-  plant('vote-lost-in-new-journal', {
+  defineMutant('vote-lost-in-new-journal', {
     bug: 'The journal that is written at each boot holds the term, but not the vote.',
     killedBy: 'C16',
     find: "{ kind: 'term', term: this.#term, votedFor: this.#votedFor },",
     replace: "{ kind: 'term', term: this.#term, votedFor: null },",
   }),
-  plant('leader-grants-pre-votes', {
+  defineMutant('leader-grants-pre-votes', {
     bug: 'A leader that is asked for a pre-vote looks at the logs only, and says yes.',
     killedBy: 'E11',
     find: "args.term > this.#term &&\n      this.#role !== 'leader' &&",
     replace: 'args.term > this.#term &&',
   }),
-  plant('quorum-is-everybody', {
+  defineMutant('quorum-is-everybody', {
     bug: 'A leader resigns when it has not heard one of its followers for a while.',
     killedBy: 'E1',
     find: 'const heardMs = this.#quorumValue(Number.POSITIVE_INFINITY, (peer) => peer.heardMs);',
     replace: 'const heardMs = Math.min(...this.#followers.map((peer) => peer.heardMs));',
   }),
-  plant('deposed-leader-has-no-timer', {
+  defineMutant('deposed-leader-has-no-timer', {
     bug: 'A leader that is deposed by a higher term in a reply does not start its election timer again.',
     killedBy: 'B4',
     find: '      this.#resetElectionTimer(); // A leader has none.\n',
     replace: '',
   }),
-  plant('old-leader-gets-no-answer', {
+  defineMutant('old-leader-gets-no-answer', {
     bug: 'AppendEntries of an older term is ignored. With pre-votes, nothing else tells its leader of the higher term.',
     killedBy: 'E9',
     find: 'await this.#ready;\n    let reply: AppendReply',
     replace:
       'await this.#ready;\n    if (args.term < this.#term) return new Promise(() => {});\n    let reply: AppendReply',
   }),
-  plant('campaign-without-new-pre-vote', {
+  defineMutant('campaign-without-new-pre-vote', {
     bug: 'A candidate whose election has timed out begins the next term without a pre-vote.',
     killedBy: 'E9',
     find: "await this.#collectVotes('preVote', oldTerm + 1);",
     replace: "if (this.#role !== 'candidate') await this.#collectVotes('preVote', oldTerm + 1);",
   }),
   // ── Replication ─────────────────────────────────────────────────────────────────────────────
-  plant('commits-old-term-entries', {
+  defineMutant('commits-old-term-entries', {
     id: 'R01',
     bug: 'An entry of an earlier term is committed as soon as a majority holds it (Figure 8).',
     killedBy: 'B4',
@@ -395,7 +398,7 @@ export default defineMutants([
     find: 'if (index <= this.#commitIndex || this.#log.termAt(index) !== this.#term) return;',
     replace: 'if (index <= this.#commitIndex) return;',
   }),
-  plant('truncates-without-conflict', {
+  defineMutant('truncates-without-conflict', {
     id: 'R02',
     bug: 'Every AppendEntries cuts the log after what it carries, even one that comes late.',
     killedBy: 'B8',
@@ -403,14 +406,14 @@ export default defineMutants([
     find: 'return index > snapshot.index && this.#log.termAt(index) !== entry.term;',
     replace: 'return index > snapshot.index && index > this.#commitIndex;',
   }),
-  plant('no-previous-entry-check', {
+  defineMutant('no-previous-entry-check', {
     id: 'R04',
     bug: 'A follower takes entries without comparing the one before them.',
     killedBy: 'B7',
     find: 'if (prevLogIndex >= snapshot.index && conflictTerm !== prevLogTerm) {',
     replace: 'if (prevLogIndex < 0) {',
   }),
-  plant('match-index-from-next-index', {
+  defineMutant('match-index-from-next-index', {
     id: 'R06',
     bug: 'matchIndex is taken from the end of the log when the reply comes, not from what was sent.',
     killedBy: 'B11',
@@ -418,7 +421,7 @@ export default defineMutants([
     find: 'this.#recordMatch(follower, prevLogIndex + args.entries.length)',
     replace: 'this.#recordMatch(follower, this.#log.lastIndex)',
   }),
-  plant('one-step-back', {
+  defineMutant('one-step-back', {
     id: 'R12',
     bug: 'nextIndex goes back by one for each refusal.',
     killedBy: 'B6',
@@ -426,7 +429,7 @@ export default defineMutants([
     find: 'let next = conflictIndex;\n    if (conflictTerm !== undefined) {',
     replace: 'let next = prevLogIndex;\n    if (conflictTerm === -1) {',
   }),
-  plant('old-leader-heard', {
+  defineMutant('old-leader-heard', {
     id: 'R14',
     bug: 'AppendEntries of an older term is accepted.',
     killedBy: 'B5',
@@ -434,7 +437,7 @@ export default defineMutants([
     replace:
       'if (args.term >= 0) {\n      this.#follow(args.term);\n      reply = this.#acceptEntries(args);',
   }),
-  plant('entries-acknowledged-before-durable', {
+  defineMutant('entries-acknowledged-before-durable', {
     id: 'R16',
     bug: 'A follower acknowledges entries while they are still being written.',
     killedBy: 'C1',
@@ -442,7 +445,7 @@ export default defineMutants([
     find: 'await this.#journal.sync();\n    // A newer leader may',
     replace: '// A newer leader may',
   }),
-  plant('leader-counts-itself-early', {
+  defineMutant('leader-counts-itself-early', {
     id: 'R18',
     bug: 'The leader counts its own copy before its disk has it.',
     killedBy: 'C3',
@@ -451,14 +454,14 @@ export default defineMutants([
     replace:
       'void Promise.resolve().then(() => {\n      if (!this.#isLeaderOf(term)) return;\n      this.#durableIndex',
   }),
-  plant('follower-commits-too-far', {
+  defineMutant('follower-commits-too-far', {
     bug: 'A follower commits up to the end of its own log, not to the last entry that the message speaks of.',
     killedBy: 'B17',
     common: true,
     find: 'this.#advanceCommit(Math.min(leaderCommit, prevLogIndex + entries.length));',
     replace: 'this.#advanceCommit(Math.min(leaderCommit, this.#log.lastIndex));',
   }),
-  plant('heartbeat-truncates', {
+  defineMutant('heartbeat-truncates', {
     id: 'R03',
     bug: 'A heartbeat cuts the log after prevLogIndex.',
     killedBy: 'B8',
@@ -466,21 +469,21 @@ export default defineMutants([
     replace:
       'if (entries.length === 0 && prevLogIndex < lastIndex && prevLogIndex >= this.#commitIndex) {\n      this.#appendFrom(prevLogIndex + 1, []);\n    }\n    // Only a real conflict may cut the log',
   }),
-  plant('leader-does-not-persist', {
+  defineMutant('leader-does-not-persist', {
     id: 'R17',
     bug: 'What is proposed to the leader is kept in its memory only.',
     killedBy: 'C3',
     find: 'this.#appendFrom(index, [{ term, command }]);',
     replace: 'this.#log.replaceFrom(index, [{ term, command }]);',
   }),
-  plant('no-no-op-and-reads-at-once', {
+  defineMutant('no-no-op-and-reads-at-once', {
     id: 'R24',
     bug: 'A new leader adds no entry of its own, and answers reads as if it had.',
     killedBy: 'E6',
     find: 'this.#noopIndex = this.#appendAsLeader(null);',
     replace: 'this.#noopIndex = 0;',
   }),
-  plant('everything-sent-again', {
+  defineMutant('everything-sent-again', {
     id: 'R26',
     bug: 'Each proposal sends again all entries that are not acknowledged yet.',
     killedBy: 'B9',
@@ -488,76 +491,76 @@ export default defineMutants([
     find: 'const isWaiting = performance.now() - follower.sentMs < RESEND_MS;',
     replace: 'const isWaiting = false;',
   }),
-  plant('back-off-to-the-same-place', {
+  defineMutant('back-off-to-the-same-place', {
     id: 'R11',
     bug: 'When the reply names a conflicting term, the leader tries the same place again.',
     killedBy: 'B6',
     find: 'if (this.#log.termAt(index) === conflictTerm) next = index + 1;',
     replace: 'next = prevLogIndex + 1;',
   }),
-  plant('one-replica-too-few', {
+  defineMutant('one-replica-too-few', {
     bug: 'An entry counts as committed when one node fewer than a majority holds it.',
     killedBy: 'B3',
     find: 'values[this.#majority - 1]',
     replace: 'values[this.#majority - 2]',
   }),
-  plant('conflicts-never-replaced', {
+  defineMutant('conflicts-never-replaced', {
     bug: 'A follower appends what lies beyond its end and keeps what conflicts.',
     killedBy: 'B5',
     find: 'return index > snapshot.index && this.#log.termAt(index) !== entry.term;',
     replace: 'return index > lastIndex;',
   }),
-  plant('match-index-outlives-the-term', {
+  defineMutant('match-index-outlives-the-term', {
     id: 'R07',
     bug: 'matchIndex is kept when a node is elected again.',
     killedBy: 'B10',
     find: 'this.#followers = this.#node.peers.map((id) => ({',
     replace:
       'const before = this.#followers;\n    this.#followers = this.#node.peers.map((id, at) => ({',
-    also: [
+    extraEdits: [
       ['      matchIndex: 0,', '      matchIndex: before[at]?.matchIndex ?? 0,'],
       ['      this.#followers = [];\n', ''],
     ],
   }),
-  plant('replies-of-an-earlier-term-counted', {
+  defineMutant('replies-of-an-earlier-term-counted', {
     id: 'R10',
     bug: 'A reply counts for the leader, whichever of its terms the request was sent in.',
     killedBy: 'B10',
     find: 'if (!this.#isLeaderOf(term)) return; // It answers a leader that is no more.',
     replace: "if (this.#role !== 'leader' || term < 0) return;",
-    also: [
+    extraEdits: [
       [
         'follower.matchIndex = Math.max(follower.matchIndex, index);\n    follower.nextIndex',
         'follower = this.#followers.find(({ id }) => id === follower.id) ?? follower;\n    follower.matchIndex = Math.max(follower.matchIndex, index);\n    follower.nextIndex',
       ],
     ],
   }),
-  plant('entries-wait-for-the-heartbeat', {
+  defineMutant('entries-wait-for-the-heartbeat', {
     id: 'R27',
     bug: 'A new entry is sent only with the next heartbeat.',
     killedBy: 'B13',
     find: 'for (const follower of this.#followers) this.#replicate(follower);\n    });',
     replace: '});',
   }),
-  plant('followers-called-in-turn', {
+  defineMutant('followers-called-in-turn', {
     id: 'R25',
     bug: 'A follower gets its heartbeat only when the one before it has answered.',
     killedBy: 'B2',
     find: 'for (const follower of this.#followers) this.#replicate(follower, true);',
     replace: 'void this.#heartbeatInTurn();',
-    also: [
+    extraEdits: [
       [
         '  // ── Replication, the leader',
         '  async #heartbeatInTurn(): Promise<void> {\n    for (const follower of this.#followers) {\n      if (!this.#followers.includes(follower)) return;\n      const { heardMs } = follower;\n      this.#replicate(follower, true);\n      for (let i = 0; i < 100 && follower.heardMs === heardMs; i++) {\n        await new Promise((resolve) => setTimeout(resolve, 10));\n      }\n    }\n  }\n\n  // ── Replication, the leader',
       ],
     ],
   }),
-  plant('timer-not-reset-by-a-mismatch', {
+  defineMutant('timer-not-reset-by-a-mismatch', {
     id: 'E18',
     bug: 'An AppendEntries that does not fit the log does not reset the election timer.',
     find: 'this.#leaderHeardMs = performance.now();\n    this.#resetElectionTimer();',
     replace: 'this.#leaderHeardMs = performance.now();',
-    also: [
+    extraEdits: [
       [
         'reply = this.#acceptEntries(args);',
         'reply = this.#acceptEntries(args);\n      if (reply.success) this.#resetElectionTimer();',
@@ -566,102 +569,102 @@ export default defineMutants([
     equivalent:
       'with the fast way back (§5.3) the log fits after one or two more messages, and then the timer is reset',
   }),
-  plant('resent-entries-confirmed-at-once', {
+  defineMutant('resent-entries-confirmed-at-once', {
     bug: 'A follower that already has the entries confirms them, though its disk does not have them yet.',
     killedBy: 'C11',
     find: 'await this.#journal.sync();\n    // A newer leader may',
     replace:
       'if (this.#log.lastIndex !== before) await this.#journal.sync();\n    // A newer leader may',
-    also: [
+    extraEdits: [
       [
         'await this.#ready;\n    let reply: AppendReply',
         'await this.#ready;\n    const before = this.#log.lastIndex;\n    let reply: AppendReply',
       ],
     ],
   }),
-  plant('acknowledged-though-replaced', {
+  defineMutant('acknowledged-though-replaced', {
     bug: 'Entries are confirmed although a newer leader replaced them while they were being written.',
     find: 'return this.#term === reply.term ? reply : { term: reply.term, success: false };',
     replace: 'return reply;',
     equivalent:
       'a newer leader without these entries was elected by a majority without them: one more confirmation cannot make them committed',
   }),
-  plant('unlimited-messages', {
+  defineMutant('unlimited-messages', {
     bug: 'All that a follower lacks goes into one message; the error of one that is too large is swallowed.',
     killedBy: 'B15',
     common: true,
     find: 'const CHARACTERS_PER_MESSAGE_MAX = 200_000;',
     replace: 'const CHARACTERS_PER_MESSAGE_MAX = 200_000_000;',
-    also: [
+    extraEdits: [
       [
         "const call = this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: CALL_MS });",
         "const send = async () =>\n      this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: CALL_MS });\n    const call = send();",
       ],
     ],
   }),
-  plant('commits-only-on-replies', {
+  defineMutant('commits-only-on-replies', {
     bug: 'The leader looks for something to commit only when a follower has answered.',
     killedBy: 'B16',
     find: 'this.#durableIndex = Math.max(this.#durableIndex, index);\n      this.#countReplicas();',
     replace: 'this.#durableIndex = Math.max(this.#durableIndex, index);',
   }),
-  plant('match-index-added-up', {
+  defineMutant('match-index-added-up', {
     bug: 'matchIndex grows by the number of entries with each answer, also when two answers are about the same entries.',
     killedBy: 'B18',
     common: true,
     find: 'this.#recordMatch(follower, prevLogIndex + args.entries.length)',
     replace: 'this.#recordMatch(follower, follower.nextIndex - 1 + args.entries.length)',
   }),
-  plant('refused-append-commits', {
+  defineMutant('refused-append-commits', {
     bug: 'leaderCommit is taken from an AppendEntries that is then refused.',
     killedBy: 'B7',
     find: 'const { snapshot, lastIndex } = this.#log;\n    if (prevLogIndex > lastIndex)',
     replace:
       'const { snapshot, lastIndex } = this.#log;\n    this.#advanceCommit(Math.min(leaderCommit, prevLogIndex, lastIndex));\n    if (prevLogIndex > lastIndex)',
   }),
-  plant('append-refused-in-the-leaders-term', {
+  defineMutant('append-refused-in-the-leaders-term', {
     bug: 'A follower refuses an old leader with the term of that leader, which so never learns that it is deposed.',
     killedBy: 'B6',
     find: 'let reply: AppendReply = { term: this.#term, success: false };',
     replace: 'let reply: AppendReply = { term: args.term, success: false };',
-    also: [
+    extraEdits: [
       [
         'return this.#term === reply.term ? reply : { term: reply.term, success: false };',
         'return reply;',
       ],
     ],
   }),
-  plant('apply-awaits', {
+  defineMutant('apply-awaits', {
     bug: 'The loop that applies entries awaits something between reading lastApplied and raising it.',
     killedBy: 'C5',
     find: '  #advanceCommit(index: LogIndex): void {',
     replace: '  async #advanceCommit(index: LogIndex): Promise<void> {',
-    also: [
+    extraEdits: [
       [
         "      this.#lastApplied += 1;\n      this.#node.emit('apply', { index: this.#lastApplied, ...entry });",
         "      await null;\n      this.#lastApplied += 1;\n      this.#node.emit('apply', { index: this.#lastApplied, ...entry });",
       ],
     ],
   }),
-  plant('proposal-index-one-less', {
+  defineMutant('proposal-index-one-less', {
     bug: 'propose names the index before the one at which the command stands.',
     killedBy: 'B1',
     find: 'return { isLeader: true, term: this.#term, index: this.#appendAsLeader(command) };',
     replace:
       'return { isLeader: true, term: this.#term, index: this.#appendAsLeader(command) - 1 };',
   }),
-  plant('own-durable-index-outlives-the-term', {
+  defineMutant('own-durable-index-outlives-the-term', {
     bug: 'What the leader knows of its own disk is from its earlier term, and its log has been replaced since.',
     killedBy: 'C17',
     find: '    this.#durableIndex = 0;\n',
     replace: '',
   }),
-  plant('next-index-outlives-the-term', {
+  defineMutant('next-index-outlives-the-term', {
     bug: 'nextIndex is kept when a node is elected again.',
     find: 'this.#followers = this.#node.peers.map((id) => ({',
     replace:
       'const before = this.#followers;\n    this.#followers = this.#node.peers.map((id, at) => ({',
-    also: [
+    extraEdits: [
       [
         '      nextIndex: this.#log.lastIndex + 1,',
         '      nextIndex: before[at]?.nextIndex ?? this.#log.lastIndex + 1,',
@@ -670,11 +673,11 @@ export default defineMutants([
     ],
     equivalent: 'nextIndex is a guess: a wrong one costs a refusal or two',
   }),
-  plant('late-refusal-goes-back-for-good', {
+  defineMutant('late-refusal-goes-back-for-good', {
     bug: 'A refusal that comes late sets nextIndex back behind what was confirmed, and a late confirmation matchIndex.',
     find: 'follower.nextIndex = Math.max(follower.matchIndex + 1, Math.min(follower.nextIndex, next));',
     replace: 'follower.nextIndex = next;',
-    also: [
+    extraEdits: [
       ['else if (prevLogIndex > follower.matchIndex) this.#backOff', 'else this.#backOff'],
       [
         'follower.matchIndex = Math.max(follower.matchIndex, index);\n    follower.nextIndex = Math.max(follower.nextIndex, index + 1);',
@@ -684,25 +687,25 @@ export default defineMutants([
     equivalent: 'some entries are sent again; both indexes stay within what the follower has',
   }),
   // ── The disk ────────────────────────────────────────────────────────────────────────────────
-  plant('no-fsync', {
+  defineMutant('no-fsync', {
     bug: 'The journal is written but never synced.',
     killedBy: 'C1',
     find: 'await this.#disk.append(JOURNAL, encode(changes));\n          await this.#disk.fsync(JOURNAL);',
     replace: 'await this.#disk.append(JOURNAL, encode(changes));',
   }),
-  plant('no-checksum', {
+  defineMutant('no-checksum', {
     bug: 'A torn last line is believed, or breaks the recovery.',
     killedBy: 'C6',
     find: 'return sum === checksum(json) ? JSON.parse(json) : undefined;',
     replace: "return sum === undefined || line === '' ? undefined : JSON.parse(json);",
   }),
-  plant('rename-not-synced', {
+  defineMutant('rename-not-synced', {
     bug: 'The directory is not synced after the rename: the old journal may come back.',
     killedBy: 'D3',
     find: 'await this.#disk.rename(JOURNAL_NEXT, JOURNAL);\n          await this.#disk.fsyncDirectory();',
     replace: 'await this.#disk.rename(JOURNAL_NEXT, JOURNAL);',
   }),
-  plant('journal-replaced-in-place', {
+  defineMutant('journal-replaced-in-place', {
     bug: 'The journal is rewritten in place: a crash in between leaves neither the old nor the new.',
     killedBy: 'D5',
     common: true,
@@ -710,7 +713,7 @@ export default defineMutants([
     replace:
       'await this.#disk.write(JOURNAL, encode(this.#state()));\n          await this.#disk.fsync(JOURNAL);',
   }),
-  plant('failed-fsync-retried', {
+  defineMutant('failed-fsync-retried', {
     id: 'W04',
     bug: 'A failed fsync is tried again, and believed when it succeeds.',
     killedBy: 'C7',
@@ -718,7 +721,7 @@ export default defineMutants([
     replace:
       'await this.#disk.append(JOURNAL, encode(changes));\n          await this.#disk.fsync(JOURNAL).catch(() => this.#disk.fsync(JOURNAL));',
   }),
-  plant('failed-fsync-ignored', {
+  defineMutant('failed-fsync-ignored', {
     id: 'W04',
     bug: 'A failed fsync is ignored.',
     killedBy: 'C7',
@@ -727,40 +730,40 @@ export default defineMutants([
     replace:
       'await this.#disk.append(JOURNAL, encode(changes));\n          await this.#disk.fsync(JOURNAL).catch(() => {});',
   }),
-  plant('appends-behind-a-torn-line', {
+  defineMutant('appends-behind-a-torn-line', {
     bug: 'After a restart new records are written after a torn one.',
     killedBy: 'C6',
     find: 'this.#journal.rewrite();\n    await this.#journal.sync();\n    this.#durableSnapshotIndex',
     replace: 'this.#durableSnapshotIndex',
   }),
-  plant('renamed-before-synced', {
+  defineMutant('renamed-before-synced', {
     bug: 'The new journal gets its name before its content is durable.',
     killedBy: 'D3',
     find: '          await this.#disk.fsync(JOURNAL_NEXT);\n',
     replace: '',
   }),
-  plant('old-tail-comes-back', {
+  defineMutant('old-tail-comes-back', {
     bug: 'When the journal is read, entries that were replaced by fewer come back behind these.',
     killedBy: 'C15',
     find: "else if (change.kind === 'entries') this.#log.replaceFrom(change.from, change.entries);",
     replace:
       "else if (change.kind === 'entries') {\n      const tail = this.#log.slice(change.from + change.entries.length);\n      this.#log.replaceFrom(change.from, [...change.entries, ...tail]);\n    }",
   }),
-  plant('all-that-is-on-disk-is-committed', {
+  defineMutant('all-that-is-on-disk-is-committed', {
     bug: 'After a restart the whole log is taken for committed.',
     killedBy: 'C6',
     find: 'this.#advanceCommit(this.#log.snapshot.index);\n    this.#resetElectionTimer();',
     replace: 'this.#advanceCommit(this.#log.lastIndex);\n    this.#resetElectionTimer();',
   }),
   // ── Snapshots ───────────────────────────────────────────────────────────────────────────────
-  plant('snapshot-not-in-journal', {
+  defineMutant('snapshot-not-in-journal', {
     id: 'S01',
     bug: 'The state is written without the snapshot.',
     killedBy: 'D3',
     find: "{ kind: 'snapshot', snapshot: this.#log.snapshot },",
     replace: '',
   }),
-  plant('late-snapshot-accepted', {
+  defineMutant('late-snapshot-accepted', {
     id: 'S03',
     bug: 'An InstallSnapshot that is behind what has been applied sets the log back.',
     killedBy: 'D4',
@@ -768,28 +771,28 @@ export default defineMutants([
     find: 'if (index > this.#commitIndex) {\n        this.#log.compact',
     replace: 'if (index > 0) {\n        this.#log.compact',
   }),
-  plant('snapshot-sent-all-the-time', {
+  defineMutant('snapshot-sent-all-the-time', {
     id: 'S12',
     bug: 'A snapshot is sent again at every opportunity while it is under way.',
     killedBy: 'D2',
     find: 'if (!isWaiting && follower.nextIndex <= snapshot.index) {',
     replace: 'if (follower.nextIndex <= snapshot.index) {',
   }),
-  plant('log-not-compacted-on-disk', {
+  defineMutant('log-not-compacted-on-disk', {
     bug: 'A snapshot cuts the log in memory only.',
     killedBy: 'D1',
     find: 'this.#log.compact({ index, term, data });\n    this.#journal.rewrite();\n  }',
     replace:
       "this.#log.compact({ index, term, data });\n    this.#journal.add({ kind: 'snapshot', snapshot: { index, term, data } });\n  }",
   }),
-  plant('next-index-stays-after-snapshot', {
+  defineMutant('next-index-stays-after-snapshot', {
     id: 'S13',
     bug: 'nextIndex does not move when an InstallSnapshot is answered.',
     find: 'this.#handleReply(follower, call, true, () => this.#recordMatch(follower, index));',
     replace: 'this.#handleReply(follower, call, true, () => {});',
     equivalent: 'the next heartbeat vouches for the snapshot and moves nextIndex all the same',
   }),
-  plant('restart-applies-from-one', {
+  defineMutant('restart-applies-from-one', {
     id: 'S07',
     bug: 'After a restart commitIndex is not raised to the snapshot.',
     killedBy: 'D3',
@@ -797,145 +800,145 @@ export default defineMutants([
     find: 'this.#advanceCommit(this.#log.snapshot.index);\n    this.#resetElectionTimer();',
     replace: 'this.#lastApplied = this.#log.snapshot.index;\n    this.#resetElectionTimer();',
   }),
-  plant('conflicting-rest-kept', {
+  defineMutant('conflicting-rest-kept', {
     id: 'S05',
     bug: 'The log after a snapshot is kept, whether or not the two agree.',
     killedBy: 'D7',
     find: 'const agrees = this.termAt(snapshot.index) === snapshot.term;',
     replace: 'const agrees = snapshot.index >= 0;',
   }),
-  plant('agreeing-rest-thrown-away', {
+  defineMutant('agreeing-rest-thrown-away', {
     bug: 'An InstallSnapshot throws the whole log away, even what was confirmed after the snapshot.',
     killedBy: 'D8',
     find: 'if (index > this.#commitIndex) {\n        this.#log.compact',
     replace:
       'if (index > this.#commitIndex) {\n        this.#log.replaceFrom(this.#log.snapshot.index + 1, []);\n        this.#log.compact',
   }),
-  plant('snapshot-confirmed-before-durable', {
+  defineMutant('snapshot-confirmed-before-durable', {
     bug: 'InstallSnapshot is answered while the snapshot is still being written.',
     killedBy: 'D10',
     find: 'await this.#journal.sync();\n        this.#durableSnapshotIndex',
     replace: 'this.#durableSnapshotIndex',
-    also: [
+    extraEdits: [
       [
         'this.#advanceCommit(index);\n      }\n    }\n    await this.#journal.sync();\n    return reply;',
         'this.#advanceCommit(index);\n      }\n    }\n    return reply;',
       ],
     ],
   }),
-  plant('snapshot-of-an-old-leader', {
+  defineMutant('snapshot-of-an-old-leader', {
     bug: 'InstallSnapshot of an older term is accepted.',
     find: 'if (args.term >= this.#term) {\n      this.#follow(args.term);\n      const {',
     replace: 'if (args.term >= 0) {\n      this.#follow(args.term);\n      const {',
     equivalent:
       'what a snapshot holds is committed, whoever sends it; and the reply tells the old leader that it is deposed',
   }),
-  plant('older-snapshot-taken', {
+  defineMutant('older-snapshot-taken', {
     id: 'S09',
     bug: 'snapshot() does not check whether there is a newer one.',
     killedBy: 'D1',
     find: 'if (index <= this.#log.snapshot.index || index > this.#lastApplied) return;\n    if (term === undefined) throw',
     replace: 'if (index > this.#lastApplied) return;\n    if (data === undefined) throw',
-    also: [
+    extraEdits: [
       [
         'this.#log.compact({ index, term, data });\n    this',
         'this.#log.compact({ index, term: term ?? 0, data });\n    this',
       ],
     ],
   }),
-  plant('compaction-off-by-one', {
+  defineMutant('compaction-off-by-one', {
     bug: 'The entry at the snapshot index stays in the log: all after it have a wrong index.',
     killedBy: 'D1',
     find: 'this.#entries = agrees ? this.slice(snapshot.index + 1) : [];',
     replace: 'this.#entries = agrees ? this.slice(snapshot.index) : [];',
   }),
-  plant('term-at-snapshot-unknown', {
+  defineMutant('term-at-snapshot-unknown', {
     bug: 'Just after the snapshot, prevLogTerm is taken to be 0.',
     killedBy: 'D1',
     find: 'return index === this.snapshot.index ? this.snapshot.term : this.entry(index)?.term;',
     replace: 'return index === 0 ? 0 : this.entry(index)?.term;',
   }),
-  plant('compacted-log-looks-empty', {
+  defineMutant('compacted-log-looks-empty', {
     bug: 'When a vote is given, the last term of a log that was compacted to its end is taken to be 0.',
     killedBy: 'D9',
     find: 'return this.#entries.at(-1)?.term ?? this.snapshot.term;',
     replace: 'return this.#entries.at(-1)?.term ?? 0;',
   }),
-  plant('candidate-refuses-snapshot', {
+  defineMutant('candidate-refuses-snapshot', {
     bug: 'A candidate refuses the snapshot of the leader that was elected in its term.',
     find: 'const reply = { term: Math.max(this.#term, args.term) };\n    if (args.term >= this.#term) {',
     replace:
       "const reply = { term: Math.max(this.#term, args.term) };\n    if (args.term >= this.#term && this.#role !== 'candidate') {",
     equivalent: 'the heartbeats that go beside the snapshot make it a follower',
   }),
-  plant('snapshot-term-lost', {
+  defineMutant('snapshot-term-lost', {
     bug: 'The term of the last entry in a snapshot is not written with it.',
     killedBy: 'D3',
     find: "{ kind: 'snapshot', snapshot: this.#log.snapshot },",
     replace: "{ kind: 'snapshot', snapshot: { ...this.#log.snapshot, term: 0 } },",
   }),
-  plant('compacted-prefix-refused', {
+  defineMutant('compacted-prefix-refused', {
     bug: 'A follower refuses entries after a prevLogIndex that only its snapshot covers.',
     killedBy: 'D11',
     find: 'const conflictTerm = this.#log.termAt(prevLogIndex);',
     replace:
       'if (prevLogIndex < snapshot.index) return { term, success: false, conflictIndex: prevLogIndex };\n    const conflictTerm = this.#log.termAt(prevLogIndex);',
   }),
-  plant('prev-zero-lands-after-snapshot', {
+  defineMutant('prev-zero-lands-after-snapshot', {
     bug: 'A prevLogIndex of 0 is taken for the start of what is left of the log after a snapshot.',
     killedBy: 'D11',
     find: 'const firstNew = entries.findIndex(',
     replace:
       'if (prevLogIndex === 0) prevLogIndex = snapshot.index;\n    const firstNew = entries.findIndex(',
   }),
-  plant('install-drops-matching-suffix', {
+  defineMutant('install-drops-matching-suffix', {
     bug: 'InstallSnapshot empties the log, and the leader repeats nothing until its call has timed out.',
     killedBy: 'D8',
     find: 'if (index > this.#commitIndex) {\n        this.#log.compact',
     replace:
       'if (index > this.#commitIndex) {\n        this.#log.replaceFrom(this.#log.snapshot.index + 1, []);\n        this.#log.compact',
-    also: [['follower.sentMs < RESEND_MS', 'follower.sentMs < CALL_MS']],
+    extraEdits: [['follower.sentMs < RESEND_MS', 'follower.sentMs < CALL_MS']],
   }),
   // ── Reads ───────────────────────────────────────────────────────────────────────────────────
-  plant('read-without-asking', {
+  defineMutant('read-without-asking', {
     id: 'K01',
     bug: 'The leader answers reads from what it knows, without a round of heartbeats.',
     killedBy: 'E5',
     common: true,
-    find: 'const isKnown = (read: Read) => read.round <= round && read.index <= this.#commitIndex;',
-    replace: 'const isKnown = (read: Read) => round >= 0 && read.index <= this.#commitIndex;',
+    find: 'const isReady = (read: Read) => read.round <= round && read.index <= this.#commitIndex;',
+    replace: 'const isReady = (read: Read) => round >= 0 && read.index <= this.#commitIndex;',
   }),
-  plant('read-answered-by-an-old-round', {
+  defineMutant('read-answered-by-an-old-round', {
     id: 'K04',
     bug: 'Replies to heartbeats that were sent before the read confirm it.',
     killedBy: 'E5',
     find: 'this.#reads.push({ index, round: this.#round + 1, resolve });',
     replace: 'this.#reads.push({ index, round: this.#round, resolve });',
   }),
-  plant('read-before-own-commit', {
+  defineMutant('read-before-own-commit', {
     id: 'K03',
     bug: 'A new leader answers reads before anything of its own term is committed.',
     killedBy: 'E6',
     find: 'const index = Math.max(this.#commitIndex, this.#noopIndex);',
     replace: 'const index = this.#commitIndex;',
   }),
-  plant('reads-never-refused', {
+  defineMutant('reads-never-refused', {
     bug: 'A leader that is deposed leaves its reads without an answer.',
     killedBy: 'E5',
     find: 'for (const read of this.#reads.splice(0)) read.resolve(null);',
     replace: 'this.#reads = [];',
   }),
-  plant('reads-wait-for-replies', {
+  defineMutant('reads-wait-for-replies', {
     bug: 'Reads are answered only when a reply to a heartbeat arrives.',
     killedBy: 'E10',
     find: 'if (this.#reads.length === 1) this.#heartbeat();\n      this.#answerReads();',
     replace: 'if (this.#reads.length === 1) this.#heartbeat();',
-    also: [
+    extraEdits: [
       ['this.#advanceCommit(index);\n    this.#answerReads();', 'this.#advanceCommit(index);'],
     ],
   }),
   // ── In the independent solution, which pipelines and keeps generations of files ─────────────
-  plantInIndependent('campaigns-ever-more-rarely', {
+  defineIndependentMutant('campaigns-ever-more-rarely', {
     bug: 'The election timeout grows with each failed campaign, without a limit.',
     killedBy: 'A12',
     edits: [
@@ -948,12 +951,12 @@ export default defineMutants([
       ['raft.ts', '  #preVote(): void {', '  #preVote(): void {\n    this.#backOff *= 1.5;'],
       [
         'raft.ts',
-        'this.#leaderHeardAt = performance.now();',
-        'this.#leaderHeardAt = performance.now();\n    this.#backOff = 1;',
+        'this.#leaderHeardMs = performance.now();',
+        'this.#leaderHeardMs = performance.now();\n    this.#backOff = 1;',
       ],
     ],
   }),
-  plantInIndependent('last-term-is-current-term', {
+  defineIndependentMutant('last-term-is-current-term', {
     bug: 'A candidate names its current term as that of its last entry.',
     killedBy: 'B22',
     edits: [
@@ -964,23 +967,23 @@ export default defineMutants([
       ],
     ],
   }),
-  plantInIndependent('lost-batch-not-sent-again', {
+  defineIndependentMutant('lost-batch-not-sent-again', {
     bug: 'Once batches are streamed, only a refusal makes the leader go back.',
     killedBy: 'B19',
     edits: [
       [
         'progress.ts',
-        'if (this.silence <= RESPONSIVE) this.#probe',
-        'if (this.silence <= RESPONSIVE && !this.#streaming) this.#probe',
+        'if (this.silentTicks <= SILENT_TICKS_MAX)',
+        'if (this.silentTicks <= SILENT_TICKS_MAX && !this.#streaming)',
       ],
     ],
   }),
-  plantInIndependent('oversized-entry-stays-behind', {
+  defineIndependentMutant('oversized-entry-stays-behind', {
     bug: 'An entry that is larger than a batch is never sent.',
     killedBy: 'B20',
     edits: [['log.ts', ' && batch.length > 0', '']],
   }),
-  plantInIndependent('empty-command-is-a-no-op', {
+  defineIndependentMutant('empty-command-is-a-no-op', {
     bug: 'An empty command is taken for none.',
     killedBy: 'B20',
     edits: [
@@ -991,12 +994,12 @@ export default defineMutants([
       ],
     ],
   }),
-  plantInIndependent('no-op-in-place-of-the-term-check', {
+  defineIndependentMutant('no-op-in-place-of-the-term-check', {
     bug: 'The leader commits by counting, as its no-op usually travels with the old entries.',
     killedBy: 'B21',
     edits: [['leader.ts', 'if (replicated >= this.#firstIndex) this.#replica', 'this.#replica']],
   }),
-  plantInIndependent('timer-lost-while-voting', {
+  defineIndependentMutant('timer-lost-while-voting', {
     bug: 'A candidate that is outdated while it writes its vote does not start its timer again.',
     killedBy: 'C12',
     edits: [
@@ -1007,12 +1010,12 @@ export default defineMutants([
       ],
     ],
   }),
-  plantInIndependent('record-split-at-last-space', {
+  defineIndependentMutant('record-split-at-last-space', {
     bug: 'A record whose command has a space is taken for torn.',
     killedBy: 'C18',
     edits: [['journal.ts', "line.indexOf(' ')", "line.lastIndexOf(' ')"]],
   }),
-  plantInIndependent('halted-leader-leads-on', {
+  defineIndependentMutant('halted-leader-leads-on', {
     bug: 'A leader whose fsync has failed goes on sending heartbeats.',
     killedBy: 'C19',
     edits: [
@@ -1023,7 +1026,7 @@ export default defineMutants([
       ],
     ],
   }),
-  plantInIndependent('checkpoint-fsync-repeated', {
+  defineIndependentMutant('checkpoint-fsync-repeated', {
     bug: 'The failed fsync of a checkpoint is repeated, and its success is believed.',
     killedBy: 'C19',
     edits: [
@@ -1034,12 +1037,12 @@ export default defineMutants([
       ],
     ],
   }),
-  plantInIndependent('snapshot-behind-the-applied', {
+  defineIndependentMutant('snapshot-behind-the-applied', {
     bug: 'InstallSnapshot is compared with the node’s own snapshot, and not with what it has applied.',
     killedBy: 'D4',
     edits: [['raft.ts', 'index > this.#lastApplied)', 'index > this.#log.snapshot.index)']],
   }),
-  plantInIndependent('snapshot-cuts-confirmed-entries', {
+  defineIndependentMutant('snapshot-cuts-confirmed-entries', {
     bug: 'InstallSnapshot drops the entries after it, though they continue it.',
     killedBy: 'D8',
     edits: [
@@ -1050,12 +1053,12 @@ export default defineMutants([
       ],
     ],
   }),
-  plantInIndependent('generations-sorted-as-text', {
+  defineIndependentMutant('generations-sorted-as-text', {
     bug: 'Files are sorted by name, so generation 9 looks newer than generation 10.',
     killedBy: 'D10',
     edits: [['journal.ts', '.sort((a, b) => b - a)', '.reverse()']],
   }),
-  plantInIndependent('lost-snapshot-blocks-follower', {
+  defineIndependentMutant('lost-snapshot-blocks-follower', {
     bug: 'A snapshot that is never answered is never sent again.',
     killedBy: 'D12',
     edits: [
@@ -1066,24 +1069,24 @@ export default defineMutants([
       ],
     ],
   }),
-  plantInIndependent('second-snapshot-not-written', {
+  defineIndependentMutant('second-snapshot-not-written', {
     bug: 'A snapshot that comes while another is being written stays in memory.',
     killedBy: 'D12',
     edits: [
       ['journal.ts', '      this.#checkpointDue = false;\n', ''],
       [
         'journal.ts',
-        'this.#durable = upTo;',
-        'if (isCheckpoint) this.#checkpointDue = false;\n      this.#durable = upTo;',
+        'this.#durableCount = upTo;',
+        'if (isCheckpoint) this.#checkpointDue = false;\n      this.#durableCount = upTo;',
       ],
     ],
   }),
-  plantInIndependent('torn-generation-hides-the-old', {
+  defineIndependentMutant('torn-generation-hides-the-old', {
     bug: 'Only the newest file is read, even if its checkpoint is torn.',
     killedBy: 'D13',
     edits: [['journal.ts', 'of generations) {', 'of generations.slice(0, 1)) {']],
   }),
-  plantInIndependent('snapshot-at-last-applied', {
+  defineIndependentMutant('snapshot-at-last-applied', {
     bug: 'snapshot() takes lastApplied for the index of the data.',
     killedBy: 'D15',
     edits: [
@@ -1094,19 +1097,19 @@ export default defineMutants([
       ],
     ],
   }),
-  plantInIndependent('pre-vote-outlives-its-term', {
+  defineIndependentMutant('pre-vote-outlives-its-term', {
     bug: 'A pre-vote that is won after a higher term was seen begins a campaign in the old one.',
     killedBy: 'E9',
     edits: [['raft.ts', ' && term === this.#hardState.term)', ')']],
   }),
-  plantInIndependent('reply-counts-for-latest-round', {
+  defineIndependentMutant('reply-counts-for-latest-round', {
     bug: 'A reply confirms the round of reads in which it arrives, not that in which it was asked for.',
     killedBy: 'E12',
     edits: [
-      ['leader.ts', 'progress.heard(round);', 'progress.heard(Math.max(round, this.#round));'],
+      ['leader.ts', 'progress.onReply(round);', 'progress.onReply(Math.max(round, this.#round));'],
     ],
   }),
-  plantInIndependent('newer-reads-starve-older', {
+  defineIndependentMutant('newer-reads-starve-older', {
     bug: 'Reads are answered only when the latest round is confirmed.',
     killedBy: 'E14',
     edits: [

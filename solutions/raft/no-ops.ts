@@ -4,7 +4,7 @@ const READS = ['E4', 'E5', 'E6', 'E7', 'E12', 'E13', 'E14', 'E15'];
 
 export default {
   'remembers nothing': {
-    earns: {
+    expectedPasses: {
       B8: 'part B asks for no memory: the others still have what the node that crashed has forgotten',
     },
   },
@@ -32,7 +32,7 @@ export default {
       }),
     },
   },
-  'takes no snapshots': { methods: { snapshot: undefined }, askedIn: ['D'] },
-  'answers no reads': { methods: { readIndex: null }, askedIn: READS },
-  'answers all reads alike': { methods: { readIndex: 1_000_000 }, askedIn: READS },
+  'takes no snapshots': { methods: { snapshot: undefined }, testedBy: ['D'] },
+  'answers no reads': { methods: { readIndex: null }, testedBy: READS },
+  'answers all reads alike': { methods: { readIndex: 1_000_000 }, testedBy: READS },
 } satisfies NoOpPrograms;

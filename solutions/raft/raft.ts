@@ -103,10 +103,10 @@ class Journal {
   readonly #onFailure: (error: unknown) => void;
   #changes: Change[] = [];
   #rewrite = false;
-  #added = 0;
-  #durable = 0;
-  #busy = false;
-  #waiting: { readonly position: number; readonly resolve: () => void }[] = [];
+  #addedCount = 0;
+  #durableCount = 0;
+  #flushing = false;
+  #waiters: { readonly position: number; readonly resolve: () => void }[] = [];
 
   /** `state` returns the changes that rebuild the current state from nothing. */
   constructor(disk: Disk, state: () => Change[], onFailure: (error: unknown) => void) {
@@ -132,33 +132,33 @@ class Journal {
 
   add(change: Change): void {
     this.#changes.push(change);
-    this.#added += 1;
+    this.#addedCount += 1;
     void this.#flush();
   }
 
   /** Begins a new journal with the state as it is when the write begins. */
   rewrite(): void {
     this.#rewrite = true;
-    this.#added += 1;
+    this.#addedCount += 1;
     void this.#flush();
   }
 
   /** Resolves when everything added so far is durable: never, if the disk has failed. */
   sync(): Promise<void> {
-    if (this.#durable === this.#added) return Promise.resolve();
-    const position = this.#added;
+    if (this.#durableCount === this.#addedCount) return Promise.resolve();
+    const position = this.#addedCount;
     return new Promise((resolve) => {
-      this.#waiting.push({ position, resolve });
+      this.#waiters.push({ position, resolve });
     });
   }
 
   async #flush(): Promise<void> {
-    if (this.#busy) return;
-    this.#busy = true;
+    if (this.#flushing) return;
+    this.#flushing = true;
     try {
       await null; // Batches the changes of one synchronous step.
-      while (this.#durable < this.#added) {
-        const position = this.#added;
+      while (this.#durableCount < this.#addedCount) {
+        const position = this.#addedCount;
         const changes = this.#changes;
         this.#changes = [];
         if (this.#rewrite) {
@@ -171,16 +171,16 @@ class Journal {
           await this.#disk.append(JOURNAL, encode(changes));
           await this.#disk.fsync(JOURNAL);
         }
-        this.#durable = position;
-        while (this.#waiting[0] && this.#waiting[0].position <= position) {
-          this.#waiting.shift()?.resolve();
+        this.#durableCount = position;
+        while (this.#waiters[0] && this.#waiters[0].position <= position) {
+          this.#waiters.shift()?.resolve();
         }
       }
-      this.#busy = false;
+      this.#flushing = false;
     } catch (error) {
       // After a failed fsync the cache may be clean and the data gone: another fsync would succeed
-      // and prove nothing. `#busy` stays set, so nothing more is written and `sync` never resolves.
-      this.#added = Number.POSITIVE_INFINITY;
+      // and prove nothing. `#flushing` stays set: nothing more is written, `sync` never resolves.
+      this.#addedCount = Number.POSITIVE_INFINITY;
       this.#onFailure(error);
     }
   }
@@ -613,30 +613,30 @@ export default class Raft implements RaftNode {
     this.#handleReply(follower, call, true, () => this.#recordMatch(follower, index));
   }
 
-  /** What all replies from a follower have in common; `use` sees only those that still count. */
+  /** What all replies from a follower have in common; `onReply` sees only those that still count. */
   #handleReply<Reply extends { readonly term: Term }>(
     follower: Follower,
     call: Promise<Reply>,
     carriesLog: boolean,
-    use: (reply: Reply) => void,
+    onReply: (reply: Reply) => void,
   ): void {
     const term = this.#term;
     const round = this.#round;
     const sentMs = performance.now();
     if (carriesLog) follower.sentMs = sentMs;
-    const arrived = () => {
+    const clearInFlight = () => {
       if (carriesLog && follower.sentMs === sentMs) follower.sentMs = Number.NEGATIVE_INFINITY;
     };
     call.then((reply) => {
-      arrived();
+      clearInFlight();
       if (reply.term > this.#term) this.#becomeFollower(reply.term);
       if (!this.#isLeaderOf(term)) return; // It answers a leader that is no more.
       follower.heardMs = performance.now();
       follower.round = Math.max(follower.round, round);
-      use(reply);
+      onReply(reply);
       this.#answerReads();
       this.#replicate(follower);
-    }, arrived); // Unknown outcome. Requests are idempotent, so the next heartbeat resends it.
+    }, clearInFlight); // Unknown outcome. Requests are idempotent: the next heartbeat resends it.
   }
 
   #recordMatch(follower: Follower, index: LogIndex): void {
@@ -797,11 +797,11 @@ export default class Raft implements RaftNode {
   #answerReads(): void {
     if (this.#reads.length === 0) return;
     const round = this.#quorumValue(this.#round, (peer) => peer.round);
-    const isKnown = (read: Read) => read.round <= round && read.index <= this.#commitIndex;
-    const known = this.#reads.filter(isKnown);
-    if (known.length === 0) return;
-    this.#reads = this.#reads.filter((read) => !isKnown(read));
-    for (const read of known) read.resolve(read.index);
+    const isReady = (read: Read) => read.round <= round && read.index <= this.#commitIndex;
+    const readyReads = this.#reads.filter(isReady);
+    if (readyReads.length === 0) return;
+    this.#reads = this.#reads.filter((read) => !isReady(read));
+    for (const read of readyReads) read.resolve(read.index);
     if (this.#reads.length > 0) this.#heartbeat();
   }
 }

@@ -5,7 +5,7 @@
  */
 import type { Variant } from 'faultlab';
 
-function vary(
+function defineVariant(
   name: string,
   what: string,
   edits: readonly (readonly [find: string, replace: string])[],
@@ -18,14 +18,14 @@ function vary(
 const PRE_VOTE = "await this.#collectVotes('preVote', oldTerm + 1);";
 const CHECK_QUORUM =
   'if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();';
-const STICKY =
+const LEADER_STICKINESS =
   "if (this.#role === 'leader' || this.#hearsLeader()) {\n      await this.#journal.sync();\n      return { term: this.#term, voteGranted: false };\n    }\n    if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted";
 const IS_WAITING = 'const isWaiting = performance.now() - follower.sentMs < RESEND_MS;';
 const TIMEOUTS = 'const ELECTION_MS_MIN = 150;\nconst ELECTION_MS_MAX = 300;';
 const HEARTBEATS = 'const HEARTBEAT_MS = 50;';
 const QUORUM = 'const QUORUM_MS = 500;';
 
-function timing(min: number, max: number, heartbeat: number): [string, string][] {
+function timingEdits(min: number, max: number, heartbeat: number): [string, string][] {
   return [
     [TIMEOUTS, `const ELECTION_MS_MIN = ${min};\nconst ELECTION_MS_MAX = ${max};`],
     [HEARTBEATS, `const HEARTBEAT_MS = ${heartbeat};`],
@@ -41,10 +41,10 @@ class SeparateFiles {
   #disk;
   #pending: Change[] = [];
   #rewrite = false;
-  #added = 0;
-  #durable = 0;
-  #busy = false;
-  #waiting: { position: number; resolve: () => void }[] = [];
+  #addedCount = 0;
+  #durableCount = 0;
+  #flushing = false;
+  #waiters: { position: number; resolve: () => void }[] = [];
   constructor(disk: Disk, state: () => Change[], onFailure: (error: unknown) => void) {
     this.#disk = disk;
     this.#state = state;
@@ -70,18 +70,18 @@ class SeparateFiles {
   }
   add(change: Change): void {
     this.#pending.push(change);
-    this.#added += 1;
+    this.#addedCount += 1;
     void this.#flush();
   }
   rewrite(): void {
     this.#rewrite = true;
-    this.#added += 1;
+    this.#addedCount += 1;
     void this.#flush();
   }
   sync(): Promise<void> {
-    if (this.#durable === this.#added) return Promise.resolve();
-    const position = this.#added;
-    return new Promise((resolve) => this.#waiting.push({ position, resolve }));
+    if (this.#durableCount === this.#addedCount) return Promise.resolve();
+    const position = this.#addedCount;
+    return new Promise((resolve) => this.#waiters.push({ position, resolve }));
   }
   async #replace(file: string, text: string): Promise<void> {
     await this.#disk.write(file + '.new', text);
@@ -90,12 +90,12 @@ class SeparateFiles {
     await this.#disk.fsyncDirectory();
   }
   async #flush(): Promise<void> {
-    if (this.#busy) return;
-    this.#busy = true;
+    if (this.#flushing) return;
+    this.#flushing = true;
     try {
       await null;
-      while (this.#durable < this.#added) {
-        const position = this.#added;
+      while (this.#durableCount < this.#addedCount) {
+        const position = this.#addedCount;
         const changes = this.#pending;
         this.#pending = [];
         const term = changes.filter((change) => change.kind === 'term').at(-1);
@@ -115,14 +115,14 @@ class SeparateFiles {
             await this.#disk.fsync('log');
           }
         }
-        this.#durable = position;
-        while (this.#waiting[0] && this.#waiting[0].position <= position) {
-          this.#waiting.shift()?.resolve();
+        this.#durableCount = position;
+        while (this.#waiters[0] && this.#waiters[0].position <= position) {
+          this.#waiters.shift()?.resolve();
         }
       }
-      this.#busy = false;
+      this.#flushing = false;
     } catch (error) {
-      this.#added = Number.POSITIVE_INFINITY;
+      this.#addedCount = Number.POSITIVE_INFINITY;
       this.#onFailure(error);
     }
   }
@@ -138,8 +138,13 @@ const NO_PRE_VOTE = {
 };
 
 export default [
-  vary('no-pre-vote', 'campaigns at once, as Figure 2 does', [[PRE_VOTE, '']], NO_PRE_VOTE),
-  vary(
+  defineVariant(
+    'no-pre-vote',
+    'campaigns at once, as Figure 2 does',
+    [[PRE_VOTE, '']],
+    NO_PRE_VOTE,
+  ),
+  defineVariant(
     'figure-2-only',
     'neither pre-vote nor check-quorum',
     [
@@ -148,63 +153,89 @@ export default [
     ],
     { ...NO_PRE_VOTE, E2: 'check-quorum is what part E asks for' },
   ),
-  vary(
+  defineVariant(
     'sticky-voters',
     'no pre-vote; a node that hears its leader ignores RequestVote (thesis §4.2.3)',
     [
       [PRE_VOTE, ''],
       [
         'if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted',
-        STICKY,
+        LEADER_STICKINESS,
       ],
     ],
     { E1: NO_PRE_VOTE.E1, E8: NO_PRE_VOTE.E8 },
   ),
-  vary(
+  defineVariant(
     'pre-vote-and-sticky-voters',
     'a node that hears its leader answers no to candidates, who have asked for pre-votes before',
     [
       [
         'if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted',
-        STICKY,
+        LEADER_STICKINESS,
       ],
     ],
   ),
-  vary('no-no-op', 'a new leader sends heartbeats only; reads wait for its first command', [
+  defineVariant(
+    'no-no-op',
+    'a new leader sends heartbeats only; reads wait for its first command',
     [
-      'this.#noopIndex = this.#appendAsLeader(null);',
-      'this.#noopIndex = this.#log.lastIndex + 1;\n    void Promise.resolve().then(() => this.#heartbeat());',
+      [
+        'this.#noopIndex = this.#appendAsLeader(null);',
+        'this.#noopIndex = this.#log.lastIndex + 1;\n    void Promise.resolve().then(() => this.#heartbeat());',
+      ],
     ],
-  ]),
-  vary('timeouts-300-600', 'twice the election timeouts of the paper', timing(300, 600, 50)),
-  vary('timeouts-300-600-beats-100', 'the same with fewer heartbeats', timing(300, 600, 100)),
-  vary('timeouts-500-1000', 'timeouts of half a second and more', timing(500, 1000, 100)),
-  vary('beats-30', 'heartbeats every 30 ms', timing(150, 300, 30), {
+  ),
+  defineVariant(
+    'timeouts-300-600',
+    'twice the election timeouts of the paper',
+    timingEdits(300, 600, 50),
+  ),
+  defineVariant(
+    'timeouts-300-600-beats-100',
+    'the same with fewer heartbeats',
+    timingEdits(300, 600, 100),
+  ),
+  defineVariant(
+    'timeouts-500-1000',
+    'timeouts of half a second and more',
+    timingEdits(500, 1000, 100),
+  ),
+  defineVariant('beats-30', 'heartbeats every 30 ms', timingEdits(150, 300, 30), {
     A2: 'at most 100 requests a second from an idle cluster',
   }),
-  vary('beats-70', 'heartbeats every 70 ms', timing(150, 300, 70)),
-  vary('separate-files', 'term and vote, the log and the snapshot live in files of their own', [
-    ['class Journal {', 'class UnusedJournal {'],
-    ['\n// ── What is remembered: the log ──', SEPARATE_FILES],
-    ['readonly #journal: Journal;', 'readonly #journal: SeparateFiles;'],
-    ['this.#journal = new Journal(', 'this.#journal = new SeparateFiles('],
-  ]),
-  vary('state-in-one-file', 'each change writes the whole state to a new file and renames it', [
-    ['this.#changes.push(change);', 'this.#rewrite = true;'],
-  ]),
-  vary('one-change-per-fsync', 'no group commit: each change has a write and an fsync of its own', [
+  defineVariant('beats-70', 'heartbeats every 70 ms', timingEdits(150, 300, 70)),
+  defineVariant(
+    'separate-files',
+    'term and vote, the log and the snapshot live in files of their own',
     [
-      'const position = this.#added;\n        const changes = this.#changes;\n        this.#changes = [];',
-      'const position = this.#rewrite ? this.#added : this.#durable + 1;\n        const changes = this.#rewrite ? this.#changes.splice(0) : this.#changes.splice(0, 1);',
+      ['class Journal {', 'class UnusedJournal {'],
+      ['\n// ── What is remembered: the log ──', SEPARATE_FILES],
+      ['readonly #journal: Journal;', 'readonly #journal: SeparateFiles;'],
+      ['this.#journal = new Journal(', 'this.#journal = new SeparateFiles('],
     ],
-  ]),
-  vary('batches-for-5-ms', 'changes within five milliseconds share an fsync', [
+  ),
+  defineVariant(
+    'state-in-one-file',
+    'each change writes the whole state to a new file and renames it',
+    [['this.#changes.push(change);', 'this.#rewrite = true;']],
+  ),
+  defineVariant(
+    'one-change-per-fsync',
+    'no group commit: each change has a write and an fsync of its own',
+    [
+      [
+        'const position = this.#addedCount;\n        const changes = this.#changes;\n        this.#changes = [];',
+        'const position = this.#rewrite ? this.#addedCount : this.#durableCount + 1;\n        const changes = this.#rewrite ? this.#changes.splice(0) : this.#changes.splice(0, 1);',
+      ],
+    ],
+  ),
+  defineVariant('batches-for-5-ms', 'changes within five milliseconds share an fsync', [
     [
       'await null; // Batches',
       'await new Promise((resolve) => setTimeout(resolve, 5)); // Batches',
     ],
   ]),
-  vary(
+  defineVariant(
     'pipelining',
     'entries are sent as they come; after a refusal, one message at a time again',
     [
@@ -226,7 +257,7 @@ export default [
       ],
     ],
   ),
-  vary('one-call-at-a-time', 'heartbeats, too, wait for the reply to what is under way', [
+  defineVariant('one-call-at-a-time', 'heartbeats, too, wait for the reply to what is under way', [
     [
       'if (!isHeartbeat && (isWaiting || follower.nextIndex > lastIndex)) return;',
       'if (isWaiting || (!isHeartbeat && follower.nextIndex > lastIndex)) return;',
@@ -237,19 +268,19 @@ export default [
       'if (follower.sentMs === sentMs) follower.sentMs',
     ],
   ]),
-  vary(
+  defineVariant(
     'one-entry-per-message',
     'an AppendEntries carries one entry',
     [['const ENTRIES_PER_MESSAGE_MAX = 200;', 'const ENTRIES_PER_MESSAGE_MAX = 1;']],
     { B6: 'at most 100 AppendEntries to catch up' },
   ),
-  vary('resends-after-60-ms', 'what is not acknowledged within 60 ms is sent again', [
+  defineVariant('resends-after-60-ms', 'what is not acknowledged within 60 ms is sent again', [
     ['const RESEND_MS = 120;', 'const RESEND_MS = 60;'],
   ]),
-  vary('resends-after-1-s', 'a call is given up only after a second', [
+  defineVariant('resends-after-1-s', 'a call is given up only after a second', [
     ['const RESEND_MS = 120;', 'const RESEND_MS = 1000;'],
   ]),
-  vary('mutex', 'handlers run one after the other, each to completion', [
+  defineVariant('mutex', 'handlers run one after the other, each to completion', [
     [
       "node.serve('requestVote', (args) => this.#onRequestVote(args));",
       "let last: Promise<unknown> = Promise.resolve();\n    const lock = <T>(run: () => Promise<T>): Promise<T> => {\n      const mine = last.then(run);\n      last = mine.catch(() => {});\n      return mine;\n    };\n    node.serve('requestVote', (args) => lock(() => this.#onRequestVote(args)));",
@@ -267,105 +298,147 @@ export default [
       "node.serve('installSnapshot', (args) => lock(() => this.#onInstallSnapshot(args)));",
     ],
   ]),
-  vary('refuses-at-once', 'a refusal in a known term promises nothing, and awaits no disk', [
+  defineVariant(
+    'refuses-at-once',
+    'a refusal in a known term promises nothing, and awaits no disk',
     [
-      'await this.#ready;\n    let reply: AppendReply',
-      'await this.#ready;\n    if (args.term < this.#term) return { term: this.#term, success: false };\n    let reply: AppendReply',
+      [
+        'await this.#ready;\n    let reply: AppendReply',
+        'await this.#ready;\n    if (args.term < this.#term) return { term: this.#term, success: false };\n    let reply: AppendReply',
+      ],
+      [
+        'await this.#ready;\n    if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted',
+        'await this.#ready;\n    if (args.term < this.#term) return { term: this.#term, voteGranted: false };\n    if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted',
+      ],
+      [
+        'const reply = { term: this.#term, voteGranted };\n    await this.#journal.sync();\n    return reply;\n  }\n\n  /** Is the',
+        'return { term: this.#term, voteGranted };\n  }\n\n  /** Is the',
+      ],
     ],
-    [
-      'await this.#ready;\n    if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted',
-      'await this.#ready;\n    if (args.term < this.#term) return { term: this.#term, voteGranted: false };\n    if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted',
-    ],
-    [
-      'const reply = { term: this.#term, voteGranted };\n    await this.#journal.sync();\n    return reply;\n  }\n\n  /** Is the',
-      'return { term: this.#term, voteGranted };\n  }\n\n  /** Is the',
-    ],
-  ]),
-  vary('silent-to-the-past', 'candidates of an older term get no answer at all', [
+  ),
+  defineVariant('silent-to-the-past', 'candidates of an older term get no answer at all', [
     [
       'await this.#ready;\n    if (args.term > this.#term) this.#becomeFollower(args.term);',
       'await this.#ready;\n    if (args.term < this.#term) return new Promise(() => {});\n    if (args.term > this.#term) this.#becomeFollower(args.term);',
     ],
   ]),
-  vary('asks-while-writing', 'asks for votes while writing its own, which counts once written', [
+  defineVariant(
+    'asks-while-writing',
+    'asks for votes while writing its own, which counts once written',
     [
-      "await this.#journal.sync(); // A vote for oneself is a vote: forgotten, it could be given twice.\n    if (this.#term !== term || this.#role !== 'candidate') return;\n\n    await this.#collectVotes('requestVote', term);",
-      "await Promise.all([this.#journal.sync(), this.#collectVotes('requestVote', term)]);",
+      [
+        "await this.#journal.sync(); // A vote for oneself is a vote: forgotten, it could be given twice.\n    if (this.#term !== term || this.#role !== 'candidate') return;\n\n    await this.#collectVotes('requestVote', term);",
+        "await Promise.all([this.#journal.sync(), this.#collectVotes('requestVote', term)]);",
+      ],
     ],
-  ]),
-  vary('tells-commit-at-once', 'followers hear of a commit at once, not with the next heartbeat', [
+  ),
+  defineVariant(
+    'tells-commit-at-once',
+    'followers hear of a commit at once, not with the next heartbeat',
     [
-      'this.#advanceCommit(index);\n    this.#answerReads();',
-      'this.#advanceCommit(index);\n    this.#answerReads();\n    const { term } = { term: this.#term };\n    void Promise.resolve().then(() => {\n      if (this.#isLeaderOf(term)) this.#heartbeat();\n    });',
+      [
+        'this.#advanceCommit(index);\n    this.#answerReads();',
+        'this.#advanceCommit(index);\n    this.#answerReads();\n    const { term } = { term: this.#term };\n    void Promise.resolve().then(() => {\n      if (this.#isLeaderOf(term)) this.#heartbeat();\n    });',
+      ],
     ],
-  ]),
-  vary('backs-off-by-index', 'after a refusal nextIndex is what the follower says, without terms', [
-    ['if (conflictTerm !== undefined) {', 'if (conflictTerm === -1) {'],
-  ]),
-  vary('backs-off-to-commit', 'after a refusal everything after the commitIndex is sent again', [
-    ['let conflictIndex = prevLogIndex;', 'let conflictIndex = this.#commitIndex + 1;'],
+  ),
+  defineVariant(
+    'backs-off-by-index',
+    'after a refusal nextIndex is what the follower says, without terms',
+    [['if (conflictTerm !== undefined) {', 'if (conflictTerm === -1) {']],
+  ),
+  defineVariant(
+    'backs-off-to-commit',
+    'after a refusal everything after the commitIndex is sent again',
     [
-      'while (this.#log.entry(conflictIndex - 1)?.term === conflictTerm) conflictIndex -= 1;\n      return { term, success: false, conflictIndex, conflictTerm };',
-      'return { term, success: false, conflictIndex };',
+      ['let conflictIndex = prevLogIndex;', 'let conflictIndex = this.#commitIndex + 1;'],
+      [
+        'while (this.#log.entry(conflictIndex - 1)?.term === conflictTerm) conflictIndex -= 1;\n      return { term, success: false, conflictIndex, conflictTerm };',
+        'return { term, success: false, conflictIndex };',
+      ],
     ],
-  ]),
-  vary('backs-off-doubling', 'nextIndex goes back in doubling steps, unaided by the follower', [
+  ),
+  defineVariant(
+    'backs-off-doubling',
+    'nextIndex goes back in doubling steps, unaided by the follower',
     [
-      'let next = conflictIndex;\n    if (conflictTerm !== undefined) {',
-      'const state = follower as Follower & { step?: number };\n    state.step = (state.step ?? 1) * 2;\n    let next = Math.max(1, prevLogIndex - state.step);\n    if (conflictTerm === -1) {',
+      [
+        'let next = conflictIndex;\n    if (conflictTerm !== undefined) {',
+        'const state = follower as Follower & { step?: number };\n    state.step = (state.step ?? 1) * 2;\n    let next = Math.max(1, prevLogIndex - state.step);\n    if (conflictTerm === -1) {',
+      ],
     ],
-  ]),
-  vary('writes-before-sending', 'the leader sends an entry only when its own disk has it', [
+  ),
+  defineVariant(
+    'writes-before-sending',
+    'the leader sends an entry only when its own disk has it',
     [
-      'void Promise.resolve().then(() => {\n      if (!this.#isLeaderOf(term)) return;\n      for (const follower',
-      'void this.#journal.sync().then(() => {\n      if (!this.#isLeaderOf(term)) return;\n      for (const follower',
+      [
+        'void Promise.resolve().then(() => {\n      if (!this.#isLeaderOf(term)) return;\n      for (const follower',
+        'void this.#journal.sync().then(() => {\n      if (!this.#isLeaderOf(term)) return;\n      for (const follower',
+      ],
     ],
-  ]),
-  vary('applies-later', 'entries are applied in a loop of their own', [
+  ),
+  defineVariant('applies-later', 'entries are applied in a loop of their own', [
     [
       'while (this.#lastApplied < this.#commitIndex) {',
       'setTimeout(() => this.#applyAll(), 1);\n  }\n\n  #applyAll(): void {\n    while (this.#lastApplied < this.#commitIndex) {\n      if (this.#lastApplied < this.#log.snapshot.index) return;',
     ],
   ]),
-  vary('candidate-while-asking', 'shows itself as a candidate while it asks for pre-votes', [
-    [PRE_VOTE, `this.#role = 'candidate';\n    ${PRE_VOTE}`],
+  defineVariant(
+    'candidate-while-asking',
+    'shows itself as a candidate while it asks for pre-votes',
     [
-      "if (this.#term !== oldTerm || this.#role === 'leader') return;\n    if (this.#hearsLeader() || this.#halted) return;",
-      "if (this.#term !== oldTerm || this.#role !== 'candidate') return;\n    if (this.#hearsLeader() || this.#halted) return;",
+      [PRE_VOTE, `this.#role = 'candidate';\n    ${PRE_VOTE}`],
+      [
+        "if (this.#term !== oldTerm || this.#role === 'leader') return;\n    if (this.#hearsLeader() || this.#halted) return;",
+        "if (this.#term !== oldTerm || this.#role !== 'candidate') return;\n    if (this.#hearsLeader() || this.#halted) return;",
+      ],
     ],
-  ]),
-  vary('commit-bounded-by-match', 'a follower is told no commitIndex beyond what it holds', [
+  ),
+  defineVariant(
+    'commit-bounded-by-match',
+    'a follower is told no commitIndex beyond what it holds',
     [
-      'leaderCommit: this.#commitIndex,',
-      'leaderCommit: Math.min(this.#commitIndex, Math.max(follower.matchIndex, prevLogIndex)),',
+      [
+        'leaderCommit: this.#commitIndex,',
+        'leaderCommit: Math.min(this.#commitIndex, Math.max(follower.matchIndex, prevLogIndex)),',
+      ],
     ],
-  ]),
-  vary('asks-again', 'votes that do not come are asked for again', [
+  ),
+  defineVariant('asks-again', 'votes that do not come are asked for again', [
     [
       'const args: RequestVoteArgs = {\n      term,',
       "if (method === 'requestVote') {\n      setTimeout(() => {\n        if (this.#term === term && this.#role === 'candidate') void this.#collectVotes(method, term).then(() => {});\n      }, 70);\n    }\n    const args: RequestVoteArgs = {\n      term,",
     ],
   ]),
-  vary('journal-kept-at-boot', 'a journal without a broken line is kept, not written anew', [
+  defineVariant(
+    'journal-kept-at-boot',
+    'a journal without a broken line is kept, not written anew',
     [
-      'const broken = lines.indexOf(undefined);',
-      "const broken = lines.indexOf(undefined);\n    this.isWhole = text.endsWith('\\n');",
+      [
+        'const broken = lines.indexOf(undefined);',
+        "const broken = lines.indexOf(undefined);\n    this.isWhole = text.endsWith('\\n');",
+      ],
+      [
+        '  async read(): Promise<Change[]> {',
+        '  isWhole = false;\n  async read(): Promise<Change[]> {',
+      ],
+      [
+        'this.#journal.rewrite();\n    await this.#journal.sync();\n    this.#durableSnapshotIndex',
+        'if (!this.#journal.isWhole) this.#journal.rewrite();\n    await this.#journal.sync();\n    this.#durableSnapshotIndex',
+      ],
     ],
+  ),
+  defineVariant(
+    'two-stage-timer',
+    'the random part of the timeout begins when the fixed one is over',
     [
-      '  async read(): Promise<Change[]> {',
-      '  isWhole = false;\n  async read(): Promise<Change[]> {',
+      [
+        'const delayMs = ELECTION_MS_MIN + Math.random() * (ELECTION_MS_MAX - ELECTION_MS_MIN);\n    this.#electionTimer = setTimeout(() => void this.#campaign(), delayMs);',
+        'this.#electionTimer = setTimeout(() => {\n      const delayMs = Math.random() * (ELECTION_MS_MAX - ELECTION_MS_MIN);\n      this.#electionTimer = setTimeout(() => void this.#campaign(), delayMs);\n    }, ELECTION_MS_MIN);',
+      ],
     ],
-    [
-      'this.#journal.rewrite();\n    await this.#journal.sync();\n    this.#durableSnapshotIndex',
-      'if (!this.#journal.isWhole) this.#journal.rewrite();\n    await this.#journal.sync();\n    this.#durableSnapshotIndex',
-    ],
-  ]),
-  vary('two-stage-timer', 'the random part of the timeout begins when the fixed one is over', [
-    [
-      'const delayMs = ELECTION_MS_MIN + Math.random() * (ELECTION_MS_MAX - ELECTION_MS_MIN);\n    this.#electionTimer = setTimeout(() => void this.#campaign(), delayMs);',
-      'this.#electionTimer = setTimeout(() => {\n      const delayMs = Math.random() * (ELECTION_MS_MAX - ELECTION_MS_MIN);\n      this.#electionTimer = setTimeout(() => void this.#campaign(), delayMs);\n    }, ELECTION_MS_MIN);',
-    ],
-  ]),
+  ),
   {
     name: 'independent',
     what: 'Pipelines its batches, reorders them on the follower, and keeps all persistent state in one checksummed journal.',
@@ -378,7 +451,7 @@ export default [
       },
     ],
   },
-  vary('strict', 'throws when the grader breaks a promise of the contract', [
+  defineVariant('strict', 'throws when the grader breaks a promise of the contract', [
     [
       '  async start(): Promise<void> {',
       "  #isStarted = false;\n  async start(): Promise<void> {\n    if (this.#isStarted) throw new Error('start is called twice');\n    this.#isStarted = true;",

@@ -34,30 +34,30 @@ export default defineMutants([
   records('payload-not-checked', {
     bug: 'The checksum is written, and never compared.',
     killedBy: 'A4',
-    find: 'if (crc32(text) !== textSum)',
-    replace: "if (textSum === '')",
+    find: 'if (crc32(text) !== textCrc)',
+    replace: "if (textCrc === '')",
   }),
   records('length-not-checked', {
     bug: 'Only the payload has a checksum: a length that has rotted looks like a torn tail.',
     killedBy: 'A4',
     common: true,
-    find: 'if (crc32(length) !== lengthSum)',
-    replace: "if (lengthSum === '')",
+    find: 'if (crc32(length) !== lengthCrc)',
+    replace: "if (lengthCrc === '')",
   }),
   records('rot-cut-away', {
     bug: 'Whatever does not match its checksum is taken for a torn tail, and cut away with all that follows.',
     killedBy: 'A4',
     common: true,
     shown: true,
-    find: 'if (crc32(text) !== textSum) throw',
-    replace: 'if (crc32(text) !== textSum) break;\n    if (at < 0) throw',
+    find: 'if (crc32(text) !== textCrc) throw',
+    replace: 'if (crc32(text) !== textCrc) break;\n    if (at < 0) throw',
   }),
   records('rot-skipped', {
     bug: 'A record that has rotted is left out, and the rest is served.',
     killedBy: 'A4',
-    find: 'if (crc32(text) !== textSum) throw',
+    find: 'if (crc32(text) !== textCrc) throw',
     replace:
-      'if (crc32(text) !== textSum) {\n      at = end;\n      continue;\n    }\n    if (at < 0) throw',
+      'if (crc32(text) !== textCrc) {\n      at = end;\n      continue;\n    }\n    if (at < 0) throw',
   }),
   records('torn-is-corrupt', {
     bug: 'A record that was never finished is called corrupt, so the store does not start after a crash.',
@@ -104,14 +104,14 @@ export default defineMutants([
   wal('log-grows', {
     bug: 'The log is never rewritten.',
     killedBy: 'A6',
-    find: 'GROWTH * this.#baseBytes)) {',
-    replace: 'GROWTH * this.#baseBytes) && GROWTH === 0) {',
+    find: 'GROWTH_FACTOR * this.#baseBytes)) {',
+    replace: 'GROWTH_FACTOR * this.#baseBytes) && GROWTH_FACTOR === 0) {',
   }),
   wal('always-rewritten', {
     bug: 'The log is rewritten after each batch.',
     killedBy: 'A6',
-    find: 'if (this.#bytes > Math.max(LOG_BYTES_MIN, GROWTH * this.#baseBytes)) {',
-    replace: 'if (GROWTH > 0) {',
+    find: 'if (this.#bytes > Math.max(LOG_BYTES_MIN, GROWTH_FACTOR * this.#baseBytes)) {',
+    replace: 'if (GROWTH_FACTOR > 0) {',
   }),
   wal('checkpoint-not-synced', {
     bug: 'The new log is renamed over the old one before it is durable.',
@@ -152,14 +152,14 @@ export default defineMutants([
     bug: 'A failed fsync is reported to those who wait, and the next records go into the same file.',
     killedBy: 'A7',
     common: true,
-    find: '      } catch {\n        this.#isSuspect = true;\n      }',
+    find: '      } catch {\n        this.#needsRewrite = true;\n      }',
     replace:
       '      } catch (error) {\n        this.#bytes += text.length;\n        throw error;\n      }',
   }),
   wal('failed-fsync-ignored', {
     bug: 'A failed fsync is caught, and the put acknowledged.',
     killedBy: 'A7',
-    find: '      } catch {\n        this.#isSuspect = true;',
+    find: '      } catch {\n        this.#needsRewrite = true;',
     replace: '      } catch {\n        return;',
   }),
   wal('directory-sync-failure-ignored', {
@@ -188,12 +188,12 @@ export default defineMutants([
     edit: [
       {
         file: 'records.ts',
-        find: 'if (crc32(length) !== lengthSum) throw',
-        replace: 'if (/^\\0+$/.test(length)) break;\n    if (crc32(length) !== lengthSum) throw',
+        find: 'if (crc32(length) !== lengthCrc) throw',
+        replace: 'if (/^\\0+$/.test(length)) break;\n    if (crc32(length) !== lengthCrc) throw',
       },
       {
         file: 'wal.ts',
-        find: '      } catch {\n        this.#isSuspect = true;\n      }',
+        find: '      } catch {\n        this.#needsRewrite = true;\n      }',
         replace:
           '      } catch (error) {\n        this.#bytes += text.length;\n        throw error;\n      }',
       },
@@ -259,15 +259,15 @@ export default defineMutants([
   wal('nothing-written', {
     bug: 'Everything is kept in memory, and the disk is never used.',
     killedBy: 'B2',
-    find: '    if (!this.#isSuspect) {\n',
-    replace: "    if (file !== '') return;\n    if (!this.#isSuspect) {\n",
+    find: '    if (!this.#needsRewrite) {\n',
+    replace: "    if (file !== '') return;\n    if (!this.#needsRewrite) {\n",
   }),
   // ── Copies ──────────────────────────────────────────────────────────────────────────────────
   replica('follower-replies-before-durable', {
     bug: 'A follower replies as soon as it has the entry in memory.',
     killedBy: 'B1',
     common: true,
-    find: '    await this.#written;\n    if (epoch < this.#promised) return this.#reply(false);\n    this.#commit',
+    find: '    await this.#pendingWrites;\n    if (epoch < this.#promised) return this.#reply(false);\n    this.#commit',
     replace: '    this.#commit',
   }),
   primary('sync-counts-one', {
@@ -373,8 +373,8 @@ export default defineMutants([
     edit: [
       {
         file: 'replica.ts',
-        find: 'if (isWrong || snapshot.index > this.#applied) {',
-        replace: 'if (isWrong || snapshot.index > 0) {',
+        find: 'if (hasDiverged || snapshot.index > this.#applied) {',
+        replace: 'if (hasDiverged || snapshot.index > 0) {',
       },
       {
         file: 'replica.ts',
@@ -388,7 +388,7 @@ export default defineMutants([
     bug: 'A replica that begins with a snapshot from its disk tells nobody.',
     killedBy: 'B7',
     find: "this.#node.emit('restore', { index: snapshot.index });",
-    replace: "if (this.#serving > 0) this.#node.emit('restore', { index: snapshot.index });",
+    replace: "if (this.#servingEpoch > 0) this.#node.emit('restore', { index: snapshot.index });",
   }),
   primary('ok-counts-for-all', {
     bug: 'The reply to an append counts for all that the primary has in its log by then.',
@@ -405,9 +405,9 @@ export default defineMutants([
   replica('known-entry-confirmed-at-once', {
     bug: 'An append that comes again is answered at once: the entry is in memory, and its fsync under way.',
     killedBy: 'B9',
-    find: '    await this.#written;\n    if (epoch < this.#promised) return this.#reply(false);\n    this.#commit',
+    find: '    await this.#pendingWrites;\n    if (epoch < this.#promised) return this.#reply(false);\n    this.#commit',
     replace:
-      '    if (fresh.length > 0) await this.#written;\n    if (epoch < this.#promised) return this.#reply(false);\n    this.#commit',
+      '    if (newEntries.length > 0) await this.#pendingWrites;\n    if (epoch < this.#promised) return this.#reply(false);\n    this.#commit',
   }),
   replica('snapshot-ahead-of-its-values', {
     bug: 'A snapshot has the values of what is committed, and the index of the last entry.',
@@ -483,7 +483,7 @@ export default defineMutants([
     bug: 'An epoch that a follower learns of from an append is kept in memory only.',
     killedBy: 'C14',
     edit: inWriteBehind([
-      '      this.#record({ promised: epoch, served: this.#served });\n    }\n    if (this.#primaryState) this.#stepDown();\n    return true;',
+      '      this.#record({ promised: epoch, served: this.#servedEpoch });\n    }\n    if (this.#primaryState) this.#stepDown();\n    return true;',
       '    }\n    if (this.#primaryState) this.#stepDown();\n    return true;',
     ]),
   },
@@ -515,8 +515,8 @@ export default defineMutants([
       ...FORWARDING,
       {
         file: 'alternatives/forwarding/solution.ts',
-        find: 'const knowsAll = this.#applied.index >= primary.first;',
-        replace: 'const knowsAll = true;',
+        find: 'const canRead = this.#applied.index >= primary.first;',
+        replace: 'const canRead = true;',
       },
     ],
   },
@@ -588,8 +588,8 @@ export default defineMutants([
     bug: 'Entries of an older epoch are committed by counting their copies.',
     killedBy: 'C11',
     common: true,
-    find: 'if (copied >= this.#first && copied > this.#callbacks.applied()) {',
-    replace: 'if (copied > this.#callbacks.applied()) {',
+    find: 'if (replicatedIndex >= this.#firstIndex && replicatedIndex > this.#callbacks.applied()) {',
+    replace: 'if (replicatedIndex > this.#callbacks.applied()) {',
   }),
   replica('all-committed-when-promoted', {
     bug: 'A new primary takes everything in its log for committed.',
@@ -737,7 +737,7 @@ export default defineMutants([
     bug: 'After a compaction whose last step has failed, the log is appended to as if its name were durable.',
     killedBy: 'A11',
     find: 'await this.#rewrite([]).catch(() => {});',
-    replace: 'await this.#rewrite([]).catch(() => (this.#isSuspect = false));',
+    replace: 'await this.#rewrite([]).catch(() => (this.#needsRewrite = false));',
   }),
   {
     name: 'compaction-never-retried',
@@ -821,13 +821,13 @@ export default defineMutants([
   replica('snapshot-confirmed-before-durable', {
     bug: 'A follower says ok to a snapshot that is only in its memory.',
     killedBy: 'B11',
-    find: '    await this.#written;\n    return this.#reply(true);',
+    find: '    await this.#pendingWrites;\n    return this.#reply(true);',
     replace: '    return this.#reply(true);',
   }),
   replica('repeated-snapshot-confirmed-at-once', {
     bug: 'A snapshot that comes again is confirmed while the first is still on its way to the disk.',
     killedBy: 'B11',
-    find: '      void this.#write({ snapshot });\n    }\n    await this.#written;',
+    find: '      void this.#write({ snapshot });\n    }\n    await this.#pendingWrites;',
     replace: '      await this.#write({ snapshot });\n    }',
   }),
   primary('snapshot-sent-once', {
@@ -872,7 +872,7 @@ export default defineMutants([
     bug: 'A compaction forgets that this replica has been primary of the epoch.',
     killedBy: 'C10',
     edit: inWriteBehind([
-      '      { promised: this.#promised, served: this.#served },\n      ...',
+      '      { promised: this.#promised, served: this.#servedEpoch },\n      ...',
       '      { promised: this.#promised, served: 0 },\n      ...',
     ]),
   },
@@ -972,7 +972,7 @@ export default defineMutants([
   replica('shorter-snapshot-ignored', {
     bug: 'A follower ignores a snapshot below what it has applied, although a failover has lost that.',
     killedBy: 'C21',
-    find: 'if (isWrong || snapshot.index > this.#applied) {',
+    find: 'if (hasDiverged || snapshot.index > this.#applied) {',
     replace: 'if (snapshot.index > this.#applied) {',
   }),
   client('put-sent-again', {
@@ -1090,7 +1090,7 @@ export default defineMutants([
   wal('rewrite-at-a-fixed-size', {
     bug: 'The log is rewritten whenever it exceeds a fixed size, even if the values alone do.',
     killedBy: 'A6',
-    find: 'Math.max(LOG_BYTES_MIN, GROWTH * this.#baseBytes)',
+    find: 'Math.max(LOG_BYTES_MIN, GROWTH_FACTOR * this.#baseBytes)',
     replace: 'LOG_BYTES_MIN',
   }),
   wal('rewrite-not-awaited', {

@@ -19,7 +19,7 @@ const TIMEOUT_MS = 150;
 /** The most entries in one append. */
 const BATCH = 100;
 /** A get fails if a majority does not confirm this primary within this time. */
-const CONFIRM_MS = 400;
+const CONFIRM_TIMEOUT_MS = 400;
 
 export interface PrimaryCallbacks {
   commit(index: LogIndex): void;
@@ -47,8 +47,8 @@ export class Primary {
   readonly #callbacks: PrimaryCallbacks;
   readonly #followers: readonly Follower[];
   /** The first entry of this epoch. */
-  readonly #first: LogIndex;
-  #written: LogIndex = 0;
+  readonly #firstIndex: LogIndex;
+  #durableIndex: LogIndex = 0;
   #round = 0;
   #isOpen = true;
   #waiting: { readonly until: () => boolean; readonly done: (isSatisfied: boolean) => void }[] = [];
@@ -58,12 +58,12 @@ export class Primary {
     this.#view = view;
     this.#log = log;
     this.#callbacks = callbacks;
-    this.#first = log.last.index;
+    this.#firstIndex = log.last.index;
     this.#followers = view.replicas
       .filter((id) => id !== node.id)
       .map((id) => ({
         id,
-        next: this.#first,
+        next: this.#firstIndex,
         match: 0,
         refuted: undefined,
         round: 0,
@@ -74,7 +74,7 @@ export class Primary {
 
   /** Reports that the log is durable on our own disk up to `index`. */
   onDurable(index: LogIndex): void {
-    this.#written = Math.max(this.#written, index);
+    this.#durableIndex = Math.max(this.#durableIndex, index);
     this.#advanceCommit();
   }
 
@@ -96,8 +96,8 @@ export class Primary {
     const majority = () =>
       1 + this.#followers.filter((follower) => follower.round >= round).length >
       this.#view.replicas.length / 2;
-    const isKnown = () => this.#callbacks.applied() >= this.#first && (isAsync || majority());
-    return Promise.race([this.#waitUntil(isKnown), sleep(CONFIRM_MS).then(() => false)]);
+    const canRead = () => this.#callbacks.applied() >= this.#firstIndex && (isAsync || majority());
+    return Promise.race([this.#waitUntil(canRead), sleep(CONFIRM_TIMEOUT_MS).then(() => false)]);
   }
 
   close(): void {
@@ -118,9 +118,9 @@ export class Primary {
     const { mode, replicas } = this.#view;
     const others = this.#followers.map(({ match }) => match).sort((a, b) => b - a);
     const needed = { async: 0, quorum: Math.floor(replicas.length / 2), sync: others.length }[mode];
-    const copied = Math.min(this.#written, others[needed - 1] ?? this.#written);
-    if (copied >= this.#first && copied > this.#callbacks.applied()) {
-      this.#callbacks.commit(copied);
+    const replicatedIndex = Math.min(this.#durableIndex, others[needed - 1] ?? this.#durableIndex);
+    if (replicatedIndex >= this.#firstIndex && replicatedIndex > this.#callbacks.applied()) {
+      this.#callbacks.commit(replicatedIndex);
       this.send(); // tells the followers the new commit index
     }
     const waiting = this.#waiting;

@@ -43,12 +43,12 @@ export function decode(bytes: Uint8Array): { records: unknown[]; wholeBytes: num
   let at = 0;
   while (content.length - at >= HEADER_BYTES) {
     const field = (i: number) => content.slice(at + i * DIGITS, at + (i + 1) * DIGITS);
-    const [length, lengthSum, textSum] = [field(0), field(1), field(2)];
-    if (crc32(length) !== lengthSum) throw new CorruptLog(`the header at byte ${at} has rotted`);
+    const [length, lengthCrc, textCrc] = [field(0), field(1), field(2)];
+    if (crc32(length) !== lengthCrc) throw new CorruptLog(`the header at byte ${at} has rotted`);
     const end = at + HEADER_BYTES + Number.parseInt(length, 16);
     if (content.length < end) break;
     const text = content.slice(at + HEADER_BYTES, end);
-    if (crc32(text) !== textSum) throw new CorruptLog(`the record at byte ${at} has rotted`);
+    if (crc32(text) !== textCrc) throw new CorruptLog(`the record at byte ${at} has rotted`);
     records.push(JSON.parse(text));
     at = end;
   }

@@ -47,20 +47,20 @@ export default class Replica implements ReplicaLike {
   readonly #wal: Wal<Item>;
   readonly #log = new Log();
   readonly #ready: Promise<void>;
-  #started: () => void = () => {};
+  #resolveReady: () => void = () => {};
   #promised = 0;
   /** The epoch of the last view that this incarnation adopted. */
-  #serving = 0;
+  #servingEpoch = 0;
   #primary: Primary | undefined;
   #values = new Map<string, string>();
   /** Everything up to here is committed and in the values. */
   #applied = 0;
-  #written: Promise<void> = Promise.resolve();
+  #pendingWrites: Promise<void> = Promise.resolve();
 
   constructor(node: ReplicaContext) {
     this.#node = node;
     this.#ready = new Promise((resolve) => {
-      this.#started = resolve;
+      this.#resolveReady = resolve;
     });
     this.#wal = new Wal<Item>({
       disk: node.disk,
@@ -78,7 +78,7 @@ export default class Replica implements ReplicaLike {
 
   async start(): Promise<void> {
     for (const item of await this.#wal.open()) this.#replay(item);
-    this.#started();
+    this.#resolveReady();
     void this.#askForView();
     setInterval(() => void this.#askForView(), ASK_EVERY_MS);
   }
@@ -126,9 +126,9 @@ export default class Replica implements ReplicaLike {
         }
       }
     };
-    const earlier = this.#written;
-    this.#written = Promise.all([earlier, write()]).then(() => {});
-    return this.#written;
+    const earlier = this.#pendingWrites;
+    this.#pendingWrites = Promise.all([earlier, write()]).then(() => {});
+    return this.#pendingWrites;
   }
 
   // ── Applying the log ──────────────────────────────────────────────────────────────────────────
@@ -154,7 +154,7 @@ export default class Replica implements ReplicaLike {
 
   async #askForView(): Promise<void> {
     try {
-      const epoch = this.#serving;
+      const epoch = this.#servingEpoch;
       const view = await this.#node.call(VIEW_SERVICE, 'view', { epoch }, { timeoutMs: 100 });
       await this.#adoptView(view);
     } catch {
@@ -163,16 +163,16 @@ export default class Replica implements ReplicaLike {
   }
 
   async #adoptView(view: View): Promise<void> {
-    if (view.epoch <= this.#serving || view.epoch < this.#promised) return;
+    if (view.epoch <= this.#servingEpoch || view.epoch < this.#promised) return;
     if (view.primary !== this.#node.id) {
       await this.#promise(view.epoch);
-      this.#serving = Math.max(this.#serving, view.epoch);
+      this.#servingEpoch = Math.max(this.#servingEpoch, view.epoch);
       return;
     }
     // An earlier incarnation was primary of this epoch, and may have sent entries that it then
     // lost.
     if (this.#log.last.epoch >= view.epoch) return;
-    this.#serving = view.epoch;
+    this.#servingEpoch = view.epoch;
     await this.#promise(view.epoch);
     const first = this.#newEntry(view.epoch, null, '');
     await this.#write(first);
@@ -196,7 +196,7 @@ export default class Replica implements ReplicaLike {
       this.#primary = undefined;
       void this.#write({ promised: epoch });
     }
-    await this.#written;
+    await this.#pendingWrites;
   }
 
   async #onFence({ epoch }: FenceArgs): Promise<FenceReply> {
@@ -241,12 +241,12 @@ export default class Replica implements ReplicaLike {
     const conflict = entries.find((entry) => !this.#log.has(entry));
     const conflictsWithApplied = conflict !== undefined && conflict.index <= this.#applied;
     if (!this.#log.has(prev) || conflictsWithApplied) return this.#reply(false);
-    const fresh = conflict === undefined ? [] : entries.slice(conflict.index - prev.index - 1);
-    for (const entry of fresh) {
+    const newEntries = conflict === undefined ? [] : entries.slice(conflict.index - prev.index - 1);
+    for (const entry of newEntries) {
       this.#log.put(entry);
       void this.#write(entry);
     }
-    await this.#written;
+    await this.#pendingWrites;
     if (epoch < this.#promised) return this.#reply(false);
     this.#commit(Math.min(commit, prev.index + entries.length));
     return this.#reply(true);
@@ -257,12 +257,12 @@ export default class Replica implements ReplicaLike {
     if (epoch < this.#promised) return this.#reply(false);
     void this.#promise(epoch);
     // Ignore a stale snapshot, which would undo the entries after it.
-    const isWrong = refuted !== undefined && this.#log.has(refuted);
-    if (isWrong || snapshot.index > this.#applied) {
+    const hasDiverged = refuted !== undefined && this.#log.has(refuted);
+    if (hasDiverged || snapshot.index > this.#applied) {
       this.#restore(snapshot);
       void this.#write({ snapshot });
     }
-    await this.#written;
+    await this.#pendingWrites;
     return this.#reply(true);
   }
 

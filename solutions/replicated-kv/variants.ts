@@ -4,18 +4,22 @@
  */
 import type { Variant } from 'faultlab';
 
-const file = (name: string) => (find: string, replace: string) => ({ file: name, find, replace });
-const choose = file('choose.ts');
-const client = file('client.ts');
-const primary = file('primary.ts');
-const replica = file('replica.ts');
-const store = file('store.ts');
-const wal = file('wal.ts');
+const editsIn = (name: string) => (find: string, replace: string) => ({
+  file: name,
+  find,
+  replace,
+});
+const choose = editsIn('choose.ts');
+const client = editsIn('client.ts');
+const primary = editsIn('primary.ts');
+const replica = editsIn('replica.ts');
+const store = editsIn('store.ts');
+const wal = editsIn('wal.ts');
 
-const HEARTBEAT = 'const HEARTBEAT_MS = 50;';
-const TIMEOUT = 'const TIMEOUT_MS = 150;';
-const BATCH = 'const BATCH = 100;';
-const READ = `    try {
+const HEARTBEAT_LINE = 'const HEARTBEAT_MS = 50;';
+const TIMEOUT_LINE = 'const TIMEOUT_MS = 150;';
+const BATCH_LINE = 'const BATCH = 100;';
+const READ_SOURCE = `    try {
       const reply = await this.#node.call(replica, 'read', { key, version }, { timeoutMs });
       return reply.ok ? this.#observe(reply) : reply;
     } catch {
@@ -23,7 +27,7 @@ const READ = `    try {
     }`;
 
 /** The edits that replace the reference replica by the one in another file. */
-const replicaOf = (name: string) => [
+const useReplicaFrom = (name: string) => [
   replica(
     '/**\n * A replica, which is',
     `export { default } from './${name}';\n/**\n * A replica, which is`,
@@ -31,8 +35,8 @@ const replicaOf = (name: string) => [
   replica('export default class Replica', 'export class FirstReplica'),
 ];
 
-export const WRITE_BEHIND = replicaOf('alternatives/write-behind/solution.ts');
-export const FORWARDING = replicaOf('alternatives/forwarding/solution.ts');
+export const WRITE_BEHIND = useReplicaFrom('alternatives/write-behind/solution.ts');
+export const FORWARDING = useReplicaFrom('alternatives/forwarding/solution.ts');
 
 const variants: readonly Variant[] = [
   {
@@ -49,7 +53,10 @@ const variants: readonly Variant[] = [
     name: 'strict',
     what: 'The reference, but it throws when the grader does what the contract excludes.',
     edit: [
-      replica('  #serving = 0;', '  #serving = 0;\n  readonly #seen = new Set<string>();'),
+      replica(
+        '  #servingEpoch = 0;',
+        '  #servingEpoch = 0;\n  readonly #seen = new Set<string>();',
+      ),
       replica(
         '  async start(): Promise<void> {',
         `  #once(what: string): void {
@@ -88,10 +95,10 @@ const variants: readonly Variant[] = [
       ...FORWARDING,
       {
         file: 'alternatives/forwarding/solution.ts',
-        find: 'if (lacking >= 0) await this.#save(entries.slice(lacking).map((entry) => ({ entry })));',
-        replace: `if (lacking >= 0) {
+        find: 'if (firstNew >= 0) await this.#save(entries.slice(firstNew).map((entry) => ({ entry })));',
+        replace: `if (firstNew >= 0) {
       try {
-        await this.#wal.append(entries.slice(lacking).map((entry) => ({ entry })));
+        await this.#wal.append(entries.slice(firstNew).map((entry) => ({ entry })));
       } catch {
         return this.#reply(false);
       }
@@ -103,10 +110,10 @@ const variants: readonly Variant[] = [
     name: 'no-first-entry',
     what: 'A new primary begins with the first put; until then it answers no gets.',
     edit: [
-      replica('  #serving = 0;', '  #serving = 0;\n  #promisedAtBoot = 0;'),
+      replica('  #servingEpoch = 0;', '  #servingEpoch = 0;\n  #promisedAtBoot = 0;'),
       replica(
-        '    this.#started();\n',
-        '    this.#promisedAtBoot = this.#promised;\n    this.#started();\n',
+        '    this.#resolveReady();\n',
+        '    this.#promisedAtBoot = this.#promised;\n    this.#resolveReady();\n',
       ),
       replica('this.#log.last.epoch >= view.epoch', 'this.#promisedAtBoot >= view.epoch'),
       replica(
@@ -114,38 +121,38 @@ const variants: readonly Variant[] = [
         '    const { index } = this.#log.last;\n',
       ),
       replica('this.#primary.onDurable(first.index);', 'this.#primary.onDurable(index);'),
-      primary('this.#first = log.last.index;', 'this.#first = log.last.index + 1;'),
+      primary('this.#firstIndex = log.last.index;', 'this.#firstIndex = log.last.index + 1;'),
     ],
   },
   {
     name: 'heartbeats-25',
     what: 'Heartbeats every 25 ms.',
-    edit: [primary(HEARTBEAT, 'const HEARTBEAT_MS = 25;')],
+    edit: [primary(HEARTBEAT_LINE, 'const HEARTBEAT_MS = 25;')],
   },
   {
     name: 'heartbeats-120',
     what: 'Heartbeats every 120 ms.',
-    edit: [primary(HEARTBEAT, 'const HEARTBEAT_MS = 120;')],
+    edit: [primary(HEARTBEAT_LINE, 'const HEARTBEAT_MS = 120;')],
   },
   {
     name: 'hasty-primary',
     what: 'The primary waits 50 ms for a reply.',
-    edit: [primary(TIMEOUT, 'const TIMEOUT_MS = 50;')],
+    edit: [primary(TIMEOUT_LINE, 'const TIMEOUT_MS = 50;')],
   },
   {
     name: 'patient-primary',
     what: 'The primary waits 300 ms for a reply.',
-    edit: [primary(TIMEOUT, 'const TIMEOUT_MS = 300;')],
+    edit: [primary(TIMEOUT_LINE, 'const TIMEOUT_MS = 300;')],
   },
   {
     name: 'one-by-one',
     what: 'One entry per request.',
-    edit: [primary(BATCH, 'const BATCH = 1;')],
+    edit: [primary(BATCH_LINE, 'const BATCH = 1;')],
   },
   {
     name: 'all-at-once',
     what: 'A request carries all that the follower lacks.',
-    edit: [primary(BATCH, 'const BATCH = 10_000;')],
+    edit: [primary(BATCH_LINE, 'const BATCH = 10_000;')],
   },
   {
     name: 'disk-first',
@@ -207,7 +214,7 @@ const variants: readonly Variant[] = [
     edit: [
       replica('const READ_WAIT_MS = 200;', 'const READ_WAIT_MS = -1;'),
       client(
-        READ,
+        READ_SOURCE,
         `const endMs = performance.now() + 1000;
     for (;;) {
       try {
@@ -232,7 +239,7 @@ const variants: readonly Variant[] = [
         '  #version = 0;\n  readonly #behindUntil = new Map<NodeId, number>();',
       ),
       client(
-        READ,
+        READ_SOURCE,
         `if (performance.now() < (this.#behindUntil.get(replica) ?? 0)) {
       return { ok: false, error: 'behind' };
     }
@@ -258,7 +265,7 @@ const variants: readonly Variant[] = [
     edit: [
       wal(
         'if (wholeBytes < bytes.length) await disk.truncate(file, wholeBytes);',
-        'if (wholeBytes < bytes.length) this.#isSuspect = true;',
+        'if (wholeBytes < bytes.length) this.#needsRewrite = true;',
       ),
     ],
   },
@@ -267,8 +274,8 @@ const variants: readonly Variant[] = [
     what: 'Callers whose fsync failed are told so; the next write makes a new log.',
     edit: [
       wal(
-        '      } catch {\n        this.#isSuspect = true;',
-        '      } catch (error) {\n        this.#isSuspect = true;\n        throw error;',
+        '      } catch {\n        this.#needsRewrite = true;',
+        '      } catch (error) {\n        this.#needsRewrite = true;\n        throw error;',
       ),
     ],
   },

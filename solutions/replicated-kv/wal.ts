@@ -26,20 +26,20 @@ interface PendingWrite<Item> {
 }
 
 /**
- * The log is rewritten when it exceeds both this size and `GROWTH` times its last rewritten size.
+ * The log is rewritten when it exceeds this size and `GROWTH_FACTOR` times its last rewritten size.
  */
 const LOG_BYTES_MIN = 16 * 1024;
-const GROWTH = 4;
+const GROWTH_FACTOR = 4;
 
 export class Wal<Item> {
   readonly #options: WalOptions<Item>;
   #waiting: PendingWrite<Item>[] = [];
-  #isWorking = false;
+  #isFlushing = false;
   #bytes = 0;
   /** Size of the log when it was last rewritten. */
   #baseBytes = 0;
   /** Whether a failed write has left the file's contents unknown. */
-  #isSuspect = false;
+  #needsRewrite = false;
 
   constructor(options: WalOptions<Item>) {
     this.#options = options;
@@ -61,12 +61,12 @@ export class Wal<Item> {
   append(record: Item): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ record, resolve, reject });
-      if (!this.#isWorking) void this.#work();
+      if (!this.#isFlushing) void this.#flush();
     });
   }
 
-  async #work(): Promise<void> {
-    this.#isWorking = true;
+  async #flush(): Promise<void> {
+    this.#isFlushing = true;
     while (this.#waiting.length > 0) {
       const batch = this.#waiting;
       this.#waiting = [];
@@ -79,16 +79,16 @@ export class Wal<Item> {
         for (const { reject } of batch) reject(error);
         continue;
       }
-      if (this.#bytes > Math.max(LOG_BYTES_MIN, GROWTH * this.#baseBytes)) {
+      if (this.#bytes > Math.max(LOG_BYTES_MIN, GROWTH_FACTOR * this.#baseBytes)) {
         await this.#rewrite([]).catch(() => {}); // the next write tries again
       }
     }
-    this.#isWorking = false;
+    this.#isFlushing = false;
   }
 
   async #write(records: readonly Item[]): Promise<void> {
     const { disk, file } = this.#options;
-    if (!this.#isSuspect) {
+    if (!this.#needsRewrite) {
       const text = records.map(encode).join('');
       try {
         await disk.append(file, text);
@@ -96,7 +96,7 @@ export class Wal<Item> {
         this.#bytes += text.length;
         return;
       } catch {
-        this.#isSuspect = true;
+        this.#needsRewrite = true;
       }
     }
     await this.#rewrite(records);
@@ -107,7 +107,7 @@ export class Wal<Item> {
     const { disk, file, checkpoint } = this.#options;
     const next = `${file}.next`;
     const text = [...checkpoint(), ...records].map(encode).join('');
-    this.#isSuspect = true;
+    this.#needsRewrite = true;
     try {
       await disk.write(next, text);
       await disk.fsync(next);
@@ -117,7 +117,7 @@ export class Wal<Item> {
     }
     await disk.rename(next, file);
     await disk.fsyncDirectory();
-    this.#isSuspect = false;
+    this.#needsRewrite = false;
     this.#bytes = text.length;
     this.#baseBytes = text.length;
   }

@@ -26,17 +26,17 @@ export function rebalance(owners: Owners, groups: readonly GroupId[]): Owners {
 /** The configuration that a change makes from this one, or undefined when it is impossible. */
 export function next(config: Config, change: Change): Config | undefined {
   const num = config.num + 1;
-  const isIn = (group: GroupId) => Object.hasOwn(config.groups, group);
+  const isMember = (group: GroupId) => Object.hasOwn(config.groups, group);
   switch (change.kind) {
     case 'join': {
       const joining = Object.keys(change.groups);
-      if (joining.length === 0 || joining.some(isIn)) return undefined;
+      if (joining.length === 0 || joining.some(isMember)) return undefined;
       const groups = { ...config.groups, ...change.groups };
       return { ...config, num, groups, shards: rebalance(config.shards, Object.keys(groups)) };
     }
     case 'leave': {
       const staying = Object.entries(config.groups).filter(([id]) => !change.groups.includes(id));
-      if (change.groups.length === 0 || !change.groups.every(isIn)) return undefined;
+      if (change.groups.length === 0 || !change.groups.every(isMember)) return undefined;
       if (staying.length === 0) return undefined;
       const groups = Object.fromEntries(staying);
       return { ...config, num, groups, shards: rebalance(config.shards, Object.keys(groups)) };
@@ -44,7 +44,7 @@ export function next(config: Config, change: Change): Config | undefined {
     case 'move': {
       const { shard, group } = change;
       const owner = config.shards[shard];
-      if (!isIn(group) || owner === undefined || owner === group) return undefined;
+      if (!isMember(group) || owner === undefined || owner === group) return undefined;
       return { ...config, num, shards: config.shards.with(shard, group) };
     }
     case 'split': {

@@ -140,9 +140,9 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
       });
       const [first] = written;
       if (first === undefined) return { at, values: results };
-      const all = { reads: [...reads], writes: [...current].filter(([key]) => written.has(key)) };
-      const parts = [...this.#byShard(keys).values()].map((own) =>
-        restrict(all, (key) => own.includes(key)),
+      const txn = { reads: [...reads], writes: [...current].filter(([key]) => written.has(key)) };
+      const parts = [...this.#byShard(keys).values()].map((shardKeys) =>
+        restrict(txn, (key) => shardKeys.includes(key)),
       );
       const anchor = shardIn(this.#config, first);
       const attempt = { id: `${this.#node.id}/${this.#seq + 1}`, anchor };
@@ -156,8 +156,8 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
 
   /** Resolves to each participant's earliest commit timestamp, or undefined where it voted no. */
   async prepare(attempt: Attempt, part: TransactionPart): Promise<(Timestamp | undefined)[]> {
-    const votes = await this.#perShard(keysOf(part), (own) => {
-      return { kind: 'prepare', attempt, part: restrict(part, (key) => own.includes(key)) };
+    const votes = await this.#perShard(keysOf(part), (shardKeys) => {
+      return { kind: 'prepare', attempt, part: restrict(part, (key) => shardKeys.includes(key)) };
     });
     return votes.map(([, { at }]) => at);
   }
@@ -176,11 +176,11 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
 
   /** Sends one read to each shard. `uncertain` is 0 if all of them returned values. */
   async #readAt(keys: readonly string[], at: Timestamp, until = at) {
-    const read = (own: readonly string[]) => ({ kind: 'read', keys: own, at, until }) as const;
+    const read = (batch: readonly string[]) => ({ kind: 'read', keys: batch, at, until }) as const;
     const results = await this.#perShard(keys, read, SKEWS_MAX);
     const found = new Map(
-      results.flatMap(([own, { values, versions }]) =>
-        own.map((key, i) => [key, { value: values?.[i] ?? '', version: versions?.[i] ?? 0 }]),
+      results.flatMap(([shardKeys, { values, versions }]) =>
+        shardKeys.map((key, i) => [key, { value: values?.[i] ?? '', version: versions?.[i] ?? 0 }]),
       ),
     );
     return {
@@ -205,13 +205,13 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
    */
   async #perShard(
     keys: readonly string[],
-    makeOperation: (own: readonly string[]) => Operation,
+    makeOperation: (shardKeys: readonly string[]) => Operation,
     skewsMax?: number,
-  ): Promise<(readonly [own: readonly string[], result: Result])[]> {
-    const pending = [...this.#byShard(keys).values()].map(async (own) => {
-      const result = await this.#request(makeOperation(own), skewsMax);
-      if (result === undefined) return this.#perShard(own, makeOperation, skewsMax);
-      return [[own, result] as const];
+  ): Promise<(readonly [shardKeys: readonly string[], result: Result])[]> {
+    const pending = [...this.#byShard(keys).values()].map(async (shardKeys) => {
+      const result = await this.#request(makeOperation(shardKeys), skewsMax);
+      if (result === undefined) return this.#perShard(shardKeys, makeOperation, skewsMax);
+      return [[shardKeys, result] as const];
     });
     return (await Promise.all(pending)).flat();
   }
@@ -239,12 +239,12 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   /**
    * All attempts carry the same sequence number, so that controllers and shards detect duplicates.
    */
-  #numbered<Request>(operation: Request) {
+  #withRequestId<Request>(operation: Request) {
     return { client: this.#node.id, seq: ++this.#seq, operation };
   }
 
   async #control(operation: Change | Query): Promise<Config> {
-    const args = this.#numbered(operation);
+    const args = this.#withRequestId(operation);
     const controllers = this.#controllers;
     for (let count = 1; ; count++) {
       const reply = await attempt(this.#node, this.#leaders, controllers, 'control', args);
@@ -261,12 +261,12 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
     operation: Operation,
     skewsMax = Number.POSITIVE_INFINITY,
   ): Promise<Result | undefined> {
-    const numbered = { ...this.#numbered(operation), after: this.#maxSeen };
+    const request = { ...this.#withRequestId(operation), after: this.#maxSeen };
     let skews = 0;
     for (let count = 1; ; count++) {
       const shard = shardOfRequest(this.#config, operation);
       if (shard === undefined) return undefined;
-      const args = { ...numbered, nowMs: Date.now() };
+      const args = { ...request, nowMs: Date.now() };
       const owner = this.#config.shards[shard];
       const nodes = (owner && this.#config.groups[owner]) || [];
       if (nodes.length > 0) {

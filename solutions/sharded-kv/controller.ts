@@ -40,9 +40,9 @@ export default class Controller implements ShardController {
     return this.#configs.at(-1) as Config;
   }
 
-  async #onControl({ operation, ...numbered }: ControlArgs): Promise<Reply> {
+  async #onControl({ operation, ...requestId }: ControlArgs): Promise<Reply> {
     if (operation.kind === 'query') return this.#query(operation);
-    const config = (await this.#log.submit({ operation, ...numbered })) as Config | null;
+    const config = (await this.#log.submit({ operation, ...requestId })) as Config | null;
     return config === null ? NOT_LEADER : { ok: true, config };
   }
 

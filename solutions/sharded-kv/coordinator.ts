@@ -45,9 +45,9 @@ export class Coordinator {
       for (const record of transactions.records.values())
         if (record.decision === undefined) this.coordinate(shards, record.attempt);
         else this.#jobs.begin(`tell ${record.attempt.id}`, () => this.#sendDecision(record));
-      for (const promised of transactions.promised.values())
-        if (Date.now() * TICKS - promised.at > INQUIRE_AFTER_MS * TICKS)
-          this.#jobs.begin(`inquire ${promised.attempt.id}`, () => this.#inquire(promised));
+      for (const prepared of transactions.prepared.values())
+        if (Date.now() * TICKS - prepared.at > INQUIRE_AFTER_MS * TICKS)
+          this.#jobs.begin(`inquire ${prepared.attempt.id}`, () => this.#inquire(prepared));
     }
   }
 

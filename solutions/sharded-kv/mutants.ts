@@ -64,13 +64,13 @@ export default defineMutants([
   assignment('joins-twice', {
     bug: 'A group that is in may join again, and a configuration is made.',
     killedBy: 'A1',
-    find: 'joining.length === 0 || joining.some(isIn)',
+    find: 'joining.length === 0 || joining.some(isMember)',
     replace: 'joining.length === 0',
   }),
   assignment('move-to-a-stranger', {
     bug: 'A shard may be moved to a group that is not in.',
     killedBy: 'A1',
-    find: 'if (!isIn(group) || owner === undefined',
+    find: 'if (!isMember(group) || owner === undefined',
     replace: 'if (owner === undefined',
   }),
   controller('old-configs-forgotten', {
@@ -148,7 +148,7 @@ export default defineMutants([
       {
         file: 'controller.ts',
         find: '    const config = (await',
-        replace: `    if (numbered.seq < (this.#sessions.get(numbered.client)?.seq ?? 0)) return NOT_LEADER;
+        replace: `    if (requestId.seq < (this.#sessions.get(requestId.client)?.seq ?? 0)) return NOT_LEADER;
     const config = (await`,
       },
     ],
@@ -497,7 +497,7 @@ export default defineMutants([
     id: 'H20',
     find: "const missedLeader = reply === null || reply.error === 'not-leader';",
     replace:
-      "const missedLeader = reply === null || reply.error === 'not-leader';\n        if (reply?.error === 'wrong-group') Object.assign(numbered, { seq: ++this.#seq });",
+      "const missedLeader = reply === null || reply.error === 'not-leader';\n        if (reply?.error === 'wrong-group') Object.assign(request, { seq: ++this.#seq });",
   }),
   server('leaving-not-in-snapshot', {
     bug: 'The snapshot of a replica holds the shards that it serves, but not those that are to be fetched.',
@@ -853,8 +853,8 @@ export default defineMutants([
     bug: 'What was only read is not locked: another transaction may change it before this one commits.',
     killedBy: 'F2',
     common: true,
-    find: 'part.reads.some(has) || part.writes.some(has)',
-    replace: 'part.writes.some(has)',
+    find: 'part.reads.some(matches) || part.writes.some(matches)',
+    replace: 'part.writes.some(matches)',
   }),
   locks('no-locks', {
     bug: 'Two transactions may be prepared on the same key.',
@@ -872,8 +872,8 @@ export default defineMutants([
   shard('each-part-its-time', {
     bug: 'Each shard writes at the time that it has promised, not at that of the transaction.',
     killedBy: 'F4',
-    find: 'for (const [key, value] of promised.part.writes) this.#add(key, value, at);',
-    replace: 'for (const [key, value] of promised.part.writes) this.#add(key, value, promised.at);',
+    find: 'for (const [key, value] of prepared.part.writes) this.#add(key, value, at);',
+    replace: 'for (const [key, value] of prepared.part.writes) this.#add(key, value, prepared.at);',
   }),
   coordinator('commits-with-one-promise', {
     bug: 'A transaction is committed as soon as one of its parts has promised.',
@@ -906,8 +906,8 @@ export default defineMutants([
       },
       {
         file: 'coordinator.ts',
-        find: 'if (Date.now() * TICKS - promised.at > INQUIRE_AFTER_MS * TICKS)',
-        replace: 'if (promised.at < 0)',
+        find: 'if (Date.now() * TICKS - prepared.at > INQUIRE_AFTER_MS * TICKS)',
+        replace: 'if (prepared.at < 0)',
       },
     ],
   },
@@ -915,8 +915,8 @@ export default defineMutants([
     bug: 'A part waits forever for its decision.',
     killedBy: 'F6',
     common: true,
-    find: 'if (Date.now() * TICKS - promised.at > INQUIRE_AFTER_MS * TICKS)',
-    replace: 'if (promised.at < 0)',
+    find: 'if (Date.now() * TICKS - prepared.at > INQUIRE_AFTER_MS * TICKS)',
+    replace: 'if (prepared.at < 0)',
   }),
   coordinator('forgotten-before-told', {
     bug: 'The record goes before the parts know: one that asks later is told that there was no such transaction.',
@@ -973,7 +973,7 @@ export default defineMutants([
     bug: 'A shard moves without its locks.',
     killedBy: 'F7',
     common: true,
-    find: 'promised: [...this.transactions.promised.values()],',
+    find: 'promised: [...this.transactions.prepared.values()],',
     replace: 'promised: [],',
   }),
   shard('reads-what-is-locked', {
@@ -1026,9 +1026,9 @@ export default defineMutants([
   shard('commit-leaves-the-clock', {
     bug: 'The time of a commit does not move the clock of the shard, so the next write may get an earlier one.',
     killedBy: 'F8',
-    find: '    if (promised !== undefined && at !== null)\n      for (const [key, value] of promised.part.writes) this.#add(key, value, at);',
+    find: '    if (prepared !== undefined && at !== null)\n      for (const [key, value] of prepared.part.writes) this.#add(key, value, at);',
     replace:
-      '    const clock = this.#clock;\n    if (promised !== undefined && at !== null)\n      for (const [key, value] of promised.part.writes) this.#add(key, value, at);\n    this.#clock = clock;',
+      '    const clock = this.#clock;\n    if (prepared !== undefined && at !== null)\n      for (const [key, value] of prepared.part.writes) this.#add(key, value, at);\n    this.#clock = clock;',
   }),
   coordinator('commits-at-the-earliest', {
     bug: 'A transaction commits at the earliest of the times that its parts have promised.',
@@ -1051,13 +1051,13 @@ export default defineMutants([
   shard('decision-for-any-attempt', {
     bug: 'A decision ends whichever attempt of its client holds a lock.',
     killedBy: 'F12',
-    find: `    const promised = this.transactions.promised.get(attempt.id);
-    this.transactions.promised.delete(attempt.id);`,
+    find: `    const prepared = this.transactions.prepared.get(attempt.id);
+    this.transactions.prepared.delete(attempt.id);`,
     replace: `    const clientOf = ({ id }: Attempt) => id.split('/')[0];
-    const promised = [...this.transactions.promised.values()].find(
+    const prepared = [...this.transactions.prepared.values()].find(
       (part) => clientOf(part.attempt) === clientOf(attempt),
     );
-    this.transactions.promised.delete(promised?.attempt.id ?? '');`,
+    this.transactions.prepared.delete(prepared?.attempt.id ?? '');`,
   }),
   {
     name: 'get-leaves-its-shard-behind',
@@ -1183,14 +1183,14 @@ export default defineMutants([
     bug: 'Locks stay with the shard that was split, even those of keys that are in the new one.',
     killedBy: 'G4',
     common: true,
-    find: '      return [{ ...promised, part: upper }];',
+    find: '      return [{ ...prepared, part: upper }];',
     replace: '      return [];',
   }),
   locks('locks-go-up', {
     bug: 'A promise about keys of both halves goes to the new shard with all its keys.',
     killedBy: 'G8',
-    find: 'else this.promised.set(attempt.id, { ...promised, part: lower });\n      return [{ ...promised, part: upper }];',
-    replace: 'else this.promised.delete(attempt.id);\n      return [{ ...promised, part }];',
+    find: 'else this.prepared.set(attempt.id, { ...prepared, part: lower });\n      return [{ ...prepared, part: upper }];',
+    replace: 'else this.prepared.delete(attempt.id);\n      return [{ ...prepared, part }];',
   }),
   client('first-key-decides', {
     bug: 'An operation on many keys goes to the shard of the first, and there nobody looks at the others.',
@@ -1202,8 +1202,8 @@ export default defineMutants([
   shard('promised-unasked', {
     bug: 'A part that has promised once says so again, even about other keys.',
     killedBy: 'G4',
-    find: 'return keysOf(part).every((key) => prepared.has(key)) ? { at: known.at } : { done: false };',
-    replace: 'return { at: prepared.size > 0 ? known.at : 0 };',
+    find: 'return keysOf(part).every((key) => lockedKeys.has(key)) ? { at: known.at } : { done: false };',
+    replace: 'return { at: lockedKeys.size > 0 ? known.at : 0 };',
   }),
   client('grouped-once', {
     bug: 'A client that was refused asks for the same keys in one request again, though they are in two shards by now.',
@@ -1257,7 +1257,7 @@ export default defineMutants([
     find: '    this.#config = config;\n    const split = config.splits?.[before.splits?.length ?? 0];\n',
     replace: `    const split = config.splits?.[before.splits?.length ?? 0];
     const parted = split && this.#shards.get(split.of);
-    if (parted !== undefined && parted.transactions.promised.size > 0) return;
+    if (parted !== undefined && parted.transactions.prepared.size > 0) return;
     this.#config = config;
 `,
   }),

@@ -178,7 +178,7 @@ export default class Server implements ShardServer {
       case 'forget':
         return this.#arrived.delete(moveId(entry));
       case 'conclude':
-        return this.#shards.get(entry.attempt.anchor)?.conclude(entry.attempt, entry.at);
+        return this.#shards.get(entry.attempt.anchor)?.recordDecision(entry.attempt, entry.at);
       case 'end':
         return this.#shards
           .get(entry.attempt.anchor)
@@ -232,12 +232,12 @@ export default class Server implements ShardServer {
 
   /** Replies as soon as the transaction is decided. The participants are told in the background. */
   async #onBegin(args: RequestArgs): Promise<Reply> {
-    const begun = await this.#request(args);
-    if (!begun.ok || begun.result.done !== undefined) return begun;
+    const first = await this.#request(args);
+    if (!first.ok || first.result.done !== undefined) return first;
     const { attempt } = args.operation as Extract<Operation, { readonly kind: 'begin' }>;
     await this.#coordinator.coordinate(this.#shards, attempt);
-    const ended = await this.#request(args);
-    return ended.ok && ended.result.done === undefined ? refuse('not-ready') : ended;
+    const retry = await this.#request(args);
+    return retry.ok && retry.result.done === undefined ? refuse('not-ready') : retry;
   }
 
   // ── Moving shards: what the leader does ───────────────────────────────────────────────────────

@@ -29,12 +29,12 @@ type Version = readonly [at: Timestamp, value: string];
 type OperationOf<Kind extends Operation['kind']> = Extract<Operation, { readonly kind: Kind }>;
 type KeyOperation = OperationOf<'get' | 'put' | 'append' | 'cas'>;
 
-interface Saved {
+interface SavedShard {
   readonly clock: Timestamp;
   readonly keys: [string, Version[]][];
   readonly sessions: [NodeId, Session][];
   readonly records: TransactionRecord[];
-  readonly promised: PreparedPart[];
+  readonly promised: PreparedPart[]; // The parts that voted yes and await the decision.
 }
 
 const LOCKED: Refusal = { ok: false, error: 'locked' };
@@ -49,7 +49,7 @@ export class ShardState {
 
   /** Creates an empty shard, or restores one from the result of `save`. */
   constructor(state?: string) {
-    const saved = state === undefined ? undefined : (JSON.parse(state) as Saved);
+    const saved = state === undefined ? undefined : (JSON.parse(state) as SavedShard);
     this.#clock = saved?.clock ?? 0;
     this.#keys = new Map(saved?.keys);
     this.#sessions = new Map(saved?.sessions);
@@ -60,13 +60,13 @@ export class ShardState {
     return JSON.stringify(this.#saved());
   }
 
-  #saved(): Saved {
+  #saved(): SavedShard {
     return {
       clock: this.#clock,
       keys: [...this.#keys],
       sessions: [...this.#sessions],
       records: [...this.transactions.records.values()],
-      promised: [...this.transactions.promised.values()],
+      promised: [...this.transactions.prepared.values()],
     };
   }
 
@@ -140,8 +140,8 @@ export class ShardState {
    * Records the decision on a transaction that is anchored here, and the final result for its
    * client.
    */
-  conclude(attempt: Attempt, decision: Timestamp | null): void {
-    const record = this.transactions.conclude(attempt, decision);
+  recordDecision(attempt: Attempt, decision: Timestamp | null): void {
+    const record = this.transactions.recordDecision(attempt, decision);
     if (record === undefined) return;
     const { client, seq } = record;
     // The client may have given up on this transaction, and written here since.
@@ -185,24 +185,24 @@ export class ShardState {
    * decision.
    */
   #prepare({ attempt, part }: OperationOf<'prepare'>, now: Timestamp): Result {
-    const known = this.transactions.promised.get(attempt.id);
+    const known = this.transactions.prepared.get(attempt.id);
     if (known !== undefined) {
       // After a split, a second coordinator may ask for more keys than were prepared.
-      const prepared = new Set(keysOf(known.part));
-      return keysOf(part).every((key) => prepared.has(key)) ? { at: known.at } : { done: false };
+      const lockedKeys = new Set(keysOf(known.part));
+      return keysOf(part).every((key) => lockedKeys.has(key)) ? { at: known.at } : { done: false };
     }
     const readsAreCurrent = part.reads.every(([key, version]) => version === this.#versionOf(key));
     if (!readsAreCurrent || !this.transactions.isFree(part)) return { done: false };
     this.#clock = Math.max(now, this.#clock + 1);
-    this.transactions.promised.set(attempt.id, { attempt, part, at: this.#clock });
+    this.transactions.prepared.set(attempt.id, { attempt, part, at: this.#clock });
     return { at: this.#clock };
   }
 
   #decide({ attempt, at }: OperationOf<'decide'>): Result {
-    const promised = this.transactions.promised.get(attempt.id);
-    this.transactions.promised.delete(attempt.id);
-    if (promised !== undefined && at !== null)
-      for (const [key, value] of promised.part.writes) this.#add(key, value, at);
+    const prepared = this.transactions.prepared.get(attempt.id);
+    this.transactions.prepared.delete(attempt.id);
+    if (prepared !== undefined && at !== null)
+      for (const [key, value] of prepared.part.writes) this.#add(key, value, at);
     return {};
   }
 

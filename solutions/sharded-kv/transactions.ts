@@ -31,10 +31,10 @@ export interface PreparedPart {
 /** Restricts the reads and writes of a part to some of its keys. */
 export function restrict(
   { reads, writes }: TransactionPart,
-  isIn: (key: string) => boolean,
+  includesKey: (key: string) => boolean,
 ): TransactionPart {
-  const has = ([key]: readonly [string, unknown]) => isIn(key);
-  return { reads: reads.filter(has), writes: writes.filter(has) };
+  const matches = ([key]: readonly [string, unknown]) => includesKey(key);
+  return { reads: reads.filter(matches), writes: writes.filter(matches) };
 }
 
 export const keysOf = ({ reads, writes }: TransactionPart): string[] => [
@@ -43,11 +43,11 @@ export const keysOf = ({ reads, writes }: TransactionPart): string[] => [
 
 export class Transactions {
   readonly records: Map<string, TransactionRecord>;
-  readonly promised: Map<string, PreparedPart>;
+  readonly prepared: Map<string, PreparedPart>;
 
-  constructor(records: readonly TransactionRecord[] = [], promised: readonly PreparedPart[] = []) {
+  constructor(records: readonly TransactionRecord[] = [], prepared: readonly PreparedPart[] = []) {
     this.records = new Map(records.map((record) => [record.attempt.id, record]));
-    this.promised = new Map(promised.map((prepared) => [prepared.attempt.id, prepared]));
+    this.prepared = new Map(prepared.map((entry) => [entry.attempt.id, entry]));
   }
 
   /**
@@ -55,31 +55,31 @@ export class Transactions {
    * are addressed by shard. A decision is addressed by keys, so it finds both halves of a part.
    */
   split(at: string): PreparedPart[] {
-    return [...this.promised.values()].flatMap((promised) => {
-      const { attempt, part } = promised;
+    return [...this.prepared.values()].flatMap((prepared) => {
+      const { attempt, part } = prepared;
       const [lower, upper] = [
         restrict(part, (key) => key < at),
         restrict(part, (key) => key >= at),
       ];
       if (keysOf(upper).length === 0) return [];
-      if (keysOf(lower).length === 0) this.promised.delete(attempt.id);
-      else this.promised.set(attempt.id, { ...promised, part: lower });
-      return [{ ...promised, part: upper }];
+      if (keysOf(lower).length === 0) this.prepared.delete(attempt.id);
+      else this.prepared.set(attempt.id, { ...prepared, part: lower });
+      return [{ ...prepared, part: upper }];
     });
   }
 
   /** Whether an undecided transaction may write the key, at a time up to `until`. */
   willWrite(key: string, until = Number.POSITIVE_INFINITY): boolean {
-    return [...this.promised.values()].some(
+    return [...this.prepared.values()].some(
       ({ at, part }) => at <= until && part.writes.some(([written]) => written === key),
     );
   }
 
   /** Whether an undecided transaction reads or writes the key, so that no other may write it. */
   isLocked(key: string): boolean {
-    const has = ([own]: readonly [string, unknown]) => own === key;
-    return [...this.promised.values()].some(
-      ({ part }) => part.reads.some(has) || part.writes.some(has),
+    const matches = ([lockedKey]: readonly [string, unknown]) => lockedKey === key;
+    return [...this.prepared.values()].some(
+      ({ part }) => part.reads.some(matches) || part.writes.some(matches),
     );
   }
 
@@ -91,7 +91,7 @@ export class Transactions {
   }
 
   /** The first decision in the log is final, so a deposed or slow leader changes nothing. */
-  conclude({ id }: Attempt, decision: Timestamp | null): TransactionRecord | undefined {
+  recordDecision({ id }: Attempt, decision: Timestamp | null): TransactionRecord | undefined {
     const record = this.records.get(id);
     if (record === undefined || record.decision !== undefined) return undefined;
     this.records.set(id, { ...record, decision });

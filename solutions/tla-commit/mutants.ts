@@ -3,265 +3,265 @@
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 
-const spec = mutantsIn('Commit.tla');
-const config = mutantsIn('Commit.cfg');
+const mutateSpec = mutantsIn('Commit.tla');
+const mutateConfig = mutantsIn('Commit.cfg');
 
 export default defineMutants([
-  spec('prepared-refuses', {
+  mutateSpec('prepared-refuses', {
     bug: 'A participant aborts by itself after it has promised.',
     killedBy: 'A1',
     common: true,
     find: 'Refuse(p) == state[p] = "working"',
     replace: String.raw`Refuse(p) == state[p] \notin Outcome`,
   }),
-  spec('participant-reads-the-decision', {
+  mutateSpec('participant-reads-the-decision', {
     bug: 'A participant reads the disk of the coordinator.',
     killedBy: 'A1',
     find: String.raw`<<p, o>> \in told /\ state`,
     replace: String.raw`decision = o /\ state`,
   }),
-  spec('outcomes-are-not-said', {
+  mutateSpec('outcomes-are-not-said', {
     bug: 'Participants say only that they are prepared.',
     killedBy: 'A1',
     find: '{<<p, new>>}',
     replace: '(IF new = "prepared" THEN {<<p, new>>} ELSE {})',
   }),
-  spec('only-the-first-refuses', {
+  mutateSpec('only-the-first-refuses', {
     bug: 'A participant refuses only while nobody has voted, which it cannot know.',
     killedBy: 'A1',
     find: 'Refuse(p) == state[p] = "working"',
     replace: String.raw`Refuse(p) == state[p] = "working" /\ said = {}`,
   }),
-  spec('majority-commits', {
+  mutateSpec('majority-commits', {
     bug: 'A majority of votes is enough to commit.',
     killedBy: 'A2',
     find: 'THEN AllPrepared',
     replace: String.raw`THEN 2 * Cardinality({m \in said : m[2] = "prepared"}) > Cardinality(Participant)`,
   }),
-  spec('votes-are-never-slow', {
+  mutateSpec('votes-are-never-slow', {
     bug: 'The coordinator times out only while a vote is not sent, as if sending were arriving.',
     killedBy: 'A2',
     common: true,
     find: 'ELSE Impatient',
     replace: String.raw`ELSE (Impatient /\ ~AllPrepared)`,
   }),
-  spec('decides-again', {
+  mutateSpec('decides-again', {
     bug: 'The coordinator can decide a second time.',
     killedBy: 'A2',
     find: String.raw`alive /\ decision = "none"`,
     replace: 'alive',
   }),
-  spec('aborts-only-after-all-votes', {
+  mutateSpec('aborts-only-after-all-votes', {
     bug: 'A patient coordinator that has heard an abort still waits for all votes.',
     killedBy: 'A2',
     find: String.raw`Impatient \/ SomeSaid("aborted")`,
     replace: String.raw`Impatient \/ (SomeSaid("aborted") /\ Cardinality(said) = Cardinality(Participant))`,
   }),
-  spec('all-are-told-at-once', {
+  mutateSpec('all-are-told-at-once', {
     bug: 'One step tells everybody, so the coordinator cannot die half way.',
     killedBy: 'A3',
     common: true,
     find: '{<<p, o>>}',
     replace: String.raw`(Participant \X {o})`,
   }),
-  spec('aborts-are-not-told', {
+  mutateSpec('aborts-are-not-told', {
     bug: 'Only a commit is told.',
     killedBy: 'A3',
     find: String.raw`alive /\ decision \in Outcome`,
     replace: String.raw`alive /\ decision = "committed"`,
   }),
-  spec('aborts-are-told-at-once', {
+  mutateSpec('aborts-are-told-at-once', {
     bug: 'An abort is told to everybody in one step.',
     killedBy: 'A3',
     find: '{<<p, o>>}',
     replace: String.raw`(IF o = "aborted" THEN Participant \X {o} ELSE {<<p, o>>})`,
   }),
-  spec('tells-a-guess', {
+  mutateSpec('tells-a-guess', {
     bug: 'The coordinator tells an abort before it has decided.',
     killedBy: 'A3',
     find: String.raw`Tell(p) == alive /\ decision \in Outcome /\ Send(p, decision)`,
     replace: String.raw`Tell(p) == alive /\ Send(p, IF decision = "none" THEN "aborted" ELSE decision)`,
   }),
-  config('agreement-not-named', {
+  mutateConfig('agreement-not-named', {
     bug: 'Commit.cfg does not name the invariant.',
     killedBy: 'B1',
     find: '  Agreement\n',
     replace: '',
   }),
-  spec('all-in-step', {
+  mutateSpec('all-in-step', {
     bug: 'The invariant demands that all commit in the same instant.',
     killedBy: 'B1',
     common: true,
     find: String.raw`~(Outcome \subseteq Known)`,
     replace: String.raw`\A p, q \in Participant : state[p] = "committed" => state[q] = "committed"`,
   }),
-  spec('only-commits-bind', {
+  mutateSpec('only-commits-bind', {
     bug: 'The invariant forbids an abort beside the decision to commit, and not the reverse.',
     killedBy: 'B1',
     find: String.raw`~(Outcome \subseteq Known)`,
     replace: String.raw`decision = "committed" => "aborted" \notin Known`,
   }),
-  spec('compares-only-with-the-decision', {
+  mutateSpec('compares-only-with-the-decision', {
     bug: 'The invariant compares everybody with the decision, and nobody while there is none.',
     killedBy: 'B1',
     find: String.raw`~(Outcome \subseteq Known)`,
     replace: String.raw`decision \in Outcome => ~(Outcome \subseteq Known)`,
   }),
-  spec('one-promise-is-enough', {
+  mutateSpec('one-promise-is-enough', {
     bug: 'The invariant asks for some participant, not for all.',
     killedBy: 'B2',
     find: String.raw`Known => \A p`,
     replace: String.raw`Known => \E p`,
   }),
-  spec('a-majority-is-enough', {
+  mutateSpec('a-majority-is-enough', {
     bug: 'The invariant asks for a majority of the participants.',
     killedBy: 'B2',
     find: String.raw`\A p \in Participant : state[p] # "working"`,
     replace: String.raw`2 * Cardinality({p \in Participant : state[p] # "working"}) > Cardinality(Participant)`,
   }),
-  spec('only-participants-are-final', {
+  mutateSpec('only-participants-are-final', {
     bug: 'The claim about steps leaves out the coordinator.',
     killedBy: 'B3',
     find: String.raw`decision \in Outcome => decision' = decision`,
     replace: 'TRUE',
   }),
-  spec('only-commits-are-final', {
+  mutateSpec('only-commits-are-final', {
     bug: 'The claim about steps lets an abort be taken back.',
     killedBy: 'B3',
     find: String.raw`decision \in Outcome => decision' = decision`,
     replace: `decision = "committed" => decision' = decision`,
   }),
-  spec('the-dead-tell', {
+  mutateSpec('the-dead-tell', {
     bug: 'Tell does not ask whether the coordinator is alive.',
     killedBy: 'C1',
     common: true,
     find: String.raw`Tell(p) == alive /\ decision`,
     replace: 'Tell(p) == decision',
   }),
-  spec('dies-at-a-good-time', {
+  mutateSpec('dies-at-a-good-time', {
     bug: 'The coordinator dies only before it decides.',
     killedBy: 'C1',
     find: String.raw`/\ Mortal`,
     replace: String.raw`/\ Mortal /\ decision = "none"`,
   }),
-  spec('never-dies-half-way', {
+  mutateSpec('never-dies-half-way', {
     bug: 'The coordinator does not die once it has begun to tell.',
     killedBy: 'C1',
     find: String.raw`/\ Mortal`,
     replace: String.raw`/\ Mortal /\ told = {}`,
   }),
-  spec('death-erases-the-decision', {
+  mutateSpec('death-erases-the-decision', {
     bug: 'The decision is lost with the coordinator, although it is on a disk.',
     killedBy: 'C1',
     find: 'UNCHANGED <<state, decision, verdict, said, told>>',
     replace: String.raw`decision' = "none" /\ UNCHANGED <<state, verdict, said, told>>`,
   }),
-  spec('always-mortal', {
+  mutateSpec('always-mortal', {
     bug: 'The coordinator can die whatever Mortal says.',
     killedBy: 'C1',
     find: String.raw`/\ Mortal`,
     replace: String.raw`/\ TRUE`,
   }),
-  spec('death-is-forbidden', {
+  mutateSpec('death-is-forbidden', {
     bug: 'The claim forbids a state in which somebody waits, instead of waiting for ever.',
     killedBy: 'C2',
     find: String.raw`\A p \in Participant : state[p] = "prepared" ~> state[p] \in Outcome`,
     replace: String.raw`[](\A p \in Participant : state[p] = "prepared" => alive)`,
   }),
-  spec('somebody-ends', {
+  mutateSpec('somebody-ends', {
     bug: 'The claim asks that some participant reaches an outcome, not each.',
     killedBy: 'C2',
     find: String.raw`Ends == \A p`,
     replace: String.raw`Ends == \E p`,
   }),
-  spec('ends-once-decided', {
+  mutateSpec('ends-once-decided', {
     bug: 'The claim asks for an outcome only once there is a decision.',
     killedBy: 'C2',
     find: 'state[p] = "prepared" ~>',
     replace: String.raw`decision \in Outcome ~>`,
   }),
-  spec('backup-commits-the-prepared', {
+  mutateSpec('backup-commits-the-prepared', {
     bug: 'The backup commits when all are prepared, although the coordinator may have timed out.',
     killedBy: 'D1',
     common: true,
     find: String.raw` /\ ~Impatient`,
     replace: '',
   }),
-  spec('backup-sees-death', {
+  mutateSpec('backup-sees-death', {
     bug: 'The backup waits until the coordinator is dead, which no machine can see.',
     killedBy: 'D1',
     common: true,
     find: String.raw`/\ Backup`,
     replace: String.raw`/\ Backup /\ ~alive`,
   }),
-  spec('backup-reads-the-decision', {
+  mutateSpec('backup-reads-the-decision', {
     bug: 'The backup reads the disk of the coordinator.',
     killedBy: 'D1',
     find: String.raw`\/ SomeSaid(o)`,
     replace: String.raw`\/ SomeSaid(o) \/ decision = o`,
   }),
-  spec('backup-waits-for-a-commit', {
+  mutateSpec('backup-waits-for-a-commit', {
     bug: 'The backup repeats a commit only when the coordinator is dead, which it cannot see.',
     killedBy: 'D1',
     find: String.raw`\/ SomeSaid(o)`,
     replace: String.raw`\/ SomeSaid(o) /\ (o = "aborted" \/ ~alive)`,
   }),
-  spec('backup-relays-the-decision', {
+  mutateSpec('backup-relays-the-decision', {
     bug: 'The backup tells what is on the disk of the coordinator.',
     killedBy: 'D1',
     find: String.raw`Relay(p) == verdict \in Outcome /\ Send(p, verdict)`,
     replace: String.raw`Relay(p) == Backup /\ decision \in Outcome /\ Send(p, decision)`,
   }),
-  spec('backup-keeps-aborts', {
+  mutateSpec('backup-keeps-aborts', {
     bug: 'The backup tells only a commit.',
     killedBy: 'D1',
     find: String.raw`Relay(p) == verdict \in Outcome`,
     replace: 'Relay(p) == verdict = "committed"',
   }),
-  spec('backup-only-repeats', {
+  mutateSpec('backup-only-repeats', {
     bug: 'The backup waits although the votes settle the outcome.',
     killedBy: 'D2',
     find: '~Impatient',
     replace: 'FALSE',
   }),
-  spec('backup-aborts-the-prepared', {
+  mutateSpec('backup-aborts-the-prepared', {
     bug: 'The backup takes an abort for the safe choice.',
     killedBy: 'D2',
     find: String.raw`\/ o = "committed"`,
     replace: String.raw`\/ o = "aborted"`,
   }),
-  spec('client-is-forgotten', {
+  mutateSpec('client-is-forgotten', {
     bug: 'The invariant compares only the participants.',
     killedBy: 'D3',
     common: true,
     find: String.raw`~(Outcome \subseteq Known)`,
     replace: String.raw`~(Outcome \subseteq {state[p] : p \in Participant})`,
   }),
-  spec('refusal-reads-the-decision', {
+  mutateSpec('refusal-reads-the-decision', {
     bug: 'A participant can refuse only until the coordinator decides, which it cannot see.',
     killedBy: 'A1',
     find: 'Refuse(p) == ',
     replace: 'Refuse(p) == decision = "none" /\\ ',
   }),
-  spec('final-allows-forgetting', {
+  mutateSpec('final-allows-forgetting', {
     bug: 'The claim lets a decision become "none" again.',
     killedBy: 'B3',
     find: "=> decision' = decision",
     replace: '=> decision\' \\in {decision, "none"}',
   }),
-  spec('ends-only-if-all-prepared', {
+  mutateSpec('ends-only-if-all-prepared', {
     bug: 'The claim promises an end only once all have prepared.',
     killedBy: 'C2',
     find: 'state[p] = "prepared" ~>',
     replace: 'AllPrepared ~>',
   }),
-  spec('relay-waits-for-death', {
+  mutateSpec('relay-waits-for-death', {
     bug: 'The backup tells its verdict only when the coordinator is dead.',
     killedBy: 'D1',
     find: 'Relay(p) == ',
     replace: 'Relay(p) == ~alive /\\ ',
   }),
-  spec('commit-reads-the-states', {
+  mutateSpec('commit-reads-the-states', {
     bug: 'The coordinator reads the disks of the participants instead of their votes.',
     killedBy: 'D2',
     find: 'THEN AllPrepared',

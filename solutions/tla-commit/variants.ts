@@ -2,14 +2,14 @@
 import type { Variant } from 'faultlab';
 import { copiesOfIndependent } from '../edits.ts';
 
-const commit = (find: string, replace: string) => ({ file: 'Commit.tla', find, replace });
+const editSpec = (find: string, replace: string) => ({ file: 'Commit.tla', find, replace });
 
 export default [
   {
     name: 'by-machine',
     what: 'One action for each machine, each fair by itself. Only those who wait are told, any number at once.',
     edit: [
-      commit(
+      editSpec(
         String.raw`Spec == Init /\ [][Next]_vars /\ WF_vars(Next)`,
         String.raw`Heard == {m[2] : m \in said}
 Yes == {m[1] : m \in {n \in said : n[2] = "prepared"}}
@@ -37,20 +37,20 @@ Spec ==
     name: 'other-claims',
     what: 'Claims about messages, finality without primes, and an end for all at once.',
     edit: [
-      commit(
+      editSpec(
         String.raw`~(Outcome \subseteq Known)`,
         String.raw`Cardinality({o \in Outcome : SomeSaid(o) \/ decision = o}) <= 1`,
       ),
-      commit(
+      editSpec(
         String.raw`"committed" \in Known => \A p \in Participant : state[p] # "working"`,
         'decision = "committed" => AllPrepared',
       ),
-      commit(
+      editSpec(
         'Final ==',
         String.raw`Final == \A o \in Outcome : [](decision = o => [](decision = o))
 Unused ==`,
       ),
-      commit(
+      editSpec(
         String.raw`\A p \in Participant : state[p] = "prepared" ~> state[p] \in Outcome`,
         String.raw`<>[](\A p \in Participant : state[p] \in Outcome)`,
       ),

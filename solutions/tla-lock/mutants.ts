@@ -1,32 +1,32 @@
 /** Typical bugs in a first specification. Each must be killed by the scenario that it names. */
 import { defineMutants, mutantsIn } from 'faultlab';
 
-const lock = mutantsIn('Lock.tla');
-const config = mutantsIn('Lock.cfg');
+const mutateSpec = mutantsIn('Lock.tla');
+const mutateConfig = mutantsIn('Lock.cfg');
 
 export default defineMutants([
   // ── What the specification allows ──
-  lock('storage-keeps-the-last', {
+  mutateSpec('storage-keeps-the-last', {
     bug: 'The storage remembers only the newest write.',
     killedBy: 'A1',
     find: "writes' = Append(writes, lease[c])",
     replace: "writes' = <<lease[c], lease[c]>>",
   }),
-  lock('write-ends-the-lease', {
+  mutateSpec('write-ends-the-lease', {
     bug: 'A client forgets its lease when it has written.',
     killedBy: 'A1',
     find: String.raw`/\ UNCHANGED <<holder, granted, lease>>`,
     replace: String.raw`/\ lease' = [lease EXCEPT ![c] = 0]
   /\ UNCHANGED <<holder, granted>>`,
   }),
-  lock('two-writes-at-most', {
+  mutateSpec('two-writes-at-most', {
     bug: 'A client writes at most twice with one lease.',
     killedBy: 'A1',
     find: String.raw`/\ Fenced =>`,
     replace: String.raw`/\ ~(\E i, j \in 1..Len(writes) : i < j /\ writes[i] = lease[c] /\ writes[j] = lease[c])
   /\ Fenced =>`,
   }),
-  lock('expire-tells-the-holder', {
+  mutateSpec('expire-tells-the-holder', {
     bug: 'When the lease ends, its holder knows at once, although it sleeps.',
     killedBy: 'A2',
     common: true,
@@ -34,20 +34,20 @@ export default defineMutants([
     replace: String.raw`/\ lease' = [lease EXCEPT ![holder] = 0]
   /\ UNCHANGED <<granted, writes>>`,
   }),
-  lock('expire-takes-back-the-number', {
+  mutateSpec('expire-takes-back-the-number', {
     bug: 'A lease that ended does not count, so the next one has the same number.',
     killedBy: 'A2',
     find: String.raw`/\ UNCHANGED <<granted, lease, writes>>`,
     replace: String.raw`/\ granted' = granted - 1
   /\ UNCHANGED <<lease, writes>>`,
   }),
-  lock('expires-only-before-writes', {
+  mutateSpec('expires-only-before-writes', {
     bug: 'A lease ends only while nothing is written.',
     killedBy: 'A2',
     find: String.raw`/\ holder # "nobody"`,
     replace: String.raw`/\ holder # "nobody" /\ writes = <<>>`,
   }),
-  lock('client-asks-the-lock-service', {
+  mutateSpec('client-asks-the-lock-service', {
     bug: 'A client writes only while it is the holder: it sees what no machine but the lock service can see.',
     killedBy: 'A3',
     common: true,
@@ -56,13 +56,13 @@ export default defineMutants([
     replace: String.raw`/\ holder = c
   /\ Fenced`,
   }),
-  lock('always-fenced', {
+  mutateSpec('always-fenced', {
     bug: 'There is a fence whatever Fenced says, so the interleaving cannot be seen any more.',
     killedBy: 'A3',
     find: 'Fenced => ',
     replace: '',
   }),
-  lock('no-writes-while-free', {
+  mutateSpec('no-writes-while-free', {
     bug: 'A client writes only while somebody has the lock, which it cannot see.',
     killedBy: 'A3',
     find: String.raw`/\ Fenced =>`,
@@ -70,7 +70,7 @@ export default defineMutants([
   /\ Fenced =>`,
   }),
   // ── The invariants ──
-  config('invariant-not-named', {
+  mutateConfig('invariant-not-named', {
     bug: 'The invariant is written, but Lock.cfg does not name it.',
     killedBy: 'B1',
     common: true,
@@ -78,91 +78,91 @@ export default defineMutants([
     find: '  NoLateWrite\n',
     replace: '',
   }),
-  lock('one-believer', {
+  mutateSpec('one-believer', {
     bug: 'The invariant forbids that two clients believe to have the lock, which nobody can prevent.',
     killedBy: 'B1',
     common: true,
     find: 'i < j => writes[i] <= writes[j]',
     replace: String.raw`i < j => writes[i] <= writes[j] /\ \A c \in Client : lease[c] > 0 => holder = c`,
   }),
-  lock('every-write-is-newer', {
+  mutateSpec('every-write-is-newer', {
     bug: 'The invariant forbids a second write with the same lease.',
     killedBy: 'B1',
     find: 'writes[i] <= writes[j]',
     replace: 'writes[i] < writes[j]',
   }),
-  lock('first-of-nothing', {
+  mutateSpec('first-of-nothing', {
     bug: 'The invariant asks for the first write, also where there is none.',
     killedBy: 'B1',
     find: String.raw`\A i, j \in 1..Len(writes) : i < j => writes[i] <= writes[j]`,
     replace: 'writes[1] <= writes[Len(writes)]',
   }),
-  config('number-not-checked', {
+  mutateConfig('number-not-checked', {
     bug: 'No invariant says that leases have different numbers.',
     killedBy: 'B2',
     find: '  OwnNumber\n',
     replace: '',
   }),
-  lock('first-two-writes', {
+  mutateSpec('first-two-writes', {
     bug: 'The invariant was written for the counterexample: it compares the first two writes.',
     killedBy: 'B3',
     common: true,
     find: String.raw`\A i, j \in 1..Len(writes) : i < j => writes[i] <= writes[j]`,
     replace: 'Len(writes) >= 2 => writes[1] <= writes[2]',
   }),
-  lock('compares-with-the-first', {
+  mutateSpec('compares-with-the-first', {
     bug: 'The invariant compares each write with the first one only.',
     killedBy: 'B3',
     find: 'i < j => writes[i] <= writes[j]',
     replace: 'writes[1] <= writes[j]',
   }),
-  lock('late-by-one-only', {
+  mutateSpec('late-by-one-only', {
     bug: 'The invariant forbids only a write of the lease just before the last one.',
     killedBy: 'B3',
     find: 'i < j => writes[i] <= writes[j]',
     replace: 'i < j => writes[i] # writes[j] + 1',
   }),
   // ── The fence ──
-  lock('no-fence', {
+  mutateSpec('no-fence', {
     bug: 'The storage accepts every write.',
     killedBy: 'C1',
     find: String.raw`  /\ Fenced => \A i \in 1..Len(writes) : writes[i] <= lease[c]
 `,
     replace: '',
   }),
-  lock('fence-compares-with-the-first', {
+  mutateSpec('fence-compares-with-the-first', {
     bug: 'The fence compares with the first write, not with the highest number.',
     killedBy: 'C1',
     find: String.raw`\A i \in 1..Len(writes) : writes[i] <= lease[c]`,
     replace: 'lease[c] >= (IF writes = <<>> THEN 0 ELSE writes[1])',
   }),
-  lock('fence-asks-the-lock-service', {
+  mutateSpec('fence-asks-the-lock-service', {
     bug: 'The storage looks into the books of the lock service.',
     killedBy: 'C2',
     common: true,
     find: String.raw`\A i \in 1..Len(writes) : writes[i] <= lease[c]`,
     replace: 'lease[c] = granted',
   }),
-  lock('fence-takes-each-number-once', {
+  mutateSpec('fence-takes-each-number-once', {
     bug: 'The fence refuses the second write of the same holder.',
     killedBy: 'C2',
     common: true,
     find: 'writes[i] <= lease[c]',
     replace: 'writes[i] < lease[c]',
   }),
-  lock('fence-refuses-a-gap', {
+  mutateSpec('fence-refuses-a-gap', {
     bug: 'The fence refuses a lease if the one before it never wrote.',
     killedBy: 'C2',
     find: String.raw`\A i \in 1..Len(writes) : writes[i] <= lease[c]`,
     replace: String.raw`(writes # <<>> => lease[c] \in {writes[Len(writes)], writes[Len(writes)] + 1})`,
   }),
-  lock('invariant-only-with-fence', {
+  mutateSpec('invariant-only-with-fence', {
     bug: 'The invariant claims nothing where there is no fence, so that the check is green.',
     killedBy: 'C3',
     find: String.raw`NoLateWrite == \A`,
     replace: String.raw`NoLateWrite == Fenced => \A`,
   }),
-  lock('number-only-bounded', {
+  mutateSpec('number-only-bounded', {
     bug: 'The invariant says only that no number is above the count.',
     killedBy: 'B2',
     find: '=> lease[c] # lease[d]',

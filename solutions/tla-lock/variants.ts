@@ -3,8 +3,8 @@
  */
 import type { Variant } from 'faultlab';
 
-const lock = (find: string, replace: string) => ({ file: 'Lock.tla', find, replace });
-const config = (find: string, replace: string) => ({ file: 'Lock.cfg', find, replace });
+const editSpec = (find: string, replace: string) => ({ file: 'Lock.tla', find, replace });
+const editConfig = (find: string, replace: string) => ({ file: 'Lock.cfg', find, replace });
 
 const INVARIANT = String.raw`\A i, j \in 1..Len(writes) : i < j => writes[i] <= writes[j]`;
 const FENCE = String.raw`\A i \in 1..Len(writes) : writes[i] <= lease[c]`;
@@ -14,15 +14,15 @@ const variants: readonly Variant[] = [
     name: 'neighbours',
     what: 'The invariant compares each write with the one before it, and the fence with the last.',
     edit: [
-      lock(INVARIANT, String.raw`\A i \in 2..Len(writes) : writes[i - 1] <= writes[i]`),
-      lock(`Fenced => ${FENCE}`, 'Fenced /\\ writes # <<>> => writes[Len(writes)] <= lease[c]'),
+      editSpec(INVARIANT, String.raw`\A i \in 2..Len(writes) : writes[i - 1] <= writes[i]`),
+      editSpec(`Fenced => ${FENCE}`, 'Fenced /\\ writes # <<>> => writes[Len(writes)] <= lease[c]'),
     ],
   },
   {
     name: 'a-refused-client-knows',
     what: 'A client whose write is refused, or that looks at its clock, gives up its lease.',
     edit: [
-      lock(
+      editSpec(
         String.raw`Next == Expire \/`,
         String.raw`Notice(c) ==
   /\ holder # c
@@ -38,7 +38,7 @@ Next == Expire \/ (\E c \in Client : Notice(c)) \/`,
     name: 'taken-over',
     what: 'A lease ends when somebody else gets the next one: the lock is never free in between.',
     edit: [
-      lock(
+      editSpec(
         String.raw`  /\ holder = "nobody"
   /\ holder' = c`,
         String.raw`  /\ holder # c
@@ -50,30 +50,30 @@ Next == Expire \/ (\E c \in Client : Notice(c)) \/`,
     name: 'claims-about-steps',
     what: 'The claims are properties of steps: the storage’s last number and the count never go down.',
     edit: [
-      lock(
+      editSpec(
         `NoLateWrite == ${INVARIANT}`,
         `NoLateWrite ==
   [][Len(writes) > 0 => writes'[Len(writes)] <= writes'[Len(writes')]]_<<writes>>`,
       ),
-      lock(
+      editSpec(
         String.raw`OwnNumber == \A c, d \in Client : c # d /\ lease[c] > 0 => lease[c] # lease[d]`,
         "OwnNumber == [][granted' >= granted]_<<granted>>",
       ),
-      config('  NoLateWrite\n', 'PROPERTIES\n  NoLateWrite\n'),
+      editConfig('  NoLateWrite\n', 'PROPERTIES\n  NoLateWrite\n'),
     ],
   },
   {
     name: 'one-formula',
     what: 'A specification in one formula, and one invariant for everything.',
     edit: [
-      lock(
+      editSpec(
         '\\* Where the checker stops',
         String.raw`Spec == Init /\ [][Next]_<<holder, granted, lease, writes>>
 Safe == TypeOK /\ NoLateWrite /\ OwnNumber
 \* Where the checker stops`,
       ),
-      config('INIT Init\nNEXT Next', 'SPECIFICATION Spec'),
-      config('  TypeOK\n  NoLateWrite\n  OwnNumber', '  Safe'),
+      editConfig('INIT Init\nNEXT Next', 'SPECIFICATION Spec'),
+      editConfig('  TypeOK\n  NoLateWrite\n  OwnNumber', '  Safe'),
     ],
   },
 ];

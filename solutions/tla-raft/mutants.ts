@@ -3,195 +3,195 @@
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 
-const spec = mutantsIn('Raft.tla');
-const config = mutantsIn('Raft.cfg');
+const mutateSpec = mutantsIn('Raft.tla');
+const mutateConfig = mutantsIn('Raft.cfg');
 
 export default defineMutants([
-  spec('votes-twice', {
+  mutateSpec('votes-twice', {
     bug: 'A node votes although it has voted.',
     killedBy: 'A1',
     find: String.raw` /\ votedFor[n] = "nobody"`,
     replace: '',
   }),
-  spec('votes-of-any-term-count', {
+  mutateSpec('votes-of-any-term-count', {
     bug: 'Win counts votes that were given in another term.',
     killedBy: 'A1',
     common: true,
     find: String.raw`term[n] = term[c] /\ votedFor[n] = c`,
     replace: 'votedFor[n] = c',
   }),
-  spec('needs-every-vote', {
+  mutateSpec('needs-every-vote', {
     bug: 'The vote of the candidate itself does not count.',
     killedBy: 'A1',
     find: 'votedFor[n] = c}',
     replace: String.raw`votedFor[n] = c /\ n # c}`,
   }),
-  spec('winner-deposes-everybody', {
+  mutateSpec('winner-deposes-everybody', {
     bug: 'The winner makes all others followers, which no machine can do.',
     killedBy: 'A1',
     find: '[role EXCEPT ![c] = "leader"]',
     replace: String.raw`[n \in Node |-> IF n = c THEN "leader" ELSE "follower"]`,
   }),
-  spec('votes-in-any-term', {
+  mutateSpec('votes-in-any-term', {
     bug: 'A node votes for a candidate of another term.',
     killedBy: 'A1',
     find: String.raw`"candidate" /\ term[n] = term[c] /\ votedFor`,
     replace: String.raw`"candidate" /\ votedFor`,
   }),
-  spec('winner-sees-later-terms', {
+  mutateSpec('winner-sees-later-terms', {
     bug: 'A candidate wins only if no node is in a later term, which it cannot know.',
     killedBy: 'A1',
     find: String.raw`/\ role' = [role EXCEPT ![c] = "leader"]`,
     replace: String.raw`/\ \A n \in Node : term[n] <= term[c]
   /\ role' = [role EXCEPT ![c] = "leader"]`,
   }),
-  spec('one-leader-at-a-time', {
+  mutateSpec('one-leader-at-a-time', {
     bug: 'The invariant forbids an old leader beside a new one.',
     killedBy: 'A2',
     common: true,
     find: 'term[l] = term[m] => l = m',
     replace: 'l = m',
   }),
-  spec('only-the-first-term-is-safe', {
+  mutateSpec('only-the-first-term-is-safe', {
     bug: 'The invariant was written for the counterexample: it looks at term 1.',
     killedBy: 'A2',
     find: 'term[l] = term[m] => l = m',
     replace: String.raw`term[l] = 1 /\ term[m] = 1 => l = m`,
   }),
-  spec('entry-before-not-compared', {
+  mutateSpec('entry-before-not-compared', {
     bug: 'A follower checks only that its log is long enough.',
     killedBy: 'B1',
     find: 'TermAt(n, i - 1) = TermAt(l, i - 1)',
     replace: 'Len(log[n]) >= i - 1',
   }),
-  spec('old-message-cuts', {
+  mutateSpec('old-message-cuts', {
     bug: 'A follower cuts its log behind an entry that it has already.',
     killedBy: 'B1',
     common: true,
     find: String.raw` /\ TermAt(n, i) # TermAt(l, i)`,
     replace: '',
   }),
-  spec('only-appends', {
+  mutateSpec('only-appends', {
     bug: 'A follower never replaces an entry.',
     killedBy: 'B1',
     find: 'TermAt(n, i) # TermAt(l, i)',
     replace: 'TermAt(n, i) = 0',
   }),
-  spec('replaces-only-the-first-entry', {
+  mutateSpec('replaces-only-the-first-entry', {
     bug: 'A follower replaces a conflicting entry only at the start of its log.',
     killedBy: 'B1',
     find: 'TermAt(n, i) # TermAt(l, i)',
     replace: String.raw`TermAt(n, i) # TermAt(l, i) /\ (i = 1 \/ TermAt(n, i) = 0)`,
   }),
-  spec('later-and-longer', {
+  mutateSpec('later-and-longer', {
     bug: 'A candidate needs both: a last term as late, and a log as long.',
     killedBy: 'B2',
     common: true,
     find: 'IF LastTerm(c) = LastTerm(n) THEN Len(log[c]) >= Len(log[n]) ELSE LastTerm(c) > LastTerm(n)',
     replace: String.raw`LastTerm(c) >= LastTerm(n) /\ Len(log[c]) >= Len(log[n])`,
   }),
-  spec('later-or-longer', {
+  mutateSpec('later-or-longer', {
     bug: 'A long log makes up for an old last term.',
     killedBy: 'B2',
     find: 'IF LastTerm(c) = LastTerm(n) THEN Len(log[c]) >= Len(log[n]) ELSE LastTerm(c) > LastTerm(n)',
     replace: String.raw`LastTerm(c) > LastTerm(n) \/ Len(log[c]) >= Len(log[n])`,
   }),
-  config('matching-not-named', {
+  mutateConfig('matching-not-named', {
     bug: 'Raft.cfg does not name the invariant.',
     killedBy: 'B3',
     find: '  LogMatching\n',
     replace: '',
   }),
-  spec('counts-nodes-of-later-terms', {
+  mutateSpec('counts-nodes-of-later-terms', {
     bug: 'A leader counts nodes that are in a later term, and would refuse it.',
     killedBy: 'C1',
     common: true,
     find: String.raw`term[n] = term[l] /\ TermAt(n, i) = log[l][i]`,
     replace: 'TermAt(n, i) = log[l][i]',
   }),
-  spec('rule-cannot-be-switched-off', {
+  mutateSpec('rule-cannot-be-switched-off', {
     bug: 'The rule of §5.4.2 holds whatever OwnTermOnly is.',
     killedBy: 'C1',
     find: 'OwnTermOnly => ',
     replace: '',
   }),
-  spec('commits-only-while-newest', {
+  mutateSpec('commits-only-while-newest', {
     bug: 'A leader commits only if no node is in a later term, which it cannot know.',
     killedBy: 'C1',
     find: String.raw`/\ OwnTermOnly =>`,
     replace: String.raw`/\ \A n \in Node : term[n] <= term[l]
   /\ OwnTermOnly =>`,
   }),
-  spec('old-leaders-must-be-complete', {
+  mutateSpec('old-leaders-must-be-complete', {
     bug: 'The invariant asks a deposed leader for what was committed after its time.',
     killedBy: 'C2',
     common: true,
     find: 'term[l] >= term[n] => ',
     replace: '',
   }),
-  spec('complete-by-length', {
+  mutateSpec('complete-by-length', {
     bug: 'The invariant compares how long the logs are, not what is in them.',
     killedBy: 'C2',
     find: 'UpTo(l, commit[n]) = UpTo(n, commit[n])',
     replace: 'Len(log[l]) >= commit[n]',
   }),
-  spec('figure-8', {
+  mutateSpec('figure-8', {
     bug: 'A leader counts copies of old entries.',
     killedBy: 'C3',
     find: 'OwnTermOnly => log[l][i] = term[l]',
     replace: 'TRUE',
   }),
-  spec('commits-one-by-one', {
+  mutateSpec('commits-one-by-one', {
     bug: 'The leader commits only the next entry, so an old one blocks all behind it.',
     killedBy: 'C3',
     common: true,
     find: 'commit[l] < i',
     replace: 'commit[l] + 1 = i',
   }),
-  spec('checks-the-last-entry', {
+  mutateSpec('checks-the-last-entry', {
     bug: 'The leader checks the term of its last entry, not of the one that it counts.',
     killedBy: 'C3',
     find: '=> log[l][i] = term[l]',
     replace: '=> LastTerm(l) = term[l]',
   }),
-  spec('forgets-the-term-too', {
+  mutateSpec('forgets-the-term-too', {
     bug: 'The restart loses the term as well.',
     killedBy: 'D1',
     find: 'UNCHANGED <<term, log>>',
     replace: String.raw`term' = [term EXCEPT ![n] = 0] /\ UNCHANGED log`,
   }),
-  spec('votes-for-any-log', {
+  mutateSpec('votes-for-any-log', {
     bug: 'The mistaken vote looks at no log at all.',
     killedBy: 'D2',
     find: String.raw` /\ Len(log[n]) <= Len(log[c])`,
     replace: '',
   }),
-  spec('leader-cuts-itself', {
+  mutateSpec('leader-cuts-itself', {
     bug: 'A leader can take entries from itself, which does no harm until it cuts.',
     killedBy: 'D3',
     common: true,
     find: String.raw` /\ n # l`,
     replace: '',
   }),
-  spec('cut-needs-a-conflict', {
+  mutateSpec('cut-needs-a-conflict', {
     bug: 'The mistaken action has all conditions of the right one.',
     killedBy: 'D3',
     find: String.raw`"always-cuts" /\ Take`,
     replace: String.raw`"always-cuts" /\ Copy`,
   }),
-  spec('replaces-only-older-entries', {
+  mutateSpec('replaces-only-older-entries', {
     bug: 'A follower keeps a conflicting entry whose term is later than the leader’s entry.',
     killedBy: 'B1',
     find: 'TermAt(n, i) # TermAt(l, i)',
     replace: 'TermAt(n, i) < TermAt(l, i)',
   }),
-  spec('matching-of-equal-lengths', {
+  mutateSpec('matching-of-equal-lengths', {
     bug: 'The invariant compares only logs of the same length.',
     killedBy: 'B3',
     find: 'log[n][i] = TermAt(m, i) =>',
     replace: 'Len(log[n]) = Len(log[m]) /\\ log[n][i] = TermAt(m, i) =>',
   }),
-  spec('counts-later-entries', {
+  mutateSpec('counts-later-entries', {
     bug: 'An entry of a later term at the same index counts as a copy.',
     killedBy: 'C1',
     find: 'TermAt(n, i) = log[l][i]})',

@@ -2,7 +2,7 @@
 import type { Variant } from 'faultlab';
 import { copiesOfIndependent } from '../edits.ts';
 
-const raft = (find: string, replace: string) => ({ file: 'Raft.tla', find, replace });
+const editSpec = (find: string, replace: string) => ({ file: 'Raft.tla', find, replace });
 
 export default [
   {
@@ -10,7 +10,7 @@ export default [
     what: 'Handlers adopt the term themselves, take several entries, and have the mistakes built in. A leader commits as far as it can.',
     edit: [
       { file: 'Raft.cfg', find: 'NEXT Next', replace: 'NEXT Handlers' },
-      raft(
+      editSpec(
         'TypeOK ==',
         String.raw`Adopt(n, m) ==
   /\ n # m /\ term[m] >= term[n]
@@ -48,12 +48,12 @@ TypeOK ==`,
     name: 'other-invariants',
     what: 'Terms are counted, logs are compared by neighbours, and state machine safety stands for leader completeness.',
     edit: [
-      raft(
+      editSpec(
         String.raw`\A l, m \in Leaders : term[l] = term[m] => l = m`,
         String.raw`Cardinality({term[l] : l \in Leaders}) = Cardinality(Leaders)`,
       ),
-      raft('UpTo(n, i) = UpTo(m, i)', 'TermAt(n, i - 1) = TermAt(m, i - 1)'),
-      raft(
+      editSpec('UpTo(n, i) = UpTo(m, i)', 'TermAt(n, i - 1) = TermAt(m, i - 1)'),
+      editSpec(
         String.raw`\A l \in Leaders, n \in Node : term[l] >= term[n] => UpTo(l, commit[n]) = UpTo(n, commit[n])`,
         String.raw`\A n, m \in Node : \A i \in 1..Min(commit[n], commit[m]) : TermAt(n, i) = TermAt(m, i)`,
       ),

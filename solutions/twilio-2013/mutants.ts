@@ -17,13 +17,16 @@ const CREDIT = 'await this.#billing.add(account, RECHARGE, `recharge-${id}`);';
 /**
  * The shipped order of steps, which trusts the store's balance, with `charge` as the charging step.
  */
-const inShippedOrder = (charge: string, enough = 'if (balance < THRESHOLD) {'): Mutant['edit'] => [
+const inShippedOrder = (
+  charge: string,
+  balanceCheck = 'if (balance < THRESHOLD) {',
+): Mutant['edit'] => [
   {
     file: 'recharge.ts',
     find: DEDUCT,
     replace: 'const balance = (await this.#billing.balance(account)) - amount;',
   },
-  { file: 'recharge.ts', find: BALANCE_CHECK, replace: enough },
+  { file: 'recharge.ts', find: BALANCE_CHECK, replace: balanceCheck },
   { file: 'recharge.ts', find: CHARGE, replace: charge },
   {
     file: 'recharge.ts',

@@ -8,8 +8,8 @@ import { callsOf, lastCallsOf, recordCalls } from '../../labs/kit/calls.ts';
 
 function startRecording() {
   let log: unknown;
-  const state = (_name: string, make: () => unknown) => {
-    log ??= make();
+  const state = (_name: string, create: () => unknown) => {
+    log ??= create();
     return log;
   };
   const run = { nowMs: 0, state } as InvariantContext;
@@ -35,10 +35,10 @@ function startRecording() {
 
 test('a reply that is late and doubled belongs to its own call', () => {
   const { run, call } = startRecording();
-  const answer = call({ key: 'a,b' });
+  const deliverReply = call({ key: 'a,b' });
   call({ key: 'c' });
-  answer(true);
-  answer(true);
+  deliverReply(true);
+  deliverReply(true);
   expect(lastCallsOf(run, 'c1')).toEqual([
     'Last calls of c1:',
     '  0.000 c1 → n1 put {key: "a,b"} ⇒ true',

@@ -28,13 +28,13 @@ const sequentialHistory = (...rows: Row[]) => ({
 });
 
 test('an effect without its cause', () => {
-  const recorded = sequentialHistory(
+  const history = sequentialHistory(
     ['c1', 'write', { x: 1 }],
     ['c2', 'read', { x: 1 }],
     ['c2', 'write', { y: 1 }],
     ['c3', 'read', { y: 1, x: null }],
   );
-  expect(checkClaim(recorded, 'writes-follow-reads')).toHaveProperty('proof', [
+  expect(checkClaim(history, 'writes-follow-reads')).toHaveProperty('proof', [
     'c2 saw op 1 (write x = 1) in op 2 (read x → 1).',
     'Then c2 ran op 3 (write y = 1), so that follows op 1.',
     'But op 4 (read y → 1, read x → nothing) shows op 3 without op 1.',
@@ -42,12 +42,12 @@ test('an effect without its cause', () => {
 });
 
 test('a value that had been replaced', () => {
-  const recorded = sequentialHistory(
+  const history = sequentialHistory(
     ['c1', 'write', { x: 1 }],
     ['c2', 'write', { x: 2 }],
     ['c3', 'read', { x: 1 }],
   );
-  expect(checkClaim(recorded, 'no-lost-writes')).toHaveProperty('proof', [
+  expect(checkClaim(history, 'no-lost-writes')).toHaveProperty('proof', [
     'op 1 (write x = 1) was over before op 2 (write x = 2) began.',
     'op 2 was over before op 3 (read x → 1) began.',
     'So op 3 shows a value that op 2 had replaced.',

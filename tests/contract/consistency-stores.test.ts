@@ -17,13 +17,13 @@ import {
 import { NODE_COUNTS, runExperiment } from '../../labs/consistency/checks/run-experiment.ts';
 import {
   causal,
-  FLAWED,
+  FLAWED_STORES,
   leader,
   quorum,
   SESSION_STORES,
   type Store,
   sequential,
-  TRANSACTIONAL,
+  TRANSACTIONAL_STORES,
 } from '../../labs/consistency/checks/stores.ts';
 import { CLIENTS, NODES, validateExperiment } from '../../labs/consistency/checks/validation.ts';
 import { type Claim, checkClaim } from '../../labs/consistency/checks/verdict.ts';
@@ -50,13 +50,17 @@ const hasTransactions = ({ design }: Store) => design.kind === 'transactions';
 
 function randomFault(draw: Draw, spanMs: number): Fault {
   const [node = 'n1', to = 'n2'] = draw.shuffle(NODES);
-  const when = { node, atMs: draw.real(0, spanMs), forMs: draw.int(1, draw.pick([10, 200, 800])) };
+  const baseFault = {
+    node,
+    atMs: draw.real(0, spanMs),
+    forMs: draw.int(1, draw.pick([10, 200, 800])),
+  };
   return draw.pick<Fault>([
-    { ...when, do: 'isolate' },
-    { ...when, do: 'crash' },
-    { ...when, do: 'cut', to },
-    { ...when, do: 'slow', byMs: draw.int(1, draw.pick([90, 500])) },
-    { ...when, do: 'clock', byMs: draw.int(-2000, 2000) },
+    { ...baseFault, do: 'isolate' },
+    { ...baseFault, do: 'crash' },
+    { ...baseFault, do: 'cut', to },
+    { ...baseFault, do: 'slow', byMs: draw.int(1, draw.pick([90, 500])) },
+    { ...baseFault, do: 'clock', byMs: draw.int(-2000, 2000) },
   ]);
 }
 
@@ -64,7 +68,7 @@ function randomExperiment(draw: Draw, store: Store): Experiment {
   const spanMs = draw.pick([30, 400, 2000]);
   const keys = ['x', 'y', 'z'].slice(0, draw.int(1, 3));
   let value = 0;
-  const actions = () => {
+  const randomActions = () => {
     const reads = draw.shuffle(keys).slice(0, draw.int(1, 3)).map(read);
     if (draw.chance(0.55)) return reads;
     const drawWrite = () => write(draw.pick(reads).key, value++);
@@ -77,7 +81,7 @@ function randomExperiment(draw: Draw, store: Store): Experiment {
       atMs: draw.real(0, spanMs),
       client: draw.pick(CLIENTS),
       node: draw.pick(NODES),
-      do: actions(),
+      do: randomActions(),
     })),
     faults: Array.from({ length: hasTransactions(store) ? 0 : draw.pick([0, 3, 10]) }, () =>
       randomFault(draw, spanMs),
@@ -93,12 +97,12 @@ const faultFreeExperiment = (draw: Draw, store: Store): Experiment => ({
   })),
 });
 
-async function record(
+async function recordHistory(
   store: Store,
   seed: number,
-  make = randomExperiment,
+  createExperiment = randomExperiment,
 ): Promise<ExperimentHistory> {
-  let recorded: ExperimentHistory | undefined;
+  let history: ExperimentHistory | undefined;
   const { result } = await session.run(
     {
       id: 'T1',
@@ -107,7 +111,7 @@ async function record(
       lookAt: '',
       nodes: NODE_COUNTS,
       run(cluster) {
-        recorded = runExperiment(cluster, make(cluster.draw, store), {
+        history = runExperiment(cluster, createExperiment(cluster.draw, store), {
           store,
           leader: cluster.draw.pick(NODES),
         });
@@ -116,54 +120,54 @@ async function record(
     seed,
   );
   expect(result.finding ?? result.undecided).toBeUndefined();
-  return recorded!;
+  return history!;
 }
 
-const violates = (recorded: ExperimentHistory, claim: Claim) =>
-  checkClaim(recorded, claim).type === 'broken';
+const violates = (history: ExperimentHistory, claim: Claim) =>
+  checkClaim(history, claim).type === 'broken';
 
 async function expectGuaranteesHold(store: Store, seeds: number): Promise<void> {
-  let answered = 0;
+  let okCount = 0;
   for (let seed = 1; seed <= seeds; seed++) {
-    const recorded = await record(store, seed);
-    const broken = store.keeps.filter((claim) => violates(recorded, claim));
-    expect(broken, [`seed ${seed}`, ...formatHistory(recorded)].join('\n')).toEqual([]);
-    answered += recorded.operations.filter(isOk).length;
+    const history = await recordHistory(store, seed);
+    const violatedGuarantees = store.guarantees.filter((claim) => violates(history, claim));
+    expect(violatedGuarantees, [`seed ${seed}`, ...formatHistory(history)].join('\n')).toEqual([]);
+    okCount += history.operations.filter(isOk).length;
   }
-  // A store that refuses everything would keep everything.
-  expect(answered).toBeGreaterThan((seeds * OPERATIONS) / 2);
+  // A store that rejects every operation would satisfy all guarantees vacuously.
+  expect(okCount).toBeGreaterThan((seeds * OPERATIONS) / 2);
 }
 
-for (const store of [causal, sequential, quorum, leader, ...TRANSACTIONAL.slice(-2)])
+for (const store of [causal, sequential, quorum, leader, ...TRANSACTIONAL_STORES.slice(-2)])
   test(`${store.name} keeps its guarantees in a few experiments`, QUICK, () =>
     expectGuaranteesHold(store, 5),
   );
 
-for (const store of [...SESSION_STORES, sequential, quorum, leader, ...TRANSACTIONAL]) {
+for (const store of [...SESSION_STORES, sequential, quorum, leader, ...TRANSACTIONAL_STORES]) {
   describe(store.name, LONG, () => {
     test('keeps its guarantees', () => expectGuaranteesHold(store, SEEDS));
 
     test('breaks all others', async () => {
-      let unbroken = [...(hasTransactions(store) ? ISOLATIONS : GUARANTEES)].filter(
-        (claim) => !store.keeps.includes(claim),
+      let unviolatedGuarantees = [...(hasTransactions(store) ? ISOLATIONS : GUARANTEES)].filter(
+        (claim) => !store.guarantees.includes(claim),
       );
-      for (let seed = 1; seed <= 500 && unbroken.length > 0; seed++) {
-        const recorded = await record(store, seed);
-        unbroken = unbroken.filter((claim) => !violates(recorded, claim));
+      for (let seed = 1; seed <= 500 && unviolatedGuarantees.length > 0; seed++) {
+        const history = await recordHistory(store, seed);
+        unviolatedGuarantees = unviolatedGuarantees.filter((claim) => !violates(history, claim));
       }
-      expect(unbroken).toEqual([]);
+      expect(unviolatedGuarantees).toEqual([]);
     });
   });
 }
 
 // Part B shows, with each seed, that a fault exposes the bug.
-for (const store of [...Object.values(FLAWED), quorum, leader]) {
+for (const store of [...Object.values(FLAWED_STORES), quorum, leader]) {
   test(`${store.name} is linearizable and answers in 30 ms while all is calm`, LONG, async () => {
     for (let seed = 1; seed <= SEEDS / 10; seed++) {
-      const recorded = await record(store, seed, faultFreeExperiment);
-      expect(checkClaim(recorded, 'linearizable').type).toBe('no-proof');
+      const history = await recordHistory(store, seed, faultFreeExperiment);
+      expect(checkClaim(history, 'linearizable').type).toBe('no-proof');
       expect(
-        recorded.operations.filter(
+        history.operations.filter(
           (operation) => !isOk(operation) || operation.endedMs - operation.calledMs > 30,
         ),
       ).toEqual([]);
@@ -172,10 +176,12 @@ for (const store of [...Object.values(FLAWED), quorum, leader]) {
 }
 
 test('a malformed experiment gets a message with the path, the value and what is allowed', () => {
-  const valid = { atMs: 0, client: 'c1', node: 'n1', do: [read('x')] };
-  const withOperation = (change: object) => ({ operations: [{ ...valid, ...change }] });
+  const validOperation = { atMs: 0, client: 'c1', node: 'n1', do: [read('x')] };
+  const withOperation = (overrides: object) => ({
+    operations: [{ ...validOperation, ...overrides }],
+  });
   const withFault = (fault: object) => ({
-    operations: [valid],
+    operations: [validOperation],
     faults: [{ atMs: 0, forMs: 1, node: 'n1', ...fault }],
   });
   const problems = [

@@ -18,8 +18,8 @@ import {
   envelopeProblemsOf,
   type Kill,
 } from '../../grader/authoring/clause-coverage.ts';
-import { runReference, scenariosPassedBy } from '../../grader/authoring/free-points.ts';
-import { noOpPrograms } from '../../grader/authoring/no-op-programs.ts';
+import { runReference, scenariosPassedBy } from '../../grader/authoring/no-op-check.ts';
+import { buildNoOpPrograms } from '../../grader/authoring/no-op-programs.ts';
 import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import {
@@ -37,7 +37,7 @@ import type { ScenarioResult, SeedResult } from '../../grader/results/report.ts'
 import { openLoaded } from '../../grader/runners/simulation/open.ts';
 import type { SimulationSession } from '../../grader/runners/simulation/session.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
-import { LONG, lazy, messageTests, QUICK } from './messages.ts';
+import { createMessageTests, LONG, lazy, QUICK } from './messages.ts';
 
 const { createColors } = picocolors;
 async function bundle(
@@ -45,13 +45,16 @@ async function bundle(
   folder: string,
   edits: Mutant['edit'] = [],
 ): Promise<LoadedBundle> {
-  const used = (lab.uses ?? []).map((slug) => [slug, join(ROOT, 'solutions', slug)]);
-  const submission = await loadSubmission(lab, folder, { edits, uses: Object.fromEntries(used) });
+  const dependencies = (lab.uses ?? []).map((slug) => [slug, join(ROOT, 'solutions', slug)]);
+  const submission = await loadSubmission(lab, folder, {
+    edits,
+    uses: Object.fromEntries(dependencies),
+  });
   if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
   return submission.loaded;
 }
 
-async function open(...args: Parameters<typeof bundle>): Promise<SimulationSession> {
+async function openProgram(...args: Parameters<typeof bundle>): Promise<SimulationSession> {
   const [lab] = args;
   return openLoaded(lab, await bundle(...args));
 }
@@ -101,16 +104,18 @@ function scenarioResultOf(scenario: Scenario, firstBad: SeedResult): ScenarioRes
  * Declares the tests of a lab. Each lab calls this from its own file, so that labs run in parallel.
  */
 export async function contract(slug: string, { isCostly = false } = {}): Promise<void> {
-  const entry = course.find((scenario) => scenario.slug === slug);
+  const entry = course.find((candidate) => candidate.slug === slug);
   if (entry === undefined) throw new Error(`the course has no ${slug}`);
   const lab = await entry.load();
   // `npm run servers` tests the contract of labs on real servers.
   if (!isSimulated(lab)) throw new Error(`${slug} is on real servers`);
-  const subject = { lab, solution: join(ROOT, 'solutions', slug) };
+  const labUnderTest = { lab, solution: join(ROOT, 'solutions', slug) };
   const mutants = await entry.mutants();
   const scenarios = lab.parts.flatMap((part) => part.scenarios);
-  const quick = isCostly ? lab.parts.flatMap((part) => part.scenarios.slice(0, 1)) : scenarios;
-  const rest = scenarios.filter((scenario) => !quick.includes(scenario));
+  const quickScenarios = isCostly
+    ? lab.parts.flatMap((part) => part.scenarios.slice(0, 1))
+    : scenarios;
+  const slowScenarios = scenarios.filter((scenario) => !quickScenarios.includes(scenario));
 
   describe(slug, async () => {
     test('points are whole, and sum to 100', () => {
@@ -120,24 +125,30 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
       expect(new Set(scenarios.map((s) => s.id)).size).toBe(scenarios.length);
     });
 
-    const noOps = await noOpPrograms(lab, await loadNoOpPrograms(subject.solution), (edits) =>
-      bundle(lab, subject.solution, edits),
+    const noOps = await buildNoOpPrograms(
+      lab,
+      await loadNoOpPrograms(labUnderTest.solution),
+      (edits) => bundle(lab, labUnderTest.solution, edits),
     );
-    testPointsAreEarned(subject, noOps, quick);
-    if (rest.length > 0)
-      describe('the other scenarios', LONG, () => testPointsAreEarned(subject, noOps, rest));
+    testReferenceAndNoOps(labUnderTest, noOps, quickScenarios);
+    if (slowScenarios.length > 0)
+      describe('the other scenarios', LONG, () =>
+        testReferenceAndNoOps(labUnderTest, noOps, slowScenarios),
+      );
 
     test('the correct variants build; npm run soundness runs them', LONG, async () => {
-      for (const { edit } of await entry.variants()) await bundle(lab, subject.solution, edit);
+      for (const { edit } of await entry.variants()) await bundle(lab, labUnderTest.solution, edit);
     });
 
-    const { testFailure, afterAllFailures, testMessageSnapshot } = messageTests(subject.solution);
+    const { testFailure, afterAllFailures, testMessageSnapshot } = createMessageTests(
+      labUnderTest.solution,
+    );
     const kills: Kill[] = [];
     const skeleton = lazy(() => bundle(lab, join(labFolder(slug), 'skeleton')));
     for (const scenario of scenarios) {
       testFailure(
         `the skeleton fails ${scenario.id}, with a finding`,
-        quick.includes(scenario),
+        quickScenarios.includes(scenario),
         async () => {
           const result = await expectFailure(await openLoaded(lab, await skeleton()), scenario, 1);
           expect(['liveness', 'safety', 'contract']).toContain(result.finding?.kind);
@@ -146,18 +157,18 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
       );
     }
     const firstMutantOf = ({ id }: Scenario) => mutants.find(({ killedBy }) => killedBy === id);
-    const quickMutants = isCostly ? quick.map(firstMutantOf) : mutants;
+    const quickMutants = isCostly ? quickScenarios.map(firstMutantOf) : mutants;
     for (const mutant of mutants) {
       const { name, killedBy, edit, equivalent } = mutant;
       if (equivalent !== undefined) {
         test(`${name}, which is equivalent, builds`, async () =>
-          void (await bundle(lab, subject.solution, edit)));
+          void (await bundle(lab, labUnderTest.solution, edit)));
         continue;
       }
       testFailure(`${killedBy} kills ${name}`, quickMutants.includes(mutant), async () => {
         const scenario = scenarios.find(({ id }) => id === killedBy);
         if (scenario === undefined) throw new Error(`there is no scenario ${killedBy}`);
-        const session = await open(lab, subject.solution, edit);
+        const session = await openProgram(lab, labUnderTest.solution, edit);
         const result = await expectFailure(session, scenario, scenario.seeds?.test ?? 5);
         if (result.finding !== undefined) kills.push({ mutant: name, finding: result.finding });
         return `${name}\n${formatFailure(lab, scenario, result)}`;
@@ -184,37 +195,39 @@ async function expectFailure(
 }
 
 /** Declares that the solution passes these scenarios, and that programs that do no work do not. */
-function testPointsAreEarned(
+function testReferenceAndNoOps(
   { lab, solution }: { lab: SimulatedLab; solution: string },
-  noOps: Awaited<ReturnType<typeof noOpPrograms>>,
+  noOps: Awaited<ReturnType<typeof buildNoOpPrograms>>,
   scenarios: readonly Scenario[],
 ): void {
   const referenceRuns = lazy(() => runReference(lab, scenarios));
-  const others = scenariosOf(lab).filter(
+  const otherScenarios = scenariosOf(lab).filter(
     (scenario) => !scenarios.some(({ id }) => id === scenario.id),
   );
 
   test('the solution passes, and one seed gives one run', QUICK, async () => {
-    const secondSession = await open(lab, solution);
+    const secondSession = await openProgram(lab, solution);
     // The trace must be the same in a used realm, with a recorded trace, and without shared code.
-    for (const [scenario, { first }] of [...(await referenceRuns())].reverse()) {
+    for (const [scenario, { firstSeedResult: first }] of [...(await referenceRuns())].reverse()) {
       expect([scenario.id, first]).toMatchObject([scenario.id, { verdict: 'passed' }]);
-      const { result: second } = await secondSession.run(scenario, FIRST_SEED, {
+      const { result: secondResult } = await secondSession.run(scenario, FIRST_SEED, {
         keepTrace: true,
         withoutSharedCode: true,
       });
-      expect([scenario.id, second.traceHash]).toEqual([scenario.id, first.traceHash]);
+      expect([scenario.id, secondResult.traceHash]).toEqual([scenario.id, first.traceHash]);
     }
     secondSession.close();
   });
 
   for (const noOp of noOps) {
-    const { behaviour, earns } = noOp;
+    const { behaviour, expectedPasses } = noOp;
     test(`a program that ${behaviour} earns only what is listed`, QUICK, async () => {
-      const passed = await scenariosPassedBy(lab, noOp, await referenceRuns());
-      const listed = Object.keys(earns).filter((id) => !others.some((other) => other.id === id));
+      const passedIds = await scenariosPassedBy(lab, noOp, await referenceRuns());
+      const expectedIds = Object.keys(expectedPasses).filter(
+        (id) => !otherScenarios.some((other) => other.id === id),
+      );
       const hint = `scenarios that it passes, and those that solutions/${lab.slug}/no-ops.ts lists; does a "never" lack its "but then it does"?`;
-      expect(passed, hint).toEqual(listed);
+      expect(passedIds, hint).toEqual(expectedIds);
     });
   }
 }

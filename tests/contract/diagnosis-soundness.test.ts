@@ -47,7 +47,7 @@ test.for([SOLUTION, ...leaderlessVariants])(
       const key = String(put?.details.called?.args[0]);
       const changes = changesOf(trace, key);
       expect(changes.length).toBeGreaterThan(0);
-      expect(firstWrongRow(trace, { key, changes, named: [] })?.lookAt).toBeUndefined();
+      expect(firstWrongRow(trace, { key, changes, citedValues: [] })?.lookAt).toBeUndefined();
     }
   },
 );

@@ -12,7 +12,7 @@ import { replay } from '../../grader/grading/replay.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated, scenariosOf } from '../../grader/lab/lab.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
-import { type StatePicture, shapesOf } from '../../grader/trace/state-picture.ts';
+import { type StateDiagram, shapesOf } from '../../grader/trace/state-diagram.ts';
 import { LONG } from './messages.ts';
 
 const labs = (await Promise.all(course.map(({ load }) => load()))).filter(isSimulated);
@@ -33,13 +33,13 @@ describe.each(labs)('$slug', (lab) => {
   }
 
   if (lab.statePicture !== undefined) {
-    test('the state picture follows the first scenario of each part', LONG, async () => {
+    test('the state diagram follows the first scenario of each part', LONG, async () => {
       const rowCounts: number[] = [];
       for (const { id } of lab.parts.flatMap((part) => part.scenarios.slice(0, 1))) {
         const { trace } = await replay({ ...reference, scenario: id, seed: 1 });
-        const picture = lab.statePicture?.();
-        for (const record of trace) picture?.update(record);
-        for (const shape of shapesOf(picture?.draw())) {
+        const diagram = lab.statePicture?.();
+        for (const record of trace) diagram?.update(record);
+        for (const shape of shapesOf(diagram?.draw())) {
           const cells = shape.rows.map((row) => ('bars' in row ? row.bars : row.cells));
           if ('columns' in shape)
             expect(cells.filter(({ length }) => length > shape.columns.length)).toEqual([]);
@@ -55,8 +55,8 @@ describe.each(labs)('$slug', (lab) => {
     onTestFinished(() => rmSync(root, { recursive: true }));
     startLab(root, lab);
     writeExampleScenarios(root, lab);
-    const { lab: extended, ownScenarios } = await addOwnScenarios(root, lab);
-    const only = extended.parts.at(-1)?.scenarios.map(({ id }) => id);
+    const { lab: extendedLab, ownScenarios } = await addOwnScenarios(root, lab);
+    const only = extendedLab.parts.at(-1)?.scenarios.map(({ id }) => id);
     const options = { ...reference, ownScenarios, only, seeds: { count: 2 }, jobs: 1 };
     const report = await grade(options);
     expect(report.parts).toMatchObject([{ id: 'M', verdict: 'passed', points: 0 }]);
@@ -83,7 +83,7 @@ test.each(['raft', 'replicated-kv'])(
   LONG,
   async (slug) => {
     const lab = labs.find((candidate) => candidate.slug === slug);
-    if (lab?.statePicture === undefined) throw new Error(`${slug} has no state picture`);
+    if (lab?.statePicture === undefined) throw new Error(`${slug} has no state diagram`);
     let [comparedCount, unknownCount] = [0, 0];
     // Part C is about crashes and changes of leaders.
     for (const { id } of scenariosOf(lab).filter(({ id }) => /^C[1-8]$/.test(id))) {
@@ -93,21 +93,21 @@ test.each(['raft', 'replicated-kv'])(
         scenario: id,
         seed: 1,
       });
-      const picture: StatePicture = lab.statePicture();
-      const applied = new Map<string, number | undefined>();
+      const diagram: StateDiagram = lab.statePicture();
+      const appliedTerms = new Map<string, number | undefined>();
       for (const record of trace) {
         const { emitted } = record.details;
         if (emitted?.name === 'apply') {
           const { index, term, epoch } = emitted.value as Record<string, number>;
-          applied.set(`${record.node} ${index}`, term ?? epoch);
+          appliedTerms.set(`${record.node} ${index}`, term ?? epoch);
         }
-        if (!picture.update(record) || record.kind !== 'change') continue;
-        const grid = picture.draw();
+        if (!diagram.update(record) || record.kind !== 'change') continue;
+        const grid = diagram.draw();
         if (!('columns' in grid)) throw new Error(`the picture of ${slug} is no grid`);
         const { columns, rows } = grid;
         for (const [i, cell] of rows.find(({ label }) => label === record.node)?.cells.entries() ??
           []) {
-          const term = applied.get(`${record.node} ${columns[i]}`);
+          const term = appliedTerms.get(`${record.node} ${columns[i]}`);
           if (cell?.style !== 'solid' || term === undefined) continue;
           if (cell.text === '?') unknownCount++;
           else if (cell.text !== String(term))

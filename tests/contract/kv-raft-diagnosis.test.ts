@@ -11,9 +11,11 @@ import variants from '../../solutions/kv-raft/variants.ts';
 import { LONG } from './messages.ts';
 
 /** Runs the first seed of each scenario on the reference with the edits of these programs. */
-async function runsOf(names: readonly string[], ids: readonly string[]) {
+async function runScenarios(names: readonly string[], ids: readonly string[]) {
   const programs = [...variants, ...mutants];
-  const edits = names.flatMap((name) => programs.find((each) => each.name === name)?.edit ?? []);
+  const edits = names.flatMap(
+    (name) => programs.find((program) => program.name === name)?.edit ?? [],
+  );
   const session = await openSession(lab, solutionFolder(lab.slug), { edits });
   const runs = [];
   for (const scenario of ids.flatMap((id) => findScenario(lab, id) ?? []))
@@ -23,10 +25,10 @@ async function runsOf(names: readonly string[], ids: readonly string[]) {
   return runs;
 }
 
-const OWN_STORES = variants.map(({ name }) => name).filter((name) => !name.startsWith('on-'));
+const STORE_VARIANTS = variants.map(({ name }) => name).filter((name) => !name.startsWith('on-'));
 
-test.for(OWN_STORES)('kv-raft: %s takes no wrong step', LONG, async (name) => {
-  for (const run of await runsOf([name], ['A8', 'A9', 'B7', 'B12', 'B13', 'B16', 'C7'])) {
+test.for(STORE_VARIANTS)('kv-raft: %s takes no wrong step', LONG, async (name) => {
+  for (const run of await runScenarios([name], ['A8', 'A9', 'B7', 'B12', 'B13', 'B16', 'C7'])) {
     const store = storeTraceOf(run);
     expect(store.entries.length).toBeGreaterThan(0);
     expect(firstWrongStep(store, store.calls)?.lookAt).toBeUndefined();
@@ -43,6 +45,6 @@ test.for([
   [['leader-reads-alone'], ['A5', 'A9', 'D4', 'D7'], 'no majority had confirmed'],
   [['waits-for-index-only'], ['B4', 'B13'], 'said ok when it applied other entries'],
 ] as const)('kv-raft: %s gets one cause in %s', LONG, async ([names, ids, cause]) => {
-  for (const { result } of await runsOf(names, ids))
+  for (const { result } of await runScenarios(names, ids))
     expect(result.finding?.lookAt).toContain(cause);
 });

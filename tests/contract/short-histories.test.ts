@@ -1,6 +1,6 @@
 /** Tests the enumeration of short histories, with which labs test their pure classes. */
 import { expect, test } from 'vitest';
-import { allHistories, type ShortHistory, shareOfSeed } from '../../labs/kit/short-histories.ts';
+import { allHistories, type ShortHistory, shardForSeed } from '../../labs/kit/short-histories.ts';
 
 /** `a:add b<0 a!0`: a adds, b merges the state after step 0, and a restarts with that state. */
 const format = (history: ShortHistory<string>) =>
@@ -18,8 +18,9 @@ test('two operations meet in one merge in three ways, up to symmetry', () => {
 });
 
 test('the choice of operations depends on what the replica knows', () => {
-  const histories = allHistories<string>({ replicas: 2, operations: 2, merges: 1 }, (known) =>
-    known.includes('add') ? ['remove'] : ['add'],
+  const histories = allHistories<string>(
+    { replicas: 2, operations: 2, merges: 1 },
+    (observedOperations) => (observedOperations.includes('add') ? ['remove'] : ['add']),
   );
   expect(histories.map(format)).toEqual([
     'a:add a:remove b<1',
@@ -38,5 +39,5 @@ test('a replica restarts with an old state or with none, and meets what it has f
 
 test('any consecutive seeds share out all items, each once', () => {
   const items = [0, 1, 2, 3, 4, 5, 6];
-  expect([5, 6, 7].flatMap((seed) => shareOfSeed(items, seed, 3)).sort()).toEqual(items);
+  expect([5, 6, 7].flatMap((seed) => shardForSeed(items, seed, 3)).sort()).toEqual(items);
 });

@@ -16,13 +16,13 @@ import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
 import { failureLines } from '../../grader/report/terminal.ts';
 import type { SeedResult } from '../../grader/results/report.ts';
 import {
-  judgeScenario,
+  checkScenario,
   problemsOf,
   type SpecificationSubmission,
-} from '../../grader/runners/specification/judge.ts';
+} from '../../grader/runners/specification/check.ts';
 import { openSpecification } from '../../grader/runners/specification/open.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
-import { LONG, messageTests, QUICK } from './messages.ts';
+import { createMessageTests, LONG, QUICK } from './messages.ts';
 
 const STYLE = { colours: picocolors.createColors(false), command: 'lab' };
 
@@ -39,16 +39,16 @@ export async function specificationContract(
   { isCostly = false } = {},
 ): Promise<void> {
   const slowOptions = isCostly ? LONG : QUICK;
-  const entry = course.find((each) => each.slug === slug);
+  const entry = course.find((candidate) => candidate.slug === slug);
   const lab = await entry?.load();
   if (entry === undefined || lab === undefined || !isSpecification(lab))
     throw new Error(`the course has no lab ${slug} about a specification`);
   const [mutants, variants] = [await entry.mutants(), await entry.variants()];
-  const quick = isCostly ? sampleOf(mutants) : mutants;
+  const quickMutants = isCostly ? sampleOf(mutants) : mutants;
   const solution = solutionFolder(slug);
   const scenarios = scenariosOf(lab);
 
-  async function open(
+  async function openSubmission(
     folder: string,
     edits: Mutant['edit'] = [],
   ): Promise<SpecificationSubmission> {
@@ -56,11 +56,13 @@ export async function specificationContract(
     if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
     return openSpecification(lab as SpecificationSubmission['lab'], submission.loaded);
   }
-  const verdicts = (specification: SpecificationSubmission, selected = scenarios) =>
-    selected.map((scenario) => [scenario.id, judgeScenario(specification, scenario)] as const);
+  const runScenarios = (specification: SpecificationSubmission, selectedScenarios = scenarios) =>
+    selectedScenarios.map(
+      (scenario) => [scenario.id, checkScenario(specification, scenario)] as const,
+    );
   const expectAllPass = (specification: SpecificationSubmission) =>
     expect(
-      verdicts(specification).flatMap(([id, { finding }]) => (finding ? [[id, finding]] : [])),
+      runScenarios(specification).flatMap(([id, { finding }]) => (finding ? [[id, finding]] : [])),
     ).toEqual([]);
 
   /** Formats a failure as a student sees it. */
@@ -77,20 +79,20 @@ export async function specificationContract(
   }
 
   describe(slug, () => {
-    const { testFailure, afterAllFailures, testMessageSnapshot } = messageTests(solution);
+    const { testFailure, afterAllFailures, testMessageSnapshot } = createMessageTests(solution);
     const kills: Kill[] = [];
 
     test('the solution passes every scenario', async () => {
-      const opened = await open(solution);
-      expect(problemsOf(opened)).toEqual([]);
-      expectAllPass(opened);
+      const reference = await openSubmission(solution);
+      expect(problemsOf(reference)).toEqual([]);
+      expectAllPass(reference);
     });
 
     testFailure('the skeleton fails every scenario', true, async () => {
       const messages: string[] = [];
-      const skeleton = await open(join(labFolder(slug), 'skeleton'));
+      const skeleton = await openSubmission(join(labFolder(slug), 'skeleton'));
       expect(problemsOf(skeleton)).toEqual([]);
-      for (const [i, [id, result]] of verdicts(skeleton).entries()) {
+      for (const [i, [id, result]] of runScenarios(skeleton).entries()) {
         expect([id, result.verdict]).toEqual([id, 'failed']);
         messages.push(
           `the skeleton\n${formatFailure(scenarios[i] as SpecificationScenario, result)}`,
@@ -111,30 +113,30 @@ export async function specificationContract(
       'an invariant that %s earns nothing where invariants are judged',
       slowOptions,
       async (_, statement) => {
-        const { texts, ...opened } = await open(solution);
+        const { texts, ...reference } = await openSubmission(solution);
         const config = lab.entry.replace(/\.tla$/, '.cfg');
         const editedConfig = texts[config]?.replace(/^(INVARIANT|PROPERT)[\s\S]*/m, statement);
         const module = texts[lab.entry]?.replace(/^={4,}/m, 'ForbidsEverything == FALSE\n$&');
-        const vacuous = {
-          ...opened,
+        const vacuousSpec = {
+          ...reference,
           texts: { ...texts, [config]: editedConfig ?? '', [lab.entry]: module ?? '' },
         };
-        const judgingScenarios = scenarios.filter(({ checks }) =>
+        const invariantScenarios = scenarios.filter(({ checks }) =>
           checks.some(({ claims }) => !claims),
         );
-        const earned = verdicts(vacuous, judgingScenarios).filter(
+        const nonFailures = runScenarios(vacuousSpec, invariantScenarios).filter(
           ([, { verdict }]) => verdict !== 'failed',
         );
-        expect(earned).toEqual([]);
+        expect(nonFailures).toEqual([]);
       },
     );
 
     for (const mutant of mutants) {
       const { killedBy, name, edit } = mutant;
-      testFailure(`${killedBy} kills ${name}`, quick.includes(mutant), async () => {
+      testFailure(`${killedBy} kills ${name}`, quickMutants.includes(mutant), async () => {
         const scenario = scenarios.find(({ id }) => id === killedBy);
         if (scenario === undefined) throw new Error(`there is no scenario ${killedBy}`);
-        const result = judgeScenario(await open(solution, edit), scenario);
+        const result = checkScenario(await openSubmission(solution, edit), scenario);
         expect(result.verdict).toBe('failed');
         if (result.finding !== undefined) kills.push({ mutant: name, finding: result.finding });
         return `${name}\n${formatFailure(scenario, result)}`;
@@ -143,7 +145,7 @@ export async function specificationContract(
 
     for (const { name, edit } of variants)
       test(`${name} is correct, too`, slowOptions, async () =>
-        expectAllPass(await open(solution, edit)),
+        expectAllPass(await openSubmission(solution, edit)),
       );
 
     testMessageSnapshot();

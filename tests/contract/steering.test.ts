@@ -12,8 +12,8 @@ import { solutionFolder } from '../../grader/os/paths.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
 import { SeededRandom } from '../../grader/sim/prng.ts';
 import { historyOf } from '../../grader/steering/history.ts';
-import { goTo, takeStep } from '../../grader/steering/navigation.ts';
-import { savedScenario } from '../../grader/steering/saved.ts';
+import { replayToPosition, takeStep } from '../../grader/steering/navigation.ts';
+import { savedScenario } from '../../grader/steering/saved-scenario.ts';
 import { setupsOf } from '../../grader/steering/setups.ts';
 import { steer } from '../../grader/steering/steer.ts';
 import { drawStep, FIGURE_8 } from '../../grader/testing/steering.ts';
@@ -31,7 +31,7 @@ function openReference(lab: SimulatedLab, edits: Edits = []) {
 describe('Figure 8, saved as a scenario', LONG, () => {
   const raft = course.find(({ slug }) => slug === 'raft');
 
-  async function resultOn(edits: Edits, seed = 1) {
+  async function runFigure8(edits: Edits, seed = 1) {
     const lab = asSimulated(await loadLab('raft'));
     const basedOn = setupsOf(lab).find(({ part }) => part === 'C')?.scenario.id ?? '';
     const scenario = savedScenario(lab, basedOn, { title: '', basedOn, nodes: 5, steps: FIGURE_8 });
@@ -43,23 +43,23 @@ describe('Figure 8, saved as a scenario', LONG, () => {
     'passes on the reference, and catches the bug, with seed %i',
     async (seed) => {
       expect(FIGURE_8.length).toBeLessThanOrEqual(25);
-      expect((await resultOn([], seed)).verdict).toBe('passed');
+      expect((await runFigure8([], seed)).verdict).toBe('passed');
       const mutant = (await raft?.mutants())?.find(
         ({ name }) => name === 'commits-old-term-entries',
       );
-      const { finding } = await resultOn(mutant?.edit ?? [], seed);
+      const { finding } = await runFigure8(mutant?.edit ?? [], seed);
       expect(finding?.ruleId).toBe('old-term-committed');
     },
   );
 
   test('accuses no variant, and is undecided only where a step is impossible', async () => {
-    const unfinished: Record<string, string | undefined> = {};
+    const undecidedReasons: Record<string, string | undefined> = {};
     for (const { name, edit } of (await raft?.variants()) ?? []) {
-      const { verdict, finding, undecided } = await resultOn(edit);
+      const { verdict, finding, undecided } = await runFigure8(edit);
       expect(finding, name).toBeUndefined();
-      if (verdict !== 'passed') unfinished[name] = undecided;
+      if (verdict !== 'passed') undecidedReasons[name] = undecided;
     }
-    expect(unfinished).toMatchInlineSnapshot(`
+    expect(undecidedReasons).toMatchInlineSnapshot(`
       {
         "batches-for-5-ms": "step 15 (n5 is elected by n2, n4) cannot be done: it has not happened after 10.000 s of trying",
         "one-call-at-a-time": "step 12 (n1 exchanges only a heartbeat with n2) cannot be done: it has not happened after 10.000 s of trying",
@@ -80,15 +80,15 @@ describe('random steps never accuse the reference', LONG, () => {
       nodes: sizes[0],
       steps: [],
     }));
-    const withinRun = { basedOn: scripts.at(-1)?.basedOn ?? '', from: { atMs: 300 }, steps: [] };
-    for (const [i, script] of [...scripts, withinRun].entries()) {
+    const midRunScript = { basedOn: scripts.at(-1)?.basedOn ?? '', from: { atMs: 300 }, steps: [] };
+    for (const [i, script] of [...scripts, midRunScript].entries()) {
       const draw = new SeededRandom(i);
-      let state = await goTo(play, script, historyOf([]));
+      let state = await replayToPosition(play, script, historyOf([]));
       for (let count = 0; count < WALK_STEPS; count++)
         state = await takeStep(play, state, drawStep(state.frame.view, draw));
       const { view } = (await takeStep(play, state, { do: 'finish' })).frame;
       expect(view.outcome, JSON.stringify(view.script)).toEqual({ kind: 'passed' });
-      expect(view.stepsBegun).toBeGreaterThan(2);
+      expect(view.startedStepCount).toBeGreaterThan(2);
     }
   });
 });

@@ -15,7 +15,7 @@ type WriteSubmission = (folder: string) => void;
 const SKELETON = join(labFolder('kv-server'), 'skeleton');
 const mutants = await loadSolutionList<Mutant>('kv-server', 'mutants');
 
-const reference: WriteSubmission = (folder) =>
+const writeReference: WriteSubmission = (folder) =>
   cpSync(solutionFolder('kv-server'), folder, { recursive: true });
 
 function editFile(path: string, edit: (text: string) => string): void {
@@ -25,21 +25,21 @@ function editFile(path: string, edit: (text: string) => string): void {
 const withPrefix =
   (file: string, prefix: string): WriteSubmission =>
   (folder) => {
-    reference(folder);
+    writeReference(folder);
     editFile(join(folder, file), (text) => `${prefix}\n${text}`);
   };
 
 const withSkeletonOf =
   (file: string): WriteSubmission =>
   (folder) => {
-    reference(folder);
+    writeReference(folder);
     cpSync(join(SKELETON, file), join(folder, file));
   };
 
 const withMutant =
   (name: string): WriteSubmission =>
   (folder) => {
-    reference(folder);
+    writeReference(folder);
     for (const { file, find, replace } of mutants.find((mutant) => mutant.name === name)?.edit ??
       [])
       editFile(join(folder, file), (text) => text.replace(find, () => replace));
@@ -51,8 +51,8 @@ const withSymlink: WriteSubmission = (folder) => {
 };
 
 /** Each kind of submission, with the least and the most points that it may earn. */
-const KINDS: readonly (readonly [string, WriteSubmission, number, number])[] = [
-  ['correct', reference, 100, 100],
+const SUBMISSION_KINDS: readonly (readonly [string, WriteSubmission, number, number])[] = [
+  ['correct', writeReference, 100, 100],
   ['skeleton', (folder) => cpSync(SKELETON, folder, { recursive: true }), 0, 0],
   ['no-lease', withSkeletonOf('lease.ts'), 60, 80],
   ['no-lock', withSkeletonOf('lock.ts'), 40, 75],
@@ -79,7 +79,7 @@ const KINDS: readonly (readonly [string, WriteSubmission, number, number])[] = [
 ];
 
 const cwd = temporaryFolder();
-const batch = (args: string) =>
+const runBatch = (args: string) =>
   lab(`batch class --seeds 1 --lab kv-server ${args}`, { cwd: cwd() });
 const resultLines = (folder: string) =>
   readFileSync(join(cwd(), folder, 'results.jsonl'), 'utf8')
@@ -93,15 +93,15 @@ const pointsOf = (student: string) =>
 
 describe('a class', LONG, () => {
   beforeAll(async () => {
-    for (const copy of ['a', 'b']) {
-      const folderOf = (name: string) => join(cwd(), 'class', `${name}-${copy}`, 'kv-server');
-      for (const [name, write] of KINDS) write(folderOf(name));
+    for (const suffix of ['a', 'b']) {
+      const folderOf = (name: string) => join(cwd(), 'class', `${name}-${suffix}`, 'kv-server');
+      for (const [name, write] of SUBMISSION_KINDS) write(folderOf(name));
       mkdirSync(dirname(folderOf('absent')), { recursive: true });
     }
-    await batch('--out whole');
+    await runBatch('--out whole');
   }, LONG.timeout);
 
-  test.each(KINDS)('%s earns what it should', (name, _, minPoints, maxPoints) => {
+  test.each(SUBMISSION_KINDS)('%s earns what it should', (name, _, minPoints, maxPoints) => {
     expect(pointsOf(`${name}-a`)).toBeGreaterThanOrEqual(minPoints);
     expect(pointsOf(`${name}-a`)).toBeLessThanOrEqual(maxPoints);
     expect(pointsOf(`${name}-b`)).toBe(pointsOf(`${name}-a`));
@@ -110,7 +110,7 @@ describe('a class', LONG, () => {
   test('an absent student has no report', () => expect(pointsOf('absent-a')).toBeUndefined());
 
   test('two merged shards equal the whole, byte for byte', async () => {
-    for (const shard of [1, 2]) await batch(`--out shard${shard} --shard ${shard}/2`);
+    for (const shard of [1, 2]) await runBatch(`--out shard${shard} --shard ${shard}/2`);
     await lab('merge shard1 --roster class --out merged', { cwd: cwd(), exitCode: 2 });
     await lab('merge shard1 shard2 --roster class --out merged', { cwd: cwd() });
     expect(resultLines('merged')).toEqual(resultLines('whole'));
@@ -118,8 +118,8 @@ describe('a class', LONG, () => {
   });
 
   test('a second run adds no result', async () => {
-    const before = resultLines('whole').length;
-    await batch('--out whole');
-    expect(resultLines('whole')).toHaveLength(before);
+    const initialCount = resultLines('whole').length;
+    await runBatch('--out whole');
+    expect(resultLines('whole')).toHaveLength(initialCount);
   });
 });

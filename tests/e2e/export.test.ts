@@ -7,13 +7,13 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { LONG, lab, run, temporaryFolder } from './shell.ts';
 
-const copy = temporaryFolder();
+const exportFolder = temporaryFolder();
 
 describe('an exported course', LONG, () => {
   beforeAll(async () => {
     const args = 'export . --labs kv-server,raft,kv-raft --keep-reference raft';
-    expect(await lab(args, { cwd: copy() })).toContain('3 labs');
-    await run('npm', ['ci', '--no-audit', '--no-fund'], { cwd: copy() });
+    expect(await lab(args, { cwd: exportFolder() })).toContain('3 labs');
+    await run('npm', ['ci', '--no-audit', '--no-fund'], { cwd: exportFolder() });
   }, LONG.timeout);
 
   // In this order: later commands need the work that earlier ones start.
@@ -29,19 +29,22 @@ describe('an exported course', LONG, () => {
     ['status --markdown', 0, '| A key-value server and a lock |'],
     ['pack gradescope kv-server', 2, 'made for students'],
   ])('lab %s', async (args, exitCode, expected) => {
-    expect(await lab(args, { root: copy(), cwd: copy(), exitCode })).toContain(expected);
+    expect(await lab(args, { root: exportFolder(), cwd: exportFolder(), exitCode })).toContain(
+      expected,
+    );
   });
 
   test('installs nothing that its labs do not need', () => {
-    const installed = readdirSync(join(copy(), 'node_modules'));
-    expect(installed).toEqual(expect.arrayContaining(['esbuild', 'typescript', 'vitest']));
-    const unneeded = /biome|codemirror|wasm$|typescript-6|playwright|testcontainers|kafka|execa/;
-    expect(installed.filter((name) => unneeded.test(name))).toEqual([]);
+    const installedPackages = readdirSync(join(exportFolder(), 'node_modules'));
+    expect(installedPackages).toEqual(expect.arrayContaining(['esbuild', 'typescript', 'vitest']));
+    const unneededPattern =
+      /biome|codemirror|wasm$|typescript-6|playwright|testcontainers|kafka|execa/;
+    expect(installedPackages.filter((name) => unneededPattern.test(name))).toEqual([]);
   });
 
   test('runs a lab as tests in an editor', async () => {
     const args = ['vitest', 'run', 'labs/kv-server', '-t', 'A1'];
-    expect(await run('npx', args, { cwd: copy(), exitCode: 1 })).toContain(
+    expect(await run('npx', args, { cwd: exportFolder(), exitCode: 1 })).toContain(
       'lab replay kv-server A1',
     );
   });
@@ -53,13 +56,14 @@ describe('an exported course', LONG, () => {
     ['export README.md', 'is a file'],
     ['export new --labs ,', 'names no lab'],
   ])('an instructor’s lab %s is refused', async (args, expected) => {
-    expect(await lab(args, { cwd: copy(), exitCode: 2 })).toContain(expected);
+    expect(await lab(args, { cwd: exportFolder(), exitCode: 2 })).toContain(expected);
   });
 
   test('takes another lab in mid-term, and keeps work and edits', async () => {
     const [readme, handout, work] = ['README.md', 'labs/raft/README.md', 'work/kv-server/lock.ts'];
-    for (const name of [readme, handout, work]) writeFileSync(join(copy(), name), '// mine');
-    const output = await lab('export . --update --labs etcd-lock', { cwd: copy() });
+    for (const name of [readme, handout, work])
+      writeFileSync(join(exportFolder(), name), '// mine');
+    const output = await lab('export . --update --labs etcd-lock', { cwd: exportFolder() });
     const [backup = ''] = /\.lab.backups\S+/.exec(output) ?? [];
     expect(
       output.replace(backup, 'BACKUP').replace(/\d+ (files|written)/g, 'N $1'),
@@ -72,19 +76,21 @@ describe('an exported course', LONG, () => {
         then     commit it; after a pull, students run npm ci"
     `);
     for (const name of [join(backup, readme), handout, work])
-      expect(readFileSync(join(copy(), name), 'utf8')).toBe('// mine');
-    expect(existsSync(join(copy(), 'solutions', 'raft', 'raft.ts'))).toBe(true);
-    await run('npm', ['ci', '--omit=dev', '--no-audit', '--no-fund'], { cwd: copy() });
-    expect(existsSync(join(copy(), 'node_modules', 'execa'))).toBe(true);
-    expect(existsSync(join(copy(), 'node_modules', 'vitest'))).toBe(false);
-    expect(await lab('start etcd-lock', { root: copy(), cwd: copy() })).toContain('work/etcd-lock');
+      expect(readFileSync(join(exportFolder(), name), 'utf8')).toBe('// mine');
+    expect(existsSync(join(exportFolder(), 'solutions', 'raft', 'raft.ts'))).toBe(true);
+    await run('npm', ['ci', '--omit=dev', '--no-audit', '--no-fund'], { cwd: exportFolder() });
+    expect(existsSync(join(exportFolder(), 'node_modules', 'execa'))).toBe(true);
+    expect(existsSync(join(exportFolder(), 'node_modules', 'vitest'))).toBe(false);
+    expect(await lab('start etcd-lock', { root: exportFolder(), cwd: exportFolder() })).toContain(
+      'work/etcd-lock',
+    );
   });
 
   test('has no mutants, no variants and no other solutions', () => {
-    const files = readdirSync(copy(), { recursive: true, encoding: 'utf8' });
-    const secret = /(^|\/)(mutants|variants)\.|alternatives|solutions\/(?!raft)/;
-    expect(files.filter((file) => !file.startsWith('node_modules') && secret.test(file))).toEqual(
-      [],
-    );
+    const files = readdirSync(exportFolder(), { recursive: true, encoding: 'utf8' });
+    const secretPattern = /(^|\/)(mutants|variants)\.|alternatives|solutions\/(?!raft)/;
+    expect(
+      files.filter((file) => !file.startsWith('node_modules') && secretPattern.test(file)),
+    ).toEqual([]);
   });
 });

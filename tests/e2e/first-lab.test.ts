@@ -8,7 +8,7 @@ import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
 import { LONG, lab as runLab, temporaryFolder } from './shell.ts';
 
 const folder = temporaryFolder();
-const work = (name: string) => join(folder(), 'work', name);
+const workPath = (name: string) => join(folder(), 'work', name);
 
 function lab(args: string, exitCode = 0): Promise<string> {
   // The manifest makes the folder a workspace of its own.
@@ -18,19 +18,19 @@ function lab(args: string, exitCode = 0): Promise<string> {
 }
 
 function edit(file: string, find: string | RegExp, replace: string): void {
-  const text = readFileSync(work(file), 'utf8');
+  const text = readFileSync(workPath(file), 'utf8');
   expect(text).toMatch(find);
-  writeFileSync(work(file), text.replace(find, replace));
+  writeFileSync(workPath(file), text.replace(find, replace));
 }
 
-function expectToFit(output: string, rows: number): void {
+function expectToFitScreen(output: string, rows: number): void {
   const lines = output.split('\n');
   expect(lines.length, output).toBeLessThanOrEqual(rows);
   // The handout of a lab outside the workspace has a long path.
   expect(lines.filter((line) => line.length > 80 && !line.includes('README'))).toEqual([]);
 }
 
-const wordsIn = (text: string) => text.split(/\s+/).filter((word) => /\w/.test(word)).length;
+const countWords = (text: string) => text.split(/\s+/).filter((word) => /\w/.test(word)).length;
 const handout = readFileSync(join(labFolder('payments'), 'README.md'), 'utf8');
 const CALL = "await shop.call(BANK, 'charge', payment);";
 
@@ -38,34 +38,34 @@ const CALL = "await shop.call(BANK, 'charge', payment);";
 describe('a newcomer', LONG, () => {
   test('sees a double charge and its cure in the demo', async () => {
     const output = await lab('demo');
-    expectToFit(output, 48);
-    const [broken = '', fixed = ''] = output.split('with the reference solution');
-    expect(broken.match(/b1 charges Ada/g)).toHaveLength(2);
-    expect(fixed.match(/b1 charges Ada/g)).toHaveLength(1);
-    expect(fixed).toContain('lab start payments');
+    expectToFitScreen(output, 48);
+    const [buggyOutput = '', fixedOutput = ''] = output.split('with the reference solution');
+    expect(buggyOutput.match(/b1 charges Ada/g)).toHaveLength(2);
+    expect(fixedOutput.match(/b1 charges Ada/g)).toHaveLength(1);
+    expect(fixedOutput).toContain('lab start payments');
   });
 
   test('is sent to the first lab, and can follow a track', async () => {
-    const home = await lab('home');
-    expectToFit(home, 24);
-    expect(home).toContain('lab start payments');
+    const homeOutput = await lab('home');
+    expectToFitScreen(homeOutput, 24);
+    expect(homeOutput).toContain('lab start payments');
     expect(await lab('track weeknd', 2)).toContain('did you mean weekend?');
     expect(await lab('track verify')).toContain('lab start tla-lock');
     expect(await lab('track 6.5840')).toContain('lab start payments');
   });
 
   test('reads at most 300 words before the first green scenario', async () => {
-    const started = await lab('start payments');
-    const skeleton = readFileSync(work('payments/payments.ts'), 'utf8');
+    const startOutput = await lab('start payments');
+    const skeleton = readFileSync(workPath('payments/payments.ts'), 'utf8');
     const [firstStep = ''] = handout.split('### Step 2');
     expect(
-      wordsIn([await lab('home'), started, firstStep, skeleton].join(' ')),
+      countWords([await lab('home'), startOutput, firstStep, skeleton].join(' ')),
     ).toBeLessThanOrEqual(300);
     expect(await lab('test A1', 1)).toContain("payments.ts:4: pay is still the skeleton's");
     expect(firstStep).toContain(CALL);
     edit('payments/payments.ts', /\/\/ TODO\(A1\).*\n.*/, CALL);
     const output = await lab('test', 1);
-    expectToFit(output, 24);
+    expectToFitScreen(output, 24);
     expect(output).toMatch(/✓ A1[\s\S]*✗ A2.*\n {2}Broken rule/);
     expect(output.match(/Broken rule/g)).toHaveLength(1);
   });
@@ -80,7 +80,7 @@ describe('a newcomer', LONG, () => {
   });
 
   test('passes in one line, sees figures, and is sent along the track', async () => {
-    cpSync(join(solutionFolder('payments'), 'payments.ts'), work('payments/payments.ts'));
+    cpSync(join(solutionFolder('payments'), 'payments.ts'), workPath('payments/payments.ts'));
     const output = await lab('test');
     expect(output).toMatch(/^✓ Part A .*100\/100\n\nFigures to beat/);
     expect(output).toMatch(/Messages for each payment +2 +2\n/);
@@ -108,7 +108,7 @@ describe('a newcomer', LONG, () => {
   test('adds a fault to a scenario of the lab, and hears of a mistake in a callback', async () => {
     const file = 'payments/my.scenarios.ts';
     const run = "run: (cluster) => cluster.after(500, () => cluster.crash('b1'))";
-    writeFileSync(work(file), `export default [{ title: 'no bank', basedOn: 'A2', ${run} }];`);
+    writeFileSync(workPath(file), `export default [{ title: 'no bank', basedOn: 'A2', ${run} }];`);
     expect(await lab('test M1', 1)).toContain('Once the faults are over, pay resolves');
     edit(file, "'b1'", "'b7'");
     expect(await lab('test M1', 1)).toMatch(
@@ -120,7 +120,7 @@ describe('a newcomer', LONG, () => {
 
   test('is sent to the stub that ran, not to the file that is done', async () => {
     await lab('start kv-server');
-    cpSync(join(solutionFolder('kv-server'), 'server.ts'), work('kv-server/server.ts'));
+    cpSync(join(solutionFolder('kv-server'), 'server.ts'), workPath('kv-server/server.ts'));
     expect(await lab('test A1', 1)).toMatch(/Not written +client\.ts:\d+: Client\.put is still/);
   });
 });

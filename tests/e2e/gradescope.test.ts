@@ -14,29 +14,29 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
 import { LONG, lab, run, temporaryFolder } from './shell.ts';
 
-const base = temporaryFolder();
+const tempFolder = temporaryFolder();
 
 async function autograde(
   writeSubmission: (folder: string) => void,
 ): Promise<{ score: number; output: string }> {
   for (const folder of ['submission', 'results']) {
-    rmSync(join(base(), folder), { recursive: true, force: true });
-    mkdirSync(join(base(), folder));
+    rmSync(join(tempFolder(), folder), { recursive: true, force: true });
+    mkdirSync(join(tempFolder(), folder));
   }
-  writeSubmission(join(base(), 'submission'));
-  await run(join(base(), 'source', 'run_autograder'), [], {
-    cwd: base(),
-    env: { AUTOGRADER: base() },
+  writeSubmission(join(tempFolder(), 'submission'));
+  await run(join(tempFolder(), 'source', 'run_autograder'), [], {
+    cwd: tempFolder(),
+    env: { AUTOGRADER: tempFolder() },
   });
-  return JSON.parse(readFileSync(join(base(), 'results', 'results.json'), 'utf8'));
+  return JSON.parse(readFileSync(join(tempFolder(), 'results', 'results.json'), 'utf8'));
 }
 
 describe('the Gradescope autograder', LONG, () => {
   beforeAll(async () => {
-    await lab('pack gradescope kv-server --out pack.zip', { cwd: base() });
-    const source = join(base(), 'source');
+    await lab('pack gradescope kv-server --out pack.zip', { cwd: tempFolder() });
+    const source = join(tempFolder(), 'source');
     for (const [name, contents] of Object.entries(
-      unzipSync(readFileSync(join(base(), 'pack.zip'))),
+      unzipSync(readFileSync(join(tempFolder(), 'pack.zip'))),
     )) {
       mkdirSync(dirname(join(source, name)), { recursive: true });
       writeFileSync(join(source, name), contents);
@@ -56,9 +56,9 @@ describe('the Gradescope autograder', LONG, () => {
     ['sharded-kv', [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12], 'full'],
     ['payments --seed-set hidden.json --seeds-max 2', [71, 5], 'rule'],
   ])('of %s has fewer seeds', async (args, seeds, detail) => {
-    writeFileSync(join(base(), 'hidden.json'), '{"version":1,"name":"a","seeds":[71,5,33]}');
-    await lab(`pack gradescope ${args} --out ${detail}.zip`, { cwd: base() });
-    const files = unzipSync(readFileSync(join(base(), `${detail}.zip`)));
+    writeFileSync(join(tempFolder(), 'hidden.json'), '{"version":1,"name":"a","seeds":[71,5,33]}');
+    await lab(`pack gradescope ${args} --out ${detail}.zip`, { cwd: tempFolder() });
+    const files = unzipSync(readFileSync(join(tempFolder(), `${detail}.zip`)));
     const textOf = (name: string) => new TextDecoder().decode(files[name]);
     expect(JSON.parse(textOf('seeds.json')).seeds).toEqual(seeds);
     expect(textOf('options')).toMatch(new RegExp(`--detail\n${detail}\n.*--seed-set`, 's'));

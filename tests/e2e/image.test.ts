@@ -19,10 +19,10 @@ const PROGRAMS = ['sh', 'bash', 'env', 'chmod', 'mkdir', 'tee', 'timeout'];
 const hasDocker = process.platform === 'linux' && spawnSync('docker', ['info']).status === 0;
 if (!hasDocker) console.warn('skipped: Docker does not run');
 
-const base = temporaryFolder();
-const inBase = (...names: string[]) => join(base(), ...names);
-const sh = (script: string, cwd = base()) => run('sh', ['-ec', script], { cwd });
-const docker = (...args: string[]) => run('docker', args, { cwd: base() });
+const tempFolder = temporaryFolder();
+const tempPath = (...names: string[]) => join(tempFolder(), ...names);
+const sh = (script: string, cwd = tempFolder()) => run('sh', ['-ec', script], { cwd });
+const docker = (...args: string[]) => run('docker', args, { cwd: tempFolder() });
 
 const suffix = randomUUID().slice(0, 8);
 const IMAGES = {
@@ -46,10 +46,10 @@ const build = (image: string, ...args: string[]) =>
 
 /** A stand-in for `node:22-slim`, whose npm has the packages of these projects in its cache. */
 async function buildBaseImage(projects: readonly string[]): Promise<void> {
-  const root = inBase('base', 'root');
+  const root = tempPath('base', 'root');
   const copy = (from: string, to = from) =>
     cpSync(realpathSync(from), join(root, to), { recursive: true });
-  const pathOf = async (name: string) => (await run('which', [name], { cwd: base() })).trim();
+  const pathOf = async (name: string) => (await run('which', [name], { cwd: tempFolder() })).trim();
   const programs = {
     node: process.execPath,
     ...Object.fromEntries(
@@ -57,7 +57,7 @@ async function buildBaseImage(projects: readonly string[]): Promise<void> {
     ),
   };
   for (const [name, path] of Object.entries<string>(programs)) copy(path, `/usr/bin/${name}`);
-  const libraries = await run('ldd', Object.values(programs), { cwd: base() });
+  const libraries = await run('ldd', Object.values(programs), { cwd: tempFolder() });
   for (const library of new Set(libraries.match(/\/\S+(?= \()/g))) copy(library);
   copy(dirname(dirname(realpathSync(await pathOf('npm')))), '/usr/npm');
   symlinkSync('/usr/npm/bin/npm-cli.js', join(root, 'usr', 'bin', 'npm'));
@@ -69,37 +69,37 @@ async function buildBaseImage(projects: readonly string[]): Promise<void> {
   mkdirSync(join(root, 'tmp'));
   for (const project of projects) {
     for (const name of ['package.json', 'package-lock.json'])
-      cpSync(join(project, name), inBase('project', name));
+      cpSync(join(project, name), tempPath('project', name));
     await sh(
       `npm ci --omit=dev --ignore-scripts --no-audit --cache '${root}/root/.npm'`,
-      inBase('project'),
+      tempPath('project'),
     );
   }
   const registry = await sh('npm config get registry');
   const settings = `npm_config_offline=true npm_config_audit=false npm_config_registry=${registry}`;
   writeFile(
-    inBase('base', 'Dockerfile'),
+    tempPath('base', 'Dockerfile'),
     `FROM scratch\nCOPY root /\nENV HOME=/root ${settings}\nRUN chmod 1777 /tmp\n`,
   );
   await docker('build', '-t', IMAGES.base, 'base');
 }
 
 /** A folder in which the users of containers can write. */
-function sharedFolder(...names: string[]): string {
-  mkdirSync(inBase(...names), { recursive: true });
-  chmodSync(inBase(...names), 0o777);
-  return inBase(...names);
+function createSharedFolder(...names: string[]): string {
+  mkdirSync(tempPath(...names), { recursive: true });
+  chmodSync(tempPath(...names), 0o777);
+  return tempPath(...names);
 }
 
 describe.skipIf(!hasDocker)('in Docker', LONG, () => {
-  const instructor = () => inBase('instructor');
+  const instructorFolder = () => tempPath('instructor');
 
   beforeAll(async () => {
     await lab('export ../grader --labs parrot --for-grading', {
-      cwd: writeWorkspace(instructor()),
+      cwd: writeWorkspace(instructorFolder()),
     });
-    writeFile(inBase('grader', 'seeds.json'), 'a secret that lies beside the course');
-    await buildBaseImage([inBase('grader'), ROOT]);
+    writeFile(tempPath('grader', 'seeds.json'), 'a secret that lies beside the course');
+    await buildBaseImage([tempPath('grader'), ROOT]);
     await build(IMAGES.grader, 'grader');
   }, LONG.timeout);
 
@@ -109,7 +109,7 @@ describe.skipIf(!hasDocker)('in Docker', LONG, () => {
       'run',
       '--rm',
       '-v',
-      `${base()}:/base`,
+      `${tempFolder()}:/base`,
       IMAGES.base,
       'chmod',
       '-R',
@@ -130,9 +130,9 @@ describe.skipIf(!hasDocker)('in Docker', LONG, () => {
   test('the command at the top of the Dockerfile grades a class', async () => {
     const comment = readFileSync(join(TEMPLATES, 'Dockerfile'), 'utf8').replaceAll(/^# */gm, '');
     const [command = ''] = /^mkdir .*docker run(.*\\\n)*.*/m.exec(comment) ?? [];
-    writeClass(inBase('one-machine', 'submissions'));
-    await sh(command.replace(' faultlab ', ` ${IMAGES.grader} `), inBase('one-machine'));
-    expect(pointsIn(inBase('one-machine', 'grades'))).toEqual({ ada: 100, bob: 60 });
+    writeClass(tempPath('one-machine', 'submissions'));
+    await sh(command.replace(' faultlab ', ` ${IMAGES.grader} `), tempPath('one-machine'));
+    expect(pointsIn(tempPath('one-machine', 'grades'))).toEqual({ ada: 100, bob: 60 });
   });
 
   test('the pods of kubernetes-job.yml grade a class, and its last command merges them', async () => {
@@ -141,7 +141,7 @@ describe.skipIf(!hasDocker)('in Docker', LONG, () => {
     const { securityContext, containers, volumes } = template.spec;
     const [{ command, args, resources, volumeMounts, securityContext: containerSecurity }] =
       containers;
-    const volume = sharedFolder('class');
+    const volume = createSharedFolder('class');
     writeClass(volume);
     writeFile(join(volume, 'roster.csv'), 'student\nada\nbob\n');
     const mountOf = ({ name, mountPath }: { name: string; mountPath: string }) =>
@@ -182,29 +182,29 @@ describe.skipIf(!hasDocker)('in Docker', LONG, () => {
 
   describe('gradescope-setup.sh and gradescope-run.sh, with the default limits of the platform', () => {
     beforeAll(async () => {
-      await lab('pack gradescope parrot --out pack.zip', { cwd: instructor() });
+      await lab('pack gradescope parrot --out pack.zip', { cwd: instructorFolder() });
       for (const [name, contents] of Object.entries(
-        unzipSync(readFileSync(join(instructor(), 'pack.zip'))),
+        unzipSync(readFileSync(join(instructorFolder(), 'pack.zip'))),
       ))
-        writeFile(inBase('gradescope', 'source', name), contents);
+        writeFile(tempPath('gradescope', 'source', name), contents);
       const steps = [
         'ARG BASE',
         'FROM $BASE',
         'COPY source /autograder/source',
         'RUN bash /autograder/source/setup.sh',
       ];
-      writeFile(inBase('gradescope', 'Dockerfile'), steps.join('\n'));
+      writeFile(tempPath('gradescope', 'Dockerfile'), steps.join('\n'));
       await build(IMAGES.gradescope, 'gradescope');
     }, LONG.timeout);
 
     test.each([
       ['solved', 100],
       ['hardCoded', 60],
-      ['greedy', 40],
+      ['memoryHog', 40],
     ] as const)('give the submission %s %i points', async (name, score) => {
-      writeFile(inBase(name, 'submission', 'parrot.ts'), SUBMISSIONS[name]);
+      writeFile(tempPath(name, 'submission', 'parrot.ts'), SUBMISSIONS[name]);
       const mounts = ['submission', 'results'].map(
-        (folder) => `--volume=${sharedFolder(name, folder)}:/autograder/${folder}`,
+        (folder) => `--volume=${createSharedFolder(name, folder)}:/autograder/${folder}`,
       );
       const limits = ['--memory=768m', '--memory-swap=768m', '--cpus=0.5', '--network=none'];
       await docker(
@@ -216,7 +216,7 @@ describe.skipIf(!hasDocker)('in Docker', LONG, () => {
         'bash',
         '/autograder/source/run_autograder',
       );
-      const results = readFileSync(inBase(name, 'results', 'results.json'), 'utf8');
+      const results = readFileSync(tempPath(name, 'results', 'results.json'), 'utf8');
       expect(JSON.parse(results)).toMatchObject({ score });
     });
   });

@@ -13,10 +13,10 @@ import { overlapsIn } from '../../grader/testing/overlaps.ts';
 import { LONG, lab, temporaryFolder } from './shell.ts';
 
 const folder = temporaryFolder();
-const skipped = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
+const skipSuffix = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
 const SCROLL_POSITIONS = 4;
 
-describe.skipIf(CHROMIUM === undefined)(`labels${skipped}`, LONG, () => {
+describe.skipIf(CHROMIUM === undefined)(`labels${skipSuffix}`, LONG, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launch();
@@ -33,7 +33,7 @@ describe.skipIf(CHROMIUM === undefined)(`labels${skipped}`, LONG, () => {
   });
 
   test.each([
-    ['bands and logs', 'raft B4 --mutant commits-old-term-entries', 1, '.state-picture table'],
+    ['bands and logs', 'raft B4 --mutant commits-old-term-entries', 1, '.state-diagram table'],
     ['operations', 'replicated-kv C4 --mutant get-not-confirmed', 1, 'figure.core'],
     ['a ring', 'leaderless-kv B7 --solution', 0, '.ring-shape'],
     ['calls', 'kv-server C4 --mutant maybe-is-success', 1, '.bars-shape'],
@@ -53,9 +53,9 @@ describe.skipIf(CHROMIUM === undefined)(`labels${skipped}`, LONG, () => {
       await page.emulateMedia({ colorScheme });
       await page.keyboard.press('v');
       expect(await overlapsIn(page), `at the end, ${width} px`).toEqual([]);
-      for (let stop = 0; stop < SCROLL_POSITIONS; stop++) {
-        await page.evaluate(scrollAndSelectScript(stop / SCROLL_POSITIONS));
-        expect(await overlapsIn(page), `at stop ${stop}, ${width} px`).toEqual([]);
+      for (let position = 0; position < SCROLL_POSITIONS; position++) {
+        await page.evaluate(scrollAndSelectScript(position / SCROLL_POSITIONS));
+        expect(await overlapsIn(page), `at stop ${position}, ${width} px`).toEqual([]);
       }
     }
     expect(await accessibilityProblemsIn(page)).toEqual([]);

@@ -5,30 +5,32 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
 import { LONG, lab, run, temporaryFolder, withEdit } from './shell.ts';
 
-const copy = temporaryFolder();
+const repoCopy = temporaryFolder();
 const workspace = temporaryFolder();
-const labInCopy = (args: string) => lab(args, { root: copy(), cwd: copy() });
+const runLabInCopy = (args: string) => lab(args, { root: repoCopy(), cwd: repoCopy() });
 
 describe('a new lab in the course', LONG, () => {
   beforeAll(async () => {
     const listing = await run('git', ['ls-files', '-coz', '--exclude-standard'], { cwd: ROOT });
     const files = listing.split('\0').filter((file) => file && existsSync(join(ROOT, file)));
-    for (const file of files) cpSync(join(ROOT, file), join(copy(), file));
-    symlinkSync(join(ROOT, 'node_modules'), join(copy(), 'node_modules'));
-    await labInCopy('new two-phase');
+    for (const file of files) cpSync(join(ROOT, file), join(repoCopy(), file));
+    symlinkSync(join(ROOT, 'node_modules'), join(repoCopy(), 'node_modules'));
+    await runLabInCopy('new two-phase');
   });
 
   test('is listed and ready at once', async () => {
-    expect(await labInCopy('list')).toContain('two-phase');
-    expect(await labInCopy('check two-phase --seeds 5')).toContain('Ready for students.');
+    expect(await runLabInCopy('list')).toContain('two-phase');
+    expect(await runLabInCopy('check two-phase --seeds 5')).toContain('Ready for students.');
   });
 
   test('passes the formatter, the linter, the compiler and the rules of the layout', async () => {
     await run('npx', ['biome', 'ci', 'labs/two-phase', 'solutions/two-phase', 'tests/contract'], {
-      cwd: copy(),
+      cwd: repoCopy(),
     });
-    await run('node', ['node_modules/typescript/bin/tsc', '--noEmit'], { cwd: copy() });
-    await run('npx', ['vitest', 'run', 'tests/repo/layout', '-t', 'two-phase'], { cwd: copy() });
+    await run('node', ['node_modules/typescript/bin/tsc', '--noEmit'], { cwd: repoCopy() });
+    await run('npx', ['vitest', 'run', 'tests/repo/layout', '-t', 'two-phase'], {
+      cwd: repoCopy(),
+    });
   });
 });
 
@@ -48,8 +50,8 @@ describe('a lab of one’s own', LONG, () => {
   test('gets the generated blocks of its handout, with the line ends that it has', async () => {
     const handout = fileOf('labs/two-phase/README.md');
     const read = () => readFileSync(handout, 'utf8');
-    const more = '\n<!-- generated: first failure -->\n<!-- end -->\n';
-    writeFileSync(handout, (read() + more).replaceAll('\n', '\r\n'));
+    const extraBlock = '\n<!-- generated: first failure -->\n<!-- end -->\n';
+    writeFileSync(handout, (read() + extraBlock).replaceAll('\n', '\r\n'));
     expect(await check('--seeds 2')).toContain('written into the handout: parts, contract');
     expect(read()).toContain('| **A1** Linearizability (Herlihy and Wing 1990) | A put resolves');
     expect(read()).toContain('$ npx lab test two-phase A1\r\n✗ A1');
@@ -65,27 +67,27 @@ describe('a lab of one’s own', LONG, () => {
     const [mutants, variants] = ['mutants', 'variants'].map(
       (name) => `solutions/two-phase/${name}.ts`,
     );
-    const faults = [
+    const defects = [
       ['they sum to 99', 'labs/two-phase/lab.ts', 'points: 50', 'points: 49'],
       ['A1 has 2 hints', 'labs/two-phase/hints.md', '### 3', ''],
       ['no section "## The contract"', 'labs/two-phase/README.md', '## The contract', '## Rules'],
       ['impatient survives A1', mutants, 'timeoutMs: 100', 'timeoutMs: 900'],
       ['last-is-primary fails A1', variants, '.at(-1)', '.at(9)'],
     ];
-    const withFaults = ([fault, ...rest]: typeof faults): Promise<string> => {
-      if (fault === undefined) return check('--seeds 2', 1);
-      const [, file = '', find = '', replace = ''] = fault;
-      return withEdit(fileOf(file), { find, replace }, () => withFaults(rest));
+    const withDefects = ([defect, ...rest]: typeof defects): Promise<string> => {
+      if (defect === undefined) return check('--seeds 2', 1);
+      const [, file = '', find = '', replace = ''] = defect;
+      return withEdit(fileOf(file), { find, replace }, () => withDefects(rest));
     };
-    const output = await withFaults(faults);
-    for (const [message] of faults) expect(output).toContain(message);
+    const output = await withDefects(defects);
+    for (const [message] of defects) expect(output).toContain(message);
   });
 
   test('hears of a solution that fails, and of points for nothing', async () => {
-    const idle = { find: 'writer of cluster.nodes', replace: 'writer of cluster.clients' };
-    const wrong = { find: '.sort().at(0)', replace: '.at(0)' };
-    const output = await withEdit(definition(), idle, () =>
-      withEdit(solution(), wrong, () => check('--seeds 2', 1)),
+    const noWritersEdit = { find: 'writer of cluster.nodes', replace: 'writer of cluster.clients' };
+    const wrongPrimaryEdit = { find: '.sort().at(0)', replace: '.at(0)' };
+    const output = await withEdit(definition(), noWritersEdit, () =>
+      withEdit(solution(), wrongPrimaryEdit, () => check('--seeds 2', 1)),
     );
     expect(output).toContain('A2 failed with seed 1');
     expect(output).toContain('A1 passes: points for nothing');
@@ -120,8 +122,8 @@ describe('a lab of one’s own', LONG, () => {
       expect(await mutate(0, ' --skip-killed')).toMatch(/killed last time, \d+ explained/);
     });
     expect(await mutate(1)).toMatch(/survivors.txt:\d+: stale, there is no such mutant/);
-    const broken = await withCode('throw new Error();', () => mutate(1));
-    expect(broken).toContain('reference does not pass unmutated: A1 with seed 1');
+    const failureOutput = await withCode('throw new Error();', () => mutate(1));
+    expect(failureOutput).toContain('reference does not pass unmutated: A1 with seed 1');
     writeFileSync(survivors, 'A reason alone.');
     expect(await mutate(2)).toContain('survivors.txt:1: this reason has no indented survivor');
   });

@@ -16,7 +16,7 @@ const MARKUP = '<img src=x onerror=alert(1)>';
 const WAIT_MS = 100_000;
 
 const root = temporaryFolder();
-const skipped = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
+const skipSuffix = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
 const hasEtcd = await openBackend('etcd', 'local').then(
   () => true,
   () => false,
@@ -33,7 +33,7 @@ const save = (text: string) => writeFileSync(join(root(), 'work', 'payments', 'p
 const solution = readFileSync(join(solutionFolder('payments'), 'payments.ts'), 'utf8');
 
 // Order matters: each test depends on the state that the previous one leaves.
-describe.skipIf(CHROMIUM === undefined)(`lab open${skipped}`, LONG, () => {
+describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
   let server: ReturnType<typeof startServer>;
   let browser: Browser;
   let page: Page;

@@ -52,34 +52,34 @@ async function runTests(...names: string[]): Promise<string[]> {
   });
 }
 
-function pageNamedIn(message = '') {
+function readLinkedPage(message = '') {
   const file = join(folder, /Page: (\S+)/.exec(message)?.[1] ?? 'none');
   return existsSync(file) ? embeddedDataOf(readFileSync(file, 'utf8')) : message;
 }
 
 test('a racy service is convicted in thirty lines', LONG, async () => {
-  const racy = examples.get('counter.test.ts')!;
-  expect(racy.split('\n').length).toBeLessThanOrEqual(30);
-  write('mended.test.ts', racy.replace('count = seen + by', 'count += by'));
-  const [counter, fixed, account, cache] = await runTests(
+  const racyExample = examples.get('counter.test.ts')!;
+  expect(racyExample.split('\n').length).toBeLessThanOrEqual(30);
+  write('mended.test.ts', racyExample.replace('count = seen + by', 'count += by'));
+  const [counter, fixedCounter, account, cache] = await runTests(
     'counter.test.ts',
     'mended.test.ts',
     'account.test.ts',
     'cache.test.ts',
   );
   expect(counter).toMatch(/not linearizable\n.* is too low/);
-  expect(pageNamedIn(counter)).toMatchObject({ title: 'no add is lost', verdict: 'violated' });
+  expect(readLinkedPage(counter)).toMatchObject({ title: 'no add is lost', verdict: 'violated' });
   expect(account).toMatch(/not linearizable\n.*withdraw amount=7 → true/);
-  expect([fixed, cache]).toEqual(['', '']);
+  expect([fixedCounter, cache]).toEqual(['', '']);
 
-  const lab = [
+  const labArgs = [
     join(ROOT, 'bin', 'lab.mjs'),
     'check-history',
     'account.jsonl',
     '--model',
     './account.ts',
   ];
-  const { exitCode, all } = await run(process.execPath, lab);
+  const { exitCode, all } = await run(process.execPath, labArgs);
   expect([exitCode, all]).toEqual([1, expect.stringMatching(/^✗ not linearizable\n.*withdraw/)]);
 });
 
@@ -96,9 +96,11 @@ test.skipIf(IMAGE === undefined)(
   async () => {
     const code = examples.get('postgres.test.ts')!;
     write('atomic.test.ts', code.replace("SET n = $1', [n + 1]", "SET n = n + 1'"));
-    const [lost, atomic] = await runTests('postgres.test.ts', 'atomic.test.ts');
-    expect(lost).toMatch(/near's read → 1 .* is too low/);
-    expect(pageNamedIn(lost)).toMatchObject({ timelines: [{ annotations: { length: 2 } }] });
-    expect(atomic).toBe('');
+    const [lostUpdateMessage, atomicMessage] = await runTests('postgres.test.ts', 'atomic.test.ts');
+    expect(lostUpdateMessage).toMatch(/near's read → 1 .* is too low/);
+    expect(readLinkedPage(lostUpdateMessage)).toMatchObject({
+      timelines: [{ annotations: { length: 2 } }],
+    });
+    expect(atomicMessage).toBe('');
   },
 );

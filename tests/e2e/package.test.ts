@@ -22,17 +22,17 @@ import { LONG, run, temporaryFolder, withEdit } from './shell.ts';
 const BYTES_MAX = 6e6;
 const PACKAGES_MAX = 50;
 
-const base = temporaryFolder();
+const tempFolder = temporaryFolder();
 let tarball = '';
 
 function subfolder(name: string): string {
-  mkdirSync(join(base(), name), { recursive: true });
-  return join(base(), name);
+  mkdirSync(join(tempFolder(), name), { recursive: true });
+  return join(tempFolder(), name);
 }
 
 /** Runs a command with an npm cache of its own. */
 const runIn = (cwd: string, file: string, args: readonly string[], exitCode = 0) =>
-  run(file, args, { cwd, exitCode, env: { npm_config_cache: join(base(), 'cache') } });
+  run(file, args, { cwd, exitCode, env: { npm_config_cache: join(tempFolder(), 'cache') } });
 
 /** Changes when any file below the folder is written, created or removed. */
 function digestOf(folder: string): string {
@@ -46,14 +46,19 @@ function digestOf(folder: string): string {
 
 describe('the package', LONG, () => {
   beforeAll(async () => {
-    const output = await runIn(ROOT, 'npm', ['pack', '--silent', '--pack-destination', base()]);
-    tarball = join(base(), output.trim().split('\n').at(-1) ?? '');
+    const output = await runIn(ROOT, 'npm', [
+      'pack',
+      '--silent',
+      '--pack-destination',
+      tempFolder(),
+    ]);
+    tarball = join(tempFolder(), output.trim().split('\n').at(-1) ?? '');
   }, LONG.timeout);
 
   test('is small', () => expect(statSync(tarball).size).toBeLessThanOrEqual(BYTES_MAX));
 
   test('has no alternative solutions, and only the variants that lab new copies', async () => {
-    const files = (await runIn(base(), 'tar', ['-tzf', tarball])).split('\n');
+    const files = (await runIn(tempFolder(), 'tar', ['-tzf', tarball])).split('\n');
     expect(files.filter((file) => /\/alternatives\/|\/variants\./.test(file))).toEqual([
       'package/grader/testdata/example-lab/solution/variants.ts',
     ]);
@@ -71,26 +76,26 @@ describe('the package', LONG, () => {
   describe('in a project', () => {
     const cwd = () => subfolder('project');
     const modules = () => join(cwd(), 'node_modules');
-    const definition = () => join(cwd(), 'labs', 'two-phase', 'lab.ts');
+    const definitionFile = () => join(cwd(), 'labs', 'two-phase', 'lab.ts');
     const lab = (args: string, exitCode = 0) =>
       runIn(cwd(), 'npx', ['lab', ...args.split(' ')], exitCode);
-    const clients = () => join(cwd(), 'labs', 'two-phase', 'checks', 'clients.ts');
+    const clientsFile = () => join(cwd(), 'labs', 'two-phase', 'checks', 'clients.ts');
     const misspelling = { find: 'rule:', replace: 'ruel:' };
-    let installed = '';
+    let installDigest = '';
 
     test('installs few other packages', async () => {
       writeFileSync(join(cwd(), 'package.json'), '{"private":true}');
       await runIn(cwd(), 'npm', ['install', '--omit=dev', '--no-audit', '--no-fund', tarball]);
       const { packages } = JSON.parse(readFileSync(join(modules(), '.package-lock.json'), 'utf8'));
       expect(Object.keys(packages).length).toBeLessThanOrEqual(PACKAGES_MAX);
-      installed = digestOf(modules());
+      installDigest = digestOf(modules());
     });
 
     test('starts, tests and grades a lab', async () => {
       await lab('start kv-server');
       const launch = JSON.parse(readFileSync(join(cwd(), '.vscode', 'launch.json'), 'utf8'));
-      const debugged = launch.configurations[0].program.replace(/\$\{workspaceFolder\}/, cwd());
-      expect(existsSync(debugged)).toBe(true);
+      const debugTarget = launch.configurations[0].program.replace(/\$\{workspaceFolder\}/, cwd());
+      expect(existsSync(debugTarget)).toBe(true);
       await lab('test kv-server A1 --seeds 1', 1);
       writeFileSync(join(cwd(), 'roster.csv'), 'student,dir\nada,work\n');
       await lab('batch roster.csv --lab kv-server --seeds 1');
@@ -128,11 +133,11 @@ describe('the package', LONG, () => {
 
     test('names a missing or misspelt field of that lab', async () => {
       const replay = () => lab('replay two-phase A1 --mutant impatient', 3);
-      expect(await withEdit(clients(), misspelling, replay)).toContain('gives no "rule"');
-      const unknown = { find: 'hours:', replace: "neds: ['raft'], hours:" };
-      expect(await withEdit(definition(), unknown, () => lab('test two-phase', 2))).toMatch(
-        /labs\/two-phase\/lab\.ts:\d+: .*"neds"/,
-      );
+      expect(await withEdit(clientsFile(), misspelling, replay)).toContain('gives no "rule"');
+      const unknownFieldEdit = { find: 'hours:', replace: "neds: ['raft'], hours:" };
+      expect(
+        await withEdit(definitionFile(), unknownFieldEdit, () => lab('test two-phase', 2)),
+      ).toMatch(/labs\/two-phase\/lab\.ts:\d+: .*"neds"/);
     });
 
     test('exports a course with a lock file', async () => {
@@ -141,13 +146,13 @@ describe('the package', LONG, () => {
     });
 
     test('has written nothing below node_modules', () =>
-      expect(digestOf(modules())).toBe(installed));
+      expect(digestOf(modules())).toBe(installDigest));
 
     test('gives an editor all types', async () => {
       // The compiler of this checkout: installing one takes longer than all else here.
       symlinkSync(join(ROOT, 'node_modules', 'typescript'), join(modules(), 'typescript'));
       const check = (exitCode: number) => lab('check two-phase --seeds 2', exitCode);
-      expect(await withEdit(clients(), misspelling, () => check(1))).toMatch(
+      expect(await withEdit(clientsFile(), misspelling, () => check(1))).toMatch(
         /clients\.ts:\d+:\d+: .*\n?.*'ruel'/,
       );
       expect(await check(0)).toContain('✓ the types are right');
@@ -164,7 +169,7 @@ describe('the package', LONG, () => {
   });
 
   test('lab init makes a folder that survives a clone and an update', async () => {
-    const [cwd, clone] = [subfolder('mine'), join(base(), 'clone')];
+    const [cwd, clone] = [subfolder('mine'), join(tempFolder(), 'clone')];
     const git = (...args: string[]) =>
       runIn(cwd, 'git', ['-c', 'user.name=a', '-c', 'user.email=a@example.com', ...args]);
     writeFileSync(join(cwd, '.gitignore'), 'notes.txt');
@@ -195,14 +200,21 @@ describe('the package', LONG, () => {
 
   test('installed globally, stays as it is, and finds the work of version 0.1.0', async () => {
     const prefix = subfolder('prefix');
-    await runIn(base(), 'npm', ['install', '--global', '--prefix', prefix, '--no-audit', tarball]);
-    const installed = digestOf(prefix);
+    await runIn(tempFolder(), 'npm', [
+      'install',
+      '--global',
+      '--prefix',
+      prefix,
+      '--no-audit',
+      tarball,
+    ]);
+    const installDigest = digestOf(prefix);
     const [lab, cwd] = [join(prefix, 'bin', 'lab'), subfolder('global')];
     await runIn(cwd, lab, ['start', 'kv-server']);
     await runIn(cwd, lab, ['new', 'two-phase']);
     await runIn(cwd, lab, ['check', 'two-phase', '--seeds', '2']);
     expect(existsSync(join(cwd, 'work', 'kv-server', 'server.ts'))).toBe(true);
-    expect(digestOf(prefix)).toBe(installed);
+    expect(digestOf(prefix)).toBe(installDigest);
 
     // Version 0.1.0 kept work beside node_modules, from wherever it was called.
     writeFileSync(join(subfolder('prefix/lib/work/kv-server'), 'server.ts'), '// TODO: mine\n');

@@ -14,7 +14,7 @@ export const SUBMISSIONS = {
   /** Passes only the open part. */
   hardCoded: read('labs/parrot/skeleton/parrot.ts'),
   /** Fills a gigabyte outside the heap, in the open part. */
-  greedy: `export default class Parrot {
+  memoryHog: `export default class Parrot {
     repeat(text: string): string {
       const count = text === 'hello' ? 100 : 0;
       const arrays = Array.from({ length: count }, () => new Uint8Array(1e7).fill(1));

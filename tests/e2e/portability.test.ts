@@ -14,7 +14,7 @@ import { LONG, run, temporaryFolder } from './shell.ts';
 const { WINDOWS_NODE } = process.env;
 const preloadArgs = (name: string) => ['--require', join(import.meta.dirname, 'testdata', name)];
 
-const base = temporaryFolder();
+const tempFolder = temporaryFolder();
 
 /** Returns a function that runs `lab` with this command for Node, in a folder of its own. */
 function labRunner(folder: () => string, [node = '', ...options]: readonly string[]) {
@@ -27,26 +27,26 @@ function labRunner(folder: () => string, [node = '', ...options]: readonly strin
 }
 
 /** Under Wine, Node can write to a file, but not to a pipe of Linux. */
-const IN_WINE = 'wine "$0" "$@" > .output 2>&1; code=$?; cat .output; exit $code';
+const WINE_WRAPPER = 'wine "$0" "$@" > .output 2>&1; code=$?; cat .output; exit $code';
 
 const SYSTEMS = [
   { name: process.platform, node: [process.execPath], isWindows: process.platform === 'win32' },
   ...(WINDOWS_NODE
-    ? [{ name: 'Wine', node: ['sh', '-c', IN_WINE, WINDOWS_NODE], isWindows: true }]
+    ? [{ name: 'Wine', node: ['sh', '-c', WINE_WRAPPER, WINDOWS_NODE], isWindows: true }]
     : []),
 ];
 
 describe.each(SYSTEMS)('on $name', LONG, ({ name, node, isWindows }) => {
-  const workspace = () => join(base(), `Übung 1 & ${name}`);
+  const workspace = () => join(tempFolder(), `Übung 1 & ${name}`);
   const lab = labRunner(workspace, node);
   beforeAll(() => void writeWorkspace(workspace()));
 
   test('an export has nothing hidden, no CRLF, and links that work', async () => {
     await lab(['export', 'copy', '--labs', 'parrot payments', '--keep-reference', 'parrot']);
-    const copy = join(workspace(), 'copy');
-    const texts = filesBelow(copy)
+    const exportFolder = join(workspace(), 'copy');
+    const texts = filesBelow(exportFolder)
       .filter((file) => !file.endsWith('.png'))
-      .map((file) => ({ file, text: readFileSync(join(copy, file), 'utf8') }));
+      .map((file) => ({ file, text: readFileSync(join(exportFolder, file), 'utf8') }));
     const filesContaining = (part: string) => texts.filter(({ text }) => text.includes(part));
     expect([
       ...filesContaining('open sesame'),
@@ -94,13 +94,13 @@ describe.each(SYSTEMS)('on $name', LONG, ({ name, node, isWindows }) => {
 });
 
 async function expectOutOfMemory(workspace: () => string, lab: ReturnType<typeof labRunner>) {
-  writeFile(join(workspace(), 'work', 'parrot', 'parrot.ts'), SUBMISSIONS.greedy);
+  writeFile(join(workspace(), 'work', 'parrot', 'parrot.ts'), SUBMISSIONS.memoryHog);
   const output = await lab(['test', 'parrot', 'A1'], { exitCode: 1 });
   expect(output).toContain('the run needed more than 700 MB');
 }
 
 describe.runIf(process.platform === 'linux')('with the code paths of macOS', LONG, () => {
-  const workspace = () => join(base(), 'macos');
+  const workspace = () => join(tempFolder(), 'macos');
   beforeAll(() => void writeWorkspace(workspace()));
 
   test('memory outside the heap fails a run', () =>

@@ -27,14 +27,17 @@ function namespacesInUse(): string[] {
   });
 }
 
-async function up() {
+async function startCluster() {
   expect(await runLab('up postgres --healthy --network real')).toContain('n2  10.0.0.2');
   const cluster = findCluster(folder());
   const paths = Object.values(cluster.topology ?? {}).map(({ namespace }) => namespace);
   const namespaces = [`/proc/${cluster.pid}/ns/net`, ...paths].map((path) => readlinkSync(path));
   // Add no firewall rule unless the switch, the three nodes and the host have separate namespaces.
   expect(new Set([...namespaces, readlinkSync('/proc/self/ns/net')]).size).toBe(5);
-  return { cluster, leftovers: () => namespacesInUse().filter((id) => namespaces.includes(id)) };
+  return {
+    cluster,
+    remainingNamespaces: () => namespacesInUse().filter((id) => namespaces.includes(id)),
+  };
 }
 
 test('other platforms say why they have no real network', async () => {
@@ -48,7 +51,7 @@ describe.skipIf(skipReason)('a real network', LONG, () => {
   }, LONG.timeout);
 
   test('rules cut single links, heal removes them, and down leaves nothing', async () => {
-    const { cluster, leftovers } = await up();
+    const { cluster, remainingNamespaces } = await startCluster();
     const remarks = async () =>
       (await fetchStatus(cluster))?.nodes.map((node) => node.remarks.join());
     await runLab('shell postgres n1 iptables -A INPUT -s 10.0.0.2 -j DROP');
@@ -67,15 +70,15 @@ describe.skipIf(skipReason)('a real network', LONG, () => {
     expect(await runLab('shell postgres n2 -c SELECT(inet_server_addr())')).toContain('10.0.0.2');
     expect(await runLab('shell postgres n1 cut n9', 2)).toContain('n2, n3, clients');
     await runLab('down postgres');
-    await eventually(leftovers).toEqual([]);
+    await eventually(remainingNamespaces).toEqual([]);
   });
 
   test('a killed daemon leaves no namespace, not even that of a frozen node', async () => {
-    const { cluster, leftovers } = await up();
+    const { cluster, remainingNamespaces } = await startCluster();
     await runLab('shell postgres n2 freeze');
-    expect(new Set(leftovers()).size).toBe(4);
+    expect(new Set(remainingNamespaces()).size).toBe(4);
     process.kill(cluster.pid, 'SIGKILL');
-    await eventually(leftovers).toEqual([]);
+    await eventually(remainingNamespaces).toEqual([]);
   });
 
   test('it is refused for a lab and for containers, and so is iptables without it', async () => {

@@ -13,9 +13,9 @@ import { LONG, lab, temporaryFolder } from './shell.ts';
 const WAIT_MS = 200_000;
 const SECRET = 'a scenario that students must not see';
 
-const skipped = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
-const instructor = temporaryFolder();
-const student = temporaryFolder();
+const skipSuffix = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
+const instructorFolder = temporaryFolder();
+const studentFolder = temporaryFolder();
 const solutionOf = (slug: string, name: string) =>
   readFileSync(join(solutionFolder(slug), name), 'utf8');
 
@@ -32,8 +32,8 @@ function writeCourse(root: string): void {
     recursive: true,
   });
   const definition = readFileSync(join(ROOT, 'grader', 'testdata', 'echo', 'lab.ts'), 'utf8');
-  const withHidden = definition.replace(/ {2}\],\n\}\);\n$/, '...hidden]});');
-  write(join(echo, 'lab.ts'), `import hidden from './hidden.ts';\n${withHidden}`);
+  const definitionWithHiddenPart = definition.replace(/ {2}\],\n\}\);\n$/, '...hidden]});');
+  write(join(echo, 'lab.ts'), `import hidden from './hidden.ts';\n${definitionWithHiddenPart}`);
   const scenario = `{ id: 'H1', title: '${SECRET}', points: 1, nodes: 1, lookAt: 'why?', run() {} }`;
   write(
     join(echo, 'hidden.ts'),
@@ -51,7 +51,7 @@ describe('lab site', LONG, () => {
   let site: Map<string, Buffer>;
 
   beforeAll(async () => {
-    const cwd = instructor();
+    const cwd = instructorFolder();
     writeCourse(cwd);
     write(join(cwd, 'site', '.faultlab-site'), '');
     write(join(cwd, 'site', 'CNAME'), 'course.example');
@@ -66,8 +66,8 @@ describe('lab site', LONG, () => {
   });
 
   test('has no hidden part and no solution', async () => {
-    await lab('start echo', { cwd: instructor() });
-    expect(await lab('test echo H', { cwd: instructor() })).toContain(SECRET);
+    await lab('start echo', { cwd: instructorFolder() });
+    expect(await lab('test echo H', { cwd: instructorFolder() })).toContain(SECRET);
     const filesWith = (text: string) =>
       [...site.keys()].filter((name) => site.get(name)?.includes(text));
     expect(filesWith('a text comes back while other nodes are cut off')).toContain(
@@ -75,10 +75,10 @@ describe('lab site', LONG, () => {
     );
     expect(filesWith(SECRET)).toEqual([]);
     expect(filesWith('The key names the payment, not the attempt, so it')).toEqual([]);
-    expect(filesWith(instructor())).toEqual([]);
+    expect(filesWith(instructorFolder())).toEqual([]);
   });
 
-  describe.skipIf(skipped)(`in a browser${skipped}`, () => {
+  describe.skipIf(skipSuffix)(`in a browser${skipSuffix}`, () => {
     let browser: Browser;
     let context: BrowserContext;
     let page: Page;
@@ -105,8 +105,8 @@ describe('lab site', LONG, () => {
     });
 
     const button = (name: string) => page.getByRole('button', { name, exact: true });
-    const waitForText = (text: string | RegExp, where = page) =>
-      where.getByText(text).filter({ visible: true }).first().waitFor();
+    const waitForText = (text: string | RegExp, targetPage = page) =>
+      targetPage.getByText(text).filter({ visible: true }).first().waitFor();
     const openLab = (slug: string) => page.goto(`${host.url}#/labs/${slug}`);
 
     /** Replaces the text of a file in the editor, and asks for a test. */
@@ -141,9 +141,9 @@ describe('lab site', LONG, () => {
       await page.keyboard.press('Tab');
       expect(await page.locator(':focus').textContent()).toBe('Download');
       const heightOf = async () => (await page.locator('.code-pane').boundingBox())?.height ?? 0;
-      const before = await heightOf();
+      const initialHeight = await heightOf();
       await page.getByRole('separator', { name: 'Height of the editor' }).press('ArrowDown');
-      await expect.poll(heightOf, { timeout: WAIT_MS }).toBeGreaterThan(before);
+      await expect.poll(heightOf, { timeout: WAIT_MS }).toBeGreaterThan(initialHeight);
       expect(await accessibilityProblemsIn(page)).toEqual([]);
     });
 
@@ -184,13 +184,13 @@ describe('lab site', LONG, () => {
     test('the first lab is solved, and is there in another tab', async () => {
       await save('payments.ts', payments);
       await waitForText('All scenarios pass.');
-      const other = await context.newPage();
-      await other.goto(host.url);
-      await waitForText('100 / 100 points', other);
+      const secondTab = await context.newPage();
+      await secondTab.goto(host.url);
+      await waitForText('100 / 100 points', secondTab);
       await page.bringToFront();
       await save('payments.ts', `// from the first tab\n${payments}`);
-      await waitForText('// from the first tab', other);
-      await other.close();
+      await waitForText('// from the first tab', secondTab);
+      await secondTab.close();
     });
 
     test('part A of kv-server is solved', async () => {
@@ -215,7 +215,7 @@ describe('lab site', LONG, () => {
         page.waitForEvent('download'),
         button('Download').click(),
       ]);
-      const cwd = student();
+      const cwd = studentFolder();
       write(join(cwd, 'package.json'), '{"name": "faultlab"}');
       for (const [name, contents] of Object.entries(unzipSync(readFileSync(await download.path()))))
         write(join(cwd, name), contents);

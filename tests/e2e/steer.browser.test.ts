@@ -20,7 +20,7 @@ const GOAL_TEXTS: Readonly<Record<string, string>> = {
 };
 
 const root = temporaryFolder();
-const skipped = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
+const skipSuffix = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
 const workFile = (lab: string, name: string) => join(root(), 'work', lab, name);
 
 function startServer() {
@@ -33,7 +33,7 @@ function startServer() {
 }
 
 // Order matters: each test depends on the state that the previous one leaves.
-describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG, () => {
+describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipSuffix}`, LONG, () => {
   let server: ReturnType<typeof startServer>;
   let browser: Browser;
   let page: Page;
@@ -42,8 +42,8 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG,
 
   beforeAll(async () => {
     server = startServer();
-    const ended = server.then(({ stderr }) => [stderr]);
-    const [output] = await Promise.race([once(server.stdout, 'data'), ended]);
+    const exitOutput = server.then(({ stderr }) => [stderr]);
+    const [output] = await Promise.race([once(server.stdout, 'data'), exitOutput]);
     url = /http:\S+/.exec(output)?.[0] ?? expect.fail(`no address in: ${output}`);
     browser = await launch();
     page = await browser.newPage({ viewport: { width: 1400, height: 860 } });
@@ -67,7 +67,7 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG,
   const focusedName = () =>
     page.evaluate<string>('document.activeElement.ariaLabel ?? document.activeElement.textContent');
 
-  async function choose(step: SteeringStep): Promise<void> {
+  async function performStep(step: SteeringStep): Promise<void> {
     if (step.do === 'begin') return button(`${step.operation} on ${step.node}`).click();
     if (step.do === 'crash' || step.do === 'restart')
       return button(`${step.do} ${step.node}`).click();
@@ -108,7 +108,7 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipped}`, LONG,
   test('Figure 8 is played from an empty cluster', async () => {
     await page.goto(url);
     for (const [i, step] of FIGURE_8.entries()) {
-      await choose(step);
+      await performStep(step);
       await waitForStep(i + 1);
       if (i === 11) await expectAccessibleLayout();
     }

@@ -20,8 +20,8 @@ const CLASSROOM_ENV = Object.fromEntries(
     .map((name) => [name, 'individual']),
 );
 
-const base = temporaryFolder();
-const inBase = (...names: string[]) => join(base(), ...names);
+const tempFolder = temporaryFolder();
+const tempPath = (...names: string[]) => join(tempFolder(), ...names);
 const read = (...names: string[]) => readFileSync(join(...names), 'utf8');
 
 function isInstalled(program: string): boolean {
@@ -34,8 +34,8 @@ test('each template is run by one of these tests', () => {
   const tests = ['templates', 'image', 'gradescope'].map((name) =>
     read(import.meta.dirname, `${name}.test.ts`),
   );
-  const untested = readdirSync(TEMPLATES).filter((name) => !tests.join().includes(name));
-  expect(untested).toEqual([]);
+  const untestedTemplates = readdirSync(TEMPLATES).filter((name) => !tests.join().includes(name));
+  expect(untestedTemplates).toEqual([]);
 });
 
 interface Step {
@@ -56,12 +56,12 @@ function platformEnv() {
     npx: 'test "$1" != --no-install || shift; test "$1" = lab && shift && exec node bin/lab.mjs "$@"',
   };
   for (const [name, body] of Object.entries(commands)) {
-    writeFile(inBase('bin', name), `#!/bin/sh\n${body}\n`);
-    chmodSync(inBase('bin', name), 0o755);
+    writeFile(tempPath('bin', name), `#!/bin/sh\n${body}\n`);
+    chmodSync(tempPath('bin', name), 0o755);
   }
   return {
-    PATH: `${inBase('bin')}${delimiter}${process.env.PATH}`,
-    GITHUB_STEP_SUMMARY: inBase('step-summary.md'),
+    PATH: `${tempPath('bin')}${delimiter}${process.env.PATH}`,
+    GITHUB_STEP_SUMMARY: tempPath('step-summary.md'),
   };
 }
 
@@ -88,16 +88,16 @@ async function runJob(
 }
 
 describe('the templates', LONG, () => {
-  const students = () => inBase('students');
-  const grader = () => inBase('faultlab');
+  const studentsFolder = () => tempPath('students');
+  const graderFolder = () => tempPath('faultlab');
 
   beforeAll(async () => {
-    const cwd = writeWorkspace(inBase('instructor'));
+    const cwd = writeWorkspace(tempPath('instructor'));
     await lab('export ../students --labs parrot', { cwd });
     await lab('export ../faultlab --labs parrot --for-grading', { cwd });
-    for (const copy of [students(), grader()])
+    for (const copy of [studentsFolder(), graderFolder()])
       symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'));
-    writeFile(join(students(), 'work', 'parrot', 'parrot.ts'), SUBMISSIONS.hardCoded);
+    writeFile(join(studentsFolder(), 'work', 'parrot', 'parrot.ts'), SUBMISSIONS.hardCoded);
   });
 
   test.skipIf(!isInstalled('actionlint'))('actionlint finds nothing in the workflows', async () => {
@@ -109,42 +109,45 @@ describe('the templates', LONG, () => {
   });
 
   test('github-grade.yml grades the open part of a student’s work', async () => {
-    const workflow = parse(read(students(), '.github', 'workflows', 'grade.yml'));
-    await runJob(workflow, 'grade', { cwd: students() });
-    expect(JSON.parse(read(students(), 'report.json'))).toMatchObject({ earned: 60, points: 60 });
-    expect(read(inBase('step-summary.md'))).toContain('60/60 points');
+    const workflow = parse(read(studentsFolder(), '.github', 'workflows', 'grade.yml'));
+    await runJob(workflow, 'grade', { cwd: studentsFolder() });
+    expect(JSON.parse(read(studentsFolder(), 'report.json'))).toMatchObject({
+      earned: 60,
+      points: 60,
+    });
+    expect(read(tempPath('step-summary.md'))).toContain('60/60 points');
   });
 
   test('github-pages.yml builds the site where its next step uploads it from', async () => {
     const workflow: Workflow = parse(read(TEMPLATES, 'github-pages.yml'));
-    const env = { ...workflow.env, LABS: 'parrot', RUNNER_TEMP: inBase('runner') };
+    const env = { ...workflow.env, LABS: 'parrot', RUNNER_TEMP: tempPath('runner') };
     // The instructor's repository has a lockfile, and the command from its installation.
-    const cwd = writeWorkspace(inBase('published'));
+    const cwd = writeWorkspace(tempPath('published'));
     writeFile(join(cwd, 'package-lock.json'), '{}');
     symlinkSync(join(ROOT, 'bin'), join(cwd, 'bin'));
     await runJob({ ...workflow, env }, 'build', { cwd });
-    expect(read(inBase('runner', 'site', 'index.html'))).toContain('<script');
+    expect(read(tempPath('runner', 'site', 'index.html'))).toContain('<script');
   });
 
   test('gitlab-ci.yml writes its artifacts', async () => {
     const { script, artifacts } = parse(read(TEMPLATES, 'gitlab-ci.yml')).grade;
-    await run('bash', ['-ec', script.join('\n')], { cwd: students(), env: platformEnv() });
+    await run('bash', ['-ec', script.join('\n')], { cwd: studentsFolder(), env: platformEnv() });
     for (const file of [...artifacts.paths, artifacts.reports.junit])
-      expect(read(students(), file)).toContain('a text comes back');
+      expect(read(studentsFolder(), file)).toContain('a text comes back');
   });
 
   test('github-class.yml grades a class in shards, with the hidden part', async () => {
-    const workflow: Workflow = parse(read(grader(), '.github', 'workflows', 'class.yml'));
-    writeClass(join(grader(), 'submissions'));
+    const workflow: Workflow = parse(read(graderFolder(), '.github', 'workflows', 'class.yml'));
+    writeClass(join(graderFolder(), 'submissions'));
     for (const shard of workflow.jobs.part?.strategy.matrix.shard ?? []) {
-      await runJob(workflow, 'part', { cwd: grader(), matrix: { shard } });
+      await runJob(workflow, 'part', { cwd: graderFolder(), matrix: { shard } });
       // The artifact of this shard.
       await run('sh', ['-c', `mkdir -p parts && mv grades parts/grades-${shard}`], {
-        cwd: grader(),
+        cwd: graderFolder(),
       });
     }
-    await runJob(workflow, 'merge', { cwd: grader() });
-    expect(pointsIn(join(grader(), 'grades'))).toEqual({ ada: 100, bob: 60 });
+    await runJob(workflow, 'merge', { cwd: graderFolder() });
+    expect(pointsIn(join(graderFolder(), 'grades'))).toEqual({ ada: 100, bob: 60 });
   });
 
   test('github-tla.yml checks a specification', async () => {
@@ -155,26 +158,26 @@ describe('the templates', LONG, () => {
       "Next == x' = ~x",
       '====',
     ];
-    writeFile(join(students(), 'specs', 'Spec.tla'), module.join('\n'));
-    writeFile(join(students(), 'specs', 'Spec.cfg'), 'INIT Init\nNEXT Next\n');
+    writeFile(join(studentsFolder(), 'specs', 'Spec.tla'), module.join('\n'));
+    writeFile(join(studentsFolder(), 'specs', 'Spec.cfg'), 'INIT Init\nNEXT Next\n');
     const workflow = parse(read(TEMPLATES, 'github-tla.yml'));
-    await runJob(workflow, 'check', { cwd: students(), matrix: { spec: 'Spec' } });
-    expect(read(inBase('step-summary.md'))).toMatch(/\b2 (distinct )?states/);
+    await runJob(workflow, 'check', { cwd: studentsFolder(), matrix: { spec: 'Spec' } });
+    expect(read(tempPath('step-summary.md'))).toMatch(/\b2 (distinct )?states/);
   });
 
   test.skipIf(!isInstalled('python3'))(
     'classroom50-autograder.py uses the grader beside it',
     async () => {
-      cpSync(join(TEMPLATES, 'classroom50-autograder.py'), inBase('autograder.py'));
-      await run('python3', [inBase('autograder.py')], {
-        cwd: students(),
+      cpSync(join(TEMPLATES, 'classroom50-autograder.py'), tempPath('autograder.py'));
+      await run('python3', [tempPath('autograder.py')], {
+        cwd: studentsFolder(),
         env: { ...platformEnv(), ...CLASSROOM_ENV },
       });
-      expect(JSON.parse(read(students(), 'result.json'))).toMatchObject({
+      expect(JSON.parse(read(studentsFolder(), 'result.json'))).toMatchObject({
         score: 60,
         'max-score': 100,
       });
-      expect(existsSync(join(students(), 'release-body.md'))).toBe(true);
+      expect(existsSync(join(studentsFolder(), 'release-body.md'))).toBe(true);
     },
   );
 });

@@ -44,7 +44,11 @@ function runVitest(slug: string, pattern = '.') {
   );
   const report: JsonTestResults = JSON.parse(readFileSync(reportFile, 'utf8'));
   const tests = report.testResults.flatMap((file) => file.assertionResults);
-  return { exitCode: status, tests, executed: tests.filter(({ status }) => status !== 'skipped') };
+  return {
+    exitCode: status,
+    tests,
+    executedTests: tests.filter(({ status }) => status !== 'skipped'),
+  };
 }
 
 describe('labAsTests', { tags: ['long'], timeout: 600_000 }, () => {
@@ -57,9 +61,12 @@ describe('labAsTests', { tags: ['long'], timeout: 600_000 }, () => {
 
   test('fails the skeleton with the broken rule and a replay command that works', () => {
     runLab('start', 'kv-server');
-    const { exitCode, executed } = runVitest('kv-server', 'A1 ');
-    expect({ exitCode, executed }).toMatchObject({ exitCode: 1, executed: [{ status: 'failed' }] });
-    const message = executed[0]?.failureMessages?.[0] ?? '';
+    const { exitCode, executedTests } = runVitest('kv-server', 'A1 ');
+    expect({ exitCode, executedTests }).toMatchObject({
+      exitCode: 1,
+      executedTests: [{ status: 'failed' }],
+    });
+    const message = executedTests[0]?.failureMessages?.[0] ?? '';
     const report = JSON.parse(runLab('test', 'kv-server', 'A1', '--json').stdout);
     const { seed, finding } = report.parts[0].scenarios[0].firstBad;
     expect(message).toContain(finding.rule);
@@ -84,13 +91,13 @@ describe('labAsTests', { tags: ['long'], timeout: 600_000 }, () => {
       tests: [{ status: 'failed', title: expect.stringContaining('can be loaded') }],
     });
     copySolution('raft');
-    expect(runVitest('kv-raft', 'A1 ').executed).toMatchObject([{ status: 'passed' }]);
+    expect(runVitest('kv-raft', 'A1 ').executedTests).toMatchObject([{ status: 'passed' }]);
   });
 
   test('follows the choice of --with-reference', () => {
     copySolution('kv-raft');
     runLab('start', 'raft');
     runLab('test', 'kv-raft', 'A1', '--seed', '1', '--with-reference', 'raft');
-    expect(runVitest('kv-raft', 'A1 ').executed).toMatchObject([{ status: 'passed' }]);
+    expect(runVitest('kv-raft', 'A1 ').executedTests).toMatchObject([{ status: 'passed' }]);
   });
 });

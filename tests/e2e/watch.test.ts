@@ -25,10 +25,10 @@ function startWatching(root: string, ...args: string[]) {
   const command = [join(ROOT, 'bin', 'lab.mjs'), 'test', LAB, '--watch', '--jobs', '1', ...args];
   const env = { ...process.env, NO_COLOR: '1' };
   const child = spawn(process.execPath, command, { cwd: root, env });
-  const closed = once(child, 'close');
+  const closeEvent = once(child, 'close');
   onTestFinished(async () => {
     child.kill();
-    await closed;
+    await closeEvent;
   });
   const output = { stdout: '', stderr: '' };
   for (const stream of ['stdout', 'stderr'] as const) {
@@ -43,7 +43,7 @@ function startWatching(root: string, ...args: string[]) {
       while (output.stdout.split(FOOTER).length <= resultCount + 1) {
         const hasExited = await Promise.race([
           once(child.stdout, 'data').then(() => false),
-          closed.then(() => true),
+          closeEvent.then(() => true),
         ]);
         if (hasExited) throw new Error(`lab exited early:\n${output.stdout}${output.stderr}`);
       }
@@ -51,7 +51,7 @@ function startWatching(root: string, ...args: string[]) {
     },
     async stop(signal: NodeJS.Signals) {
       child.kill(signal);
-      const [code] = await closed;
+      const [code] = await closeEvent;
       // A slow run logs its progress on stderr.
       return { code, errors: output.stderr.replaceAll(/^lab: \d+\/\d+ runs.*\n/gm, '') };
     },
@@ -68,41 +68,43 @@ test('each save reruns the failing scenario until it passes', { tags: ['long'] }
   const mutant = mutants.find(({ killedBy, edit }) => killedBy[0] === 'B' && edit.length === 1);
   const [edit] = mutant?.edit ?? [];
   if (mutant === undefined || edit === undefined) throw new Error('no suitable mutant');
-  const failing = mutant.killedBy;
+  const failingScenario = mutant.killedBy;
   const file = join(folder, edit.file);
-  const correct = readFileSync(file, 'utf8');
-  const broken = correct.replace(edit.find, () => edit.replace);
-  writeFileSync(file, broken);
+  const correctSource = readFileSync(file, 'utf8');
+  const brokenSource = correctSource.replace(edit.find, () => edit.replace);
+  writeFileSync(file, brokenSource);
 
-  const watcher = startWatching(root, 'A1', failing);
-  const first = await watcher.nextResult();
-  expect(first).toContain(`${LAB} all scenarios`);
-  expect(scenariosIn(first)).toEqual(['A1', failing]);
-  expect(first).toContain(`lab replay ${LAB} ${failing} --seed`);
+  const watcher = startWatching(root, 'A1', failingScenario);
+  const firstResult = await watcher.nextResult();
+  expect(firstResult).toContain(`${LAB} all scenarios`);
+  expect(scenariosIn(firstResult)).toEqual(['A1', failingScenario]);
+  expect(firstResult).toContain(`lab replay ${LAB} ${failingScenario} --seed`);
 
-  writeFileSync(file, `${broken}\n// still broken\n`);
-  const second = await watcher.nextResult();
-  expect(scenariosIn(second)).toEqual([failing]);
-  expect(second).toContain(`✗ ${failing}`);
+  writeFileSync(file, `${brokenSource}\n// still broken\n`);
+  const secondResult = await watcher.nextResult();
+  expect(scenariosIn(secondResult)).toEqual([failingScenario]);
+  expect(secondResult).toContain(`✗ ${failingScenario}`);
 
   // When it passes, all are tested again without being asked for.
-  writeFileSync(file, correct);
-  const third = await watcher.nextResult();
-  expect(third).toMatch(new RegExp(`✓ ${failing}[^]*all scenarios[^]*✓ A1[^]*Next: `));
+  writeFileSync(file, correctSource);
+  const thirdResult = await watcher.nextResult();
+  expect(thirdResult).toMatch(
+    new RegExp(`✓ ${failingScenario}[^]*all scenarios[^]*✓ A1[^]*Next: `),
+  );
   expect(await watcher.stop('SIGINT')).toEqual({ code: 0, errors: '' });
 });
 
 test('a syntax error is reported, and watching goes on', { tags: ['long'] }, async () => {
   const { root, folder } = createWorkspace();
   const file = join(folder, 'server.ts');
-  const correct = readFileSync(file, 'utf8');
+  const correctSource = readFileSync(file, 'utf8');
   const watcher = startWatching(root, 'A1');
   expect(await watcher.nextResult()).toContain('✓ A1');
 
   writeFileSync(file, 'export {');
   expect(await watcher.nextResult()).toContain('server.ts:1:');
 
-  writeFileSync(file, correct);
+  writeFileSync(file, correctSource);
   expect(await watcher.nextResult()).toContain('✓ A1');
   expect(await watcher.stop('SIGTERM')).toEqual({ code: 0, errors: '' });
 });

@@ -7,7 +7,7 @@ import type { BundleResult } from '../../grader/bundler/loaded-bundle.ts';
 import { openRunner } from '../../grader/grading/grade.ts';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import { gradeScenario, seedsOf } from '../../grader/grading/scenario.ts';
-import { asSimulated, runnableOf } from '../../grader/lab/lab.ts';
+import { asSimulated, runnableScenariosOf } from '../../grader/lab/lab.ts';
 import { loadLab } from '../../grader/lab/load.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { type GoModule, runGo, writeModule } from '../../grader/languages/go/build.ts';
@@ -15,7 +15,7 @@ import { goSkeletonFolder } from '../../grader/languages/language.ts';
 import { loadProgram } from '../../grader/languages/process/node.ts';
 import type { ScenarioResult } from '../../grader/results/report.ts';
 import { loadGoModule, readGoModule } from '../../grader/submission/go.ts';
-import { SubmissionProblems } from '../../grader/submission/load.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
 import goMutants from '../../solutions/raft/go/mutants.ts';
 import { etcdRaft, etcdRaftWithMembership, goReference, UNSAFE_ETCD_SETTINGS } from './programs.ts';
@@ -25,7 +25,7 @@ interface Expectation {
   /** A pattern for the ids of scenarios and hunts. */
   readonly ids: string;
   readonly seeds?: SeedChoice;
-  readonly holds?: (result: ScenarioResult) => boolean;
+  readonly isExpected?: (result: ScenarioResult) => boolean;
 }
 
 const passes = ({ verdict }: ScenarioResult) => verdict === 'passed';
@@ -39,16 +39,16 @@ function report(isOk: boolean, text: string): void {
 
 async function gradeAndExpect(
   name: string,
-  built: BundleResult,
+  buildResult: BundleResult,
   expectation: Expectation,
 ): Promise<void> {
-  const { slug = 'raft', ids, seeds = { mode: 'test' }, holds = passes } = expectation;
-  if ('problems' in built) throw new SubmissionProblems(built.problems);
+  const { slug = 'raft', ids, seeds = { mode: 'test' }, isExpected = passes } = expectation;
+  if ('problems' in buildResult) throw new SubmissionBuildError(buildResult.problems);
   const lab = asSimulated(await loadLab(slug));
-  const scenarios = runnableOf(lab).filter(({ id }) => new RegExp(`^(${ids})$`).test(id));
+  const scenarios = runnableScenariosOf(lab).filter(({ id }) => new RegExp(`^(${ids})$`).test(id));
   if (scenarios.length === 0) throw new Error(`${slug} has no scenario ${ids}`);
-  const runner = await openRunner(lab, built.loaded, {});
-  const graded = scenarios.map(async (scenario) => {
+  const runner = await openRunner(lab, buildResult.loaded, {});
+  const gradingTasks = scenarios.map(async (scenario) => {
     const options = { seeds, shrinkBudget: 0 };
     const result = await gradeScenario(
       scenario,
@@ -58,11 +58,11 @@ async function gradeAndExpect(
       () => {},
     );
     const { seed, finding, undecided } = result.firstBad ?? {};
-    const why = finding ? `${finding.ruleId}: ${finding.evidence}` : undecided;
-    const outcome = `${result.seedsPassed}/${result.seedsRun} seeds pass${why ? `; seed ${seed}: ${why}` : ''}`;
-    report(holds(result), `${name} ${scenario.id}: ${outcome}`);
+    const reason = finding ? `${finding.ruleId}: ${finding.evidence}` : undecided;
+    const outcome = `${result.seedsPassed}/${result.seedsRun} seeds pass${reason ? `; seed ${seed}: ${reason}` : ''}`;
+    report(isExpected(result), `${name} ${scenario.id}: ${outcome}`);
   });
-  await Promise.all(graded).finally(() => runner.close());
+  await Promise.all(gradingTasks).finally(() => runner.close());
 }
 
 async function expectKilled(
@@ -72,7 +72,7 @@ async function expectKilled(
   for (const { name, edit, killedBy } of mutants)
     await gradeAndExpect(name, await loadGoModule(moduleOf(edit)), {
       ids: killedBy,
-      holds: breaksRule,
+      isExpected: breaksRule,
     });
 }
 
@@ -88,7 +88,7 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
     await gradeAndExpect('skeleton', await loadGoModule(skeleton()), {
       ids: 'A.*',
       seeds: { count: 1 },
-      holds: breaksRule,
+      isExpected: breaksRule,
     });
     await expectKilled(goReference, goMutants);
   },
@@ -106,8 +106,8 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
     await expectKilled(etcdRaft, UNSAFE_ETCD_SETTINGS);
   },
   async 'etcd-membership'() {
-    const built = await loadGoModule(etcdRaftWithMembership());
-    await gradeAndExpect('etcd/raft', built, {
+    const buildResult = await loadGoModule(etcdRaftWithMembership());
+    await gradeAndExpect('etcd/raft', buildResult, {
       slug: 'raft-membership',
       ids: '.*',
       seeds: { count: 4 },

@@ -7,7 +7,7 @@ import { ROOT } from '../../grader/os/paths.ts';
 
 test('the contract of every lab that needs no servers is tested', { timeout: 0 }, async () => {
   for (const { slug, load } of course) {
-    const tested = existsSync(join(ROOT, 'tests', 'contract', `${slug}.test.ts`));
-    expect([slug, tested]).toEqual([slug, !isOnServers(await load())]);
+    const hasTest = existsSync(join(ROOT, 'tests', 'contract', `${slug}.test.ts`));
+    expect([slug, hasTest]).toEqual([slug, !isOnServers(await load())]);
   }
 });

@@ -27,12 +27,14 @@ function rulesIn(folder: string): Set<string> {
 /** The rules of the kit. Which of them a lab can break depends on what it calls. */
 const kitRules = rulesIn(join(ROOT, 'labs', 'kit'));
 const isRule = (key: string) => key.startsWith(ruleKey(''));
-const shared = parseHints(readFileSync(join(ROOT, 'labs', 'hints.md'), 'utf8'));
+const sharedHints = parseHints(readFileSync(join(ROOT, 'labs', 'hints.md'), 'utf8'));
 
 test('hints for all labs are about rules of the grader, short, and not empty', () => {
   const rules = rulesIn(join(ROOT, 'grader'));
-  expect([...shared.keys()].filter((key) => !rules.has(key.slice(ruleKey('').length)))).toEqual([]);
-  const texts = [...shared.values()].flat();
+  expect(
+    [...sharedHints.keys()].filter((key) => !rules.has(key.slice(ruleKey('').length))),
+  ).toEqual([]);
+  const texts = [...sharedHints.values()].flat();
   expect(texts.filter((text) => text === '' || wordCount(text) > WORDS_MAX)).toEqual([]);
 });
 
@@ -63,15 +65,15 @@ for (const { slug, load } of course) {
     const ruleHints = [...hints].filter(([key]) => isRule(key));
     test.skipIf(ruleHints.length === 0)('each rule has a hint, and nothing else has', () => {
       const rules = rulesIn(labFolder(slug));
-      const missing = [...rules].filter((rule) => !hints.has(ruleKey(rule)));
-      expect(missing).toEqual([]);
-      const known = new Set([...rules, ...kitRules].map(ruleKey));
-      const unknown = ruleHints.map(([key]) => key).filter((key) => !known.has(key));
-      expect(unknown.filter((key) => !shared.has(key))).toEqual([]);
-      const tooLong = ruleHints.filter(
+      const rulesWithoutHint = [...rules].filter((rule) => !hints.has(ruleKey(rule)));
+      expect(rulesWithoutHint).toEqual([]);
+      const knownKeys = new Set([...rules, ...kitRules].map(ruleKey));
+      const unknownKeys = ruleHints.map(([key]) => key).filter((key) => !knownKeys.has(key));
+      expect(unknownKeys.filter((key) => !sharedHints.has(key))).toEqual([]);
+      const invalidHints = ruleHints.filter(
         ([, [text = '']]) => text === '' || wordCount(text) > WORDS_MAX,
       );
-      expect(tooLong).toEqual([]);
+      expect(invalidHints).toEqual([]);
     });
 
     test('no sentence is in two hints', () => {
@@ -79,7 +81,7 @@ for (const { slug, load } of course) {
         .flat()
         .flatMap((stage) => stage.replaceAll(/\s+/g, ' ').split(/(?<=[.?!]) /))
         .filter((sentence) => wordCount(sentence) > 3);
-      expect(sentences.filter((each, i) => sentences.indexOf(each) < i)).toEqual([]);
+      expect(sentences.filter((sentence, i) => sentences.indexOf(sentence) < i)).toEqual([]);
     });
   });
 }

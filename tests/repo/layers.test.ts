@@ -39,10 +39,10 @@ describe.each([
   });
 
   test('no file imports from a higher layer', () => {
-    const upwards = imports.filter(({ from, to }) => {
+    const upwardImports = imports.filter(({ from, to }) => {
       const [importer, imported] = [layerOf(from), layerOf(to)];
       return importer && imported && layers.indexOf(imported) > layers.indexOf(importer);
     });
-    expect(upwards).toEqual([]);
+    expect(upwardImports).toEqual([]);
   });
 });

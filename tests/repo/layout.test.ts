@@ -6,8 +6,8 @@ import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated, isSpecification } from '../../grader/lab/lab.ts';
 import { labFolder, ROOT, solutionFolder } from '../../grader/os/paths.ts';
 
-const REQUIRED = ['README.md', 'hints.md', 'lab.ts', 'skeleton'];
-const OPTIONAL = [
+const REQUIRED_ENTRIES = ['README.md', 'hints.md', 'lab.ts', 'skeleton'];
+const OPTIONAL_ENTRIES = [
   'contract.ts',
   'go',
   'scenarios',
@@ -25,10 +25,10 @@ describe.each(course)('$slug', async ({ slug, load, variants }) => {
   const [lab, folder] = [await load(), labFolder(slug)];
 
   test('has the usual files and folders, and no others', () => {
-    const required = [...REQUIRED, ...(isSimulated(lab) ? [`${slug}.test.ts`] : [])];
+    const required = [...REQUIRED_ENTRIES, ...(isSimulated(lab) ? [`${slug}.test.ts`] : [])];
     const allowed = [
       ...required,
-      ...OPTIONAL,
+      ...OPTIONAL_ENTRIES,
       ...(isSpecification(lab) ? ['modules'] : []),
       // The skeleton imports a lab that it uses as `../raft/raft.ts`, and the compiler needs
       // something there.
@@ -46,12 +46,12 @@ describe.each(course)('$slug', async ({ slug, load, variants }) => {
   });
 
   test('decides no verdict in its feedback', () => {
-    const deciding = entriesOf(join(folder, 'feedback'), { recursive: true })
+    const filesWithAssertions = entriesOf(join(folder, 'feedback'), { recursive: true })
       .filter((name) => name.endsWith('.ts'))
       .filter((name) =>
         /\.(fail|expect\w*)\(/.test(readFileSync(join(folder, 'feedback', name), 'utf8')),
       );
-    expect(deciding).toEqual([]);
+    expect(filesWithAssertions).toEqual([]);
   });
 
   test('runs each alternative solution as the variant of that name', async () => {

@@ -43,13 +43,15 @@ test('the README is short', () => {
 });
 
 test('the README links to every page', () => {
-  const linked = linksOf('README.md', read('README.md')).map(({ path }) => path);
-  expect(manual.filter((page) => !linked.includes(page))).toEqual([]);
+  const linkedPages = linksOf('README.md', read('README.md')).map(({ path }) => path);
+  expect(manual.filter((page) => !linkedPages.includes(page))).toEqual([]);
 });
 
 test('the reference has every environment variable of the source, and no other', () => {
-  const listed = read('docs/reference/environment.md').match(/(?<=^\| `)FAULTLAB_\w+/gm);
-  expect(listed).toEqual(variablesInSource());
+  const documentedVariables = read('docs/reference/environment.md').match(
+    /(?<=^\| `)FAULTLAB_\w+/gm,
+  );
+  expect(documentedVariables).toEqual(variablesInSource());
 });
 
 test('every command that a page prints exists, and has the options that it is given', async () => {
@@ -61,7 +63,7 @@ test('every command that a page prints exists, and has the options that it is gi
       return key === undefined || key === 'help' || key in options || passThroughOptions;
     });
   const pages = files.filter((file) => file.endsWith('.md'));
-  const unknown = pages.flatMap((page) =>
+  const unknownCommands = pages.flatMap((page) =>
     [...read(page).matchAll(/(?:npx |`)lab ([a-z][a-z-]*)([^`\n#&|;]*)/g)].flatMap(
       ([command, name = '', rest = '']) => {
         const flags = rest.match(/(?<= --)[a-z-]+/g) ?? [undefined];
@@ -69,7 +71,7 @@ test('every command that a page prints exists, and has the options that it is gi
       },
     ),
   );
-  expect(unknown).toEqual([]);
+  expect(unknownCommands).toEqual([]);
 });
 
 describe('the page of concepts', () => {
@@ -86,9 +88,11 @@ describe('the page of concepts', () => {
   }
 
   test.each(sections)('$title names parts that exist', async ({ text }) => {
-    const named = [...text.matchAll(/\[([\w-]+)\]\([^)]+\/README\.md\) ([A-Z](?:, [A-Z])*)\b/g)];
-    expect(named).not.toEqual([]);
-    for (const [, slug, letters = ''] of named) {
+    const partReferences = [
+      ...text.matchAll(/\[([\w-]+)\]\([^)]+\/README\.md\) ([A-Z](?:, [A-Z])*)\b/g),
+    ];
+    expect(partReferences).not.toEqual([]);
+    for (const [, slug, letters = ''] of partReferences) {
       const { parts } = await entryOf(slug).load();
       expect(
         parts.map(({ id }) => id),

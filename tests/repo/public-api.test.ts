@@ -27,7 +27,7 @@ test('the deprecated fields of a lab become the current ones', () => {
   const varies = { names: ['n'], clocksApartMs: 0 };
   const closeUp = () => undefined;
   const [messageWords, outputWords] = [{ ping: () => 'ping' }, { done: () => 'is done' }];
-  const common = {
+  const commonFields = {
     slug: 'old',
     title: 'Old',
     summary: 'Old.',
@@ -39,10 +39,10 @@ test('the deprecated fields of a lab become the current ones', () => {
     invariants: () => [],
   };
   const lab = withCurrentNames(
-    defineLab({ ...common, varies, closeUp, messageWords, outputWords }),
+    defineLab({ ...commonFields, varies, closeUp, messageWords, outputWords }),
   );
   expect(lab).toEqual({
-    ...common,
+    ...commonFields,
     randomize: varies,
     diagnose: closeUp,
     messageFormatters: messageWords,

@@ -7,8 +7,8 @@ import { estimateHours, loadStep, prerequisitesOf, tracks } from '../../grader/l
 const slugs = course.map(({ slug }) => slug);
 
 test('a lab builds only on labs that come before it', async () => {
-  const named = Object.entries(SYLLABUS.buildsOn ?? {}).flat(2);
-  expect(named.filter((slug) => !slugs.includes(slug))).toEqual([]);
+  const referencedSlugs = Object.entries(SYLLABUS.buildsOn ?? {}).flat(2);
+  expect(referencedSlugs.filter((slug) => !slugs.includes(slug))).toEqual([]);
   for (const [i, { load }] of course.entries())
     expect(slugs.slice(0, i)).toEqual(expect.arrayContaining(prerequisitesOf(await load())));
 });
@@ -22,8 +22,8 @@ describe.each(tracks)('$name', ({ steps }) => {
       const ids = parts.map(({ id }) => id);
       expect(ids).toEqual(step.parts ?? ids);
       expect(ids).toEqual(expect.arrayContaining(parts.flatMap(({ needs = [] }) => needs)));
-      const earlier = steps.slice(0, i).map((other) => other.lab);
-      expect(earlier).toEqual(expect.arrayContaining(prerequisitesOf(lab)));
+      const earlierLabs = steps.slice(0, i).map((other) => other.lab);
+      expect(earlierLabs).toEqual(expect.arrayContaining(prerequisitesOf(lab)));
     }
   });
 });
@@ -32,7 +32,7 @@ test('hours add up, and a part takes its share of the points', async () => {
   const { lab, parts } = await loadStep({ lab: 'payments' });
   const [part] = parts;
   if (part === undefined) throw new Error('payments has no part');
-  const half = { lab: { ...lab, hours: '4–8', parts: [part, part] }, parts: [part] };
+  const halfLabStep = { lab: { ...lab, hours: '4–8', parts: [part, part] }, parts: [part] };
   expect(estimateHours([{ lab, parts }])).toBe('0.25');
-  expect(estimateHours([half, { lab: { ...lab, hours: '3' }, parts }])).toBe('5–7');
+  expect(estimateHours([halfLabStep, { lab: { ...lab, hours: '3' }, parts }])).toBe('5–7');
 });

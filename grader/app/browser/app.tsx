@@ -19,11 +19,11 @@ export function startApp(element: HTMLElement, options: AppOptions): void {
 
 async function loadApp(options: AppOptions): Promise<App> {
   const { backend } = options;
-  const [course, initial] = await Promise.all([
+  const [course, initialProgress] = await Promise.all([
     fetchContent<Course>(CONTENT_PATHS.course),
     backend.progress(),
   ]);
-  const progress = signal(initial);
+  const progress = signal(initialProgress);
   const refreshProgress = async () => {
     progress.value = await backend.progress();
   };
@@ -32,7 +32,7 @@ async function loadApp(options: AppOptions): Promise<App> {
 
 function Root({ options }: { readonly options: AppOptions }) {
   return (
-    <AsyncBoundary from={useAsync(() => loadApp(options), [])}>
+    <AsyncBoundary state={useAsync(() => loadApp(options), [])}>
       {(app) => (
         <AppContext.Provider value={app}>
           <Shell />
@@ -75,19 +75,19 @@ function Shell() {
 
 function useRoute(): Route | undefined {
   const { frontPage, course } = useApp();
-  const read = (): Route | undefined => {
+  const readRoute = (): Route | undefined => {
     if (!/^#?\/?$/.test(location.hash)) return parseRoute(location.hash);
-    const [first] = course.labs;
-    return frontPage === 'first-lab' && first
-      ? { page: 'lab', lab: first.slug }
+    const [firstLab] = course.labs;
+    return frontPage === 'first-lab' && firstLab
+      ? { page: 'lab', lab: firstLab.slug }
       : { page: 'course' };
   };
-  const [route, setRoute] = useState(read);
+  const [route, setRoute] = useState(readRoute);
   useEffect(() => {
-    const update = () => setRoute(read());
+    const update = () => setRoute(readRoute());
     addEventListener('hashchange', update);
     // The address may have changed since the first render.
-    if (JSON.stringify(read()) !== JSON.stringify(route)) update();
+    if (JSON.stringify(readRoute()) !== JSON.stringify(route)) update();
     return () => removeEventListener('hashchange', update);
   }, []);
   return route;

@@ -6,8 +6,8 @@ import { hrefOf } from '../routes.ts';
 import { useApp } from './context.ts';
 import { Clusters } from './lab/clusters.tsx';
 import { ErrorNotice, useAction } from './loading.tsx';
-import { ProgressBar, StatusIcon } from './marks.tsx';
 import { ScrollPane } from './scroll-pane.tsx';
+import { ProgressBar, StatusIcon } from './status-icons.tsx';
 import { type CourseStep, nextStepOf, stepsOf } from './steps.ts';
 
 const STATUS_ICONS = { new: 'untested', started: 'started', done: 'passed' } as const;
@@ -24,7 +24,7 @@ export function CoursePage() {
         <h1>Build distributed systems, and watch them break</h1>
         {next && <NextStep step={next} />}
         <Clusters />
-        {course.tracks.length > 0 && <Tracks followed={track?.name} />}
+        {course.tracks.length > 0 && <Tracks activeTrack={track?.name} />}
         {[...new Set(steps.map(headingOf))].map((heading) => (
           <section key={heading}>
             <h2 class="eyebrow">{heading}</h2>
@@ -62,7 +62,7 @@ function NextStep({ step: { lab, status, earned, points } }: { readonly step: Co
   );
 }
 
-function Tracks({ followed }: { readonly followed: string | undefined }) {
+function Tracks({ activeTrack }: { readonly activeTrack: string | undefined }) {
   const { course, progress, backend, refreshProgress } = useApp();
   const [runAction, error] = useAction();
   const follow = (name: string | undefined) => {
@@ -91,7 +91,7 @@ function Tracks({ followed }: { readonly followed: string | undefined }) {
             <input
               type="radio"
               name="track"
-              checked={name === followed}
+              checked={name === activeTrack}
               onChange={() => follow(name)}
             />
             <strong>{name ?? 'whole course'}</strong>

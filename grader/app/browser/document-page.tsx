@@ -69,7 +69,7 @@ function Document({ route }: { readonly route: DocumentRoute }) {
   const page = useAsync(() => fetchContent<Page>(CONTENT_PATHS.document(route.path)), []);
   return (
     <ScrollPane label="Page" class="reading">
-      <AsyncBoundary from={page}>
+      <AsyncBoundary state={page}>
         {({ html }) => <Prose html={html} scrollTarget={route} />}
       </AsyncBoundary>
     </ScrollPane>

@@ -39,7 +39,9 @@ export function useAsync<Value>(
   useEffect(() => {
     const controller = new AbortController();
     const { signal } = controller;
-    setState((last) => (last.status === 'loaded' ? { ...last, isStale: true } : last));
+    setState((previous) =>
+      previous.status === 'loaded' ? { ...previous, isStale: true } : previous,
+    );
     const retry = () => {
       setState({ status: 'loading' });
       setAttempt(attempt + 1);
@@ -54,18 +56,18 @@ export function useAsync<Value>(
 }
 
 interface AsyncBoundaryProps<Value> {
-  readonly from: LoadState<Value>;
+  readonly state: LoadState<Value>;
   readonly loadingText?: string;
   readonly children: (value: Value) => ComponentChildren;
 }
 
 export function AsyncBoundary<Value>({
-  from,
+  state,
   loadingText = 'Loading…',
   children,
 }: AsyncBoundaryProps<Value>) {
-  if (from.status === 'loaded') return <>{children(from.value)}</>;
-  if (from.status === 'loading')
+  if (state.status === 'loaded') return <>{children(state.value)}</>;
+  if (state.status === 'loading')
     return (
       <p class="placeholder waiting" role="status">
         {loadingText}
@@ -73,8 +75,8 @@ export function AsyncBoundary<Value>({
     );
   return (
     <div class="placeholder">
-      <ErrorNotice message={from.message} />
-      <button type="button" class="button" onClick={from.retry}>
+      <ErrorNotice message={state.message} />
+      <button type="button" class="button" onClick={state.retry}>
         Try again
       </button>
     </div>

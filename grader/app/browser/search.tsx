@@ -3,7 +3,7 @@ import './search.css';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { CONTENT_PATHS, type SearchEntry } from '../course.ts';
 import { AsyncBoundary, fetchContent, useAsync } from './loading.tsx';
-import { MODIFIER } from './platform.ts';
+import { MODIFIER_KEY } from './platform.ts';
 import { findMatches } from './text-search.ts';
 
 export function Search() {
@@ -20,7 +20,7 @@ export function Search() {
   return (
     <>
       <button type="button" class="button" onClick={() => setOpen(true)}>
-        Search <kbd class="shortcut">{MODIFIER} K</kbd>
+        Search <kbd class="shortcut">{MODIFIER_KEY} K</kbd>
       </button>
       {isOpen && <SearchDialog onClose={() => setOpen(false)} />}
     </>
@@ -64,7 +64,7 @@ function SearchDialog({ onClose }: { readonly onClose: () => void }) {
         value={query}
         onInput={({ currentTarget }) => setQuery(currentTarget.value)}
       />
-      <AsyncBoundary from={index}>{() => <p role="status">{summary}</p>}</AsyncBoundary>
+      <AsyncBoundary state={index}>{() => <p role="status">{summary}</p>}</AsyncBoundary>
       <ol>
         {matches.map(({ entry: { href, page, heading }, excerpt }) => (
           <li key={href}>

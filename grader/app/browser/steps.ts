@@ -24,9 +24,12 @@ export function stepsOf(course: Course, progress: Progress, track?: string): Cou
 
 function stepOf(lab: LabSummary, progress: Progress, ids?: readonly string[]): CourseStep {
   const parts = lab.parts.filter(({ id }) => ids?.includes(id) ?? true);
-  const best = progress.labs[lab.slug]?.best.parts ?? {};
+  const bestPoints = progress.labs[lab.slug]?.best.parts ?? {};
   const points = parts.reduce((sum, part) => sum + part.points, 0);
-  const earned = parts.reduce((sum, part) => sum + Math.min(best[part.id] ?? 0, part.points), 0);
+  const earned = parts.reduce(
+    (sum, part) => sum + Math.min(bestPoints[part.id] ?? 0, part.points),
+    0,
+  );
   const isStarted = earned > 0 || progress.started.includes(lab.slug);
   const status = earned === points ? 'done' : isStarted ? 'started' : 'new';
   return { lab, parts: parts.map(({ id }) => id), points, earned, status };

@@ -34,8 +34,8 @@ function scoreOf({ page, heading, text }: SearchEntry, words: RegExp[], phrase: 
   let score = (phrase.test(title) ? 8 : 0) + (phrase.test(text) ? 2 : 0);
   for (const word of words) {
     const countIn = (field: string) => field.match(word)?.length ?? 0;
-    const inText = Math.log2(1 + countIn(text));
-    const wordScore = (countIn(title) > 0 ? 6 : 0) + (countIn(page) > 0 ? 2 : 0) + inText;
+    const textScore = Math.log2(1 + countIn(text));
+    const wordScore = (countIn(title) > 0 ? 6 : 0) + (countIn(page) > 0 ? 2 : 0) + textScore;
     if (wordScore === 0) return 0;
     score += wordScore;
   }
@@ -43,10 +43,12 @@ function scoreOf({ page, heading, text }: SearchEntry, words: RegExp[], phrase: 
 }
 
 function excerptOf(text: string, phrase: RegExp, anyWord: RegExp): string[] {
-  const hit = text.search(phrase.test(text) ? phrase : anyWord);
+  const matchIndex = text.search(phrase.test(text) ? phrase : anyWord);
   const from =
-    hit <= EXCERPT_CONTEXT_CHARS ? 0 : text.lastIndexOf(' ', hit - EXCERPT_CONTEXT_CHARS) + 1;
-  const to = Math.max(from + EXCERPT_CHARS, hit + EXCERPT_CONTEXT_CHARS);
+    matchIndex <= EXCERPT_CONTEXT_CHARS
+      ? 0
+      : text.lastIndexOf(' ', matchIndex - EXCERPT_CONTEXT_CHARS) + 1;
+  const to = Math.max(from + EXCERPT_CHARS, matchIndex + EXCERPT_CONTEXT_CHARS);
   return `${from > 0 ? '…' : ''}${text.slice(from, to)}${to < text.length ? '…' : ''}`.split(
     anyWord,
   );

@@ -1,12 +1,12 @@
 /** The parts of `viewer/` as components. They draw into their element themselves, without Preact. */
 import '../../viewer/run/browser/page.css';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import type { Picture } from '../../trace/state-picture.ts';
+import type { DiagramContent } from '../../trace/state-diagram.ts';
 import { showDiagram } from '../../viewer/run/browser/diagram-view.ts';
 import { type RunViewOptions, showRun } from '../../viewer/run/browser/run-view.ts';
-import { StatePictureView } from '../../viewer/run/browser/state-picture.ts';
+import { StateDiagramView } from '../../viewer/run/browser/state-diagram.ts';
 import type { RunPageData } from '../../viewer/run/data.ts';
-import { Embedded } from './embedded.tsx';
+import { DomElement } from './dom-element.tsx';
 
 interface RunProps extends RunViewOptions {
   readonly data: RunPageData;
@@ -22,7 +22,7 @@ export function RunView({ data, ...options }: RunProps) {
 }
 
 /** The diagram alone. It fills the height of its parent, and without `selected` shows the end. */
-export function RunDiagram({ data, selected = data.start, onSelect }: RunProps) {
+export function RunDiagram({ data, selectedEvent: selected = data.start, onSelect }: RunProps) {
   const element = useRef<HTMLDivElement>(null);
   const select = useRef<(event: number) => void>(undefined);
   const listener = useRef(onSelect);
@@ -35,8 +35,8 @@ export function RunDiagram({ data, selected = data.start, onSelect }: RunProps) 
   return <div ref={element} />;
 }
 
-export function StatePicture({ picture }: { readonly picture: Picture | undefined }) {
-  const view = useMemo(() => new StatePictureView(), []);
-  useLayoutEffect(() => view.show(picture), [picture]);
-  return <Embedded element={view.element} />;
+export function StateDiagram({ diagram }: { readonly diagram: DiagramContent | undefined }) {
+  const view = useMemo(() => new StateDiagramView(), []);
+  useLayoutEffect(() => view.show(diagram), [diagram]);
+  return <DomElement element={view.element} />;
 }

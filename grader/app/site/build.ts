@@ -37,34 +37,35 @@ const ENTRY = join(ROOT, 'grader', 'app', 'browser', 'site', 'main.tsx');
  * @throws {LabLoadError} if a lab does not work as students get it, or not in a browser
  */
 export async function buildSite({ slugs, scratchFolder, onStep }: SiteOptions): Promise<Files> {
-  const exported = studentFiles({ labs: slugs, references: [] });
+  const exportedFiles = studentFiles({ labs: slugs, references: [] });
   onStep?.('compiling the labs');
-  const { labs, grader } = await compileLabs(exported, { slugs, scratchFolder });
+  const { labs, grader } = await compileLabs(exportedFiles, { slugs, scratchFolder });
   const site = new Map(grader);
-  const add = (files: Files) => {
+  const addFiles = (files: Files) => {
     for (const [path, contents] of files) site.set(path, contents);
   };
-  for (const lab of labs.filter(isSimulated)) add(await labFiles(siteLabOf(lab, exported)));
+  for (const lab of labs.filter(isSimulated))
+    addFiles(await buildLabFiles(siteLabOf(lab, exportedFiles)));
   onStep?.('rendering the handouts and the manual');
-  add(await buildContentFiles({ labs, files: exported }));
+  addFiles(await buildContentFiles({ labs, files: exportedFiles }));
   onStep?.('bundling the editor and the compilers');
-  add(await bundleApp({ entry: ENTRY }));
-  add(await buildToolFiles());
+  addFiles(await bundleApp({ entry: ENTRY }));
+  addFiles(await buildToolFiles());
   // Without the first of these, GitHub Pages passes a branch through Jekyll.
   return site.set('.nojekyll', Buffer.alloc(0)).set('LICENSES.txt', Buffer.from(licenceText()));
 }
 
-const folderOf = (slug: string, exported: Files) =>
-  exported.has(`outages/${slug}/lab.ts`) ? `outages/${slug}` : `labs/${slug}`;
+const folderOf = (slug: string, exportedFiles: Files) =>
+  exportedFiles.has(`outages/${slug}/lab.ts`) ? `outages/${slug}` : `labs/${slug}`;
 
 /** Loads each exported lab, and bundles the simulated ones with the grader. */
-async function compileLabs(exported: Files, { slugs, scratchFolder }: SiteOptions) {
+async function compileLabs(exportedFiles: Files, { slugs, scratchFolder }: SiteOptions) {
   makeFolders(scratchFolder);
   const root = mkdtempSync(join(scratchFolder, 'site-'));
   try {
-    for (const [name, contents] of exported)
+    for (const [name, contents] of exportedFiles)
       if (/^(labs|outages)\//.test(name)) writeAtomically(join(root, name), contents);
-    const sourceOf = (slug: string) => `${folderOf(slug, exported)}/lab.ts`;
+    const sourceOf = (slug: string) => `${folderOf(slug, exportedFiles)}/lab.ts`;
     const labs: Lab[] = [];
     for (const slug of slugs) {
       const compiled = await compileModule(root, sourceOf(slug));
@@ -72,9 +73,9 @@ async function compileLabs(exported: Files, { slugs, scratchFolder }: SiteOption
         withCurrentNames((await importCompiled(compiled, join(root, `${slug}.mjs`))) as Lab),
       );
     }
-    const simulated = labs.filter(isSimulated).map(({ slug }) => slug);
+    const simulatedSlugs = labs.filter(isSimulated).map(({ slug }) => slug);
     const grader = await bundleGrader(
-      new Map(simulated.map((slug) => [slug, join(root, sourceOf(slug))])),
+      new Map(simulatedSlugs.map((slug) => [slug, join(root, sourceOf(slug))])),
     );
     return { labs, grader };
   } catch (error) {
@@ -86,16 +87,16 @@ async function compileLabs(exported: Files, { slugs, scratchFolder }: SiteOption
   }
 }
 
-function siteLabOf(lab: SimulatedLab, exported: Files): SiteLab {
+function siteLabOf(lab: SimulatedLab, exportedFiles: Files): SiteLab {
   const { slug, entry, program, given, sealed, shipped, uses = [] } = lab;
-  const folder = folderOf(slug, exported);
+  const folder = folderOf(slug, exportedFiles);
   const prefix = `${folder}/skeleton/`;
   const skeleton = new Map<string, Buffer>();
-  for (const [path, contents] of exported)
+  for (const [path, contents] of exportedFiles)
     if (path.startsWith(prefix)) skeleton.set(path.slice(prefix.length), contents);
   // For a given file, the grader's own copy wins.
   for (const name of given) {
-    const contents = exported.get(`${folder}/${name}`);
+    const contents = exportedFiles.get(`${folder}/${name}`);
     if (contents !== undefined) skeleton.set(name, contents);
   }
   return {
@@ -107,10 +108,10 @@ function siteLabOf(lab: SimulatedLab, exported: Files): SiteLab {
   };
 }
 
-async function labFiles(lab: SiteLab): Promise<Files> {
-  const json = (value: unknown) => Buffer.from(JSON.stringify(value));
-  const files = new Map([[SITE_PATHS.lab(lab.slug), json(lab)]]);
+async function buildLabFiles(lab: SiteLab): Promise<Files> {
+  const encodeJson = (value: unknown) => Buffer.from(JSON.stringify(value));
+  const files = new Map([[SITE_PATHS.lab(lab.slug), encodeJson(lab)]]);
   if (lab.uses.length > 0) return files;
   const skeleton = await bundleSources({ lab, files: lab.skeleton, used: [] }, build);
-  return files.set(SITE_PATHS.skeleton(lab.slug), json(skeleton));
+  return files.set(SITE_PATHS.skeleton(lab.slug), encodeJson(skeleton));
 }

@@ -26,8 +26,8 @@ test.each([
   ],
   ['{ title: }', '2:10', 'Unexpected token'],
   ['].slice(0), [', '1:32', 'its default export must be defineScenarios([…])'],
-])('names the place of a mistake: %s', (element, place, text) => {
+])('names the place of a mistake: %s', (element, location, text) => {
   expect(readSteeredScenarios(`export default defineScenarios([\n${element}\n]);`)).toMatchObject({
-    problems: [{ where: `my.scenarios.ts:${place}`, text }],
+    problems: [{ where: `my.scenarios.ts:${location}`, text }],
   });
 });

@@ -6,7 +6,7 @@ import type { AnyNode, Position } from 'acorn';
 import { OWN_SCENARIOS_FILE, type SteeredScenario } from '../../lab/own-scenario.ts';
 import type { BuildProblem } from '../../results/report.ts';
 import { steeredScenarioSchema } from '../../steering/schema.ts';
-import { pathsIn } from '../../submission/syntax.ts';
+import { parseNodePaths } from '../../submission/syntax.ts';
 
 const NOT_DATA = 'this is code, not plain data';
 const ADVICE = 'A browser runs only scenarios as steering saves them. Others need lab test.';
@@ -37,10 +37,11 @@ export function readSteeredScenarios(
 }
 
 function parseScenarioList(source: string): AnyNode[] {
-  const [program, ...nodes] = pathsIn(source, () => false).map(({ node }) => node);
+  const [program, ...nodes] = parseNodePaths(source, () => false).map(({ node }) => node);
   if (nodes.length === 0) return [];
-  const exported = nodes.find((node) => node.type === 'ExportDefaultDeclaration')?.declaration;
-  const list = exported?.type === 'CallExpression' ? exported.arguments[0] : exported;
+  const defaultExport = nodes.find((node) => node.type === 'ExportDefaultDeclaration')?.declaration;
+  const list =
+    defaultExport?.type === 'CallExpression' ? defaultExport.arguments[0] : defaultExport;
   if (list?.type === 'ArrayExpression') return list.elements.filter((element) => element !== null);
   throw errorAt(list ?? program, 'its default export must be defineScenarios([…])');
 }
@@ -49,8 +50,8 @@ function scenarioOf(element: AnyNode): SteeredScenario {
   const { data, error } = steeredScenarioSchema.safeParse(evaluateLiteral(element));
   if (error === undefined) return data;
   const [{ path = [], message = '' } = {}] = error.issues;
-  const member = path.join(', ').replace(/^steps, (\d+)/, (_, i) => `step ${Number(i) + 1}`);
-  throw errorAt(element, member ? `${member}: ${message}` : message);
+  const fieldPath = path.join(', ').replace(/^steps, (\d+)/, (_, i) => `step ${Number(i) + 1}`);
+  throw errorAt(element, fieldPath ? `${fieldPath}: ${message}` : message);
 }
 
 /** The value of an expression that consists of literals. */

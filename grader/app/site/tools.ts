@@ -1,4 +1,4 @@
-/** The compiler and the type checker of a site. Each runs in a Web Worker, and loads at the first edit. */
+/** Bundles a site's compiler and type checker: Web Workers that load on the first edit. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -16,7 +16,7 @@ export async function buildToolFiles(): Promise<Map<string, Buffer>> {
     [SITE_PATHS.compilerWorker, compilerWorker],
     [SITE_PATHS.esbuild, readFileSync(join(packageFolderOf('esbuild-wasm'), 'esbuild.wasm'))],
     [SITE_PATHS.typesWorker, typesWorker],
-    [SITE_PATHS.declarations, Buffer.from(JSON.stringify(declarations()))],
+    [SITE_PATHS.declarations, Buffer.from(JSON.stringify(readDeclarations()))],
   ]);
 }
 
@@ -36,14 +36,15 @@ async function bundleWorker(name: string): Promise<Buffer> {
 }
 
 /** The library of ES2023 with all that it refers to, and the API of a node. */
-export function declarations(): TextFiles {
+export function readDeclarations(): TextFiles {
   const files = new Map([[NODE_API_FILE, readText(join(ROOT, 'grader', 'node.ts'))]]);
   const libraries = new Set(['es2023']);
   for (const library of libraries) {
     const name = `lib.${library}.d.ts`;
     const text = readText(join(packageFolderOf('typescript-6'), 'lib', name));
     files.set(name, text);
-    for (const [, other = ''] of text.matchAll(/<reference lib="(.+?)"/g)) libraries.add(other);
+    for (const [, reference = ''] of text.matchAll(/<reference lib="(.+?)"/g))
+      libraries.add(reference);
   }
   return Object.fromEntries(files);
 }

@@ -8,15 +8,15 @@ import { solutionFolder } from '../../os/paths.ts';
 import type { SetCpuBudget } from '../../os/worker-process.ts';
 import { openSession } from '../../runners/simulation/open.ts';
 import type { SimulationSession } from '../../runners/simulation/session.ts';
-import { SubmissionProblems } from '../../submission/load.ts';
+import { SubmissionBuildError } from '../../submission/load.ts';
 import { probesIn } from '../../submission/probes.ts';
 
-export interface Run {
+export interface RunId {
   readonly scenario: string;
   readonly seed: number;
 }
 
-export const nameOfRun = ({ scenario, seed }: Run): string => `${scenario} with seed ${seed}`;
+export const formatRunId = ({ scenario, seed }: RunId): string => `${scenario} with seed ${seed}`;
 
 export interface BaselineJob {
   readonly type: 'baseline';
@@ -24,15 +24,15 @@ export interface BaselineJob {
   readonly edit: Mutant['edit'];
   /** Further edits, which add the probes of `submission/probes.ts`. */
   readonly probes: Mutant['edit'];
-  readonly runs: readonly Run[];
+  readonly runs: readonly RunId[];
 }
 
 /** A run of the unmutated program. */
-export interface BaselineRun extends Run {
+export interface BaselineRun extends RunId {
   readonly events: number;
   readonly cpuMs: number;
   /** The indexes of the mutations that it reaches; undefined if that is not known. */
-  readonly reached: readonly number[] | undefined;
+  readonly coveredMutations: readonly number[] | undefined;
   /** Why it did not pass. */
   readonly problem: string | undefined;
 }
@@ -42,30 +42,30 @@ export interface MutantJob {
   readonly lab: string;
   readonly edit: Mutant['edit'];
   /** The runs to try, in this order, until one fails. */
-  readonly runs: readonly Run[];
+  readonly runs: readonly RunId[];
   readonly runTimeoutMs: number;
 }
 
 export type MutantOutcome =
-  | { readonly verdict: 'killed'; readonly by: Run }
+  | { readonly verdict: 'killed'; readonly killedBy: RunId }
   | { readonly verdict: 'survived' }
-  | { readonly verdict: 'undecided'; readonly why: string }
+  | { readonly verdict: 'undecided'; readonly reason: string }
   /** The mutant does not compile. */
   | { readonly verdict: 'invalid' };
 
-function scenarioOf(lab: SimulatedLab, { scenario: id }: Run): Scenario {
+function scenarioOf(lab: SimulatedLab, { scenario: id }: RunId): Scenario {
   const scenario = findScenario(lab, id);
   if (scenario === undefined) throw new Error(`${lab.slug} has no scenario ${id}`);
   return scenario;
 }
 
 /** Opens the reference with edits; undefined if it does not compile then. */
-function tryToOpen(
+function tryOpenSession(
   lab: SimulatedLab,
   options: Parameters<typeof openSession>[2],
 ): Promise<SimulationSession | undefined> {
   return openSession(lab, solutionFolder(lab.slug), options).catch((error: unknown) => {
-    if (error instanceof SubmissionProblems) return undefined;
+    if (error instanceof SubmissionBuildError) return undefined;
     throw error;
   });
 }
@@ -75,23 +75,25 @@ export async function runBaseline(job: BaselineJob): Promise<BaselineRun[]> {
   const lab = asSimulated(await loadLab(job.lab));
   const baseline: BaselineRun[] = [];
   const coverage = new CoverageRecorder(lab);
-  const probed = await tryToOpen(coverage.lab, { edits: [...job.edit, ...job.probes] });
+  const instrumentedSession = await tryOpenSession(coverage.lab, {
+    edits: [...job.edit, ...job.probes],
+  });
   for (const run of job.runs) {
     const scenario = scenarioOf(lab, run);
-    const before = process.cpuUsage();
-    let result = (await probed?.run(scenario, run.seed, { keepTrace: true }))?.result;
-    let reached = coverage.take();
+    const startUsage = process.cpuUsage();
+    let result = (await instrumentedSession?.run(scenario, run.seed, { keepTrace: true }))?.result;
+    let coveredMutations = coverage.takeCoverage();
     if (result?.verdict !== 'passed') {
-      const plain = await openSession(lab, solutionFolder(lab.slug), { edits: job.edit });
-      ({ result } = await plain.run(scenario, run.seed));
-      plain.close();
-      reached = undefined;
+      const plainSession = await openSession(lab, solutionFolder(lab.slug), { edits: job.edit });
+      ({ result } = await plainSession.run(scenario, run.seed));
+      plainSession.close();
+      coveredMutations = undefined;
     }
-    const cpuMs = process.cpuUsage(before).user / 1000;
+    const cpuMs = process.cpuUsage(startUsage).user / 1000;
     const problem = result.finding?.evidence ?? result.undecided;
-    baseline.push({ ...run, events: result.events, cpuMs, reached, problem });
+    baseline.push({ ...run, events: result.events, cpuMs, coveredMutations, problem });
   }
-  probed?.close();
+  instrumentedSession?.close();
   return baseline;
 }
 
@@ -100,7 +102,7 @@ class CoverageRecorder {
   /** The lab to run, with a trace. */
   readonly lab: SimulatedLab;
   #cluster: SimCluster | undefined;
-  #reached: Set<number> | undefined = new Set();
+  #coveredMutations: Set<number> | undefined = new Set();
 
   constructor(lab: SimulatedLab) {
     this.lab = {
@@ -114,34 +116,38 @@ class CoverageRecorder {
   }
 
   /** Returns what was reached since the last call; undefined if that is not known. */
-  take(): number[] | undefined {
+  takeCoverage(): number[] | undefined {
     this.#readLastRun();
-    const reached = this.#reached && [...this.#reached];
-    this.#reached = new Set();
-    return reached;
+    const coveredMutations = this.#coveredMutations && [...this.#coveredMutations];
+    this.#coveredMutations = new Set();
+    return coveredMutations;
   }
 
   #readLastRun(): void {
     const ids = probesIn(this.#cluster?.trace.records ?? []);
     this.#cluster = undefined;
-    if (ids === undefined) this.#reached = undefined;
-    else for (const id of ids) this.#reached?.add(id);
+    if (ids === undefined) this.#coveredMutations = undefined;
+    else for (const id of ids) this.#coveredMutations?.add(id);
   }
 }
 
 export async function runMutant(job: MutantJob, onRun: SetCpuBudget): Promise<MutantOutcome> {
   const lab = asSimulated(await loadLab(job.lab));
-  const session = await tryToOpen(lab, { edits: job.edit, runTimeoutMs: job.runTimeoutMs, onRun });
+  const session = await tryOpenSession(lab, {
+    edits: job.edit,
+    runTimeoutMs: job.runTimeoutMs,
+    onRun,
+  });
   if (session === undefined) return { verdict: 'invalid' };
-  let why: string | undefined;
+  let reason: string | undefined;
   try {
     for (const run of job.runs) {
       const { result } = await session.run(scenarioOf(lab, run), run.seed);
-      if (result.verdict === 'failed') return { verdict: 'killed', by: run };
-      if (result.undecided !== undefined) why ??= `${nameOfRun(run)}: ${result.undecided}`;
+      if (result.verdict === 'failed') return { verdict: 'killed', killedBy: run };
+      if (result.undecided !== undefined) reason ??= `${formatRunId(run)}: ${result.undecided}`;
     }
   } finally {
     session.close();
   }
-  return why === undefined ? { verdict: 'survived' } : { verdict: 'undecided', why };
+  return reason === undefined ? { verdict: 'survived' } : { verdict: 'undecided', reason };
 }

@@ -7,43 +7,43 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { writeAtomically } from '../../os/files.ts';
 import { findWorkspace } from '../../os/workspace.ts';
-import type { Run } from './jobs.ts';
+import type { RunId } from './jobs.ts';
 
-const CacheFile = z.record(z.string(), z.object({ scenario: z.string(), seed: z.number() }));
+const cacheFileSchema = z.record(z.string(), z.object({ scenario: z.string(), seed: z.number() }));
 
 /** An interrupted check loses at most the kills of this period. */
-const SAVE_EVERY_MS = 1000;
+const SAVE_INTERVAL_MS = 1000;
 
 export class KillCache {
   readonly #file: string;
-  readonly #killers: Map<string, Run>;
+  readonly #killingRuns: Map<string, RunId>;
   #savedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(slug: string) {
     this.#file = join(findWorkspace(), '.lab', 'mutation', `${slug}.json`);
-    this.#killers = readKillers(this.#file);
+    this.#killingRuns = readKillingRuns(this.#file);
   }
 
-  killerOf(key: string): Run | undefined {
-    return this.#killers.get(key);
+  killingRunOf(key: string): RunId | undefined {
+    return this.#killingRuns.get(key);
   }
 
-  record(key: string, killer: Run | undefined): void {
-    if (killer === undefined) this.#killers.delete(key);
-    else this.#killers.set(key, killer);
-    if (performance.now() - this.#savedAtMs >= SAVE_EVERY_MS) this.save();
+  record(key: string, killingRun: RunId | undefined): void {
+    if (killingRun === undefined) this.#killingRuns.delete(key);
+    else this.#killingRuns.set(key, killingRun);
+    if (performance.now() - this.#savedAtMs >= SAVE_INTERVAL_MS) this.save();
   }
 
   /** @throws {Error} when the file cannot be written */
   save(): void {
-    writeAtomically(this.#file, JSON.stringify(Object.fromEntries(this.#killers)));
+    writeAtomically(this.#file, JSON.stringify(Object.fromEntries(this.#killingRuns)));
     this.#savedAtMs = performance.now();
   }
 }
 
-function readKillers(file: string): Map<string, Run> {
+function readKillingRuns(file: string): Map<string, RunId> {
   try {
-    return new Map(Object.entries(CacheFile.parse(JSON.parse(readFileSync(file, 'utf8')))));
+    return new Map(Object.entries(cacheFileSchema.parse(JSON.parse(readFileSync(file, 'utf8')))));
   } catch {
     return new Map();
   }

@@ -9,10 +9,10 @@ import { type RunJob, runInPool } from '../bulk-pool.ts';
 import {
   type BaselineJob,
   type BaselineRun,
+  formatRunId,
   type MutantJob,
   type MutantOutcome,
-  nameOfRun,
-  type Run,
+  type RunId,
 } from './jobs.ts';
 import type { KillCache } from './kill-cache.ts';
 import { type Mutation, mutatedText } from './mutations.ts';
@@ -48,76 +48,83 @@ const TIMEOUT_FACTOR = 10;
 const TIMEOUT_MS_MIN = 4000;
 
 /** Runs each mutant until a run fails. @throws {BaselineError} */
-export async function mutate(options: MutateOptions): Promise<void> {
+export async function runMutationTests(options: MutateOptions): Promise<void> {
   const { lab, program, mutations, cache, seedsMax = Infinity, onResult } = options;
   if (mutations.length === 0) return;
-  const killers = new Map<Mutation, Run>();
+  const killingRuns = new Map<Mutation, RunId>();
   for (const mutation of mutations) {
-    const killer = cache.killerOf(mutation.key);
-    if (killer !== undefined) killers.set(mutation, killer);
+    const killingRun = cache.killingRunOf(mutation.key);
+    if (killingRun !== undefined) killingRuns.set(mutation, killingRun);
   }
-  const isWanted = (run: Run, mutation: Mutation) =>
-    run.seed <= seedsMax || isSameRun(run, killers.get(mutation));
+  const isRunSelected = (run: RunId, mutation: Mutation) =>
+    run.seed <= seedsMax || isSameRun(run, killingRuns.get(mutation));
   const baseline = await measureBaseline(
     options,
-    runsOf(lab, program).filter((run) => mutations.some((mutation) => isWanted(run, mutation))),
+    runsOf(lab, program).filter((run) =>
+      mutations.some((mutation) => isRunSelected(run, mutation)),
+    ),
   );
   const slowestMs = Math.max(...baseline.map(({ cpuMs }) => cpuMs));
   const runTimeoutMs = Math.max(TIMEOUT_MS_MIN, TIMEOUT_FACTOR * slowestMs);
 
-  const report = (mutation: Mutation, outcome: MutationResult['outcome']) => {
-    const killer = outcome.verdict === 'killed' ? outcome.by : undefined;
-    if (killer !== undefined) killers.set(mutation, killer);
-    cache.record(mutation.key, killer);
+  const reportOutcome = (mutation: Mutation, outcome: MutationResult['outcome']) => {
+    const killingRun = outcome.verdict === 'killed' ? outcome.killedBy : undefined;
+    if (killingRun !== undefined) killingRuns.set(mutation, killingRun);
+    cache.record(mutation.key, killingRun);
     onResult({ mutation, outcome });
   };
   const mutants = mutations.map((mutation, id) => {
-    const isReached = ({ reached }: BaselineRun) =>
-      mutation.guard === undefined || (reached?.includes(id) ?? true);
-    return { mutation, runs: baseline.filter((run) => isWanted(run, mutation) && isReached(run)) };
+    const coversMutation = ({ coveredMutations }: BaselineRun) =>
+      mutation.probeSite === undefined || (coveredMutations?.includes(id) ?? true);
+    return {
+      mutation,
+      runs: baseline.filter((run) => isRunSelected(run, mutation) && coversMutation(run)),
+    };
   });
   for (const { mutation, runs } of mutants)
-    if (runs.length === 0) report(mutation, { verdict: 'unreached' });
+    if (runs.length === 0) reportOutcome(mutation, { verdict: 'unreached' });
   await runInPool<(typeof mutants)[number], MutantJob, MutantOutcome>(
     mutants.filter(({ runs }) => runs.length > 0),
     async ({ mutation, runs }, run) => {
       const job: MutantJob = {
         type: 'mutant',
         lab: lab.slug,
-        edit: [...program.edit, rewrite(mutation.file.name, mutatedText(mutation))],
-        runs: orderRuns(runs, mutation, killers),
+        edit: [...program.edit, wholeFileEdit(mutation.file.name, mutatedText(mutation))],
+        runs: orderRuns(runs, mutation, killingRuns),
         runTimeoutMs,
       };
-      report(mutation, await outcomeOf(job, run));
+      reportOutcome(mutation, await runMutantInWorker(job, run));
     },
   );
   cache.save();
 }
 
 /** Too much memory or CPU time kills a mutant, as it fails a submission. */
-async function outcomeOf(
+async function runMutantInWorker(
   job: MutantJob,
   run: RunJob<MutantJob, MutantOutcome>,
 ): Promise<MutantOutcome> {
   const outcome = await run(job);
   if (outcome.type === 'result') return outcome.result;
-  if (outcome.type === 'lost') return { verdict: 'undecided', why: outcome.why };
+  if (outcome.type === 'lost') return { verdict: 'undecided', reason: outcome.reason };
   // Earlier mutants may have used up the worker's memory. A new worker tries the runs one by one.
-  let undecided: MutantOutcome | undefined;
-  for (const one of job.runs) {
-    const alone = await run({ ...job, runs: [one] });
-    if (alone.type === 'runaway') return { verdict: 'killed', by: one };
-    if (alone.type !== 'result') undecided ??= { verdict: 'undecided', why: alone.why };
-    else if (alone.result.verdict === 'killed') return alone.result;
-    else if (alone.result.verdict === 'undecided') undecided ??= alone.result;
+  let undecidedOutcome: MutantOutcome | undefined;
+  for (const runId of job.runs) {
+    const singleRunOutcome = await run({ ...job, runs: [runId] });
+    if (singleRunOutcome.type === 'runaway') return { verdict: 'killed', killedBy: runId };
+    if (singleRunOutcome.type !== 'result')
+      undecidedOutcome ??= { verdict: 'undecided', reason: singleRunOutcome.reason };
+    else if (singleRunOutcome.result.verdict === 'killed') return singleRunOutcome.result;
+    else if (singleRunOutcome.result.verdict === 'undecided')
+      undecidedOutcome ??= singleRunOutcome.result;
   }
-  return undecided ?? { verdict: 'survived' };
+  return undecidedOutcome ?? { verdict: 'survived' };
 }
 
-const rewrite = (file: string, text: string) => ({ file, find: '', replace: text });
+const wholeFileEdit = (file: string, text: string) => ({ file, find: '', replace: text });
 
 /** The runs of `lab test`, without the scenarios that this program may fail. */
-function runsOf(lab: SimulatedLab, { mayFail = {} }: CorrectProgram): Run[] {
+function runsOf(lab: SimulatedLab, { mayFail = {} }: CorrectProgram): RunId[] {
   return scenariosOf(lab)
     .filter(({ id }) => mayFail[id] === undefined)
     .flatMap((scenario) =>
@@ -130,14 +137,14 @@ function runsOf(lab: SimulatedLab, { mayFail = {} }: CorrectProgram): Run[] {
 /** Runs the unmutated program, to learn what each run costs and reaches. @throws {BaselineError} */
 async function measureBaseline(
   { lab, program, mutations }: MutateOptions,
-  runs: readonly Run[],
+  runs: readonly RunId[],
 ): Promise<BaselineRun[]> {
   // Runs are deterministic, so a mutant needs only the runs that evaluate its changed code.
   const probes = program.files.map((file) => {
     const sites = mutations.map((mutation) =>
-      mutation.file === file ? mutation.guard : undefined,
+      mutation.file === file ? mutation.probeSite : undefined,
     );
-    return rewrite(file.name, instrument(file.text, sites));
+    return wholeFileEdit(file.name, instrument(file.text, sites));
   });
   const shardCount = Math.min(runs.length, availableParallelism());
   const shards = Array.from({ length: shardCount }, (_, shard) =>
@@ -145,16 +152,16 @@ async function measureBaseline(
   );
   const baseline: BaselineRun[] = [];
   const problems: string[] = [];
-  await runInPool<Run[], BaselineJob, BaselineRun[]>(shards, async (runs, run) => {
+  await runInPool<RunId[], BaselineJob, BaselineRun[]>(shards, async (runs, run) => {
     const job = await run({ type: 'baseline', lab: lab.slug, edit: program.edit, probes, runs });
     if (job.type === 'result') baseline.push(...job.result);
-    else problems.push(job.why);
+    else problems.push(job.reason);
   });
   // The shards finish in any order.
-  const ordered = runs.flatMap((run) => baseline.filter((other) => isSameRun(run, other)));
-  for (const run of ordered)
-    if (run.problem !== undefined) problems.push(`${nameOfRun(run)}: ${run.problem}`);
+  const orderedRuns = runs.flatMap((run) => baseline.filter((other) => isSameRun(run, other)));
+  for (const run of orderedRuns)
+    if (run.problem !== undefined) problems.push(`${formatRunId(run)}: ${run.problem}`);
   if (problems.length > 0)
     throw new BaselineError(`${program.name} does not pass unmutated: ${problems[0]}`);
-  return ordered;
+  return orderedRuns;
 }

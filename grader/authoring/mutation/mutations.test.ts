@@ -21,7 +21,7 @@ const CASES: [body: string, changes: string[]][] = [
   ['while (a) {}', ['while (a) -> (at most once)']],
   [
     'for (let i = 2; ; i++) return await a;',
-    ['(at most once)', '(at most 10 times)'].map((to) => `for (let i = 2; ; i++) -> ${to}`),
+    ['(at most once)', '(at most 10 times)'].map((label) => `for (let i = 2; ; i++) -> ${label}`),
   ],
   ['return setInterval(a, b);', ['setInterval(a, b) -> setTimeout(a, b)']],
   ['return Math.min(a, b);', ['Math.min(a, b) -> Math.max(a, b)']],
@@ -96,18 +96,21 @@ test('probes report the mutations that a call reaches, and change no result', ()
   const { code } = transformSync(
     instrument(
       file.text,
-      mutations.map(({ guard }) => guard),
+      mutations.map(({ probeSite }) => probeSite),
     ),
     { loader: 'ts' },
   );
-  const call = (a: number) => {
+  const callInstrumented = (a: number) => {
     const reached: string[] = [];
     const log = (line: string) => reached.push(mutations[Number(line.split(' ')[1])]?.key ?? '');
     const run = new Function('console', `${code} try { return f(${a}); } catch {}`);
     return { result: run({ log }), reached: reached.join('\n') };
   };
-  expect(call(9)).toEqual({ result: 16, reached: expect.stringContaining('a + 7 -> a - 7') });
-  expect(call(9).reached).not.toMatch(/a - 7 -> |fail/);
+  expect(callInstrumented(9)).toEqual({
+    result: 16,
+    reached: expect.stringContaining('a + 7 -> a - 7'),
+  });
+  expect(callInstrumented(9).reached).not.toMatch(/a - 7 -> |fail/);
   // A statement that throws has been reached, too.
-  expect(call(3).reached).toContain('fail(0) -> (nothing)');
+  expect(callInstrumented(3).reached).toContain('fail(0) -> (nothing)');
 });

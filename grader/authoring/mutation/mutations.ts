@@ -3,7 +3,7 @@
  * file.
  */
 
-import { type Path, pathsIn, scopeOf } from '../../submission/syntax.ts';
+import { type NodePath, parseNodePaths, scopeOf } from '../../submission/syntax.ts';
 import { isDiagnosticText, OPERATORS, type Range, type SourceChange } from './operators.ts';
 
 export interface SourceFile {
@@ -33,12 +33,12 @@ export function mutationsOf(file: SourceFile): Mutation[] {
   const seenChanges = new Set<string>();
   const keyCounts = new Map<string, number>();
   const mutations: Mutation[] = [];
-  for (const path of pathsIn(file.text, (node) => isDiagnosticText(node, textOf))) {
+  for (const path of parseNodePaths(file.text, (node) => isDiagnosticText(node, textOf))) {
     for (const change of OPERATORS.flatMap((operator) => operator(path, textOf))) {
-      const identity = `${change.start} ${change.end} ${change.replacement}`;
-      if (change.replacement === textOf(change) || seenChanges.has(identity)) continue;
-      seenChanges.add(identity);
-      const key = `${file.name} ${scopeOf(path)}: ${describe(change, path, textOf)}`;
+      const changeId = `${change.start} ${change.end} ${change.replacement}`;
+      if (change.replacement === textOf(change) || seenChanges.has(changeId)) continue;
+      seenChanges.add(changeId);
+      const key = `${file.name} ${scopeOf(path)}: ${describeChange(change, path, textOf)}`;
       const count = (keyCounts.get(key) ?? 0) + 1;
       keyCounts.set(key, count);
       const line = file.text.slice(0, change.start).split('\n').length;
@@ -48,16 +48,22 @@ export function mutationsOf(file: SourceFile): Mutation[] {
   return mutations;
 }
 
-function describe(change: SourceChange, path: Path, textOf: (range: Range) => string): string {
+function describeChange(
+  change: SourceChange,
+  path: NodePath,
+  textOf: (range: Range) => string,
+): string {
   const { start, end } = contextOf(change, path);
-  const before = textOf({ start, end: change.start });
-  const after = textOf({ start: change.end, end });
+  const prefix = textOf({ start, end: change.start });
+  const suffix = textOf({ start: change.end, end });
   const [code, replacement] = [textOf(change), change.label ?? change.replacement];
-  return [code, replacement].map((text) => truncateMiddle(`${before}${text}${after}`)).join(' -> ');
+  return [code, replacement]
+    .map((text) => truncateMiddle(`${prefix}${text}${suffix}`))
+    .join(' -> ');
 }
 
 /** `0 -> 1` says little, and would be the key of many mutations. */
-function contextOf(change: SourceChange, { node, parent }: Path): Range {
+function contextOf(change: SourceChange, { node, parent }: NodePath): Range {
   const context = node.type === 'Literal' ? parent?.node : node.type === 'CallExpression' && node;
   return context && context.end - context.start <= CONTEXT_CHARS_MAX ? context : change;
 }
@@ -65,6 +71,6 @@ function contextOf(change: SourceChange, { node, parent }: Path): Range {
 function truncateMiddle(code: string): string {
   const characters = [...code.replace(/\s+/g, ' ').trim()];
   if (characters.length <= CODE_CHARS_MAX) return characters.join('');
-  const part = (from: number, to?: number) => characters.slice(from, to).join('').trim();
-  return `${part(0, CODE_CHARS_MAX / 2)} ... ${part(-CODE_CHARS_MAX / 3)}`;
+  const sliceText = (from: number, to?: number) => characters.slice(from, to).join('').trim();
+  return `${sliceText(0, CODE_CHARS_MAX / 2)} ... ${sliceText(-CODE_CHARS_MAX / 3)}`;
 }

@@ -4,7 +4,12 @@
  * a lab and a line of explanation.
  */
 import type { AnyNode, BinaryExpression } from 'acorn';
-import { ancestryOf, contains, isFunction, type Path } from '../../submission/syntax.ts';
+import {
+  ancestryOf,
+  containsNodeType,
+  isFunction,
+  type NodePath,
+} from '../../submission/syntax.ts';
 
 export interface Range {
   readonly start: number;
@@ -15,25 +20,25 @@ export interface Range {
 export interface SourceChange extends Range {
   readonly replacement: string;
   /** An expression that every run evaluates before the change can make a difference. */
-  readonly guard: Range | undefined;
+  readonly probeSite: Range | undefined;
   /** What people are shown for the replacement, if not its text. */
   readonly label?: string;
 }
 
-type TextOf = (range: Range) => string;
-type Operator = (path: Path, textOf: TextOf) => SourceChange[];
+type SourceTextGetter = (range: Range) => string;
+type Operator = (path: NodePath, textOf: SourceTextGetter) => SourceChange[];
 
-const replace = (node: Range, replacement: string, guard: Range = node): SourceChange => ({
+const replaceRange = (node: Range, replacement: string, probeSite: Range = node): SourceChange => ({
   start: node.start,
   end: node.end,
   replacement,
-  guard,
+  probeSite,
 });
 
 /** Log calls and the arguments of errors are for people, so no scenario depends on them. */
-export function isDiagnosticText(node: AnyNode, textOf: TextOf): boolean {
+export function isDiagnosticText(node: AnyNode, textOf: SourceTextGetter): boolean {
   if (node.type === 'ExpressionStatement') return isDiagnosticText(node.expression, textOf);
-  if (node.type === 'IfStatement' && !node.alternate && !hasEffects(node.test))
+  if (node.type === 'IfStatement' && !node.alternate && !hasSideEffects(node.test))
     return isDiagnosticText(soleStatementOf(node.consequent), textOf);
   if (node.type === 'NewExpression') return /^(Type|Range)?Error$/.test(textOf(node.callee));
   const logCall = /^console\.\w+$|\b(node|context|ctx)\.log$/;
@@ -45,27 +50,33 @@ function soleStatementOf(node: AnyNode): AnyNode {
   return first !== undefined && second === undefined ? first : node;
 }
 
-const hasEffects = (node: AnyNode) =>
-  contains(node, 'CallExpression', 'AwaitExpression', 'AssignmentExpression', 'UpdateExpression');
+const hasSideEffects = (node: AnyNode) =>
+  containsNodeType(
+    node,
+    'CallExpression',
+    'AwaitExpression',
+    'AssignmentExpression',
+    'UpdateExpression',
+  );
 
 const dropStatement: Operator = ({ node }, textOf) => {
   if (node.type !== 'ExpressionStatement' || node.directive !== undefined) return [];
   if (/^(super\(|void \w+;?$)/.test(textOf(node))) return [];
-  return [{ ...replace(node, ';', node.expression), label: '(nothing)' }];
+  return [{ ...replaceRange(node, ';', node.expression), label: '(nothing)' }];
 };
 
 const dropAwait: Operator = (path, textOf) => {
   const { node, parent } = path;
   if (node.type !== 'AwaitExpression') return [];
   const ancestry = ancestryOf(path);
-  const inFunction = ancestry.slice(0, ancestry.findIndex(isFunction));
+  const ancestorsInFunction = ancestry.slice(0, ancestry.findIndex(isFunction));
   const isReturned = /^(ReturnStatement|ArrowFunctionExpression)$/.test(parent?.node.type ?? '');
-  if (isReturned && !inFunction.some(({ type }) => type === 'TryStatement')) return [];
+  if (isReturned && !ancestorsInFunction.some(({ type }) => type === 'TryStatement')) return [];
   // Without its `await`, such a statement does nothing: it is as good as dropped.
   const isOnlyWait =
     parent?.node.type === 'ExpressionStatement' &&
-    (!hasEffects(node.argument) || textOf(node.argument).startsWith('sleep('));
-  return isOnlyWait ? [] : [replace(node, textOf(node.argument))];
+    (!hasSideEffects(node.argument) || textOf(node.argument).startsWith('sleep('));
+  return isOnlyWait ? [] : [replaceRange(node, textOf(node.argument))];
 };
 
 const constantCondition: Operator = ({ node }, textOf) => {
@@ -74,20 +85,22 @@ const constantCondition: Operator = ({ node }, textOf) => {
   const equalsDroppedBody =
     body.type === 'ExpressionStatement' &&
     !node.alternate &&
-    !hasEffects(node.test) &&
+    !hasSideEffects(node.test) &&
     !isDiagnosticText(body, textOf);
-  return (equalsDroppedBody ? ['true'] : ['true', 'false']).map((text) => replace(node.test, text));
+  return (equalsDroppedBody ? ['true'] : ['true', 'false']).map((text) =>
+    replaceRange(node.test, text),
+  );
 };
 
 const dropOperand: Operator = ({ node }, textOf) => {
   if (node.type !== 'LogicalExpression') return [];
   // In `a && b && c`, the inner node drops `a` and `b`, one at a time.
   const isChain = node.left.type === 'LogicalExpression' && node.left.operator === node.operator;
-  const kept = isChain ? [node.left] : [node.left, node.right];
-  return kept.map((operand) => replace(node, textOf(operand)));
+  const keptOperands = isChain ? [node.left] : [node.left, node.right];
+  return keptOperands.map((operand) => replaceRange(node, textOf(operand)));
 };
 
-const SWAPPED: Partial<Record<BinaryExpression['operator'], string>> = {
+const OPERATOR_SWAPS: Partial<Record<BinaryExpression['operator'], string>> = {
   '<': '<=',
   '<=': '<',
   '>': '>=',
@@ -96,63 +109,64 @@ const SWAPPED: Partial<Record<BinaryExpression['operator'], string>> = {
   '-': '+',
 };
 
-const isText = (node: AnyNode) =>
+const isStringLiteral = (node: AnyNode) =>
   node.type === 'TemplateLiteral' || (node.type === 'Literal' && typeof node.value === 'string');
 
 const swapOperator: Operator = ({ node, parent }, textOf) => {
   if (node.type !== 'BinaryExpression') return [];
-  const swapped = SWAPPED[node.operator];
+  const newOperator = OPERATOR_SWAPS[node.operator];
   const [left, right] = [textOf(node.left), textOf(node.right)];
-  const isArithmetic = swapped === '+' || swapped === '-';
-  if (swapped === undefined || (isArithmetic && [node.left, node.right].some(isText))) return [];
+  const isArithmetic = newOperator === '+' || newOperator === '-';
+  if (newOperator === undefined || (isArithmetic && [node.left, node.right].some(isStringLiteral)))
+    return [];
   // A random number never hits a bound exactly.
   if (!isArithmetic && [left, right].includes('Math.random()')) return [];
   const equalsTrueCondition =
     parent?.node.type === 'IfStatement' && /\.(length|size) > 0$/.test(textOf(node));
-  return equalsTrueCondition ? [] : [replace(node, `${left} ${swapped} ${right}`)];
+  return equalsTrueCondition ? [] : [replaceRange(node, `${left} ${newOperator} ${right}`)];
 };
 
-const isPropertyName = ({ node, parent }: Path) =>
+const isPropertyName = ({ node, parent }: NodePath) =>
   parent !== undefined && 'key' in parent.node && parent.node.key === node;
 
 const offByOne: Operator = (path) => {
   const { node, parent } = path;
   if (node.type !== 'Literal' || (node.value !== 0 && node.value !== 1)) return [];
   // `count += 0` is a dropped statement.
-  const isStep =
+  const isIncrement =
     parent?.node.type === 'AssignmentExpression' && /^[+-]=/.test(parent.node.operator);
-  return isStep || isPropertyName(path) ? [] : [replace(node, `${1 - node.value}`)];
+  return isIncrement || isPropertyName(path) ? [] : [replaceRange(node, `${1 - node.value}`)];
 };
 
 const flipBoolean: Operator = ({ node, parent }) => {
   if (node.type !== 'Literal' || typeof node.value !== 'boolean') return [];
-  // Flipping an assigned flag usually equals dropping the assignment. `boundLoop` covers loops.
+  // Flipping an assigned flag usually equals dropping the assignment. `limitLoopIterations` covers loops.
   const isCovered = /^(AssignmentExpression|(Do)?WhileStatement)$/.test(parent?.node.type ?? '');
-  return isCovered ? [] : [replace(node, `${!node.value}`)];
+  return isCovered ? [] : [replaceRange(node, `${!node.value}`)];
 };
 
 /**
  * Limits a loop to one iteration, like an `if`. A loop that awaits is a retry loop, and also gets a
  * mutant that gives up after ten.
  */
-const boundLoop: Operator = ({ node }, textOf) => {
+const limitLoopIterations: Operator = ({ node }, textOf) => {
   if (node.type !== 'WhileStatement' && node.type !== 'ForStatement') return [];
   const { init, update } = node.type === 'ForStatement' ? node : { init: null, update: null };
   const declaresCounter = init?.type === 'VariableDeclaration' && init.kind === 'let';
   const isCountingLoop = node.test && update;
   if (isCountingLoop || (init && !declaresCounter)) return [];
-  const start = `${init ? `${textOf(init)},` : 'let'} faultlab$rounds = 0`;
+  const initializer = `${init ? `${textOf(init)},` : 'let'} faultlab$rounds = 0`;
   const test = node.test ? textOf(node.test) : 'true';
-  return (contains(node, 'AwaitExpression') ? [1, 10] : [1]).map((rounds) => ({
+  return (containsNodeType(node, 'AwaitExpression') ? [1, 10] : [1]).map((rounds) => ({
     start: node.start,
     end: node.body.start,
-    replacement: `for (${start}; faultlab$rounds++ < ${rounds} && (${test}); ${update ? textOf(update) : ''}) `,
-    guard: node.test ?? undefined,
+    replacement: `for (${initializer}; faultlab$rounds++ < ${rounds} && (${test}); ${update ? textOf(update) : ''}) `,
+    probeSite: node.test ?? undefined,
     label: rounds === 1 ? '(at most once)' : `(at most ${rounds} times)`,
   }));
 };
 
-const OTHER_FUNCTION = new Map([
+const FUNCTION_SWAPS = new Map([
   ['setInterval', 'setTimeout'],
   ['Math.min', 'Math.max'],
   ['Math.max', 'Math.min'],
@@ -160,8 +174,8 @@ const OTHER_FUNCTION = new Map([
 
 const swapFunction: Operator = ({ node }, textOf) => {
   if (node.type !== 'CallExpression') return [];
-  const other = OTHER_FUNCTION.get(textOf(node.callee));
-  return other === undefined ? [] : [replace(node.callee, other, node)];
+  const newCallee = FUNCTION_SWAPS.get(textOf(node.callee));
+  return newCallee === undefined ? [] : [replaceRange(node.callee, newCallee, node)];
 };
 
 export const OPERATORS: readonly Operator[] = [
@@ -172,6 +186,6 @@ export const OPERATORS: readonly Operator[] = [
   swapOperator,
   offByOne,
   flipBoolean,
-  boundLoop,
+  limitLoopIterations,
   swapFunction,
 ];

@@ -5,7 +5,7 @@ import type { SimulatedLab } from '../../lab/lab.ts';
 import { loadSolutionList } from '../../lab/load.ts';
 import type { Variant } from '../../lab/mutant.ts';
 import { solutionFolder } from '../../os/paths.ts';
-import { loadSubmission, SubmissionProblems } from '../../submission/load.ts';
+import { loadSubmission, SubmissionBuildError } from '../../submission/load.ts';
 import type { SourceFile } from './mutations.ts';
 
 export interface CorrectProgram extends Omit<Variant, 'what'> {
@@ -14,18 +14,18 @@ export interface CorrectProgram extends Omit<Variant, 'what'> {
 
 /**
  * Returns the reference, and then the alternatives in the order of `variants.ts`.
- * @throws {SubmissionProblems} when one does not build
+ * @throws {SubmissionBuildError} when one does not build
  */
-export async function programsOf(lab: SimulatedLab): Promise<CorrectProgram[]> {
-  const isOwn = (file: string) => !file.startsWith('../') && !lab.given.includes(file);
+export async function loadCorrectPrograms(lab: SimulatedLab): Promise<CorrectProgram[]> {
+  const isStudentFile = (file: string) => !file.startsWith('../') && !lab.given.includes(file);
   const programs: CorrectProgram[] = [
-    { name: 'reference', edit: [], files: await bundledFiles(lab, [], isOwn) },
+    { name: 'reference', edit: [], files: await bundledFiles(lab, [], isStudentFile) },
   ];
   for (const variant of await loadSolutionList<Variant>(lab.slug, 'variants')) {
     const folder = `alternatives/${variant.name}/`;
     if (!existsSync(join(solutionFolder(lab.slug), folder))) continue;
     const isInFolder = (file: string) =>
-      file.startsWith(folder) && isOwn(file.slice(folder.length));
+      file.startsWith(folder) && isStudentFile(file.slice(folder.length));
     programs.push({ ...variant, files: await bundledFiles(lab, variant.edit, isInFolder) });
   }
   return programs;
@@ -35,13 +35,15 @@ export async function programsOf(lab: SimulatedLab): Promise<CorrectProgram[]> {
 async function bundledFiles(
   lab: SimulatedLab,
   edits: Variant['edit'],
-  isWanted: (name: string) => boolean,
+  shouldInclude: (name: string) => boolean,
 ): Promise<SourceFile[]> {
   const submission = await loadSubmission(lab, solutionFolder(lab.slug), { edits });
-  if ('problems' in submission) throw new SubmissionProblems(submission.problems);
-  const map: { sources: string[]; sourcesContent: string[] } = JSON.parse(submission.loaded.map);
-  return map.sources
-    .map((name, i) => ({ name, text: map.sourcesContent[i] ?? '' }))
-    .filter(({ name }) => isWanted(name))
+  if ('problems' in submission) throw new SubmissionBuildError(submission.problems);
+  const sourceMap: { sources: string[]; sourcesContent: string[] } = JSON.parse(
+    submission.loaded.map,
+  );
+  return sourceMap.sources
+    .map((name, i) => ({ name, text: sourceMap.sourcesContent[i] ?? '' }))
+    .filter(({ name }) => shouldInclude(name))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }

@@ -2,8 +2,11 @@ import { expect, test } from 'vitest';
 import { decodeText } from '../../os/files.ts';
 import { parseSurvivors } from './survivors.ts';
 
-const [A, B] = ['a.ts A.#b: x < y -> x <= y', "alternatives/c/d.ts (top): e('ü'); -> (nothing)"];
-const TEXT = `# Comment\nOnly memory grows.\n  # a.ts:12\n  ${A}\n\t${B}  \n\n`;
+const [KEY_A, KEY_B] = [
+  'a.ts A.#b: x < y -> x <= y',
+  "alternatives/c/d.ts (top): e('ü'); -> (nothing)",
+];
+const TEXT = `# Comment\nOnly memory grows.\n  # a.ts:12\n  ${KEY_A}\n\t${KEY_B}  \n\n`;
 
 test.each([
   ['UTF-8', Buffer.from(TEXT)],
@@ -12,8 +15,8 @@ test.each([
   ['big-endian UTF-16 without a mark', Buffer.from(TEXT, 'utf16le').swap16()],
 ])('survivors share a reason, in %s', (_, bytes) => {
   expect(parseSurvivors(decodeText(bytes))).toEqual([
-    { key: A, file: 'a.ts', line: 4 },
-    { key: B, file: 'alternatives/c/d.ts', line: 5 },
+    { key: KEY_A, file: 'a.ts', line: 4 },
+    { key: KEY_B, file: 'alternatives/c/d.ts', line: 5 },
   ]);
 });
 
@@ -22,13 +25,13 @@ test('an empty file explains nothing', () => {
 });
 
 test.each([
-  ['has no reason', `  ${A}`, 1],
-  ['has no reason', `Why.\n  ${A}\n\n  ${B}`, 4],
-  ['has no indented survivor', `Why.\nAnd why.\n  ${A}`, 1],
-  ['has no indented survivor', `Why.\n  ${A}\nWhy else.`, 3],
-  ['is not indented', `Why.\n${A}`, 2],
+  ['has no reason', `  ${KEY_A}`, 1],
+  ['has no reason', `Why.\n  ${KEY_A}\n\n  ${KEY_B}`, 4],
+  ['has no indented survivor', `Why.\nAnd why.\n  ${KEY_A}`, 1],
+  ['has no indented survivor', `Why.\n  ${KEY_A}\nWhy else.`, 3],
+  ['is not indented', `Why.\n${KEY_A}`, 2],
   ['is not "file function', 'Why.\n  a.ts:12', 2],
-  ['is in line 2 already', `Why.\n  ${A}\nWhy else.\n  ${A}`, 4],
+  ['is in line 2 already', `Why.\n  ${KEY_A}\nWhy else.\n  ${KEY_A}`, 4],
   ['is not plain text', 'PK\u0003\u0004', 1],
 ])('a malformed file is refused: %s (%#)', (message, text, line) => {
   expect(() => parseSurvivors(text)).toThrow(

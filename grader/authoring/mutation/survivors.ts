@@ -22,7 +22,7 @@ export class SurvivorsSyntaxError extends Error {
   }
 }
 
-const KEY = /^(?<file>[^:]+?\.[cm]?[jt]s) \S+: .+ -> .+$/;
+const KEY_PATTERN = /^(?<file>[^:]+?\.[cm]?[jt]s) \S+: .+ -> .+$/;
 
 /** @throws {SurvivorsSyntaxError} at the first line that is wrong */
 export function parseSurvivors(text: string): SurvivorEntry[] {
@@ -33,23 +33,25 @@ export function parseSurvivors(text: string): SurvivorEntry[] {
       throw new SurvivorsSyntaxError(reason.line, 'this reason has no indented survivor below it');
     reason = undefined;
   };
-  for (const [index, raw] of text.split('\n').entries()) {
+  for (const [index, rawLine] of text.split('\n').entries()) {
     const line = index + 1;
-    const error = (message: string) => new SurvivorsSyntaxError(line, message);
-    const key = raw.replace(/\s+/g, ' ').trim();
-    const file = KEY.exec(key)?.groups?.file;
+    const syntaxError = (message: string) => new SurvivorsSyntaxError(line, message);
+    const key = rawLine.replace(/\s+/g, ' ').trim();
+    const file = KEY_PATTERN.exec(key)?.groups?.file;
     if (key.startsWith('#')) continue;
-    if (/\p{Cc}/u.test(key)) throw error('this is not plain text: it has a control character');
+    if (/\p{Cc}/u.test(key))
+      throw syntaxError('this is not plain text: it has a control character');
     if (key === '') endGroup();
-    else if (/^\S/.test(raw)) {
-      if (file !== undefined) throw error('this survivor is not indented');
+    else if (/^\S/.test(rawLine)) {
+      if (file !== undefined) throw syntaxError('this survivor is not indented');
       endGroup();
       reason = { line, isUsed: false };
     } else {
-      if (file === undefined) throw error('this is not "file function: code -> replacement"');
-      if (reason === undefined) throw error('this survivor has no reason above it');
-      const earlier = entries.get(key);
-      if (earlier !== undefined) throw error(`this survivor is in line ${earlier.line} already`);
+      if (file === undefined) throw syntaxError('this is not "file function: code -> replacement"');
+      if (reason === undefined) throw syntaxError('this survivor has no reason above it');
+      const duplicate = entries.get(key);
+      if (duplicate !== undefined)
+        throw syntaxError(`this survivor is in line ${duplicate.line} already`);
       reason.isUsed = true;
       entries.set(key, { key, file, line });
     }

@@ -15,8 +15,8 @@ export function appendedBy({ input }: Operation): string | undefined {
   return kind === 'append' ? value : undefined;
 }
 
-export const hasAppends = (all: readonly Operation[]) =>
-  all.some((op) => appendedBy(op) !== undefined);
+export const hasAppends = (operations: readonly Operation[]) =>
+  operations.some((op) => appendedBy(op) !== undefined);
 
 export type AppendAnomaly<Op> =
   /** The piece occurs more often than `appends`, which are all appends of it. */
@@ -35,7 +35,7 @@ export type AppendAnomaly<Op> =
 /** The appends and puts of one key, indexed so that checking a read is linear in its value. */
 export class AppendIndex<Input, Output> {
   /** Both lists are in call order. */
-  readonly #acknowledged: Operation<Input, Output>[] = [];
+  readonly #acknowledgedAppends: Operation<Input, Output>[] = [];
   readonly #puts: { readonly callAt: number; readonly latestReturnAt: number }[] = [];
   readonly #byPiece = new Map<string, Operation<Input, Output>[]>();
   readonly #baseValues: Set<string>;
@@ -44,13 +44,13 @@ export class AppendIndex<Input, Output> {
 
   constructor(
     model: Pick<Model<unknown, Input, Output>, 'initial' | 'written'>,
-    all: readonly Operation<Input, Output>[],
+    operations: readonly Operation<Input, Output>[],
   ) {
     this.#baseValues = new Set([String(model.initial)]);
-    for (const op of [...all].sort(byCall)) {
+    for (const op of [...operations].sort(byCall)) {
       const [piece, base] = [appendedBy(op), model.written?.(op.input)];
       if (piece) addTo(this.#byPiece, piece, op);
-      if (piece && op.outcome === 'ok') this.#acknowledged.push(op);
+      if (piece && op.outcome === 'ok') this.#acknowledgedAppends.push(op);
       if (base === undefined) continue;
       this.#baseValues.add(base);
       const returnAt = op.outcome === 'ok' ? op.returnAt : Infinity;
@@ -65,8 +65,8 @@ export class AppendIndex<Input, Output> {
 
   /** No put can take effect between the read and an operation that is called after this time. */
   lastOverwriteBefore(read: Operation): number {
-    const called = countWhile(this.#puts, ({ callAt }) => callAt <= read.returnAt);
-    return this.#puts[called - 1]?.latestReturnAt ?? -Infinity;
+    const putsCalled = countWhile(this.#puts, ({ callAt }) => callAt <= read.returnAt);
+    return this.#puts[putsCalled - 1]?.latestReturnAt ?? -Infinity;
   }
 
   anomalyOf(read: Operation, value: string): AppendAnomaly<Operation<Input, Output>> | undefined {
@@ -76,10 +76,10 @@ export class AppendIndex<Input, Output> {
       if (times > appends.length) return { kind: 'duplicate', piece, times, appends };
     }
     const contains = (piece = '') => counts?.has(piece) ?? value.includes(piece);
-    const calledBy = (time: number) =>
-      countWhile(this.#acknowledged, ({ callAt }) => callAt <= time);
-    const [first, ...more] = this.#acknowledged
-      .slice(calledBy(this.lastOverwriteBefore(read)), calledBy(read.callAt))
+    const countCalledBy = (time: number) =>
+      countWhile(this.#acknowledgedAppends, ({ callAt }) => callAt <= time);
+    const [first, ...more] = this.#acknowledgedAppends
+      .slice(countCalledBy(this.lastOverwriteBefore(read)), countCalledBy(read.callAt))
       .filter((op) => precedes(op, read) && !contains(appendedBy(op)));
     if (first !== undefined) return { kind: 'lost', appends: [first, ...more] };
     return counts && this.#findMisplaced(read, counts.keys());
@@ -141,11 +141,11 @@ const lengthsOf = (strings: Iterable<string>) => [
 /** The first read with an anomaly, and the appends that prove it. */
 export function appendAnomalyCore<State, Input, Output>(
   model: Model<State, Input, Output>,
-  all: readonly Operation<Input, Output>[],
+  operations: readonly Operation<Input, Output>[],
 ): ViolatingCore<Input, Output> | undefined {
-  const appends = new AppendIndex(model, all);
-  const returned = all.filter(({ outcome }) => outcome === 'ok');
-  for (const read of returned.sort((a, b) => a.returnAt - b.returnAt)) {
+  const appends = new AppendIndex(model, operations);
+  const completedOps = operations.filter(({ outcome }) => outcome === 'ok');
+  for (const read of completedOps.sort((a, b) => a.returnAt - b.returnAt)) {
     const value = model.seen?.(read.input, read.output);
     const anomaly = value === undefined ? undefined : appends.anomalyOf(read, value);
     if (anomaly)

@@ -18,7 +18,7 @@ export interface Budget {
 /** Setting up a search costs this many steps for each operation. */
 const SETUP_COST_PER_OPERATION = 2;
 /** A step scans all indeterminate operations. Beyond this many, each one adds to its cost. */
-const INDETERMINATE_FREE = 400;
+const INDETERMINATE_COST_THRESHOLD = 400;
 const COST_PER_INDETERMINATE = 1 / 10;
 /** A single check may use this fraction of the remaining budget. */
 const BUDGET_SHARE = 1 / 4;
@@ -59,13 +59,14 @@ export class BudgetedChecker<State, Input, Output> {
 
   check(
     operations: History<Input, Output>,
-    share = BUDGET_SHARE,
+    budgetShare = BUDGET_SHARE,
   ): LinearizabilityResult<Input, Output> | undefined {
     const budget = this.#budget;
     const setupCost = SETUP_COST_PER_OPERATION * operations.length;
     const indeterminate = operations.filter(({ outcome }) => outcome !== 'ok').length;
-    const stepCost = 1 + Math.max(0, indeterminate - INDETERMINATE_FREE) * COST_PER_INDETERMINATE;
-    const stepsMax = Math.floor(((budget.remaining - setupCost) * share) / stepCost);
+    const stepCost =
+      1 + Math.max(0, indeterminate - INDETERMINATE_COST_THRESHOLD) * COST_PER_INDETERMINATE;
+    const stepsMax = Math.floor(((budget.remaining - setupCost) * budgetShare) / stepCost);
     if (stepsMax <= 0) {
       budget.remaining = 0;
       return undefined;
@@ -77,13 +78,15 @@ export class BudgetedChecker<State, Input, Output> {
   }
 
   /** The first return that no linearization gets past, given the results of those pending then. */
-  firstStuck(operations: History<Input, Output>): Operation<Input, Output> | undefined {
+  findFirstStuckOperation(
+    operations: History<Input, Output>,
+  ): Operation<Input, Output> | undefined {
     const setupCost = SETUP_COST_PER_OPERATION * operations.length;
     if (setupCost > this.#budget.remaining) return undefined;
     const search = new LinearizationSearch(this.#model, operations);
     const stepsMax = Math.floor(this.#budget.remaining * BUDGET_SHARE);
     search.run({ stepsMax, lookAheadAfterSteps: Number.POSITIVE_INFINITY });
     this.#budget.remaining -= search.steps + setupCost;
-    return search.stuck;
+    return search.stuckOperation;
   }
 }

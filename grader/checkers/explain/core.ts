@@ -50,15 +50,15 @@ export function minimizeCore<State, Input, Output>(
   const relaxed = new Set<Op>();
   const writers = operations.filter((op) => originals.get(op) !== culprit);
   operations = deltaDebug(checker, writers, operations, (rest, removed) => {
-    const weaker = rest.map((op): Op => {
+    const weakerHistory = rest.map((op): Op => {
       if (!removed.has(op)) return op;
       const unconstrained = asUnconstrained(op);
       originals.set(unconstrained, originals.get(op) as Op);
       return unconstrained;
     });
-    if (!isViolated(weaker)) return undefined;
+    if (!isViolated(weakerHistory)) return undefined;
     for (const op of removed) relaxed.add(originals.get(op) as Op);
-    return weaker;
+    return weakerHistory;
   });
   const remaining = operations
     .map((op) => originals.get(op) as Op)
@@ -95,14 +95,16 @@ export const prefixOf = <Input, Output>(
     }));
 
 /**
- * The time by which every operation that was called before `stuck` returned has completed. The
+ * The time by which every operation called before `stuckOperation` returned has completed. The
  * prefix up to that time is not linearizable.
  */
-export const settledAt = (history: History, stuck: Operation): number =>
+export const violatingPrefixEnd = (history: History, stuckOperation: Operation): number =>
   history.reduce(
     (time, op) =>
-      op.outcome === 'ok' && op.callAt <= stuck.returnAt ? Math.max(time, op.returnAt) : time,
-    stuck.returnAt,
+      op.outcome === 'ok' && op.callAt <= stuckOperation.returnAt
+        ? Math.max(time, op.returnAt)
+        : time,
+    stuckOperation.returnAt,
   );
 
 /**
@@ -110,16 +112,16 @@ export const settledAt = (history: History, stuck: Operation): number =>
  * If the budget runs out, falls back to where the search was stuck.
  */
 function culpritOf<State, Input, Output>(
-  { operations: history, stuck }: Refutation<Input, Output>,
+  { operations: history, stuckOperation }: Refutation<Input, Output>,
   checker: BudgetedChecker<State, Input, Output>,
 ): Operation<Input, Output> {
-  const first = checker.firstStuck(history);
-  const guess = first ?? stuck;
-  const [fromAt, toAt] = [first?.returnAt ?? -Infinity, settledAt(history, guess)];
-  const returned = history
+  const first = checker.findFirstStuckOperation(history);
+  const guess = first ?? stuckOperation;
+  const [fromAt, toAt] = [first?.returnAt ?? -Infinity, violatingPrefixEnd(history, guess)];
+  const completedOps = history
     .filter(({ outcome, returnAt }) => outcome === 'ok' && returnAt >= fromAt && returnAt <= toAt)
     .sort((a, b) => a.returnAt - b.returnAt || a.callAt - b.callAt);
-  const times = [...new Set(returned.map(({ returnAt }) => returnAt))];
+  const times = [...new Set(completedOps.map(({ returnAt }) => returnAt))];
   const guessIndex = times.indexOf(guess.returnAt);
   let [low, high] = [0, times.length - 1];
   while (low < high) {
@@ -134,7 +136,7 @@ function culpritOf<State, Input, Output>(
     else low = middle + 1;
   }
   if (high === guessIndex) return guess;
-  return returned.find(({ returnAt }) => returnAt === times[high]) ?? guess;
+  return completedOps.find(({ returnAt }) => returnAt === times[high]) ?? guess;
 }
 
 /** Delta debugging: tries to remove all `candidates`, then halves, quarters, and single ones. */
@@ -145,17 +147,17 @@ function deltaDebug<Op>(
   tryWithout: (operations: readonly Op[], removed: ReadonlySet<Op>) => readonly Op[] | undefined,
 ): readonly Op[] {
   let rest = operations;
-  let untried = candidates;
+  let remainingCandidates = candidates;
   for (let size = candidates.length; size >= 1; size = Math.floor(size / 2)) {
-    const needed: Op[] = [];
-    for (let at = 0; at < untried.length; at += size) {
+    const requiredOps: Op[] = [];
+    for (let at = 0; at < remainingCandidates.length; at += size) {
       if (checker.isExhausted) return rest;
-      const chunk = untried.slice(at, at + size);
+      const chunk = remainingCandidates.slice(at, at + size);
       const smaller = tryWithout(rest, new Set(chunk));
-      if (smaller === undefined) needed.push(...chunk);
+      if (smaller === undefined) requiredOps.push(...chunk);
       else rest = smaller;
     }
-    untried = needed;
+    remainingCandidates = requiredOps;
   }
   return rest;
 }

@@ -13,7 +13,7 @@ import {
   versionedKv,
 } from '../models.ts';
 import { appendAnomalyCore } from './appends.ts';
-import { asUnconstrained, prefixOf, settledAt } from './core.ts';
+import { asUnconstrained, prefixOf, violatingPrefixEnd } from './core.ts';
 import { explainViolation } from './explain.ts';
 import { staleReadCore } from './stale-read.ts';
 import { windowCore } from './window.ts';
@@ -56,8 +56,8 @@ test('the explanation of a denied write is a proof', () => {
       const { pattern, core } = explain(sampler.model, history);
       if (pattern !== 'denied-write') continue;
       proofs++;
-      const weaker = [...core.operations, ...core.relaxed.map(asUnconstrained)];
-      expect([seed, checkLinearizability(sampler.model, weaker).verdict]).toEqual([
+      const weakerHistory = [...core.operations, ...core.relaxed.map(asUnconstrained)];
+      expect([seed, checkLinearizability(sampler.model, weakerHistory).verdict]).toEqual([
         seed,
         'violated',
       ]);
@@ -73,8 +73,8 @@ test('the core of a stale read that is found without a search is a proof', () =>
       const core = staleReadCore(sampler.model, history);
       if (core === undefined) continue;
       proofs++;
-      const weaker = [...core.operations, ...core.relaxed.map(asUnconstrained)];
-      expect([seed, checkLinearizability(sampler.model, weaker).verdict]).toEqual([
+      const weakerHistory = [...core.operations, ...core.relaxed.map(asUnconstrained)];
+      expect([seed, checkLinearizability(sampler.model, weakerHistory).verdict]).toEqual([
         seed,
         'violated',
       ]);
@@ -92,7 +92,7 @@ test('a stale read is found as well before time zero', () => {
         returnAt: op.returnAt - 1000,
       }));
       const [size, shiftedSize] = [history, shifted].map(
-        (each) => staleReadCore(sampler.model, each)?.operations.length,
+        (operations) => staleReadCore(sampler.model, operations)?.operations.length,
       );
       expect([seed, shiftedSize]).toEqual([seed, size]);
     }
@@ -195,9 +195,13 @@ eachSampler('a %s: no order gets past where the search is stuck', { timeout: 0 }
     const result = checkLinearizability(model, history, { lookAheadAfterSteps: 0 });
     if (result.verdict !== 'violated') continue;
     proofs++;
-    const { operations, stuck } = result;
-    const isLegalBy = (time: number) => isLinearizableByBruteForce(model, upTo(operations, time));
-    expect([seed, isLegalBy(settledAt(operations, stuck))]).toEqual([seed, false]);
+    const { operations, stuckOperation } = result;
+    const isLegalBy = (time: number) =>
+      isLinearizableByBruteForce(model, prefixUpTo(operations, time));
+    expect([seed, isLegalBy(violatingPrefixEnd(operations, stuckOperation))]).toEqual([
+      seed,
+      false,
+    ]);
     const { pattern, core } = explainViolation(model, result);
     if (pattern === 'denied-write') continue;
     // Times are whole numbers.
@@ -216,8 +220,11 @@ eachSampler(
     for (let seed = 1; seed <= HISTORIES; seed++) {
       const history = sample(sampler, seed, { size: 5 + (seed % 4), clients: 1 + (seed % 3) });
       const [operations = []] = partition(model, history).values();
-      const stuck = operations.findLast(({ outcome }) => outcome === 'ok');
-      if (!stuck || !windowCore(model, { operations, stuck, steps: 0 }, { remaining: 10_000 }))
+      const stuckOperation = operations.findLast(({ outcome }) => outcome === 'ok');
+      if (
+        !stuckOperation ||
+        !windowCore(model, { operations, stuckOperation, steps: 0 }, { remaining: 10_000 })
+      )
         continue;
       proofs++;
       expect([seed, isLinearizableByBruteForce(model, operations)]).toEqual([seed, false]);
@@ -240,7 +247,10 @@ test.each(Object.entries(WORKLOADS))(
       if (result.verdict !== 'violated') continue;
       violations++;
       const { culprit } = explainViolation(model, result).core;
-      const { verdict } = checkLinearizability(model, upTo(history, settledAt(history, culprit)));
+      const { verdict } = checkLinearizability(
+        model,
+        prefixUpTo(history, violatingPrefixEnd(history, culprit)),
+      );
       expect([seed, verdict]).toEqual([seed, 'violated']);
       expect(culprit.returnAt, `seed ${seed}`).toBeGreaterThanOrEqual(length - 4 * clients - 12);
     }
@@ -248,7 +258,7 @@ test.each(Object.entries(WORKLOADS))(
   },
 );
 
-const upTo = <I, O>(history: History<I, O>, time: number) =>
+const prefixUpTo = <I, O>(history: History<I, O>, time: number) =>
   prefixOf(history, time).map(({ weakened }) => weakened);
 
 function refutationOf<S, I, O>(model: Model<S, I, O>, history: History<I, O>) {

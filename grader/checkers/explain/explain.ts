@@ -36,7 +36,7 @@ export interface Contradiction<Input = unknown, Output = unknown> {
 export interface ExplainOptions {
   /** Formats a time. @default String */
   readonly showTime?: (time: number) => string;
-  /** Whether a legal timing must keep an operation apart from its client's others. @default 'sequential' */
+  /** Whether a suggested timing must keep each client sequential. @default 'sequential' */
   readonly clients?: 'sequential' | 'interchangeable';
 }
 
@@ -58,15 +58,18 @@ export function explainViolation<State, Input, Output>(
   const isLong = history.length >= (hasAppends(history) ? LONG_HISTORY_WITH_APPENDS : LONG_HISTORY);
   const budget = isLong ? longHistoryBudget(refutation) : shortHistoryBudget();
   const checker = new BudgetedChecker(model, budget);
-  const denied = deniedWriteCore(model, history);
-  if (denied !== undefined) {
-    const context = { model, history, core: denied, formatTime: showTime, checker };
-    const [write, read] = [denied.culprit, denied.operations.at(-1) ?? denied.culprit];
+  const rejectedCore = rejectedWriteCore(model, history);
+  if (rejectedCore !== undefined) {
+    const context = { model, history, core: rejectedCore, formatTime: showTime, checker };
+    const [write, read] = [
+      rejectedCore.culprit,
+      rejectedCore.operations.at(-1) ?? rejectedCore.culprit,
+    ];
     return {
       pattern: 'denied-write',
       sentence: `${describeOperation(context, write)} took effect all the same: ${describeOperation(context, read)} saw it.`,
-      core: denied,
-      picture: drawTimeline(context, denied),
+      core: rejectedCore,
+      picture: drawTimeline(context, rejectedCore),
     };
   }
   const core = isLong
@@ -78,8 +81,8 @@ export function explainViolation<State, Input, Output>(
   const legalIf =
     isLong && hasAppends(history) ? undefined : describeLegalTiming(coreContext, clients);
   const proof = isLong && witnesses && ([...witnesses, core.culprit] as typeof history);
-  const drawn = proof ? { ...core, operations: proof.toSorted(byCall) } : core;
-  return { ...match, legalIf, core: drawn, picture: drawTimeline(context, drawn) };
+  const displayedCore = proof ? { ...core, operations: proof.toSorted(byCall) } : core;
+  return { ...match, legalIf, core: displayedCore, picture: drawTimeline(context, displayedCore) };
 }
 
 /** Formats the proof of a direct method. */
@@ -132,7 +135,7 @@ function restrictToCore<S, I, O>(context: PatternContext<S, I, O>): PatternConte
  * Finds the first read that saw the value of a write that was refused, where no other operation
  * wrote that value. The pair proves a violation regardless of the rest of the history.
  */
-function deniedWriteCore<S, I, O>(
+function rejectedWriteCore<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
 ): ViolatingCore<I, O> | undefined {
@@ -142,14 +145,14 @@ function deniedWriteCore<S, I, O>(
     const value = model.written?.(op.input);
     if (value !== undefined) addTo(writers, value, op);
   }
-  const isDenied = (op: Operation<I, O>) =>
+  const isRejected = (op: Operation<I, O>) =>
     op.outcome === 'ok' && model.isRead?.(op.input, op.output) === true;
   const pairs = history.flatMap((read) => {
     const value = read.outcome === 'ok' ? model.seen?.(read.input, read.output) : undefined;
     const valueWriters = value === undefined ? [] : (writers.get(value) ?? []);
     const [write] = valueWriters;
     const isOnlyWriter = write !== undefined && valueWriters.length === 1;
-    const isProof = isOnlyWriter && isDenied(write) && write.callAt < read.returnAt;
+    const isProof = isOnlyWriter && isRejected(write) && write.callAt < read.returnAt;
     return isProof ? [{ write, read }] : [];
   });
   const isNotInitial = ({ read }: { read: Operation<I, O> }) =>
@@ -167,36 +170,42 @@ function describeLegalTiming<S, I, O>(
   clients: ExplainOptions['clients'],
 ): string | undefined {
   const { culprit } = core;
-  const isOwn = (op: Operation) =>
+  const isSameClient = (op: Operation) =>
     clients === 'sequential' &&
     op.client === culprit.client &&
     op.outcome === 'ok' &&
     op !== culprit;
-  const own = history.filter(isOwn);
+  const sameClientOps = history.filter(isSameClient);
   const others = core.operations.filter((op) => op !== culprit);
   const unconstrained = core.relaxed.map(asUnconstrained);
-  const isLegal = (changed: Operation<I, O>, client = '') =>
+  const isLegal = (retimedOp: Operation<I, O>, client = '') =>
     !checker.isExhausted &&
-    checker.verdict([...others, ...unconstrained, { ...changed, client }]) === 'ok';
+    checker.verdict([...others, ...unconstrained, { ...retimedOp, client }]) === 'ok';
   /** A client begins an operation only when its last one has ended. */
-  const isPossible = (changed: Operation<I, O>) =>
-    own.length === 0 ||
-    (own.every((op) => op.returnAt <= changed.callAt || op.callAt >= changed.returnAt) &&
-      isLegal(changed, culprit.client));
+  const keepsSessionOrder = (retimedOp: Operation<I, O>) =>
+    sameClientOps.length === 0 ||
+    (sameClientOps.every(
+      (op) => op.returnAt <= retimedOp.callAt || op.callAt >= retimedOp.returnAt,
+    ) &&
+      isLegal(retimedOp, culprit.client));
   if (isLegal({ ...culprit, callAt: Number.NEGATIVE_INFINITY })) {
-    const ends = others
+    const returnTimes = others
       .map((op) => op.returnAt)
       .filter((t) => Number.isFinite(t) && t < culprit.callAt);
-    const latest = ends.sort((a, b) => b - a).find((t) => isLegal({ ...culprit, callAt: t }));
-    if (latest !== undefined && isPossible({ ...culprit, callAt: latest }))
+    const latest = returnTimes
+      .sort((a, b) => b - a)
+      .find((t) => isLegal({ ...culprit, callAt: t }));
+    if (latest !== undefined && keepsSessionOrder({ ...culprit, callAt: latest }))
       return `legal if it had begun by ${formatTime(latest)}`;
   }
   if (isLegal({ ...culprit, returnAt: Number.POSITIVE_INFINITY })) {
-    const starts = others.map((op) => op.callAt).filter((t) => t > culprit.returnAt);
-    const first = starts.sort((a, b) => a - b).find((t) => isLegal({ ...culprit, returnAt: t }));
-    if (first !== undefined && isPossible({ ...culprit, returnAt: first }))
+    const callTimes = others.map((op) => op.callAt).filter((t) => t > culprit.returnAt);
+    const first = callTimes.sort((a, b) => a - b).find((t) => isLegal({ ...culprit, returnAt: t }));
+    if (first !== undefined && keepsSessionOrder({ ...culprit, returnAt: first }))
       return `legal if it had ended at ${formatTime(first)} or later`;
   }
   const unbounded = { ...culprit, callAt: -Infinity, returnAt: Infinity };
-  return own.length === 0 && isLegal(unbounded) ? 'legal if real time did not matter' : undefined;
+  return sameClientOps.length === 0 && isLegal(unbounded)
+    ? 'legal if real time did not matter'
+    : undefined;
 }

@@ -23,7 +23,7 @@ interface PatternMatch {
   readonly witnesses?: readonly Operation[];
 }
 
-const seenBy = <S, I, O>({ model }: PatternContext<S, I, O>, op: Operation<I, O>) =>
+const valueReadBy = <S, I, O>({ model }: PatternContext<S, I, O>, op: Operation<I, O>) =>
   op.outcome === 'ok' ? model.seen?.(op.input, op.output) : undefined;
 
 const writersOf = <S, I, O>({ model, history }: PatternContext<S, I, O>, value: string) =>
@@ -31,22 +31,22 @@ const writersOf = <S, I, O>({ model, history }: PatternContext<S, I, O>, value: 
 
 export function matchPattern<S, I, O>(context: PatternContext<S, I, O>): PatternMatch {
   return (
-    neverWritten(context) ??
-    futureRead(context) ??
-    missingOrDuplicateAppend(context) ??
-    resurrection(context) ??
-    staleRead(context) ??
-    lostWrite(context) ??
-    splitBrain(context) ??
-    misplacedAppend(context) ??
-    noOrder(context)
+    matchNeverWritten(context) ??
+    matchFutureRead(context) ??
+    matchMissingOrDuplicateAppend(context) ??
+    matchResurrectedValue(context) ??
+    matchStaleRead(context) ??
+    matchLostWrite(context) ??
+    matchSplitBrain(context) ??
+    matchMisplacedAppend(context) ??
+    describeNoOrder(context)
   );
 }
 
 /** No operation wrote this value, and it is not the initial one. */
-function neverWritten<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+function matchNeverWritten<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
   const { model, core, history, checker } = context;
-  const value = seenBy(context, core.culprit);
+  const value = valueReadBy(context, core.culprit);
   if (value === undefined || hasAppends(history) || writersOf(context, value).length > 0) {
     return undefined;
   }
@@ -62,9 +62,9 @@ function neverWritten<S, I, O>(context: PatternContext<S, I, O>): PatternMatch |
 }
 
 /** The value was written only after it had been read. */
-function futureRead<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+function matchFutureRead<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
   const { core, formatTime } = context;
-  const value = seenBy(context, core.culprit);
+  const value = valueReadBy(context, core.culprit);
   if (value === undefined) return undefined;
   const writers = writersOf(context, value);
   if (writers.length === 0 || writers.some(({ callAt }) => callAt <= core.culprit.returnAt)) {
@@ -79,10 +79,10 @@ function futureRead<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | u
 }
 
 /** Newer values had been written and acknowledged before the read began. */
-function staleRead<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+function matchStaleRead<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
   const { model, core, history, formatTime } = context;
   const { culprit } = core;
-  const value = seenBy(context, culprit);
+  const value = valueReadBy(context, culprit);
   if (value === undefined || hasAppends(history)) return undefined;
   const writers = writersOf(context, value).filter(({ callAt }) => callAt <= culprit.returnAt);
   // Without a writer this is the initial value, which is older than all writes.
@@ -90,33 +90,36 @@ function staleRead<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | un
     (latest, { returnAt }) => Math.max(latest, returnAt),
     -Infinity,
   );
-  const newer = history.filter((op) => {
+  const newerWrites = history.filter((op) => {
     const isWrite = op.outcome === 'ok' && model.isRead?.(op.input, op.output) !== true;
     return isWrite && op.callAt > lastWriteReturnAt && precedes(op, culprit);
   });
-  if (newer.length === 0) return undefined;
-  const first = newer.reduce((a, b) => (a.returnAt < b.returnAt ? a : b));
-  const overwritten = `${describeOperation(context, first)} had been acknowledged before it began, at ${formatTime(culprit.callAt)}`;
-  const more = newer.length > 1 ? ` (${plural(newer.length, 'newer write')} in all)` : '';
+  if (newerWrites.length === 0) return undefined;
+  const first = newerWrites.reduce((a, b) => (a.returnAt < b.returnAt ? a : b));
+  const overwriteText = `${describeOperation(context, first)} had been acknowledged before it began, at ${formatTime(culprit.callAt)}`;
+  const countSuffix =
+    newerWrites.length > 1 ? ` (${plural(newerWrites.length, 'newer write')} in all)` : '';
   return {
     pattern: 'stale-read',
-    sentence: `${describeOperation(context, culprit)} is stale: ${overwritten}${more}.`,
+    sentence: `${describeOperation(context, culprit)} is stale: ${overwriteText}${countSuffix}.`,
   };
 }
 
 /** The read returns a value that another read had already seen replaced. */
-function resurrection<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+function matchResurrectedValue<S, I, O>(
+  context: PatternContext<S, I, O>,
+): PatternMatch | undefined {
   const { core, history } = context;
   const { culprit } = core;
-  const value = seenBy(context, culprit);
+  const value = valueReadBy(context, culprit);
   if (value === undefined || hasAppends(history)) return undefined;
   const lastWriteReturnAt = writersOf(context, value).reduce(
     (latest, { returnAt }) => Math.max(latest, returnAt),
     Number.NEGATIVE_INFINITY,
   );
   const other = history.find((op) => {
-    const seen = seenBy(context, op);
-    const isOther = seen !== undefined && seen !== value;
+    const readValue = valueReadBy(context, op);
+    const isOther = readValue !== undefined && readValue !== value;
     return isOther && op.callAt > lastWriteReturnAt && precedes(op, culprit);
   });
   if (other === undefined || !Number.isFinite(lastWriteReturnAt)) return undefined;
@@ -127,7 +130,7 @@ function resurrection<S, I, O>(context: PatternContext<S, I, O>): PatternMatch |
 }
 
 /** The culprit's output contradicts a single acknowledged write. */
-function lostWrite<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+function matchLostWrite<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
   const { model, core } = context;
   // The core of a window always includes its start, even if the violation does not depend on it.
   const [write, ...others] = core.operations.filter(
@@ -143,12 +146,12 @@ function lostWrite<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | un
 }
 
 /** The read contains an append too often, or lacks one. */
-function missingOrDuplicateAppend<S, I, O>(
+function matchMissingOrDuplicateAppend<S, I, O>(
   context: PatternContext<S, I, O>,
 ): PatternMatch | undefined {
   const { model, core, history } = context;
   const { culprit } = core;
-  const value = seenBy(context, culprit);
+  const value = valueReadBy(context, culprit);
   if (value === undefined || !hasAppends(history)) return undefined;
   const anomaly = new AppendIndex(model, history).anomalyOf(culprit, value);
   if (anomaly?.kind === 'duplicate') {
@@ -162,44 +165,45 @@ function missingOrDuplicateAppend<S, I, O>(
   }
   if (anomaly?.kind === 'lost') {
     const [first, ...others] = anomaly.appends;
-    const more = others.length > 0 ? ` (and ${plural(others.length, 'other append')})` : '';
+    const countSuffix = others.length > 0 ? ` (and ${plural(others.length, 'other append')})` : '';
     return {
       pattern: 'lost-append',
       witnesses: [first],
-      sentence: `${describeOperation(context, culprit)} lacks ${JSON.stringify(appendedBy(first))}${more}: ${describeOperation(context, first)} had been acknowledged before it began.`,
+      sentence: `${describeOperation(context, culprit)} lacks ${JSON.stringify(appendedBy(first))}${countSuffix}: ${describeOperation(context, first)} had been acknowledged before it began.`,
     };
   }
   const mayBeOverwritten = overwriteTest(context);
-  const ahead = history.find((op) => {
-    const seen = seenBy(context, op);
-    const isLonger = seen !== undefined && seen.length > value.length && seen.startsWith(value);
+  const longerRead = history.find((op) => {
+    const readValue = valueReadBy(context, op);
+    const isLonger =
+      readValue !== undefined && readValue.length > value.length && readValue.startsWith(value);
     return isLonger && precedes(op, culprit) && !mayBeOverwritten(op);
   });
-  if (ahead === undefined) return undefined;
+  if (longerRead === undefined) return undefined;
   return {
     pattern: 'stale-read',
-    sentence: `${describeOperation(context, culprit)} is stale: ${describeOperation(context, ahead)} had already seen more.`,
-    witnesses: [ahead],
+    sentence: `${describeOperation(context, culprit)} is stale: ${describeOperation(context, longerRead)} had already seen more.`,
+    witnesses: [longerRead],
   };
 }
 
 /** The read contains an append too early, or two in the wrong order. */
-function misplacedAppend<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+function matchMisplacedAppend<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
   const { model, core, history, formatTime } = context;
-  const value = seenBy(context, core.culprit);
+  const value = valueReadBy(context, core.culprit);
   if (value === undefined || !hasAppends(history)) return undefined;
   const anomaly = new AppendIndex(model, history).anomalyOf(core.culprit, value);
   if (anomaly?.kind !== 'early' && anomaly?.kind !== 'swapped') return undefined;
-  const [append, later] = anomaly.appends;
-  const piece = (op: Operation) => JSON.stringify(appendedBy(op));
-  const has = `${describeOperation(context, core.culprit)} has ${piece(append)}`;
+  const [append, laterAppend] = anomaly.appends;
+  const formatAppended = (op: Operation) => JSON.stringify(appendedBy(op));
+  const readText = `${describeOperation(context, core.culprit)} has ${formatAppended(append)}`;
   return {
     witnesses: anomaly.appends,
-    pattern: later === undefined ? 'read-from-the-future' : 'swapped-appends',
+    pattern: laterAppend === undefined ? 'read-from-the-future' : 'swapped-appends',
     sentence:
-      later === undefined
-        ? `${has}, which ${append.client} only began to append at ${formatTime(append.callAt)}.`
-        : `${has} behind ${piece(later)}, though ${describeOperation(context, append)} had been acknowledged before ${later.client} began, at ${formatTime(later.callAt)}.`,
+      laterAppend === undefined
+        ? `${readText}, which ${append.client} only began to append at ${formatTime(append.callAt)}.`
+        : `${readText} behind ${formatAppended(laterAppend)}, though ${describeOperation(context, append)} had been acknowledged before ${laterAppend.client} began, at ${formatTime(laterAppend.callAt)}.`,
   };
 }
 
@@ -210,14 +214,14 @@ function overwriteTest<S, I, O>({ model, history, core: { culprit } }: PatternCo
 }
 
 /** Two reads have diverged: neither value is a prefix of the other. */
-function splitBrain<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+function matchSplitBrain<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
   const { core, history } = context;
-  const value = seenBy(context, core.culprit);
+  const value = valueReadBy(context, core.culprit);
   if (value === undefined || !hasAppends(history)) return undefined;
   const mayBeOverwritten = overwriteTest(context);
   const other = core.operations.find((op) => {
-    const seen = mayBeOverwritten(op) ? undefined : seenBy(context, op);
-    return seen !== undefined && !seen.startsWith(value) && !value.startsWith(seen);
+    const readValue = mayBeOverwritten(op) ? undefined : valueReadBy(context, op);
+    return readValue !== undefined && !readValue.startsWith(value) && !value.startsWith(readValue);
   });
   if (other === undefined) return undefined;
   return {
@@ -227,10 +231,11 @@ function splitBrain<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | u
   };
 }
 
-function noOrder<S, I, O>(context: PatternContext<S, I, O>): PatternMatch {
+function describeNoOrder<S, I, O>(context: PatternContext<S, I, O>): PatternMatch {
   const { core } = context;
   const others = core.operations.filter((op) => op !== core.culprit);
-  const hidden = others.length >= OPERATIONS_DRAWN_MAX ? ' (the last of them are drawn)' : '';
+  const truncationNote =
+    others.length >= OPERATIONS_DRAWN_MAX ? ' (the last of them are drawn)' : '';
   if (core.start !== undefined && others.length === 1) {
     const sentence = `${describeOperation(context, core.culprit)} cannot follow ${describeOperation(context, core.start)}, whatever took effect between them.`;
     return { pattern: 'no-order', sentence };
@@ -238,7 +243,7 @@ function noOrder<S, I, O>(context: PatternContext<S, I, O>): PatternMatch {
   const rest =
     others.length === 0
       ? ', whatever else happened'
-      : ` together with ${plural(others.length, 'other operation')}${hidden}`;
+      : ` together with ${plural(others.length, 'other operation')}${truncationNote}`;
   return {
     pattern: 'no-order',
     sentence: `${describeOperation(context, core.culprit)} fits into no order${rest}.`,

@@ -17,45 +17,46 @@ export function staleReadCore<State, Input, Output>(
   type Op = Operation<Input, Output>;
   const { isBlind, written, seen } = model;
   if (isBlind === undefined || written === undefined || seen === undefined) return undefined;
-  const all = [...history].sort((a, b) => a.callAt - b.callAt);
+  const opsByCall = [...history].sort((a, b) => a.callAt - b.callAt);
   const writers = new Map<string, { readonly callAt: number; readonly latestReturnAt: number }[]>();
-  for (const { input, callAt, returnAt } of all) {
+  for (const { input, callAt, returnAt } of opsByCall) {
     const value = written(input);
     if (value === undefined) continue;
-    const before = writers.get(value) ?? [];
-    if (before.length === 0) writers.set(value, before);
+    const earlierOps = writers.get(value) ?? [];
+    if (earlierOps.length === 0) writers.set(value, earlierOps);
     // `latestReturnAt` is when this write and all earlier ones of the value had returned.
-    before.push({
+    earlierOps.push({
       callAt,
-      latestReturnAt: Math.max(before.at(-1)?.latestReturnAt ?? returnAt, returnAt),
+      latestReturnAt: Math.max(earlierOps.at(-1)?.latestReturnAt ?? returnAt, returnAt),
     });
   }
-  const writes = all.filter(({ input, outcome }) => outcome === 'ok' && isBlind(input));
+  const writes = opsByCall.filter(({ input, outcome }) => outcome === 'ok' && isBlind(input));
   /** For each suffix of `writes`, the write that returns first. */
   const earliestReturning: Op[] = [];
   for (let i = writes.length - 1; i >= 0; i--) {
     const [write, next] = [writes[i] as Op, earliestReturning[i + 1]];
     earliestReturning[i] = next !== undefined && next.returnAt < write.returnAt ? next : write;
   }
-  let found: { readonly read: Op; readonly newer: Op; readonly value: string } | undefined;
-  for (const read of all) {
+  let staleRead: { readonly read: Op; readonly newerWrite: Op; readonly value: string } | undefined;
+  for (const read of opsByCall) {
     const value = read.outcome === 'ok' ? seen(read.input, read.output) : undefined;
-    if (value === undefined || (found && found.read.returnAt <= read.returnAt)) continue;
+    if (value === undefined || (staleRead && staleRead.read.returnAt <= read.returnAt)) continue;
     const valueWriters = writers.get(value) ?? [];
     const latestReturnAt =
       valueWriters[countCalledBy(valueWriters, read.returnAt) - 1]?.latestReturnAt ??
       Number.NEGATIVE_INFINITY;
-    const newer = earliestReturning[countCalledBy(writes, latestReturnAt)];
-    if (newer !== undefined && newer.returnAt < read.callAt) found = { read, newer, value };
+    const newerWrite = earliestReturning[countCalledBy(writes, latestReturnAt)];
+    if (newerWrite !== undefined && newerWrite.returnAt < read.callAt)
+      staleRead = { read, newerWrite, value };
   }
-  if (found === undefined) return undefined;
-  const { read, newer, value } = found;
-  const isNeeded = (op: Op) => op === read || op === newer || written(op.input) === value;
-  const before = all.slice(0, countCalledBy(all, read.returnAt));
+  if (staleRead === undefined) return undefined;
+  const { read, newerWrite, value } = staleRead;
+  const isNeeded = (op: Op) => op === read || op === newerWrite || written(op.input) === value;
+  const earlierOps = opsByCall.slice(0, countCalledBy(opsByCall, read.returnAt));
   return {
-    operations: before.filter(isNeeded),
+    operations: earlierOps.filter(isNeeded),
     culprit: read,
-    relaxed: before.filter((op) => !isNeeded(op)),
+    relaxed: earlierOps.filter((op) => !isNeeded(op)),
   };
 }
 

@@ -3,7 +3,7 @@ import { type History, knownOutput, type Operation } from '../history.ts';
 
 /** A timeline shows at most this many operations, the last ones. */
 export const OPERATIONS_DRAWN_MAX = 9;
-const PICTURE_WIDTH = 78;
+const DIAGRAM_WIDTH = 78;
 
 export interface OperationFormat<Input, Output> {
   readonly model: { describe(input: Input, output: Output | undefined): string };
@@ -35,23 +35,23 @@ export function drawTimeline<I, O>(
   { model, formatTime }: OperationFormat<I, O>,
   core: { readonly operations: History<I, O>; readonly culprit: Operation<I, O> },
 ): string[] {
-  const drawn = core.operations.slice(-OPERATIONS_DRAWN_MAX);
-  const times = [...new Set(drawn.flatMap((op) => [op.callAt, op.returnAt]))]
+  const visibleOps = core.operations.slice(-OPERATIONS_DRAWN_MAX);
+  const times = [...new Set(visibleOps.flatMap((op) => [op.callAt, op.returnAt]))]
     .filter(Number.isFinite)
     .sort((a, b) => a - b);
-  const clients = [...new Set(drawn.map((op) => op.client))];
+  const clients = [...new Set(visibleOps.map((op) => op.client))];
   const margin = Math.max(...clients.map((c) => c.length)) + 2;
   // The drawing is not to scale: consecutive events are equally far apart.
-  const step = Math.max(3, Math.min(12, Math.floor((PICTURE_WIDTH - margin - 3) / times.length)));
+  const step = Math.max(3, Math.min(12, Math.floor((DIAGRAM_WIDTH - margin - 3) / times.length)));
   const column = (time: number) => margin + step * times.indexOf(time);
   const lanes = clients.map((client) => {
-    const lane = client.padEnd(PICTURE_WIDTH + margin).split('');
-    for (const [i, op] of drawn.entries()) {
+    const lane = client.padEnd(DIAGRAM_WIDTH + margin).split('');
+    for (const [i, op] of visibleOps.entries()) {
       if (op.client !== client) continue;
       const from = column(op.callAt);
       const isOpen = !Number.isFinite(op.returnAt);
       const to = isOpen
-        ? Math.min(PICTURE_WIDTH - 2, column(times.at(-1) as number) + 2)
+        ? Math.min(DIAGRAM_WIDTH - 2, column(times.at(-1) as number) + 2)
         : column(op.returnAt);
       for (let x = from; x <= to; x++) lane[x] = '─';
       lane[from] = '├';
@@ -59,13 +59,13 @@ export function drawTimeline<I, O>(
       const middle = Math.floor((from + to) / 2);
       lane[middle === from ? from + 1 : middle] = String(i + 1);
     }
-    return lane.join('').trimEnd().slice(0, PICTURE_WIDTH);
+    return lane.join('').trimEnd().slice(0, DIAGRAM_WIDTH);
   });
-  const list = drawn.map((op, i) => {
+  const legend = visibleOps.map((op, i) => {
     const description = model.describe(op.input, knownOutput(op));
     const end = Number.isFinite(op.returnAt) ? formatTime(op.returnAt) : 'never answered';
     const mark = op === core.culprit ? '  <' : '';
     return `${i + 1}  ${op.client.padEnd(margin - 2)}  ${shortenOperation(description, 44)}  ${formatTime(op.callAt)} – ${end}${mark}`;
   });
-  return [...lanes.slice(0, 12), '', ...list];
+  return [...lanes.slice(0, 12), '', ...legend];
 }

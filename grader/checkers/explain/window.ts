@@ -10,7 +10,13 @@ import { byCall, type Operation } from '../history.ts';
 import type { Refutation } from '../linearizability/check.ts';
 import type { Model } from '../models.ts';
 import { type Budget, BudgetedChecker } from './budgeted-checker.ts';
-import { asIndeterminate, minimizeCore, prefixOf, settledAt, type ViolatingCore } from './core.ts';
+import {
+  asIndeterminate,
+  minimizeCore,
+  prefixOf,
+  type ViolatingCore,
+  violatingPrefixEnd,
+} from './core.ts';
 
 /** The share of the budget for one window. Finding a window matters more than minimising it. */
 const BUDGET_SHARE = 2 / 3;
@@ -32,15 +38,17 @@ export const modelStartingAfter = <S, I, O>(
 /** Returns undefined if no window within the budget shows a violation. */
 export function windowCore<State, Input, Output>(
   model: Model<State, Input, Output>,
-  { operations: history, stuck }: Refutation<Input, Output>,
+  { operations: history, stuckOperation }: Refutation<Input, Output>,
   budget: Budget,
 ): ViolatingCore<Input, Output> | undefined {
   type Op = Operation<Input, Output>;
-  // `stuck` may merely overlap the first offending return. A window must start before both.
+  // `stuckOperation` may only overlap the first illegal return. A window must start before both.
   const startDeadline = history.reduce(
     (time, op) =>
-      op.outcome === 'ok' && op.returnAt >= stuck.callAt ? Math.min(time, op.callAt) : time,
-    stuck.callAt,
+      op.outcome === 'ok' && op.returnAt >= stuckOperation.callAt
+        ? Math.min(time, op.callAt)
+        : time,
+    stuckOperation.callAt,
   );
   const starts = history
     .filter(
@@ -48,16 +56,16 @@ export function windowCore<State, Input, Output>(
         op.outcome === 'ok' && op.returnAt < startDeadline && stateAfter(model, op) !== undefined,
     )
     .sort((a, b) => b.returnAt - a.returnAt);
-  const endAt = settledAt(history, stuck);
+  const endAt = violatingPrefixEnd(history, stuckOperation);
   for (
     let distance = 1;
     distance <= starts.length && budget.remaining > 0;
     distance = Math.ceil(distance * GROWTH_FACTOR)
   ) {
     const start = starts[distance - 1] as Op;
-    const later = history.filter((op) => op !== start && op.returnAt >= start.callAt);
+    const laterOps = history.filter((op) => op !== start && op.returnAt >= start.callAt);
     const originals = new Map<Op, Op>();
-    for (const { weakened, original } of prefixOf(later, endAt)) {
+    for (const { weakened, original } of prefixOf(laterOps, endAt)) {
       if (original.callAt > start.returnAt) originals.set(weakened, original);
       else if (!isRead(model, original)) originals.set(asIndeterminate(original), original);
     }

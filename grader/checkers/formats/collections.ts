@@ -8,14 +8,14 @@ import {
   type SetInput,
 } from '../models.ts';
 import { canonicalJson, quote } from '../value.ts';
-import { HistoryError } from './form.ts';
+import { HistoryError } from './parser.ts';
 import {
   type Keyed,
   type ModelReader,
   operationOf,
   perKey,
   requireAcknowledged,
-  required,
+  requireField,
   throwUnknownOperation,
 } from './reader.ts';
 import type { RawOperation } from './recording.ts';
@@ -30,7 +30,7 @@ function elementOf(value: unknown): string {
 
 /** The elements that a read of a set returned. */
 export function elementsOf(raw: RawOperation): string[] {
-  const elements = required(raw, 'answered') ?? [];
+  const elements = requireField(raw, 'result') ?? [];
   if (Array.isArray(elements) || elements instanceof Set) return Array.from(elements, elementOf);
   throw new HistoryError(raw.line, `a set was read as ${quote(elements)}; expected its elements`);
 }
@@ -52,13 +52,16 @@ export function counterReader(): ModelReader<
       const { f } = raw;
       if (f === 'read') {
         if (raw.outcome !== 'ok') return undefined;
-        const value = requireInteger(raw, required(raw, 'answered'));
+        const value = requireInteger(raw, requireField(raw, 'result'));
         return operationOf(raw, { kind: 'read', key }, { value });
       }
       const isIncrement = f === 'add' || f === 'increment' || f === 'inc';
       if (!isIncrement && f !== 'decrement' && f !== 'dec')
         return throwUnknownOperation(raw, ['read', 'add', 'increment', 'decrement']);
-      const by = requireInteger(raw, f === 'add' ? required(raw, 'asked') : (raw.asked ?? 1));
+      const by = requireInteger(
+        raw,
+        f === 'add' ? requireField(raw, 'argument') : (raw.argument ?? 1),
+      );
       magnitudeSum += Math.abs(by);
       if (!Number.isSafeInteger(magnitudeSum))
         throw new HistoryError(raw.line, 'the sum is too large to be exact');
@@ -68,7 +71,7 @@ export function counterReader(): ModelReader<
   };
 }
 
-/** Reads a grow-only set. A read returns all elements, in any order. Maelstrom adds by `broadcast`. */
+/** Reads a grow-only set. A read returns all elements, unordered. Maelstrom adds by `broadcast`. */
 export const setReader: ModelReader<
   readonly string[],
   Keyed<SetInput>,
@@ -78,7 +81,7 @@ export const setReader: ModelReader<
   read(raw, key) {
     const { f } = raw;
     if (f === 'add' || f === 'broadcast') {
-      const value = elementOf(required(raw, 'asked'));
+      const value = elementOf(requireField(raw, 'argument'));
       requireAcknowledged(raw);
       return operationOf(raw, { kind: 'add', key, value });
     }
@@ -101,14 +104,14 @@ export const queueReader: ModelReader<
   read(raw, key) {
     const { f } = raw;
     if (f === 'enqueue') {
-      const value = elementOf(required(raw, 'asked'));
+      const value = elementOf(requireField(raw, 'argument'));
       requireAcknowledged(raw);
       return operationOf(raw, { kind: 'enqueue', key, value });
     }
     if (f !== 'dequeue') return throwUnknownOperation(raw, ['enqueue', 'dequeue', 'drain']);
     if (raw.outcome !== 'ok') return operationOf(raw, { kind: 'dequeue', key });
-    const answer = required(raw, 'answered');
-    const value = answer === null ? null : elementOf(answer);
+    const dequeuedValue = requireField(raw, 'result');
+    const value = dequeuedValue === null ? null : elementOf(dequeuedValue);
     return operationOf(raw, { kind: 'dequeue', key }, { value });
   },
 };

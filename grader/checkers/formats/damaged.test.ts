@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { HistoryError } from './form.ts';
+import { HistoryError } from './parser.ts';
 import { readHistory } from './read.ts';
 
 const EVENTS = [
@@ -38,7 +38,7 @@ const FILES: Readonly<Record<string, string>> = {
 };
 
 /** Counts the invocations and completions that were read. Rethrows any error but a HistoryError. */
-function count(bytes: Buffer): number | 'refused' {
+function countEvents(bytes: Buffer): number | 'refused' {
   try {
     const operations = readHistory(bytes.toString());
     return operations.length + operations.filter(({ outcome }) => outcome !== 'unknown').length;
@@ -55,17 +55,17 @@ const RUNS = { seed: 7, numRuns: 800 };
 const fraction = fc.integer({ min: 0, max: 9999 }).map((part) => part / 10_000);
 
 test.each(Object.entries(FILES))('%s with one character inserted or replaced', (_, text) => {
-  const all = count(Buffer.from(text)) as number;
-  expect(all).toBeGreaterThan(5);
+  const totalEvents = countEvents(Buffer.from(text)) as number;
+  expect(totalEvents).toBeGreaterThan(5);
   // There is no semicolon here, because a comment rightly hides the rest of its line.
   const character = fc.constantFrom(...'{}[]()":,\\ 09-.abkorz\t\n\u0001é');
   fc.assert(
-    fc.property(fraction, character, fc.nat(1), (where, inserted, deleted) => {
-      const at = Math.floor(where * text.length);
+    fc.property(fraction, character, fc.nat(1), (position, inserted, deleted) => {
+      const at = Math.floor(position * text.length);
       const damaged = text.slice(0, at) + inserted + text.slice(at + deleted);
-      const understood = count(Buffer.from(damaged));
-      if (understood !== 'refused' && understood < all)
-        throw new Error(`${understood} events of ${all} are left of\n${damaged}`);
+      const parsedEvents = countEvents(Buffer.from(damaged));
+      if (parsedEvents !== 'refused' && parsedEvents < totalEvents)
+        throw new Error(`${parsedEvents} events of ${totalEvents} are left of\n${damaged}`);
     }),
     RUNS,
   );
@@ -79,7 +79,7 @@ test.each(Object.entries(FILES))('%s spliced with random bytes', (_, text) => {
   const junk = fc.uint8Array({ maxLength: 12 }).map((bytes) => Buffer.from(bytes));
   fc.assert(
     fc.property(fc.array(fc.oneof(piece, junk), { maxLength: 6 }), (parts) => {
-      count(Buffer.concat(parts));
+      countEvents(Buffer.concat(parts));
     }),
     RUNS,
   );

@@ -5,7 +5,7 @@
  * guess could blame a correct queue.
  */
 import { canonicalJson, quote } from '../value.ts';
-import { HistoryError } from './form.ts';
+import { HistoryError } from './parser.ts';
 import type { RawOperation } from './recording.ts';
 
 /** @throws {HistoryError} */
@@ -25,20 +25,24 @@ export function expandDrains(history: readonly RawOperation[]): readonly RawOper
   });
 }
 
-const hasValue = ({ f, outcome, answered }: RawOperation) =>
-  f === 'enqueue' || (outcome === 'ok' && answered !== null);
+const hasValue = ({ f, outcome, result }: RawOperation) =>
+  f === 'enqueue' || (outcome === 'ok' && result !== null);
 
 function dequeuesOf(drain: RawOperation, others: readonly RawOperation[]): RawOperation[] {
-  const { line, answered, callAt, returnAt } = drain;
-  const values = answered === null ? [] : answered;
+  const { line, result, callAt, returnAt } = drain;
+  const values = result === null ? [] : result;
   if (!Array.isArray(values))
-    throw new HistoryError(line, `the drain returned ${quote(answered)}; expected its elements`);
+    throw new HistoryError(line, `the drain returned ${quote(result)}; expected its elements`);
   const isOutside = (time: number) => time < callAt || time > returnAt;
-  const isAlone = others.every((other) => isOutside(other.callAt) && isOutside(other.returnAt));
-  const answers = [...values, null];
-  const timeAt = (part: number) => callAt + ((returnAt - callAt) * part) / answers.length;
-  return answers.map((value, i) => {
-    const dequeue = { ...drain, f: 'dequeue', answered: value };
-    return isAlone ? { ...dequeue, callAt: timeAt(i), returnAt: timeAt(i + 1) } : dequeue;
+  const hasNoConcurrentEvents = others.every(
+    (other) => isOutside(other.callAt) && isOutside(other.returnAt),
+  );
+  const dequeuedValues = [...values, null];
+  const timeAt = (part: number) => callAt + ((returnAt - callAt) * part) / dequeuedValues.length;
+  return dequeuedValues.map((value, i) => {
+    const dequeue = { ...drain, f: 'dequeue', result: value };
+    return hasNoConcurrentEvents
+      ? { ...dequeue, callAt: timeAt(i), returnAt: timeAt(i + 1) }
+      : dequeue;
   });
 }

@@ -16,17 +16,22 @@ import {
   OPEN_VECTOR,
   type Parser,
   QUOTE,
-} from './form.ts';
+} from './parser.ts';
 
 const HASH = 35;
 const OPEN_LIST = 40;
 const CLOSE_LIST = 41;
 
-const CLOSING = { '(': CLOSE_LIST, '[': CLOSE_VECTOR, '{': CLOSE_MAP, '#{': CLOSE_MAP } as const;
-type Opening = keyof typeof CLOSING;
+const CLOSING_BRACKETS = {
+  '(': CLOSE_LIST,
+  '[': CLOSE_VECTOR,
+  '{': CLOSE_MAP,
+  '#{': CLOSE_MAP,
+} as const;
+type OpeningBracket = keyof typeof CLOSING_BRACKETS;
 
-const notClosed = (open: Opening) =>
-  `"${open}" is not closed by "${String.fromCharCode(CLOSING[open])}"`;
+const unclosedMessage = (open: OpeningBracket) =>
+  `"${open}" is not closed by "${String.fromCharCode(CLOSING_BRACKETS[open])}"`;
 
 /** A log has a form in each line, and a new reader for each would cost more than the form. */
 let formReader: EdnReader | undefined;
@@ -35,18 +40,18 @@ let formReader: EdnReader | undefined;
 export function readEdnForm(text: string, line = 1): { value: unknown; rest: string } {
   formReader ??= new EdnReader();
   formReader.start(text, { line, isLast: true });
-  return { value: formReader.form(0), rest: text.slice(formReader.at) };
+  return { value: formReader.readForm(0), rest: text.slice(formReader.offset) };
 }
 
 /**
- * Parses a sequence of events, of which it keeps the fields that Jepsen defines. A top-level list or
+ * Parses a sequence of events and keeps the fields that Jepsen defines. A top-level list or
  * vector is flattened into its elements.
  */
 export class EdnParser implements Parser {
   readonly #reader = new EdnReader();
   readonly #onForm: OnForm;
   /** The top-level list or vector that is being read. */
-  #list: { readonly open: Opening; readonly line: number } | undefined;
+  #list: { readonly open: OpeningBracket; readonly line: number } | undefined;
   line = 1;
 
   constructor(onForm: OnForm) {
@@ -56,33 +61,34 @@ export class EdnParser implements Parser {
   parse(text: string, { isLast }: { readonly isLast: boolean }): number {
     const reader = this.#reader;
     reader.start(text, { line: this.line, isLast });
-    let parsed = 0;
+    let parsedLength = 0;
     try {
       for (let hasMore = true; hasMore; ) {
-        hasMore = this.#next();
-        parsed = reader.at;
+        hasMore = this.#parseNext();
+        parsedLength = reader.offset;
         this.line = reader.line;
       }
     } catch (error) {
       if (error !== INCOMPLETE) throw error;
     }
-    if (isLast && this.#list) throw new HistoryError(this.#list.line, notClosed(this.#list.open));
-    return parsed;
+    if (isLast && this.#list)
+      throw new HistoryError(this.#list.line, unclosedMessage(this.#list.open));
+    return parsedLength;
   }
 
   /** Reads one element or bracket. Returns false at the end of the text. */
-  #next(): boolean {
+  #parseNext(): boolean {
     const reader = this.#reader;
     const char = reader.peekForm(0);
     const { line } = reader;
     if (char === END) return false;
     if (this.#list === undefined && (char === OPEN_VECTOR || char === OPEN_LIST)) {
       this.#list = { open: char === OPEN_LIST ? '(' : '[', line };
-      reader.at++;
-    } else if (this.#list !== undefined && char === CLOSING[this.#list.open]) {
+      reader.offset++;
+    } else if (this.#list !== undefined && char === CLOSING_BRACKETS[this.#list.open]) {
       this.#list = undefined;
-      reader.at++;
-    } else this.#onForm(reader.event(), line);
+      reader.offset++;
+    } else this.#onForm(reader.readEvent(), line);
     return true;
   }
 }
@@ -116,110 +122,110 @@ class EdnReader extends EdnScanner {
   /** Like `peek`, but also skips the forms that `#_` discards. */
   peekForm(depth: number): number {
     let char = this.peek();
-    for (; char === HASH && this.text[this.at + 1] === '_'; char = this.peek()) {
-      this.at += 2;
-      this.form(depth + 1);
+    for (; char === HASH && this.text[this.offset + 1] === '_'; char = this.peek()) {
+      this.offset += 2;
+      this.readForm(depth + 1);
     }
     return char;
   }
 
-  form(depth: number): unknown {
+  readForm(depth: number): unknown {
     if (depth === 0) this.#elementCount = 0;
     this.#requireDepth(depth);
-    return this.#formAt(this.peekForm(depth), depth);
+    return this.#readFormAt(this.peekForm(depth), depth);
   }
 
   /** A top-level form. Of a map, with a tag or without, only the fields of an event are kept. */
-  event(): unknown {
+  readEvent(): unknown {
     this.#elementCount = 0;
-    if (this.peek() === HASH && this.text[this.at + 1] !== '{') this.#skipTag();
+    if (this.peek() === HASH && this.text[this.offset + 1] !== '{') this.#skipTag();
     const char = this.peekForm(0);
-    if (char !== OPEN_MAP) return this.#formAt(char, 0);
+    if (char !== OPEN_MAP) return this.#readFormAt(char, 0);
     const fields = new EventFields();
-    this.#entries(0, fields);
+    this.#readEntries(0, fields);
     return fields;
   }
 
   #skipTag(): void {
-    this.at++;
-    this.atom();
+    this.offset++;
+    this.readAtom();
   }
 
   #requireDepth(depth: number): void {
     if (depth >= DEPTH_MAX) throw new HistoryError(this.line, `a form is nested ${DEPTH_MAX} deep`);
   }
 
-  #formAt(char: number, depth: number): unknown {
+  #readFormAt(char: number, depth: number): unknown {
     this.#requireDepth(depth);
     switch (char) {
       case QUOTE:
-        return this.string();
+        return this.readString();
       case OPEN_VECTOR:
-        return this.#sequence('[', depth);
+        return this.#readSequence('[', depth);
       case OPEN_LIST:
-        return this.#sequence('(', depth);
+        return this.#readSequence('(', depth);
       case OPEN_MAP:
-        return this.#map(depth);
+        return this.#readMap(depth);
       case HASH:
-        return this.#setOrTagged(depth);
+        return this.#readSetOrTagged(depth);
       case CLOSE_LIST:
       case CLOSE_VECTOR:
       case CLOSE_MAP:
-        throw new HistoryError(this.line, `"${this.text[this.at]}" closes nothing`);
+        throw new HistoryError(this.line, `"${this.text[this.offset]}" closes nothing`);
       case END:
         return this.throwUnexpectedEnd(this.line, 'the text ends inside a form');
       default:
-        return this.atom();
+        return this.readAtom();
     }
   }
 
-  #sequence(open: Opening, depth: number): unknown[] {
+  #readSequence(open: OpeningBracket, depth: number): unknown[] {
     const { line } = this;
-    const close = CLOSING[open];
+    const close = CLOSING_BRACKETS[open];
     const start = this.#elementCount;
-    this.at++;
+    this.offset++;
     for (let char = this.peekForm(depth); char !== close; char = this.peekForm(depth)) {
-      if (char === END) this.throwUnexpectedEnd(line, notClosed(open));
-      const element = this.#formAt(char, depth + 1);
+      if (char === END) this.throwUnexpectedEnd(line, unclosedMessage(open));
+      const element = this.#readFormAt(char, depth + 1);
       this.#elements[this.#elementCount++] = element;
     }
-    this.at++;
+    this.offset++;
     const elements = this.#elements.slice(start, this.#elementCount);
     this.#elementCount = start;
     return elements;
   }
 
-  #map(depth: number): object {
+  #readMap(depth: number): object {
     const entries: [string, unknown][] = [];
-    this.#entries(depth, {
+    this.#readEntries(depth, {
       set: (key, value) =>
         entries.push([typeof key === 'string' ? key : canonicalJson(key), value]),
     });
     return Object.fromEntries(entries);
   }
 
-  #entries(depth: number, target: { set(key: unknown, value: unknown): unknown }): void {
+  #readEntries(depth: number, target: { set(key: unknown, value: unknown): unknown }): void {
     const { line } = this;
-    this.at++;
+    this.offset++;
     for (let char = this.peekForm(depth); char !== CLOSE_MAP; char = this.peekForm(depth)) {
-      if (char === END) this.throwUnexpectedEnd(line, notClosed('{'));
-      const key = this.#formAt(char, depth + 1);
+      if (char === END) this.throwUnexpectedEnd(line, unclosedMessage('{'));
+      const key = this.#readFormAt(char, depth + 1);
       const next = this.peekForm(depth);
-      if (next === END) this.throwUnexpectedEnd(line, notClosed('{'));
+      if (next === END) this.throwUnexpectedEnd(line, unclosedMessage('{'));
       if (next === CLOSE_MAP) throw new HistoryError(line, 'a map has a key without a value');
-      target.set(key, this.#formAt(next, depth + 1));
+      target.set(key, this.#readFormAt(next, depth + 1));
     }
-    this.at++;
+    this.offset++;
   }
 
   /** `#{…}` is a set, and `#tag form` is read as the form. */
-  #setOrTagged(depth: number): unknown {
-    if (this.text[this.at + 1] !== '{') {
+  #readSetOrTagged(depth: number): unknown {
+    if (this.text[this.offset + 1] !== '{') {
       this.#skipTag();
-      return this.form(depth + 1);
+      return this.readForm(depth + 1);
     }
-    this.at++;
-    return this.#sequence('#{', depth)
+    this.offset++;
+    return this.#readSequence('#{', depth)
       .map((element) => ({ element, text: canonicalJson(element) }))
       .sort((a, b) => (a.text < b.text ? -1 : 1))
       .map(({ element }) => element);

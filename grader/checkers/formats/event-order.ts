@@ -6,7 +6,7 @@
  * Jepsen takes the time of an invocation before it logs it, so real files have slight disorder.
  * Only what no logger could have produced counts.
  */
-import { HistoryError } from './form.ts';
+import { HistoryError } from './parser.ts';
 
 export interface EventPosition {
   readonly line: number;
@@ -37,16 +37,16 @@ function numberOf(value: unknown): number {
 }
 
 export class EventOrder {
-  readonly #index = new Maximum();
-  readonly #invoked = new Maximum();
-  readonly #completed = new Maximum();
+  readonly #maxIndex = new Maximum();
+  readonly #latestInvocation = new Maximum();
+  readonly #latestCompletion = new Maximum();
 
   /** Returns the time before which the operation cannot have completed. @throws {HistoryError} */
   invoke(event: EventPosition): number {
     this.#checkIndex(event);
     const time = numberOf(event.time);
-    this.#invoked.add(time, event.line);
-    return Math.max(time, this.#completed.value);
+    this.#latestInvocation.add(time, event.line);
+    return Math.max(time, this.#latestCompletion.value);
   }
 
   /** @throws {HistoryError} */
@@ -55,18 +55,19 @@ export class EventOrder {
     const time = numberOf(event.time);
     if (
       time < notBefore ||
-      this.#invoked.value - time > LATENESS_MAX * Math.abs(this.#invoked.value)
+      this.#latestInvocation.value - time > LATENESS_MAX * Math.abs(this.#latestInvocation.value)
     ) {
-      const later = this.#completed.value > time ? this.#completed : this.#invoked;
-      throw outOfOrderError('time', event, later.line);
+      const laterEvent =
+        this.#latestCompletion.value > time ? this.#latestCompletion : this.#latestInvocation;
+      throw outOfOrderError('time', event, laterEvent.line);
     }
-    this.#completed.add(time, event.line);
+    this.#latestCompletion.add(time, event.line);
   }
 
   #checkIndex(event: EventPosition): void {
     const index = numberOf(event.index);
-    if (index < this.#index.value) throw outOfOrderError('index', event, this.#index.line);
-    this.#index.add(index, event.line);
+    if (index < this.#maxIndex.value) throw outOfOrderError('index', event, this.#maxIndex.line);
+    this.#maxIndex.add(index, event.line);
   }
 }
 

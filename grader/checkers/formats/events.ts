@@ -8,7 +8,7 @@ import { truncate } from '../../text/truncate.ts';
 import { countWhile } from '../lists.ts';
 import { canonicalJson, quote } from '../value.ts';
 import { EventOrder, type EventPosition, requireProcessOrder } from './event-order.ts';
-import { HistoryError } from './form.ts';
+import { HistoryError } from './parser.ts';
 import type { Annotation, RawOperation, Recording } from './recording.ts';
 
 export interface LogEvent extends EventPosition {
@@ -36,7 +36,7 @@ export class EventPairer {
   readonly #processes = new Map<unknown, Process>();
   readonly #order = new EventOrder();
   /** The events before the first invocation. If none follows, they are the history. */
-  #uninvoked: LogEvent[] | undefined = [];
+  #eventsBeforeFirstInvoke: LogEvent[] | undefined = [];
 
   /** @param onCompleted gets each operation that has ended with `ok` */
   constructor(onCompleted?: (operation: RawOperation) => void) {
@@ -63,13 +63,14 @@ export class EventPairer {
     if (type !== 'invoke' && type !== 'ok' && type !== 'fail' && type !== 'info')
       throw new HistoryError(line, `the type is "${type}"; expected invoke, ok, fail, info`);
     const at = this.#lines.push(line) - 1;
-    if (this.#uninvoked !== undefined) {
+    if (this.#eventsBeforeFirstInvoke !== undefined) {
       if (type !== 'invoke') {
-        this.#uninvoked.push(event);
+        this.#eventsBeforeFirstInvoke.push(event);
         return;
       }
-      for (const [i, earlier] of this.#uninvoked.entries()) this.#complete(earlier, i);
-      this.#uninvoked = undefined;
+      for (const [i, earlier] of this.#eventsBeforeFirstInvoke.entries())
+        this.#complete(earlier, i);
+      this.#eventsBeforeFirstInvoke = undefined;
     }
     if (type === 'invoke') this.#invoke(event, at);
     else this.#complete(event, at);
@@ -83,7 +84,9 @@ export class EventPairer {
   /** An operation that has ended with `info`, or not at all, is indeterminate. */
   finish(): Recording {
     const [lines, annotations] = [this.#lines, this.#annotations];
-    const operations = this.#uninvoked ? fromCompletionsOnly(this.#uninvoked) : this.#operations;
+    const operations = this.#eventsBeforeFirstInvoke
+      ? fromCompletionsOnly(this.#eventsBeforeFirstInvoke)
+      : this.#operations;
     for (const operation of operations)
       if (operation.outcome === 'unknown') operation.returnAt = Number.POSITIVE_INFINITY;
     // A time between two events belongs to a part of an operation, such as a drain.
@@ -99,22 +102,25 @@ export class EventPairer {
 
   /** In a file without processes, a completion belongs to the invocation of the same function. */
   #processOf({ process, f }: LogEvent): Process {
-    const id = process === undefined ? `:${f}` : normalProcess(process);
-    let known = this.#processes.get(id);
-    if (known === undefined) {
-      known = { client: `p${process === undefined ? 0 : id}`, pending: undefined, notBefore: 0 };
-      this.#processes.set(id, known);
+    const id = process === undefined ? `:${f}` : normalizeProcessId(process);
+    let state = this.#processes.get(id);
+    if (state === undefined) {
+      state = { client: `p${process === undefined ? 0 : id}`, pending: undefined, notBefore: 0 };
+      this.#processes.set(id, state);
     }
-    return known;
+    return state;
   }
 
   #invoke(event: LogEvent, at: number): void {
-    const { line, f, key, value: asked } = event;
+    const { line, f, key, value: argument } = event;
     const process = this.#processOf(event);
     const { client, pending } = process;
     if (pending !== undefined) {
-      const since = `line ${pending.line}`;
-      throw new HistoryError(line, `process ${client} begins, but has been busy since ${since}`);
+      const invocationLine = `line ${pending.line}`;
+      throw new HistoryError(
+        line,
+        `process ${client} begins, but has been busy since ${invocationLine}`,
+      );
     }
     process.notBefore = this.#order.invoke(event);
     process.pending = {
@@ -122,8 +128,8 @@ export class EventPairer {
       client,
       f,
       key,
-      asked,
-      answered: undefined,
+      argument,
+      result: undefined,
       outcome: 'unknown',
       callAt: at,
       // Infinity would make V8 box this field in all operations, so `finish` sets it only on
@@ -145,27 +151,30 @@ export class EventPairer {
     }
     process.pending = undefined;
     if (f !== operation.f) {
-      const began = `"${operation.f}" in line ${operation.line}`;
-      throw new HistoryError(line, `process ${client} ends "${f}", but began ${began}`);
+      const invocationText = `"${operation.f}" in line ${operation.line}`;
+      throw new HistoryError(line, `process ${client} ends "${f}", but began ${invocationText}`);
     }
     if (key !== undefined && key !== operation.key) {
       if (operation.key !== undefined && canonicalJson(key) !== canonicalJson(operation.key)) {
-        const began = `${quote(operation.key)} in line ${operation.line}`;
-        throw new HistoryError(line, `:key is ${quote(key)}, but the operation began on ${began}`);
+        const invocationText = `${quote(operation.key)} in line ${operation.line}`;
+        throw new HistoryError(
+          line,
+          `:key is ${quote(key)}, but the operation began on ${invocationText}`,
+        );
       }
       operation.key = key;
     }
     if (type === 'info') return;
     this.#order.complete(event, process.notBefore);
     operation.outcome = type === 'ok' ? 'ok' : 'fail';
-    operation.answered = event.value;
+    operation.result = event.value;
     operation.returnAt = at;
     if (type === 'ok') this.#onCompleted?.(operation);
   }
 }
 
 /** The process 7 is the process "7". */
-function normalProcess(process: unknown): unknown {
+function normalizeProcessId(process: unknown): unknown {
   if (typeof process === 'number') return process;
   const name = typeof process === 'string' ? process : canonicalJson(process);
   return `${Number(name)}` === name ? Number(name) : name;
@@ -176,21 +185,21 @@ function normalProcess(process: unknown): unknown {
  * process; if the file names no processes, nothing is known about calls.
  */
 function fromCompletionsOnly(events: readonly LogEvent[]): RawOperation[] {
-  const latest = new Map<string, number>();
+  const lastEventByClient = new Map<string, number>();
   return events.map((event, at): RawOperation => {
     const { line, type, process, f, key, value } = event;
-    const client = process === undefined ? `unnamed ${at + 1}` : `p${normalProcess(process)}`;
-    const callAt = latest.get(client) ?? -1;
+    const client = process === undefined ? `unnamed ${at + 1}` : `p${normalizeProcessId(process)}`;
+    const callAt = lastEventByClient.get(client) ?? -1;
     if (callAt !== -1) requireProcessOrder(events[callAt]!, event);
-    latest.set(client, at);
+    lastEventByClient.set(client, at);
     const outcome = type === 'ok' || type === 'fail' ? type : 'unknown';
     const operation = {
       line,
       client,
       f,
       key,
-      asked: value,
-      answered: outcome === 'unknown' ? undefined : value,
+      argument: value,
+      result: outcome === 'unknown' ? undefined : value,
       outcome,
       callAt,
       returnAt: outcome === 'unknown' ? Number.POSITIVE_INFINITY : at,

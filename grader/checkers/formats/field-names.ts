@@ -1,38 +1,39 @@
 /**
  * Detects misspelt field names in a history. An operation may have fields that no model reads, such
  * as `error`. But a misspelt optional field would be ignored too: without its `key`, an operation
- * is judged on the wrong object.
+ * is checked against the wrong object.
  */
 import { editDistance } from '../../text/edit-distance.ts';
 import { quote } from '../value.ts';
-import { HistoryError } from './form.ts';
+import { HistoryError } from './parser.ts';
 
 export class FieldTypoChecker {
-  readonly #optional: readonly string[];
+  readonly #optionalFields: readonly string[];
   /** name → the optional field that it resembles, or null */
   readonly #intendedFields = new Map<string, string | null>();
 
-  constructor(optional: readonly string[]) {
-    this.#optional = optional;
+  constructor(optionalFields: readonly string[]) {
+    this.#optionalFields = optionalFields;
   }
 
   /** @throws {HistoryError} if an optional field is missing, and another seems to stand for it */
   check(fields: Readonly<Record<string, unknown>>, line: number): void {
     for (const name in fields) {
-      const intended = this.#intendedFieldOf(name);
-      if (intended === null || intended in fields) continue;
-      const what = `the field ${quote(name)} would be ignored, and "${intended}" is missing`;
-      throw new HistoryError(line, what, `rename it to "${intended}", or remove it`);
+      const intendedField = this.#intendedFieldOf(name);
+      if (intendedField === null || intendedField in fields) continue;
+      const what = `the field ${quote(name)} would be ignored, and "${intendedField}" is missing`;
+      throw new HistoryError(line, what, `rename it to "${intendedField}", or remove it`);
     }
   }
 
   #intendedFieldOf(name: string): string | null {
-    let intended = this.#intendedFields.get(name);
-    if (intended === undefined) {
-      intended = this.#optional.find((field) => resembles(name.toLowerCase(), field)) ?? null;
-      this.#intendedFields.set(name, intended);
+    let intendedField = this.#intendedFields.get(name);
+    if (intendedField === undefined) {
+      intendedField =
+        this.#optionalFields.find((field) => resembles(name.toLowerCase(), field)) ?? null;
+      this.#intendedFields.set(name, intendedField);
     }
-    return intended;
+    return intendedField;
   }
 }
 

@@ -70,19 +70,25 @@ test.each([
   ['JSON lines', () => EVENTS.map((event) => `${JSON.stringify(event)}\n`).join('')],
   ['JSON on many lines', () => `${JSON.stringify(EVENTS, null, 1)}\n`],
   ['a log', () => LOG],
-])('%s is read alike in pieces of any size, with any line ends', { tags: ['long'] }, (_, part) => {
-  const text = Array.from({ length: 40 }, (_, n) => part(n)).join('');
-  for (const lineEnd of ['\n', '\r\n', '\r']) {
-    const file = text.replaceAll('\n', lineEnd);
-    const whole = readHistory(file);
-    expect(whole.map(({ line }) => line)).toEqual(readHistory(text).map(({ line }) => line));
-    for (const size of [1, 7, 100]) {
-      const reader = new HistoryReader();
-      for (let at = 0; at < file.length; at += size) reader.push(file.slice(at, at + size));
-      expect(reader.end().operations).toEqual(whole);
+])(
+  '%s is read alike in pieces of any size, with any line ends',
+  { tags: ['long'] },
+  (_, textOf) => {
+    const text = Array.from({ length: 40 }, (_, n) => textOf(n)).join('');
+    for (const lineEnd of ['\n', '\r\n', '\r']) {
+      const file = text.replaceAll('\n', lineEnd);
+      const expectedOps = readHistory(file);
+      expect(expectedOps.map(({ line }) => line)).toEqual(
+        readHistory(text).map(({ line }) => line),
+      );
+      for (const size of [1, 7, 100]) {
+        const reader = new HistoryReader();
+        for (let at = 0; at < file.length; at += size) reader.push(file.slice(at, at + size));
+        expect(reader.end().operations).toEqual(expectedOps);
+      }
     }
-  }
-});
+  },
+);
 
 test('an operation past the limit is refused before the rest is read', { tags: ['long'] }, () => {
   const reader = new HistoryReader();
@@ -104,7 +110,7 @@ describe('keys inside of values', () => {
 
   test('are extracted', () => {
     const text = events(':write\t[7 1]', ':write\t[7 1]', ':read\t[8 nil]', ':read\t[8 [2 3]]');
-    expect(readHistory(text).map(({ key, asked, answered }) => [key, asked, answered])).toEqual([
+    expect(readHistory(text).map(({ key, argument, result }) => [key, argument, result])).toEqual([
       [7, 1, 1],
       [8, null, [2, 3]],
     ]);
@@ -122,15 +128,15 @@ describe('keys inside of values', () => {
     ['missing in an answer', [':read\t[8 nil]', ':read\t3']],
     ['another in an answer', [':read\t[8 nil]', ':read\t[9 3]']],
     ['a cas of one value', [':cas\t[8 3]', ':cas\t[8 3]']],
-  ])('%s: refused', (_, more) => {
-    const text = events(':read\t[7 nil]', ':read\t[7 1]', ...more);
+  ])('%s: refused', (_, extraEvents) => {
+    const text = events(':read\t[7 nil]', ':read\t[7 1]', ...extraEvents);
     expect(() => readHistory(text)).toThrowErrorMatchingSnapshot();
   });
 });
 
 test('without invocations, a call follows the last completion of its process', () => {
-  const ends = '0 :ok :write 1\n1 :ok :write 2\n0 :ok :write 3';
-  expect(readHistory(ends).map(({ callAt, returnAt }) => [callAt, returnAt])).toEqual([
+  const completionsOnly = '0 :ok :write 1\n1 :ok :write 2\n0 :ok :write 3';
+  expect(readHistory(completionsOnly).map(({ callAt, returnAt }) => [callAt, returnAt])).toEqual([
     [-1, 0],
     [-1, 1],
     [0, 2],

@@ -4,14 +4,14 @@
  * as the recorder writes it. An object with `annotation` and `at` marks a fault.
  */
 import { Clock } from '../clock.ts';
-import { badField, spanOf } from '../validate.ts';
+import { invalidFieldMessage, spanOf } from '../validate.ts';
 import { FieldTypoChecker } from './field-names.ts';
-import { HistoryError } from './form.ts';
+import { HistoryError } from './parser.ts';
 import {
   type Annotation,
+  NULLARY_FUNCTIONS,
   type RawOperation,
   type Recording,
-  WITHOUT_ARGUMENT,
 } from './recording.ts';
 
 /** Whether the first object of a file is in this format, and not one of Jepsen's events. */
@@ -25,7 +25,7 @@ export function isJsonLine(first: unknown): boolean {
 export class JsonLines {
   readonly #clock = new Clock();
   readonly #fieldNames = {
-    verbatim: new FieldTypoChecker(['key', 'output']),
+    structuredInput: new FieldTypoChecker(['key', 'output']),
     withArgument: new FieldTypoChecker(['key', 'asked', 'answered']),
     withoutArgument: new FieldTypoChecker(['key', 'answered']),
   };
@@ -35,13 +35,16 @@ export class JsonLines {
   /** @throws {HistoryError} */
   addMap(map: unknown, line: number): void {
     const fields: Record<string, unknown> = Object(map);
-    const { f, key, input, asked = input, annotation } = fields;
+    const { f, key, input, asked: argument = input, annotation } = fields;
     // Either name serves for a result, so that a refusal under the other one is not ignored.
-    const { answered = fields.output, output = fields.answered } = fields;
+    const { answered: result = fields.output, output = fields.answered } = fields;
     if (typeof annotation === 'string' && f === undefined && input === undefined) {
       const at = this.#clock.read(fields.at);
       if (at === undefined)
-        throw new HistoryError(line, badField('at', fields.at, this.#clock.expected));
+        throw new HistoryError(
+          line,
+          invalidFieldMessage('at', fields.at, this.#clock.expectedFormat),
+        );
       this.#annotations.push({ at, text: annotation });
       return;
     }
@@ -49,7 +52,7 @@ export class JsonLines {
     if (typeof span === 'string') throw new HistoryError(line, span);
     const { client, outcome, callAt, returnAt } = span;
     if (f === undefined && input !== undefined) {
-      this.#fieldNames.verbatim.check(fields, line);
+      this.#fieldNames.structuredInput.check(fields, line);
       if (key !== undefined && Object(input).key === undefined)
         throw new HistoryError(
           line,
@@ -60,19 +63,20 @@ export class JsonLines {
         line,
         ...span,
         f: '',
-        asked: input,
-        answered: output,
-        isVerbatim: true,
+        argument: input,
+        result: output,
+        hasStructuredInput: true,
       });
     } else if (typeof f === 'string') {
-      const form = WITHOUT_ARGUMENT.includes(f) ? 'withoutArgument' : 'withArgument';
+      const form = NULLARY_FUNCTIONS.includes(f) ? 'withoutArgument' : 'withArgument';
       this.#fieldNames[form].check(fields, line);
-      this.#operations.push({ line, client, f, key, asked, answered, outcome, callAt, returnAt });
-    } else throw new HistoryError(line, badField('f', f, 'what was done, such as "get"'));
+      this.#operations.push({ line, client, f, key, argument, result, outcome, callAt, returnAt });
+    } else
+      throw new HistoryError(line, invalidFieldMessage('f', f, 'what was done, such as "get"'));
   }
 
   finish(): Recording {
-    const { show: showTime } = this.#clock;
+    const { format: showTime } = this.#clock;
     return {
       operations: this.#operations,
       annotations: this.#annotations,

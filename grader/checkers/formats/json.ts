@@ -15,7 +15,7 @@ import {
   type Parser,
   QUOTE,
   SPACE,
-} from './form.ts';
+} from './parser.ts';
 
 /**
  * Parses a sequence of top-level values, each on one or more lines. Top-level arrays are flattened
@@ -43,7 +43,7 @@ export class JsonParser implements Parser {
         this.#listLine = undefined;
       } else if (char === OPEN_VECTOR && this.#listLine === undefined) this.#listLine = this.line;
       else {
-        const end = this.#wholeLine(text, at) ?? this.#item(text, at, isLast);
+        const end = this.#parseLine(text, at) ?? this.#parseValue(text, at, isLast);
         if (end === undefined) return at;
         at = end;
         continue;
@@ -56,7 +56,7 @@ export class JsonParser implements Parser {
   }
 
   /** Reads the rest of the line if it is one object, and returns its end. */
-  #wholeLine(text: string, start: number): number | undefined {
+  #parseLine(text: string, start: number): number | undefined {
     if (!this.#hasObjectPerLine) return undefined;
     // A line that is this short cannot be nested too deeply.
     const line = text.slice(start, start + 2 * DEPTH_MAX);
@@ -71,7 +71,7 @@ export class JsonParser implements Parser {
   }
 
   /** Reads one value, and returns its end; undefined if the text ends before it does. */
-  #item(text: string, start: number, isLast: boolean): number | undefined {
+  #parseValue(text: string, start: number, isLast: boolean): number | undefined {
     let [line, depth, end] = [this.line, 0, start];
     for (; end < text.length; end++) {
       const char = text.charCodeAt(end);

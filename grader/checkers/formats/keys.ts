@@ -4,14 +4,14 @@
  * invoked with a pair gives this away, because a read has no other argument.
  */
 import { canonicalJson, quote, ValueInterner } from '../value.ts';
-import { HistoryError } from './form.ts';
-import { type RawOperation, WITHOUT_ARGUMENT } from './recording.ts';
+import { HistoryError } from './parser.ts';
+import { NULLARY_FUNCTIONS, type RawOperation } from './recording.ts';
 
 const isPair = (value: unknown): value is [unknown, unknown] =>
   Array.isArray(value) && value.length === 2;
 
 /** `[key, from, to]` as `[key, [from, to]]`. */
-const nested = (f: string, value: unknown) =>
+const nestCasArguments = (f: string, value: unknown) =>
   f === 'cas' && Array.isArray(value) && value.length === 3 ? [value[0], value.slice(1)] : value;
 
 /** Moves keys from the values into `key`. @throws {HistoryError} if only some values have one */
@@ -19,52 +19,55 @@ export function separateKeys(operations: readonly RawOperation[]): void {
   if (operations.some(({ f, key }) => f === 'txn' || key !== undefined)) return;
   const first = operations.find(hasKey);
   if (first === undefined) return;
-  const example = `${quote(first.asked)} of line ${first.line}`;
+  const example = `${quote(first.argument)} of line ${first.line}`;
   for (const operation of operations) separateKey(operation, example);
 }
 
-function hasKey({ f, asked }: RawOperation): boolean {
-  const pair = nested(f, asked);
+function hasKey({ f, argument }: RawOperation): boolean {
+  const pair = nestCasArguments(f, argument);
   if (!isPair(pair)) return false;
   const [key, value] = pair;
-  return WITHOUT_ARGUMENT.includes(f)
+  return NULLARY_FUNCTIONS.includes(f)
     ? value === null
     : f === 'cas' && isPair(value) && !isPair(key);
 }
 
 function separateKey(operation: RawOperation, example: string): void {
   const { f, outcome, line } = operation;
-  const [asked, answered] = [nested(f, operation.asked), nested(f, operation.answered)];
+  const [argument, result] = [
+    nestCasArguments(f, operation.argument),
+    nestCasArguments(f, operation.result),
+  ];
   const missingKeyError = (value: unknown) =>
     new HistoryError(line, `${f} ${quote(value)} has no key, unlike ${example}`);
-  if (!isPair(asked) || (f === 'cas' && !isPair(asked[1]))) throw missingKeyError(asked);
-  [operation.key, operation.asked] = asked;
-  const isBareAnswer = answered === undefined || (f === 'cas' && typeof answered === 'boolean');
-  if (outcome !== 'ok' || isBareAnswer) return;
-  if (!isPair(answered)) throw missingKeyError(answered);
-  if (answered[0] !== asked[0] && canonicalJson(answered[0]) !== canonicalJson(asked[0])) {
-    const what = `${f} ${quote(asked)} was answered for another key, with ${quote(answered)}`;
+  if (!isPair(argument) || (f === 'cas' && !isPair(argument[1]))) throw missingKeyError(argument);
+  [operation.key, operation.argument] = argument;
+  const isResultWithoutKey = result === undefined || (f === 'cas' && typeof result === 'boolean');
+  if (outcome !== 'ok' || isResultWithoutKey) return;
+  if (!isPair(result)) throw missingKeyError(result);
+  if (result[0] !== argument[0] && canonicalJson(result[0]) !== canonicalJson(argument[0])) {
+    const what = `${f} ${quote(argument)} was answered for another key, with ${quote(result)}`;
     throw new HistoryError(line, what);
   }
-  operation.answered = answered[1];
+  operation.result = result[1];
 }
 
 /** Gives distinct names to keys, which may be any values. */
 export class KeyNames {
   readonly #names = new Map<unknown, string>();
   readonly #composites = new ValueInterner();
-  readonly #taken = new Set<string>();
+  readonly #usedNames = new Set<string>();
 
-  of(key: unknown): string {
+  nameOf(key: unknown): string {
     if (key === undefined) return '';
-    const interned = this.#composites.scalar(key);
+    const interned = this.#composites.intern(key);
     let name = this.#names.get(interned);
     if (name === undefined) {
       name = typeof key === 'string' ? key : canonicalJson(key);
       // The number 1 and the string "1", for example, need different names.
-      while (this.#taken.has(name)) name = `${name}'`;
+      while (this.#usedNames.has(name)) name = `${name}'`;
       this.#names.set(interned, name);
-      this.#taken.add(name);
+      this.#usedNames.add(name);
     }
     return name;
   }

@@ -5,7 +5,7 @@
  */
 import { readEdnForm } from './edn.ts';
 import type { EventPairer } from './events.ts';
-import { HistoryError, type Parser } from './form.ts';
+import { HistoryError, type Parser } from './parser.ts';
 
 /** Matches `4  :ok  :cas  [1 2]  :an-error` after any logger prefix. */
 const EVENT = /(?:^|[\s:])(\d+|:[a-z][\w-]*)\s+:(invoke|ok|fail|info)\s+:?([^\s:]+)(?:\s+(.*))?$/;
@@ -14,16 +14,16 @@ const RESEMBLES_EVENT = /:(invoke|ok|fail|info)\s+:|\bjepsen\.util\b[\s:-]*\d+\b
 /** Matches what is left of the start of an event in `history.txt`. */
 const RESEMBLES_BARE_EVENT = /^\d+\s+:|^\d+\t|:(invoke|ok|fail|info)\b/;
 
-const notAnEvent = (line: number, text: string) =>
+const invalidEventError = (line: number, text: string) =>
   new HistoryError(line, `"${text.slice(0, 60)}" is not understood as an event`);
 
 export class LogParser implements Parser {
   readonly #events: EventPairer;
   /** Whether events have a logger's prefix, so that other lines are messages. */
-  #hasLoggers: boolean | undefined;
+  #hasLoggerPrefix: boolean | undefined;
   /** The lines before the first event: the first that is not blank, and the first like an event. */
-  #firstOther: HistoryError | undefined;
-  #firstDamaged: HistoryError | undefined;
+  #firstNonEventError: HistoryError | undefined;
+  #firstMalformedEventError: HistoryError | undefined;
   /** Jepsen prints an error as it is, so it may go on for several lines. */
   #isInError = false;
   line = 1;
@@ -33,7 +33,7 @@ export class LogParser implements Parser {
   }
 
   get hasEvents(): boolean {
-    return this.#hasLoggers !== undefined;
+    return this.#hasLoggerPrefix !== undefined;
   }
 
   parse(text: string, { isLast }: { readonly isLast: boolean }): number {
@@ -55,9 +55,11 @@ export class LogParser implements Parser {
       this.#skip(text);
       return;
     }
-    if (this.#hasLoggers === undefined) {
-      this.#hasLoggers = match.index !== 0;
-      const problem = this.#hasLoggers ? this.#firstDamaged : this.#firstOther;
+    if (this.#hasLoggerPrefix === undefined) {
+      this.#hasLoggerPrefix = match.index !== 0;
+      const problem = this.#hasLoggerPrefix
+        ? this.#firstMalformedEventError
+        : this.#firstNonEventError;
       if (problem !== undefined) throw problem;
     }
     // A process with a name, such as the nemesis, is no client.
@@ -72,13 +74,14 @@ export class LogParser implements Parser {
   }
 
   #skip(text: string): void {
-    const isDamaged = RESEMBLES_EVENT.test(text);
-    if (this.#hasLoggers === undefined) {
-      this.#firstOther ??= notAnEvent(this.line, text);
-      if (isDamaged) this.#firstDamaged ??= notAnEvent(this.line, text);
+    const isMalformed = RESEMBLES_EVENT.test(text);
+    if (this.#hasLoggerPrefix === undefined) {
+      this.#firstNonEventError ??= invalidEventError(this.line, text);
+      if (isMalformed) this.#firstMalformedEventError ??= invalidEventError(this.line, text);
       return;
     }
-    const isMessage = this.#hasLoggers || (this.#isInError && !RESEMBLES_BARE_EVENT.test(text));
-    if (isDamaged || !isMessage) throw notAnEvent(this.line, text);
+    const isMessage =
+      this.#hasLoggerPrefix || (this.#isInError && !RESEMBLES_BARE_EVENT.test(text));
+    if (isMalformed || !isMessage) throw invalidEventError(this.line, text);
   }
 }

@@ -14,7 +14,7 @@ import {
   type RegisterOutput,
 } from '../models.ts';
 import { canonicalJson, quote, ValueInterner } from '../value.ts';
-import { HistoryError } from './form.ts';
+import { HistoryError } from './parser.ts';
 import {
   isAcknowledged,
   type Keyed,
@@ -22,31 +22,32 @@ import {
   operationOf,
   perKey,
   requireAcknowledged,
-  required,
+  requireField,
   throwUnknownOperation,
 } from './reader.ts';
 import type { RawOperation } from './recording.ts';
 
-const NOTHING = {};
+const EMPTY_OUTPUT = {};
 const [DONE, REFUSED] = [{ done: true }, { done: false }];
 
-function pairOf(raw: RawOperation): [unknown, unknown] {
-  if (Array.isArray(raw.asked) && raw.asked.length === 2) return [raw.asked[0], raw.asked[1]];
-  const formatted = canonicalJson(raw.asked);
+function casArgumentsOf(raw: RawOperation): [unknown, unknown] {
+  if (Array.isArray(raw.argument) && raw.argument.length === 2)
+    return [raw.argument[0], raw.argument[1]];
+  const formatted = canonicalJson(raw.argument);
   throw new HistoryError(raw.line, `the value of a cas is ${formatted}; expected [from, to]`);
 }
 
 function casResultOf(raw: RawOperation): { readonly done: boolean } {
   if (isAcknowledged(raw)) return DONE;
-  if (raw.answered === false) return REFUSED;
-  const what = `the cas was answered with ${quote(raw.answered)}; expected true or false`;
+  if (raw.result === false) return REFUSED;
+  const what = `the cas was answered with ${quote(raw.result)}; expected true or false`;
   throw new HistoryError(raw.line, what);
 }
 
 /** Whether a delete says that there was nothing to delete, as `Map.delete` and Redis do. */
-function foundNothing(raw: RawOperation): boolean {
-  if (raw.outcome === 'ok' && (raw.answered === false || raw.answered === 0)) return true;
-  if (raw.answered !== 1) requireAcknowledged(raw);
+function isDeleteOfMissingKey(raw: RawOperation): boolean {
+  if (raw.outcome === 'ok' && (raw.result === false || raw.result === 0)) return true;
+  if (raw.result !== 1) requireAcknowledged(raw);
   return false;
 }
 
@@ -60,26 +61,26 @@ export function registerReader({
 }): ModelReader<unknown, Keyed<RegisterInput<unknown>>, RegisterOutput<unknown>> {
   const values = new ValueInterner();
   return {
-    model: perKey(casRegister<unknown>(values.of(initial))),
+    model: perKey(casRegister<unknown>(values.internNullable(initial))),
     read(raw, key) {
       const { f, outcome } = raw;
       if (f === 'read' || f === 'get') {
         if (outcome !== 'ok') return undefined;
-        const value = values.of(required(raw, 'answered'));
+        const value = values.internNullable(requireField(raw, 'result'));
         return operationOf(raw, { kind: 'read', key }, { value });
       }
       if (f === 'write' || f === 'put') {
-        const value = values.of(required(raw, 'asked'));
+        const value = values.internNullable(requireField(raw, 'argument'));
         requireAcknowledged(raw);
         return operationOf(raw, { kind: 'write', key, value }, DONE);
       }
       if (f === 'delete') {
-        return foundNothing(raw)
+        return isDeleteOfMissingKey(raw)
           ? operationOf(raw, { kind: 'read', key }, { value: null })
           : operationOf(raw, { kind: 'write', key, value: null }, DONE);
       }
       if (f !== 'cas') return throwUnknownOperation(raw, ['read', 'write', 'cas']);
-      const [from, to] = pairOf(raw).map((value) => values.of(value));
+      const [from, to] = casArgumentsOf(raw).map((value) => values.internNullable(value));
       const input = { kind: 'cas', key, from, to } as const;
       return outcome === 'fail' && isFailedCasObserved
         ? operationOf({ ...raw, outcome: 'ok' }, input, REFUSED)
@@ -93,7 +94,7 @@ const asString = (value: unknown): string =>
   typeof value === 'string' ? value : value === null ? '' : canonicalJson(value);
 
 /**
- * Reads `get`, `put`, `append`, `cas` and `delete`. Maelstrom's `read` and `write` mean get and put.
+ * Reads `get`, `put`, `append`, `cas` and `delete`. Maelstrom's `read` and `write` are aliases.
  */
 export function kvReaderFor(initial: unknown): ModelReader<string, KvInput, KvOutput> {
   return {
@@ -102,21 +103,21 @@ export function kvReaderFor(initial: unknown): ModelReader<string, KvInput, KvOu
       const { f } = raw;
       if (f === 'get' || f === 'read') {
         if (raw.outcome !== 'ok') return undefined;
-        const value = asString(required(raw, 'answered'));
+        const value = asString(requireField(raw, 'result'));
         return operationOf(raw, { kind: 'get', key }, { value });
       }
       if (f === 'put' || f === 'write' || f === 'append') {
-        const value = asString(required(raw, 'asked'));
+        const value = asString(requireField(raw, 'argument'));
         requireAcknowledged(raw);
-        return operationOf(raw, { kind: f === 'append' ? f : 'put', key, value }, NOTHING);
+        return operationOf(raw, { kind: f === 'append' ? f : 'put', key, value }, EMPTY_OUTPUT);
       }
       if (f === 'delete') {
-        return foundNothing(raw)
+        return isDeleteOfMissingKey(raw)
           ? operationOf(raw, { kind: 'get', key }, { value: '' })
-          : operationOf(raw, { kind: 'put', key, value: '' }, NOTHING);
+          : operationOf(raw, { kind: 'put', key, value: '' }, EMPTY_OUTPUT);
       }
       if (f !== 'cas') return throwUnknownOperation(raw, ['get', 'put', 'append', 'cas', 'delete']);
-      const [from, to] = pairOf(raw);
+      const [from, to] = casArgumentsOf(raw);
       const input = { kind: 'cas', key, from: asString(from), to: asString(to) } as const;
       return operationOf(raw, input, casResultOf(raw));
     },
@@ -131,16 +132,21 @@ export const kvReader = kvReaderFor(null);
  */
 export function distinguishesEmptyFromMissing(raw: readonly RawOperation[]): boolean {
   const isRead = ({ f }: RawOperation) => f === 'get' || f === 'read';
-  const empty = raw.find(
-    (one) =>
-      !isRead(one) && one.f !== 'delete' && (one.f === 'cas' ? pairOf(one)[1] : one.asked) === '',
+  const emptyWrite = raw.find(
+    (operation) =>
+      !isRead(operation) &&
+      operation.f !== 'delete' &&
+      (operation.f === 'cas' ? casArgumentsOf(operation)[1] : operation.argument) === '',
   );
-  const missing =
-    empty && raw.find((one) => isRead(one) && one.outcome === 'ok' && one.answered === null);
-  if (empty === undefined || missing === undefined) return false;
+  const missingKeyRead =
+    emptyWrite &&
+    raw.find(
+      (operation) => isRead(operation) && operation.outcome === 'ok' && operation.result === null,
+    );
+  if (emptyWrite === undefined || missingKeyRead === undefined) return false;
   if (!raw.some(({ f }) => f === 'append')) return true;
   throw new HistoryError(
-    empty.line,
+    emptyWrite.line,
     'the empty string is written, and with appends it cannot be told from a missing key, which is read as null',
     'write values that are not empty',
   );
@@ -150,10 +156,10 @@ export function distinguishesEmptyFromMissing(raw: readonly RawOperation[]): boo
 export const mutexReader: ModelReader<string | null, Keyed<LockInput>, unknown> = {
   model: perKey(mutex),
   read(raw, key) {
-    const { f, outcome, answered } = raw;
+    const { f, outcome, result } = raw;
     if (f !== 'acquire' && f !== 'release')
       return throwUnknownOperation(raw, ['acquire', 'release']);
-    const isRefused = outcome === 'ok' && answered === false;
+    const isRefused = outcome === 'ok' && result === false;
     if (!isRefused) requireAcknowledged(raw);
     const input = { kind: f, key, owner: 'somebody' } as const;
     return operationOf(isRefused ? { ...raw, outcome: 'fail' } : raw, input);

@@ -6,11 +6,11 @@
  */
 import { EdnParser } from './edn.ts';
 import { EventPairer } from './events.ts';
-import { HistoryError, type Parser } from './form.ts';
 import { JsonParser } from './json.ts';
 import { isJsonLine, JsonLines } from './json-lines.ts';
 import { separateKeys } from './keys.ts';
 import { LogParser } from './log.ts';
+import { HistoryError, type Parser } from './parser.ts';
 import type { RawOperation, Recording } from './recording.ts';
 
 /** The longest operation, and the longest text before the first. */
@@ -18,7 +18,7 @@ const OPERATION_CHARS_MAX = 32_000_000;
 /** This much of the first form tells the format. */
 const SAMPLE_CHARS = 2000;
 
-/** Reads a whole text. @throws {HistoryError} with the line, what is there, and what was expected */
+/** Reads a whole text. @throws {HistoryError} with the line, and what was found and expected */
 export function readHistory(text: string): RawOperation[] {
   const reader = new HistoryReader();
   reader.push(text);
@@ -76,9 +76,9 @@ export class HistoryReader {
   }
 
   #detectFormat({ isLast }: { readonly isLast: boolean }): Parser | undefined {
-    const start = afterComments(this.#pending);
+    const start = skipLeadingComments(this.#pending);
     const bracket = /^[[(]?/.exec(start)?.[0] ?? '';
-    const first = afterComments(start.slice(bracket.length));
+    const first = skipLeadingComments(start.slice(bracket.length));
     if (first.length < SAMPLE_CHARS && !isLast) return undefined;
     if (start === '')
       throw new HistoryError(1, 'the file is empty; expected one operation per line');
@@ -106,7 +106,7 @@ export class HistoryReader {
   }
 }
 
-function afterComments(text: string): string {
+function skipLeadingComments(text: string): string {
   const blank = /[\s,]+|;.*/y;
   let start = 0;
   while (blank.test(text)) start = blank.lastIndex;

@@ -2,8 +2,8 @@
 import type { Operation } from '../history.ts';
 import type { Model } from '../model.ts';
 import { canonicalJson, quote } from '../value.ts';
-import { HistoryError } from './form.ts';
 import { KeyNames } from './keys.ts';
+import { HistoryError } from './parser.ts';
 import type { RawOperation } from './recording.ts';
 
 export interface OperationReader<Input, Output> {
@@ -36,8 +36,8 @@ export function readOperations<Input, Output>(
 ): Operation<Input, Output>[] {
   const names = new KeyNames();
   const operations: Operation<Input, Output>[] = [];
-  for (const recorded of raw) {
-    const operation = reader.read(recorded, names.of(recorded.key));
+  for (const rawOperation of raw) {
+    const operation = reader.read(rawOperation, names.nameOf(rawOperation.key));
     if (operation !== undefined) operations.push(operation);
   }
   return operations;
@@ -51,25 +51,35 @@ export function operationOf<const Input, Output>(
   return { client, input, output, outcome, callAt, returnAt, line };
 }
 
-export function throwUnknownOperation(raw: RawOperation, known: readonly string[]): never {
-  throw new HistoryError(raw.line, `the operation is "${raw.f}"; expected ${known.join(', ')}`);
+export function throwUnknownOperation(
+  raw: RawOperation,
+  supportedFunctions: readonly string[],
+): never {
+  throw new HistoryError(
+    raw.line,
+    `the operation is "${raw.f}"; expected ${supportedFunctions.join(', ')}`,
+  );
 }
 
+/** What a history calls these fields, for error messages. */
+const STRUCTURED_FIELD_NAMES = { argument: 'input.value', result: 'output' };
+const JSON_LINE_FIELD_NAMES = { argument: 'asked', result: 'answered' };
+
 /** The value that was written or read. A missing value is an error, not nil. */
-export function required(raw: RawOperation, field: 'asked' | 'answered'): unknown {
+export function requireField(raw: RawOperation, field: 'argument' | 'result'): unknown {
   const value = raw[field];
   if (value !== undefined) return value;
-  const name = raw.isUnpacked ? { asked: 'input.value', answered: 'output' }[field] : field;
+  const name = (raw.isFlattened ? STRUCTURED_FIELD_NAMES : JSON_LINE_FIELD_NAMES)[field];
   throw new HistoryError(raw.line, `the ${raw.f} has no "${name}"; expected a value, or null`);
 }
 
 /** Whether the result of an update is a plain acknowledgement. */
-export function isAcknowledged({ outcome, asked, answered }: RawOperation): boolean {
-  if (outcome !== 'ok' || answered === asked) return true;
-  if (answered === undefined || answered === null || answered === true) return true;
-  if (typeof answered === 'string' && /^(ok)?$/i.test(answered)) return true;
-  const text = canonicalJson(answered);
-  return text === '{}' || text === canonicalJson(asked);
+export function isAcknowledged({ outcome, argument, result }: RawOperation): boolean {
+  if (outcome !== 'ok' || result === argument) return true;
+  if (result === undefined || result === null || result === true) return true;
+  if (typeof result === 'string' && /^(ok)?$/i.test(result)) return true;
+  const text = canonicalJson(result);
+  return text === '{}' || text === canonicalJson(argument);
 }
 
 /**
@@ -80,7 +90,7 @@ export function requireAcknowledged(raw: RawOperation): void {
   if (isAcknowledged(raw)) return;
   throw new HistoryError(
     raw.line,
-    `the ${raw.f} was answered with ${quote(raw.answered)}, which this model cannot interpret; expected no answer, true, or what was asked`,
+    `the ${raw.f} was answered with ${quote(raw.result)}, which this model cannot interpret; expected no answer, true, or what was asked`,
     'leave the answer out, record "fail" if nothing was done, or write a model of your own',
   );
 }

@@ -2,7 +2,15 @@
 import type { Outcome } from '../history.ts';
 
 /** The functions that take no argument. */
-export const WITHOUT_ARGUMENT = ['read', 'get', 'acquire', 'release', 'dequeue', 'drain', 'delete'];
+export const NULLARY_FUNCTIONS = [
+  'read',
+  'get',
+  'acquire',
+  'release',
+  'dequeue',
+  'drain',
+  'delete',
+];
 
 /** Readers fill in and rewrite the fields in place, as a copy of a long history is costly. */
 export interface RawOperation {
@@ -13,16 +21,16 @@ export interface RawOperation {
   /** The key of the object. It may be any value. */
   key?: unknown;
   /** The value of the invocation. */
-  asked: unknown;
+  argument: unknown;
   /** The value of the completion; meaningful for `ok` only. */
-  answered: unknown;
+  result: unknown;
   outcome: Outcome;
   readonly callAt: number;
   returnAt: number;
-  /** The file has `input` and `output` as a program recorded them, in `asked` and `answered`. */
-  readonly isVerbatim?: true;
-  /** It was unpacked from such an `input` and `output`, so messages use these names. */
-  readonly isUnpacked?: true;
+  /** The file has `input` and `output` as a program recorded them, in `argument` and `result`. */
+  readonly hasStructuredInput?: true;
+  /** It was flattened from such an `input` and `output`, so messages use these names. */
+  readonly isFlattened?: true;
   /** The file has only completions, so `callAt` is just a lower bound of the call time. */
   readonly lacksInvocation?: true;
   /** The file names no process, so `client` is a name made up for this operation. */

@@ -4,12 +4,12 @@
  */
 import type { MicroOperation, Transaction, TransactionHistory } from '../transactions/columns.ts';
 import { canonicalJson, isPrimitive, ValueInterner } from '../value.ts';
-import { HistoryError } from './form.ts';
-import { operationOf, requireAcknowledged, required } from './reader.ts';
+import { HistoryError } from './parser.ts';
+import { operationOf, requireAcknowledged, requireField } from './reader.ts';
 import type { RawOperation } from './recording.ts';
 
 /** Maps the names that histories use for micro-operations to ours. */
-const NAMES: Readonly<Record<string, string>> = {
+const MICRO_OP_NAMES: Readonly<Record<string, string>> = {
   r: 'r',
   read: 'r',
   get: 'r',
@@ -30,8 +30,8 @@ export function readTransactions(
   for (const operation of raw) if (isUnlabelledTransaction(operation)) operation.f = 'txn';
   const reader = new TransactionReader(values, isListAppend(raw));
   return raw.map((operation) => {
-    const input = reader.transaction(operation, operation.asked);
-    const output = operation.outcome === 'ok' ? reader.answer(operation, input) : undefined;
+    const input = reader.readTransaction(operation, operation.argument);
+    const output = operation.outcome === 'ok' ? reader.readOutput(operation, input) : undefined;
     return operationOf(operation, input, output);
   });
 }
@@ -43,47 +43,49 @@ export function readTransactions(
 export function transactionCompactor(): (operation: RawOperation) => void {
   const lastReads = new Map<unknown, readonly unknown[]>();
   return (operation) => {
-    const { f, asked, answered } = operation;
-    if (f !== 'txn' || !Array.isArray(asked) || !Array.isArray(answered)) return;
-    const isEcho = (micro: unknown, i: number) =>
-      Array.isArray(micro) &&
-      Array.isArray(asked[i]) &&
-      micro[0] === asked[i][0] &&
-      micro[1] === asked[i][1] &&
-      (NAMES[micro[0]] === 'r' || micro[2] === asked[i][2]);
-    if (asked.length !== answered.length || !answered.every(isEcho)) return;
-    operation.asked = answered;
-    for (let i = 0; i < answered.length; i++) {
-      const micro: unknown[] = answered[i];
-      const list = micro[2];
-      if (micro[0] !== 'r' || micro.length !== 3 || !Array.isArray(list)) continue;
-      const last = lastReads.get(micro[1]);
-      const known = last?.[2];
+    const { f, argument, result } = operation;
+    if (f !== 'txn' || !Array.isArray(argument) || !Array.isArray(result)) return;
+    const matchesInvocation = (microOp: unknown, i: number) =>
+      Array.isArray(microOp) &&
+      Array.isArray(argument[i]) &&
+      microOp[0] === argument[i][0] &&
+      microOp[1] === argument[i][1] &&
+      (MICRO_OP_NAMES[microOp[0]] === 'r' || microOp[2] === argument[i][2]);
+    if (argument.length !== result.length || !result.every(matchesInvocation)) return;
+    operation.argument = result;
+    for (let i = 0; i < result.length; i++) {
+      const microOp: unknown[] = result[i];
+      const list = microOp[2];
+      if (microOp[0] !== 'r' || microOp.length !== 3 || !Array.isArray(list)) continue;
+      const last = lastReads.get(microOp[1]);
+      const previousList = last?.[2];
       const isSame =
-        Array.isArray(known) &&
-        known.length === list.length &&
-        list.every((element, at) => element === known[at]);
-      if (isSame) answered[i] = last;
-      else lastReads.set(micro[1], micro);
+        Array.isArray(previousList) &&
+        previousList.length === list.length &&
+        list.every((element, at) => element === previousList[at]);
+      if (isSame) result[i] = last;
+      else lastReads.set(microOp[1], microOp);
     }
   };
 }
 
 /** Some workloads, such as long-fork, label a transaction `:read` or `:write` instead of `:txn`. */
-function isUnlabelledTransaction({ f, key, asked }: RawOperation): boolean {
-  if (!Object.hasOwn(NAMES, f) || key !== undefined || !Array.isArray(asked)) return false;
-  const isMicro = (value: unknown) =>
-    Array.isArray(value) && value.length === 3 && Object.hasOwn(NAMES, String(value[0]));
-  return asked.length > 0 && asked.every(isMicro);
+function isUnlabelledTransaction({ f, key, argument }: RawOperation): boolean {
+  if (!Object.hasOwn(MICRO_OP_NAMES, f) || key !== undefined || !Array.isArray(argument))
+    return false;
+  const isMicroOp = (value: unknown) =>
+    Array.isArray(value) && value.length === 3 && Object.hasOwn(MICRO_OP_NAMES, String(value[0]));
+  return argument.length > 0 && argument.every(isMicroOp);
 }
 
 /** Whether reads return lists of appended elements. Otherwise a list is an ordinary value. */
 function isListAppend(raw: readonly RawOperation[]): boolean {
-  for (const { f, asked } of raw) {
-    const names = f === 'txn' && Array.isArray(asked) ? asked.map((micro) => micro?.[0]) : [f];
+  for (const { f, argument } of raw) {
+    const names =
+      f === 'txn' && Array.isArray(argument) ? argument.map((microOp) => microOp?.[0]) : [f];
     for (const name of names) {
-      if (NAMES[name] === 'append') return true;
-      if (NAMES[name] === 'w') return false;
+      if (MICRO_OP_NAMES[name] === 'append') return true;
+      if (MICRO_OP_NAMES[name] === 'w') return false;
     }
   }
   return true;
@@ -98,8 +100,8 @@ class TransactionReader {
     this.#isListAppend = isListAppend;
   }
 
-  transaction({ f, key, line }: RawOperation, value: unknown): Transaction {
-    if (f !== 'txn') return [this.#micro(nameOf(f, line), key ?? 'register', value)];
+  readTransaction({ f, key, line }: RawOperation, value: unknown): Transaction {
+    if (f !== 'txn') return [this.#toMicroOp(nameOf(f, line), key ?? 'register', value)];
     if (!Array.isArray(value)) {
       const formatted = value === undefined ? 'missing' : canonicalJson(value);
       throw new HistoryError(
@@ -107,40 +109,42 @@ class TransactionReader {
         `a transaction is ${formatted}; expected [[:r x nil] [:w x 1] …]`,
       );
     }
-    if (value.every(this.#isNormal)) return value;
-    return value.map((micro) => {
-      const isMicro = Array.isArray(micro) && micro.length >= 2 && micro.length <= 3;
-      if (isMicro) return this.#micro(nameOf(String(micro[0]), line), micro[1], micro[2]);
+    if (value.every(this.#isNormalized)) return value;
+    return value.map((microOp) => {
+      const isMicroOp = Array.isArray(microOp) && microOp.length >= 2 && microOp.length <= 3;
+      if (isMicroOp)
+        return this.#toMicroOp(nameOf(String(microOp[0]), line), microOp[1], microOp[2]);
       throw new HistoryError(
         line,
-        `a micro-operation is ${canonicalJson(micro)}; expected [:r x nil] or [:w x 1]`,
+        `a micro-operation is ${canonicalJson(microOp)}; expected [:r x nil] or [:w x 1]`,
       );
     });
   }
 
   /** The output of a transaction. A single write needs no value in its completion. */
-  answer(operation: RawOperation, input: Transaction): Transaction {
-    const { f, asked, answered } = operation;
-    if (f === 'txn') return answered === asked ? input : this.transaction(operation, answered);
-    if (input[0]?.[0] === 'r') return this.transaction(operation, required(operation, 'answered'));
+  readOutput(operation: RawOperation, input: Transaction): Transaction {
+    const { f, argument, result } = operation;
+    if (f === 'txn') return result === argument ? input : this.readTransaction(operation, result);
+    if (input[0]?.[0] === 'r')
+      return this.readTransaction(operation, requireField(operation, 'result'));
     requireAcknowledged(operation);
     return input;
   }
 
   /** Whether a micro-operation needs no conversion, and so no copy. */
-  readonly #isNormal = (micro: unknown): micro is MicroOperation => {
-    if (!Array.isArray(micro) || micro.length !== 3 || !isPrimitive(micro[1])) return false;
-    const value: unknown = micro[2];
-    if (micro[0] === 'append' || micro[0] === 'w') return isPrimitive(value);
-    if (micro[0] !== 'r') return false;
+  readonly #isNormalized = (microOp: unknown): microOp is MicroOperation => {
+    if (!Array.isArray(microOp) || microOp.length !== 3 || !isPrimitive(microOp[1])) return false;
+    const value: unknown = microOp[2];
+    if (microOp[0] === 'append' || microOp[0] === 'w') return isPrimitive(value);
+    if (microOp[0] !== 'r') return false;
     if (value === null || isPrimitive(value)) return true;
     return this.#isListAppend && Array.isArray(value) && value.every(isPrimitive);
   };
 
-  #micro(f: string, key: unknown, value: unknown): MicroOperation {
-    const scalar = (item: unknown) => this.#values.scalar(item);
+  #toMicroOp(f: string, key: unknown, value: unknown): MicroOperation {
+    const scalar = (item: unknown) => this.#values.intern(item);
     const name = scalar(key);
-    if (!this.#isListAppend) return [f, name, this.#values.of(value)];
+    if (!this.#isListAppend) return [f, name, this.#values.internNullable(value)];
     if (f === 'append') return [f, name, scalar(value)];
     const isComparable = !Array.isArray(value) || value.every(isPrimitive);
     return [f, name, isComparable ? (value ?? null) : value.map(scalar)];
@@ -148,8 +152,8 @@ class TransactionReader {
 }
 
 function nameOf(f: string, line: number): string {
-  const name = Object.hasOwn(NAMES, f) ? NAMES[f] : undefined;
+  const name = Object.hasOwn(MICRO_OP_NAMES, f) ? MICRO_OP_NAMES[f] : undefined;
   if (name !== undefined) return name;
-  const known = Object.keys(NAMES).join(', ');
-  throw new HistoryError(line, `the operation is "${f}"; expected txn, ${known}`);
+  const supportedNames = Object.keys(MICRO_OP_NAMES).join(', ');
+  throw new HistoryError(line, `the operation is "${f}"; expected txn, ${supportedNames}`);
 }

@@ -3,8 +3,8 @@
  * snapshot isolation or better, every read has the same accounts and the same total.
  */
 import { plural } from '../../results/text.ts';
-import { HistoryError } from '../formats/form.ts';
-import { operationOf, required, throwUnknownOperation } from '../formats/reader.ts';
+import { HistoryError } from '../formats/parser.ts';
+import { operationOf, requireField, throwUnknownOperation } from '../formats/reader.ts';
 import type { RawOperation } from '../formats/recording.ts';
 import type { Operation } from '../history.ts';
 import { partition } from '../linearizability/check.ts';
@@ -28,7 +28,8 @@ type Balances = readonly (readonly [account: string, balance: number | null])[];
 type Read = Operation<BankInput, Balances>;
 
 const keyOf = ({ key }: BankInput) => key;
-const totalOf = ({ output = [] }: Read) => output.reduce((sum, [, one]) => sum + (one ?? 0), 0);
+const totalOf = ({ output = [] }: Read) =>
+  output.reduce((sum, [, balance]) => sum + (balance ?? 0), 0);
 const accountsOf = ({ output = [] }: Read) =>
   output
     .flatMap(([account, balance]) => (balance === null ? [] : account))
@@ -37,11 +38,11 @@ const accountsOf = ({ output = [] }: Read) =>
 
 export function bank(options: BankOptions): InvariantWorkload<BankInput, Balances> {
   return {
-    broken: 'the bank is inconsistent',
+    violationSummary: 'the bank is inconsistent',
     key: keyOf,
     read(raw, key) {
       if (raw.f === 'transfer')
-        return operationOf(raw, { kind: 'transfer', key, value: raw.asked });
+        return operationOf(raw, { kind: 'transfer', key, value: raw.argument });
       if (raw.f !== 'read') return throwUnknownOperation(raw, ['read', 'transfer']);
       if (raw.outcome !== 'ok') return undefined;
       return operationOf(raw, { kind: 'read', key }, balancesOf(raw));
@@ -56,21 +57,21 @@ export function bank(options: BankOptions): InvariantWorkload<BankInput, Balance
       const reads = history.filter(({ input }) => input.kind === 'read');
       if (reads.length === 0) return { verdict: 'undecided', why: 'no read succeeded' };
       const totals = new Set<number>();
-      for (const [key, ofKey] of partition({ key: keyOf }, reads)) {
-        const total = options.total ?? mostFrequent(ofKey.map(totalOf));
-        const expected = { ...options, total, accounts: mostFrequent(ofKey.map(accountsOf)) };
-        const [culprit, ...others] = ofKey.filter(
+      for (const [key, keyReads] of partition({ key: keyOf }, reads)) {
+        const total = options.total ?? mostFrequent(keyReads.map(totalOf));
+        const expected = { ...options, total, accounts: mostFrequent(keyReads.map(accountsOf)) };
+        const [culprit, ...others] = keyReads.filter(
           (read) => anomalyOf(read, expected) !== undefined,
         );
         totals.add(total);
         if (culprit === undefined) continue;
-        const [pattern, what] = anomalyOf(culprit, expected)!;
-        const more =
+        const [pattern, description] = anomalyOf(culprit, expected)!;
+        const countSuffix =
           others.length > 0
-            ? ` In all, ${others.length + 1} of ${ofKey.length} reads are wrong.`
+            ? ` In all, ${others.length + 1} of ${keyReads.length} reads are wrong.`
             : '';
         const sentence = (describe: (read: Read) => string) =>
-          `${describe(culprit)} ${what}.${more}`;
+          `${describe(culprit)} ${description}.${countSuffix}`;
         return { verdict: 'violated', key, proof: { pattern, culprit, witnesses: [], sentence } };
       }
       const summary = `the bank is consistent: a total of ${[...totals].join(' or ')} in ${plural(reads.length, 'read')}`;
@@ -83,8 +84,9 @@ function anomalyOf(
   read: Read,
   expected: BankOptions & { readonly total: number; readonly accounts: string },
 ): [pattern: string, what: string] | undefined {
-  const [unknown] = read.output?.find(([, balance]) => balance === null) ?? [];
-  if (unknown !== undefined) return ['no-balance', `has no balance for account ${unknown}`];
+  const [missingAccount] = read.output?.find(([, balance]) => balance === null) ?? [];
+  if (missingAccount !== undefined)
+    return ['no-balance', `has no balance for account ${missingAccount}`];
   if (accountsOf(read) !== expected.accounts)
     return ['wrong-accounts', `has the accounts ${accountsOf(read)}, and not ${expected.accounts}`];
   if (totalOf(read) !== expected.total)
@@ -95,17 +97,17 @@ function anomalyOf(
 }
 
 function balancesOf(raw: RawOperation): Balances {
-  const answer = required(raw, 'answered');
-  if (typeof answer !== 'object' || answer === null) {
-    const what = `the read returned ${quote(answer)}; expected the balance of each account`;
-    throw new HistoryError(raw.line, what);
+  const balances = requireField(raw, 'result');
+  if (typeof balances !== 'object' || balances === null) {
+    const description = `the read returned ${quote(balances)}; expected the balance of each account`;
+    throw new HistoryError(raw.line, description);
   }
-  return entriesOf(answer).map(([account, value]) => {
+  return entriesOf(balances).map(([account, value]) => {
     const balance = typeof value === 'bigint' ? Number(value) : (value ?? null);
     if (balance === null || (typeof balance === 'number' && Number.isSafeInteger(balance)))
       return [account, balance];
-    const what = `the balance of account ${account} is ${quote(value)}; expected a whole number`;
-    throw new HistoryError(raw.line, what);
+    const description = `the balance of account ${account} is ${quote(value)}; expected a whole number`;
+    throw new HistoryError(raw.line, description);
   });
 }
 

@@ -1,5 +1,5 @@
 /**
- * Some of Jepsen's workloads are judged by an invariant of their reads, and not by an order of their
+ * Some of Jepsen's workloads are checked by an invariant of their reads, not by an order of their
  * operations. That proves less than a model does, but takes linear time at any concurrency.
  */
 import type { OperationReader } from '../formats/reader.ts';
@@ -8,7 +8,7 @@ import type { Proof } from '../linearizability/direct-method.ts';
 
 export interface InvariantWorkload<Input, Output> extends OperationReader<Input, Output> {
   /** What a violation is called, as in "the bank is inconsistent". */
-  readonly broken: string;
+  readonly violationSummary: string;
   key(input: Input): string;
   describe(input: Input, output: Output | undefined): string;
   check(history: History<Input, Output>): InvariantResult<Input, Output>;

@@ -28,7 +28,7 @@ function addsOf(operations: readonly SetOperation[]): Map<string, SetOperation[]
   return adds;
 }
 
-const common: Pick<InvariantWorkload<Input, SetOutput>, 'read' | 'key' | 'describe'> = {
+const setWorkloadBase: Pick<InvariantWorkload<Input, SetOutput>, 'read' | 'key' | 'describe'> = {
   read(raw, key) {
     if (raw.f !== 'read' || raw.outcome !== 'ok')
       return setReader.read(raw.f === 'write' ? { ...raw, f: 'add' } : raw, key);
@@ -43,40 +43,45 @@ const common: Pick<InvariantWorkload<Input, SetOutput>, 'read' | 'key' | 'descri
  * read has an element twice, or one that nobody added. Reads that lag are counted.
  */
 export const setFull: InvariantWorkload<Input, SetOutput> = {
-  ...common,
-  broken: 'the set is not durable',
+  ...setWorkloadBase,
+  violationSummary: 'the set is not durable',
   check(history) {
-    let [stable, stale] = [0, 0];
+    let [stableCount, staleCount] = [0, 0];
     for (const [key, operations] of partition(model, history)) {
       const reads = readsOf(operations);
       const last = reads.at(-1);
       if (last === undefined) continue;
-      const known = firstKnown(operations);
-      const final = new Set(reads.filter(({ callAt }) => callAt === last.callAt).flatMap(valuesOf));
-      const proof = unexpectedElement(reads, addsOf(operations)) ?? lostElement(known, last, final);
+      const firstWitnesses = findFirstWitnesses(operations);
+      const finalElements = new Set(
+        reads.filter(({ callAt }) => callAt === last.callAt).flatMap(valuesOf),
+      );
+      const proof =
+        findUnexpectedElement(reads, addsOf(operations)) ??
+        findLostElement(firstWitnesses, last, finalElements);
       if (proof !== undefined) return { verdict: 'violated', key, proof };
-      stable += final.size;
-      stale += countStale(reads, known, final);
+      stableCount += finalElements.size;
+      staleCount += countStale(reads, firstWitnesses, finalElements);
     }
-    if (stable === 0) return { verdict: 'undecided', why: 'no element was added and then read' };
-    const summary = `the set is durable: ${plural(stable, 'element')}, none lost, ${stale} missed by a stale read`;
+    if (stableCount === 0)
+      return { verdict: 'undecided', why: 'no element was added and then read' };
+    const summary = `the set is durable: ${plural(stableCount, 'element')}, none lost, ${staleCount} missed by a stale read`;
     return { verdict: 'ok', summary };
   },
 };
 
 /** element → the first operation to return that shows it to be in the set */
-function firstKnown(operations: readonly SetOperation[]): Map<string, SetOperation> {
-  const known = new Map<string, SetOperation>();
+function findFirstWitnesses(operations: readonly SetOperation[]): Map<string, SetOperation> {
+  const firstWitnesses = new Map<string, SetOperation>();
   const completed = operations.filter(({ outcome }) => outcome === 'ok');
   for (const operation of completed.sort((a, b) => a.returnAt - b.returnAt)) {
     const { input } = operation;
     for (const element of input.kind === 'add' ? [input.value] : valuesOf(operation))
-      if (!known.has(element)) known.set(element, operation);
+      if (!firstWitnesses.has(element)) firstWitnesses.set(element, operation);
   }
-  return known;
+  return firstWitnesses;
 }
 
-function unexpectedElement(
+function findUnexpectedElement(
   reads: readonly SetOperation[],
   adds: ReadonlyMap<string, readonly SetOperation[]>,
 ): SetProof | undefined {
@@ -85,8 +90,9 @@ function unexpectedElement(
     for (const element of valuesOf(culprit)) {
       const isAdded = adds.get(element)?.some(({ callAt }) => callAt <= culprit.returnAt);
       if (!isAdded || seen.has(element)) {
-        const what = isAdded ? `${element} twice` : `${element}, which nobody had added`;
-        const sentence: SetProof['sentence'] = (describe) => `${describe(culprit)} holds ${what}.`;
+        const description = isAdded ? `${element} twice` : `${element}, which nobody had added`;
+        const sentence: SetProof['sentence'] = (describe) =>
+          `${describe(culprit)} holds ${description}.`;
         const pattern = isAdded ? 'duplicate-element' : 'never-written';
         return { pattern, culprit, witnesses: [], sentence };
       }
@@ -96,45 +102,46 @@ function unexpectedElement(
   return undefined;
 }
 
-function lostElement(
-  known: ReadonlyMap<string, SetOperation>,
+function findLostElement(
+  firstWitnesses: ReadonlyMap<string, SetOperation>,
   culprit: SetOperation,
-  final: ReadonlySet<string>,
+  finalElements: ReadonlySet<string>,
 ): SetProof | undefined {
-  const [first, ...others] = [...known].filter(
-    ([element, { returnAt }]) => !final.has(element) && returnAt < culprit.callAt,
+  const [first, ...others] = [...firstWitnesses].filter(
+    ([element, { returnAt }]) => !finalElements.has(element) && returnAt < culprit.callAt,
   );
   if (first === undefined) return undefined;
   const [element, witness] = first;
-  const done = witness.input.kind === 'add' ? 'had been acknowledged' : 'had seen it';
-  const more = others.length > 0 ? ` In all, ${others.length + 1} elements are lost.` : '';
+  const verbPhrase = witness.input.kind === 'add' ? 'had been acknowledged' : 'had seen it';
+  const countSuffix = others.length > 0 ? ` In all, ${others.length + 1} elements are lost.` : '';
   const sentence: SetProof['sentence'] = (describe) =>
-    `${element} is lost: ${describe(culprit)}, the last read, lacks it, although ${describe(witness)} ${done} before.${more}`;
+    `${element} is lost: ${describe(culprit)}, the last read, lacks it, although ${describe(witness)} ${verbPhrase} before.${countSuffix}`;
   return { pattern: 'lost-write', culprit, witnesses: [witness], sentence };
 }
 
 /** Counts the final elements that some read lacks although it began after they were known. */
 function countStale(
   reads: readonly SetOperation[],
-  known: ReadonlyMap<string, SetOperation>,
-  final: ReadonlySet<string>,
+  firstWitnesses: ReadonlyMap<string, SetOperation>,
+  finalElements: ReadonlySet<string>,
 ): number {
-  const knownAt = (element: string) => known.get(element)!.returnAt;
+  const firstObservedAt = (element: string) => firstWitnesses.get(element)!.returnAt;
   const readCounts = new Map<string, number>();
   for (const read of reads)
     for (const element of valuesOf(read))
-      if (read.callAt > knownAt(element))
+      if (read.callAt > firstObservedAt(element))
         readCounts.set(element, (readCounts.get(element) ?? 0) + 1);
-  return [...final].filter((element) => {
-    const laterReads = reads.length - countWhile(reads, ({ callAt }) => callAt <= knownAt(element));
+  return [...finalElements].filter((element) => {
+    const laterReads =
+      reads.length - countWhile(reads, ({ callAt }) => callAt <= firstObservedAt(element));
     return (readCounts.get(element) ?? 0) < laterReads;
   }).length;
 }
 
 /** A read that sees a write also sees all writes that were acknowledged before that one began. */
-export const comments: InvariantWorkload<Input, SetOutput> = {
-  ...common,
-  broken: 'writes became visible out of order',
+export const commentsWorkload: InvariantWorkload<Input, SetOutput> = {
+  ...setWorkloadBase,
+  violationSummary: 'writes became visible out of order',
   check(history) {
     for (const [key, operations] of partition(model, history)) {
       const adds = addsOf(operations);
@@ -144,18 +151,27 @@ export const comments: InvariantWorkload<Input, SetOutput> = {
       for (const culprit of readsOf(operations)) {
         const seen = new Set(valuesOf(culprit));
         // Of several adds of one element, the read need only have seen the first.
-        const later = [...seen]
+        const laterAdd = [...seen]
           .flatMap((element) => adds.get(element)?.toSorted(byCall)[0] ?? [])
           .sort(byCall)
           .at(-1);
-        const earlier = acknowledged.find(
+        const missedAdd = acknowledged.find(
           ({ input }) => input.kind === 'add' && !seen.has(input.value),
         );
-        if (later === undefined || earlier === undefined || earlier.returnAt >= later.callAt)
+        if (
+          laterAdd === undefined ||
+          missedAdd === undefined ||
+          missedAdd.returnAt >= laterAdd.callAt
+        )
           continue;
         const sentence: SetProof['sentence'] = (describe) =>
-          `${describe(culprit)} sees ${describe(later)}, but not ${describe(earlier)}, which had been acknowledged before that began.`;
-        const proof = { pattern: 'out-of-order', culprit, witnesses: [earlier, later], sentence };
+          `${describe(culprit)} sees ${describe(laterAdd)}, but not ${describe(missedAdd)}, which had been acknowledged before that began.`;
+        const proof = {
+          pattern: 'out-of-order',
+          culprit,
+          witnesses: [missedAdd, laterAdd],
+          sentence,
+        };
         return { verdict: 'violated', key, proof };
       }
     }

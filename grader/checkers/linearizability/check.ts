@@ -25,7 +25,7 @@ export interface Refutation<Input, Output> {
   /**
    * No linearization gets past this operation's return, given the results of those pending then.
    */
-  readonly stuck: Operation<Input, Output>;
+  readonly stuckOperation: Operation<Input, Output>;
   readonly steps: number;
   /** A direct method explains its own verdict. */
   readonly proof?: Proof<Input, Output>;
@@ -53,15 +53,15 @@ export function partition<Input, Output>(
   model: { key?(input: Input): string },
   history: History<Input, Output>,
 ): Map<string, Operation<Input, Output>[]> {
-  const parts = new Map<string, Operation<Input, Output>[]>();
+  const partitions = new Map<string, Operation<Input, Output>[]>();
   for (const operation of history) {
     if (operation.outcome === 'fail') continue;
     const key = model.key?.(operation.input) ?? '';
-    const part = parts.get(key);
+    const part = partitions.get(key);
     if (part) part.push(operation);
-    else parts.set(key, [operation]);
+    else partitions.set(key, [operation]);
   }
-  return parts;
+  return partitions;
 }
 
 export interface CheckOptions<Input, Output> extends SearchLimits {
@@ -78,28 +78,29 @@ export function checkLinearizability<State, Input, Output>(
   options: CheckOptions<Input, Output> = {},
 ): LinearizabilityResult<Input, Output> {
   const { stepsMax = STEPS_MAX, lookAheadAfterSteps = LOOK_AHEAD_AFTER_STEPS } = options;
-  const parts = [...partition(model, history)];
-  parts.sort((a, b) => a[1].length - b[1].length);
+  const partitions = [...partition(model, history)];
+  partitions.sort((a, b) => a[1].length - b[1].length);
   const orders = new Map<string, History<Input, Output>>();
   let undecided: LinearizabilityResult<Input, Output> | undefined;
   let steps = 0;
-  let done = 0;
-  for (const [key, operations] of parts) {
-    options.onProgress?.(done / history.length);
-    done += operations.length;
+  let checkedCount = 0;
+  for (const [key, operations] of partitions) {
+    options.onProgress?.(checkedCount / history.length);
+    checkedCount += operations.length;
     const direct = options.direct?.(operations);
     if (direct?.verdict === 'violated') {
       const { proof } = direct;
-      return { verdict: 'violated', key, operations, stuck: proof.culprit, steps, proof };
+      return { verdict: 'violated', key, operations, stuckOperation: proof.culprit, steps, proof };
     }
     if (direct?.verdict === 'ok') {
       orders.set(key, direct.order);
       continue;
     }
-    const order = onlyOrderOf(operations);
+    const order = serialOrderOf(operations);
     if (order !== undefined) {
-      const stuck = firstIllegal(model, order);
-      if (stuck !== undefined) return { verdict: 'violated', key, operations, stuck, steps };
+      const stuckOperation = findFirstIllegalOperation(model, order);
+      if (stuckOperation !== undefined)
+        return { verdict: 'violated', key, operations, stuckOperation, steps };
       orders.set(key, order);
       continue;
     }
@@ -107,7 +108,13 @@ export function checkLinearizability<State, Input, Output>(
     const result = search.run({ stepsMax: Math.max(1, stepsMax - steps), lookAheadAfterSteps });
     steps += search.steps;
     if (result === 'violated')
-      return { verdict: 'violated', key, operations, stuck: search.stuck!, steps };
+      return {
+        verdict: 'violated',
+        key,
+        operations,
+        stuckOperation: search.stuckOperation!,
+        steps,
+      };
     if (result === 'undecided') {
       const { concurrency } = search;
       undecided ??= {
@@ -122,7 +129,7 @@ export function checkLinearizability<State, Input, Output>(
   return undecided ?? { verdict: 'ok', orders, steps };
 }
 
-/** The longest legal order that a search finds in a history of one key that has no linearization. */
+/** The longest legal order that a search finds in a non-linearizable history of one key. */
 export function longestOrderOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: History<Input, Output>,
@@ -137,7 +144,7 @@ export function longestOrderOf<State, Input, Output>(
 }
 
 /** The operations in call order if no two overlap, since that is then the only possible order. */
-export function onlyOrderOf<Input, Output>(
+export function serialOrderOf<Input, Output>(
   operations: readonly Operation<Input, Output>[],
 ): readonly Operation<Input, Output>[] | undefined {
   if (operations.some(({ outcome }) => outcome !== 'ok')) return undefined;
@@ -146,7 +153,7 @@ export function onlyOrderOf<Input, Output>(
   return overlaps ? undefined : order;
 }
 
-function firstIllegal<State, Input, Output>(
+function findFirstIllegalOperation<State, Input, Output>(
   model: Model<State, Input, Output>,
   order: readonly Operation<Input, Output>[],
 ): Operation<Input, Output> | undefined {

@@ -22,16 +22,16 @@ const CHOICES_PER_PREFIX = 2000;
 const CHOICES_PER_OPERATION = 1000;
 
 /** The reads of one value. */
-interface ReadLevel {
+interface ReadGroup {
   readonly reads: readonly CounterOperation[];
   /** The first return among these and all higher reads. An add that they see was called by then. */
   readonly deadline: number;
 }
 
-/** An order up to the reads of some level. */
+/** An order up to the reads of some value. */
 interface Prefix {
   readonly previous?: Prefix;
-  /** The adds that it has beyond `previous`, then the reads of its level. */
+  /** The adds that it has beyond `previous`, then the reads of its group. */
   readonly operations: readonly CounterOperation[];
   /** The acknowledged adds that were called by the deadline and are left, in return order. */
   readonly pending: readonly CounterOperation[];
@@ -40,11 +40,11 @@ interface Prefix {
 }
 
 interface Gap {
-  readonly level: ReadLevel;
-  /** What the adds before the level must sum to. */
+  readonly readGroup: ReadGroup;
+  /** What the adds before the read group must sum to. */
   readonly difference: number;
   /** The acknowledged adds that were called since the last deadline. */
-  readonly arrivals: readonly CounterOperation[];
+  readonly newAdds: readonly CounterOperation[];
   /** amount → the indeterminate adds that were called by the deadline, in call order */
   readonly indeterminate: ReadonlyMap<number, readonly CounterOperation[]>;
 }
@@ -54,15 +54,15 @@ interface Choice {
   readonly previous: Prefix;
   /** The acknowledged adds that there were to choose from. */
   readonly candidates: readonly CounterOperation[];
-  readonly chosen: readonly CounterOperation[];
-  readonly missing: number;
+  readonly chosenAdds: readonly CounterOperation[];
+  readonly missingAmount: number;
   /**
    * The first return among the adds that are skipped. Every add in the gap must be called by then.
    */
-  readonly limit: number;
+  readonly callDeadline: number;
   /** The sum of the amounts that stay pending, and that sum weighted by their returns. */
   readonly pendingSum: number;
-  readonly slack: number;
+  readonly weightedReturnSum: number;
 }
 
 /** The result has yet to be verified: at equal times, it may violate a client's own order. */
@@ -73,124 +73,152 @@ export function findCounterOrder(
   const adds = operations.filter((operation) => amountOf(operation) > 0).sort(byCall);
   const indeterminate = new Map<number, CounterOperation[]>();
   let beam: Prefix[] = [{ operations: [], pending: [], usedCounts: new Map() }];
-  let [count, called] = [initial, 0];
+  let [count, calledCount] = [initial, 0];
   let choicesLeft = CHOICES_PER_OPERATION * operations.length;
-  for (const level of levelsOf(operations)) {
-    const arrivals: CounterOperation[] = [];
-    for (; called < adds.length && adds[called]!.callAt <= level.deadline; called++) {
-      const add = adds[called]!;
-      if (add.outcome === 'ok') arrivals.push(add);
+  for (const readGroup of groupReadsByValue(operations)) {
+    const newAdds: CounterOperation[] = [];
+    for (
+      ;
+      calledCount < adds.length && adds[calledCount]!.callAt <= readGroup.deadline;
+      calledCount++
+    ) {
+      const add = adds[calledCount]!;
+      if (add.outcome === 'ok') newAdds.push(add);
       else addTo(indeterminate, amountOf(add), add);
     }
-    const gap = { level, difference: countOf(level.reads[0]!) - count, arrivals, indeterminate };
+    const gap = {
+      readGroup,
+      difference: countOf(readGroup.reads[0]!) - count,
+      newAdds,
+      indeterminate,
+    };
     const choices = beam.flatMap((prefix) => choicesAfter(prefix, gap));
-    beam = bestOf(choices, gap, beamWidth);
+    beam = selectBestPrefixes(choices, gap, beamWidth);
     choicesLeft -= choices.length;
     if (beam.length === 0 || choicesLeft < 0) return undefined;
     count += gap.difference;
   }
   const parts: (readonly CounterOperation[])[] = [];
   for (let prefix = beam[0]; prefix; prefix = prefix.previous) parts.push(prefix.operations);
-  const unseen = [...beam[0]!.pending, ...adds.slice(called)].filter(
+  const unobservedAdds = [...beam[0]!.pending, ...adds.slice(calledCount)].filter(
     ({ outcome }) => outcome === 'ok',
   );
-  return withAddsOfZero([...parts.reverse().flat(), ...unseen.sort(byCall)], operations);
+  return withAddsOfZero([...parts.reverse().flat(), ...unobservedAdds.sort(byCall)], operations);
 }
 
-function levelsOf(operations: History<CounterInput, CounterOutput>): ReadLevel[] {
+function groupReadsByValue(operations: History<CounterInput, CounterOutput>): ReadGroup[] {
   const byCount = new Map<number, CounterOperation[]>();
   for (const read of operations.filter(isRead).sort(byCall)) addTo(byCount, countOf(read), read);
   let deadline = Number.POSITIVE_INFINITY;
-  const fromHighest = [...byCount]
+  const descendingGroups = [...byCount]
     .sort(([a], [b]) => b - a)
     .map(([, reads]) => {
       deadline = reads.reduce((first, { returnAt }) => Math.min(first, returnAt), deadline);
       return { reads, deadline };
     });
-  return fromHighest.reverse();
+  return descendingGroups.reverse();
 }
 
 /** Of several adds with the same amount, only those that return first are chosen. */
-function choicesAfter(previous: Prefix, { level, difference, arrivals }: Gap): Choice[] {
-  const candidates = [...previous.pending, ...arrivals].sort((a, b) => a.returnAt - b.returnAt);
+function choicesAfter(previous: Prefix, { readGroup, difference, newAdds }: Gap): Choice[] {
+  const candidates = [...previous.pending, ...newAdds].sort((a, b) => a.returnAt - b.returnAt);
   const choices: Choice[] = [];
-  const withAdd = (choice: Choice, add: CounterOperation, limit: number): Choice => ({
+  const withAdd = (choice: Choice, add: CounterOperation, callDeadline: number): Choice => ({
     ...choice,
-    chosen: [...choice.chosen, add],
-    missing: choice.missing - amountOf(add),
-    limit,
+    chosenAdds: [...choice.chosenAdds, add],
+    missingAmount: choice.missingAmount - amountOf(add),
+    callDeadline,
     pendingSum: choice.pendingSum - amountOf(add),
-    slack: choice.slack - amountOf(add) * add.returnAt,
+    weightedReturnSum: choice.weightedReturnSum - amountOf(add) * add.returnAt,
   });
   const extend = (choice: Choice, from: number, skippedAmounts: readonly number[]) => {
     choices.push({
       ...choice,
-      limit: Math.min(choice.limit, candidates[from]?.returnAt ?? Infinity),
+      callDeadline: Math.min(choice.callDeadline, candidates[from]?.returnAt ?? Infinity),
     });
-    let [{ limit }, skipped] = [choice, skippedAmounts];
+    let [{ callDeadline }, skipped] = [choice, skippedAmounts];
     for (let i = from; i < candidates.length && choices.length < CHOICES_PER_PREFIX; i++) {
       const [add, amount] = [candidates[i]!, amountOf(candidates[i]!)];
-      if (amount <= choice.missing && add.callAt <= limit && !skipped.includes(amount)) {
-        extend(withAdd(choice, add, limit), i + 1, skipped);
+      if (
+        amount <= choice.missingAmount &&
+        add.callAt <= callDeadline &&
+        !skipped.includes(amount)
+      ) {
+        extend(withAdd(choice, add, callDeadline), i + 1, skipped);
         skipped = [...skipped, amount];
       }
-      limit = Math.min(limit, add.returnAt);
+      callDeadline = Math.min(callDeadline, add.returnAt);
     }
   };
-  // The adds that returned before a read of this level was called leave no choice.
-  const chosen = candidates.filter(({ returnAt }) => returnAt < level.reads.at(-1)!.callAt);
-  const free = candidates.slice(chosen.length);
-  const missing = difference - sumOf(chosen, amountOf);
-  const [pendingSum, slack] = [
-    sumOf(free, amountOf),
-    sumOf(free, (add) => amountOf(add) * add.returnAt),
+  // The adds that returned before a read of this group was called leave no choice.
+  const chosenAdds = candidates.filter(({ returnAt }) => returnAt < readGroup.reads.at(-1)!.callAt);
+  const optionalAdds = candidates.slice(chosenAdds.length);
+  const missingAmount = difference - sumOf(chosenAdds, amountOf);
+  const [pendingSum, weightedReturnSum] = [
+    sumOf(optionalAdds, amountOf),
+    sumOf(optionalAdds, (add) => amountOf(add) * add.returnAt),
   ];
-  if (missing >= 0)
+  if (missingAmount >= 0)
     extend(
-      { previous, candidates, chosen, missing, limit: Infinity, pendingSum, slack },
-      chosen.length,
+      {
+        previous,
+        candidates,
+        chosenAdds,
+        missingAmount,
+        callDeadline: Infinity,
+        pendingSum,
+        weightedReturnSum,
+      },
+      chosenAdds.length,
       [],
     );
   return choices;
 }
 
-const sumOf = (adds: readonly CounterOperation[], of: (add: CounterOperation) => number) =>
-  adds.reduce((sum, add) => sum + of(add), 0);
+const sumOf = (adds: readonly CounterOperation[], selector: (add: CounterOperation) => number) =>
+  adds.reduce((sum, add) => sum + selector(add), 0);
 
 /**
  * Prefers choices that leave a smaller sum pending, and then those whose pending adds return later.
  */
-function bestOf(choices: Choice[], gap: Gap, count: number): Prefix[] {
+function selectBestPrefixes(choices: Choice[], gap: Gap, count: number): Prefix[] {
   const byPending = new Map<string, Prefix>();
-  for (const choice of choices.sort((a, b) => a.pendingSum - b.pendingSum || b.slack - a.slack)) {
+  for (const choice of choices.sort(
+    (a, b) => a.pendingSum - b.pendingSum || b.weightedReturnSum - a.weightedReturnSum,
+  )) {
     if (byPending.size === count) break;
     const rest = fillWithIndeterminate(choice, gap);
     if (rest === undefined) continue;
-    const { previous, candidates, chosen } = choice;
-    const isChosen = new Set(chosen);
+    const { previous, candidates, chosenAdds } = choice;
+    const isChosen = new Set(chosenAdds);
     const pending = candidates.filter((add) => !isChosen.has(add));
     const key = pending.map((add) => `${amountOf(add)} ${add.returnAt}`).join();
     if (byPending.has(key)) continue;
-    const operations = [...[...chosen, ...rest.adds].sort(byCall), ...gap.level.reads];
+    const operations = [...[...chosenAdds, ...rest.adds].sort(byCall), ...gap.readGroup.reads];
     byPending.set(key, { previous, operations, pending, usedCounts: rest.usedCounts });
   }
   return [...byPending.values()];
 }
 
 /** Makes up what is missing with few adds: one, or two, after as many large ones as that takes. */
-function fillWithIndeterminate({ previous, missing, limit }: Choice, { indeterminate }: Gap) {
+function fillWithIndeterminate(
+  { previous, missingAmount, callDeadline }: Choice,
+  { indeterminate }: Gap,
+) {
   let { usedCounts } = previous;
   const adds: CounterOperation[] = [];
-  const nextOf = (amount: number, after = 0) => {
-    const add = indeterminate.get(amount)?.[(usedCounts.get(amount) ?? 0) + after];
-    return add !== undefined && add.callAt <= limit ? add : undefined;
+  const nextOf = (amount: number, offset = 0) => {
+    const add = indeterminate.get(amount)?.[(usedCounts.get(amount) ?? 0) + offset];
+    return add !== undefined && add.callAt <= callDeadline ? add : undefined;
   };
-  for (let rest = missing; rest > 0; ) {
-    const usable = [...indeterminate.keys()].filter((one) => one <= rest && nextOf(one));
+  for (let rest = missingAmount; rest > 0; ) {
+    const usable = [...indeterminate.keys()].filter(
+      (candidate) => candidate <= rest && nextOf(candidate),
+    );
     const amount =
-      usable.find((one) => one === rest) ??
-      usable.find((one) => nextOf(rest - one, rest === 2 * one ? 1 : 0)) ??
-      usable.reduce((largest, one) => Math.max(largest, one), 0);
+      usable.find((candidate) => candidate === rest) ??
+      usable.find((candidate) => nextOf(rest - candidate, rest === 2 * candidate ? 1 : 0)) ??
+      usable.reduce((largest, candidate) => Math.max(largest, candidate), 0);
     if (amount === 0) return undefined;
     adds.push(nextOf(amount)!);
     usedCounts = new Map(usedCounts).set(amount, (usedCounts.get(amount) ?? 0) + 1);
@@ -205,14 +233,14 @@ function withAddsOfZero(
   operations: History<CounterInput, CounterOutput>,
 ): CounterOperation[] {
   let now = Number.NEGATIVE_INFINITY;
-  const timed = order.map((operation) => {
+  const linearizationPoints = order.map((operation) => {
     now = Math.max(now, operation.callAt);
     return { operation, at: now };
   });
   for (const operation of operations) {
     const { input, outcome, callAt } = operation;
     if (input.kind === 'add' && input.by === 0 && outcome === 'ok')
-      timed.push({ operation, at: callAt });
+      linearizationPoints.push({ operation, at: callAt });
   }
-  return timed.sort((a, b) => a.at - b.at).map(({ operation }) => operation);
+  return linearizationPoints.sort((a, b) => a.at - b.at).map(({ operation }) => operation);
 }

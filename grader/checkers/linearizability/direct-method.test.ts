@@ -1,4 +1,4 @@
-/** Each direct method agrees with brute force wherever it gives a verdict, and nearly always gives one. */
+/** Each direct method nearly always gives a verdict, and agrees with brute force when it does. */
 import { describe, expect, test } from 'vitest';
 import {
   isLinearizableByBruteForce,
@@ -34,7 +34,7 @@ const withDistinctTimes = <I, O>(history: readonly Operation<I, O>[]) =>
   }));
 
 /** Returns the share of the legal and of the illegal histories that the method decided. */
-function compare<S, I, O>(
+function compareWithBruteForce<S, I, O>(
   samplerOf: () => Sampler<S, I, O>,
   direct: DirectMethod<I, O>,
   times: 'coarse' | 'distinct',
@@ -56,28 +56,28 @@ function compare<S, I, O>(
   return { ok: counts.ok[0] / counts.ok[1], violated: counts.violated[0] / counts.violated[1] };
 }
 
-function queues(): Sampler<readonly string[], QueueInput, { value: string | null }> {
-  let last = 0;
+function queueSampler(): Sampler<readonly string[], QueueInput, { value: string | null }> {
+  let lastValue = 0;
   return {
     model: queue,
     input: (draw) =>
-      draw.chance(0.5) ? { kind: 'enqueue', value: `v${++last}` } : { kind: 'dequeue' },
+      draw.chance(0.5) ? { kind: 'enqueue', value: `v${++lastValue}` } : { kind: 'dequeue' },
     correctOutput: ([value = null]) => ({ value }),
-    randomOutput: (draw) => ({ value: draw.chance(0.3) ? null : `v${draw.int(1, last + 1)}` }),
+    randomOutput: (draw) => ({ value: draw.chance(0.3) ? null : `v${draw.int(1, lastValue + 1)}` }),
   };
 }
 
-function registers(): Sampler<number, RegisterInput<number>, RegisterOutput<number>> {
-  let last = 0;
+function registerSampler(): Sampler<number, RegisterInput<number>, RegisterOutput<number>> {
+  let lastValue = 0;
   return {
     model: casRegister(0),
-    input: (draw) => (draw.chance(0.5) ? { kind: 'write', value: ++last } : { kind: 'read' }),
+    input: (draw) => (draw.chance(0.5) ? { kind: 'write', value: ++lastValue } : { kind: 'read' }),
     correctOutput: (value) => ({ value }),
-    randomOutput: (draw) => ({ value: draw.int(0, last + 1) }),
+    randomOutput: (draw) => ({ value: draw.int(0, lastValue + 1) }),
   };
 }
 
-const counters = (): Sampler<number, CounterInput, { value: number }> => ({
+const counterSampler = (): Sampler<number, CounterInput, { value: number }> => ({
   model: counter,
   input: (draw) => (draw.chance(0.5) ? { kind: 'add', by: draw.int(0, 3) } : { kind: 'read' }),
   correctOutput: (value) => ({ value }),
@@ -87,19 +87,19 @@ const counters = (): Sampler<number, CounterInput, { value: number }> => ({
 describe.each([
   ['distinct', 0.999],
   ['coarse', 0.7],
-] as const)('with %s times', { timeout: 0 }, (times, share) => {
+] as const)('with %s times', { timeout: 0 }, (times, minDecidedFraction) => {
   test('a queue of unique values', () => {
-    const { ok, violated } = compare(queues, uniqueQueue, times);
-    expect(Math.min(ok, violated)).toBeGreaterThanOrEqual(share);
+    const { ok, violated } = compareWithBruteForce(queueSampler, uniqueQueue, times);
+    expect(Math.min(ok, violated)).toBeGreaterThanOrEqual(minDecidedFraction);
   });
 
   test('a register with unique writes', () => {
-    const { ok } = compare(registers, uniqueWrites(casRegister(0), 0), times);
-    expect(ok).toBeGreaterThanOrEqual(share);
+    const { ok } = compareWithBruteForce(registerSampler, uniqueWrites(casRegister(0), 0), times);
+    expect(ok).toBeGreaterThanOrEqual(minDecidedFraction);
   });
 
   test('a counter that only grows', () => {
-    const { ok, violated } = compare(counters, growingCounter(counter), times);
+    const { ok, violated } = compareWithBruteForce(counterSampler, growingCounter(counter), times);
     expect(Math.min(ok, violated)).toBeGreaterThan(0.7);
   });
 });

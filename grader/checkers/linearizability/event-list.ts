@@ -37,7 +37,7 @@ export class EventList {
     this.slot = new Int32Array(count);
 
     const freeSlots: number[] = [];
-    const returned: number[] = [];
+    const returnOrder: number[] = [];
     let slots = 0;
     let last = 0;
     for (const [position, entry] of sortedEntries(operations).entries()) {
@@ -51,12 +51,12 @@ export class EventList {
       if (isCall(entry)) this.slot[i] = freeSlots.pop() ?? slots++;
       else {
         freeSlots.push(this.slot[i]!);
-        this.rank[i] = returned.push(i) - 1;
+        this.rank[i] = returnOrder.push(i) - 1;
       }
     }
     this.previous[0] = last;
-    for (const i of this.indeterminate) this.rank[i] = returned.length;
-    this.byRank = new Int32Array(returned);
+    for (const i of this.indeterminate) this.rank[i] = returnOrder.length;
+    this.byRank = new Int32Array(returnOrder);
     this.concurrency = slots;
   }
 
@@ -77,13 +77,13 @@ export class EventList {
   }
 
   /** Takes a completed operation out of the list. */
-  lift(i: number): void {
+  remove(i: number): void {
     this.#unlink(2 * i + 1);
     this.#unlink(2 * i + 2);
   }
 
-  /** Puts back the operation that was lifted last. */
-  unlift(i: number): void {
+  /** Puts back the operation that was removed last. */
+  restore(i: number): void {
     this.#relink(2 * i + 2);
     this.#relink(2 * i + 1);
   }

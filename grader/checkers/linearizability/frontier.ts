@@ -1,6 +1,6 @@
 /**
  * The operations that may be linearized next, for methods that never backtrack: those whose
- * predecessors, in real time and of their own client, have all been taken.
+ * predecessors, in real time and of their own client, have all been linearized.
  */
 import { byCall, type History, type Operation } from '../history.ts';
 
@@ -10,9 +10,9 @@ export class Frontier<Input, Output> {
   readonly #byReturn: History<Input, Output>;
   /** operation → the same client's operation that returned at the time of its call */
   readonly #predecessors = new Map<Operation, Operation>();
-  readonly #taken = new Set<Operation>();
-  /** The operations that were called by the first remaining return, and are not taken. */
-  readonly #called = new Set<Operation<Input, Output>>();
+  readonly #linearized = new Set<Operation>();
+  /** The operations that were called by the first remaining return, and are not linearized. */
+  readonly #pendingOps = new Set<Operation<Input, Output>>();
   #nextCall = 0;
   #nextReturn = 0;
 
@@ -21,44 +21,44 @@ export class Frontier<Input, Output> {
     this.#byReturn = this.#byCall
       .filter(({ outcome }) => outcome === 'ok')
       .sort((a, b) => a.returnAt - b.returnAt);
-    const latest = new Map<string, Operation>();
+    const lastOpByClient = new Map<string, Operation>();
     for (const operation of this.#byCall) {
-      const previous = latest.get(operation.client);
+      const previous = lastOpByClient.get(operation.client);
       if (previous?.returnAt === operation.callAt) this.#predecessors.set(operation, previous);
-      if (operation.outcome === 'ok') latest.set(operation.client, operation);
+      if (operation.outcome === 'ok') lastOpByClient.set(operation.client, operation);
     }
     this.#advance();
   }
 
-  /** The remaining operation that returns first; undefined once all completed ones are taken. */
+  /** The remaining operation that returns first; undefined once no completed one remains. */
   get firstToReturn(): Operation<Input, Output> | undefined {
     return this.#byReturn[this.#nextReturn];
   }
 
   /** The operations that may come next, in call order. */
   available(): Operation<Input, Output>[] {
-    return [...this.#called].filter((operation) => this.isAvailable(operation));
+    return [...this.#pendingOps].filter((operation) => this.isAvailable(operation));
   }
 
   isAvailable(operation: Operation<Input, Output>): boolean {
-    if (!this.#called.has(operation)) return false;
+    if (!this.#pendingOps.has(operation)) return false;
     const predecessor = this.#predecessors.get(operation);
-    return predecessor === undefined || this.#taken.has(predecessor);
+    return predecessor === undefined || this.#linearized.has(predecessor);
   }
 
-  take(operation: Operation<Input, Output>): void {
-    this.#called.delete(operation);
-    this.#taken.add(operation);
+  markLinearized(operation: Operation<Input, Output>): void {
+    this.#pendingOps.delete(operation);
+    this.#linearized.add(operation);
     this.#advance();
   }
 
   #advance(): void {
-    while (this.firstToReturn && this.#taken.has(this.firstToReturn)) this.#nextReturn++;
+    while (this.firstToReturn && this.#linearized.has(this.firstToReturn)) this.#nextReturn++;
     const deadline = this.firstToReturn?.returnAt ?? Infinity;
     for (; this.#nextCall < this.#byCall.length; this.#nextCall++) {
       const operation = this.#byCall[this.#nextCall]!;
       if (operation.callAt > deadline) break;
-      this.#called.add(operation);
+      this.#pendingOps.add(operation);
     }
   }
 }

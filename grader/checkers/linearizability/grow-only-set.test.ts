@@ -36,8 +36,11 @@ test('an add that is called as a read returns may precede it, if it is from anot
     callAt: 5,
     returnAt: 7,
   } as const;
-  const own = { ...add, client: 'c1', output: { values: [] } };
+  const sameClientAdd = { ...add, client: 'c1', output: { values: [] } };
   const first = { ...read, outcome: 'ok', callAt: 0, returnAt: 5 } as const;
-  expect(checkGrowOnlySet(growOnlySet, [first, own]).verdict).toBe('violated');
-  expect(checkGrowOnlySet(growOnlySet, [first, own, { ...own, client: 'c2' }]).verdict).toBe('ok');
+  expect(checkGrowOnlySet(growOnlySet, [first, sameClientAdd]).verdict).toBe('violated');
+  expect(
+    checkGrowOnlySet(growOnlySet, [first, sameClientAdd, { ...sameClientAdd, client: 'c2' }])
+      .verdict,
+  ).toBe('ok');
 });

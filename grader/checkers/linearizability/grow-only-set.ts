@@ -81,8 +81,8 @@ function findViolation(operations: readonly SetOperation[]): Violation | undefin
   const adds = new Map<string, SetOperation[]>();
   for (const operation of operations) {
     if (operation.input.kind !== 'add') continue;
-    const all = adds.get(operation.input.value);
-    if (all) all.push(operation);
+    const elementAdds = adds.get(operation.input.value);
+    if (elementAdds) elementAdds.push(operation);
     else adds.set(operation.input.value, [operation]);
   }
   const reads = operations
@@ -93,25 +93,25 @@ function findViolation(operations: readonly SetOperation[]): Violation | undefin
   let bound: LowerBound = { at: Number.NEGATIVE_INFINITY, calls: [] };
   let previous: (typeof reads)[number] | undefined;
   for (const { read, values } of reads) {
-    const lost = previous && [...previous.values].find((value) => !values.has(value));
-    if (previous !== undefined && lost !== undefined) {
+    const lostElement = previous && [...previous.values].find((value) => !values.has(value));
+    if (previous !== undefined && lostElement !== undefined) {
       const other = [...values].find((value) => !previous?.values.has(value)) as string;
       const operations = [read, previous.read] as const;
-      return { pattern: 'no-order', element: lost, other, operations };
+      return { pattern: 'no-order', element: lostElement, other, operations };
     }
     const previousBound = bound;
     bound = raiseBound(bound, [read]);
     for (const value of values) {
       if (previous?.values.has(value)) continue;
-      const [first, ...more] = adds.get(value) ?? [];
+      const [first, ...otherAdds] = adds.get(value) ?? [];
       if (first === undefined)
         return { pattern: 'never-written', element: value, operations: [read] };
-      const all = [first, ...more];
-      const at = Math.min(...all.map(({ callAt }) => callAt));
-      const earliest = all.filter(({ callAt }) => callAt === at);
+      const elementAdds = [first, ...otherAdds];
+      const at = Math.min(...elementAdds.map(({ callAt }) => callAt));
+      const earliest = elementAdds.filter(({ callAt }) => callAt === at);
       bound = raiseBound(bound, earliest);
       // The previous read lacked this element, so all its adds must come after that read.
-      for (const add of all) {
+      for (const add of elementAdds) {
         const next = forcedSuccessor(add, previousBound);
         if (next !== undefined && previous !== undefined)
           return { pattern: 'lost-write', element: value, operations: [previous.read, add, next] };
@@ -130,8 +130,8 @@ function findViolation(operations: readonly SetOperation[]): Violation | undefin
     previous = { read, values };
   }
   if (previous === undefined) return undefined;
-  for (const [element, all] of adds)
-    for (const add of previous.values.has(element) ? [] : all) {
+  for (const [element, elementAdds] of adds)
+    for (const add of previous.values.has(element) ? [] : elementAdds) {
       const next = forcedSuccessor(add, bound);
       if (next !== undefined)
         return { pattern: 'lost-write', element, operations: [previous.read, add, next] };
@@ -139,25 +139,26 @@ function findViolation(operations: readonly SetOperation[]): Violation | undefin
   return undefined;
 }
 
-/** Describes the violation in one sentence. `at` formats a time. */
+/** Describes the violation in one sentence. */
 export function describeSetViolation(
   { pattern, element, other, operations }: Extract<GrowOnlySetResult, { verdict: 'violated' }>,
-  at: (time: number) => string,
+  formatTime: (time: number) => string,
 ): string {
   const describe = ({ client, input, returnAt, callAt }: SetOperation) => {
-    const when = at(Number.isFinite(returnAt) ? returnAt : callAt);
-    return `${client}'s ${input.kind === 'add' ? `add ${input.value}` : 'read'} at ${when}`;
+    const timeText = formatTime(Number.isFinite(returnAt) ? returnAt : callAt);
+    return `${client}'s ${input.kind === 'add' ? `add ${input.value}` : 'read'} at ${timeText}`;
   };
   const [read, second = read, third = read] = operations;
   if (pattern === 'never-written')
     return `${describe(read)} holds ${element}, which was never added.`;
   if (pattern === 'read-from-the-future')
-    return `${describe(read)} holds ${element}, which ${second.client} only began to add at ${at(second.callAt)}.`;
+    return `${describe(read)} holds ${element}, which ${second.client} only began to add at ${formatTime(second.callAt)}.`;
   if (pattern === 'no-order')
     return `${describe(read)} holds ${other} and lacks ${element}; of ${describe(second)}, the opposite is true. No order explains both.`;
-  const done = second.input.kind === 'add' ? 'was acknowledged' : 'had seen it';
-  const lacks = `${describe(read)} lacks ${element}, although ${describe(second)} ${done}`;
-  if (third === read) return `${lacks} before that read began, at ${at(read.callAt)}.`;
-  const began = `before ${describe(third)} began, at ${at(third.callAt)}`;
-  return `${lacks} ${began}, ${third.input.kind === 'add' ? 'whose element it holds' : 'which saw no more than it'}.`;
+  const verbPhrase = second.input.kind === 'add' ? 'was acknowledged' : 'had seen it';
+  const missingText = `${describe(read)} lacks ${element}, although ${describe(second)} ${verbPhrase}`;
+  if (third === read)
+    return `${missingText} before that read began, at ${formatTime(read.callAt)}.`;
+  const callText = `before ${describe(third)} began, at ${formatTime(third.callAt)}`;
+  return `${missingText} ${callText}, ${third.input.kind === 'add' ? 'whose element it holds' : 'which saw no more than it'}.`;
 }

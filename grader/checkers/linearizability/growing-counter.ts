@@ -22,7 +22,7 @@ import { isLinearization } from './verify-order.ts';
 type CounterProof = Proof<CounterInput, CounterOutput>;
 
 /** Fractions are left to the search, as their sum depends on the order of the adds. */
-const onlyGrows = (operations: History<CounterInput, CounterOutput>) =>
+const isGrowOnly = (operations: History<CounterInput, CounterOutput>) =>
   operations.every(
     (operation) => Number.isInteger(amountOf(operation)) && amountOf(operation) >= 0,
   );
@@ -33,16 +33,16 @@ const READS_CHECKED_MAX = 32;
 export function growingCounterLookAhead(
   operations: History<CounterInput, CounterOutput>,
 ): LookAhead<number> | undefined {
-  if (!onlyGrows(operations)) return undefined;
+  if (!isGrowOnly(operations)) return undefined;
   const valueAt = (i: number) => countOf(operations[i]!);
   const reads = [...operations.keys()]
     .filter((i) => isRead(operations[i]!))
     .sort((a, b) => valueAt(a) - valueAt(b) || a - b);
-  return (state, isLinearized, blame) => {
-    const passed = countWhile(reads, (i) => valueAt(i) < state);
-    for (let at = passed - 1; at >= Math.max(0, passed - READS_CHECKED_MAX); at--) {
+  return (state, isLinearized, reportInfeasible) => {
+    const lowerReadCount = countWhile(reads, (i) => valueAt(i) < state);
+    for (let at = lowerReadCount - 1; at >= Math.max(0, lowerReadCount - READS_CHECKED_MAX); at--) {
       if (isLinearized(reads[at]!)) continue;
-      blame?.(reads[at]!);
+      reportInfeasible?.(reads[at]!);
       return false;
     }
     return true;
@@ -57,7 +57,7 @@ export function growingCounter(
 ): DirectMethod<CounterInput, CounterOutput> {
   const { initial } = model;
   return (operations) => {
-    if (!onlyGrows(operations)) return undefined;
+    if (!isGrowOnly(operations)) return undefined;
     const proof = findReadOutOfBounds(operations, initial);
     if (proof !== undefined) return { verdict: 'violated', proof };
     for (const beamWidth of BEAM_WIDTHS) {
@@ -74,67 +74,74 @@ function findReadOutOfBounds(
 ): CounterProof | undefined {
   const adds = operations.filter(({ input }) => input.kind === 'add');
   const acknowledged = adds.filter(({ outcome }) => outcome === 'ok');
-  const sums = {
-    begun: new RunningSum(adds, ({ callAt }) => callAt),
-    acknowledgedBegun: new RunningSum(acknowledged, ({ callAt }) => callAt),
+  const prefixSums = {
+    allByCall: new RunningSum(adds, ({ callAt }) => callAt),
+    acknowledgedByCall: new RunningSum(acknowledged, ({ callAt }) => callAt),
     acknowledged: new RunningSum(acknowledged, ({ returnAt }) => returnAt),
   };
   const reads = operations.filter(isRead).sort((a, b) => a.returnAt - b.returnAt);
   /**
    * A read's excess over all acknowledged adds that it can have seen. Later reads must include it.
    */
-  const surplusOf = (read: CounterOperation) =>
-    countOf(read) - sums.acknowledgedBegun.upTo(read.returnAt);
-  const highest = runningBest(reads, countOf);
-  const mostSurplus = runningBest(reads, surplusOf);
+  const excessOf = (read: CounterOperation) =>
+    countOf(read) - prefixSums.acknowledgedByCall.sumUpTo(read.returnAt);
+  const maxValueReads = runningMaxBy(reads, countOf);
+  const maxExcessReads = runningMaxBy(reads, excessOf);
   for (const read of reads) {
     const last = countWhile(reads, ({ returnAt }) => returnAt < read.callAt) - 1;
-    const certain = sums.acknowledged.before(read.callAt);
-    const [higher, ahead] = [highest[last], mostSurplus[last]];
+    const acknowledgedSum = prefixSums.acknowledged.sumBefore(read.callAt);
+    const [maxValueRead, maxExcessRead] = [maxValueReads[last], maxExcessReads[last]];
     const proof =
-      tooHigh(read, initial + sums.begun.upTo(read.returnAt)) ??
-      tooLow(read, initial + certain, sums.acknowledged.lastBefore(read.callAt)) ??
-      (higher && nonMonotonicRead(read, higher, countOf(higher))) ??
-      (ahead && nonMonotonicRead(read, ahead, surplusOf(ahead) + certain));
+      checkUpperBound(read, initial + prefixSums.allByCall.sumUpTo(read.returnAt)) ??
+      checkLowerBound(
+        read,
+        initial + acknowledgedSum,
+        prefixSums.acknowledged.lastAddBefore(read.callAt),
+      ) ??
+      (maxValueRead && checkMonotonicRead(read, maxValueRead, countOf(maxValueRead))) ??
+      (maxExcessRead &&
+        checkMonotonicRead(read, maxExcessRead, excessOf(maxExcessRead) + acknowledgedSum));
     if (proof !== undefined) return proof;
   }
   return undefined;
 }
 
-function tooHigh(culprit: CounterOperation, most: number): CounterProof | undefined {
-  if (countOf(culprit) <= most) return undefined;
+function checkUpperBound(culprit: CounterOperation, upperBound: number): CounterProof | undefined {
+  if (countOf(culprit) <= upperBound) return undefined;
   const sentence: CounterProof['sentence'] = (describe) =>
-    `${describe(culprit)} is too high: all adds that had begun by then make only ${most}.`;
+    `${describe(culprit)} is too high: all adds that had begun by then make only ${upperBound}.`;
   return { pattern: 'too-high', culprit, witnesses: [], sentence };
 }
 
-function tooLow(
+function checkLowerBound(
   culprit: CounterOperation,
-  least: number,
+  lowerBound: number,
   lastAdd: CounterOperation | undefined,
 ): CounterProof | undefined {
-  if (countOf(culprit) >= least || lastAdd === undefined) return undefined;
+  if (countOf(culprit) >= lowerBound || lastAdd === undefined) return undefined;
   const sentence: CounterProof['sentence'] = (describe) =>
-    `${describe(culprit)} is too low: the adds that had been acknowledged before it began, up to ${describe(lastAdd)}, make ${least}.`;
+    `${describe(culprit)} is too low: the adds that had been acknowledged before it began, up to ${describe(lastAdd)}, make ${lowerBound}.`;
   return { pattern: 'lost-write', culprit, witnesses: [lastAdd], sentence };
 }
 
-function nonMonotonicRead(
+function checkMonotonicRead(
   culprit: CounterOperation,
   earlier: CounterOperation,
-  least: number,
+  lowerBound: number,
 ): CounterProof | undefined {
-  if (countOf(culprit) >= least) return undefined;
-  const since = least - countOf(earlier);
-  const more =
-    since > 0 ? `, and adds of at least ${since} began and were acknowledged in between` : '';
+  if (countOf(culprit) >= lowerBound) return undefined;
+  const addedSince = lowerBound - countOf(earlier);
+  const suffix =
+    addedSince > 0
+      ? `, and adds of at least ${addedSince} began and were acknowledged in between`
+      : '';
   const sentence: CounterProof['sentence'] = (describe) =>
-    `${describe(culprit)} is too low: ${describe(earlier)} was over before it began${more}.`;
+    `${describe(culprit)} is too low: ${describe(earlier)} was over before it began${suffix}.`;
   return { pattern: 'stale-read', culprit, witnesses: [earlier], sentence };
 }
 
 /** For each prefix of `items`, the one with the highest score. */
-function runningBest<Item>(items: readonly Item[], scoreOf: (item: Item) => number): Item[] {
+function runningMaxBy<Item>(items: readonly Item[], scoreOf: (item: Item) => number): Item[] {
   let best: { readonly item: Item; readonly score: number } | undefined;
   return items.map((item) => {
     const score = scoreOf(item);
@@ -147,23 +154,23 @@ function runningBest<Item>(items: readonly Item[], scoreOf: (item: Item) => numb
 class RunningSum {
   readonly #adds: readonly CounterOperation[];
   readonly #times: readonly number[];
-  readonly #sums = [0];
+  readonly #prefixSums = [0];
 
   constructor(adds: readonly CounterOperation[], timeOf: (add: CounterOperation) => number) {
     this.#adds = adds.toSorted((a, b) => timeOf(a) - timeOf(b));
     this.#times = this.#adds.map(timeOf);
-    for (const add of this.#adds) this.#sums.push(this.#sums.at(-1)! + amountOf(add));
+    for (const add of this.#adds) this.#prefixSums.push(this.#prefixSums.at(-1)! + amountOf(add));
   }
 
-  upTo(time: number): number {
-    return this.#sums[countWhile(this.#times, (at) => at <= time)]!;
+  sumUpTo(time: number): number {
+    return this.#prefixSums[countWhile(this.#times, (at) => at <= time)]!;
   }
 
-  before(time: number): number {
-    return this.#sums[countWhile(this.#times, (at) => at < time)]!;
+  sumBefore(time: number): number {
+    return this.#prefixSums[countWhile(this.#times, (at) => at < time)]!;
   }
 
-  lastBefore(time: number): CounterOperation | undefined {
+  lastAddBefore(time: number): CounterOperation | undefined {
     return this.#adds[countWhile(this.#times, (at) => at < time) - 1];
   }
 }

@@ -27,16 +27,18 @@ export function mergeUnobservedValues(operations: readonly Operation<KvInput, Kv
   for (const kind of ['get', 'put', 'cas']) kinds.delete(kind);
   // A model that extends this one may have other operations that observe a value.
   if (!kinds.has('append') || kinds.size > 1) return undefined;
-  const observed = operations
+  const observedValues = operations
     .flatMap(({ input, output }) => (input.kind === 'cas' ? input.from : output?.value) ?? [])
     .map(String)
     .sort();
-  let unobserved: string | undefined;
+  let unobservedRepresentative: string | undefined;
   return (state: string): string => {
-    if (hasPrefix(observed[countWhile(observed, (value) => value < state)] ?? '', state))
+    if (
+      hasPrefix(observedValues[countWhile(observedValues, (value) => value < state)] ?? '', state)
+    )
       return state;
-    unobserved ??= state;
-    return unobserved;
+    unobservedRepresentative ??= state;
+    return unobservedRepresentative;
   };
 }
 
@@ -81,9 +83,9 @@ export function appendLookAhead(operations: readonly Operation<KvInput, KvOutput
     }
   }
   /** Parses `rest`, up to a length, into appends; undefined if it does not consist of them. */
-  const parse = (rest: string, upTo = rest.length): RequiredAppends[] | undefined => {
+  const parse = (rest: string, lengthLimit = rest.length): RequiredAppends[] | undefined => {
     const parts = new Map<string, RequiredAppends>();
-    for (let at = 0; at < Math.min(upTo, rest.length); ) {
+    for (let at = 0; at < Math.min(lengthLimit, rest.length); ) {
       let end = at + 1;
       while (end <= rest.length && end - at <= lengthMax && !appends.has(rest.slice(at, end)))
         end++;
@@ -106,31 +108,38 @@ export function appendLookAhead(operations: readonly Operation<KvInput, KvOutput
       i,
       value,
       /** The puts that this value can start with, each with the appends that must follow it. */
-      restarts: putLengths.flatMap((length) => {
+      basePuts: putLengths.flatMap((length) => {
         const indices = length <= value.length && puts.get(value.slice(0, length));
         const parts = indices && parse(value.slice(length));
         if (!indices || !parts) return [];
-        const called = countWhile(indices, (put) => operations[put]!.callAt <= operation.returnAt);
-        return [{ indices, called, parts }];
+        const calledCount = countWhile(
+          indices,
+          (put) => operations[put]!.callAt <= operation.returnAt,
+        );
+        return [{ indices, calledCount, parts }];
       }),
     }));
   const windowChars = APPEND_WINDOW * lengthMax;
   let callCount = 0;
-  let lastImpossible: (typeof gets)[number] | undefined;
-  return (state: string, isLinearized: (i: number) => boolean, blame?: (i: number) => void) => {
+  let lastInfeasibleGet: (typeof gets)[number] | undefined;
+  return (
+    state: string,
+    isLinearized: (i: number) => boolean,
+    reportInfeasible?: (i: number) => void,
+  ) => {
     const areAvailable = ({ operations: indices, count }: RequiredAppends) => {
       let available = 0;
       for (const i of indices) if (!isLinearized(i)) available++;
       return available >= count;
     };
-    const isAnyAvailable = (indices: readonly number[], called: number) => {
-      for (let at = called - 1; at >= 0; at--)
+    const isAnyAvailable = (indices: readonly number[], calledCount: number) => {
+      for (let at = calledCount - 1; at >= 0; at--)
         if (!isLinearized(indices[at] as number)) return true;
       return false;
     };
     /** A one-entry cache, because most gets continue the current value in the same way. */
     let lastPossibleSuffix = '';
-    const isPossible = ({ i, value, restarts }: (typeof gets)[number]) => {
+    const isPossible = ({ i, value, basePuts }: (typeof gets)[number]) => {
       if (isLinearized(i)) return true;
       if (hasPrefix(value, state)) {
         const next = value.slice(state.length, state.length + windowChars + lengthMax);
@@ -139,25 +148,25 @@ export function appendLookAhead(operations: readonly Operation<KvInput, KvOutput
           return true;
         }
       }
-      return restarts.some(
-        ({ indices, called, parts }) =>
-          isAnyAvailable(indices, called) && parts.every(areAvailable),
+      return basePuts.some(
+        ({ indices, calledCount, parts }) =>
+          isAnyAvailable(indices, calledCount) && parts.every(areAvailable),
       );
     };
-    if (lastImpossible !== undefined && !isPossible(lastImpossible)) {
-      blame?.(lastImpossible.i);
+    if (lastInfeasibleGet !== undefined && !isPossible(lastInfeasibleGet)) {
+      reportInfeasible?.(lastInfeasibleGet.i);
       return false;
     }
     // The cursor is approximate, because concurrent gets are linearized in any order.
     const cursor = countWhile(gets, ({ i }) => isLinearized(i));
     const window =
       callCount++ % Math.ceil(gets.length / GET_WINDOW) === 0 ? gets.length : GET_WINDOW;
-    const impossible = gets
+    const infeasibleGet = gets
       .slice(Math.max(0, cursor - window), cursor + window)
       .find((get) => !isPossible(get));
-    if (impossible === undefined) return true;
-    lastImpossible = impossible;
-    blame?.(impossible.i);
+    if (infeasibleGet === undefined) return true;
+    lastInfeasibleGet = infeasibleGet;
+    reportInfeasible?.(infeasibleGet.i);
     return false;
   };
 }

@@ -5,19 +5,20 @@
 export class LongestOrder {
   readonly #longest: number[] = [];
   /** The length of the prefix that the search's order still shares with the longest. */
-  #shared = 0;
+  #sharedPrefixLength = 0;
 
   /** Call this before `order` is cut back to `length`. */
   beforeBacktrack(order: readonly number[], length: number): void {
-    this.including(order);
-    this.#shared = Math.min(this.#shared, length);
+    this.update(order);
+    this.#sharedPrefixLength = Math.min(this.#sharedPrefixLength, length);
   }
 
   /** The longest order so far, which may be the current one. */
-  including(order: readonly number[]): readonly number[] {
+  update(order: readonly number[]): readonly number[] {
     if (order.length > this.#longest.length) {
-      for (let at = this.#shared; at < order.length; at++) this.#longest[at] = order[at]!;
-      this.#shared = order.length;
+      for (let at = this.#sharedPrefixLength; at < order.length; at++)
+        this.#longest[at] = order[at]!;
+      this.#sharedPrefixLength = order.length;
     }
     return this.#longest;
   }

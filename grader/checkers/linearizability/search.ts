@@ -58,18 +58,18 @@ interface Frame {
   readonly mask: Int32Array;
 }
 
-/** One search. Call `run` once, then read `steps`, `stuck` and `concurrency`. */
+/** One search. Call `run` once, then read `steps`, `stuckOperation` and `concurrency`. */
 export class LinearizationSearch<State, Input, Output> {
   steps = 0;
   /** After `violated`: a return that no linearization gets past. Without look-ahead, the first. */
-  stuck: Operation<Input, Output> | undefined;
+  stuckOperation: Operation<Input, Output> | undefined;
 
   readonly #model: Model<State, Input, Output>;
   /** In call order. Everywhere else an operation is its index in this list. */
   readonly #operations: History<Input, Output>;
   readonly #events: EventList;
   readonly #transitions: Transitions<State, Input, Output>;
-  readonly #demand: StateDemand<State, Input, Output>;
+  readonly #stateCounts: StateDemand<State, Input, Output>;
   readonly #isRead: Uint8Array;
   /** The indeterminate operations that are not blind writes. */
   readonly #stateDependent: readonly number[];
@@ -105,7 +105,7 @@ export class LinearizationSearch<State, Input, Output> {
     this.#operations = operations;
     this.#events = events;
     this.#transitions = transitions;
-    this.#demand = new StateDemand(model, operations, { isRead, byReturn, idOf });
+    this.#stateCounts = new StateDemand(model, operations, { isRead, byReturn, idOf });
     this.#isRead = isRead;
     this.#stateDependent = events.indeterminate.filter(
       (i) => !model.isBlind?.(operations[i]!.input),
@@ -125,7 +125,7 @@ export class LinearizationSearch<State, Input, Output> {
 
   /** The longest legal order that the search has met. */
   get longestOrder(): History<Input, Output> {
-    return this.#longest.including(this.#order).map((i) => this.#operations[i]!);
+    return this.#longest.update(this.#order).map((i) => this.#operations[i]!);
   }
 
   /**
@@ -137,13 +137,13 @@ export class LinearizationSearch<State, Input, Output> {
   }: Required<SearchLimits>): History<Input, Output> | 'violated' | 'undecided' {
     const events = this.#events;
     const transitions = this.#transitions;
-    const demand = this.#demand;
+    const stateCounts = this.#stateCounts;
     const mayPrune = lookAheadAfterSteps < Number.POSITIVE_INFINITY;
 
     let state = transitions.idOf(this.#model.initial);
     this.#linearizeReads(state);
-    const unreachable = [...demand.consumers.keys()].filter(
-      (id) => id !== transitions.contentOf(state) && demand.isUnreachable(id),
+    const unreachable = [...stateCounts.consumers.keys()].filter(
+      (id) => id !== transitions.contentOf(state) && stateCounts.isUnreachable(id),
     );
     if (mayPrune && unreachable.length > 0) {
       return this.#violatedAt(
@@ -160,19 +160,19 @@ export class LinearizationSearch<State, Input, Output> {
 
     // Look-ahead is prepared only once the search advances slowly: for most histories, never.
     let lookAhead: LookAhead<State> | undefined;
-    let isPrepared = false;
+    let isLookAheadBuilt = false;
     const isLinearized = (i: number) => this.#isLinearized[i] === 1;
     const passesLookAhead = (id: number): boolean => {
       if (this.steps < lookAheadAfterSteps * (1 + furthestRank / RETURNS_PER_STEP_BUDGET))
         return true;
-      if (!isPrepared) lookAhead = this.#model.lookAhead?.(this.#operations);
-      isPrepared = true;
-      let blamedRank = events.byRank.length - 1;
-      const blame = (i: number) => {
-        blamedRank = events.rank[i]!;
+      if (!isLookAheadBuilt) lookAhead = this.#model.lookAhead?.(this.#operations);
+      isLookAheadBuilt = true;
+      let infeasibleRank = events.byRank.length - 1;
+      const reportInfeasible = (i: number) => {
+        infeasibleRank = events.rank[i]!;
       };
-      if (lookAhead?.(transitions.stateOf(id), isLinearized, blame) ?? true) return true;
-      prunedRank = Math.max(prunedRank, blamedRank);
+      if (lookAhead?.(transitions.stateOf(id), isLinearized, reportInfeasible) ?? true) return true;
+      prunedRank = Math.max(prunedRank, infeasibleRank);
       return false;
     };
 
@@ -194,30 +194,34 @@ export class LinearizationSearch<State, Input, Output> {
       } else {
         const isCandidate =
           this.#isRead[i] === 0 && this.#isLinearized[i] === 0 && this.#isNextInSession(i);
-        const to = isCandidate ? transitions.step(state, i) : IMPOSSIBLE;
+        const nextState = isCandidate ? transitions.step(state, i) : IMPOSSIBLE;
         const isWorthTrying =
-          to !== IMPOSSIBLE &&
+          nextState !== IMPOSSIBLE &&
           !this.#hasEarlierEquivalent(i, firstReturn) &&
-          (isCompleted || this.#isObservable(state, to, firstReturn)) &&
-          !this.#makesRedundant(stack.at(-1), i, to);
+          (isCompleted || this.#isObservable(state, nextState, firstReturn)) &&
+          !this.#makesRedundant(stack.at(-1), i, nextState);
         if (isWorthTrying) {
           if (++this.steps > stepsMax) return 'undecided';
           const orderLength = this.#order.length;
           const mask = this.#mask.slice();
           const frame = { chosen: i, entry, indeterminateIndex, orderLength, state, rank, mask };
           this.#linearize(i);
-          this.#linearizeReads(to);
+          this.#linearizeReads(nextState);
           const nextReturn = events.firstReturn();
           const nextRank = events.rankAt(nextReturn);
           this.#updateMask(orderLength, rank, nextRank);
-          const isDeadEnd = mayPrune && this.#abandons(state, to);
+          const isDeadEnd = mayPrune && this.#losesRequiredState(state, nextState);
           if (isDeadEnd) {
-            const left = transitions.contentOf(state);
-            prunedRank = Math.max(prunedRank, this.#firstRankRequiring(left));
+            const previousContent = transitions.contentOf(state);
+            prunedRank = Math.max(prunedRank, this.#firstRankRequiring(previousContent));
           }
-          if (!isDeadEnd && passesLookAhead(to) && visited.add(nextRank, to, this.#mask)) {
+          if (
+            !isDeadEnd &&
+            passesLookAhead(nextState) &&
+            visited.add(nextRank, nextState, this.#mask)
+          ) {
             stack.push(frame);
-            state = to;
+            state = nextState;
             rank = nextRank;
             furthestRank = Math.max(furthestRank, rank);
             firstReturn = nextReturn;
@@ -236,20 +240,23 @@ export class LinearizationSearch<State, Input, Output> {
 
   #violatedAt(rank: number): 'violated' {
     const { byRank } = this.#events;
-    this.stuck = this.#operations[byRank[Math.min(rank, byRank.length - 1)]!];
+    this.stuckOperation = this.#operations[byRank[Math.min(rank, byRank.length - 1)]!];
     return 'violated';
   }
 
-  /** Whether going from `state` to `to` leaves a state for good that an operation still requires. */
-  #abandons(state: number, to: number): boolean {
-    if (to === state || this.#demand.consumers.size === 0) return false;
-    const left = this.#transitions.contentOf(state);
-    return this.#demand.isUnreachable(left) && left !== this.#transitions.contentOf(to);
+  /** Whether this transition makes a state unreachable that an operation still requires. */
+  #losesRequiredState(state: number, nextState: number): boolean {
+    if (nextState === state || this.#stateCounts.consumers.size === 0) return false;
+    const previousContent = this.#transitions.contentOf(state);
+    return (
+      this.#stateCounts.isUnreachable(previousContent) &&
+      previousContent !== this.#transitions.contentOf(nextState)
+    );
   }
 
   /** The rank of the first remaining operation that requires this state. */
   #firstRankRequiring(state: number): number {
-    const first = this.#demand.consumers.get(state)?.find((i) => this.#isLinearized[i] === 0);
+    const first = this.#stateCounts.consumers.get(state)?.find((i) => this.#isLinearized[i] === 0);
     return this.#events.rank[first!]!;
   }
 
@@ -272,8 +279,8 @@ export class LinearizationSearch<State, Input, Output> {
   }
 
   #linearize(i: number): void {
-    if (this.#operations[i]!.outcome === 'ok') this.#events.lift(i);
-    this.#demand.count(i, -1);
+    if (this.#operations[i]!.outcome === 'ok') this.#events.remove(i);
+    this.#stateCounts.adjustCounts(i, -1);
     this.#isLinearized[i] = 1;
     this.#order.push(i);
   }
@@ -283,10 +290,10 @@ export class LinearizationSearch<State, Input, Output> {
     this.#longest.beforeBacktrack(this.#order, orderLength);
     while (this.#order.length > orderLength) {
       const i = this.#order.pop()!;
-      if (this.#operations[i]!.outcome === 'ok') this.#events.unlift(i);
+      if (this.#operations[i]!.outcome === 'ok') this.#events.restore(i);
       const id = classOf[i]!;
       this.#linearizedInClass[id] = Math.min(this.#linearizedInClass[id]!, indexInClass[i]!);
-      this.#demand.count(i, 1);
+      this.#stateCounts.adjustCounts(i, 1);
       this.#isLinearized[i] = 0;
     }
     this.#mask = mask;
@@ -297,16 +304,16 @@ export class LinearizationSearch<State, Input, Output> {
     const { next, previous } = this.#events;
     for (let entry = next[0]!; isCall(entry); ) {
       const i = operationAt(entry);
-      const following = next[entry]!;
+      const nextEntry = next[entry]!;
       if (
         this.#isRead[i] === 1 &&
         this.#isNextInSession(i) &&
         this.#transitions.step(state, i) !== IMPOSSIBLE
       ) {
         this.#linearize(i);
-        // The following entry may be the read's own return, which has just been lifted.
-        entry = following === entry + 1 ? next[previous[entry]!]! : following;
-      } else entry = following;
+        // The following entry may be the read's own return, which has just been removed.
+        entry = nextEntry === entry + 1 ? next[previous[entry]!]! : nextEntry;
+      } else entry = nextEntry;
     }
   }
 
@@ -317,8 +324,8 @@ export class LinearizationSearch<State, Input, Output> {
   #updateMask(orderLength: number, fromRank: number, toRank: number): void {
     const { slot, rank, byRank } = this.#events;
     const mask = this.#mask;
-    for (let passed = fromRank; passed < toRank; passed++) {
-      const bit = slot[byRank[passed]!]!;
+    for (let passedRank = fromRank; passedRank < toRank; passedRank++) {
+      const bit = slot[byRank[passedRank]!]!;
       mask[bit >> 5]! &= ~(1 << (bit & 31));
     }
     for (let at = orderLength; at < this.#order.length; at++) {
@@ -348,15 +355,16 @@ export class LinearizationSearch<State, Input, Output> {
     return false;
   }
 
-  /** Whether going from `state` to `to` enables some next operation, or changes its result. */
-  #isObservable(state: number, to: number, firstReturn: number): boolean {
-    if (to === state) return false;
+  /** Whether this transition enables some next operation, or changes its result. */
+  #isObservable(state: number, nextState: number, firstReturn: number): boolean {
+    if (nextState === state) return false;
     const events = this.#events;
     const transitions = this.#transitions;
-    const differs = (i: number) => transitions.step(to, i) !== transitions.step(state, i);
+    const differs = (i: number) => transitions.step(nextState, i) !== transitions.step(state, i);
     for (let entry = events.next[0]!; isCall(entry); entry = events.next[entry]!) {
       const i = operationAt(entry);
-      if (this.#isRead[i] === 1 ? transitions.step(to, i) !== IMPOSSIBLE : differs(i)) return true;
+      if (this.#isRead[i] === 1 ? transitions.step(nextState, i) !== IMPOSSIBLE : differs(i))
+        return true;
     }
     return this.#stateDependent.some(
       (i) => this.#isLinearized[i] === 0 && events.isCalledBefore(i, firstReturn) && differs(i),
@@ -364,9 +372,9 @@ export class LinearizationSearch<State, Input, Output> {
   }
 
   /** Whether the last choice was an indeterminate operation that makes no difference to `i`. */
-  #makesRedundant(last: Frame | undefined, i: number, to: number): boolean {
+  #makesRedundant(last: Frame | undefined, i: number, nextState: number): boolean {
     if (last === undefined || this.#order.length > last.orderLength + 1) return false;
     const isIndeterminate = this.#operations[last.chosen]!.outcome !== 'ok';
-    return isIndeterminate && this.#transitions.step(last.state, i) === to;
+    return isIndeterminate && this.#transitions.step(last.state, i) === nextState;
   }
 }

@@ -53,7 +53,7 @@ export class StateDemand<State, Input, Output> {
       const produced = results[i];
       if (required !== undefined) this.#requires[i] = idOf(required);
       if (produced !== undefined) this.#produces[i] = idOf(produced);
-      this.count(i, 1);
+      this.adjustCounts(i, 1);
     }
     for (const i of byReturn) {
       if (this.#requires[i] !== NONE) addTo(this.consumers, this.#requires[i]!, i);
@@ -61,7 +61,7 @@ export class StateDemand<State, Input, Output> {
   }
 
   /** Adds operation `i` to the remaining operations, or removes it from them. */
-  count(i: number, change: 1 | -1): void {
+  adjustCounts(i: number, change: 1 | -1): void {
     const required = this.#requires[i]!;
     const produced = this.#produces[i]!;
     if (required !== NONE)

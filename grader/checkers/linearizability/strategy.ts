@@ -25,9 +25,9 @@ export function strategyFor(model: Model<unknown, unknown, unknown>): object {
   if (step === queue.step && Array.isArray(initial) && initial.length === 0)
     return { model, direct: uniqueQueue };
   if (step === counter.step && typeof initial === 'number' && Number.isInteger(initial)) {
-    const pruning = { ...model, lookAhead: growingCounterLookAhead };
+    const modelWithLookAhead = { ...model, lookAhead: growingCounterLookAhead };
     return {
-      model: pruning,
+      model: modelWithLookAhead,
       direct: growingCounter({ ...counter, initial }),
       lookAheadAfterSteps: 0,
     };

@@ -84,14 +84,14 @@ export class Transitions<State, Input, Output> {
   /** The state after operation `i`, or IMPOSSIBLE. */
   step(state: number, i: number): number {
     const operationClass = this.classOf[i]!;
-    let to = this.#cache.get(state, operationClass);
-    if (to === undefined) {
+    let nextId = this.#cache.get(state, operationClass);
+    if (nextId === undefined) {
       const operation = this.#operations[i]!;
       const from = this.stateOf(state);
       const next = this.#model.step(from, operation.input, knownOutput(operation));
-      to = next === undefined ? IMPOSSIBLE : next === from ? state : this.idOf(next);
-      this.#cache.set(state, operationClass, to);
+      nextId = next === undefined ? IMPOSSIBLE : next === from ? state : this.idOf(next);
+      this.#cache.set(state, operationClass, nextId);
     }
-    return to;
+    return nextId;
   }
 }

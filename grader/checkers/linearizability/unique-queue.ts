@@ -23,7 +23,7 @@ interface Item {
   dequeue?: QueueOperation;
 }
 
-const dequeuedFrom = ({ dequeue }: Item) => dequeue?.callAt ?? Infinity;
+const dequeueCallAt = ({ dequeue }: Item) => dequeue?.callAt ?? Infinity;
 const isEmptyDequeue = ({ input, outcome, output }: QueueOperation) =>
   input.kind === 'dequeue' && outcome === 'ok' && output?.value === null;
 
@@ -38,13 +38,15 @@ export const uniqueQueue: DirectMethod<QueueInput, QueueOutput> = (operations) =
   const mismatch = matchDequeues(items, operations);
   if (mismatch !== undefined) return { verdict: 'violated', proof: mismatch };
   // An indeterminate enqueue counts only if its value was dequeued.
-  const effective = [...items.values()].filter(
+  const enqueuedItems = [...items.values()].filter(
     ({ enqueue, dequeue }) => enqueue.outcome === 'ok' || dequeue !== undefined,
   );
-  assignIndeterminateDequeues(effective, operations);
-  const { order, stuck } = linearize(effective, operations);
+  assignIndeterminateDequeues(enqueuedItems, operations);
+  const { order, stuck } = linearize(enqueuedItems, operations);
   if (stuck === undefined) return { verdict: 'ok', order };
-  const proof = isEmptyDequeue(stuck) ? notEmpty(effective, stuck) : outOfOrder(effective, stuck);
+  const proof = isEmptyDequeue(stuck)
+    ? proveNotEmpty(enqueuedItems, stuck)
+    : proveOutOfOrder(enqueuedItems, stuck);
   return proof && { verdict: 'violated', proof: { ...proof, longestOrder: order } };
 };
 
@@ -87,10 +89,10 @@ function assignIndeterminateDequeues(
   const dequeues = operations
     .filter(({ input, outcome }) => input.kind === 'dequeue' && outcome === 'unknown')
     .sort(byCall);
-  const left = items
+  const unmatchedItems = items
     .filter(({ dequeue }) => dequeue === undefined)
     .sort((a, b) => a.enqueue.returnAt - b.enqueue.returnAt);
-  for (const [i, item] of left.entries()) item.dequeue = dequeues[i];
+  for (const [i, item] of unmatchedItems.entries()) item.dequeue = dequeues[i];
 }
 
 /** The greedy order, and the operation that it does not get past. */
@@ -122,7 +124,7 @@ function linearize(items: readonly Item[], operations: History<QueueInput, Queue
         next = item.enqueue;
       }
     }
-    frontier.take(next);
+    frontier.markLinearized(next);
     order.push(next);
   }
   return { order, stuck: frontier.firstToReturn };
@@ -131,7 +133,7 @@ function linearize(items: readonly Item[], operations: History<QueueInput, Queue
 const isBefore = (a: QueueOperation, b: QueueOperation) => precedes(a, b) && byCall(a, b) < 0;
 
 /** Proves that a dequeue took its value before that was enqueued, or ahead of an older one. */
-function outOfOrder(items: readonly Item[], culprit: QueueOperation): QueueProof | undefined {
+function proveOutOfOrder(items: readonly Item[], culprit: QueueOperation): QueueProof | undefined {
   const enqueue = items.find(({ dequeue }) => dequeue === culprit)?.enqueue;
   if (enqueue === undefined) return undefined;
   if (isBefore(culprit, enqueue)) {
@@ -141,47 +143,47 @@ function outOfOrder(items: readonly Item[], culprit: QueueOperation): QueueProof
   }
   // Enqueues that returned at the same time could swap their indeterminate dequeues. So such an
   // item is a witness only by strict times, which hold for all of them.
-  const older = items.find((item) =>
+  const olderItem = items.find((item) =>
     item.dequeue?.outcome === 'ok'
       ? isBefore(item.enqueue, enqueue) && isBefore(culprit, item.dequeue)
-      : item.enqueue.returnAt < enqueue.callAt && culprit.returnAt < dequeuedFrom(item),
+      : item.enqueue.returnAt < enqueue.callAt && culprit.returnAt < dequeueCallAt(item),
   );
-  if (older === undefined) return undefined;
+  if (olderItem === undefined) return undefined;
   return {
     pattern: 'overtaken',
     culprit,
-    witnesses: [enqueue, ...operationsOf(older)],
+    witnesses: [enqueue, ...operationsOf(olderItem)],
     sentence: (describe) =>
-      `${describe(culprit)} overtook ${older.value}: ${describe(older.enqueue)} was over before ${describe(enqueue)} began, and ${describeDequeue(older, describe)}.`,
+      `${describe(culprit)} overtook ${olderItem.value}: ${describe(olderItem.enqueue)} was over before ${describe(enqueue)} began, and ${describeDequeue(olderItem, describe)}.`,
   };
 }
 
 /** Proves that the queue held a value at every instant of a dequeue that found it empty. */
-function notEmpty(items: readonly Item[], culprit: QueueOperation): QueueProof | undefined {
+function proveNotEmpty(items: readonly Item[], culprit: QueueOperation): QueueProof | undefined {
   const byEnqueue = items
     .filter(({ enqueue }) => enqueue.outcome === 'ok')
     .sort((a, b) => a.enqueue.returnAt - b.enqueue.returnAt);
-  const held: Item[] = [];
+  const coveringItems: Item[] = [];
   let next = 0;
   for (let coveredTo = culprit.callAt; coveredTo <= culprit.returnAt; ) {
     let longest: Item | undefined;
     for (; next < byEnqueue.length && byEnqueue[next]!.enqueue.returnAt < coveredTo; next++) {
       const item = byEnqueue[next]!;
-      if (dequeuedFrom(item) > (longest ? dequeuedFrom(longest) : coveredTo)) longest = item;
+      if (dequeueCallAt(item) > (longest ? dequeueCallAt(longest) : coveredTo)) longest = item;
     }
     if (longest === undefined) return undefined;
-    held.push(longest);
-    coveredTo = dequeuedFrom(longest);
+    coveringItems.push(longest);
+    coveredTo = dequeueCallAt(longest);
   }
-  const [first, ...others] = held as [Item, ...Item[]];
+  const [first, ...others] = coveringItems as [Item, ...Item[]];
   return {
     pattern: 'not-empty',
     culprit,
-    witnesses: held.flatMap(operationsOf),
+    witnesses: coveringItems.flatMap(operationsOf),
     sentence: (describe) =>
       others.length === 0
         ? `${describe(culprit)} missed ${first.value}: ${describe(first.enqueue)} was over before it began, and ${describeDequeue(first, describe)}.`
-        : `${describe(culprit)} found nothing, but at each of its instants the queue held one of ${held.map(({ value }) => value).join(', ')}.`,
+        : `${describe(culprit)} found nothing, but at each of its instants the queue held one of ${coveringItems.map(({ value }) => value).join(', ')}.`,
   };
 }
 

@@ -34,8 +34,8 @@ export function uniqueWrites<State, Input, Output>(
     const rank = ({ firstReturnAt, lastCallAt }: Cluster<Input, Output>) =>
       firstReturnAt + lastCallAt;
     // A write that never returned and was never read need not have taken effect.
-    const effective = clusters.filter(({ firstReturnAt }) => firstReturnAt < Infinity);
-    for (const cluster of effective.sort((a, b) => rank(a) - rank(b)))
+    const appliedClusters = clusters.filter(({ firstReturnAt }) => firstReturnAt < Infinity);
+    for (const cluster of appliedClusters.sort((a, b) => rank(a) - rank(b)))
       for (const operation of cluster.operations) order.push(operation);
     return isLinearization(model, order, operations) ? { verdict: 'ok', order } : undefined;
   };

@@ -1,4 +1,4 @@
-/** Verifies an order that a direct method has built, so that a mistake in it cannot become a pass. */
+/** Verifies an order that a direct method has built, so that a bug in it cannot become a pass. */
 import { byCall, type History, knownOutput, type Operation } from '../history.ts';
 import type { Model } from '../model.ts';
 
@@ -6,15 +6,15 @@ import type { Model } from '../model.ts';
 export function isLinearization<State, Input, Output>(
   model: Model<State, Input, Output>,
   order: History<Input, Output>,
-  asRecorded: History<Input, Output>,
+  history: History<Input, Output>,
 ): boolean {
   let state: State | undefined = model.initial;
   let lastCallAt = -Infinity;
   /** The operations so far that were called at `lastCallAt`. */
-  const calledLast: Operation[] = [];
+  const latestCalls: Operation[] = [];
   let positions: Map<Operation, number> | undefined;
   const isRecordedBefore = (a: Operation, b: Operation) => {
-    positions ??= new Map(asRecorded.map((operation, i) => [operation, i]));
+    positions ??= new Map(history.map((operation, i) => [operation, i]));
     return (byCall(a, b) || positions.get(a)! - positions.get(b)!) < 0;
   };
   for (const operation of order) {
@@ -22,10 +22,10 @@ export function isLinearization<State, Input, Output>(
     if (returnAt < lastCallAt) return false;
     const isAfterSuccessor =
       returnAt === lastCallAt &&
-      calledLast.some((other) => other.client === client && isRecordedBefore(operation, other));
+      latestCalls.some((other) => other.client === client && isRecordedBefore(operation, other));
     if (isAfterSuccessor) return false;
-    if (callAt > lastCallAt) calledLast.length = 0;
-    if (callAt >= lastCallAt) calledLast.push(operation);
+    if (callAt > lastCallAt) latestCalls.length = 0;
+    if (callAt >= lastCallAt) latestCalls.push(operation);
     lastCallAt = Math.max(lastCallAt, callAt);
     state = model.step(state, operation.input, knownOutput(operation));
     if (state === undefined) return false;

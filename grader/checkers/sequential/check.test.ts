@@ -9,7 +9,7 @@ import { checkSequential } from './check.ts';
 /** Tries every interleaving of the clients' operations. */
 function isSequentialByBruteForce<S, I, O>(
   model: Model<S, I, O>,
-  all: readonly Operation<I, O>[],
+  history: readonly Operation<I, O>[],
 ): boolean {
   const search = (
     states: ReadonlyMap<string, S>,
@@ -35,7 +35,7 @@ function isSequentialByBruteForce<S, I, O>(
       );
     });
   };
-  return search(new Map(), all);
+  return search(new Map(), history);
 }
 
 test.each(samplers.map((sampler) => [sampler.model.name, sampler] as const))(

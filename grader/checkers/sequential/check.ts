@@ -26,7 +26,7 @@ interface Frame {
   readonly session: number;
   readonly key: number;
   /** The state of the key before the operation. */
-  readonly before: number;
+  readonly previousState: number;
   /** A legal read changes nothing, so no alternative to it needs to be tried. */
   readonly isGreedyRead: boolean;
   /** An indeterminate operation is ordered only where the very next operation needs it. */
@@ -73,8 +73,8 @@ export function checkSequential<State, Input, Output>(
     configuration.set(session, position);
     configuration.set(sessions.length + key, state);
   };
-  const undo = ({ session, key, before, isIndeterminate }: Frame) => {
-    update(session, (positions[session] as number) - 1, key, before);
+  const undo = ({ session, key, previousState, isIndeterminate }: Frame) => {
+    update(session, (positions[session] as number) - 1, key, previousState);
     order.pop();
     if (!isIndeterminate) remaining++;
   };
@@ -90,22 +90,23 @@ export function checkSequential<State, Input, Output>(
     }
     const operation = sessions[session]?.[positions[session] as number];
     const key = operation === undefined ? 0 : (keys.get(model.key?.(operation.input) ?? '') ?? 0);
-    const before = keyStates[key] as number;
-    const to = operation === undefined ? undefined : stateAfter(before, operation);
+    const previousState = keyStates[key] as number;
+    const nextState = operation === undefined ? undefined : stateAfter(previousState, operation);
     const last = stack.at(-1);
     const isIndeterminate = operation?.outcome !== 'ok';
     const isRedundant = () =>
-      (isIndeterminate && to === before) ||
-      (last?.isIndeterminate && (last.key !== key || stateAfter(last.before, operation!) === to));
-    if (operation === undefined || to === undefined || isRedundant()) {
+      (isIndeterminate && nextState === previousState) ||
+      (last?.isIndeterminate &&
+        (last.key !== key || stateAfter(last.previousState, operation!) === nextState));
+    if (operation === undefined || nextState === undefined || isRedundant()) {
       session++;
       continue;
     }
     if (++steps > stepsMax) return { verdict: 'undecided', steps };
     const isGreedyRead =
       !isIndeterminate && model.isRead?.(operation.input, operation.output) === true;
-    const frame = { session, key, before, isGreedyRead, isIndeterminate };
-    update(session, (positions[session] as number) + 1, key, to);
+    const frame = { session, key, previousState, isGreedyRead, isIndeterminate };
+    update(session, (positions[session] as number) + 1, key, nextState);
     order.push(operation);
     if (!isIndeterminate) remaining--;
     if (visited.has(configuration.id)) {

@@ -14,9 +14,9 @@ export class ConfigurationId {
     for (;;) {
       this.#levels.push(level);
       if (level.length <= 1) break;
-      const below = level;
+      const childLevel = level;
       level = Array.from({ length: Math.ceil(level.length / BLOCK_SIZE) }, (_, i) =>
-        this.#blockId(below, i),
+        this.#blockId(childLevel, i),
       );
     }
   }

@@ -9,18 +9,18 @@ export function mergeOrders<Item>(orders: Iterable<readonly Item[]>): Item[] | u
     for (const [i, item] of order.entries()) {
       if (!inDegree.has(item)) inDegree.set(item, 0);
       if (i === 0) continue;
-      const before = order[i - 1] as Item;
-      const after = successors.get(before);
-      if (after) after.push(item);
-      else successors.set(before, [item]);
+      const predecessor = order[i - 1] as Item;
+      const successor = successors.get(predecessor);
+      if (successor) successor.push(item);
+      else successors.set(predecessor, [item]);
       inDegree.set(item, (inDegree.get(item) as number) + 1);
     }
   const merged = [...inDegree.keys()].filter((item) => inDegree.get(item) === 0);
   for (const item of merged)
-    for (const after of successors.get(item) ?? []) {
-      const remaining = (inDegree.get(after) as number) - 1;
-      inDegree.set(after, remaining);
-      if (remaining === 0) merged.push(after);
+    for (const successor of successors.get(item) ?? []) {
+      const remaining = (inDegree.get(successor) as number) - 1;
+      inDegree.set(successor, remaining);
+      if (remaining === 0) merged.push(successor);
     }
   return merged.length === inDegree.size ? merged : undefined;
 }

@@ -4,12 +4,12 @@ import { parse } from '../../testing/histories/parse.ts';
 import { checkListAppend, checkRwRegister } from './check.ts';
 import { describeTransactionResult } from './describe.ts';
 
-function lists(text: string) {
+function checkLists(text: string) {
   const { anomalies, ruledOut } = checkListAppend(parse(text, true));
   return [anomalies.map(({ name }) => name), ruledOut[0]];
 }
 
-function registers(text: string) {
+function checkRegisters(text: string) {
   const { anomalies, ruledOut } = checkRwRegister(parse(text, false));
   return [anomalies.map(({ name }) => name), ruledOut[0]];
 }
@@ -102,7 +102,7 @@ describe('lists', () => {
       'a~ append x 1, r y\n| b append y 1\nc r x\nd r x 1, r y 1',
     ],
   ])('%s', (_, names, weakest, text) => {
-    expect(lists(text)).toEqual([names, weakest]);
+    expect(checkLists(text)).toEqual([names, weakest]);
   });
 });
 
@@ -161,7 +161,7 @@ describe('registers', () => {
       'a w x 1, w y 1\n| b r x 1, w y 2\n| c r y 1, w x 2',
     ],
   ])('%s', (_, names, weakest, text) => {
-    expect(registers(text)).toEqual([names, weakest]);
+    expect(checkRegisters(text)).toEqual([names, weakest]);
   });
 });
 

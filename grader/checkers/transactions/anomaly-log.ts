@@ -37,10 +37,11 @@ export class AnomalyLog {
 
   /** Keeps the instance with the fewest transactions. Ties go to the first. */
   add(finding: AnomalyInstance): void {
-    const known = this.#byName.get(finding.name);
-    const times = (known?.times ?? 0) + 1;
-    const better = known === undefined || finding.transactions.length < known.transactions.length;
-    this.#byName.set(finding.name, { ...(better ? finding : known), times });
+    const existing = this.#byName.get(finding.name);
+    const times = (existing?.times ?? 0) + 1;
+    const isShorter =
+      existing === undefined || finding.transactions.length < existing.transactions.length;
+    this.#byName.set(finding.name, { ...(isShorter ? finding : existing), times });
   }
 
   rulesOut(level: Level): boolean {
@@ -68,7 +69,7 @@ export interface Dependencies {
   /** transaction → 1 if it took effect: it committed, or it is indeterminate and was observed */
   readonly tookEffect: Uint8Array;
   /** The numbers of the keys whose version order the reads leave open. */
-  readonly openKeys: readonly number[];
+  readonly unorderedKeys: readonly number[];
   /** For each of these keys, its segments. Meaningful only if no update was lost. */
   segments(): readonly (readonly Segment[])[];
   /** Describes the edge of `kind` (WW, WR or RW) from `from` to `to`. */
@@ -77,5 +78,5 @@ export interface Dependencies {
    * Logs the lost updates and fractured reads of a transaction. Both also show as cycles, so this
    * is called only for transactions on a cycle.
    */
-  inspect(transaction: number, anomalyLog: AnomalyLog): void;
+  logLostUpdatesAndFracturedReads(transaction: number, anomalyLog: AnomalyLog): void;
 }

@@ -17,9 +17,9 @@ import {
   weakestForbidding,
 } from './levels.ts';
 import { listDependencies } from './list-append.ts';
-import { refuteOnlyOrder } from './only-order.ts';
-import { decideOpenLevels } from './open-levels.ts';
 import { registerDependencies } from './rw-register.ts';
+import { checkSerialOrder } from './serial-order.ts';
+import { searchUndecidedLevels } from './undecided-levels.ts';
 
 export { LEVELS, type Level, type TransactionHistory };
 
@@ -105,14 +105,14 @@ const WORKLOADS = {
   append: {
     dependenciesOf: listDependencies,
     /** The strongest level that holds in any version order, unless an anomaly rules it out. */
-    orderFree: 'read-atomic',
-    unordered: 'appends that no read shows',
+    orderIndependentLevel: 'read-atomic',
+    unorderedWrites: 'appends that no read shows',
     advice: 'read every key once more at the end',
   },
   w: {
     dependenciesOf: registerDependencies,
-    orderFree: 'read-committed',
-    unordered: 'blind writes',
+    orderIndependentLevel: 'read-committed',
+    unorderedWrites: 'blind writes',
     advice: 'let each transaction read a key before it writes it',
   },
 } as const;
@@ -124,11 +124,11 @@ function check(
 ): TransactionResult {
   const { history, count, keys } = columns;
   const { level = 'strict-serializable', showTime = String } = options;
-  const { dependenciesOf, orderFree, unordered, advice } = WORKLOADS[write];
+  const { dependenciesOf, orderIndependentLevel, unorderedWrites, advice } = WORKLOADS[write];
   const anomalyLog = new AnomalyLog();
   const edges = new Edges(count, 2 * columns.owner.length + 4 * count);
   const dependencies = dependenciesOf(columns, edges, anomalyLog);
-  const { tookEffect, openKeys } = dependencies;
+  const { tookEffect, unorderedKeys } = dependencies;
   addClientOrder(edges, history, tookEffect);
   const explain: ExplainEdge = (from, to, kind, name) => {
     if (kind === SESSION) return `client ${history[from]!.client} ran ${name(to)} after it`;
@@ -148,38 +148,42 @@ function check(
   const stepsMax =
     options.orderStepsMax ?? Math.max(ORDER_STEPS_MIN, ORDER_STEPS_PER_TRANSACTION * count);
   const segments = () => dependencies.segments();
-  const { proven, atLimit } =
-    openKeys.length === 0
-      ? { proven: new Set(LEVELS), atLimit: new Set() }
-      : decideOpenLevels({ columns, write, edges, segments, anomalyLog, explain, stepsMax });
-  if (atLimit.has('strict-serializable') && !anomalyLog.rulesOut('strict-serializable')) {
-    const anomaly = refuteOnlyOrder(columns, tookEffect);
+  const { proven, levelsAtStepLimit } =
+    unorderedKeys.length === 0
+      ? { proven: new Set(LEVELS), levelsAtStepLimit: new Set() }
+      : searchUndecidedLevels({ columns, write, edges, segments, anomalyLog, explain, stepsMax });
+  if (levelsAtStepLimit.has('strict-serializable') && !anomalyLog.rulesOut('strict-serializable')) {
+    const anomaly = checkSerialOrder(columns, tookEffect);
     if (anomaly !== undefined) anomalyLog.add(anomaly);
   }
 
-  const ruledOut = LEVELS.filter((one) => anomalyLog.rulesOut(one));
-  const possible = LEVELS.filter((one) => !ruledOut.includes(one));
-  const held = possible.filter(
-    (one) => proven.has(one) || levelsImpliedBy(orderFree).includes(one),
+  const ruledOut = LEVELS.filter((candidate) => anomalyLog.rulesOut(candidate));
+  const possibleLevels = LEVELS.filter((candidate) => !ruledOut.includes(candidate));
+  const satisfiedLevels = possibleLevels.filter(
+    (candidate) =>
+      proven.has(candidate) || levelsImpliedBy(orderIndependentLevel).includes(candidate),
   );
   // Any system could have produced a history without a success, so that must not pass.
   const hasSuccess = history.some(({ outcome }) => outcome === 'ok');
-  const isHeld = hasSuccess && held.includes(level);
-  const verdict = ruledOut.includes(level) ? 'violated' : isHeld ? 'ok' : 'undecided';
-  const examples = openKeys.slice(0, 3).map((k) => formatValue(keys[k]));
-  const what = `the order of ${unordered}, such as those to ${examples.join(', ')},`;
-  const reason = atLimit.has(level)
-    ? { why: `${what} was not found in ${stepsMax} steps`, stepsMax }
-    : { why: hasSuccess ? `${what} is unknown; ${advice}` : 'no transaction succeeded' };
+  const isSatisfied = hasSuccess && satisfiedLevels.includes(level);
+  const verdict = ruledOut.includes(level) ? 'violated' : isSatisfied ? 'ok' : 'undecided';
+  const examples = unorderedKeys.slice(0, 3).map((k) => formatValue(keys[k]));
+  const subject = `the order of ${unorderedWrites}, such as those to ${examples.join(', ')},`;
+  const reason = levelsAtStepLimit.has(level)
+    ? { why: `${subject} was not found in ${stepsMax} steps`, stepsMax }
+    : { why: hasSuccess ? `${subject} is unknown; ${advice}` : 'no transaction succeeded' };
   const rank = ({ name }: Anomaly) =>
-    Math.min(...weakestForbidding(name).map((one) => LEVELS.indexOf(one)));
+    Math.min(...weakestForbidding(name).map((candidate) => LEVELS.indexOf(candidate)));
   return {
     verdict,
     level,
     transactions: tookEffect.reduce((sum, flag) => sum + flag, 0),
     ruledOut: weakest(ruledOut),
-    holds: strongest(held),
-    undecided: { levels: possible.filter((one) => !held.includes(one)), ...reason },
+    holds: strongest(satisfiedLevels),
+    undecided: {
+      levels: possibleLevels.filter((candidate) => !satisfiedLevels.includes(candidate)),
+      ...reason,
+    },
     anomalies: anomalyLog.all().toSorted((a, b) => rank(a) - rank(b)),
     history,
   };

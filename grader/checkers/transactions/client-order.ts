@@ -14,24 +14,24 @@ import { type Edges, LINK, REALTIME, SESSION } from './graph.ts';
  */
 export function addClientOrder(edges: Edges, history: TransactionHistory, tookEffect: Uint8Array) {
   const calls: number[] = [];
-  let sorted = true;
+  let isSorted = true;
   for (let t = 0; t < history.length; t++) {
     if (tookEffect[t] === 0) continue;
-    if (calls.length > 0 && history[t]!.callAt < history[calls.at(-1)!]!.callAt) sorted = false;
+    if (calls.length > 0 && history[t]!.callAt < history[calls.at(-1)!]!.callAt) isSorted = false;
     calls.push(t);
   }
-  if (!sorted) calls.sort((a, b) => history[a]!.callAt - history[b]!.callAt || a - b);
+  if (!isSorted) calls.sort((a, b) => history[a]!.callAt - history[b]!.callAt || a - b);
   addSessions(edges, history, calls);
   addRealTime(edges, history, calls);
 }
 
 function addSessions(edges: Edges, history: TransactionHistory, calls: readonly number[]) {
-  const latest = new Map<string, number>();
+  const lastTxnByClient = new Map<string, number>();
   for (const t of calls) {
     const { client, outcome } = history[t]!;
-    const previous = latest.get(client);
+    const previous = lastTxnByClient.get(client);
     if (previous !== undefined) edges.add(previous, t, SESSION);
-    if (outcome === 'ok') latest.set(client, t);
+    if (outcome === 'ok') lastTxnByClient.set(client, t);
   }
 }
 
@@ -40,27 +40,27 @@ function addRealTime(edges: Edges, history: TransactionHistory, calls: readonly 
   for (let i = 0; i < calls.length; i++) times[i] = history[calls[i]!]!.callAt;
 
   /** call → its auxiliary node, or 0 if nothing returned since the previous call */
-  const auxiliary = new Int32Array(calls.length);
+  const auxiliaryNodes = new Int32Array(calls.length);
   for (let i = 0; i < calls.length; i++) {
     const { returnAt, outcome } = history[calls[i]!]!;
     if (outcome !== 'ok') continue;
-    const at = firstAfter(times, returnAt, i);
+    const at = firstIndexAfter(times, returnAt, i);
     if (at === calls.length) continue;
-    auxiliary[at] ||= edges.auxiliary();
-    edges.add(calls[i]!, auxiliary[at]!, REALTIME);
+    auxiliaryNodes[at] ||= edges.addAuxiliaryNode();
+    edges.add(calls[i]!, auxiliaryNodes[at]!, REALTIME);
   }
   let current = 0;
   for (let i = 0; i < calls.length; i++) {
-    if (auxiliary[i] !== 0) {
-      if (current !== 0) edges.add(current, auxiliary[i]!, LINK);
-      current = auxiliary[i]!;
+    if (auxiliaryNodes[i] !== 0) {
+      if (current !== 0) edges.add(current, auxiliaryNodes[i]!, LINK);
+      current = auxiliaryNodes[i]!;
     }
     if (current !== 0) edges.add(current, calls[i]!, LINK);
   }
 }
 
 /** The first index after `from` with a greater time. It is usually near, so the search gallops. */
-function firstAfter(times: Float64Array, time: number, from: number): number {
+function firstIndexAfter(times: Float64Array, time: number, from: number): number {
   let step = 1;
   let low = from;
   while (low + step < times.length && times[low + step]! <= time) {

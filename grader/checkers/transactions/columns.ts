@@ -6,7 +6,7 @@
 
 import { truncate } from '../../text/truncate.ts';
 import { type History, locationOf, MalformedHistory, type Operation } from '../history.ts';
-import { validated } from '../validate.ts';
+import { validateHistory } from '../validate.ts';
 import { CompositeValue, canonicalJson, formatJson, isPrimitive } from '../value.ts';
 
 /** A key or a written value. Equal ones are `===`. */
@@ -44,11 +44,11 @@ export interface Columns {
 
 /** @param write what a write is called in this kind of history */
 export function columnsOf(
-  recorded: TransactionHistory,
+  recordedHistory: TransactionHistory,
   write: 'append' | 'w',
   initial: unknown = null,
 ): Columns {
-  const history = validated(recorded);
+  const history = validateHistory(recordedHistory);
   let rowsMax = 0;
   for (let t = 0; t < history.length; t++) rowsMax += microOperationsOf(history, t, write).length;
 
@@ -61,38 +61,38 @@ export function columnsOf(
   const keyNumbers = new Map<Scalar, number>();
   const keys: Scalar[] = [];
   /** key number → the last row on it, of any transaction */
-  const last: number[] = [];
+  const lastRowByKey: number[] = [];
 
   let row = 0;
   for (let t = 0; t < history.length; t++) {
     const operation = history[t]!;
     const isCommitted = operation.outcome === 'ok';
-    const micros = microOperationsOf(history, t, write);
+    const microOps = microOperationsOf(history, t, write);
     if (isCommitted) requireMatchingOutput(history, t);
     start[t] = row;
-    for (let i = 0; i < micros.length; i++) {
-      const micro = micros[i]!;
-      const isWrite = isMicro(micro) && micro[0] === write;
-      if (!isWrite && !(isMicro(micro) && micro[0] === 'r'))
+    for (let i = 0; i < microOps.length; i++) {
+      const microOp = microOps[i]!;
+      const isWrite = isMicroOp(microOp) && microOp[0] === write;
+      if (!isWrite && !(isMicroOp(microOp) && microOp[0] === 'r'))
         throw badMicroOperationError(history, t, i, write);
-      if (isWrite && write === 'w' && micro[2] === initial)
-        throw initialValueError(history, t, micro);
-      const isWritable = isScalar(micro[2]) || (write === 'w' && micro[2] === null);
+      if (isWrite && write === 'w' && microOp[2] === initial)
+        throw initialValueError(history, t, microOp);
+      const isWritable = isScalar(microOp[2]) || (write === 'w' && microOp[2] === null);
       if (isWrite && !isWritable) throw badMicroOperationError(history, t, i, write);
       if (!isWrite && !isCommitted) continue;
-      let k = keyNumbers.get(micro[1]);
+      let k = keyNumbers.get(microOp[1]);
       if (k === undefined) {
-        k = keys.push(micro[1]) - 1;
-        keyNumbers.set(micro[1], k);
-        last.push(-1);
+        k = keys.push(microOp[1]) - 1;
+        keyNumbers.set(microOp[1], k);
+        lastRowByKey.push(-1);
       }
-      const previous = last[k]!;
+      const previous = lastRowByKey[k]!;
       if (previous >= 0 && owner[previous] === t) previousRow[row] = previous;
-      last[k] = row;
+      lastRowByKey[k] = row;
       owner[row] = t;
       writes[row] = isWrite ? 1 : 0;
       key[row] = k;
-      value[row] = micro[2];
+      value[row] = microOp[2];
       row++;
     }
   }
@@ -117,21 +117,21 @@ export function isScalar(value: unknown): value is Scalar {
   return isPrimitive(value) || value instanceof CompositeValue;
 }
 
-function isMicro(micro: unknown): micro is MicroOperation {
+function isMicroOp(microOp: unknown): microOp is MicroOperation {
   return (
-    Array.isArray(micro) &&
-    (micro.length === 3 || (micro.length === 2 && micro[0] === 'r')) &&
-    isScalar(micro[1])
+    Array.isArray(microOp) &&
+    (microOp.length === 3 || (microOp.length === 2 && microOp[0] === 'r')) &&
+    isScalar(microOp[1])
   );
 }
 
 function microOperationsOf(history: TransactionHistory, t: number, write: string): Transaction {
   const { outcome, input, output } = history[t] as Operation<unknown, unknown>;
   const field = outcome === 'ok' ? 'output' : 'input';
-  const micros = outcome === 'ok' ? output : input;
-  if (Array.isArray(micros)) return micros;
+  const microOps = outcome === 'ok' ? output : input;
+  if (Array.isArray(microOps)) return microOps;
   throw new MalformedHistory(
-    `${locationOf(history, t)}: the ${field} of a transaction is ${formatValue(micros)}; ` +
+    `${locationOf(history, t)}: the ${field} of a transaction is ${formatValue(microOps)}; ` +
       `expected a list of micro-operations such as [["r","x",null],["${write}","x",1]]`,
   );
 }
@@ -140,14 +140,16 @@ function microOperationsOf(history: TransactionHistory, t: number, write: string
 function requireMatchingOutput(history: TransactionHistory, t: number): void {
   const { input, output } = history[t] as Operation<unknown, Transaction>;
   if (input === output) return;
-  const same =
+  const isMatch =
     Array.isArray(input) &&
     input.length === output!.length &&
-    output!.every((micro, i) => {
+    output!.every((microOp, i) => {
       const invoked = input[i];
-      return invoked === micro || (invoked?.[0] === micro?.[0] && invoked?.[1] === micro?.[1]);
+      return (
+        invoked === microOp || (invoked?.[0] === microOp?.[0] && invoked?.[1] === microOp?.[1])
+      );
     });
-  if (same) return;
+  if (isMatch) return;
   throw new MalformedHistory(
     `${locationOf(history, t)}: the transaction ${formatValue(input)} came back as ${formatValue(output)}; ` +
       'expected the same micro-operations on the same keys, in the same order',
@@ -162,9 +164,9 @@ function initialValueError(history: TransactionHistory, t: number, [, key, value
 }
 
 function badMicroOperationError(history: TransactionHistory, t: number, i: number, write: string) {
-  const micros = microOperationsOf(history, t, write);
+  const microOps = microOperationsOf(history, t, write);
   return new MalformedHistory(
-    `${locationOf(history, t)}: micro-operation ${i + 1} is ${formatValue(micros[i])}; ` +
+    `${locationOf(history, t)}: micro-operation ${i + 1} is ${formatValue(microOps[i])}; ` +
       `expected ["r", key, null] or ["${write}", key, value], ` +
       'with a key and a written value that are numbers, strings or booleans',
   );

@@ -8,8 +8,8 @@
 import type { AnomalyLog, Dependencies, EdgeName, ExplainEdge } from './anomaly-log.ts';
 import {
   type Components,
-  components,
   cyclicSubgraph,
+  findComponents,
   type Graph,
   LINK,
   PathFinder,
@@ -28,12 +28,12 @@ import {
   type CycleName,
   LEVELS,
   ORDERS,
-  suffixed,
+  withOrderSuffix,
 } from './levels.ts';
 
 /** The edge kinds that each client order adds. Strict serializability includes session order. */
 export const CLIENT_EDGES = { none: 0, session: SESSION, realtime: SESSION | REALTIME } as const;
-export const DATA = WW | WR | RW | LINK;
+export const DATA_EDGES = WW | WR | RW | LINK;
 
 /** One transaction of a cycle, and the kind of its edge to the next. */
 export interface CycleEdge {
@@ -53,66 +53,69 @@ interface CycleSearchInput {
 
 /** Logs cycles of each kind that rules out more than the anomalies found before. */
 export function findCycles(input: CycleSearchInput): void {
-  const whole = components(input.graph, DATA | SESSION | REALTIME);
-  if (whole.cyclic === 0) return;
-  const search = new CycleSearch(input, cyclicSubgraph({ graph: input.graph, sccs: whole }));
+  const sccs = findComponents(input.graph, DATA_EDGES | SESSION | REALTIME);
+  if (sccs.cyclicCount === 0) return;
+  const search = new CycleSearch(input, cyclicSubgraph({ graph: input.graph, sccs: sccs }));
   for (const order of ORDERS) search.run(order);
 }
 
 class CycleSearch {
   readonly #input: CycleSearchInput;
   readonly #graph: Graph;
-  readonly #original: Int32Array;
+  readonly #originalNodes: Int32Array;
   readonly #paths: PathFinder;
   /** The steps spent in product graphs. */
-  #otherSteps = 0;
+  #productGraphSteps = 0;
 
   constructor(input: CycleSearchInput, { graph, original }: Subgraph) {
     this.#input = input;
     this.#graph = graph;
-    this.#original = original;
+    this.#originalNodes = original;
     this.#paths = new PathFinder(graph);
   }
 
   run(order: ClientOrder): void {
-    const client = CLIENT_EDGES[order] | LINK;
-    const all = components(this.#graph, DATA | client);
-    if (all.cyclic === 0) return;
-    if (order === 'none') this.#inspect(all);
-    if (this.#isWorthSearching('G0', order)) this.#findG0OrG1c(WW, WW | client);
-    if (this.#isWorthSearching('G1c', order)) this.#findG0OrG1c(WR, WW | WR | client);
-    const forbiddenBySi = this.#findSnapshotCycles(order, all);
+    const clientEdgeMask = CLIENT_EDGES[order] | LINK;
+    const allSccs = findComponents(this.#graph, DATA_EDGES | clientEdgeMask);
+    if (allSccs.cyclicCount === 0) return;
+    if (order === 'none') this.#logAnomaliesOnCycles(allSccs);
+    if (this.#isWorthSearching('G0', order)) this.#findG0OrG1c(WW, WW | clientEdgeMask);
+    if (this.#isWorthSearching('G1c', order)) this.#findG0OrG1c(WR, WW | WR | clientEdgeMask);
+    const forbiddenBySi = this.#findSnapshotCycles(order, allSccs);
     if (this.#isWorthSearching('G2-item', order))
-      this.#findG2Item(all, forbiddenBySi, DATA | client);
+      this.#findG2Item(allSccs, forbiddenBySi, DATA_EDGES | clientEdgeMask);
   }
 
   /** A client order matters only while a level that requires it may still hold. */
   #isWorthSearching(name: CycleName, order: ClientOrder): boolean {
     if (order === 'none') return true;
-    const wanted: AnomalyName = suffixed(name, order);
-    const found = this.#input.anomalyLog.all();
+    const anomalyName: AnomalyName = withOrderSuffix(name, order);
+    const anomalies = this.#input.anomalyLog.all();
     return LEVELS.some((level) => {
-      const bad = anomaliesForbiddenBy(level);
-      return bad.includes(wanted) && !found.some((anomaly) => bad.includes(anomaly.name));
+      const forbiddenAnomalies = anomaliesForbiddenBy(level);
+      return (
+        forbiddenAnomalies.includes(anomalyName) &&
+        !anomalies.some((anomaly) => forbiddenAnomalies.includes(anomaly.name))
+      );
     });
   }
 
-  #inspect(all: Components): void {
+  #logAnomaliesOnCycles(allSccs: Components): void {
     for (let v = 0; v < this.#graph.nodes; v++) {
-      const t = this.#original[v]!;
-      if (all.size[all.of[v]!]! > 1 && t < this.#input.transactions)
-        this.#input.dependencies.inspect(t, this.#input.anomalyLog);
+      const t = this.#originalNodes[v]!;
+      if (allSccs.size[allSccs.componentOf[v]!]! > 1 && t < this.#input.transactions)
+        this.#input.dependencies.logLostUpdatesAndFracturedReads(t, this.#input.anomalyLog);
     }
   }
 
-  /** Finds cycles of edges in `mask` that have at least one edge of kind `closing`. */
-  #findG0OrG1c(closing: number, mask: number): void {
-    const sccs = components(this.#graph, mask);
-    if (sccs.cyclic === 0) return;
-    const groups = edgesByComponent(this.#graph, closing, sccs);
+  /** Finds cycles of edges in `mask` that have at least one edge of kind `closingKind`. */
+  #findG0OrG1c(closingKind: number, mask: number): void {
+    const sccs = findComponents(this.#graph, mask);
+    if (sccs.cyclicCount === 0) return;
+    const groups = edgesByComponent(this.#graph, closingKind, sccs);
     for (const edges of groups.values()) {
-      const path = this.#shortest(this.#paths, edges, mask, sccs);
-      if (path) this.#add(this.#toCycle(path, closing, mask));
+      const path = this.#findShortestCycle(this.#paths, edges, mask, sccs);
+      if (path) this.#logCycle(this.#toCycle(path, closingKind, mask));
     }
   }
 
@@ -120,41 +123,48 @@ class CycleSearch {
    * Finds G-single and G-nonadjacent: cycles with rw edges of which no two are adjacent. Returns a
    * flag for each node that lies on such a cycle, or on one without rw edges.
    */
-  #findSnapshotCycles(order: ClientOrder, all: Components): Uint8Array {
-    const mask = DATA | CLIENT_EDGES[order];
+  #findSnapshotCycles(order: ClientOrder, allSccs: Components): Uint8Array {
+    const mask = DATA_EDGES | CLIENT_EDGES[order];
     const product = withoutAdjacentRw(this.#graph, mask);
-    const sccs = components(product, mask);
+    const sccs = findComponents(product, mask);
     const onCycle = new Uint8Array(this.#graph.nodes);
-    for (let p = 0; p < product.nodes; p++) if (sccs.size[sccs.of[p]!]! > 1) onCycle[p >> 1] = 1;
-    if (sccs.cyclic === 0 || !this.#isWorthSearching('G-nonadjacent', order)) return onCycle;
+    for (let p = 0; p < product.nodes; p++)
+      if (sccs.size[sccs.componentOf[p]!]! > 1) onCycle[p >> 1] = 1;
+    if (sccs.cyclicCount === 0 || !this.#isWorthSearching('G-nonadjacent', order)) return onCycle;
 
     const paths = new PathFinder(product);
     for (const edges of edgesByComponent(product, RW, sccs).values()) {
       // G-single has exactly one rw edge, so look for a way back without any, in the original
       // graph.
-      const inGraph = edges.map(([u, v]): Pair => [u >> 1, v >> 1]);
-      const single = this.#shortest(this.#paths, inGraph, mask & ~RW, all, 'may be none');
-      if (single) {
-        this.#add(this.#toCycle(single, RW, mask & ~RW));
+      const originalEdges = edges.map(([u, v]): Pair => [u >> 1, v >> 1]);
+      const singleRwCycle = this.#findShortestCycle(
+        this.#paths,
+        originalEdges,
+        mask & ~RW,
+        allSccs,
+        'may be none',
+      );
+      if (singleRwCycle) {
+        this.#logCycle(this.#toCycle(singleRwCycle, RW, mask & ~RW));
         continue;
       }
       const stepsBefore = paths.steps;
-      const walk = this.#shortest(paths, edges, mask, sccs);
-      this.#otherSteps += paths.steps - stepsBefore;
-      if (walk) this.#add(toSimpleCycle(this.#productToCycle(walk, mask)));
+      const walk = this.#findShortestCycle(paths, edges, mask, sccs);
+      this.#productGraphSteps += paths.steps - stepsBefore;
+      if (walk) this.#logCycle(toSimpleCycle(this.#productToCycle(walk, mask)));
     }
     return onCycle;
   }
 
   /** Reports the components in which every cycle has two adjacent rw edges, as in write skew. */
-  #findG2Item(all: Components, onSnapshotCycle: Uint8Array, mask: number): void {
+  #findG2Item(allSccs: Components, onSnapshotCycle: Uint8Array, mask: number): void {
     const alreadyReported = new Set<number>();
     for (let v = 0; v < this.#graph.nodes; v++)
-      if (onSnapshotCycle[v] === 1) alreadyReported.add(all.of[v]!);
-    for (const [component, edges] of edgesByComponent(this.#graph, RW, all)) {
+      if (onSnapshotCycle[v] === 1) alreadyReported.add(allSccs.componentOf[v]!);
+    for (const [component, edges] of edgesByComponent(this.#graph, RW, allSccs)) {
       if (alreadyReported.has(component)) continue;
-      const path = this.#shortest(this.#paths, edges, mask, all);
-      if (path) this.#add(this.#toCycle(path, RW, mask));
+      const path = this.#findShortestCycle(this.#paths, edges, mask, allSccs);
+      if (path) this.#logCycle(this.#toCycle(path, RW, mask));
     }
   }
 
@@ -163,20 +173,21 @@ class CycleSearch {
    * known to exist, the first is found regardless of the step limit. All other searches respect the
    * limit.
    */
-  #shortest(
+  #findShortestCycle(
     paths: PathFinder,
     edges: readonly Pair[],
     mask: number,
     sccs: Components,
-    certainty?: 'may be none',
+    pathExistence?: 'may be none',
   ): readonly number[] | undefined {
     let best: readonly number[] | undefined;
     let lengthLimit = Number.POSITIVE_INFINITY;
     for (const [u, v] of edges) {
-      const spent =
-        this.#paths.steps + this.#otherSteps + (paths === this.#paths ? 0 : paths.steps);
-      if (spent > this.#input.stepsMax && (best !== undefined || certainty !== undefined)) break;
-      const path = paths.shortest({ from: v, to: u, mask, sccs, lengthLimit });
+      const stepsUsed =
+        this.#paths.steps + this.#productGraphSteps + (paths === this.#paths ? 0 : paths.steps);
+      if (stepsUsed > this.#input.stepsMax && (best !== undefined || pathExistence !== undefined))
+        break;
+      const path = paths.findShortestPath({ from: v, to: u, mask, sccs, lengthLimit });
       if (path === undefined) continue;
       best = [u, ...path];
       lengthLimit = this.#lengthOf(paths === this.#paths ? path : path.map((p) => p >> 1));
@@ -190,13 +201,13 @@ class CycleSearch {
   #lengthOf(path: readonly number[]): number {
     let steps = 0;
     for (let i = 1; i < path.length; i++)
-      if (this.#original[path[i - 1]!]! < this.#input.transactions) steps++;
+      if (this.#originalNodes[path[i - 1]!]! < this.#input.transactions) steps++;
     return steps;
   }
 
   /** Converts the nodes u, v, …, u into edges between transactions. */
-  #toCycle(cycle: readonly number[], closing: number, mask: number): CycleEdge[] {
-    return this.#toCycleEdges(cycle, (i) => (i === 0 ? closing : mask));
+  #toCycle(cycle: readonly number[], closingKind: number, mask: number): CycleEdge[] {
+    return this.#toCycleEdges(cycle, (i) => (i === 0 ? closingKind : mask));
   }
 
   #productToCycle(cycle: readonly number[], mask: number): CycleEdge[] {
@@ -209,7 +220,7 @@ class CycleSearch {
   #toCycleEdges(cycle: readonly number[], maskOf: (i: number) => number): CycleEdge[] {
     const steps: CycleEdge[] = [];
     for (let i = 0; i + 1 < cycle.length; i++) {
-      const from = this.#original[cycle[i]!]!;
+      const from = this.#originalNodes[cycle[i]!]!;
       if (from >= this.#input.transactions) continue;
       steps.push({ from, kind: this.#strongestKind(cycle[i]!, cycle[i + 1]!, maskOf(i)) });
     }
@@ -225,11 +236,11 @@ class CycleSearch {
     return [WW, WR, SESSION, REALTIME, RW].find((k) => (kinds & k) !== 0) ?? 0;
   }
 
-  #add(cycle: readonly CycleEdge[]): void {
+  #logCycle(cycle: readonly CycleEdge[]): void {
     const { explain, anomalyLog } = this.#input;
     const next = (i: number) => cycle[(i + 1) % cycle.length]!.from;
     anomalyLog.add({
-      name: suffixed(classify(cycle), clientOrderOf(cycle)),
+      name: withOrderSuffix(classify(cycle), clientOrderOf(cycle)),
       edges: cycle.map(({ kind }) => edgeNameOf(kind)),
       transactions: cycle.map((step) => step.from),
       argument: (name) => cycle.map(({ from, kind }, i) => explain(from, next(i), kind, name)),
@@ -248,8 +259,8 @@ function edgesByComponent(
   const groups = new Map<number, Pair[]>();
   for (let v = 0; v < graph.nodes; v++)
     for (let e = graph.offset[v]!; e < graph.offset[v + 1]!; e++) {
-      const component = sccs.of[v]!;
-      if (graph.kind[e] !== kind || sccs.of[graph.to[e]!] !== component) continue;
+      const component = sccs.componentOf[v]!;
+      if (graph.kind[e] !== kind || sccs.componentOf[graph.to[e]!] !== component) continue;
       const group = groups.get(component);
       if (group === undefined) groups.set(component, [[v, graph.to[e]!]]);
       else group.push([v, graph.to[e]!]);
@@ -294,11 +305,11 @@ function hasAdjacentRw(cycle: readonly CycleEdge[]): boolean {
 function toSimpleCycle(walk: readonly CycleEdge[]): readonly CycleEdge[] {
   const firstIndex = new Map<number, number>();
   for (const [i, { from }] of walk.entries()) {
-    const before = firstIndex.get(from);
+    const firstVisit = firstIndex.get(from);
     firstIndex.set(from, i);
-    if (before === undefined) continue;
-    const inner = walk.slice(before, i);
-    const outer = [...walk.slice(i), ...walk.slice(0, before)];
+    if (firstVisit === undefined) continue;
+    const inner = walk.slice(firstVisit, i);
+    const outer = [...walk.slice(i), ...walk.slice(0, firstVisit)];
     return toSimpleCycle(hasAdjacentRw(inner) ? outer : inner);
   }
   return walk;

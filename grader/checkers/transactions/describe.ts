@@ -60,12 +60,12 @@ export function describeVerdict({
   undecided,
 }: TransactionResult): string {
   const isOne = transactions === 1;
-  const counted = plural(transactions, 'transaction');
+  const countText = plural(transactions, 'transaction');
   if (verdict === 'ok')
-    return `ok: ${counted} ${isOne ? 'satisfies' : 'satisfy'} ${formatLevel(level)}.`;
+    return `ok: ${countText} ${isOne ? 'satisfies' : 'satisfy'} ${formatLevel(level)}.`;
   return verdict === 'violated'
-    ? `violated: ${counted} ${isOne ? 'does' : 'do'} not satisfy ${formatLevel(level)}.`
-    : `undecided: nothing rules out ${formatLevel(level)} for ${counted}, but ${undecided.why}.`;
+    ? `violated: ${countText} ${isOne ? 'does' : 'do'} not satisfy ${formatLevel(level)}.`
+    : `undecided: nothing rules out ${formatLevel(level)} for ${countText}, but ${undecided.why}.`;
 }
 
 /** About twelve lines of at most `width` columns. */
@@ -74,39 +74,39 @@ export function describeTransactionResult(
   { width = 80, whole = false }: DescribeOptions = {},
 ): readonly string[] {
   const { level, holds, ruledOut, anomalies } = result;
-  const certain = `Holds for certain: ${formatLevels(holds)}.`;
+  const provenLevelsText = `Holds for certain: ${formatLevels(holds)}.`;
   const [worst, ...others] = anomalies;
-  const before = wrap(describeVerdict(result), width);
+  const headerLines = wrap(describeVerdict(result), width);
   if (worst === undefined)
-    return holds.includes(level) ? before : [...before, ...wrap(certain, width)];
-  before.push(
+    return holds.includes(level) ? headerLines : [...headerLines, ...wrap(provenLevelsText, width)];
+  headerLines.push(
     ...wrap(
       `The weakest level ruled out is ${formatLevels(ruledOut, 'or')}, by ${worst.name}:`,
       width,
     ),
   );
-  const after: string[] = [];
+  const footerLines: string[] = [];
   if (others.length > 0)
-    after.push(
+    footerLines.push(
       truncate(
         `Also found: ${others.map(({ name, times }) => (times > 1 ? `${name} (${times})` : name)).join(', ')}.`,
         width,
       ),
     );
-  after.push(
+  footerLines.push(
     ...wrap(
       holds.length > 0 ? `Still holds: ${formatLevels(holds)}.` : 'No level holds for certain.',
       width,
     ),
   );
   return [
-    ...before,
+    ...headerLines,
     ...describeAnomaly(result, worst, {
-      linesMax: LINES_MAX - before.length - after.length,
+      linesMax: LINES_MAX - headerLines.length - footerLines.length,
       width,
       whole,
     }),
-    ...after,
+    ...footerLines,
   ];
 }
 
@@ -125,33 +125,36 @@ function describeAnomaly(
   const isCycle = anomaly.edges !== undefined;
   const sentences = argument(name);
   const steps = isCycle
-    ? describeCycle(sentences, transactions, name).flatMap((line) => indented(line, width))
-    : sentences.flatMap((line) => indented(line, width));
+    ? describeCycle(sentences, transactions, name).flatMap((line) => wrapWithIndent(line, width))
+    : sentences.flatMap((line) => wrapWithIndent(line, width));
   if (isCycle) steps.push('  So T1 would have to come before itself: a contradiction.');
-  steps.unshift(...(anomaly.premises?.(name) ?? []).flatMap((line) => indented(line, width)));
+  steps.unshift(...(anomaly.premises?.(name) ?? []).flatMap((line) => wrapWithIndent(line, width)));
   const meaning = `  ${meaningOf(anomaly.name)}.`;
-  const define = (t: number, micros: string) =>
-    `Let ${name(t)} = ${locationOf(result.history, t)}, client ${result.history[t]!.client}: ${micros}`;
+  const formatDefinition = (t: number, microOps: string) =>
+    `Let ${name(t)} = ${locationOf(result.history, t)}, client ${result.history[t]!.client}: ${microOps}`;
   const definitions = transactions.map((t) =>
-    define(t, microOperationsOf(result.history[t]!).map(formatMicroOperation).join(', ')),
+    formatDefinition(t, microOperationsOf(result.history[t]!).map(formatMicroOperation).join(', ')),
   );
   if (!whole) {
     const isShown = (i: number) =>
       transactions.length <= STEPS_MAX || i < STEPS_MAX || i === transactions.length - 1;
-    const brief = transactions.flatMap((t, i) => {
+    const shortDefinitions = transactions.flatMap((t, i) => {
       if (!isShown(i)) return [];
       if (definitions[i]!.length + 2 <= width) return [`  ${definitions[i]}`];
-      return indented(define(t, formatRelevantSteps(result, anomaly, t, sentences)), width);
+      return wrapWithIndent(
+        formatDefinition(t, formatRelevantSteps(result, anomaly, t, sentences)),
+        width,
+      );
     });
-    return [meaning, ...brief, ...steps];
+    return [meaning, ...shortDefinitions, ...steps];
   }
   const linesLeft = linesMax - steps.length - 1;
-  const wrapped = definitions.flatMap((line) => indented(line, width));
+  const wrappedLines = definitions.flatMap((line) => wrapWithIndent(line, width));
   // Truncation must be visible, or the line would seem to describe a different transaction.
-  const fitting = definitions
+  const truncatedLines = definitions
     .slice(0, Math.max(0, linesLeft))
     .map((line) => truncate(`  ${line}`, width));
-  return [meaning, ...(wrapped.length <= linesLeft ? wrapped : fitting), ...steps];
+  return [meaning, ...(wrappedLines.length <= linesLeft ? wrappedLines : truncatedLines), ...steps];
 }
 
 /** Formats "T1 is before T2: why." for each edge. A long cycle is abbreviated. */
@@ -160,10 +163,10 @@ function describeCycle(
   transactions: readonly number[],
   name: NameOf,
 ) {
-  const skipped = sentences.length - STEPS_MAX;
+  const skippedCount = sentences.length - STEPS_MAX;
   return sentences.flatMap((sentence, i) => {
-    if (skipped > 0 && i === STEPS_MAX - 1) return [`… ${skipped + 1} steps later …`];
-    if (skipped > 0 && i >= STEPS_MAX && i < sentences.length - 1) return [];
+    if (skippedCount > 0 && i === STEPS_MAX - 1) return [`… ${skippedCount + 1} steps later …`];
+    if (skippedCount > 0 && i >= STEPS_MAX && i < sentences.length - 1) return [];
     const next = transactions[(i + 1) % transactions.length]!;
     return [`${name(transactions[i]!)} is before ${name(next)}: ${sentence}.`];
   });
@@ -172,7 +175,7 @@ function describeCycle(
 export const meaningOf = (name: AnomalyName) =>
   ANOMALY_DESCRIPTIONS[name.replace(/-(process|realtime)$/, '')] ?? name;
 
-function indented(sentence: string, width: number): string[] {
+function wrapWithIndent(sentence: string, width: number): string[] {
   return wrap(sentence, width - 4).map((line, i) => (i === 0 ? `  ${line}` : `    ${line}`));
 }
 
@@ -191,11 +194,11 @@ function formatRelevantSteps(
 ): string {
   const proof = ` ${sentences.join(' ').replaceAll(/[,.:;](?= |$)/g, ' ')} `;
   const others = transactions.filter((other) => other !== t);
-  const shared = new Set(
+  const sharedKeys = new Set(
     others.flatMap((other) => microOperationsOf(history[other]!).map(([, key]) => key)),
   );
   const isNeeded = (key: Scalar) =>
-    proof.includes(` ${formatValue(key)} `) && (others.length === 0 || shared.has(key));
+    proof.includes(` ${formatValue(key)} `) && (others.length === 0 || sharedKeys.has(key));
   const parts = microOperationsOf(history[t]!).map(([f, key, value]) => {
     if (!isNeeded(key)) return '…';
     return Array.isArray(value)
@@ -212,9 +215,9 @@ export function formatMicroOperation([f, key, value]: MicroOperation): string {
     : `write ${key} = ${formatValue(value)}`;
 }
 
-function formatLevels(levels: readonly Level[], and = 'and'): string {
+function formatLevels(levels: readonly Level[], conjunction = 'and'): string {
   const titles = levels.map(formatLevel);
   const last = titles.pop();
   if (last === undefined) return 'no level';
-  return titles.length === 0 ? last : `${titles.join(', ')} ${and} ${last}`;
+  return titles.length === 0 ? last : `${titles.join(', ')} ${conjunction} ${last}`;
 }

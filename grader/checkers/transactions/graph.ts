@@ -17,7 +17,7 @@ export const REALTIME = 16;
  * Auxiliary nodes express "all of these precede all of those" in linear space. A link has length 0.
  */
 export const LINK = 32;
-export const ALL = 63;
+export const ALL_EDGES = 63;
 
 /** A growing edge list. Nodes from `transactionCount` on are auxiliary. */
 export class Edges {
@@ -37,16 +37,16 @@ export class Edges {
     this.kind = new Uint8Array(capacity);
   }
 
-  auxiliary(): number {
+  addAuxiliaryNode(): number {
     return this.nodes++;
   }
 
   add(from: number, to: number, kind: number): void {
     if (this.length === this.from.length) {
       const capacity = this.length * 2;
-      this.from = grown(this.from, new Int32Array(capacity));
-      this.to = grown(this.to, new Int32Array(capacity));
-      this.kind = grown(this.kind, new Uint8Array(capacity));
+      this.from = copyInto(this.from, new Int32Array(capacity));
+      this.to = copyInto(this.to, new Int32Array(capacity));
+      this.kind = copyInto(this.kind, new Uint8Array(capacity));
     }
     this.from[this.length] = from;
     this.to[this.length] = to;
@@ -54,7 +54,7 @@ export class Edges {
   }
 }
 
-function grown<A extends Int32Array | Uint8Array>(old: A, bigger: A): A {
+function copyInto<A extends Int32Array | Uint8Array>(old: A, bigger: A): A {
   bigger.set(old);
   return bigger;
 }
@@ -74,20 +74,20 @@ export function antiDependencyAdder(
       if (reader !== writers[0]) edges.add(reader, writers[0]!, RW);
     };
   const index = new Map(writers.map((t, i) => [t, i]));
-  const up = writers.map(() => edges.auxiliary());
-  const down = writers.map(() => edges.auxiliary());
+  const ascendingChain = writers.map(() => edges.addAuxiliaryNode());
+  const descendingChain = writers.map(() => edges.addAuxiliaryNode());
   for (let i = 0; i < writers.length; i++) {
-    edges.add(up[i]!, writers[i]!, LINK);
-    edges.add(down[i]!, writers[i]!, LINK);
-    if (i + 1 < writers.length) edges.add(up[i]!, up[i + 1]!, LINK);
-    if (i > 0) edges.add(down[i]!, down[i - 1]!, LINK);
+    edges.add(ascendingChain[i]!, writers[i]!, LINK);
+    edges.add(descendingChain[i]!, writers[i]!, LINK);
+    if (i + 1 < writers.length) edges.add(ascendingChain[i]!, ascendingChain[i + 1]!, LINK);
+    if (i > 0) edges.add(descendingChain[i]!, descendingChain[i - 1]!, LINK);
   }
   return (reader) => {
     const i = index.get(reader);
-    if (i === undefined) edges.add(reader, up[0]!, RW);
+    if (i === undefined) edges.add(reader, ascendingChain[0]!, RW);
     else {
-      if (i + 1 < writers.length) edges.add(reader, up[i + 1]!, RW);
-      if (i > 0) edges.add(reader, down[i - 1]!, RW);
+      if (i + 1 < writers.length) edges.add(reader, ascendingChain[i + 1]!, RW);
+      if (i > 0) edges.add(reader, descendingChain[i - 1]!, RW);
     }
   };
 }
@@ -118,15 +118,15 @@ export function graphOf({ nodes, length, from, to, kind }: Edges): Graph {
 export interface Components {
   readonly count: number;
   /** node → its component; an edge between components leads to a lower number */
-  readonly of: Int32Array;
+  readonly componentOf: Int32Array;
   /** component → how many nodes */
   readonly size: Int32Array;
   /** The number of components that contain a cycle. These graphs have no self-loops. */
-  readonly cyclic: number;
+  readonly cyclicCount: number;
 }
 
-export function components({ nodes, offset, to, kind }: Graph, mask: number): Components {
-  const of = new Int32Array(nodes).fill(-1);
+export function findComponents({ nodes, offset, to, kind }: Graph, mask: number): Components {
+  const componentOf = new Int32Array(nodes).fill(-1);
   /** node → its index in depth-first order; 0 until it is visited */
   const preorder = new Int32Array(nodes);
   const lowLink = new Int32Array(nodes);
@@ -137,7 +137,7 @@ export function components({ nodes, offset, to, kind }: Graph, mask: number): Co
   let counter = 0;
   let stackSize = 0;
   let count = 0;
-  let cyclic = 0;
+  let cyclicCount = 0;
   for (let root = 0; root < nodes; root++) {
     if (preorder[root] !== 0) continue;
     let depth = 0;
@@ -160,7 +160,7 @@ export function components({ nodes, offset, to, kind }: Graph, mask: number): Co
           e++;
           break;
         }
-        if (at < lowest && of[w] === -1) lowest = at;
+        if (at < lowest && componentOf[w] === -1) lowest = at;
       }
       lowLink[v] = lowest;
       if (child >= 0) {
@@ -176,10 +176,10 @@ export function components({ nodes, offset, to, kind }: Graph, mask: number): Co
         let w: number;
         do {
           w = stack[--stackSize]!;
-          of[w] = count;
+          componentOf[w] = count;
           size[count]!++;
         } while (w !== v);
-        if (size[count]! > 1) cyclic++;
+        if (size[count]! > 1) cyclicCount++;
         count++;
       }
       if (depth === 0) break;
@@ -187,7 +187,7 @@ export function components({ nodes, offset, to, kind }: Graph, mask: number): Co
       if (lowest < lowLink[v]!) lowLink[v] = lowest;
     }
   }
-  return { count, of, size, cyclic };
+  return { count, componentOf, size, cyclicCount };
 }
 
 export interface Subgraph {
@@ -198,15 +198,15 @@ export interface Subgraph {
 
 /** The subgraph of the nodes that lie on cycles, with the edges inside their components. */
 export function cyclicSubgraph({ graph, sccs }: { graph: Graph; sccs: Components }): Subgraph {
-  const number = new Int32Array(graph.nodes).fill(-1);
+  const subgraphIndex = new Int32Array(graph.nodes).fill(-1);
   const original: number[] = [];
   for (let v = 0; v < graph.nodes; v++)
-    if (sccs.size[sccs.of[v]!]! > 1) number[v] = original.push(v) - 1;
+    if (sccs.size[sccs.componentOf[v]!]! > 1) subgraphIndex[v] = original.push(v) - 1;
   const edges = new Edges(original.length);
   for (const v of original)
     for (let e = graph.offset[v]!; e < graph.offset[v + 1]!; e++)
-      if (sccs.of[graph.to[e]!] === sccs.of[v])
-        edges.add(number[v]!, number[graph.to[e]!]!, graph.kind[e]!);
+      if (sccs.componentOf[graph.to[e]!] === sccs.componentOf[v])
+        edges.add(subgraphIndex[v]!, subgraphIndex[graph.to[e]!]!, graph.kind[e]!);
   return { graph: graphOf(edges), original: Int32Array.from(original) };
 }
 
@@ -214,7 +214,7 @@ export function cyclicSubgraph({ graph, sccs }: { graph: Graph; sccs: Components
  * Builds a product graph in which node v becomes 2v + 1 (entered by an rw edge) and 2v (entered
  * otherwise), and no rw edge leaves 2v + 1. Its cycles are those without two adjacent rw edges,
  * which are the ones that snapshot isolation forbids (Cerone and Gotsman 2016, Analysing Snapshot
- * Isolation, Theorem 9). So one call of `components` decides snapshot isolation.
+ * Isolation, Theorem 9). So one call of `findComponents` decides snapshot isolation.
  */
 export function withoutAdjacentRw({ nodes, offset, to, kind }: Graph, mask: number): Graph {
   const edges = new Edges(nodes * 2);
@@ -250,7 +250,7 @@ export interface PathQuery {
 export class PathFinder {
   readonly #graph: Graph;
   readonly #distance: Int32Array;
-  readonly #stamp: Int32Array;
+  readonly #visitedInRound: Int32Array;
   readonly #parent: Int32Array;
   #round = 0;
   /** The number of edges visited so far. All budgets are measured in this unit. */
@@ -259,19 +259,19 @@ export class PathFinder {
   constructor(graph: Graph) {
     this.#graph = graph;
     this.#distance = new Int32Array(graph.nodes);
-    this.#stamp = new Int32Array(graph.nodes);
+    this.#visitedInRound = new Int32Array(graph.nodes);
     this.#parent = new Int32Array(graph.nodes);
   }
 
   /** Breadth-first search in which a LINK costs nothing. Returns the nodes of the path, if any. */
-  shortest({ from, to, mask, sccs, lengthLimit }: PathQuery): number[] | undefined {
+  findShortestPath({ from, to, mask, sccs, lengthLimit }: PathQuery): number[] | undefined {
     const { offset, to: heads, kind } = this.#graph;
     const distance = this.#distance;
-    const stamp = this.#stamp;
+    const visitedInRound = this.#visitedInRound;
     const parent = this.#parent;
     const round = ++this.#round;
-    const component = sccs.of[from];
-    stamp[from] = round;
+    const component = sccs.componentOf[from];
+    visitedInRound[from] = round;
     distance[from] = 0;
     parent[from] = -1;
     let level = [from];
@@ -281,20 +281,20 @@ export class PathFinder {
         const v = level[i]!;
         // Skip a node that has since been reached on a shorter path, through a LINK.
         if (distance[v] !== steps) continue;
-        if (v === to) return this.#walkBack(to);
+        if (v === to) return this.#reconstructPath(to);
         for (let e = offset[v]!; e < offset[v + 1]!; e++) {
           this.steps++;
           if ((kind[e]! & mask) === 0) continue;
           const w = heads[e]!;
-          if (sccs.of[w] !== component) continue;
-          const free = kind[e] === LINK;
-          const newDistance = free ? steps : steps + 1;
+          if (sccs.componentOf[w] !== component) continue;
+          const isLink = kind[e] === LINK;
+          const newDistance = isLink ? steps : steps + 1;
           if (newDistance >= lengthLimit) continue;
-          if (stamp[w] === round && distance[w]! <= newDistance) continue;
-          stamp[w] = round;
+          if (visitedInRound[w] === round && distance[w]! <= newDistance) continue;
+          visitedInRound[w] = round;
           distance[w] = newDistance;
           parent[w] = v;
-          (free ? level : next).push(w);
+          (isLink ? level : next).push(w);
         }
       }
       level = next;
@@ -302,7 +302,7 @@ export class PathFinder {
     return undefined;
   }
 
-  #walkBack(to: number): number[] {
+  #reconstructPath(to: number): number[] {
     const path: number[] = [];
     for (let v = to; v >= 0; v = this.#parent[v]!) path.push(v);
     return path.reverse();

@@ -31,12 +31,14 @@ export type AnomalyName =
   | 'lost-update';
 
 const SUFFIX = { none: '', session: '-process', realtime: '-realtime' } as const;
-export const suffixed = <Name extends string>(name: Name, order: ClientOrder): Suffixed<Name> =>
-  `${name}${SUFFIX[order]}` as Suffixed<Name>;
+export const withOrderSuffix = <Name extends string>(
+  name: Name,
+  order: ClientOrder,
+): Suffixed<Name> => `${name}${SUFFIX[order]}` as Suffixed<Name>;
 
 const SI_ANOMALIES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'no-snapshot-order'] as const;
-const withSuffix = (names: typeof SI_ANOMALIES, order: ClientOrder) =>
-  names.map((name) => suffixed(name, order));
+const allWithOrderSuffix = (names: typeof SI_ANOMALIES, order: ClientOrder) =>
+  names.map((name) => withOrderSuffix(name, order));
 
 interface LevelSpec {
   readonly includes: readonly Level[];
@@ -87,7 +89,7 @@ const LEVEL_SPECS: Readonly<Record<Level, LevelSpec>> = {
   serializable: { includes: ['snapshot-isolation', 'repeatable-read'], forbids: [] },
   'strong-session-snapshot-isolation': {
     includes: ['snapshot-isolation'],
-    forbids: withSuffix(SI_ANOMALIES, 'session'),
+    forbids: allWithOrderSuffix(SI_ANOMALIES, 'session'),
   },
   'strong-session-serializable': {
     includes: ['strong-session-snapshot-isolation', 'serializable'],
@@ -95,7 +97,7 @@ const LEVEL_SPECS: Readonly<Record<Level, LevelSpec>> = {
   },
   'strong-snapshot-isolation': {
     includes: ['strong-session-snapshot-isolation'],
-    forbids: withSuffix(SI_ANOMALIES, 'realtime'),
+    forbids: allWithOrderSuffix(SI_ANOMALIES, 'realtime'),
   },
   'strict-serializable': {
     includes: ['strong-snapshot-isolation', 'strong-session-serializable'],
@@ -104,26 +106,28 @@ const LEVEL_SPECS: Readonly<Record<Level, LevelSpec>> = {
 };
 
 /** Computed in the order of LEVELS, in which a level comes after all that it implies. */
-const INCLUDED = new Map<Level, readonly Level[]>();
-const FORBIDDEN = new Map<Level, readonly AnomalyName[]>();
+const IMPLIED_LEVELS = new Map<Level, readonly Level[]>();
+const FORBIDDEN_ANOMALIES = new Map<Level, readonly AnomalyName[]>();
 for (const level of LEVELS) {
   const { includes } = LEVEL_SPECS[level];
-  const below = LEVELS.filter((weaker) => includes.some((l) => INCLUDED.get(l)?.includes(weaker)));
-  INCLUDED.set(level, [...below, level]);
-  FORBIDDEN.set(
+  const weakerLevels = LEVELS.filter((weaker) =>
+    includes.some((l) => IMPLIED_LEVELS.get(l)?.includes(weaker)),
+  );
+  IMPLIED_LEVELS.set(level, [...weakerLevels, level]);
+  FORBIDDEN_ANOMALIES.set(
     level,
-    [...below, level].flatMap((l) => LEVEL_SPECS[l].forbids),
+    [...weakerLevels, level].flatMap((l) => LEVEL_SPECS[l].forbids),
   );
 }
 
 /** Every level that `level` is at least as strong as, including itself. */
 export function levelsImpliedBy(level: Level): readonly Level[] {
-  return INCLUDED.get(level) as readonly Level[];
+  return IMPLIED_LEVELS.get(level) as readonly Level[];
 }
 
 /** Everything that `level` forbids. */
 export function anomaliesForbiddenBy(level: Level): readonly AnomalyName[] {
-  return FORBIDDEN.get(level) as readonly AnomalyName[];
+  return FORBIDDEN_ANOMALIES.get(level) as readonly AnomalyName[];
 }
 
 /** The weakest levels that forbid `name`. */

@@ -21,8 +21,8 @@ export function listDependencies(
 ): Dependencies {
   const versions = listVersions(columns, anomalyLog);
   const lists = new ListAnalysis(columns, versions);
-  lists.addOrder(edges);
-  lists.addReads(edges, anomalyLog);
+  lists.addWriteEdges(edges);
+  lists.addReadEdges(edges, anomalyLog);
   return lists;
 }
 
@@ -33,8 +33,8 @@ class ListAnalysis implements Dependencies {
   readonly #nextWriter: Int32Array;
   /** index in `order` → the last writer before it that took effect, or -1 */
   readonly #previousWriter: Int32Array;
-  readonly #unread = new Map<number, number[]>();
-  readonly openKeys: number[] = [];
+  readonly #unobservedWriters = new Map<number, number[]>();
+  readonly unorderedKeys: number[] = [];
 
   constructor(columns: Columns, versions: ListVersions) {
     this.#columns = columns;
@@ -48,23 +48,24 @@ class ListAnalysis implements Dependencies {
       let nearest = -1;
       for (let i = start[k]!; i < start[k + 1]!; i++) {
         this.#previousWriter[i + k] = nearest;
-        nearest = this.#writerOr(order[i]!, nearest);
+        nearest = this.#writerOrDefault(order[i]!, nearest);
       }
       this.#previousWriter[start[k + 1]! + k] = nearest;
       nearest = -1;
       for (let i = start[k + 1]! - 1; i >= start[k]!; i--) {
-        nearest = this.#writerOr(order[i]!, nearest);
+        nearest = this.#writerOrDefault(order[i]!, nearest);
         this.#nextWriter[i + k] = nearest;
       }
     }
     for (let row = 0; row < owner.length; row++) {
       const t = owner[row]!;
       if (writes[row] === 0 || tookEffect[t] === 0 || position[row] !== -1) continue;
-      const list = this.#unread.get(key[row]!);
-      if (list === undefined) this.#unread.set(key[row]!, [t]);
+      const list = this.#unobservedWriters.get(key[row]!);
+      if (list === undefined) this.#unobservedWriters.set(key[row]!, [t]);
       else if (list.at(-1) !== t) list.push(t);
     }
-    for (const [k, list] of this.#unread) if (list.length > 1) this.openKeys.push(k);
+    for (const [k, list] of this.#unobservedWriters)
+      if (list.length > 1) this.unorderedKeys.push(k);
   }
 
   get tookEffect(): Uint8Array {
@@ -73,54 +74,54 @@ class ListAnalysis implements Dependencies {
 
   /** Each transaction with unread appends to a key is a segment. */
   segments(): Segment[][] {
-    return this.openKeys.map((k) =>
-      this.#unread.get(k)!.map((t) => {
+    return this.unorderedKeys.map((k) =>
+      this.#unobservedWriters.get(k)!.map((t) => {
         const row = this.#unreadAppend(t, k);
         return { first: t, firstRow: row, last: t, lastRow: row, readers: [] };
       }),
     );
   }
 
-  #writerOr(row: number, fallback: number): number {
+  #writerOrDefault(row: number, fallback: number): number {
     if (row === -1) return fallback;
     const t = this.#columns.owner[row]!;
     return this.#versions.tookEffect[t] === 1 ? t : fallback;
   }
 
-  addOrder(edges: Edges): void {
+  addWriteEdges(edges: Edges): void {
     const { order, start } = this.#versions;
     for (let k = 0; k < this.#columns.keys.length; k++) {
       for (let i = start[k]! + 1; i < start[k + 1]!; i++) {
-        const t = this.#writerOr(order[i]!, -1);
+        const t = this.#writerOrDefault(order[i]!, -1);
         const previous = this.#previousWriter[i + k]!;
         if (t !== -1 && previous !== -1 && t !== previous) edges.add(previous, t, WW);
       }
       const last = this.#previousWriter[start[k + 1]! + k]!;
       if (last === -1) continue;
-      for (const t of this.#unread.get(k) ?? []) if (t !== last) edges.add(last, t, WW);
+      for (const t of this.#unobservedWriters.get(k) ?? []) if (t !== last) edges.add(last, t, WW);
     }
   }
 
   /** Adds the wr and rw edges, and logs the anomalies within a single transaction. */
-  addReads(edges: Edges, anomalyLog: AnomalyLog): void {
+  addReadEdges(edges: Edges, anomalyLog: AnomalyLog): void {
     const { owner, writes, key, value, previousRow } = this.#columns;
-    const { seen, start } = this.#versions;
-    const beforeUnread = new Map<number, (reader: number) => void>();
+    const { prefixEnd, start } = this.#versions;
+    const rwEdgeAdders = new Map<number, (reader: number) => void>();
     for (let row = 0; row < owner.length; row++) {
       if (writes[row] === 1) {
-        this.#checkFuture(row, anomalyLog);
+        this.#checkFutureRead(row, anomalyLog);
         continue;
       }
       this.#checkInternal(row, anomalyLog);
       const k = key[row]!;
       const t = owner[row]!;
-      const end = seen[row]!;
+      const end = prefixEnd[row]!;
       if (end === -1) {
         this.#addIncompatibleRead(row, edges, anomalyLog);
         continue;
       }
-      const earlier = previousRow[row]!;
-      if (earlier >= 0 && seen[earlier] === end) continue;
+      const earlierRow = previousRow[row]!;
+      if (earlierRow >= 0 && prefixEnd[earlierRow] === end) continue;
       if (end > start[k]!) this.#checkIntermediate(row, this.#versions.order[end - 1]!, anomalyLog);
       const last = this.#previousWriter[end + k]!;
       // The read ends with its own append, so the ww edges already imply its dependencies.
@@ -131,12 +132,12 @@ class ListAnalysis implements Dependencies {
         if (next !== t) edges.add(t, next, RW);
         continue;
       }
-      const unread = this.#unread.get(k);
+      const unread = this.#unobservedWriters.get(k);
       if (unread === undefined) continue;
-      let add = beforeUnread.get(k);
+      let add = rwEdgeAdders.get(k);
       if (add === undefined) {
         add = antiDependencyAdder(edges, unread);
-        beforeUnread.set(k, add);
+        rwEdgeAdders.set(k, add);
       }
       add(t);
     }
@@ -147,7 +148,7 @@ class ListAnalysis implements Dependencies {
     const append = this.#versions.find(key[row]!, listOf(value[row]).at(-1));
     if (append === undefined) return;
     this.#checkIntermediate(row, append, anomalyLog);
-    const writer = this.#writerOr(append, -1);
+    const writer = this.#writerOrDefault(append, -1);
     if (writer !== -1 && writer !== owner[row]) edges.add(writer, owner[row]!, WR);
   }
 
@@ -167,13 +168,13 @@ class ListAnalysis implements Dependencies {
   }
 
   /** Logs a read that saw an element that its own transaction appended later. */
-  #checkFuture(append: number, anomalyLog: AnomalyLog): void {
+  #checkFutureRead(append: number, anomalyLog: AnomalyLog): void {
     const { previousRow, writes, owner, key, keys, value } = this.#columns;
-    const { seen, position } = this.#versions;
+    const { prefixEnd, position } = this.#versions;
     if (position[append] === -1) return;
     for (let row = previousRow[append]!; row >= 0; row = previousRow[row]!) {
       if (writes[row] === 1) continue;
-      if (seen[row]! > position[append]!) {
+      if (prefixEnd[row]! > position[append]!) {
         const t = owner[row]!;
         anomalyLog.add({
           name: 'future-read',
@@ -196,15 +197,16 @@ class ListAnalysis implements Dependencies {
     let previous = previousRow[row]!;
     if (previous === -1) return;
     const list = listOf(value[row]);
-    let left = list.length;
+    let remainingLength = list.length;
     let isConsistent = true;
     while (isConsistent && previous >= 0 && writes[previous] === 1) {
-      isConsistent = left > 0 && list[--left] === value[previous];
+      isConsistent = remainingLength > 0 && list[--remainingLength] === value[previous];
       previous = previousRow[previous]!;
     }
     if (isConsistent && previous >= 0) {
       const read = listOf(value[previous]);
-      isConsistent = read.length === left && read.every((element, i) => element === list[i]);
+      isConsistent =
+        read.length === remainingLength && read.every((element, i) => element === list[i]);
     }
     if (isConsistent) return;
     const t = owner[row]!;
@@ -212,21 +214,22 @@ class ListAnalysis implements Dependencies {
     let at = previousRow[row]!;
     for (; at >= 0 && writes[at] === 1; at = previousRow[at]!)
       expected.unshift(formatValue(value[at]));
-    const base = at >= 0 ? `it had read ${formatValue(listOf(value[at]))}` : '';
-    const own = expected.length > 0 ? `it had appended ${expected.join(', ')} itself` : '';
+    const earlierReadText = at >= 0 ? `it had read ${formatValue(listOf(value[at]))}` : '';
+    const ownAppendsText =
+      expected.length > 0 ? `it had appended ${expected.join(', ')} itself` : '';
     anomalyLog.add({
       name: 'internal',
       transactions: [t],
       argument: (name) => [
         `${name(t)} read ${formatValue(keys[key[row]!])} as ${formatValue(list)}, ` +
-          `although ${[base, own].filter(Boolean).join(' and ')}.`,
+          `although ${[earlierReadText, ownAppendsText].filter(Boolean).join(' and ')}.`,
       ],
     });
   }
 
   explain(from: number, to: number, kind: number, name: NameOf): string {
     const { start: rows, key, keys, value, writes, owner } = this.#columns;
-    const { position, seen, start, order } = this.#versions;
+    const { position, prefixEnd, start, order } = this.#versions;
     const reader = kind === WR ? to : from;
     for (let row = rows[reader]!; row < rows[reader + 1]!; row++) {
       const k = key[row]!;
@@ -235,7 +238,7 @@ class ListAnalysis implements Dependencies {
         const at = position[row]!;
         if (at === -1) continue;
         let i = at + 1;
-        while (i < start[k + 1]! && this.#writerOr(order[i]!, -1) === -1) i++;
+        while (i < start[k + 1]! && this.#writerOrDefault(order[i]!, -1) === -1) i++;
         if (i < start[k + 1]!) {
           if (owner[order[i]!] !== to) continue;
           return `${name(to)} appended ${formatValue(value[order[i]!])} to ${list} after ${name(from)}'s ${formatValue(value[row])}`;
@@ -245,15 +248,15 @@ class ListAnalysis implements Dependencies {
         return `${name(to)} appended ${formatValue(value[unread])} to ${list}, where all reads still end with ${name(from)}'s ${formatValue(value[row])}`;
       }
       if (writes[row] === 1) continue;
-      const end = seen[row]!;
+      const end = prefixEnd[row]!;
       if (kind === WR) {
         const last =
           end === -1
-            ? this.#writerOr(this.#versions.find(k, listOf(value[row]).at(-1)) ?? -1, -1)
+            ? this.#writerOrDefault(this.#versions.find(k, listOf(value[row]).at(-1)) ?? -1, -1)
             : this.#previousWriter[end + k]!;
         if (last !== from) continue;
         let i = end - 1;
-        while (end !== -1 && this.#writerOr(order[i]!, -1) === -1) i--;
+        while (end !== -1 && this.#writerOrDefault(order[i]!, -1) === -1) i--;
         const element = end === -1 ? listOf(value[row]).at(-1) : value[order[i]!];
         return `${name(to)} read ${name(from)}'s append of ${formatValue(element)} to ${list}`;
       }
@@ -263,7 +266,7 @@ class ListAnalysis implements Dependencies {
       if (next === -1) append = this.#unreadAppend(to, k);
       else if (next === to) {
         let i = end;
-        while (this.#writerOr(order[i]!, -1) === -1) i++;
+        while (this.#writerOrDefault(order[i]!, -1) === -1) i++;
         append = order[i]!;
       }
       if (append === -1) continue;
@@ -279,29 +282,32 @@ class ListAnalysis implements Dependencies {
     return -1;
   }
 
-  inspect(t: number, anomalyLog: AnomalyLog): void {
+  logLostUpdatesAndFracturedReads(t: number, anomalyLog: AnomalyLog): void {
     const { start, writes } = this.#columns;
     for (let row = start[t]!; row < start[t + 1]!; row++)
       if (writes[row] === 1) this.#checkLostUpdate(row, anomalyLog);
-      else this.#checkFractured(row, anomalyLog);
+      else this.#checkFracturedRead(row, anomalyLog);
   }
 
   /** Logs a lost update: another append came between a transaction's read and its append. */
   #checkLostUpdate(append: number, anomalyLog: AnomalyLog): void {
     const { previousRow, writes, owner, key, keys, value } = this.#columns;
-    const { seen, position, start } = this.#versions;
+    const { prefixEnd, position, start } = this.#versions;
     const read = previousRow[append]!;
     // Only the first of several appends directly follows the read.
-    if (read === -1 || writes[read] === 1 || seen[read] === -1) return;
+    if (read === -1 || writes[read] === 1 || prefixEnd[read] === -1) return;
     const k = key[append]!;
     const t = owner[append]!;
     let other = -1;
-    if (seen[read]! < start[k + 1]!) {
-      const next = this.#nextWriter[seen[read]! + k]!;
+    if (prefixEnd[read]! < start[k + 1]!) {
+      const next = this.#nextWriter[prefixEnd[read]! + k]!;
       if (next !== t) other = next;
     }
     if (other === -1 && position[append] === -1)
-      other = (this.#unread.get(k) ?? []).find((u) => u !== t && this.#readAll(u, k)) ?? -1;
+      other =
+        (this.#unobservedWriters.get(k) ?? []).find(
+          (u) => u !== t && this.#hasReadLatestVersion(u, k),
+        ) ?? -1;
     if (other === -1) return;
     anomalyLog.add({
       name: 'lost-update',
@@ -314,27 +320,27 @@ class ListAnalysis implements Dependencies {
   }
 
   /** Whether `t` read the longest observed version of key k before it appended to it. */
-  #readAll(t: number, k: number): boolean {
+  #hasReadLatestVersion(t: number, k: number): boolean {
     const { start, key, writes } = this.#columns;
     for (let row = start[t]!; row < start[t + 1]!; row++)
       if (key[row] === k)
-        return writes[row] === 0 && this.#versions.seen[row] === this.#versions.start[k + 1];
+        return writes[row] === 0 && this.#versions.prefixEnd[row] === this.#versions.start[k + 1];
     return false;
   }
 
   /** Logs a fractured read: the reader saw one append of a transaction but missed another. */
-  #checkFractured(read: number, anomalyLog: AnomalyLog): void {
+  #checkFracturedRead(read: number, anomalyLog: AnomalyLog): void {
     const { start: rows, writes, owner, key, keys, value } = this.#columns;
-    const { seen, position } = this.#versions;
+    const { prefixEnd, position } = this.#versions;
     const t = owner[read]!;
-    if (seen[read] === -1) return;
-    const writer = this.#previousWriter[seen[read]! + key[read]!]!;
+    if (prefixEnd[read] === -1) return;
+    const writer = this.#previousWriter[prefixEnd[read]! + key[read]!]!;
     if (writer === -1 || writer === t) return;
     for (let append = rows[writer]!; append < rows[writer + 1]!; append++) {
       if (writes[append] === 0) continue;
       for (let row = rows[t]!; row < rows[t + 1]!; row++) {
-        if (key[row] !== key[append] || writes[row] === 1 || seen[row] === -1) continue;
-        if (position[append] !== -1 && position[append]! < seen[row]!) continue;
+        if (key[row] !== key[append] || writes[row] === 1 || prefixEnd[row] === -1) continue;
+        if (position[append] !== -1 && position[append]! < prefixEnd[row]!) continue;
         anomalyLog.add({
           name: 'fractured-read',
           transactions: [writer, t],

@@ -17,7 +17,7 @@ export interface ListVersions {
   /** row of an append → its index in `order`, or -1 when no read shows it */
   readonly position: Int32Array;
   /** row of a read → index in `order` just after what it saw, or -1 when it is not a prefix */
-  readonly seen: Int32Array;
+  readonly prefixEnd: Int32Array;
   /** row of an append → 1 when its transaction appended to the same key again */
   readonly intermediate: Uint8Array;
   /** The row that appended `value` to key number `key`. */
@@ -36,8 +36,8 @@ export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVers
   for (let row = 0; row < rows; row++) {
     const k = key[row]!;
     if (writes[row] === 1) {
-      const known = appends[k]!.get(value[row]);
-      if (known !== undefined) throw appendedTwice(columns, known, row);
+      const existingRow = appends[k]!.get(value[row]);
+      if (existingRow !== undefined) throw duplicateAppendError(columns, existingRow, row);
       appends[k]!.set(value[row], row);
       let previous = previousRow[row]!;
       while (previous >= 0 && writes[previous] === 0) previous = previousRow[previous]!;
@@ -77,13 +77,13 @@ export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVers
     addDuplicatesAndGarbage(columns, longest[k]!, appends[k]!, anomalyLog);
   }
 
-  const seen = new Int32Array(rows).fill(-1);
+  const prefixEnd = new Int32Array(rows).fill(-1);
   for (let row = 0; row < rows; row++) {
     if (writes[row] === 1) continue;
     const k = key[row]!;
     if (isPrefix(value[row], value[longest[k]!])) {
       const end = start[k]! + lengthOf(value[row]);
-      seen[row] = end;
+      prefixEnd[row] = end;
       if (aborted[k] !== -1 && aborted[k]! < end)
         addAbortedRead(columns, order[aborted[k]!]!, row, anomalyLog);
       continue;
@@ -99,7 +99,7 @@ export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVers
     }
   }
   const find = (k: number, element: unknown) => appends[k]!.get(element);
-  return { tookEffect, start, order, position, seen, intermediate, find };
+  return { tookEffect, start, order, position, prefixEnd, intermediate, find };
 }
 
 /**
@@ -113,10 +113,10 @@ function lengthOf(value: unknown): number {
   return listOf(value).length;
 }
 
-function isPrefix(value: unknown, of: unknown): boolean {
-  if (value === of) return true;
+function isPrefix(value: unknown, fullValue: unknown): boolean {
+  if (value === fullValue) return true;
   const list = listOf(value);
-  const longer = listOf(of);
+  const longer = listOf(fullValue);
   for (let i = 0; i < list.length; i++) if (list[i] !== longer[i]) return false;
   return true;
 }
@@ -131,7 +131,7 @@ function requireList({ history, owner, key, keys, value }: Columns, row: number)
   );
 }
 
-function appendedTwice(
+function duplicateAppendError(
   { history, owner, key, keys, value }: Columns,
   first: number,
   second: number,
@@ -196,19 +196,21 @@ function addDuplicatesAndGarbage(
   const t = owner[row]!;
   const elementsSeen = new Set<unknown>();
   for (const element of listOf(value[row])) {
-    const what = () => `${formatValue(element)} in ${formatValue(keys[key[row]!])}`;
+    const describeElement = () => `${formatValue(element)} in ${formatValue(keys[key[row]!])}`;
     if (elementsSeen.has(element))
       anomalyLog.add({
         name: 'duplicate-elements',
         transactions: [t],
-        argument: (name) => [`${name(t)} read ${what()} twice; it was appended only once.`],
+        argument: (name) => [
+          `${name(t)} read ${describeElement()} twice; it was appended only once.`,
+        ],
       });
     elementsSeen.add(element);
     if (!appends.has(element))
       anomalyLog.add({
         name: 'garbage-read',
         transactions: [t],
-        argument: (name) => [`${name(t)} read ${what()}, which was never appended.`],
+        argument: (name) => [`${name(t)} read ${describeElement()}, which was never appended.`],
       });
   }
 }

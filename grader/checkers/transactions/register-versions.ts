@@ -22,7 +22,7 @@ export interface RegisterVersions {
   /** row of a read → row of the write that it saw, or INITIAL, or NO_VERSION */
   readonly source: Int32Array;
   /** row of a write → row of the write that it replaced, or INITIAL; NO_VERSION if it was blind */
-  readonly replaced: Int32Array;
+  readonly replacedVersion: Int32Array;
   /** row of a write → 1 when its transaction wrote the same key again */
   readonly intermediate: Uint8Array;
 }
@@ -34,14 +34,14 @@ export function registerVersions(columns: Columns, anomalyLog: AnomalyLog): Regi
   const tookEffect = new Uint8Array(count);
   for (let t = 0; t < count; t++) tookEffect[t] = history[t]!.outcome === 'ok' ? 1 : 0;
 
-  const written: Map<unknown, number>[] = keys.map(() => new Map());
+  const writeRowsByValue: Map<unknown, number>[] = keys.map(() => new Map());
   const intermediate = new Uint8Array(rows);
   for (let row = 0; row < rows; row++) {
     const k = key[row]!;
     if (writes[row] === 0) continue;
-    const known = written[k]!.get(value[row]);
-    if (known !== undefined) throw writtenTwice(columns, known, row);
-    written[k]!.set(value[row], row);
+    const existingRow = writeRowsByValue[k]!.get(value[row]);
+    if (existingRow !== undefined) throw duplicateWriteError(columns, existingRow, row);
+    writeRowsByValue[k]!.set(value[row], row);
     let previous = previousRow[row]!;
     while (previous >= 0 && writes[previous] === 0) previous = previousRow[previous]!;
     if (previous >= 0) intermediate[previous] = 1;
@@ -52,8 +52,8 @@ export function registerVersions(columns: Columns, anomalyLog: AnomalyLog): Regi
     if (writes[row] === 1) continue;
     requireValue(columns, row);
     const read = value[row] ?? null;
-    const write = read === columns.initial ? INITIAL : written[key[row]!]!.get(read);
-    if (write === undefined) addGarbage(columns, row, anomalyLog);
+    const write = read === columns.initial ? INITIAL : writeRowsByValue[key[row]!]!.get(read);
+    if (write === undefined) addGarbageRead(columns, row, anomalyLog);
     else if (write === INITIAL) source[row] = INITIAL;
     else if (owner[write] !== owner[row]) source[row] = write;
     if (write === undefined || write === INITIAL) continue;
@@ -61,19 +61,24 @@ export function registerVersions(columns: Columns, anomalyLog: AnomalyLog): Regi
     if (history[writer]!.outcome === 'fail') addAbortedRead(columns, write, row, anomalyLog);
     else tookEffect[writer] = 1;
   }
-  return { tookEffect, source, replaced: replacedBy(columns, source), intermediate };
+  return {
+    tookEffect,
+    source,
+    replacedVersion: findReplacedVersions(columns, source),
+    intermediate,
+  };
 }
 
-function replacedBy({ writes, previousRow }: Columns, source: Int32Array): Int32Array {
-  const replaced = new Int32Array(source.length).fill(NO_VERSION);
+function findReplacedVersions({ writes, previousRow }: Columns, source: Int32Array): Int32Array {
+  const replacedVersion = new Int32Array(source.length).fill(NO_VERSION);
   for (let row = 0; row < source.length; row++) {
     if (writes[row] === 0) continue;
     // A transaction's first read of the key decides, whatever it wrote in between.
     let first = row;
     while (previousRow[first]! >= 0) first = previousRow[first]!;
-    if (writes[first] === 0) replaced[row] = source[first]!;
+    if (writes[first] === 0) replacedVersion[row] = source[first]!;
   }
-  return replaced;
+  return replacedVersion;
 }
 
 function requireValue({ history, owner, key, keys, value }: Columns, row: number): void {
@@ -85,7 +90,7 @@ function requireValue({ history, owner, key, keys, value }: Columns, row: number
   );
 }
 
-function writtenTwice(
+function duplicateWriteError(
   { history, owner, key, keys, value }: Columns,
   first: number,
   second: number,
@@ -97,7 +102,7 @@ function writtenTwice(
   );
 }
 
-function addGarbage({ owner, key, keys, value }: Columns, row: number, anomalyLog: AnomalyLog) {
+function addGarbageRead({ owner, key, keys, value }: Columns, row: number, anomalyLog: AnomalyLog) {
   const t = owner[row]!;
   anomalyLog.add({
     name: 'garbage-read',

@@ -25,7 +25,7 @@ export function registerDependencies(
   anomalyLog: AnomalyLog,
 ): Dependencies {
   const registers = new RegisterAnalysis(columns, registerVersions(columns, anomalyLog));
-  registers.addReads(edges, anomalyLog);
+  registers.addReadEdges(edges, anomalyLog);
   return registers;
 }
 
@@ -38,23 +38,23 @@ class RegisterAnalysis implements Dependencies {
   readonly #initialOverwriters: number[][];
   /** key number → the rows of the writes that replaced no known version */
   readonly #roots: number[][];
-  readonly openKeys: readonly number[];
+  readonly unorderedKeys: readonly number[];
 
   constructor(columns: Columns, versions: RegisterVersions) {
     this.#columns = columns;
     this.#versions = versions;
     const { owner, writes, key, keys } = columns;
-    const { tookEffect, replaced, intermediate } = versions;
+    const { tookEffect, replacedVersion, intermediate } = versions;
     this.#initialOverwriters = keys.map(() => []);
     const roots: number[][] = keys.map(() => []);
-    const branches = new Uint8Array(keys.length);
-    const final = (row: number) =>
+    const hasFork = new Uint8Array(keys.length);
+    const isFinalWrite = (row: number) =>
       writes[row] === 1 && tookEffect[owner[row]!] === 1 && intermediate[row] === 0;
     for (let row = 0; row < owner.length; row++) {
-      if (!final(row)) continue;
+      if (!isFinalWrite(row)) continue;
       const k = key[row]!;
-      const from = replaced[row]!;
-      if (from < 0 || !final(from)) {
+      const from = replacedVersion[row]!;
+      if (from < 0 || !isFinalWrite(from)) {
         // A write that replaced an aborted or intermediate version is a root, like a blind write.
         this.#initialOverwriters[k]!.push(owner[row]!);
         roots[k]!.push(row);
@@ -64,11 +64,11 @@ class RegisterAnalysis implements Dependencies {
       if (list === undefined) this.#overwriters.set(from, [owner[row]!]);
       else {
         list.push(owner[row]!);
-        branches[k] = 1;
+        hasFork[k] = 1;
       }
     }
     this.#roots = roots;
-    this.openKeys = [...keys.keys()].filter((k) => branches[k] === 1 || roots[k]!.length > 1);
+    this.unorderedKeys = [...keys.keys()].filter((k) => hasFork[k] === 1 || roots[k]!.length > 1);
   }
 
   get tookEffect(): Uint8Array {
@@ -89,7 +89,7 @@ class RegisterAnalysis implements Dependencies {
       const [first, last] = [owner[firstRow]!, owner[lastRow]!];
       return { first, firstRow, last, lastRow, readers: readers.get(lastRow) ?? [] };
     };
-    return this.openKeys.map((k) => this.#roots[k]!.map(segmentFrom));
+    return this.unorderedKeys.map((k) => this.#roots[k]!.map(segmentFrom));
   }
 
   /** The last row in which transaction `t` wrote the key of `sameKeyRow`. */
@@ -100,32 +100,32 @@ class RegisterAnalysis implements Dependencies {
     throw new Error(`transaction ${t} does not write key number ${key[sameKeyRow]}`);
   }
 
-  addReads(edges: Edges, anomalyLog: AnomalyLog): void {
+  addReadEdges(edges: Edges, anomalyLog: AnomalyLog): void {
     const { owner, writes, key, previousRow } = this.#columns;
     const { source, tookEffect, intermediate } = this.#versions;
     /** version (or ~key for the initial one) → the function that adds rw edges for its readers */
-    const beforeNext = new Map<number, (reader: number) => void>();
+    const rwEdgeAdders = new Map<number, (reader: number) => void>();
     for (let row = 0; row < owner.length; row++) {
       if (writes[row] === 1) continue;
       this.#checkInternal(row, anomalyLog);
       const from = source[row]!;
-      const earlier = previousRow[row]!;
-      if (from === NO_VERSION || (earlier >= 0 && source[earlier] === from)) continue;
+      const earlierRow = previousRow[row]!;
+      if (from === NO_VERSION || (earlierRow >= 0 && source[earlierRow] === from)) continue;
       const t = owner[row]!;
       if (from !== INITIAL) {
         if (intermediate[from] === 1) this.#addIntermediate(from, row, anomalyLog);
         if (tookEffect[owner[from]!] === 1) edges.add(owner[from]!, t, WR);
       }
-      const next =
+      const overwriters =
         from === INITIAL
           ? this.#initialOverwriters[key[row]!]!
           : (this.#overwriters.get(from) ?? []);
-      if (next.length === 0) continue;
+      if (overwriters.length === 0) continue;
       const version = from === INITIAL ? ~key[row]! : from;
-      let add = beforeNext.get(version);
+      let add = rwEdgeAdders.get(version);
       if (add === undefined) {
-        add = antiDependencyAdder(edges, next);
-        beforeNext.set(version, add);
+        add = antiDependencyAdder(edges, overwriters);
+        rwEdgeAdders.set(version, add);
       }
       add(t);
     }
@@ -152,23 +152,23 @@ class RegisterAnalysis implements Dependencies {
     const t = owner[row]!;
     const previous = previousRow[row]!;
     const read = value[row] ?? null;
-    const what = () => `${formatValue(keys[key[row]!])} as ${formatValue(read)}`;
+    const describeRead = () => `${formatValue(keys[key[row]!])} as ${formatValue(read)}`;
     if (previous >= 0 && (value[previous] ?? null) !== read) {
-      const done = writes[previous] === 1 ? 'had written' : 'had read';
+      const verbPhrase = writes[previous] === 1 ? 'had written' : 'had read';
       anomalyLog.add({
         name: 'internal',
         transactions: [t],
         argument: (name) => [
-          `${name(t)} read ${what()}, although it ${done} ${formatValue(value[previous] ?? null)} before.`,
+          `${name(t)} read ${describeRead()}, although it ${verbPhrase} ${formatValue(value[previous] ?? null)} before.`,
         ],
       });
     }
-    for (let later = row + 1; later < start[t + 1]!; later++)
-      if (writes[later] === 1 && key[later] === key[row] && value[later] === read)
+    for (let laterRow = row + 1; laterRow < start[t + 1]!; laterRow++)
+      if (writes[laterRow] === 1 && key[laterRow] === key[row] && value[laterRow] === read)
         anomalyLog.add({
           name: 'future-read',
           transactions: [t],
-          argument: (name) => [`${name(t)} read ${what()} and wrote that only afterwards.`],
+          argument: (name) => [`${name(t)} read ${describeRead()} and wrote that only afterwards.`],
         });
   }
 
@@ -178,56 +178,59 @@ class RegisterAnalysis implements Dependencies {
     const reader = kind === WR ? to : from;
     for (let row = start[reader]!; row < start[reader + 1]!; row++) {
       if (writes[row] === 1 || source[row] === NO_VERSION) continue;
-      const what = formatValue(keys[key[row]!]);
-      const seen = source[row]!;
+      const keyText = formatValue(keys[key[row]!]);
+      const sourceRow = source[row]!;
       if (kind === WR) {
-        if (seen === INITIAL || owner[seen] !== from) continue;
-        return `${name(to)} read ${what} as ${name(from)}'s ${formatValue(value[seen])}`;
+        if (sourceRow === INITIAL || owner[sourceRow] !== from) continue;
+        return `${name(to)} read ${keyText} as ${name(from)}'s ${formatValue(value[sourceRow])}`;
       }
-      const next =
-        seen === INITIAL
+      const overwriters =
+        sourceRow === INITIAL
           ? this.#initialOverwriters[key[row]!]!
-          : (this.#overwriters.get(seen) ?? []);
-      if (!next.includes(to)) continue;
+          : (this.#overwriters.get(sourceRow) ?? []);
+      if (!overwriters.includes(to)) continue;
       const write = this.#lastWrite(to, row);
-      const as = seen === INITIAL ? 'before any write to it' : `as ${formatValue(value[seen])}`;
-      return `${name(from)} read ${what} ${as}, and ${name(to)} wrote ${formatValue(value[write])} over that`;
+      const versionText =
+        sourceRow === INITIAL ? 'before any write to it' : `as ${formatValue(value[sourceRow])}`;
+      return `${name(from)} read ${keyText} ${versionText}, and ${name(to)} wrote ${formatValue(value[write])} over that`;
     }
     return `${name(from)} comes before ${name(to)}`;
   }
 
-  inspect(t: number, anomalyLog: AnomalyLog): void {
+  logLostUpdatesAndFracturedReads(t: number, anomalyLog: AnomalyLog): void {
     const { start, writes } = this.#columns;
     for (let row = start[t]!; row < start[t + 1]!; row++)
       if (writes[row] === 1) this.#checkLostUpdate(row, anomalyLog);
-      else this.#checkFractured(row, anomalyLog);
+      else this.#checkFracturedRead(row, anomalyLog);
   }
 
   /** Logs a lost update: two transactions replaced the same version. */
   #checkLostUpdate(write: number, anomalyLog: AnomalyLog): void {
     const { owner, key, keys, value } = this.#columns;
-    const { replaced, intermediate } = this.#versions;
-    const from = replaced[write]!;
+    const { replacedVersion, intermediate } = this.#versions;
+    const from = replacedVersion[write]!;
     if (from === NO_VERSION || intermediate[write] === 1) return;
     const t = owner[write]!;
     const k = key[write]!;
-    const next =
+    const overwriters =
       from === INITIAL ? this.#initialOverwriters[k]! : (this.#overwriters.get(from) ?? []);
-    const other = next.find((u) => u !== t && replaced[this.#lastWrite(u, write)] === from);
+    const other = overwriters.find(
+      (u) => u !== t && replacedVersion[this.#lastWrite(u, write)] === from,
+    );
     if (other === undefined) return;
-    const as = from === INITIAL ? this.#columns.initial : value[from];
+    const readValue = from === INITIAL ? this.#columns.initial : value[from];
     anomalyLog.add({
       name: 'lost-update',
       transactions: [t, other],
       argument: (name) => [
-        `${name(t)} and ${name(other)} both read ${formatValue(keys[k])} as ${formatValue(as)} and overwrote it, ` +
+        `${name(t)} and ${name(other)} both read ${formatValue(keys[k])} as ${formatValue(readValue)} and overwrote it, ` +
           `with ${formatValue(value[write])} and ${formatValue(value[this.#lastWrite(other, write)])}: one of the two is lost.`,
       ],
     });
   }
 
   /** Logs a fractured read: the reader saw one write of a transaction but missed another. */
-  #checkFractured(read: number, anomalyLog: AnomalyLog): void {
+  #checkFracturedRead(read: number, anomalyLog: AnomalyLog): void {
     const { start, writes, owner, key, keys } = this.#columns;
     const { source } = this.#versions;
     const t = owner[read]!;
@@ -260,7 +263,7 @@ class RegisterAnalysis implements Dependencies {
     let at = second;
     while (at >= 0 && !visited.has(at)) {
       visited.add(at);
-      at = this.#versions.replaced[at]!;
+      at = this.#versions.replacedVersion[at]!;
       if (at === first) return owner[first] !== owner[second];
     }
     return false;

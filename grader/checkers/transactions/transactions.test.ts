@@ -11,7 +11,11 @@ import { type Level, levelsImpliedBy } from './levels.ts';
 const HISTORIES = Number(process.env.HISTORIES ?? 3000);
 
 /** Returns "level verdict" for each level. Throws if brute force disagrees with the checker. */
-function compare(seed: number, write: WriteKind, history = randomHistory(seed, write)): string[] {
+function compareWithBruteForce(
+  seed: number,
+  write: WriteKind,
+  history = randomHistory(seed, write),
+): string[] {
   const check = write === 'append' ? checkListAppend : checkRwRegister;
   const { ruledOut, holds, anomalies } = check(history);
   return Object.entries(bruteForce(history, write)).map(([name, legal]) => {
@@ -30,15 +34,18 @@ function compare(seed: number, write: WriteKind, history = randomHistory(seed, w
 
 describe.each(['append', 'w'] as const)('random histories of %s', (write) => {
   test('have the verdicts of trying all runs, for each level', { timeout: 600_000 }, () => {
-    const tally = new Map<string, number>();
+    const outcomeCounts = new Map<string, number>();
     for (let seed = 1; seed <= HISTORIES; seed++)
-      for (const outcome of compare(seed, write)) tally.set(outcome, (tally.get(outcome) ?? 0) + 1);
-    const share = (outcome: string) => (tally.get(outcome) ?? 0) / HISTORIES;
+      for (const outcome of compareWithBruteForce(seed, write))
+        outcomeCounts.set(outcome, (outcomeCounts.get(outcome) ?? 0) + 1);
+    const fractionOf = (outcome: string) => (outcomeCounts.get(outcome) ?? 0) / HISTORIES;
     // Every level that brute force knows is decided.
-    expect([...tally.keys()].filter((outcome) => outcome.endsWith('undecided'))).toEqual([]);
+    expect([...outcomeCounts.keys()].filter((outcome) => outcome.endsWith('undecided'))).toEqual(
+      [],
+    );
     for (const level of ['strict-serializable', 'serializable', 'snapshot-isolation']) {
-      expect(share(`${level} ok`)).toBeGreaterThan(0.2);
-      expect(share(`${level} violated`)).toBeGreaterThan(0.1);
+      expect(fractionOf(`${level} ok`)).toBeGreaterThan(0.2);
+      expect(fractionOf(`${level} violated`)).toBeGreaterThan(0.1);
     }
   });
 });
@@ -49,7 +56,8 @@ test('tangles of blind writes have the verdicts of trying all runs', {
 }, () => {
   const outcomes = new Set<string>();
   for (let seed = 1; seed <= Math.min(HISTORIES / 10, 1500); seed++)
-    for (const outcome of compare(seed, 'w', blindWriteHistory(seed))) outcomes.add(outcome);
+    for (const outcome of compareWithBruteForce(seed, 'w', blindWriteHistory(seed)))
+      outcomes.add(outcome);
   // Each of the seven levels is sometimes ok and sometimes violated, and never undecided.
   expect([...outcomes].filter((outcome) => !outcome.endsWith('undecided'))).toHaveLength(14);
   expect(outcomes.size).toBe(14);

@@ -13,13 +13,13 @@
  */
 import type { Segment } from './anomaly-log.ts';
 import type { TransactionHistory } from './columns.ts';
-import { CLIENT_EDGES, DATA } from './cycles.ts';
+import { CLIENT_EDGES, DATA_EDGES } from './cycles.ts';
 import { Edges, graphOf, LINK, RW, WW } from './graph.ts';
 import type { ClientOrder } from './levels.ts';
 import { type Arc, OrderedGraph } from './ordered-graph.ts';
 
 /** A step is this many visits of arcs and nodes, which take about as long as in other searches. */
-const WORK_PER_STEP = 50;
+const VISITS_PER_STEP = 50;
 
 export interface VersionOrderQuery {
   readonly history: TransactionHistory;
@@ -37,7 +37,7 @@ export interface Ordering {
   readonly earlier: Segment;
   readonly later: Segment;
   /** The cycle that the opposite order would close, if a single one rules it out. */
-  readonly otherwise?: readonly Dependency[];
+  readonly cycleIfReversed?: readonly Dependency[];
 }
 
 /** One transaction of a cycle, and its edge to the next. */
@@ -57,7 +57,7 @@ export type VersionOrderResult =
 interface Assignment extends Ordering {
   /** Groups of arcs with one target: the ww edge, then the rw edges. */
   readonly arcs: readonly (readonly Arc<Assignment>[])[];
-  otherwise?: readonly Dependency[];
+  cycleIfReversed?: readonly Dependency[];
   /** The choices that it rests on. A choice rests on itself. */
   choices: ReadonlySet<Choice>;
 }
@@ -78,20 +78,20 @@ export function searchVersionOrder(query: VersionOrderQuery): VersionOrderResult
 class VersionOrderSearch {
   readonly #query: VersionOrderQuery;
   /** The nodes of each transaction: 2 under snapshot isolation, otherwise 1. */
-  readonly #width: number;
+  readonly #nodesPerTxn: number;
   readonly #graph: OrderedGraph<Assignment>;
   #choiceCount = 0;
 
   constructor(query: VersionOrderQuery) {
     const { history, isolation } = query;
     this.#query = query;
-    this.#width = isolation === 'snapshot' ? 2 : 1;
+    this.#nodesPerTxn = isolation === 'snapshot' ? 2 : 1;
     const byReturn = [...history.keys()]
       .filter((t) => history[t]!.outcome === 'ok')
       .sort((a, b) => history[a]!.returnAt - history[b]!.returnAt);
     this.#graph = new OrderedGraph(
       graphOf(this.#reversedEdges()),
-      byReturn.map((t) => this.#commit(t)),
+      byReturn.map((t) => this.#commitNode(t)),
     );
   }
 
@@ -99,7 +99,7 @@ class VersionOrderSearch {
     for (let overlaps = this.#overlaps(); overlaps.length > 0; overlaps = this.#overlaps()) {
       for (const [a, b] of overlaps) {
         if (this.#isAtLimit()) return { type: 'limit' };
-        const result = this.#separate(a, b);
+        const result = this.#orderSegments(a, b);
         if (result !== undefined) return result;
       }
     }
@@ -107,54 +107,54 @@ class VersionOrderSearch {
   }
 
   #isAtLimit(): boolean {
-    return this.#graph.work >= this.#query.stepsMax * WORK_PER_STEP;
+    return this.#graph.visitCount >= this.#query.stepsMax * VISITS_PER_STEP;
   }
 
-  #start(transaction: number): number {
-    return transaction * this.#width;
+  #startNode(transaction: number): number {
+    return transaction * this.#nodesPerTxn;
   }
 
-  #commit(transaction: number): number {
-    return transaction * this.#width + this.#width - 1;
+  #commitNode(transaction: number): number {
+    return transaction * this.#nodesPerTxn + this.#nodesPerTxn - 1;
   }
 
   /** An rw edge leads from a start to a commit, and every other from a commit to a start. */
   #reversedEdges(): Edges {
     const { edges, order, isolation } = this.#query;
-    const mask = DATA | CLIENT_EDGES[order];
+    const mask = DATA_EDGES | CLIENT_EDGES[order];
     const isSplit = isolation === 'snapshot';
     const reversed = new Edges(
-      edges.nodes * this.#width,
-      (edges.length + edges.nodes) * this.#width,
+      edges.nodes * this.#nodesPerTxn,
+      (edges.length + edges.nodes) * this.#nodesPerTxn,
     );
     for (let e = 0; e < edges.length; e++) {
       const [from, to, kind] = [edges.from[e]!, edges.to[e]!, edges.kind[e]!];
       if ((kind & mask) === 0) continue;
-      if (kind === RW) reversed.add(this.#commit(to), this.#start(from), kind);
-      else if (kind !== LINK) reversed.add(this.#start(to), this.#commit(from), kind);
+      if (kind === RW) reversed.add(this.#commitNode(to), this.#startNode(from), kind);
+      else if (kind !== LINK) reversed.add(this.#startNode(to), this.#commitNode(from), kind);
       else {
         // A link continues whichever edge has entered its auxiliary node.
-        reversed.add(this.#start(to), this.#start(from), kind);
-        if (isSplit) reversed.add(this.#commit(to), this.#commit(from), kind);
+        reversed.add(this.#startNode(to), this.#startNode(from), kind);
+        if (isSplit) reversed.add(this.#commitNode(to), this.#commitNode(from), kind);
       }
     }
     for (let t = 0; isSplit && t < edges.transactionCount; t++)
-      reversed.add(this.#commit(t), this.#start(t), LINK);
+      reversed.add(this.#commitNode(t), this.#startNode(t), LINK);
     return reversed;
   }
 
   /** The neighbouring segments that overlap in the schedule, earliest first. */
   #overlaps(): [Segment, Segment][] {
-    const placeOf = ({ first }: Segment) => this.#graph.position[this.#commit(first)]!;
+    const positionOf = ({ first }: Segment) => this.#graph.position[this.#commitNode(first)]!;
     const overlaps: [Segment, Segment][] = [];
     for (const segments of this.#query.segments) {
-      const sorted = segments.toSorted((a, b) => placeOf(a) - placeOf(b));
+      const sorted = segments.toSorted((a, b) => positionOf(a) - positionOf(b));
       for (let i = 1; i < sorted.length; i++)
         if (this.#overlapOf(sorted[i - 1]!, sorted[i]!) > 0)
           overlaps.push([sorted[i - 1]!, sorted[i]!]);
-      this.#graph.work += sorted.length;
+      this.#graph.visitCount += sorted.length;
     }
-    return overlaps.sort(([a], [b]) => placeOf(a) - placeOf(b));
+    return overlaps.sort(([a], [b]) => positionOf(a) - positionOf(b));
   }
 
   /**
@@ -163,33 +163,39 @@ class VersionOrderSearch {
    */
   #overlapOf(earlier: Segment, later: Segment): number {
     const { position } = this.#graph;
-    let overlap = position[this.#commit(earlier.last)]! - position[this.#start(later.first)]!;
-    const overwrite = position[this.#commit(later.first)]!;
+    let overlap =
+      position[this.#commitNode(earlier.last)]! - position[this.#startNode(later.first)]!;
+    const overwrite = position[this.#commitNode(later.first)]!;
     for (const reader of earlier.readers)
-      overlap = Math.max(overlap, position[this.#start(reader)]! - overwrite);
+      overlap = Math.max(overlap, position[this.#startNode(reader)]! - overwrite);
     return overlap;
   }
 
   /** Orders two segments. Returns a result if that ends the search. */
-  #separate(a: Segment, b: Segment): VersionOrderResult | undefined {
+  #orderSegments(a: Segment, b: Segment): VersionOrderResult | undefined {
     const [forward, backward] = [this.#overlapOf(a, b), this.#overlapOf(b, a)];
     if (Math.min(forward, backward) <= 0) return undefined;
-    const nearer = forward <= backward ? this.#assignment(a, b) : this.#assignment(b, a);
-    const farther = this.#opposite(nearer);
-    const [againstNearer, againstFarther] = [this.#cycleOf(nearer), this.#cycleOf(farther)];
+    const preferredOrder = forward <= backward ? this.#assignment(a, b) : this.#assignment(b, a);
+    const reverseOrder = this.#opposite(preferredOrder);
+    const [preferredCycle, reverseCycle] = [
+      this.#cycleOf(preferredOrder),
+      this.#cycleOf(reverseOrder),
+    ];
     // Of two cycles, one that the writes close by themselves is the plainer premise of a proof.
-    if (againstNearer && (!againstFarther || againstNearer[0]!.kind === WW))
-      return this.#force(farther, againstNearer);
-    if (againstFarther) return this.#force(nearer, againstFarther);
-    nearer.choices = new Set([{ number: ++this.#choiceCount, assignment: nearer, dependents: [] }]);
-    this.#assign(nearer);
+    if (preferredCycle && (!reverseCycle || preferredCycle[0]!.kind === WW))
+      return this.#forceAssignment(reverseOrder, preferredCycle);
+    if (reverseCycle) return this.#forceAssignment(preferredOrder, reverseCycle);
+    preferredOrder.choices = new Set([
+      { number: ++this.#choiceCount, assignment: preferredOrder, dependents: [] },
+    ]);
+    this.#assign(preferredOrder);
     return undefined;
   }
 
   /** Makes an assignment whose opposite closes a cycle, and backtracks if it closes one as well. */
-  #force(first: Assignment, againstOpposite: Cycle): VersionOrderResult | undefined {
-    first.choices = choicesOn(againstOpposite);
-    first.otherwise = this.#dependenciesOf(againstOpposite);
+  #forceAssignment(first: Assignment, oppositeCycle: Cycle): VersionOrderResult | undefined {
+    first.choices = choicesOn(oppositeCycle);
+    first.cycleIfReversed = this.#dependenciesOf(oppositeCycle);
     let assignment = first;
     for (let cycle = this.#cycleOf(first); cycle; cycle = this.#cycleOf(assignment)) {
       const choices = choicesOn(cycle);
@@ -208,10 +214,10 @@ class VersionOrderSearch {
   #assignment(earlier: Segment, later: Segment): Assignment {
     const arcs: Arc<Assignment>[][] = [];
     const label: Assignment = { earlier, later, arcs, choices: new Set() };
-    const overwrite = this.#commit(later.first);
+    const overwrite = this.#commitNode(later.first);
     arcs.push(
-      [{ from: this.#commit(earlier.last), to: this.#start(later.first), kind: WW, label }],
-      earlier.readers.map((t) => ({ from: this.#start(t), to: overwrite, kind: RW, label })),
+      [{ from: this.#commitNode(earlier.last), to: this.#startNode(later.first), kind: WW, label }],
+      earlier.readers.map((t) => ({ from: this.#startNode(t), to: overwrite, kind: RW, label })),
     );
     return label;
   }
@@ -227,14 +233,14 @@ class VersionOrderSearch {
   #assign(assignment: Assignment): void {
     for (const group of assignment.arcs) this.#graph.add(group);
     for (const { dependents } of assignment.choices) dependents.push(assignment);
-    this.#graph.work += assignment.choices.size;
+    this.#graph.visitCount += assignment.choices.size;
   }
 
   #dependenciesOf(cycle: Cycle): Dependency[] {
     return cycle
       .filter(({ kind }) => kind !== LINK)
       .map(({ from, kind, label }) => ({
-        from: Math.floor(from / this.#width),
+        from: Math.floor(from / this.#nodesPerTxn),
         kind,
         ordering: label,
       }));

@@ -8,9 +8,9 @@
 import { locationOf } from '../history.ts';
 import { formatValue, type TransactionHistory } from '../transactions/columns.ts';
 import {
-  ALL,
-  components,
+  ALL_EDGES,
   Edges,
+  findComponents,
   graphOf,
   PathFinder,
   SESSION,
@@ -47,13 +47,13 @@ export interface WeakResult {
 }
 
 /** The read and the visibility rule that give rise to an inferred edge. */
-interface Reason {
+interface EdgeReason {
   readonly read: Read;
   readonly visible: WeakModelSpec['visible'][number];
 }
 
 /** An edge of a cycle. `via` is the last node before `to`, and may be auxiliary. */
-interface Step {
+interface CycleEdge {
   readonly from: number;
   readonly via: number;
   readonly to: number;
@@ -72,15 +72,15 @@ export function checkWeak(
   };
   const spec: WeakModelSpec = WEAK_MODELS[model];
   const internal = reads.internal.find(({ kind }) => spec.forbids?.includes(kind));
-  const anomaly = reads.impossible[0] ?? internal;
+  const anomaly = reads.invalidReads[0] ?? internal;
   const name = (t: number) => nameOf(history, t);
   if (anomaly !== undefined) return result(anomaly.argument(name), anomaly.transactions);
   const order = new Arbitration(history, reads, spec);
-  return order.missed === undefined
+  return order.missedWrite === undefined
     ? result(...order.findCycle())
-    : result(order.describeMissedWrite(order.missed), [
-        order.missed.writer,
-        order.missed.reason.read.reader,
+    : result(order.describeMissedWrite(order.missedWrite), [
+        order.missedWrite.writer,
+        order.missedWrite.reason.read.reader,
       ]);
 }
 
@@ -89,24 +89,26 @@ class Arbitration {
   readonly #reads: ReadsFrom;
   readonly #edges: Edges;
   /** "via to" → the reason for that inferred edge */
-  readonly #reasons = new Map<string, Reason>();
+  readonly #reasons = new Map<string, EdgeReason>();
   /** The "via to" keys of the writes-follow-reads edges. */
-  readonly #follows = new Set<string>();
+  readonly #writesFollowReadsEdges = new Set<string>();
   /** A read returned the initial version, although a write had to be visible to it. */
-  missed: { readonly writer: number; readonly reason: Reason } | undefined;
+  missedWrite: { readonly writer: number; readonly reason: EdgeReason } | undefined;
 
   constructor(history: TransactionHistory, reads: ReadsFrom, spec: WeakModelSpec) {
     this.#history = history;
     this.#reads = reads;
     const edges = new Edges(reads.columns.count);
     this.#edges = edges;
-    for (const [t, list] of reads.of.entries())
+    for (const [t, list] of reads.readsByTxn.entries())
       for (const { from } of list) if (from !== INITIAL && from !== t) edges.add(from, t, WR);
     const sessions = new Sessions(history, reads);
-    if (spec.keepsSessions !== 'no')
-      sessions.addOrder(edges, { writesOnly: spec.keepsSessions === 'writes' });
+    if (spec.sessionOrderScope !== 'no')
+      sessions.addOrder(edges, { writesOnly: spec.sessionOrderScope === 'writes' });
     if (spec.writesFollowReads)
-      sessions.addWritesFollowReads(edges, (from, to) => this.#follows.add(`${from} ${to}`));
+      sessions.addWritesFollowReads(edges, (from, to) =>
+        this.#writesFollowReadsEdges.add(`${from} ${to}`),
+      );
     reads.addOrder(edges);
     for (const visible of spec.visible) {
       const recordReason = (from: number, read: Read) => {
@@ -114,9 +116,9 @@ class Arbitration {
         if (!this.#reasons.has(edge)) this.#reasons.set(edge, { read, visible });
       };
       const recordMissedWrite = (writer: number | undefined, read: Read) => {
-        if (writer !== undefined) this.missed ??= { writer, reason: { read, visible } };
+        if (writer !== undefined) this.missedWrite ??= { writer, reason: { read, visible } };
       };
-      sessions.forEach(visible, {
+      sessions.visitVisibleWriters(visible, {
         visitWriter: (writer, read) => {
           if (writer === read.from || writer === read.reader) return;
           if (read.from === INITIAL) recordMissedWrite(writer, read);
@@ -127,9 +129,10 @@ class Arbitration {
         },
         visitPrefix: (sessionOrder, count, read) => {
           const { from: target, reader } = read;
-          if (target === INITIAL) return recordMissedWrite(sessionOrder.first(count, reader), read);
-          const part = { count, target, except: [target, reader], kind: WW };
-          sessionOrder.precede(edges, part, (from) => recordReason(from, read));
+          if (target === INITIAL)
+            return recordMissedWrite(sessionOrder.firstExcept(count, reader), read);
+          const edgeSpec = { count, target, except: [target, reader], kind: WW };
+          sessionOrder.addPrefixEdges(edges, edgeSpec, (from) => recordReason(from, read));
         },
       });
     }
@@ -138,23 +141,29 @@ class Arbitration {
   /** Describes a short cycle and lists its transactions. Both lists are empty if there is none. */
   findCycle(): [story: string[], involved: number[]] {
     const graph = graphOf(this.#edges);
-    const sccs = components(graph, ALL);
-    if (sccs.cyclic === 0) return [[], []];
+    const sccs = findComponents(graph, ALL_EDGES);
+    if (sccs.cyclicCount === 0) return [[], []];
     const paths = new PathFinder(graph);
     const { transactionCount, from: tails, to: heads, length } = this.#edges;
-    let best: Step[] | undefined;
+    let best: CycleEdge[] | undefined;
     for (let e = 0; e < length && paths.steps < STEPS_MAX; e++) {
       const [from, to] = [tails[e]!, heads[e]!];
-      if (from >= transactionCount || sccs.of[from] !== sccs.of[to]) continue;
+      if (from >= transactionCount || sccs.componentOf[from] !== sccs.componentOf[to]) continue;
       const lengthLimit = best === undefined ? Number.POSITIVE_INFINITY : best.length - 1;
-      const path = paths.shortest({ from: to, to: from, mask: ALL, sccs, lengthLimit });
-      if (path !== undefined) best = stepsOf(path, transactionCount);
+      const path = paths.findShortestPath({
+        from: to,
+        to: from,
+        mask: ALL_EDGES,
+        sccs,
+        lengthLimit,
+      });
+      if (path !== undefined) best = toCycleEdges(path, transactionCount);
     }
     const cycle = best ?? [];
     return [cycle.map((step, i) => this.#describeStep(step, i)), cycle.map(({ from }) => from)];
   }
 
-  describeMissedWrite({ writer, reason }: { writer: number; reason: Reason }): string[] {
+  describeMissedWrite({ writer, reason }: { writer: number; reason: EdgeReason }): string[] {
     const { read, visible } = reason;
     return [
       `${this.#name(read.reader)} read ${this.#key(read)} as nothing, although ` +
@@ -162,13 +171,13 @@ class Arbitration {
     ];
   }
 
-  #describeStep({ from, via, to }: Step, index: number): string {
-    const lead = index === 0 ? '' : 'But ';
+  #describeStep({ from, via, to }: CycleEdge, index: number): string {
+    const conjunction = index === 0 ? '' : 'But ';
     const reason = this.#reasons.get(`${via} ${to}`);
     if (reason !== undefined) {
       const { read, visible } = reason;
       return (
-        `${lead}${this.#name(read.reader)} read ${this.#key(read)} from ${this.#name(to)}, ` +
+        `${conjunction}${this.#name(read.reader)} read ${this.#key(read)} from ${this.#name(to)}, ` +
         `so ${this.#name(from)} must be older: ${this.#describeVisibility(from, read, visible)}.`
       );
     }
@@ -176,18 +185,18 @@ class Arbitration {
     let kinds = 0;
     for (let e = 0; e < length; e++) if (tails[e] === from && heads[e] === to) kinds |= kind[e]!;
     if ((kinds & WR) !== 0)
-      return `${lead}${this.#name(to)} read what ${this.#name(from)} wrote, so it is newer.`;
-    if (this.#follows.has(`${via} ${to}`))
-      return `${lead}client ${this.#history[to]!.client} had read what ${this.#name(from)} wrote before it ran ${this.#name(to)}, so that is newer.`;
+      return `${conjunction}${this.#name(to)} read what ${this.#name(from)} wrote, so it is newer.`;
+    if (this.#writesFollowReadsEdges.has(`${via} ${to}`))
+      return `${conjunction}client ${this.#history[to]!.client} had read what ${this.#name(from)} wrote before it ran ${this.#name(to)}, so that is newer.`;
     if ((kinds & SESSION) !== 0)
-      return `${lead}${this.#name(from)} comes before ${this.#name(to)} in its session.`;
-    return `${lead}reads show what ${this.#name(from)} wrote before what ${this.#name(to)} wrote.`;
+      return `${conjunction}${this.#name(from)} comes before ${this.#name(to)} in its session.`;
+    return `${conjunction}reads show what ${this.#name(from)} wrote before what ${this.#name(to)} wrote.`;
   }
 
-  #describeVisibility(writer: number, { reader }: Read, visible: Reason['visible']): string {
+  #describeVisibility(writer: number, { reader }: Read, visible: EdgeReason['visible']): string {
     const client = this.#history[reader]!.client;
     const session = this.#history[writer]!.client;
-    const descriptions: Readonly<Record<Reason['visible'], string>> = {
+    const descriptions: Readonly<Record<EdgeReason['visible'], string>> = {
       'own writes': `it is client ${client}'s own`,
       'earlier reads': `client ${client} had read it before`,
       'read in order': 'the same transaction had read from it before',
@@ -209,10 +218,10 @@ class Arbitration {
 }
 
 /** Converts a cycle of nodes into edges between transactions, skipping auxiliary nodes. */
-function stepsOf(cycle: readonly number[], transactionCount: number): Step[] {
+function toCycleEdges(cycle: readonly number[], transactionCount: number): CycleEdge[] {
   const start = cycle.findIndex((node) => node < transactionCount);
   const nodes = [...cycle.slice(start), ...cycle.slice(0, start)];
-  const steps: Step[] = [];
+  const steps: CycleEdge[] = [];
   let from = nodes[0]!;
   for (const [i, via] of nodes.entries()) {
     const to = nodes[(i + 1) % nodes.length]!;

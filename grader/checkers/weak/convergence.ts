@@ -12,9 +12,9 @@ export function whyNotConverged(states: ReadonlyMap<string, unknown>): string | 
   const [first, ...others] = [...states];
   if (first === undefined) return undefined;
   const [name, state] = first;
-  for (const [other, theirs] of others)
-    if (canonical(theirs) !== canonical(state))
-      return `everything is delivered, but ${name} has ${formatState(state)} and ${other} has ${formatState(theirs)}`;
+  for (const [other, otherState] of others)
+    if (toCanonicalJson(otherState) !== toCanonicalJson(state))
+      return `everything is delivered, but ${name} has ${formatState(state)} and ${other} has ${formatState(otherState)}`;
   return undefined;
 }
 
@@ -32,28 +32,28 @@ export class StrongConvergence {
    * @returns on a violation, a sentence that names the other replica and both states
    */
   deliver(replica: string, id: string, state: unknown): string | undefined {
-    const known = this.#delivered.get(replica) ?? { ids: new Set(), sum: 0n };
-    this.#delivered.set(replica, known);
-    if (!known.ids.has(id)) {
-      known.ids.add(id);
-      known.sum = BigInt.asUintN(64, known.sum + hash(id));
+    const deliveredOps = this.#delivered.get(replica) ?? { ids: new Set(), sum: 0n };
+    this.#delivered.set(replica, deliveredOps);
+    if (!deliveredOps.ids.has(id)) {
+      deliveredOps.ids.add(id);
+      deliveredOps.sum = BigInt.asUintN(64, deliveredOps.sum + hash(id));
     }
-    const text = canonical(state);
-    const other = this.#states.get(known.sum);
+    const text = toCanonicalJson(state);
+    const other = this.#states.get(deliveredOps.sum);
     if (other === undefined) {
-      this.#states.set(known.sum, { replica, state, text });
+      this.#states.set(deliveredOps.sum, { replica, state, text });
       return undefined;
     }
     if (other.text === text) return undefined;
     return (
-      `${replica} and ${other.replica} have delivered the same ${known.ids.size} operations, ` +
+      `${replica} and ${other.replica} have delivered the same ${deliveredOps.ids.size} operations, ` +
       `but ${replica} has ${formatState(state)} and ${other.replica} has ${formatState(other.state)}`
     );
   }
 
-  /** Records that the replica restarts empty, or with the operations that replica `like` has. */
-  reset(replica: string, like?: string): void {
-    const from = like === undefined ? undefined : this.#delivered.get(like);
+  /** Records that the replica restarts empty, or with the operations that `sourceReplica` has. */
+  reset(replica: string, sourceReplica?: string): void {
+    const from = sourceReplica === undefined ? undefined : this.#delivered.get(sourceReplica);
     this.#delivered.set(replica, { ids: new Set(from?.ids), sum: from?.sum ?? 0n });
   }
 }
@@ -73,7 +73,7 @@ export interface SetAnomalies {
 /** Finds the elements of a final set that are certainly lost or resurrected. */
 export function setAnomalies(
   history: History<SetUpdate, unknown>,
-  final: ReadonlySet<string | number>,
+  finalElements: ReadonlySet<string | number>,
 ): SetAnomalies {
   const lost: (string | number)[] = [];
   const resurrected: (string | number)[] = [];
@@ -81,24 +81,27 @@ export function setAnomalies(
   for (const operation of history) {
     if (operation.outcome === 'fail') continue;
     const { element, kind } = operation.input;
-    const of = elements.get(element) ?? { add: [], remove: [] };
-    elements.set(element, of);
-    of[kind].push(operation);
+    const updates = elements.get(element) ?? { add: [], remove: [] };
+    elements.set(element, updates);
+    updates[kind].push(operation);
   }
   for (const [element, { add, remove }] of elements) {
-    const present = final.has(element);
-    if (!present && isLast(add, remove)) lost.push(element);
-    if (present && isLast(remove, add)) resurrected.push(element);
+    const present = finalElements.has(element);
+    if (!present && anyFollowsAll(add, remove)) lost.push(element);
+    if (present && anyFollowsAll(remove, add)) resurrected.push(element);
   }
   return { lost, resurrected };
 }
 
 type Operations = { outcome: string; callAt: number; returnAt: number }[];
 
-/** Whether one of `these` was acknowledged and was called after all of `those` had returned. */
-function isLast(these: Operations, those: Operations): boolean {
-  const lastReturnAt = Math.max(Number.NEGATIVE_INFINITY, ...those.map(({ returnAt }) => returnAt));
-  return these.some(({ outcome, callAt }) => outcome === 'ok' && callAt > lastReturnAt);
+/** Whether an acknowledged candidate was called after all `conflictingOps` had returned. */
+function anyFollowsAll(candidates: Operations, conflictingOps: Operations): boolean {
+  const lastReturnAt = Math.max(
+    Number.NEGATIVE_INFINITY,
+    ...conflictingOps.map(({ returnAt }) => returnAt),
+  );
+  return candidates.some(({ outcome, callAt }) => outcome === 'ok' && callAt > lastReturnAt);
 }
 
 /**
@@ -117,12 +120,12 @@ function hash(text: string): bigint {
 /** A copy that JSON can hold. JSON itself would make `{}` of every `Map` and `Set`. */
 function toPlain(value: unknown, { isSorted }: { readonly isSorted: boolean }): unknown {
   const convert = (part: unknown) => toPlain(part, { isSorted });
-  const arrange = (items: unknown[]) => (isSorted ? sortedByJson(items) : items);
+  const sortIfNeeded = (items: unknown[]) => (isSorted ? sortedByJson(items) : items);
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value !== 'object' || value === null || 'toJSON' in value) return value;
   if (Array.isArray(value)) return value.map(convert);
-  if (value instanceof Map) return { Map: arrange([...value].map(convert)) };
-  if (value instanceof Set) return { Set: arrange([...value].map(convert)) };
+  if (value instanceof Map) return { Map: sortIfNeeded([...value].map(convert)) };
+  if (value instanceof Set) return { Set: sortIfNeeded([...value].map(convert)) };
   const entries = Object.entries(value).map(([key, part]) => [key, convert(part)] as const);
   return Object.fromEntries(isSorted ? entries.sort(([a], [b]) => (a < b ? -1 : 1)) : entries);
 }
@@ -133,6 +136,7 @@ function sortedByJson<T>(items: T[]): T[] {
 }
 
 /** JSON with sorted keys and elements: how a state was built must not matter. */
-const canonical = (state: unknown): string => JSON.stringify(toPlain(state, { isSorted: true }));
+const toCanonicalJson = (state: unknown): string =>
+  JSON.stringify(toPlain(state, { isSorted: true }));
 
 const formatState = (state: unknown): string => formatValue(toPlain(state, { isSorted: false }));

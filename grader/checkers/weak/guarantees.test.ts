@@ -57,10 +57,10 @@ describe.each([
   });
 
   test('breaks exactly these models', () => {
-    const broken = MODELS.filter(
+    const violatedModels = MODELS.filter(
       (other) => checkWeak(history, { model: other, write }).verdict === 'violated',
     );
-    expect(broken).toMatchSnapshot();
+    expect(violatedModels).toMatchSnapshot();
   });
 });
 
@@ -154,7 +154,7 @@ test('strong convergence: sets of operations with similar ids do not collide', (
 describe('a set', () => {
   const operation = (kind: 'add' | 'remove', callAt: number, returnAt: number, outcome = 'ok') =>
     ({ client: 'c', input: { kind, element: 7 }, outcome, callAt, returnAt }) as const;
-  const unknown = [
+  const indeterminateRemove = [
     operation('add', 1, 2),
     { ...operation('remove', 3, 4), outcome: 'unknown', returnAt: Number.POSITIVE_INFINITY },
   ] as never;
@@ -172,8 +172,13 @@ describe('a set', () => {
       [7],
       { lost: [], resurrected: [] },
     ],
-    ['may lose what somebody may have removed', unknown, [], { lost: [], resurrected: [] }],
-    ['may keep it, too', unknown, [7], { lost: [], resurrected: [] }],
+    [
+      'may lose what somebody may have removed',
+      indeterminateRemove,
+      [],
+      { lost: [], resurrected: [] },
+    ],
+    ['may keep it, too', indeterminateRemove, [7], { lost: [], resurrected: [] }],
   ] as const)('%s', (_, history, final, expected) => {
     expect(setAnomalies(history as never, new Set(final))).toEqual(expected);
   });

@@ -40,15 +40,18 @@ export function findInternalAnomalies(columns: Columns, check: ReadCheck): Inter
   const anomalies: InternalAnomaly[] = [];
   for (let row = 0; row < owner.length; row++) {
     if (writes[row] === 1) continue;
-    const own: EarlierRows & { writes: number[]; reads: number[] } = { writes: [], reads: [] };
+    const earlierRows: EarlierRows & { writes: number[]; reads: number[] } = {
+      writes: [],
+      reads: [],
+    };
     for (let at = previousRow[row]!; at >= 0; at = previousRow[at]!)
-      own[writes[at] === 1 ? 'writes' : 'reads'].push(at);
-    for (const found of check(row, own)) {
-      const [reader, writer] = [owner[row]!, owner[found.write ?? row]!];
+      earlierRows[writes[at] === 1 ? 'writes' : 'reads'].push(at);
+    for (const anomaly of check(row, earlierRows)) {
+      const [reader, writer] = [owner[row]!, owner[anomaly.write ?? row]!];
       anomalies.push({
-        kind: found.kind,
+        kind: anomaly.kind,
         transactions: reader === writer ? [reader] : [writer, reader],
-        argument: (name) => [describeAnomaly(columns, row, { ...found, own, name })],
+        argument: (name) => [describeAnomaly(columns, row, { ...anomaly, earlierRows, name })],
       });
     }
   }
@@ -61,21 +64,21 @@ function describeAnomaly(
   {
     kind,
     write,
-    own,
+    earlierRows,
     name,
   }: {
     readonly kind: InternalAnomalyKind;
     readonly write?: number;
-    readonly own: EarlierRows;
+    readonly earlierRows: EarlierRows;
     readonly name: (t: number) => string;
   },
 ): string {
   const read = `${name(owner[row]!)} read ${formatValue(keys[key[row]!])} as ${formatValue(value[row] ?? null)}`;
   if (write !== undefined)
     return `${read}: ${formatValue(value[write])} is from the middle of ${name(owner[write]!)}, which then wrote more to it.`;
-  const done = kind === 'receded' ? 'read' : 'written';
-  const earlier = kind === 'receded' ? own.reads[0] : own.writes[0];
-  return `${read}, although it had ${done} ${formatValue(value[earlier!])} before.`;
+  const verb = kind === 'receded' ? 'read' : 'written';
+  const earlier = kind === 'receded' ? earlierRows.reads[0] : earlierRows.writes[0];
+  return `${read}, although it had ${verb} ${formatValue(value[earlier!])} before.`;
 }
 
 /** `source` and `intermediate` as in `registerVersions`. */
@@ -84,14 +87,14 @@ export function registerReadCheck(
   { source, intermediate }: { readonly source: Int32Array; readonly intermediate: Uint8Array },
 ): ReadCheck {
   return (row, { writes, reads }) => {
-    const seen = value[row] ?? null;
+    const readValue = value[row] ?? null;
     const anomalies: { kind: InternalAnomalyKind; write?: number }[] = [];
     const [last] = writes;
-    if (last !== undefined && value[last] !== seen) {
-      const isOlder = seen === initial || writes.some((write) => value[write] === seen);
+    if (last !== undefined && value[last] !== readValue) {
+      const isOlder = readValue === initial || writes.some((write) => value[write] === readValue);
       anomalies.push({ kind: isOlder ? 'missed' : 'replaced' });
     }
-    if (seen === initial && reads.some((read) => (value[read] ?? null) !== initial))
+    if (readValue === initial && reads.some((read) => (value[read] ?? null) !== initial))
       anomalies.push({ kind: 'receded' });
     const write = source[row]!;
     if (write >= 0 && intermediate[write] === 1) anomalies.push({ kind: 'intermediate', write });
@@ -111,19 +114,21 @@ export function listReadCheck(
   },
 ): ReadCheck {
   return (row, { writes, reads }) => {
-    const seen = listOf(value[row]);
+    const readValue = listOf(value[row]);
     const anomalies: { kind: InternalAnomalyKind; write?: number }[] = [];
     const endsWithOwnWrites = writes.every(
-      (write, i) => seen[seen.length - 1 - i] === value[write],
+      (write, i) => readValue[readValue.length - 1 - i] === value[write],
     );
     if (!endsWithOwnWrites) {
-      const hasOwnWrites = writes.every((write) => seen.includes(value[write] as never));
+      const hasOwnWrites = writes.every((write) => readValue.includes(value[write] as never));
       anomalies.push({ kind: hasOwnWrites ? 'replaced' : 'missed' });
     }
     const earlier = listOf(value[reads[0] ?? row]).at(-1);
-    if (earlier !== undefined && !seen.includes(earlier)) anomalies.push({ kind: 'receded' });
-    const others = seen[seen.length - 1 - (endsWithOwnWrites ? writes.length : 0)];
-    const write = others === undefined ? undefined : find(key[row]!, others);
+    if (earlier !== undefined && !readValue.includes(earlier)) anomalies.push({ kind: 'receded' });
+    const lastExternalElement =
+      readValue[readValue.length - 1 - (endsWithOwnWrites ? writes.length : 0)];
+    const write =
+      lastExternalElement === undefined ? undefined : find(key[row]!, lastExternalElement);
     if (write !== undefined && intermediate[write] === 1 && owner[write] !== owner[row])
       anomalies.push({ kind: 'intermediate', write });
     return anomalies;

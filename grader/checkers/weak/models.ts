@@ -30,7 +30,7 @@ export type VisibilityRule =
 
 export interface WeakModelSpec {
   /** Which part of session order the arbitration order must respect. */
-  readonly keepsSessions: 'all' | 'writes' | 'no';
+  readonly sessionOrderScope: 'all' | 'writes' | 'no';
   /** Whether the writes that a session has read must precede its later writes. */
   readonly writesFollowReads?: boolean;
   readonly visible: readonly VisibilityRule[];
@@ -45,42 +45,42 @@ const ATOMICITY_ANOMALIES = ['missed', 'replaced', 'intermediate'] as const;
 
 export const WEAK_MODELS = {
   'read-your-writes': {
-    keepsSessions: 'no',
+    sessionOrderScope: 'no',
     visible: ['own writes'],
     forbids: ['missed'],
     guarantee: 'a session sees its own writes',
   },
   'monotonic-reads': {
-    keepsSessions: 'no',
+    sessionOrderScope: 'no',
     visible: ['earlier reads'],
     forbids: ['receded'],
     guarantee: 'a session never sees less than it has seen before',
   },
   'monotonic-writes': {
-    keepsSessions: 'writes',
+    sessionOrderScope: 'writes',
     visible: ['prefix'],
     guarantee: 'the writes of a session take effect in order',
   },
   'writes-follow-reads': {
-    keepsSessions: 'no',
+    sessionOrderScope: 'no',
     writesFollowReads: true,
     visible: ['sources'],
     guarantee: 'whoever sees a write also sees what its writer had read',
   },
   'monotonic-read-committed': {
-    keepsSessions: 'all',
+    sessionOrderScope: 'all',
     visible: ['read in order'],
     forbids: ATOMICITY_ANOMALIES,
     guarantee: 'a transaction reads only committed data, and never goes backwards',
   },
   'session-read-atomic': {
-    keepsSessions: 'all',
+    sessionOrderScope: 'all',
     visible: ['own writes', 'read together'],
     forbids: ATOMICITY_ANOMALIES,
     guarantee: 'a transaction sees all of another, or nothing of it',
   },
   causal: {
-    keepsSessions: 'all',
+    sessionOrderScope: 'all',
     visible: ['causal past'],
     forbids: ATOMICITY_ANOMALIES,
     guarantee: 'whoever sees a write also sees everything that could have caused it',

@@ -30,11 +30,11 @@ export interface ReadsFrom {
   /** transaction → 1 when it took effect */
   readonly tookEffect: Uint8Array;
   /** transaction → its reads of what others wrote, in its own order */
-  readonly of: readonly (readonly Read[])[];
+  readonly readsByTxn: readonly (readonly Read[])[];
   /** transaction → keys that it wrote */
   readonly writes: readonly ReadonlySet<number>[];
   /** Garbage reads, aborted reads and the like, which violate every model. */
-  readonly impossible: readonly Anomaly[];
+  readonly invalidReads: readonly Anomaly[];
   /** Anomalies that violate some models in every order of the transactions. */
   readonly internal: readonly InternalAnomaly[];
   /** Adds the ww edges that reads reveal. Only lists reveal any. */
@@ -48,35 +48,35 @@ export function readsFromOf(
   initial?: unknown,
 ): ReadsFrom {
   const columns = columnsOf(history, write, initial);
-  return write === 'w' ? registers(columns) : lists(columns);
+  return write === 'w' ? registerReadsFrom(columns) : listReadsFrom(columns);
 }
 
-function registers(columns: Columns): ReadsFrom {
+function registerReadsFrom(columns: Columns): ReadsFrom {
   const anomalyLog = new AnomalyLog();
   const versions = registerVersions(columns, anomalyLog);
   const { tookEffect, source } = versions;
   const internal = findInternalAnomalies(columns, registerReadCheck(columns, versions));
   const { owner } = columns;
-  const from = (row: number) => {
+  const writerOf = (row: number) => {
     const write = source[row]!;
     if (write === INITIAL) return INITIAL;
     return write >= 0 && tookEffect[owner[write]!] === 1 ? owner[write]! : undefined;
   };
   return {
-    ...collect(columns, tookEffect, from),
-    impossible: anomalyLog.all(),
+    ...collectReadsAndWrites(columns, tookEffect, writerOf),
+    invalidReads: anomalyLog.all(),
     internal,
     addOrder: () => {},
   };
 }
 
-function lists(columns: Columns): ReadsFrom {
+function listReadsFrom(columns: Columns): ReadsFrom {
   const anomalyLog = new AnomalyLog();
   const versions = listVersions(columns, anomalyLog);
   const { tookEffect, order, start, position, find } = versions;
   const internal = findInternalAnomalies(columns, listReadCheck(columns, versions));
   const { owner, key, keys, value, writes } = columns;
-  const from = (row: number) => {
+  const writerOf = (row: number) => {
     const last = listOf(value[row]).at(-1);
     if (last === undefined) return INITIAL;
     const append = find(key[row]!, last);
@@ -85,36 +85,36 @@ function lists(columns: Columns): ReadsFrom {
   };
   const addOrder = (edges: Edges) => {
     const last = new Int32Array(keys.length).fill(-1);
-    const link = (k: number, t: number) => {
+    const addWwEdge = (k: number, t: number) => {
       if (last[k] !== -1 && last[k] !== t) edges.add(last[k]!, t, WW);
     };
     for (let k = 0; k < keys.length; k++)
       for (let i = start[k]!; i < start[k + 1]!; i++) {
         if (order[i] === -1 || tookEffect[owner[order[i]!]!] === 0) continue;
-        link(k, owner[order[i]!]!);
+        addWwEdge(k, owner[order[i]!]!);
         last[k] = owner[order[i]!]!;
       }
     // Appends that no read shows come after all those that reads show.
     for (let row = 0; row < owner.length; row++)
       if (writes[row] === 1 && position[row] === -1 && tookEffect[owner[row]!] === 1)
-        link(key[row]!, owner[row]!);
+        addWwEdge(key[row]!, owner[row]!);
   };
   return {
-    ...collect(columns, tookEffect, from),
-    impossible: anomalyLog.all(),
+    ...collectReadsAndWrites(columns, tookEffect, writerOf),
+    invalidReads: anomalyLog.all(),
     internal,
     addOrder,
   };
 }
 
-function collect(
+function collectReadsAndWrites(
   columns: Columns,
   tookEffect: Uint8Array,
-  from: (row: number) => number | undefined,
-): Omit<ReadsFrom, 'impossible' | 'internal' | 'addOrder'> {
+  writerOf: (row: number) => number | undefined,
+): Omit<ReadsFrom, 'invalidReads' | 'internal' | 'addOrder'> {
   const { count, start, key, writes } = columns;
-  const of: Read[][] = [];
-  const written: Set<number>[] = [];
+  const readsByTxn: Read[][] = [];
+  const writeSets: Set<number>[] = [];
   for (let t = 0; t < count; t++) {
     const reads: Read[] = [];
     const keys = new Set<number>();
@@ -125,11 +125,11 @@ function collect(
         continue;
       }
       // A read that follows its own transaction's write says nothing about other transactions.
-      const source = keys.has(k) ? undefined : from(row);
+      const source = keys.has(k) ? undefined : writerOf(row);
       if (source !== undefined) reads.push({ reader: t, key: k, from: source });
     }
-    of.push(reads);
-    written.push(keys);
+    readsByTxn.push(reads);
+    writeSets.push(keys);
   }
-  return { columns, tookEffect, of, writes: written };
+  return { columns, tookEffect, readsByTxn, writes: writeSets };
 }

@@ -10,7 +10,7 @@ export class SessionOrder {
   readonly #positions: number[] = [];
   readonly #indices = new Map<number, number>();
   /** level and index of a block → its auxiliary node */
-  readonly #auxiliaries = new Map<string, number>();
+  readonly #auxiliaryNodes = new Map<string, number>();
 
   /** Positions must ascend. If a transaction is added again, its first position counts. */
   add(transaction: number, position: number): void {
@@ -20,7 +20,7 @@ export class SessionOrder {
     this.#positions.push(position);
   }
 
-  /** Counts the transactions before `position`. `first` and `precede` take this count. */
+  /** Counts the transactions before `position`, for `firstExcept` and `addPrefixEdges`. */
   countBelow(position: number): number {
     let low = 0;
     let high = this.#positions.length;
@@ -33,7 +33,7 @@ export class SessionOrder {
   }
 
   /** The first of the leading `count` transactions that is not `except`. */
-  first(count: number, except: number): number | undefined {
+  firstExcept(count: number, except: number): number | undefined {
     const at = this.#transactions[0] === except ? 1 : 0;
     return at < count ? this.#transactions[at] : undefined;
   }
@@ -42,7 +42,7 @@ export class SessionOrder {
    * Adds edges of `kind` to `target` from the leading `count` transactions, other than `except`.
    * `onEdge` gets the last node before the target, which may be auxiliary.
    */
-  precede(
+  addPrefixEdges(
     edges: Edges,
     {
       count,
@@ -57,16 +57,16 @@ export class SessionOrder {
     },
     onEdge: (from: number) => void,
   ): void {
-    const gaps = except
+    const excludedIndices = except
       .map((t) => this.#indices.get(t) ?? count)
       .filter((at) => at < count)
       .sort((a, b) => a - b);
     let start = 0;
-    for (const end of [...gaps, count]) {
+    for (const end of [...excludedIndices, count]) {
       while (start < end) {
         let level = 0;
         while (start % (2 << level) === 0 && start + (2 << level) <= end) level++;
-        const from = this.#block(edges, { level, index: start >> level, kind });
+        const from = this.#nodeForBlock(edges, { level, index: start >> level, kind });
         edges.add(from, target, level === 0 ? kind : LINK);
         onEdge(from);
         start += 1 << level;
@@ -75,7 +75,7 @@ export class SessionOrder {
     }
   }
 
-  #block(
+  #nodeForBlock(
     edges: Edges,
     {
       level,
@@ -85,12 +85,12 @@ export class SessionOrder {
   ): number {
     if (level === 0) return this.#transactions[index]!;
     const name = `${level} ${index}`;
-    const known = this.#auxiliaries.get(name);
-    if (known !== undefined) return known;
-    const auxiliary = edges.auxiliary();
-    this.#auxiliaries.set(name, auxiliary);
-    for (const half of [2 * index, 2 * index + 1]) {
-      const from = this.#block(edges, { level: level - 1, index: half, kind });
+    const existingNode = this.#auxiliaryNodes.get(name);
+    if (existingNode !== undefined) return existingNode;
+    const auxiliary = edges.addAuxiliaryNode();
+    this.#auxiliaryNodes.set(name, auxiliary);
+    for (const childIndex of [2 * index, 2 * index + 1]) {
+      const from = this.#nodeForBlock(edges, { level: level - 1, index: childIndex, kind });
       edges.add(from, auxiliary, level === 1 ? kind : LINK);
     }
     return auxiliary;

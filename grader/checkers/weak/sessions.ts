@@ -3,7 +3,7 @@
  */
 import { byCall } from '../history.ts';
 import type { TransactionHistory } from '../transactions/columns.ts';
-import { components, Edges, graphOf, SESSION, WR } from '../transactions/graph.ts';
+import { Edges, findComponents, graphOf, SESSION, WR } from '../transactions/graph.ts';
 import type { VisibilityRule } from './models.ts';
 import { INITIAL, type Read, type ReadsFrom } from './reads-from.ts';
 import { SessionOrder } from './session-order.ts';
@@ -27,7 +27,7 @@ export class Sessions {
   readonly #session: Int32Array;
   readonly #positions: Int32Array;
   /** session → its transactions that took effect, in order */
-  readonly #lists: number[][] = [];
+  readonly #txnsBySession: number[][] = [];
   readonly #isOk: (t: number) => boolean;
 
   constructor(history: TransactionHistory, reads: ReadsFrom) {
@@ -35,23 +35,23 @@ export class Sessions {
     this.#isOk = (t) => history[t]!.outcome === 'ok';
     this.#session = new Int32Array(history.length);
     this.#positions = new Int32Array(history.length);
-    const numbers = new Map<string, number>();
-    const all = history.map((_, t) => t).filter((t) => reads.tookEffect[t] === 1);
-    all.sort((a, b) => byCall(history[a]!, history[b]!) || a - b);
-    for (const t of all) {
+    const sessionIds = new Map<string, number>();
+    const transactions = history.map((_, t) => t).filter((t) => reads.tookEffect[t] === 1);
+    transactions.sort((a, b) => byCall(history[a]!, history[b]!) || a - b);
+    for (const t of transactions) {
       const { client } = history[t]!;
-      let session = numbers.get(client);
+      let session = sessionIds.get(client);
       if (session === undefined) {
-        session = this.#lists.push([]) - 1;
-        numbers.set(client, session);
+        session = this.#txnsBySession.push([]) - 1;
+        sessionIds.set(client, session);
       }
       this.#session[t] = session;
-      this.#positions[t] = this.#lists[session]!.push(t) - 1;
+      this.#positions[t] = this.#txnsBySession[session]!.push(t) - 1;
     }
   }
 
   addOrder(edges: Edges, { writesOnly }: { writesOnly: boolean }): void {
-    for (const list of this.#lists) {
+    for (const list of this.#txnsBySession) {
       let last = -1;
       for (const t of list) {
         if (writesOnly && this.#reads.writes[t]!.size === 0) continue;
@@ -63,31 +63,37 @@ export class Sessions {
 
   /** Adds edges from the writes that a session has read to its later writes. */
   addWritesFollowReads(edges: Edges, onEdge: (from: number, to: number) => void): void {
-    for (const list of this.#lists) {
-      const seen = new SessionOrder();
+    for (const list of this.#txnsBySession) {
+      const observedWriters = new SessionOrder();
       for (const [position, t] of list.entries()) {
         if (this.#reads.writes[t]!.size > 0) {
-          const part = { count: seen.countBelow(position), target: t, except: [t], kind: SESSION };
-          seen.precede(edges, part, (from) => onEdge(from, t));
+          const edgeSpec = {
+            count: observedWriters.countBelow(position),
+            target: t,
+            except: [t],
+            kind: SESSION,
+          };
+          observedWriters.addPrefixEdges(edges, edgeSpec, (from) => onEdge(from, t));
         }
         if (this.#isOk(t))
-          for (const { from } of this.#reads.of[t]!) if (from !== INITIAL) seen.add(from, position);
+          for (const { from } of this.#reads.readsByTxn[t]!)
+            if (from !== INITIAL) observedWriters.add(from, position);
       }
     }
   }
 
   /** Visits, for each read, the writers of its key that the rule makes visible to it. */
-  forEach(visible: VisibilityRule, visitor: Visitor): void {
-    if (visible === 'causal past') this.#causalPast(visitor.visitWriter);
-    else if (visible === 'own writes' || visible === 'earlier reads')
-      this.#alongSessions(visible, visitor);
-    else this.#withinTransactions(visible, visitor);
+  visitVisibleWriters(rule: VisibilityRule, visitor: Visitor): void {
+    if (rule === 'causal past') this.#visitCausalPast(visitor.visitWriter);
+    else if (rule === 'own writes' || rule === 'earlier reads')
+      this.#visitSessionRules(rule, visitor);
+    else this.#visitTransactionRules(rule, visitor);
   }
 
   /** session → key → the session's writers of the key, or the writers that it read the key from */
-  #ordersByKey(what: 'writers' | 'sources'): ReadonlyMap<number, SessionOrder>[] {
-    const { of, writes } = this.#reads;
-    return this.#lists.map((list) => {
+  #ordersByKey(kind: 'writers' | 'sources'): ReadonlyMap<number, SessionOrder>[] {
+    const { readsByTxn, writes } = this.#reads;
+    return this.#txnsBySession.map((list) => {
       const orders = new Map<number, SessionOrder>();
       const add = (key: number, t: number, position: number) => {
         const order = orders.get(key) ?? new SessionOrder();
@@ -96,25 +102,27 @@ export class Sessions {
       };
       for (const [position, t] of list.entries()) {
         if (!this.#isOk(t)) continue;
-        if (what === 'writers') for (const key of writes[t]!) add(key, t, position);
-        else for (const { key, from } of of[t]!) if (from !== INITIAL) add(key, from, position);
+        if (kind === 'writers') for (const key of writes[t]!) add(key, t, position);
+        else
+          for (const { key, from } of readsByTxn[t]!)
+            if (from !== INITIAL) add(key, from, position);
       }
       return orders;
     });
   }
 
-  #alongSessions(
-    visible: 'own writes' | 'earlier reads',
+  #visitSessionRules(
+    rule: 'own writes' | 'earlier reads',
     { visitWriter, visitPrefix }: Visitor,
   ): void {
-    const orders = this.#ordersByKey(visible === 'own writes' ? 'writers' : 'sources');
-    for (const [t, list] of this.#reads.of.entries()) {
+    const orders = this.#ordersByKey(rule === 'own writes' ? 'writers' : 'sources');
+    for (const [t, list] of this.#reads.readsByTxn.entries()) {
       /** key → the writer that this transaction last read it from */
       const latest = new Map<number, number>();
       for (const read of list) {
         const order = orders[this.#session[t]!]?.get(read.key);
         if (order !== undefined) visitPrefix(order, order.countBelow(this.#positions[t]!), read);
-        if (visible === 'own writes') continue;
+        if (rule === 'own writes') continue;
         const earlier = latest.get(read.key);
         if (earlier !== undefined) visitWriter(earlier, read);
         if (read.from !== INITIAL) latest.set(read.key, read.from);
@@ -123,15 +131,15 @@ export class Sessions {
   }
 
   /** Applies the rules that depend on the other reads of the same transaction. */
-  #withinTransactions(visible: VisibilityRule, { visitWriter, visitPrefix }: Visitor): void {
-    const { of, writes } = this.#reads;
-    const usesOwnReadsOnly = visible === 'read in order' || visible === 'read together';
+  #visitTransactionRules(rule: VisibilityRule, { visitWriter, visitPrefix }: Visitor): void {
+    const { readsByTxn, writes } = this.#reads;
+    const usesOwnReadsOnly = rule === 'read in order' || rule === 'read together';
     const orders = usesOwnReadsOnly
       ? []
-      : this.#ordersByKey(visible === 'prefix' ? 'writers' : 'sources');
-    for (const list of of) {
+      : this.#ordersByKey(rule === 'prefix' ? 'writers' : 'sources');
+    for (const list of readsByTxn) {
       for (const [i, read] of list.entries()) {
-        const others = visible === 'read in order' ? list.slice(0, i) : list;
+        const others = rule === 'read in order' ? list.slice(0, i) : list;
         for (const { from } of others) {
           if (from === INITIAL) continue;
           if (usesOwnReadsOnly) {
@@ -140,7 +148,7 @@ export class Sessions {
           }
           const order = orders[this.#session[from]!]?.get(read.key);
           // For `sources`, the writer's own reads count too.
-          const end = this.#positions[from]! + (visible === 'sources' ? 1 : 0);
+          const end = this.#positions[from]! + (rule === 'sources' ? 1 : 0);
           if (order !== undefined) visitPrefix(order, order.countBelow(end), read);
         }
       }
@@ -151,18 +159,18 @@ export class Sessions {
    * Computes causal pasts with vector clocks. Visits only the latest writer of the key in each
    * chain, because the earlier ones precede it.
    */
-  #causalPast(visit: VisitWriter): void {
-    const { of, writes, tookEffect } = this.#reads;
+  #visitCausalPast(visit: VisitWriter): void {
+    const { readsByTxn, writes, tookEffect } = this.#reads;
     const edges = new Edges(tookEffect.length);
     this.addOrder(edges, { writesOnly: false });
-    for (const [t, list] of of.entries())
+    for (const [t, list] of readsByTxn.entries())
       for (const { from } of list) if (from !== INITIAL && from !== t) edges.add(from, t, WR);
-    const { of: component } = components(graphOf(edges), SESSION | WR);
-    const ordered = [...tookEffect.keys()].filter((t) => tookEffect[t] === 1);
+    const { componentOf: component } = findComponents(graphOf(edges), SESSION | WR);
+    const topologicalOrder = [...tookEffect.keys()].filter((t) => tookEffect[t] === 1);
     // An edge leads to a component with a lower number.
-    ordered.sort((a, b) => component[b]! - component[a]!);
+    topologicalOrder.sort((a, b) => component[b]! - component[a]!);
 
-    const { chains, chainOf, position } = this.#chains();
+    const { chains, chainOf, position } = this.#buildChains();
     /** transaction → its vector clock, which has one entry for each chain and counts itself */
     const clock = new Map<number, Int32Array>();
     /** key → chain → the positions of the key's writers in that chain */
@@ -174,45 +182,45 @@ export class Sessions {
           writers.set(key, positions);
           positions[chain]!.push(at);
         }
-    for (const t of ordered) {
-      const past = new Int32Array(chains.length);
+    for (const t of topologicalOrder) {
+      const vectorClock = new Int32Array(chains.length);
       const join = (other: number) => {
-        const theirs = clock.get(other);
-        if (theirs)
-          for (let chain = 0; chain < past.length; chain++)
-            past[chain] = Math.max(past[chain]!, theirs[chain]!);
+        const otherClock = clock.get(other);
+        if (otherClock)
+          for (let chain = 0; chain < vectorClock.length; chain++)
+            vectorClock[chain] = Math.max(vectorClock[chain]!, otherClock[chain]!);
       };
       const previous = this.#previous(t);
       if (previous !== undefined) join(previous);
-      for (const { from } of of[t]!) if (from !== INITIAL) join(from);
-      for (const read of of[t]!)
+      for (const { from } of readsByTxn[t]!) if (from !== INITIAL) join(from);
+      for (const read of readsByTxn[t]!)
         for (const [chain, positions] of (writers.get(read.key) ?? []).entries()) {
-          const at = lastBelow(positions, past[chain]!);
+          const at = lastBelow(positions, vectorClock[chain]!);
           if (at !== undefined) visit(chains[chain]![at]!, read);
         }
-      past[chainOf[t]!] = position[t]! + 1;
-      clock.set(t, past);
+      vectorClock[chainOf[t]!] = position[t]! + 1;
+      clock.set(t, vectorClock);
     }
   }
 
   /** Forms causal chains: one for each session, and one for each indeterminate transaction. */
-  #chains() {
+  #buildChains() {
     const chains: number[][] = [];
     const chainOf = new Int32Array(this.#session.length);
     const position = new Int32Array(this.#session.length);
-    const put = (t: number, chain: number) => {
+    const appendToChain = (t: number, chain: number) => {
       chainOf[t] = chain;
       position[t] = chains[chain]!.push(t) - 1;
     };
-    for (const list of this.#lists) {
-      const own = chains.push([]) - 1;
-      for (const t of list) put(t, this.#isOk(t) ? own : chains.push([]) - 1);
+    for (const list of this.#txnsBySession) {
+      const sessionChain = chains.push([]) - 1;
+      for (const t of list) appendToChain(t, this.#isOk(t) ? sessionChain : chains.push([]) - 1);
     }
     return { chains, chainOf, position };
   }
 
   #previous(t: number): number | undefined {
-    const list = this.#lists[this.#session[t]!]!;
+    const list = this.#txnsBySession[this.#session[t]!]!;
     let at = this.#positions[t]! - 1;
     while (at >= 0 && !this.#isOk(list[at]!)) at--;
     return list[at];

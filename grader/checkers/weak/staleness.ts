@@ -29,7 +29,7 @@ export interface Staleness {
 
 /** @throws MalformedHistory naming the line */
 export function stalenessOf(history: TransactionHistory, initial?: unknown): Staleness {
-  const { columns, of, writes } = readsFromOf(history, 'w', initial);
+  const { columns, readsByTxn, writes } = readsFromOf(history, 'w', initial);
   /** key → its acknowledged writers, by the time of the acknowledgement */
   const writers: number[][] = columns.keys.map(() => []);
   for (const [t, keys] of writes.entries())
@@ -38,28 +38,32 @@ export function stalenessOf(history: TransactionHistory, initial?: unknown): Sta
 
   const stale: StaleRead[] = [];
   let reads = 0;
-  for (const [reader, list] of of.entries())
+  for (const [reader, list] of readsByTxn.entries())
     for (const { key, from } of list) {
       reads++;
       const { callAt } = history[reader]!;
-      const since = from === INITIAL ? Number.NEGATIVE_INFINITY : history[from]!.returnAt;
+      const sourceReturnAt = from === INITIAL ? Number.NEGATIVE_INFINITY : history[from]!.returnAt;
       let versions = 0;
-      let first = Number.POSITIVE_INFINITY;
+      let firstOverwriteAt = Number.POSITIVE_INFINITY;
       const list = writers[key]!;
       // A write that was called after `since` also returned after it, so skip the earlier ones.
-      const start = firstAfter(since, list.length, (i) => history[list[i]!]!.returnAt);
+      const start = firstIndexAfter(
+        sourceReturnAt,
+        list.length,
+        (i) => history[list[i]!]!.returnAt,
+      );
       for (let i = start; i < list.length; i++) {
         const writer = list[i]!;
-        const { callAt: began, returnAt: acknowledged } = history[writer]!;
-        if (acknowledged >= callAt) break;
-        if (writer === from || writer === reader || began <= since) continue;
+        const { callAt: writeCallAt, returnAt: writeReturnAt } = history[writer]!;
+        if (writeReturnAt >= callAt) break;
+        if (writer === from || writer === reader || writeCallAt <= sourceReturnAt) continue;
         versions++;
-        first = Math.min(first, acknowledged);
+        firstOverwriteAt = Math.min(firstOverwriteAt, writeReturnAt);
       }
       if (versions === 0) continue;
       const name = columns.keys[key]!;
       const keyName = typeof name === 'number' ? name : String(name);
-      stale.push({ reader, key: keyName, versions, time: callAt - first });
+      stale.push({ reader, key: keyName, versions, time: callAt - firstOverwriteAt });
     }
   return {
     reads,
@@ -70,7 +74,7 @@ export function stalenessOf(history: TransactionHistory, initial?: unknown): Sta
 }
 
 /** The first of `count` ascending times that is greater than `time`. */
-function firstAfter(time: number, count: number, timeAt: (i: number) => number): number {
+function firstIndexAfter(time: number, count: number, timeAt: (i: number) => number): number {
   let [low, high] = [0, count];
   while (low < high) {
     const middle = (low + high) >> 1;

@@ -22,31 +22,36 @@ interface ObservedRead {
 
 /** Tries every arbitration order for one in which each read returns the newest visible write. */
 function holdsByBruteForce(history: TransactionHistory, model: WeakModel): boolean | 'impossible' {
-  const { keepsSessions, visible, ...row } = WEAK_MODELS[model];
-  const isIn = (operation: TransactionHistory[number]) => operation.outcome !== 'fail';
-  const written = (t: number, key: unknown) =>
-    microsOf(history[t]!).findLast(([f, k]) => f === 'w' && k === key)?.[2];
-  const all = [...history.keys()].filter((t) => isIn(history[t]!));
-  const reads = all.flatMap((reader) =>
-    microsOf(history[reader]!).flatMap(([f, key, value], i, micros): ObservedRead[] => {
-      const isOwn = micros.slice(0, i).some(([g, k]) => g === 'w' && k === key);
+  const { sessionOrderScope, visible, ...spec } = WEAK_MODELS[model];
+  const mayHaveCommitted = (operation: TransactionHistory[number]) => operation.outcome !== 'fail';
+  const lastWrittenValue = (t: number, key: unknown) =>
+    microOpsOf(history[t]!).findLast(([f, k]) => f === 'w' && k === key)?.[2];
+  const candidates = [...history.keys()].filter((t) => mayHaveCommitted(history[t]!));
+  const reads = candidates.flatMap((reader) =>
+    microOpsOf(history[reader]!).flatMap(([f, key, value], i, microOps): ObservedRead[] => {
+      const isOwn = microOps.slice(0, i).some(([g, k]) => g === 'w' && k === key);
       if (f !== 'r' || history[reader]!.outcome !== 'ok') return [];
-      const from = all.find((t) =>
-        microsOf(history[t]!).some(([g, k, v]) => g === 'w' && k === key && v === value),
+      const from = candidates.find((t) =>
+        microOpsOf(history[t]!).some(([g, k, v]) => g === 'w' && k === key && v === value),
       );
-      const seen = value === null ? undefined : (from ?? -1);
-      return isOwn && seen !== -1 ? [] : [{ reader, key, i, from: seen }];
+      const writer = value === null ? undefined : (from ?? -1);
+      return isOwn && writer !== -1 ? [] : [{ reader, key, i, from: writer }];
     }),
   );
   // The value was never written, or only by a failed transaction, or later by the reader itself.
   if (reads.some(({ from, reader }) => from === -1 || from === reader)) return 'impossible';
-  if ('forbids' in WEAK_MODELS[model] && all.some((t) => hasInternalAnomaly(history[t]!, model)))
+  if (
+    'forbids' in WEAK_MODELS[model] &&
+    candidates.some((t) => hasInternalAnomaly(history[t]!, model))
+  )
     return false;
-  const isWhole = ['monotonic-read-committed', 'session-read-atomic', 'causal'].includes(model);
+  const requiresAtomicity = ['monotonic-read-committed', 'session-read-atomic', 'causal'].includes(
+    model,
+  );
   const isFinal = ({ from, reader, key, i }: ObservedRead) =>
-    from === undefined || written(from, key) === microsOf(history[reader]!)[i]?.[2];
-  if (isWhole && !reads.every(isFinal)) return false;
-  const effective = all.filter(
+    from === undefined || lastWrittenValue(from, key) === microOpsOf(history[reader]!)[i]?.[2];
+  if (requiresAtomicity && !reads.every(isFinal)) return false;
+  const committedTxns = candidates.filter(
     (t) => history[t]!.outcome === 'ok' || reads.some(({ from }) => from === t),
   );
   const isEarlier = (a: number, b: number) =>
@@ -55,70 +60,74 @@ function holdsByBruteForce(history: TransactionHistory, model: WeakModel): boole
     history[a]!.outcome === 'ok' &&
     (history[a]!.callAt < history[b]!.callAt ||
       (history[a]!.callAt === history[b]!.callAt && a < b));
-  const writes = (t: number) => microsOf(history[t]!).some(([f]) => f === 'w');
+  const writes = (t: number) => microOpsOf(history[t]!).some(([f]) => f === 'w');
   const readFrom = (a: number, b: number) => reads.some((r) => r.reader === b && r.from === a);
-  const causes = new Set(
-    effective.flatMap((a) =>
-      effective
+  const happensBefore = new Set(
+    committedTxns.flatMap((a) =>
+      committedTxns
         .filter((b) => a !== b && (isEarlier(a, b) || readFrom(a, b)))
         .map((b) => `${a} ${b}`),
     ),
   );
-  for (const k of effective)
-    for (const a of effective)
-      for (const b of effective)
-        if (causes.has(`${a} ${k}`) && causes.has(`${k} ${b}`)) causes.add(`${a} ${b}`);
+  for (const k of committedTxns)
+    for (const a of committedTxns)
+      for (const b of committedTxns)
+        if (happensBefore.has(`${a} ${k}`) && happensBefore.has(`${k} ${b}`))
+          happensBefore.add(`${a} ${b}`);
 
   const isVisible = (w: number, { reader, i }: { reader: number; i: number }): boolean =>
     visible.some((rule) => {
-      const together = reads.filter((r) => r.reader === reader && r.from !== undefined);
+      const sameTxnReads = reads.filter((r) => r.reader === reader && r.from !== undefined);
       if (rule === 'own writes') return isEarlier(w, reader);
       if (rule === 'earlier reads') return false;
-      if (rule === 'read in order') return together.some((r) => r.i < i && r.from === w);
-      if (rule === 'read together') return together.some((r) => r.from === w);
-      if (rule === 'prefix') return together.some((r) => isEarlier(w, r.from!));
+      if (rule === 'read in order') return sameTxnReads.some((r) => r.i < i && r.from === w);
+      if (rule === 'read together') return sameTxnReads.some((r) => r.from === w);
+      if (rule === 'prefix') return sameTxnReads.some((r) => isEarlier(w, r.from!));
       if (rule === 'sources') return false;
-      return causes.has(`${w} ${reader}`);
+      return happensBefore.has(`${w} ${reader}`);
     });
   /** Whether the write must be visible because an earlier read of this key returned it. */
-  const isSeen = (w: number, { reader, key, i }: ObservedRead): boolean =>
+  const isVisibleByEarlierRead = (w: number, { reader, key, i }: ObservedRead): boolean =>
     visible.some((rule) => {
-      const saw = (t: number) => reads.some((r) => r.reader === t && r.key === key && r.from === w);
+      const hasReadWrite = (t: number) =>
+        reads.some((r) => r.reader === t && r.key === key && r.from === w);
       const hadSeen = reads.some(
         (r) => r.reader === reader && r.key === key && r.i < i && r.from === w,
       );
       if (rule === 'earlier reads')
-        return hadSeen || effective.some((t) => isEarlier(t, reader) && saw(t));
+        return hadSeen || committedTxns.some((t) => isEarlier(t, reader) && hasReadWrite(t));
       if (rule !== 'sources') return false;
       const sources = reads
         .filter((r) => r.reader === reader && r.from !== undefined)
         .map((r) => r.from!);
-      return sources.some((s) => saw(s) || effective.some((t) => isEarlier(t, s) && saw(t)));
+      return sources.some(
+        (s) => hasReadWrite(s) || committedTxns.some((t) => isEarlier(t, s) && hasReadWrite(t)),
+      );
     });
   const mustPrecede = (a: number, b: number): boolean =>
     readFrom(a, b) ||
-    (keepsSessions === 'all' && isEarlier(a, b)) ||
-    (keepsSessions === 'writes' && isEarlier(a, b) && writes(a) && writes(b)) ||
-    ('writesFollowReads' in row &&
+    (sessionOrderScope === 'all' && isEarlier(a, b)) ||
+    (sessionOrderScope === 'writes' && isEarlier(a, b) && writes(a) && writes(b)) ||
+    ('writesFollowReads' in spec &&
       writes(b) &&
-      effective.some((t) => isEarlier(t, b) && readFrom(a, t)));
+      committedTxns.some((t) => isEarlier(t, b) && readFrom(a, t)));
 
   const canExtend = (order: readonly number[]): boolean => {
-    if (order.length === effective.length) {
-      const at = new Map(order.map((t, i) => [t, i]));
+    if (order.length === committedTxns.length) {
+      const positions = new Map(order.map((t, i) => [t, i]));
       return reads.every((read) =>
-        effective.every((w) => {
-          if (w === read.from || w === read.reader || written(w, read.key) === undefined)
+        committedTxns.every((w) => {
+          if (w === read.from || w === read.reader || lastWrittenValue(w, read.key) === undefined)
             return true;
-          if (!isVisible(w, read) && !isSeen(w, read)) return true;
-          return read.from !== undefined && at.get(w)! < at.get(read.from)!;
+          if (!isVisible(w, read) && !isVisibleByEarlierRead(w, read)) return true;
+          return read.from !== undefined && positions.get(w)! < positions.get(read.from)!;
         }),
       );
     }
-    return effective.some(
+    return committedTxns.some(
       (t) =>
         !order.includes(t) &&
-        effective.every((op) => op === t || order.includes(op) || !mustPrecede(op, t)) &&
+        committedTxns.every((op) => op === t || order.includes(op) || !mustPrecede(op, t)) &&
         canExtend([...order, t]),
     );
   };
@@ -128,19 +137,19 @@ function holdsByBruteForce(history: TransactionHistory, model: WeakModel): boole
 /** Whether a read contradicts what its own transaction did to the key before. */
 function hasInternalAnomaly(operation: TransactionHistory[number], model: WeakModel): boolean {
   if (operation.outcome !== 'ok') return false;
-  const micros = microsOf(operation);
-  return micros.some(([f, key, value], i) => {
-    const before = micros.slice(0, i).filter(([, k]) => k === key);
-    const own = before.filter(([g]) => g === 'w').map(([, , v]) => v);
+  const microOps = microOpsOf(operation);
+  return microOps.some(([f, key, value], i) => {
+    const earlierOps = microOps.slice(0, i).filter(([, k]) => k === key);
+    const ownWrites = earlierOps.filter(([g]) => g === 'w').map(([, , v]) => v);
     if (f !== 'r') return false;
     if (model === 'monotonic-reads')
-      return value === null && before.some(([g, , v]) => g === 'r' && v !== null);
-    if (own.length === 0 || value === own.at(-1)) return false;
-    return model !== 'read-your-writes' || value === null || own.includes(value);
+      return value === null && earlierOps.some(([g, , v]) => g === 'r' && v !== null);
+    if (ownWrites.length === 0 || value === ownWrites.at(-1)) return false;
+    return model !== 'read-your-writes' || value === null || ownWrites.includes(value);
   });
 }
 
-function microsOf({
+function microOpsOf({
   outcome,
   input,
   output,
@@ -176,8 +185,8 @@ test.each([
   ['a lost update', parse('a r x, w x 1\n| b r x, w x 2', false), 3],
   ['a long fork', parse('a w x 1\n| b w y 1\n| c r x 1, r y\n| d r x, r y 1', false), 3],
   ['a long serializable history', generateTransactions(1000, 'w', 0), 3],
-])('read committed, read atomic and causal form a hierarchy: %s', (_, history, modelsHeld) => {
+])('read committed, read atomic and causal form a hierarchy: %s', (_, history, satisfiedCount) => {
   const models = ['monotonic-read-committed', 'session-read-atomic', 'causal'] as const;
   const verdicts = models.map((model) => checkWeak(history, { model, write: 'w' }).verdict);
-  expect(verdicts).toEqual(models.map((_, i) => (i < modelsHeld ? 'ok' : 'violated')));
+  expect(verdicts).toEqual(models.map((_, i) => (i < satisfiedCount ? 'ok' : 'violated')));
 });

@@ -81,20 +81,20 @@ const UNLOCATED_ERROR =
   /found packages|import cycle|build constraints|relocation target|invalid reference|NUL in input/;
 
 function problemsIn(output: string, files: GoModule): BuildProblem[] {
-  const oneLine = (text: string) => text.trim().replaceAll(/\n\s*/g, '; ');
-  const located = [...output.matchAll(LOCATED_ERROR)].map(
+  const toOneLine = (text: string) => text.trim().replaceAll(/\n\s*/g, '; ');
+  const locatedProblems = [...output.matchAll(LOCATED_ERROR)].map(
     ([, path = '', line, column = '', text = '']) => {
       const file = path.replaceAll('\\', '/');
-      const [, missing] = /(?:provides|providing) package ([^\s;:]+)/.exec(text) ?? [];
+      const [, missingPackage] = /(?:provides|providing) package ([^\s;:]+)/.exec(text) ?? [];
       return {
         where: `${file}:${line}${column}`,
-        text: missing
-          ? `${missing} is not in the standard library, and a lab has no other modules`
-          : oneLine(text),
+        text: missingPackage
+          ? `${missingPackage} is not in the standard library, and a lab has no other modules`
+          : toOneLine(text),
         line: files.get(file)?.split('\n')[Number(line) - 1]?.trim() ?? '',
       };
     },
   );
-  if (located.length > 0 || !UNLOCATED_ERROR.test(output)) return located;
-  return [{ where: '', text: oneLine(output) }];
+  if (locatedProblems.length > 0 || !UNLOCATED_ERROR.test(output)) return locatedProblems;
+  return [{ where: '', text: toOneLine(output) }];
 }

@@ -8,9 +8,9 @@ import { describeBlocked } from './tracebacks.ts';
 
 /** Returns the type, the id, a name and the payload, with a line break between them. */
 export function encodeEvent(event: NodeEvent): Buffer {
-  const head = `${event.type}\n${'id' in event ? event.id : 0}\n`;
+  const header = `${event.type}\n${'id' in event ? event.id : 0}\n`;
   const withJson = (name: string, value: unknown) =>
-    Buffer.from(`${head}${name}\n${JSON.stringify(value)}`);
+    Buffer.from(`${header}${name}\n${JSON.stringify(value)}`);
   switch (event.type) {
     case 'boot':
       return withJson(event.node, event.peers);
@@ -22,7 +22,7 @@ export function encodeEvent(event: NodeEvent): Buffer {
       return withJson('', event.body);
     case 'disk': {
       const status = event.error ?? (event.data === null ? 'done' : 'data');
-      return Buffer.from(`${head}${status}\n${event.data ?? ''}`, 'latin1');
+      return Buffer.from(`${header}${status}\n${event.data ?? ''}`, 'latin1');
     }
     default:
       return withJson('', null);
@@ -30,43 +30,44 @@ export function encodeEvent(event: NodeEvent): Buffer {
 }
 
 /** The offsets of the fields of the struct `effect`. */
-const FIELDS = { kind: 0, name: 16, target: 32, id: 48, amount: 56, payload: 64 };
+const FIELD_OFFSETS = { kind: 0, name: 16, target: 32, id: 48, amount: 56, payload: 64 };
 
 /** @throws {NodeFailure} */
 export function decodeEffect(memory: GoMemory, address: number): Effect {
-  const text = (field: keyof typeof FIELDS) => memory.string(address + FIELDS[field]);
-  const json = (): unknown => JSON.parse(text('payload'));
-  const id = memory.int(address + FIELDS.id);
-  const amount = Math.max(0, memory.int(address + FIELDS.amount));
-  const type = text('kind');
+  const readText = (field: keyof typeof FIELD_OFFSETS) =>
+    memory.readString(address + FIELD_OFFSETS[field]);
+  const readJson = (): unknown => JSON.parse(readText('payload'));
+  const id = memory.readInt(address + FIELD_OFFSETS.id);
+  const amount = Math.max(0, memory.readInt(address + FIELD_OFFSETS.amount));
+  const type = readText('kind');
   switch (type) {
     case 'call':
       return {
         type,
         id,
-        to: text('target'),
-        method: text('name'),
-        body: json(),
+        to: readText('target'),
+        method: readText('name'),
+        body: readJson(),
         timeoutMs: amount / 1000,
       };
     case 'reply':
-      return { type, id, body: json() };
+      return { type, id, body: readJson() };
     case 'unserved':
       return { type, id };
     case 'emit':
-      return { type, name: text('name'), value: json() };
+      return { type, name: readText('name'), value: readJson() };
     case 'return':
-      return { type, id, value: json() };
+      return { type, id, value: readJson() };
     case 'state':
-      return { type, value: json() };
+      return { type, value: readJson() };
     case 'log':
-      return { type, text: text('payload') };
+      return { type, text: readText('payload') };
     case 'blocked':
-      throw new NodeFailure('contract', describeBlocked(text('name'), text('payload')));
+      throw new NodeFailure('contract', describeBlocked(readText('name'), readText('payload')));
   }
   const operation = DISK_OPERATIONS.find((name) => name === type);
   if (operation === undefined) throw new NodeFailure('contract', `there is no effect "${type}"`);
-  const data = memory.string(address + FIELDS.payload, 'latin1');
-  const file = memory.string(address + FIELDS.target, 'latin1');
+  const data = memory.readString(address + FIELD_OFFSETS.payload, 'latin1');
+  const file = memory.readString(address + FIELD_OFFSETS.target, 'latin1');
   return { type: 'disk', id, operation, file, data, sizeBytes: amount };
 }

@@ -7,7 +7,7 @@ import { loadLab } from '../../lab/load.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 import { openLoaded } from '../../runners/simulation/open.ts';
 import type { SimulationSession } from '../../runners/simulation/session.ts';
-import { loadSubmission, SubmissionProblems } from '../../submission/load.ts';
+import { loadSubmission, SubmissionBuildError } from '../../submission/load.ts';
 import { describeWithGo } from '../../testing/go.ts';
 import { goSkeletonFolder } from '../language.ts';
 import { goVersion } from './build.ts';
@@ -25,16 +25,16 @@ describeWithGo('a node in Go', () => {
   let session: SimulationSession;
   beforeAll(async () => {
     const result = await loadSubmission(lab, `${import.meta.dirname}/testdata`);
-    if ('problems' in result) throw new SubmissionProblems(result.problems);
+    if ('problems' in result) throw new SubmissionBuildError(result.problems);
     loaded = result.loaded;
     session = await openLoaded(lab, loaded);
   }, 600_000);
 
   /** Runs a behaviour on one node, before and after a restart. */
-  async function show(behaviour: string, { seed = 1, on = session } = {}) {
+  async function runBehaviour(behaviour: string, { seed = 1, targetSession = session } = {}) {
     const run: Scenario['run'] = (cluster) => {
       const [node = ''] = cluster.nodes;
-      for (let life = 0; life < 2; life++) {
+      for (let incarnation = 0; incarnation < 2; incarnation++) {
         cluster.invoke(node, 'propose', behaviour);
         cluster.run(2000);
         cluster.crash(node);
@@ -42,7 +42,7 @@ describeWithGo('a node in Go', () => {
       }
     };
     const scenario = { id: 'A1', title: behaviour, points: 1, nodes: 2, lookAt: '', run };
-    const { result, trace } = await on.run(scenario, seed, {
+    const { result, trace } = await targetSession.run(scenario, seed, {
       keepTrace: true,
       locatesEndlessLoops: true,
     });
@@ -53,14 +53,14 @@ describeWithGo('a node in Go', () => {
   }
 
   test('a crash resets global variables', async () => {
-    expect((await show('count')).logs).toEqual(['1', '1']);
+    expect((await runBehaviour('count')).logs).toEqual(['1', '1']);
   });
 
   test('the seed decides random numbers, select and the order of maps', async () => {
-    const first = await show('chance', { on: await openLoaded(lab, loaded) });
-    await show('garbage');
-    expect(await show('chance')).toEqual(first);
-    expect((await show('chance', { seed: 2 })).logs).not.toEqual(first.logs);
+    const first = await runBehaviour('chance', { targetSession: await openLoaded(lab, loaded) });
+    await runBehaviour('garbage');
+    expect(await runBehaviour('chance')).toEqual(first);
+    expect((await runBehaviour('chance', { seed: 2 })).logs).not.toEqual(first.logs);
   });
 
   test.each([
@@ -71,7 +71,10 @@ describeWithGo('a node in Go', () => {
     ['file', ['open notes.txt: not implemented on js']],
     ['garbage', ['collected']],
   ])('%s works', async (behaviour, logs) => {
-    expect(await show(behaviour)).toMatchObject({ verdict: 'passed', logs: [...logs, ...logs] });
+    expect(await runBehaviour(behaviour)).toMatchObject({
+      verdict: 'passed',
+      logs: [...logs, ...logs],
+    });
   });
 
   test.each([
@@ -89,13 +92,13 @@ describeWithGo('a node in Go', () => {
     ['poll', /did not return, and was at func Raft\.show/],
     ['memory', /more than 256 MB/],
   ])('%s is a finding', async (behaviour, evidence) => {
-    expect((await show(behaviour)).finding?.evidence).toMatch(evidence);
-    expect((await show('count')).verdict).toBe('passed');
+    expect((await runBehaviour(behaviour)).finding?.evidence).toMatch(evidence);
+    expect((await runBehaviour('count')).verdict).toBe('passed');
   });
 
   test('an endless loop is cut off, and its function is named', async () => {
-    const on = await openLoaded(lab, loaded, { runTimeoutMs: 4000 });
-    expect((await show('loop', { on })).finding?.evidence).toMatch(
+    const targetSession = await openLoaded(lab, loaded, { runTimeoutMs: 4000 });
+    expect((await runBehaviour('loop', { targetSession })).finding?.evidence).toMatch(
       /did not return, and was at func Raft\.show/,
     );
   });

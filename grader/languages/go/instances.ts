@@ -39,39 +39,39 @@ export class GoInstance {
 
   constructor(module: object) {
     const modules: Record<string, Imports> = Object.create(null);
-    for (const { module: from, name } of WebAssembly.Module.imports(module)) {
+    for (const { module: moduleName, name } of WebAssembly.Module.imports(module)) {
       const key = name.slice(name.lastIndexOf('.') + 1);
       const forward = (address: number) => {
         if (!Object.hasOwn(this.imports, key))
           throw new NodeFailure('contract', `it uses ${name}, which a node does not have`);
         this.imports[key]?.(address);
       };
-      modules[from] = { ...modules[from], [name]: forward };
+      modules[moduleName] = { ...modules[moduleName], [name]: forward };
     }
     this.exports = new WebAssembly.Instance(module, modules).exports;
     this.memory = new GoMemory(this.exports.mem);
   }
 }
 
-export class GoInstances {
+export class GoInstancePool {
   readonly #module: object;
   readonly #initialMemory: Buffer;
-  readonly #idle: GoInstance[];
+  readonly #idleInstances: GoInstance[];
 
   constructor(wasm: Uint8Array) {
     this.#module = new WebAssembly.Module(wasm);
     const first = new GoInstance(this.#module);
     this.#initialMemory = Buffer.from(first.memory.bytes);
-    this.#idle = [first];
+    this.#idleInstances = [first];
   }
 
   acquire(): GoInstance {
-    const instance = this.#idle.pop();
+    const instance = this.#idleInstances.pop();
     instance?.memory.bytes.fill(0, this.#initialMemory.length).set(this.#initialMemory);
     return instance ?? new GoInstance(this.#module);
   }
 
   release(instance: GoInstance): void {
-    if (instance.memory.bytes.length <= REUSED_BYTES_MAX) this.#idle.push(instance);
+    if (instance.memory.bytes.length <= REUSED_BYTES_MAX) this.#idleInstances.push(instance);
   }
 }

@@ -14,23 +14,23 @@ export class GoMemory {
     return this.#bytes;
   }
 
-  int(address: number): number {
+  readInt(address: number): number {
     return this.bytes.readUInt32LE(address) + this.bytes.readInt32LE(address + 4) * 2 ** 32;
   }
 
-  setInt(address: number, value: number): void {
+  writeInt(address: number, value: number): void {
     this.bytes.writeUInt32LE(value >>> 0, address);
     this.bytes.writeInt32LE(Math.floor(value / 2 ** 32), address + 4);
   }
 
   /** A view of the `[]byte` whose header is at `address`. */
   slice(address: number): Buffer {
-    const start = this.int(address);
-    return this.bytes.subarray(start, start + this.int(address + 8));
+    const start = this.readInt(address);
+    return this.bytes.subarray(start, start + this.readInt(address + 8));
   }
 
-  string(address: number, encoding: 'utf8' | 'latin1' = 'utf8'): string {
-    const start = this.int(address);
-    return this.bytes.toString(encoding, start, start + this.int(address + 8));
+  readString(address: number, encoding: 'utf8' | 'latin1' = 'utf8'): string {
+    const start = this.readInt(address);
+    return this.bytes.toString(encoding, start, start + this.readInt(address + 8));
   }
 }

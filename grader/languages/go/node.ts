@@ -13,7 +13,7 @@ import {
   NodeFailure,
 } from '../protocol.ts';
 import { decodeEffect, encodeEvent } from './encoding.ts';
-import { type GoInstance, GoInstances, type Imports } from './instances.ts';
+import { type GoInstance, GoInstancePool, type Imports } from './instances.ts';
 import { createSyscallJs } from './syscall-js.ts';
 import { describeExit } from './tracebacks.ts';
 
@@ -27,13 +27,13 @@ const CLOCK_READS_MAX = 300_000;
 const OUTPUT_CHARS_MAX = 100_000;
 
 /** Compiles a program, and returns the function that starts an incarnation of it. */
-export function goNodesOf(wasm: Uint8Array): () => ForeignNode {
-  const instances = new GoInstances(wasm);
+export function createGoNodeFactory(wasm: Uint8Array): () => ForeignNode {
+  const instances = new GoInstancePool(wasm);
   return () => new GoNode(instances);
 }
 
 class GoNode implements ForeignNode {
-  readonly #instances: GoInstances;
+  readonly #instances: GoInstancePool;
   readonly #instance: GoInstance;
   readonly #hasCallbacks: () => boolean;
   #random = new SeededRandom(0);
@@ -50,7 +50,7 @@ class GoNode implements ForeignNode {
   #effects: Effect[] = [];
   #runtimeOutput = '';
 
-  constructor(instances: GoInstances) {
+  constructor(instances: GoInstancePool) {
     this.#instances = instances;
     this.#instance = instances.acquire();
     const syscalls = createSyscallJs(this.#instance.memory, (bytes) => this.#log(String(bytes)));
@@ -107,7 +107,7 @@ class GoNode implements ForeignNode {
 
   #updateTimer(): void {
     const dueMs = Math.min(...this.#wakeUpsMs.values());
-    // Go asks anew in each event, and rounds up to milliseconds, so the same deadline varies.
+    // Go re-arms its timer in each event, rounded up to a millisecond, so a deadline can jitter.
     if (dueMs === this.#timer.dueMs || Math.abs(dueMs - this.#timer.dueMs) < 1) return;
     this.#effects.push({ type: 'clearTimer', id: this.#timer.id });
     this.#timer = { id: this.#timer.id + 1, dueMs };
@@ -125,18 +125,18 @@ class GoNode implements ForeignNode {
       nanotime1: (sp) => {
         if (++this.#clockReads > CLOCK_READS_MAX)
           throw new NodeProcessError('hangs', 'busy waiting', new Error().stack);
-        memory.setInt(sp + 8, Math.round((CLOCK_OFFSET_MS + this.#clocks.monotonicMs) * 1e6));
+        memory.writeInt(sp + 8, Math.round((CLOCK_OFFSET_MS + this.#clocks.monotonicMs) * 1e6));
       },
       walltime: (sp) => {
         const seconds = Math.floor(this.#clocks.wallMs / 1000);
-        memory.setInt(sp + 8, seconds);
+        memory.writeInt(sp + 8, seconds);
         memory.bytes.writeInt32LE(
           Math.floor((this.#clocks.wallMs - seconds * 1000) * 1e6),
           sp + 16,
         );
       },
       scheduleTimeoutEvent: (sp) => {
-        this.#wakeUpsMs.set(++this.#wakeUpCount, this.#clocks.monotonicMs + memory.int(sp + 8));
+        this.#wakeUpsMs.set(++this.#wakeUpCount, this.#clocks.monotonicMs + memory.readInt(sp + 8));
         memory.bytes.writeInt32LE(this.#wakeUpCount, sp + 16);
       },
       clearTimeoutEvent: (sp) => this.#wakeUpsMs.delete(memory.bytes.readInt32LE(sp + 8)),
@@ -150,7 +150,7 @@ class GoNode implements ForeignNode {
       },
       wasmWrite: (sp) => {
         if (this.#runtimeOutput.length > OUTPUT_CHARS_MAX) return;
-        const start = memory.int(sp + 16);
+        const start = memory.readInt(sp + 16);
         const end = start + memory.bytes.readInt32LE(sp + 24);
         this.#runtimeOutput += memory.bytes.toString('utf8', start, end);
       },

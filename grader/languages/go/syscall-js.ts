@@ -47,15 +47,17 @@ export function createSyscallJs(memory: GoMemory, print: (bytes: Buffer) => void
     memory.bytes.writeUInt32LE(NAN_BITS | type, address + 4);
   }
 
-  const loadAll = (address: number) =>
-    Array.from({ length: memory.int(address + 8) }, (_, i) => load(memory.int(address) + 8 * i));
+  const loadValueSlice = (address: number) =>
+    Array.from({ length: memory.readInt(address + 8) }, (_, i) =>
+      load(memory.readInt(address) + 8 * i),
+    );
   const loadArray = (address: number) => [load(address)].flat();
   const loadBytes = (address: number) => {
     const value = load(address);
     return Buffer.isBuffer(value) ? value : Buffer.alloc(0);
   };
 
-  function succeed(address: number, value: Value): void {
+  function storeSuccess(address: number, value: Value): void {
     store(address, value);
     memory.bytes.writeUInt8(1, address + 8);
   }
@@ -73,27 +75,31 @@ export function createSyscallJs(memory: GoMemory, print: (bytes: Buffer) => void
 
   const imports: Record<string, (sp: number) => void> = {
     finalizeRef: (sp) => values.delete(memory.bytes.readUInt32LE(sp + 8)),
-    stringVal: (sp) => store(sp + 24, memory.string(sp + 8)),
+    stringVal: (sp) => store(sp + 24, memory.readString(sp + 8)),
     valueGet(sp) {
       const target = load(sp + 8);
       // Go reads only `_pendingEvent` of this object.
       if (target === go) store(sp + 32, callbacks.shift() ?? null);
-      else store(sp + 32, target instanceof Map ? target.get(memory.string(sp + 16)) : undefined);
+      else
+        store(sp + 32, target instanceof Map ? target.get(memory.readString(sp + 16)) : undefined);
     },
     valueSet: () => {},
-    valueIndex: (sp) => store(sp + 24, loadArray(sp + 8)[memory.int(sp + 16)]),
-    valueLength: (sp) => memory.setInt(sp + 16, loadArray(sp + 8).length),
+    valueIndex: (sp) => store(sp + 24, loadArray(sp + 8)[memory.readInt(sp + 16)]),
+    valueLength: (sp) => memory.writeInt(sp + 16, loadArray(sp + 8).length),
     valueCall: (sp) =>
-      succeed(sp + 56, call(load(sp + 8), memory.string(sp + 16), loadAll(sp + 32))),
-    valueNew: (sp) => succeed(sp + 40, Buffer.alloc(Number(loadAll(sp + 16)[0]))),
+      storeSuccess(
+        sp + 56,
+        call(load(sp + 8), memory.readString(sp + 16), loadValueSlice(sp + 32)),
+      ),
+    valueNew: (sp) => storeSuccess(sp + 40, Buffer.alloc(Number(loadValueSlice(sp + 16)[0]))),
     valuePrepareString(sp) {
       const bytes = Buffer.from(String(load(sp + 8)));
       store(sp + 16, bytes);
-      memory.setInt(sp + 24, bytes.length);
+      memory.writeInt(sp + 24, bytes.length);
     },
     valueLoadString: (sp) => loadBytes(sp + 8).copy(memory.slice(sp + 16)),
     copyBytesToJS(sp) {
-      memory.setInt(sp + 40, memory.slice(sp + 16).copy(loadBytes(sp + 8)));
+      memory.writeInt(sp + 40, memory.slice(sp + 16).copy(loadBytes(sp + 8)));
       memory.bytes.writeUInt8(1, sp + 48);
     },
   };

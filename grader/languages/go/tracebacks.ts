@@ -1,11 +1,11 @@
 /** Turns the tracebacks of Go's runtime into one sentence that names the student's lines. */
 
 /** A frame in the module `lab`, outside of its given files. */
-const OWN_FRAME = /^\t(?:lab|\.)\/(?!faultlab\/|contract\.go)(\S+\.go:\d+)/gm;
+const STUDENT_FRAME = /^\t(?:lab|\.)\/(?!faultlab\/|contract\.go)(\S+\.go:\d+)/gm;
 const FRAMES_SHOWN = 3;
 
 function locationIn(traceback: string): string {
-  const frames = new Set([...traceback.matchAll(OWN_FRAME)].map(([, frame]) => frame));
+  const frames = new Set([...traceback.matchAll(STUDENT_FRAME)].map(([, frame]) => frame));
   const [first, ...callers] = [...frames].slice(0, FRAMES_SHOWN);
   if (first === undefined) return '';
   return ` at ${first}${callers.length > 0 ? ` (from ${callers.join(', ')})` : ''}`;
@@ -21,7 +21,7 @@ export function describeExit(code: number, output: string): string {
 }
 
 /** What a goroutine may wait for while it holds a mutex, most likely first. */
-const WAITS = [
+const BLOCKING_CALLS = [
   ['the disk', 'faultlab.Disk.'],
   ['a reply', 'faultlab.(*Node).Call'],
   ['time.Sleep', 'time.Sleep'],
@@ -30,15 +30,17 @@ const WAITS = [
 /** Explains why a method has not returned. `dump` has the stacks of all goroutines. */
 export function describeBlocked(method: string, dump: string): string {
   const goroutines = goroutinesIn(dump);
-  const blocked = goroutines.find((stack) => stack.includes('faultlab.(*Node).immediately')) ?? '';
-  const what = `${method} must return at once, but is blocked${locationIn(blocked)}`;
-  if (!blocked.includes('Mutex)')) return what;
-  const suspects = WAITS.flatMap(([wait, frame]) => {
+  const blockedStack =
+    goroutines.find((stack) => stack.includes('faultlab.(*Node).immediately')) ?? '';
+  const summary = `${method} must return at once, but is blocked${locationIn(blockedStack)}`;
+  if (!blockedStack.includes('Mutex)')) return summary;
+  const waitDescriptions = BLOCKING_CALLS.flatMap(([resource, frame]) => {
     const stack = goroutines.find((other) => other.includes(frame));
-    return stack === undefined ? [] : `for ${wait}${locationIn(stack)}`;
+    return stack === undefined ? [] : `for ${resource}${locationIn(stack)}`;
   });
-  const others = suspects.length > 0 ? `. Goroutines wait ${suspects.join('; ')}` : '';
-  return `${what}. The mutex was locked twice, never unlocked, or is held during a wait${others}`;
+  const waitsText =
+    waitDescriptions.length > 0 ? `. Goroutines wait ${waitDescriptions.join('; ')}` : '';
+  return `${summary}. The mutex was locked twice, never unlocked, or is held during a wait${waitsText}`;
 }
 
 /**

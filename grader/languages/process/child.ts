@@ -14,11 +14,11 @@ import { NodeFailure } from '../protocol.ts';
 /** FIFOs are created in batches, because that requires spawning a process. */
 const FIFOS_PER_BATCH = 32;
 const spareFifos: Fifo[] = [];
-const chunk = Buffer.alloc(64 * 1024);
-const ANSWER_MB_MAX = 32;
+const readBuffer = Buffer.alloc(64 * 1024);
+const RESPONSE_MB_MAX = 32;
 const STDERR_TAIL_BYTES = 400;
 
-export class Child {
+export class SyncChildProcess {
   readonly #process: ChildProcess;
   readonly #stdinFd: number;
   readonly #stdoutFd: number;
@@ -27,7 +27,7 @@ export class Child {
   /** The complete lines that are not read yet, the next one last. */
   #lines: string[] = [];
   #partialLine = '';
-  #answerBytes = 0;
+  #responseBytes = 0;
 
   constructor({ command, cwd, env }: ProcessProgram) {
     if (spareFifos.length === 0) spareFifos.push(...openFifos(FIFOS_PER_BATCH));
@@ -52,7 +52,7 @@ export class Child {
   }
 
   write(line: string): void {
-    this.#answerBytes = 0;
+    this.#responseBytes = 0;
     try {
       writeFileSync(this.#stdinFd, line);
     } catch (error) {
@@ -64,12 +64,15 @@ export class Child {
   /** Returns undefined once the process has ended. @throws {NodeFailure} */
   readLine(): string | undefined {
     while (this.#lines.length === 0) {
-      const count = readSync(this.#stdoutFd, chunk);
-      if (count === 0) return undefined;
-      this.#answerBytes += count;
-      if (this.#answerBytes > ANSWER_MB_MAX * 2 ** 20)
-        throw new NodeFailure('contract', `it printed more than ${ANSWER_MB_MAX} MB in one event`);
-      const lines = this.#decoder.write(chunk.subarray(0, count)).split('\n');
+      const bytesRead = readSync(this.#stdoutFd, readBuffer);
+      if (bytesRead === 0) return undefined;
+      this.#responseBytes += bytesRead;
+      if (this.#responseBytes > RESPONSE_MB_MAX * 2 ** 20)
+        throw new NodeFailure(
+          'contract',
+          `it printed more than ${RESPONSE_MB_MAX} MB in one event`,
+        );
+      const lines = this.#decoder.write(readBuffer.subarray(0, bytesRead)).split('\n');
       lines[0] = this.#partialLine + lines[0];
       this.#partialLine = lines.pop() ?? '';
       this.#lines = lines.reverse();
@@ -80,8 +83,8 @@ export class Child {
   /** The end of its standard error, as one line. */
   stderrTail(): string {
     const position = Math.max(0, fstatSync(this.#stderrFd).size - STDERR_TAIL_BYTES);
-    const count = readSync(this.#stderrFd, chunk, 0, STDERR_TAIL_BYTES, position);
-    const text = chunk.toString('utf8', 0, count).trim().replaceAll(/\s+/g, ' ');
+    const bytesRead = readSync(this.#stderrFd, readBuffer, 0, STDERR_TAIL_BYTES, position);
+    const text = readBuffer.toString('utf8', 0, bytesRead).trim().replaceAll(/\s+/g, ' ');
     return position > 0 ? `…${text}` : text;
   }
 

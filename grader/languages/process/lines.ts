@@ -22,22 +22,24 @@ const id = z.int32().nonnegative();
 const name = z.string().min(1);
 const value = z.unknown().default(null);
 const DELAY_MS_MAX = 2 ** 31;
-const lineOf = <Type extends string, Fields extends z.ZodRawShape>(type: Type, fields: Fields) =>
-  z.strictObject({ type: z.literal(type), ...fields });
+const lineSchema = <Type extends string, Fields extends z.ZodRawShape>(
+  type: Type,
+  fields: Fields,
+) => z.strictObject({ type: z.literal(type), ...fields });
 
-const LINE = z.discriminatedUnion('type', [
-  lineOf('setTimer', { id, delayMs: z.number().nonnegative().max(DELAY_MS_MAX) }),
-  lineOf('clearTimer', { id }),
-  lineOf('call', {
+const LINE_SCHEMA = z.discriminatedUnion('type', [
+  lineSchema('setTimer', { id, delayMs: z.number().nonnegative().max(DELAY_MS_MAX) }),
+  lineSchema('clearTimer', { id }),
+  lineSchema('call', {
     id,
     to: name,
     method: name,
     body: value,
     timeoutMs: z.number().positive().max(DELAY_MS_MAX),
   }),
-  lineOf('reply', { id, body: value }),
-  lineOf('unserved', { id }),
-  lineOf('disk', {
+  lineSchema('reply', { id, body: value }),
+  lineSchema('unserved', { id }),
+  lineSchema('disk', {
     id,
     operation: z.enum(DISK_OPERATIONS),
     file: name.default('.'),
@@ -47,24 +49,27 @@ const LINE = z.discriminatedUnion('type', [
   }).refine(({ operation, to }) => (operation === 'rename') === (to !== undefined), {
     error: 'a rename needs "to", and no other operation has it',
   }),
-  lineOf('emit', { name, value }),
-  lineOf('return', { id, value }),
-  lineOf('state', { value }),
-  lineOf('log', { text: z.string() }),
-  lineOf('done', {}),
+  lineSchema('emit', { name, value }),
+  lineSchema('return', { id, value }),
+  lineSchema('state', { value }),
+  lineSchema('log', { text: z.string() }),
+  lineSchema('done', {}),
 ]);
 
 /** Returns undefined for the line that ends an event. @throws {NodeFailure} */
 export function parseEffect(line: string): Effect | undefined {
-  const protocolError = (why: string) =>
-    new NodeFailure('contract', `it printed ${sanitizeLine(line, 120) || 'an empty line'}, ${why}`);
+  const protocolError = (reason: string) =>
+    new NodeFailure(
+      'contract',
+      `it printed ${sanitizeLine(line, 120) || 'an empty line'}, ${reason}`,
+    );
   let json: unknown;
   try {
     json = JSON.parse(line);
   } catch {
     throw protocolError('which is not JSON; for text, print {"type":"log","text":"…"}');
   }
-  const { data: effect, error } = LINE.safeParse(json);
+  const { data: effect, error } = LINE_SCHEMA.safeParse(json);
   if (error) {
     const issues = error.issues.map(({ path, message }) => [...path, message].join(': '));
     throw protocolError(`which is no effect of the line protocol (${issues.join('; ')})`);

@@ -18,7 +18,7 @@ import {
   type NodeEvent,
   NodeFailure,
 } from '../protocol.ts';
-import { Child } from './child.ts';
+import { SyncChildProcess } from './child.ts';
 import { formatEvent, parseEffect } from './lines.ts';
 
 const LIMITS = { callMs: 5000, realTimeMs: 15_000, rssBytes: 1024 * 2 ** 20 };
@@ -27,23 +27,26 @@ const LIMITS = { callMs: 5000, realTimeMs: 15_000, rssBytes: 1024 * 2 ** 20 };
 let watchdog: Watchdog | undefined;
 
 export class ProcessNode implements ForeignNode {
-  readonly #child: Child;
+  readonly #child: SyncChildProcess;
   /** The ids of calls without an outcome. The network may duplicate a reply, or bring it too late. */
-  readonly #openCalls = new Set<number>();
+  readonly #pendingCallIds = new Set<number>();
 
   constructor(program: ProcessProgram) {
-    this.#child = new Child(program);
+    this.#child = new SyncChildProcess(program);
   }
 
   handle(event: NodeEvent, clocks: Clocks, effects: Effect[]): void {
-    if ((event.type === 'reply' || event.type === 'timeout') && !this.#openCalls.delete(event.id))
+    if (
+      (event.type === 'reply' || event.type === 'timeout') &&
+      !this.#pendingCallIds.delete(event.id)
+    )
       return;
     watchdog ??= new Watchdog(LIMITS);
     watchdog.begin(this.#child.pid ?? 0);
     try {
       this.#child.write(formatEvent(event, clocks));
       for (let effect = this.#readEffect(); effect; effect = this.#readEffect()) {
-        if (effect.type === 'call') this.#openCalls.add(effect.id);
+        if (effect.type === 'call') this.#pendingCallIds.add(effect.id);
         if (effect.type === 'setTimer') effects.push({ type: 'clearTimer', id: effect.id });
         effects.push(effect);
       }
@@ -60,7 +63,9 @@ export class ProcessNode implements ForeignNode {
     const line = this.#child.readLine();
     if (line !== undefined) return parseEffect(line);
     const tail = this.#child.stderrTail();
-    throw watchdog?.reason() ?? new NodeFailure('crash', `its process ended${tail && `: ${tail}`}`);
+    throw (
+      watchdog?.killReason() ?? new NodeFailure('crash', `its process ended${tail && `: ${tail}`}`)
+    );
   }
 }
 

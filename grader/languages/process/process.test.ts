@@ -16,10 +16,10 @@ test('bytes travel as Base64, and the name of a rename as it is', () => {
     monotonicMs: 2,
     wallMs: 3,
   });
-  const disk = (fields: object) =>
+  const parseDiskEffect = (fields: object) =>
     parseEffect(JSON.stringify({ type: 'disk', id: 1, file: 'a', ...fields }));
-  expect(disk({ operation: 'write', data: 'AP8=' })).toMatchObject({ data: '\x00\xff' });
-  expect(disk({ operation: 'rename', to: 'b' })).toMatchObject({ data: 'b' });
+  expect(parseDiskEffect({ operation: 'write', data: 'AP8=' })).toMatchObject({ data: '\x00\xff' });
+  expect(parseDiskEffect({ operation: 'rename', to: 'b' })).toMatchObject({ data: 'b' });
 });
 
 test.each([
@@ -33,12 +33,12 @@ test.each([
 
 describe.skipIf(process.platform === 'win32')('a process', { tags: ['long'] }, () => {
   const print = (effect: object) => `echo ${JSON.stringify(JSON.stringify(effect))};`;
-  const RETURN = print({ type: 'return', id: 0 });
+  const PRINT_RETURN = print({ type: 'return', id: 0 });
 
   /** Grades a program that runs `script` when invoked. It is invoked before and after a restart. */
   async function resultOf(script: string) {
-    const end = print({ type: 'state', value: {} }) + print({ type: 'done' });
-    const program = `sh -c 'while read -r event; do case $event in *invoke*) ${script} ;; esac; ${end} done'`;
+    const printEventEnd = print({ type: 'state', value: {} }) + print({ type: 'done' });
+    const program = `sh -c 'while read -r event; do case $event in *invoke*) ${script} ;; esac; ${printEventEnd} done'`;
     const run: Scenario['run'] = (cluster) => {
       const [node = ''] = cluster.nodes;
       cluster.invoke(node, 'propose', 'first');
@@ -60,18 +60,22 @@ describe.skipIf(process.platform === 'win32')('a process', { tags: ['long'] }, (
       invariants: () => [],
     };
     const session = await openSession(lab, '.', { program });
-    const answers: WorkerResponse[] = [];
+    const responses: WorkerResponse[] = [];
     const job = { type: 'run', job: 1, scenario: 'A1', seeds: [1], checkTwice: false } as const;
-    await performJob(job, session, (answer) => answers.push(answer)).finally(() => session.close());
-    return answers.find((answer) => answer.type === 'seed')?.result;
+    await performJob(job, session, (response) => responses.push(response)).finally(() =>
+      session.close(),
+    );
+    return responses.find((response) => response.type === 'seed')?.result;
   }
 
   test('remembers nothing after a crash', async () => {
-    expect((await resultOf(`[ -z "$seen" ] || exit; seen=1; ${RETURN}`))?.verdict).toBe('passed');
+    expect((await resultOf(`[ -z "$seen" ] || exit; seen=1; ${PRINT_RETURN}`))?.verdict).toBe(
+      'passed',
+    );
   });
 
   test('that is not deterministic is told where its runs first differ', async () => {
-    const result = await resultOf(print({ type: 'emit', name: 'pid', value: '$$' }) + RETURN);
+    const result = await resultOf(print({ type: 'emit', name: 'pid', value: '$$' }) + PRINT_RETURN);
     expect(result?.finding?.evidence).toMatch(/they first differ at event \d+: .*pid/);
   });
 

@@ -39,7 +39,7 @@ const OPERATIONS: readonly Operation[] = [
 type Program = readonly (readonly [operation: Operation, a: number, b: number])[];
 
 /** The list fills as the promises settle. */
-function start(P: PromiseConstructor, program: Program): unknown[] {
+function startProgram(P: PromiseConstructor, program: Program): unknown[] {
   const log: unknown[] = [];
   const promises: Promise<unknown>[] = [P.resolve('first')];
   const pick = (i: number) => promises[i % promises.length] as Promise<unknown>;
@@ -57,10 +57,10 @@ function start(P: PromiseConstructor, program: Program): unknown[] {
 test('settles promises in the order of V8, with the same values', async () => {
   const programs = fc.array(fc.tuple(fc.constantFrom(...OPERATIONS), fc.nat(), fc.nat()));
   const property = fc.asyncProperty(programs, async (program) => {
-    const expected = start(Promise, program);
+    const expected = startProgram(Promise, program);
     await new Promise(setImmediate);
     const queue = createPromiseQueue();
-    const log = start(queue.Promise as PromiseConstructor, program);
+    const log = startProgram(queue.Promise as PromiseConstructor, program);
     expect(log).toEqual([]);
     queue.drain();
     expect(log).toEqual(expected);
@@ -71,9 +71,9 @@ test('settles promises in the order of V8, with the same values', async () => {
 test('reports a rejection once, unless it has got a handler in the meantime', () => {
   const queue = createPromiseQueue();
   const P = queue.Promise as PromiseConstructor;
-  const late = P.reject('handled late');
+  const lateHandledPromise = P.reject('handled late');
   P.reject('passed on').then(() => {});
   queue.drain();
-  late.catch(() => {});
+  lateHandledPromise.catch(() => {});
   expect([queue.takeUnhandled(), queue.takeUnhandled()]).toEqual([['passed on'], []]);
 });

@@ -38,13 +38,13 @@ export function createPromiseQueue(): PromiseQueue {
 
     // biome-ignore lint/suspicious/noThenProperty: this class is a promise.
     then(onFulfilled?: unknown, onRejected?: unknown): QueuedPromise {
-      const derived = new QueuedPromise(NO_EXECUTOR);
-      const reaction = () => this.#react(derived, onFulfilled, onRejected);
+      const derivedPromise = new QueuedPromise(NO_EXECUTOR);
+      const reaction = () => this.#runReaction(derivedPromise, onFulfilled, onRejected);
       if (this.#state !== 'pending') jobs.push(reaction);
       else if (this.#reactions === undefined) this.#reactions = [reaction];
       else this.#reactions.push(reaction);
       if (this.#state === 'rejected') unhandled.delete(this);
-      return derived;
+      return derivedPromise;
     }
 
     catch(onRejected?: unknown): QueuedPromise {
@@ -93,23 +93,23 @@ export function createPromiseQueue(): PromiseQueue {
 
     static all(items: Iterable<unknown>): QueuedPromise {
       return new QueuedPromise((resolve, reject) =>
-        collect(items, (keep) => [keep, reject], resolve),
+        collectOutcomes(items, (recordOutcome) => [recordOutcome, reject], resolve),
       );
     }
 
     static allSettled(items: Iterable<unknown>): QueuedPromise {
-      const handlersFor = (keep: Settle): Handlers => [
-        (value) => keep({ status: 'fulfilled', value }),
-        (reason) => keep({ status: 'rejected', reason }),
+      const handlersFor = (recordOutcome: Settle): Handlers => [
+        (value) => recordOutcome({ status: 'fulfilled', value }),
+        (reason) => recordOutcome({ status: 'rejected', reason }),
       ];
-      return new QueuedPromise((resolve) => collect(items, handlersFor, resolve));
+      return new QueuedPromise((resolve) => collectOutcomes(items, handlersFor, resolve));
     }
 
     static any(items: Iterable<unknown>): QueuedPromise {
       return new QueuedPromise((resolve, reject) => {
         const fail = (reasons: unknown[]) =>
           reject(new AggregateError(reasons, 'All promises were rejected'));
-        collect(items, (keep) => [resolve, keep], fail);
+        collectOutcomes(items, (recordOutcome) => [resolve, recordOutcome], fail);
       });
     }
 
@@ -152,15 +152,15 @@ export function createPromiseQueue(): PromiseQueue {
       this.#reactions = undefined;
     }
 
-    #react(derived: QueuedPromise, onFulfilled: unknown, onRejected: unknown): void {
+    #runReaction(derivedPromise: QueuedPromise, onFulfilled: unknown, onRejected: unknown): void {
       const isFulfilled = this.#state === 'fulfilled';
       const handler = isFulfilled ? onFulfilled : onRejected;
       try {
-        if (typeof handler === 'function') derived.#resolve(handler(this.#value));
-        else if (isFulfilled) derived.#resolve(this.#value);
-        else derived.#settle('rejected', this.#value);
+        if (typeof handler === 'function') derivedPromise.#resolve(handler(this.#value));
+        else if (isFulfilled) derivedPromise.#resolve(this.#value);
+        else derivedPromise.#settle('rejected', this.#value);
       } catch (error) {
-        derived.#settle('rejected', error);
+        derivedPromise.#settle('rejected', error);
       }
     }
   }
@@ -169,25 +169,25 @@ export function createPromiseQueue(): PromiseQueue {
 
   type Handlers = readonly [onFulfilled: Callback, onRejected: Callback];
 
-  /** Calls `onAll` once the handlers of each item have passed an outcome to its `keep`. */
-  function collect(
+  /** Calls `onComplete` once the handlers of every item have called `recordOutcome`. */
+  function collectOutcomes(
     items: Iterable<unknown>,
-    handlersFor: (keep: Settle) => Handlers,
-    onAll: (outcomes: unknown[]) => void,
+    handlersFor: (recordOutcome: Settle) => Handlers,
+    onComplete: (outcomes: unknown[]) => void,
   ): void {
     const outcomes: unknown[] = [];
     let remaining = 1;
     const countDown = () => {
-      if (--remaining === 0) onAll(outcomes);
+      if (--remaining === 0) onComplete(outcomes);
     };
     for (const item of items) {
       const index = outcomes.push(undefined) - 1;
       remaining++;
-      const keep: Settle = (outcome) => {
+      const recordOutcome: Settle = (outcome) => {
         outcomes[index] = outcome;
         countDown();
       };
-      QueuedPromise.resolve(item).then(...handlersFor(keep));
+      QueuedPromise.resolve(item).then(...handlersFor(recordOutcome));
     }
     countDown();
   }

@@ -43,7 +43,7 @@ export function createScope(options: ScopeOptions): Omit<RealmContext, 'drain'> 
       factory ??= evaluate<BundleFactory>(code, {
         name: BUNDLE_NAME,
         bindings: {
-          ...probedNamesIn(code),
+          ...typeofBindingsFor(code),
           ...dataPropertiesOf(realmGlobal),
           [STEP_FUNCTION]: step,
         },
@@ -75,7 +75,7 @@ const MISSING_GLOBALS = new Proxy(
 );
 
 /** `typeof fetch` must not throw, so the globals that the code asks about are bound to undefined. */
-const probedNamesIn = (code: string): Bindings =>
+const typeofBindingsFor = (code: string): Bindings =>
   Object.fromEntries(
     [...code.matchAll(/\btypeof (\w+)/g)]
       .filter(([, name = '']) => name in globalThis)
@@ -92,9 +92,9 @@ interface Script {
 
 /** The wrapper adds no line, so that the source map stays valid. */
 function evaluate<T>(expression: string, { name, bindings, outerScope }: Script): T {
-  const inner = `function (${Object.keys(bindings)}) { return ${expression}\n}`;
-  const outer = `(function () { ${outerScope ? 'with (this) ' : ''}return ${inner} })`;
+  const innerCode = `function (${Object.keys(bindings)}) { return ${expression}\n}`;
+  const outerCode = `(function () { ${outerScope ? 'with (this) ' : ''}return ${innerCode} })`;
   // biome-ignore lint/security/noGlobalEval: evaluating the submission is the purpose.
-  const createInner = globalThis.eval(`${outer}\n//# sourceURL=${name}`);
+  const createInner = globalThis.eval(`${outerCode}\n//# sourceURL=${name}`);
   return createInner.call(outerScope)(...Object.values(bindings));
 }

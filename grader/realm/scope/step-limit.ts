@@ -29,7 +29,7 @@ export class StepLimit {
   #stepsUntilCheck = STEPS_PER_CHECK;
   #checkedAtMs = 0;
   /** Undefined until the first check in an event. */
-  #event: { steps: number; elapsedMs: number; isSuspect: boolean } | undefined;
+  #event: { steps: number; elapsedMs: number; isPastHalfBudget: boolean } | undefined;
 
   constructor(options: StepLimitOptions) {
     this.#options = options;
@@ -53,19 +53,19 @@ export class StepLimit {
     const nowMs = performance.now();
     const gapMs = this.#event ? Math.min(nowMs - this.#checkedAtMs, CHECK_GAP_MS_MAX) : 0;
     this.#checkedAtMs = nowMs;
-    this.#event ??= { steps: 0, elapsedMs: 0, isSuspect: false };
+    this.#event ??= { steps: 0, elapsedMs: 0, isPastHalfBudget: false };
     const event = this.#event;
     event.steps += STEPS_PER_CHECK;
     event.elapsedMs += gapMs;
-    const usedShare = Math.max(event.steps / EVENT_STEPS_MAX, event.elapsedMs / eventMs);
-    if (event.isSuspect && usedShare >= 1) {
-      this.frames = this.#suspectFrames();
+    const budgetFraction = Math.max(event.steps / EVENT_STEPS_MAX, event.elapsedMs / eventMs);
+    if (event.isPastHalfBudget && budgetFraction >= 1) {
+      this.frames = this.#likelyLoopFrames();
       onExceeded();
       return;
     }
     // Only the second half is counted, so that what came before the loop is not a suspect.
-    if (!event.isSuspect && usedShare >= 0.5) {
-      event.isSuspect = true;
+    if (!event.isPastHalfBudget && budgetFraction >= 0.5) {
+      event.isPastHalfBudget = true;
       this.#counts.fill(0);
     }
     this.#stepsUntilCheck = STEPS_PER_CHECK;
@@ -76,7 +76,7 @@ export class StepLimit {
    * A loop around the endless one takes no more steps, and one inside it takes more than it does.
    * Functions come last: they matter for recursion and for chains of promises.
    */
-  #suspectFrames(): string {
+  #likelyLoopFrames(): string {
     return this.#options.sites
       .map((site, i) => ({ ...site, count: this.#counts[i] ?? 0 }))
       .filter(({ count }) => count > 0)

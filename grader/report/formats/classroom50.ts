@@ -5,13 +5,13 @@
  * gradebook.
  */
 import {
-  json,
+  formatPrettyJson,
   MissingMetadataError,
-  nameOf,
   type ReportFormat,
   type ReportMetadata,
   rowsOf,
-  sumOf,
+  sumPoints,
+  testNameOf,
 } from './format.ts';
 
 /** The environment variables of each field. Later names are fallbacks for older runners. */
@@ -61,16 +61,16 @@ export const classroom50: ReportFormat = {
   audience: 'Classroom 50; it sets the environment that this needs, and wants exit code 0',
   needsExitCodeZero: true,
   write(reports, metadata) {
-    return json({
+    return formatPrettyJson({
       schema: 'classroom50/result/v1',
       ...platformFieldsOf(metadata),
-      score: sumOf(reports, 'earned'),
-      'max-score': sumOf(reports, 'points'),
+      score: sumPoints(reports, 'earned'),
+      'max-score': sumPoints(reports, 'points'),
       tests: rowsOf(reports, metadata).map((row) => {
         // The schema has no text for the whole result, so the notes go with each failure.
         const output = [row.text, ...(row.report.notes ?? [])].join('\n');
         return {
-          'test-name': nameOf(row),
+          'test-name': testNameOf(row),
           passed: row.verdict === 'passed',
           score: row.earned,
           'max-score': row.points,

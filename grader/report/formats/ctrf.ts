@@ -4,12 +4,12 @@
  */
 import {
   describeProblem,
-  json,
-  nameOf,
+  formatPrettyJson,
   notesOf,
   type ReportFormat,
   rowsOf,
   type ScenarioRow,
+  testNameOf,
 } from './format.ts';
 
 const STATUS = {
@@ -29,7 +29,7 @@ export const ctrf: ReportFormat = {
     const count = (verdict: ScenarioRow['verdict']) =>
       rows.filter((r) => r.verdict === verdict).length;
     const totalMs = rows.reduce((sum, { result }) => sum + (result?.virtualMs ?? 0), 0);
-    return json({
+    return formatPrettyJson({
       reportFormat: 'CTRF',
       specVersion: '0.0.0',
       results: {
@@ -45,7 +45,7 @@ export const ctrf: ReportFormat = {
           stop: Math.round(totalMs),
         },
         tests: rows.map((row) => ({
-          name: nameOf(row),
+          name: testNameOf(row),
           status: STATUS[row.verdict],
           duration: Math.round(row.result?.virtualMs ?? 0),
           suite: [row.report.lab, `part ${row.part}`],

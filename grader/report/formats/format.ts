@@ -65,8 +65,8 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
     if (problems.length > 0) {
       const text = sanitize(buildFailureLines(report, style).join('\n'));
       const title = hasNoCode(report) ? 'the lab is handed in' : 'the submission builds';
-      const failed = { id: '-', title, points, earned: 0 };
-      return [{ report, part: '-', ...failed, verdict: 'failed', text }];
+      const rowFields = { id: '-', title, points, earned: 0 };
+      return [{ report, part: '-', ...rowFields, verdict: 'failed', text }];
     }
     return report.parts.flatMap((part): ScenarioRow[] => {
       if (part.verdict === 'blocked') {
@@ -74,7 +74,7 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
         const { id, title, points, verdict } = part;
         return [{ report, part: id, id, title, points, earned: 0, verdict, text }];
       }
-      const questions = part.explain ? [explainRow(report, part.id, part.explain, style)] : [];
+      const questions = part.explain ? [questionsRow(report, part.id, part.explain, style)] : [];
       const scenarios = part.scenarios.map((result): ScenarioRow => {
         const { id, title, points, earned, verdict } = result;
         const isUnpassed = verdict !== 'passed';
@@ -117,7 +117,7 @@ export function describeProblem({ problems: [problem] }: Report): string | undef
 }
 
 /** Presents the questions of a part as one more scenario. */
-function explainRow(
+function questionsRow(
   report: Report,
   part: string,
   { points, earned }: NonNullable<PartResult['explain']>,
@@ -147,7 +147,7 @@ export interface Section {
 export function sectionsOf(reports: readonly Report[], metadata: ReportMetadata): Section[] {
   const style = { colours: createColors(false), command: metadata.command };
   const unpassedRows = rowsOf(reports, metadata).filter(({ text }) => text !== '');
-  const explained = reports.flatMap(({ lab, explain }): Section[] => {
+  const explanationSections = reports.flatMap(({ lab, explain }): Section[] => {
     if (explain === undefined) return [];
     const summary = sanitize(explanationLines(lab, explain, style).join('\n'));
     const sections = [{ title: `${lab}  what was explained`, text: summary }];
@@ -158,14 +158,17 @@ export function sectionsOf(reports: readonly Report[], metadata: ReportMetadata)
       { title: `${lab}  the write-up of ${run}`, text: sanitize(text.trimEnd()) },
     ];
   });
-  return [...unpassedRows.map((row) => ({ title: nameOf(row), text: row.text })), ...explained];
+  return [
+    ...unpassedRows.map((row) => ({ title: testNameOf(row), text: row.text })),
+    ...explanationSections,
+  ];
 }
 
 /** The test name of a row: `raft C2  a committed entry survives a crash of its leader`. */
-export const nameOf = ({ report, id, title }: ScenarioRow) =>
+export const testNameOf = ({ report, id, title }: ScenarioRow) =>
   `${report.lab} ${id === '-' ? '' : `${id} `} ${title}`.replace(/ {2,}/, id === '-' ? ' ' : '  ');
 
-export const sumOf = (reports: readonly Report[], field: 'points' | 'earned') =>
+export const sumPoints = (reports: readonly Report[], field: 'points' | 'earned') =>
   reports.reduce((sum, report) => sum + report[field], 0);
 
-export const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
+export const formatPrettyJson = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;

@@ -9,19 +9,19 @@ import pc from 'picocolors';
 import { describe, expect, test } from 'vitest';
 import { ROOT } from '../../os/paths.ts';
 import type { Report, ScenarioResult } from '../../results/report.ts';
-import { withDetail } from '../detail.ts';
+import { redactReport } from '../detail.ts';
 import { reportSchema } from '../schema.ts';
 import { failureLines } from '../terminal.ts';
 import type { ReportMetadata } from './format.ts';
-import { annotations, SUMMARY_BYTES_MAX, withCommandsStopped } from './github.ts';
+import { formatAnnotations, SUMMARY_BYTES_MAX, withCommandsStopped } from './github.ts';
 import { formats } from './index.ts';
 import { escapeInline } from './markdown.ts';
 
 /** What a hostile submission would like to print. */
-const HOSTILE =
+const HOSTILE_TEXT =
   '\u001b[2Jpass]]>\u0000<script>alert(1)</script>\n::error::x\r\n```\n=HYPERLINK("x")\ud800\u202e"|`';
 
-const passed: ScenarioResult = {
+const passedResult: ScenarioResult = {
   id: 'A1',
   title: 'a leader is elected',
   points: 40,
@@ -38,18 +38,18 @@ const firstBad = {
   finding: {
     kind: 'safety',
     ruleId: 'election-safety',
-    rule: `=Election safety (Raft §5.2) ${HOSTILE}`,
-    evidence: `n1 said ${HOSTILE}`,
+    rule: `=Election safety (Raft §5.2) ${HOSTILE_TEXT}`,
+    evidence: `n1 said ${HOSTILE_TEXT}`,
     lookAt: 'why?',
     atMs: 1204,
-    story: [{ atMs: 1190, text: HOSTILE }],
+    story: [{ atMs: 1190, text: HOSTILE_TEXT }],
   },
   traceHash: '0123456789abcdef',
   virtualMs: 2871,
   events: 412,
 } as const;
-const failed: ScenarioResult = {
-  ...passed,
+const failedResult: ScenarioResult = {
+  ...passedResult,
   id: 'A2',
   title: '=no "two" leaders, ever',
   earned: 0,
@@ -57,8 +57,8 @@ const failed: ScenarioResult = {
   seedsPassed: 19,
   firstBad,
 };
-const undecided: ScenarioResult = {
-  ...passed,
+const undecidedResult: ScenarioResult = {
+  ...passedResult,
   id: 'A3',
   points: 10,
   earned: 0,
@@ -78,7 +78,7 @@ const report: Report = {
       verdict: 'failed',
       points: 90,
       earned: 40,
-      scenarios: [passed, failed, undecided],
+      scenarios: [passedResult, failedResult, undecidedResult],
     },
     {
       id: 'B',
@@ -94,12 +94,14 @@ const report: Report = {
   earned: 40,
   verdict: 'failed',
 };
-const unbuilt: Report = {
+const buildFailureReport: Report = {
   ...report,
   lab: 'kv-raft',
   parts: [],
   earned: 0,
-  problems: [{ where: 'server.ts:3:7', text: `cannot import "fs" ${HOSTILE}`, advice: 'Do not.' }],
+  problems: [
+    { where: 'server.ts:3:7', text: `cannot import "fs" ${HOSTILE_TEXT}`, advice: 'Do not.' },
+  ],
 };
 const metadata: ReportMetadata = {
   version: '0.1.0',
@@ -118,10 +120,10 @@ const metadata: ReportMetadata = {
     REVIEW_URL: 'v',
   },
 };
-const reports = [report, unbuilt];
+const reports = [report, buildFailureReport];
 const render = (name: string) =>
   formats.find((format) => format.name === name)?.write(reports, metadata) ?? '';
-const parsed = (name: string) => JSON.parse(render(name));
+const renderAndParse = (name: string) => JSON.parse(render(name));
 
 describe('all formats', () => {
   for (const { name, write } of formats) {
@@ -136,7 +138,7 @@ describe('all formats', () => {
 test('json: by its published schema, which is the one in docs', () => {
   const schema = JSON.parse(readFileSync(join(ROOT, 'docs', 'report.schema.json'), 'utf8'));
   const validate = new Ajv2020({ strict: false }).compile(schema);
-  for (const item of [report, unbuilt, withDetail(report, 'rule')]) {
+  for (const item of [report, buildFailureReport, redactReport(report, 'rule')]) {
     expect([validate(JSON.parse(JSON.stringify(item))), validate.errors]).toEqual([true, null]);
   }
   expect(validate({ ...report, score: 1 })).toBe(false);
@@ -153,7 +155,7 @@ test('junit: well-formed; failures, errors and skips are counted; nothing closes
 });
 
 test('gradescope: finite scores, none above its maximum, text only', () => {
-  const result = parsed('gradescope');
+  const result = renderAndParse('gradescope');
   expect(result.score).toBe(40);
   for (const item of result.tests) {
     expect(item.score).toBeLessThanOrEqual(item.max_score);
@@ -164,7 +166,7 @@ test('gradescope: finite scores, none above its maximum, text only', () => {
 });
 
 test('classroom50: whole scores, the time of handing in, and a clear refusal without names', () => {
-  const result = parsed('classroom50');
+  const result = renderAndParse('classroom50');
   expect(result).toMatchObject({ score: 40, 'max-score': 200, datetime: '2026-11-26T10:00:00Z' });
   const format = formats.find(({ name }) => name === 'classroom50');
   expect(() => format?.write(reports, { ...metadata, platform: { OWNER: 'ada' } })).toThrow(
@@ -185,8 +187,8 @@ test('classroom50: its runner sets no SUBMITTED_AT; the tag of the submission ha
 });
 
 test('ctrf: by the schema of its own library', () => {
-  expect(isCtrf(parsed('ctrf'))).toBe(true);
-  const { passed, failed, other, skipped } = parsed('ctrf').results.summary;
+  expect(isCtrf(renderAndParse('ctrf'))).toBe(true);
+  const { passed, failed, other, skipped } = renderAndParse('ctrf').results.summary;
   expect([passed, failed, other, skipped]).toEqual([1, 2, 1, 1]);
 });
 
@@ -201,8 +203,11 @@ test('markdown and summary: no HTML, no end of a fence', () => {
   expect(escapeInline('<b>|`')).toBe('\\<b\\>\\|\\`');
   const outsideFences = render('markdown').replace(/^(`{3,})text\n[\s\S]*?\n\1$/gm, '');
   expect(outsideFences).not.toContain('script>alert');
-  const long = { ...firstBad, finding: { ...firstBad.finding, evidence: 'x'.repeat(20_000) } };
-  const scenarios = Array.from({ length: 90 }, () => ({ ...failed, firstBad: long }));
+  const longFailure = {
+    ...firstBad,
+    finding: { ...firstBad.finding, evidence: 'x'.repeat(20_000) },
+  };
+  const scenarios = Array.from({ length: 90 }, () => ({ ...failedResult, firstBad: longFailure }));
   const part = { ...report.parts[0], scenarios } as Report['parts'][number];
   const summary = formats.find(({ name }) => name === 'github');
   const text = summary?.write([{ ...report, parts: [part] }], metadata) ?? '';
@@ -211,7 +216,7 @@ test('markdown and summary: no HTML, no end of a fence', () => {
 });
 
 test('github: annotations on one line each, the first failure of each lab first', () => {
-  const lines = annotations(reports, metadata);
+  const lines = formatAnnotations(reports, metadata);
   expect(lines).toHaveLength(4);
   expect(lines[0]).toMatch(/^::error title=raft A2 =no "two" leaders%2C ever::=Election safety/);
   expect(lines[1]).toMatch(/^::error file=work\/kv-raft\/server.ts,line=3,col=7,title=kv-raft::/);
@@ -231,13 +236,13 @@ test('html: escaped, and forbids scripts', () => {
 test.each(['markdown', 'html'])('%s: what was explained, and the write-up for people', (name) => {
   const question = {
     id: 'A1.leader',
-    text: HOSTILE,
+    text: HOSTILE_TEXT,
     verdict: 'right',
     answer: 'n1',
     tries: 1,
   } as const;
   const run = { scenario: 'A1', title: 'a leader is elected', seed: 1, verdict: 'passed' } as const;
-  const writeUpText = `n1 wins. ${HOSTILE}`;
+  const writeUpText = `n1 wins. ${HOSTILE_TEXT}`;
   const writeUp = { run: 'A1', claims: [], open: [], missing: [], text: writeUpText };
   const explain = { runs: [run], questions: [question], writeUp };
   const format = formats.find((item) => item.name === name);
@@ -249,24 +254,28 @@ test.each(['markdown', 'html'])('%s: what was explained, and the write-up for pe
 });
 
 describe('detail', () => {
-  const redacted = (detail: 'full' | 'rule' | 'none') => JSON.stringify(withDetail(report, detail));
-  test('full shows everything', () => expect(redacted('full')).toContain('4711'));
+  const redactedJson = (detail: 'full' | 'rule' | 'none') =>
+    JSON.stringify(redactReport(report, detail));
+  test('full shows everything', () => expect(redactedJson('full')).toContain('4711'));
   test('rule shows the rule, and neither evidence nor seed', () => {
-    expect(redacted('rule')).toContain('Election safety');
-    expect(redacted('rule')).not.toMatch(/4711|n1 said/);
+    expect(redactedJson('rule')).toContain('Election safety');
+    expect(redactedJson('rule')).not.toMatch(/4711|n1 said/);
   });
   test('no level shows more of a hidden scenario than the kind', () => {
     const [first] = report.parts;
     const scenarios = first?.scenarios.map((item) => ({ ...item, hidden: true as const })) ?? [];
-    const hidden = { ...report, parts: [{ ...(first as Report['parts'][number]), scenarios }] };
-    const text = JSON.stringify(withDetail(hidden, 'full'));
+    const hiddenReport = {
+      ...report,
+      parts: [{ ...(first as Report['parts'][number]), scenarios }],
+    };
+    const text = JSON.stringify(redactReport(hiddenReport, 'full'));
     expect(text).toContain('leaders, ever');
     expect(text).not.toMatch(/4711|Election/);
   });
   test('none shows only the kind', () => {
-    expect(redacted('none')).not.toMatch(/4711|Election/);
+    expect(redactedJson('none')).not.toMatch(/4711|Election/);
     const style = { colours: pc.createColors(false), command: 'lab' };
-    const [part] = withDetail(report, 'none').parts;
+    const [part] = redactReport(report, 'none').parts;
     expect(
       failureLines('raft', part?.scenarios[1] as ScenarioResult, style),
     ).toMatchInlineSnapshot(`

@@ -20,19 +20,22 @@ const escapeProperty = (text: string) =>
   escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
 /** Returns up to ten `::error …::` commands, starting with the first failure of each lab. */
-export function annotations(reports: readonly Report[], metadata: ReportMetadata): string[] {
+export function formatAnnotations(reports: readonly Report[], metadata: ReportMetadata): string[] {
   const unpassedRows = rowsOf(reports, metadata).filter(({ verdict }) => verdict !== 'passed');
-  const isFirst = (row: (typeof unpassedRows)[number]) =>
-    unpassedRows.find((o) => o.report === row.report) === row;
-  const ordered = [...unpassedRows.filter(isFirst), ...unpassedRows.filter((row) => !isFirst(row))];
-  return ordered.slice(0, ANNOTATIONS_MAX).map((row) => {
+  const isFirstOfLab = (row: (typeof unpassedRows)[number]) =>
+    unpassedRows.find((other) => other.report === row.report) === row;
+  const orderedRows = [
+    ...unpassedRows.filter(isFirstOfLab),
+    ...unpassedRows.filter((row) => !isFirstOfLab(row)),
+  ];
+  return orderedRows.slice(0, ANNOTATIONS_MAX).map((row) => {
     const { report, id, title, verdict, text, result } = row;
     const [problem] = report.problems;
-    const at = /^(.+):(\d+):(\d+)$/.exec(problem?.where ?? '');
+    const location = /^(.+):(\d+):(\d+)$/.exec(problem?.where ?? '');
     const file =
-      at === null
+      location === null
         ? ''
-        : `file=${escapeProperty([metadata.folder, at[1]].filter(Boolean).join('/'))},line=${at[2]},col=${at[3]},`;
+        : `file=${escapeProperty([metadata.folder, location[1]].filter(Boolean).join('/'))},line=${location[2]},col=${location[3]},`;
     const message =
       problem?.text ?? result?.firstBad?.finding?.rule ?? result?.withheld?.rule ?? text;
     const kind = verdict === 'failed' ? 'error' : 'warning';
@@ -55,13 +58,13 @@ export const github: ReportFormat = {
   write(reports, metadata) {
     const text = markdown.write(reports, metadata);
     if (Buffer.byteLength(text) <= SUMMARY_BYTES_MAX) return text;
-    const withoutMessages = reports.map((report) => ({
+    const strippedReports = reports.map((report) => ({
       ...report,
       parts: report.parts.map((part) => ({
         ...part,
         scenarios: part.scenarios.map(({ shrunk, firstBad, ...rest }) => rest),
       })),
     }));
-    return `${markdown.write(withoutMessages, metadata)}\nThe messages were too long to be shown here.\n`;
+    return `${markdown.write(strippedReports, metadata)}\nThe messages were too long to be shown here.\n`;
   },
 };

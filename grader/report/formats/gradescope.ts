@@ -5,12 +5,12 @@
  */
 import {
   describeProblem,
-  json,
-  nameOf,
+  formatPrettyJson,
   notesOf,
   type ReportFormat,
   rowsOf,
-  sumOf,
+  sumPoints,
+  testNameOf,
 } from './format.ts';
 
 export const gradescope: ReportFormat = {
@@ -19,20 +19,20 @@ export const gradescope: ReportFormat = {
   audience: 'Gradescope',
   write(reports, metadata) {
     const rows = rowsOf(reports, metadata);
-    const undecided = rows.filter(({ verdict }) => verdict === 'undecided');
+    const undecidedRows = rows.filter(({ verdict }) => verdict === 'undecided');
     const summary =
-      undecided.length === 0
+      undecidedRows.length === 0
         ? `Graded by Faultlab ${metadata.version}.`
-        : `${undecided.length} of ${rows.length} tests could not be decided, through no fault of yours. Ask for a regrade.`;
+        : `${undecidedRows.length} of ${rows.length} tests could not be decided, through no fault of yours. Ask for a regrade.`;
     const problems = reports.flatMap((report) => describeProblem(report) ?? []);
-    return json({
-      score: sumOf(reports, 'earned'),
+    return formatPrettyJson({
+      score: sumPoints(reports, 'earned'),
       output: [...problems, ...notesOf(reports), summary].join('\n'),
       output_format: 'text',
       visibility: 'visible',
       stdout_visibility: 'hidden',
       tests: rows.map((row) => ({
-        name: nameOf(row),
+        name: testNameOf(row),
         name_format: 'text',
         number: row.id === '-' ? '0' : row.id,
         score: row.earned,

@@ -5,13 +5,13 @@
 import type { Report } from '../../results/report.ts';
 import { sanitizeLine } from '../../results/sanitize.ts';
 import {
-  nameOf,
   notesOf,
   type ReportFormat,
   rowsOf,
   type ScenarioRow,
   sectionsOf,
-  sumOf,
+  sumPoints,
+  testNameOf,
 } from './format.ts';
 
 export const escapeHtml = (text: string) =>
@@ -49,13 +49,13 @@ const VERDICT_LABELS = {
 };
 
 /** Wraps HTML in a page whose content security policy forbids loading or running anything. */
-export function htmlPage(title: string, body: readonly string[], moreStyle = ''): string {
+export function htmlPage(title: string, body: readonly string[], extraCss = ''): string {
   const policy = "default-src 'none'; style-src 'unsafe-inline'";
   return [
     '<!doctype html>',
     `<html lang="en"><head><meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="${policy}">`,
     `<meta name="viewport" content="width=device-width, initial-scale=1"><title>${escapeHtml(title)}</title>`,
-    `<style>${STYLE}${moreStyle}</style></head><body><main>`,
+    `<style>${STYLE}${extraCss}</style></head><body><main>`,
     ...body,
     '</main></body></html>\n',
   ].join('\n');
@@ -70,7 +70,7 @@ function scenarioRow(row: ScenarioRow): string {
   const link =
     text === '' || verdict === 'blocked'
       ? label
-      : `<a href="#${anchorOf(nameOf(row))}">${label}</a>`;
+      : `<a href="#${anchorOf(testNameOf(row))}">${label}</a>`;
   const cells = [
     `<td class="${verdict}">${VERDICT_LABELS[verdict]}</td>`,
     `<td class="name">${id === '-' ? '' : htmlLine(id)}</td>`,
@@ -101,7 +101,7 @@ export const html: ReportFormat = {
   write(reports, metadata) {
     const rows = rowsOf(reports, metadata);
     const { student = 'Faultlab', mark } = metadata;
-    const points = mark ?? `${sumOf(reports, 'earned')}/${sumOf(reports, 'points')} points`;
+    const points = mark ?? `${sumPoints(reports, 'earned')}/${sumPoints(reports, 'points')} points`;
     const title = `${sanitizeLine(student)}: ${points}`;
     const sections = sectionsOf(reports, metadata).flatMap(({ title, text }) => [
       `<h3 id="${anchorOf(title)}">${htmlLine(title)}</h3>`,

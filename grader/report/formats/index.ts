@@ -2,7 +2,7 @@
 import { classroom50 } from './classroom50.ts';
 import { csv } from './csv.ts';
 import { ctrf } from './ctrf.ts';
-import { json, type ReportFormat } from './format.ts';
+import { formatPrettyJson, type ReportFormat } from './format.ts';
 import { github } from './github.ts';
 import { gradescope } from './gradescope.ts';
 import { html } from './html.ts';
@@ -14,7 +14,7 @@ const nativeJson: ReportFormat = {
   name: 'json',
   file: 'report.json',
   audience: 'programs; the schema is [report.schema.json](../report.schema.json)',
-  write: (reports) => json(reports.length === 1 ? reports[0] : reports),
+  write: (reports) => formatPrettyJson(reports.length === 1 ? reports[0] : reports),
 };
 
 export const formats: readonly ReportFormat[] = [

@@ -52,7 +52,7 @@ export const junit: ReportFormat = {
   audience: 'GitLab, Jenkins, most CI',
   write(reports, metadata) {
     const rows = rowsOf(reports, metadata);
-    const counts = (subset: readonly ScenarioRow[]) => {
+    const formatCounts = (subset: readonly ScenarioRow[]) => {
       const count = (verdict: ScenarioRow['verdict']) =>
         subset.filter((r) => r.verdict === verdict).length;
       return `tests="${subset.length}" failures="${count('failed')}" errors="${count('undecided')}" skipped="${count('blocked')}"`;
@@ -60,7 +60,7 @@ export const junit: ReportFormat = {
     const suites = reports.flatMap((report) => {
       const reportRows = rows.filter((row) => row.report === report);
       return [
-        `  <testsuite name="${report.lab}" ${counts(reportRows)} time="0">`,
+        `  <testsuite name="${report.lab}" ${formatCounts(reportRows)} time="0">`,
         '    <properties>',
         `      <property name="points" value="${report.points}"/>`,
         `      <property name="earned" value="${report.earned}"/>`,
@@ -72,8 +72,8 @@ export const junit: ReportFormat = {
         '  </testsuite>',
       ];
     });
-    const head = `<testsuites name="faultlab" ${counts(rows)} time="0">`;
-    return ['<?xml version="1.0" encoding="UTF-8"?>', head, ...suites, '</testsuites>', ''].join(
+    const rootTag = `<testsuites name="faultlab" ${formatCounts(rows)} time="0">`;
+    return ['<?xml version="1.0" encoding="UTF-8"?>', rootTag, ...suites, '</testsuites>', ''].join(
       '\n',
     );
   },

@@ -1,6 +1,6 @@
 /** A report as Markdown: a table of scenarios, each failure as on the terminal, and the answers. */
 import { sanitizeLine } from '../../results/sanitize.ts';
-import { notesOf, type ReportFormat, rowsOf, sectionsOf, sumOf } from './format.ts';
+import { notesOf, type ReportFormat, rowsOf, sectionsOf, sumPoints } from './format.ts';
 
 const VERDICT_SYMBOLS = { passed: '✓', failed: '✗', undecided: '?', blocked: '–' } as const;
 
@@ -23,7 +23,7 @@ export const markdown: ReportFormat = {
   audience: 'people: comments and wikis',
   write(reports, metadata) {
     const rows = rowsOf(reports, metadata);
-    const total = `${sumOf(reports, 'earned')}/${sumOf(reports, 'points')}`;
+    const total = `${sumPoints(reports, 'earned')}/${sumPoints(reports, 'points')}`;
     const table = rows.map(({ verdict, report, id, title, earned, points }) => {
       return `| ${VERDICT_SYMBOLS[verdict]} | ${report.lab} | ${id} | ${escapeInline(title)} | ${earned}/${points} |`;
     });

@@ -11,18 +11,18 @@ test('the scripts of a debugged run name the files of the submission', async () 
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   const folder = join('/', 'home', 'somebody', 'work', 'test');
   const sources: string[] = [];
-  const debug = new inspector.Session();
-  debug.connect();
-  debug.on('Debugger.scriptParsed', ({ params: { sourceMapURL = '', url } }) => {
+  const inspectorSession = new inspector.Session();
+  inspectorSession.connect();
+  inspectorSession.on('Debugger.scriptParsed', ({ params: { sourceMapURL = '', url } }) => {
     // Earlier tests in this process may have loaded submissions without a source map.
     if (url !== 'submission.js' || sourceMapURL === '') return;
     const map = Buffer.from(sourceMapURL.split(',')[1] as string, 'base64').toString();
     sources.push(...(JSON.parse(map) as { sources: string[] }).sources);
   });
-  debug.post('Debugger.enable');
+  inspectorSession.post('Debugger.enable');
   const session = await openLoaded(emptyLab(), result.loaded, { debugging: folder });
   await session.run(scenarioOf({ nodes: 1, run: (cluster) => cluster.run(1) }), 1);
   session.close();
-  debug.disconnect();
+  inspectorSession.disconnect();
   expect(sources).toContain(pathToFileURL(join(folder, 'node.ts')).href);
 });

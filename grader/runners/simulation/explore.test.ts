@@ -5,11 +5,11 @@ import { nodeSource, openSession, scenarioOf } from '../../testing/run.ts';
 import { runTwice } from './determinism.ts';
 import { shrink } from './shrink.ts';
 
-/** Appends to a journal three times, with an fsync each. `begun` is the length found at boot. */
-const JOURNAL = nodeSource(`
+/** Appends to a journal three times, with an fsync each. `bootLength` is the length found at boot. */
+const JOURNAL_SOURCE = nodeSource(`
   async start() {
     const found = (await this.c.disk.read('journal')) ?? '';
-    this.c.emit('out', { begun: found.length });
+    this.c.emit('out', { bootLength: found.length });
     for (let i = found.length; i < 3; i++) {
       await this.c.disk.append('journal', 'x');
       await this.c.disk.fsync('journal');
@@ -19,26 +19,29 @@ const JOURNAL = nodeSource(`
   late() { throw new Error('too late'); }
 `);
 
-async function explore<T>(
+async function withSession<T>(
   overrides: Partial<Scenario> & Pick<Scenario, 'run'>,
-  use: (session: Awaited<ReturnType<typeof openSession>>, scenario: Scenario) => Promise<T>,
+  callback: (session: Awaited<ReturnType<typeof openSession>>, scenario: Scenario) => Promise<T>,
 ): Promise<T> {
-  const session = await openSession({ files: JOURNAL });
+  const session = await openSession({ files: JOURNAL_SOURCE });
   try {
-    return await use(session, { ...scenarioOf({ run: overrides.run, nodes: 1 }), ...overrides });
+    return await callback(session, {
+      ...scenarioOf({ run: overrides.run, nodes: 1 }),
+      ...overrides,
+    });
   } finally {
     session.close();
   }
 }
 
 test('a sweep crashes at each boundary once, and passes when all runs do', async () => {
-  const crashed: number[] = [];
-  const { result } = await explore(
+  const crashCounts: number[] = [];
+  const { result } = await withSession(
     {
       sweep: ['fsync', 'write'],
       run(cluster) {
         cluster.run(50);
-        crashed.push(cluster.faultCount('crash'));
+        crashCounts.push(cluster.faultCount('crash'));
         cluster.restart('n1');
         cluster.run(50);
       },
@@ -46,13 +49,13 @@ test('a sweep crashes at each boundary once, and passes when all runs do', async
     (session, scenario) => session.run(scenario, 1),
   );
   expect(result.verdict).toBe('passed');
-  expect(crashed).toEqual([0, 1, 1, 1, 1, 1, 1]); // three appends, three fsyncs
+  expect(crashCounts).toEqual([0, 1, 1, 1, 1, 1, 1]); // three appends, three fsyncs
 });
 
 test('a sweep of one kind of nodes leaves the others alone', async () => {
   const runs: string[] = [];
-  const script = (sweepOf: readonly string[]) =>
-    explore(
+  const runSweep = (sweepOf: readonly string[]) =>
+    withSession(
       {
         sweep: ['fsync'],
         sweepOf,
@@ -60,22 +63,24 @@ test('a sweep of one kind of nodes leaves the others alone', async () => {
       },
       (session, scenario) => session.run(scenario, 1),
     );
-  await script(['n']);
-  await script(['f']);
+  await runSweep(['n']);
+  await runSweep(['f']);
   expect(runs).toEqual(['n', 'n', 'n', 'n', 'f']);
 });
 
 test('a sweep ends with the run that fails, and its plan holds the crash', async () => {
-  const { result, plan } = await explore(
+  const { result, plan } = await withSession(
     {
       sweep: ['fsync'],
       run(cluster) {
-        const found: number[] = [];
-        cluster.onEmit((_node, _name, value) => found.push((value as { begun: number }).begun));
+        const bootLengths: number[] = [];
+        cluster.onEmit((_node, _name, value) =>
+          bootLengths.push((value as { bootLength: number }).bootLength),
+        );
         cluster.run(50);
         cluster.restart('n1');
         cluster.run(50);
-        const [, second] = found.filter((n) => n !== undefined);
+        const [, second] = bootLengths.filter((n) => n !== undefined);
         cluster.expect(second !== 2, { ruleId: 'two', rule: 'never two', evidence: 'two' });
       },
     },
@@ -86,14 +91,14 @@ test('a sweep ends with the run that fails, and its plan holds the crash', async
 });
 
 /** Nodes that emit the words that they receive, in order of arrival. */
-const LISTENERS = nodeSource(`
+const RECEIVER_SOURCE = nodeSource(`
   start() {
-    this.c.serve('hear', (word) => {
+    this.c.serve('receive', (word) => {
       this.c.emit('out', word);
       return null;
     });
   }
-  tell(to, word) { this.c.call(to, 'hear', word, { timeoutMs: 5000 }).catch(() => {}); }
+  send(to, word) { this.c.call(to, 'receive', word, { timeoutMs: 5000 }).catch(() => {}); }
 `);
 
 /**
@@ -105,20 +110,20 @@ async function arrivalOrdersOf(
   orders: number,
 ) {
   const arrivals: string[] = [];
-  const session = await openSession({ files: LISTENERS });
+  const session = await openSession({ files: RECEIVER_SOURCE });
   const scenario: Scenario = {
     ...scenarioOf({
       nodes: 4,
       run(cluster) {
-        const words: unknown[] = [];
-        cluster.onEmit((node, _name, word) => words.push(`${node}:${word}`));
-        for (const [to, word] of sends) cluster.invoke('n1', 'tell', to, word);
+        const deliveries: unknown[] = [];
+        cluster.onEmit((node, _name, payload) => deliveries.push(`${node}:${payload}`));
+        for (const [to, payload] of sends) cluster.invoke('n1', 'send', to, payload);
         cluster.run(1000);
-        arrivals.push(words.join(' '));
-        cluster.expect(!words.join().startsWith('n2:c,n2:a'), {
+        arrivals.push(deliveries.join(' '));
+        cluster.expect(!deliveries.join().startsWith('n2:c,n2:a'), {
           ruleId: 'c-first',
           rule: 'never c, then a',
-          evidence: words.join(),
+          evidence: deliveries.join(),
         });
       },
     }),
@@ -126,23 +131,23 @@ async function arrivalOrdersOf(
     orders,
   };
   const run = await session.run(scenario, 1);
-  const again = await session.run(scenario, 1, { plan: run.plan });
+  const rerun = await session.run(scenario, 1, { plan: run.plan });
   session.close();
-  return { arrivals, run, again };
+  return { arrivals, run, again: rerun };
 }
 
 test('messages arrive in every order, until one breaks a rule; its plan holds that order', async () => {
-  const two = await arrivalOrdersOf(
-    ['a', 'b'].map((word) => ['n2', word] as const),
+  const twoMessages = await arrivalOrdersOf(
+    ['a', 'b'].map((payload) => ['n2', payload] as const),
     100,
   );
-  expect(two.run.result).toMatchObject({
+  expect(twoMessages.run.result).toMatchObject({
     verdict: 'passed',
     notes: [expect.stringMatching(/^\d+ other orders/)],
   });
-  expect(new Set(two.arrivals)).toEqual(new Set(['n2:a n2:b', 'n2:b n2:a']));
-  const { run, again } = await arrivalOrdersOf(
-    ['a', 'b', 'c'].map((word) => ['n2', word] as const),
+  expect(new Set(twoMessages.arrivals)).toEqual(new Set(['n2:a n2:b', 'n2:b n2:a']));
+  const { run, again: rerun } = await arrivalOrdersOf(
+    ['a', 'b', 'c'].map((payload) => ['n2', payload] as const),
     100,
   );
   expect(run.result.finding).toMatchObject({
@@ -150,7 +155,7 @@ test('messages arrive in every order, until one breaks a rule; its plan holds th
     evidence: expect.stringContaining('n2:c,n2:a,n2:b'),
   });
   expect(run.plan).toEqual([{ atMs: 0, do: 'reorder', messages: 6, picks: [2] }]);
-  expect(again.result.finding).toEqual(run.result.finding);
+  expect(rerun.result.finding).toEqual(run.result.finding);
 });
 
 test('orders that no node can tell apart are tried once', async () => {
@@ -166,27 +171,27 @@ test('orders that no node can tell apart are tried once', async () => {
 });
 
 test('shrinking keeps the steps that the failure needs, and the rule', async () => {
-  const noise = Array.from({ length: 20 }, (_, i) => ({
+  const steps = Array.from({ length: 20 }, (_, i) => ({
     atMs: 100 + i,
     do: i === 13 ? 'late' : 'jumpClock',
     node: 'n1',
     ms: 1,
   }));
-  const shrunk = await explore(
+  const shrinkResult = await withSession(
     {
-      plan: () => noise,
+      plan: () => steps,
       actions: { late: (cluster) => void cluster.invoke('n1', 'late') },
       run: (cluster) => cluster.run(10),
     },
     (session, scenario) => shrink(session, scenario, 1),
   );
-  expect(shrunk?.plan).toEqual([{ atMs: 0, do: 'late', node: 'n1', ms: 1 }]);
-  expect(shrunk).toMatchObject({ stepsBefore: 20, stepsAfter: 1 });
-  expect(shrunk?.finding.evidence).toContain('too late');
+  expect(shrinkResult?.plan).toEqual([{ atMs: 0, do: 'late', node: 'n1', ms: 1 }]);
+  expect(shrinkResult).toMatchObject({ stepsBefore: 20, stepsAfter: 1 });
+  expect(shrinkResult?.finding.evidence).toContain('too late');
 });
 
 test('what the scenario does after its plan does not come earlier in a shrunk run', async () => {
-  const shrunk = await explore(
+  const shrinkResult = await withSession(
     {
       plan: () => [100, 300, 400].map((atMs) => ({ atMs, do: atMs === 100 ? 'arm' : 'rest' })),
       actions: {
@@ -200,11 +205,11 @@ test('what the scenario does after its plan does not come earlier in a shrunk ru
     },
     (session, scenario) => shrink(session, scenario, 1),
   );
-  expect(shrunk?.plan.map(({ atMs }) => atMs)).toEqual([0, 100]);
+  expect(shrinkResult?.plan.map(({ atMs }) => atMs)).toEqual([0, 100]);
 });
 
 /** Nodes that greet each other, and throw when a second greeting arrives late. */
-const GREETERS = nodeSource(`
+const GREETER_SOURCE = nodeSource(`
   start() {
     let late = 0;
     this.c.serve('greet', ({ atMs }) => {
@@ -219,7 +224,7 @@ const GREETERS = nodeSource(`
 `);
 
 test('shrinking switches off nodes, and keeps only the network noise that the failure needs', async () => {
-  const session = await openSession({ files: GREETERS });
+  const session = await openSession({ files: GREETER_SOURCE });
   const scenario: Scenario = {
     ...scenarioOf({ run: (cluster) => cluster.run(3000), nodes: 3 }),
     plan: () => [
@@ -230,35 +235,35 @@ test('shrinking switches off nodes, and keeps only the network noise that the fa
       },
     ],
   };
-  const shrunk = await shrink(session, scenario, 3);
-  const again = await shrink(session, scenario, 3);
+  const shrinkResult = await shrink(session, scenario, 3);
+  const rerun = await shrink(session, scenario, 3);
   session.close();
-  const left = shrunk?.plan.map((step) => [step.do, step.what ?? step.node]);
-  expect(left).toEqual(
+  const remainingSteps = shrinkResult?.plan.map((step) => [step.do, step.what ?? step.node]);
+  expect(remainingSteps).toEqual(
     expect.arrayContaining([
       ['calm', 'drop'],
       ['calm', 'late'],
       ['calm', 'jitter'],
     ]),
   );
-  const late = shrunk?.plan.find((step) => step.what === 'late');
-  expect(late?.except).toHaveLength(2);
-  expect(left?.filter(([what]) => what === 'off')).toHaveLength(1);
-  expect(shrunk?.finding.evidence).toContain('twice late');
-  expect(again).toEqual(shrunk);
+  const lateNoiseStep = shrinkResult?.plan.find((step) => step.what === 'late');
+  expect(lateNoiseStep?.except).toHaveLength(2);
+  expect(remainingSteps?.filter(([action]) => action === 'off')).toHaveLength(1);
+  expect(shrinkResult?.finding.evidence).toContain('twice late');
+  expect(rerun).toEqual(shrinkResult);
 });
 
 test('shrinking leaves a node of each kind: without any server all calls are lost alike', async () => {
-  const session = await openSession({ files: GREETERS });
+  const session = await openSession({ files: GREETER_SOURCE });
   const scenario: Scenario = {
     ...scenarioOf({ nodes: { n: 1, c: 2 }, run: (cluster) => failAt(cluster, 100) }),
     plan: () => [],
   };
-  const shrunk = await shrink(session, scenario, 1);
+  const shrinkResult = await shrink(session, scenario, 1);
   session.close();
-  expect(shrunk?.plan.filter(({ do: what }) => what === 'off').map(({ node }) => node)).toEqual([
-    'c2',
-  ]);
+  expect(
+    shrinkResult?.plan.filter(({ do: action }) => action === 'off').map(({ node }) => node),
+  ).toEqual(['c2']);
 });
 
 function failAt(cluster: Cluster, ms: number): void {
@@ -268,7 +273,7 @@ function failAt(cluster: Cluster, ms: number): void {
 
 test('two runs of a seed that differ are undecided, with the first event that differs', async () => {
   let runs = 0;
-  const result = await explore(
+  const result = await withSession(
     {
       run(cluster) {
         cluster.run(10);
@@ -285,14 +290,14 @@ test('two runs of a seed that differ are undecided, with the first event that di
 });
 
 test('a seed that gives the same run twice keeps its result', async () => {
-  const result = await explore({ run: (cluster) => cluster.run(50) }, (session, scenario) =>
+  const result = await withSession({ run: (cluster) => cluster.run(50) }, (session, scenario) =>
     runTwice(session, scenario, 7),
   );
   expect(result.verdict).toBe('passed');
 });
 
 test('shrinking moves steps closer together, as far as the failure allows', async () => {
-  const shrunk = await explore(
+  const shrinkResult = await withSession(
     {
       plan: () => [
         { atMs: 400, do: 'crash', node: 'n1' },
@@ -307,7 +312,7 @@ test('shrinking moves steps closer together, as far as the failure allows', asyn
     },
     (session, scenario) => shrink(session, { ...scenario, nodes: 1 }, 1),
   );
-  expect(shrunk?.plan).toHaveLength(1);
-  expect(shrunk?.plan[0]?.atMs).toBeLessThan(2000);
-  expect(shrunk?.plan[0]?.atMs).toBeGreaterThanOrEqual(300);
+  expect(shrinkResult?.plan).toHaveLength(1);
+  expect(shrinkResult?.plan[0]?.atMs).toBeLessThan(2000);
+  expect(shrinkResult?.plan[0]?.atMs).toBeGreaterThanOrEqual(300);
 });

@@ -27,14 +27,14 @@ test('a submission cannot put its own programs on the nodes', async () => {
 });
 
 test('a submission cannot replace a method of the given system', async () => {
-  const patched = await runWith(`import { Member } from './system/member.ts';
+  const patchedResult = await runWith(`import { Member } from './system/member.ts';
     Reflect.set(Member.prototype, 'start', () => {});`);
-  expect(patched).toEqual(await runWith(''));
+  expect(patchedResult).toEqual(await runWith(''));
 });
 
 test('a submission cannot replace a method of a sealed service', async () => {
-  const where = { slug: 'mapreduce', file: 'worker.ts' };
+  const target = { slug: 'mapreduce', file: 'worker.ts' };
   const patch = `import Files from './files.ts';
     Reflect.set(Files.prototype, 'take', () => 'forged');`;
-  expect(await runWith(patch, where)).toEqual(await runWith('', where));
+  expect(await runWith(patch, target)).toEqual(await runWith('', target));
 });

@@ -3,8 +3,8 @@
  * process (`worker.ts`) or a Web Worker.
  */
 import { findScenario } from '../../lab/lab.ts';
-import { makeSheet, type QuestionSheet } from '../../questions/sheet.ts';
-import { isCutOff, type SeedResult, type ShrinkResult } from '../../results/report.ts';
+import { buildQuestionSheet, type QuestionSheet } from '../../questions/sheet.ts';
+import { isRunaway, type SeedResult, type ShrinkResult } from '../../results/report.ts';
 import { runTwice } from './determinism.ts';
 import type { SimulationSession } from './session.ts';
 import { shrink, traceEndlessLoop } from './shrink.ts';
@@ -59,15 +59,17 @@ export type WorkerResponse =
 
 /** A worker's session with its submission. It is reopened when a job needs the other time limits. */
 export class WorkerSession {
-  readonly #open: (options: { readonly usesExtendedLimits: boolean }) => Promise<SimulationSession>;
+  readonly #openSession: (options: {
+    readonly usesExtendedLimits: boolean;
+  }) => Promise<SimulationSession>;
   #current:
     | { readonly session: SimulationSession; readonly usesExtendedLimits: boolean }
     | undefined;
 
   constructor(
-    open: (options: { readonly usesExtendedLimits: boolean }) => Promise<SimulationSession>,
+    openSession: (options: { readonly usesExtendedLimits: boolean }) => Promise<SimulationSession>,
   ) {
-    this.#open = open;
+    this.#openSession = openSession;
   }
 
   async get({
@@ -75,7 +77,10 @@ export class WorkerSession {
   }: Pick<Job, 'usesExtendedLimits'> = {}): Promise<SimulationSession> {
     if (this.#current?.usesExtendedLimits !== usesExtendedLimits) {
       this.close();
-      this.#current = { session: await this.#open({ usesExtendedLimits }), usesExtendedLimits };
+      this.#current = {
+        session: await this.#openSession({ usesExtendedLimits }),
+        usesExtendedLimits,
+      };
     }
     return this.#current.session;
   }
@@ -92,18 +97,22 @@ const SHRINK_BUDGETS = { go: 30_000, process: 10_000 };
 export async function performJob(
   job: WorkerJob,
   session: SimulationSession,
-  answer: (answer: WorkerResponse) => void,
+  respond: (response: WorkerResponse) => void,
 ): Promise<void> {
   const { lab, foreignType } = session;
   if (job.type === 'explain') {
-    answer({ type: 'begin', job: job.job, seed: 0 });
-    answer({ type: 'sheet', job: job.job, sheet: await makeSheet(session, lab, job.writeUp) });
+    respond({ type: 'begin', job: job.job, seed: 0 });
+    respond({
+      type: 'sheet',
+      job: job.job,
+      sheet: await buildQuestionSheet(session, lab, job.writeUp),
+    });
     return;
   }
   const scenario = findScenario(lab, job.scenario);
   if (scenario === undefined) throw new Error(`no ${job.scenario}`);
   if (job.type === 'shrink') {
-    answer({ type: 'begin', job: job.job, seed: job.seed });
+    respond({ type: 'begin', job: job.job, seed: job.seed });
     const shrunk = job.isKnownToLoop
       ? await traceEndlessLoop(session, scenario, job.seed)
       : await shrink(
@@ -112,20 +121,19 @@ export async function performJob(
           job.seed,
           job.budget ?? (foreignType && SHRINK_BUDGETS[foreignType]),
         );
-    answer({ type: 'shrunk', job: job.job, shrunk });
+    respond({ type: 'shrunk', job: job.job, shrunk });
     return;
   }
   for (const seed of job.seeds) {
-    answer({ type: 'begin', job: job.job, seed });
-    // A process can use the real clock and real randomness, so only a second run shows that it does
-    // not.
+    respond({ type: 'begin', job: job.job, seed });
+    // A process has access to real time and randomness, so each of its seeds is run twice.
     const checksDeterminism =
       foreignType === 'process' || (job.checkTwice && seed === job.seeds[0]);
     const { result, endlessLoop } = checksDeterminism
       ? { result: await runTwice(session, scenario, seed), endlessLoop: undefined }
       : await session.run(scenario, seed, { locatesEndlessLoops: true });
-    answer({ type: 'seed', job: job.job, result, loopLocation: endlessLoop?.location });
-    if (isCutOff(result)) break;
+    respond({ type: 'seed', job: job.job, result, loopLocation: endlessLoop?.location });
+    if (isRunaway(result)) break;
   }
-  answer({ type: 'done', job: job.job });
+  respond({ type: 'done', job: job.job });
 }

@@ -25,7 +25,7 @@ export async function engineFor({ foreign }: LoadedBundle): Promise<Engine> {
     const { ProcessNode } = await import('../../languages/process/node.ts');
     return { createRealms: () => createForeignRealms(() => new ProcessNode(foreign)) };
   }
-  const { goNodesOf } = await import('../../languages/go/node.ts');
+  const { createGoNodeFactory: goNodesOf } = await import('../../languages/go/node.ts');
   const startNode = goNodesOf(Buffer.from(foreign.wasmBase64, 'base64'));
   return {
     ...NODE_ENGINE,
@@ -47,24 +47,24 @@ function cpuTime() {
   return { userMs: user / 1000, cpuMs: (user + system) / 1000 };
 }
 
-const RUN = new vm.Script('globalThis.faultlabRun()');
+const RUN_SCRIPT = new vm.Script('globalThis.faultlabRun()');
 
-let current: (() => void) | undefined;
+let currentScript: (() => void) | undefined;
 
 /**
  * One function for all runs. V8 keeps a script's call targets in the old generation, so a new
  * closure per run would keep that run alive, to be copied by every scavenge.
  */
-const runCurrent = () => current?.();
+const runCurrent = () => currentScript?.();
 
 function runWithTimeout(script: () => void, timeoutMs: number): void {
-  const holder = globalThis as unknown as { faultlabRun?: () => void };
-  holder.faultlabRun = runCurrent;
-  current = script;
+  const globals = globalThis as unknown as { faultlabRun?: () => void };
+  globals.faultlabRun = runCurrent;
+  currentScript = script;
   try {
-    RUN.runInThisContext({ timeout: timeoutMs });
+    RUN_SCRIPT.runInThisContext({ timeout: timeoutMs });
   } finally {
-    current = undefined;
-    delete holder.faultlabRun;
+    currentScript = undefined;
+    delete globals.faultlabRun;
   }
 }

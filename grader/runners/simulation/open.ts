@@ -8,8 +8,8 @@ import type { SimulatedLab } from '../../lab/lab.ts';
 import { BOOT_FILE } from '../../os/paths.ts';
 import {
   loadSubmission,
+  SubmissionBuildError,
   type SubmissionLoadOptions,
-  SubmissionProblems,
 } from '../../submission/load.ts';
 import { engineFor } from './node-engine.ts';
 import { SimulationSession, type SimulationSessionOptions } from './session.ts';
@@ -40,13 +40,13 @@ export async function openLoaded(
   });
 }
 
-/** Opens the submission in a folder. @throws {SubmissionProblems} when it does not build */
+/** Opens the submission in a folder. @throws {SubmissionBuildError} when it does not build */
 export async function openSession(
   lab: SimulatedLab,
   folder: string,
   options: OpenOptions & SubmissionLoadOptions = {},
 ): Promise<SimulationSession> {
   const submission = await loadSubmission(lab, folder, options);
-  if ('problems' in submission) throw new SubmissionProblems(submission.problems);
+  if ('problems' in submission) throw new SubmissionBuildError(submission.problems);
   return openLoaded(lab, submission.loaded, options);
 }

@@ -6,27 +6,27 @@ import {
   type SteeredScenario,
 } from '../../lab/own-scenario.ts';
 import type { Scenario } from '../../lab/scenario.ts';
-import { savedScenario } from '../../steering/saved.ts';
+import { savedScenario } from '../../steering/saved-scenario.ts';
 
 /** The letters for the added part. The first that the lab does not use is taken. */
 const PART_IDS = [...'MNOPQSTUVWXYZ'];
 
 export function withOwnPart(
   lab: SimulatedLab,
-  own: readonly (OwnScenario | SteeredScenario)[],
+  ownScenarios: readonly (OwnScenario | SteeredScenario)[],
 ): SimulatedLab {
   const partId = PART_IDS.find((id) => lab.parts.every((part) => part.id !== id)) ?? '';
   // A lab chooses its invariants by scenario, so each student scenario is mapped to one of the
   // lab's.
   const baseScenarios = new Map<string, Scenario>();
-  const scenarios = own.map((each, i): Scenario => {
+  const scenarios = ownScenarios.map((ownScenario, i): Scenario => {
     const id = `${partId}${i + 1}`;
-    if ('steps' in each) {
-      const base = findScenario(lab, each.basedOn);
+    if ('steps' in ownScenario) {
+      const base = findScenario(lab, ownScenario.basedOn);
       if (base !== undefined) baseScenarios.set(id, base);
-      return savedScenario(lab, id, each);
+      return savedScenario(lab, id, ownScenario);
     }
-    const { part, nodes, seeds = 5, ...rest } = each;
+    const { part, nodes, seeds = 5, ...rest } = ownScenario;
     const baseScenario = (lab.parts.find(({ id }) => id === part) ?? lab.parts[0])?.scenarios[0];
     if (baseScenario !== undefined)
       baseScenarios.set(id, {

@@ -27,44 +27,48 @@ export async function withOwnScenarios<L extends Lab>(
 ): Promise<L | SimulatedLab> {
   if (file === undefined) return anyLab;
   const lab = asSimulated(anyLab);
-  const own: readonly (OwnScenario | SteeredScenario)[] = (await import(pathToFileURL(file).href))
-    .default;
-  const scenarios = own.map((each) =>
-    'steps' in each
-      ? each
-      : withBase(lab, { ...each, run: (cluster) => runOwnScenario(cluster, each.run, file) }),
+  const ownScenarios: readonly (OwnScenario | SteeredScenario)[] = (
+    await import(pathToFileURL(file).href)
+  ).default;
+  const scenarios = ownScenarios.map((ownScenario) =>
+    'steps' in ownScenario
+      ? ownScenario
+      : withBase(lab, {
+          ...ownScenario,
+          run: (cluster) => runOwnScenario(cluster, ownScenario.run, file),
+        }),
   );
-  const extended = withOwnPart(lab, scenarios);
+  const extendedLab = withOwnPart(lab, scenarios);
   // A scenario with a base keeps its workload, so the lab must prepare and watch it as that base.
-  const ownIds = extended.parts.at(-1)?.scenarios.map(({ id }) => id) ?? [];
+  const ownIds = extendedLab.parts.at(-1)?.scenarios.map(({ id }) => id) ?? [];
   const baseScenarioOf = (scenario: Scenario): Scenario => {
-    const source = own[ownIds.indexOf(scenario.id)];
+    const source = ownScenarios[ownIds.indexOf(scenario.id)];
     return (source && 'run' in source && findScenario(lab, source.basedOn ?? '')) || scenario;
   };
   return {
-    ...extended,
+    ...extendedLab,
     prepare: (cluster, scenario) => lab.prepare?.(cluster, scenario && baseScenarioOf(scenario)),
-    invariants: (scenario) => extended.invariants(baseScenarioOf(scenario)),
+    invariants: (scenario) => extendedLab.invariants(baseScenarioOf(scenario)),
   };
 }
 
 /** Makes `run` the preparation of the scenario that `basedOn` names, if any. */
 function withBase(
   lab: SimulatedLab,
-  { basedOn, ...own }: OwnScenario,
+  { basedOn, ...ownScenario }: OwnScenario,
 ): OwnScenario & Pick<Scenario, 'prepare'> {
   const base = basedOn === undefined ? undefined : findScenario(lab, basedOn);
-  if (base === undefined) return own;
-  const { seeds, ...inherited } = base;
+  if (base === undefined) return ownScenario;
+  const { seeds, ...inheritedFields } = base;
   const prepare = (cluster: Cluster) => {
     base.prepare?.(cluster);
-    own.run(cluster);
+    ownScenario.run(cluster);
   };
-  return { ...inherited, ...own, prepare, run: base.run };
+  return { ...inheritedFields, ...ownScenario, prepare, run: base.run };
 }
 
 function runOwnScenario(cluster: Cluster, run: (cluster: Cluster) => unknown, file: string): void {
-  const result = guarded(cluster, file, () => run(guardedClusterOf(cluster, file)));
+  const result = runGuarded(cluster, file, () => run(guardedClusterOf(cluster, file)));
   if (!(result instanceof Promise)) return;
   result.catch(() => {});
   failOwnScenario(
@@ -74,14 +78,14 @@ function runOwnScenario(cluster: Cluster, run: (cluster: Cluster) => unknown, fi
 }
 
 /** An exception in a lab's scenario is the grader's fault. In a student's, it is an assertion. */
-function guarded<Result>(cluster: Cluster, file: string, action: () => Result): Result {
+function runGuarded<Result>(cluster: Cluster, file: string, action: () => Result): Result {
   try {
     return action();
   } catch (error) {
-    const endsAnyRun = [RunEnded, EventStorm, NodeProcessError].some(
+    const isRunTermination = [RunEnded, EventStorm, NodeProcessError].some(
       (type) => error instanceof type,
     );
-    if (endsAnyRun || isTimeout(error)) throw error;
+    if (isRunTermination || isTimeout(error)) throw error;
     const location = locateError(error, { file, map: readFileSync(`${file}.map`, 'utf8') });
     const message = error instanceof Error ? error.message : String(error);
     return failOwnScenario(
@@ -112,13 +116,14 @@ function guardedClusterOf(cluster: Cluster, file: string): Cluster {
     get(target, name) {
       const member = Reflect.get(target, name);
       if (typeof member !== 'function') return member;
-      const toHost = <Value>(value: Value) =>
+      const cloneToHost = <Value>(value: Value) =>
         VALUE_METHODS.includes(name) ? structuredClone(value) : value;
       const wrap = (argument: unknown) =>
         typeof argument === 'function'
-          ? (...values: unknown[]) => guarded(cluster, file, () => argument(...toHost(values)))
+          ? (...values: unknown[]) =>
+              runGuarded(cluster, file, () => argument(...cloneToHost(values)))
           : argument;
-      return (...args: unknown[]) => toHost(member.apply(target, args.map(wrap)));
+      return (...args: unknown[]) => cloneToHost(member.apply(target, args.map(wrap)));
     },
   });
 }

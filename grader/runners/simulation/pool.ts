@@ -6,7 +6,7 @@
 import type { QuestionSheet } from '../../questions/sheet.ts';
 import {
   type Finding,
-  isCutOff,
+  isRunaway,
   type SeedResult,
   type ShrinkResult,
 } from '../../results/report.ts';
@@ -25,7 +25,7 @@ export interface WorkerHost {
 }
 
 export interface WorkerListeners {
-  readonly onAnswer: (answer: WorkerResponse) => void;
+  readonly onResponse: (response: WorkerResponse) => void;
   readonly onCrash: (crash: WorkerCrash) => void;
 }
 
@@ -53,11 +53,11 @@ type TaskResult =
   | { readonly type: 'nothing' };
 
 interface Task {
-  /** The seeds of a job that runs them are those that have no result yet. */
+  /** For a run job, `seeds` lists only those that have no result yet. */
   job: WorkerJob;
   readonly results: SeedResult[];
   /** The outcomes of the current seed in other workers. */
-  earlier: readonly SeedOutcome[];
+  earlierOutcomes: readonly SeedOutcome[];
   readonly onSeed: (result: SeedResult) => void;
   readonly resolve: (outcome: TaskResult) => void;
 }
@@ -72,13 +72,13 @@ interface Worker {
 export class WorkerPool implements Runner {
   readonly #host: WorkerHost;
   readonly #workers = new Set<Worker>();
-  readonly #waiting: Task[] = [];
+  readonly #taskQueue: Task[] = [];
   readonly #retryPolicy = new RetryPolicy();
   /** The runs that have failed with an endless loop, as `A1 7`. */
   readonly #endlessRuns = new Set<string>();
   readonly #timer: NodeJS.Timeout;
-  #closed = false;
-  #nextJob = 1;
+  #isClosed = false;
+  #nextJobId = 1;
   #startFailures = 0;
 
   constructor(host: WorkerHost) {
@@ -92,28 +92,32 @@ export class WorkerPool implements Runner {
     options: { checkTwice: boolean; onSeed: (result: SeedResult) => void },
   ): Promise<readonly SeedResult[]> {
     const { checkTwice, onSeed } = options;
-    const job: RunJob = { type: 'run', job: this.#nextJob++, scenario, seeds, checkTwice };
-    return this.#enqueue(job, onSeed).then((o) => (o.type === 'seeds' ? o.results : []));
+    const job: RunJob = { type: 'run', job: this.#nextJobId++, scenario, seeds, checkTwice };
+    return this.#enqueue(job, onSeed).then((outcome) =>
+      outcome.type === 'seeds' ? outcome.results : [],
+    );
   }
 
   shrink(scenario: string, seed: number, budget?: number): Promise<ShrinkResult | undefined> {
     const job: ShrinkJob = {
       type: 'shrink',
-      job: this.#nextJob++,
+      job: this.#nextJobId++,
       scenario,
       seed,
       isKnownToLoop: this.#endlessRuns.has(`${scenario} ${seed}`),
       ...(budget === undefined ? {} : { budget }),
     };
-    return this.#enqueue(job, () => {}).then((o) => (o.type === 'shrunk' ? o.shrunk : undefined));
+    return this.#enqueue(job, () => {}).then((outcome) =>
+      outcome.type === 'shrunk' ? outcome.shrunk : undefined,
+    );
   }
 
-  /** Builds the lab's questions. Resolves to undefined if two workers died of it. */
+  /** Builds the lab's questions. Resolves to undefined if the worker crashes twice. */
   async explain(writeUp?: string): Promise<QuestionSheet | undefined> {
     const attempt = async () => {
       const job: ExplainJob = {
         type: 'explain',
-        job: this.#nextJob++,
+        job: this.#nextJobId++,
         ...(writeUp === undefined ? {} : { writeUp }),
       };
       const outcome = await this.#enqueue(job, () => {});
@@ -124,7 +128,7 @@ export class WorkerPool implements Runner {
 
   /** Kills all workers immediately. */
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     clearInterval(this.#timer);
     for (const { handle } of this.#workers) handle.kill();
     this.#workers.clear();
@@ -132,84 +136,87 @@ export class WorkerPool implements Runner {
 
   #enqueue(job: Task['job'], onSeed: Task['onSeed']): Promise<TaskResult> {
     return new Promise((resolve) => {
-      const task = { job, results: [], earlier: [], onSeed, resolve };
+      const task = { job, results: [], earlierOutcomes: [], onSeed, resolve };
       // Shrinking goes first, because the user is waiting to read about a failure.
-      if (job.type === 'shrink') this.#waiting.splice(this.#countWaitingShrinks(), 0, task);
-      else this.#waiting.push(task);
+      if (job.type === 'shrink') this.#taskQueue.splice(this.#countWaitingShrinks(), 0, task);
+      else this.#taskQueue.push(task);
       this.#dispatch();
     });
   }
 
   #countWaitingShrinks(): number {
-    return this.#waiting.filter(({ job }) => job.type === 'shrink').length;
+    return this.#taskQueue.filter(({ job }) => job.type === 'shrink').length;
   }
 
   #dispatch(): void {
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     for (const worker of this.#workers) {
       if (!worker.isReady || worker.task !== undefined) continue;
-      worker.task = this.#waiting.shift();
+      worker.task = this.#taskQueue.shift();
       this.#sendTask(worker);
     }
-    const starting = [...this.#workers].filter((w) => !w.isReady && w.task === undefined).length;
+    const startingCount = [...this.#workers].filter(
+      (worker) => !worker.isReady && worker.task === undefined,
+    ).length;
     let workersToStart = Math.min(
-      this.#waiting.length - starting,
+      this.#taskQueue.length - startingCount,
       this.#host.workersMax - this.#workers.size,
     );
-    while (workersToStart-- > 0) this.#start();
+    while (workersToStart-- > 0) this.#startWorker();
   }
 
   #sendTask({ handle, task }: Worker): void {
     if (task === undefined) return;
-    const usesExtendedLimits = task.earlier.length > 0 || this.#retryPolicy.needsExtendedLimits;
+    const usesExtendedLimits =
+      task.earlierOutcomes.length > 0 || this.#retryPolicy.needsExtendedLimits;
     handle.send({ ...task.job, usesExtendedLimits });
   }
 
-  #start(task?: Task): void {
+  #startWorker(task?: Task): void {
     const handle = this.#host.start({
-      onAnswer: (answer) => this.#onAnswer(worker, answer),
+      onResponse: (response) => this.#onResponse(worker, response),
       onCrash: (crash) => this.#onCrash(worker, crash),
     });
     const worker: Worker = { handle, task, isReady: false };
     this.#workers.add(worker);
   }
 
-  #onAnswer(worker: Worker, answer: WorkerResponse): void {
+  #onResponse(worker: Worker, response: WorkerResponse): void {
     if (!this.#workers.has(worker)) return;
     const { task } = worker;
-    if (answer.type === 'ready') {
+    if (response.type === 'ready') {
       worker.isReady = true;
       this.#sendTask(worker);
-    } else if (task === undefined || answer.job !== task.job.job) return;
-    else if (answer.type === 'seed') {
-      if (!this.#settleSeed(task, answer)) this.#replace(worker);
-    } else if (answer.type !== 'begin' && answer.type !== 'attempt') {
+    } else if (task === undefined || response.job !== task.job.job) return;
+    else if (response.type === 'seed') {
+      if (!this.#settleSeed(task, response)) this.#replaceWorker(worker);
+    } else if (response.type !== 'begin' && response.type !== 'attempt') {
       worker.task = undefined;
-      task.resolve(answer.type === 'done' ? { type: 'seeds', results: task.results } : answer);
+      task.resolve(response.type === 'done' ? { type: 'seeds', results: task.results } : response);
     }
     this.#dispatch();
   }
 
   /** Records the result of the current seed. Returns false if a new worker must try it first. */
   #settleSeed(task: Task, outcome: SeedOutcome): boolean {
-    const { job, earlier } = task;
+    const { job, earlierOutcomes } = task;
     if (job.type !== 'run') return true;
-    const result = this.#retryPolicy.judge(outcome, earlier);
-    task.earlier = result === undefined ? [...earlier, outcome] : [];
+    const result = this.#retryPolicy.finalResultOf(outcome, earlierOutcomes);
+    task.earlierOutcomes = result === undefined ? [...earlierOutcomes, outcome] : [];
     if (result === undefined) return false;
     if (result.finding?.ruleId === ENDLESS_LOOP.ruleId)
       this.#endlessRuns.add(`${job.scenario} ${result.seed}`);
-    task.job = { ...job, seeds: isCutOff(result) ? [] : job.seeds.slice(1), checkTwice: false };
+    task.job = { ...job, seeds: isRunaway(result) ? [] : job.seeds.slice(1), checkTwice: false };
     task.results.push(result);
     task.onSeed(result);
     return true;
   }
 
   /** Hands the task of a worker to a new one. */
-  #replace(worker: Worker): void {
+  #replaceWorker(worker: Worker): void {
     this.#workers.delete(worker);
     worker.handle.kill();
-    this.#start(worker.task);
+    this.#startWorker(worker.task);
   }
 
   #onCrash(worker: Worker, crash: WorkerCrash): void {
@@ -221,13 +228,13 @@ export class WorkerPool implements Runner {
     this.#dispatch();
   }
 
-  /** Goes on with the seeds of a task whose worker has died. */
+  /** Resumes the seeds of a task whose worker has died. */
   #continueSeeds(task: Task, [seed, ...rest]: readonly number[], crash: WorkerCrash): void {
     if (seed !== undefined) {
       const result = resultOfCrash(seed, crash);
       const isSettled = this.#settleSeed(task, { result, isCrash: true });
-      if (!isSettled || (rest.length > 0 && !isCutOff(result))) {
-        this.#start(task);
+      if (!isSettled || (rest.length > 0 && !isRunaway(result))) {
+        this.#startWorker(task);
         return;
       }
     }
@@ -235,17 +242,17 @@ export class WorkerPool implements Runner {
   }
 
   #onStartFailure(task: Task | undefined, crash: WorkerCrash): void {
-    if (task !== undefined) this.#waiting.unshift(task);
+    if (task !== undefined) this.#taskQueue.unshift(task);
     if (++this.#startFailures <= START_FAILURES_MAX) return;
     const cause = crash.limit ? crash.limit.evidence : crash.cause;
     const undecided = `no worker process could be started (${cause}); ${this.#host.advice}`;
-    for (const { job, results, onSeed, resolve } of this.#waiting.splice(0)) {
+    for (const { job, results, onSeed, resolve } of this.#taskQueue.splice(0)) {
       if (job.type !== 'run') {
         resolve({ type: 'nothing' });
         continue;
       }
       const result: SeedResult = {
-        ...NO_RUN,
+        ...EMPTY_RUN_STATS,
         seed: job.seeds[0] ?? 0,
         verdict: 'undecided',
         undecided,
@@ -261,11 +268,11 @@ export class WorkerPool implements Runner {
   }
 }
 
-const NO_RUN = { traceHash: '', virtualMs: 0, events: 0 };
+const EMPTY_RUN_STATS = { traceHash: '', virtualMs: 0, events: 0 };
 
 function resultOfCrash(seed: number, crash: WorkerCrash): SeedResult {
   if (crash.limit)
-    return { ...NO_RUN, seed, verdict: 'failed', finding: { ...crash.limit, atMs: 0 } };
+    return { ...EMPTY_RUN_STATS, seed, verdict: 'failed', finding: { ...crash.limit, atMs: 0 } };
   const undecided = `a worker process ended with ${crash.cause}`;
-  return { ...NO_RUN, seed, verdict: 'undecided', undecided };
+  return { ...EMPTY_RUN_STATS, seed, verdict: 'undecided', undecided };
 }

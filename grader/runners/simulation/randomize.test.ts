@@ -4,12 +4,12 @@
 
 import { expect, test } from 'vitest';
 import type { Randomization } from '../../cluster/node-config.ts';
-import { namesFor, nodeIdsOf } from '../../sim/names.ts';
+import { nodeIdsForSeed, nodeIdsOf } from '../../sim/names.ts';
 import { nodeSource, runOnce } from '../../testing/run.ts';
 
 const SOURCE = nodeSource(`
-  async start() { this.tell(); }
-  tell() { this.c.emit('out', [this.c.id, this.c.peers.join(), performance.now(), Date.now()]); }`);
+  async start() { this.emitBootInfo(); }
+  emitBootInfo() { this.c.emit('out', [this.c.id, this.c.peers.join(), performance.now(), Date.now()]); }`);
 
 /** Returns the id, peers, uptime and wall clock at each boot. The first node boots twice. */
 async function bootsOf(seed: number, randomize?: Randomization) {
@@ -45,27 +45,27 @@ test('by default, ids, dates and uptimes are fixed', async () => {
 test('a lab may leave names, dates and uptimes to the seed', async () => {
   const randomize = { names: ['n'], clocksApartMs: 5000 };
   const { boots, names } = await bootsOf(1, randomize);
-  const [first, second, , again] = boots;
+  const [firstBoot, secondBoot, , reboot] = boots;
   expect(boots.map(([name]) => name)).toEqual([...names, names[0]]);
   // A monotonic clock that continued across incarnations would be state that survives a crash.
-  expect(Math.abs((again?.[2] ?? 0) - (first?.[2] ?? 0) - 1000)).toBeGreaterThan(1000);
-  expect(again?.[3]).toBe((first?.[3] ?? 0) + 1000);
-  const skewMs = Math.abs((first?.[3] ?? 0) - (second?.[3] ?? 0));
+  expect(Math.abs((reboot?.[2] ?? 0) - (firstBoot?.[2] ?? 0) - 1000)).toBeGreaterThan(1000);
+  expect(reboot?.[3]).toBe((firstBoot?.[3] ?? 0) + 1000);
+  const skewMs = Math.abs((firstBoot?.[3] ?? 0) - (secondBoot?.[3] ?? 0));
   expect(skewMs).toBeGreaterThan(0);
   expect(skewMs).toBeLessThanOrEqual(5000);
-  const other = await bootsOf(2, randomize);
-  expect(other.names).not.toEqual(names);
+  const otherSeedRun = await bootsOf(2, randomize);
+  expect(otherSeedRun.names).not.toEqual(names);
   expect((await bootsOf(1, randomize)).boots).toEqual(boots);
 });
 
 test('ids are unique, random only for the listed kinds, and stable as the cluster grows', () => {
   for (let seed = 1; seed <= 50; seed++) {
-    const names = namesFor({ n: 5, v: 1, c: 3 }, seed, ['n', 'c']);
+    const names = nodeIdsForSeed({ n: 5, v: 1, c: 3 }, seed, ['n', 'c']);
     expect(new Set(names).size).toBe(9);
     expect(names.map((name) => name[0]).join('')).toBe('nnnnnvccc');
     expect(names[5]).toBe('v1');
-    expect(namesFor({ n: 7 }, seed, ['n']).slice(0, 5)).toEqual(names.slice(0, 5));
+    expect(nodeIdsForSeed({ n: 7 }, seed, ['n']).slice(0, 5)).toEqual(names.slice(0, 5));
     expect(nodeIdsOf({ n: 5, v: 1, c: 3 }, names).c2).toBe(names[7]);
   }
-  expect(new Set(namesFor(300, 1, ['n'])).size).toBe(300);
+  expect(new Set(nodeIdsForSeed(300, 1, ['n'])).size).toBe(300);
 });

@@ -2,22 +2,22 @@ import { expect, test } from 'vitest';
 import { RetryPolicy, type SeedOutcome } from './retry-policy.ts';
 import { ENDLESS_LOOP, OUT_OF_MEMORY } from './runaways.ts';
 
-const RUN = { seed: 1, traceHash: '', virtualMs: 0, events: 0 };
-const hit = (limit: typeof ENDLESS_LOOP | typeof OUT_OF_MEMORY) =>
-  ({ ...RUN, verdict: 'failed', finding: { ...limit, evidence: '', atMs: 0 } }) as const;
+const BASE_RESULT = { seed: 1, traceHash: '', virtualMs: 0, events: 0 };
+const limitFailure = (limit: typeof ENDLESS_LOOP | typeof OUT_OF_MEMORY) =>
+  ({ ...BASE_RESULT, verdict: 'failed', finding: { ...limit, evidence: '', atMs: 0 } }) as const;
 
 const OUTCOMES = {
-  pass: { result: { ...RUN, verdict: 'passed' } },
-  loop: { result: hit(ENDLESS_LOOP), loopLocation: 'node.ts:1:1' },
-  memory: { result: hit(OUT_OF_MEMORY), isCrash: true },
-  abort: { result: { ...RUN, verdict: 'undecided', undecided: 'SIGABRT' }, isCrash: true },
+  pass: { result: { ...BASE_RESULT, verdict: 'passed' } },
+  loop: { result: limitFailure(ENDLESS_LOOP), loopLocation: 'node.ts:1:1' },
+  memory: { result: limitFailure(OUT_OF_MEMORY), isCrash: true },
+  abort: { result: { ...BASE_RESULT, verdict: 'undecided', undecided: 'SIGABRT' }, isCrash: true },
 } satisfies Record<string, SeedOutcome>;
 
-/** The answer after each of these outcomes of one seed. */
-function answersTo(names: readonly (keyof typeof OUTCOMES)[], policy = new RetryPolicy()) {
+/** The decision after each of these outcomes of one seed. */
+function decisionsFor(names: readonly (keyof typeof OUTCOMES)[], policy = new RetryPolicy()) {
   const outcomes = names.map((name) => OUTCOMES[name]);
   return outcomes.map(
-    (outcome, i) => policy.judge(outcome, outcomes.slice(0, i))?.verdict ?? 'again',
+    (outcome, i) => policy.finalResultOf(outcome, outcomes.slice(0, i))?.verdict ?? 'again',
   );
 }
 
@@ -32,13 +32,13 @@ test.each([
   [['abort', 'abort', 'abort'], 'undecided'],
   [['abort', 'abort', 'memory'], 'undecided'],
 ] as const)('a seed that ends as %j in new workers is %s', (names, verdict) => {
-  expect(answersTo(names)).toEqual([...names.slice(1).map(() => 'again'), verdict]);
+  expect(decisionsFor(names)).toEqual([...names.slice(1).map(() => 'again'), verdict]);
 });
 
 test('a loop that is proven is not proven again in another scenario', () => {
   const policy = new RetryPolicy();
-  answersTo(['loop', 'loop'], policy);
-  expect([answersTo(['loop'], policy), answersTo(['memory'], policy)]).toEqual([
+  decisionsFor(['loop', 'loop'], policy);
+  expect([decisionsFor(['loop'], policy), decisionsFor(['memory'], policy)]).toEqual([
     ['failed'],
     ['again'],
   ]);
@@ -46,8 +46,8 @@ test('a loop that is proven is not proven again in another scenario', () => {
 
 test('after a loop that ended after all, every run gets the long limits', () => {
   const policy = new RetryPolicy();
-  answersTo(['memory', 'pass'], policy);
+  decisionsFor(['memory', 'pass'], policy);
   expect(policy.needsExtendedLimits).toBe(false);
-  answersTo(['loop', 'pass'], policy);
+  decisionsFor(['loop', 'pass'], policy);
   expect(policy.needsExtendedLimits).toBe(true);
 });

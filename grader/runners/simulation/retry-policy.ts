@@ -16,7 +16,7 @@ export interface SeedOutcome {
 }
 
 /** A seed is undecided once this many workers have failed to decide it. */
-const WORKERS_MAX = 3;
+const ATTEMPTS_MAX = 3;
 
 /** Tracks, for one pool, which limits its submission has hit. */
 export class RetryPolicy {
@@ -26,12 +26,15 @@ export class RetryPolicy {
   readonly #provenLoops = new Set<string>();
 
   /**
-   * Returns the result of a seed, or undefined if it must run in a new worker. `earlier` holds its
-   * outcomes in other workers.
+   * Returns the result of a seed, or undefined if it must run in a new worker. `earlierOutcomes`
+   * holds its outcomes in other workers.
    */
-  judge(outcome: SeedOutcome, earlier: readonly SeedOutcome[]): SeedResult | undefined {
+  finalResultOf(
+    outcome: SeedOutcome,
+    earlierOutcomes: readonly SeedOutcome[],
+  ): SeedResult | undefined {
     const { result, loopLocation, isCrash } = outcome;
-    const firstLimitHit = earlier.find((other) => hasHitMachineLimit(other.result));
+    const firstLimitHit = earlierOutcomes.find((other) => hasHitMachineLimit(other.result));
     if (!isCrash && !hasHitMachineLimit(result)) {
       if (firstLimitHit?.result.finding?.ruleId === ENDLESS_LOOP.ruleId)
         this.needsExtendedLimits = true;
@@ -39,14 +42,14 @@ export class RetryPolicy {
     }
     if (loopLocation !== undefined && this.#provenLoops.has(loopLocation)) return result;
     if (firstLimitHit !== undefined && hasHitMachineLimit(result)) {
-      for (const hit of [firstLimitHit, outcome])
-        if (hit.loopLocation !== undefined) this.#provenLoops.add(hit.loopLocation);
+      for (const limitHit of [firstLimitHit, outcome])
+        if (limitHit.loopLocation !== undefined) this.#provenLoops.add(limitHit.loopLocation);
       return result;
     }
-    if (earlier.length + 1 < WORKERS_MAX) return undefined;
+    if (earlierOutcomes.length + 1 < ATTEMPTS_MAX) return undefined;
     const { finding, ...rest } = result;
     const undecided =
-      result.undecided ?? `only one of ${WORKERS_MAX} tries found: ${finding?.evidence}`;
+      result.undecided ?? `only one of ${ATTEMPTS_MAX} tries found: ${finding?.evidence}`;
     return { ...rest, verdict: 'undecided', undecided };
   }
 }

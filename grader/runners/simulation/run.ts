@@ -17,7 +17,7 @@ import type { Failure, Finding, SeedResult, Step } from '../../results/report.ts
 import { collapseRepeats } from '../../results/sanitize.ts';
 import { mentionsTime, seconds } from '../../results/text.ts';
 import type { ScheduleChoice } from '../../sim/delivery-scheduler.ts';
-import { kindOf, type NodeCounts, namesFor, nodeIdsOf } from '../../sim/names.ts';
+import { kindOf, type NodeCounts, nodeIdsForSeed, nodeIdsOf } from '../../sim/names.ts';
 import type { SimNetwork } from '../../sim/network.ts';
 import { SeededRandom } from '../../sim/prng.ts';
 import { EVENTS_MAX, EventStorm } from '../../sim/simulation.ts';
@@ -29,8 +29,8 @@ import {
   ENDLESS_LOOP,
   type EndlessLoop,
   endlessLoopOf,
+  eventStormFinding,
   nodeProcessFinding,
-  stormFinding,
 } from './runaways.ts';
 import type { Interruption, TimeLimit } from './time-limits.ts';
 import { isTimeout, RunTimer } from './timeout.ts';
@@ -94,7 +94,7 @@ export function nodeIdsFor(
 ): NodeId[] {
   // A person who steers an empty cluster names the nodes, so their ids stay n1, n2 …
   const hasPlainIds = scenario.script !== undefined && scenario.script.from === undefined;
-  return namesFor(counts, seed, hasPlainIds ? [] : randomize?.names);
+  return nodeIdsForSeed(counts, seed, hasPlainIds ? [] : randomize?.names);
 }
 
 export function runScenario(options: RunOptions): SimulationRun {
@@ -133,17 +133,19 @@ export function runScenario(options: RunOptions): SimulationRun {
   try {
     const script = () => {
       change.before?.(cluster);
-      execute(cluster, lab, scenario, plan, (step) => {
+      executeScenario(cluster, lab, scenario, plan, (step) => {
         currentStep = step;
       });
     };
     timer.run(script);
   } catch (error) {
     if (error instanceof RunEnded) finding = error.finding;
-    else if (error instanceof EventStorm) finding = stormFinding(error, cluster);
+    else if (error instanceof EventStorm) finding = eventStormFinding(error, cluster);
     else if (isTimeout(error)) {
-      const { running, simulation, nowMs: atMs } = cluster;
-      interruption = timer.interruptionAt(running && `${running} event ${simulation.events}`);
+      const { currentActivity, simulation, nowMs: atMs } = cluster;
+      interruption = timer.interruptionAt(
+        currentActivity && `${currentActivity} event ${simulation.events}`,
+      );
       finding = cluster.pendingFinding;
       if (finding === undefined && isSubmissionAtFault(interruption)) {
         endlessLoop = endlessLoopOf(cluster);
@@ -158,21 +160,21 @@ export function runScenario(options: RunOptions): SimulationRun {
       finding ??= nodeProcessFinding(error, cluster, location);
       mustDiscardRealms = true;
     } else {
-      const where =
+      const stepText =
         currentStep &&
         ` at step ${plan.indexOf(currentStep) + 1} of the plan, ${JSON.stringify(currentStep)}`;
-      undecided = `the grader failed${where ?? ''}: ${formatError(error)}`;
+      undecided = `the grader failed${stepText ?? ''}: ${formatError(error)}`;
       mustDiscardRealms = true;
     }
   }
-  if (finding === undefined) undecided ??= cluster.undecided;
-  if (finding === undefined && undecided === undefined && cluster.unreached.length > 0) {
-    undecided = `the scenario did not reach what it is about: ${cluster.unreached.join('; ')}`;
+  if (finding === undefined) undecided ??= cluster.undecidedReason;
+  if (finding === undefined && undecided === undefined && cluster.unreachedAssertions.length > 0) {
+    undecided = `the scenario did not reach what it is about: ${cluster.unreachedAssertions.join('; ')}`;
   }
   if (finding !== undefined) {
-    const { about, ...found } = finding;
-    const { evidence, lookAt = scenario.lookAt } = found;
-    finding = { ...found, evidence: formatEvidence(evidence, finding.atMs), lookAt };
+    const { about, ...baseFinding } = finding;
+    const { evidence, lookAt = scenario.lookAt } = baseFinding;
+    finding = { ...baseFinding, evidence: formatEvidence(evidence, finding.atMs), lookAt };
     if (options.keepTrace) {
       const { trace, epochMs } = cluster;
       finding = explainFinding({ finding, about, trace: trace.records, epochMs }, lab.diagnose);
@@ -206,8 +208,8 @@ export function runScenario(options: RunOptions): SimulationRun {
 /** Formats an error with its stack frames, omitting the source excerpt that source maps prepend. */
 function formatError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  const calls = error.stack?.split('\n').filter((line) => /^\s+at /.test(line)) ?? [];
-  return [`${error.name}: ${error.message}`, ...calls].join('\n');
+  const frames = error.stack?.split('\n').filter((line) => /^\s+at /.test(line)) ?? [];
+  return [`${error.name}: ${error.message}`, ...frames].join('\n');
 }
 
 /** Shortens padding, and appends the time of the finding unless the evidence states a time. */
@@ -227,7 +229,7 @@ function crashPointsOf(cluster: SimCluster, { sweep = [], sweepOf }: Scenario): 
   );
 }
 
-function execute(
+function executeScenario(
   cluster: SimCluster,
   lab: SimulatedLab,
   scenario: Scenario,
@@ -250,8 +252,8 @@ function performStep(cluster: SimCluster, step: Step, actions: Scenario['actions
   if (action !== undefined) action(cluster, step);
   else if (FAULT_NAMES.includes(step.do)) cluster.perform(step);
   else {
-    const known = [...Object.keys(actions), ...FAULT_NAMES].join(', ');
-    throw new Error(`there is no step "${step.do}"; there are: ${known}`);
+    const knownSteps = [...Object.keys(actions), ...FAULT_NAMES].join(', ');
+    throw new Error(`there is no step "${step.do}"; there are: ${knownSteps}`);
   }
 }
 
@@ -262,11 +264,11 @@ const describeStarvation = (cpuMs: number, limitMs: number) =>
 export function withLoopLocation(run: SimulationRun, location: string): SimulationRun {
   const { endlessLoop, result } = run;
   if (endlessLoop === undefined || result.finding === undefined) return run;
-  const located = { ...endlessLoop, location };
-  const evidence = formatEvidence(describeEndlessLoop(located), result.finding.atMs);
+  const locatedLoop = { ...endlessLoop, location };
+  const evidence = formatEvidence(describeEndlessLoop(locatedLoop), result.finding.atMs);
   return {
     ...run,
-    endlessLoop: located,
+    endlessLoop: locatedLoop,
     result: { ...result, finding: { ...result.finding, evidence } },
   };
 }

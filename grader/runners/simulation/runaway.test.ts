@@ -45,12 +45,15 @@ async function gradeWith(code: string, options: Pick<GradeOptions, 'only' | 'run
   return report.parts.flatMap((part) => part.scenarios);
 }
 
-const LOCATED = /did not return, and was at raft\.ts:\d+:\d+; /;
+const LOOP_LOCATION_PATTERN = /did not return, and was at raft\.ts:\d+:\d+; /;
 const SHORT_TIMEOUT_MS = 400;
 
 test('an endless loop fails each scenario, with its line', { timeout: 0 }, async () => {
   const options = { only: ['A1', 'A2'], runTimeoutMs: SHORT_TIMEOUT_MS };
-  const finding = { ruleId: 'endless-loop', evidence: expect.stringMatching(LOCATED) };
+  const finding = {
+    ruleId: 'endless-loop',
+    evidence: expect.stringMatching(LOOP_LOCATION_PATTERN),
+  };
   const failure = { verdict: 'failed', firstBad: { finding }, shrunk: { finding } };
   expect(await gradeWith('for (;;) {}', options)).toMatchObject([failure, failure]);
 });
@@ -69,8 +72,8 @@ test.each([
   [
     'a storm of messages',
     `this.#node.serve('preVote', () => ({ term: 0, voteGranted: false }));
-    const ask = (p: string): unknown => this.#node.call(p, 'preVote', { term: 1, candidateId: 'n1', lastLogIndex: 0, lastLogTerm: 0 }).finally(() => ask(p));
-    for (let i = 0; i < 300; i++) for (const p of this.#node.peers) ask(p);`,
+    const sendPreVote = (p: string): unknown => this.#node.call(p, 'preVote', { term: 1, candidateId: 'n1', lastLogIndex: 0, lastLogTerm: 0 }).finally(() => sendPreVote(p));
+    for (let i = 0; i < 300; i++) for (const p of this.#node.peers) sendPreVote(p);`,
     'event-storm',
   ],
   ['a promise that never settles', 'await new Promise(() => {});', 'no-leader'],
@@ -79,7 +82,7 @@ test.each([
   const runTimeoutMs = rule === 'endless-loop' ? SHORT_TIMEOUT_MS : 600_000;
   const [scenario] = await gradeWith(code, { only: ['A1'], runTimeoutMs });
   const { ruleId, evidence } = scenario?.firstBad?.finding ?? {};
-  if (rule === 'endless-loop') expect(evidence).toMatch(LOCATED);
+  if (rule === 'endless-loop') expect(evidence).toMatch(LOOP_LOCATION_PATTERN);
   expect(ruleId).toBe(rule);
 });
 
@@ -90,29 +93,29 @@ test.runIf(process.platform === 'linux').each(['SIGABRT', 'SIGKILL'] as const)(
     const lab = await loadLab('raft');
     const submission = await loadSubmission(lab, join(ROOT, 'solutions', 'raft'));
     if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
-    const others = childrenOf(process.pid);
+    const existingPids = childrenOf(process.pid);
     const runner = await openRunner(lab, submission.loaded, { jobs: 1 });
     onTestFinished(() => runner.close());
     const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
-    const ended: string[] = [];
+    const killedPids: string[] = [];
     const onSeed = ({ seed }: { seed: number }) => {
       if (seed !== 1) return;
-      ended.push(...childrenOf(process.pid).filter((pid) => !others.includes(pid)));
-      for (const pid of ended) process.kill(Number(pid), signal);
+      killedPids.push(...childrenOf(process.pid).filter((pid) => !existingPids.includes(pid)));
+      for (const pid of killedPids) process.kill(Number(pid), signal);
     };
     const results = await runner.runSeeds('A1', seeds, { checkTwice: false, onSeed });
-    expect(ended).toHaveLength(1);
+    expect(killedPids).toHaveLength(1);
     expect(results).toMatchObject(seeds.map((seed) => ({ seed, verdict: 'passed' })));
   },
 );
 
 /** V8 checks for a timeout only between JavaScript operations, so this cannot be interrupted. */
-const STUCK = 'Array.prototype.indexOf.call({ length: 2 ** 53 - 1 }, 1);';
+const UNINTERRUPTIBLE_CODE = 'Array.prototype.indexOf.call({ length: 2 ** 53 - 1 }, 1);';
 
 test.runIf(dieWithParentPrefix().length > 0)(
   'a grader that is killed leaves no worker behind',
   async () => {
-    writeSubmission(STUCK);
+    writeSubmission(UNINTERRUPTIBLE_CODE);
     const command = [join(ROOT, 'bin', 'lab.mjs'), 'grade', folder, '--lab', 'raft', '--jobs', '1'];
     const grader = spawn(process.execPath, command, { stdio: 'ignore' });
     const children = () => childrenOf(grader.pid).filter((child) => cpuTicks(child) > 100);

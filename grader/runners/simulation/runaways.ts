@@ -29,7 +29,7 @@ const PROCESS_ENDED = {
 export const hasHitMachineLimit = ({ finding }: SeedResult) =>
   [ENDLESS_LOOP, OUT_OF_MEMORY, PROCESS_ENDED].some(({ ruleId }) => ruleId === finding?.ruleId);
 
-export function stormFinding(error: EventStorm, cluster: SimCluster): Finding {
+export function eventStormFinding(error: EventStorm, cluster: SimCluster): Finding {
   return {
     kind: 'runaway',
     ruleId: 'event-storm',
@@ -50,27 +50,27 @@ export function nodeProcessFinding(
     const evidence = describeEndlessLoop({ ...endlessLoopOf(cluster), location });
     return { ...ENDLESS_LOOP, evidence, atMs };
   }
-  const evidence = `${cluster.running ?? 'a node'}: ${error.message}`;
+  const evidence = `${cluster.currentActivity ?? 'a node'}: ${error.message}`;
   return { ...(error.reason === 'memory' ? OUT_OF_MEMORY : PROCESS_ENDED), evidence, atMs };
 }
 
-/** The facts from which the evidence of an endless loop is written. */
+/** The data for the evidence of an endless loop. */
 export interface EndlessLoop {
   /** The code that did not return: `n1, in its handler of put,`. Undefined between two events. */
-  readonly running: string | undefined;
+  readonly activity: string | undefined;
   /** A summary of the messages sent so far. */
-  readonly traffic: string;
+  readonly trafficSummary: string;
   /** The source location at which the loop was seen. */
   readonly location?: string | undefined;
 }
 
 export const endlessLoopOf = (cluster: SimCluster): EndlessLoop => ({
-  running: cluster.running,
-  traffic: cluster.describeTraffic(),
+  activity: cluster.currentActivity,
+  trafficSummary: cluster.describeTraffic(),
 });
 
-export function describeEndlessLoop({ running, traffic, location }: EndlessLoop): string {
-  const what =
-    running === undefined ? 'the run used up its processor time' : `${running} did not return`;
-  return `${what}${location ? `, and was at ${location}` : ''}; ${traffic}`;
+export function describeEndlessLoop({ activity, trafficSummary, location }: EndlessLoop): string {
+  const summary =
+    activity === undefined ? 'the run used up its processor time' : `${activity} did not return`;
+  return `${summary}${location ? `, and was at ${location}` : ''}; ${trafficSummary}`;
 }

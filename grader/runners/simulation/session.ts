@@ -21,7 +21,7 @@ import { namesOf } from '../../sim/names.ts';
 import { combineHashes } from '../../trace/hash.ts';
 import type { Engine, Interrupter } from './engine.ts';
 import { planOf, runScenario, type SimulationRun, withLoopLocation } from './run.ts';
-import { SharedCode, type SharedCodeOptions } from './shared-code.ts';
+import { type SharedCodeOptions, SharedCodePolicy } from './shared-code.ts';
 import {
   RUN_TIMEOUT_MS,
   type TimeLimit,
@@ -62,7 +62,7 @@ export interface SeedOptions extends SharedCodeOptions, Pick<TimeLimitOptions, '
 }
 
 /** What the nodes of a run share. */
-interface Sharing {
+interface SharingMode {
   /** All nodes run in one realm. */
   readonly sharedRealm: boolean;
   /** All incarnations share classes and functions, too. */
@@ -72,7 +72,7 @@ interface Sharing {
 /** One bundle, and the realms that evaluate it. */
 interface Program {
   readonly realms: Realms;
-  readonly sharedCode: SharedCode;
+  readonly sharedCode: SharedCodePolicy;
   readonly locate: (stack: string) => string | undefined;
 }
 
@@ -91,10 +91,10 @@ export class SimulationSession implements RunSource {
   readonly #options: SimulationSessionOptions;
   readonly #submission: Program;
   /** The submission with the files of {@link SimulatedLab.shipped} taken from the skeleton. */
-  readonly #shipped: Program | undefined;
+  readonly #shippedProgram: Program | undefined;
   readonly #timeoutMs: number;
   /** Scenarios that call one node while another is running. They need a realm per node. */
-  readonly #nestingScenarios = new WeakSet<Scenario>();
+  readonly #scenariosWithNestedCalls = new WeakSet<Scenario>();
 
   constructor(options: SimulationSessionOptions) {
     const { lab, loaded } = options;
@@ -108,14 +108,14 @@ export class SimulationSession implements RunSource {
     const isTimed = options.engine.interrupter !== undefined && !isolatesNodes(options);
     this.#timeoutMs = isTimed ? runTimeoutMs : Number.POSITIVE_INFINITY;
     this.#submission = programOf(loaded, options);
-    this.#shipped = loaded.shipped && programOf(loaded.shipped, options);
+    this.#shippedProgram = loaded.shipped && programOf(loaded.shipped, options);
     this.framesOf = framesOf(loaded);
     this.sourceLine = sourceLines(loaded);
   }
 
   close(): void {
     this.#submission.realms.close();
-    this.#shipped?.realms.close();
+    this.#shippedProgram?.realms.close();
   }
 
   /** Opens the same submission in new realms, while these stay warm. The caller closes it. */
@@ -128,12 +128,12 @@ export class SimulationSession implements RunSource {
    * pass is the outcome, and its plan includes the variation.
    */
   async run(scenario: Scenario, seed: number, options: SeedOptions = {}): Promise<SimulationRun> {
-    const base = await this.#runPlan(scenario, seed, options);
-    if (options.plan !== undefined || base.result.verdict !== 'passed') return base;
-    const hashes = [base.result.traceHash];
-    let { events, virtualMs } = base.result;
-    const variations = variationsOf(scenario, base);
-    for (let next = variations.next(base); !next.done; ) {
+    const baseRun = await this.#runPlan(scenario, seed, options);
+    if (options.plan !== undefined || baseRun.result.verdict !== 'passed') return baseRun;
+    const hashes = [baseRun.result.traceHash];
+    let { events, virtualMs } = baseRun.result;
+    const variations = variationsOf(scenario, baseRun);
+    for (let next = variations.next(baseRun); !next.done; ) {
       const run = await this.#runPlan(scenario, seed, { ...options, plan: next.value });
       if (run.result.verdict !== 'passed') return run;
       events += run.result.events;
@@ -141,15 +141,17 @@ export class SimulationSession implements RunSource {
       hashes.push(run.result.traceHash);
       next = variations.next(run);
     }
-    if (hashes.length === 1) return base;
+    if (hashes.length === 1) return baseRun;
     const traceHash = hashes.reduce(combineHashes);
-    const [crashPointCount, total] = [base.crashPoints.length, hashes.length - 1];
+    const [crashPointCount, variationCount] = [baseRun.crashPoints.length, hashes.length - 1];
     const notes = [
-      ...(base.result.notes ?? []),
+      ...(baseRun.result.notes ?? []),
       ...(crashPointCount > 0 ? [`${crashPointCount} crash points swept`] : []),
-      ...(total > crashPointCount ? [`${total - crashPointCount} other orders of messages`] : []),
+      ...(variationCount > crashPointCount
+        ? [`${variationCount - crashPointCount} other orders of messages`]
+        : []),
     ];
-    return { ...base, result: { ...base.result, events, virtualMs, traceHash, notes } };
+    return { ...baseRun, result: { ...baseRun.result, events, virtualMs, traceHash, notes } };
   }
 
   runTraced(scenario: Scenario, seed: number, change: WhatIfChange): Promise<SimulationRun> {
@@ -162,28 +164,30 @@ export class SimulationSession implements RunSource {
    * once. The few runs in which that could be observed are repeated with a realm per node.
    */
   async #runPlan(scenario: Scenario, seed: number, options: SeedOptions): Promise<SimulationRun> {
-    const runIn = (sharing: Sharing) => this.#runIn(sharing, scenario, seed, options);
+    const runWithSharing = (sharing: SharingMode) =>
+      this.#runWithSharing(sharing, scenario, seed, options);
     const hasTooManyNodes = nodeCountOf(scenario, seed, options) > REALMS_MAX;
-    const runIsolated = () => runIn({ sharedRealm: hasTooManyNodes, sharedCode: false });
-    if (isolatesNodes(this.#options) || this.#nestingScenarios.has(scenario)) return runIsolated();
+    const runIsolated = () => runWithSharing({ sharedRealm: hasTooManyNodes, sharedCode: false });
+    if (isolatesNodes(this.#options) || this.#scenariosWithNestedCalls.has(scenario))
+      return runIsolated();
     const run = await this.#programOf(scenario).sharedCode.run(options, ({ sharedCode }) =>
-      runIn({ sharedRealm: true, sharedCode }),
+      runWithSharing({ sharedRealm: true, sharedCode }),
     );
-    if (run.hasNestedCalls) this.#nestingScenarios.add(scenario);
+    if (run.hasNestedCalls) this.#scenariosWithNestedCalls.add(scenario);
     // An unhandled rejection can be traced to its node only by the realm that it comes from.
     const isNodeUnknown = !hasTooManyNodes && run.result.finding?.ruleId === 'unhandled-rejection';
     return run.hasNestedCalls || isNodeUnknown ? runIsolated() : run;
   }
 
   #programOf({ id, shipped }: Scenario): Program {
-    const program = shipped ? this.#shipped : this.#submission;
+    const program = shipped ? this.#shippedProgram : this.#submission;
     if (program === undefined) throw new Error(`${id}: the lab has no shipped files`);
     return program;
   }
 
   /** The run itself is synchronous, but Node reports unhandled rejections only afterwards. */
-  async #runIn(
-    { sharedRealm, sharedCode }: Sharing,
+  async #runWithSharing(
+    { sharedRealm, sharedCode }: SharingMode,
     scenario: Scenario,
     seed: number,
     options: SeedOptions,
@@ -214,7 +218,7 @@ export class SimulationSession implements RunSource {
     });
     let run = attempt(limits.first);
     while (run.interruption !== undefined && run.result.verdict === 'undecided') {
-      const timeLimit = limits.after(run.interruption);
+      const timeLimit = limits.nextAfter(run.interruption);
       if (timeLimit === undefined) break;
       // An interrupted attempt can leave a rejection that it was about to catch.
       await realms.unhandledRejection();
@@ -276,7 +280,7 @@ function rejectionFinding(
 
 function programOf(bundle: LoadedBundle, options: SimulationSessionOptions): Program {
   const { engine, bootCode, debugging, createRemoteRealms } = options;
-  const sharedCode = new SharedCode(bundle, { isEnabled: !isolatesNodes(options) });
+  const sharedCode = new SharedCodePolicy(bundle, { isEnabled: !isolatesNodes(options) });
   const realms =
     createRemoteRealms?.(bundle.code) ??
     engine.createRealms(bundle, { bootCode, sharedCode: sharedCode.source, debugging });

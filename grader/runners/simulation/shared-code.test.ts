@@ -6,11 +6,11 @@ import { describe, expect, test } from 'vitest';
 import { bundleFiles, nodeSource, openSession, scenarioOf } from '../../testing/run.ts';
 
 /** A node that emits `count()` at its start, and again after the other node has run. */
-const countingNode = (before: string, body = '') =>
+const countingNode = (preamble: string, body = '') =>
   nodeSource(
     `${body}
     start() { this.c.emit('out', count(this)); setTimeout(() => this.c.emit('out', count(this)), 10); }`,
-    before,
+    preamble,
   );
 
 async function bundlesOf(files: Record<string, string>) {
@@ -33,14 +33,14 @@ async function outputsOverTwoRuns(files: Record<string, string>): Promise<unknow
       cluster.run(100);
     },
   });
-  const all: unknown[] = [];
+  const allValues: unknown[] = [];
   for (const seed of [1, 2]) {
     const { result } = await session.run(scenario, seed);
     expect([result.verdict, result.finding?.evidence]).toEqual(['passed', undefined]);
-    all.push(...values);
+    allValues.push(...values);
   }
   session.close();
-  return all;
+  return allValues;
 }
 
 const INDEPENDENT_COUNTS = Array(4).fill([1, 1, 2, 2]).flat();
@@ -67,10 +67,10 @@ describe('each incarnation has its own counter', () => {
     ['in a member of a class', 'class C {} function count() { return C.n = (C.n ?? 0) + 1; }'],
     [
       'in a private field that it adds to an object of the language',
-      `class Same { constructor(it) { return it; } }
-       class Mark extends Same { #n = 0; static next(it) { if (!(#n in it)) new Mark(it); return ++it.#n; } }
-       const it = (() => { try { new Mark(Object.freeze({})); return Math; } catch { return {}; } })();
-       function count() { return Mark.next(it); }`,
+      `class ReturnsArgument { constructor(it) { return it; } }
+       class PrivateCounter extends ReturnsArgument { #n = 0; static next(it) { if (!(#n in it)) new PrivateCounter(it); return ++it.#n; } }
+       const it = (() => { try { new PrivateCounter(Object.freeze({})); return Math; } catch { return {}; } })();
+       function count() { return PrivateCounter.next(it); }`,
     ],
     [
       'with a class that it knows from its own modules',
@@ -80,8 +80,8 @@ describe('each incarnation has its own counter', () => {
       'with text that is not Latin',
       'const seen = ["→"]; function count() { return seen[0] === "→" && seen.push("→") - 1; }',
     ],
-  ])('%s', async (_, before) => {
-    const files = countingNode(before);
+  ])('%s', async (_, preamble) => {
+    const files = countingNode(preamble);
     expect((await bundlesOf(files)).shared).toContain('("Node",');
     expect(await outputsOverTwoRuns(files)).toEqual(INDEPENDENT_COUNTS);
   });
@@ -89,8 +89,8 @@ describe('each incarnation has its own counter', () => {
   test.each([
     ['in a member of a function', 'function count() { return count.n = (count.n ?? 0) + 1; }'],
     ['in a variable that is not Latin', 'let число = 0; function count() { return ++число; }'],
-  ])('%s, and no code is shared', async (_, before) => {
-    const files = countingNode(before);
+  ])('%s, and no code is shared', async (_, preamble) => {
+    const files = countingNode(preamble);
     expect((await bundlesOf(files)).shared).toBeUndefined();
     expect(await outputsOverTwoRuns(files)).toEqual(INDEPENDENT_COUNTS);
   });
@@ -101,8 +101,8 @@ describe('each incarnation has its own counter', () => {
     ['its class', 'node.constructor'],
   ])('in %s, which it finds frozen at first', async (_, target) => {
     const files = countingNode(
-      `class Write { static next(it) { it.n = (it.n ?? 0) + 1; return it.n; } }
-       function count(node) { return Write.next(${target}); }`,
+      `class PropertyCounter { static next(it) { it.n = (it.n ?? 0) + 1; return it.n; } }
+       function count(node) { return PropertyCounter.next(${target}); }`,
     );
     expect(await outputsOverTwoRuns(files)).toEqual(INDEPENDENT_COUNTS);
   });
@@ -116,18 +116,18 @@ describe('each incarnation has its own counter', () => {
 });
 
 test('shared classes and functions cannot be modified', async () => {
-  const before = `function* walk() {}
+  const preamble = `function* walk() {}
     function count(node) {
       const all = [count, count.prototype, walk.prototype, node.constructor, node.start, Object.getPrototypeOf(node)];
       return all.filter((it) => Reflect.set(it, 'mark', 1)).length;
     }`;
-  expect(await outputsOverTwoRuns(countingNode(before))).toEqual(Array(16).fill(0));
+  expect(await outputsOverTwoRuns(countingNode(preamble))).toEqual(Array(16).fill(0));
 });
 
 test('no incarnation sees a constant before its own modules have set it', async () => {
-  const before =
+  const preamble =
     'const early = late(); const LATE = 1; function late() { return LATE; } const count = () => early ?? 0;';
-  expect(await outputsOverTwoRuns(countingNode(before))).toEqual(Array(16).fill(0));
+  expect(await outputsOverTwoRuns(countingNode(preamble))).toEqual(Array(16).fill(0));
 });
 
 test('every line keeps its number', async () => {

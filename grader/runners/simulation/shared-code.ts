@@ -15,7 +15,7 @@ export interface SharedCodeOptions {
   readonly keepStacks?: boolean;
 }
 
-export class SharedCode {
+export class SharedCodePolicy {
   /** The rewritten bundle for a realm to evaluate; undefined if there is none to use. */
   readonly source: string | undefined;
   /** The last failure with shared code was reproduced without it, event for event. */
@@ -39,8 +39,8 @@ export class SharedCode {
       run.result.verdict !== 'passed' && !run.mustDiscardRealms && !run.hasNestedCalls;
     const skipsConfirmation = options.isTentative && this.#wasLastFailureConfirmed;
     if (!sharedCode || !needsConfirmation || skipsConfirmation) return run;
-    const unshared = await runOnce({ sharedCode: false });
-    this.#wasLastFailureConfirmed = unshared.result.traceHash === run.result.traceHash;
-    return unshared;
+    const unsharedRun = await runOnce({ sharedCode: false });
+    this.#wasLastFailureConfirmed = unsharedRun.result.traceHash === run.result.traceHash;
+    return unsharedRun;
   }
 }

@@ -9,7 +9,7 @@
 import type { Scenario } from '../../lab/scenario.ts';
 import type { ShrinkResult, Step } from '../../results/report.ts';
 import { kindOf } from '../../sim/names.ts';
-import { DISABLED_NOISE_LABELS, type LinkMessage, type Noise } from '../../sim/network.ts';
+import { DISABLED_NOISE_LABELS, type LinkMessageId, type Noise } from '../../sim/network.ts';
 import type { SimulationRun } from './run.ts';
 import type { SeedOptions, SimulationSession } from './session.ts';
 
@@ -18,13 +18,13 @@ export const SHRINK_BUDGET = 1_000_000;
 /**
  * The fixed cost of a run, in events. An endless loop takes seconds, and uses up the whole budget.
  */
-const RUN_COST = 500;
+const RUN_COST_EVENTS = 500;
 /** If more messages than this were lost, duplicated or late, they are not tried individually. */
 const AFFECTED_MESSAGES_MAX = 200;
 /** The fractions to which a gap between two steps is reduced, tried in this order. */
 const GAP_FRACTIONS = [0, 0.25, 0.5, 0.75];
 
-const TRACED: SeedOptions = { keepTrace: true, withoutSharedCode: true };
+const TRACED_RUN_OPTIONS: SeedOptions = { keepTrace: true, withoutSharedCode: true };
 
 /** Returns undefined if the run passes. With a budget of 0, the run is reported unshrunk. */
 export async function shrink(
@@ -33,12 +33,15 @@ export async function shrink(
   seed: number,
   budget = SHRINK_BUDGET,
 ): Promise<ShrinkResult | undefined> {
-  const before = await session.run(scenario, seed, { ...TRACED, locatesEndlessLoops: true });
-  const { finding } = before.result;
+  const originalRun = await session.run(scenario, seed, {
+    ...TRACED_RUN_OPTIONS,
+    locatesEndlessLoops: true,
+  });
+  const { finding } = originalRun.result;
   if (finding === undefined) return undefined;
   // Each run with an endless loop takes seconds, and its source location is explanation enough.
-  if (budget === 0 || finding.ruleId === 'endless-loop') return unshrunkResultOf(before);
-  const shrinker = new Shrinker(session, scenario, seed, before, budget);
+  if (budget === 0 || finding.ruleId === 'endless-loop') return unshrunkResultOf(originalRun);
+  const shrinker = new Shrinker(session, scenario, seed, originalRun, budget);
   await shrinker.dropSteps();
   await shrinker.removeNodes();
   await shrinker.removeNoise();
@@ -47,14 +50,14 @@ export async function shrink(
   await shrinker.shortenGaps();
 
   const resultFor = async (plan: readonly Step[]): Promise<ShrinkResult | undefined> => {
-    const { result, trace } = await session.run(scenario, seed, { ...TRACED, plan });
+    const { result, trace } = await session.run(scenario, seed, { ...TRACED_RUN_OPTIONS, plan });
     const { finding, traceHash } = result;
     return (
       finding && {
         plan,
-        stepsBefore: before.plan.length,
+        stepsBefore: originalRun.plan.length,
         stepsAfter: plan.filter(isOperationOrFault).length,
-        eventsBefore: before.trace.length,
+        eventsBefore: originalRun.trace.length,
         eventsAfter: trace.length,
         runs: shrinker.runs,
         finding,
@@ -62,9 +65,9 @@ export async function shrink(
       }
     );
   };
-  const shrunk = await resultFor(shrinker.plan);
+  const shrinkResult = await resultFor(shrinker.plan);
   // If shrinking gained nothing, report and replay the original plan.
-  return shrunk && isShorter(shrunk) ? shrunk : resultFor(before.plan);
+  return shrinkResult && isShorter(shrinkResult) ? shrinkResult : resultFor(originalRun.plan);
 }
 
 /** Reports a run that is proven to loop, without proving that again. */
@@ -73,7 +76,7 @@ export async function traceEndlessLoop(
   scenario: Scenario,
   seed: number,
 ): Promise<ShrinkResult | undefined> {
-  const options = { ...TRACED, locatesEndlessLoops: true, isKnownToLoop: true };
+  const options = { ...TRACED_RUN_OPTIONS, locatesEndlessLoops: true, isKnownToLoop: true };
   return unshrunkResultOf(await session.run(scenario, seed, options));
 }
 
@@ -93,7 +96,7 @@ function unshrunkResultOf({
 }
 
 /** A shrunk run must have less than this share of the original events, or fewer steps. */
-const SHORTER_SHARE = 0.9;
+const SHRUNK_EVENT_RATIO_MAX = 0.9;
 
 /** Whether the shrunk run is small enough to be replayed instead of the original. */
 export function isShorter({
@@ -102,7 +105,7 @@ export function isShorter({
   stepsBefore,
   stepsAfter,
 }: ShrinkResult): boolean {
-  return eventsAfter < SHORTER_SHARE * eventsBefore || stepsAfter < stepsBefore;
+  return eventsAfter < SHRUNK_EVENT_RATIO_MAX * eventsBefore || stepsAfter < stepsBefore;
 }
 
 /** Whether a step is an operation or a fault, and not one that only disables something. */
@@ -112,9 +115,9 @@ class Shrinker {
   readonly #session: SimulationSession;
   readonly #scenario: Scenario;
   readonly #seed: number;
-  readonly #original: SimulationRun;
-  readonly #tried = new Set<string>();
-  #best: SimulationRun;
+  readonly #originalRun: SimulationRun;
+  readonly #triedPlans = new Set<string>();
+  #bestRun: SimulationRun;
   #budgetLeft: number;
   runs = 0;
   plan: readonly Step[];
@@ -123,16 +126,16 @@ class Shrinker {
     session: SimulationSession,
     scenario: Scenario,
     seed: number,
-    first: SimulationRun,
+    originalRun: SimulationRun,
     budget: number,
   ) {
     this.#session = session;
     this.#scenario = scenario;
     this.#seed = seed;
-    this.#original = first;
-    this.#best = first;
+    this.#originalRun = originalRun;
+    this.#bestRun = originalRun;
     this.#budgetLeft = budget;
-    this.plan = withoutStepsAfterFailure(first.plan, first);
+    this.plan = withoutStepsAfterFailure(originalRun.plan, originalRun);
   }
 
   /**
@@ -141,23 +144,24 @@ class Shrinker {
    */
   async #tryPlan(
     plan: readonly Step[],
-    eventsMax = this.#best.result.events * 1.1,
+    eventsMax = this.#bestRun.result.events * 1.1,
   ): Promise<boolean> {
     const key = JSON.stringify(plan);
-    if (this.#budgetLeft <= 0 || this.#tried.has(key)) return false;
-    this.#tried.add(key);
+    if (this.#budgetLeft <= 0 || this.#triedPlans.has(key)) return false;
+    this.#triedPlans.add(key);
     const run = await this.#session.run(this.#scenario, this.#seed, {
       plan,
       eventsMax,
       isTentative: true,
     });
     const { finding, events, traceHash } = run.result;
-    this.#budgetLeft -= events + (run.mustDiscardRealms ? SHRINK_BUDGET : RUN_COST);
+    this.#budgetLeft -= events + (run.mustDiscardRealms ? SHRINK_BUDGET : RUN_COST_EVENTS);
     this.runs++;
-    const breaksSameRule = finding?.ruleId === this.#original.result.finding?.ruleId;
+    const breaksSameRule = finding?.ruleId === this.#originalRun.result.finding?.ruleId;
     if (!breaksSameRule || events > eventsMax) return false;
-    if (traceHash === this.#best.result.traceHash && plan.length > this.plan.length) return false;
-    this.#best = run;
+    if (traceHash === this.#bestRun.result.traceHash && plan.length > this.plan.length)
+      return false;
+    this.#bestRun = run;
     this.plan = withoutStepsAfterFailure(plan, run);
     return true;
   }
@@ -176,8 +180,8 @@ class Shrinker {
    */
   async removeNodes(): Promise<void> {
     const isRandom = this.#scenario.plan !== undefined;
-    if (!isRandom || this.#original.result.finding?.kind === 'liveness') return;
-    const enabledNodes = new Set(this.#original.names);
+    if (!isRandom || this.#originalRun.result.finding?.kind === 'liveness') return;
+    const enabledNodes = new Set(this.#originalRun.names);
     for (const node of [...enabledNodes].reverse()) {
       // Keep one node of each kind. Without a server, the same rule could break for another reason.
       const isLast = ![...enabledNodes].some(
@@ -189,8 +193,9 @@ class Shrinker {
   }
 
   async removeNoise(): Promise<void> {
-    for (const what of ['drop', 'duplicate', 'late'] as const)
-      if (!(await this.#tryPlan(this.#planWithoutNoise(what)))) await this.#minimizeNoise(what);
+    for (const noiseKind of ['drop', 'duplicate', 'late'] as const)
+      if (!(await this.#tryPlan(this.#planWithoutNoise(noiseKind))))
+        await this.#minimizeNoise(noiseKind);
     // A scripted scenario keeps the latencies that it was written for.
     if (this.#scenario.plan !== undefined) await this.#tryPlan(this.#planWithoutNoise('jitter'));
   }
@@ -204,55 +209,61 @@ class Shrinker {
     const order = steps().map((_, i) => i);
     order.sort((a, b) => gapMs(b) - gapMs(a));
     for (const i of order) {
-      for (const share of GAP_FRACTIONS) {
+      for (const fraction of GAP_FRACTIONS) {
         const fromMs = steps()[i]?.atMs;
-        const byMs = Math.floor(gapMs(i) * (1 - share));
-        if (fromMs === undefined || byMs < 1) break;
+        const shiftMs = Math.floor(gapMs(i) * (1 - fraction));
+        if (fromMs === undefined || shiftMs < 1) break;
         const moveEarlier = (step: Step) =>
           isOperationOrFault(step) && step.atMs >= fromMs
-            ? { ...step, atMs: step.atMs - byMs }
+            ? { ...step, atMs: step.atMs - shiftMs }
             : step;
-        if (await this.#tryPlan(this.plan.map(moveEarlier), this.#best.result.events)) break;
+        if (await this.#tryPlan(this.plan.map(moveEarlier), this.#bestRun.result.events)) break;
       }
     }
   }
 
   /** Finds a minimal set of messages that must stay affected by this noise for the run to fail. */
-  async #minimizeNoise(what: Exclude<Noise, 'jitter'>): Promise<void> {
-    const affected = this.#best.noise[what];
-    if (affected.length > AFFECTED_MESSAGES_MAX) return;
-    let except: readonly LinkMessage[] = affected;
+  async #minimizeNoise(noiseKind: Exclude<Noise, 'jitter'>): Promise<void> {
+    const affectedMessages = this.#bestRun.noise[noiseKind];
+    if (affectedMessages.length > AFFECTED_MESSAGES_MAX) return;
+    let keptMessages: readonly LinkMessageId[] = affectedMessages;
     await deltaDebug(
-      () => except,
-      async (fewer) => {
-        const stillFails = await this.#tryPlan(this.#planWithoutNoise(what, fewer));
-        if (stillFails) except = fewer;
+      () => keptMessages,
+      async (subset) => {
+        const stillFails = await this.#tryPlan(this.#planWithoutNoise(noiseKind, subset));
+        if (stillFails) keptMessages = subset;
         return stillFails;
       },
     );
   }
 
-  #planWithoutNoise(what: Noise, except: readonly LinkMessage[] = []): readonly Step[] {
-    const others = this.plan.filter((step) => step.do !== 'calm' || step.what !== what);
-    return [{ atMs: 0, do: 'calm', what, except }, ...others];
+  #planWithoutNoise(
+    noiseKind: Noise,
+    keptMessages: readonly LinkMessageId[] = [],
+  ): readonly Step[] {
+    const otherSteps = this.plan.filter((step) => step.do !== 'calm' || step.what !== noiseKind);
+    return [{ atMs: 0, do: 'calm', what: noiseKind, except: keptMessages }, ...otherSteps];
   }
 }
 
 /** Removes ever smaller chunks of items, wherever `accepts` allows the remainder. */
 async function deltaDebug<T>(
   items: () => readonly T[],
-  accepts: (fewer: readonly T[]) => Promise<boolean>,
+  accepts: (subset: readonly T[]) => Promise<boolean>,
 ): Promise<void> {
-  let size = Math.ceil(items().length / 2);
-  while (size >= 1) {
+  let chunkSize = Math.ceil(items().length / 2);
+  while (chunkSize >= 1) {
     let removedAny = false;
-    for (let at = 0; at < items().length; ) {
-      const now = items();
-      if (await accepts([...now.slice(0, at), ...now.slice(at + size)])) removedAny = true;
-      else at += size;
+    for (let offset = 0; offset < items().length; ) {
+      const currentItems = items();
+      if (
+        await accepts([...currentItems.slice(0, offset), ...currentItems.slice(offset + chunkSize)])
+      )
+        removedAny = true;
+      else offset += chunkSize;
     }
-    if (size === 1 && !removedAny) return;
-    size = size === 1 ? 1 : Math.ceil(size / 2);
+    if (chunkSize === 1 && !removedAny) return;
+    chunkSize = chunkSize === 1 ? 1 : Math.ceil(chunkSize / 2);
   }
 }
 
@@ -262,7 +273,7 @@ async function deltaDebug<T>(
  */
 function withoutStepsAfterFailure(plan: readonly Step[], run: SimulationRun): readonly Step[] {
   const atMs = run.result.finding?.atMs ?? Number.POSITIVE_INFINITY;
-  const nextMs = Math.min(...plan.map((step) => step.atMs).filter((at) => at > atMs));
+  const nextMs = Math.min(...plan.map((step) => step.atMs).filter((stepMs) => stepMs > atMs));
   const next = plan.find((step) => step.atMs === nextMs);
   return plan.filter((step) => step.atMs <= atMs || step === next);
 }

@@ -8,7 +8,7 @@ import { runScenario } from './run.ts';
 import { type Interruption, type TimeLimitOptions, timeLimitsOf } from './time-limits.ts';
 
 /** Cuts off every attempt as `interrupt` says, and returns the verdict and the time that it took. */
-function judge(
+function simulateAttempts(
   interrupt: (limitMs: number, attempt: number) => Interruption,
   options: Partial<TimeLimitOptions> = {},
 ) {
@@ -18,13 +18,17 @@ function judge(
     const interruption = interrupt(limit.limitMs, attempt);
     totalMs += limit.limitMs;
     if (limit.isSubmissionAtFault(interruption)) return { verdict: 'failed', totalMs };
-    const next = limits.after(interruption);
+    const next = limits.nextAfter(interruption);
     if (next === undefined) return { verdict: 'undecided', totalMs };
     limit = next;
   }
 }
 
-function stuck(eventKey: string | undefined, limitMs: number, cpuMs: number): Interruption {
+function interruptionAt(
+  eventKey: string | undefined,
+  limitMs: number,
+  cpuMs: number,
+): Interruption {
   return { eventKey, beforeEventMs: 0, eventMs: limitMs, eventCpuMs: cpuMs, runCpuMs: cpuMs };
 }
 
@@ -32,8 +36,8 @@ test('stalls at different events are never blamed, even if they are charged as C
   const cpuTimes = fc.array(fc.nat(7000), { minLength: 6, maxLength: 6 });
   const property = fc.property(cpuTimes, (cpuMs) => {
     const stall = (limitMs: number, i: number) =>
-      stuck(`event ${i}`, limitMs, Math.min(limitMs, cpuMs[i] ?? 0));
-    expect(judge(stall).verdict).toBe('undecided');
+      interruptionAt(`event ${i}`, limitMs, Math.min(limitMs, cpuMs[i] ?? 0));
+    expect(simulateAttempts(stall).verdict).toBe('undecided');
   });
   fc.assert(property, { seed: 1 });
 });
@@ -42,20 +46,29 @@ test.each([
   [1, 3000],
   [0.25, 7000],
   [0.05, 52_000],
-])('a loop that gets %d of a CPU is blamed within %i ms', (share, withinMs) => {
-  const { verdict, totalMs } = judge((limitMs) => stuck('event 7', limitMs, limitMs * share));
+])('a loop that gets %d of a CPU is blamed within %i ms', (cpuShare, withinMs) => {
+  const { verdict, totalMs } = simulateAttempts((limitMs) =>
+    interruptionAt('event 7', limitMs, limitMs * cpuShare),
+  );
   expect(verdict).toBe('failed');
   expect(totalMs).toBeLessThan(withinMs);
 });
 
 test('a retry gives an event the long limit', () => {
-  const loop = (limitMs: number) => stuck('event 7', limitMs, limitMs);
-  expect(judge(loop, { usesExtendedLimits: true })).toEqual({ verdict: 'failed', totalMs: 10_000 });
+  const interruptLoop = (limitMs: number) => interruptionAt('event 7', limitMs, limitMs);
+  expect(simulateAttempts(interruptLoop, { usesExtendedLimits: true })).toEqual({
+    verdict: 'failed',
+    totalMs: 10_000,
+  });
 });
 
 test('a run that moves is blamed only once it has had its CPU time', () => {
-  const at = (share: number) => judge((limitMs) => stuck(undefined, limitMs, limitMs * share));
-  expect([at(1).verdict, at(0.1).verdict]).toEqual(['failed', 'undecided']);
+  const outcomeAtCpuShare = (cpuShare: number) =>
+    simulateAttempts((limitMs) => interruptionAt(undefined, limitMs, limitMs * cpuShare));
+  expect([outcomeAtCpuShare(1).verdict, outcomeAtCpuShare(0.1).verdict]).toEqual([
+    'failed',
+    'undecided',
+  ]);
 });
 
 const stall = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
@@ -94,9 +107,9 @@ test('a starved run is ended between two events, and is undecided', { retry: 3 }
 
 test('a time limit amid rejected promises neither aborts Node nor leaves a rejection', async () => {
   const source = 'reject() { Promise.reject(1).catch(() => {}); }';
-  const bundled = await bundleFiles(nodeSource(source));
-  if ('problems' in bundled) throw new Error(JSON.stringify(bundled.problems));
-  const session = await openLoaded(emptyLab(), bundled.loaded, { runTimeoutMs: 30 });
+  const bundleResult = await bundleFiles(nodeSource(source));
+  if ('problems' in bundleResult) throw new Error(JSON.stringify(bundleResult.problems));
+  const session = await openLoaded(emptyLab(), bundleResult.loaded, { runTimeoutMs: 30 });
   let attempts = 0;
   const scenario = scenarioOf({
     nodes: 1,

@@ -37,13 +37,13 @@ export interface TimeLimitOptions {
 export const RUN_TIMEOUT_MS = 10_000;
 
 /** The first attempt gets this share of the limit, which is enough for any usual run. */
-const FIRST_ATTEMPT_SHARE = 0.16;
+const FIRST_ATTEMPT_FRACTION = 0.16;
 /** The last attempt gets this many times the limit, as the machine is evidently busy. */
 const LAST_ATTEMPT_FACTOR = 4;
 /** A run that has used this share of the limit as CPU time had a fair chance to end. */
-const FAIR_CPU_SHARE = 0.8;
+const SUFFICIENT_CPU_FRACTION = 0.8;
 /** An event is stuck after this share of the limit as CPU time. Usual ones take microseconds. */
-const STUCK_SHARE = { usual: 0.1, extended: 0.5 };
+const STUCK_CPU_FRACTION = { usual: 0.1, extended: 0.5 };
 /** The margin on the estimate of how long it takes to get stuck again. */
 const ESTIMATE_FACTOR = 1.25;
 
@@ -51,7 +51,7 @@ const ESTIMATE_FACTOR = 1.25;
 export interface TimeLimits {
   readonly first: TimeLimit;
   /** The limit after an attempt that was cut off without blame; undefined if it was the last. */
-  after(interruption: Interruption): TimeLimit | undefined;
+  nextAfter(interruption: Interruption): TimeLimit | undefined;
 }
 
 export function timeLimitsOf({
@@ -61,27 +61,30 @@ export function timeLimitsOf({
 }: TimeLimitOptions): TimeLimits {
   // A lab may allow longer runs, but no longer events.
   const usualTimeoutMs = Math.min(timeoutMs, RUN_TIMEOUT_MS);
-  const stuckMs = usualTimeoutMs * (usesExtendedLimits ? STUCK_SHARE.extended : STUCK_SHARE.usual);
-  const suspects = new Set<string>();
-  const isSuspect = (eventKey: string) =>
-    usesExtendedLimits || isKnownToLoop || suspects.has(eventKey);
+  const stuckCpuMs =
+    usualTimeoutMs * (usesExtendedLimits ? STUCK_CPU_FRACTION.extended : STUCK_CPU_FRACTION.usual);
+  const interruptedEvents = new Set<string>();
+  const isLoopCandidate = (eventKey: string) =>
+    usesExtendedLimits || isKnownToLoop || interruptedEvents.has(eventKey);
   const isSubmissionAtFault = ({ eventKey, eventCpuMs, runCpuMs }: Interruption) =>
-    runCpuMs >= timeoutMs * FAIR_CPU_SHARE ||
-    (eventKey !== undefined && isSuspect(eventKey) && eventCpuMs >= stuckMs);
+    runCpuMs >= timeoutMs * SUFFICIENT_CPU_FRACTION ||
+    (eventKey !== undefined && isLoopCandidate(eventKey) && eventCpuMs >= stuckCpuMs);
   const isUnlimited = timeoutMs === Number.POSITIVE_INFINITY;
-  const firstMs =
-    usesExtendedLimits && !isUnlimited ? usualTimeoutMs : timeoutMs * FIRST_ATTEMPT_SHARE;
-  const laterMs = [timeoutMs, timeoutMs * LAST_ATTEMPT_FACTOR].filter((ms) => ms > firstMs);
+  const firstLimitMs =
+    usesExtendedLimits && !isUnlimited ? usualTimeoutMs : timeoutMs * FIRST_ATTEMPT_FRACTION;
+  const retryLimitsMs = [timeoutMs, timeoutMs * LAST_ATTEMPT_FACTOR].filter(
+    (ms) => ms > firstLimitMs,
+  );
   let wasConfirming = false;
   return {
-    first: { limitMs: firstMs, isSubmissionAtFault },
-    after({ eventKey, beforeEventMs, eventMs, eventCpuMs }) {
-      const isNewSuspect = eventKey !== undefined && !isSuspect(eventKey);
-      if (isNewSuspect) suspects.add(eventKey);
-      // A new suspect gets one attempt that is just long enough to get stuck there again.
-      const estimateMs = ESTIMATE_FACTOR * (beforeEventMs + (stuckMs * eventMs) / eventCpuMs);
-      wasConfirming = isNewSuspect && !wasConfirming && estimateMs < timeoutMs;
-      const limitMs = wasConfirming ? estimateMs : laterMs.shift();
+    first: { limitMs: firstLimitMs, isSubmissionAtFault },
+    nextAfter({ eventKey, beforeEventMs, eventMs, eventCpuMs }) {
+      const isNewCandidate = eventKey !== undefined && !isLoopCandidate(eventKey);
+      if (isNewCandidate) interruptedEvents.add(eventKey);
+      // A new candidate gets one attempt that is just long enough to get stuck there again.
+      const estimateMs = ESTIMATE_FACTOR * (beforeEventMs + (stuckCpuMs * eventMs) / eventCpuMs);
+      wasConfirming = isNewCandidate && !wasConfirming && estimateMs < timeoutMs;
+      const limitMs = wasConfirming ? estimateMs : retryLimitsMs.shift();
       return limitMs === undefined ? undefined : { limitMs, isSubmissionAtFault };
     },
   };

@@ -15,9 +15,9 @@ const GRACE_FACTOR = 1.125;
  * CPU time is sampled at this share of the time limit. Sampling every heartbeat took a tenth of the
  * run time.
  */
-const CPU_SAMPLE_SHARE = 0.01;
+const CPU_SAMPLE_FRACTION = 0.01;
 
-interface Sample extends ReturnType<Interrupter['cpuTime']> {
+interface TimeSample extends ReturnType<Interrupter['cpuTime']> {
   readonly atMs: number;
 }
 
@@ -31,14 +31,14 @@ export const isTimeout = (error: unknown) =>
 export class RunTimer {
   readonly #limitMs: number;
   readonly #interrupter: Interrupter | undefined;
-  readonly #start: Sample;
-  #lastBetweenEvents: Sample;
+  readonly #start: TimeSample;
+  #lastHeartbeatSample: TimeSample;
 
   constructor(limitMs: number, interrupter: Interrupter | undefined) {
     this.#limitMs = limitMs;
     this.#interrupter = interrupter;
     this.#start = this.#sample();
-    this.#lastBetweenEvents = this.#start;
+    this.#lastHeartbeatSample = this.#start;
   }
 
   /** The real time after which V8 interrupts the run. */
@@ -50,8 +50,8 @@ export class RunTimer {
   readonly onHeartbeat = (): void => {
     const nowMs = performance.now();
     if (nowMs - this.#start.atMs > this.#limitMs) throw new RunTimeoutError();
-    if (nowMs - this.#lastBetweenEvents.atMs >= this.#limitMs * CPU_SAMPLE_SHARE)
-      this.#lastBetweenEvents = this.#sample();
+    if (nowMs - this.#lastHeartbeatSample.atMs >= this.#limitMs * CPU_SAMPLE_FRACTION)
+      this.#lastHeartbeatSample = this.#sample();
   };
 
   /** @throws {Error} for which {@link isTimeout} holds, at the time limit */
@@ -62,7 +62,7 @@ export class RunTimer {
 
   interruptionAt(eventKey: string | undefined): Interruption {
     const now = this.#sample();
-    const [start, last] = [this.#start, this.#lastBetweenEvents];
+    const [start, last] = [this.#start, this.#lastHeartbeatSample];
     const eventMs = now.atMs - last.atMs;
     // The CPU time of a process includes its other threads, so it can exceed the real time.
     return {
@@ -75,7 +75,7 @@ export class RunTimer {
     };
   }
 
-  #sample(): Sample {
+  #sample(): TimeSample {
     const { userMs = 0, cpuMs = 0 } = this.#interrupter?.cpuTime() ?? {};
     return { atMs: performance.now(), userMs, cpuMs };
   }

@@ -10,15 +10,17 @@ import type { SimulationRun } from './run.ts';
 /** Yields plans. The caller passes back the run of each, which may reveal further schedules. */
 export function* variationsOf(
   { orders = 0 }: Scenario,
-  first: SimulationRun,
+  baseRun: SimulationRun,
 ): Generator<readonly Step[], void, SimulationRun> {
-  for (const crash of first.crashPoints) yield [...first.plan, crash];
+  for (const crash of baseRun.crashPoints) yield [...baseRun.plan, crash];
   const search = new ScheduleSearch();
-  search.queueAlternatives([], first.scheduleChoices);
-  for (let tried = 0; tried < orders; tried++) {
+  search.queueAlternatives([], baseRun.scheduleChoices);
+  for (let scheduleCount = 0; scheduleCount < orders; scheduleCount++) {
     const picks = search.next();
     if (picks === undefined) return;
-    const run = yield first.plan.map((step) => (step.do === 'reorder' ? { ...step, picks } : step));
+    const run = yield baseRun.plan.map((step) =>
+      step.do === 'reorder' ? { ...step, picks } : step,
+    );
     search.queueAlternatives(picks, run.scheduleChoices);
   }
 }
@@ -28,7 +30,7 @@ export function* variationsOf(
  * on. A state in which all nodes have received the same messages is expanded only once.
  */
 class ScheduleSearch {
-  readonly #visited = new Set<number>();
+  readonly #visitedStates = new Set<number>();
   readonly #queue: (readonly number[])[] = [];
 
   next(): readonly number[] | undefined {
@@ -39,8 +41,8 @@ class ScheduleSearch {
   queueAlternatives(picks: readonly number[], choices: readonly ScheduleChoice[]): void {
     const order = [...picks];
     for (const { pendingCount, stateHash } of choices.slice(picks.length)) {
-      if (this.#visited.has(stateHash)) return;
-      this.#visited.add(stateHash);
+      if (this.#visitedStates.has(stateHash)) return;
+      this.#visitedStates.add(stateHash);
       for (let pick = 1; pick < pendingCount; pick++) this.#queue.push([...order, pick]);
       order.push(0);
     }

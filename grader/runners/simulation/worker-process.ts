@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { CpuBudget, cpuMsOf, STUCK_CPU_MS } from '../../os/cpu-budget.ts';
+import { CPU_GRACE_MS, CpuBudget, cpuMsOf } from '../../os/cpu-budget.ts';
 import { hasOwnProcessGroup, type Isolation, nodeOptions } from '../../os/isolation.ts';
 import { dieWithParentPrefix } from '../../os/orphans.ts';
 import { WORKER_FILE } from '../../os/paths.ts';
@@ -38,19 +38,19 @@ export interface ProcessHostOptions {
 }
 
 /** Runs the workers of a pool in processes, each of which loads this submission. */
-export function processHost(open: OpenJob, options: ProcessHostOptions): WorkerHost {
+export function createProcessHost(openJob: OpenJob, options: ProcessHostOptions): WorkerHost {
   const { jobs, isolation = 'home' } = options;
   return {
     workersMax: Math.max(1, jobs || availableParallelism()),
     advice: 'try: lab doctor',
-    start: (listeners) => new WorkerProcess(open, isolation, listeners),
+    start: (listeners) => new WorkerProcess(openJob, isolation, listeners),
   };
 }
 
 /** These are killed on exit, because Ctrl-C does not reach other process groups. */
-const running = new Set<WorkerProcess>();
+const liveWorkers = new Set<WorkerProcess>();
 process.on('exit', () => {
-  for (const worker of running) worker.kill();
+  for (const worker of liveWorkers) worker.kill();
 });
 
 class WorkerProcess implements WorkerHandle {
@@ -62,33 +62,33 @@ class WorkerProcess implements WorkerHandle {
   #killReason: WorkerCrash | undefined;
   #stderr = '';
 
-  constructor(open: OpenJob, isolation: Isolation, { onAnswer, onCrash }: WorkerListeners) {
+  constructor(openJob: OpenJob, isolation: Isolation, { onResponse, onCrash }: WorkerListeners) {
     this.#isolation = isolation;
-    this.#child = forkWorker(open, isolation);
+    this.#child = forkWorker(openJob, isolation);
     this.#residentBytes = memoryGaugeOf(this.#child.pid);
-    running.add(this);
-    this.#child.on('exit', () => running.delete(this));
+    liveWorkers.add(this);
+    this.#child.on('exit', () => liveWorkers.delete(this));
     this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       this.#stderr = (this.#stderr + text).slice(-STDERR_CHARS_MAX);
       if (process.env.DEBUG) process.stderr.write(text);
     });
-    this.#child.on('message', ({ peakRssBytes, ...answer }: WorkerResponseWithRss) => {
+    this.#child.on('message', ({ peakRssBytes, ...response }: WorkerResponseWithRss) => {
       if (peakRssBytes > RSS_BYTES_MAX) {
-        this.#killReason ??= TOO_LARGE;
+        this.#killReason ??= RSS_LIMIT_CRASH;
         this.kill();
         return;
       }
-      if (answer.type === 'begin') this.#seedBudget = new CpuBudget(SEED_TIMEOUT_MS);
-      if (answer.type === 'attempt')
-        this.#runBudget = new CpuBudget(answer.allowedMs + STUCK_CPU_MS);
-      onAnswer(answer);
+      if (response.type === 'begin') this.#seedBudget = new CpuBudget(SEED_TIMEOUT_MS);
+      if (response.type === 'attempt')
+        this.#runBudget = new CpuBudget(response.allowedMs + CPU_GRACE_MS);
+      onResponse(response);
     });
     this.#child.on('close', (code, signal) => onCrash(this.#crashOf(signal ?? `code ${code}`)));
     this.#child.on('error', ({ message }) => {
       this.kill();
       onCrash(this.#crashOf(message));
     });
-    this.#child.send({ ...open, remote: isolation === 'official' } satisfies OpenJob);
+    this.#child.send({ ...openJob, remote: isolation === 'official' } satisfies OpenJob);
   }
 
   send(job: WorkerJob): void {
@@ -117,10 +117,11 @@ class WorkerProcess implements WorkerHandle {
   }
 
   #exceededLimit(): WorkerCrash | undefined {
-    if (this.#residentBytes() > RSS_BYTES_MAX) return TOO_LARGE;
+    if (this.#residentBytes() > RSS_BYTES_MAX) return RSS_LIMIT_CRASH;
     const cpuMs = cpuMsOf(this.#child.pid);
-    if (this.#runBudget?.isUsedUp(cpuMs) || this.#seedBudget.isUsedUp(cpuMs)) return HUNG;
-    if (!this.#seedBudget.isLongOverdue()) return undefined;
+    if (this.#runBudget?.isExhausted(cpuMs) || this.#seedBudget.isExhausted(cpuMs))
+      return HANG_CRASH;
+    if (!this.#seedBudget.isStalled()) return undefined;
     return { cause: 'a kill, as one seed made no progress for a long time' };
   }
 
@@ -134,9 +135,9 @@ const outOfMemory = (megabytes: number): WorkerCrash => ({
   limit: { ...OUT_OF_MEMORY, evidence: `the run needed more than ${megabytes} MB and was ended` },
 });
 
-const TOO_LARGE = outOfMemory(RSS_BYTES_MAX / 1024 / 1024);
+const RSS_LIMIT_CRASH = outOfMemory(RSS_BYTES_MAX / 1024 / 1024);
 
-const HUNG: WorkerCrash = {
+const HANG_CRASH: WorkerCrash = {
   limit: {
     ...ENDLESS_LOOP,
     evidence: 'a run did not return, not even when it was cut off, and its process was ended',

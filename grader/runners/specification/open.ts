@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import type { SpecificationLab } from '../../lab/lab.ts';
 import { labFolder } from '../../os/paths.ts';
-import type { SpecificationSubmission } from './judge.ts';
+import type { SpecificationSubmission } from './check.ts';
 
 export function openSpecification(
   lab: SpecificationLab,

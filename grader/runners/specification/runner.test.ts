@@ -45,17 +45,17 @@ test.each<[string, Mutant['edit'], object]>([
 test('an endless exploration is stopped, and the next scenario still runs', async () => {
   const lab = (await loadLab(LAB)) as SpecificationLab;
   expect(isSpecification(lab)).toBe(true);
-  const endless = String.raw`Fenced => (\A S \in SUBSET (1..40) : S # {50}) /\ `;
-  const edits = [edit('Lock.tla', 'Fenced => ', endless)];
-  const loaded = await loadSubmission(lab, submission, { edits });
-  if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
-  const runner = new SpecificationRunner(lab, loaded.loaded, 400);
+  const endlessFormula = String.raw`Fenced => (\A S \in SUBSET (1..40) : S # {50}) /\ `;
+  const edits = [edit('Lock.tla', 'Fenced => ', endlessFormula)];
+  const bundleResult = await loadSubmission(lab, submission, { edits });
+  if ('problems' in bundleResult) throw new Error(JSON.stringify(bundleResult.problems));
+  const runner = new SpecificationRunner(lab, bundleResult.loaded, 400);
   const options = { checkTwice: false, onSeed: () => {} };
-  const [fenced, unfenced] = await Promise.all([
+  const [fencedResults, unfencedResults] = await Promise.all([
     runner.runSeeds('C1', [1], options),
     runner.runSeeds('A1', [1], options),
   ]);
   await runner.close();
-  expect(fenced).toMatchObject([{ verdict: 'failed', finding: { kind: 'runaway' } }]);
-  expect(unfenced).toMatchObject([{ verdict: 'passed' }]);
+  expect(fencedResults).toMatchObject([{ verdict: 'failed', finding: { kind: 'runaway' } }]);
+  expect(unfencedResults).toMatchObject([{ verdict: 'passed' }]);
 });

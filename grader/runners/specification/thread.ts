@@ -3,7 +3,7 @@ import { workerData } from 'node:worker_threads';
 import type { SpecificationScenario } from '../../lab/scenario.ts';
 import { serveThreadJobs } from '../../os/worker-thread.ts';
 import type { BuildProblem, SeedResult } from '../../results/report.ts';
-import { judgeScenario, problemsOf, type SpecificationSubmission } from './judge.ts';
+import { checkScenario, problemsOf, type SpecificationSubmission } from './check.ts';
 
 export type SpecificationJob =
   | { readonly type: 'problems' }
@@ -15,5 +15,5 @@ export type SpecificationReply = readonly BuildProblem[] | SeedResult;
 const specification = workerData as SpecificationSubmission;
 
 serveThreadJobs<SpecificationJob, SpecificationReply>((job) =>
-  job.type === 'problems' ? problemsOf(specification) : judgeScenario(specification, job.scenario),
+  job.type === 'problems' ? problemsOf(specification) : checkScenario(specification, job.scenario),
 );

@@ -33,11 +33,11 @@ export function firstRejectedStep(
 ): RejectedStep | undefined {
   if (steps.length === 0) return undefined;
   const config = [
-    'CONSTANTS Must <- Telling',
+    'CONSTANTS Must <- MustOrPrint',
     ...Object.entries(constants).map(([name, value]) => `${name} = ${formatTlaValue(value)}`),
     'INIT Begin NEXT Follow CHECK_DEADLOCK FALSE',
   ];
-  let printed: string | undefined;
+  let firstOutput: string | undefined;
   const result = check(
     {
       specification: { name: 'Following.tla', text: traceModule(module, steps) },
@@ -46,16 +46,16 @@ export function firstRejectedStep(
     },
     {
       onPrint: (text) => {
-        printed ??= text;
+        firstOutput ??= text;
       },
     },
   );
   if (result.outcome.kind !== 'holds') throw new Error(formatResult(result).slice(0, 4).join('\n'));
   const index = result.distinct - 1;
   if (index === steps.length) return undefined;
-  if (printed === undefined)
+  if (firstOutput === undefined)
     throw new Error(`${module} refuses ${steps[index]?.[0]} without a Must`);
-  const tokens = [...printed.matchAll(/"([^"]*)"|-?\d+/g)];
+  const tokens = [...firstOutput.matchAll(/"([^"]*)"|-?\d+/g)];
   const [rule = '', ...evidence] = tokens.map(([number, text]) => text ?? number);
   return { index, rule, evidence: evidence.join('') };
 }
@@ -65,22 +65,22 @@ export function firstRejectedStep(
  * a step costs more than taking it.
  */
 function traceModule(module: string, steps: readonly ActionCall[]): string {
-  const texts = steps.map((step) => `<<${step.map(formatTlaValue).join(', ')}>>`);
-  const numbers = new Map([...new Set(texts)].map((text, i) => [text, i + 1]));
+  const stepTexts = steps.map((step) => `<<${step.map(formatTlaValue).join(', ')}>>`);
+  const indexByText = new Map([...new Set(stepTexts)].map((text, i) => [text, i + 1]));
   const cases = steps.map(
     ([action, ...args]) =>
       `call[1] = "${action}" -> ${action}(${args.map((_, i) => `call[${i + 2}]`).join(', ')})`,
   );
   return String.raw`---- MODULE Following ----
 EXTENDS ${module}, Integers, TLC
-VARIABLE taken
-Calls == <<${[...numbers.keys()].join(',\n')}>>
-Order == <<${texts.map((text) => numbers.get(text)).join(',')}>>
-Telling(condition, rule, evidence) == IF condition THEN TRUE ELSE Print(<<rule, evidence>>, FALSE)
-Begin == Init /\ taken = 0
+VARIABLE stepsTaken
+Calls == <<${[...indexByText.keys()].join(',\n')}>>
+Order == <<${stepTexts.map((text) => indexByText.get(text)).join(',')}>>
+MustOrPrint(condition, rule, evidence) == IF condition THEN TRUE ELSE Print(<<rule, evidence>>, FALSE)
+Begin == Init /\ stepsTaken = 0
 Follow ==
-  /\ taken < ${steps.length} /\ taken' = taken + 1
-  /\ \E call \in {Calls[Order[taken + 1]]} : CASE ${[...new Set(cases)].join(' [] ')}
+  /\ stepsTaken < ${steps.length} /\ stepsTaken' = stepsTaken + 1
+  /\ \E call \in {Calls[Order[stepsTaken + 1]]} : CASE ${[...new Set(cases)].join(' [] ')}
 ====`;
 }
 

@@ -34,11 +34,11 @@ function readValueOf(write: WriteKind, versions: readonly unknown[] = []): unkno
 }
 
 interface RunningTransaction {
-  readonly at: number;
+  readonly index: number;
   snapshot: Map<Scalar, unknown[]>;
-  readonly own: Map<Scalar, unknown[]>;
+  readonly writeSet: Map<Scalar, unknown[]>;
   readonly output: MicroOperation[];
-  left: MicroOperation[];
+  remainingOps: MicroOperation[];
   callAt: number;
 }
 
@@ -62,49 +62,49 @@ export function randomHistory(seed: number, write: WriteKind): TransactionHistor
     Array.from({ length: 1 + randomInt(3) }, (): MicroOperation[] => {
       const key = keys[randomInt(keys.length)]!;
       if (chance(0.5)) return [['r', key, null]];
-      const micro: MicroOperation = [write, key, ++lastValue];
-      return readFirst ? [['r', key, null], micro] : [micro];
+      const microOp: MicroOperation = [write, key, ++lastValue];
+      return readFirst ? [['r', key, null], microOp] : [microOp];
     }).flat(),
   );
   let store = new Map<Scalar, unknown[]>();
   const pastStores = [store];
   const running = new Map<string, RunningTransaction>();
   const history: TransactionHistory[number][] = [];
-  let started = 0;
+  let startedCount = 0;
   let clock = 0;
   while (history.length < count) {
     const client = `c${randomInt(clients)}`;
     const txn = running.get(client);
     clock += randomInt(2);
     if (txn === undefined) {
-      if (started === count) {
+      if (startedCount === count) {
         if (![...running.keys()].length) break;
         continue;
       }
       if (mode === 0 && running.size > 0) continue;
       const base = chance(staleChance) ? pastStores[randomInt(pastStores.length)]! : store;
       running.set(client, {
-        at: started,
+        index: startedCount,
         snapshot: base,
-        own: new Map(),
+        writeSet: new Map(),
         output: [],
-        left: [...plans[started++]!],
+        remainingOps: [...plans[startedCount++]!],
         callAt: clock,
       });
       continue;
     }
-    const micro = txn.left.shift();
-    if (micro !== undefined) {
-      const [f, key, value] = micro;
+    const microOp = txn.remainingOps.shift();
+    if (microOp !== undefined) {
+      const [f, key, value] = microOp;
       if (f === write) {
-        txn.own.set(key, [...(txn.own.get(key) ?? []), value]);
+        txn.writeSet.set(key, [...(txn.writeSet.get(key) ?? []), value]);
         if (mode === 4) store = withWrites(store, new Map([[key, [value]]]));
-        txn.output.push(micro);
+        txn.output.push(microOp);
         continue;
       }
       const base = mode >= 3 ? store : txn.snapshot;
-      const own = mode === 4 ? [] : (txn.own.get(key) ?? []);
-      let versions = [...(base.get(key) ?? []), ...own];
+      const writeSet = mode === 4 ? [] : (txn.writeSet.get(key) ?? []);
+      let versions = [...(base.get(key) ?? []), ...writeSet];
       if (chance(wrongReadChance)) versions = versions.slice(0, randomInt(versions.length + 1));
       if (chance(wrongReadChance / 8)) versions = [...versions].reverse();
       if (chance(wrongReadChance / 16)) versions.push(99);
@@ -113,21 +113,21 @@ export function randomHistory(seed: number, write: WriteKind): TransactionHistor
     }
     running.delete(client);
     const conflict =
-      mode === 1 && [...txn.own.keys()].some((k) => store.get(k) !== txn.snapshot.get(k));
+      mode === 1 && [...txn.writeSet.keys()].some((k) => store.get(k) !== txn.snapshot.get(k));
     const fails = conflict || chance(0.08);
-    const unknown = chance(0.12);
-    if ((!fails || chance(0.05)) && mode !== 4 && !(unknown && chance(0.5))) {
-      store = withWrites(store, txn.own);
+    const isIndeterminate = chance(0.12);
+    if ((!fails || chance(0.05)) && mode !== 4 && !(isIndeterminate && chance(0.5))) {
+      store = withWrites(store, txn.writeSet);
       pastStores.push(store);
     }
-    const outcome = unknown ? 'unknown' : fails ? 'fail' : 'ok';
+    const outcome = isIndeterminate ? 'unknown' : fails ? 'fail' : 'ok';
     history.push({
       client,
       input: txn.output.map(([f, key, value]) => [f, key, f === 'r' ? null : value]),
       ...(outcome === 'ok' ? { output: txn.output } : {}),
       outcome,
       callAt: txn.callAt,
-      returnAt: unknown ? Number.POSITIVE_INFINITY : clock,
+      returnAt: isIndeterminate ? Number.POSITIVE_INFINITY : clock,
     });
   }
   if (chance(0.7)) {
@@ -170,17 +170,17 @@ export function blindWriteHistory(seed: number): TransactionHistory {
   return history.sort((a, b) => a.callAt - b.callAt);
 }
 
-function withWrites(store: State, own: State): Map<Scalar, unknown[]> {
+function withWrites(store: State, writeSet: State): Map<Scalar, unknown[]> {
   const next = new Map<Scalar, unknown[]>();
   for (const [key, versions] of store) next.set(key, [...versions]);
-  for (const [key, versions] of own) next.set(key, [...(next.get(key) ?? []), ...versions]);
+  for (const [key, versions] of writeSet) next.set(key, [...(next.get(key) ?? []), ...versions]);
   return next;
 }
 
 /** Identifies a configuration of the search, so that it is visited only once. */
-function configurationKey(done: ReadonlySet<number>, store: State): string {
+function configurationKey(committed: ReadonlySet<number>, store: State): string {
   const keys = [...store].map(([key, versions]) => `${key}=${versions.join(',')}`);
-  return `${[...done].sort().join(',')} ${keys.sort().join(' ')}`;
+  return `${[...committed].sort().join(',')} ${keys.sort().join(' ')}`;
 }
 
 export type Verdicts = Readonly<Partial<Record<Level, boolean>>>;
@@ -198,73 +198,76 @@ export function bruteForce(history: TransactionHistory, write: WriteKind): Verdi
   };
 
   /** Runs transaction i on `store`. Returns its writes, or undefined if its reads do not match. */
-  const run = (i: number, store: State): { own: State } | undefined => {
+  const run = (i: number, store: State): { writeSet: State } | undefined => {
     const { outcome, input, output } = candidates[i]!;
-    const own = new Map<Scalar, unknown[]>();
+    const writeSet = new Map<Scalar, unknown[]>();
     for (const [f, key, value] of outcome === 'ok' ? output! : input) {
-      if (f === write) own.set(key, [...(own.get(key) ?? []), value]);
+      if (f === write) writeSet.set(key, [...(writeSet.get(key) ?? []), value]);
       else if (outcome === 'ok') {
-        const versions = [...(store.get(key) ?? []), ...(own.get(key) ?? [])];
+        const versions = [...(store.get(key) ?? []), ...(writeSet.get(key) ?? [])];
         if (JSON.stringify(readValueOf(write, versions)) !== JSON.stringify(value))
           return undefined;
       }
     }
-    return { own };
+    return { writeSet };
   };
 
-  const serial = (order: ClientOrder): boolean => {
+  const isSerializable = (order: ClientOrder): boolean => {
     const visited = new Set<string>();
-    const search = (done: ReadonlySet<number>, store: State): boolean => {
-      if (candidates.every((_, i) => done.has(i) || !isRequired(i))) return true;
-      const configuration = configurationKey(done, store);
+    const search = (committed: ReadonlySet<number>, store: State): boolean => {
+      if (candidates.every((_, i) => committed.has(i) || !isRequired(i))) return true;
+      const configuration = configurationKey(committed, store);
       if (visited.has(configuration)) return false;
       visited.add(configuration);
       return candidates.some((_, i) => {
-        if (done.has(i)) return false;
-        if (candidates.some((_, j) => mustPrecede(order, j, i) && !done.has(j))) return false;
-        const ran = run(i, store);
-        return ran !== undefined && search(new Set([...done, i]), withWrites(store, ran.own));
+        if (committed.has(i)) return false;
+        if (candidates.some((_, j) => mustPrecede(order, j, i) && !committed.has(j))) return false;
+        const result = run(i, store);
+        return (
+          result !== undefined &&
+          search(new Set([...committed, i]), withWrites(store, result.writeSet))
+        );
       });
     };
     return search(new Set(), new Map());
   };
 
-  const snapshot = (order: ClientOrder): boolean => {
+  const isSnapshotIsolated = (order: ClientOrder): boolean => {
     const visited = new Set<string>();
     interface OpenTransaction {
-      readonly own: State;
+      readonly writeSet: State;
       readonly overwritten: ReadonlySet<Scalar>;
     }
     const search = (
-      done: ReadonlySet<number>,
+      committed: ReadonlySet<number>,
       open: ReadonlyMap<number, OpenTransaction>,
       store: State,
     ): boolean => {
-      if (candidates.every((_, i) => done.has(i) || !isRequired(i))) return true;
-      const opened = [...open].map(([i, op]) => `${i}:${[...op.overwritten].sort().join('')}`);
-      const configuration = `${configurationKey(done, store)} ${opened.sort().join(' ')}`;
+      if (candidates.every((_, i) => committed.has(i) || !isRequired(i))) return true;
+      const openKeys = [...open].map(([i, op]) => `${i}:${[...op.overwritten].sort().join('')}`);
+      const configuration = `${configurationKey(committed, store)} ${openKeys.sort().join(' ')}`;
       if (visited.has(configuration)) return false;
       visited.add(configuration);
-      for (const [i, { own, overwritten }] of open) {
-        if ([...own.keys()].some((key) => overwritten.has(key))) continue;
+      for (const [i, { writeSet, overwritten }] of open) {
+        if ([...writeSet.keys()].some((key) => overwritten.has(key))) continue;
         const others = new Map(
           [...open]
             .filter(([j]) => j !== i)
             .map(([j, op]) => [
               j,
-              { ...op, overwritten: new Set([...op.overwritten, ...own.keys()]) },
+              { ...op, overwritten: new Set([...op.overwritten, ...writeSet.keys()]) },
             ]),
         );
-        if (search(new Set([...done, i]), others, withWrites(store, own))) return true;
+        if (search(new Set([...committed, i]), others, withWrites(store, writeSet))) return true;
       }
       return candidates.some((_, i) => {
-        if (done.has(i) || open.has(i)) return false;
-        if (candidates.some((_, j) => mustPrecede(order, j, i) && !done.has(j))) return false;
-        const ran = run(i, store);
-        if (ran === undefined) return false;
+        if (committed.has(i) || open.has(i)) return false;
+        if (candidates.some((_, j) => mustPrecede(order, j, i) && !committed.has(j))) return false;
+        const result = run(i, store);
+        if (result === undefined) return false;
         return search(
-          done,
-          new Map([...open, [i, { own: ran.own, overwritten: new Set() }]]),
+          committed,
+          new Map([...open, [i, { writeSet: result.writeSet, overwritten: new Set() }]]),
           store,
         );
       });
@@ -272,18 +275,18 @@ export function bruteForce(history: TransactionHistory, write: WriteKind): Verdi
     return search(new Set(), new Map(), new Map());
   };
 
-  const strict = serial('realtime');
-  const session = strict || serial('session');
-  const plain = session || serial('none');
-  const strictSi = strict || snapshot('realtime');
-  const sessionSi = session || strictSi || snapshot('session');
+  const isStrictSerializable = isSerializable('realtime');
+  const isSessionSerializable = isStrictSerializable || isSerializable('session');
+  const isPlainSerializable = isSessionSerializable || isSerializable('none');
+  const strictSi = isStrictSerializable || isSnapshotIsolated('realtime');
+  const sessionSi = isSessionSerializable || strictSi || isSnapshotIsolated('session');
   return {
-    'strict-serializable': strict,
-    'strong-session-serializable': session,
-    serializable: plain,
-    'repeatable-read': plain,
+    'strict-serializable': isStrictSerializable,
+    'strong-session-serializable': isSessionSerializable,
+    serializable: isPlainSerializable,
+    'repeatable-read': isPlainSerializable,
     'strong-snapshot-isolation': strictSi,
     'strong-session-snapshot-isolation': sessionSi,
-    'snapshot-isolation': plain || sessionSi || snapshot('none'),
+    'snapshot-isolation': isPlainSerializable || sessionSi || isSnapshotIsolated('none'),
   };
 }

@@ -9,7 +9,7 @@ export interface GeneratedWorkload<State, Input, Output> {
   /** The number of clients, as high as the search can handle for this model. */
   readonly clients: number;
   input(i: number, state: State, draw: SeededRandom): Input;
-  answer(state: State, input: Input): Output;
+  correctOutput(state: State, input: Input): Output;
 }
 
 /**
@@ -29,12 +29,12 @@ export interface HistoryOptions {
 
 /** Operation `i` takes effect at time `i`. The history may be linearizable despite the bug. */
 export function faultyHistory<State, Input, Output>(
-  { model, clients, input: inputOf, answer }: GeneratedWorkload<State, Input, Output>,
+  { model, clients, input: inputOf, correctOutput }: GeneratedWorkload<State, Input, Output>,
   { length, bug, seed = 1 }: HistoryOptions,
 ): Operation<Input, Output>[] {
   const draw = new SeededRandom(seed);
   const applyInput = (state: State, input: Input) =>
-    model.step(state, input, answer(state, input)) ?? state;
+    model.step(state, input, correctOutput(state, input)) ?? state;
   const inputs: Input[] = [];
   const correctStates = [model.initial];
   for (let i = 0; i < length; i++) {
@@ -42,36 +42,39 @@ export function faultyHistory<State, Input, Output>(
     correctStates.push(applyInput(correctStates[i] as State, inputs[i] as Input));
   }
   const isChange = (i: number) => correctStates[i] !== correctStates[i + 1];
-  const firstFrom = (start: number, predicate: (i: number) => boolean) =>
+  const findIndexFrom = (start: number, predicate: (i: number) => boolean) =>
     inputs.findIndex((_, i) => i >= start && predicate(i));
-  const oldWriteIndex = firstFrom(length - 4 * clients - draw.int(4, 12), isChange);
-  const faultyWriteIndex = firstFrom(oldWriteIndex + (bug === 'forked' ? 1 : clients), isChange);
-  const faultyReadIndex = firstFrom(faultyWriteIndex + 1, (i) => !isChange(i));
-  const swapped = inputs
+  const oldWriteIndex = findIndexFrom(length - 4 * clients - draw.int(4, 12), isChange);
+  const faultyWriteIndex = findIndexFrom(
+    oldWriteIndex + (bug === 'forked' ? 1 : clients),
+    isChange,
+  );
+  const faultyReadIndex = findIndexFrom(faultyWriteIndex + 1, (i) => !isChange(i));
+  const swappedInputs = inputs
     .with(oldWriteIndex, inputs[faultyWriteIndex] as Input)
     .with(faultyWriteIndex, inputs[oldWriteIndex] as Input);
   const wrongStates = {
     stale: () => correctStates[oldWriteIndex],
     early: () => correctStates[length],
     forked: () =>
-      swapped
+      swappedInputs
         .slice(oldWriteIndex, faultyReadIndex)
         .reduce(applyInput, correctStates[oldWriteIndex] as State),
   };
 
   let state = model.initial;
-  const margin = () => (draw.int(0, 999) / 1000) * (clients / 2);
+  const randomLatency = () => (draw.int(0, 999) / 1000) * (clients / 2);
   return inputs.map((input, i) => {
     const isWrongRead = i === faultyReadIndex && bug !== undefined && bug in wrongStates;
     const observedState = isWrongRead
       ? (wrongStates[bug as keyof typeof wrongStates]() as State)
       : state;
-    const output = answer(observedState, input);
+    const output = correctOutput(observedState, input);
     if (bug === 'doubled' && i === faultyWriteIndex)
       state = applyInput(state, inputs[oldWriteIndex] as Input);
     if (bug !== 'lost' || i !== faultyWriteIndex)
-      state = applyInput(state, bug === 'swapped' ? (swapped[i] as Input) : input);
-    const times = { callAt: i - margin(), returnAt: i + margin() };
+      state = applyInput(state, bug === 'swapped' ? (swappedInputs[i] as Input) : input);
+    const times = { callAt: i - randomLatency(), returnAt: i + randomLatency() };
     return { client: `c${i % clients}`, input, output, outcome: 'ok', ...times };
   });
 }
@@ -86,7 +89,7 @@ export const appends = (
     if (i % 4 === 3) return { kind: 'get', key: 'k' };
     return { kind: i % putEvery === 0 ? 'put' : 'append', key: 'k', value: `${i},` };
   },
-  answer: (value, { kind }) => (kind === 'get' ? { value } : {}),
+  correctOutput: (value, { kind }) => (kind === 'get' ? { value } : {}),
 });
 
 // biome-ignore lint/suspicious/noExplicitAny: workloads of all models in one list
@@ -96,7 +99,7 @@ const register = (clients: number, input: AnyWorkload['input']): AnyWorkload => 
   model: models.casRegister(0),
   clients,
   input,
-  answer: (value, { kind, from }) => (kind === 'cas' ? { done: value === from } : { value }),
+  correctOutput: (value, { kind, from }) => (kind === 'cas' ? { done: value === from } : { value }),
 });
 
 export const WORKLOADS: Readonly<Record<string, AnyWorkload>> = {
@@ -112,7 +115,7 @@ export const WORKLOADS: Readonly<Record<string, AnyWorkload>> = {
     clients: 20,
     input: (i, { version }) =>
       i % 2 === 0 ? { kind: 'put', key: 'k', value: `v${i}`, version } : { kind: 'get', key: 'k' },
-    answer(state, { kind, version }) {
+    correctOutput(state, { kind, version }) {
       if (kind === 'get') return { ok: true, ...state };
       if (version !== state.version) return { ok: false, error: 'version' };
       return { ok: true, version: version + 1 };
@@ -122,20 +125,20 @@ export const WORKLOADS: Readonly<Record<string, AnyWorkload>> = {
     model: models.counter,
     clients: 10,
     input: (i, _, draw) => (i % 2 === 0 ? { kind: 'add', by: draw.int(1, 5) } : { kind: 'read' }),
-    answer: (value) => ({ value }),
+    correctOutput: (value) => ({ value }),
   },
   queue: {
     model: models.queue,
     clients: 5,
     input: (i, { length }, draw) =>
       length < 3 && draw.chance(0.5) ? { kind: 'enqueue', value: `v${i}` } : { kind: 'dequeue' },
-    answer: ([value = null], { kind }) => (kind === 'dequeue' ? { value } : undefined),
+    correctOutput: ([value = null], { kind }) => (kind === 'dequeue' ? { value } : undefined),
   },
   'fenced lock': {
     model: models.fencedLock,
     clients: 5,
     input: (i, { owner }) =>
       owner === null ? { kind: 'acquire', owner: `o${i % 3}` } : { kind: 'release', owner },
-    answer: ({ token }) => ({ token: token + 1 }),
+    correctOutput: ({ token }) => ({ token: token + 1 }),
   },
 };

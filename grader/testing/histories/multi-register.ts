@@ -11,7 +11,7 @@ export function multiRegisterReader(
   return {
     model: multiRegister(initial),
     read(raw) {
-      const parts = (raw.outcome === 'ok' ? raw.answered : raw.asked) as [
+      const parts = (raw.outcome === 'ok' ? raw.result : raw.argument) as [
         string,
         string,
         unknown,

@@ -15,7 +15,7 @@ export function parse(text: string, isList: boolean): TransactionHistory {
       const [, concurrencyMark, client = '', mark = '', rest = ''] =
         /^\s*(\|?)\s*(\w+)([!?~]?) (.*)$/.exec(line) ?? [];
       if (concurrencyMark === '') now += 10;
-      const micros = rest.split(', ').map((part): MicroOperation => {
+      const microOps = rest.split(', ').map((part): MicroOperation => {
         const [f = '', key = '', value] = part.split(' ');
         if (f !== 'r') return [f, key, Number(value)];
         if (isList) return [f, key, value === undefined ? [] : value.split('.').map(Number)];
@@ -24,8 +24,8 @@ export function parse(text: string, isList: boolean): TransactionHistory {
       const outcome = mark === '!' ? 'fail' : mark === '?' ? 'unknown' : 'ok';
       return {
         client,
-        input: micros,
-        ...(outcome === 'ok' ? { output: micros } : {}),
+        input: microOps,
+        ...(outcome === 'ok' ? { output: microOps } : {}),
         outcome,
         callAt: now + 1,
         returnAt: outcome === 'unknown' ? Number.POSITIVE_INFINITY : now + (mark === '~' ? 50 : 5),

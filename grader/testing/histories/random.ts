@@ -26,18 +26,18 @@ export function sample<State, Input, Output>(
   { size, clients }: { readonly size: number; readonly clients: number },
 ): Operation<Input, Output>[] {
   const draw = new SeededRandom(seed);
-  const freeAt = Array.from({ length: clients }, () => 0);
+  const clientIdleAt = Array.from({ length: clients }, () => 0);
   const mayBeWrong = draw.chance(0.5);
   let now = 0;
   const states = new Map<string, State>();
   const operations: Operation<Input, Output>[] = [];
   for (let i = 0; i < size; i++) {
     const client = draw.int(0, clients - 1);
-    const callAt = Math.max(freeAt[client] as number, now - draw.int(0, 3));
+    const callAt = Math.max(clientIdleAt[client] as number, now - draw.int(0, 3));
     now = Math.max(now, callAt) + draw.int(0, 1);
     const returnAt = now + draw.int(0, 4);
     // Clocks are coarse, so a client's next call may have the same time as its last return.
-    freeAt[client] = returnAt + draw.int(0, 1);
+    clientIdleAt[client] = returnAt + draw.int(0, 1);
     const input = drawInput(draw);
     const key = model.key?.(input) ?? '';
     const state = states.get(key) ?? model.initial;
@@ -52,7 +52,7 @@ export function sample<State, Input, Output>(
         ? { client: `c${client}`, input, outcome: 'unknown', callAt, returnAt: Infinity }
         : { client: `c${client}`, input, output, outcome: 'ok', callAt, returnAt },
     );
-    if (isUnknown) freeAt[client] = now + 1;
+    if (isUnknown) clientIdleAt[client] = now + 1;
   }
   return operations;
 }
@@ -60,7 +60,7 @@ export function sample<State, Input, Output>(
 /** Tries every order that respects real time. For a few operations only. */
 export function isLinearizableByBruteForce<State, Input, Output>(
   model: Model<State, Input, Output>,
-  all: readonly Operation<Input, Output>[],
+  history: readonly Operation<Input, Output>[],
 ): boolean {
   const search = (state: State, remaining: readonly Operation<Input, Output>[]): boolean => {
     if (remaining.every(({ outcome }) => outcome !== 'ok')) return true;
@@ -77,5 +77,5 @@ export function isLinearizableByBruteForce<State, Input, Output>(
       return next !== undefined && search(next, rest);
     });
   };
-  return [...partition(model, all).values()].every((part) => search(model.initial, part));
+  return [...partition(model, history).values()].every((part) => search(model.initial, part));
 }

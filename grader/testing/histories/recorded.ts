@@ -36,7 +36,7 @@ export function readRecording(path: string): string {
 }
 
 /** The readable recordings below `subfolder`, by path; empty without FAULTLAB_HISTORIES. */
-export function recorded(subfolder: string): ReadonlyMap<string, string> {
+export function readRecordings(subfolder: string): ReadonlyMap<string, string> {
   if (WHY_NO_RECORDINGS) return new Map();
   const paths = readdirSync(join(FOLDER, subfolder), { recursive: true, encoding: 'utf8' })
     .filter((name) => statSync(join(FOLDER, subfolder, name)).isFile())

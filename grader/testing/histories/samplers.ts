@@ -59,7 +59,7 @@ const overlappingKv: typeof kv = {
   },
 };
 
-const versioned: AnySampler = {
+const versionedKv: AnySampler = {
   model: models.versionedKv,
   input(draw) {
     if (draw.chance(0.5)) return { kind: 'get', key: 'a' };
@@ -89,7 +89,7 @@ const mutex: AnySampler = {
   randomOutput: () => undefined,
 };
 
-const fenced: AnySampler = {
+const fencedLock: AnySampler = {
   model: models.fencedLock,
   input: (draw) => ({ kind: draw.pick(['acquire', 'release']), owner: draw.pick(['c1', 'c2']) }),
   correctOutput: (state) => ({ token: state.token + 1 }),
@@ -143,9 +143,9 @@ export const samplers: readonly AnySampler[] = [
   register,
   kv,
   overlappingKv,
-  versioned,
+  versionedKv,
   mutex,
-  fenced,
+  fencedLock,
   queue,
   counter,
   set,

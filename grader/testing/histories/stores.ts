@@ -1,6 +1,6 @@
 /**
  * Runs concurrent clients against correct stores, and yields their events as lines of EDN. The
- * workloads are the ordinary ones of Jepsen and Elle: nothing is read at the end, and writes are blind.
+ * workloads are those of Jepsen and Elle: nothing is read at the end, and writes are blind.
  */
 import { addTo } from '../../checkers/lists.ts';
 import { randomSource } from './brute-force.ts';
@@ -29,32 +29,32 @@ export interface LoadSpec {
 export function* runStore(store: Store, load: LoadSpec): Generator<string> {
   const { operations, clients, timeouts = 0, seed = 1 } = load;
   const random = randomSource(seed);
-  const begin = store(random);
+  const nextCall = store(random);
   const threads = Array.from({ length: clients }, (_, process) => ({
     process,
     call: undefined as Call | undefined,
     end: undefined as [type: string, value: string] | undefined,
   }));
-  let [begun, ended, index] = [0, 0, 0];
+  let [invokedCount, completedCount, index] = [0, 0, 0];
   const event = (process: number, { f, key }: Call, type: string, value: string) =>
     `{:index ${index}, :time ${1000 * index++}, :type :${type}, :process ${process}, :f :${f},${key ? ` :key "${key}",` : ''} :value ${value}}\n`;
-  while (ended < operations) {
+  while (completedCount < operations) {
     const thread = threads[random.randomInt(clients)]!;
     const { process, call, end } = thread;
     if (call === undefined) {
-      if (begun++ >= operations) continue;
-      thread.call = begin();
+      if (invokedCount++ >= operations) continue;
+      thread.call = nextCall();
       yield event(process, thread.call, 'invoke', thread.call.value);
     } else if (end === undefined) {
       const isLost = random.chance(timeouts);
-      const answer = isLost && random.chance(0.5) ? undefined : call.run();
-      thread.end = isLost ? ['info', call.value] : [answer ? 'ok' : 'fail', answer ?? call.value];
+      const result = isLost && random.chance(0.5) ? undefined : call.run();
+      thread.end = isLost ? ['info', call.value] : [result ? 'ok' : 'fail', result ?? call.value];
     } else {
       yield event(process, call, ...end);
       // As in Jepsen, a process that timed out is never used again.
       if (end[0] === 'info') thread.process += clients;
       thread.call = thread.end = undefined;
-      ended++;
+      completedCount++;
     }
   }
 }
@@ -119,7 +119,7 @@ export const database =
     const versions = new Map<number, { readonly value: number; readonly commit: number }[]>();
     const slots = Array.from({ length: keys }, (_, key) => ({ key, writes: 0 }));
     let [nextKey, commits] = [keys, 0];
-    const plan = (): [key: number, value?: number] => {
+    const randomMicroOp = (): [key: number, value?: number] => {
       const slot = slots[randomInt(keys)]!;
       if (chance(0.5)) return [slot.key];
       const step: [number, number] = [slot.key, ++slot.writes];
@@ -127,17 +127,17 @@ export const database =
       return step;
     };
     return () => {
-      const steps = Array.from({ length: 1 + randomInt(4) }, plan);
-      const written = steps.flatMap(([key, value]) => (value ? [{ key, value }] : []));
-      const begunAt = commits - randomInt(lag + 1);
+      const steps = Array.from({ length: 1 + randomInt(4) }, randomMicroOp);
+      const writeSet = steps.flatMap(([key, value]) => (value ? [{ key, value }] : []));
+      const startCommit = commits - randomInt(lag + 1);
       const format = (read: (key: number, step: number) => string) =>
         `[${steps.map(([key, value], i) => (value ? `[:${write} ${key} ${value}]` : `[:r ${key} ${read(key, i)}]`)).join(' ')}]`;
       const run = () => {
-        const snapshot = isolation === 'snapshot' || written.length === 0 ? begunAt : commits;
+        const snapshot = isolation === 'snapshot' || writeSet.length === 0 ? startCommit : commits;
         const isNewer = (key: number) =>
           (versions.get(key)?.at(-1)?.commit ?? -Infinity) > snapshot;
-        if (written.some(({ key }) => isNewer(key))) return undefined;
-        const answer = format((key, step) => {
+        if (writeSet.some(({ key }) => isNewer(key))) return undefined;
+        const result = format((key, step) => {
           const values = [
             ...(versions.get(key) ?? []).flatMap(({ value, commit }) =>
               commit <= snapshot ? value : [],
@@ -149,8 +149,8 @@ export const database =
           return write === 'append' ? `[${values.join(' ')}]` : `${values.at(-1) ?? 'nil'}`;
         });
         const commit = ++commits;
-        for (const { key, value } of written) addTo(versions, key, { value, commit });
-        return answer;
+        for (const { key, value } of writeSet) addTo(versions, key, { value, commit });
+        return result;
       };
       return { f: 'txn', value: format(() => 'nil'), run };
     };

@@ -24,32 +24,32 @@ export function generateTransactions(
   const readValueOf = (list: readonly number[]) =>
     write === 'append' ? [...list] : (list.at(-1) ?? null);
   return Array.from({ length: count }, (_, t) => {
-    const micros: MicroOperation[] = [];
+    const microOps: MicroOperation[] = [];
     for (let i = 1 + randomInt(4); i > 0; i--) {
       const key = firstKey + randomInt(ACTIVE_KEYS);
       const list = lists.get(key) ?? [];
       lists.set(key, list);
       const isStale = randomInt(1e6) < staleShare * 1e6;
-      const isKeyUsed = micros.some(([, k]) => k === key);
+      const isKeyUsed = microOps.some(([, k]) => k === key);
       const read: MicroOperation = [
         'r',
         key,
         readValueOf(isStale && !isKeyUsed ? list.slice(0, -2) : list),
       ];
-      if (randomInt(2) === 0) micros.push(read);
+      if (randomInt(2) === 0) microOps.push(read);
       else {
         // Registers are read before they are written.
-        if (write === 'w') micros.push(['r', key, readValueOf(list)]);
+        if (write === 'w') microOps.push(['r', key, readValueOf(list)]);
         list.push(list.length + 1);
-        micros.push([write, key, list.length]);
+        microOps.push([write, key, list.length]);
         if (list.length === WRITES_PER_KEY) firstKey++;
       }
     }
     const callAt = t * 10 - randomInt(CLIENTS * 4);
     return {
       client: `c${t % CLIENTS}`,
-      input: micros,
-      output: micros,
+      input: microOps,
+      output: microOps,
       outcome: 'ok',
       callAt,
       returnAt: t * 10 + 1,

@@ -33,16 +33,20 @@ function whyWitnessInvalid<State, Input, Output>(
     const order = orders.get(key) ?? [];
     if (new Set(order).size !== order.length) return `key ${key}: an operation appears twice`;
     const linearized = new Set(order);
-    const latest = new Map<string, Operation>();
+    const lastOpByClient = new Map<string, Operation>();
     let state = model.initial;
     let latestCall = Number.NEGATIVE_INFINITY;
     for (const operation of order) {
       const { client, input, output, outcome, callAt, returnAt } = operation;
       const description = model.describe(input, output);
-      const before = latest.get(client);
-      if (before !== undefined && returnAt === before.callAt && byCall(operation, before) < 0)
+      const previousOp = lastOpByClient.get(client);
+      if (
+        previousOp !== undefined &&
+        returnAt === previousOp.callAt &&
+        byCall(operation, previousOp) < 0
+      )
         return `key ${key}: ${description} had returned before its client went on`;
-      latest.set(client, operation);
+      lastOpByClient.set(client, operation);
       if (returnAt < latestCall)
         return `key ${key}: ${description} had returned before the call of one placed earlier`;
       latestCall = Math.max(latestCall, callAt);

@@ -72,120 +72,133 @@ export class ActionCompiler implements EnabledCompiler {
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
     // Once every variable is assigned, the rest of the action is only a test.
     if (!/[-?]/.test(status) && context.instance === undefined)
-      return this.#assignments.compileTest(node, env, status, context, then);
+      return this.#assignments.compileTest(node, env, status, context, continuation);
     if (!this.#dependsOnNewState(node, env, context))
-      return this.#guard(node, env, status, context, then);
+      return this.#compileGuard(node, env, status, context, continuation);
     switch (node.kind) {
       case 'and': {
-        const from = (i: number, known: AssignmentStatus): Fragment => {
+        const compileFrom = (i: number, statusSoFar: AssignmentStatus): Fragment => {
           const item = node.items[i];
           return item === undefined
-            ? then(known)
-            : this.compileAction(item, env, known, context, (after) => from(i + 1, after));
+            ? continuation(statusSoFar)
+            : this.compileAction(item, env, statusSoFar, context, (nextStatus) =>
+                compileFrom(i + 1, nextStatus),
+              );
         };
-        return from(0, status);
+        return compileFrom(0, status);
       }
       case 'or': {
-        const rest = shareContinuation(this.#emitter, context, then);
-        const count = node.items.map((item) => [
+        const joinPoint = shareContinuation(this.#emitter, context, continuation);
+        const branches = node.items.map((item) => [
           '{',
-          this.compileAction(item, env, status, context, rest.proceed),
+          this.compileAction(item, env, status, context, joinPoint.proceed),
           '}',
         ]);
-        return [rest.finish(), count];
+        return [joinPoint.finish(), branches];
       }
       case 'if':
-        return this.#conditional(
+        return this.#compileConditional(
           [{ test: node.test, value: node.whenTrue }],
           node.whenFalse,
           env,
           status,
           context,
-          then,
+          continuation,
         );
       case 'case':
-        return this.#conditional(node.arms, node.other, env, status, context, then);
+        return this.#compileConditional(node.arms, node.other, env, status, context, continuation);
       case 'implies': {
-        const rest = shareContinuation(this.#emitter, context, then);
+        const joinPoint = shareContinuation(this.#emitter, context, continuation);
         const out: Fragment[] = [];
         const test = this.#expressions.compileCondition(node.left, env, modeOf(context), out);
-        const right = this.compileAction(node.right, env, status, context, rest.proceed);
-        const code = [out, `if(${test}){`, right, '}else{', rest.proceed(status), '}'];
-        return ['{', rest.finish(), code, '}'];
+        const right = this.compileAction(node.right, env, status, context, joinPoint.proceed);
+        const code = [out, `if(${test}){`, right, '}else{', joinPoint.proceed(status), '}'];
+        return ['{', joinPoint.finish(), code, '}'];
       }
       case 'let': {
         const out: Fragment[] = [];
         const inner = this.#bindings.bindLet(node, env, modeOf(context), out);
-        return ['{', out, this.compileAction(node.body, inner, status, context, then), '}'];
+        return ['{', out, this.compileAction(node.body, inner, status, context, continuation), '}'];
       }
       case 'quantifier':
         return node.all
-          ? this.#forAll(node, env, status, context, then)
-          : this.#exists(node, env, status, context, then);
+          ? this.#compileForAll(node, env, status, context, continuation)
+          : this.#compileExists(node, env, status, context, continuation);
       case 'call':
         return this.#analysis.isRecursive(node.definition)
-          ? this.#recursiveAction(node, env, status, context, then)
-          : this.#inline({ callee: node.definition, args: node.args, env }, status, context, then);
+          ? this.#compileRecursiveAction(node, env, status, context, continuation)
+          : this.#compileInline(
+              { callee: node.definition, args: node.args, env },
+              status,
+              context,
+              continuation,
+            );
       case 'local': {
         const binding = env.find(node.local);
         if (binding?.kind !== 'expression') break;
-        return this.compileAction(binding.node, binding.env, status, context, then);
+        return this.compileAction(binding.node, binding.env, status, context, continuation);
       }
       case 'invoke': {
         const binding = env.find(node.local);
         if (binding?.kind !== 'expression' || binding.node.kind !== 'operator') break;
         const call = { callee: binding.node, args: node.args, env, calleeEnv: binding.env };
-        return this.#inline(call, status, context, then);
+        return this.#compileInline(call, status, context, continuation);
       }
       case 'apply':
-        return this.#application(node, env, status, context, then);
+        return this.#compileApplication(node, env, status, context, continuation);
       case 'primitive':
         if (canAssign(node.primitive))
-          return this.#assignments.compileAssignment(node, env, status, context, then);
+          return this.#assignments.compileAssignment(node, env, status, context, continuation);
         break;
       case 'prime':
       case 'not': {
         const equation = context.isEnabledCheck && asEquation(node, env, context);
         if (!equation) break;
-        return this.#assignments.compileAssignment(equation, env, status, context, then);
+        return this.#assignments.compileAssignment(equation, env, status, context, continuation);
       }
       case 'unchanged':
         if (!context.isInit)
-          return this.#assignments.compileUnchanged(node.body, env, status, context, then);
+          return this.#assignments.compileUnchanged(node.body, env, status, context, continuation);
         break;
       case 'box': {
-        const rest = shareContinuation(this.#emitter, context, then);
-        const change = this.compileAction(node.action, env, status, context, rest.proceed);
+        const joinPoint = shareContinuation(this.#emitter, context, continuation);
+        const change = this.compileAction(node.action, env, status, context, joinPoint.proceed);
         const stutter = this.#assignments.compileUnchanged(
           node.subscript,
           env,
           status,
           context,
-          rest.proceed,
+          joinPoint.proceed,
         );
-        return [rest.finish(), '{', change, '}{', stutter, '}'];
+        return [joinPoint.finish(), '{', change, '}{', stutter, '}'];
       }
       case 'angle':
-        return this.compileAction(node.action, env, status, context, (after) => {
+        return this.compileAction(node.action, env, status, context, (nextStatus) => {
           const out: Fragment[] = [];
-          const same = this.#expressions.compileUnchanged(
+          const isUnchanged = this.#expressions.compileUnchanged(
             node.subscript,
             env,
             modeOf(context),
             out,
           );
-          return ['{', out, `if(!${same}){`, then(after), '}}'];
+          return ['{', out, `if(!${isUnchanged}){`, continuation(nextStatus), '}}'];
         });
       case 'compose':
-        return this.#composition(node as CoreOf<'compose'>, env, status, context, then);
+        return this.#compileComposition(
+          node as CoreOf<'compose'>,
+          env,
+          status,
+          context,
+          continuation,
+        );
       default:
         break;
     }
-    return this.#assignments.compileTest(node, env, status, context, then);
+    return this.#assignments.compileTest(node, env, status, context, continuation);
   }
 
   compileEnabled(node: CoreOf<'enabled'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
@@ -219,67 +232,67 @@ export class ActionCompiler implements EnabledCompiler {
    * Compiles a formula that does not refer to the new state. If it is true in several ways, they
    * are counted and the continuation runs once.
    */
-  #guard(
+  #compileGuard(
     node: Core,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
     const out: Fragment[] = [];
     const mode = modeOf(context);
     if (!this.#multiplicity.canBranch(node, env)) {
-      if (node.kind === 'literal' && node.value === true) return then(status);
+      if (node.kind === 'literal' && node.value === true) return continuation(status);
       return [
         '{',
         out,
         `if(${this.#expressions.compileCondition(node, env, mode, out)}){`,
-        then(status),
+        continuation(status),
         '}}',
       ];
     }
     const count = this.#emitter.freshName('w');
     const js = this.#multiplicity.compileCount(node, env, mode, out);
-    if (context.isEnabledCheck) return ['{', out, `if(${js}>0){`, then(status), '}}'];
-    const before = this.#emitter.freshName('m');
+    if (context.isEnabledCheck) return ['{', out, `if(${js}>0){`, continuation(status), '}}'];
+    const savedMultiplicity = this.#emitter.freshName('m');
     return [
       '{',
       out,
-      `const ${count}=${js};if(${count}>0){const ${before}=multiplicity;multiplicity*=${count};`,
-      ...[then(status), `multiplicity=${before};}}`],
+      `const ${count}=${js};if(${count}>0){const ${savedMultiplicity}=multiplicity;multiplicity*=${count};`,
+      ...[continuation(status), `multiplicity=${savedMultiplicity};}}`],
     ];
   }
 
-  #conditional(
+  #compileConditional(
     arms: readonly { readonly test: Core; readonly value: Core }[],
     other: Core | undefined,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
-    const rest = shareContinuation(this.#emitter, context, then);
-    const from = (i: number): Fragment => {
+    const joinPoint = shareContinuation(this.#emitter, context, continuation);
+    const compileFrom = (i: number): Fragment => {
       const arm = arms[i];
       if (arm === undefined)
         return other === undefined
           ? 'failNoCase();'
-          : this.compileAction(other, env, status, context, rest.proceed);
+          : this.compileAction(other, env, status, context, joinPoint.proceed);
       const out: Fragment[] = [];
       const test = this.#expressions.compileCondition(arm.test, env, modeOf(context), out);
-      const yes = this.compileAction(arm.value, env, status, context, rest.proceed);
-      return [out, `if(${test}){`, yes, '}else{', from(i + 1), '}'];
+      const thenCode = this.compileAction(arm.value, env, status, context, joinPoint.proceed);
+      return [out, `if(${test}){`, thenCode, '}else{', compileFrom(i + 1), '}'];
     };
-    const code = from(0);
-    return ['{', rest.finish(), code, '}'];
+    const code = compileFrom(0);
+    return ['{', joinPoint.finish(), code, '}'];
   }
 
-  #exists(
+  #compileExists(
     node: CoreOf<'quantifier'>,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
     const out: Fragment[] = [];
     const body: Fragment[] = [];
@@ -290,58 +303,58 @@ export class ActionCompiler implements EnabledCompiler {
       out,
       body,
     );
-    body.push(this.compileAction(node.body, inner, status, context, then));
+    body.push(this.compileAction(node.body, inner, status, context, continuation));
     return ['{', out, loops, '}'];
   }
 
   /** Compiles `\A` as a conjunction: each element's action continues with the next element's. */
-  #forAll(
+  #compileForAll(
     node: CoreOf<'quantifier'>,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
     const out: Fragment[] = [];
     const sets = node.binders.map(
       ({ set }) => this.#expressions.compileValue(set, env, modeOf(context), out).js,
     );
-    const [list, step, at, item] = ['l', 'g', 'i', 'x'].map((prefix) =>
+    const [list, step, index, item] = ['l', 'g', 'i', 'x'].map((prefix) =>
       this.#emitter.freshName(prefix),
     );
     const { next, current } = dependenciesOf(node.body, env);
     const changed = context.isInit ? current : next;
     const maybeAssigned = [...status]
-      .map((known, i) => (changed.has(i) && known !== '=' ? '?' : known))
+      .map((flag, i) => (changed.has(i) && flag !== '=' ? '?' : flag))
       .join('');
     const inner: Fragment[] = [];
-    const outerEnv = node.binders.reduce((bound, { pattern }, i) => {
+    const bodyEnv = node.binders.reduce((bound, { pattern }, i) => {
       const element = this.#emitter.freshName('x');
       inner.push(`const ${element}=${item}[${i}];`);
       return this.#bindings.bindPattern(pattern, element, bound, inner);
     }, env);
     const proceed = context.isEnabledCheck
-      ? `if(${step}(${at}+1))return true;`
-      : `${step}(${at}+1);`;
-    inner.push(this.compileAction(node.body, outerEnv, maybeAssigned, context, () => proceed));
+      ? `if(${step}(${index}+1))return true;`
+      : `${step}(${index}+1);`;
+    inner.push(this.compileAction(node.body, bodyEnv, maybeAssigned, context, () => proceed));
     return [
       '{',
       out,
-      `const ${list}=combinations([${sets}]);const ${step}=(${at})=>{`,
-      `if(${at}===${list}.length){`,
-      then(maybeAssigned),
-      `}else{const ${item}=${list}[${at}];`,
+      `const ${list}=combinations([${sets}]);const ${step}=(${index})=>{`,
+      `if(${index}===${list}.length){`,
+      continuation(maybeAssigned),
+      `}else{const ${item}=${list}[${index}];`,
       inner,
       context.isEnabledCheck ? '}return false;};' : '}};',
       context.isEnabledCheck ? `if(${step}(0))return true;}` : `${step}(0);}`,
     ];
   }
 
-  #inline(
+  #compileInline(
     call: InlinedCall,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
     const { env, callee } = call;
     // Such an argument may assign or be assigned, or may be true in several ways, which are
@@ -352,37 +365,37 @@ export class ActionCompiler implements EnabledCompiler {
       this.#multiplicity.canBranch(arg, env);
     const out: Fragment[] = [];
     const inner = this.#bindings.bindArguments({ ...call, isByName }, modeOf(context), out);
-    return ['{', out, this.compileAction(callee.body, inner, status, context, then), '}'];
+    return ['{', out, this.compileAction(callee.body, inner, status, context, continuation), '}'];
   }
 
   /**
    * Compiles a recursive action to a function that takes its continuation as an argument, and
    * checks at run time which variables are assigned.
    */
-  #recursiveAction(
+  #compileRecursiveAction(
     node: CoreOf<'call'>,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
     const { definition, args } = node;
     this.#bindings.requireValueArguments(node, env);
     const assignedBy = (part: Core) =>
       dependenciesOf(part, env)[context.isInit ? 'current' : 'next'];
     // An argument is evaluated once, so it must not depend on what the recursion assigns.
-    const early = args.find(
+    const unassignedArg = args.find(
       (arg) => arg.kind !== 'operator' && [...assignedBy(arg)].some((i) => status[i] !== '='),
     );
-    if (early !== undefined)
+    if (unassignedArg !== undefined)
       throw new TlaError(
         'meaning',
         `${definition.name} is recursive, so this argument can only use variables that have their new value already`,
-        early.at,
+        unassignedArg.at,
       );
     const changed = assignedBy(node);
-    const markMaybeAssigned = (before: AssignmentStatus) =>
-      [...before].map((known, i) => (changed.has(i) ? '?' : known)).join('');
+    const markMaybeAssigned = (oldStatus: AssignmentStatus) =>
+      [...oldStatus].map((flag, i) => (changed.has(i) ? '?' : flag)).join('');
     const mode = modeOf(context);
     const out: Fragment[] = [];
     const { convention, values } = this.#bindings.compileArguments(
@@ -404,73 +417,87 @@ export class ActionCompiler implements EnabledCompiler {
       );
       const proceed = this.#emitter.freshName('g');
       const resume = context.isEnabledCheck ? `if(${proceed}())return true;` : `${proceed}();`;
-      const all = markMaybeAssigned('='.repeat(this.#variables.length));
-      body.push(this.compileAction(definition.body, inner, all, context, () => resume));
+      const entryStatus = markMaybeAssigned('='.repeat(this.#variables.length));
+      body.push(this.compileAction(definition.body, inner, entryStatus, context, () => resume));
       return [
         `function ${functionName}(${[...names, proceed]}){`,
         body,
         context.isEnabledCheck ? 'return false;}' : '}',
       ];
     });
-    const rest = this.#emitter.freshName('g');
-    const after = then(markMaybeAssigned(status));
-    const call = `${name}(${[...values, rest]})`;
+    const continuationName = this.#emitter.freshName('g');
+    const continuationCode = continuation(markMaybeAssigned(status));
+    const call = `${name}(${[...values, continuationName]})`;
     return context.isEnabledCheck
-      ? ['{', out, `const ${rest}=()=>{`, after, `return false;};if(${call})return true;}`]
-      : ['{', out, `const ${rest}=()=>{`, after, `};${call};}`];
+      ? [
+          '{',
+          out,
+          `const ${continuationName}=()=>{`,
+          continuationCode,
+          `return false;};if(${call})return true;}`,
+        ]
+      : ['{', out, `const ${continuationName}=()=>{`, continuationCode, `};${call};}`];
   }
 
   /** Compiles `f[x]`, where the body of `f` is an action. */
-  #application(
+  #compileApplication(
     node: CoreOf<'apply'>,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
-    const { of, argument } = node;
-    const rule = of.kind === 'call' && of.args.length === 0 ? of.definition.body : of;
-    if (rule.kind !== 'function' || rule.self !== undefined)
-      return this.#assignments.compileTest(node, env, status, context, then);
+    const { of: target, argument } = node;
+    const functionNode =
+      target.kind === 'call' && target.args.length === 0 ? target.definition.body : target;
+    if (functionNode.kind !== 'function' || functionNode.self !== undefined)
+      return this.#assignments.compileTest(node, env, status, context, continuation);
     const out: Fragment[] = [];
-    const [key, domain] = [argument, rule.binder.set].map((part) => {
+    const [key, domain] = [argument, functionNode.binder.set].map((part) => {
       const value = this.#expressions.compileValue(part, env, modeOf(context), out);
       return this.#emitter.toTemporary(value, out).js;
     }) as [string, string];
     out.push(`requireInDomain(${key},${domain});`);
-    const inner = this.#bindings.bindPattern(rule.binder.pattern, key, env, out);
-    return ['{', out, this.compileAction(rule.body, inner, status, context, then), '}'];
+    const inner = this.#bindings.bindPattern(functionNode.binder.pattern, key, env, out);
+    return [
+      '{',
+      out,
+      this.compileAction(functionNode.body, inner, status, context, continuation),
+      '}',
+    ];
   }
 
   /** Compiles `A \cdot B`: an A step to an intermediate state, then a B step. */
-  #composition(
+  #compileComposition(
     node: CoreOf<'compose'>,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
     if (status !== this.unassigned || context.isInit)
       throw new TlaError('meaning', '\\cdot has to stand before other primed variables', node.at);
-    const all = this.#variables.map((_, i) => i);
-    const [list, state, before] = ['l', 's', 's'].map((prefix) => this.#emitter.freshName(prefix));
+    const indexes = this.#variables.map((_, i) => i);
+    const [list, state, savedState] = ['l', 's', 's'].map((prefix) =>
+      this.#emitter.freshName(prefix),
+    );
     const allAssigned = '='.repeat(this.#variables.length);
-    const load = (from: string | undefined) =>
-      `${all.map((i) => `v${i}=${from}[${i}];`).join('')}hasIds=${from === before};currentVersion++;frame=++frames;`;
+    const load = (stateName: string | undefined) =>
+      `${indexes.map((i) => `v${i}=${stateName}[${i}];`).join('')}hasIds=${stateName === savedState};currentVersion++;frame=++frames;`;
     const first = this.compileAction(
       node.left,
       env,
       status,
       { ...context, isEnabledCheck: false },
-      (after) => [
-        this.requireAllAssigned(after, node.at),
-        `${list}.push([${all.map((i) => `n${i}`)}]);`,
+      (nextStatus) => [
+        this.requireAllAssigned(nextStatus, node.at),
+        `${list}.push([${indexes.map((i) => `n${i}`)}]);`,
       ],
     );
-    const second = this.compileAction(node.right, env, status, context, (after) => [
-      this.requireAllAssigned(after, node.at),
-      load(before),
-      then(allAssigned),
+    const second = this.compileAction(node.right, env, status, context, (nextStatus) => [
+      this.requireAllAssigned(nextStatus, node.at),
+      load(savedState),
+      continuation(allAssigned),
       load(state),
     ]);
     return [
@@ -478,10 +505,10 @@ export class ActionCompiler implements EnabledCompiler {
       `const ${list}=[];`,
       first,
       `countIntermediate(${list}.length);`,
-      `const ${before}=[${all.map((i) => `v${i}`)}];`,
+      `const ${savedState}=[${indexes.map((i) => `v${i}`)}];`,
       `for(const ${state} of ${list}){${load(state)}`,
       second,
-      load(before),
+      load(savedState),
       '}}',
     ];
   }

@@ -1,8 +1,8 @@
 /** Static analyses of definitions, other than levels: recursion, strictness and cost. */
-import { type Core, type Definition, type Local, partsOf } from '../semantic/core.ts';
+import { type Core, childrenOf, type Definition, type Local } from '../semantic/core.ts';
 import { type Callee, dependenciesOfBody, isClosedExpression } from '../semantic/levels.ts';
 
-const LOOPS = new Set<Core['kind']>(['quantifier', 'map', 'filter', 'function', 'choose']);
+const LOOP_KINDS = new Set<Core['kind']>(['quantifier', 'map', 'filter', 'function', 'choose']);
 
 /** Nodes that are never hoisted, because they are trivial or have no value. */
 export const NEVER_HOISTED = new Set<Core['kind']>(['literal', 'local', 'operator', 'failure']);
@@ -10,8 +10,8 @@ export const NEVER_HOISTED = new Set<Core['kind']>(['literal', 'local', 'operato
 export class Analysis {
   readonly #callees = new Map<Definition, ReadonlySet<Definition>>();
   readonly #reachable = new Map<Definition, ReadonlySet<Definition>>();
-  readonly #strict = new Map<Local, boolean>();
-  readonly #costly = new Map<Definition, boolean>();
+  readonly #strictnessCache = new Map<Local, boolean>();
+  readonly #isCostlyCache = new Map<Definition, boolean>();
 
   /** Whether an expression is hoisted and evaluated once. */
   isConstant(node: Core): boolean {
@@ -32,7 +32,7 @@ export class Analysis {
       (node.kind === 'primitive' &&
         node.primitive.impure === true &&
         !node.primitive.name.startsWith('Random')) ||
-      partsOf(node).some(({ part }) => hasEffect(part));
+      childrenOf(node).some(({ part }) => hasEffect(part));
     return ![definition, ...this.#reachableFrom(definition)].some(({ body }) => hasEffect(body));
   }
 
@@ -42,8 +42,8 @@ export class Analysis {
   }
 
   #reachableFrom(start: Definition): ReadonlySet<Definition> {
-    const known = this.#reachable.get(start);
-    if (known !== undefined) return known;
+    const cached = this.#reachable.get(start);
+    if (cached !== undefined) return cached;
     const reached = new Set(this.#calleesOf(start));
     for (const definition of reached)
       for (const callee of this.#calleesOf(definition)) reached.add(callee);
@@ -52,27 +52,27 @@ export class Analysis {
   }
 
   #calleesOf(definition: Definition): ReadonlySet<Definition> {
-    const known = this.#callees.get(definition);
-    if (known !== undefined) return known;
+    const cached = this.#callees.get(definition);
+    if (cached !== undefined) return cached;
     const callees = new Set<Definition>();
     const search = (node: Core): void => {
       if (node.kind === 'call') callees.add(node.definition);
-      for (const { part } of partsOf(node)) search(part);
+      for (const { part } of childrenOf(node)) search(part);
     };
     search(definition.body);
     this.#callees.set(definition, callees);
     return callees;
   }
 
-  /** Whether evaluating `node` always evaluates `wanted`, which may then be evaluated eagerly. */
-  demands(node: Core, wanted: Local | Definition): boolean {
-    const recurse = (part: Core) => this.demands(part, wanted);
+  /** Whether evaluating `node` always evaluates `target`, which may then be evaluated eagerly. */
+  alwaysEvaluates(node: Core, target: Local | Definition): boolean {
+    const recurse = (part: Core) => this.alwaysEvaluates(part, target);
     switch (node.kind) {
       case 'local':
-        return node.local === wanted;
+        return node.local === target;
       case 'call': {
         const { definition, args } = node;
-        if (definition === wanted) return true;
+        if (definition === target) return true;
         return definition.params.some(
           (param, i) =>
             param.arity === 0 && recurse(args[i] as Core) && this.isStrict(definition, param),
@@ -108,32 +108,32 @@ export class Analysis {
       case 'compose':
         return false;
       default:
-        return partsOf(node).some(({ part }) => recurse(part));
+        return childrenOf(node).some(({ part }) => recurse(part));
     }
   }
 
   /** Whether a call always evaluates this argument. */
   isStrict({ body }: Callee, param: Local): boolean {
-    let cached = this.#strict.get(param);
+    let cached = this.#strictnessCache.get(param);
     if (cached === undefined) {
-      this.#strict.set(param, false);
-      cached = this.demands(body, param);
-      this.#strict.set(param, cached);
+      this.#strictnessCache.set(param, false);
+      cached = this.alwaysEvaluates(body, param);
+      this.#strictnessCache.set(param, cached);
     }
     return cached;
   }
 
   /** Whether a definition contains a loop or recursion, which makes it worth caching. */
   isCostly(definition: Definition): boolean {
-    let cached = this.#costly.get(definition);
+    let cached = this.#isCostlyCache.get(definition);
     if (cached === undefined) {
-      this.#costly.set(definition, true);
+      this.#isCostlyCache.set(definition, true);
       const search = (node: Core): boolean =>
-        LOOPS.has(node.kind) ||
+        LOOP_KINDS.has(node.kind) ||
         (node.kind === 'call' && this.isCostly(node.definition)) ||
-        partsOf(node).some(({ part }) => search(part));
+        childrenOf(node).some(({ part }) => search(part));
       cached = search(definition.body);
-      this.#costly.set(definition, cached);
+      this.#isCostlyCache.set(definition, cached);
     }
     return cached;
   }

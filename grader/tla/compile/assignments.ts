@@ -31,7 +31,7 @@ interface Setup {
 }
 
 /** The code of the new value, or of the set of all possible ones. */
-interface Assigned {
+interface AssignedValue {
   readonly js: string;
   readonly isSet: boolean;
 }
@@ -76,11 +76,11 @@ export class AssignmentCompiler {
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
     const out: Fragment[] = [];
     const test = this.#expressions.compileCondition(node, env, modeOf(context), out);
-    return ['{', out, `if(${test}){`, then(status), '}}'];
+    return ['{', out, `if(${test}){`, continuation(status), '}}'];
   }
 
   /** Compiles an operator that `canAssign`. */
@@ -89,7 +89,7 @@ export class AssignmentCompiler {
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
     const { primitive, at } = node;
     const [left, right] = node.args as [Core, Core];
@@ -97,7 +97,7 @@ export class AssignmentCompiler {
       ? targetOf(left, env)
       : primedTargetOf(left, env, context.instance);
     if (target === undefined || (typeof target === 'number' && status[target] === '='))
-      return this.compileTest(node, env, status, context, then);
+      return this.compileTest(node, env, status, context, continuation);
     const source: Core =
       primitive === SUBSET_OF
         ? { kind: 'primitive', primitive: POWER_SET, args: [right], at }
@@ -105,7 +105,7 @@ export class AssignmentCompiler {
     const out: Fragment[] = [];
     const js = this.#compileSource(source, env, modeOf(context), out);
     const assigned = { js, isSet: primitive !== EQUAL };
-    return ['{', out, this.#assign(target, assigned, status, context, then), '}'];
+    return ['{', out, this.#assign(target, assigned, status, context, continuation), '}'];
   }
 
   /**
@@ -114,15 +114,15 @@ export class AssignmentCompiler {
    */
   #compileSource(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
     const { level, locals, impure } = dependenciesOf(node);
-    const isOfState = mode === 'current' && level === 'state' && locals.size === 0 && !impure;
-    if (!this.#usesCaches || !isOfState || node.kind === 'variable')
+    const isStateFunction = mode === 'current' && level === 'state' && locals.size === 0 && !impure;
+    if (!this.#usesCaches || !isStateFunction || node.kind === 'variable')
       return this.#expressions.compileValue(node, env, mode, out).js;
     const memo = this.#memos.get(node) ?? this.#emitter.freshName('m');
     this.#memos.set(node, memo);
-    const first: Fragment[] = [];
-    const { js } = this.#expressions.compileValue(node, env, mode, first);
+    const initCode: Fragment[] = [];
+    const { js } = this.#expressions.compileValue(node, env, mode, initCode);
     this.#emitter.globals.functions.push(`var ${memo},${memo}e=-1;\n`);
-    out.push(`if(${memo}e!==currentVersion){`, first, `${memo}=${js};${memo}e=currentVersion;}`);
+    out.push(`if(${memo}e!==currentVersion){`, initCode, `${memo}=${js};${memo}e=currentVersion;}`);
     return memo;
   }
 
@@ -131,7 +131,7 @@ export class AssignmentCompiler {
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
     const mode = modeOf(context);
     const out: Fragment[] = [];
@@ -141,62 +141,70 @@ export class AssignmentCompiler {
         typeof target === 'number'
           ? `v${target}`
           : this.#expressions.compileValue(node, env, mode, out).js;
-      const code = this.#assign(target, { js, isSet: false }, status, context, then);
+      const code = this.#assign(target, { js, isSet: false }, status, context, continuation);
       return out.length === 0 ? code : ['{', out, code, '}'];
     }
     if (node.kind === 'tuple') {
-      const from = (i: number, known: AssignmentStatus): Fragment => {
+      const compileFrom = (i: number, statusSoFar: AssignmentStatus): Fragment => {
         const item = node.items[i];
         return item === undefined
-          ? then(known)
-          : this.compileUnchanged(item, env, known, context, (after) => from(i + 1, after));
+          ? continuation(statusSoFar)
+          : this.compileUnchanged(item, env, statusSoFar, context, (nextStatus) =>
+              compileFrom(i + 1, nextStatus),
+            );
       };
-      return from(0, status);
+      return compileFrom(0, status);
     }
-    if (levelOf(node, env) === 'constant') return then(status);
+    if (levelOf(node, env) === 'constant') return continuation(status);
     if (node.kind === 'call' && !this.#analysis.isRecursive(node.definition)) {
       const { params, body } = node.definition;
       return this.compileUnchanged(
         body,
-        env.withNamed(params, node.args, env),
+        env.bindByName(params, node.args, env),
         status,
         context,
-        then,
+        continuation,
       );
     }
     if (node.kind === 'let') {
       const inner = this.#bindings.bindLet(node, env, mode, out);
-      return ['{', out, this.compileUnchanged(node.body, inner, status, context, then), '}'];
+      return [
+        '{',
+        out,
+        this.compileUnchanged(node.body, inner, status, context, continuation),
+        '}',
+      ];
     }
     const argument = argumentNamedBy(node, env);
     if (argument !== undefined)
-      return this.compileUnchanged(argument.node, argument.env, status, context, then);
-    const same = this.#expressions.compileUnchanged(node, env, mode, out);
-    return ['{', out, `if(${same}){`, then(status), '}}'];
+      return this.compileUnchanged(argument.node, argument.env, status, context, continuation);
+    const isUnchanged = this.#expressions.compileUnchanged(node, env, mode, out);
+    return ['{', out, `if(${isUnchanged}){`, continuation(status), '}}'];
   }
 
   #assign(
     target: Target,
-    { js, isSet }: Assigned,
+    { js, isSet }: AssignedValue,
     status: AssignmentStatus,
     context: ActionContext,
-    then: Continuation,
+    continuation: Continuation,
   ): Fragment {
     const isVariable = typeof target === 'number';
     const name = isVariable ? `n${target}` : this.#emitter.slot(target);
-    const after = isVariable ? withStatus(status, target, '=') : status;
+    const nextStatus = isVariable ? withStatus(status, target, '=') : status;
     const assign = (rest: Fragment): Fragment =>
       isSet
         ? [this.#emitter.openLoop(name, js), rest, `}${name}=undefined;`]
         : [`${name}=${js};`, rest, `${name}=undefined;`];
     const holds = isSet ? `asSet(${js}).has(${name})` : `equal(${name},${js})`;
-    if (isVariable && status[target] === '-') return assign(then(after));
-    if (isVariable && status[target] === '=') return [`if(${holds}){`, then(after), '}'];
-    const rest = shareContinuation(this.#emitter, context, then);
+    if (isVariable && status[target] === '-') return assign(continuation(nextStatus));
+    if (isVariable && status[target] === '=')
+      return [`if(${holds}){`, continuation(nextStatus), '}'];
+    const joinPoint = shareContinuation(this.#emitter, context, continuation);
     const code = [
-      [`if(${name}===undefined){`, assign(rest.proceed(after))],
-      [`}else if(${holds}){`, rest.proceed(after), '}'],
+      [`if(${name}===undefined){`, assign(joinPoint.proceed(nextStatus))],
+      [`}else if(${holds}){`, joinPoint.proceed(nextStatus), '}'],
     ];
-    return ['{', rest.finish(), code, '}'];
+    return ['{', joinPoint.finish(), code, '}'];
   }
 }

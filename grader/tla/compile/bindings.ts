@@ -8,9 +8,9 @@ import {
   type Binder,
   type Core,
   type CoreOf,
+  childrenOf,
   type Definition,
   type Pattern,
-  partsOf,
 } from '../semantic/core.ts';
 import {
   type Callee,
@@ -18,15 +18,21 @@ import {
   dependenciesOf,
   dependenciesOfBody,
   isClosed,
-  passingOf,
+  passingModesOf,
 } from '../semantic/levels.ts';
 import type { Analysis } from './analysis.ts';
 import type { Env, Fragment, Mode } from './code.ts';
 import type { Emitter } from './emitter.ts';
 import type { ValueCompiler } from './interfaces.ts';
 
-const SHORT = new Set<Core['kind']>(['literal', 'local', 'variable', 'apply', 'primitive']);
-const SHORT_STEPS_MAX = 12;
+const INLINABLE_KINDS = new Set<Core['kind']>([
+  'literal',
+  'local',
+  'variable',
+  'apply',
+  'primitive',
+]);
+const INLINE_NODES_MAX = 12;
 
 interface Setup {
   readonly emitter: Emitter;
@@ -76,13 +82,13 @@ export class BindingCompiler {
     const name = this.#emitter.freshName('f');
     const inner: Fragment[] = [];
     const scope = this.#emitter.openScope(inner);
-    let outerEnv = env;
+    let bodyEnv = env;
     const names = params.map((param) => {
       const js = this.#emitter.freshName('a');
-      outerEnv = outerEnv.with(param, { kind: 'value', js, type: 'any', scope });
+      bodyEnv = bodyEnv.with(param, { kind: 'value', js, type: 'any', scope });
       return js;
     });
-    const value = this.#expressions.compileValue(body, outerEnv, mode, inner);
+    const value = this.#expressions.compileValue(body, bodyEnv, mode, inner);
     out.push(`const ${name}=(${names})=>{`, inner, `return ${value.js};};`);
     return name;
   }
@@ -99,7 +105,7 @@ export class BindingCompiler {
     out: Fragment[],
   ): { convention: string; values: string[] } {
     let convention = '';
-    const passing = passingOf(definition, args, env);
+    const passing = passingModesOf(definition, args, env);
     const values = definition.params.map((param, i) => {
       const arg = args[i] as Core;
       if (param.arity > 0) {
@@ -131,7 +137,7 @@ export class BindingCompiler {
   /** Binds the parameters of an inlined operator, and returns the environment of its body. */
   bindArguments(call: InlinedCall, mode: Mode, out: Fragment[]): Env {
     const { callee, args, env, calleeEnv = env, isByName } = call;
-    const passing = passingOf(callee, args, env, calleeEnv);
+    const passing = passingModesOf(callee, args, env, calleeEnv);
     return callee.params.reduce((inner, param, i) => {
       const arg = args[i] as Core;
       if (param.arity > 0 || passing[i] !== 'value' || isByName?.(arg))
@@ -180,14 +186,14 @@ export class BindingCompiler {
       return false;
     }
     return (
-      passingOf(definition, args, env).some((passing) => passing !== 'value') ||
+      passingModesOf(definition, args, env).some((passing) => passing !== 'value') ||
       [...dependenciesOfBody(definition).locals].some((local) => env.argumentOf(local))
     );
   }
 
   /** @throws {TlaError} if a call of a recursive definition needs an argument by name */
   requireValueArguments({ definition, args, at }: CoreOf<'call'>, env: Env): void {
-    const param = definition.params[passingOf(definition, args, env).indexOf('name')];
+    const param = definition.params[passingModesOf(definition, args, env).indexOf('name')];
     if (param === undefined) return;
     throw new TlaError(
       'meaning',
@@ -209,8 +215,8 @@ export class BindingCompiler {
         return binding?.kind === 'value';
       }
       case 'call': {
-        const bound = env.find(node.definition);
-        return bound?.kind === 'letValue' && bound.mode === mode;
+        const binding = env.find(node.definition);
+        return binding?.kind === 'letValue' && binding.mode === mode;
       }
       case 'tuple':
         return node.items.every((item) => this.#isTrivial(item, env, mode));
@@ -223,7 +229,7 @@ export class BindingCompiler {
 
   /** Returns the environment of the body of a LET. */
   bindLet(node: CoreOf<'let'>, env: Env, mode: Mode, out: Fragment[]): Env {
-    const openConstants = new Set(
+    const capturingDefinitions = new Set(
       node.definitions.filter(
         (definition) => definition.params.length === 0 && !isClosed(dependenciesOfBody(definition)),
       ),
@@ -236,24 +242,24 @@ export class BindingCompiler {
       if (isClosed(dependencies)) continue;
       const stable = canMemoize && isStable(dependenciesOfBody(definition, inner), mode);
       if (
-        openConstants.has(definition) &&
+        capturingDefinitions.has(definition) &&
         stable &&
         !this.#analysis.isRecursive(definition) &&
-        this.#analysis.demands(node.body, definition)
+        this.#analysis.alwaysEvaluates(node.body, definition)
       ) {
         const { js, type } = this.#emitter.toTemporary(
           this.#expressions.compileValue(definition.body, inner, mode, out),
           out,
         );
-        const known = {
+        const binding = {
           kind: 'letValue',
           js,
           type,
           mode,
           scope: this.#emitter.openScope(out),
         } as const;
-        inner = inner.with(definition, known);
-      } else if (openConstants.has(definition) && stable && this.#isShort(definition)) {
+        inner = inner.with(definition, binding);
+      } else if (capturingDefinitions.has(definition) && stable && this.#isInlinable(definition)) {
         // A closure would be allocated each time the LET is entered.
         const js = this.#emitter.freshName('m');
         out.push(`let ${js};`);
@@ -264,9 +270,9 @@ export class BindingCompiler {
           inlineCache: { js, mode },
         });
       } else if (
-        openConstants.has(definition) ||
+        capturingDefinitions.has(definition) ||
         dependencies.locals.size > 0 ||
-        this.#analysis.reaches(definition, openConstants)
+        this.#analysis.reaches(definition, capturingDefinitions)
       )
         inner = inner.with(definition, { kind: 'letFunction', scope, canMemoize });
     }
@@ -274,15 +280,17 @@ export class BindingCompiler {
   }
 
   /** Whether a definition, with all that it calls, is small enough to inline: `log[n].term`. */
-  #isShort({ body }: Definition): boolean {
-    let steps = 0;
-    const fits = (node: Core): boolean => {
-      if (++steps > SHORT_STEPS_MAX) return false;
+  #isInlinable({ body }: Definition): boolean {
+    let nodeCount = 0;
+    const fitsInline = (node: Core): boolean => {
+      if (++nodeCount > INLINE_NODES_MAX) return false;
       if (this.#analysis.isConstant(node)) return true;
-      if (node.kind === 'call') return node.args.length === 0 && fits(node.definition.body);
-      return SHORT.has(node.kind) && partsOf(node).every(({ part }) => fits(part));
+      if (node.kind === 'call') return node.args.length === 0 && fitsInline(node.definition.body);
+      return (
+        INLINABLE_KINDS.has(node.kind) && childrenOf(node).every(({ part }) => fitsInline(part))
+      );
     };
-    return fits(body);
+    return fitsInline(body);
   }
 
   /** Destructures the value named `js` and binds the pattern's variables. */
@@ -312,7 +320,7 @@ export class BindingCompiler {
     body: Fragment[],
   ): [Fragment[], Env] {
     const sets = new Map<Core, string>();
-    const heads: string[] = [];
+    const loopHeaders: string[] = [];
     let inner = env;
     for (const { pattern, set } of binders) {
       const js =
@@ -320,10 +328,10 @@ export class BindingCompiler {
         this.#emitter.toTemporary(this.#expressions.compileValue(set, env, mode, out), out).js;
       sets.set(set, js);
       const item = this.#emitter.freshName('x');
-      heads.push(this.#emitter.openLoop(`const ${item}`, js));
+      loopHeaders.push(this.#emitter.openLoop(`const ${item}`, js));
       inner = this.bindPattern(pattern, item, inner, body);
     }
-    return [[...heads, '{', body, '}'.repeat(heads.length + 1)], inner];
+    return [[...loopHeaders, '{', body, '}'.repeat(loopHeaders.length + 1)], inner];
   }
 }
 

@@ -1,6 +1,6 @@
 /** Fragments of generated JavaScript, and the environment that maps TLA+ names to it. */
 import type { Core, Definition, Local, Type } from '../semantic/core.ts';
-import type { NamedArguments } from '../semantic/levels.ts';
+import type { ByNameArguments } from '../semantic/levels.ts';
 
 /** A tree of strings. An array can be extended after it is emitted, to add a declaration above. */
 export type Fragment = string | Fragment[];
@@ -88,7 +88,7 @@ export type Binding =
     };
 
 /** An immutable environment: a linked list of bindings. */
-export class Env implements NamedArguments {
+export class Env implements ByNameArguments {
   static readonly EMPTY = new Env();
   readonly #parent: Env | undefined;
   readonly #key: Local | Definition | undefined;
@@ -105,7 +105,7 @@ export class Env implements NamedArguments {
   }
 
   /** Binds parameters by name to arguments that are written in `env`. */
-  withNamed(params: readonly Local[], args: readonly Core[], env: Env): Env {
+  bindByName(params: readonly Local[], args: readonly Core[], env: Env): Env {
     return params.reduce<Env>(
       (inner, param, i) => inner.with(param, { kind: 'expression', node: args[i] as Core, env }),
       this,

@@ -39,7 +39,7 @@ export function compile(
   { trackLocations = false } = {},
 ): CompiledProgram {
   const { source, constants } = generate(parts, { trackLocations });
-  const incomplete = (names: readonly string[], at: TlaLocation) =>
+  const incompleteStateError = (names: readonly string[], at: TlaLocation) =>
     new TlaError(
       'evaluation',
       `${names.join(' and ')} ${names.length === 1 ? 'has' : 'have'} no value in the new state: the action has to say what happens to every variable, if only UNCHANGED ${names[0]}`,
@@ -57,9 +57,9 @@ export function compile(
     constants: readonly unknown[],
     host: Host,
     names: readonly string[],
-    incomplete: unknown,
+    incompleteStateError: unknown,
   ) => ProgramExports;
-  const program = instantiate(RUNTIME, constants, host, parts.variables, incomplete);
+  const program = instantiate(RUNTIME, constants, host, parts.variables, incompleteStateError);
   const actions: Action[] = [];
   program.actions(({ name, at, effects }, args, run, guard) => {
     // With a spread, V8 would give each action its own hidden class.
@@ -74,7 +74,7 @@ export function compile(
       name,
       at: node.at,
       reads,
-      needs: isStep ? 'both' : current.size > 0 ? 'next' : 'none',
+      requiredStates: isStep ? 'both' : current.size > 0 ? 'next' : 'none',
       holds: program.predicates[i] as () => boolean,
     });
   });

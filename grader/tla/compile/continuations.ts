@@ -22,15 +22,15 @@ export interface ActionContext {
 }
 
 function mergeStatus(a: AssignmentStatus, b: AssignmentStatus): AssignmentStatus {
-  return a === b ? a : [...a].map((known, i) => (known === b[i] ? known : '?')).join('');
+  return a === b ? a : [...a].map((flag, i) => (flag === b[i] ? flag : '?')).join('');
 }
 
 export function withStatus(
   status: AssignmentStatus,
   index: number,
-  known: string,
+  flag: string,
 ): AssignmentStatus {
-  return status.slice(0, index) + known + status.slice(index + 1);
+  return status.slice(0, index) + flag + status.slice(index + 1);
 }
 
 /** The context of a subaction of `Next`. */
@@ -47,7 +47,7 @@ export function modeOf(context: ActionContext): Mode {
 export function shareContinuation(
   emitter: Emitter,
   context: ActionContext,
-  then: Continuation,
+  continuation: Continuation,
 ): { proceed: Continuation; finish: () => Fragment } {
   const jumps: { readonly status: AssignmentStatus; readonly fragment: Fragment[] }[] = [];
   const code: Fragment[] = [];
@@ -61,17 +61,17 @@ export function shareContinuation(
       const [first, ...others] = jumps;
       if (first === undefined) return code;
       if (others.length === 0) {
-        first.fragment.push(then(first.status));
+        first.fragment.push(continuation(first.status));
         return code;
       }
       const status = others.reduce(
-        (known, other) => mergeStatus(known, other.status),
+        (merged, other) => mergeStatus(merged, other.status),
         first.status,
       );
       const name = emitter.freshName('g');
       code.push(
         `const ${name}=()=>{`,
-        then(status),
+        continuation(status),
         context.isEnabledCheck ? 'return false;};' : '};',
       );
       for (const { fragment } of jumps)

@@ -41,28 +41,28 @@ export class DefinitionCompiler {
   compileCall(node: CoreOf<'call'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const { definition } = node;
     if (mode !== 'enabledNext' || definition.variableOf === undefined)
-      return this.#call(node, env, mode, out);
+      return this.#compilePlainCall(node, env, mode, out);
     // Functions are shared by all ENABLEDs, so only the running one knows whose variables are free.
     const js = this.#emitter.freshName('t');
     const substituted: Fragment[] = [];
-    const value = this.#call(node, env, mode, substituted);
-    const free = `${this.#emitter.slot(definition)}??unset("${definition.name}")`;
-    out.push(`let ${js};if(enabledIn===${definition.variableOf})${js}=${free};else{`);
+    const value = this.#compilePlainCall(node, env, mode, substituted);
+    const freeValueJs = `${this.#emitter.slot(definition)}??unset("${definition.name}")`;
+    out.push(`let ${js};if(enabledIn===${definition.variableOf})${js}=${freeValueJs};else{`);
     out.push(substituted, `${js}=${value.js};}`);
     return { js, type: 'any', simple: true };
   }
 
-  #call(node: CoreOf<'call'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  #compilePlainCall(node: CoreOf<'call'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const { definition, args } = node;
     const type = this.#types.typeOf(node);
-    const bound = env.find(definition);
-    if (bound?.kind === 'letValue' && bound.mode === mode)
-      return { js: bound.js, type, simple: true };
-    if (bound?.kind === 'letFunction' && bound.inlineCache?.mode === mode) {
-      const { js } = bound.inlineCache;
-      const first: Fragment[] = [];
-      const value = this.#expressions.compileValue(definition.body, env, mode, first);
-      out.push(`if(${js}===undefined){`, first, `${js}=${value.js};}`);
+    const binding = env.find(definition);
+    if (binding?.kind === 'letValue' && binding.mode === mode)
+      return { js: binding.js, type, simple: true };
+    if (binding?.kind === 'letFunction' && binding.inlineCache?.mode === mode) {
+      const { js } = binding.inlineCache;
+      const initCode: Fragment[] = [];
+      const value = this.#expressions.compileValue(definition.body, env, mode, initCode);
+      out.push(`if(${js}===undefined){`, initCode, `${js}=${value.js};}`);
       return { js, type, simple: true };
     }
     if (this.#bindings.mustInline(node, env)) {
@@ -117,14 +117,14 @@ export class DefinitionCompiler {
   /** The outermost scope in which everything that the definition captures is visible. */
   #scopeOf(definition: Definition, env: Env): FunctionScope {
     let innermost = this.#emitter.globals;
-    const consider = (scope: FunctionScope) => {
+    const narrowTo = (scope: FunctionScope) => {
       if (scope.order > innermost.order) innermost = scope;
     };
-    const bound = env.find(definition);
-    if (bound?.kind === 'letFunction' || bound?.kind === 'letValue') consider(bound.scope);
+    const binding = env.find(definition);
+    if (binding?.kind === 'letFunction' || binding?.kind === 'letValue') narrowTo(binding.scope);
     for (const local of dependenciesOfBody(definition, env).locals) {
       const binding = env.find(local);
-      if (binding !== undefined && 'scope' in binding) consider(binding.scope);
+      if (binding !== undefined && 'scope' in binding) narrowTo(binding.scope);
     }
     return innermost;
   }
@@ -142,8 +142,8 @@ export class DefinitionCompiler {
       );
       const dependencies = dependenciesOfBody(definition, env);
       const { js } = this.#expressions.compileValue(definition.body, inner, mode, body);
-      const bound = env.find(definition);
-      const canMemoize = bound?.kind === 'letFunction' && bound.canMemoize;
+      const binding = env.find(definition);
+      const canMemoize = binding?.kind === 'letFunction' && binding.canMemoize;
       if (
         this.#usesCaches &&
         scope === this.#emitter.globals &&
@@ -179,10 +179,10 @@ export class DefinitionCompiler {
     js: string,
   ): Fragment[] {
     const reads = [...dependenciesOfBody(definition).current];
-    const [only] = reads;
+    const [variable] = reads;
     const isCurrent = mode === 'current';
     if (reads.length === 1) {
-      const id = isCurrent ? `hasIds?c${only}:-1` : `nextIds[${only}]`;
+      const id = isCurrent ? `hasIds?c${variable}:-1` : `nextIds[${variable}]`;
       // The two states do not share a cache: a lazy value goes on reading the state that made it.
       const cache = this.#emitter.freshName('m');
       return [

@@ -24,7 +24,7 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
   const readsNext = new Set<number>();
   let pure = true;
 
-  const read = (part: Core, outerEnv: Env): void => {
+  const addReads = (part: Core, outerEnv: Env): void => {
     const { current, next, impure } = dependenciesOf(part, outerEnv);
     if (impure) pure = false;
     for (const variable of current) reads.add(variable);
@@ -36,12 +36,12 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
     else if (part.kind === 'tuple') for (const item of part.items) markUnchanged(item, outerEnv);
     else if (part.kind === 'call' && !analysis.isRecursive(part.definition)) {
       const { body, params } = part.definition;
-      markUnchanged(body, outerEnv.withNamed(params, part.args, outerEnv));
-    } else read(part, outerEnv);
+      markUnchanged(body, outerEnv.bindByName(params, part.args, outerEnv));
+    } else addReads(part, outerEnv);
   };
   const visit = (part: Core, outerEnv: Env): void => {
     if (levelOf(part, outerEnv) !== 'action') {
-      read(part, outerEnv);
+      addReads(part, outerEnv);
       return;
     }
     const recurse = (inner: Core) => visit(inner, outerEnv);
@@ -51,17 +51,17 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
         part.items.forEach(recurse);
         return;
       case 'if':
-        read(part.test, outerEnv);
+        addReads(part.test, outerEnv);
         recurse(part.whenTrue);
         recurse(part.whenFalse);
         return;
       case 'implies':
-        read(part.left, outerEnv);
+        addReads(part.left, outerEnv);
         recurse(part.right);
         return;
       case 'case':
         for (const { test, value } of part.arms) {
-          read(test, outerEnv);
+          addReads(test, outerEnv);
           recurse(value);
         }
         if (part.other !== undefined) recurse(part.other);
@@ -74,7 +74,7 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
       }
       case 'quantifier':
         if (part.all) break;
-        for (const { set } of part.binders) read(set, outerEnv);
+        for (const { set } of part.binders) addReads(set, outerEnv);
         recurse(part.body);
         return;
       case 'let':
@@ -85,7 +85,7 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
         return;
       case 'call': {
         if (analysis.isRecursive(part.definition)) break;
-        const inner = outerEnv.withNamed(part.definition.params, part.args, outerEnv);
+        const inner = outerEnv.bindByName(part.definition.params, part.args, outerEnv);
         visit(part.definition.body, inner);
         return;
       }
@@ -97,7 +97,7 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
         if (part.primitive === EQUAL && targetOf(right, outerEnv) === target) unchanged.add(target);
         else {
           writes.add(target);
-          read(right, outerEnv);
+          addReads(right, outerEnv);
         }
         return;
       }
@@ -105,7 +105,7 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
         break;
     }
     // Any other construct may assign every variable that it mentions.
-    read(part, outerEnv);
+    addReads(part, outerEnv);
     for (const variable of dependenciesOf(part, outerEnv).next) writes.add(variable);
   };
   visit(node, env);

@@ -59,9 +59,9 @@ export class Emitter {
    * @param item the assignment target for each element, such as `const x`
    */
   openLoop(item: string, set: string): string {
-    const [nextBatch, list, at] = ['r', 'l', 'i'].map((prefix) => this.freshName(prefix));
-    const begin = `var ${list}=${set},${nextBatch}=batchesOf(${list}),${list}=${nextBatch}?${nextBatch}():${list}.items,${at}=0`;
-    const condition = `${at}<${list}.length||${nextBatch}&&(${list}=${nextBatch}(),${at}=0)<${list}.length`;
-    return `for(${begin};${condition};${at}++){${item}=${list}[${at}];`;
+    const [nextBatch, list, index] = ['r', 'l', 'i'].map((prefix) => this.freshName(prefix));
+    const initializer = `var ${list}=${set},${nextBatch}=batchesOf(${list}),${list}=${nextBatch}?${nextBatch}():${list}.items,${index}=0`;
+    const condition = `${index}<${list}.length||${nextBatch}&&(${list}=${nextBatch}(),${index}=0)<${list}.length`;
+    return `for(${initializer};${condition};${index}++){${item}=${list}[${index}];`;
   }
 }

@@ -28,7 +28,7 @@ interface Setup {
 }
 
 /** The code for the level of the state that a mode reads. It is 0 while no initial state exists. */
-const LEVEL_IN: Readonly<Record<Mode, string>> = {
+const LEVEL_CODE_BY_MODE: Readonly<Record<Mode, string>> = {
   current: 'level()',
   step: 'level()',
   enabledCurrent: 'level()',
@@ -44,7 +44,7 @@ export class ExpressionCompiler implements ValueCompiler {
   readonly #bindings: BindingCompiler;
   readonly #definitions: DefinitionCompiler;
   readonly #trackLocations: boolean;
-  readonly #enabled: EnabledCompiler;
+  readonly #enabledCompiler: EnabledCompiler;
   readonly #hoisted = new Map<Core, string>();
 
   constructor(setup: Setup) {
@@ -54,7 +54,7 @@ export class ExpressionCompiler implements ValueCompiler {
     this.#bindings = setup.bindings;
     this.#definitions = setup.definitions;
     this.#trackLocations = setup.trackLocations;
-    this.#enabled = setup.enabled;
+    this.#enabledCompiler = setup.enabled;
   }
 
   compileValue(node: Core, env: Env, mode: Mode, out: Fragment[]): JsExpression {
@@ -98,7 +98,7 @@ export class ExpressionCompiler implements ValueCompiler {
   compileUnchanged(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
     const nextMode = primedMode(mode);
     if (nextMode === undefined)
-      return this.#failure('UNCHANGED stands in a formula about one state', 'boolean').js;
+      return this.#compileFailure('UNCHANGED stands in a formula about one state', 'boolean').js;
     const before = this.compileValue(node, env, mode, out);
     const after = this.compileValue(node, env, nextMode, out);
     return `equal(${before.js},${after.js})`;
@@ -135,28 +135,28 @@ export class ExpressionCompiler implements ValueCompiler {
 
   #compileNode(node: Core, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const type = this.#types.typeOf(node);
-    const typed = (js: string, simple = false): JsExpression => ({ js, type, simple });
+    const toExpression = (js: string, simple = false): JsExpression => ({ js, type, simple });
     const compilePart = (part: Core) => this.compileValue(part, env, mode, out);
-    const test = (part: Core, to = out) => this.compileCondition(part, env, mode, to);
+    const compileTest = (part: Core, block = out) => this.compileCondition(part, env, mode, block);
     switch (node.kind) {
       case 'literal':
         return typeof node.value === 'object'
-          ? typed(this.#emitter.constant(node.value), true)
-          : typed(node.value === 0 ? '0' : `${node.value}`.replace(/^-.*/, '($&)'), true);
+          ? toExpression(this.#emitter.constant(node.value), true)
+          : toExpression(node.value === 0 ? '0' : `${node.value}`.replace(/^-.*/, '($&)'), true);
       case 'variable':
         return primedMode(mode) !== undefined
-          ? typed(`v${node.index}`, true)
+          ? toExpression(`v${node.index}`, true)
           : mode === 'completeNext'
-            ? typed(`n${node.index}`, true)
-            : typed(`(n${node.index}??unset(${node.index}))`);
+            ? toExpression(`n${node.index}`, true)
+            : toExpression(`(n${node.index}??unset(${node.index}))`);
       case 'local':
-        return this.#local(node, env, mode, out);
+        return this.#compileLocal(node, env, mode, out);
       case 'call':
         return this.#definitions.compileCall(node, env, mode, out);
       case 'invoke': {
         const binding = env.find(node.local);
         if (binding?.kind === 'operator')
-          return typed(`${binding.js}(${node.args.map((arg) => compilePart(arg).js)})`);
+          return toExpression(`${binding.js}(${node.args.map((arg) => compilePart(arg).js)})`);
         if (binding?.kind !== 'expression' || binding.node.kind !== 'operator')
           return failUnbound(node.local, node.at);
         const call = { callee: binding.node, args: node.args, env, calleeEnv: binding.env };
@@ -166,27 +166,27 @@ export class ExpressionCompiler implements ValueCompiler {
       case 'operator':
         throw new TlaError('meaning', 'an operator is no value', node.at);
       case 'primitive':
-        return this.#primitive(node, env, mode, out);
+        return this.#compilePrimitive(node, env, mode, out);
       case 'and':
       case 'or':
-        return typed(this.#junction(node.items, node.kind === 'and', env, mode, out));
+        return toExpression(this.#compileJunction(node.items, node.kind === 'and', env, mode, out));
       case 'not':
-        return typed(`!${test(node.body)}`);
+        return toExpression(`!${compileTest(node.body)}`);
       case 'implies': {
-        const left = test(node.left);
+        const left = compileTest(node.left);
         const inner: Fragment[] = [];
-        const right = test(node.right, inner);
-        if (inner.length === 0) return typed(`(!${left}||${right})`);
+        const right = compileTest(node.right, inner);
+        if (inner.length === 0) return toExpression(`(!${left}||${right})`);
         const js = this.#emitter.freshName('t');
         out.push(`let ${js}=true;if(${left}){`, inner, `${js}=${right};}`);
-        return typed(js, true);
+        return toExpression(js, true);
       }
       case 'equivalent': {
-        const left = test(node.left);
-        return typed(`(${left}===${test(node.right)})`);
+        const left = compileTest(node.left);
+        return toExpression(`(${left}===${compileTest(node.right)})`);
       }
       case 'if':
-        return this.#conditional(
+        return this.#compileConditional(
           [{ test: node.test, value: node.whenTrue }],
           node.whenFalse,
           type,
@@ -195,7 +195,7 @@ export class ExpressionCompiler implements ValueCompiler {
           out,
         );
       case 'case':
-        return this.#conditional(node.arms, node.other, type, env, mode, out);
+        return this.#compileConditional(node.arms, node.other, type, env, mode, out);
       case 'let': {
         const inner = this.#bindings.bindLet(node, env, mode, out);
         return this.compileValue(node.body, inner, mode, out);
@@ -208,7 +208,7 @@ export class ExpressionCompiler implements ValueCompiler {
         const holds = this.compileCondition(node.body, inner, mode, body);
         body.push(`if(${node.all ? '!' : ''}${holds}){${js}=${!node.all};break ${label};}`);
         out.push(`let ${js}=${node.all};${label}:{`, loops, '}');
-        return typed(js, true);
+        return toExpression(js, true);
       }
       case 'choose': {
         const js = this.#emitter.freshName('t');
@@ -221,14 +221,14 @@ export class ExpressionCompiler implements ValueCompiler {
         out.push(`let ${js};${label}:`, this.#emitter.openLoop(`const ${item}`, set.js), body);
         out.push(`if(${holds}){${js}=${item};break ${label};}}`);
         out.push(`if(${js}===undefined)failNoChoice(${set.js});`);
-        return typed(js, true);
+        return toExpression(js, true);
       }
       case 'filter': {
         const set = compilePart(node.binder.set);
-        const rule = this.#lambda(node.binder.pattern, env, out, (inner, body) =>
+        const lambdaName = this.#compileLambda(node.binder.pattern, env, out, (inner, body) =>
           this.compileCondition(node.body, inner, mode, body),
         );
-        return typed(`filter(${set.js},${rule},capture)`);
+        return toExpression(`filter(${set.js},${lambdaName},capture)`);
       }
       case 'map': {
         const js = this.#emitter.freshName('t');
@@ -236,17 +236,17 @@ export class ExpressionCompiler implements ValueCompiler {
         const [loops, inner] = this.#bindings.bindInLoops(node.binders, env, mode, out, body);
         body.push(`${js}.push(${this.compileValue(node.body, inner, mode, body).js});`);
         out.push(`const ${js}=[];`, loops);
-        return typed(`setOf(${js})`);
+        return toExpression(`setOf(${js})`);
       }
       case 'set': {
         const items = node.items.map((item) => compilePart(item).js);
-        return typed(items.length === 1 ? `new SetValue([${items}])` : `setOf([${items}])`);
+        return toExpression(items.length === 1 ? `new SetValue([${items}])` : `setOf([${items}])`);
       }
       case 'tuple':
-        return typed(`tuple([${node.items.map((item) => compilePart(item).js)}])`);
+        return toExpression(`tuple([${node.items.map((item) => compilePart(item).js)}])`);
       case 'times': {
         const domain = this.#emitter.constant(sequenceDomain(node.items.length));
-        return typed(
+        return toExpression(
           `new ProductSet(${domain},[${node.items.map((item) => `asSet(${compilePart(item).js})`)}])`,
         );
       }
@@ -255,52 +255,58 @@ export class ExpressionCompiler implements ValueCompiler {
         const domain = this.#emitter.constant(recordDomain(node.names));
         const values = node.values.map((value) => compilePart(value).js);
         return node.kind === 'record'
-          ? typed(`new FunctionValue(${domain},[${values}])`)
-          : typed(`new ProductSet(${domain},[${values.map((value) => `asSet(${value})`)}])`);
+          ? toExpression(`new FunctionValue(${domain},[${values}])`)
+          : toExpression(`new ProductSet(${domain},[${values.map((value) => `asSet(${value})`)}])`);
       }
       case 'function':
-        return this.#function(node, env, mode, out);
+        return this.#compileFunction(node, env, mode, out);
       case 'apply':
-        return this.#apply(node, env, mode, out);
+        return this.#compileApply(node, env, mode, out);
       case 'except':
-        return this.#except(node, env, mode, out);
+        return this.#compileExcept(node, env, mode, out);
       case 'prime': {
         const nextMode = primedMode(mode);
         if (nextMode === undefined)
-          return this.#failure('a primed expression stands in a formula about one state', type);
+          return this.#compileFailure(
+            'a primed expression stands in a formula about one state',
+            type,
+          );
         return this.compileValue(node.body, env, nextMode, out);
       }
       case 'unchanged':
-        return typed(this.compileUnchanged(node.body, env, mode, out));
+        return toExpression(this.compileUnchanged(node.body, env, mode, out));
       case 'box':
       case 'angle': {
         const js = this.#emitter.freshName('t');
         const inner: Fragment[] = [];
         const isBox = node.kind === 'box';
-        const same = this.compileUnchanged(node.subscript, env, mode, inner);
-        out.push(`let ${js}=${test(node.action)};if(${isBox ? '!' : ''}${js}){`, inner);
-        out.push(`${js}=${isBox ? '' : '!'}${same};}`);
-        return typed(js, true);
+        const isUnchanged = this.compileUnchanged(node.subscript, env, mode, inner);
+        out.push(`let ${js}=${compileTest(node.action)};if(${isBox ? '!' : ''}${js}){`, inner);
+        out.push(`${js}=${isBox ? '' : '!'}${isUnchanged};}`);
+        return toExpression(js, true);
       }
       case 'enabled':
-        return this.#enabled.compileEnabled(node, env, mode, out);
+        return this.#enabledCompiler.compileEnabled(node, env, mode, out);
       case 'compose':
-        return this.#failure('\\cdot can only be an action of the next-state relation', type);
+        return this.#compileFailure(
+          '\\cdot can only be an action of the next-state relation',
+          type,
+        );
       case 'always':
       case 'eventually':
       case 'leadsTo':
       case 'fair':
-        return this.#failure('a temporal formula has no value in a single state', type);
+        return this.#compileFailure('a temporal formula has no value in a single state', type);
       case 'failure':
-        return this.#failure(node.message, type);
+        return this.#compileFailure(node.message, type);
     }
   }
 
-  #failure(message: string, type: Type): JsExpression {
+  #compileFailure(message: string, type: Type): JsExpression {
     return { js: `fail(${JSON.stringify(message)})`, type, simple: false };
   }
 
-  #local(node: CoreOf<'local'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  #compileLocal(node: CoreOf<'local'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const binding = env.find(node.local);
     switch (binding?.kind) {
       case 'value':
@@ -315,7 +321,13 @@ export class ExpressionCompiler implements ValueCompiler {
   }
 
   /** Compiles a conjunction or disjunction with short-circuit evaluation. */
-  #junction(items: readonly Core[], isAnd: boolean, env: Env, mode: Mode, out: Fragment[]): string {
+  #compileJunction(
+    items: readonly Core[],
+    isAnd: boolean,
+    env: Env,
+    mode: Mode,
+    out: Fragment[],
+  ): string {
     const [first, ...rest] = items;
     if (first === undefined) return `${isAnd}`;
     let condition = this.compileCondition(first, env, mode, out);
@@ -338,7 +350,7 @@ export class ExpressionCompiler implements ValueCompiler {
   }
 
   /** IF and CASE. */
-  #conditional(
+  #compileConditional(
     arms: readonly { readonly test: Core; readonly value: Core }[],
     other: Core | undefined,
     type: Type,
@@ -352,19 +364,19 @@ export class ExpressionCompiler implements ValueCompiler {
         ? { js: 'failNoCase()', type, simple: false }
         : this.compileValue(other, env, mode, out);
     const test = this.compileCondition(arm.test, env, mode, out);
-    const [then, otherwise]: [Fragment[], Fragment[]] = [[], []];
-    const yes = this.compileValue(arm.value, env, mode, then);
-    const no = this.#conditional(rest, other, type, env, mode, otherwise);
-    if (then.length + otherwise.length === 0)
-      return { js: `(${test}?${yes.js}:${no.js})`, type, simple: false };
+    const [thenCode, elseCode]: [Fragment[], Fragment[]] = [[], []];
+    const thenValue = this.compileValue(arm.value, env, mode, thenCode);
+    const elseValue = this.#compileConditional(rest, other, type, env, mode, elseCode);
+    if (thenCode.length + elseCode.length === 0)
+      return { js: `(${test}?${thenValue.js}:${elseValue.js})`, type, simple: false };
     const js = this.#emitter.freshName('t');
-    out.push(`let ${js};if(${test}){`, then, `${js}=${yes.js};}else{`, otherwise);
-    out.push(`${js}=${no.js};}`);
+    out.push(`let ${js};if(${test}){`, thenCode, `${js}=${thenValue.js};}else{`, elseCode);
+    out.push(`${js}=${elseValue.js};}`);
     return { js, type, simple: true };
   }
 
   /** Emits a function of one argument, and returns its name. */
-  #lambda(
+  #compileLambda(
     pattern: Pattern,
     env: Env,
     out: Fragment[],
@@ -378,36 +390,40 @@ export class ExpressionCompiler implements ValueCompiler {
     return name;
   }
 
-  #function(node: CoreOf<'function'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  #compileFunction(node: CoreOf<'function'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const { binder, body, self } = node;
     const set = this.compileValue(binder.set, env, mode, out);
     if (self === undefined) {
-      const rule = this.#lambda(
+      const lambdaName = this.#compileLambda(
         binder.pattern,
         env,
         out,
-        (inner, to) => this.compileValue(body, inner, mode, to).js,
+        (inner, block) => this.compileValue(body, inner, mode, block).js,
       );
-      return { js: `makeFunction(${set.js},${rule},capture)`, type: 'function', simple: false };
+      return {
+        js: `makeFunction(${set.js},${lambdaName},capture)`,
+        type: 'function',
+        simple: false,
+      };
     }
     const js = this.#emitter.freshName('f');
     const scope = this.#emitter.openScope(out);
-    const outerEnv = env.with(self, { kind: 'value', js, type: 'function', scope });
-    const rule = this.#lambda(
+    const bodyEnv = env.with(self, { kind: 'value', js, type: 'function', scope });
+    const lambdaName = this.#compileLambda(
       binder.pattern,
-      outerEnv,
+      bodyEnv,
       out,
-      (inner, to) => this.compileValue(body, inner, mode, to).js,
+      (inner, block) => this.compileValue(body, inner, mode, block).js,
     );
-    out.push(`const ${js}=recursiveFunction(${set.js},capture(${rule}));`);
+    out.push(`const ${js}=recursiveFunction(${set.js},capture(${lambdaName}));`);
     return { js, type: 'function', simple: true };
   }
 
-  #apply(node: CoreOf<'apply'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
-    const of = this.compileValue(node.of, env, mode, out);
+  #compileApply(node: CoreOf<'apply'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+    const receiver = this.compileValue(node.of, env, mode, out);
     const argument = this.compileValue(node.argument, env, mode, out);
     const isField = node.argument.kind === 'literal' && node.argument.value instanceof StringValue;
-    if (!isField) return { js: `apply(${of.js},${argument.js})`, type: 'any', simple: false };
+    if (!isField) return { js: `apply(${receiver.js},${argument.js})`, type: 'any', simple: false };
     // An inline cache: most records that reach one access site have the same fields.
     const site = this.#emitter.freshName('d');
     this.#emitter.globals.functions.push(
@@ -415,7 +431,7 @@ export class ExpressionCompiler implements ValueCompiler {
       `const i=f.domain.position(${argument.js});if(i>=0){${site}=f.domain;${site}i=i;return f.values[i];}}`,
       `return apply(f,${argument.js});}\n`,
     );
-    const { js } = this.#emitter.toTemporary(of, out);
+    const { js } = this.#emitter.toTemporary(receiver, out);
     return {
       js: `(${js}.domain===${site}?${js}.values[${site}i]:${site}_(${js}))`,
       type: 'any',
@@ -423,19 +439,21 @@ export class ExpressionCompiler implements ValueCompiler {
     };
   }
 
-  #except(node: CoreOf<'except'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  #compileExcept(node: CoreOf<'except'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const path = node.path.map(
       (key) => this.#emitter.toTemporary(this.compileValue(key, env, mode, out), out).js,
     );
-    const update = (of: string, depth: number, to: Fragment[]): string => {
+    const update = (receiver: string, depth: number, block: Fragment[]): string => {
       const target = this.#emitter.freshName('f');
-      const at = this.#emitter.freshName('i');
+      const index = this.#emitter.freshName('i');
       const result = this.#emitter.freshName('t');
       const old = this.#emitter.freshName('x');
       const inner: Fragment[] = [];
-      to.push(`let ${result}=${of};const ${target}=asExceptTarget(${result},${path[depth]});`);
-      to.push(`const ${at}=position(${target},${path[depth]});if(${at}>=0){`);
-      inner.push(`const ${old}=${target}.values[${at}];`);
+      block.push(
+        `let ${result}=${receiver};const ${target}=asExceptTarget(${result},${path[depth]});`,
+      );
+      block.push(`const ${index}=position(${target},${path[depth]});if(${index}>=0){`);
+      inner.push(`const ${old}=${target}.values[${index}];`);
       const value =
         depth + 1 < path.length
           ? update(old, depth + 1, inner)
@@ -450,54 +468,65 @@ export class ExpressionCompiler implements ValueCompiler {
               mode,
               inner,
             ).js;
-      to.push(inner, `${result}=${target}.with(${at},${value});}`);
+      block.push(inner, `${result}=${target}.with(${index},${value});}`);
       return result;
     };
     const js = update(this.compileValue(node.of, env, mode, out).js, 0, out);
     return { js, type: 'function', simple: true };
   }
 
-  #primitive(node: CoreOf<'primitive'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  #compilePrimitive(
+    node: CoreOf<'primitive'>,
+    env: Env,
+    mode: Mode,
+    out: Fragment[],
+  ): JsExpression {
     const { primitive, args } = node;
-    const typed = (js: string): JsExpression => ({ js, type: primitive.result, simple: false });
+    const toExpression = (js: string): JsExpression => ({
+      js,
+      type: primitive.result,
+      simple: false,
+    });
     const compilePart = (part: Core | undefined) => this.compileValue(part as Core, env, mode, out);
     const [left, right] = args;
     if (primitive === EQUAL || primitive === UNEQUAL) {
-      const not = primitive === UNEQUAL ? '!' : '';
-      return typed(
-        `${not}${this.#equal(compilePart(left), left as Core, compilePart(right), right as Core)}`,
+      const negation = primitive === UNEQUAL ? '!' : '';
+      return toExpression(
+        `${negation}${this.#compileEqual(compilePart(left), left as Core, compilePart(right), right as Core)}`,
       );
     }
     if ((primitive === IN || primitive === NOT_IN) && right !== undefined) {
-      const not = primitive === NOT_IN ? '!' : '';
+      const negation = primitive === NOT_IN ? '!' : '';
       if (
         right.kind === 'primitive' &&
         right.primitive === INTERVAL &&
         !this.#analysis.isConstant(right)
       ) {
         const operands = [left, ...right.args].map((arg) => compilePart(arg).js);
-        return typed(`${not}isInInterval(${operands})`);
+        return toExpression(`${negation}isInInterval(${operands})`);
       }
       const value = compilePart(left);
       const set = compilePart(right);
-      return typed(`${not}${set.type === 'set' ? set.js : `asSet(${set.js})`}.has(${value.js})`);
+      return toExpression(
+        `${negation}${set.type === 'set' ? set.js : `asSet(${set.js})`}.has(${value.js})`,
+      );
     }
     if ((primitive === UNION || primitive === DIFFERENCE) && right?.kind === 'set')
       if (right.items.length === 1 && !this.#analysis.isConstant(right)) {
         const set = compilePart(left);
         const item = compilePart(right.items[0]);
-        return typed(`${primitive === UNION ? 'insert' : 'remove'}(${set.js},${item.js})`);
+        return toExpression(`${primitive === UNION ? 'insert' : 'remove'}(${set.js},${item.js})`);
       }
     const values = args.map((arg, i) =>
       (primitive.params[i] ?? 0) > 0
         ? this.#bindings.compileOperator(arg, env, mode, out)
         : compilePart(arg).js,
     );
-    if (primitive.readsLevel) values.push(LEVEL_IN[mode]);
-    return typed(`${this.#emitter.constant(primitive.run)}(${values})`);
+    if (primitive.readsLevel) values.push(LEVEL_CODE_BY_MODE[mode]);
+    return toExpression(`${this.#emitter.constant(primitive.run)}(${values})`);
   }
 
-  #equal(left: JsExpression, leftNode: Core, right: JsExpression, rightNode: Core): string {
+  #compileEqual(left: JsExpression, leftNode: Core, right: JsExpression, rightNode: Core): string {
     for (const [value, literal, node] of [
       [left, right, rightNode],
       [right, left, leftNode],

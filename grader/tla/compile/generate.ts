@@ -42,21 +42,21 @@ export function generate(
     const js = compileBody(out);
     return [`${list}.push(()=>{`, out, `return ${js};});\n`];
   };
-  const predicate = (node: Core, mode: Mode) =>
+  const compilePredicate = (node: Core, mode: Mode) =>
     append('predicates', (out) => expressions.compileCondition(node, Env.EMPTY, mode, out));
-  const value = (node: Core, mode: Mode) =>
+  const compileExpression = (node: Core, mode: Mode) =>
     append('expressions', (out) => expressions.compileValue(node, Env.EMPTY, mode, out).js);
   const functions = [
     compileInit(parts, actions),
     nextState.compileNext(parts.next),
     'const predicates=[];const formulas=[];const expressions=[];',
-    parts.states.map(({ node }) => predicate(node, 'completeNext')),
-    parts.steps.map(({ node }) => predicate(node, 'step')),
+    parts.states.map(({ node }) => compilePredicate(node, 'completeNext')),
+    parts.steps.map(({ node }) => compilePredicate(node, 'step')),
     parts.temporal.map((node) =>
       append('formulas', (out) => temporal.compileFormula(node, Env.EMPTY, out)),
     ),
-    parts.values.map((node) => value(node, 'step')),
-    parts.stateValues.map((node) => value(node, 'completeNext')),
+    parts.values.map((node) => compileExpression(node, 'step')),
+    parts.stateValues.map((node) => compileExpression(node, 'completeNext')),
   ];
   const source = renderFragment([
     preludeFor(variables, [...emitter.slots.values()]),
@@ -94,12 +94,18 @@ function createCompilers(shared: SharedSetup) {
 function compileInit({ init: nodes, variables }: ProgramParts, actions: ActionCompiler): Fragment {
   const context: ActionContext = { isInit: true, isEnabledCheck: false };
   const at = nodes[0]?.at;
-  const from = (i: number, status: string): Fragment => {
+  const compileFrom = (i: number, status: string): Fragment => {
     const node = nodes[i];
     if (node !== undefined)
-      return actions.compileAction(node, Env.EMPTY, status, context, (after) => from(i + 1, after));
+      return actions.compileAction(node, Env.EMPTY, status, context, (nextStatus) =>
+        compileFrom(i + 1, nextStatus),
+      );
     return [at === undefined ? '' : actions.requireAllAssigned(status, at), 'emit();'];
   };
-  const set = variables.map((_, i) => `c${i}=-1;v${i}=undefined;`).join('');
-  return [`function init(){${set}`, nodes.length === 0 ? '' : from(0, actions.unassigned), '}\n'];
+  const resetCode = variables.map((_, i) => `c${i}=-1;v${i}=undefined;`).join('');
+  return [
+    `function init(){${resetCode}`,
+    nodes.length === 0 ? '' : compileFrom(0, actions.unassigned),
+    '}\n',
+  ];
 }

@@ -42,7 +42,7 @@ export class MultiplicityCompiler {
   /** Whether there can be more than one way to make a formula true. */
   canBranch(node: Core, env: Env): boolean {
     return (
-      this.#branchesItself(node) ||
+      this.#containsBranch(node) ||
       [...dependenciesOf(node).locals].some((local) => {
         const argument = env.argumentOf(local);
         return argument !== undefined && this.canBranch(argument.node, argument.env);
@@ -50,7 +50,7 @@ export class MultiplicityCompiler {
     );
   }
 
-  #branchesItself(node: Core): boolean {
+  #containsBranch(node: Core): boolean {
     const cached = this.#canBranchCache.get(node);
     if (cached !== undefined) return cached;
     this.#canBranchCache.set(node, false);
@@ -59,30 +59,30 @@ export class MultiplicityCompiler {
         case 'or':
           return node.items.length > 1;
         case 'and':
-          return node.items.some((item) => this.#branchesItself(item));
+          return node.items.some((item) => this.#containsBranch(item));
         case 'quantifier':
-          return !node.all || this.#branchesItself(node.body);
+          return !node.all || this.#containsBranch(node.body);
         case 'if':
-          return this.#branchesItself(node.whenTrue) || this.#branchesItself(node.whenFalse);
+          return this.#containsBranch(node.whenTrue) || this.#containsBranch(node.whenFalse);
         case 'case':
           return [...node.arms.map(({ value }) => value), ...(node.other ? [node.other] : [])].some(
-            (value) => this.#branchesItself(value),
+            (value) => this.#containsBranch(value),
           );
         case 'let':
         case 'operator':
-          return this.#branchesItself(node.body);
+          return this.#containsBranch(node.body);
         case 'implies':
-          return this.#branchesItself(node.right);
+          return this.#containsBranch(node.right);
         case 'call':
-          return [node.definition.body, ...node.args].some((part) => this.#branchesItself(part));
+          return [node.definition.body, ...node.args].some((part) => this.#containsBranch(part));
         case 'invoke':
-          return node.args.some((arg) => this.#branchesItself(arg));
+          return node.args.some((arg) => this.#containsBranch(arg));
         case 'apply': {
-          const of = this.#recursiveFunctionOf(node);
-          const rule = of?.definition.body as CoreOf<'function'> | undefined;
-          if (of === undefined || rule?.self === undefined) return false;
-          this.#selfReferences.set(rule.self, of);
-          return this.#branchesItself(rule.body);
+          const functionCall = this.#recursiveFunctionOf(node);
+          const functionNode = functionCall?.definition.body as CoreOf<'function'> | undefined;
+          if (functionCall === undefined || functionNode?.self === undefined) return false;
+          this.#selfReferences.set(functionNode.self, functionCall);
+          return this.#containsBranch(functionNode.body);
         }
         default:
           return false;
@@ -98,10 +98,11 @@ export class MultiplicityCompiler {
    * action, whereas it evaluates other applications.
    */
   #recursiveFunctionOf(node: CoreOf<'apply'>): CoreOf<'call'> | undefined {
-    const of = node.of.kind === 'local' ? this.#selfReferences.get(node.of.local) : node.of;
-    if (of?.kind !== 'call' || of.args.length > 0) return undefined;
-    const { body } = of.definition;
-    return body.kind === 'function' && body.self !== undefined ? of : undefined;
+    const functionCall =
+      node.of.kind === 'local' ? this.#selfReferences.get(node.of.local) : node.of;
+    if (functionCall?.kind !== 'call' || functionCall.args.length > 0) return undefined;
+    const { body } = functionCall.definition;
+    return body.kind === 'function' && body.self !== undefined ? functionCall : undefined;
   }
 
   /** Compiles the number of ways in which a formula is true. */
@@ -137,7 +138,7 @@ export class MultiplicityCompiler {
       case 'case': {
         const arms = node.kind === 'if' ? [{ test: node.test, value: node.whenTrue }] : node.arms;
         const other = node.kind === 'if' ? node.whenFalse : node.other;
-        const from = (i: number): Fragment => {
+        const compileFrom = (i: number): Fragment => {
           const arm = arms[i];
           const inner: Fragment[] = [];
           if (arm === undefined) {
@@ -146,11 +147,11 @@ export class MultiplicityCompiler {
             return [inner, `${sum}=${js};`];
           }
           const test = this.#expressions.compileCondition(arm.test, env, mode, inner);
-          const yes: Fragment[] = [];
-          const js = this.compileCount(arm.value, env, mode, yes);
-          return [inner, `if(${test}){`, yes, `${sum}=${js};}else{`, from(i + 1), '}'];
+          const thenCode: Fragment[] = [];
+          const js = this.compileCount(arm.value, env, mode, thenCode);
+          return [inner, `if(${test}){`, thenCode, `${sum}=${js};}else{`, compileFrom(i + 1), '}'];
         };
-        out.push(`let ${sum}=0;`, from(0));
+        out.push(`let ${sum}=0;`, compileFrom(0));
         return sum;
       }
       case 'let':
@@ -188,8 +189,13 @@ export class MultiplicityCompiler {
           (functionName, scope) => {
             const body: Fragment[] = [];
             const outerEnv = scope === this.#emitter.globals ? Env.EMPTY : env;
-            const all = 'v'.repeat(definition.params.length);
-            const { names, inner } = this.#bindings.bindParameters(definition, all, outerEnv, body);
+            const convention = 'v'.repeat(definition.params.length);
+            const { names, inner } = this.#bindings.bindParameters(
+              definition,
+              convention,
+              outerEnv,
+              body,
+            );
             const js = this.compileCount(
               definition.body,
               inner,
@@ -202,10 +208,10 @@ export class MultiplicityCompiler {
         return `${name}(${values})`;
       }
       case 'apply': {
-        const of = this.#recursiveFunctionOf(node);
-        if (of === undefined) break;
-        const { definition } = of;
-        const rule = definition.body as CoreOf<'function'>;
+        const functionCall = this.#recursiveFunctionOf(node);
+        if (functionCall === undefined) break;
+        const { definition } = functionCall;
+        const functionNode = definition.body as CoreOf<'function'>;
         const argument = this.#expressions.compileValue(node.argument, env, mode, out).js;
         const kind = `ways:${this.#definitions.modeFor(definition, env, mode)}`;
         const name = this.#definitions.declareFunction(
@@ -217,8 +223,12 @@ export class MultiplicityCompiler {
             const item = this.#emitter.freshName('a');
             const scope = this.#emitter.openScope(body);
             let inner = declaringScope === this.#emitter.globals ? Env.EMPTY : env;
-            inner = inner.with(rule.self as Local, { kind: 'expression', node: of, env: inner });
-            const { pattern } = rule.binder;
+            inner = inner.with(functionNode.self as Local, {
+              kind: 'expression',
+              node: functionCall,
+              env: inner,
+            });
+            const { pattern } = functionNode.binder;
             if ('name' in pattern)
               inner = inner.with(pattern, { kind: 'value', js: item, type: 'any', scope });
             else
@@ -228,7 +238,7 @@ export class MultiplicityCompiler {
                 inner = inner.with(local, { kind: 'value', js, type: 'any', scope });
               });
             const js = this.compileCount(
-              rule.body,
+              functionNode.body,
               inner,
               this.#definitions.modeFor(definition, env, mode),
               body,

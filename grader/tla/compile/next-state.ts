@@ -81,18 +81,18 @@ export class NextStateCompiler {
       });
       const guard = this.#compileGuard(subaction, params, functions);
       const loops: Fragment[] = [];
-      const ends: string[] = [];
+      const closingBraces: string[] = [];
       for (const { binder, js, env } of subaction.binders) {
         const out: Fragment[] = [];
         const set = this.#expressions.compileValue(binder.set, env, 'current', out);
         loops.push(out, `for(const ${js} of elementsOf(${set.js})){`);
-        ends.push('}');
+        closingBraces.push('}');
       }
       registrations.push(
         '{',
         loops,
         `add(${info},[${subaction.argCodes}],${name}.bind(${['null', ...params]}),${guard});`,
-        ends,
+        closingBraces,
         '}',
       );
     }
@@ -132,16 +132,16 @@ export class NextStateCompiler {
           this.#split({ ...subaction, node: item, at: item.at, isRoot: false });
         return;
       case 'quantifier': {
-        const closed = node.binders.every(({ pattern, set }) => {
+        const hasConstantSets = node.binders.every(({ pattern, set }) => {
           const { level, impure, locals } = dependenciesOf(set);
-          const fixed = [...locals].every((local) => env.find(local)?.kind === 'value');
-          return 'name' in pattern && level === 'constant' && !impure && fixed;
+          const areLocalsBound = [...locals].every((local) => env.find(local)?.kind === 'value');
+          return 'name' in pattern && level === 'constant' && !impure && areLocalsBound;
         });
-        if (node.all || !closed || binders.length > 3) break;
+        if (node.all || !hasConstantSets || binders.length > 3) break;
         let inner = env;
-        const added = node.binders.map((binder) => {
+        const newBinders = node.binders.map((binder) => {
           const js = this.#emitter.freshName('p');
-          const before = env;
+          const outerEnv = env;
           const [local] = localsOf(binder.pattern);
           if (local !== undefined)
             inner = inner.with(local, {
@@ -150,16 +150,21 @@ export class NextStateCompiler {
               type: 'any',
               scope: this.#emitter.globals,
             });
-          return { binder, js, env: before };
+          return { binder, js, env: outerEnv };
         });
-        this.#split({ ...subaction, node: node.body, env: inner, binders: [...binders, ...added] });
+        this.#split({
+          ...subaction,
+          node: node.body,
+          env: inner,
+          binders: [...binders, ...newBinders],
+        });
         return;
       }
       case 'call': {
         const { definition, args } = node;
         const isSplittable = args.every((arg) => this.#isStateIndependent(arg, env));
         if (!isSplittable || this.#analysis.isRecursive(definition)) break;
-        const inner = env.withNamed(definition.params, args, env);
+        const inner = env.bindByName(definition.params, args, env);
         const argCodes = args.map((arg) => {
           const out: Fragment[] = [];
           const { js } = this.#expressions.compileValue(arg, env, 'current', out);
@@ -178,8 +183,8 @@ export class NextStateCompiler {
       default:
         break;
     }
-    const whole: Core = { kind: 'and', items: [node, ...suffix], at: node.at };
-    this.#subactions.push(suffix.length === 0 ? subaction : { ...subaction, node: whole });
+    const conjunction: Core = { kind: 'and', items: [node, ...suffix], at: node.at };
+    this.#subactions.push(suffix.length === 0 ? subaction : { ...subaction, node: conjunction });
   }
 
   /** Whether an action begins with a disjunction, perhaps behind names and `\E`. */

@@ -12,13 +12,13 @@ export interface Predicate {
   /** The read set; undefined if the formula is impure or refers to two states. */
   readonly reads: readonly number[] | undefined;
   /** The states that have to be loaded. A bound on `TLCGet("level")` needs none. */
-  readonly needs: 'none' | 'next' | 'both';
+  readonly requiredStates: 'none' | 'next' | 'both';
   readonly holds: () => boolean;
 }
 
 /** A subaction of the next-state relation, with fixed arguments. */
 export interface Action {
-  /** The index in `Program.actions`. */
+  /** The index in `CompiledProgram.actions`. */
   readonly index: number;
   readonly name: string;
   readonly at: TlaLocation;
@@ -27,7 +27,7 @@ export interface Action {
   readonly effects: Effects;
   /** The first conjunct, if it tests a single variable of the current state. */
   readonly guard: { readonly variable: number; readonly holds: () => boolean } | undefined;
-  /** Calls `Host.found` for each successor. */
+  /** Calls `Host.onState` for each successor. */
   readonly run: () => void;
 }
 
@@ -58,7 +58,7 @@ export interface Host {
   /** The level of the current state: 1 for an initial state, 0 before there is one. */
   readonly level: () => number;
   /** Receives the state in `next`, with the number of ways in which it was generated. */
-  found(multiplicity: number): void;
+  onState(multiplicity: number): void;
   /** Creates a cache that is keyed by value id. */
   createCache(): { get(id: number): Value | undefined; set(id: number, value: Value): void };
   /** Counts the intermediate states of `\cdot`, which are not emitted. */

@@ -33,7 +33,7 @@ import {
 } from '../values/value.ts';
 
 /** Functions and filtered sets with more elements than this are evaluated lazily. */
-const EAGER_MAX = 4096;
+const EAGER_ELEMENTS_MAX = 4096;
 
 function asBoolean(value: Value): boolean {
   return typeof value === 'boolean'
@@ -57,27 +57,27 @@ function isInInterval(value: Value, low: Value, high: Value): boolean {
     : interval(low, high).has(value);
 }
 
-function apply(of: Value, argument: Value): Value {
-  if (of.constructor === FunctionValue) {
-    const position = of.domain.position(argument);
-    if (position >= 0) return of.values[position] as Value;
+function apply(fn: Value, argument: Value): Value {
+  if (fn.constructor === FunctionValue) {
+    const position = fn.domain.position(argument);
+    if (position >= 0) return fn.values[position] as Value;
   }
-  return applySlow(of, argument);
+  return applySlow(fn, argument);
 }
 
 /** The slow path is separate, because V8 inlines `apply` into every action. */
-function applySlow(of: Value, argument: Value): Value {
-  if (of instanceof FunctionValue)
+function applySlow(fn: Value, argument: Value): Value {
+  if (fn instanceof FunctionValue)
     return fail(
-      `${format(of)} has no value for ${format(argument)}: its domain is ${format(of.domain.set)}`,
+      `${format(fn)} has no value for ${format(argument)}: its domain is ${format(fn.domain.set)}`,
     );
-  if (of instanceof LazyFunction) {
-    requireInDomain(argument, of.set);
-    return of.apply(argument);
+  if (fn instanceof LazyFunction) {
+    requireInDomain(argument, fn.set);
+    return fn.apply(argument);
   }
-  if (of instanceof StringValue && typeof argument === 'number')
-    return fail(`${format(of)} is a string, which has no elements here`);
-  return fail(`${format(of)} is no function, so it has no value for ${format(argument)}`);
+  if (fn instanceof StringValue && typeof argument === 'number')
+    return fail(`${format(fn)} is a string, which has no elements here`);
+  return fail(`${format(fn)} is no function, so it has no value for ${format(argument)}`);
 }
 
 /** The part of a function that EXCEPT needs. */
@@ -86,30 +86,30 @@ interface ExceptTarget extends Pick<FunctionValue, 'domain' | 'values'> {
 }
 
 /** A function that is too large to list is represented by the one argument that changes. */
-function asExceptTarget(of: Value, argument: Value): ExceptTarget {
-  return of.constructor === FunctionValue ? of : asExceptTargetSlow(of, argument);
+function asExceptTarget(fn: Value, argument: Value): ExceptTarget {
+  return fn.constructor === FunctionValue ? fn : asExceptTargetSlow(fn, argument);
 }
 
-function asExceptTargetSlow(of: Value, argument: Value): ExceptTarget {
-  if (!(of instanceof LazyFunction)) return fail(`EXCEPT needs a function, not ${format(of)}`);
-  if (sizeOf(of.set) <= EAGER_MAX) return of.enumerate();
-  const keys = of.set.has(argument) ? [argument] : [];
+function asExceptTargetSlow(fn: Value, argument: Value): ExceptTarget {
+  if (!(fn instanceof LazyFunction)) return fail(`EXCEPT needs a function, not ${format(fn)}`);
+  if (sizeOf(fn.set) <= EAGER_ELEMENTS_MAX) return fn.enumerate();
+  const keys = fn.set.has(argument) ? [argument] : [];
   return {
     domain: domainOf(new SetValue(keys)),
-    values: keys.map((key) => of.apply(key)),
+    values: keys.map((key) => fn.apply(key)),
     with(_, value) {
-      const rule = (key: Value) => (equal(key, argument) ? value : of.apply(key));
-      return new LazyFunction(of.set, rule, { memoize: false });
+      const body = (key: Value) => (equal(key, argument) ? value : fn.apply(key));
+      return new LazyFunction(fn.set, body, { memoize: false });
     },
   };
 }
 
 /** The position that EXCEPT updates; -1 if the argument is outside the domain. */
-function position(of: ExceptTarget, argument: Value): number {
-  const found = of.domain.position(argument);
+function position(fn: ExceptTarget, argument: Value): number {
+  const index = fn.domain.position(argument);
   // An argument of the wrong kind is an error, as in TLC; `compare` throws it.
-  if (found < 0 && of.domain.size > 0) compare(argument, of.domain.keys[0] as Value);
-  return found;
+  if (index < 0 && fn.domain.size > 0) compare(argument, fn.domain.keys[0] as Value);
+  return index;
 }
 
 const END_OF_SET: readonly Value[] = [];
@@ -119,44 +119,45 @@ function batchesOf(set: Value): (() => readonly Value[]) | undefined {
   return set.constructor === SetValue ? undefined : batchIterator(elementsOf(set));
 }
 
-function batchIterator(all: Iterable<Value>): () => readonly Value[] {
-  const rest = (Array.isArray(all) ? [all] : oneAtATime(all))[Symbol.iterator]();
-  return () => rest.next().value ?? END_OF_SET;
+function batchIterator(elements: Iterable<Value>): () => readonly Value[] {
+  const batches = (Array.isArray(elements) ? [elements] : oneAtATime(elements))[Symbol.iterator]();
+  return () => batches.next().value ?? END_OF_SET;
 }
 
 /** Yields batches of one, so that no element is computed before the loop needs it. */
-function* oneAtATime(all: Iterable<Value>): Iterable<Value[]> {
-  for (const item of all) yield [item];
+function* oneAtATime(elements: Iterable<Value>): Iterable<Value[]> {
+  for (const item of elements) yield [item];
 }
 
-/** Closes the rule of a lazy value over the states that it reads; see `prelude.ts`. */
-type Capture = <Result>(rule: (item: Value) => Result) => (item: Value) => Result;
+/** Closes the body of a lazy value over the states that it reads; see `prelude.ts`. */
+type Capture = <Result>(body: (item: Value) => Result) => (item: Value) => Result;
 
-function makeFunction(set: Value, rule: (argument: Value) => Value, capture: Capture): Value {
-  if (set.constructor !== SetValue && sizeOf(asSet(set)) > EAGER_MAX)
-    return new LazyFunction(asSet(set), capture(rule), { memoize: false });
+function makeFunction(set: Value, body: (argument: Value) => Value, capture: Capture): Value {
+  if (set.constructor !== SetValue && sizeOf(asSet(set)) > EAGER_ELEMENTS_MAX)
+    return new LazyFunction(asSet(set), capture(body), { memoize: false });
   const domain = asEnumerated(set);
   const { length } = domain.items;
   const values = new Array<Value>(length);
-  for (let i = 0; i < length; i++) values[i] = rule(domain.items[i] as Value);
+  for (let i = 0; i < length; i++) values[i] = body(domain.items[i] as Value);
   return new FunctionValue(domainOf(domain), values);
 }
 
-function recursiveFunction(set: Value, rule: (argument: Value) => Value): Value {
-  return new LazyFunction(asSet(set), rule, { memoize: true });
+function recursiveFunction(set: Value, body: (argument: Value) => Value): Value {
+  return new LazyFunction(asSet(set), body, { memoize: true });
 }
 
 function filter(set: Value, test: (item: Value) => boolean, capture: Capture): Value {
   if (set.constructor !== SetValue) return filterLazySet(set, test, capture);
   const selected: Value[] = [];
-  const all = set.items;
-  for (let i = 0; i < all.length; i++) if (test(all[i] as Value)) selected.push(all[i] as Value);
-  return selected.length === all.length ? set : new SetValue(selected);
+  const elements = set.items;
+  for (let i = 0; i < elements.length; i++)
+    if (test(elements[i] as Value)) selected.push(elements[i] as Value);
+  return selected.length === elements.length ? set : new SetValue(selected);
 }
 
 function filterLazySet(set: Value, test: (item: Value) => boolean, capture: Capture): Value {
   const base = asSet(set);
-  if (base instanceof LazySet && (base.size > EAGER_MAX || base instanceof ProductSet))
+  if (base instanceof LazySet && (base.size > EAGER_ELEMENTS_MAX || base instanceof ProductSet))
     return new FilteredSet(base, capture(test));
   return filter(new SetValue(items(base)), test, capture);
 }
@@ -181,7 +182,7 @@ function requireInDomain(argument: Value, domain: Value): void {
 /** All ways to take one element of each set. */
 function combinations(sets: readonly Value[]): Value[][] {
   return sets.reduce<Value[][]>(
-    (all, set) => all.flatMap((chosen) => items(set).map((item) => [...chosen, item])),
+    (prefixes, set) => prefixes.flatMap((chosen) => items(set).map((item) => [...chosen, item])),
     [[]],
   );
 }

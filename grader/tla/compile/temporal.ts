@@ -29,35 +29,36 @@ export class TemporalCompiler {
 
   /** Returns code that builds a `Formula`. */
   compileFormula(node: Core, env: Env, out: Fragment[]): string {
-    if (levelOf(node) !== 'temporal') return this.#atom(node, env, out);
+    if (levelOf(node) !== 'temporal') return this.#compileAtom(node, env, out);
     const compilePart = (part: Core) => this.compileFormula(part, env, out);
     const not = (js: string) => `{kind:'not',body:${js}}`;
-    const list = (kind: string, items: readonly string[]) => `{kind:'${kind}',items:[${items}]}`;
+    const junction = (kind: string, items: readonly string[]) =>
+      `{kind:'${kind}',items:[${items}]}`;
     switch (node.kind) {
       case 'and':
       case 'or':
-        return list(node.kind, node.items.map(compilePart));
+        return junction(node.kind, node.items.map(compilePart));
       case 'not':
         return not(compilePart(node.body));
       case 'implies':
-        return list('or', [not(compilePart(node.left)), compilePart(node.right)]);
+        return junction('or', [not(compilePart(node.left)), compilePart(node.right)]);
       case 'equivalent': {
         const [left, right] = [compilePart(node.left), compilePart(node.right)];
-        const both = list('and', [left, right]);
-        return list('or', [both, list('and', [not(left), not(right)])]);
+        const bothTrue = junction('and', [left, right]);
+        return junction('or', [bothTrue, junction('and', [not(left), not(right)])]);
       }
       case 'always':
       case 'eventually':
         return `{kind:'${node.kind}',body:${compilePart(node.body)}}`;
       case 'leadsTo': {
         const eventually = `{kind:'eventually',body:${compilePart(node.right)}}`;
-        return `{kind:'always',body:${list('or', [not(compilePart(node.left)), eventually])}}`;
+        return `{kind:'always',body:${junction('or', [not(compilePart(node.left)), eventually])}}`;
       }
       case 'fair': {
         const { at, strong, action, subscript, instance } = node;
         const step: Core = { kind: 'angle', action, subscript, at };
         const enabled: Core = { kind: 'enabled', body: step, instance, at };
-        return `{kind:'fair',strong:${strong},enabled:${this.#atom(enabled, env, out)},taken:${this.#atom(step, env, out)}}`;
+        return `{kind:'fair',strong:${strong},enabled:${this.#compileAtom(enabled, env, out)},taken:${this.#compileAtom(step, env, out)}}`;
       }
       case 'quantifier': {
         const js = this.#emitter.freshName('t');
@@ -71,14 +72,17 @@ export class TemporalCompiler {
       case 'if': {
         const test = compilePart(node.test);
         const [then, otherwise] = [compilePart(node.whenTrue), compilePart(node.whenFalse)];
-        return list('and', [list('or', [not(test), then]), list('or', [test, otherwise])]);
+        return junction('and', [
+          junction('or', [not(test), then]),
+          junction('or', [test, otherwise]),
+        ]);
       }
       default:
         throw new TlaError('meaning', 'this temporal formula cannot be checked', node.at);
     }
   }
 
-  #atom(node: Core, env: Env, out: Fragment[]): string {
+  #compileAtom(node: Core, env: Env, out: Fragment[]): string {
     const js = this.#emitter.freshName('h');
     const body: Fragment[] = [];
     const value = this.#expressions.compileCondition(node, env, 'step', body);

@@ -23,7 +23,7 @@ export function argumentNamedBy(node: Core, env: Env): Closure | undefined {
   const argument = env.argumentOf(node.local);
   if (node.kind === 'local' || argument?.node.kind !== 'operator') return argument;
   const { params, body } = argument.node;
-  return { node: body, env: argument.env.withNamed(params, node.args, env) };
+  return { node: body, env: argument.env.bindByName(params, node.args, env) };
 }
 
 /** Replaces names by what they stand for, but keeps the variables of `instance`. */
@@ -34,7 +34,7 @@ function unalias(start: Core, startEnv: Env, instance?: Instance): Closure {
     if (argument !== undefined) ({ node, env } = argument);
     else if (node.kind === 'let') node = node.body;
     else if (node.kind === 'call' && !isVariableOf(node.definition, instance))
-      [node, env] = [node.definition.body, env.withNamed(node.definition.params, node.args, env)];
+      [node, env] = [node.definition.body, env.bindByName(node.definition.params, node.args, env)];
     else break;
   }
   return { node, env };

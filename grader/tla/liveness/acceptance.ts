@@ -17,14 +17,14 @@ export type Acceptance =
   | { readonly kind: 'inf' | 'fin'; readonly proposition: Proposition }
   | { readonly kind: 'and' | 'or'; readonly items: readonly Acceptance[] };
 
-export type Assessment =
+export type AcceptanceResult =
   /** A cycle that passes a step for each of `recurring` is accepted. */
   | { readonly kind: 'met'; readonly recurring: readonly Proposition[] }
   | { readonly kind: 'impossible' }
   /** A cycle without the steps of `avoid` may be accepted; if `isForced`, only such a one. */
   | { readonly kind: 'open'; readonly avoid: Proposition; readonly isForced: boolean };
 
-const IMPOSSIBLE: Assessment = { kind: 'impossible' };
+const IMPOSSIBLE: AcceptanceResult = { kind: 'impossible' };
 
 /** One way to satisfy a formula: conditions on the cycle, and conjuncts that need an automaton. */
 interface Disjunct {
@@ -42,8 +42,8 @@ const DISJUNCTS_MAX = 4096;
 export function disjunctsOf(formula: NnfFormula): Disjunct[] {
   const condition = acceptanceOf(formula);
   if (condition !== undefined) return [{ conditions: [condition], rest: [] }];
-  const whole = [{ conditions: [], rest: [formula] }];
-  if (formula.kind === 'atom' || !hasCondition(formula)) return whole;
+  const unsplit = [{ conditions: [], rest: [formula] }];
+  if (formula.kind === 'atom' || !hasCondition(formula)) return unsplit;
   if ('items' in formula)
     return formula.kind === 'or'
       ? formula.items.flatMap(disjunctsOf)
@@ -51,7 +51,7 @@ export function disjunctsOf(formula: NnfFormula): Disjunct[] {
   const { kind } = formula;
   const inner = disjunctsOf(formula.body);
   // `[]` does not distribute over two disjuncts that can alternate.
-  if (kind === 'always' && inner.filter(({ rest }) => rest.length > 0).length > 1) return whole;
+  if (kind === 'always' && inner.filter(({ rest }) => rest.length > 0).length > 1) return unsplit;
   return inner.map(({ conditions, rest }) => ({
     conditions,
     rest: rest.length === 0 ? [] : [{ kind, body: { kind: 'and', items: rest } }],
@@ -106,11 +106,11 @@ function negationOf(formula: Proposition): Proposition {
  * @param occurs whether a step within the component satisfies a proposition
  * @param unavoidable propositions whose avoidance is being tried elsewhere
  */
-export function assess(
+export function checkAcceptance(
   condition: Acceptance,
   occurs: (proposition: Proposition) => boolean,
   unavoidable: readonly Proposition[],
-): Assessment {
+): AcceptanceResult {
   if ('proposition' in condition) {
     const { kind, proposition } = condition;
     if (kind === 'inf')
@@ -121,16 +121,16 @@ export function assess(
       : { kind: 'open', avoid: proposition, isForced: true };
   }
   const isAnd = condition.kind === 'and';
-  const open: Extract<Assessment, { kind: 'open' }>[] = [];
+  const undecided: Extract<AcceptanceResult, { kind: 'open' }>[] = [];
   const recurring: Proposition[] = [];
   for (const item of condition.items) {
-    const assessment = assess(item, occurs, unavoidable);
-    if (assessment.kind === (isAnd ? 'impossible' : 'met')) return assessment;
-    if (assessment.kind === 'open') open.push(assessment);
-    if (assessment.kind === 'met') recurring.push(...assessment.recurring);
+    const result = checkAcceptance(item, occurs, unavoidable);
+    if (result.kind === (isAnd ? 'impossible' : 'met')) return result;
+    if (result.kind === 'open') undecided.push(result);
+    if (result.kind === 'met') recurring.push(...result.recurring);
   }
-  const [first] = open;
+  const [first] = undecided;
   if (first === undefined) return isAnd ? { kind: 'met', recurring } : IMPOSSIBLE;
-  if (isAnd) return open.find(({ isForced }) => isForced) ?? first;
-  return open.length === 1 ? first : { ...first, isForced: false };
+  if (isAnd) return undecided.find(({ isForced }) => isForced) ?? first;
+  return undecided.length === 1 ? first : { ...first, isForced: false };
 }

@@ -79,11 +79,20 @@ export function toNnf(formula: Formula, expected = true): NnfFormula {
         body: { kind: 'eventually', body },
       });
       const disabled: Formula = { kind: 'not', body: enabled };
-      const never: Formula = { kind: 'eventually', body: { kind: 'always', body: disabled } };
+      const eventuallyAlwaysDisabled: Formula = {
+        kind: 'eventually',
+        body: { kind: 'always', body: disabled },
+      };
       // ENABLED is evaluated once for a state, and spares evaluating the action on its edges.
       const step: Formula = { kind: 'and', items: [enabled, taken] };
       return toNnf(
-        { kind: 'or', items: [strong ? never : infinitelyOften(disabled), infinitelyOften(step)] },
+        {
+          kind: 'or',
+          items: [
+            strong ? eventuallyAlwaysDisabled : infinitelyOften(disabled),
+            infinitelyOften(step),
+          ],
+        },
         expected,
       );
     }
@@ -113,9 +122,9 @@ export function automatonOf(formulas: readonly NnfFormula[], at: TlaLocation): A
   };
   const ids = new Map<NnfFormula, number>();
   const idOf = (formula: NnfFormula) => {
-    const known = ids.get(formula) ?? ids.size;
-    ids.set(formula, known);
-    return known;
+    const id = ids.get(formula) ?? ids.size;
+    ids.set(formula, id);
+    return id;
   };
   const eventualities = new Map<NnfFormula, number>();
   const indexes = new Map<string, number>();
@@ -140,9 +149,9 @@ export function automatonOf(formulas: readonly NnfFormula[], at: TlaLocation): A
     )) {
       const postponedIds = new Set(
         postponed.map((formula) => {
-          const known = eventualities.get(formula) ?? eventualities.size;
-          eventualities.set(formula, known);
-          return known;
+          const id = eventualities.get(formula) ?? eventualities.size;
+          eventualities.set(formula, id);
+          return id;
         }),
       );
       const transition = { literals, to: indexOf(next), postponed: postponedIds };
@@ -158,46 +167,46 @@ const atoms = new WeakMap<Atom, number>();
 let atomCount = 0;
 
 function atomId(atom: Atom): number {
-  const known = atoms.get(atom) ?? ++atomCount;
-  atoms.set(atom, known);
-  return known;
+  const id = atoms.get(atom) ?? ++atomCount;
+  atoms.set(atom, id);
+  return id;
 }
 
 /** The ways to satisfy the formulas in the current step, each with its obligations for the next. */
 function expandTableau(formulas: readonly NnfFormula[], countBranch: () => void): TableauNode[] {
-  const done: TableauNode[] = [];
-  const open: TableauNode[] = [{ todo: formulas, literals: [], next: [], postponed: [] }];
-  for (let branch = open.pop(); branch !== undefined; branch = open.pop()) {
+  const leaves: TableauNode[] = [];
+  const worklist: TableauNode[] = [{ todo: formulas, literals: [], next: [], postponed: [] }];
+  for (let branch = worklist.pop(); branch !== undefined; branch = worklist.pop()) {
     countBranch();
     const [first, ...todo] = branch.todo;
     if (first === undefined) {
-      done.push(branch);
+      leaves.push(branch);
       continue;
     }
     switch (first.kind) {
       case 'atom': {
-        const known = branch.literals.find(({ atom }) => atom === first.atom);
-        if (known !== undefined && known.expected !== first.expected) break;
-        const literals = known === undefined ? [...branch.literals, first] : branch.literals;
-        open.push({ ...branch, todo, literals });
+        const existing = branch.literals.find(({ atom }) => atom === first.atom);
+        if (existing !== undefined && existing.expected !== first.expected) break;
+        const literals = existing === undefined ? [...branch.literals, first] : branch.literals;
+        worklist.push({ ...branch, todo, literals });
         break;
       }
       case 'and':
-        open.push({ ...branch, todo: [...first.items, ...todo] });
+        worklist.push({ ...branch, todo: [...first.items, ...todo] });
         break;
       case 'or':
-        for (const item of first.items) open.push({ ...branch, todo: [item, ...todo] });
+        for (const item of first.items) worklist.push({ ...branch, todo: [item, ...todo] });
         break;
       case 'always':
-        open.push({ ...branch, todo: [first.body, ...todo], next: [...branch.next, first] });
+        worklist.push({ ...branch, todo: [first.body, ...todo], next: [...branch.next, first] });
         break;
       case 'eventually': {
-        open.push({ ...branch, todo: [first.body, ...todo] });
+        worklist.push({ ...branch, todo: [first.body, ...todo] });
         const postponed = [...branch.postponed, first];
-        open.push({ ...branch, todo, next: [...branch.next, first], postponed });
+        worklist.push({ ...branch, todo, next: [...branch.next, first], postponed });
         break;
       }
     }
   }
-  return done;
+  return leaves;
 }

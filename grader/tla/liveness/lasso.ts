@@ -1,8 +1,8 @@
 /** Builds the counterexample for a component that has an accepted cycle. */
-import type { Subgraph, Visit } from './product.ts';
+import type { StepVisitor, Subgraph } from './product.ts';
 
 /** Whether a step from `node` is one that the cycle needs. */
-export type Obligation = (node: number, ...step: Parameters<Visit>) => boolean;
+export type Obligation = (node: number, ...step: Parameters<StepVisitor>) => boolean;
 
 export interface Lasso {
   /** States of the model, without stuttering steps. */
@@ -19,27 +19,28 @@ export function lassoOf(
 ): Lasso {
   const entry = prefix.at(-1) as number;
   const cycle: number[] = [];
-  const open = new Set(obligations);
-  /** Extends the cycle by a shortest path that ends with a wanted step. */
-  const extendTo = (isWanted: Obligation) => {
+  const unmetObligations = new Set(obligations);
+  /** Extends the cycle by a shortest path that ends with a goal step. */
+  const extendTo = (isGoal: Obligation) => {
     const from = cycle.at(-1) ?? entry;
     const parents = new Map([[from, from]]);
     for (const node of parents.keys()) {
-      const hasArrived = component.someStep(node, (to, edge, postponed) => {
-        if (!isWanted(node, to, edge, postponed)) {
+      const reachedGoal = component.someStep(node, (to, edge, postponed) => {
+        if (!isGoal(node, to, edge, postponed)) {
           if (!parents.has(to)) parents.set(to, node);
           return false;
         }
-        for (const isMet of open) if (isMet(node, to, edge, postponed)) open.delete(isMet);
+        for (const isMet of unmetObligations)
+          if (isMet(node, to, edge, postponed)) unmetObligations.delete(isMet);
         const path = [to];
         for (let step = node; step !== from; step = parents.get(step) as number) path.push(step);
         for (const step of path.reverse()) cycle.push(step);
         return true;
       });
-      if (hasArrived) return;
+      if (reachedGoal) return;
     }
   };
-  for (const obligation of open) extendTo(obligation);
+  for (const obligation of unmetObligations) extendTo(obligation);
   if (cycle.at(-1) !== entry) extendTo((_, to) => to === entry);
 
   const path: number[] = [];

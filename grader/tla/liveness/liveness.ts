@@ -7,7 +7,7 @@ import type { Formula } from '../compile/program.ts';
 import { asTlaError } from '../errors.ts';
 import { type Finding, StopSearch } from '../search/finding.ts';
 import type { Search } from '../search/search.ts';
-import { type Acceptance, assess, disjunctsOf, type Proposition } from './acceptance.ts';
+import { type Acceptance, checkAcceptance, disjunctsOf, type Proposition } from './acceptance.ts';
 import { automatonOf, toNnf } from './automaton.ts';
 import { type Lasso, lassoOf, type Obligation } from './lasso.ts';
 import { ProductGraph, Subgraph } from './product.ts';
@@ -75,8 +75,8 @@ function findLasso(product: ProductGraph, acceptance: Acceptance): Lasso | undef
     (node, _, edge) =>
       graph.satisfies(proposition, product.state(node), edge);
   const nodes = order.filter((node) => product.canAccept(node));
-  const todo: Candidate[] = [{ nodes, avoided: [], unavoidable: [] }];
-  for (let candidate = todo.pop(); candidate !== undefined; candidate = todo.pop()) {
+  const worklist: Candidate[] = [{ nodes, avoided: [], unavoidable: [] }];
+  for (let candidate = worklist.pop(); candidate !== undefined; candidate = worklist.pop()) {
     const { avoided, unavoidable } = candidate;
     for (const members of stronglyConnectedComponents(
       new Subgraph(product, candidate.nodes, avoided),
@@ -87,17 +87,18 @@ function findLasso(product: ProductGraph, acceptance: Acceptance): Lasso | undef
           component.someStep(node, (to, edge, postponed) => isMet(node, to, edge, postponed)),
         );
       if (!occurs(() => true) || !eventualities.every(occurs)) continue;
-      const assessment = assess(acceptance, (step) => occurs(obligationOf(step)), unavoidable);
-      if (assessment.kind === 'met') {
+      const result = checkAcceptance(acceptance, (step) => occurs(obligationOf(step)), unavoidable);
+      if (result.kind === 'met') {
         const inComponent = new Set(members);
         const entry = order.find((node) => inComponent.has(node)) as number;
-        const obligations = [...eventualities, ...assessment.recurring.map(obligationOf)];
+        const obligations = [...eventualities, ...result.recurring.map(obligationOf)];
         return lassoOf(component, pathTo(entry, parents), obligations);
       }
-      if (assessment.kind === 'impossible') continue;
-      const { avoid, isForced } = assessment;
-      if (!isForced) todo.push({ nodes: members, avoided, unavoidable: [...unavoidable, avoid] });
-      todo.push({ nodes: members, avoided: [...avoided, avoid], unavoidable });
+      if (result.kind === 'impossible') continue;
+      const { avoid, isForced } = result;
+      if (!isForced)
+        worklist.push({ nodes: members, avoided, unavoidable: [...unavoidable, avoid] });
+      worklist.push({ nodes: members, avoided: [...avoided, avoid], unavoidable });
     }
   }
   return undefined;
@@ -124,6 +125,7 @@ function reachableNodes(product: ProductGraph): { parents: Int32Array; order: nu
 
 function pathTo(node: number, parents: Int32Array): number[] {
   const path: number[] = [];
-  for (let at = node; at !== ROOT; at = parents[at] as number) path.push(at);
+  for (let current = node; current !== ROOT; current = parents[current] as number)
+    path.push(current);
   return path.reverse();
 }

@@ -4,7 +4,7 @@ import type { Automaton } from './automaton.ts';
 import { STUTTER, type StateGraph } from './state-graph.ts';
 
 /** Called for each step from a node; returns true to stop. */
-export type Visit = (to: number, edge: number, postponed: ReadonlySet<number>) => boolean;
+export type StepVisitor = (to: number, edge: number, postponed: ReadonlySet<number>) => boolean;
 
 interface ProductTransition {
   readonly stateGuard: Proposition;
@@ -18,10 +18,10 @@ export class ProductGraph {
   readonly automaton: Automaton;
   readonly size: number;
   /** For each node, the id of the latest subgraph that has it, and its position there. */
-  readonly owners: Int32Array;
+  readonly subgraphIds: Int32Array;
   readonly positions: Int32Array;
-  subgraphs = 0;
-  readonly #width: number;
+  subgraphCount = 0;
+  readonly #automatonSize: number;
   /** Indexed by automaton state. */
   readonly #transitions: readonly (readonly ProductTransition[])[];
   readonly #canAccept: readonly boolean[];
@@ -29,9 +29,9 @@ export class ProductGraph {
   constructor(graph: StateGraph, automaton: Automaton) {
     this.graph = graph;
     this.automaton = automaton;
-    this.#width = automaton.states.length;
-    this.size = graph.size * this.#width;
-    this.owners = new Int32Array(this.size);
+    this.#automatonSize = automaton.states.length;
+    this.size = graph.size * this.#automatonSize;
+    this.subgraphIds = new Int32Array(this.size);
     this.positions = new Int32Array(this.size);
     this.#canAccept = acceptingStatesOf(automaton);
     this.#transitions = automaton.states.map((transitions) =>
@@ -47,35 +47,40 @@ export class ProductGraph {
 
   initialNodes(): number[] {
     const { graph, automaton } = this;
-    return Array.from({ length: graph.initialCount }, (_, i) => i * this.#width + automaton.start);
+    return Array.from(
+      { length: graph.initialCount },
+      (_, i) => i * this.#automatonSize + automaton.start,
+    );
   }
 
   state(node: number): number {
-    return Math.floor(node / this.#width);
+    return Math.floor(node / this.#automatonSize);
   }
 
   /** Whether the node's automaton state lies on an accepting cycle of the automaton. */
   canAccept(node: number): boolean {
-    return this.#canAccept[node % this.#width] === true;
+    return this.#canAccept[node % this.#automatonSize] === true;
   }
 
   /** Visits the steps from a node, and returns whether `visit` has stopped at one. */
-  someStep(node: number, visit: Visit): boolean {
+  someStep(node: number, visit: StepVisitor): boolean {
     const { graph } = this;
-    const width = this.#width;
+    const automatonSize = this.#automatonSize;
     const state = this.state(node);
     const end = graph.endEdge(state);
-    for (const { stateGuard, stepGuard, to, postponed } of this.#transitions[node % width] ?? []) {
+    for (const { stateGuard, stepGuard, to, postponed } of this.#transitions[
+      node % automatonSize
+    ] ?? []) {
       if (!graph.satisfies(stateGuard, state, STUTTER)) continue;
       if (
         graph.satisfies(stepGuard, state, STUTTER) &&
-        visit(state * width + to, STUTTER, postponed)
+        visit(state * automatonSize + to, STUTTER, postponed)
       )
         return true;
       for (let edge = graph.firstEdge(state); edge < end; edge++)
         if (
           graph.satisfies(stepGuard, state, edge) &&
-          visit(graph.target(edge) * width + to, edge, postponed)
+          visit(graph.target(edge) * automatonSize + to, edge, postponed)
         )
           return true;
     }
@@ -88,28 +93,28 @@ export class Subgraph {
   readonly product: ProductGraph;
   readonly nodes: readonly number[];
   readonly #id: number;
-  readonly #avoided: Proposition;
+  readonly #excludedSteps: Proposition;
 
   /** @param avoided steps that satisfy one of these are left out */
   constructor(product: ProductGraph, nodes: readonly number[], avoided: readonly Proposition[]) {
     this.product = product;
     this.nodes = nodes;
-    this.#id = ++product.subgraphs;
-    this.#avoided = { kind: 'or', items: avoided };
+    this.#id = ++product.subgraphCount;
+    this.#excludedSteps = { kind: 'or', items: avoided };
     nodes.forEach((node, i) => {
-      product.owners[node] = this.#id;
+      product.subgraphIds[node] = this.#id;
       product.positions[node] = i;
     });
   }
 
-  someStep(node: number, visit: Visit): boolean {
+  someStep(node: number, visit: StepVisitor): boolean {
     const { product } = this;
     const state = product.state(node);
     return product.someStep(
       node,
       (to, edge, postponed) =>
-        product.owners[to] === this.#id &&
-        !product.graph.satisfies(this.#avoided, state, edge) &&
+        product.subgraphIds[to] === this.#id &&
+        !product.graph.satisfies(this.#excludedSteps, state, edge) &&
         visit(to, edge, postponed),
     );
   }
@@ -117,21 +122,21 @@ export class Subgraph {
 
 /** For each automaton state, whether its strongly connected component has an accepting cycle. */
 function acceptingStatesOf({ states, eventualities }: Automaton): boolean[] {
-  const reach = states.map((transitions) => {
+  const reachableSets = states.map((transitions) => {
     const seen = new Set(transitions.map(({ to }) => to));
     for (const state of seen) for (const { to } of states[state] ?? []) seen.add(to);
     return seen;
   });
   const canAccept: boolean[] = [];
-  reach.forEach((reached, state) => {
+  reachableSets.forEach((reached, state) => {
     if (canAccept[state] !== undefined) return;
-    const component = new Set([...reached].filter((other) => reach[other]?.has(state)));
-    const inner = [...component].flatMap((from) =>
+    const component = new Set([...reached].filter((other) => reachableSets[other]?.has(state)));
+    const internalTransitions = [...component].flatMap((from) =>
       (states[from] ?? []).filter(({ to }) => component.has(to)),
     );
-    let accepts = inner.length > 0;
+    let accepts = internalTransitions.length > 0;
     for (let i = 0; i < eventualities; i++)
-      accepts &&= inner.some(({ postponed }) => !postponed.has(i));
+      accepts &&= internalTransitions.some(({ postponed }) => !postponed.has(i));
     for (const member of [state, ...component]) canAccept[member] = accepts;
   });
   return canAccept;

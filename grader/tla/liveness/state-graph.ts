@@ -10,7 +10,7 @@ import type { Atom } from './automaton.ts';
 /** The edge index of the stuttering step, which every state has besides its stored edges. */
 export const STUTTER = -1;
 
-/** The number of evaluations between two looks at the clock. */
+/** The number of evaluations between two deadline checks. */
 const CLOCK_CHECK_EVALUATIONS = 32;
 
 /** The truth values of an atom: 0 until evaluated, 1 for false, 2 for true. */
@@ -23,17 +23,17 @@ export class StateGraph {
   readonly size: number;
   readonly initialCount: number;
   readonly #search: Search;
-  readonly #starts: IntList;
-  readonly #ends: IntList;
+  readonly #edgeOffsets: IntList;
+  readonly #edgeTargets: IntList;
   /**
-   * With a VIEW, the state that each edge really leads to. An action is judged on that step, and
+   * With a VIEW, the state that each edge really leads to. An action is checked on that step, and
    * not on the stored state with the same view, which the action may be unable to reach.
    */
   readonly #successors: RowTable | undefined;
   readonly #levels: Int32Array;
   readonly #caches = new Map<Atom, AtomCache>();
   readonly #row: Int32Array;
-  #loaded = -1;
+  #loadedState = -1;
   #evaluations = 0;
 
   constructor(search: Search) {
@@ -45,20 +45,20 @@ export class StateGraph {
     this.#row = new Int32Array(stateSpace.width);
     this.#levels = stateSpace.levels();
     const isStored = edges !== undefined && evaluator.model.view === undefined;
-    this.#starts = isStored ? edges.starts : new IntList();
-    this.#ends = isStored ? edges.ends : new IntList();
-    if (!isStored) this.#successors = this.#expandAgain();
+    this.#edgeOffsets = isStored ? edges.offsets : new IntList();
+    this.#edgeTargets = isStored ? edges.targets : new IntList();
+    if (!isStored) this.#successors = this.#regenerateEdges();
   }
 
-  /** The search keeps no successor whose view it knows, so the steps are generated once more. */
-  #expandAgain(): RowTable {
+  /** The search discards successors with a known view, so the edges must be regenerated. */
+  #regenerateEdges(): RowTable {
     const { expander } = this.#search;
     const successors = new RowTable();
     for (let state = 0; state < this.size; state++) {
-      this.#enter(state);
-      this.#starts.push(this.#ends.length);
+      this.#enterState(state);
+      this.#edgeOffsets.push(this.#edgeTargets.length);
       expander.visitSteps(state, (target, successor) => {
-        this.#ends.push(target);
+        this.#edgeTargets.push(target);
         successors.push(successor, successor.length);
       });
     }
@@ -66,15 +66,15 @@ export class StateGraph {
   }
 
   firstEdge(state: number): number {
-    return this.#starts.get(state);
+    return this.#edgeOffsets.get(state);
   }
 
   endEdge(state: number): number {
-    return state + 1 < this.size ? this.firstEdge(state + 1) : this.#ends.length;
+    return state + 1 < this.size ? this.firstEdge(state + 1) : this.#edgeTargets.length;
   }
 
   target(edge: number): number {
-    return this.#ends.get(edge);
+    return this.#edgeTargets.get(edge);
   }
 
   satisfies(proposition: Proposition, state: number, edge: number): boolean {
@@ -104,7 +104,7 @@ export class StateGraph {
     if (edge === STUTTER && atom.neverStutters) return false;
     let cache = this.#caches.get(atom);
     if (cache === undefined) {
-      const edges = atom.kind === 'action' ? this.#ends.length : 0;
+      const edges = atom.kind === 'action' ? this.#edgeTargets.length : 0;
       cache = { byState: new Uint8Array(this.size), byEdge: new Uint8Array(edges) };
       this.#caches.set(atom, cache);
     }
@@ -118,9 +118,9 @@ export class StateGraph {
   /** @throws {StopSearch} for an error, with the trace to the state */
   #evaluate(atom: Atom, state: number, edge: number): boolean {
     const { evaluator, stateSpace } = this.#search;
-    this.#enter(state);
-    if (this.#loaded !== state) evaluator.program.load(stateSpace.state(state, this.#row));
-    this.#loaded = state;
+    this.#enterState(state);
+    if (this.#loadedState !== state) evaluator.program.load(stateSpace.state(state, this.#row));
+    this.#loadedState = state;
     if (atom.kind === 'action') evaluator.program.loadNext(this.#successor(state, edge));
     try {
       return atom.holds();
@@ -131,7 +131,7 @@ export class StateGraph {
   }
 
   /** @throws {StopSearch} if the time is up */
-  #enter(state: number): void {
+  #enterState(state: number): void {
     const { stats } = this.#search.evaluator;
     stats.level = this.#levels[state] as number;
     if (++this.#evaluations % CLOCK_CHECK_EVALUATIONS === 0 && stats.isTimedOut)

@@ -8,12 +8,12 @@ const DONE = 0x7fffffff;
 export function* stronglyConnectedComponents(subgraph: Subgraph): Iterable<number[]> {
   const { nodes } = subgraph;
   const { positions } = subgraph.product;
-  /** By position in `nodes`: the discovery order from 1, and the least one that is reached. */
+  /** By position in `nodes`: the discovery order from 1, and the low-link. */
   const discoveryIndex = new Int32Array(nodes.length);
   const lowLink = new Int32Array(nodes.length);
   const stack: number[] = [];
   let count = 0;
-  const open = (position: number) => {
+  const discover = (position: number) => {
     discoveryIndex[position] = ++count;
     lowLink[position] = count;
     stack.push(position);
@@ -29,11 +29,11 @@ export function* stronglyConnectedComponents(subgraph: Subgraph): Iterable<numbe
   };
   for (let root = 0; root < nodes.length; root++) {
     if (discoveryIndex[root] !== 0) continue;
-    const path = [open(root)];
+    const path = [discover(root)];
     for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
       const next = top.rest.pop();
       if (next !== undefined) {
-        if (discoveryIndex[next] === 0) path.push(open(next));
+        if (discoveryIndex[next] === 0) path.push(discover(next));
         else updateLowLink(top.position, discoveryIndex[next] as number);
         continue;
       }

@@ -1,6 +1,14 @@
 /** Writes actions as TLA+, in the form in which the TLA+ tools write them. */
 import { TlaError } from '../errors.ts';
-import { concat, generated, join, namesIn, type Snippet, substitute, textOf } from './snippet.ts';
+import {
+  concat,
+  generateSnippet,
+  join,
+  namesIn,
+  type Snippet,
+  substitute,
+  textOf,
+} from './snippet.ts';
 import type { Block, LabelledStep, PlusCalAssignment, Statement, StatementOf } from './tree.ts';
 
 export interface TranslationContext {
@@ -13,7 +21,7 @@ export interface TranslationContext {
   readonly self: Snippet | undefined;
 }
 
-const SHORT_NAME = 5;
+const SHORT_NAME_LENGTH_MAX = 5;
 
 export const indent = (width: number) => ' '.repeat(width);
 
@@ -41,13 +49,13 @@ export function needsParentheses(snippet: Snippet): boolean {
     else if (/^(?:>>|[)\]}])$/.test(token)) {
       if (depth === 0) return true;
       depth--;
-    } else if (depth === 0 && LOOSE.test(token)) return true;
+    } else if (depth === 0 && LOW_PRECEDENCE_OPERATOR.test(token)) return true;
   }
   return false;
 }
 
 const TOKEN = /"(?:\\.|[^"\\])*"|<<|>>|\|-|-\||\/\\|\\[ oX]|./g;
-const LOOSE = /^(?:[=#<>\\]|\|-|-\||\/\\)$/;
+const LOW_PRECEDENCE_OPERATOR = /^(?:[=#<>\\]|\|-|-\||\/\\)$/;
 
 /**
  * Primes the variables that the step has assigned, and subscripts process-local ones with `self`.
@@ -64,16 +72,16 @@ export function withPrimesAndSelf(
     const isPrimed = kind === 'name' && changed.has(text);
     const isLocal = self !== undefined && (kind === 'builtin' || local.has(text));
     if (!isPrimed && !isLocal) continue;
-    const name = generated(isPrimed ? `${text}'` : text);
-    replacements.set(text, isLocal ? concat(name, subscript(self)) : name);
+    const name = generateSnippet(isPrimed ? `${text}'` : text);
+    replacements.set(text, isLocal ? concat(name, toSubscript(self)) : name);
   }
   return replacements.size === 0
     ? snippet
     : substitute(snippet, replacements, { parentheses: false });
 }
 
-function subscript(self: Snippet): Snippet {
-  return concat(concat(generated('['), self), generated(']'));
+function toSubscript(self: Snippet): Snippet {
+  return concat(concat(generateSnippet('['), self), generateSnippet(']'));
 }
 
 export class ActionWriter {
@@ -84,11 +92,11 @@ export class ActionWriter {
   }
 
   /** The definition of an action, followed by a blank line. */
-  action(head: string, { statements }: LabelledStep): string[] {
+  writeAction(head: string, { statements }: LabelledStep): string[] {
     const start = `${head} == `;
     const changed = new Set<string>();
-    const lines = this.#conjunction(statements, changed, `${start}/\\ `);
-    const unchanged = this.#unchanged(changed);
+    const lines = this.#writeConjunction(statements, changed, `${start}/\\ `);
+    const unchanged = this.#unchangedVariables(changed);
     if (unchanged.length > 0)
       return [...lines, ...this.#writeUnchanged(unchanged, `${indent(start.length)}/\\ `), ''];
     if (statements.length > 1) return [...lines, ''];
@@ -101,24 +109,33 @@ export class ActionWriter {
     ];
   }
 
-  #conjunction(statements: readonly Statement[], changed: Set<string>, first: string): string[] {
+  #writeConjunction(
+    statements: readonly Statement[],
+    changed: Set<string>,
+    first: string,
+  ): string[] {
     const next = `${indent(first.length - 3)}/\\ `;
     return statements.flatMap((statement, index) =>
-      this.#statement(statement, changed, index === 0 ? first : next),
+      this.#writeStatement(statement, changed, index === 0 ? first : next),
     );
   }
 
   /** The variables that are not in `changed`; with `others`, only those that are in `others`. */
-  #unchanged(changed: ReadonlySet<string>, others?: ReadonlySet<string>): string[] {
+  #unchangedVariables(changed: ReadonlySet<string>, others?: ReadonlySet<string>): string[] {
     const { variables } = this.#context;
     return variables.filter((name) => !changed.has(name) && (others?.has(name) ?? true));
   }
 
   #writeUnchanged(names: readonly string[], prefix: string): string[] {
-    const [only, second] = names;
-    if (only === undefined) return [];
+    const [firstName, second] = names;
+    if (firstName === undefined) return [];
     if (second === undefined)
-      return [prefix + (only.length > SHORT_NAME ? `UNCHANGED ${only}` : `${only}' = ${only}`)];
+      return [
+        prefix +
+          (firstName.length > SHORT_NAME_LENGTH_MAX
+            ? `UNCHANGED ${firstName}`
+            : `${firstName}' = ${firstName}`),
+      ];
     const start = `${prefix}UNCHANGED << `;
     const lines = wrapNames(names, this.#context.lineWidth - start.length);
     return lines.map(
@@ -133,22 +150,22 @@ export class ActionWriter {
     return withPrimesAndSelf(snippet, changed, this.#context.local, this.#context.self);
   }
 
-  #statement(statement: Statement, changed: Set<string>, prefix: string): string[] {
+  #writeStatement(statement: Statement, changed: Set<string>, prefix: string): string[] {
     switch (statement.kind) {
       case 'assign':
-        return this.#assign(statement, changed, prefix);
+        return this.#writeAssignment(statement, changed, prefix);
       case 'if':
-        return this.#if(statement, changed, prefix);
+        return this.#writeIf(statement, changed, prefix);
       case 'either':
-        return this.#either(statement, changed, prefix);
+        return this.#writeEither(statement, changed, prefix);
       case 'with':
-        return this.#with(statement, changed, prefix);
+        return this.#writeWith(statement, changed, prefix);
       case 'await':
         return join(prefix, this.#withPrimesAndSelf(statement.value, changed));
       case 'print':
         return join(`${prefix}PrintT(`, this.#withPrimesAndSelf(statement.value, changed), ')');
       case 'assert':
-        return this.#assert(statement, changed, prefix);
+        return this.#writeAssert(statement, changed, prefix);
       case 'skip':
         return [`${prefix}TRUE`];
       default:
@@ -156,7 +173,7 @@ export class ActionWriter {
     }
   }
 
-  #assert(
+  #writeAssert(
     { at, macro, value }: StatementOf<'await' | 'print' | 'assert'>,
     changed: ReadonlySet<string>,
     prefix: string,
@@ -173,7 +190,11 @@ export class ActionWriter {
 
   // --- assignments
 
-  #assign({ at, assignments }: StatementOf<'assign'>, changed: Set<string>, prefix: string) {
+  #writeAssignment(
+    { at, assignments }: StatementOf<'assign'>,
+    changed: Set<string>,
+    prefix: string,
+  ) {
     const names = [...new Set(assignments.map(({ name }) => name))].sort(byCodePoint);
     const bullet = names.length > 1 ? '/\\ ' : '';
     const lines = names.flatMap((name, index) => {
@@ -186,20 +207,20 @@ export class ActionWriter {
           `${name} is assigned to twice in one step: put a label in between`,
           at,
         );
-      if (parts.length > 1 && parts.some(({ part }) => part.length === 0))
+      if (parts.length > 1 && parts.some(({ subscript }) => subscript.length === 0))
         throw new TlaError(
           'meaning',
           `this assigns to ${name} twice at once: with || assign to its parts, as in ${name}[1] := …`,
           at,
         );
       const start = index === 0 ? prefix : indent(prefix.length);
-      return this.#update(name, parts, start + bullet, changed);
+      return this.#writeUpdate(name, parts, start + bullet, changed);
     });
     for (const name of names) changed.add(name);
     return lines;
   }
 
-  #update(
+  #writeUpdate(
     name: string,
     parts: readonly PlusCalAssignment[],
     start: string,
@@ -207,18 +228,18 @@ export class ActionWriter {
   ): string[] {
     const { local, self } = this.#context;
     const isLocal = self !== undefined && (local.has(name) || name === 'pc' || name === 'stack');
-    const [only] = parts;
-    if (!isLocal && parts.length === 1 && only?.part.length === 0) {
-      const value = this.#withPrimesAndSelf(only.value, changed);
+    const [firstAssignment] = parts;
+    if (!isLocal && parts.length === 1 && firstAssignment?.subscript.length === 0) {
+      const value = this.#withPrimesAndSelf(firstAssignment.value, changed);
       const [open, close] = needsParentheses(value) ? ['(', ')'] : ['', ''];
       return join(`${start}${name}' = ${open}`, value, close);
     }
     const head = `${start}${name}' = [${name} EXCEPT `;
-    return parts.flatMap(({ part, value }, index) =>
+    return parts.flatMap(({ subscript, value }, index) =>
       join(
         `${index === 0 ? head : indent(head.length)}!`,
         ...(isLocal ? ['[', self, ']'] : []),
-        this.#withPrimesAndSelf(part, changed),
+        this.#withPrimesAndSelf(subscript, changed),
         ' = ',
         this.#withPrimesAndSelf(value, changed),
         index === parts.length - 1 ? ']' : ',',
@@ -228,49 +249,53 @@ export class ActionWriter {
 
   // --- blocks
 
-  #if({ test, blocks }: StatementOf<'if'>, changed: Set<string>, prefix: string): string[] {
+  #writeIf({ test, blocks }: StatementOf<'if'>, changed: Set<string>, prefix: string): string[] {
     const [whenTrue, whenFalse] = blocks;
     const [changedThen, changedElse] = [new Set(changed), new Set(changed)];
-    const at = indent(prefix.length + 3);
-    const bullet = `${at}     /\\ `;
+    const margin = indent(prefix.length + 3);
+    const bullet = `${margin}     /\\ `;
     const first = join(`${prefix}IF `, this.#withPrimesAndSelf(test, changed));
-    const then = this.#conjunction(whenTrue.statements, changedThen, `${at}THEN /\\ `);
-    const otherwise =
+    const thenLines = this.#writeConjunction(
+      whenTrue.statements,
+      changedThen,
+      `${margin}THEN /\\ `,
+    );
+    const elseLines =
       whenFalse.statements.length === 0
-        ? [`${at}ELSE /\\ TRUE`]
-        : this.#conjunction(whenFalse.statements, changedElse, `${at}ELSE /\\ `);
+        ? [`${margin}ELSE /\\ TRUE`]
+        : this.#writeConjunction(whenFalse.statements, changedElse, `${margin}ELSE /\\ `);
     merge(changed, changedThen, changedElse);
     return [
       ...first,
-      ...then,
-      ...this.#writeUnchanged(this.#unchanged(changedThen, changedElse), bullet),
-      ...otherwise,
-      ...this.#writeUnchanged(this.#unchanged(changedElse, changedThen), bullet),
+      ...thenLines,
+      ...this.#writeUnchanged(this.#unchangedVariables(changedThen, changedElse), bullet),
+      ...elseLines,
+      ...this.#writeUnchanged(this.#unchangedVariables(changedElse, changedThen), bullet),
     ];
   }
 
-  #either({ blocks }: StatementOf<'either'>, changed: Set<string>, prefix: string): string[] {
+  #writeEither({ blocks }: StatementOf<'either'>, changed: Set<string>, prefix: string): string[] {
     const branches = blocks.map((block: Block, index) => {
       const changedInBranch = new Set(changed);
       const start = index === 0 ? prefix : indent(prefix.length);
       return {
         changedInBranch,
-        lines: this.#conjunction(block.statements, changedInBranch, `${start}\\/ /\\ `),
+        lines: this.#writeConjunction(block.statements, changedInBranch, `${start}\\/ /\\ `),
       };
     });
     merge(changed, ...branches.map(({ changedInBranch }) => changedInBranch));
     const bullet = `${indent(prefix.length + 3)}/\\ `;
     return branches.flatMap(({ changedInBranch, lines }) => {
-      const names = this.#unchanged(changedInBranch, changed);
-      const kept =
+      const names = this.#unchangedVariables(changedInBranch, changed);
+      const unchangedLines =
         names.length > 1
           ? [`${bullet}UNCHANGED <<${names.join(', ')}>>`]
           : this.#writeUnchanged(names, bullet);
-      return [...lines, ...kept];
+      return [...lines, ...unchangedLines];
     });
   }
 
-  #with(
+  #writeWith(
     { name, relation, value, blocks }: StatementOf<'with'>,
     changed: Set<string>,
     prefix: string,
@@ -284,7 +309,7 @@ export class ActionWriter {
     const bullet = statements.length > 1 ? '/\\ ' : '';
     return [
       ...first,
-      ...this.#conjunction(statements, changed, indent(prefix.length + 2) + bullet),
+      ...this.#writeConjunction(statements, changed, indent(prefix.length + 2) + bullet),
     ];
   }
 }

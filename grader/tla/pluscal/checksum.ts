@@ -6,8 +6,8 @@
  */
 
 import { byCodePoint } from './actions.ts';
-import { ControlFlow, endOf, initialValue, startOf } from './control-flow.ts';
-import type { Snippet, SourceWord } from './snippet.ts';
+import { ControlFlow, exitLabelOf, firstLabelOf, initialValue } from './control-flow.ts';
+import type { Snippet, SnippetToken } from './snippet.ts';
 import {
   type Algorithm,
   type Block,
@@ -34,8 +34,8 @@ export function withTranslatorQuirks(algorithm: Algorithm): Algorithm {
   if (last === undefined || main?.kind !== 'main') return algorithm;
   const annotated: Routine = {
     ...last,
-    plus: [...last.plus, ...main.plus],
-    minus: [...last.minus, ...main.minus],
+    strongLabels: [...last.strongLabels, ...main.strongLabels],
+    unfairLabels: [...last.unfairLabels, ...main.unfairLabels],
     calls: [...new Set([...last.calls, ...main.calls])],
   };
   return { ...algorithm, procedures: [...procedures.slice(0, -1), annotated] };
@@ -43,12 +43,12 @@ export function withTranslatorQuirks(algorithm: Algorithm): Algorithm {
 
 /** CRC-32 as in zip files. It is implemented here, because the checker also runs in a browser. */
 function checksum(text: string): string {
-  let sum = 0xffffffff;
+  let crc = 0xffffffff;
   for (const byte of new TextEncoder().encode(text)) {
-    sum ^= byte;
-    for (let bit = 0; bit < 8; bit++) sum = sum & 1 ? (sum >>> 1) ^ 0xedb88320 : sum >>> 1;
+    crc ^= byte;
+    for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ 0xedb88320 : crc >>> 1;
   }
-  return (~sum >>> 0).toString(16);
+  return (~crc >>> 0).toString(16);
 }
 
 export const translationChecksum = (lines: readonly string[]) => checksum(lines.join(''));
@@ -70,8 +70,8 @@ type Part = string | Group;
 
 const group = (start: string, ...parts: readonly Part[]): Group => ({ start, parts });
 
-const lines = (...all: readonly (Part | readonly Part[])[]): Group =>
-  group('', ...all.flatMap((line, index) => (index > 0 ? ['\n', line] : [line])).flat());
+const lines = (...rows: readonly (Part | readonly Part[])[]): Group =>
+  group('', ...rows.flatMap((line, index) => (index > 0 ? ['\n', line] : [line])).flat());
 
 const list = (items: readonly Part[]): Group =>
   group('<<', ...items.flatMap((item, index) => (index > 0 ? [', ', '\n', item] : [item])), '>>');
@@ -83,24 +83,25 @@ function render(part: Part, indent: number): string {
   return part.start + part.parts.map((next) => render(next, inner)).join('');
 }
 
-const quoted = (names: readonly string[]) => `<<${names.map((name) => `"${name}"`).join(', ')}>>`;
+const formatNames = (names: readonly string[]) =>
+  `<<${names.map((name) => `"${name}"`).join(', ')}>>`;
 
 const formatRelation = (relation: Relation) => (relation === '=' ? '"="' : '"\\\\in"');
 
-function formatWords(snippet: Snippet): string {
+function formatSnippet(snippet: Snippet): string {
   let text = '<< ';
   let isFirst = true;
   for (const [index, line] of snippet.entries()) {
     if (index > 0) text += '\n';
-    for (const word of line) {
-      text += isFirst ? formatWord(word) : `, ${formatWord(word)}`;
+    for (const token of line) {
+      text += isFirst ? formatToken(token) : `, ${formatToken(token)}`;
       isFirst = false;
     }
   }
   return `${text} >>`;
 }
 
-function formatWord({ kind, text, column }: SourceWord): string {
+function formatToken({ kind, text, column }: SnippetToken): string {
   if (kind === 'string') return `"\\"", "${text.slice(1, -1)}", "\\""`;
   if (text === '\\/') return `"(col${column}) \\\\/"`;
   if (text === '/\\') return `"(col${column}) /\\\\"`;
@@ -120,133 +121,136 @@ class AstPrinter {
     const { name, variables, definitions, procedures, threads } = this.#algorithm;
     const processes = processesOf(this.#algorithm);
     const main = processes.length === 0 ? threads[0] : undefined;
-    const declarations = list(variables.map(declaration));
-    const routines = list(procedures.map((procedure) => this.#procedure(procedure)));
+    const declarations = list(variables.map(formatDeclaration));
+    const routines = list(procedures.map((procedure) => this.#printProcedure(procedure)));
     if (main !== undefined)
       return lines(
         '[type     |-> "uniprocess", ',
         ` name  |-> "${name}", `,
         [group(' decls  |-> ', declarations), ','],
-        [group(' defs   |-> ', formatWords(definitions)), ','],
+        [group(' defs   |-> ', formatSnippet(definitions)), ','],
         [group(' prcds  |-> ', routines), ','],
-        [group(' body  |-> ', this.#steps(main)), ']'],
+        [group(' body  |-> ', this.#printBody(main)), ']'],
       );
     return lines(
       '[type    |-> "multiprocess", ',
       ` name  |-> "${name}", `,
       [group(' decls |-> ', declarations), ','],
-      [group(' defs  |-> ', formatWords(definitions)), ','],
+      [group(' defs  |-> ', formatSnippet(definitions)), ','],
       [group(' prcds |-> ', routines), ','],
-      [group(' procs |-> ', list(processes.map((process) => this.#process(process)))), ']'],
+      [group(' procs |-> ', list(processes.map((process) => this.#printProcess(process)))), ']'],
     );
   }
 
-  #procedure(procedure: Routine): Part {
+  #printProcedure(procedure: Routine): Part {
     const { name, params, variables } = procedure;
     return lines(
       `[name   |-> "${name}", `,
-      labels(procedure),
-      [group(' params |-> ', list(params.map(declaration))), ','],
-      [group(' decls  |-> ', list(variables.map(declaration))), ','],
-      [group(' body   |-> ', this.#steps(procedure)), ']'],
+      formatLabels(procedure),
+      [group(' params |-> ', list(params.map(formatDeclaration))), ','],
+      [group(' decls  |-> ', list(variables.map(formatDeclaration))), ','],
+      [group(' body   |-> ', this.#printBody(procedure)), ']'],
     );
   }
 
-  #process(process: Process): Part {
+  #printProcess(process: Process): Part {
     const { name, fairness, relation, id, variables } = process;
     return lines(
       `[name   |-> "${name}",`,
-      ` fairness |-> "${fairness}", ${labels(process)}`,
+      ` fairness |-> "${fairness}", ${formatLabels(process)}`,
       ` eqOrIn |-> ${formatRelation(relation)},`,
-      ` id     |-> ${formatWords(id)},`,
-      [group(' decls  |-> ', list(variables.map(declaration))), ','],
-      [group(' body   |-> ', this.#steps(process)), ']'],
+      ` id     |-> ${formatSnippet(id)},`,
+      [group(' decls  |-> ', list(variables.map(formatDeclaration))), ','],
+      [group(' body   |-> ', this.#printBody(process)), ']'],
     );
   }
 
-  #steps(routine: Routine): Part {
+  #printBody(routine: Routine): Part {
     this.#flow.enter(routine);
-    return this.#sequence(routine.body.steps, endOf(routine));
+    return this.#printSteps(routine.body.steps, exitLabelOf(routine));
   }
 
-  #sequence(steps: readonly LabelledStep[], next: string): Part {
+  #printSteps(steps: readonly LabelledStep[], next: string): Part {
     return list(
       steps.map(({ label, statements }, index) => {
-        const after = steps[index + 1]?.label ?? next;
-        const inner = group(' stmts |-> ', this.#statements(statements, after, label));
+        const nextLabel = steps[index + 1]?.label ?? next;
+        const inner = group(' stmts |-> ', this.#printStepBody(statements, nextLabel, label));
         return lines(`[label |-> "${label}",`, [inner, ']']);
       }),
     );
   }
 
   /** The official translator dumps the tree after it has rewritten the ends of steps. */
-  #statements(statements: readonly Statement[], next: string, label: string): Part {
+  #printStepBody(statements: readonly Statement[], next: string, label: string): Part {
     return list(
       statements.map((statement, index) => {
-        if (statement.kind === 'while') return this.#loop(statement, label);
+        if (statement.kind === 'while') return this.#printWhile(statement, label);
         const isLast = index === statements.length - 1;
-        return isLast ? this.#last(statement, next) : this.#plain(statement);
+        return isLast ? this.#printLastStatement(statement, next) : this.#printStatement(statement);
       }),
     );
   }
 
-  #loop({ test, blocks }: StatementOf<'while'>, label: string): Part {
+  #printWhile({ test, blocks }: StatementOf<'while'>, label: string): Part {
     const [body] = blocks;
-    const inner = this.#statements(body.statements, startOf(body) ?? label, label);
+    const inner = this.#printStepBody(body.statements, firstLabelOf(body) ?? label, label);
     return lines(
       '[type    |-> "while", ',
-      ` test    |-> ${formatWords(test)},`,
-      [group(' labDo   |-> ', this.#sequence(body.steps, label)), ','],
+      ` test    |-> ${formatSnippet(test)},`,
+      [group(' labDo   |-> ', this.#printSteps(body.steps, label)), ','],
       [group(' unlabDo |-> ', inner), ']'],
     );
   }
 
-  #last(statement: Statement, next: string): Part {
+  #printLastStatement(statement: Statement, next: string): Part {
     const { kind } = statement;
-    if (kind !== 'if' && kind !== 'either' && kind !== 'with') return this.#plain(statement);
-    if (kind !== 'with' && hasSteps(statement)) return this.#branchesWithLabels(statement, next);
-    const [ended] = this.#flow.ending([statement], next).statements;
-    return this.#plain(ended ?? statement);
+    if (kind !== 'if' && kind !== 'either' && kind !== 'with')
+      return this.#printStatement(statement);
+    if (kind !== 'with' && hasSteps(statement)) return this.#printLabelledBranches(statement, next);
+    const [lowered] = this.#flow.lower([statement], next).statements;
+    return this.#printStatement(lowered ?? statement);
   }
 
-  #branchesWithLabels(statement: StatementOf<'if'> | StatementOf<'either'>, next: string): Part {
-    const before = (block: Block) =>
+  #printLabelledBranches(statement: StatementOf<'if'> | StatementOf<'either'>, next: string): Part {
+    const printUnlabelled = (block: Block) =>
       block.statements.length === 0
         ? list([])
-        : this.#all(this.#flow.closed(block.statements, startOf(block) ?? next).statements);
-    const after = (block: Block) => this.#sequence(block.steps, next);
+        : this.#printStatements(
+            this.#flow.lowerWithJump(block.statements, firstLabelOf(block) ?? next).statements,
+          );
+    const printLabelled = (block: Block) => this.#printSteps(block.steps, next);
     if (statement.kind === 'if') {
       const [whenTrue, whenFalse] = statement.blocks;
       return lines(
         '[type      |-> "labelIf",',
-        ` test      |-> ${formatWords(statement.test)},`,
-        [group(' unlabThen |-> ', before(whenTrue)), ','],
-        [group(' labThen   |-> ', after(whenTrue)), ','],
-        [group(' unlabElse |-> ', before(whenFalse)), ','],
-        [group(' labElse   |-> ', after(whenFalse)), ']'],
+        ` test      |-> ${formatSnippet(statement.test)},`,
+        [group(' unlabThen |-> ', printUnlabelled(whenTrue)), ','],
+        [group(' labThen   |-> ', printLabelled(whenTrue)), ','],
+        [group(' unlabElse |-> ', printUnlabelled(whenFalse)), ','],
+        [group(' labElse   |-> ', printLabelled(whenFalse)), ']'],
         '',
       );
     }
     const clauses = statement.blocks.map((block) =>
       lines(
-        [group('[unlabOr |-> ', before(block)), ','],
-        [group(' labOr   |-> ', after(block)), ']'],
+        [group('[unlabOr |-> ', printUnlabelled(block)), ','],
+        [group(' labOr   |-> ', printLabelled(block)), ']'],
         '',
       ),
     );
     return lines('[type    |-> "labelEither",', [group(' clauses |-> ', list(clauses)), ']'], '');
   }
 
-  #all(statements: readonly Statement[]): Part {
-    return list(statements.map((statement) => this.#plain(statement)));
+  #printStatements(statements: readonly Statement[]): Part {
+    return list(statements.map((statement) => this.#printStatement(statement)));
   }
 
-  #plain(statement: Statement): Part {
+  #printStatement(statement: Statement): Part {
     switch (statement.kind) {
       case 'assign': {
         const sorted = [...statement.assignments].sort((a, b) => byCodePoint(a.name, b.name));
         return lines('[type |-> "assignment",', [
-          group(' ass  |-> ', list(sorted.map(assignment))),
+          group(' ass  |-> ', list(sorted.map(formatAssignment))),
           ']',
         ]);
       }
@@ -254,15 +258,15 @@ class AstPrinter {
         const [whenTrue, whenFalse] = statement.blocks;
         return lines(
           '[type    |-> "if", ',
-          ` test    |-> ${formatWords(statement.test)},`,
-          [group(' then |-> ', this.#all(whenTrue.statements)), ','],
-          [group(' else |-> ', this.#all(whenFalse.statements)), ']'],
+          ` test    |-> ${formatSnippet(statement.test)},`,
+          [group(' then |-> ', this.#printStatements(whenTrue.statements)), ','],
+          [group(' else |-> ', this.#printStatements(whenFalse.statements)), ']'],
         );
       }
       case 'either': {
         const branches = statement.blocks.flatMap(({ statements }, index) => [
           ...(index > 0 ? [', ', '\n'] : []),
-          this.#all(statements),
+          this.#printStatements(statements),
         ]);
         return lines('[type |-> "either", ', [
           group(' ors  |-> ', group('<< ', ...branches, ' >>')),
@@ -274,40 +278,40 @@ class AstPrinter {
           '[type   |-> "with", ',
           ` var    |-> "${statement.name}",`,
           ` eqOrIn |-> ${formatRelation(statement.relation)},`,
-          ` exp    |-> ${formatWords(statement.value)},`,
-          [group(' do     |-> ', this.#all(statement.blocks[0].statements)), ']'],
+          ` exp    |-> ${formatSnippet(statement.value)},`,
+          [group(' do     |-> ', this.#printStatements(statement.blocks[0].statements)), ']'],
         );
       case 'await':
-        return lines('[type |-> "when", ', ` exp |-> ${formatWords(statement.value)}]`);
+        return lines('[type |-> "when", ', ` exp |-> ${formatSnippet(statement.value)}]`);
       case 'print':
       case 'assert':
         return lines(
           `[type |-> "${statement.kind}", `,
-          ` exp |-> ${formatWords(statement.value)}]`,
+          ` exp |-> ${formatSnippet(statement.value)}]`,
         );
       case 'return':
         return `[type |-> "return", from |-> "${this.#flow.routineName}"]`;
       case 'goto':
         return `[type |-> "goto",  to |-> "${statement.to}"]`;
       case 'call':
-        return this.#call(statement);
+        return this.#printCall(statement);
       default:
         return `[type |-> "${statement.kind}"]`;
     }
   }
 
-  #call({ name, args, after }: StatementOf<'call'>): Part {
-    const values = list(args.map(formatWords));
+  #printCall({ name, args, followedBy }: StatementOf<'call'>): Part {
+    const values = list(args.map(formatSnippet));
     const callee = ` to       |-> "${name}",`;
-    if (after === 'next')
+    if (followedBy === 'next')
       return lines('[type     |-> "call",', ' returnTo |-> "",', callee, [
         group(' args     |-> ', values),
         ']',
       ]);
     const [type, origin] =
-      after === 'return'
+      followedBy === 'return'
         ? ['callReturn', ` from     |-> "${this.#flow.routineName}",`]
-        : ['callGoto', ` after    |-> "${after.to}",`];
+        : ['callGoto', ` after    |-> "${followedBy.to}",`];
     return lines(
       `[type     |-> "${type}",`,
       origin,
@@ -317,14 +321,14 @@ class AstPrinter {
   }
 }
 
-const labels = ({ minus, plus, calls }: Routine) =>
-  `minusLabels |-> ${quoted(minus)}, plusLabels |->${quoted(plus)}, proceduresCalled |->${quoted(calls)},`;
+const formatLabels = ({ unfairLabels, strongLabels, calls }: Routine) =>
+  `minusLabels |-> ${formatNames(unfairLabels)}, plusLabels |->${formatNames(strongLabels)}, proceduresCalled |->${formatNames(calls)},`;
 
-const declaration = (declared: VariableDeclaration) =>
-  `[var |-> "${declared.name}", eqOrIn |-> ${formatRelation(declared.relation)}, val |-> ${formatWords(initialValue(declared))}]`;
+const formatDeclaration = (variable: VariableDeclaration) =>
+  `[var |-> "${variable.name}", eqOrIn |-> ${formatRelation(variable.relation)}, val |-> ${formatSnippet(initialValue(variable))}]`;
 
-const assignment = ({ name, part, value }: PlusCalAssignment) =>
+const formatAssignment = ({ name, subscript, value }: PlusCalAssignment) =>
   lines(
-    `[lhs |-> [var |-> "${name}", sub |-> ${formatWords(part)}],`,
-    ` rhs |-> ${formatWords(value)}]`,
+    `[lhs |-> [var |-> "${name}", sub |-> ${formatSnippet(subscript)}],`,
+    ` rhs |-> ${formatSnippet(value)}]`,
   );

@@ -3,7 +3,7 @@
  * assigns the next label to `pc`. Calls and returns operate on `stack`.
  */
 import { TlaError } from '../errors.ts';
-import { EMPTY_SNIPPET, generated, type Snippet } from './snippet.ts';
+import { EMPTY_SNIPPET, generateSnippet, type Snippet } from './snippet.ts';
 import {
   type Block,
   hasSteps,
@@ -16,12 +16,12 @@ import {
 } from './tree.ts';
 
 /** The statements of a step, with their control flow made explicit. */
-export interface StepEnding {
+export interface LoweredStatements {
   readonly statements: readonly Statement[];
   /** The steps that are nested in its last statement. */
   readonly steps: readonly LabelledStep[];
   /** Whether `pc` has yet to be set. */
-  readonly isOpen: boolean;
+  readonly fallsThrough: boolean;
 }
 
 export class ControlFlow {
@@ -37,7 +37,7 @@ export class ControlFlow {
   /** The actions of a routine. */
   actions(routine: Routine): LabelledStep[] {
     this.enter(routine);
-    return this.#sequence(routine.body.steps, endOf(routine));
+    return this.#lowerSteps(routine.body.steps, exitLabelOf(routine));
   }
 
   /** Sets the current routine, which a `return` needs to know. */
@@ -49,88 +49,92 @@ export class ControlFlow {
     return this.#routine?.name ?? '';
   }
 
-  #sequence(steps: readonly LabelledStep[], next: string): LabelledStep[] {
-    return steps.flatMap((step, index) => this.#step(step, steps[index + 1]?.label ?? next));
+  #lowerSteps(steps: readonly LabelledStep[], next: string): LabelledStep[] {
+    return steps.flatMap((step, index) => this.#lowerStep(step, steps[index + 1]?.label ?? next));
   }
 
-  #step(step: LabelledStep, next: string): LabelledStep[] {
+  #lowerStep(step: LabelledStep, next: string): LabelledStep[] {
     const [first, ...rest] = step.statements;
-    if (first?.kind === 'while') return this.#loop(step, first, rest, next);
-    const { statements, steps } = this.closed(step.statements, next);
-    return [this.#action(step, statements), ...steps];
+    if (first?.kind === 'while') return this.#lowerWhile(step, first, rest, next);
+    const { statements, steps } = this.lowerWithJump(step.statements, next);
+    return [this.#guardedAction(step, statements), ...steps];
   }
 
-  #action(step: LabelledStep, statements: readonly Statement[]): LabelledStep {
+  #guardedAction(step: LabelledStep, statements: readonly Statement[]): LabelledStep {
     if (!this.#usesPc) return { ...step, statements };
     const test: Statement = {
       kind: 'await',
       at: step.at,
-      value: generated(`pc = "${step.label}"`),
+      value: generateSnippet(`pc = "${step.label}"`),
     };
     return { ...step, statements: [test, ...statements] };
   }
 
-  #loop(
+  #lowerWhile(
     step: LabelledStep,
     loop: StatementOf<'while'>,
-    after: readonly Statement[],
+    followingStatements: readonly Statement[],
     next: string,
   ): LabelledStep[] {
     const [body] = loop.blocks;
-    const inside = this.closed(body.statements, startOf(body) ?? step.label);
-    const outside = this.closed(after, next);
-    const isEndless = isTrue(loop.test);
+    const loopBody = this.lowerWithJump(body.statements, firstLabelOf(body) ?? step.label);
+    const loopExit = this.lowerWithJump(followingStatements, next);
+    const isInfinite = isTrue(loop.test);
     const rewritten: Statement = {
       kind: 'if',
       at: loop.at,
       test: loop.test,
-      blocks: [asBlock(inside), asBlock(outside)],
+      blocks: [asBlock(loopBody), asBlock(loopExit)],
     };
     return [
-      this.#action(step, isEndless ? inside.statements : [rewritten]),
-      ...this.#sequence(body.steps, step.label),
-      ...inside.steps,
-      ...(isEndless ? [] : outside.steps),
+      this.#guardedAction(step, isInfinite ? loopBody.statements : [rewritten]),
+      ...this.#lowerSteps(body.steps, step.label),
+      ...loopBody.steps,
+      ...(isInfinite ? [] : loopExit.steps),
     ];
   }
 
-  /** Like `ending`, but jumps to `next` if the statements do not set `pc`. */
-  closed(statements: readonly Statement[], next: string): StepEnding {
-    const ending = this.ending(statements, next);
-    if (!ending.isOpen) return ending;
-    return { ...ending, statements: [...ending.statements, goTo(next)], isOpen: false };
+  /** Like `lower`, but jumps to `next` if the statements do not set `pc`. */
+  lowerWithJump(statements: readonly Statement[], next: string): LoweredStatements {
+    const lowered = this.lower(statements, next);
+    if (!lowered.fallsThrough) return lowered;
+    return { ...lowered, statements: [...lowered.statements, goTo(next)], fallsThrough: false };
   }
 
   /** Rewrites the last statement, the only one in a step that can transfer control. */
-  ending(statements: readonly Statement[], next: string): StepEnding {
-    const before = statements.slice(0, -1);
+  lower(statements: readonly Statement[], next: string): LoweredStatements {
+    const leadingStatements = statements.slice(0, -1);
     const last = statements.at(-1);
-    if (last === undefined) return { statements, steps: [], isOpen: this.#usesPc };
-    const ending = this.#last(last, next);
-    return { ...ending, statements: [...before, ...ending.statements] };
+    if (last === undefined) return { statements, steps: [], fallsThrough: this.#usesPc };
+    const lowered = this.#lowerLastStatement(last, next);
+    return { ...lowered, statements: [...leadingStatements, ...lowered.statements] };
   }
 
-  #last(last: Statement, next: string): StepEnding {
-    const closed = (statements: readonly Statement[]) => ({ statements, steps: [], isOpen: false });
+  #lowerLastStatement(last: Statement, next: string): LoweredStatements {
+    const asJump = (statements: readonly Statement[]) => ({
+      statements,
+      steps: [],
+      fallsThrough: false,
+    });
     switch (last.kind) {
       case 'goto':
-        return closed([goTo(last.to)]);
+        return asJump([goTo(last.to)]);
       case 'return':
-        return closed(this.#return(last.at));
+        return asJump(this.#lowerReturn(last.at));
       case 'call':
-        return closed(this.#call(last, next));
+        return asJump(this.#lowerCall(last, next));
       case 'if':
       case 'either':
         return hasSteps(last)
           ? this.#branchesWithLabels(last, next)
           : this.#branchesWithoutLabels(last, next);
       case 'with': {
-        const { statements, steps, isOpen } = this.ending(last.blocks[0].statements, next);
+        const { statements, steps, fallsThrough } = this.lower(last.blocks[0].statements, next);
         const rewritten: Statement = { ...last, blocks: [{ statements, steps: [] }] };
-        return { statements: [rewritten], steps, isOpen };
+        return { statements: [rewritten], steps, fallsThrough };
       }
       default:
-        return { statements: [last], steps: [], isOpen: this.#usesPc };
+        return { statements: [last], steps: [], fallsThrough: this.#usesPc };
     }
   }
 
@@ -138,35 +142,38 @@ export class ControlFlow {
   #branchesWithoutLabels(
     statement: StatementOf<'if'> | StatementOf<'either'>,
     next: string,
-  ): StepEnding {
-    const endings = statement.blocks.map((block) => this.ending(block.statements, next));
-    const isOpen = endings.every((ending) => ending.isOpen);
-    const blocks = endings.map((ending) => ({
-      statements: ending.isOpen && !isOpen ? [...ending.statements, goTo(next)] : ending.statements,
+  ): LoweredStatements {
+    const branches = statement.blocks.map((block) => this.lower(block.statements, next));
+    const fallsThrough = branches.every((lowered) => lowered.fallsThrough);
+    const blocks = branches.map((lowered) => ({
+      statements:
+        lowered.fallsThrough && !fallsThrough
+          ? [...lowered.statements, goTo(next)]
+          : lowered.statements,
       steps: [],
     }));
     const rewritten = { ...statement, blocks } as Statement;
-    return { statements: [rewritten], steps: endings.flatMap(({ steps }) => steps), isOpen };
+    return { statements: [rewritten], steps: branches.flatMap(({ steps }) => steps), fallsThrough };
   }
 
   #branchesWithLabels(
     statement: StatementOf<'if'> | StatementOf<'either'>,
     next: string,
-  ): StepEnding {
+  ): LoweredStatements {
     const parts = statement.blocks.map((block) => ({
-      ending: this.closed(block.statements, startOf(block) ?? next),
-      steps: this.#sequence(block.steps, next),
+      lowered: this.lowerWithJump(block.statements, firstLabelOf(block) ?? next),
+      steps: this.#lowerSteps(block.steps, next),
     }));
     const rewritten = {
       ...statement,
-      blocks: parts.map(({ ending }) => asBlock(ending)),
+      blocks: parts.map(({ lowered }) => asBlock(lowered)),
     } as Statement;
     // The order is that of the TLA+ tools.
     const steps =
       statement.kind === 'if'
-        ? [...parts.flatMap((part) => part.steps), ...parts.flatMap(({ ending }) => ending.steps)]
-        : parts.flatMap((part) => [...part.ending.steps, ...part.steps]);
-    return { statements: [rewritten], steps, isOpen: false };
+        ? [...parts.flatMap((part) => part.steps), ...parts.flatMap(({ lowered }) => lowered.steps)]
+        : parts.flatMap((part) => [...part.lowered.steps, ...part.steps]);
+    return { statements: [rewritten], steps, fallsThrough: false };
   }
 
   #enclosingProcedure(at: PcalLocation): Routine {
@@ -174,15 +181,19 @@ export class ControlFlow {
     throw new TlaError('meaning', 'only a procedure can return; "goto Done" ends a process', at);
   }
 
-  #return(at: PcalLocation): Statement[] {
+  #lowerReturn(at: PcalLocation): Statement[] {
     const { variables, params } = this.#enclosingProcedure(at);
     const restored = [...variables, ...params].map(({ name }) =>
-      set(at, name, `Head(stack).${name}`),
+      assignStatement(at, name, `Head(stack).${name}`),
     );
-    return [set(at, 'pc', 'Head(stack).pc'), ...restored, set(at, 'stack', 'Tail(stack)')];
+    return [
+      assignStatement(at, 'pc', 'Head(stack).pc'),
+      ...restored,
+      assignStatement(at, 'stack', 'Tail(stack)'),
+    ];
   }
 
-  #call({ at, name, args, after }: StatementOf<'call'>, next: string): Statement[] {
+  #lowerCall({ at, name, args, followedBy }: StatementOf<'call'>, next: string): Statement[] {
     const callee = this.#procedures.get(name) as Routine;
     const { params, variables } = callee;
     if (params.length !== args.length)
@@ -192,22 +203,22 @@ export class ControlFlow {
         at,
       );
     const assignments: PlusCalAssignment[] = [];
-    if (after === 'return') {
+    if (followedBy === 'return') {
       const caller = this.#enclosingProcedure(at);
       // A recursive tail call reuses its stack frame.
       if (caller !== callee && caller.name !== name)
         assignments.push(
           ...caller.variables.map((variable) =>
-            part(variable.name, generated(`Head(stack).${variable.name}`)),
+            assignmentOf(variable.name, generateSnippet(`Head(stack).${variable.name}`)),
           ),
-          part('stack', frame(callee, 'Head(stack).pc', 'Tail(stack)')),
+          assignmentOf('stack', pushFrame(callee, 'Head(stack).pc', 'Tail(stack)')),
         );
     } else {
-      const back = after === 'next' ? next : after.to;
-      assignments.push(part('stack', frame(callee, `"${back}"`, 'stack')));
+      const returnLabel = followedBy === 'next' ? next : followedBy.to;
+      assignments.push(assignmentOf('stack', pushFrame(callee, `"${returnLabel}"`, 'stack')));
     }
     assignments.push(
-      ...params.map((param, index) => part(param.name, args[index] ?? EMPTY_SNIPPET)),
+      ...params.map((param, index) => assignmentOf(param.name, args[index] ?? EMPTY_SNIPPET)),
     );
     return [
       { kind: 'assign', at, assignments },
@@ -215,7 +226,7 @@ export class ControlFlow {
         (variable): Statement => ({
           kind: 'assign',
           at,
-          assignments: [part(variable.name, initialValue(variable))],
+          assignments: [assignmentOf(variable.name, initialValue(variable))],
         }),
       ),
       goTo(callee.body.steps[0]?.label ?? 'Error', at),
@@ -225,40 +236,41 @@ export class ControlFlow {
 
 const NO_LOCATION = { source: { name: '', text: '' }, line: 0, column: 0, indent: 0 };
 
-const part = (name: string, value: Snippet): PlusCalAssignment => ({
+const assignmentOf = (name: string, value: Snippet): PlusCalAssignment => ({
   name,
-  part: EMPTY_SNIPPET,
+  subscript: EMPTY_SNIPPET,
   value,
 });
 
-const set = (at: PcalLocation, name: string, value: string): Statement => ({
+const assignStatement = (at: PcalLocation, name: string, value: string): Statement => ({
   kind: 'assign',
   at,
-  assignments: [part(name, generated(value))],
+  assignments: [assignmentOf(name, generateSnippet(value))],
 });
 
-const goTo = (label: string, at: PcalLocation = NO_LOCATION) => set(at, 'pc', `"${label}"`);
+const goTo = (label: string, at: PcalLocation = NO_LOCATION) =>
+  assignStatement(at, 'pc', `"${label}"`);
 
-const asBlock = ({ statements }: StepEnding): Block => ({ statements, steps: [] });
+const asBlock = ({ statements }: LoweredStatements): Block => ({ statements, steps: [] });
 
-export const startOf = ({ steps }: Block): string | undefined => steps[0]?.label;
+export const firstLabelOf = ({ steps }: Block): string | undefined => steps[0]?.label;
 
 /** The label after a routine's last step. A procedure must return before it gets there. */
-export const endOf = ({ kind }: Routine): string => (kind === 'procedure' ? 'Error' : 'Done');
+export const exitLabelOf = ({ kind }: Routine): string => (kind === 'procedure' ? 'Error' : 'Done');
 
 export const initialValue = ({ value }: { readonly value: Snippet | undefined }): Snippet =>
-  value ?? generated('defaultInitValue');
+  value ?? generateSnippet('defaultInitValue');
 
 export function isTrue(test: Snippet): boolean {
   const text = test
     .flat()
-    .map((word) => word.text)
+    .map((token) => token.text)
     .join('');
   return text === 'TRUE' || text === '(TRUE)';
 }
 
 /** The stack with a new frame: the return address and the variables to restore. */
-function frame({ name, variables, params }: Routine, pc: string, below: string): Snippet {
+function pushFrame({ name, variables, params }: Routine, pc: string, restOfStack: string): Snippet {
   const fields = [
     ['procedure', `"${name}"`],
     ['pc', pc],
@@ -268,5 +280,5 @@ function frame({ name, variables, params }: Routine, pc: string, below: string):
     const end = index === fields.length - 1 ? ' ] >>' : ',';
     return `${index === 0 ? '<< [ ' : '     '}${field.padEnd(9)} |->  ${value}${end}`;
   });
-  return generated(...lines, ` \\o ${below}`);
+  return generateSnippet(...lines, ` \\o ${restOfStack}`);
 }

@@ -30,13 +30,13 @@ const END = /^.*END *TRANSLATION/m;
 export function findAlgorithm(source: Source): AlgorithmSpan | undefined {
   const { text } = source;
   const translation = findTranslation(source);
-  for (const { 0: words, index } of text.matchAll(START)) {
+  for (const { 0: keyword, index } of text.matchAll(START)) {
     if (translation && index >= translation.begin && index < translation.to) continue;
-    const from = index + words.length;
+    const from = index + keyword.length;
     return {
       start: index,
       from,
-      isFair: words.startsWith('--fair'),
+      isFair: keyword.startsWith('--fair'),
       to: commentEnd(text, from),
       translation,
     };
@@ -61,8 +61,8 @@ function findTranslation(source: Source): TranslationSpan | undefined {
 
 function commentEnd(text: string, from: number): number {
   let depth = 1;
-  for (const { 0: mark, index } of text.slice(from).matchAll(/\(\*|\*\)/g)) {
-    depth += mark === '(*' ? 1 : -1;
+  for (const { 0: delimiter, index } of text.slice(from).matchAll(/\(\*|\*\)/g)) {
+    depth += delimiter === '(*' ? 1 : -1;
     if (depth === 0) return from + index;
   }
   return text.length;

@@ -31,14 +31,14 @@ export function divideIntoSteps(
   const labeller = new Labeller(algorithm, labelRoot);
   const divide = <Kind extends Routine>(routine: Kind): Kind => ({
     ...routine,
-    body: groupIntoSteps({ statements: labeller.routine(routine), steps: [] }),
+    body: groupIntoSteps({ statements: labeller.labelRoutine(routine), steps: [] }),
   });
   // Labels are numbered in this order by the translator of the TLA+ tools.
   const hasProcesses = algorithm.threads[0]?.kind === 'process';
   const divideThreads = () => (algorithm.threads as readonly Process[]).map(divide);
-  const before = hasProcesses ? divideThreads() : undefined;
+  const dividedProcesses = hasProcesses ? divideThreads() : undefined;
   const procedures = algorithm.procedures.map(divide);
-  const threads = before ?? divideThreads();
+  const threads = dividedProcesses ?? divideThreads();
   const { added } = labeller;
   if (added.length > 0 && !label && (hasProcesses || algorithm.hasLabels))
     throw missingLabelsError(added);
@@ -47,12 +47,13 @@ export function divideIntoSteps(
 
 function missingLabelsError(added: readonly AddedLabel[]): TlaError {
   const [first, ...others] = added;
-  const where = others.map(({ at, why }) => `  ${formatLocation(at)}: ${why}`);
-  const also = where.length === 0 ? [] : ['so do the statements at', ...where];
-  const todo = 'write one, as in "a: x := 1", or have them added with the option --label';
+  const locationLines = others.map(({ at, why }) => `  ${formatLocation(at)}: ${why}`);
+  const extraLines =
+    locationLines.length === 0 ? [] : ['so do the statements at', ...locationLines];
+  const remedy = 'write one, as in "a: x := 1", or have them added with the option --label';
   return new TlaError(
     'meaning',
-    [`this statement needs a label, as ${first?.why}: ${todo}`, ...also].join('\n'),
+    [`this statement needs a label, as ${first?.why}: ${remedy}`, ...extraLines].join('\n'),
     first?.at,
   );
 }
@@ -85,35 +86,38 @@ interface StatementResult {
   readonly why?: string | undefined;
 }
 
-const NONE: Names = new Set();
+const NO_NAMES: Names = new Set();
 
-const firstCommon = (some: Names, others: Names) => [...others].find((name) => some.has(name));
+const firstCommon = (names: Names, others: Names) => [...others].find((name) => names.has(name));
 
 class Labeller {
   readonly added: AddedLabel[] = [];
-  readonly #root: string;
-  readonly #taken: Names;
+  readonly #labelPrefix: string;
+  readonly #usedLabels: Names;
   readonly #procedureVariables: readonly string[];
-  #next = 1;
+  #nextLabelNumber = 1;
   #routine: Routine | undefined;
 
-  constructor({ procedures, threads }: Algorithm, root: string) {
-    this.#root = root;
-    this.#taken = new Set([...procedures, ...threads].flatMap(({ body }) => labelsIn(body)));
+  constructor({ procedures, threads }: Algorithm, labelPrefix: string) {
+    this.#labelPrefix = labelPrefix;
+    this.#usedLabels = new Set([...procedures, ...threads].flatMap(({ body }) => labelsIn(body)));
     this.#procedureVariables = procedures.flatMap(({ params, variables }) =>
       [...params, ...variables].map(({ name }) => name),
     );
   }
 
-  routine(routine: Routine): Statement[] {
-    this.#routine = routine;
-    const what = routine.kind === 'main' ? 'algorithm' : routine.kind;
-    const why = `the ${what} begins with it`;
-    return this.#sequence(routine.body.statements, { why, inWith: false, assigned: NONE })
-      .statements;
+  labelRoutine(labelRoutine: Routine): Statement[] {
+    this.#routine = labelRoutine;
+    const routineKind = labelRoutine.kind === 'main' ? 'algorithm' : labelRoutine.kind;
+    const why = `the ${routineKind} begins with it`;
+    return this.#labelSequence(labelRoutine.body.statements, {
+      why,
+      inWith: false,
+      assigned: NO_NAMES,
+    }).statements;
   }
 
-  #sequence(input: readonly Statement[], context: Context): SequenceResult {
+  #labelSequence(input: readonly Statement[], context: Context): SequenceResult {
     const { inWith } = context;
     let { why, assigned } = context;
     const statements: Statement[] = [];
@@ -133,9 +137,9 @@ class Labeller {
           statement.at,
         );
       const reason = why ?? (statement.kind === 'while' ? 'it is a loop' : undefined);
-      if (reason !== undefined) statement = this.#labelled(statement, reason);
-      if (statement.label !== undefined) assigned = NONE;
-      const inner = this.#inside(statement, inWith, assigned);
+      if (reason !== undefined) statement = this.#ensureLabel(statement, reason);
+      if (statement.label !== undefined) assigned = NO_NAMES;
+      const inner = this.#labelNested(statement, inWith, assigned);
       // The official translator requires a label here even if one has intervened, and both
       // translators should accept the same files.
       const isOuterWith = statement.kind === 'with' && !inWith;
@@ -143,25 +147,29 @@ class Labeller {
         firstCommon(assigned, inner.targets) ??
         (isOuterWith ? firstCommon(context.assigned, inner.targets) : undefined);
       if (reassigned !== undefined) {
-        const again = `its step has assigned to ${reassigned} already`;
+        const reassignmentReason = `its step has assigned to ${reassigned} already`;
         if (inWith) {
-          const todo = 'which is one step: assign once, with || for several parts';
-          throw new TlaError('meaning', `${again}, and is in a "with", ${todo}`, statement.at);
+          const remedy = 'which is one step: assign once, with || for several parts';
+          throw new TlaError(
+            'meaning',
+            `${reassignmentReason}, and is in a "with", ${remedy}`,
+            statement.at,
+          );
         }
-        statement = this.#labelled(statement, again);
-        assigned = NONE;
+        statement = this.#ensureLabel(statement, reassignmentReason);
+        assigned = NO_NAMES;
       }
       assigned = inner.after ?? new Set([...assigned, ...inner.targets]);
       why = inner.why;
       hasLabel ||= statement.label !== undefined;
       statements.push({ ...statement, ...inner.statement, label: statement.label } as Statement);
     }
-    const follows = hasLabel ? 'a statement before it has a label inside' : undefined;
-    return { statements, assigned, why: why ?? follows };
+    const nestedLabelReason = hasLabel ? 'a statement before it has a label inside' : undefined;
+    return { statements, assigned, why: why ?? nestedLabelReason };
   }
 
-  #inside(statement: Statement, inWith: boolean, assigned: Names): StatementResult {
-    const result = { statement, targets: NONE };
+  #labelNested(statement: Statement, inWith: boolean, assigned: Names): StatementResult {
+    const result = { statement, targets: NO_NAMES };
     switch (statement.kind) {
       case 'assign':
         return { statement, targets: new Set(statement.assignments.map(({ name }) => name)) };
@@ -173,18 +181,21 @@ class Labeller {
         return { statement, targets: this.#assignedBy(statement), why };
       }
       case 'while': {
-        const { changed } = this.#blocks(statement, { inWith, assigned: NONE });
+        const { changed } = this.#labelBlocks(statement, { inWith, assigned: NO_NAMES });
         // What follows runs in the step in which the test is false.
-        return { ...result, statement: changed, after: NONE };
+        return { ...result, statement: changed, after: NO_NAMES };
       }
       case 'if':
       case 'either': {
-        const { changed, after, why } = this.#blocks(statement, { inWith, assigned });
+        const { changed, after, why } = this.#labelBlocks(statement, { inWith, assigned });
         return { ...result, statement: changed, after, why };
       }
       case 'with': {
-        const start = inWith ? assigned : NONE;
-        const { changed, after, why } = this.#blocks(statement, { inWith: true, assigned: start });
+        const start = inWith ? assigned : NO_NAMES;
+        const { changed, after, why } = this.#labelBlocks(statement, {
+          inWith: true,
+          assigned: start,
+        });
         return inWith
           ? { ...result, statement: changed, after, why }
           : { statement: changed, targets: after, why };
@@ -194,10 +205,10 @@ class Labeller {
     }
   }
 
-  #blocks(statement: Statement, context: Omit<Context, 'why'>) {
+  #labelBlocks(statement: Statement, context: Omit<Context, 'why'>) {
     const outcomes: SequenceResult[] = [];
     const changed = mapBlocks(statement, ({ statements }) => {
-      const outcome = this.#sequence(statements, { ...context, why: undefined });
+      const outcome = this.#labelSequence(statements, { ...context, why: undefined });
       outcomes.push(outcome);
       return { statements: outcome.statements, steps: [] };
     });
@@ -210,18 +221,18 @@ class Labeller {
 
   /** A call assigns `stack`. Returns, tail calls and recursion also assign procedure variables. */
   #assignedBy(statement: Statement): Names {
-    const isOwn =
+    const assignsProcedureVariables =
       statement.kind === 'return' ||
       (statement.kind === 'call' &&
-        (statement.after === 'return' || statement.name === this.#routine?.name));
-    return new Set(['stack', ...(isOwn ? this.#procedureVariables : [])]);
+        (statement.followedBy === 'return' || statement.name === this.#routine?.name));
+    return new Set(['stack', ...(assignsProcedureVariables ? this.#procedureVariables : [])]);
   }
 
-  #labelled(statement: Statement, why: string): Statement {
+  #ensureLabel(statement: Statement, why: string): Statement {
     if (statement.label !== undefined) return statement;
     let label: string;
-    do label = `${this.#root}${this.#next++}`;
-    while (this.#taken.has(label));
+    do label = `${this.#labelPrefix}${this.#nextLabelNumber++}`;
+    while (this.#usedLabels.has(label));
     this.added.push({ label, at: statement.at, why });
     return { ...statement, label };
   }

@@ -1,6 +1,6 @@
 /** Expands macro calls. */
 import { TlaError } from '../errors.ts';
-import { concat, type Snippet, substitute, withoutFirst } from './snippet.ts';
+import { concat, dropFirstToken, type Snippet, substitute } from './snippet.ts';
 import {
   type Algorithm,
   type Macro,
@@ -19,14 +19,14 @@ export function expandMacros(algorithm: Algorithm): Algorithm {
   // A macro may call those above it.
   for (const macro of algorithm.macros)
     macros.set(macro.name, { ...macro, body: expandAll(macro.body, macros) });
-  const expanded = <Kind extends Routine>(routine: Kind): Kind => ({
+  const expandRoutine = <Kind extends Routine>(routine: Kind): Kind => ({
     ...routine,
     body: { statements: expandAll(routine.body.statements, macros), steps: [] },
   });
   return {
     ...algorithm,
-    procedures: algorithm.procedures.map(expanded),
-    threads: (algorithm.threads as readonly Process[]).map(expanded),
+    procedures: algorithm.procedures.map(expandRoutine),
+    threads: (algorithm.threads as readonly Process[]).map(expandRoutine),
   };
 }
 
@@ -69,8 +69,8 @@ function instantiate(
   values: ReadonlyMap<string, Snippet>,
   macro: PcalLocation,
 ): Statement {
-  const change = (snippet: Snippet) => substitute(snippet, values, { parentheses: true });
-  const inner = mapBlocks(mapSnippets(statement, change), ({ statements }) => ({
+  const substituteArgs = (snippet: Snippet) => substitute(snippet, values, { parentheses: true });
+  const inner = mapBlocks(mapSnippets(statement, substituteArgs), ({ statements }) => ({
     statements: statements.map((next) => instantiate(next, values, macro)),
     steps: [],
   }));
@@ -87,7 +87,7 @@ function substituteTarget(
   values: ReadonlyMap<string, Snippet>,
   macro: PcalLocation,
 ): PlusCalAssignment {
-  const { name, part, value } = assignment;
+  const { name, subscript, value } = assignment;
   const target = values.get(name);
   if (target === undefined) return assignment;
   const first = target[0]?.[0];
@@ -97,5 +97,5 @@ function substituteTarget(
       `the macro assigns to ${name}, which is ${JSON.stringify(first?.text)} in this call: give it a variable`,
       macro,
     );
-  return { name: first.text, part: concat(withoutFirst(target), part), value };
+  return { name: first.text, subscript: concat(dropFirstToken(target), subscript), value };
 }

@@ -4,7 +4,7 @@
  * official translator's, so both produce the same names.
  */
 import { TlaError } from '../errors.ts';
-import { generated, namesIn, type Snippet, substitute } from './snippet.ts';
+import { generateSnippet, namesIn, type Snippet, substitute } from './snippet.ts';
 import {
   type Algorithm,
   type Block,
@@ -46,17 +46,17 @@ export interface RenamedAlgorithm {
 }
 
 /** @throws {TlaError} for a name that is declared twice, or a label that does not exist */
-export function uniqueNames(algorithm: Algorithm): RenamedAlgorithm {
+export function makeNamesUnique(algorithm: Algorithm): RenamedAlgorithm {
   const symbols = symbolsOf(algorithm);
   assignUniqueNames(symbols);
   const renamed = symbols.filter(({ name, uniqueName }) => name !== uniqueName);
   const renamer = new Renamer(symbols);
-  const routine = <Kind extends Routine>(old: Kind) => renamer.routine(old);
+  const renameRoutine = <Kind extends Routine>(original: Kind) => renamer.renameRoutine(original);
   return {
     algorithm: {
       ...algorithm,
-      procedures: algorithm.procedures.map(routine),
-      threads: (algorithm.threads as readonly Process[]).map(routine),
+      procedures: algorithm.procedures.map(renameRoutine),
+      threads: (algorithm.threads as readonly Process[]).map(renameRoutine),
     },
     comments: KINDS.flatMap((kind) =>
       renamed.filter((symbol) => symbol.kind === kind).map(commentOf),
@@ -74,18 +74,19 @@ function symbolsOf({ variables, procedures, threads }: Algorithm): PcalSymbol[] 
   const symbols: PcalSymbol[] = [];
   const isVariable = (kind: Kind) => kind.endsWith('ariable') || kind === 'Parameter';
   const add = (kind: Kind, name: string, at?: PcalLocation, routine?: Routine) => {
-    const old = symbols.find(
+    const duplicate = symbols.find(
       (symbol) =>
         symbol.name === name &&
         ((symbol.routine === routine &&
           (symbol.kind === kind || (isVariable(kind) && isVariable(symbol.kind)))) ||
           (symbol.kind === 'Global variable' && isVariable(kind))),
     );
-    if (old !== undefined && at !== undefined) {
-      const where = old.at === undefined ? 'a variable of the translation' : `line ${old.at.line}`;
+    if (duplicate !== undefined && at !== undefined) {
+      const firstDeclaration =
+        duplicate.at === undefined ? 'a variable of the translation' : `line ${duplicate.at.line}`;
       throw new TlaError(
         'meaning',
-        `${name} is declared twice, here and ${old.at === undefined ? 'as' : 'on'} ${where}: rename one`,
+        `${name} is declared twice, here and ${duplicate.at === undefined ? 'as' : 'on'} ${firstDeclaration}: rename one`,
         at,
       );
     }
@@ -94,14 +95,14 @@ function symbolsOf({ variables, procedures, threads }: Algorithm): PcalSymbol[] 
   const declare = (kind: Kind, declarations: readonly VariableDeclaration[], routine?: Routine) => {
     for (const { name, at } of declarations) add(kind, name, at, routine);
   };
-  const labels = ({ statements, steps }: Block, routine: Routine) => {
-    const inner = (statement: Statement) => {
-      for (const block of 'blocks' in statement ? statement.blocks : []) labels(block, routine);
+  const addLabels = ({ statements, steps }: Block, routine: Routine) => {
+    const addNestedLabels = (statement: Statement) => {
+      for (const block of 'blocks' in statement ? statement.blocks : []) addLabels(block, routine);
     };
-    statements.forEach(inner);
+    statements.forEach(addNestedLabels);
     for (const step of steps) {
       add('Label', step.label, step.at, routine);
-      step.statements.forEach(inner);
+      step.statements.forEach(addNestedLabels);
     }
   };
   add('Global variable', 'pc');
@@ -111,12 +112,12 @@ function symbolsOf({ variables, procedures, threads }: Algorithm): PcalSymbol[] 
     add('Procedure', procedure.name, procedure.at);
     declare('Procedure variable', procedure.variables, procedure);
     declare('Parameter', procedure.params, procedure);
-    labels(procedure.body, procedure);
+    addLabels(procedure.body, procedure);
   }
   for (const thread of threads) {
     if (isProcess(thread)) add('Process', thread.name, thread.at);
     declare('Process variable', thread.variables, thread);
-    labels(thread.body, thread);
+    addLabels(thread.body, thread);
   }
   return symbols;
 }
@@ -143,100 +144,109 @@ class Renamer {
 
   constructor(symbols: readonly PcalSymbol[]) {
     this.#symbols = symbols;
-    this.#procedures = this.#names((symbol) => symbol.kind === 'Procedure');
+    this.#procedures = this.#uniqueNamesOf((symbol) => symbol.kind === 'Procedure');
   }
 
-  #names(matches: (symbol: PcalSymbol) => boolean): ReadonlyMap<string, string> {
+  #uniqueNamesOf(matches: (symbol: PcalSymbol) => boolean): ReadonlyMap<string, string> {
     return new Map(this.#symbols.filter(matches).map(({ name, uniqueName }) => [name, uniqueName]));
   }
 
-  routine<Kind extends Routine>(routine: Kind): Kind {
-    const own = (symbol: PcalSymbol) => symbol.routine === routine;
-    this.#labels = this.#names((symbol) => own(symbol) && symbol.kind === 'Label');
-    this.#variables = this.#names((symbol) => own(symbol) && symbol.kind !== 'Label');
+  renameRoutine<Kind extends Routine>(renameRoutine: Kind): Kind {
+    const isInRoutine = (symbol: PcalSymbol) => symbol.routine === renameRoutine;
+    this.#labels = this.#uniqueNamesOf((symbol) => isInRoutine(symbol) && symbol.kind === 'Label');
+    this.#variables = this.#uniqueNamesOf(
+      (symbol) => isInRoutine(symbol) && symbol.kind !== 'Label',
+    );
     const name =
-      this.#symbols.find(({ at }) => at === routine.at && routine.kind !== 'main')?.uniqueName ??
-      '';
-    const declared = (declarations: readonly VariableDeclaration[]) =>
+      this.#symbols.find(({ at }) => at === renameRoutine.at && renameRoutine.kind !== 'main')
+        ?.uniqueName ?? '';
+    const renameDeclarations = (declarations: readonly VariableDeclaration[]) =>
       declarations.map((declaration) => ({
         ...declaration,
-        name: this.#variable(declaration.name),
-        value: declaration.value && this.#snippet(declaration.value),
+        name: this.#renameVariable(declaration.name),
+        value: declaration.value && this.#renameInSnippet(declaration.value),
       }));
-    const labels = (names: readonly string[]) => names.map((label) => this.#label(label));
+    const renameLabels = (names: readonly string[]) =>
+      names.map((label) => this.#renameLabel(label));
     return {
-      ...routine,
+      ...renameRoutine,
       name,
-      params: declared(routine.params),
-      variables: declared(routine.variables),
-      body: this.#block(routine.body),
-      plus: labels(routine.plus),
-      minus: labels(routine.minus),
-      calls: routine.calls.map((procedure) => this.#procedures.get(procedure) ?? procedure),
+      params: renameDeclarations(renameRoutine.params),
+      variables: renameDeclarations(renameRoutine.variables),
+      body: this.#renameInBlock(renameRoutine.body),
+      strongLabels: renameLabels(renameRoutine.strongLabels),
+      unfairLabels: renameLabels(renameRoutine.unfairLabels),
+      calls: renameRoutine.calls.map((procedure) => this.#procedures.get(procedure) ?? procedure),
     };
   }
 
-  #variable(name: string): string {
+  #renameVariable(name: string): string {
     return this.#variables.get(name) ?? name;
   }
 
-  #label(name: string): string {
+  #renameLabel(name: string): string {
     return this.#labels.get(name) ?? name;
   }
 
-  #snippet(snippet: Snippet): Snippet {
-    const changed = new Map<string, Snippet>();
+  #renameInSnippet(snippet: Snippet): Snippet {
+    const replacements = new Map<string, Snippet>();
     for (const { text } of namesIn(snippet)) {
-      const uniqueName = this.#variable(text);
-      if (uniqueName !== text) changed.set(text, generated(uniqueName));
+      const uniqueName = this.#renameVariable(text);
+      if (uniqueName !== text) replacements.set(text, generateSnippet(uniqueName));
     }
-    return changed.size === 0 ? snippet : substitute(snippet, changed, { parentheses: false });
+    return replacements.size === 0
+      ? snippet
+      : substitute(snippet, replacements, { parentheses: false });
   }
 
-  #block({ statements, steps }: Block): Block {
+  #renameInBlock({ statements, steps }: Block): Block {
     return {
-      statements: statements.map((statement) => this.#statement(statement)),
+      statements: statements.map((statement) => this.#renameInStatement(statement)),
       steps: steps.map((step) => ({
         ...step,
-        label: this.#label(step.label),
-        statements: step.statements.map((statement) => this.#statement(statement)),
+        label: this.#renameLabel(step.label),
+        statements: step.statements.map((statement) => this.#renameInStatement(statement)),
       })),
     };
   }
 
-  #statement(statement: Statement): Statement {
+  #renameInStatement(statement: Statement): Statement {
     const inner = mapBlocks(
-      mapSnippets(statement, (snippet) => this.#snippet(snippet)),
-      (block) => this.#block(block),
+      mapSnippets(statement, (snippet) => this.#renameInSnippet(snippet)),
+      (block) => this.#renameInBlock(block),
     );
     switch (inner.kind) {
       case 'assign': {
         const assignments = inner.assignments.map((assignment) => ({
           ...assignment,
-          name: this.#variable(assignment.name),
+          name: this.#renameVariable(assignment.name),
         }));
         return { ...inner, assignments };
       }
       case 'goto':
-        return { ...inner, to: this.#target(inner.to, inner.at) };
+        return { ...inner, to: this.#renameJumpTarget(inner.to, inner.at) };
       case 'call': {
         const name = this.#procedures.get(inner.name);
         if (name === undefined)
           throw new TlaError('meaning', `there is no procedure ${inner.name}`, inner.at);
-        const { after } = inner;
-        if (typeof after === 'string') return { ...inner, name };
-        return { ...inner, name, after: { to: this.#target(after.to, inner.at) } };
+        const { followedBy } = inner;
+        if (typeof followedBy === 'string') return { ...inner, name };
+        return {
+          ...inner,
+          name,
+          followedBy: { to: this.#renameJumpTarget(followedBy.to, inner.at) },
+        };
       }
       default:
         return inner;
     }
   }
 
-  #target(label: string, at: PcalLocation): string {
+  #renameJumpTarget(label: string, at: PcalLocation): string {
     if (label !== 'Done' && !this.#labels.has(label)) {
       const allowed = [...this.#labels.keys(), 'Done'].join(', ');
       throw new TlaError('meaning', `there is no label ${label} here, only ${allowed}`, at);
     }
-    return this.#label(label);
+    return this.#renameLabel(label);
   }
 }

@@ -20,25 +20,32 @@ export interface TranslationOptions {
   readonly noDoneDisjunct?: boolean | undefined;
 }
 
-const STATEMENT = /\bPlusCal\s+options\b\s*(?:\(([^)]*)\))?/;
-const ALLOWED =
+const OPTIONS_PATTERN = /\bPlusCal\s+options\b\s*(?:\(([^)]*)\))?/;
+const ALLOWED_OPTIONS =
   'termination, wf, sf, wfNext, nof, label, labelRoot NAME, lineWidth NUMBER, noDoneDisjunct, version NUMBER';
 /** The language has not changed since this version. */
 const OLDEST_VERSION = 1.5;
 
 /** @throws {TlaError} for an option that does not exist */
-export function optionsIn(source: Source, defaults: TranslationOptions = {}): TranslationOptions {
-  const statement = STATEMENT.exec(source.text);
+export function parseOptions(
+  source: Source,
+  defaults: TranslationOptions = {},
+): TranslationOptions {
+  const statement = OPTIONS_PATTERN.exec(source.text);
   if (statement === null) return defaults;
-  const fail = (what: string): never => {
+  const fail = (message: string): never => {
     const location = locationAt(source, statement.index);
-    throw new TlaError('syntax', `${what}; PlusCal options can be: ${ALLOWED}`, location);
+    throw new TlaError(
+      'syntax',
+      `${message}; PlusCal options can be: ${ALLOWED_OPTIONS}`,
+      location,
+    );
   };
   if (statement[1] === undefined) fail('these options need parentheses, as in (-termination)');
-  const words = (statement[1] ?? '').split(/[\s,]+/).filter((word) => word !== '');
+  const tokens = (statement[1] ?? '').split(/[\s,]+/).filter((token) => token !== '');
   const options: { -readonly [Name in keyof TranslationOptions]: TranslationOptions[Name] } = {};
-  while (words.length > 0) {
-    const option = words.shift() ?? '';
+  while (tokens.length > 0) {
+    const option = tokens.shift() ?? '';
     const name = option.replace(/^-/, '');
     switch (name) {
       case 'wf':
@@ -55,21 +62,21 @@ export function optionsIn(source: Source, defaults: TranslationOptions = {}): Tr
         options[name] = true;
         break;
       case 'labelRoot': {
-        const root = words.shift() ?? '';
+        const root = tokens.shift() ?? '';
         if (!/^[A-Za-z]\w*$/.test(root))
           fail(`labelRoot needs a name, not ${JSON.stringify(root)}`);
         options.labelRoot = root;
         break;
       }
       case 'lineWidth': {
-        const width = words.shift() ?? '';
+        const width = tokens.shift() ?? '';
         if (!/^\d+$/.test(width) || Number(width) < 60)
           fail(`lineWidth needs a number from 60 on, not ${JSON.stringify(width)}`);
         options.lineWidth = Number(width);
         break;
       }
       case 'version': {
-        const version = words.shift() ?? '';
+        const version = tokens.shift() ?? '';
         if (!(Number(version) >= OLDEST_VERSION))
           fail(`version needs a number from ${OLDEST_VERSION} on, not ${JSON.stringify(version)}`);
         break;

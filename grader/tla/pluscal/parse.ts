@@ -4,7 +4,12 @@ import type { Source } from '../source.ts';
 import { lex, type Token } from '../syntax/lex.ts';
 import type { AlgorithmSpan } from './find.ts';
 import { EMPTY_SNIPPET, type Snippet } from './snippet.ts';
-import { ENDS_STATEMENTS, NO_SEMICOLON, RESERVED, TokenReader } from './token-reader.ts';
+import {
+  ENDS_STATEMENTS,
+  RESERVED,
+  SEMICOLON_OPTIONAL_BEFORE,
+  TokenReader,
+} from './token-reader.ts';
 import type {
   Algorithm,
   Block,
@@ -23,10 +28,10 @@ import type {
 const RESERVED_LABELS = new Set(['Done', 'Error']);
 
 /** @throws {TlaError} where the text is not PlusCal */
-export function parseAlgorithm(source: Source, found: AlgorithmSpan): Algorithm {
-  const { tokens, lexError } = tokensUntil(source, found.from, found.to);
+export function parseAlgorithm(source: Source, span: AlgorithmSpan): Algorithm {
+  const { tokens, lexError } = tokensUntil(source, span.from, span.to);
   try {
-    return new Parser(tokens).algorithm(found.isFair);
+    return new Parser(tokens).parseAlgorithm(span.isFair);
   } catch (error) {
     const isAtEnd = error instanceof TlaError && error.place === tokens.at(-1);
     throw isAtEnd && lexError !== undefined ? lexError : error;
@@ -43,8 +48,8 @@ function tokensUntil(source: Source, from: number, to: number) {
   } catch (error) {
     if (!(error instanceof TlaError) || error.place === undefined) throw error;
     const { line, column } = error.place;
-    const before = source.text.split('\n').slice(0, line - 1);
-    const offset = before.reduce((sum, { length }) => sum + length + 1, column - 1);
+    const precedingLines = source.text.split('\n').slice(0, line - 1);
+    const offset = precedingLines.reduce((sum, { length }) => sum + length + 1, column - 1);
     return { tokens: lex(source, { from, to: offset }), lexError: error };
   }
 }
@@ -52,35 +57,39 @@ function tokensUntil(source: Source, from: number, to: number) {
 class Parser {
   readonly #input: TokenReader;
   /** Whether blocks are written with braces. */
-  #braces = false;
+  #usesBraces = false;
   #inMacro = false;
   #hasLabels = false;
   #jumps: Algorithm['jumps'] = 'none';
   /** The fairness labels of the current routine, and the procedures that it calls. */
-  #plus: string[] = [];
-  #minus: string[] = [];
+  #strongLabels: string[] = [];
+  #unfairLabels: string[] = [];
   #calls = new Set<string>();
 
   constructor(tokens: readonly Token[]) {
     this.#input = new TokenReader(tokens);
   }
 
-  algorithm(isFair: boolean): Algorithm {
-    const { text: name } = this.#input.name('the name of the algorithm');
-    this.#braces = this.#input.accept('{');
-    const variables = this.#startsVariables() ? this.#variables() : [];
+  parseAlgorithm(isFair: boolean): Algorithm {
+    const { text: name } = this.#input.parseName('the name of the algorithm');
+    this.#usesBraces = this.#input.accept('{');
+    const variables = this.#startsVariables() ? this.#parseVariables() : [];
     const isUnterminated =
-      variables.at(-1)?.value !== undefined && !this.#input.is(';', -1) && !this.#input.is(',', -1);
+      variables.at(-1)?.value !== undefined &&
+      !this.#input.nextIs(';', -1) &&
+      !this.#input.nextIs(',', -1);
     const fairAfterValue =
-      isUnterminated && this.#input.is('fair') ? this.#input.peek() : undefined;
-    const definitions = this.#input.is('define') ? this.#definitions() : EMPTY_SNIPPET;
+      isUnterminated && this.#input.nextIs('fair') ? this.#input.peek() : undefined;
+    const definitions = this.#input.nextIs('define') ? this.#parseDefinitions() : EMPTY_SNIPPET;
     const macros: Macro[] = [];
-    while (this.#input.is('macro')) macros.push(this.#macro(macros));
+    while (this.#input.nextIs('macro')) macros.push(this.#parseMacro(macros));
     const procedures: Routine[] = [];
-    while (this.#input.is('procedure')) procedures.push(this.#procedure());
+    while (this.#input.nextIs('procedure')) procedures.push(this.#parseProcedure());
     const threads =
-      this.#input.is('process') || this.#input.is('fair') ? this.#processes() : this.#main();
-    this.#close('algorithm');
+      this.#input.nextIs('process') || this.#input.nextIs('fair')
+        ? this.#parseProcesses()
+        : this.#parseMain();
+    this.#expectBlockEnd('algorithm');
     return {
       name,
       isFair,
@@ -95,32 +104,32 @@ class Parser {
     };
   }
 
-  #relation(): Relation {
+  #parseRelation(): Relation {
     if (this.#input.accept('=')) return '=';
     if (this.#input.accept('\\in')) return '\\in';
     return this.#input.failExpected('= or \\in');
   }
 
   /** `begin` or `{`. */
-  #open(): void {
-    this.#input.expect(this.#braces ? '{' : 'begin');
+  #expectBlockStart(): void {
+    this.#input.expect(this.#usesBraces ? '{' : 'begin');
   }
 
   /** `end while` or `}`. */
-  #close(what: string): void {
-    if (this.#braces) {
-      this.#input.expect('}', `, which ends the ${what}`);
+  #expectBlockEnd(construct: string): void {
+    if (this.#usesBraces) {
+      this.#input.expect('}', `, which ends the ${construct}`);
       return;
     }
-    this.#input.expect('end', `, as in "end ${what}"`);
-    this.#input.expect(what, ` after "end"`);
+    this.#input.expect('end', `, as in "end ${construct}"`);
+    this.#input.expect(construct, ` after "end"`);
   }
 
-  #args(): Snippet[] {
+  #parseArgs(): Snippet[] {
     this.#input.expect('(');
     const args: Snippet[] = [];
-    if (!this.#input.is(')'))
-      do args.push(this.#input.expression('an argument'));
+    if (!this.#input.nextIs(')'))
+      do args.push(this.#input.parseExpression('an argument'));
       while (this.#input.accept(','));
     this.#input.expect(')');
     return args;
@@ -129,26 +138,26 @@ class Parser {
   // --- declarations
 
   #startsVariables(): boolean {
-    return this.#input.is('variable') || this.#input.is('variables');
+    return this.#input.nextIs('variable') || this.#input.nextIs('variables');
   }
 
-  #variables(): VariableDeclaration[] {
+  #parseVariables(): VariableDeclaration[] {
     if (!this.#startsVariables())
       this.#input.failExpected('"variables" or the beginning of the body');
-    this.#input.take();
+    this.#input.consume();
     const declarations: VariableDeclaration[] = [];
-    while (!this.#input.isOneOf(NO_SEMICOLON)) {
-      declarations.push(this.#declaration('the name of a variable'));
+    while (!this.#input.nextIsOneOf(SEMICOLON_OPTIONAL_BEFORE)) {
+      declarations.push(this.#parseDeclaration('the name of a variable'));
       this.#input.expectSeparator();
     }
     return declarations;
   }
 
-  #declaration(what: string): VariableDeclaration {
-    const at = this.#input.name(what);
-    const hasValue = this.#input.is('=') || this.#input.is('\\in');
-    const relation = hasValue ? this.#relation() : '=';
-    const value = hasValue ? this.#input.expression('a value') : undefined;
+  #parseDeclaration(expected: string): VariableDeclaration {
+    const at = this.#input.parseName(expected);
+    const hasValue = this.#input.nextIs('=') || this.#input.nextIs('\\in');
+    const relation = hasValue ? this.#parseRelation() : '=';
+    const value = hasValue ? this.#input.parseExpression('a value') : undefined;
     return { name: at.text, at, relation, value };
   }
 
@@ -166,43 +175,44 @@ class Parser {
     return declarations;
   }
 
-  #definitions(): Snippet {
+  #parseDefinitions(): Snippet {
     this.#input.expect('define');
-    if (this.#braces) this.#input.expect('{');
-    const snippet = this.#input.optionalExpression();
-    this.#close('define');
+    if (this.#usesBraces) this.#input.expect('{');
+    const snippet = this.#input.parseOptionalExpression();
+    this.#expectBlockEnd('define');
     this.#input.expectSemicolon();
     return snippet;
   }
 
-  #macro(known: readonly Macro[]): Macro {
+  #parseMacro(definedMacros: readonly Macro[]): Macro {
     const at = this.#input.expect('macro');
-    const name = this.#input.name('the name of the macro');
-    if (known.some((macro) => macro.name === name.text))
+    const name = this.#input.parseName('the name of the macro');
+    if (definedMacros.some((macro) => macro.name === name.text))
       this.#input.fail(`there is a macro ${name.text} already`, name);
     this.#input.expect('(');
     const params: string[] = [];
-    if (!this.#input.is(')'))
-      do params.push(this.#input.name('the name of a parameter').text);
+    if (!this.#input.nextIs(')'))
+      do params.push(this.#input.parseName('the name of a parameter').text);
       while (this.#input.accept(','));
     this.#input.expect(')');
     this.#inMacro = true;
-    const body = this.#body('macro');
+    const body = this.#parseBody('macro');
     this.#inMacro = false;
     return { name: name.text, at, params, body };
   }
 
-  #procedure(): Routine {
+  #parseProcedure(): Routine {
     const at = this.#input.expect('procedure');
-    const name = this.#input.name('the name of the procedure').text;
+    const name = this.#input.parseName('the name of the procedure').text;
     this.#input.expect('(');
     const params: VariableDeclaration[] = [];
-    if (!this.#input.is(')'))
-      do params.push(this.#declaration('the name of a parameter'));
+    if (!this.#input.nextIs(')'))
+      do params.push(this.#parseDeclaration('the name of a parameter'));
       while (this.#input.accept(','));
     this.#input.expect(')');
-    const variables = this.#input.is('begin') || this.#input.is('{') ? [] : this.#variables();
-    const [fixedParams, fixed] = [
+    const variables =
+      this.#input.nextIs('begin') || this.#input.nextIs('{') ? [] : this.#parseVariables();
+    const [checkedParams, checkedVariables] = [
       this.#requireSingleValue(params),
       this.#requireSingleValue(variables),
     ];
@@ -210,29 +220,30 @@ class Parser {
       kind: 'procedure',
       name,
       at,
-      params: fixedParams,
-      variables: fixed,
-      ...this.#routine(() => this.#body('procedure')),
+      params: checkedParams,
+      variables: checkedVariables,
+      ...this.#parseRoutine(() => this.#parseBody('procedure')),
     };
   }
 
-  #processes(): Process[] {
+  #parseProcesses(): Process[] {
     const processes: Process[] = [];
-    while (this.#input.is('process') || this.#input.is('fair')) {
+    while (this.#input.nextIs('process') || this.#input.nextIs('fair')) {
       let fairness: Fairness = 'unfair';
       if (this.#input.accept('fair')) fairness = this.#input.accept('+') ? 'sf' : 'wf';
-      if (fairness !== 'unfair' && !this.#input.is('process'))
+      if (fairness !== 'unfair' && !this.#input.nextIs('process'))
         this.#input.failExpected(
           '"process"; without processes, all is fair after --fair algorithm',
         );
       const at = this.#input.expect('process');
-      if (this.#braces) this.#input.expect('(');
-      const name = this.#input.name('the name of the process').text;
-      const relation = this.#relation();
-      const id = this.#input.expression('what identifies the process');
-      if (this.#braces) this.#input.expect(')');
-      const variables = this.#input.is('begin') || this.#input.is('{') ? [] : this.#variables();
-      const routine = this.#routine(() => this.#body('process'));
+      if (this.#usesBraces) this.#input.expect('(');
+      const name = this.#input.parseName('the name of the process').text;
+      const relation = this.#parseRelation();
+      const id = this.#input.parseExpression('what identifies the process');
+      if (this.#usesBraces) this.#input.expect(')');
+      const variables =
+        this.#input.nextIs('begin') || this.#input.nextIs('{') ? [] : this.#parseVariables();
+      const routine = this.#parseRoutine(() => this.#parseBody('process'));
       processes.push({
         kind: 'process',
         name,
@@ -248,55 +259,64 @@ class Parser {
     return processes;
   }
 
-  #main(): [Routine] {
+  #parseMain(): [Routine] {
     const at = this.#input.peek();
-    const routine = this.#routine(() => {
-      this.#open();
-      const statements = this.#statements();
-      if (this.#braces) this.#input.expect('}', ', which ends the body');
+    const routine = this.#parseRoutine(() => {
+      this.#expectBlockStart();
+      const statements = this.#parseStatements();
+      if (this.#usesBraces) this.#input.expect('}', ', which ends the body');
       return statements;
     });
     return [{ kind: 'main', name: '', at, params: [], variables: [], ...routine }];
   }
 
   /** Parses a body, and collects its fairness labels and calls. */
-  #routine(read: () => Statement[]) {
-    this.#plus = [];
-    this.#minus = [];
+  #parseRoutine(read: () => Statement[]) {
+    this.#strongLabels = [];
+    this.#unfairLabels = [];
     this.#calls = new Set();
     const body: Block = { statements: read(), steps: [] };
-    return { body, plus: this.#plus, minus: this.#minus, calls: [...this.#calls] };
+    return {
+      body,
+      strongLabels: this.#strongLabels,
+      unfairLabels: this.#unfairLabels,
+      calls: [...this.#calls],
+    };
   }
 
-  #body(what: string): Statement[] {
-    this.#open();
-    const statements = this.#statements();
-    this.#close(what);
+  #parseBody(construct: string): Statement[] {
+    this.#expectBlockStart();
+    const statements = this.#parseStatements();
+    this.#expectBlockEnd(construct);
     this.#input.accept(';');
     return statements;
   }
 
   // --- statements
 
-  #statements(): Statement[] {
+  #parseStatements(): Statement[] {
     const statements: Statement[] = [];
-    while (!(this.#braces ? this.#input.is('}') : this.#input.isOneOf(ENDS_STATEMENTS)))
-      statements.push(...this.#labelled());
+    while (!(this.#usesBraces ? this.#input.nextIs('}') : this.#input.nextIsOneOf(ENDS_STATEMENTS)))
+      statements.push(...this.#parseLabelledStatement());
     if (statements.length === 0)
       this.#input.failExpected('a statement; one that does nothing is "skip"');
     return statements;
   }
 
-  #block(): Block {
-    return { statements: this.#braces ? this.#labelled() : this.#statements(), steps: [] };
+  #parseBlock(): Block {
+    return {
+      statements: this.#usesBraces ? this.#parseLabelledStatement() : this.#parseStatements(),
+      steps: [],
+    };
   }
 
   /** Parses one statement, or a compound statement in braces. */
-  #labelled(): Statement[] {
-    const label = this.#label();
-    if (!this.#braces || !this.#input.is('{')) return [{ ...this.#statement(), label }];
-    this.#input.take();
-    const [first, ...rest] = this.#statements();
+  #parseLabelledStatement(): Statement[] {
+    const label = this.#parseLabel();
+    if (!this.#usesBraces || !this.#input.nextIs('{'))
+      return [{ ...this.#parseStatement(), label }];
+    this.#input.consume();
+    const [first, ...rest] = this.#parseStatements();
     this.#input.expect('}');
     this.#input.expectSemicolon();
     if (label !== undefined && first?.label !== undefined)
@@ -307,11 +327,11 @@ class Parser {
     return [{ ...(first as Statement), label: label ?? first?.label }, ...rest];
   }
 
-  #label(): string | undefined {
-    if (this.#input.peek().kind !== 'name' || !this.#input.is(':', 1)) return undefined;
-    if (this.#input.isOneOf(RESERVED)) return undefined;
-    const at = this.#input.take();
-    this.#input.take();
+  #parseLabel(): string | undefined {
+    if (this.#input.peek().kind !== 'name' || !this.#input.nextIs(':', 1)) return undefined;
+    if (this.#input.nextIsOneOf(RESERVED)) return undefined;
+    const at = this.#input.consume();
+    this.#input.consume();
     if (this.#inMacro)
       this.#input.fail('a macro cannot have labels: put them where it is called', at);
     if (RESERVED_LABELS.has(at.text))
@@ -320,169 +340,169 @@ class Parser {
         at,
       );
     this.#hasLabels = true;
-    if (this.#input.accept('+')) this.#plus.push(at.text);
-    else if (this.#input.accept('-')) this.#minus.push(at.text);
+    if (this.#input.accept('+')) this.#strongLabels.push(at.text);
+    else if (this.#input.accept('-')) this.#unfairLabels.push(at.text);
     return at.text;
   }
 
-  #statement(): Statement {
+  #parseStatement(): Statement {
     const at = this.#input.peek();
     switch (at.kind === 'name' ? at.text : '') {
       case 'if':
-        this.#input.take();
-        return this.#if(at);
+        this.#input.consume();
+        return this.#parseIf(at);
       case 'either':
-        return this.#either();
+        return this.#parseEither();
       case 'while':
-        return this.#while();
+        return this.#parseWhile();
       case 'with':
-        this.#input.take();
-        return this.#with(this.#braces ? this.#input.expect('(') : at);
+        this.#input.consume();
+        return this.#parseWith(this.#usesBraces ? this.#input.expect('(') : at);
       case 'when':
       case 'await':
-        return this.#simple('await');
+        return this.#parseExpressionStatement('await');
       case 'print':
-        return this.#simple('print');
+        return this.#parseExpressionStatement('print');
       case 'assert':
-        return this.#simple('assert');
+        return this.#parseExpressionStatement('assert');
       case 'skip':
       case 'return':
-        this.#input.take();
+        this.#input.consume();
         this.#input.expectSemicolon();
         return { kind: at.text as 'skip' | 'return', at };
       case 'call':
-        return this.#call();
+        return this.#parseCall();
       case 'goto': {
-        const to = this.#goto();
+        const to = this.#parseGoto();
         this.#input.expectSemicolon();
         return { kind: 'goto', at, to };
       }
       default:
-        return this.#input.is('(', 1) ? this.#macroCall() : this.#assign();
+        return this.#input.nextIs('(', 1) ? this.#parseMacroCall() : this.#parseAssign();
     }
   }
 
-  #simple(kind: 'await' | 'print' | 'assert'): Statement {
-    const at = this.#input.take();
-    const value = this.#input.expression('an expression');
+  #parseExpressionStatement(kind: 'await' | 'print' | 'assert'): Statement {
+    const at = this.#input.consume();
+    const value = this.#input.parseExpression('an expression');
     this.#input.expectSemicolon();
     return { kind, at, value };
   }
 
   /** A test, in parentheses where blocks have braces. */
-  #test(then: string): Snippet {
-    if (this.#braces) this.#input.expect('(');
-    const test = this.#input.expression('a condition');
-    this.#input.expect(this.#braces ? ')' : then);
+  #parseCondition(closingKeyword: string): Snippet {
+    if (this.#usesBraces) this.#input.expect('(');
+    const test = this.#input.parseExpression('a condition');
+    this.#input.expect(this.#usesBraces ? ')' : closingKeyword);
     return test;
   }
 
-  #if(at: Token): Statement {
-    const test = this.#test('then');
-    const whenTrue = this.#block();
+  #parseIf(at: Token): Statement {
+    const test = this.#parseCondition('then');
+    const whenTrue = this.#parseBlock();
     let whenFalse: Block = { statements: [], steps: [] };
     const elsif = this.#input.peek();
-    if (!this.#braces && this.#input.accept('elsif'))
+    if (!this.#usesBraces && this.#input.accept('elsif'))
       return {
         kind: 'if',
         at,
         test,
-        blocks: [whenTrue, { statements: [this.#if(elsif)], steps: [] }],
+        blocks: [whenTrue, { statements: [this.#parseIf(elsif)], steps: [] }],
       };
-    if (this.#input.accept('else')) whenFalse = this.#block();
-    if (!this.#braces) {
-      this.#close('if');
+    if (this.#input.accept('else')) whenFalse = this.#parseBlock();
+    if (!this.#usesBraces) {
+      this.#expectBlockEnd('if');
       this.#input.expectSemicolon();
     }
     return { kind: 'if', at, test, blocks: [whenTrue, whenFalse] };
   }
 
-  #either(): Statement {
-    const at = this.#input.take();
-    const blocks = [this.#block()];
-    while (this.#input.accept('or')) blocks.push(this.#block());
+  #parseEither(): Statement {
+    const at = this.#input.consume();
+    const blocks = [this.#parseBlock()];
+    while (this.#input.accept('or')) blocks.push(this.#parseBlock());
     if (blocks.length === 1)
       this.#input.failExpected('"or": an "either" needs at least two branches');
-    if (!this.#braces) {
-      this.#close('either');
+    if (!this.#usesBraces) {
+      this.#expectBlockEnd('either');
       this.#input.expectSemicolon();
     }
     return { kind: 'either', at, blocks };
   }
 
-  #while(): Statement {
-    const at = this.#input.take();
-    const test = this.#test('do');
-    const body = this.#block();
-    if (!this.#braces) {
-      this.#close('while');
+  #parseWhile(): Statement {
+    const at = this.#input.consume();
+    const test = this.#parseCondition('do');
+    const body = this.#parseBlock();
+    if (!this.#usesBraces) {
+      this.#expectBlockEnd('while');
       this.#input.expectSemicolon();
     }
     return { kind: 'while', at, test, blocks: [body] };
   }
 
   /** @param at the token before the name, whose location the official translator reports */
-  #with(at: Token): StatementOf<'with'> {
-    const { text: name } = this.#input.name('a name');
-    const relation = this.#relation();
-    const value = this.#input.expression('a value');
+  #parseWith(at: Token): StatementOf<'with'> {
+    const { text: name } = this.#input.parseName('a name');
+    const relation = this.#parseRelation();
+    const value = this.#input.parseExpression('a value');
     const separator = this.#input.peek();
-    const isLast = this.#braces && this.#input.is(')');
+    const isLast = this.#usesBraces && this.#input.nextIs(')');
     if (!isLast) this.#input.expectSeparator();
     let body: Block;
-    if (isLast || (this.#braces && this.#input.is(')'))) {
-      this.#input.take();
-      body = this.#block();
-    } else if (!this.#braces && this.#input.accept('do')) {
-      body = this.#block();
-      this.#close('with');
+    if (isLast || (this.#usesBraces && this.#input.nextIs(')'))) {
+      this.#input.consume();
+      body = this.#parseBlock();
+    } else if (!this.#usesBraces && this.#input.accept('do')) {
+      body = this.#parseBlock();
+      this.#expectBlockEnd('with');
       this.#input.expectSemicolon();
-    } else body = { statements: [this.#with(separator)], steps: [] };
+    } else body = { statements: [this.#parseWith(separator)], steps: [] };
     return { kind: 'with', at, name, relation, value, blocks: [body] };
   }
 
-  #call(): Statement {
-    const at = this.#input.take();
-    const { text: name } = this.#input.name('the name of a procedure');
-    const args = this.#args();
+  #parseCall(): Statement {
+    const at = this.#input.consume();
+    const { text: name } = this.#input.parseName('the name of a procedure');
+    const args = this.#parseArgs();
     this.#input.expectSemicolon();
     if (!this.#inMacro) this.#calls.add(name);
-    let after: StatementOf<'call'>['after'] = 'next';
-    if (this.#input.accept('return')) after = 'return';
-    else if (this.#input.is('goto')) after = { to: this.#goto() };
-    if (after !== 'next') this.#input.expectSemicolon();
-    return { kind: 'call', at, name, args, after };
+    let followedBy: StatementOf<'call'>['followedBy'] = 'next';
+    if (this.#input.accept('return')) followedBy = 'return';
+    else if (this.#input.nextIs('goto')) followedBy = { to: this.#parseGoto() };
+    if (followedBy !== 'next') this.#input.expectSemicolon();
+    return { kind: 'call', at, name, args, followedBy };
   }
 
-  #goto(): string {
+  #parseGoto(): string {
     this.#input.expect('goto');
-    const { text: to } = this.#input.name('a label');
+    const { text: to } = this.#input.parseName('a label');
     this.#jumps = to === 'Done' || this.#jumps === 'done' ? 'done' : 'some';
     return to;
   }
 
-  #macroCall(): Statement {
-    const at = this.#input.name('a statement');
-    const args = this.#args();
+  #parseMacroCall(): Statement {
+    const at = this.#input.parseName('a statement');
+    const args = this.#parseArgs();
     this.#input.expectSemicolon();
     return { kind: 'macro', at, name: at.text, args };
   }
 
-  #assign(): Statement {
+  #parseAssign(): Statement {
     const at = this.#input.peek();
     const assignments: PlusCalAssignment[] = [];
     do {
-      const { text: name } = this.#input.name('a statement');
-      const part = this.#input.optionalExpression();
-      if (!this.#input.is(':='))
+      const { text: name } = this.#input.parseName('a statement');
+      const subscript = this.#input.parseOptionalExpression();
+      if (!this.#input.nextIs(':='))
         this.#input.fail(
-          this.#input.is(';') || part.flat().some(({ text }) => text === '=')
+          this.#input.nextIs(';') || subscript.flat().some(({ text }) => text === '=')
             ? `this is no statement: an assignment has :=, as in ${name} := 1`
             : `expected := after "${name}", found "${this.#input.peek().text}"`,
-          part.length === 0 ? this.#input.peek() : at,
+          subscript.length === 0 ? this.#input.peek() : at,
         );
-      this.#input.take();
-      assignments.push({ name, part, value: this.#input.expression('a value') });
+      this.#input.consume();
+      assignments.push({ name, subscript, value: this.#input.parseExpression('a value') });
     } while (this.#input.accept('||'));
     this.#input.expectSemicolon();
     return { kind: 'assign', at, assignments };

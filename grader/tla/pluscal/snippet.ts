@@ -5,7 +5,7 @@
  */
 import type { Token } from '../syntax/lex.ts';
 
-export interface SourceWord {
+export interface SnippetToken {
   /** The source text; a string includes its quotes. */
   readonly text: string;
   /** Counted from 0, with tabs expanded to multiples of 8. */
@@ -14,28 +14,28 @@ export interface SourceWord {
   readonly kind: 'name' | 'builtin' | 'string' | 'symbol';
 }
 
-type Line = readonly SourceWord[];
+type Line = readonly SnippetToken[];
 
-/** Lines of words, the first of which starts in column 0. Lines between may be empty. */
+/** Lines of tokens, the first of which starts in column 0. Lines between may be empty. */
 export type Snippet = readonly Line[];
 
 export const EMPTY_SNIPPET: Snippet = [];
 
-const blanks = (count: number) => ' '.repeat(Math.max(0, count));
+const spaces = (count: number) => ' '.repeat(Math.max(0, count));
 
-const endOf = ({ column, text }: SourceWord) => column + text.length;
+const endOf = ({ column, text }: SnippetToken) => column + text.length;
 
-const shifted = (line: Line, by: number): SourceWord[] =>
-  line.map((word) => ({ ...word, column: word.column + by }));
+const shiftLine = (line: Line, delta: number): SnippetToken[] =>
+  line.map((token) => ({ ...token, column: token.column + delta }));
 
 function flushLeft(lines: Snippet): Snippet {
   const margin = Math.min(...lines.flatMap(([first]) => first?.column ?? []));
-  return lines.map((line) => shifted(line, -margin));
+  return lines.map((line) => shiftLine(line, -margin));
 }
 
 export function snippetOf(tokens: readonly Token[]): Snippet {
   const firstLine = tokens[0]?.line ?? 0;
-  const lines: SourceWord[][] = [];
+  const lines: SnippetToken[][] = [];
   for (const { source, line, indent, kind, offset, endOffset } of tokens) {
     while (lines.length <= line - firstLine) lines.push([]);
     lines.at(-1)?.push({
@@ -47,13 +47,13 @@ export function snippetOf(tokens: readonly Token[]): Snippet {
   return flushLeft(lines);
 }
 
-const WORD = /"[^"]*"|\\?\w+|<<|>>|\|->|\S/g;
+const TOKEN = /"[^"]*"|\\?\w+|<<|>>|\|->|\S/g;
 
 /** A snippet of generated code. */
-export function generated(...lines: readonly string[]): Snippet {
+export function generateSnippet(...lines: readonly string[]): Snippet {
   return flushLeft(
     lines.map((line) =>
-      [...line.matchAll(WORD)].map(({ 0: text, index }) => ({
+      [...line.matchAll(TOKEN)].map(({ 0: text, index }) => ({
         text,
         column: index,
         kind:
@@ -73,9 +73,9 @@ export function textOf(snippet: Snippet): string[] {
   return snippet.map((line) => {
     let text = '';
     let end = 0;
-    for (const word of line) {
-      text += blanks(word.column - end) + word.text;
-      end = endOf(word);
+    for (const token of line) {
+      text += spaces(token.column - end) + token.text;
+      end = endOf(token);
     }
     return text;
   });
@@ -83,17 +83,17 @@ export function textOf(snippet: Snippet): string[] {
 
 /** Joins the parts into lines. A snippet's continuation lines are indented to where it begins. */
 export function join(...parts: readonly (string | Snippet)[]): string[] {
-  const done: string[] = [];
+  const finishedLines: string[] = [];
   let current = '';
   for (const part of parts) {
     const lines = typeof part === 'string' ? [part] : textOf(part);
-    const indent = blanks(current.length);
+    const indent = spaces(current.length);
     for (const [index, line] of lines.entries()) {
-      if (index > 0) done.push(current);
+      if (index > 0) finishedLines.push(current);
       current = index > 0 ? indent + line : current + line;
     }
   }
-  return [...done, current];
+  return [...finishedLines, current];
 }
 
 /** Appends `next` to `snippet`, with `gap` spaces in between. */
@@ -104,47 +104,47 @@ export function concat(snippet: Snippet, next: Snippet, gap = 0): Snippet {
   if (first === undefined) return snippet;
   const end = Math.max(0, ...last.map(endOf)) + gap;
   const aligner = new LineAligner(next);
-  for (const word of first) aligner.note(word, word.column + end);
+  for (const token of first) aligner.recordColumn(token, token.column + end);
   const lines = rest.map((line, index) => {
-    const by = aligner.shiftOf(index + 1);
-    for (const word of line) aligner.note(word, word.column + by);
-    return shifted(line, by);
+    const delta = aligner.shiftOf(index + 1);
+    for (const token of line) aligner.recordColumn(token, token.column + delta);
+    return shiftLine(line, delta);
   });
-  return [...snippet.slice(0, -1), [...last, ...shifted(first, end)], ...lines];
+  return [...snippet.slice(0, -1), [...last, ...shiftLine(first, end)], ...lines];
 }
 
-/** The snippet without its first word. */
-export function withoutFirst([first = [], ...rest]: Snippet): Snippet {
+/** The snippet without its first token. */
+export function dropFirstToken([first = [], ...rest]: Snippet): Snippet {
   const lines = [first.slice(1), ...rest];
-  const from = lines.findIndex((line) => line.length > 0);
-  return from < 0 ? EMPTY_SNIPPET : flushLeft(lines.slice(from));
+  const firstNonEmpty = lines.findIndex((line) => line.length > 0);
+  return firstNonEmpty < 0 ? EMPTY_SNIPPET : flushLeft(lines.slice(firstNonEmpty));
 }
 
-/** The words that may be variables, which excludes strings, field names and bound names. */
-function freeWords(snippet: Snippet): Set<SourceWord> {
-  const words = snippet.flat();
-  const free = new Set<SourceWord>();
-  for (let at = 0; at < words.length; at++) {
-    const word = words[at] as SourceWord;
-    const afterName = words[at + 2]?.text ?? '';
-    if (word.text === '.') at++;
-    else if ((word.text === '[' || word.text === ',') && [':', '|->', '↦'].includes(afterName))
-      at += 2;
-    else if (word.kind !== 'string') free.add(word);
+/** The tokens that may be variables, which excludes strings, field names and bound names. */
+function freeTokens(snippet: Snippet): Set<SnippetToken> {
+  const tokens = snippet.flat();
+  const candidates = new Set<SnippetToken>();
+  for (let index = 0; index < tokens.length; index++) {
+    const token = tokens[index] as SnippetToken;
+    const afterName = tokens[index + 2]?.text ?? '';
+    if (token.text === '.') index++;
+    else if ((token.text === '[' || token.text === ',') && [':', '|->', '↦'].includes(afterName))
+      index += 2;
+    else if (token.kind !== 'string') candidates.add(token);
   }
-  return free;
+  return candidates;
 }
 
-export function namesIn(snippet: Snippet): SourceWord[] {
-  return [...freeWords(snippet)].filter(({ kind }) => kind === 'name' || kind === 'builtin');
+export function namesIn(snippet: Snippet): SnippetToken[] {
+  return [...freeTokens(snippet)].filter(({ kind }) => kind === 'name' || kind === 'builtin');
 }
 
-/** The word above that a line is aligned with, if any: when it moves, so does the line. */
-function anchorOf(snippet: Snippet, index: number): SourceWord | undefined {
+/** The token above that a line is aligned with, if any: when it moves, so does the line. */
+function anchorOf(snippet: Snippet, index: number): SnippetToken | undefined {
   const column = snippet[index]?.[0]?.column;
   if (column === undefined) return undefined;
-  for (let above = index - 1; above >= 0; above--) {
-    const anchor = snippet[above]?.findLast((word) => word.column <= column);
+  for (let row = index - 1; row >= 0; row--) {
+    const anchor = snippet[row]?.findLast((token) => token.column <= column);
     if (anchor !== undefined) return anchor;
   }
   return undefined;
@@ -153,7 +153,7 @@ function anchorOf(snippet: Snippet, index: number): SourceWord | undefined {
 /** Shifts the lines of a snippet by as much as their anchors have moved. */
 class LineAligner {
   readonly #snippet: Snippet;
-  readonly #columns = new Map<SourceWord, number>();
+  readonly #columns = new Map<SnippetToken, number>();
 
   constructor(snippet: Snippet) {
     this.#snippet = snippet;
@@ -163,65 +163,66 @@ class LineAligner {
   shiftOf(index: number): number {
     const anchor = anchorOf(this.#snippet, index);
     if (anchor === undefined) return 0;
-    const by = (this.#columns.get(anchor) ?? anchor.column) - anchor.column;
-    return Math.max(by, -(this.#snippet[index]?.[0]?.column ?? 0));
+    const delta = (this.#columns.get(anchor) ?? anchor.column) - anchor.column;
+    return Math.max(delta, -(this.#snippet[index]?.[0]?.column ?? 0));
   }
 
-  note(word: SourceWord, column: number): void {
-    this.#columns.set(word, column);
+  recordColumn(token: SnippetToken, column: number): void {
+    this.#columns.set(token, column);
   }
 }
 
 /**
  * Substitutes snippets for names. With `parentheses`, a replacement is parenthesized unless it is a
- * single word or replaces the whole snippet.
+ * single token or replaces the whole snippet.
  */
 export function substitute(
   snippet: Snippet,
   replacements: ReadonlyMap<string, Snippet>,
   { parentheses }: { readonly parentheses: boolean },
 ): Snippet {
-  const free = freeWords(snippet);
-  const replaced = (word: SourceWord) => (free.has(word) ? replacements.get(word.text) : undefined);
-  const [only, ...others] = snippet.flat();
-  if (only === undefined) return snippet;
-  if (others.length === 0) return replaced(only) ?? snippet;
+  const candidates = freeTokens(snippet);
+  const replacementOf = (token: SnippetToken) =>
+    candidates.has(token) ? replacements.get(token.text) : undefined;
+  const [firstToken, ...others] = snippet.flat();
+  if (firstToken === undefined) return snippet;
+  if (others.length === 0) return replacementOf(firstToken) ?? snippet;
 
   const aligner = new LineAligner(snippet);
-  const lines: SourceWord[][] = [];
+  const lines: SnippetToken[][] = [];
   for (const [index, line] of snippet.entries()) {
-    let by = aligner.shiftOf(index);
-    let current: SourceWord[] = [];
+    let delta = aligner.shiftOf(index);
+    let current: SnippetToken[] = [];
     lines.push(current);
-    for (const word of line) {
-      const column = word.column + by;
-      aligner.note(word, column);
-      const replacement = replaced(word);
+    for (const token of line) {
+      const column = token.column + delta;
+      aligner.recordColumn(token, column);
+      const replacement = replacementOf(token);
       if (replacement === undefined) {
-        current.push({ ...word, column });
+        current.push({ ...token, column });
         continue;
       }
-      const isWord = replacement.flat().length === 1;
-      const open = parentheses && !isWord;
-      if (open) current.push({ text: '(', column, kind: 'symbol' });
+      const isSingleToken = replacement.flat().length === 1;
+      const needsParentheses = parentheses && !isSingleToken;
+      if (needsParentheses) current.push({ text: '(', column, kind: 'symbol' });
       const inner = new LineAligner(replacement);
-      for (const [row, words] of replacement.entries()) {
+      for (const [row, tokens] of replacement.entries()) {
         if (row > 0) {
           current = [];
           lines.push(current);
         }
-        const shift = row === 0 ? column + (open ? 1 : 0) : inner.shiftOf(row);
-        for (const next of words) {
-          inner.note(next, next.column + shift);
+        const shift = row === 0 ? column + (needsParentheses ? 1 : 0) : inner.shiftOf(row);
+        for (const next of tokens) {
+          inner.recordColumn(next, next.column + shift);
           current.push({ ...next, column: next.column + shift });
         }
       }
-      let end = endOf(current.at(-1) as SourceWord);
-      if (open) {
+      let end = endOf(current.at(-1) as SnippetToken);
+      if (needsParentheses) {
         current.push({ text: ')', column: end, kind: 'symbol' });
         end++;
       }
-      by = end - endOf(word);
+      delta = end - endOf(token);
     }
   }
   return lines;

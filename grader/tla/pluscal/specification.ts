@@ -3,10 +3,10 @@
  */
 import { TlaError } from '../errors.ts';
 import { ActionWriter, indent, needsParentheses, withPrimesAndSelf } from './actions.ts';
-import { ControlFlow, initialValue, isTrue, startOf } from './control-flow.ts';
+import { ControlFlow, firstLabelOf, initialValue, isTrue } from './control-flow.ts';
 import { fairnessConjunct } from './fairness.ts';
 import { fairnessOf, type TranslationOptions } from './options.ts';
-import { concat, generated, join, type Snippet, textOf } from './snippet.ts';
+import { concat, generateSnippet, join, type Snippet, textOf } from './snippet.ts';
 import {
   type Algorithm,
   type Block,
@@ -20,16 +20,16 @@ import {
 export const LINE_WIDTH = 78;
 
 /** The optional parts of a translation. An algorithm that is one infinite loop needs neither. */
-export interface TranslationParts {
+export interface TranslationFeatures {
   readonly pc: boolean;
-  readonly end: boolean;
+  readonly canTerminate: boolean;
 }
 
-export function featuresOf(algorithm: Algorithm): TranslationParts {
+export function featuresOf(algorithm: Algorithm): TranslationFeatures {
   const { threads, procedures, jumps } = algorithm;
   const shapes = threads.map(({ body }) => shapeOf(body));
   const hasFairLabels = [...threads, ...procedures].some(
-    ({ plus, minus }) => plus.length + minus.length > 0,
+    ({ strongLabels, unfairLabels }) => strongLabels.length + unfairLabels.length > 0,
   );
   return {
     pc:
@@ -37,16 +37,16 @@ export function featuresOf(algorithm: Algorithm): TranslationParts {
       procedures.length > 0 ||
       hasFairLabels ||
       shapes.some((shape) => shape !== 'one loop'),
-    end: jumps === 'done' || shapes.every((shape) => shape === 'ends'),
+    canTerminate: jumps === 'done' || shapes.every((shape) => shape === 'ends'),
   };
 }
 
 function shapeOf({ steps }: Block): 'ends' | 'loops' | 'one loop' {
   const [step, second] = steps;
-  const [loop, after] = step?.statements ?? [];
+  const [loop, afterLoop] = step?.statements ?? [];
   if (
     second ||
-    after ||
+    afterLoop ||
     loop?.kind !== 'while' ||
     !isTrue(loop.test) ||
     loop.test.flat().length > 1
@@ -68,7 +68,7 @@ export function writeSpecification(
 const INIT = 'Init == ';
 const NEXT = 'Next == ';
 const SPEC = 'Spec == /\\ ';
-const SELF = generated('self');
+const SELF = generateSnippet('self');
 
 const isProcessSet = ({ relation }: Process) => relation === '\\in';
 
@@ -76,13 +76,13 @@ class SpecificationWriter {
   readonly #algorithm: Algorithm;
   readonly #options: TranslationOptions;
   readonly #width: number;
-  readonly #features: TranslationParts;
+  readonly #features: TranslationFeatures;
   readonly #processes: readonly Process[];
   readonly #isMultiprocess: boolean;
   /** Variables of the algorithm, and those of its procedures and processes. */
-  readonly #global: readonly string[];
+  readonly #globalVariables: readonly string[];
   readonly #routineVariables: readonly string[];
-  readonly #local: ReadonlySet<string>;
+  readonly #localVariables: ReadonlySet<string>;
 
   constructor(algorithm: Algorithm, options: TranslationOptions, pcLast: boolean) {
     const { variables, procedures, threads } = algorithm;
@@ -95,7 +95,7 @@ class SpecificationWriter {
     const names = (declarations: readonly VariableDeclaration[]) =>
       declarations.map(({ name }) => name);
     const pc = this.#features.pc ? ['pc'] : [];
-    this.#global = [
+    this.#globalVariables = [
       ...(pcLast ? [] : pc),
       ...names(variables),
       ...(pcLast ? pc : []),
@@ -112,29 +112,29 @@ class SpecificationWriter {
     const processSetVariables = this.#processes
       .filter(isProcessSet)
       .flatMap((process) => names(process.variables));
-    this.#local = new Set(
+    this.#localVariables = new Set(
       this.#isMultiprocess ? [...procedureVariables, ...processSetVariables] : [],
     );
   }
 
   lines(): string[] {
     return [
-      ...this.#variables(),
-      ...this.#processSet(),
-      ...this.#init(),
-      ...this.#actions(),
-      ...this.#next(),
-      ...this.#spec(),
-      ...this.#termination(),
+      ...this.#writeVariables(),
+      ...this.#writeProcSet(),
+      ...this.#writeInit(),
+      ...this.#writeActions(),
+      ...this.#writeNext(),
+      ...this.#writeSpec(),
+      ...this.#writeTermination(),
     ];
   }
 
   // --- variables
 
-  #variables(): string[] {
+  #writeVariables(): string[] {
     const { definitions, variables, procedures, threads, name } = this.#algorithm;
-    const all = [...this.#global, ...this.#routineVariables];
-    if (all.length === 0)
+    const allVariables = [...this.#globalVariables, ...this.#routineVariables];
+    if (allVariables.length === 0)
       throw new TlaError(
         'meaning',
         `${name} has no variables, so there is nothing that it could do`,
@@ -143,24 +143,24 @@ class SpecificationWriter {
     const routines = [...procedures, ...threads];
     const declared = [
       ...variables,
-      ...routines.flatMap((own) => [...own.params, ...own.variables]),
+      ...routines.flatMap((routine) => [...routine.params, ...routine.variables]),
     ];
     const needsDefaultValue = declared.some(({ value }) => value === undefined);
     const declarations =
       definitions.length === 0
-        ? this.#declare(all)
+        ? this.#declare(allVariables)
         : [
-            ...this.#declare(this.#global),
+            ...this.#declare(this.#globalVariables),
             '',
             '(* define statement *)',
             ...textOf(definitions),
             '',
             ...this.#declare(this.#routineVariables),
           ];
-    const tuple = this.#wrapNames('vars == << ', all);
+    const tuple = this.#wrapNames('vars == << ', allVariables);
     const last = tuple.pop() ?? '';
-    const isFull = last.length + 4 > this.#width;
-    const end = isFull ? [last, `${indent('vars =='.length)} >>`] : [`${last} >>`];
+    const isLineFull = last.length + 4 > this.#width;
+    const end = isLineFull ? [last, `${indent('vars =='.length)} >>`] : [`${last} >>`];
     return [
       ...(needsDefaultValue ? ['CONSTANT defaultInitValue'] : []),
       ...declarations,
@@ -191,7 +191,7 @@ class SpecificationWriter {
     return [...lines, line];
   }
 
-  #processSet(): string[] {
+  #writeProcSet(): string[] {
     if (!this.#isMultiprocess) return [];
     const sets = this.#processes.flatMap((process, index) => {
       const [open, close] = isProcessSet(process) ? ['(', ')'] : ['{', '}'];
@@ -202,13 +202,13 @@ class SpecificationWriter {
 
   // --- Init
 
-  #init(): string[] {
+  #writeInit(): string[] {
     const { variables, procedures } = this.#algorithm;
     const conjuncts = [
       ...(variables.length > 0 ? ['(* Global variables *)'] : []),
-      ...variables.flatMap((declaration) => this.#initial(declaration)),
-      ...procedures.flatMap((procedure) => this.#initialOfProcedure(procedure)),
-      ...this.#processes.flatMap((process) => this.#initialOfProcess(process)),
+      ...variables.flatMap((declaration) => this.#initVariable(declaration)),
+      ...procedures.flatMap((procedure) => this.#initProcedure(procedure)),
+      ...this.#processes.flatMap((process) => this.#initProcess(process)),
       ...(procedures.length === 0
         ? []
         : [
@@ -216,7 +216,7 @@ class SpecificationWriter {
               ? '/\\ stack = [self \\in ProcSet |-> << >>]'
               : '/\\ stack = << >>',
           ]),
-      ...(this.#features.pc ? this.#initialPc() : []),
+      ...(this.#features.pc ? this.#initPc() : []),
     ];
     return [
       ...conjuncts.map((line, index) => (index === 0 ? INIT : indent(INIT.length)) + line),
@@ -224,29 +224,29 @@ class SpecificationWriter {
     ];
   }
 
-  #initial(declaration: VariableDeclaration): string[] {
+  #initVariable(declaration: VariableDeclaration): string[] {
     const { name, relation } = declaration;
     const value = initialValue(declaration);
     const [open, close] = needsParentheses(value) ? ['(', ')'] : ['', ''];
     return join(`/\\ ${name} ${relation} ${open}`, value, close);
   }
 
-  #initialOfProcedure({ name, params, variables }: Routine): string[] {
+  #initProcedure({ name, params, variables }: Routine): string[] {
     const declarations = [...params, ...variables];
     if (declarations.length === 0) return [];
     const lines = declarations.flatMap((declaration) =>
       this.#isMultiprocess
         ? join(
             `/\\ ${declaration.name} = [ self \\in ProcSet |-> `,
-            this.#forProcess(initialValue(declaration), SELF),
+            this.#subscriptLocals(initialValue(declaration), SELF),
             ']',
           )
-        : this.#initial(declaration),
+        : this.#initVariable(declaration),
     );
     return [`(* Procedure ${name} *)`, ...lines];
   }
 
-  #initialOfProcess(process: Process): string[] {
+  #initProcess(process: Process): string[] {
     const { name, variables, id } = process;
     if (variables.length === 0) return [];
     const lines = variables.flatMap((declaration) => {
@@ -254,24 +254,28 @@ class SpecificationWriter {
       const start = `/\\ ${declaration.name} `;
       if (!isProcessSet(process)) return join(`${start}${declaration.relation} `, value);
       if (declaration.relation === '=')
-        return join(`${start}= [self \\in `, id, ' |-> ', this.#forProcess(value, SELF), ']');
+        return join(`${start}= [self \\in `, id, ' |-> ', this.#subscriptLocals(value, SELF), ']');
       // The set is the same for all processes, so any one of them will do.
-      const any = concat(concat(generated('CHOOSE self \\in'), id, 2), generated(': TRUE'), 1);
-      return join(`${start}\\in [`, id, ' -> ', this.#forProcess(value, any), ']');
+      const anyProcess = concat(
+        concat(generateSnippet('CHOOSE self \\in'), id, 2),
+        generateSnippet(': TRUE'),
+        1,
+      );
+      return join(`${start}\\in [`, id, ' -> ', this.#subscriptLocals(value, anyProcess), ']');
     });
     return [`(* Process ${name} *)`, ...lines];
   }
 
-  #forProcess(value: Snippet, self: Snippet): Snippet {
-    return withPrimesAndSelf(value, new Set(), this.#local, self);
+  #subscriptLocals(value: Snippet, self: Snippet): Snippet {
+    return withPrimesAndSelf(value, new Set(), this.#localVariables, self);
   }
 
-  #initialPc(): string[] {
+  #initPc(): string[] {
     const { threads } = this.#algorithm;
-    const [only] = threads;
-    if (!this.#isMultiprocess) return [`/\\ pc = "${startOf((only as Routine).body)}"`];
+    const [firstThread] = threads;
+    if (!this.#isMultiprocess) return [`/\\ pc = "${firstLabelOf((firstThread as Routine).body)}"`];
     const start = '/\\ pc = [self \\in ProcSet |-> ';
-    if (threads.length === 1) return [`${start}"${startOf((only as Routine).body)}"]`];
+    if (threads.length === 1) return [`${start}"${firstLabelOf((firstThread as Routine).body)}"]`];
     const cases = `${start}CASE `;
     return this.#processes.flatMap((process, index) => {
       const prefix = index === 0 ? cases : `${indent(cases.length - 3)}[] `;
@@ -279,14 +283,14 @@ class SpecificationWriter {
       return join(
         `${prefix}self ${process.relation} `,
         process.id,
-        ` -> "${startOf(process.body)}"${end}`,
+        ` -> "${firstLabelOf(process.body)}"${end}`,
       );
     });
   }
 
   // --- actions and Next
 
-  #actions(): string[] {
+  #writeActions(): string[] {
     const { procedures, threads } = this.#algorithm;
     const flow = new ControlFlow(procedures, this.#features.pc);
     return [...procedures, ...(threads as readonly Routine[])].flatMap((routine) => {
@@ -295,15 +299,15 @@ class SpecificationWriter {
       const argument = this.#isMultiprocess && !isSingleProcess ? '(self)' : '';
       const self = isSingleProcess ? process.id : SELF;
       const writer = new ActionWriter({
-        variables: [...this.#global, ...this.#routineVariables],
-        local: this.#local,
+        variables: [...this.#globalVariables, ...this.#routineVariables],
+        local: this.#localVariables,
         lineWidth: this.#width,
         self: this.#isMultiprocess ? self : undefined,
       });
       const steps = flow.actions(routine);
       const name = routine.kind === 'main' ? 'Next' : routine.name;
       const actions = steps.flatMap((step) =>
-        writer.action((this.#features.pc ? step.label : name) + argument, step),
+        writer.writeAction((this.#features.pc ? step.label : name) + argument, step),
       );
       if (routine.kind === 'main' || !this.#features.pc) return actions;
       const labels = steps.map(({ label }) => label + argument);
@@ -325,10 +329,10 @@ class SpecificationWriter {
     return [...lines, line];
   }
 
-  #next(): string[] {
+  #writeNext(): string[] {
     if (!this.#features.pc && !this.#isMultiprocess) return [];
     const { procedures, threads } = this.#algorithm;
-    const ends = this.#features.end && !this.#options.noDoneDisjunct;
+    const hasTerminating = this.#features.canTerminate && !this.#options.noDoneDisjunct;
     const terminating = this.#isMultiprocess
       ? [
           'Terminating == /\\ \\A self \\in ProcSet: pc[self] = "Done"',
@@ -338,7 +342,7 @@ class SpecificationWriter {
     const names = this.#isMultiprocess
       ? this.#processes.filter((process) => !isProcessSet(process)).map(({ name }) => name)
       : [...procedures.map(({ name }) => name), ...this.#labels(threads[0] as Routine)];
-    const or = `${indent(NEXT.length + 2)} \\/ `;
+    const disjunctPrefix = `${indent(NEXT.length + 2)} \\/ `;
     const parts: ((prefix: string) => string[])[] = this.#chunks(names, `${NEXT}\\/ `).map(
       (chunk) => (prefix) => [prefix + chunk],
     );
@@ -348,23 +352,23 @@ class SpecificationWriter {
         const calls = procedures.map(({ name }) => `${name}(self)`);
         const chunks = this.#chunks(calls, `${NEXT}\\/ (\\E self \\in ProcSet: \\/ `);
         return chunks.map((chunk, index) => {
-          const before = index === 0 ? start : indent(start.length);
+          const linePrefix = index === 0 ? start : indent(start.length);
           const close = index === chunks.length - 1 ? ')' : '';
-          return `${before}${chunks.length > 1 ? ' \\/ ' : ''}${chunk}${close}`;
+          return `${linePrefix}${chunks.length > 1 ? ' \\/ ' : ''}${chunk}${close}`;
         });
       });
     for (const { id, name } of this.#processes.filter(isProcessSet))
       parts.push((prefix) => join(`${prefix}(\\E self \\in `, id, `: ${name}(self))`));
-    if (ends) parts.push((prefix) => [`${prefix}Terminating`]);
+    if (hasTerminating) parts.push((prefix) => [`${prefix}Terminating`]);
     return [
-      ...(ends
+      ...(hasTerminating
         ? [
             '(* Allow infinite stuttering to prevent deadlock on termination. *)',
             ...terminating,
             '',
           ]
         : []),
-      ...parts.flatMap((part, index) => part(index === 0 ? NEXT : or)),
+      ...parts.flatMap((part, index) => part(index === 0 ? NEXT : disjunctPrefix)),
       '',
     ];
   }
@@ -388,7 +392,7 @@ class SpecificationWriter {
 
   // --- Spec and Termination
 
-  #spec(): string[] {
+  #writeSpec(): string[] {
     const { isFair } = this.#algorithm;
     const fairnessOption = fairnessOf(this.#options);
     const safety = 'Init /\\ [][Next]_vars';
@@ -398,13 +402,13 @@ class SpecificationWriter {
       isFair ||
       fairnessOption === 'wfNext' ||
       (isSingleProcess && (fairnessOption === 'wf' || fairnessOption === 'sf'));
-    const fair = this.#processes.filter(({ fairness }) => fairness !== 'unfair');
-    if (isSafety || !(nextIsFair || fair.length > 0)) return [`Spec == ${safety}`, ''];
+    const fairProcesses = this.#processes.filter(({ fairness }) => fairness !== 'unfair');
+    if (isSafety || !(nextIsFair || fairProcesses.length > 0)) return [`Spec == ${safety}`, ''];
     const bullet = `${indent(SPEC.length - 3)}/\\ `;
     return [
       SPEC + safety,
       ...(nextIsFair ? [`${bullet}WF_vars(Next)`] : []),
-      ...fair.flatMap((process) => {
+      ...fairProcesses.flatMap((process) => {
         const { procedures } = this.#algorithm;
         const [first = '', ...rest] = fairnessConjunct(
           process,
@@ -418,9 +422,9 @@ class SpecificationWriter {
     ];
   }
 
-  #termination(): string[] {
-    if (!this.#features.pc || !this.#features.end) return [];
-    const all = this.#isMultiprocess ? '\\A self \\in ProcSet: pc[self]' : 'pc';
-    return [`Termination == <>(${all} = "Done")`, ''];
+  #writeTermination(): string[] {
+    if (!this.#features.pc || !this.#features.canTerminate) return [];
+    const pcExpression = this.#isMultiprocess ? '\\A self \\in ProcSet: pc[self]' : 'pc';
+    return [`Termination == <>(${pcExpression} = "Done")`, ''];
   }
 }

@@ -20,47 +20,48 @@ export type TranslationStatus =
   /** There is no algorithm, or its translation is up to date. */
   | { readonly kind: 'current'; readonly warnings: readonly TranslationWarning[] }
   | { readonly kind: 'missing'; readonly at: TlaLocation }
-  | { readonly kind: 'outdated'; readonly at: TlaLocation; readonly why: string };
+  | { readonly kind: 'outdated'; readonly at: TlaLocation; readonly reason: string };
 
-const CURRENT: TranslationStatus = { kind: 'current', warnings: [] };
+const UP_TO_DATE: TranslationStatus = { kind: 'current', warnings: [] };
 
 /** Fairness affects the checksum but may have been a command-line option, so each one is tried. */
 const FAIRNESS: readonly TranslationOptions['fairness'][] = [undefined, 'wf', 'sf', 'wfNext'];
 
 export function translationStatusOf(source: Source): TranslationStatus {
-  if (!source.text.includes('TRANSLATION') && !source.text.includes('--')) return CURRENT;
+  if (!source.text.includes('TRANSLATION') && !source.text.includes('--')) return UP_TO_DATE;
   const span = findAlgorithm(source);
-  if (span === undefined) return CURRENT;
+  if (span === undefined) return UP_TO_DATE;
   const { translation, start } = span;
   if (translation === undefined) return { kind: 'missing', at: locationAt(source, start) };
-  const begin = source.text.slice(translation.begin, translation.from);
-  if (/ksum\([^)]*\)\s*\\in\s*STRING/i.test(begin)) return CURRENT;
+  const beginLine = source.text.slice(translation.begin, translation.from);
+  if (/ksum\([^)]*\)\s*\\in\s*STRING/i.test(beginLine)) return UP_TO_DATE;
   const lines = existingLines(source, span);
   const checksums = {
-    algorithm: ALGORITHM_CHECKSUM.exec(begin)?.[2],
-    translation: TRANSLATION_CHECKSUM.exec(begin)?.[2],
+    algorithm: ALGORITHM_CHECKSUM.exec(beginLine)?.[2],
+    translation: TRANSLATION_CHECKSUM.exec(beginLine)?.[2],
   };
-  const isUntouched = checksums.translation === translationChecksum(lines);
+  const isUnedited = checksums.translation === translationChecksum(lines);
   const at = locationAt(source, translation.begin);
   try {
     for (const fairness of FAIRNESS) {
-      const now = translateAlgorithm(source, span, { fairness, label: true });
-      const current = { kind: 'current', warnings: now.warnings } as const;
-      if (isSameTranslation(now.lines, lines)) return current;
+      const retranslation = translateAlgorithm(source, span, { fairness, label: true });
+      const current = { kind: 'current', warnings: retranslation.warnings } as const;
+      if (isSameTranslation(retranslation.lines, lines)) return current;
       // Another translator version may lay out the same translation differently. The checksum of a
       // fair algorithm proves nothing, because it is a constant.
-      if (isUntouched && checksums.algorithm === now.checksum && !span.isFair) return current;
+      if (isUnedited && checksums.algorithm === retranslation.checksum && !span.isFair)
+        return current;
     }
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
-    return { kind: 'outdated', at, why: 'the algorithm has a mistake now' };
+    return { kind: 'outdated', at, reason: 'the algorithm has a mistake now' };
   }
-  const why = isUntouched
+  const reason = isUnedited
     ? 'the algorithm was changed after it'
     : checksums.translation === undefined
       ? 'one of them was changed'
       : 'it was changed by hand, or the algorithm was';
-  return { kind: 'outdated', at, why };
+  return { kind: 'outdated', at, reason };
 }
 
 /** Notes for the user who checks this module. */
@@ -68,9 +69,9 @@ export function translationNotes(source: Source): string[] {
   const status = translationStatusOf(source);
   if (status.kind === 'current')
     return status.warnings.map(({ at, text }) => `${formatLocation(at)}: ${text}`);
-  const what =
+  const problem =
     status.kind === 'missing'
       ? 'this algorithm has no translation, so it is not checked'
-      : `this translation is not that of its algorithm: ${status.why}`;
-  return [`${formatLocation(status.at)}: ${what}; do: lab tla translate ${source.name}`];
+      : `this translation is not that of its algorithm: ${status.reason}`;
+  return [`${formatLocation(status.at)}: ${problem}; do: lab tla translate ${source.name}`];
 }

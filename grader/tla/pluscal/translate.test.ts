@@ -12,7 +12,7 @@ import { translationNotes } from './status.ts';
 import { translate } from './translate.ts';
 
 const FOLDER = join(ROOT, 'grader', 'tla', 'pluscal', 'testdata');
-const file = (name: string) => ({ name, text: readFileSync(join(FOLDER, name), 'utf8') });
+const readFixture = (name: string) => ({ name, text: readFileSync(join(FOLDER, name), 'utf8') });
 const TRANSLATION = /\\\* BEGIN TRANSLATION[\s\S]*END TRANSLATION\r?\n/;
 
 const DISTINCT_AND_GENERATED: Readonly<Record<string, readonly [number, number]>> = {
@@ -25,17 +25,17 @@ const DISTINCT_AND_GENERATED: Readonly<Record<string, readonly [number, number]>
 describe.each(readdirSync(FOLDER).flatMap((name) => /^(\w+)\.tla$/.exec(name)?.[1] ?? []))(
   '%s',
   (name) => {
-    const source = file(`${name}.tla`);
+    const source = readFixture(`${name}.tla`);
 
     test('is translated as in its file', () => {
-      const bare = source.text.replace(TRANSLATION, '');
-      expect(translate({ name, text: bare }).text).toBe(source.text);
+      const untranslated = source.text.replace(TRANSLATION, '');
+      expect(translate({ name, text: untranslated }).text).toBe(source.text);
       expect(translate(source)).toMatchObject({ isChanged: false, text: source.text });
       expect(translationNotes(source)).toEqual([]);
     });
 
     test('has the expected state counts', () => {
-      const config = file(`${name}.cfg`);
+      const config = readFixture(`${name}.cfg`);
       const result = check({ specification: source, config, read: () => undefined });
       expect(result.outcome).toEqual({ kind: 'holds' });
       expect([result.distinct, result.generated]).toEqual(DISTINCT_AND_GENERATED[name]);
@@ -43,32 +43,32 @@ describe.each(readdirSync(FOLDER).flatMap((name) => /^(\w+)\.tla$/.exec(name)?.[
   },
 );
 
-const counter = (body: string, before = 'variables x = 0;') =>
-  `---- MODULE A ----\n(* --algorithm A\n${before}\nbegin\n${body}\nend algorithm *)\n====\n`;
+const moduleWith = (body: string, declarations = 'variables x = 0;') =>
+  `---- MODULE A ----\n(* --algorithm A\n${declarations}\nbegin\n${body}\nend algorithm *)\n====\n`;
 
-const translated = (text: string) => translate({ name: 'A.tla', text }).text;
+const translateText = (text: string) => translate({ name: 'A.tla', text }).text;
 
 /** The lines of one action. */
-const action = (text: string, name: string) => {
+const actionText = (text: string, name: string) => {
   const lines = text.split('\n');
   const from = lines.findIndex((line) => line.startsWith(`${name} == `));
   return lines.slice(from, lines.indexOf('', from)).join('\n');
 };
 
 test('preserves line endings, tabs and the text around the translation', () => {
-  const windows = counter('\ta: x := 1;').replaceAll('\n', '\r\n');
-  const result = translated(`\uFEFFProse\t\r\n${windows}Epilogue`);
-  expect(result.replace(TRANSLATION, '')).toBe(`\uFEFFProse\t\r\n${windows}Epilogue`);
+  const crlfText = moduleWith('\ta: x := 1;').replaceAll('\n', '\r\n');
+  const result = translateText(`\uFEFFProse\t\r\n${crlfText}Epilogue`);
+  expect(result.replace(TRANSLATION, '')).toBe(`\uFEFFProse\t\r\n${crlfText}Epilogue`);
   expect(result.replaceAll('\r\n', '')).not.toContain('\n');
 });
 
 test('a translation that has pc after the other variables keeps it there', () => {
-  const now = translated(counter('a: x := 1;'));
-  const old = now
+  const pcFirst = translateText(moduleWith('a: x := 1;'));
+  const pcLast = pcFirst
     .replace('VARIABLES pc, x', 'VARIABLES x, pc')
     .replace('<< pc, x >>', '<< x, pc >>');
-  expect(translated(old)).toContain('VARIABLES x, pc');
-  expect(translated(old.replaceAll('x := 1', 'x := 2'))).toContain('vars == << x, pc >>');
+  expect(translateText(pcLast)).toContain('VARIABLES x, pc');
+  expect(translateText(pcLast.replaceAll('x := 1', 'x := 2'))).toContain('vars == << x, pc >>');
 });
 
 test('lists keep their shape when a macro puts a longer or a shorter name in them', () => {
@@ -76,15 +76,15 @@ test('lists keep their shape when a macro puts a longer or a shorter name in the
     await name = 0 /\\ \\/ x = name
                       \\/ x > 1;
   end macro;`;
-  const text = translated(counter('a: m(x);\nb: m(x + x);', `variables x = 0;\n${macro}`));
-  expect(action(text, 'a')).toMatchInlineSnapshot(`
+  const text = translateText(moduleWith('a: m(x);\nb: m(x + x);', `variables x = 0;\n${macro}`));
+  expect(actionText(text, 'a')).toMatchInlineSnapshot(`
     "a == /\\ pc = "a"
          /\\ x = 0 /\\ \\/ x = x
                      \\/ x > 1
          /\\ pc' = "b"
          /\\ x' = x"
   `);
-  expect(action(text, 'b')).toMatchInlineSnapshot(`
+  expect(actionText(text, 'b')).toMatchInlineSnapshot(`
     "b == /\\ pc = "b"
          /\\ (x + x) = 0 /\\ \\/ x = (x + x)
                            \\/ x > 1
@@ -94,25 +94,27 @@ test('lists keep their shape when a macro puts a longer or a shorter name in the
 });
 
 test('options in the file apply', () => {
-  const text = counter('a: x := 1;');
-  const fair = `\\* PlusCal options (-termination, lineWidth 60)\n${text}`;
-  expect(translated(text)).toContain('Spec == Init /\\ [][Next]_vars\n');
-  expect(translated(fair)).toContain('/\\ WF_vars(Next)\n');
-  expect(translate({ name: 'A.tla', text: fair }).configuration).toContain('PROPERTY Termination');
+  const text = moduleWith('a: x := 1;');
+  const withOptions = `\\* PlusCal options (-termination, lineWidth 60)\n${text}`;
+  expect(translateText(text)).toContain('Spec == Init /\\ [][Next]_vars\n');
+  expect(translateText(withOptions)).toContain('/\\ WF_vars(Next)\n');
+  expect(translate({ name: 'A.tla', text: withOptions }).configuration).toContain(
+    'PROPERTY Termination',
+  );
 });
 
 describe('the user is told', () => {
   const notes = (text: string) => translationNotes({ name: 'A.tla', text });
-  const text = translated(counter('a: x := 1;'));
+  const text = translateText(moduleWith('a: x := 1;'));
 
   test('that an algorithm has no translation', () => {
-    expect(notes(counter('a: x := 1;'))).toMatchInlineSnapshot(`
+    expect(notes(moduleWith('a: x := 1;'))).toMatchInlineSnapshot(`
       [
         "A.tla:2:4: this algorithm has no translation, so it is not checked; do: lab tla translate A.tla",
       ]
     `);
     const config = { name: 'A.cfg', text: 'SPECIFICATION Spec' };
-    const specification = { name: 'A.tla', text: counter('a: x := 1;') };
+    const specification = { name: 'A.tla', text: moduleWith('a: x := 1;') };
     const run = () => check({ specification, config, read: () => undefined });
     expect(run).toThrow(expect.objectContaining({ notes: notes(specification.text) }));
   });
@@ -134,8 +136,8 @@ describe('the user is told', () => {
   });
 
   test('nothing, when the checksums are disabled, or when there is no algorithm', () => {
-    const own = text.replace(/= "\w+"/g, '\\in STRING').replace("x' = 1", "x' = 2");
-    expect(notes(own)).toEqual([]);
+    const handEdited = text.replace(/= "\w+"/g, '\\in STRING').replace("x' = 1", "x' = 2");
+    expect(notes(handEdited)).toEqual([]);
     expect(notes('---- MODULE A ----\n====')).toEqual([]);
   });
 });
@@ -147,9 +149,9 @@ const INVALID_ALGORITHMS: readonly string[] = [
   '--algorithm A begin skip; end algorithm',
   '(* --algorithm A begin skip; end algorithm *) Next == TRUE',
   '(* --algorithm *)',
-  `${counter('a: skip;')}\\* BEGIN TRANSLATION\n`,
-  `\\* PlusCal options (-wff)\n${counter('a: skip;')}`,
-  `\\* PlusCal options (lineWidth 10)\n${counter('a: skip;')}`,
+  `${moduleWith('a: skip;')}\\* BEGIN TRANSLATION\n`,
+  `\\* PlusCal options (-wff)\n${moduleWith('a: skip;')}`,
+  `\\* PlusCal options (lineWidth 10)\n${moduleWith('a: skip;')}`,
   ...[
     'a: x = 1;',
     'a: x := ;',
@@ -174,15 +176,15 @@ const INVALID_ALGORITHMS: readonly string[] = [
     'a: x := 1;\nx := 2;\ngoto a;\nx := 3;',
     'a: skip;\na: skip;',
     'Done: skip;',
-  ].map((body) => counter(body)),
-  counter('a: skip;', 'variables x = 0, x = 1;'),
-  counter('a: skip;', 'variables pc = 0;'),
-  counter('a: skip;', 'variables x = 0\nmacro m() begin skip; end macro;'),
-  counter('a: skip;', 'macro m() begin b: skip; end macro;'),
-  counter('a: m(1, 2);', 'macro m(p) begin p := 1; end macro;'),
-  counter('a: m(1);', 'macro m(p) begin p := 1; end macro;'),
-  counter('a: skip;', 'procedure p(i \\in {1}) begin b: return; end procedure;'),
-  counter('a: call p(1);', 'procedure p() begin b: return; end procedure;'),
+  ].map((body) => moduleWith(body)),
+  moduleWith('a: skip;', 'variables x = 0, x = 1;'),
+  moduleWith('a: skip;', 'variables pc = 0;'),
+  moduleWith('a: skip;', 'variables x = 0\nmacro m() begin skip; end macro;'),
+  moduleWith('a: skip;', 'macro m() begin b: skip; end macro;'),
+  moduleWith('a: m(1, 2);', 'macro m(p) begin p := 1; end macro;'),
+  moduleWith('a: m(1);', 'macro m(p) begin p := 1; end macro;'),
+  moduleWith('a: skip;', 'procedure p(i \\in {1}) begin b: return; end procedure;'),
+  moduleWith('a: call p(1);', 'procedure p() begin b: return; end procedure;'),
   '(* --algorithm A\nprocess p = 1 begin\n  while TRUE do skip; end while;\nend process; end algorithm *)',
   inBraces('{ a: if (x = 1) x := 2 x := 3; }'),
   inBraces('{ a: while (TRUE) { x := 1 } x := 3; }'),
@@ -192,7 +194,7 @@ const INVALID_ALGORITHMS: readonly string[] = [
 test('errors are reported with their location and a remedy', () => {
   const messages = INVALID_ALGORITHMS.map((text) => {
     try {
-      return `accepted: ${translated(text)}`;
+      return `accepted: ${translateText(text)}`;
     } catch (error) {
       if (!(error instanceof TlaError)) throw error;
       return explainError(error).join('\n');

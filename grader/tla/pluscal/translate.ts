@@ -5,8 +5,8 @@ import { algorithmChecksum, translationChecksum, withTranslatorQuirks } from './
 import { type AlgorithmSpan, findAlgorithm } from './find.ts';
 import { type AddedLabel, divideIntoSteps } from './labels.ts';
 import { expandMacros } from './macros.ts';
-import { uniqueNames } from './names.ts';
-import { fairnessOf, optionsIn, type TranslationOptions } from './options.ts';
+import { makeNamesUnique } from './names.ts';
+import { fairnessOf, parseOptions, type TranslationOptions } from './options.ts';
 import { parseAlgorithm } from './parse.ts';
 import { featuresOf, writeSpecification } from './specification.ts';
 import { type Algorithm, isProcess, type Process, type Routine } from './tree.ts';
@@ -53,7 +53,7 @@ export function translate(source: Source, defaults: TranslationOptions = {}): Tr
   const { checksum, addedLabels, warnings, configuration } = translated;
   const existing = existingLines(source, span);
   const lines = isSameTranslation(translated.lines, existing) ? existing : translated.lines;
-  const translationSum = translationChecksum(lines);
+  const linesChecksum = translationChecksum(lines);
   const newline = /\r?\n/.exec(text.slice(span.start))?.[0] ?? '\n';
   const body = lines.map((line) => line + newline).join('');
   const location = span.translation ?? insertionPointFor(source, span);
@@ -66,7 +66,7 @@ export function translate(source: Source, defaults: TranslationOptions = {}): Tr
     text.slice(0, location.begin) +
     begin
       .replace(ALGORITHM_CHECKSUM, `$1${checksum}"`)
-      .replace(TRANSLATION_CHECKSUM, `$1${translationSum}"`) +
+      .replace(TRANSLATION_CHECKSUM, `$1${linesChecksum}"`) +
     body +
     end +
     text.slice(location.to);
@@ -83,12 +83,12 @@ export function existingLines({ text }: Source, { translation }: AlgorithmSpan):
 }
 
 /** Whether two translations differ only in blank lines and in `x' = x` versus `UNCHANGED x`. */
-export function isSameTranslation(some: readonly string[], others: readonly string[]): boolean {
-  const text = (lines: readonly string[]) =>
+export function isSameTranslation(left: readonly string[], right: readonly string[]): boolean {
+  const normalize = (lines: readonly string[]) =>
     lines
       .flatMap((line) => line.trimEnd().replace(/\b(\w+)' = \1$/, 'UNCHANGED $1') || [])
       .join('\n');
-  return text(some) === text(others);
+  return normalize(left) === normalize(right);
 }
 
 /** The start of the line after the comment that holds the algorithm. */
@@ -117,26 +117,26 @@ export function translateAlgorithm(
   span: AlgorithmSpan,
   defaults: TranslationOptions,
 ): TranslatedAlgorithm {
-  const options = optionsIn(source, defaults);
+  const options = parseOptions(source, defaults);
   const parsed = withFairness(withTranslatorQuirks(parseAlgorithm(source, span)), options);
   const expanded = expandMacros(parsed);
-  const { algorithm: divided, added } = divideIntoSteps(expanded, options);
-  const { algorithm: named, comments } = uniqueNames(divided);
-  const algorithm = withAllCalls(named);
-  const parts = featuresOf(algorithm);
+  const { algorithm: labelled, added } = divideIntoSteps(expanded, options);
+  const { algorithm: renamed, comments } = makeNamesUnique(labelled);
+  const algorithm = withAllCalls(renamed);
+  const features = featuresOf(algorithm);
   const specification = writeSpecification(algorithm, options, hasPcLast(source, span));
   const lines = [...comments, ...specification];
   return {
     lines,
     addedLabels: added,
     warnings: warningsOf(parsed, withAllCalls(expanded)),
-    checksum: algorithmChecksum(algorithm, parts.pc),
+    checksum: algorithmChecksum(algorithm, features.pc),
     configuration: [
       'SPECIFICATION Spec',
       ...(lines.includes('CONSTANT defaultInitValue')
         ? ['CONSTANT defaultInitValue = defaultInitValue']
         : []),
-      ...(options.termination && parts.end ? ['PROPERTY Termination'] : []),
+      ...(options.termination && features.canTerminate ? ['PROPERTY Termination'] : []),
     ],
   };
 }
@@ -164,12 +164,12 @@ function withFairness(algorithm: Algorithm, options: TranslationOptions): Algori
 function withAllCalls(algorithm: Algorithm): Algorithm {
   if (!algorithm.threads.some(isProcess)) return algorithm;
   const { procedures } = algorithm;
-  const direct = new Map(procedures.map(({ name, calls }) => [name, calls]));
-  const reached = (from: string) => {
+  const directCalls = new Map(procedures.map(({ name, calls }) => [name, calls]));
+  const reachableFrom = (from: string) => {
     const seen = new Set<string>();
     const queue = [from];
     for (const name of queue)
-      for (const next of direct.get(name) ?? []) {
+      for (const next of directCalls.get(name) ?? []) {
         if (seen.has(next)) continue;
         seen.add(next);
         queue.push(next);
@@ -179,12 +179,15 @@ function withAllCalls(algorithm: Algorithm): Algorithm {
   const withTransitiveCalls = <Kind extends Routine>(routine: Kind): Kind => {
     const calls = new Set(routine.calls);
     // Iterating a Set also visits the names that are added meanwhile.
-    for (const name of calls) for (const next of reached(name)) calls.add(next);
+    for (const name of calls) for (const next of reachableFrom(name)) calls.add(next);
     return { ...routine, calls: [...calls] };
   };
   return {
     ...algorithm,
-    procedures: procedures.map((procedure) => ({ ...procedure, calls: reached(procedure.name) })),
+    procedures: procedures.map((procedure) => ({
+      ...procedure,
+      calls: reachableFrom(procedure.name),
+    })),
     threads: (algorithm.threads as readonly Process[]).map(withTransitiveCalls),
   };
 }

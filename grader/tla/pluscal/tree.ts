@@ -11,7 +11,7 @@ export interface PcalLocation extends TlaLocation {
 export interface PlusCalAssignment {
   readonly name: string;
   /** The subscript `[i]`; empty if the whole variable is assigned. */
-  readonly part: Snippet;
+  readonly subscript: Snippet;
   readonly value: Snippet;
 }
 
@@ -53,7 +53,7 @@ export type Statement = {
       readonly name: string;
       readonly args: readonly Snippet[];
       /** A `return` or `goto` right after the call belongs to it. */
-      readonly after: 'next' | 'return' | { readonly to: string };
+      readonly followedBy: 'next' | 'return' | { readonly to: string };
     }
   | { readonly kind: 'macro'; readonly name: string; readonly args: readonly Snippet[] }
 );
@@ -90,9 +90,9 @@ export interface Routine {
   readonly variables: readonly VariableDeclaration[];
   readonly body: Block;
   /** Labels with a `+`: strongly fair. */
-  readonly plus: readonly string[];
+  readonly strongLabels: readonly string[];
   /** Labels with a `-`: not fair. */
-  readonly minus: readonly string[];
+  readonly unfairLabels: readonly string[];
   /** The procedures that it calls, without duplicates. */
   readonly calls: readonly string[];
 }
@@ -132,36 +132,36 @@ export const blocksOf = (statement: Statement): readonly Block[] =>
   'blocks' in statement ? statement.blocks : [];
 
 /** Maps the blocks of a statement. */
-export function mapBlocks(statement: Statement, change: (block: Block) => Block): Statement {
+export function mapBlocks(statement: Statement, transform: (block: Block) => Block): Statement {
   if (!('blocks' in statement)) return statement;
-  return { ...statement, blocks: statement.blocks.map(change) } as Statement;
+  return { ...statement, blocks: statement.blocks.map(transform) } as Statement;
 }
 
 /** Maps the expressions of a statement, but not those in its blocks. */
 export function mapSnippets(
   statement: Statement,
-  change: (snippet: Snippet) => Snippet,
+  transform: (snippet: Snippet) => Snippet,
 ): Statement {
   switch (statement.kind) {
     case 'assign': {
-      const assignments = statement.assignments.map(({ name, part, value }) => ({
+      const assignments = statement.assignments.map(({ name, subscript, value }) => ({
         name,
-        part: change(part),
-        value: change(value),
+        subscript: transform(subscript),
+        value: transform(value),
       }));
       return { ...statement, assignments };
     }
     case 'if':
     case 'while':
-      return { ...statement, test: change(statement.test) };
+      return { ...statement, test: transform(statement.test) };
     case 'with':
     case 'await':
     case 'print':
     case 'assert':
-      return { ...statement, value: change(statement.value) };
+      return { ...statement, value: transform(statement.value) };
     case 'call':
     case 'macro':
-      return { ...statement, args: statement.args.map(change) };
+      return { ...statement, args: statement.args.map(transform) };
     default:
       return statement;
   }

@@ -15,44 +15,46 @@ const sourcesOf = (algorithm: string) =>
 const warningsOf = (algorithm: string) =>
   translate(sourcesOf(algorithm).specification).warnings.map(({ text }) => text);
 
-const DROP = 'variables q = {1, 2}, k = 1; macro drop(n) { with (k \\in q) { q := q \\ {k + n} } }';
-const WORK = 'variables n = 0; macro go() { call work() } procedure work() { w: n := 1; return }';
-const OUTER =
+const DROP_MACRO =
+  'variables q = {1, 2}, k = 1; macro drop(n) { with (k \\in q) { q := q \\ {k + n} } }';
+const CALL_IN_MACRO =
+  'variables n = 0; macro go() { call work() } procedure work() { w: n := 1; return }';
+const RECURSIVE_TAIL_CALL =
   'procedure inner() { i: return } procedure outer(d) { o: if (d = 1) { call outer(0); r: return } else { call inner(); return } } { a: call outer(1) }';
 
 it.each([
   [
-    `${DROP} macro leave(k) { drop(0) } { a: leave(1) }`,
+    `${DROP_MACRO} macro leave(k) { drop(0) } { a: leave(1) }`,
     'leave(k)',
     'leave(j)',
     'the k in macro drop is replaced',
   ],
   [
-    `${DROP} { a: drop(k) }`,
+    `${DROP_MACRO} { a: drop(k) }`,
     'drop(k)',
     'drop(0)',
     'the k in this argument becomes the k that macro drop binds',
   ],
   [
-    `${WORK} fair process (p = 1) { a: go() }`,
+    `${CALL_IN_MACRO} fair process (p = 1) { a: go() }`,
     'a: go()',
     'a: call work()',
     'its steps are not fair',
   ],
-  [OUTER, 'inner(); return', 'inner(); l: return', 'does not restore the parameters'],
+  [RECURSIVE_TAIL_CALL, 'inner(); return', 'inner(); l: return', 'does not restore the parameters'],
   [
     'variables n = 0 fair process (p = 1) { a: skip }',
     '0 fair',
     '0; fair',
     'put a ; before "fair"',
   ],
-])('warns of %s', (algorithm, wrong, right, warning) => {
+])('warns of %s', (algorithm, faultyText, fixedText, warning) => {
   expect(warningsOf(algorithm)).toEqual([expect.stringContaining(warning)]);
-  expect(warningsOf(algorithm.replace(wrong, right))).toEqual([]);
+  expect(warningsOf(algorithm.replace(faultyText, fixedText))).toEqual([]);
 });
 
 it('a check repeats the warning', () => {
-  const sources = sourcesOf(`${WORK} fair process (p = 1) { a: go() }`);
+  const sources = sourcesOf(`${CALL_IN_MACRO} fair process (p = 1) { a: go() }`);
   const specification = { name: 'M.tla', text: translate(sources.specification).text };
   expect(check({ ...sources, specification }).notes).toEqual([
     expect.stringMatching(/^M.tla:4:\d+: work is called only through a macro/),

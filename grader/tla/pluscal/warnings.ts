@@ -29,9 +29,9 @@ export function warningsOf(parsed: Algorithm, expanded: Algorithm): TranslationW
     'put a ; before "fair": the TLA+ tools read it as a part of the value in front of it';
   return [
     ...(fairAfterValue === undefined ? [] : [{ at: fairAfterValue, text }]),
-    ...capturedNames(parsed),
-    ...lostFairness(expanded),
-    ...lostParameters(expanded),
+    ...nameCaptureWarnings(parsed),
+    ...lostFairnessWarnings(expanded),
+    ...tailCallWarnings(expanded),
   ].sort((a, b) => a.at.line - b.at.line);
 }
 
@@ -44,16 +44,16 @@ function flatten(statements: readonly Statement[]): Statement[] {
 
 /** The names in an expression, without those of fields. */
 function namesIn(snippet: Snippet): string[] {
-  const words = snippet.flat();
-  return words.flatMap(({ kind, text }, i) =>
-    kind === 'name' && words[i - 1]?.text !== '.' && words[i + 1]?.text !== '|->' ? text : [],
+  const tokens = snippet.flat();
+  return tokens.flatMap(({ kind, text }, i) =>
+    kind === 'name' && tokens[i - 1]?.text !== '.' && tokens[i + 1]?.text !== '|->' ? text : [],
   );
 }
 
 /** The names that `\A`, `\E` and CHOOSE bind first in an expression. */
-function boundIn(snippet: Snippet): string[] {
-  const words = snippet.flat().map(({ text }) => text);
-  return words.filter((_, i) => ['\\A', '\\E', 'CHOOSE'].includes(words[i - 1] ?? ''));
+function boundNamesIn(snippet: Snippet): string[] {
+  const tokens = snippet.flat().map(({ text }) => text);
+  return tokens.filter((_, i) => ['\\A', '\\E', 'CHOOSE'].includes(tokens[i - 1] ?? ''));
 }
 
 function snippetsOf(statement: Statement): Snippet[] {
@@ -65,27 +65,30 @@ function snippetsOf(statement: Statement): Snippet[] {
   return snippets;
 }
 
-/** Macros are expanded as text, so equal names of different things become one. */
-function capturedNames({ macros, procedures, threads }: Algorithm): TranslationWarning[] {
-  const known = new Map<string, { readonly own: Set<string>; readonly bound: Set<string> }>();
+/** Macros are expanded as text, so names can be captured. */
+function nameCaptureWarnings({ macros, procedures, threads }: Algorithm): TranslationWarning[] {
+  const namesByMacro = new Map<
+    string,
+    { readonly freeNames: Set<string>; readonly bound: Set<string> }
+  >();
   const warnings: TranslationWarning[] = [];
   const visit = ({ params, body }: Pick<Macro, 'params' | 'body'>) => {
-    const [own, bound] = [new Set<string>(), new Set<string>()];
+    const [freeNames, bound] = [new Set<string>(), new Set<string>()];
     for (const statement of flatten(body)) {
       const snippets = snippetsOf(statement);
-      const callee = statement.kind === 'macro' ? known.get(statement.name) : undefined;
+      const callee = statement.kind === 'macro' ? namesByMacro.get(statement.name) : undefined;
       const assigned = statement.kind === 'assign' ? statement.assignments : [];
       const used = [...snippets.flatMap(namesIn), ...assigned.map(({ name }) => name)];
       const binds = [
-        ...snippets.flatMap(boundIn),
+        ...snippets.flatMap(boundNamesIn),
         ...(statement.kind === 'with' ? [statement.name] : []),
       ];
-      for (const name of [...used, ...(callee?.own ?? [])])
-        if (!params.includes(name)) own.add(name);
+      for (const name of [...used, ...(callee?.freeNames ?? [])])
+        if (!params.includes(name)) freeNames.add(name);
       for (const name of [...binds, ...(callee?.bound ?? [])]) bound.add(name);
       if (statement.kind !== 'macro' || callee === undefined) continue;
       const { at, name: macro } = statement;
-      const replaced = params.find((name) => callee.own.has(name));
+      const replaced = params.find((name) => callee.freeNames.has(name));
       const captured = used.find((name) => callee.bound.has(name) && !binds.includes(name));
       if (replaced !== undefined)
         warnings.push({
@@ -98,9 +101,9 @@ function capturedNames({ macros, procedures, threads }: Algorithm): TranslationW
           text: `the ${captured} in this argument becomes the ${captured} that macro ${macro} binds: rename one of them`,
         });
     }
-    return { own, bound };
+    return { freeNames, bound };
   };
-  for (const macro of macros) known.set(macro.name, visit(macro));
+  for (const macro of macros) namesByMacro.set(macro.name, visit(macro));
   for (const { body } of [...procedures, ...threads]) visit({ params: [], body: body.statements });
   return warnings;
 }
@@ -116,24 +119,26 @@ function callsFrom(routine: Routine, { procedures }: Algorithm) {
   return [...calls];
 }
 
-function lostFairness(algorithm: Algorithm): TranslationWarning[] {
+function lostFairnessWarnings(algorithm: Algorithm): TranslationWarning[] {
   return processesOf(algorithm).flatMap((process) => {
     if (process.fairness === 'unfair') return [];
-    const lost = callsFrom(process, algorithm).find(({ name }) => !process.calls.includes(name));
-    if (lost === undefined) return [];
-    const text = `${lost.name} is called only through a macro, so its steps are not fair, though ${process.name} is: call it outside the macro`;
-    return [{ at: lost.macro ?? lost.at, text }];
+    const unfairCall = callsFrom(process, algorithm).find(
+      ({ name }) => !process.calls.includes(name),
+    );
+    if (unfairCall === undefined) return [];
+    const text = `${unfairCall.name} is called only through a macro, so its steps are not fair, though ${process.name} is: call it outside the macro`;
+    return [{ at: unfairCall.macro ?? unfairCall.at, text }];
   });
 }
 
 /** A tail call replaces the caller's frame, in which the parameters of an outer call are saved. */
-function lostParameters(algorithm: Algorithm): TranslationWarning[] {
+function tailCallWarnings(algorithm: Algorithm): TranslationWarning[] {
   return algorithm.procedures.flatMap((procedure) => {
     const { name, params, body } = procedure;
     const isRecursive = callsFrom(procedure, algorithm).some((call) => call.name === name);
     if (params.length === 0 || !isRecursive) return [];
     return flatten(body.statements).flatMap((call) => {
-      if (call.kind !== 'call' || call.after !== 'return' || call.name === name) return [];
+      if (call.kind !== 'call' || call.followedBy !== 'return' || call.name === name) return [];
       const text = `a call right before "return" does not restore the parameters of an outer call of ${name}: put a label before "return"`;
       return [{ at: call.at, text }];
     });

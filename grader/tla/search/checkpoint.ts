@@ -52,7 +52,7 @@ interface SearchState {
 export class CheckpointWriter {
   readonly #search: SearchState;
   readonly #checkpoints: CheckpointStore;
-  #saved: ReturnType<typeof extentOf>;
+  #savedProgress: ReturnType<typeof progressOf>;
 
   /** Restores the saved checkpoints into a search that has not started. */
   constructor(search: SearchState, checkpoints: CheckpointStore) {
@@ -60,29 +60,32 @@ export class CheckpointWriter {
     this.#checkpoints = checkpoints;
     for (const checkpoint of checkpoints.saved())
       if (checkpoint.isTemporal === search.evaluator.isTemporal) restore(search, checkpoint);
-    this.#saved = extentOf(search);
+    this.#savedProgress = progressOf(search);
   }
 
   get isDue(): boolean {
-    const [now, then] = [extentOf(this.#search), this.#saved];
-    const newEntries = now.states - then.states + now.values - then.values;
-    return newEntries >= NEW_ENTRIES_MAX || now.seconds - then.seconds >= INTERVAL_SECONDS;
+    const [current, previous] = [progressOf(this.#search), this.#savedProgress];
+    const newEntries = current.states - previous.states + current.values - previous.values;
+    return newEntries >= NEW_ENTRIES_MAX || current.seconds - previous.seconds >= INTERVAL_SECONDS;
   }
 
   /** Call this only between expansions, when no state is partially expanded. */
   save(): void {
     const { evaluator, stateSpace, coverage } = this.#search;
     const { distinct, generated, depth, level, expanded } = evaluator.stats;
-    const from = this.#saved;
+    const previous = this.#savedProgress;
     evaluator.interner.rows.catchUp();
     this.#checkpoints.save({
       isTemporal: evaluator.isTemporal,
-      values: evaluator.interner.rows.since(from.values),
-      states: stateSpace.states.since(from.states),
-      keys: stateSpace.keys === stateSpace.states ? undefined : stateSpace.keys.since(from.states),
-      parents: stateSpace.parents.since(from.states),
-      edgeStarts: stateSpace.edges?.starts.since(from.expanded),
-      edgeEnds: stateSpace.edges?.ends.since(from.edges),
+      values: evaluator.interner.rows.sliceFrom(previous.values),
+      states: stateSpace.states.sliceFrom(previous.states),
+      keys:
+        stateSpace.keys === stateSpace.states
+          ? undefined
+          : stateSpace.keys.sliceFrom(previous.states),
+      parents: stateSpace.parents.sliceFrom(previous.states),
+      edgeStarts: stateSpace.edges?.offsets.sliceFrom(previous.expanded),
+      edgeEnds: stateSpace.edges?.targets.sliceFrom(previous.edges),
       levelEnd: stateSpace.levelEnd,
       counts: { distinct, generated, depth, level, expanded },
       coverage: coverage.counts.slice(),
@@ -91,13 +94,13 @@ export class CheckpointWriter {
         serializeValue(value),
       ]),
     });
-    this.#saved = extentOf(this.#search);
+    this.#savedProgress = progressOf(this.#search);
   }
 }
 
-function extentOf({ evaluator, stateSpace }: SearchState) {
+function progressOf({ evaluator, stateSpace }: SearchState) {
   const { distinct: states, expanded, seconds } = evaluator.stats;
-  const edges = stateSpace.edges?.ends.length ?? 0;
+  const edges = stateSpace.edges?.targets.length ?? 0;
   return { values: evaluator.interner.rows.length, states, expanded, edges, seconds };
 }
 
@@ -113,8 +116,8 @@ function restore({ evaluator, stateSpace, coverage }: SearchState, checkpoint: C
     stateSpace.keys.find(key, key.length);
     stateSpace.add(key, states[i] as Int32Array, parents[i] as number);
   });
-  for (const start of checkpoint.edgeStarts ?? []) stateSpace.edges?.starts.push(start);
-  for (const end of checkpoint.edgeEnds ?? []) stateSpace.edges?.ends.push(end);
+  for (const start of checkpoint.edgeStarts ?? []) stateSpace.edges?.offsets.push(start);
+  for (const end of checkpoint.edgeEnds ?? []) stateSpace.edges?.targets.push(end);
   for (const [key, value] of checkpoint.registers)
     evaluator.registers.set(deserializeValue(key), deserializeValue(value));
   stateSpace.levelEnd = checkpoint.levelEnd;

@@ -21,11 +21,11 @@ export class Coverage {
     this.counts = new Float64Array(actions.length * 2);
   }
 
-  generated({ index }: Action, multiplicity: number): void {
+  countGenerated({ index }: Action, multiplicity: number): void {
     (this.counts[index * 2] as number) += multiplicity;
   }
 
-  discovered({ index }: Action): void {
+  countDistinct({ index }: Action): void {
     (this.counts[index * 2 + 1] as number) += 1;
   }
 
@@ -46,7 +46,7 @@ export class Coverage {
 }
 
 /** The names of the actions of which no disjunct was ever enabled. */
-export function neverEnabled(coverage: readonly ActionCoverage[]): string[] {
+export function neverEnabledActions(coverage: readonly ActionCoverage[]): string[] {
   const names = new Set(coverage.map(({ name }) => name));
   for (const { name, generated } of coverage) if (generated > 0) names.delete(name);
   return [...names];

@@ -4,7 +4,7 @@
  */
 import { compile } from '../compile/compile.ts';
 import type { Action, CompiledProgram, Host, ProgramParts } from '../compile/program.ts';
-import { asTlaError, isStackOverflow, TlaError, tooDeep } from '../errors.ts';
+import { asTlaError, isStackOverflow, nestingTooDeepError, TlaError } from '../errors.ts';
 import type { Model, NamedFormula } from '../model.ts';
 import type { Core } from '../semantic/core.ts';
 import type { TlaLocation } from '../source.ts';
@@ -61,7 +61,7 @@ export class Evaluator implements Host {
   readonly registers = new Map<Value, Value>();
   program: CompiledProgram;
   /** Called for each state that the program emits. */
-  found: (multiplicity: number) => void = ignore;
+  onState: (multiplicity: number) => void = ignore;
   /** While set, operators that depend on the order of expansion throw `SpeculationAborted`. */
   isSpeculating = false;
   /** Whether the specification has evaluated `TLCSet("exit", TRUE)`. */
@@ -137,10 +137,10 @@ export class Evaluator implements Host {
     try {
       this.program = compile(this.#parts, this);
     } catch (error) {
-      const located = this.locateError(error, ignore);
-      throw located.place === undefined && isStackOverflow(error)
-        ? tooDeep(model.next?.at)
-        : located;
+      const locatedError = this.locateError(error, ignore);
+      throw locatedError.place === undefined && isStackOverflow(error)
+        ? nestingTooDeepError(model.next?.at)
+        : locatedError;
     }
   }
 
@@ -156,8 +156,8 @@ export class Evaluator implements Host {
     this.program = compile(this.#parts, this);
   }
 
-  #abortIfSpeculating(what: string): void {
-    if (this.isSpeculating) throw new SpeculationAborted(`the steps use ${what}`);
+  #abortIfSpeculating(feature: string): void {
+    if (this.isSpeculating) throw new SpeculationAborted(`the steps use ${feature}`);
   }
 
   readonly countIntermediate = (count: number): void => {
@@ -174,15 +174,15 @@ export class Evaluator implements Host {
     return [...row].map(this.value);
   }
 
-  #runSilently(found: () => void, run: () => void): void {
-    const before = { found: this.found, isSilent: this.#isSilent };
-    this.found = found;
+  #runSilently(onState: () => void, run: () => void): void {
+    const previous = { onState: this.onState, isSilent: this.#isSilent };
+    this.onState = onState;
     this.#isSilent = true;
     try {
       run();
     } finally {
-      this.found = before.found;
-      this.#isSilent = before.isSilent;
+      this.onState = previous.onState;
+      this.#isSilent = previous.isSilent;
     }
   }
 
@@ -237,11 +237,11 @@ export class Evaluator implements Host {
     source: StateSource,
     visit: (row: Int32Array) => 'continue' | 'stop',
   ): TlaError | undefined {
-    const found = () => {
+    const onState = () => {
       if (visit(this.next.slice()) === 'stop') throw STOP_VISITING;
     };
     try {
-      this.#runSilently(found, () => runSource(source, this.program));
+      this.#runSilently(onState, () => runSource(source, this.program));
       return undefined;
     } catch (error) {
       return error === STOP_VISITING ? undefined : this.locateGenerationError(error, source);
@@ -267,9 +267,9 @@ export class Evaluator implements Host {
       if (property !== undefined)
         return { violation: { kind, name: property.name, at: property.node.at } };
     }
-    const bound =
+    const constraint =
       model.constraints.find(isFalse) ?? (from && model.actionConstraints.find(isFalse));
-    return bound === undefined ? {} : { failedConstraint: bound.name };
+    return constraint === undefined ? {} : { failedConstraint: constraint.name };
   }
 
   /** The first action that leads from one state to another. */
@@ -288,25 +288,25 @@ export class Evaluator implements Host {
   // --- constant formulas
 
   /** @throws {TlaError} with a location */
-  constant(node: Core): Value {
-    const value = (program: CompiledProgram) => program.expressions.get(node)?.() as Value;
+  evaluateConstant(node: Core): Value {
+    const evaluate = (program: CompiledProgram) => program.expressions.get(node)?.() as Value;
     try {
-      return value(this.program);
+      return evaluate(this.program);
     } catch (error) {
-      throw this.locateError(error, value);
+      throw this.locateError(error, evaluate);
     }
   }
 
-  assumptions(): Finding | undefined {
-    for (const assumed of this.#assumptions) {
-      const finding = this.#checkAssertion('assumption', assumed);
+  checkAssumptions(): Finding | undefined {
+    for (const assumption of this.#assumptions) {
+      const finding = this.#checkAssertion('assumption', assumption);
       if (finding !== undefined) return finding;
     }
     return undefined;
   }
 
   /** Call this after the search has finished. */
-  postcondition(): Finding | undefined {
+  checkPostcondition(): Finding | undefined {
     const { postcondition: property } = this.model;
     return property && this.#checkAssertion('postcondition', { ...property, at: property.node.at });
   }
@@ -317,7 +317,7 @@ export class Evaluator implements Host {
   ): Finding | undefined {
     const trace = { steps: [] };
     try {
-      const value = this.constant(node);
+      const value = this.evaluateConstant(node);
       if (typeof value === 'boolean') return value ? undefined : { kind, name, at, trace };
       throw new TlaError('evaluation', `${name} has to be TRUE or FALSE`, at);
     } catch (error) {

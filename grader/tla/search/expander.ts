@@ -40,12 +40,12 @@ export class Expander {
   #sink!: SuccessorSink;
 
   readonly #caches: readonly SuccessorCache[];
-  readonly #uncached: readonly Action[];
+  readonly #uncachedActions: readonly Action[];
   readonly #guardIndex: GuardIndex;
   readonly #constraints: readonly CheckedFormula[];
   readonly #actionConstraints: readonly CheckedFormula[];
   readonly #invariants: readonly CheckedFormula[];
-  readonly #steps: readonly CheckedFormula[];
+  readonly #actionProperties: readonly CheckedFormula[];
   readonly #initialProperties: readonly CheckedFormula[];
   /** The key of the successor that is being processed. */
   readonly #key: Int32Array;
@@ -55,7 +55,7 @@ export class Expander {
   /** The state that is being expanded: its index (-1 for none), row and successor count. */
   #current = -1;
   readonly #row: Int32Array;
-  #successors = 0;
+  #successorCount = 0;
   /** Undefined while initial states are generated. */
   #action: Action | undefined;
   /** Whether the program has loaded the current state, and the successor. */
@@ -64,13 +64,13 @@ export class Expander {
   /** Whether the program's next state is cleared, as it must be before an action runs. */
   #isNextClear = false;
   /** The cache that is recording successors, and the running action's index in it. */
-  #recording: SuccessorCache | undefined;
+  #recordingCache: SuccessorCache | undefined;
   #recordingIndex = 0;
 
   constructor(evaluator: Evaluator, stateSpace: StateSpace) {
     const { model, program, isTemporal } = evaluator;
     const width = model.variables.length;
-    const checked = (formulas: readonly NamedFormula[]) =>
+    const withCaches = (formulas: readonly NamedFormula[]) =>
       formulas.map((formula) => {
         const predicate = program.predicates.get(formula.node) as Predicate;
         const { reads = [] } = predicate;
@@ -91,24 +91,24 @@ export class Expander {
     this.#key =
       stateSpace.keyWidth === undefined ? evaluator.next : new Int32Array(stateSpace.keyWidth);
     this.#caches = caches;
-    this.#uncached = uncached;
+    this.#uncachedActions = uncached;
     this.#guardIndex = new GuardIndex(
       evaluator.usesCaches
         ? [...caches.map(({ actions }) => actions), ...uncached.map((action) => [action])]
         : [],
     );
-    this.#constraints = checked(model.constraints);
-    this.#actionConstraints = checked(model.actionConstraints);
-    this.#invariants = checked(model.invariants);
-    this.#steps = checked(model.steps);
-    this.#initialProperties = checked(model.initial);
+    this.#constraints = withCaches(model.constraints);
+    this.#actionConstraints = withCaches(model.actionConstraints);
+    this.#invariants = withCaches(model.invariants);
+    this.#actionProperties = withCaches(model.steps);
+    this.#initialProperties = withCaches(model.initial);
     this.#writeKey = keyWriterOf(evaluator, this.#evaluateView);
     const isPure = ({ predicate }: CheckedFormula) => predicate.reads !== undefined;
     this.#skipsKnownStates =
       model.view === undefined &&
       this.#invariants.every(isPure) &&
       (!isTemporal || this.#constraints.every(isPure));
-    evaluator.found = (multiplicity) => this.#onSuccessor(multiplicity);
+    evaluator.onState = (multiplicity) => this.#onSuccessor(multiplicity);
   }
 
   /** Generates the initial states. */
@@ -126,7 +126,7 @@ export class Expander {
   expand(index: number, sink: SuccessorSink): void {
     this.#sink = sink;
     this.#current = index;
-    this.#successors = 0;
+    this.#successorCount = 0;
     this.#isCurrentLoaded = false;
     this.#isNextClear = false;
     this.#stateSpace.states.read(index, this.#row);
@@ -134,10 +134,10 @@ export class Expander {
     const caches = this.#caches;
     for (let i = 0; i < caches.length; i++)
       if (!isDisabled(mask, i)) this.#replayOrRun(caches[i] as SuccessorCache);
-    const uncached = this.#uncached;
+    const uncached = this.#uncachedActions;
     for (let i = 0; i < uncached.length; i++)
       if (!isDisabled(mask, caches.length + i)) this.#runAction(uncached[i] as Action);
-    if (this.#successors === 0 && this.evaluator.model.checkDeadlock)
+    if (this.#successorCount === 0 && this.evaluator.model.checkDeadlock)
       throw new StopSearch({ kind: 'deadlock', trace: sink.trace() });
   }
 
@@ -164,20 +164,20 @@ export class Expander {
 
   #replayOrRun(cache: SuccessorCache): void {
     const row = this.#row;
-    const known = cache.isEnabled ? cache.find(row) : 0;
-    if (known > 0) {
-      cache.replay(known, row, this.evaluator.next, this.#onCachedSuccessor);
+    const cacheOffset = cache.isEnabled ? cache.find(row) : 0;
+    if (cacheOffset > 0) {
+      cache.replay(cacheOffset, row, this.evaluator.next, this.#onCachedSuccessor);
       return;
     }
-    const recording = cache.isEnabled ? cache : undefined;
-    recording?.begin(row);
+    const recordingCache = cache.isEnabled ? cache : undefined;
+    recordingCache?.begin(row);
     for (let i = 0; i < cache.actions.length; i++) {
-      this.#recording = recording;
+      this.#recordingCache = recordingCache;
       this.#recordingIndex = i;
       this.#runAction(cache.actions[i] as Action);
     }
-    this.#recording = undefined;
-    recording?.end();
+    this.#recordingCache = undefined;
+    recordingCache?.end();
   }
 
   readonly #onCachedSuccessor = (action: Action, multiplicity: number): void => {
@@ -225,8 +225,8 @@ export class Expander {
   #onSuccessor(multiplicity: number): void {
     const sink = this.#sink;
     const { next, isTemporal } = this.evaluator;
-    this.#successors++;
-    this.#recording?.record(this.#recordingIndex, multiplicity, next);
+    this.#successorCount++;
+    this.#recordingCache?.record(this.#recordingIndex, multiplicity, next);
     const action = this.#action;
     const isInitial = action === undefined;
     sink.count(action, multiplicity);
@@ -234,24 +234,24 @@ export class Expander {
     // A view is costly, and a state outside the constraints needs none.
     const needsKey = this.#skipsKnownStates || this.#isInModel();
     if (needsKey && key !== next) this.#writeKey(key);
-    const known = needsKey ? sink.find(key) : -1;
-    if (known >= 0 && this.#skipsKnownStates) {
+    const existingIndex = needsKey ? sink.find(key) : -1;
+    if (existingIndex >= 0 && this.#skipsKnownStates) {
       if (isInitial) return;
-      this.#requireAll('step', this.#steps);
-      if (isTemporal && this.#allHold(this.#actionConstraints)) sink.addEdge(known);
+      this.#requireAll('step', this.#actionProperties);
+      if (isTemporal && this.#allHold(this.#actionConstraints)) sink.addEdge(existingIndex);
       return;
     }
     const isInModel = this.#skipsKnownStates ? this.#isInModel() : needsKey;
     if (isInModel) {
-      const index = known >= 0 ? known : sink.add(key, next);
+      const index = existingIndex >= 0 ? existingIndex : sink.add(key, next);
       if (isTemporal && !isInitial) sink.addEdge(index);
     }
     // As in TLC, a state outside the constraints is checked whenever it is generated.
-    if (known < 0) {
+    if (existingIndex < 0) {
       this.#requireAll('invariant', this.#invariants);
       if (isInitial) this.#requireAll('initial', this.#initialProperties);
     }
-    if (!isInitial) this.#requireAll('step', this.#steps);
+    if (!isInitial) this.#requireAll('step', this.#actionProperties);
   }
 
   #isInModel(): boolean {
@@ -291,8 +291,8 @@ export class Expander {
 
   #firstViolated(formulas: readonly CheckedFormula[]): NamedFormula | undefined {
     for (let i = 0; i < formulas.length; i++) {
-      const checked = formulas[i] as CheckedFormula;
-      if (!this.#holds(checked)) return checked.formula;
+      const entry = formulas[i] as CheckedFormula;
+      if (!this.#holds(entry)) return entry.formula;
     }
     return undefined;
   }
@@ -300,10 +300,10 @@ export class Expander {
   #holds({ formula, predicate, cache }: CheckedFormula): boolean {
     const { next } = this.evaluator;
     // The current state has passed all invariants and constraints.
-    if (this.#current >= 0 && cache?.isSameIn(this.#row, next)) return true;
-    const known = cache?.isEnabled ? cache.find(next) : 0;
-    if (known > 0) return known === 2;
-    if (predicate.needs !== 'none') this.#loadStates(predicate.needs === 'both');
+    if (this.#current >= 0 && cache?.hasSameInputs(this.#row, next)) return true;
+    const cachedTruth = cache?.isEnabled ? cache.find(next) : 0;
+    if (cachedTruth > 0) return cachedTruth === 2;
+    if (predicate.requiredStates !== 'none') this.#loadStates(predicate.requiredStates === 'both');
     try {
       const holds = predicate.holds();
       cache?.record(next, holds);

@@ -27,7 +27,7 @@ export function compileExpression(
     id,
     level: () => level,
     next: new Int32Array(variables.length),
-    found() {},
+    onState() {},
     countIntermediate() {},
     createCache: () => new Map(),
   };

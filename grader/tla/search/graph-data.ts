@@ -45,7 +45,7 @@ function* statesOf({ evaluator, expander, stateSpace }: Search): Iterable<GraphS
   }
 }
 
-const quoted = (text: string) => `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
+const quote = (text: string) => `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
 
 /** The lines of a DOT file. As with TLC, initial states are filled. */
 export function* dotLinesOf({ variables, states }: StateGraphData): Iterable<string> {
@@ -53,9 +53,9 @@ export function* dotLinesOf({ variables, states }: StateGraphData): Iterable<str
   yield 'node [shape=box,style=rounded];';
   for (const { index, isInitial, values, steps } of states) {
     const label = variables.map((name, i) => `/\\ ${name} = ${formatUntruncated(values[i])}`);
-    yield `${index} [label=${quoted(label.join('\n'))}${isInitial ? ',style=filled' : ''}];`;
+    yield `${index} [label=${quote(label.join('\n'))}${isInitial ? ',style=filled' : ''}];`;
     yield* new Set(
-      steps.map(({ action, to }) => `${index} -> ${to} [label=${quoted(action?.name ?? '')}];`),
+      steps.map(({ action, to }) => `${index} -> ${to} [label=${quote(action?.name ?? '')}];`),
     );
   }
   yield '}';

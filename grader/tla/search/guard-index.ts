@@ -8,7 +8,7 @@ import { ensureCapacity } from './int-list.ts';
 
 /** Only this many groups are indexed. The next bit marks a mask as computed. */
 const GROUPS_MAX = 30;
-const COMPUTED = 1 << GROUPS_MAX;
+const COMPUTED_BIT = 1 << GROUPS_MAX;
 /** Larger ids are not indexed: a variable with that many values gains nothing from a table. */
 const IDS_MAX = 1 << 17;
 
@@ -29,11 +29,12 @@ export class GuardIndex {
         );
         return guards.length === actions.length ? guards : undefined;
       });
-    const count = (variable: number) => guardsOn(variable).filter(Boolean).length;
+    const countGuardedGroups = (variable: number) => guardsOn(variable).filter(Boolean).length;
     const variables = new Set(groups.flat().flatMap(({ guard }) => guard?.variable ?? []));
-    this.#variable = [...variables].sort((a, b) => count(b) - count(a))[0] ?? 0;
+    this.#variable =
+      [...variables].sort((a, b) => countGuardedGroups(b) - countGuardedGroups(a))[0] ?? 0;
     this.#guards = guardsOn(this.#variable);
-    this.#idsMax = count(this.#variable) > 1 ? IDS_MAX : 0;
+    this.#idsMax = countGuardedGroups(this.#variable) > 1 ? IDS_MAX : 0;
   }
 
   /**
@@ -45,7 +46,7 @@ export class GuardIndex {
     if (id >= this.#idsMax) return 0;
     if (id < this.#masks.length && this.#masks[id] !== 0) return this.#masks[id] as number;
     load();
-    let mask = COMPUTED;
+    let mask = COMPUTED_BIT;
     this.#guards.forEach((guards, group) => {
       if (guards !== undefined && !guards.some(mayHold)) mask |= 1 << group;
     });

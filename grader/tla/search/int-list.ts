@@ -3,9 +3,9 @@
 /** Returns the array itself, or a larger copy in which `index` is valid. */
 export function ensureCapacity(numbers: Int32Array, index: number): Int32Array {
   if (index < numbers.length) return numbers;
-  const longer = new Int32Array(Math.max(numbers.length * 2, index + 1));
-  longer.set(numbers);
-  return longer;
+  const resized = new Int32Array(Math.max(numbers.length * 2, index + 1));
+  resized.set(numbers);
+  return resized;
 }
 
 /** The base-2 logarithm of the chunk size. */
@@ -27,7 +27,7 @@ export class IntList {
     return (this.#chunks[index >> CHUNK_BITS] as Int32Array)[index & CHUNK_MASK] as number;
   }
 
-  since(index: number): Int32Array {
+  sliceFrom(index: number): Int32Array {
     return new Int32Array(this.length - index).map((_, i) => this.get(index + i));
   }
 }

@@ -25,11 +25,11 @@ import { createRowTableMemory, RowTable, type RowTableMemory } from './row-table
 export interface SharedValues {
   readonly rows: RowTableMemory;
   readonly lock: Int32Array;
-  /** The tables that `Interner.table` has allocated. */
+  /** The tables that `Interner.allocateTable` has allocated. */
   readonly tables: SharedArrayBuffer[];
 }
 
-export const sharedValues = (): SharedValues => ({
+export const createSharedValues = (): SharedValues => ({
   rows: createRowTableMemory(true),
   lock: newLock(),
   tables: [],
@@ -46,7 +46,7 @@ const TUPLE = 5;
 const FUNCTION = 6;
 
 /** The ids of integers below this magnitude are cached in an array. */
-const SMALL = 2048;
+const SMALL_INT_LIMIT = 2048;
 /** The first values are never evicted from the object cache, because most others contain them. */
 const PINNED_SLOTS = 1 << 14;
 /** The slots of a direct-mapped cache for the parts of values. */
@@ -54,19 +54,19 @@ const PART_SLOTS = 1 << 16;
 /** The same for values of variables. They are rarely reused, and cheapest if collected young. */
 const VARIABLE_SLOTS = 1 << 9;
 /** The capacity of a shared table. Untouched pages take no memory. */
-const TABLE_IDS = 1 << 24;
+const TABLE_CAPACITY = 1 << 24;
 
-let interners = 0;
+let internerCount = 0;
 
 export class Interner {
   /** The encoded values, by id. FALSE is 0 and TRUE is 1. */
   readonly rows: RowTable;
   #lock: Int32Array | undefined;
   /** Strings and constants outlive a search, so a value records which interner its id is from. */
-  readonly #serial = ++interners;
+  readonly #internerId = ++internerCount;
   readonly #tables: SharedArrayBuffer[] | undefined;
-  #tablesTaken = 0;
-  readonly #small = new Int32Array(SMALL * 2);
+  #tableCount = 0;
+  readonly #smallIntIds = new Int32Array(SMALL_INT_LIMIT * 2);
   readonly #objects: Value[] = [false, true];
   #objectIds: Int32Array = new Int32Array(256);
   /** A scratch row for each nesting depth. */
@@ -76,16 +76,16 @@ export class Interner {
     this.rows = new RowTable(shared?.rows);
     this.#lock = shared?.lock;
     this.#tables = shared?.tables;
-    for (const truth of [0, 1]) this.idOfRow(Int32Array.of(BOOLEAN, truth), 2);
+    for (const bit of [0, 1]) this.idOfRow(Int32Array.of(BOOLEAN, bit), 2);
   }
 
   /** `id` and `value` are bound, because generated code calls them without a receiver. */
-  readonly id = (value: Value): number => this.#id(value, 0);
+  readonly id = (value: Value): number => this.#intern(value, 0);
   readonly value = (id: number): Value =>
     this.#value(id, Math.min(id, PINNED_SLOTS + (id & (VARIABLE_SLOTS - 1))), 0);
 
   /** Like `value`, for a value that is likely to be needed again. */
-  part(id: number, depth = 0): Value {
+  cachedValue(id: number, depth = 0): Value {
     return this.#value(
       id,
       Math.min(id, PINNED_SLOTS + VARIABLE_SLOTS + (id & (PART_SLOTS - 1))),
@@ -98,17 +98,17 @@ export class Interner {
    * in the same order. No lock is needed: an entry only changes from 0 to its one correct value. A
    * thread that outgrows a table continues with a private copy.
    */
-  table(bytesPerValue: number): ArrayBufferLike {
+  allocateTable(bytesPerValue: number): ArrayBufferLike {
     const tables = this.#tables;
     if (tables === undefined) return new ArrayBuffer(1024 * bytesPerValue);
-    if (this.#tablesTaken === tables.length)
-      tables.push(new SharedArrayBuffer(TABLE_IDS * bytesPerValue));
-    return tables[this.#tablesTaken++] as SharedArrayBuffer;
+    if (this.#tableCount === tables.length)
+      tables.push(new SharedArrayBuffer(TABLE_CAPACITY * bytesPerValue));
+    return tables[this.#tableCount++] as SharedArrayBuffer;
   }
 
   idOfRow(row: Int32Array, width: number): number {
-    const known = this.rows.find(row, width);
-    return known >= 0 ? known : this.#add(row, width);
+    const existingId = this.rows.find(row, width);
+    return existingId >= 0 ? existingId : this.#add(row, width);
   }
 
   /** Returns a function that gives the id of the tuple of the values whose ids `parts` give. */
@@ -133,14 +133,14 @@ export class Interner {
     if (lock === undefined) return rows.add(row, width);
     acquire(lock);
     try {
-      const known = rows.catchUp() ? rows.find(row, width) : -1;
-      return known >= 0 ? known : rows.add(row, width);
+      const existingId = rows.catchUp() ? rows.find(row, width) : -1;
+      return existingId >= 0 ? existingId : rows.add(row, width);
     } finally {
       release(lock);
     }
   }
 
-  #rowAt(depth: number, width: number): Int32Array {
+  #scratchRow(depth: number, width: number): Int32Array {
     const row = this.#scratch[depth];
     if (row !== undefined && row.length >= width) return row;
     this.#scratch[depth] = new Int32Array(width * 2);
@@ -149,49 +149,53 @@ export class Interner {
 
   // --- from values to ids
 
-  #id(value: Value, depth: number): number {
+  #intern(value: Value, depth: number): number {
     if (typeof value === 'number') {
-      const known = value > -SMALL && value < SMALL ? (this.#small[value + SMALL] as number) : 0;
-      return known > 0 ? known : this.#number(value, depth);
+      const existingId =
+        value > -SMALL_INT_LIMIT && value < SMALL_INT_LIMIT
+          ? (this.#smallIntIds[value + SMALL_INT_LIMIT] as number)
+          : 0;
+      return existingId > 0 ? existingId : this.#internNumber(value, depth);
     }
     if (typeof value === 'boolean') return value ? 1 : 0;
-    return value.internerId === this.#serial ? value.id : this.#object(value, depth);
+    return value.internerId === this.#internerId ? value.id : this.#internObject(value, depth);
   }
 
-  #number(value: number, depth: number): number {
-    const row = this.#rowAt(depth, 3);
+  #internNumber(value: number, depth: number): number {
+    const row = this.#scratchRow(depth, 3);
     row[0] = NUMBER;
     row[1] = value;
     row[2] = (value - (value | 0)) / 2 ** 32;
     const id = this.idOfRow(row, 3);
-    if (value > -SMALL && value < SMALL) this.#small[value + SMALL] = id;
+    if (value > -SMALL_INT_LIMIT && value < SMALL_INT_LIMIT)
+      this.#smallIntIds[value + SMALL_INT_LIMIT] = id;
     return id;
   }
 
-  #object(value: Extract<Value, object>, depth: number): number {
+  #internObject(value: Extract<Value, object>, depth: number): number {
     let id: number;
     if (value.constructor === FunctionValue) {
       const { domain } = value;
-      const kind = domain.isSequence ? TUPLE : FUNCTION + this.#id(domain.set, depth);
-      id = this.#composite(kind, value.values, depth);
-    } else if (value instanceof SetValue) id = this.#composite(SET, value.items, depth);
-    else if (value instanceof StringValue) id = this.#text(STRING, value.text, depth);
-    else if (value instanceof ModelValue) id = this.#text(MODEL_VALUE, value.name, depth);
-    else id = this.#id((value as LazySet | LazyFunction).enumerate(), depth);
+      const kind = domain.isSequence ? TUPLE : FUNCTION + this.#intern(domain.set, depth);
+      id = this.#internComposite(kind, value.values, depth);
+    } else if (value instanceof SetValue) id = this.#internComposite(SET, value.items, depth);
+    else if (value instanceof StringValue) id = this.#internText(STRING, value.text, depth);
+    else if (value instanceof ModelValue) id = this.#internText(MODEL_VALUE, value.name, depth);
+    else id = this.#intern((value as LazySet | LazyFunction).enumerate(), depth);
     value.id = id;
-    value.internerId = this.#serial;
+    value.internerId = this.#internerId;
     return id;
   }
 
-  #composite(kind: number, parts: readonly Value[], depth: number): number {
-    const row = this.#rowAt(depth, parts.length + 1);
+  #internComposite(kind: number, parts: readonly Value[], depth: number): number {
+    const row = this.#scratchRow(depth, parts.length + 1);
     row[0] = kind;
-    for (let i = 0; i < parts.length; i++) row[i + 1] = this.#id(parts[i] as Value, depth + 1);
+    for (let i = 0; i < parts.length; i++) row[i + 1] = this.#intern(parts[i] as Value, depth + 1);
     return this.idOfRow(row, parts.length + 1);
   }
 
-  #text(kind: number, text: string, depth: number): number {
-    const row = this.#rowAt(depth, text.length + 1);
+  #internText(kind: number, text: string, depth: number): number {
+    const row = this.#scratchRow(depth, text.length + 1);
     row[0] = kind;
     for (let i = 0; i < text.length; i++) row[i + 1] = text.charCodeAt(i);
     return this.idOfRow(row, text.length + 1);
@@ -208,11 +212,11 @@ export class Interner {
   #materialize(id: number, slot: number, depth: number): Value {
     const { rows } = this;
     if (id >= rows.length) rows.catchUp();
-    const row = this.#rowAt(depth, rows.bytesOf(id));
+    const row = this.#scratchRow(depth, rows.bytesOf(id));
     const value = this.#decode(row, rows.read(id, row), depth + 1);
     if (typeof value === 'object') {
       value.id = id;
-      value.internerId = this.#serial;
+      value.internerId = this.#internerId;
     }
     while (this.#objects.length <= slot) this.#objects.push(false);
     this.#objects[slot] = value;
@@ -223,16 +227,16 @@ export class Interner {
 
   #decode(row: Int32Array, width: number, depth: number): Value {
     const kind = row[0] as number;
-    if (kind < SET) return atomOf(row, width);
+    if (kind < SET) return decodeAtom(row, width);
     const parts = new Array<Value>(width - 1);
-    for (let i = 1; i < width; i++) parts[i - 1] = this.part(row[i] as number, depth);
+    for (let i = 1; i < width; i++) parts[i - 1] = this.cachedValue(row[i] as number, depth);
     if (kind === SET) return new SetValue(parts);
     if (kind === TUPLE) return tuple(parts);
-    return new FunctionValue(domainOf(this.part(kind - FUNCTION, depth) as SetValue), parts);
+    return new FunctionValue(domainOf(this.cachedValue(kind - FUNCTION, depth) as SetValue), parts);
   }
 }
 
-function atomOf(row: Int32Array, width: number): Value {
+function decodeAtom(row: Int32Array, width: number): Value {
   const [kind, low = 0, high = 0] = row;
   if (kind === BOOLEAN) return low === 1;
   if (kind === NUMBER) return high === 0 ? low : high * 2 ** 32 + low;

@@ -3,7 +3,7 @@
  */
 
 const FREE = 0;
-const HELD = 1;
+const LOCKED = 1;
 const CONTENDED = 2;
 
 /** The number of attempts before a thread sleeps. */
@@ -17,7 +17,8 @@ const TIMEOUT_SECONDS = 300;
 export const newLock = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
 
 export function acquire(lock: Int32Array): void {
-  for (let i = 0; i < SPINS; i++) if (Atomics.compareExchange(lock, 0, FREE, HELD) === FREE) return;
+  for (let i = 0; i < SPINS; i++)
+    if (Atomics.compareExchange(lock, 0, FREE, LOCKED) === FREE) return;
   for (let seconds = 0; Atomics.exchange(lock, 0, CONTENDED) !== FREE; )
     if (Atomics.wait(lock, 0, CONTENDED, 1000) === 'timed-out' && ++seconds === TIMEOUT_SECONDS)
       throw new Error('a worker has ended while it held a lock');

@@ -6,8 +6,8 @@
 import type { Action } from '../compile/program.ts';
 import type { Interner } from './interner.ts';
 
-/** Lookups before the hit rate is first reviewed. Early states have little in common. */
-const TRIAL_LOOKUPS = 1 << 15;
+/** Lookups before the hit rate is first checked. Early states have little in common. */
+const WARMUP_LOOKUPS = 1 << 15;
 /** The size limit of one table, in integers. */
 const ENTRY_INTS_MAX = 1 << 23;
 
@@ -23,7 +23,7 @@ class MemoTable {
   #slot = 0;
   #hash = 0;
   #lookups = 0;
-  #nextReview = TRIAL_LOOKUPS;
+  #nextHitRateCheck = WARMUP_LOOKUPS;
   #hits = 0;
   /** False once the table has proved useless or too large. */
   isEnabled = true;
@@ -36,10 +36,10 @@ class MemoTable {
   find(row: Int32Array): number {
     const reads = this.#reads;
     const { length } = reads;
-    if (++this.#lookups === this.#nextReview) {
-      // Require a hit rate of one in four since the last review, which was half the lookups ago.
+    if (++this.#lookups === this.#nextHitRateCheck) {
+      // Require a hit rate of one in four since the last check, which was half the lookups ago.
       if (this.#hits * 8 < this.#lookups) this.#disable();
-      this.#nextReview *= 2;
+      this.#nextHitRateCheck *= 2;
       this.#hits = 0;
     }
     let hash = 0x2545f491;
@@ -52,14 +52,14 @@ class MemoTable {
     const mask = table.length - 2;
     let slot = hash & mask;
     for (; ; slot = (slot + 2) & mask) {
-      const at = table[slot + 1] as number;
-      if (at === 0) break;
+      const offset = table[slot + 1] as number;
+      if (offset === 0) break;
       if (table[slot] !== hash) continue;
       let i = 0;
-      while (i < length && data[at + i] === row[reads[i] as number]) i++;
+      while (i < length && data[offset + i] === row[reads[i] as number]) i++;
       if (i < length) continue;
       this.#hits++;
-      return at + length;
+      return offset + length;
     }
     this.#slot = slot;
     this.#hash = hash;
@@ -82,9 +82,9 @@ class MemoTable {
 
   add(value: number): void {
     if (this.length === this.data.length) {
-      const longer = new Int32Array(this.data.length * 2);
-      longer.set(this.data);
-      this.data = longer;
+      const resized = new Int32Array(this.data.length * 2);
+      resized.set(this.data);
+      this.data = resized;
     }
     this.data[this.length++] = value;
   }
@@ -131,21 +131,21 @@ export class SuccessorCache {
 
   /** Emits each cached successor of a state. */
   replay(
-    from: number,
+    entryOffset: number,
     row: Int32Array,
     next: Int32Array,
-    found: (action: Action, multiplicity: number) => void,
+    onSuccessor: (action: Action, multiplicity: number) => void,
   ): void {
     const { data } = this.#memo;
-    let at = from;
-    const count = data[at++] as number;
+    let offset = entryOffset;
+    const count = data[offset++] as number;
     for (let i = 0; i < count; i++) {
-      const action = this.actions[data[at++] as number] as Action;
+      const action = this.actions[data[offset++] as number] as Action;
       const { writes } = action.effects;
-      const multiplicity = data[at++] as number;
+      const multiplicity = data[offset++] as number;
       for (let j = 0; j < next.length; j++) next[j] = row[j] as number;
-      for (let j = 0; j < writes.length; j++) next[writes[j] as number] = data[at++] as number;
-      found(action, multiplicity);
+      for (let j = 0; j < writes.length; j++) next[writes[j] as number] = data[offset++] as number;
+      onSuccessor(action, multiplicity);
     }
   }
 
@@ -193,13 +193,13 @@ export class PredicateCache {
   /** For a formula about one variable: 1 for false and 2 for true, by id. */
   #byId: Uint8Array;
   readonly #reads: readonly number[];
-  readonly #only: number;
+  readonly #singleVariable: number;
   readonly #memo: MemoTable | undefined;
 
   constructor(reads: readonly number[], interner: Interner) {
     this.#reads = reads;
-    this.#byId = reads.length === 1 ? new Uint8Array(interner.table(1)) : new Uint8Array();
-    this.#only = reads.length === 1 ? (reads[0] as number) : -1;
+    this.#byId = reads.length === 1 ? new Uint8Array(interner.allocateTable(1)) : new Uint8Array();
+    this.#singleVariable = reads.length === 1 ? (reads[0] as number) : -1;
     this.#memo = reads.length === 1 ? undefined : new MemoTable(reads);
   }
 
@@ -208,7 +208,7 @@ export class PredicateCache {
   }
 
   /** Whether two states agree on all variables that the formula reads. */
-  isSameIn(a: Int32Array, b: Int32Array): boolean {
+  hasSameInputs(a: Int32Array, b: Int32Array): boolean {
     const reads = this.#reads;
     for (let i = 0; i < reads.length; i++)
       if (a[reads[i] as number] !== b[reads[i] as number]) return false;
@@ -218,11 +218,11 @@ export class PredicateCache {
   /** Returns 0 on a miss, 1 for false, 2 for true. */
   find(row: Int32Array): number {
     if (this.#memo === undefined) {
-      const id = row[this.#only] as number;
+      const id = row[this.#singleVariable] as number;
       return id < this.#byId.length ? (this.#byId[id] as number) : 0;
     }
-    const at = this.#memo.find(row);
-    return at === 0 ? 0 : (this.#memo.data[at] as number);
+    const offset = this.#memo.find(row);
+    return offset === 0 ? 0 : (this.#memo.data[offset] as number);
   }
 
   /** Call this only after `find` has missed. */
@@ -235,11 +235,11 @@ export class PredicateCache {
       this.#memo.end();
       return;
     }
-    const id = row[this.#only] as number;
+    const id = row[this.#singleVariable] as number;
     if (id >= this.#byId.length) {
-      const longer = new Uint8Array(Math.max(this.#byId.length * 2, id + 1));
-      longer.set(this.#byId);
-      this.#byId = longer;
+      const resized = new Uint8Array(Math.max(this.#byId.length * 2, id + 1));
+      resized.set(this.#byId);
+      this.#byId = resized;
     }
     this.#byId[id] = code;
   }

@@ -4,21 +4,21 @@ import { evaluate } from '../evaluate.ts';
 import { modelValue } from '../values/atoms.ts';
 import { serializeValue } from '../values/serialize.ts';
 import { tuple } from '../values/value.ts';
-import { Interner, sharedValues } from './interner.ts';
+import { createSharedValues, Interner } from './interner.ts';
 import { createRowTableMemory, RowTable, splitRows } from './row-table.ts';
 
 it('a reader finds what another has added, once it has caught up', () => {
-  const all = Array.from({ length: 3000 }, (_, i) =>
+  const rows = Array.from({ length: 3000 }, (_, i) =>
     Int32Array.of(i >> 2, (i >> 2) * 7_000_001, -1, 0).slice(0, 1 + (i % 4)),
   );
   const writer = new RowTable(createRowTableMemory(true));
   const reader = new RowTable(writer.memory);
-  const found = () => all.map((row) => reader.find(row, row.length));
-  for (const row of all) if (writer.find(row, row.length) < 0) writer.add(row, row.length);
-  expect(new Set(found())).toEqual(new Set([-1]));
+  const findAll = () => rows.map((row) => reader.find(row, row.length));
+  for (const row of rows) if (writer.find(row, row.length) < 0) writer.add(row, row.length);
+  expect(new Set(findAll())).toEqual(new Set([-1]));
   reader.catchUp();
-  expect(found()).toEqual([...all.keys()]);
-  expect(splitRows(reader.since(5)).join(' ')).toBe(all.slice(5).join(' '));
+  expect(findAll()).toEqual([...rows.keys()]);
+  expect(splitRows(reader.sliceFrom(5)).join(' ')).toBe(rows.slice(5).join(' '));
 });
 
 it('interners that share their values agree on the ids', () => {
@@ -34,7 +34,7 @@ it('interners that share their values agree on the ids', () => {
     '[s \\in SUBSET {1} |-> s]',
   ];
   const values = [false, true, ...numbers, modelValue('a'), ...texts.map((text) => evaluate(text))];
-  const shared = sharedValues();
+  const shared = createSharedValues();
   const [first, second] = [new Interner(shared), new Interner(shared)];
   const ids = values.map(first.id);
   expect(values.map(second.id)).toEqual(ids);

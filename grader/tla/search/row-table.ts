@@ -11,11 +11,11 @@ import { createBuffer, type GrowableBuffer, growBuffer } from './growable-buffer
 
 /** The buffers of a table. Another thread can open the same table from them. */
 export interface RowTableMemory {
-  /** The counters at `LENGTH` and `GROWTHS`. Undefined if the table is not shared. */
-  readonly published: Int32Array | undefined;
+  /** The counters at `LENGTH` and `RESIZE_COUNT`. Undefined if the table is not shared. */
+  readonly sharedCounters: Int32Array | undefined;
   bytes: GrowableBuffer;
   /** Where each row begins among the bytes, and where the last one ends. */
-  starts: GrowableBuffer;
+  rowOffsets: GrowableBuffer;
   hashes: GrowableBuffer;
   /**
    * Open addressing. The low bits of a slot are the index of a row plus 1, the others are from its
@@ -25,14 +25,14 @@ export interface RowTableMemory {
 }
 
 const LENGTH = 0;
-const GROWTHS = 1;
-const NUMBER_BYTES_MAX = 5;
+const RESIZE_COUNT = 1;
+const VARINT_BYTES_MAX = 5;
 
 export function createRowTableMemory(isShared = false): RowTableMemory {
   return {
-    published: isShared ? new Int32Array(new SharedArrayBuffer(8)) : undefined,
+    sharedCounters: isShared ? new Int32Array(new SharedArrayBuffer(8)) : undefined,
     bytes: createBuffer(isShared),
-    starts: createBuffer(isShared),
+    rowOffsets: createBuffer(isShared),
     hashes: createBuffer(isShared),
     slots: createBuffer(isShared),
   };
@@ -43,10 +43,10 @@ export class RowTable {
   length = 0;
   readonly memory: RowTableMemory;
   #bytes: Uint8Array = new Uint8Array();
-  #starts: Uint32Array = new Uint32Array();
+  #rowOffsets: Uint32Array = new Uint32Array();
   #hashes: Int32Array = new Int32Array();
   #slots: Int32Array = new Int32Array();
-  #growths = 0;
+  #resizeCount = 0;
   /** The slot and hash of the last miss. */
   #slot = 0;
   #hash = 0;
@@ -59,14 +59,14 @@ export class RowTable {
 
   /** Makes the rows added by other threads visible, and returns whether there were any. */
   catchUp(): boolean {
-    const { published } = this.memory;
-    if (published === undefined) return false;
-    const length = Atomics.load(published, LENGTH);
+    const { sharedCounters } = this.memory;
+    if (sharedCounters === undefined) return false;
+    const length = Atomics.load(sharedCounters, LENGTH);
     if (length === this.length) return false;
     this.length = length;
-    const growths = Atomics.load(published, GROWTHS);
-    if (growths !== this.#growths) this.#refreshViews();
-    this.#growths = growths;
+    const resizeCount = Atomics.load(sharedCounters, RESIZE_COUNT);
+    if (resizeCount !== this.#resizeCount) this.#refreshViews();
+    this.#resizeCount = resizeCount;
     return true;
   }
 
@@ -107,37 +107,37 @@ export class RowTable {
 
   /** The encoded size of a row, which is an upper bound on its width. */
   bytesOf(index: number): number {
-    return (this.#starts[index + 1] as number) - (this.#starts[index] as number);
+    return (this.#rowOffsets[index + 1] as number) - (this.#rowOffsets[index] as number);
   }
 
   /** Decodes a row, and returns its width. */
-  read(index: number, into: Int32Array): number {
+  read(index: number, out: Int32Array): number {
     const bytes = this.#bytes;
-    const end = this.#starts[index + 1] as number;
+    const end = this.#rowOffsets[index + 1] as number;
     let width = 0;
-    for (let at = this.#starts[index] as number; at < end; ) {
-      let byte = bytes[at++] as number;
+    for (let offset = this.#rowOffsets[index] as number; offset < end; ) {
+      let byte = bytes[offset++] as number;
       let number = byte & 127;
       for (let shift = 7; byte > 127; shift += 7) {
-        byte = bytes[at++] as number;
+        byte = bytes[offset++] as number;
         number |= (byte & 127) << shift;
       }
-      into[width++] = number;
+      out[width++] = number;
     }
     return width;
   }
 
   /** The rows from `index` on, each prefixed by its width. `splitRows` is the inverse. */
-  since(index: number): Int32Array {
-    const bytes = (this.#starts[this.length] as number) - (this.#starts[index] as number);
-    const all = new Int32Array(bytes + this.length - index);
-    let at = 0;
+  sliceFrom(index: number): Int32Array {
+    const bytes = (this.#rowOffsets[this.length] as number) - (this.#rowOffsets[index] as number);
+    const packedRows = new Int32Array(bytes + this.length - index);
+    let offset = 0;
     for (let i = index; i < this.length; i++) {
-      const width = this.read(i, all.subarray(at + 1));
-      all[at] = width;
-      at += 1 + width;
+      const width = this.read(i, packedRows.subarray(offset + 1));
+      packedRows[offset] = width;
+      offset += 1 + width;
     }
-    return all.slice(0, at);
+    return packedRows.slice(0, offset);
   }
 
   /** The table must not be shared. */
@@ -148,41 +148,41 @@ export class RowTable {
 
   #equals(index: number, row: Int32Array, width: number): boolean {
     const bytes = this.#bytes;
-    let at = this.#starts[index] as number;
+    let offset = this.#rowOffsets[index] as number;
     for (let i = 0; i < width; i++) {
       let rest = row[i] as number;
       for (; (rest & ~127) !== 0; rest >>>= 7)
-        if (bytes[at++] !== ((rest & 127) | 128)) return false;
-      if (bytes[at++] !== rest) return false;
+        if (bytes[offset++] !== ((rest & 127) | 128)) return false;
+      if (bytes[offset++] !== rest) return false;
     }
-    return at === this.#starts[index + 1];
+    return offset === this.#rowOffsets[index + 1];
   }
 
   #write(row: Int32Array, width: number): number {
     const index = this.length;
-    let at = this.#starts[index] as number;
-    const end = at + width * NUMBER_BYTES_MAX;
-    if (end >= this.#bytes.length || index + 2 > this.#starts.length) this.#reserve(end + 1);
+    let offset = this.#rowOffsets[index] as number;
+    const end = offset + width * VARINT_BYTES_MAX;
+    if (end >= this.#bytes.length || index + 2 > this.#rowOffsets.length) this.#reserve(end + 1);
     const bytes = this.#bytes;
     for (let i = 0; i < width; i++) {
       let rest = row[i] as number;
-      for (; (rest & ~127) !== 0; rest >>>= 7) bytes[at++] = rest | 128;
-      bytes[at++] = rest;
+      for (; (rest & ~127) !== 0; rest >>>= 7) bytes[offset++] = rest | 128;
+      bytes[offset++] = rest;
     }
-    this.#starts[++this.length] = at;
+    this.#rowOffsets[++this.length] = offset;
     return index;
   }
 
   #publish(): void {
-    const { published } = this.memory;
-    if (published !== undefined) Atomics.store(published, LENGTH, this.length);
+    const { sharedCounters } = this.memory;
+    if (sharedCounters !== undefined) Atomics.store(sharedCounters, LENGTH, this.length);
   }
 
   #reserve(bytes: number): void {
     const { memory } = this;
     memory.bytes = growBuffer(memory.bytes, bytes);
-    memory.starts = growBuffer(memory.starts, (this.length + 2) * 4);
-    memory.hashes = growBuffer(memory.hashes, memory.starts.byteLength);
+    memory.rowOffsets = growBuffer(memory.rowOffsets, (this.length + 2) * 4);
+    memory.hashes = growBuffer(memory.hashes, memory.rowOffsets.byteLength);
     this.#publishGrowth();
   }
 
@@ -201,26 +201,27 @@ export class RowTable {
   }
 
   #publishGrowth(): void {
-    const { published } = this.memory;
-    if (published !== undefined) Atomics.store(published, GROWTHS, ++this.#growths);
+    const { sharedCounters } = this.memory;
+    if (sharedCounters !== undefined)
+      Atomics.store(sharedCounters, RESIZE_COUNT, ++this.#resizeCount);
     this.#refreshViews();
   }
 
   /** The views have a fixed length, because length-tracking views are much slower. */
   #refreshViews(): void {
-    const { bytes, starts, hashes, slots } = this.memory;
+    const { bytes, rowOffsets, hashes, slots } = this.memory;
     this.#bytes = new Uint8Array(bytes, 0, bytes.byteLength);
-    this.#starts = new Uint32Array(starts, 0, starts.byteLength / 4);
+    this.#rowOffsets = new Uint32Array(rowOffsets, 0, rowOffsets.byteLength / 4);
     this.#hashes = new Int32Array(hashes, 0, hashes.byteLength / 4);
     this.#slots = new Int32Array(slots, 0, slots.byteLength / 4);
   }
 }
 
-/** Splits the result of `RowTable.since`. */
-export function splitRows(all: Int32Array): Int32Array[] {
+/** Splits the result of `RowTable.sliceFrom`. */
+export function splitRows(packedRows: Int32Array): Int32Array[] {
   const rows: Int32Array[] = [];
-  for (let at = 0; at < all.length; at += 1 + (all[at] as number))
-    rows.push(all.subarray(at + 1, at + 1 + (all[at] as number)));
+  for (let offset = 0; offset < packedRows.length; offset += 1 + (packedRows[offset] as number))
+    rows.push(packedRows.subarray(offset + 1, offset + 1 + (packedRows[offset] as number)));
   return rows;
 }
 

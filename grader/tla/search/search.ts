@@ -38,7 +38,7 @@ export class Search implements SuccessorSink {
 
   /** The state that is being expanded (-1 for none), its successor count, and the last action. */
   #current = -1;
-  #successors = 0;
+  #successorCount = 0;
   #action: Action | undefined;
 
   /** If the evaluator has temporal formulas, the search records edges and ignores symmetry. */
@@ -81,8 +81,8 @@ export class Search implements SuccessorSink {
   #expand(index: number, source: ExpansionSource | undefined): void {
     const { edges } = this.stateSpace;
     this.#current = index;
-    this.#successors = 0;
-    edges?.starts.push(edges.ends.length);
+    this.#successorCount = 0;
+    edges?.offsets.push(edges.targets.length);
     if (!source?.tryExpand(index)) this.expander.expand(index, this);
   }
 
@@ -96,13 +96,13 @@ export class Search implements SuccessorSink {
 
   count(action: Action | undefined, multiplicity: number): void {
     const { stats } = this.evaluator;
-    if (++this.#successors % LIMIT_CHECK_SUCCESSORS === 0) {
+    if (++this.#successorCount % LIMIT_CHECK_SUCCESSORS === 0) {
       const limit = stats.checkLimits();
       if (limit !== undefined) throw new StopSearch(limit);
     }
     this.#action = action;
     stats.generated += multiplicity;
-    if (action !== undefined) this.coverage.generated(action, multiplicity);
+    if (action !== undefined) this.coverage.countGenerated(action, multiplicity);
   }
 
   find(key: Int32Array): number {
@@ -112,13 +112,13 @@ export class Search implements SuccessorSink {
   add(key: Int32Array, state: Int32Array): number {
     const { stats } = this.evaluator;
     stats.distinct++;
-    stats.foundLevel = stats.level + 1;
-    if (this.#action !== undefined) this.coverage.discovered(this.#action);
+    stats.lastDiscoveredLevel = stats.level + 1;
+    if (this.#action !== undefined) this.coverage.countDistinct(this.#action);
     return this.stateSpace.add(key, state, this.#current);
   }
 
   addEdge(index: number): void {
-    this.stateSpace.edges?.ends.push(index);
+    this.stateSpace.edges?.targets.push(index);
   }
 
   trace(successor?: Int32Array): Trace {
@@ -147,11 +147,11 @@ export class Search implements SuccessorSink {
 
   /** Runs a check, and repeats it with location tracking if it fails without a location. */
   runWithLocations(check: () => Finding | undefined): Finding | Limit | undefined {
-    const found = runUntilStopped(check);
-    if (typeof found !== 'object' || found.kind !== 'error' || found.error.place !== undefined)
-      return found;
+    const result = runUntilStopped(check);
+    if (typeof result !== 'object' || result.kind !== 'error' || result.error.place !== undefined)
+      return result;
     this.evaluator.program = this.evaluator.compileWithLocations();
     this.expander = new Expander(this.evaluator, this.stateSpace);
-    return runUntilStopped(check) ?? found;
+    return runUntilStopped(check) ?? result;
   }
 }

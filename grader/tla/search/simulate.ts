@@ -63,13 +63,13 @@ export function simulate(
 function successorsOf(
   evaluator: Evaluator,
   from: Int32Array | undefined,
-  before: readonly Step[],
+  prefix: readonly Step[],
 ): Successor[] {
   const successors: Successor[] = [];
   for (const source of evaluator.stateSourcesOf(from)) {
     const action = actionInstanceOf(source);
     const trace = (row: Int32Array) => ({
-      steps: [...before, { action, values: evaluator.valuesOf(row) }],
+      steps: [...prefix, { action, values: evaluator.valuesOf(row) }],
     });
     const checkState = (row: Int32Array) => {
       try {
@@ -86,7 +86,7 @@ function successorsOf(
       return 'continue';
     });
     if (error !== undefined)
-      throw new StopSearch({ kind: 'error', error, trace: { steps: before } });
+      throw new StopSearch({ kind: 'error', error, trace: { steps: prefix } });
   }
   return successors;
 }

@@ -25,7 +25,7 @@ export function keyWriterOf(
     model.symmetry === undefined || isTemporal
       ? undefined
       : new Symmetry(
-          asEnumerated(evaluator.constant(model.symmetry)).items,
+          asEnumerated(evaluator.evaluateConstant(model.symmetry)).items,
           interner,
           model.symmetry.at,
         );
@@ -39,11 +39,11 @@ export function keyWriterOf(
   // The usual view needs no values: its id follows from the ids of the variables.
   const variables = variablesOf(selection);
   const row = new Int32Array(variables.length);
-  let taken = 0;
+  let nextColumn = 0;
   const idWriterOf = (part: Selection): (() => number) => {
     if (typeof part === 'number') {
-      const at = taken++;
-      return () => row[at] as number;
+      const column = nextColumn++;
+      return () => row[column] as number;
     }
     return interner.tupleOf(part.map(idWriterOf));
   };

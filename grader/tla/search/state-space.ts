@@ -17,7 +17,7 @@ export class StateSpace {
   /** The breadth-first parent of each state; -1 for initial states. */
   readonly parents = new IntList();
   /** The adjacency lists, if liveness is checked. */
-  readonly edges: { readonly starts: IntList; readonly ends: IntList } | undefined;
+  readonly edges: { readonly offsets: IntList; readonly targets: IntList } | undefined;
   /** Initial states come first. */
   initialCount = 0;
   /** The index of the first state of the next level. */
@@ -25,14 +25,14 @@ export class StateSpace {
 
   /** @param memory another thread's state space, to read its states */
   constructor({ model, isTemporal, sharedValues }: Evaluator, memory?: StateSpaceMemory) {
-    const rows = (known?: RowTableMemory) =>
-      new RowTable(known ?? createRowTableMemory(sharedValues !== undefined));
+    const openTable = (existing?: RowTableMemory) =>
+      new RowTable(existing ?? createRowTableMemory(sharedValues !== undefined));
     this.width = model.variables.length;
     if (model.view !== undefined) this.keyWidth = 1;
     else if (model.symmetry !== undefined && !isTemporal) this.keyWidth = this.width;
-    this.keys = rows(memory?.keys);
-    this.states = this.keyWidth === undefined ? this.keys : rows(memory?.states);
-    this.edges = isTemporal ? { starts: new IntList(), ends: new IntList() } : undefined;
+    this.keys = openTable(memory?.keys);
+    this.states = this.keyWidth === undefined ? this.keys : openTable(memory?.states);
+    this.edges = isTemporal ? { offsets: new IntList(), targets: new IntList() } : undefined;
   }
 
   get memory(): StateSpaceMemory {
@@ -52,9 +52,9 @@ export class StateSpace {
     return this.keys.add(key, key.length);
   }
 
-  state(index: number, into: Int32Array = new Int32Array(this.width)): Int32Array {
-    this.states.read(index, into);
-    return into;
+  state(index: number, out: Int32Array = new Int32Array(this.width)): Int32Array {
+    this.states.read(index, out);
+    return out;
   }
 
   /** The level of each state: 1 for an initial one. */
@@ -67,7 +67,7 @@ export class StateSpace {
   /** A shortest path from an initial state. */
   pathTo(index: number): number[] {
     const path: number[] = [];
-    for (let at = index; at >= 0; at = this.parents.get(at)) path.push(at);
+    for (let current = index; current >= 0; current = this.parents.get(current)) path.push(current);
     return path.reverse();
   }
 }

@@ -45,7 +45,7 @@ export class SearchStats {
   /** The level of the state that is being expanded; 1 for an initial state. */
   level = 0;
   /** The level of the state that was found last. */
-  foundLevel = 0;
+  lastDiscoveredLevel = 0;
   workers = 1;
   readonly options: SearchOptions;
   readonly #startedAtMs = performance.now();
@@ -77,7 +77,7 @@ export class SearchStats {
 
   /** `TLCGet(name)` */
   statistic(name: string, model: { readonly checkDeadlock: boolean }): Value | undefined {
-    const diameter = Math.max(this.depth, this.foundLevel);
+    const diameter = Math.max(this.depth, this.lastDiscoveredLevel);
     switch (name) {
       case 'distinct':
         return this.distinct;

@@ -30,68 +30,68 @@ class ImageHashes {
     this.#interner = interner;
   }
 
-  of(id: number, permutation: number): number {
-    const at = id * this.#permutations.length;
-    if (!this.#isKnown(at)) this.#compute(at, this.#interner.value(id));
-    return this.#hashes[at + permutation] as number;
+  get(id: number, permutation: number): number {
+    const offset = id * this.#permutations.length;
+    if (!this.#isComputed(offset)) this.#compute(offset, this.#interner.value(id));
+    return this.#hashes[offset + permutation] as number;
   }
 
-  #isKnown(at: number): boolean {
-    return at < this.#hashes.length && this.#hashes[at] !== 0;
+  #isComputed(offset: number): boolean {
+    return offset < this.#hashes.length && this.#hashes[offset] !== 0;
   }
 
   /** @returns the offset of the value's hashes */
-  #part(value: Value): number {
-    const at = this.#interner.id(value) * this.#permutations.length;
-    if (!this.#isKnown(at)) this.#compute(at, value);
-    return at;
+  #ensureComputed(value: Value): number {
+    const offset = this.#interner.id(value) * this.#permutations.length;
+    if (!this.#isComputed(offset)) this.#compute(offset, value);
+    return offset;
   }
 
-  #compute(at: number, value: Value): void {
+  #compute(offset: number, value: Value): void {
     const count = this.#permutations.length;
-    this.#hashes = ensureCapacity(this.#hashes, at + count);
-    if (value.constructor === SetValue) this.#computeSet(at, value.items);
-    else if (value.constructor === FunctionValue) this.#computeFunction(at, value);
+    this.#hashes = ensureCapacity(this.#hashes, offset + count);
+    if (value.constructor === SetValue) this.#computeSet(offset, value.items);
+    else if (value.constructor === FunctionValue) this.#computeFunction(offset, value);
     else
       this.#permutations.forEach((permutation, i) => {
-        this.#hashes[at + i] = hash(permutation.get(value as ModelValue) ?? value) || 1;
+        this.#hashes[offset + i] = hash(permutation.get(value as ModelValue) ?? value) || 1;
       });
   }
 
-  #computeSet(at: number, items: readonly Value[]): void {
+  #computeSet(offset: number, items: readonly Value[]): void {
     const count = this.#permutations.length;
     for (let i = 0; i < items.length; i++) {
-      const item = this.#part(items[i] as Value);
+      const item = this.#ensureComputed(items[i] as Value);
       const hashes = this.#hashes;
-      for (let j = 0; j < count; j++) (hashes[at + j] as number) += hashes[item + j] as number;
+      for (let j = 0; j < count; j++) (hashes[offset + j] as number) += hashes[item + j] as number;
     }
-    this.#mix(at, items.length);
+    this.#mix(offset, items.length);
   }
 
-  #computeFunction(at: number, { domain, values }: FunctionValue): void {
+  #computeFunction(offset: number, { domain, values }: FunctionValue): void {
     const count = this.#permutations.length;
     for (let i = 0; i < values.length; i++) {
-      const key = this.#part(domain.keys[i] as Value);
-      const value = this.#part(values[i] as Value);
+      const key = this.#ensureComputed(domain.keys[i] as Value);
+      const value = this.#ensureComputed(values[i] as Value);
       const hashes = this.#hashes;
       for (let j = 0; j < count; j++)
-        (hashes[at + j] as number) += mix(
+        (hashes[offset + j] as number) += mix(
           (Math.imul(hashes[key + j] as number, 31) + (hashes[value + j] as number)) | 0,
         );
     }
-    this.#mix(at, 0x27d4eb2f);
+    this.#mix(offset, 0x27d4eb2f);
   }
 
   /** Finalizes the accumulated sums. */
-  #mix(at: number, seed: number): void {
+  #mix(offset: number, seed: number): void {
     const hashes = this.#hashes;
-    for (let j = at; j < at + this.#permutations.length; j++)
+    for (let j = offset; j < offset + this.#permutations.length; j++)
       hashes[j] = mix(((hashes[j] as number) + seed) | 0) || 1;
   }
 }
 
 /** Maps value ids to the ids of their images under one permutation. */
-class Image {
+class PermutationMapper {
   readonly #permutation: Permutation;
   readonly #interner: Interner;
   readonly #hashes: ImageHashes;
@@ -114,24 +114,26 @@ class Image {
   }
 
   hash(id: number): number {
-    return this.#hashes.of(id, this.#batchIndex);
+    return this.#hashes.get(id, this.#batchIndex);
   }
 
-  /** @param known the value with this id, if the caller has it */
-  id(id: number, known?: Value): number {
+  /** @param value the value with this id, if the caller has it */
+  id(id: number, value?: Value): number {
     if (this.#isIdentity) return id;
     let image = this.#ids.get(id);
     if (image === undefined) {
-      image = this.#interner.id(this.#permuted(known ?? this.#interner.value(id)));
+      image = this.#interner.id(this.#permute(value ?? this.#interner.value(id)));
       this.#ids.set(id, image);
     }
     return image;
   }
 
   readonly #imageOf = (part: Value): Value =>
-    typeof part === 'object' ? this.#interner.part(this.id(this.#interner.id(part), part)) : part;
+    typeof part === 'object'
+      ? this.#interner.cachedValue(this.id(this.#interner.id(part), part))
+      : part;
 
-  #permuted(value: Value): Value {
+  #permute(value: Value): Value {
     if (value instanceof ModelValue) return this.#permutation.get(value) ?? value;
     if (value instanceof SetValue) return setOf(value.items.map(this.#imageOf));
     if (!(value instanceof FunctionValue)) return value;
@@ -148,15 +150,17 @@ class Image {
 }
 
 export class Symmetry {
-  readonly #images: Image[] = [];
-  readonly #candidates: Image[];
+  readonly #images: PermutationMapper[] = [];
+  readonly #candidates: PermutationMapper[];
 
   constructor(functions: readonly Value[], interner: Interner, at: TlaLocation) {
-    const all = groupGeneratedBy(functions.map((value) => permutationOf(value, at)));
-    for (let from = 0; from < all.length; from += BATCH_SIZE) {
-      const batch = all.slice(from, from + BATCH_SIZE);
+    const group = groupGeneratedBy(functions.map((value) => permutationOf(value, at)));
+    for (let from = 0; from < group.length; from += BATCH_SIZE) {
+      const batch = group.slice(from, from + BATCH_SIZE);
       const hashes = new ImageHashes(batch, interner);
-      this.#images.push(...batch.map((item, i) => new Image(item, interner, hashes, i)));
+      this.#images.push(
+        ...batch.map((item, i) => new PermutationMapper(item, interner, hashes, i)),
+      );
     }
     this.#candidates = [...this.#images];
   }
@@ -165,26 +169,27 @@ export class Symmetry {
    * Writes the canonical form of a state: its image with the lexicographically least hashes. A hash
    * collision can only cause states to be explored twice; none is missed.
    */
-  canonicalize(row: Int32Array, into: Int32Array): void {
+  canonicalize(row: Int32Array, out: Int32Array): void {
     // Narrow the candidates variable by variable. Later variables are rarely needed.
     const candidates = this.#candidates;
     let count = this.#images.length;
     for (let i = 0; i < row.length && count > 1; i++) {
-      const all = i === 0 ? this.#images : candidates;
-      let least = 0;
-      let kept = 0;
+      const images = i === 0 ? this.#images : candidates;
+      let minHash = 0;
+      let tieCount = 0;
       for (let j = 0; j < count; j++) {
-        const image = all[j] as Image;
-        const hashed = image.hash(row[i] as number);
-        if (kept === 0 || hashed < least) {
-          least = hashed;
-          kept = 0;
+        const image = images[j] as PermutationMapper;
+        const imageHash = image.hash(row[i] as number);
+        if (tieCount === 0 || imageHash < minHash) {
+          minHash = imageHash;
+          tieCount = 0;
         }
-        if (hashed === least) candidates[kept++] = image;
+        if (imageHash === minHash) candidates[tieCount++] = image;
       }
-      count = kept;
+      count = tieCount;
     }
-    for (let i = 0; i < row.length; i++) into[i] = (candidates[0] as Image).id(row[i] as number);
+    for (let i = 0; i < row.length; i++)
+      out[i] = (candidates[0] as PermutationMapper).id(row[i] as number);
   }
 }
 
@@ -213,9 +218,9 @@ function groupGeneratedBy(generators: readonly Permutation[]): Permutation[] {
       .map(([from, to]) => `${from.name}>${to.name}`)
       .sort()
       .join();
-  const known = new Map(generators.map((item) => [keyOf(item), item]));
-  const todo = [...known.values()];
-  for (let current = todo.pop(); current !== undefined; current = todo.pop())
+  const group = new Map(generators.map((item) => [keyOf(item), item]));
+  const worklist = [...group.values()];
+  for (let current = worklist.pop(); current !== undefined; current = worklist.pop())
     for (const other of generators) {
       const composed = new Map<ModelValue, ModelValue>();
       for (const from of [...current.keys(), ...other.keys()]) {
@@ -223,10 +228,10 @@ function groupGeneratedBy(generators: readonly Permutation[]): Permutation[] {
         composed.set(from, other.get(middle) ?? middle);
       }
       const key = keyOf(composed);
-      if (known.has(key)) continue;
-      known.set(key, composed);
-      todo.push(composed);
+      if (group.has(key)) continue;
+      group.set(key, composed);
+      worklist.push(composed);
     }
-  known.set('', new Map());
-  return [...known.values()];
+  group.set('', new Map());
+  return [...group.values()];
 }

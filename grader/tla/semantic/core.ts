@@ -142,11 +142,13 @@ export function localsOf(pattern: Pattern): Local[] {
 }
 
 /** The children of a node, each with the local variables that the node binds in it. */
-export function partsOf(node: Core): { readonly part: Core; readonly binds: readonly Local[] }[] {
-  const free = (parts: readonly Core[]) => parts.map((part) => ({ part, binds: [] }));
+export function childrenOf(
+  node: Core,
+): { readonly part: Core; readonly binds: readonly Local[] }[] {
+  const withoutBindings = (parts: readonly Core[]) => parts.map((part) => ({ part, binds: [] }));
   /** The bound variables are not in scope in the binders' sets. */
-  const bound = (binders: readonly Binder[], body: Core) => [
-    ...free(binders.map(({ set }) => set)),
+  const withBindings = (binders: readonly Binder[], body: Core) => [
+    ...withoutBindings(binders.map(({ set }) => set)),
     { part: body, binds: binders.flatMap(({ pattern }) => localsOf(pattern)) },
   ];
   switch (node.kind) {
@@ -158,7 +160,7 @@ export function partsOf(node: Core): { readonly part: Core; readonly binds: read
     case 'call':
     case 'invoke':
     case 'primitive':
-      return free(node.args);
+      return withoutBindings(node.args);
     case 'operator':
       return [{ part: node.body, binds: node.params }];
     case 'and':
@@ -166,43 +168,43 @@ export function partsOf(node: Core): { readonly part: Core; readonly binds: read
     case 'set':
     case 'tuple':
     case 'times':
-      return free(node.items);
+      return withoutBindings(node.items);
     case 'implies':
     case 'equivalent':
     case 'leadsTo':
     case 'compose':
-      return free([node.left, node.right]);
+      return withoutBindings([node.left, node.right]);
     case 'if':
-      return free([node.test, node.whenTrue, node.whenFalse]);
+      return withoutBindings([node.test, node.whenTrue, node.whenFalse]);
     case 'case':
-      return free([
+      return withoutBindings([
         ...node.arms.flatMap(({ test, value }) => [test, value]),
         ...(node.other === undefined ? [] : [node.other]),
       ]);
     case 'quantifier':
     case 'map':
-      return bound(node.binders, node.body);
+      return withBindings(node.binders, node.body);
     case 'choose':
     case 'filter':
-      return bound([node.binder], node.body);
+      return withBindings([node.binder], node.body);
     case 'function': {
       const binds = [
         ...localsOf(node.binder.pattern),
         ...(node.self === undefined ? [] : [node.self]),
       ];
-      return [...free([node.binder.set]), { part: node.body, binds }];
+      return [...withoutBindings([node.binder.set]), { part: node.body, binds }];
     }
     case 'record':
     case 'records':
-      return free(node.values);
+      return withoutBindings(node.values);
     case 'apply':
-      return free([node.of, node.argument]);
+      return withoutBindings([node.of, node.argument]);
     case 'except':
-      return [...free([node.of, ...node.path]), { part: node.value, binds: [node.old] }];
+      return [...withoutBindings([node.of, ...node.path]), { part: node.value, binds: [node.old] }];
     case 'box':
     case 'angle':
     case 'fair':
-      return free([node.action, node.subscript]);
+      return withoutBindings([node.action, node.subscript]);
     case 'not':
     case 'prime':
     case 'enabled':
@@ -210,6 +212,6 @@ export function partsOf(node: Core): { readonly part: Core; readonly binds: read
     case 'always':
     case 'eventually':
     case 'let':
-      return free([node.body]);
+      return withoutBindings([node.body]);
   }
 }

@@ -10,7 +10,11 @@ import type { Scope } from './scope.ts';
  * Describes the existing declaration that a new name conflicts with. Names from the community
  * modules may be redefined, as those modules change over time.
  */
-export function meaningOf({ name, at }: Name, scope: Scope, library: Library): string | undefined {
+export function describeConflict(
+  { name, at }: Name,
+  scope: Scope,
+  library: Library,
+): string | undefined {
   const entity = library.owns(at.source) ? undefined : scope.find(name);
   switch (entity?.kind) {
     case 'variable':
@@ -33,14 +37,14 @@ export function meaningOf({ name, at }: Name, scope: Scope, library: Library): s
   }
 }
 
-/** @throws {TlaError} if the name has a meaning already */
-export function requireUndeclared(declared: Name, scope: Scope, library: Library): void {
-  const meaning = meaningOf(declared, scope, library);
-  if (meaning !== undefined)
+/** @throws {TlaError} if the name is already declared */
+export function requireUndeclared(declaration: Name, scope: Scope, library: Library): void {
+  const conflict = describeConflict(declaration, scope, library);
+  if (conflict !== undefined)
     throw new TlaError(
       'meaning',
-      `${declared.name} is ${meaning} already: choose another name`,
-      declared.at,
+      `${declaration.name} is ${conflict} already: choose another name`,
+      declaration.at,
     );
 }
 
@@ -48,20 +52,20 @@ export function requireUndeclared(declared: Name, scope: Scope, library: Library
  * The position of each RECURSIVE declaration, from which on its name is visible.
  * @throws {TlaError} if one has no definition with as many parameters
  */
-export function recursiveOrders(units: readonly Unit[]): Map<string, number> {
-  const orders = new Map<string, number>();
-  units.forEach((unit, order) => {
+export function recursivePositions(units: readonly Unit[]): Map<string, number> {
+  const positions = new Map<string, number>();
+  units.forEach((unit, position) => {
     if (unit.kind !== 'recursive') return;
     const { name, arity, at } = unit;
     const defines = (other: Unit) =>
       other.kind === 'definition' && other.name === name && other.params.length === arity;
-    if (!units.slice(order).some(defines))
+    if (!units.slice(position).some(defines))
       throw new TlaError(
         'meaning',
         `no definition of ${name} with as many parameters follows this RECURSIVE`,
         at,
       );
-    orders.set(name, order);
+    positions.set(name, position);
   });
-  return orders;
+  return positions;
 }

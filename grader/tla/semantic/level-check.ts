@@ -1,11 +1,11 @@
 /** Level checking, as in SANY. It rejects expressions such as `x''` and `[]<>(x' # x)`. */
 import { TlaError } from '../errors.ts';
-import { type Core, partsOf } from './core.ts';
+import { type Core, childrenOf } from './core.ts';
 import { dependenciesOf, type Level, levelOf, primesParameter } from './levels.ts';
 
 const LEVELS: readonly Level[] = ['constant', 'state', 'action', 'temporal'];
 
-const NOUNS: Readonly<Record<Level, string>> = {
+const LEVEL_DESCRIPTIONS: Readonly<Record<Level, string>> = {
   constant: 'a constant',
   state: 'an expression with variables',
   action: 'an expression with primes',
@@ -14,27 +14,27 @@ const NOUNS: Readonly<Record<Level, string>> = {
 
 /**
  * @param operator what the expression is an operand of, as the subject of a sentence
- * @throws {TlaError} if the level of the expression is above `highest`
+ * @throws {TlaError} if the level of the expression is above `maxLevel`
  */
-export function requireLevel(node: Core, highest: Level, operator: string): void {
-  if (LEVELS.indexOf(levelOf(node)) <= LEVELS.indexOf(highest)) return;
+export function requireLevel(node: Core, maxLevel: Level, operator: string): void {
+  if (LEVELS.indexOf(levelOf(node)) <= LEVELS.indexOf(maxLevel)) return;
   const { level, current, next } = dependenciesOf(node);
   // TLCGet and the variables of an instance make a level without reading a variable.
   if (level === 'state' && current.size + next.size === 0) return;
-  throw new TlaError('meaning', `${operator} cannot take ${NOUNS[level]}`, node.at);
+  throw new TlaError('meaning', `${operator} cannot take ${LEVEL_DESCRIPTIONS[level]}`, node.at);
 }
 
-/** @throws {TlaError} for the first mistake, outside the definitions that the expression calls */
+/** @throws {TlaError} for the first error, outside the definitions that the expression calls */
 export function checkLevels(node: Core): void {
   if (node.kind === 'let') for (const { body } of node.definitions) checkLevels(body);
-  for (const { part } of partsOf(node)) checkLevels(part);
+  for (const { part } of childrenOf(node)) checkLevels(part);
   checkOperands(node);
 }
 
 function checkOperands(node: Core): void {
-  const operands = partsOf(node).map(({ part }) => part);
-  const requireAll = (highest: Level, operator: string) => {
-    for (const operand of operands) requireLevel(operand, highest, operator);
+  const operands = childrenOf(node).map(({ part }) => part);
+  const requireAll = (maxLevel: Level, operator: string) => {
+    for (const operand of operands) requireLevel(operand, maxLevel, operator);
   };
   switch (node.kind) {
     case 'prime':

@@ -6,7 +6,7 @@
  * summary of a definition records in which states each parameter is evaluated, and a call applies
  * that to its arguments.
  */
-import { type Core, type CoreOf, type Definition, type Local, partsOf } from './core.ts';
+import { type Core, type CoreOf, childrenOf, type Definition, type Local } from './core.ts';
 
 export type Level = 'constant' | 'state' | 'action' | 'temporal';
 
@@ -24,15 +24,15 @@ export interface Dependencies {
 }
 
 /** The arguments that are passed by name to the operators around an expression. */
-export interface NamedArguments {
-  argumentOf(local: Local): { readonly node: Core; readonly env: NamedArguments } | undefined;
+export interface ByNameArguments {
+  argumentOf(local: Local): { readonly node: Core; readonly env: ByNameArguments } | undefined;
 }
 
 /** An operator that can be applied: a definition or a LAMBDA. */
 export type Callee = Pick<Definition, 'params' | 'body'>;
 
 /** A bit set of the contexts in which something is evaluated. */
-type Use = number;
+type UsageMask = number;
 
 const CURRENT = 1;
 const NEXT = 2;
@@ -50,9 +50,9 @@ const STATE = -1;
 
 interface Summary {
   /** By the index of a variable, or by a free local. An ignored argument has the use 0. */
-  readonly uses: ReadonlyMap<number | Local, Use>;
+  readonly uses: ReadonlyMap<number | Local, UsageMask>;
   /** How the LAMBDAs in it use their own parameters. */
-  readonly lambdaUse: Use;
+  readonly lambdaUse: UsageMask;
   readonly temporal: boolean;
   readonly impure: boolean;
 }
@@ -62,16 +62,16 @@ const EMPTY: Summary = { uses: new Map(), lambdaUse: 0, temporal: false, impure:
 const summaries = new WeakMap<Core, Summary>();
 const bodySummaries = new WeakMap<Definition, Summary>();
 
-export function dependenciesOf(node: Core, env?: NamedArguments): Dependencies {
-  return describe(summaryIn(node, env));
+export function dependenciesOf(node: Core, env?: ByNameArguments): Dependencies {
+  return toDependencies(summaryIn(node, env));
 }
 
 /** The dependencies of a definition's body, without its parameters. */
-export function dependenciesOfBody({ params, body }: Callee, env?: NamedArguments): Dependencies {
-  return describe(withArguments(without(summaryOf(body), params), env));
+export function dependenciesOfBody({ params, body }: Callee, env?: ByNameArguments): Dependencies {
+  return toDependencies(withArguments(withoutLocals(summaryOf(body), params), env));
 }
 
-export function levelOf(node: Core, env?: NamedArguments): Level {
+export function levelOf(node: Core, env?: ByNameArguments): Level {
   return levelOfSummary(summaryIn(node, env));
 }
 
@@ -100,15 +100,15 @@ export function primesParameter({ body }: Callee, param: Local): boolean {
 export type ParameterPassing = 'value' | 'eager' | 'name';
 
 /** @param calleeEnv binds what the callee captures */
-export function passingOf(
+export function passingModesOf(
   { params, body }: Callee,
   args: readonly Core[],
-  env: NamedArguments,
+  env: ByNameArguments,
   calleeEnv = env,
 ): ParameterPassing[] {
   const { uses } = summaryOf(body);
   const operators = args.filter(({ kind }) => kind === 'operator');
-  const captured = withArguments(without(summaryOf(body), params), calleeEnv);
+  const captured = withArguments(withoutLocals(summaryOf(body), params), calleeEnv);
   const { lambdaUse } = join([captured, ...operators.map((node) => summaryIn(node, env))]);
   return params.map((param, i): ParameterPassing => {
     if (param.arity > 0 && (lambdaUse & ~CURRENT) !== 0) return 'name';
@@ -120,10 +120,10 @@ export function passingOf(
 }
 
 /** The contexts in which any variable is read. */
-function stateUseOf({ uses }: Summary): Use {
-  let all = 0;
-  for (const [key, use] of uses) if (typeof key === 'number') all |= use;
-  return all;
+function stateUseOf({ uses }: Summary): UsageMask {
+  let combined = 0;
+  for (const [key, use] of uses) if (typeof key === 'number') combined |= use;
+  return combined;
 }
 
 function levelOfSummary(summary: Summary): Level {
@@ -132,7 +132,7 @@ function levelOfSummary(summary: Summary): Level {
   return use & IN_NEXT ? 'action' : use === 0 ? 'constant' : 'state';
 }
 
-function describe(summary: Summary): Dependencies {
+function toDependencies(summary: Summary): Dependencies {
   const [current, next, locals] = [new Set<number>(), new Set<number>(), new Set<Local>()];
   for (const [key, use] of summary.uses) {
     if (typeof key !== 'number') locals.add(key);
@@ -154,25 +154,25 @@ function describe(summary: Summary): Dependencies {
 
 // --- the algebra of summaries
 
-const reading = (key: number | Local, use: Use): Summary => ({
+const summaryOfRead = (key: number | Local, use: UsageMask): Summary => ({
   ...EMPTY,
   uses: new Map([[key, use]]),
 });
 
-function join(all: readonly Summary[]): Summary {
-  const filled = all.filter((summary) => summary !== EMPTY);
-  if (filled.length <= 1) return filled[0] ?? EMPTY;
-  const uses = new Map<number | Local, Use>();
+function join(operands: readonly Summary[]): Summary {
+  const nonEmpty = operands.filter((summary) => summary !== EMPTY);
+  if (nonEmpty.length <= 1) return nonEmpty[0] ?? EMPTY;
+  const uses = new Map<number | Local, UsageMask>();
   let lambdaUse = 0;
-  for (const summary of filled) {
+  for (const summary of nonEmpty) {
     lambdaUse |= summary.lambdaUse;
     for (const [key, use] of summary.uses) uses.set(key, (uses.get(key) ?? 0) | use);
   }
-  const temporal = filled.some((summary) => summary.temporal);
-  return { uses, lambdaUse, temporal, impure: filled.some((summary) => summary.impure) };
+  const temporal = nonEmpty.some((summary) => summary.temporal);
+  return { uses, lambdaUse, temporal, impure: nonEmpty.some((summary) => summary.impure) };
 }
 
-function without(summary: Summary, locals: readonly Local[]): Summary {
+function withoutLocals(summary: Summary, locals: readonly Local[]): Summary {
   if (!locals.some((local) => summary.uses.has(local))) return summary;
   const uses = new Map(summary.uses);
   for (const local of locals) uses.delete(local);
@@ -180,7 +180,7 @@ function without(summary: Summary, locals: readonly Local[]): Summary {
 }
 
 /** The contexts of something that is used as `inner` by an expression that is used as `outer`. */
-function compose(outer: Use, inner: Use): Use {
+function compose(outer: UsageMask, inner: UsageMask): UsageMask {
   let use = outer & CURRENT ? inner : 0;
   if (outer & NEXT) {
     if (inner & (CURRENT | NEXT)) use |= NEXT;
@@ -193,26 +193,26 @@ function compose(outer: Use, inner: Use): Use {
   return use;
 }
 
-function usedAs(outer: Use, summary: Summary): Summary {
+function applyUsage(outer: UsageMask, summary: Summary): Summary {
   if (outer === CURRENT || summary === EMPTY) return summary;
   const uses = new Map([...summary.uses].map(([key, use]) => [key, compose(outer, use)]));
   return { ...(outer === 0 ? EMPTY : summary), uses };
 }
 
 /** The summary of `body` with arguments in place of some of its locals. */
-function applied(body: Summary, args: ReadonlyMap<Local, Summary>): Summary {
-  const parts = [without(body, [...args.keys()])];
+function applyArguments(body: Summary, args: ReadonlyMap<Local, Summary>): Summary {
+  const parts = [withoutLocals(body, [...args.keys()])];
   let lambdaUse = 0;
   for (const [param, arg] of args) {
-    parts.push(usedAs(body.uses.get(param) ?? 0, arg));
+    parts.push(applyUsage(body.uses.get(param) ?? 0, arg));
     if (param.arity > 0 && body.uses.has(param)) lambdaUse |= arg.lambdaUse & ~CURRENT;
   }
-  const whole = join(parts);
+  const combined = join(parts);
   // A summary does not say what is handed to an operator, so that may be anything in the body.
-  return lambdaUse === 0 ? whole : usedAs(CURRENT | lambdaUse, whole);
+  return lambdaUse === 0 ? combined : applyUsage(CURRENT | lambdaUse, combined);
 }
 
-function withArguments(summary: Summary, env: NamedArguments | undefined): Summary {
+function withArguments(summary: Summary, env: ByNameArguments | undefined): Summary {
   if (env === undefined) return summary;
   const args = new Map<Local, Summary>();
   for (const key of summary.uses.keys()) {
@@ -220,52 +220,57 @@ function withArguments(summary: Summary, env: NamedArguments | undefined): Summa
     const arg = env.argumentOf(key);
     if (arg !== undefined) args.set(key, summaryIn(arg.node, arg.env));
   }
-  return args.size === 0 ? summary : applied(summary, args);
+  return args.size === 0 ? summary : applyArguments(summary, args);
 }
 
 // --- summaries of expressions
 
-const summaryIn = (node: Core, env: NamedArguments | undefined) =>
+const summaryIn = (node: Core, env: ByNameArguments | undefined) =>
   withArguments(summaryOf(node), env);
 
 function summaryOf(node: Core): Summary {
   let summary = summaries.get(node);
   if (summary === undefined) {
-    summary = summarize(node, summaryOf, (callee) => bodySummaries.get(callee) ?? solve(callee));
+    summary = summarize(
+      node,
+      summaryOf,
+      (callee) => bodySummaries.get(callee) ?? solveFixpoint(callee),
+    );
     summaries.set(node, summary);
   }
   return summary;
 }
 
 /** Summarizes a definition and all that it calls. Recursion makes this a least fixed point. */
-function solve(root: Definition): Summary {
+function solveFixpoint(root: Definition): Summary {
   const estimates = new Map<Definition, Summary>();
   const inProgress = new Set<Definition>();
   let hasGrown = false;
-  const ofBody = (callee: Definition): Summary => {
+  const summarizeBody = (callee: Definition): Summary => {
     // Without recursion the first estimates are exact.
     hasGrown ||= inProgress.has(callee);
-    const known = bodySummaries.get(callee) ?? estimates.get(callee);
-    if (known !== undefined) return known;
+    const cached = bodySummaries.get(callee) ?? estimates.get(callee);
+    if (cached !== undefined) return cached;
     estimates.set(callee, EMPTY);
     inProgress.add(callee);
-    const first = ofPart(callee.body);
+    const first = summarizeChild(callee.body);
     inProgress.delete(callee);
     estimates.set(callee, first);
     return first;
   };
-  const ofPart = (node: Core): Summary => summaries.get(node) ?? summarize(node, ofPart, ofBody);
-  ofBody(root);
+  const summarizeChild = (node: Core): Summary =>
+    summaries.get(node) ?? summarize(node, summarizeChild, summarizeBody);
+  summarizeBody(root);
   while (hasGrown) {
     hasGrown = false;
     for (const [definition, before] of estimates) {
-      const after = join([before, ofPart(definition.body)]);
+      const after = join([before, summarizeChild(definition.body)]);
       hasGrown ||= weightOf(after) > weightOf(before);
       estimates.set(definition, after);
     }
   }
   for (const [definition, summary] of estimates) bodySummaries.set(definition, summary);
-  return ofBody(root);
+  return summarizeBody(root);
 }
 
 /** A number that grows whenever a summary does. */
@@ -277,18 +282,21 @@ function weightOf({ uses, lambdaUse, temporal, impure }: Summary): number {
 
 function summarize(
   node: Core,
-  ofPart: (part: Core) => Summary,
-  ofBody: (callee: Definition) => Summary,
-  expanding: readonly Definition[] = [],
+  summarizeChild: (part: Core) => Summary,
+  summarizeBody: (callee: Definition) => Summary,
+  callStack: readonly Definition[] = [],
 ): Summary {
-  const parts = partsOf(node).map(({ part, binds }) => without(ofPart(part), binds));
-  const onState = (use: Use, all = parts) => usedAs(use, join([...all, reading(STATE, CURRENT)]));
+  const parts = childrenOf(node).map(({ part, binds }) =>
+    withoutLocals(summarizeChild(part), binds),
+  );
+  const withStateRead = (use: UsageMask, operands = parts) =>
+    applyUsage(use, join([...operands, summaryOfRead(STATE, CURRENT)]));
   switch (node.kind) {
     case 'variable':
-      return reading(node.index, CURRENT);
+      return summaryOfRead(node.index, CURRENT);
     case 'local':
     case 'invoke':
-      return join([reading(node.local, CURRENT), ...parts]);
+      return join([summaryOfRead(node.local, CURRENT), ...parts]);
     case 'call': {
       const { definition } = node;
       const args = new Map(definition.params.map((param, i) => [param, parts[i] as Summary]));
@@ -296,33 +304,38 @@ function summarize(
         ([{ arity }, { lambdaUse }]) => arity > 0 && lambdaUse > CURRENT,
       );
       const body =
-        needsOperators && !expanding.includes(definition)
-          ? summarizeWithOperators(node, ofPart, ofBody, [...expanding, definition])
-          : ofBody(definition);
-      const call = applied(body, args);
-      // A variable of an instance is one under ENABLED even if a constant is substituted for it.
-      return definition.variableOf === undefined ? call : onState(CURRENT, [call]);
+        needsOperators && !callStack.includes(definition)
+          ? summarizeWithOperators(node, summarizeChild, summarizeBody, [...callStack, definition])
+          : summarizeBody(definition);
+      const call = applyArguments(body, args);
+      // Under ENABLED, an instance's variable stays state-level even if a constant replaces it.
+      return definition.variableOf === undefined ? call : withStateRead(CURRENT, [call]);
     }
     case 'operator': {
-      const { uses, lambdaUse } = ofPart(node.body);
-      const own = node.params.reduce((use, param) => use | (uses.get(param) ?? 0), lambdaUse);
-      return { ...join(parts), lambdaUse: own };
+      const { uses, lambdaUse } = summarizeChild(node.body);
+      const paramUse = node.params.reduce((use, param) => use | (uses.get(param) ?? 0), lambdaUse);
+      return { ...join(parts), lambdaUse: paramUse };
     }
     case 'primitive': {
       const { impure, readsLevel } = node.primitive;
-      return impure ? { ...(readsLevel ? onState(CURRENT) : join(parts)), impure } : join(parts);
+      return impure
+        ? { ...(readsLevel ? withStateRead(CURRENT) : join(parts)), impure }
+        : join(parts);
     }
     case 'prime':
-      return onState(NEXT);
+      return withStateRead(NEXT);
     case 'unchanged':
-      return onState(CURRENT | NEXT);
+      return withStateRead(CURRENT | NEXT);
     case 'box':
     case 'angle':
-      return join([ofPart(node.action), onState(CURRENT | NEXT, [ofPart(node.subscript)])]);
+      return join([
+        summarizeChild(node.action),
+        withStateRead(CURRENT | NEXT, [summarizeChild(node.subscript)]),
+      ]);
     case 'enabled':
-      return onState(ENABLED_CURRENT);
+      return withStateRead(ENABLED_CURRENT);
     case 'compose':
-      return { ...onState(IN_CURRENT | ENABLED_NEXT), impure: true };
+      return { ...withStateRead(IN_CURRENT | ENABLED_NEXT), impure: true };
     case 'always':
     case 'eventually':
     case 'leadsTo':
@@ -336,19 +349,19 @@ function summarize(
 /** Summarizes the body of a callee anew, for operators that prime what the body hands to them. */
 function summarizeWithOperators(
   { definition, args }: CoreOf<'call'>,
-  ofPart: (part: Core) => Summary,
-  ofBody: (callee: Definition) => Summary,
-  expanding: readonly Definition[],
+  summarizeChild: (part: Core) => Summary,
+  summarizeBody: (callee: Definition) => Summary,
+  callStack: readonly Definition[],
 ): Summary {
-  const inBody = (node: Core): Summary => {
+  const summarizeInBody = (node: Core): Summary => {
     const operator =
       node.kind === 'invoke' ? args[definition.params.indexOf(node.local)] : undefined;
     if (node.kind !== 'invoke' || operator?.kind !== 'operator')
-      return summarize(node, inBody, ofBody, expanding);
+      return summarize(node, summarizeInBody, summarizeBody, callStack);
     const operands = operator.params.map(
-      (param, i) => [param, inBody(node.args[i] as Core)] as const,
+      (param, i) => [param, summarizeInBody(node.args[i] as Core)] as const,
     );
-    return applied(ofPart(operator.body), new Map(operands));
+    return applyArguments(summarizeChild(operator.body), new Map(operands));
   };
-  return inBody(definition.body);
+  return summarizeInBody(definition.body);
 }

@@ -2,14 +2,14 @@
  * Loads the modules of a specification and builds their scopes: EXTENDS, INSTANCE with its
  * substitutions, and the overrides of the configuration.
  */
-import { isStackOverflow, TlaError, tooDeep } from '../errors.ts';
+import { isStackOverflow, nestingTooDeepError, TlaError } from '../errors.ts';
 import type { Source, TlaLocation } from '../source.ts';
 import type { Library } from '../stdlib/library.ts';
 import { PROOF_MODULES } from '../stdlib/module-sources.ts';
 import { parseModules } from '../syntax/parse.ts';
 import type { DefinitionUnit, Expr, Field, InstanceUnit, Module, Unit } from '../syntax/tree.ts';
 import type { Core, Definition, Instance, Local } from './core.ts';
-import { meaningOf, recursiveOrders, requireUndeclared } from './declarations.ts';
+import { describeConflict, recursivePositions, requireUndeclared } from './declarations.ts';
 import { checkLevels, requireLevel } from './level-check.ts';
 import { paramsOf, Resolver } from './resolve.ts';
 import { type Entity, type InstanceParam, Scope } from './scope.ts';
@@ -22,7 +22,7 @@ interface LoadContext {
   /** Modules that are already loaded, so that each declares its variables once. */
   readonly scopes: Map<string, Scope>;
   readonly hidden: readonly InstanceParam[];
-  readonly within: readonly string[];
+  readonly enclosingModules: readonly string[];
   readonly instance?: Instance;
   substitute?(name: string, arity: number, at: TlaLocation, isVariable: boolean): Entity;
 }
@@ -45,7 +45,7 @@ export interface Replacement {
 interface LoadedModule {
   readonly module: string;
   readonly scope: Scope;
-  readonly load: LoadContext;
+  readonly context: LoadContext;
 }
 
 /** An expression that an INSTANCE puts in place of a constant or variable. */
@@ -92,19 +92,19 @@ export class Modules {
   readonly root: Scope;
   readonly #read: (name: string) => Source | undefined;
   readonly #library: Library;
-  readonly #parsed = new Map<string, Module>();
+  readonly #parsedModules = new Map<string, Module>();
   /** The enclosing module of each submodule. */
-  readonly #outer = new Map<Module, Module>();
-  readonly #loads: LoadedModule[] = [];
+  readonly #enclosingModules = new Map<Module, Module>();
+  readonly #loadedModules: LoadedModule[] = [];
   readonly #rootModule: Module;
-  readonly #rootLoad: LoadContext = { scopes: new Map(), hidden: [], within: [] };
-  readonly #replaced = new Map<Entity, () => Entity>();
+  readonly #rootLoad: LoadContext = { scopes: new Map(), hidden: [], enclosingModules: [] };
+  readonly #overrides = new Map<Entity, () => Entity>();
   /** Definitions of instances that are overridden within their module, but not as `I!Name`. */
-  readonly #replacedWithin = new Set<Entity>();
+  readonly #moduleLocalOverrides = new Set<Entity>();
   #replacements: readonly Replacement[] = [];
-  #instances = 0;
+  #instanceCount = 0;
   /** The scopes of modules that are still loading, to detect cyclic EXTENDS. */
-  readonly #loading = new Set<Scope>();
+  readonly #loadingScopes = new Set<Scope>();
   /** One check for each unit outside the library, so that errors in unused ones are reported. */
   readonly #checks = new Map<Unit, () => void>();
   readonly #substitutions: Substitution[] = [];
@@ -119,11 +119,11 @@ export class Modules {
     this.#read = read;
     this.#library = library;
     this.resolver = new Resolver({
-      replaced: (entity, { isQualified }) =>
-        isQualified && this.#replacedWithin.has(entity) ? entity : this.replaced(entity),
+      applyOverrides: (entity, { isQualified }) =>
+        isQualified && this.#moduleLocalOverrides.has(entity) ? entity : this.replaced(entity),
       declare: (units, scope) => this.#declareLocal(units, scope),
-      meaningOf: (name, scope) => meaningOf(name, scope, library),
-      libraryOf: (name) => library.modulesWith(name),
+      describeConflict: (name, scope) => describeConflict(name, scope, library),
+      modulesDefining: (name) => library.modulesWith(name),
     });
     const [rootModule] = file;
     for (const module of file.toReversed()) this.#register(module);
@@ -134,30 +134,33 @@ export class Modules {
   /** Applies the overrides of the configuration. Call it before anything is evaluated. */
   replace(replacements: readonly Replacement[]): void {
     this.#replacements = replacements;
-    for (const loaded of [...this.#loads]) this.#replaceIn(loaded);
+    for (const loaded of [...this.#loadedModules]) this.#replaceIn(loaded);
   }
 
-  #replaceIn({ module, scope, load }: LoadedModule): void {
+  #replaceIn({ module, scope, context }: LoadedModule): void {
     for (const replacement of this.#replacements) {
-      const old = scope.own(replacement.name);
-      if (old === undefined) continue;
+      const original = scope.own(replacement.name);
+      if (original === undefined) continue;
       const applies =
         replacement.module === undefined
-          ? scope === this.root || this.#isShared(old, module)
+          ? scope === this.root || this.#isShared(original, module)
           : replacement.module === module;
-      if (applies) this.#replaced.set(old, replacement.entity);
-      else if (replacement.module === undefined && this.#isCopy(old, replacement.name)) {
-        this.#replaced.set(old, () => this.#overrideIn(load, replacement));
-        this.#replacedWithin.add(old);
+      if (applies) this.#overrides.set(original, replacement.entity);
+      else if (
+        replacement.module === undefined &&
+        this.#isInstanceCopy(original, replacement.name)
+      ) {
+        this.#overrides.set(original, () => this.#overrideIn(context, replacement));
+        this.#moduleLocalOverrides.add(original);
       }
     }
   }
 
   /** Whether this is an instance's copy of a definition of the root module, not yet overridden. */
-  #isCopy(entity: Entity, name: string): boolean {
+  #isInstanceCopy(entity: Entity, name: string): boolean {
     const original = this.root.own(name);
     if (entity.kind !== 'definition' || original?.kind !== 'definition') return false;
-    if (entity === original || this.#replaced.has(entity)) return false;
+    if (entity === original || this.#overrides.has(entity)) return false;
     return entity.definition.at === original.definition.at;
   }
 
@@ -165,16 +168,18 @@ export class Modules {
    * As in TLC, an override that is used within an instance is subject to its substitutions. So if
    * these change anything, the root module is loaded again on top of the instance's modules.
    */
-  #overrideIn(load: LoadContext, { entity, by }: Replacement): Entity {
+  #overrideIn(context: LoadContext, { entity, by }: Replacement): Entity {
     const isSubstituted = ([module, scope]: [string, Scope]) =>
       this.#rootLoad.scopes.has(module) &&
       scope
         .exported()
         .some((entry) => entry.declared && entry.entity !== this.root.own(entry.name));
-    if (by === undefined || ![...load.scopes].some(isSubstituted)) return entity();
+    if (by === undefined || ![...context.scopes].some(isSubstituted)) return entity();
     const { name, at } = this.#rootModule;
     const substitute = (declared: string) => this.root.own(declared) as Entity;
-    return this.#load(name, { ...load, within: [], substitute }, at).own(by) ?? entity();
+    return (
+      this.#load(name, { ...context, enclosingModules: [], substitute }, at).own(by) ?? entity()
+    );
   }
 
   /**
@@ -182,17 +187,19 @@ export class Modules {
    * such as `Seq <- Short` then applies to both.
    */
   #isShared(entity: Entity, module: string): boolean {
-    if (entity.kind !== 'primitive' || this.#replaced.has(entity)) return false;
-    const ours = this.root.own(entity.primitive.name);
-    const isLibrary = this.#library.owns((this.#parsed.get(module) as Module).at.source);
-    return !isLibrary && ours?.kind === 'primitive' && ours.primitive === entity.primitive;
+    if (entity.kind !== 'primitive' || this.#overrides.has(entity)) return false;
+    const rootEntity = this.root.own(entity.primitive.name);
+    const isLibrary = this.#library.owns((this.#parsedModules.get(module) as Module).at.source);
+    return (
+      !isLibrary && rootEntity?.kind === 'primitive' && rootEntity.primitive === entity.primitive
+    );
   }
 
   replaced(entity: Entity): Entity {
     let current = entity;
     const seen = new Set([entity]);
     for (;;) {
-      const next = this.#replaced.get(current)?.();
+      const next = this.#overrides.get(current)?.();
       if (next === undefined || seen.has(next)) return current;
       seen.add(next);
       current = next;
@@ -223,8 +230,8 @@ export class Modules {
     for (const { definition, instance, name, isVariable } of this.#substitutions) {
       // A module without variables may be instantiated with variables for its constants.
       if (!isVariable && !this.#instancesWithVariables.has(instance)) continue;
-      const user = `the ${isVariable ? 'variable' : 'constant'} ${name} of an instance`;
-      requireLevel(definition.body, isVariable ? 'state' : 'constant', user);
+      const subject = `the ${isVariable ? 'variable' : 'constant'} ${name} of an instance`;
+      requireLevel(definition.body, isVariable ? 'state' : 'constant', subject);
     }
   }
 
@@ -234,15 +241,15 @@ export class Modules {
   }
 
   #register(module: Module, outer?: Module): void {
-    this.#parsed.set(module.name, module);
-    if (outer !== undefined) this.#outer.set(module, outer);
+    this.#parsedModules.set(module.name, module);
+    if (outer !== undefined) this.#enclosingModules.set(module, outer);
     for (const unit of module.units)
       if (unit.kind === 'module') this.#register(unit.module, module);
   }
 
-  #module(name: string, at: TlaLocation): Module {
-    const known = this.#parsed.get(name);
-    if (known !== undefined) return known;
+  #findModule(name: string, at: TlaLocation): Module {
+    const cached = this.#parsedModules.get(name);
+    if (cached !== undefined) return cached;
     const source = this.#read(name) ?? this.#library.source(name);
     if (source === undefined)
       throw new TlaError(
@@ -254,34 +261,42 @@ export class Modules {
     if (first?.name !== name)
       throw new TlaError('meaning', `${source.name} holds module ${first?.name}, not ${name}`, at);
     for (const module of [first, ...others])
-      if (!this.#parsed.has(module.name)) this.#register(module);
+      if (!this.#parsedModules.has(module.name)) this.#register(module);
     return first;
   }
 
-  #load(name: string, load: LoadContext, at: TlaLocation, outerScope?: Scope): Scope {
-    const known = load.scopes.get(name);
-    if (load.within.includes(name) || (known !== undefined && this.#loading.has(known)))
+  #load(name: string, context: LoadContext, at: TlaLocation, outerScope?: Scope): Scope {
+    const cached = context.scopes.get(name);
+    if (
+      context.enclosingModules.includes(name) ||
+      (cached !== undefined && this.#loadingScopes.has(cached))
+    )
       throw new TlaError('meaning', `module ${name} is a part of itself`, at);
-    if (known !== undefined) return known;
-    const module = this.#module(name, at);
-    const outer = this.#outer.has(module) ? outerScope : undefined;
-    const scope = new Scope(outer, undefined, [...load.within, name], load.instance);
-    load.scopes.set(name, scope);
-    this.#loading.add(scope);
+    if (cached !== undefined) return cached;
+    const module = this.#findModule(name, at);
+    const outer = this.#enclosingModules.has(module) ? outerScope : undefined;
+    const scope = new Scope(
+      outer,
+      undefined,
+      [...context.enclosingModules, name],
+      context.instance,
+    );
+    context.scopes.set(name, scope);
+    this.#loadingScopes.add(scope);
     const isLibrary = this.#library.owns(module.at.source);
     const natives = this.#library.natives(name, isLibrary);
     // If two modules define a name, SANY keeps the first definition.
     for (const extended of module.extends)
       for (const { name: key, entity, declared } of this.#load(
         extended.name,
-        load,
+        context,
         extended.at,
         outerScope,
       ).exported())
         if (!this.#isUserDefinition(scope.own(key))) scope.add(key, entity, -1, false, declared);
     if (isLibrary)
       for (const [key, primitive] of natives) scope.add(key, { kind: 'primitive', primitive });
-    const recursive = recursiveOrders(module.units);
+    const recursive = recursivePositions(module.units);
     module.units.forEach((unit, order) => {
       switch (unit.kind) {
         case 'module':
@@ -289,19 +304,19 @@ export class Modules {
           return;
         case 'constant':
           requireUndeclared(unit, scope, this.#library);
-          scope.add(unit.name, this.#constant(unit, load), order, false, true);
+          scope.add(unit.name, this.#declareConstant(unit, context), order, false, true);
           return;
         case 'variable':
           requireUndeclared(unit, scope, this.#library);
-          scope.add(unit.name, this.#variable(unit, load), order, false, true);
+          scope.add(unit.name, this.#declareVariable(unit, context), order, false, true);
           return;
         case 'instance':
-          this.#instance(unit, scope, load.hidden, order);
+          this.#declareInstance(unit, scope, context.hidden, order);
           return;
         case 'assumption': {
           const inner = new Scope(scope, order);
           let resolved: Core | undefined;
-          if (load.substitute === undefined && !unit.axiom)
+          if (context.substitute === undefined && !unit.axiom)
             this.assumptions.push({
               name: unit.name,
               at: unit.at,
@@ -311,23 +326,23 @@ export class Modules {
               },
             });
           if (unit.name === undefined) return;
-          const { name: called, body, at: declaredAt } = unit;
-          const parts = { name: called, at: declaredAt, params: [], body, local: false };
-          this.#define({ kind: 'definition', ...parts }, scope, load.hidden, order);
+          const { name: unitName, body, at: declaredAt } = unit;
+          const parts = { name: unitName, at: declaredAt, params: [], body, local: false };
+          this.#define({ kind: 'definition', ...parts }, scope, context.hidden, order);
           return;
         }
         case 'theorem': {
-          const { name: called, at: declaredAt, body } = unit;
+          const { name: unitName, at: declaredAt, body } = unit;
           this.#checkLater(unit, () => {
             // The modules of the proof system are empty here, so their names cannot be resolved.
-            if (PROOF_MODULES.some((proofs) => this.#parsed.has(proofs))) return;
+            if (PROOF_MODULES.some((proofs) => this.#parsedModules.has(proofs))) return;
             const resolve = () => resolver.resolve(body, new Scope(scope, order));
-            if (load.hidden.length === 0)
+            if (context.hidden.length === 0)
               checkBody(new LazyDefinition('', declaredAt, [], resolve));
           });
-          if (called === undefined) return;
-          const parts = { name: called, at: declaredAt, params: [], body, local: false };
-          this.#define({ kind: 'definition', ...parts }, scope, load.hidden, order);
+          if (unitName === undefined) return;
+          const parts = { name: unitName, at: declaredAt, params: [], body, local: false };
+          this.#define({ kind: 'definition', ...parts }, scope, context.hidden, order);
           return;
         }
         case 'definition': {
@@ -338,7 +353,7 @@ export class Modules {
             const definition = this.#define(
               unit,
               scope,
-              load.hidden,
+              context.hidden,
               order,
               recursive.get(unit.name),
             );
@@ -348,9 +363,9 @@ export class Modules {
       }
     });
     const { resolver } = this;
-    this.#loading.delete(scope);
-    this.#loads.push({ module: name, scope, load });
-    this.#replaceIn({ module: name, scope, load });
+    this.#loadingScopes.delete(scope);
+    this.#loadedModules.push({ module: name, scope, context });
+    this.#replaceIn({ module: name, scope, context });
     return scope;
   }
 
@@ -358,13 +373,13 @@ export class Modules {
     return entity?.kind === 'definition' && !this.#library.owns(entity.definition.at.source);
   }
 
-  #constant(unit: Extract<Unit, { kind: 'constant' }>, load: LoadContext): Entity {
+  #declareConstant(unit: Extract<Unit, { kind: 'constant' }>, context: LoadContext): Entity {
     const { name, arity, at } = unit;
-    return load.substitute?.(name, arity, at, false) ?? { kind: 'constant', name, arity, at };
+    return context.substitute?.(name, arity, at, false) ?? { kind: 'constant', name, arity, at };
   }
 
-  #variable({ name, at }: { name: string; at: TlaLocation }, load: LoadContext): Entity {
-    const substituted = load.substitute?.(name, 0, at, true);
+  #declareVariable({ name, at }: { name: string; at: TlaLocation }, context: LoadContext): Entity {
+    const substituted = context.substitute?.(name, 0, at, true);
     if (substituted !== undefined) return substituted;
     this.variables.push(name);
     return { kind: 'variable', index: this.variables.length - 1, name };
@@ -377,19 +392,22 @@ export class Modules {
     order: number,
     visibleFrom = order,
   ): LazyDefinition {
-    const before = scope.own(unit.name);
-    if (before?.kind === 'definition' && before.definition.at.source === unit.at.source)
+    const existing = scope.own(unit.name);
+    if (existing?.kind === 'definition' && existing.definition.at.source === unit.at.source)
       throw new TlaError(
         'meaning',
-        `${unit.name} is defined twice: first in line ${before.definition.at.line}`,
+        `${unit.name} is defined twice: first in line ${existing.definition.at.line}`,
         unit.at,
       );
     requireUndeclared(unit, scope, this.#library);
     const inner = new Scope(scope, order);
-    const passed = hidden.map((item) => bindInstanceParam(item, inner));
-    const own = unit.params.map((param) => this.resolver.bind(param, inner));
-    const definition = new LazyDefinition(unit.name, unit.at, [...passed, ...own], () =>
-      this.resolver.resolve(unit.body, inner),
+    const instanceLocals = hidden.map((item) => bindInstanceParam(item, inner));
+    const ownParams = unit.params.map((param) => this.resolver.bind(param, inner));
+    const definition = new LazyDefinition(
+      unit.name,
+      unit.at,
+      [...instanceLocals, ...ownParams],
+      () => this.resolver.resolve(unit.body, inner),
     );
     scope.add(unit.name, { kind: 'definition', definition, hidden }, visibleFrom, unit.local);
     return definition;
@@ -398,9 +416,9 @@ export class Modules {
   /** Declares the definitions of a LET. */
   #declareLocal(units: readonly Unit[], scope: Scope): Definition[] {
     const definitions: Definition[] = [];
-    const recursive = recursiveOrders(units);
+    const recursive = recursivePositions(units);
     units.forEach((unit, order) => {
-      if (unit.kind === 'instance') this.#instance(unit, scope, [], order);
+      if (unit.kind === 'instance') this.#declareInstance(unit, scope, [], order);
       else if (unit.kind === 'definition') {
         const definition = this.#define(unit, scope, [], order, recursive.get(unit.name));
         definition.isPlainLet = !recursive.has(unit.name);
@@ -410,38 +428,38 @@ export class Modules {
     return definitions;
   }
 
-  #instance(
+  #declareInstance(
     unit: InstanceUnit,
     scope: Scope,
     outer: readonly InstanceParam[],
     order: number,
   ): void {
     const { name, params, local, module, at } = unit;
-    const instance = ++this.#instances;
+    const instance = ++this.#instanceCount;
     const prefix = `\0${instance}:`;
     const declared = new Set<string>();
-    const aliased = new Set<Entity>();
-    const own = params.map(
+    const aliasedVariables = new Set<Entity>();
+    const ownParams = params.map(
       ({ name: param, arity }): InstanceParam => ({ key: `${prefix}${param}`, name: param, arity }),
     );
-    const hidden = [...outer, ...own];
+    const hidden = [...outer, ...ownParams];
     /** The scope in which the substitutions are resolved. */
     const outerScope = new Scope(scope, order);
-    let opened: Scope | undefined;
+    let instanceScope: Scope | undefined;
     const open = () => {
-      if (opened !== undefined) return opened;
-      opened = this.#load(
+      if (instanceScope !== undefined) return instanceScope;
+      instanceScope = this.#load(
         module,
         {
           scopes: new Map(),
           hidden,
-          within: scope.within,
+          enclosingModules: scope.within,
           instance,
           substitute: (key, arity, declaredAt, isVariable) => {
             declared.add(key);
-            return this.#substitution({
+            return this.#resolveSubstitution({
               instance,
-              aliased,
+              aliasedVariables,
               key,
               arity,
               declaredAt,
@@ -449,7 +467,7 @@ export class Modules {
               unit,
               outerScope,
               hidden,
-              own,
+              ownParams,
             });
           },
         },
@@ -457,7 +475,7 @@ export class Modules {
         scope,
       );
       const unknown = unit.substitutions.find((field) => !declared.has(field.name));
-      if (unknown === undefined) return opened;
+      if (unknown === undefined) return instanceScope;
       throw new TlaError(
         'meaning',
         `${module} declares no constant or variable ${unknown.name}`,
@@ -471,14 +489,14 @@ export class Modules {
     }
     requireUndeclared({ name, at }, scope, this.#library);
     this.#checkLater(unit, open);
-    scope.add(name, { kind: 'instance', name, params: own, open }, order, local);
+    scope.add(name, { kind: 'instance', name, params: ownParams, open }, order, local);
   }
 
   /** The entity that replaces a constant or variable of an instantiated module. */
-  #substitution(what: {
+  #resolveSubstitution(request: {
     readonly instance: Instance;
     /** The variables that stand directly for one of the instance. */
-    readonly aliased: Set<Entity>;
+    readonly aliasedVariables: Set<Entity>;
     readonly key: string;
     readonly arity: number;
     readonly declaredAt: TlaLocation;
@@ -486,24 +504,29 @@ export class Modules {
     readonly unit: InstanceUnit;
     readonly outerScope: Scope;
     readonly hidden: readonly InstanceParam[];
-    readonly own: readonly InstanceParam[];
+    readonly ownParams: readonly InstanceParam[];
   }): Entity {
-    const { key, arity, declaredAt, isVariable, unit, outerScope, hidden, own } = what;
-    if (isVariable) this.#instancesWithVariables.add(what.instance);
+    const { key, arity, declaredAt, isVariable, unit, outerScope, hidden, ownParams } = request;
+    if (isVariable) this.#instancesWithVariables.add(request.instance);
     const substitution: Field | undefined = unit.substitutions.find((field) => field.name === key);
-    const param = own.some((item) => item.name === key);
-    const plain = substitution === undefined ? key : plainName(substitution.value);
-    if (plain !== undefined && !param && !own.some((item) => item.name === plain)) {
-      const entity = outerScope.find(plain);
-      const fits = entity !== undefined && paramsOf(entity).length === arity;
-      if (fits && !isVariable && entity.kind === 'definition' && arity === 0) {
+    const isParam = ownParams.some((item) => item.name === key);
+    const aliasName = substitution === undefined ? key : plainName(substitution.value);
+    if (aliasName !== undefined && !isParam && !ownParams.some((item) => item.name === aliasName)) {
+      const entity = outerScope.find(aliasName);
+      const arityMatches = entity !== undefined && paramsOf(entity).length === arity;
+      if (arityMatches && !isVariable && entity.kind === 'definition' && arity === 0) {
         const { definition } = entity;
-        this.#substitutions.push({ instance: what.instance, name: key, isVariable, definition });
+        this.#substitutions.push({ instance: request.instance, name: key, isVariable, definition });
       }
-      if (fits && !isVariable && entity.kind !== 'variable') return entity;
+      if (arityMatches && !isVariable && entity.kind !== 'variable') return entity;
       // Two variables of the instance stay apart under its ENABLED, so only one can be an alias.
-      if (fits && isVariable && entity.kind === 'variable' && !what.aliased.has(entity)) {
-        what.aliased.add(entity);
+      if (
+        arityMatches &&
+        isVariable &&
+        entity.kind === 'variable' &&
+        !request.aliasedVariables.has(entity)
+      ) {
+        request.aliasedVariables.add(entity);
         return entity;
       }
       if (entity === undefined && substitution === undefined)
@@ -514,9 +537,9 @@ export class Modules {
         );
     }
     const inner = new Scope(outerScope);
-    const passed = hidden.map((item) => {
+    const instanceLocals = hidden.map((item) => {
       const local = bindInstanceParam(item, inner);
-      if (own.includes(item)) inner.add(item.name, { kind: 'local', local });
+      if (ownParams.includes(item)) inner.add(item.name, { kind: 'local', local });
       return local;
     });
     const params = Array.from({ length: arity }, (_, i) => ({ name: `a${i + 1}`, arity: 0 }));
@@ -534,18 +557,18 @@ export class Modules {
       if (operator.kind !== 'operator') return operator;
       const args = params.map((local): Core => ({ kind: 'local', local, at: operator.at }));
       const { body, at } = operator;
-      const called = { name: key, at, params: operator.params, body };
-      return { kind: 'call', definition: called, args, at };
+      const callee = { name: key, at, params: operator.params, body };
+      return { kind: 'call', definition: callee, args, at };
     };
-    const all = [...passed, ...params];
+    const allParams = [...instanceLocals, ...params];
     const definition = new LazyDefinition(
       key,
       substitution?.at ?? declaredAt,
-      all,
+      allParams,
       resolve,
-      isVariable ? what.instance : undefined,
+      isVariable ? request.instance : undefined,
     );
-    this.#substitutions.push({ instance: what.instance, name: key, isVariable, definition });
+    this.#substitutions.push({ instance: request.instance, name: key, isVariable, definition });
     return { kind: 'definition', definition, hidden };
   }
 }
@@ -554,7 +577,7 @@ function checkBody(formula: Pick<Definition, 'at' | 'body'>): void {
   try {
     checkLevels(formula.body);
   } catch (error) {
-    throw isStackOverflow(error) ? tooDeep(formula.at) : error;
+    throw isStackOverflow(error) ? nestingTooDeepError(formula.at) : error;
   }
 }
 

@@ -20,8 +20,8 @@ export function replacementsOf({ assignments, overrides }: Config, root: Scope):
   return [
     ...assignments
       .filter(({ name }) => root.find(name)?.kind !== 'variable')
-      .map((assignment) => replace(assignment, assigned(assignment, assignments, root))),
-    ...overrides.map((override) => replace(override, overriding(override, root))),
+      .map((assignment) => replace(assignment, entityOfAssignment(assignment, assignments, root))),
+    ...overrides.map((override) => replace(override, entityOfOverride(override, root))),
   ];
 }
 
@@ -43,8 +43,8 @@ export function unusedAssignmentNotes({ assignments }: Config, root: Scope): str
  */
 export function requireConstantOverrides({ overrides }: Config, root: Scope): void {
   for (const { name, by, at } of overrides) {
-    const [old, entity] = [root.find(name), root.find(by)];
-    if (old?.kind !== 'constant' || old.arity > 0) continue;
+    const [original, entity] = [root.find(name), root.find(by)];
+    if (original?.kind !== 'constant' || original.arity > 0) continue;
     const reads = entity?.kind === 'definition' ? dependenciesOfBody(entity.definition) : undefined;
     if (entity?.kind === 'variable' || (reads && reads.current.size + reads.next.size > 0))
       throw new TlaError(
@@ -62,19 +62,19 @@ function configuredValue(value: ConfigValue): Value {
   return setOf(value.set.map(configuredValue));
 }
 
-function assigned(
+function entityOfAssignment(
   { name, value, args }: ConstantAssignment,
-  all: readonly ConstantAssignment[],
+  assignments: readonly ConstantAssignment[],
   root: Scope,
 ): Entity {
   if (args === undefined) {
-    const [old, constant] = [root.find(name), configuredValue(value)];
-    const params = old === undefined ? [] : paramsOf(old);
+    const [original, constant] = [root.find(name), configuredValue(value)];
+    const params = original === undefined ? [] : paramsOf(original);
     if (params.length === 0) return { kind: 'value', value: constant };
     return { kind: 'primitive', primitive: { name, params, result: 'any', run: () => constant } };
   }
   const table = new ValueMap<Value>();
-  for (const row of all)
+  for (const row of assignments)
     if (row.name === name && row.args !== undefined)
       table.set(tuple(row.args.map(configuredValue)), configuredValue(row.value));
   const run = (...values: Value[]) =>
@@ -83,16 +83,16 @@ function assigned(
   return { kind: 'primitive', primitive: { name, params: args.map(() => 0), result: 'any', run } };
 }
 
-function overriding({ name, module, by, at }: Override, root: Scope): Entity {
-  const [old, entity] = [module === undefined ? root.find(name) : undefined, root.find(by)];
-  if (module === undefined && old === undefined)
+function entityOfOverride({ name, module, by, at }: Override, root: Scope): Entity {
+  const [original, entity] = [module === undefined ? root.find(name) : undefined, root.find(by)];
+  if (module === undefined && original === undefined)
     throw new TlaError('meaning', `the specification has no ${name}`, at);
   if (entity === undefined)
     throw new TlaError('meaning', `the specification has no ${by} to put in place of ${name}`, at);
-  if (old !== undefined && paramsOf(old).length !== paramsOf(entity).length)
+  if (original !== undefined && paramsOf(original).length !== paramsOf(entity).length)
     throw new TlaError(
       'meaning',
-      `${by} cannot stand in for ${name}: it has ${paramsOf(entity).length} parameters, not ${paramsOf(old).length}`,
+      `${by} cannot stand in for ${name}: it has ${paramsOf(entity).length} parameters, not ${paramsOf(original).length}`,
       at,
     );
   return entity;

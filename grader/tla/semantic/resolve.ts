@@ -1,7 +1,7 @@
 /** Name resolution: translates a syntax tree to the core language. */
 import { TlaError } from '../errors.ts';
 import type { TlaLocation } from '../source.ts';
-import { LANGUAGE, type LanguageOperator } from '../stdlib/language.ts';
+import { BUILTIN_OPERATORS, type LanguageOperator } from '../stdlib/language.ts';
 import type { Bound, Expr, ExprOf, Name, PathPart } from '../syntax/tree.ts';
 import { string } from '../values/atoms.ts';
 import type { Value } from '../values/value.ts';
@@ -9,25 +9,25 @@ import {
   type Binder,
   type Core,
   type CoreOf,
+  childrenOf,
   type Definition,
   type Local,
   type Pattern,
-  partsOf,
 } from './core.ts';
 import { type Entity, type InstanceParam, Scope } from './scope.ts';
 import { selectSubexpression } from './subexpressions.ts';
-import { didYouMean, programmerHintAt } from './suggestions.ts';
+import { didYouMean, syntaxHintAt } from './suggestions.ts';
 
 /** What the resolver needs from the module loader. */
 export interface ResolverHost {
   /** Applies the overrides of the configuration to an entity. */
-  replaced(entity: Entity, reference: { isQualified: boolean }): Entity;
+  applyOverrides(entity: Entity, reference: { isQualified: boolean }): Entity;
   /** Adds the definitions of a LET. */
   declare(units: ExprOf<'let'>['units'], scope: Scope): Definition[];
   /** Describes the existing declaration that a new name conflicts with. */
-  meaningOf(name: Name, scope: Scope): string | undefined;
+  describeConflict(name: Name, scope: Scope): string | undefined;
   /** The modules of the library that define a name. */
-  libraryOf(name: string): readonly string[];
+  modulesDefining(name: string): readonly string[];
 }
 
 export class Resolver {
@@ -57,7 +57,7 @@ export class Resolver {
       case 'string':
         return { kind: 'literal', value: string(expr.value), at };
       case 'operation':
-        return this.#operation(expr, scope);
+        return this.#resolveOperation(expr, scope);
       case 'and':
       case 'or':
       case 'set':
@@ -96,7 +96,7 @@ export class Resolver {
             `${expr.symbol} ${expr.free[0]?.name} without a set cannot be evaluated: write ${expr.symbol} ${expr.free[0]?.name} \\in S : …`,
             at,
           );
-        const { binders, inner } = this.#binders(expr.bounds, scope);
+        const { binders, inner } = this.#resolveBinders(expr.bounds, scope);
         const body = this.resolve(expr.body, inner);
         return { kind: 'quantifier', all: expr.symbol === '\\A', binders, body, at };
       }
@@ -108,17 +108,17 @@ export class Resolver {
             `CHOOSE ${names[0]?.name} without a set cannot be evaluated: write CHOOSE ${names[0]?.name} \\in S : …, or give the definition a value in the configuration`,
             at,
           );
-        const { binders, inner } = this.#binders([{ names, tuple, set }], scope);
+        const { binders, inner } = this.#resolveBinders([{ names, tuple, set }], scope);
         const [binder] = binders as [Binder];
         return { kind: 'choose', binder, body: this.resolve(expr.body, inner), at };
       }
       case 'filter': {
-        const { binders, inner } = this.#binders([expr.bound], scope);
+        const { binders, inner } = this.#resolveBinders([expr.bound], scope);
         const [binder] = binders as [Binder];
         return { kind: 'filter', binder, body: this.resolve(expr.body, inner), at };
       }
       case 'map': {
-        const { binders, inner } = this.#binders(expr.bounds, scope);
+        const { binders, inner } = this.#resolveBinders(expr.bounds, scope);
         return { kind: 'map', binders, body: this.resolve(expr.body, inner), at };
       }
       case 'lambda':
@@ -139,7 +139,7 @@ export class Resolver {
       case 'functions':
         return primitive('[->]', [resolvePart(expr.from), resolvePart(expr.to)], at);
       case 'function':
-        return this.#function(expr, scope);
+        return this.#resolveFunction(expr, scope);
       case 'apply': {
         const args = expr.args.map(resolvePart);
         const argument: Core =
@@ -151,14 +151,14 @@ export class Resolver {
         return { kind: 'apply', of: resolvePart(expr.of), argument, at };
       }
       case 'except':
-        return expr.updates.reduce<Core>((of, update) => {
+        return expr.updates.reduce<Core>((target, update) => {
           const old: Local = { name: '@', arity: 0 };
           const inner = new Scope(scope);
           inner.add('@', { kind: 'local', local: old });
           const value = this.resolve(update.value, inner);
           return {
             kind: 'except',
-            of,
+            of: target,
             path: update.path.map(resolvePart),
             old,
             value,
@@ -207,7 +207,7 @@ export class Resolver {
       if (expr.params.length !== arity)
         throw new TlaError(
           'meaning',
-          `an operator with ${count(arity, 'argument')} is needed here, and this LAMBDA has ${expr.params.length}`,
+          `an operator with ${pluralize(arity, 'argument')} is needed here, and this LAMBDA has ${expr.params.length}`,
           at,
         );
       const inner = new Scope(scope);
@@ -217,12 +217,12 @@ export class Resolver {
     if (expr.kind !== 'operation' || expr.args.length > 0)
       throw new TlaError(
         'meaning',
-        `an operator with ${count(arity, 'argument')} is needed here, not a value`,
+        `an operator with ${pluralize(arity, 'argument')} is needed here, not a value`,
         at,
       );
     const params = Array.from({ length: arity }, (_, i) => ({ name: `a${i + 1}`, arity: 0 }));
     const args = params.map((local): Core => ({ kind: 'local', local, at }));
-    const { entity, instanceArgs } = this.#find(expr.path, expr.name, scope, at);
+    const { entity, instanceArgs } = this.#lookUpPath(expr.path, expr.name, scope, at);
     const body =
       entity === undefined
         ? this.#resolveBuiltin(expr.name, args, scope, at)
@@ -233,9 +233,9 @@ export class Resolver {
   bind({ name, at, arity = 0 }: Name & { arity?: number }, scope: Scope): Local {
     if (scope.own(name) !== undefined)
       throw new TlaError('meaning', `${name} is bound twice here`, at);
-    const meaning = this.#host.meaningOf({ name, at }, scope);
-    if (meaning !== undefined)
-      throw new TlaError('meaning', `${name} is ${meaning} already: bind another name`, at);
+    const conflict = this.#host.describeConflict({ name, at }, scope);
+    if (conflict !== undefined)
+      throw new TlaError('meaning', `${name} is ${conflict} already: bind another name`, at);
     const local = { name, arity };
     scope.add(name, { kind: 'local', local });
     return local;
@@ -248,7 +248,7 @@ export class Resolver {
     this.resolve(body, inner);
   }
 
-  #binders(bounds: readonly Bound[], scope: Scope): { binders: Binder[]; inner: Scope } {
+  #resolveBinders(bounds: readonly Bound[], scope: Scope): { binders: Binder[]; inner: Scope } {
     const inner = new Scope(scope);
     // The sets are resolved in the outer scope: they cannot refer to earlier bound variables.
     const sets = bounds.map(({ set }) => this.resolve(set, scope));
@@ -260,11 +260,11 @@ export class Resolver {
     return { binders, inner };
   }
 
-  #function(expr: ExprOf<'function'>, scope: Scope): Core {
+  #resolveFunction(expr: ExprOf<'function'>, scope: Scope): Core {
     const { at } = expr;
-    const { binders, inner } = this.#binders(expr.bounds, scope);
-    const uses = expr.self !== undefined && mentions(expr.body, expr.self);
-    const self = uses ? { name: expr.self as string, arity: 0 } : undefined;
+    const { binders, inner } = this.#resolveBinders(expr.bounds, scope);
+    const isRecursive = expr.self !== undefined && mentions(expr.body, expr.self);
+    const self = isRecursive ? { name: expr.self as string, arity: 0 } : undefined;
     if (self !== undefined) inner.add(self.name, { kind: 'local', local: self });
     const body = this.resolve(expr.body, inner);
     const [first] = binders as [Binder];
@@ -278,12 +278,12 @@ export class Resolver {
     return { kind: 'function', binder, body, self, at };
   }
 
-  #operation(expr: ExprOf<'operation'>, scope: Scope): Core {
+  #resolveOperation(expr: ExprOf<'operation'>, scope: Scope): Core {
     const { at, name, path, selectors } = expr;
     const [owner] = path;
     if (owner !== undefined && path.length === 1 && scope.find(owner.name)?.kind === 'definition')
-      return this.#labelled(expr, owner, scope);
-    const { entity, instanceArgs } = this.#find(path, name, scope, at);
+      return this.#resolveLabel(expr, owner, scope);
+    const { entity, instanceArgs } = this.#lookUpPath(path, name, scope, at);
     if (entity === undefined) {
       if (path.length === 0 && selectors.length === 0) {
         const args = expr.args.map((arg) => this.resolve(arg, scope));
@@ -291,41 +291,44 @@ export class Resolver {
       }
       this.#failUnknownName(name, scope, at);
     }
-    const known = entity as Entity;
-    const params = paramsOf(known);
+    const target = entity as Entity;
+    const params = paramsOf(target);
     const args = expr.args.map((arg, i) => {
       const arity = params[i] ?? 0;
       return arity > 0 ? this.operator(arg, arity, scope) : this.resolve(arg, scope);
     });
-    const whole = this.refer(known, name, args, instanceArgs, scope, at);
-    return selectors.length === 0 ? whole : selectSubexpression(whole, selectors, at);
+    const reference = this.refer(target, name, args, instanceArgs, scope, at);
+    return selectors.length === 0 ? reference : selectSubexpression(reference, selectors, at);
   }
 
   /** Resolves `Inv!Bound`, where Inv has a labelled subexpression `Bound:: …`. */
-  #labelled(expr: ExprOf<'operation'>, owner: PathPart, scope: Scope): Core {
+  #resolveLabel(expr: ExprOf<'operation'>, owner: PathPart, scope: Scope): Core {
     const { at, name } = expr;
-    const whole = this.#operation({ ...expr, path: [], name: owner.name, args: owner.args }, scope);
+    const reference = this.#resolveOperation(
+      { ...expr, path: [], name: owner.name, args: owner.args },
+      scope,
+    );
     const search = (node: Core): Core | undefined => {
       if (this.#labels.get(node) === name) return node;
-      for (const { part } of partsOf(node)) {
+      for (const { part } of childrenOf(node)) {
         const found = search(part);
         if (found !== undefined) return found;
       }
       return undefined;
     };
-    const body = whole.kind === 'call' ? search(whole.definition.body) : undefined;
-    if (whole.kind !== 'call' || body === undefined)
+    const body = reference.kind === 'call' ? search(reference.definition.body) : undefined;
+    if (reference.kind !== 'call' || body === undefined)
       throw new TlaError('meaning', `${owner.name} has no part with the label ${name}`, at);
-    const { params } = whole.definition;
-    return { kind: 'call', definition: { name, params, at, body }, args: whole.args, at };
+    const { params } = reference.definition;
+    return { kind: 'call', definition: { name, params, at, body }, args: reference.args, at };
   }
 
   /** Follows a path such as `I(x)!J!Op`, and collects the arguments of its instances. */
-  #find(path: readonly PathPart[], name: string, scope: Scope, at: TlaLocation) {
+  #lookUpPath(path: readonly PathPart[], name: string, scope: Scope, at: TlaLocation) {
     const instanceArgs = new Map<string, Core>();
-    let inside = scope;
+    let currentScope = scope;
     for (const part of path) {
-      const instance = inside.find(part.name);
+      const instance = currentScope.find(part.name);
       if (instance === undefined) this.#failUnknownName(part.name, scope, part.at);
       if (instance?.kind !== 'instance')
         throw new TlaError(
@@ -336,7 +339,7 @@ export class Resolver {
       if (instance.params.length !== part.args.length)
         throw new TlaError(
           'meaning',
-          `${part.name} takes ${count(instance.params.length, 'argument')}, not ${part.args.length}`,
+          `${part.name} takes ${pluralize(instance.params.length, 'argument')}, not ${part.args.length}`,
           part.at,
         );
       instance.params.forEach((param, i) => {
@@ -346,19 +349,19 @@ export class Resolver {
           param.arity > 0 ? this.operator(arg, param.arity, scope) : this.resolve(arg, scope),
         );
       });
-      inside = instance.open();
+      currentScope = instance.open();
     }
-    const found = path.length === 0 ? inside.find(name) : inside.own(name);
+    const found = path.length === 0 ? currentScope.find(name) : currentScope.own(name);
     if (found === undefined && path.length > 0)
       throw new TlaError(
         'meaning',
-        `${path.at(-1)?.name} has no ${name}${didYouMean(name, inside.names())}`,
+        `${path.at(-1)?.name} has no ${name}${didYouMean(name, currentScope.names())}`,
         at,
       );
     const isQualified = path.length > 0;
-    if (isQualified && inside.isLocal(name))
+    if (isQualified && currentScope.isLocal(name))
       throw new TlaError('meaning', `${name} is LOCAL, so only its own module can use it`, at);
-    return { entity: found && this.#host.replaced(found, { isQualified }), instanceArgs };
+    return { entity: found && this.#host.applyOverrides(found, { isQualified }), instanceArgs };
   }
 
   /** Builds the node that applies an entity to its arguments. */
@@ -376,7 +379,7 @@ export class Resolver {
     if (entity.kind !== 'instance' && params.length !== args.length)
       throw new TlaError(
         'meaning',
-        `${name} takes ${count(params.length, 'argument')}, and has ${args.length} here`,
+        `${name} takes ${pluralize(params.length, 'argument')}, and has ${args.length} here`,
         at,
       );
     switch (entity.kind) {
@@ -391,10 +394,16 @@ export class Resolver {
       case 'primitive':
         return { kind: 'primitive', primitive: entity.primitive, args, at };
       case 'definition': {
-        const passed = entity.hidden.map(
-          (hidden) => instanceArgs.get(hidden.key) ?? forwardInstanceParam(hidden, scope, at),
+        const forwardedArgs = entity.hidden.map(
+          (instanceParam) =>
+            instanceArgs.get(instanceParam.key) ?? forwardInstanceParam(instanceParam, scope, at),
         );
-        return { kind: 'call', definition: entity.definition, args: [...passed, ...args], at };
+        return {
+          kind: 'call',
+          definition: entity.definition,
+          args: [...forwardedArgs, ...args],
+          at,
+        };
       }
       case 'constant':
         return failure(
@@ -409,13 +418,13 @@ export class Resolver {
   /** Resolves an operator that is built into the language. */
   #resolveBuiltin(name: string, args: readonly Core[], scope: Scope, at: TlaLocation): Core {
     if (name === '-+->') return failure('-+-> cannot be checked', at);
-    const operator: LanguageOperator | undefined = LANGUAGE.get(name);
+    const operator: LanguageOperator | undefined = BUILTIN_OPERATORS.get(name);
     if (operator === undefined) return this.#failUnknownName(name, scope, at);
     const [left, right] = args as [Core, Core];
     const arity =
       'value' in operator ? 0 : 'arity' in operator ? operator.arity : operator.params.length;
     if (args.length !== arity)
-      throw new TlaError('meaning', `${name} takes ${count(arity, 'argument')}`, at);
+      throw new TlaError('meaning', `${name} takes ${pluralize(arity, 'argument')}`, at);
     if ('value' in operator) return { kind: 'literal', value: operator.value as Value, at };
     if ('run' in operator) return { kind: 'primitive', primitive: operator, args, at };
     if (operator.kind === 'not') return { kind: 'not', body: left, at };
@@ -434,11 +443,11 @@ export class Resolver {
         at,
       );
     }
-    const libraries = this.#host.libraryOf(name);
+    const libraries = this.#host.modulesDefining(name);
     const hint =
       libraries.length > 0
         ? `: it is defined by ${libraries.join(' and ')}; add ${libraries[0]} to EXTENDS`
-        : didYouMean(name, scope.names()) || programmerHintAt(name, at);
+        : didYouMean(name, scope.names()) || syntaxHintAt(name, at);
     throw new TlaError('meaning', `there is no ${name} here${hint}`, at);
   }
 }
@@ -459,10 +468,10 @@ export function paramsOf(entity: Entity): readonly number[] {
 }
 
 /** Forwards a parameter of an instance to a call within that instance. */
-function forwardInstanceParam(hidden: InstanceParam, scope: Scope, at: TlaLocation): Core {
-  const entity = scope.find(hidden.key);
+function forwardInstanceParam(instanceParam: InstanceParam, scope: Scope, at: TlaLocation): Core {
+  const entity = scope.find(instanceParam.key);
   if (entity?.kind !== 'local')
-    throw new TlaError('meaning', `${hidden.name} has no value here`, at);
+    throw new TlaError('meaning', `${instanceParam.name} has no value here`, at);
   const { local } = entity;
   if (local.arity === 0) return { kind: 'local', local, at };
   const params = Array.from({ length: local.arity }, (_, i) => ({ name: `a${i + 1}`, arity: 0 }));
@@ -471,7 +480,7 @@ function forwardInstanceParam(hidden: InstanceParam, scope: Scope, at: TlaLocati
 }
 
 function primitive(name: string, args: readonly Core[], at: TlaLocation): Core {
-  const operator = LANGUAGE.get(name);
+  const operator = BUILTIN_OPERATORS.get(name);
   if (operator === undefined || !('run' in operator)) throw new Error(`no operator ${name}`);
   return { kind: 'primitive', primitive: operator, args, at };
 }
@@ -488,6 +497,6 @@ function mentions(part: unknown, name: string): boolean {
   return Object.entries(part).some(([key, inner]) => key !== 'at' && mentions(inner, name));
 }
 
-function count(number: number, what: string): string {
-  return number === 0 ? `no ${what}s` : number === 1 ? `one ${what}` : `${number} ${what}s`;
+function pluralize(number: number, noun: string): string {
+  return number === 0 ? `no ${noun}s` : number === 1 ? `one ${noun}` : `${number} ${noun}s`;
 }

@@ -52,7 +52,7 @@ interface Entry {
 export class Scope {
   readonly #parent: Scope | undefined;
   /** Only the parent's entries with a lower `order` are visible. */
-  readonly #before: number;
+  readonly #parentOrderLimit: number;
   readonly #entries = new Map<string, Entry>();
 
   /** The enclosing modules, outermost first. Instantiating one of them would be a cycle. */
@@ -62,28 +62,28 @@ export class Scope {
 
   constructor(
     parent?: Scope,
-    before = Number.POSITIVE_INFINITY,
+    orderLimit = Number.POSITIVE_INFINITY,
     within: readonly string[] = parent?.within ?? [],
     instance = parent?.instance,
   ) {
     this.instance = instance;
     this.within = within;
     this.#parent = parent;
-    this.#before = before;
+    this.#parentOrderLimit = orderLimit;
   }
 
-  find(name: string, before = Number.POSITIVE_INFINITY): Entity | undefined {
+  find(name: string, orderLimit = Number.POSITIVE_INFINITY): Entity | undefined {
     const entry = this.#entries.get(name);
-    if (entry !== undefined && entry.order < before) return entry.entity;
-    return this.#parent?.find(name, this.#before);
+    if (entry !== undefined && entry.order < orderLimit) return entry.entity;
+    return this.#parent?.find(name, this.#parentOrderLimit);
   }
 
   /** Finds an entity that is not visible because it is defined too late. */
-  findDeclaredLater(name: string, before = Number.POSITIVE_INFINITY): Entity | undefined {
+  findDeclaredLater(name: string, orderLimit = Number.POSITIVE_INFINITY): Entity | undefined {
     const entry = this.#entries.get(name);
-    return entry !== undefined && entry.order >= before
+    return entry !== undefined && entry.order >= orderLimit
       ? entry.entity
-      : this.#parent?.findDeclaredLater(name, this.#before);
+      : this.#parent?.findDeclaredLater(name, this.#parentOrderLimit);
   }
 
   /** Looks a name up in this scope only. */
@@ -108,7 +108,7 @@ export class Scope {
 
   /** The names in this and the enclosing scopes, for spelling suggestions. */
   names(): string[] {
-    const own = [...this.#entries.keys()].filter((name) => !name.startsWith('\0'));
-    return [...own, ...(this.#parent?.names() ?? [])];
+    const ownNames = [...this.#entries.keys()].filter((name) => !name.startsWith('\0'));
+    return [...ownNames, ...(this.#parent?.names() ?? [])];
   }
 }

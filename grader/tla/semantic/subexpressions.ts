@@ -6,13 +6,13 @@ import type { Core } from './core.ts';
 
 /** `Init!2` is the second operand of the definition's outermost operator. */
 export function selectSubexpression(
-  whole: Core,
+  reference: Core,
   selectors: readonly Selector[],
   at: TlaLocation,
 ): Core {
-  if (whole.kind !== 'call')
+  if (reference.kind !== 'call')
     throw new TlaError('meaning', 'only parts of definitions can be selected', at);
-  const { definition, args } = whole;
+  const { definition, args } = reference;
   let part = definition.body;
   for (const selector of selectors) {
     if (selector === ':') continue;

@@ -26,22 +26,22 @@ class Substitution {
       case 'failure':
         return node;
       case 'local':
-        return this.#args.get(node.local) ?? { ...node, local: this.#current(node.local) };
+        return this.#args.get(node.local) ?? { ...node, local: this.#renamedLocal(node.local) };
       case 'invoke': {
         const [operator, args] = [this.#args.get(node.local), node.args.map(copy)];
         if (operator?.kind === 'operator') return instantiate(operator, args);
-        return { ...node, local: this.#current(node.local), args };
+        return { ...node, local: this.#renamedLocal(node.local), args };
       }
       case 'call':
         return {
           ...node,
-          definition: this.#definition(node.definition),
+          definition: this.#copyDefinition(node.definition),
           args: node.args.map(copy),
         };
       case 'let':
         return {
           ...node,
-          definitions: node.definitions.map(this.#definition),
+          definitions: node.definitions.map(this.#copyDefinition),
           body: copy(node.body),
         };
       case 'operator':
@@ -69,13 +69,13 @@ class Substitution {
       }
       case 'quantifier':
       case 'map':
-        return { ...node, binders: node.binders.map(this.#binder), body: copy(node.body) };
+        return { ...node, binders: node.binders.map(this.#copyBinder), body: copy(node.body) };
       case 'choose':
       case 'filter':
-        return { ...node, binder: this.#binder(node.binder), body: copy(node.body) };
+        return { ...node, binder: this.#copyBinder(node.binder), body: copy(node.body) };
       case 'function': {
         const self = node.self && this.#bind(node.self);
-        return { ...node, self, binder: this.#binder(node.binder), body: copy(node.body) };
+        return { ...node, self, binder: this.#copyBinder(node.binder), body: copy(node.body) };
       }
       case 'record':
       case 'records':
@@ -83,8 +83,8 @@ class Substitution {
       case 'apply':
         return { ...node, of: copy(node.of), argument: copy(node.argument) };
       case 'except': {
-        const [of, path, old] = [copy(node.of), node.path.map(copy), this.#bind(node.old)];
-        return { ...node, of, path, old, value: copy(node.value) };
+        const [target, path, old] = [copy(node.of), node.path.map(copy), this.#bind(node.old)];
+        return { ...node, of: target, path, old, value: copy(node.value) };
       }
       case 'box':
       case 'angle':
@@ -100,27 +100,27 @@ class Substitution {
     }
   };
 
-  #current(local: Local): Local {
+  #renamedLocal(local: Local): Local {
     return this.#renamed.get(local) ?? local;
   }
 
   readonly #bind = (local: Local): Local => {
     if (!this.#renamed.has(local)) this.#renamed.set(local, { ...local });
-    return this.#current(local);
+    return this.#renamedLocal(local);
   };
 
-  readonly #pattern = (pattern: Pattern): Pattern =>
-    'name' in pattern ? this.#bind(pattern) : pattern.map(this.#pattern);
+  readonly #copyPattern = (pattern: Pattern): Pattern =>
+    'name' in pattern ? this.#bind(pattern) : pattern.map(this.#copyPattern);
 
-  readonly #binder = ({ pattern, set }: Binder): Binder => ({
+  readonly #copyBinder = ({ pattern, set }: Binder): Binder => ({
     set: this.copy(set),
-    pattern: this.#pattern(pattern),
+    pattern: this.#copyPattern(pattern),
   });
 
   /** A LET definition is copied if it captures something that changes. */
-  readonly #definition = (definition: Definition): Definition => {
-    const known = this.#definitions.get(definition);
-    if (known !== undefined) return known;
+  readonly #copyDefinition = (definition: Definition): Definition => {
+    const cached = this.#definitions.get(definition);
+    if (cached !== undefined) return cached;
     const captured = [...dependenciesOfBody(definition).locals];
     if (!captured.some((local) => this.#args.has(local) || this.#renamed.has(local)))
       return definition;

@@ -3,15 +3,17 @@ import { editDistance } from '../../text/edit-distance.ts';
 import type { TlaLocation } from '../source.ts';
 
 /** Recognizes syntax that is borrowed from a programming language. */
-export function programmerHintAt(name: string, { source, line, column }: TlaLocation): string {
-  const before = source.text.split('\n')[line - 1]?.slice(0, column - 1);
-  if (before?.trimEnd().endsWith('//')) return ': a comment begins with \\*';
+export function syntaxHintAt(name: string, { source, line, column }: TlaLocation): string {
+  const linePrefix = source.text.split('\n')[line - 1]?.slice(0, column - 1);
+  if (linePrefix?.trimEnd().endsWith('//')) return ': a comment begins with \\*';
   if (name === '&&' || name === '||') return ': "and" is /\\, and "or" is \\/';
   return source.text.includes(`"${name}"`) ? `; did you mean "${name}"?` : '';
 }
 
 export function didYouMean(name: string, names: readonly string[]): string {
-  const same = names.find((other) => other.toLowerCase() === name.toLowerCase());
-  const near = same ?? names.find((other) => name.length > 3 && editDistance(name, other) <= 1);
-  return near === undefined ? '' : `; did you mean ${near}?`;
+  const caseInsensitiveMatch = names.find((other) => other.toLowerCase() === name.toLowerCase());
+  const suggestion =
+    caseInsensitiveMatch ??
+    names.find((other) => name.length > 3 && editDistance(name, other) <= 1);
+  return suggestion === undefined ? '' : `; did you mean ${suggestion}?`;
 }

@@ -9,7 +9,7 @@ import { dependenciesOf, levelOf } from './levels.ts';
 import { instantiate } from './substitute.ts';
 
 /** Calls that are nested deeper than this are treated as recursion. */
-const CALLS_MAX = 100;
+const CALL_DEPTH_MAX = 100;
 
 /**
  * The conjuncts of a formula. A universal quantifier is distributed over those in its body.
@@ -36,33 +36,38 @@ export function operandOfAlways(node: Core): Core | undefined {
   return body && { ...node, body, at: body.at };
 }
 
-function unfold(node: Core, calls: number): Core {
+function unfold(node: Core, callDepth: number): Core {
   if (levelOf(node) !== 'temporal') return node;
-  const inner = (part: Core) => unfold(part, calls);
+  const unfoldChild = (part: Core) => unfold(part, callDepth);
   switch (node.kind) {
     case 'call':
-      if (calls === CALLS_MAX)
+      if (callDepth === CALL_DEPTH_MAX)
         throw unsupportedError(`${node.definition.name} is a recursive temporal formula`, node);
-      return unfold(instantiate(node.definition, node.args), calls + 1);
+      return unfold(instantiate(node.definition, node.args), callDepth + 1);
     case 'let':
-      return inner(node.body);
+      return unfoldChild(node.body);
     case 'and':
     case 'or':
-      return { ...node, items: node.items.map(inner) };
+      return { ...node, items: node.items.map(unfoldChild) };
     case 'not':
     case 'always':
     case 'eventually':
-      return { ...node, body: inner(node.body) };
+      return { ...node, body: unfoldChild(node.body) };
     case 'implies':
     case 'equivalent':
     case 'leadsTo':
-      return { ...node, left: inner(node.left), right: inner(node.right) };
+      return { ...node, left: unfoldChild(node.left), right: unfoldChild(node.right) };
     case 'if': {
       const { test, whenTrue, whenFalse } = node;
-      return { ...node, test: inner(test), whenTrue: inner(whenTrue), whenFalse: inner(whenFalse) };
+      return {
+        ...node,
+        test: unfoldChild(test),
+        whenTrue: unfoldChild(whenTrue),
+        whenFalse: unfoldChild(whenFalse),
+      };
     }
     case 'case':
-      return inner(asConditionals(node));
+      return unfoldChild(asConditionals(node));
     case 'quantifier':
       for (const { set } of node.binders) {
         const { current, next } = dependenciesOf(set);
@@ -72,7 +77,7 @@ function unfold(node: Core, calls: number): Core {
             set,
           );
       }
-      return { ...node, body: inner(node.body) };
+      return { ...node, body: unfoldChild(node.body) };
     case 'fair':
       return node;
     default:
@@ -83,7 +88,7 @@ function unfold(node: Core, calls: number): Core {
 function asConditionals({ arms, other, at }: CoreOf<'case'>): Core {
   const value: Core = { kind: 'literal', value: true, at };
   // This is an error only in a state in which no arm is true.
-  const someArm: Core = {
+  const exhaustivenessCheck: Core = {
     kind: 'case',
     arms: arms.map(({ test }) => ({ test, value })),
     other,
@@ -91,9 +96,9 @@ function asConditionals({ arms, other, at }: CoreOf<'case'>): Core {
   };
   return arms.reduceRight<Core>(
     (whenFalse, { test, value: whenTrue }) => ({ kind: 'if', test, whenTrue, whenFalse, at }),
-    other ?? someArm,
+    other ?? exhaustivenessCheck,
   );
 }
 
-const unsupportedError = (what: string, { at }: Core) =>
-  new TlaError('meaning', `${what}, which cannot be checked`, at);
+const unsupportedError = (problem: string, { at }: Core) =>
+  new TlaError('meaning', `${problem}, which cannot be checked`, at);

@@ -6,74 +6,74 @@ import { INT, interval, NAT, REAL } from '../values/sets.ts';
 import type { Value } from '../values/value.ts';
 import { primitive } from './language.ts';
 
-function checked(value: number, a: number, symbol: string, b: number): number {
+function requireSafeInteger(value: number, a: number, symbol: string, b: number): number {
   if (Number.isSafeInteger(value)) return value;
   return fail(`${a}${symbol}${b} is beyond the integers that can be computed here (2^53)`);
 }
 
-function notIntegers(symbol: string, a: Value, b: Value): never {
-  const which =
+function failNotIntegers(symbol: string, a: Value, b: Value): never {
+  const detail =
     typeof a === 'number' ? `the right one is ${format(b)}` : `the left one is ${format(a)}`;
-  return fail(`${symbol} needs two integers, and ${which}`);
+  return fail(`${symbol} needs two integers, and ${detail}`);
 }
 
 export function add(a: Value, b: Value): number {
-  if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('+', a, b);
+  if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('+', a, b);
   const sum = a + b;
-  return sum <= 0x7fffffff && sum >= -0x7fffffff ? sum : checked(sum, a, ' + ', b);
+  return sum <= 0x7fffffff && sum >= -0x7fffffff ? sum : requireSafeInteger(sum, a, ' + ', b);
 }
 
 export function subtract(a: Value, b: Value): number {
-  if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('-', a, b);
+  if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('-', a, b);
   const difference = a - b;
   return difference <= 0x7fffffff && difference >= -0x7fffffff
     ? difference
-    : checked(difference, a, ' - ', b);
+    : requireSafeInteger(difference, a, ' - ', b);
 }
 
 export function less(a: Value, b: Value): boolean {
-  if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('<', a, b);
+  if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('<', a, b);
   return a < b;
 }
 
 function atMost(a: Value, b: Value): boolean {
-  if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('<=', a, b);
+  if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('<=', a, b);
   return a <= b;
 }
 
 export function greater(a: Value, b: Value): boolean {
-  if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('>', a, b);
+  if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('>', a, b);
   return a > b;
 }
 
 function atLeast(a: Value, b: Value): boolean {
-  if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('>=', a, b);
+  if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('>=', a, b);
   return a >= b;
 }
 
 function multiply(a: Value, b: Value): number {
-  if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('*', a, b);
-  return checked(a * b, a, ' * ', b) + 0;
+  if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('*', a, b);
+  return requireSafeInteger(a * b, a, ' * ', b) + 0;
 }
 
 function divide(a: Value, b: Value): number {
-  if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('\\div', a, b);
+  if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('\\div', a, b);
   if (b === 0) return fail(`${a} \\div 0 has no value`);
   return Math.floor(a / b) + 0;
 }
 
 function modulo(a: Value, b: Value): number {
-  if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('%', a, b);
+  if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('%', a, b);
   if (b <= 0) return fail(`% needs a positive number on its right, not ${b}`);
   const remainder = a % b;
   return remainder < 0 ? remainder + b : remainder + 0;
 }
 
 function power(a: Value, b: Value): number {
-  if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('^', a, b);
+  if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('^', a, b);
   if (b < 0) return fail(`^ needs a natural number on its right, not ${b}`);
   if (a === 0 && b === 0) return fail('0^0 has no value');
-  return checked(a ** b, a, '^', b);
+  return requireSafeInteger(a ** b, a, '^', b);
 }
 
 function negate(a: Value): number {
@@ -81,14 +81,14 @@ function negate(a: Value): number {
 }
 
 function quotient(a: Value, b: Value): number {
-  if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('/', a, b);
+  if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('/', a, b);
   if (b !== 0 && a % b === 0) return a / b + 0;
   return fail(`${a} / ${b} is no integer, and there are no other numbers here`);
 }
 
 export const INTERVAL = primitive('..', [0, 0], 'set', interval);
 
-const ORDER = [
+const COMPARISONS = [
   primitive('<', [0, 0], 'boolean', less),
   primitive('>', [0, 0], 'boolean', greater),
   primitive('<=', [0, 0], 'boolean', atMost),
@@ -103,7 +103,7 @@ export const NATURALS: readonly Primitive[] = [
   primitive('^', [0, 0], 'number', power),
   primitive('%', [0, 0], 'number', modulo),
   primitive('\\div', [0, 0], 'number', divide),
-  ...ORDER,
+  ...COMPARISONS,
   INTERVAL,
 ];
 
@@ -120,17 +120,17 @@ export const REALS: readonly Primitive[] = [
   ),
 ];
 
-const bits = (name: string, run: (a: bigint, b: bigint) => bigint) =>
+const bitwiseOperator = (name: string, run: (a: bigint, b: bigint) => bigint) =>
   primitive(name, [0, 0], 'number', (a: Value, b: Value) => {
-    if (typeof a !== 'number' || typeof b !== 'number') return notIntegers(name, a, b);
+    if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers(name, a, b);
     return Number(run(BigInt(a), BigInt(b)));
   });
 
 export const BITWISE: readonly Primitive[] = [
-  bits('&', (a, b) => a & b),
-  bits('|', (a, b) => a | b),
-  bits('^^', (a, b) => a ^ b),
-  bits('shiftR', (a, b) => a >> b),
+  bitwiseOperator('&', (a, b) => a & b),
+  bitwiseOperator('|', (a, b) => a | b),
+  bitwiseOperator('^^', (a, b) => a ^ b),
+  bitwiseOperator('shiftR', (a, b) => a >> b),
   primitive('Not', [0], 'number', (a: Value) => {
     if (typeof a !== 'number' || a < 0) return fail(`Not needs a natural number, not ${format(a)}`);
     return a === 0 ? 0 : 2 ** a.toString(2).length - 1 - a;

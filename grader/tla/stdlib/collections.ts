@@ -19,7 +19,7 @@ type Unary = (a: Value) => Value;
 type Binary = (a: Value, b: Value) => Value;
 
 /** The elements of a sequence. */
-export function sequence(value: Value, operator: string): readonly Value[] {
+export function asSequence(value: Value, operator: string): readonly Value[] {
   if (value.constructor === FunctionValue && value.domain.isSequence) return value.values;
   if (value instanceof LazyFunction && value.enumerate().domain.isSequence)
     return value.enumerate().values;
@@ -42,42 +42,44 @@ function subSeq(value: Value, from: Value, to: Value): Value {
   if (typeof from !== 'number' || typeof to !== 'number')
     return fail(`SubSeq needs two numbers, not ${format(from)} and ${format(to)}`);
   const isText = value instanceof StringValue;
-  const length = isText ? value.text.length : sequence(value, 'SubSeq').length;
+  const length = isText ? value.text.length : asSequence(value, 'SubSeq').length;
   if (from > to) return isText ? string('') : tuple([]);
   if (from < 1 || to > length)
     return fail(`SubSeq(…, ${from}, ${to}) goes beyond the ${length} elements of ${format(value)}`);
   return isText
     ? string(value.text.slice(from - 1, to))
-    : tuple(sequence(value, 'SubSeq').slice(from - 1, to));
+    : tuple(asSequence(value, 'SubSeq').slice(from - 1, to));
 }
 
-function join(a: Value, b: Value): Value {
+function concatenate(a: Value, b: Value): Value {
   if (a instanceof StringValue && b instanceof StringValue) return string(a.text + b.text);
-  const [x, y] = [sequence(a, '\\o'), sequence(b, '\\o')];
+  const [x, y] = [asSequence(a, '\\o'), asSequence(b, '\\o')];
   return x.length === 0 ? b : y.length === 0 ? a : tuple([...x, ...y]);
 }
 
 export const SEQUENCES: readonly Primitive[] = [
   primitive('Seq', [0], 'set', (set: Value) => new SequenceSet(asSet(set))),
   primitive('Len', [0], 'number', (value: Value) =>
-    value instanceof StringValue ? value.text.length : sequence(value, 'Len').length,
+    value instanceof StringValue ? value.text.length : asSequence(value, 'Len').length,
   ),
-  primitive('\\o', [0, 0], 'any', join),
+  primitive('\\o', [0, 0], 'any', concatenate),
   primitive('Append', [0, 0], 'function', (list: Value, item: Value) =>
-    tuple([...sequence(list, 'Append'), item]),
+    tuple([...asSequence(list, 'Append'), item]),
   ),
   primitive('Head', [0], 'any', (list: Value) => {
-    const [first] = sequence(list, 'Head');
+    const [first] = asSequence(list, 'Head');
     return first ?? fail('Head of the empty sequence has no value');
   }),
   primitive('Tail', [0], 'any', (list: Value) => {
     if (list instanceof StringValue && list.text !== '') return string(list.text.slice(1));
-    const all = sequence(list, 'Tail');
-    return all.length === 0 ? fail('Tail of the empty sequence has no value') : tuple(all.slice(1));
+    const elements = asSequence(list, 'Tail');
+    return elements.length === 0
+      ? fail('Tail of the empty sequence has no value')
+      : tuple(elements.slice(1));
   }),
   primitive('SubSeq', [0, 0, 0], 'any', subSeq),
   primitive('SelectSeq', [0, 1], 'function', (list: Value, test: Unary) =>
-    tuple(sequence(list, 'SelectSeq').filter((item) => asBoolean(test(item), 'SelectSeq'))),
+    tuple(asSequence(list, 'SelectSeq').filter((item) => asBoolean(test(item), 'SelectSeq'))),
   ),
 ];
 
@@ -87,7 +89,7 @@ export const FINITE_SETS: readonly Primitive[] = [
 ];
 
 /** `op(x1, op(x2, … base))` for the elements in their order. */
-function foldItems(op: Binary, base: Value, values: readonly Value[]): Value {
+function foldRight(op: Binary, base: Value, values: readonly Value[]): Value {
   let result = base;
   for (let i = values.length - 1; i >= 0; i--) result = op(values[i] as Value, result);
   return result;
@@ -106,14 +108,14 @@ export const FOLDS: readonly Primitive[] = [
     [2, 0, 1, 1, 0],
     'any',
     (op: Binary, base: Value, map: Unary, choose: Unary, set: Value) => {
-      const order: Value[] = [];
+      const mappedItems: Value[] = [];
       let rest = asEnumerated(set);
       while (rest.items.length > 0) {
         const next = choose(rest);
-        order.push(map(next));
+        mappedItems.push(map(next));
         rest = asEnumerated(remove(rest, next));
       }
-      return foldItems(op, base, order);
+      return foldRight(op, base, mappedItems);
     },
   ),
 ];
@@ -152,13 +154,15 @@ export const SEQUENCES_EXT: readonly Primitive[] = [
     accumulate(op, base, asEnumeratedFunction(list, 'FoldSeq').values),
   ),
   primitive('FoldLeft', [2, 0, 0], 'any', (op: Binary, base: Value, list: Value) =>
-    sequence(list, 'FoldLeft').reduce((result, item) => op(result, item), base),
+    asSequence(list, 'FoldLeft').reduce((result, item) => op(result, item), base),
   ),
   primitive('FoldRight', [2, 0, 0], 'any', (op: Binary, list: Value, base: Value) =>
-    foldItems(op, base, sequence(list, 'FoldRight')),
+    foldRight(op, base, asSequence(list, 'FoldRight')),
   ),
   primitive('FlattenSeq', [0], 'any', (lists: Value) => {
-    const all = sequence(lists, 'FlattenSeq');
-    return all.length === 0 ? lists : all.reduce((result, item) => join(result, item));
+    const elements = asSequence(lists, 'FlattenSeq');
+    return elements.length === 0
+      ? lists
+      : elements.reduce((result, item) => concatenate(result, item));
   }),
 ];

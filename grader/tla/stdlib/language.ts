@@ -33,13 +33,13 @@ export type LanguageOperator =
       readonly arity: number;
     };
 
-type Run = (...args: never[]) => Value;
+type Implementation = (...args: never[]) => Value;
 
 export function primitive(
   name: string,
   params: readonly number[],
   result: Primitive['result'],
-  run: Run,
+  run: Implementation,
   impure = false,
 ): Primitive {
   return { name, params, result, run, impure };
@@ -53,29 +53,29 @@ export function domain(value: Value): AnySet {
   return fail(`DOMAIN needs a function, not ${format(value)}`);
 }
 
-export const EQUAL = primitive('=', [0, 0], 'boolean', equal as Run);
+export const EQUAL = primitive('=', [0, 0], 'boolean', equal as Implementation);
 export const UNEQUAL = primitive(
   '#',
   [0, 0],
   'boolean',
-  ((a: Value, b: Value) => !equal(a, b)) as Run,
+  ((a: Value, b: Value) => !equal(a, b)) as Implementation,
 );
 export const IN = primitive('\\in', [0, 0], 'boolean', ((value: Value, set: Value) =>
-  asSet(set).has(value)) as Run);
+  asSet(set).has(value)) as Implementation);
 export const NOT_IN = primitive(
   '\\notin',
   [0, 0],
   'boolean',
-  ((value: Value, set: Value) => !asSet(set).has(value)) as Run,
+  ((value: Value, set: Value) => !asSet(set).has(value)) as Implementation,
 );
-export const UNION = primitive('\\cup', [0, 0], 'set', union as Run);
-export const DIFFERENCE = primitive('\\', [0, 0], 'set', difference as Run);
-export const SUBSET_OF = primitive('\\subseteq', [0, 0], 'boolean', isSubset as Run);
+export const UNION = primitive('\\cup', [0, 0], 'set', union as Implementation);
+export const DIFFERENCE = primitive('\\', [0, 0], 'set', difference as Implementation);
+export const SUBSET_OF = primitive('\\subseteq', [0, 0], 'boolean', isSubset as Implementation);
 export const POWER_SET = primitive(
   'SUBSET',
   [0],
   'set',
-  ((set: Value) => new PowerSet(asSet(set))) as Run,
+  ((set: Value) => new PowerSet(asSet(set))) as Implementation,
 );
 
 const PRIMITIVES = [
@@ -85,20 +85,23 @@ const PRIMITIVES = [
   NOT_IN,
   UNION,
   DIFFERENCE,
-  primitive('\\cap', [0, 0], 'set', intersection as Run),
+  primitive('\\cap', [0, 0], 'set', intersection as Implementation),
   SUBSET_OF,
-  primitive('DOMAIN', [0], 'set', domain as Run),
+  primitive('DOMAIN', [0], 'set', domain as Implementation),
   POWER_SET,
-  primitive('UNION', [0], 'set', unionOf as Run),
+  primitive('UNION', [0], 'set', unionOf as Implementation),
   primitive(
     '[->]',
     [0, 0],
     'set',
-    ((from: Value, to: Value) => new FunctionSet(asSet(from), asSet(to))) as Run,
+    ((from: Value, to: Value) => new FunctionSet(asSet(from), asSet(to))) as Implementation,
   ),
 ];
 
-export const LANGUAGE: ReadonlyMap<string, LanguageOperator> = new Map<string, LanguageOperator>([
+export const BUILTIN_OPERATORS: ReadonlyMap<string, LanguageOperator> = new Map<
+  string,
+  LanguageOperator
+>([
   ...PRIMITIVES.map((operator): [string, LanguageOperator] => [operator.name, operator]),
   ['TRUE', { value: true }],
   ['FALSE', { value: false }],

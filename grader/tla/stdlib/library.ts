@@ -69,14 +69,14 @@ export class Library {
 
   /** The modules that define an operator. */
   modulesWith(name: string): string[] {
-    const native = Object.entries(NATIVES).flatMap(([module, primitives]) =>
+    const nativeModules = Object.entries(NATIVES).flatMap(([module, primitives]) =>
       primitives.some((primitive) => primitive.name === name) ? [module] : [],
     );
     const pattern = /^\w+$/.test(name) ? new RegExp(`^${name}(?:\\(.*\\))? ==`, 'm') : undefined;
-    const defined = Object.entries(MODULE_SOURCES).flatMap(([module, text]) =>
+    const definingModules = Object.entries(MODULE_SOURCES).flatMap(([module, text]) =>
       text !== undefined && pattern?.test(text) ? [module] : [],
     );
-    return [...new Set([...native, ...defined])].sort(
+    return [...new Set([...nativeModules, ...definingModules])].sort(
       (a, b) => Number(b === 'Integers') - Number(a === 'Integers'),
     );
   }

@@ -3,25 +3,28 @@ import { fail } from '../errors.ts';
 import type { Primitive } from '../semantic/core.ts';
 import { StringValue, string } from '../values/atoms.ts';
 import { equal, tuple, type Value } from '../values/value.ts';
-import { sequence } from './collections.ts';
+import { asSequence } from './collections.ts';
 import { items, primitive } from './language.ts';
 
 /** The elements of a sequence, or the characters of a string. */
 function elementsOf(value: Value, operator: string): readonly Value[] {
   return value instanceof StringValue
     ? value.text.split('').map(string)
-    : sequence(value, operator);
+    : asSequence(value, operator);
 }
 
 /** A string if `original` is one, and otherwise a sequence. */
 function sameKindAs(original: Value, elements: readonly Value[]): Value {
   if (!(original instanceof StringValue)) return tuple(elements);
-  return string(elements.map((part) => (part instanceof StringValue ? part.text : '')).join(''));
+  return string(
+    elements.map((element) => (element instanceof StringValue ? element.text : '')).join(''),
+  );
 }
 
-function occursAt(part: readonly Value[], whole: readonly Value[], at: number): boolean {
+function occursAt(pattern: readonly Value[], subject: readonly Value[], offset: number): boolean {
   return (
-    at + part.length <= whole.length && part.every((item, i) => equal(item, whole[at + i] as Value))
+    offset + pattern.length <= subject.length &&
+    pattern.every((item, i) => equal(item, subject[offset + i] as Value))
   );
 }
 
@@ -29,27 +32,32 @@ function occursAt(part: readonly Value[], whole: readonly Value[], at: number): 
  * Replaces occurrences from the left, without overlap. The empty sequence occurs before each
  * element.
  */
-const replacer = (name: string, countMax: number) =>
-  primitive(name, [0, 0, 0], 'any', (by: Value, wanted: Value, within: Value) => {
-    const [replacement, part, whole] = [
-      elementsOf(by, name),
-      elementsOf(wanted, name),
-      elementsOf(within, name),
-    ];
-    if (part.length + whole.length === 0) return by;
-    const result: Value[] = [];
-    let count = 0;
-    for (let at = 0; at < whole.length; ) {
-      const isMatch = count < countMax && occursAt(part, whole, at);
-      if (isMatch) {
-        count++;
-        result.push(...replacement);
-        at += part.length;
+const replaceOperator = (name: string, countMax: number) =>
+  primitive(
+    name,
+    [0, 0, 0],
+    'any',
+    (replacementValue: Value, patternValue: Value, subjectValue: Value) => {
+      const [replacement, pattern, subject] = [
+        elementsOf(replacementValue, name),
+        elementsOf(patternValue, name),
+        elementsOf(subjectValue, name),
+      ];
+      if (pattern.length + subject.length === 0) return replacementValue;
+      const result: Value[] = [];
+      let count = 0;
+      for (let offset = 0; offset < subject.length; ) {
+        const isMatch = count < countMax && occursAt(pattern, subject, offset);
+        if (isMatch) {
+          count++;
+          result.push(...replacement);
+          offset += pattern.length;
+        }
+        if (!isMatch || pattern.length === 0) result.push(subject[offset++] as Value);
       }
-      if (!isMatch || part.length === 0) result.push(whole[at++] as Value);
-    }
-    return sameKindAs(within, result);
-  });
+      return sameKindAs(subjectValue, result);
+    },
+  );
 
 function longestCommonPrefix(set: Value): Value {
   const name = 'LongestCommonPrefix';
@@ -60,10 +68,10 @@ function longestCommonPrefix(set: Value): Value {
 }
 
 export const SEQUENCE_SEARCH: readonly Primitive[] = [
-  primitive('IsPrefix', [0, 0], 'boolean', (part: Value, whole: Value) =>
-    occursAt(elementsOf(part, 'IsPrefix'), elementsOf(whole, 'IsPrefix'), 0),
+  primitive('IsPrefix', [0, 0], 'boolean', (pattern: Value, subject: Value) =>
+    occursAt(elementsOf(pattern, 'IsPrefix'), elementsOf(subject, 'IsPrefix'), 0),
   ),
   primitive('LongestCommonPrefix', [0], 'any', longestCommonPrefix),
-  replacer('ReplaceFirstSubSeq', 1),
-  replacer('ReplaceAllSubSeqs', Number.POSITIVE_INFINITY),
+  replaceOperator('ReplaceFirstSubSeq', 1),
+  replaceOperator('ReplaceAllSubSeqs', Number.POSITIVE_INFINITY),
 ];

@@ -22,7 +22,7 @@ export interface TlcContext {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-const IDLE: TlcContext = {
+const DEFAULT_CONTEXT: TlcContext = {
   exit: () => {},
   statistic: () => undefined,
   print: () => {},
@@ -32,14 +32,14 @@ const IDLE: TlcContext = {
   environment: {},
 };
 
-let active = IDLE;
+let activeContext = DEFAULT_CONTEXT;
 
 export function currentContext(): TlcContext {
-  return active;
+  return activeContext;
 }
 
 export function setContext(next: TlcContext): void {
-  active = next;
+  activeContext = next;
 }
 
 /** A seeded generator of numbers in [0, 1) (mulberry32). */
@@ -58,11 +58,11 @@ export function seededRandom(seed: number): () => number {
  * search that resumes from a checkpoint see the same model as the original search.
  */
 export function drawRandomConstant(name: string, compute: () => Value): Value {
-  const before = active;
-  active = { ...before, random: seededRandom(before.seed ^ string(name).hash()) };
+  const previous = activeContext;
+  activeContext = { ...previous, random: seededRandom(previous.seed ^ string(name).hash()) };
   try {
     return compute();
   } finally {
-    active = before;
+    activeContext = previous;
   }
 }

@@ -4,7 +4,7 @@ import type { Primitive } from '../semantic/core.ts';
 import { modelValue, StringValue, string } from '../values/atoms.ts';
 import { format, formatUntruncated } from '../values/format.ts';
 import { hash } from '../values/hash.ts';
-import { ANYTHING, FunctionSet, ProductSet } from '../values/sets.ts';
+import { ANY_SET, FunctionSet, ProductSet } from '../values/sets.ts';
 import {
   asEnumerated,
   asSet,
@@ -20,7 +20,7 @@ import {
   tuple,
   type Value,
 } from '../values/value.ts';
-import { sequence } from './collections.ts';
+import { asSequence } from './collections.ts';
 import { items, primitive } from './language.ts';
 import { currentContext } from './tlc-context.ts';
 
@@ -39,11 +39,11 @@ function merge(f: Value, g: Value): Value {
     return fail(`@@ needs two functions, not ${format(f)} and ${format(g)}`);
   // The right one usually has a single key, as when a message is added to a bag.
   const [keys, values]: [Value[], Value[]] = [[], []];
-  let taken = 0;
+  let leftIndex = 0;
   const takeLeftUpTo = (end: number) => {
-    for (; taken < end; taken++) {
-      keys.push(left.domain.keys[taken] as Value);
-      values.push(left.values[taken] as Value);
+    for (; leftIndex < end; leftIndex++) {
+      keys.push(left.domain.keys[leftIndex] as Value);
+      values.push(left.values[leftIndex] as Value);
     }
   };
   right.domain.keys.forEach((key, i) => {
@@ -61,9 +61,9 @@ function merge(f: Value, g: Value): Value {
 function permutations(set: Value): Value {
   const enumerated = asEnumerated(set);
   const domain: Domain = domainOf(enumerated);
-  const found: Value[] = [];
+  const results: Value[] = [];
   const extend = (chosen: readonly Value[], rest: readonly Value[]) => {
-    if (rest.length === 0) found.push(new FunctionValue(domain, chosen));
+    if (rest.length === 0) results.push(new FunctionValue(domain, chosen));
     for (const item of rest)
       extend(
         [...chosen, item],
@@ -71,10 +71,10 @@ function permutations(set: Value): Value {
       );
   };
   extend([], domain.keys);
-  return setOf(found);
+  return setOf(results);
 }
 
-function pick<Item>(list: readonly Item[]): Item {
+function pickRandom<Item>(list: readonly Item[]): Item {
   return list[Math.floor(currentContext().random() * list.length)] as Item;
 }
 
@@ -88,15 +88,17 @@ function randomElement(value: Value): Value {
     );
   }
   if (set instanceof ProductSet) return new FunctionValue(set.domain, set.sets.map(randomElement));
-  const all = items(set);
-  return all.length === 0 ? fail('RandomElement of the empty set has no value') : pick(all);
+  const elements = items(set);
+  return elements.length === 0
+    ? fail('RandomElement of the empty set has no value')
+    : pickRandom(elements);
 }
 
 const LEVEL = string('level');
 const EXIT = string('exit');
 
 /** A system property of TLC's, such as "-Dname". Here it is a register. */
-const isProperty = (key: Value) => key instanceof StringValue && key.text.startsWith('-D');
+const isSystemProperty = (key: Value) => key instanceof StringValue && key.text.startsWith('-D');
 
 function lookUp(key: Value, level: number): Value | undefined {
   if (key === LEVEL) return level;
@@ -104,18 +106,19 @@ function lookUp(key: Value, level: number): Value | undefined {
   if (register !== undefined || !(key instanceof StringValue)) return register;
   // Whether actions can be composed with \cdot.
   if (key.text.endsWith('Tool.cdot')) return string('true');
-  return isProperty(key) ? key : currentContext().statistic(key.text);
+  return isSystemProperty(key) ? key : currentContext().statistic(key.text);
 }
 
-function get(key: Value, level: number): Value {
+function tlcGet(key: Value, level: number): Value {
   return lookUp(key, level) ?? fail(`TLCGet(${format(key)}) has no value`);
 }
 
-function store(key: Value, value: Value): boolean {
+function tlcSet(key: Value, value: Value): boolean {
   const isNamed = key instanceof StringValue && key.text.startsWith('s:');
   if (key === EXIT) {
     if (value === true) currentContext().exit();
-  } else if (isProperty(key)) currentContext().registers.set(key, string(formatUntruncated(value)));
+  } else if (isSystemProperty(key))
+    currentContext().registers.set(key, string(formatUntruncated(value)));
   else if (isNamed || (typeof key === 'number' && key >= 0))
     currentContext().registers.set(key, forceValue(value));
   else fail(`TLCSet needs a natural number, "s:name" or "exit", not ${format(key)}`);
@@ -151,8 +154,8 @@ export const TLC: readonly Primitive[] = [
         ),
   ),
   primitive('JavaTime', [], 'number', () => Math.floor(Date.now() / 1000) & 0x7fffffff, true),
-  { ...primitive('TLCGet', [0], 'any', get, true), readsLevel: true },
-  primitive('TLCSet', [0, 0], 'boolean', store, true),
+  { ...primitive('TLCGet', [0], 'any', tlcGet, true), readsLevel: true },
+  primitive('TLCSet', [0, 0], 'boolean', tlcSet, true),
   primitive('TLCEval', [0], 'any', forceValue),
   primitive(
     ':>',
@@ -162,15 +165,15 @@ export const TLC: readonly Primitive[] = [
   ),
   primitive('@@', [0, 0], 'function', merge),
   primitive('Permutations', [0], 'set', permutations),
-  primitive('SortSeq', [0, 2], 'function', (list: Value, before: (a: Value, b: Value) => Value) =>
+  primitive('SortSeq', [0, 2], 'function', (list: Value, precedes: (a: Value, b: Value) => Value) =>
     tuple(
-      [...sequence(list, 'SortSeq')].sort((a, b) =>
-        before(a, b) === true ? -1 : before(b, a) === true ? 1 : 0,
+      [...asSequence(list, 'SortSeq')].sort((a, b) =>
+        precedes(a, b) === true ? -1 : precedes(b, a) === true ? 1 : 0,
       ),
     ),
   ),
   primitive('RandomElement', [0], 'any', randomElement, true),
-  primitive('Any', [], 'set', () => ANYTHING),
+  primitive('Any', [], 'set', () => ANY_SET),
   primitive('ToString', [0], 'string', (value: Value) => string(formatUntruncated(value))),
 ];
 
@@ -184,14 +187,14 @@ export const TLC_EXT: readonly Primitive[] = [
     'TLCGetOrDefault',
     [0, 0],
     'any',
-    (key: Value, other: Value) => currentContext().registers.get(key) ?? other,
+    (key: Value, fallback: Value) => currentContext().registers.get(key) ?? fallback,
     true,
   ),
   primitive('TLCFP', [0], 'number', (value: Value) => hash(value) & 0x7fffffff),
   primitive('TLCNoOp', [0], 'any', (value: Value) => value),
 ];
 
-function number(value: Value, operator: string): number {
+function asNumber(value: Value, operator: string): number {
   return typeof value === 'number'
     ? value
     : fail(`${operator} needs a number, not ${format(value)}`);
@@ -212,13 +215,13 @@ export const RANDOMIZATION: readonly Primitive[] = [
     [0, 0],
     'set',
     (count: Value, set: Value) => {
-      const size = number(count, 'RandomSubset');
+      const size = asNumber(count, 'RandomSubset');
       const candidates = asSet(set);
       if (candidates instanceof SetValue || candidates.size <= 1e6)
         return sample(items(candidates), size);
-      const found: Value[] = [];
-      for (let i = 0; i < size; i++) found.push(randomElement(candidates));
-      return setOf(found);
+      const results: Value[] = [];
+      for (let i = 0; i < size; i++) results.push(randomElement(candidates));
+      return setOf(results);
     },
     true,
   ),
@@ -227,10 +230,11 @@ export const RANDOMIZATION: readonly Primitive[] = [
     [0, 0, 0],
     'set',
     (count: Value, mean: Value, set: Value) => {
-      const all = items(set);
-      const chance = number(mean, 'RandomSetOfSubsets') / Math.max(1, all.length);
-      const subset = () => new SetValue(all.filter(() => currentContext().random() < chance));
-      return setOf(Array.from({ length: number(count, 'RandomSetOfSubsets') }, subset));
+      const elements = items(set);
+      const probability = asNumber(mean, 'RandomSetOfSubsets') / Math.max(1, elements.length);
+      const subset = () =>
+        new SetValue(elements.filter(() => currentContext().random() < probability));
+      return setOf(Array.from({ length: asNumber(count, 'RandomSetOfSubsets') }, subset));
     },
     true,
   ),
@@ -243,21 +247,21 @@ const unsupportedIo = (name: string, arity: number) =>
 
 export const IO_UTILS: readonly Primitive[] = [
   primitive('IOEnv', [], 'function', () => {
-    const set = Object.entries(currentContext().environment).filter(
+    const entries = Object.entries(currentContext().environment).filter(
       ([, value]) => value !== undefined,
     );
-    const pairs = set.sort(([a], [b]) => (a < b ? -1 : 1)) as [string, string][];
+    const pairs = entries.sort(([a], [b]) => (a < b ? -1 : 1)) as [string, string][];
     return new FunctionValue(
       recordDomain(pairs.map(([name]) => name)),
       pairs.map(([, value]) => string(value)),
     );
   }),
   primitive('atoi', [0], 'number', (text: Value) => {
-    const found = text instanceof StringValue ? Number(text.text) : Number.NaN;
-    return Number.isSafeInteger(found) ? found : fail(`atoi needs digits, not ${format(text)}`);
+    const parsed = text instanceof StringValue ? Number(text.text) : Number.NaN;
+    return Number.isSafeInteger(parsed) ? parsed : fail(`atoi needs digits, not ${format(text)}`);
   }),
   primitive('zeroPadN', [0, 0], 'string', (value: Value, width: Value) =>
-    string(format(value).padStart(number(width, 'zeroPadN'), '0')),
+    string(format(value).padStart(asNumber(width, 'zeroPadN'), '0')),
   ),
   unsupportedIo('IOSerialize', 3),
   unsupportedIo('IODeserialize', 2),
@@ -269,26 +273,26 @@ export const IO_UTILS: readonly Primitive[] = [
   unsupportedIo('IOEnvExecTemplate', 3),
 ];
 
-function json(value: Value): unknown {
+function toJsonData(value: Value): unknown {
   if (typeof value !== 'object') return value;
   if (value instanceof StringValue) return value.text;
-  if (isSet(value)) return items(value).map(json);
+  if (isSet(value)) return items(value).map(toJsonData);
   if (!isFunction(value)) return format(value);
   const { domain: keys, values } = value instanceof FunctionValue ? value : value.enumerate();
-  if (keys.isSequence) return values.map(json);
+  if (keys.isSequence) return values.map(toJsonData);
   const name = (key: Value) => (key instanceof StringValue ? key.text : formatUntruncated(key));
-  return Object.fromEntries(keys.keys.map((key, i) => [name(key), json(values[i] as Value)]));
+  return Object.fromEntries(keys.keys.map((key, i) => [name(key), toJsonData(values[i] as Value)]));
 }
 
-const toJson = (name: string) =>
-  primitive(name, [0], 'string', (value: Value) => string(JSON.stringify(json(value))));
+const jsonOperator = (name: string) =>
+  primitive(name, [0], 'string', (value: Value) => string(JSON.stringify(toJsonData(value))));
 
 export const JSON_MODULE: readonly Primitive[] = [
-  toJson('ToJson'),
-  toJson('ToJsonArray'),
+  jsonOperator('ToJson'),
+  jsonOperator('ToJsonArray'),
   // TLC numbers the elements of a sequence from 0 here.
   primitive('ToJsonObject', [0], 'string', (value: Value) => {
-    const data = json(value);
+    const data = toJsonData(value);
     return string(JSON.stringify(Array.isArray(data) ? { ...data } : data));
   }),
   unsupportedIo('JsonSerialize', 2),

@@ -4,8 +4,8 @@ import { locationAt, type Source } from '../source.ts';
 
 const TOKEN =
   /\(\*|\\\*.*|"(?:[^"\\\n]|\\.)*"|<-|=(?=\s*-\d)|ACTION-CONSTRAINTS?|\w[\w!]*|\\[a-zA-Z]+|\((?:[-+./]|\\X)\)|(?:(?!<-|\\\*)[-+*/\\^&|%$#?@!<>=:.~])+|\S/g;
-const COMMENT_MARK = /\(\*|\*\)/g;
-const EMBEDDED = /^([ \t]*-{4,}[ \t]*CONFIG[ \t]+(\w+)[ \t]*-{4,})([\s\S]*?)^[ \t]*={4,}/gm;
+const COMMENT_DELIMITER = /\(\*|\*\)/g;
+const EMBEDDED_CONFIG = /^([ \t]*-{4,}[ \t]*CONFIG[ \t]+(\w+)[ \t]*-{4,})([\s\S]*?)^[ \t]*={4,}/gm;
 
 /** @throws {TlaError} if a comment is never closed */
 export function configTokensOf(source: Source): { text: string; offset: number }[] {
@@ -22,9 +22,9 @@ export function configTokensOf(source: Source): { text: string; offset: number }
 /** Comments nest, as in TLA+. */
 function endOfComment(source: Source, start: number): number {
   let depth = 0;
-  for (const { 0: mark, index } of source.text.slice(start).matchAll(COMMENT_MARK)) {
-    depth += mark === '(*' ? 1 : -1;
-    if (depth === 0) return start + index + mark.length;
+  for (const { 0: delimiter, index } of source.text.slice(start).matchAll(COMMENT_DELIMITER)) {
+    depth += delimiter === '(*' ? 1 : -1;
+    if (depth === 0) return start + index + delimiter.length;
   }
   throw new TlaError('syntax', 'this comment is never closed', locationAt(source, start));
 }
@@ -34,7 +34,7 @@ function endOfComment(source: Source, start: number): number {
  * that is named like the file.
  */
 export function embeddedConfig({ name, text }: Source): Source | undefined {
-  const parts = [...text.matchAll(EMBEDDED)];
+  const parts = [...text.matchAll(EMBEDDED_CONFIG)];
   const part = parts.length === 1 ? parts[0] : parts.find((match) => `${match[2]}.tla` === name);
   if (part === undefined) return undefined;
   const [, header = '', , body = ''] = part;

@@ -29,7 +29,7 @@ export interface Override {
   readonly at: TlaLocation;
 }
 
-export interface Named {
+export interface NameReference {
   readonly name: string;
   readonly at: TlaLocation;
 }
@@ -37,20 +37,20 @@ export interface Named {
 export interface Config {
   readonly assignments: readonly ConstantAssignment[];
   readonly overrides: readonly Override[];
-  readonly specification: Named | undefined;
-  readonly init: Named | undefined;
-  readonly next: Named | undefined;
-  readonly invariants: readonly Named[];
-  readonly properties: readonly Named[];
-  readonly constraints: readonly Named[];
-  readonly actionConstraints: readonly Named[];
-  readonly symmetry: Named | undefined;
-  readonly view: Named | undefined;
-  readonly postcondition: Named | undefined;
+  readonly specification: NameReference | undefined;
+  readonly init: NameReference | undefined;
+  readonly next: NameReference | undefined;
+  readonly invariants: readonly NameReference[];
+  readonly properties: readonly NameReference[];
+  readonly constraints: readonly NameReference[];
+  readonly actionConstraints: readonly NameReference[];
+  readonly symmetry: NameReference | undefined;
+  readonly view: NameReference | undefined;
+  readonly postcondition: NameReference | undefined;
   readonly checkDeadlock: boolean;
-  readonly alias: Named | undefined;
+  readonly alias: NameReference | undefined;
   /** @deprecated Use `alias`. */
-  readonly ignored: readonly Named[];
+  readonly ignored: readonly NameReference[];
 }
 
 type Section =
@@ -106,19 +106,19 @@ export function parseConfig(file: Source): Config {
   const source = embeddedConfig(file) ?? file;
   const tokens = configTokensOf(source);
   let next = 0;
-  const locate = () => locationAt(source, tokens[next]?.offset ?? source.text.length);
-  const fail = (what: string): never => {
+  const currentLocation = () => locationAt(source, tokens[next]?.offset ?? source.text.length);
+  const fail = (message: string): never => {
     const found = tokens[next]?.text;
     throw new TlaError(
       'syntax',
-      `${what}, found ${found === undefined ? 'the end of the file' : `“${found}”`}`,
-      locate(),
+      `${message}, found ${found === undefined ? 'the end of the file' : `“${found}”`}`,
+      currentLocation(),
     );
   };
-  const word = (what: string): Named => {
+  const parseName = (expected: string): NameReference => {
     const token = tokens[next];
-    if (token === undefined || !/^[\w!]+$/.test(token.text)) return fail(`expected ${what}`);
-    const at = locate();
+    if (token === undefined || !/^[\w!]+$/.test(token.text)) return fail(`expected ${expected}`);
+    const at = currentLocation();
     next++;
     return { name: token.text, at };
   };
@@ -130,54 +130,54 @@ export function parseConfig(file: Source): Config {
   const expect = (text: string) => {
     if (!accept(text)) fail(`expected “${text}”`);
   };
-  const operator = (what: string): Named => {
+  const parseOperator = (expected: string): NameReference => {
     const text = tokens[next]?.text ?? '';
     const name = ALIASES.get(text) ?? text;
-    if (name === '=' || !(INFIX.has(name) || POSTFIX.has(name))) return word(what);
-    const at = locate();
+    if (name === '=' || !(INFIX.has(name) || POSTFIX.has(name))) return parseName(expected);
+    const at = currentLocation();
     next++;
     return { name, at };
   };
-  const valuesUpTo = (end: string): ConfigValue[] => {
+  const parseValuesUntil = (end: string): ConfigValue[] => {
     const values: ConfigValue[] = [];
     while (!accept(end)) {
       if (values.length > 0) expect(',');
-      values.push(value());
+      values.push(parseValue());
     }
     return values;
   };
-  const value = (): ConfigValue => {
-    if (accept('{')) return { set: valuesUpTo('}') };
+  const parseValue = (): ConfigValue => {
+    if (accept('{')) return { set: parseValuesUntil('}') };
     if (accept('-'))
       return /^\d+$/.test(tokens[next]?.text ?? '')
-        ? 0 - Number(word('a number').name)
+        ? 0 - Number(parseName('a number').name)
         : fail('expected a number');
     const text = tokens[next]?.text ?? '';
     if (text.startsWith('"')) {
       next++;
       return { string: lex({ name: source.name, text })[0]?.text ?? '' };
     }
-    const { name } = word('a value: a number, a string, a name or a set of them');
+    const { name } = parseName('a value: a number, a string, a name or a set of them');
     if (/^\d+$/.test(name)) return Number(name);
     return name === 'TRUE' || name === 'FALSE' ? name === 'TRUE' : { model: name };
   };
-  const module = (): string | undefined => {
+  const parseModuleQualifier = (): string | undefined => {
     if (!accept('[')) return undefined;
-    const { name } = word('a module');
+    const { name } = parseName('a module');
     expect(']');
     return name;
   };
 
   const assignments: ConstantAssignment[] = [];
   const overrides: Override[] = [];
-  const lists: Record<string, Named[]> = {};
+  const namesBySection: Record<string, NameReference[]> = {};
   let checkDeadlock = true;
   let section: Section | undefined;
   while (next < tokens.length) {
     const text = tokens[next]?.text ?? '';
-    const found = Object.hasOwn(STATEMENTS, text) ? STATEMENTS[text] : undefined;
-    if (found !== undefined) {
-      section = found;
+    const newSection = Object.hasOwn(STATEMENTS, text) ? STATEMENTS[text] : undefined;
+    if (newSection !== undefined) {
+      section = newSection;
       next++;
       continue;
     }
@@ -189,36 +189,36 @@ export function parseConfig(file: Source): Config {
       );
     if (section === 'checkDeadlock' && text !== 'TRUE' && text !== 'FALSE')
       fail('expected TRUE or FALSE');
-    const { name, at } = section === 'constants' ? operator('a name') : word('a name');
+    const { name, at } = section === 'constants' ? parseOperator('a name') : parseName('a name');
     if (section === 'constants') {
       if (accept('<-')) {
-        const where = module();
-        overrides.push({ name, by: operator('a definition').name, module: where, at });
+        const moduleName = parseModuleQualifier();
+        overrides.push({ name, by: parseOperator('a definition').name, module: moduleName, at });
       } else {
-        const args = accept('(') ? { args: valuesUpTo(')') } : {};
+        const args = accept('(') ? { args: parseValuesUntil(')') } : {};
         if (!accept('=')) fail(`expected = or <- after ${name}`);
-        const where = module();
-        assignments.push({ name, value: value(), ...args, module: where, at });
+        const moduleName = parseModuleQualifier();
+        assignments.push({ name, value: parseValue(), ...args, module: moduleName, at });
       }
     } else if (section === 'checkDeadlock') checkDeadlock = name !== 'FALSE';
     else {
       const key = section as string;
-      if (SINGLE_NAME_SECTIONS.has(key) && lists[key] !== undefined) {
+      if (SINGLE_NAME_SECTIONS.has(key) && namesBySection[key] !== undefined) {
         next--;
         fail(`expected a statement, such as ${Object.keys(STATEMENTS).slice(0, 4).join(', ')}`);
       }
-      lists[key] = [...(lists[key] ?? []), { name, at }];
+      namesBySection[key] = [...(namesBySection[key] ?? []), { name, at }];
     }
   }
-  const single = (key: Section): Named | undefined => {
-    const all = lists[key] ?? [];
-    if (all.length > 1)
-      throw new TlaError('syntax', `there can be one ${key}, and this is the second`, all[1]?.at);
-    return all[0];
+  const singleNameOf = (key: Section): NameReference | undefined => {
+    const names = namesBySection[key] ?? [];
+    if (names.length > 1)
+      throw new TlaError('syntax', `there can be one ${key}, and this is the second`, names[1]?.at);
+    return names[0];
   };
-  const specification = single('specification');
-  const init = single('init');
-  const nextRelation = single('next');
+  const specification = singleNameOf('specification');
+  const init = singleNameOf('init');
+  const nextRelation = singleNameOf('next');
   if (specification !== undefined && (init ?? nextRelation) !== undefined)
     throw new TlaError(
       'syntax',
@@ -231,15 +231,15 @@ export function parseConfig(file: Source): Config {
     specification,
     init,
     next: nextRelation,
-    invariants: lists.invariants ?? [],
-    properties: lists.properties ?? [],
-    constraints: lists.constraints ?? [],
-    actionConstraints: lists.actionConstraints ?? [],
-    symmetry: single('symmetry'),
-    view: single('view'),
-    postcondition: single('postcondition'),
+    invariants: namesBySection.invariants ?? [],
+    properties: namesBySection.properties ?? [],
+    constraints: namesBySection.constraints ?? [],
+    actionConstraints: namesBySection.actionConstraints ?? [],
+    symmetry: singleNameOf('symmetry'),
+    view: singleNameOf('view'),
+    postcondition: singleNameOf('postcondition'),
     checkDeadlock,
-    alias: single('alias'),
-    ignored: lists.alias ?? [],
+    alias: singleNameOf('alias'),
+    ignored: namesBySection.alias ?? [],
   };
 }

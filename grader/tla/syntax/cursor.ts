@@ -1,6 +1,6 @@
 /** A cursor over tokens, with the lookahead and error reporting that the parsers share. */
 import { TlaError } from '../errors.ts';
-import { adviceAt } from './hints.ts';
+import { syntaxHintFor } from './hints.ts';
 import type { Token } from './lex.ts';
 import type { Name } from './tree.ts';
 
@@ -17,64 +17,64 @@ export class Cursor {
   protected readonly tokens: readonly Token[];
   protected next = 0;
   /** The column of the innermost bulleted list. A token at or left of it ends the current item. */
-  protected margin = 0;
+  protected bulletColumn = 0;
 
   constructor(tokens: readonly Token[]) {
     this.tokens = tokens;
   }
 
-  protected raw(ahead = 0): Token {
+  protected peekRaw(ahead = 0): Token {
     return (this.tokens[this.next + ahead] ?? this.tokens.at(-1)) as Token;
   }
 
   /** The next token, unless it is left of the current list. */
   protected peek(): Token | undefined {
-    const token = this.raw();
-    return token.indent <= this.margin ? undefined : token;
+    const token = this.peekRaw();
+    return token.indent <= this.bulletColumn ? undefined : token;
   }
 
-  protected is(text: string): boolean {
+  protected nextIs(text: string): boolean {
     const token = this.peek();
-    return token !== undefined && isWord(token, text);
+    return token !== undefined && matchesToken(token, text);
   }
 
   protected accept(text: string): boolean {
-    if (!this.is(text)) return false;
+    if (!this.nextIs(text)) return false;
     this.next++;
     return true;
   }
 
-  protected expect(text: string, why = ''): void {
-    if (!this.accept(text)) this.fail(`expected ${quote(text)}${why}`);
+  protected expect(text: string, hint = ''): void {
+    if (!this.accept(text)) this.fail(`expected ${quote(text)}${hint}`);
   }
 
-  protected fail(what: string, at: Token = this.raw()): never {
+  protected fail(message: string, at: Token = this.peekRaw()): never {
     const found = at.kind === 'eof' ? at.text : quote(at.text);
     const hint =
-      at.indent <= this.margin && at.kind !== 'eof'
+      at.indent <= this.bulletColumn && at.kind !== 'eof'
         ? ', which is left of the list that it would belong to'
         : '';
-    const error = new TlaError('syntax', `${what}, found ${found}${hint}`, at);
-    const advice = adviceAt(this.tokens, this.tokens.indexOf(at));
-    if (advice !== undefined) error.notes.push(advice);
+    const error = new TlaError('syntax', `${message}, found ${found}${hint}`, at);
+    const syntaxHint = syntaxHintFor(this.tokens, this.tokens.indexOf(at));
+    if (syntaxHint !== undefined) error.notes.push(syntaxHint);
     throw error;
   }
 
-  protected name(what = 'a name'): Name {
+  protected parseName(expected = 'a name'): Name {
     const token = this.peek();
-    if (token?.kind !== 'name' || RESERVED.has(token.text)) this.fail(`expected ${what}`);
+    if (token?.kind !== 'name' || RESERVED.has(token.text)) this.fail(`expected ${expected}`);
     this.next++;
     return { name: (token as Token).text, at: token as Token };
   }
 
-  protected list<Item>(item: () => Item): Item[] {
-    const items = [item()];
-    while (this.accept(',')) items.push(item());
+  protected parseList<Item>(parseItem: () => Item): Item[] {
+    const items = [parseItem()];
+    while (this.accept(',')) items.push(parseItem());
     return items;
   }
 }
 
-export function isWord(token: Token, text: string): boolean {
+export function matchesToken(token: Token, text: string): boolean {
   return token.text === text && (token.kind === 'symbol' || token.kind === 'name');
 }
 

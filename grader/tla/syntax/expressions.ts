@@ -2,7 +2,7 @@
 
 import { TlaError } from '../errors.ts';
 import type { TlaLocation } from '../source.ts';
-import { Cursor, isWord, quote } from './cursor.ts';
+import { Cursor, matchesToken, quote } from './cursor.ts';
 import type { Token } from './lex.ts';
 import { INFIX, POSTFIX, PREFIX, type Precedence } from './operators.ts';
 import type { Bound, Expr, ExprOf, Field, Name, PathPart, Selector, Unit, Update } from './tree.ts';
@@ -11,12 +11,12 @@ import type { Bound, Expr, ExprOf, Field, Name, PathPart, Selector, Unit, Update
 function tighterSide(
   first: Precedence,
   second: Precedence,
-  same: boolean,
+  isSameOperator: boolean,
 ): 'left' | 'right' | undefined {
   if (first.low > second.high) return 'left';
   if (first.high < second.low) return 'right';
   if (first.prefix && first.low === first.high) return 'left';
-  return same && first.isLeftAssociative ? 'left' : undefined;
+  return isSameOperator && first.isLeftAssociative ? 'left' : undefined;
 }
 
 /** Every later pass recurses as deep as the parser, and must not overflow the stack. */
@@ -33,28 +33,28 @@ export abstract class ExpressionParser extends Cursor {
   #depth = 0;
 
   /** Parses the next definition of a LET. */
-  protected abstract definitions(): Unit[];
+  protected abstract parseDefinitions(): Unit[];
 
   /** Parses an expression up to the first operator that binds less tightly than `outer`. */
-  protected expression(outer?: OuterOperator): Expr {
+  protected parseExpr(outer?: OuterOperator): Expr {
     if (++this.#depth > NESTING_MAX)
       throw new TlaError(
         'syntax',
         `this is nested more than ${NESTING_MAX} deep: give its parts names`,
-        this.raw(),
+        this.peekRaw(),
       );
     try {
-      return this.#operations(outer);
+      return this.#parseOperations(outer);
     } finally {
       this.#depth--;
     }
   }
 
-  #operations(outer: OuterOperator | undefined): Expr {
-    let left = this.#operand();
+  #parseOperations(outer: OuterOperator | undefined): Expr {
+    let left = this.#parseOperand();
     for (;;) {
       const prefixLength = this.#instancePrefixLength();
-      const token = prefixLength === 0 ? this.peek() : this.raw(prefixLength);
+      const token = prefixLength === 0 ? this.peek() : this.peekRaw(prefixLength);
       const precedence = token?.kind === 'symbol' ? INFIX.get(token.text) : undefined;
       if (token === undefined || precedence === undefined) return left;
       if (outer !== undefined) {
@@ -68,12 +68,12 @@ export abstract class ExpressionParser extends Cursor {
           );
       }
       const path: PathPart[] = [];
-      for (; this.raw() !== token; this.next++) path.push({ ...this.name(), args: [] });
+      for (; this.peekRaw() !== token; this.next++) path.push({ ...this.parseName(), args: [] });
       this.next++;
-      const right = this.expression({ symbol: token.text, precedence });
+      const right = this.parseExpr({ symbol: token.text, precedence });
       left =
         path.length === 0
-          ? this.#infix(token, left, right)
+          ? this.#buildInfix(token, left, right)
           : { ...operation(token.text, [left, right], token), path };
     }
   }
@@ -82,29 +82,30 @@ export abstract class ExpressionParser extends Cursor {
   #instancePrefixLength(): number {
     let length = 0;
     if (this.peek() === undefined) return length;
-    while (this.raw(length).kind === 'name' && isWord(this.raw(length + 1), '!')) length += 2;
-    return isWord(this.raw(length), '=') ? 0 : length;
+    while (this.peekRaw(length).kind === 'name' && matchesToken(this.peekRaw(length + 1), '!'))
+      length += 2;
+    return matchesToken(this.peekRaw(length), '=') ? 0 : length;
   }
 
-  #infix(at: Token, left: Expr, right: Expr): Expr {
+  #buildInfix(at: Token, left: Expr, right: Expr): Expr {
     const kind = { '/\\': 'and', '\\/': 'or', '\\X': 'times' }[at.text] as
       | 'and'
       | 'or'
       | 'times'
       | undefined;
     if (kind === undefined) return operation(at.text, [left, right], at);
-    const before = left.kind === kind && !this.#delimited.has(left) ? left.items : [left];
-    return { kind, items: [...before, right], at: kind === 'times' ? at : left.at };
+    const leftItems = left.kind === kind && !this.#delimited.has(left) ? left.items : [left];
+    return { kind, items: [...leftItems, right], at: kind === 'times' ? at : left.at };
   }
 
-  #operand(): Expr {
+  #parseOperand(): Expr {
     const token = this.peek();
     if (token === undefined) this.fail('expected an expression');
     const at = token as Token;
     const precedence = at.kind === 'symbol' || at.kind === 'name' ? PREFIX.get(at.text) : undefined;
-    if (precedence === undefined) return this.#postfix(this.#primary(at));
+    if (precedence === undefined) return this.#parsePostfix(this.#parsePrimary(at));
     this.next++;
-    const body = this.expression({ symbol: at.text, precedence });
+    const body = this.parseExpr({ symbol: at.text, precedence });
     switch (at.text) {
       case 'ENABLED':
         return { kind: 'enabled', body, at };
@@ -122,19 +123,19 @@ export abstract class ExpressionParser extends Cursor {
     }
   }
 
-  #postfix(of: Expr): Expr {
-    let expr = of;
+  #parsePostfix(operand: Expr): Expr {
+    let expr = operand;
     for (;;) {
       const at = this.peek();
       if (at?.kind !== 'symbol') return expr;
       if (at.text === '[') {
         this.next++;
-        const args = this.list(() => this.expression());
+        const args = this.parseList(() => this.parseExpr());
         this.expect(']');
         expr = { kind: 'apply', of: expr, args, at };
       } else if (at.text === '.') {
         this.next++;
-        const field = this.raw();
+        const field = this.peekRaw();
         if (field.kind !== 'name') this.fail('expected the name of a field');
         this.next++;
         expr = { kind: 'field', of: expr, name: field.text, at };
@@ -148,7 +149,7 @@ export abstract class ExpressionParser extends Cursor {
     }
   }
 
-  #primary(at: Token): Expr {
+  #parsePrimary(at: Token): Expr {
     if (at.kind === 'number') {
       this.next++;
       if (at.text.includes('.')) return { kind: 'decimal', text: at.text, at };
@@ -164,191 +165,193 @@ export abstract class ExpressionParser extends Cursor {
       this.next++;
       return { kind: 'string', value: at.text, at };
     }
-    if (at.kind === 'name') return this.#word(at);
+    if (at.kind === 'name') return this.#parseKeywordOrName(at);
     if (at.kind !== 'symbol') this.fail('expected an expression');
     switch (at.text) {
       case '/\\':
       case '\\/':
-        return this.#bullets(at);
+        return this.#parseJunctionList(at);
       case '\\A':
       case '\\E':
       case '\\AA':
       case '\\EE':
-        return this.#quantifier(at);
+        return this.#parseQuantifier(at);
       case '@':
         this.next++;
         return { kind: 'old', at };
       case 'WF_':
       case 'SF_': {
         this.next++;
-        const subscript = this.#subscript();
+        const subscript = this.#parseSubscript();
         this.expect('(');
-        const action = this.expression();
+        const action = this.parseExpr();
         this.expect(')');
         return { kind: 'fair', strong: at.text === 'SF_', action, subscript, at };
       }
       case '(':
-        return this.#parentheses();
+        return this.#parseParentheses();
       case '<<':
-        return this.#tuple(at);
+        return this.#parseTuple(at);
       case '{':
-        return this.#braces(at);
+        return this.#parseBraces(at);
       case '[':
-        return this.#brackets(at);
+        return this.#parseBrackets(at);
       case '-.':
         this.next++;
-        return operation('-.', this.#arguments(), at);
+        return operation('-.', this.#parseArguments(), at);
       default:
         // An operator can also be applied in front of its arguments: `+(1, 2)`.
-        if (!(INFIX.has(at.text) || POSTFIX.has(at.text)) || !isWord(this.raw(1), '('))
+        if (!(INFIX.has(at.text) || POSTFIX.has(at.text)) || !matchesToken(this.peekRaw(1), '('))
           return this.fail('expected an expression');
         this.next++;
-        return operation(at.text, this.#arguments(), at);
+        return operation(at.text, this.#parseArguments(), at);
     }
   }
 
-  #parentheses(): Expr {
+  #parseParentheses(): Expr {
     this.expect('(');
-    const inner = this.expression();
+    const inner = this.parseExpr();
     this.expect(')');
     this.#delimited.add(inner);
     return inner;
   }
 
   /** A list whose items begin with the same symbol in the same column. */
-  #bullets(at: Token): Expr {
-    const outer = this.margin;
-    this.margin = at.indent;
+  #parseJunctionList(at: Token): Expr {
+    const outer = this.bulletColumn;
+    this.bulletColumn = at.indent;
     const items: Expr[] = [];
     do {
       this.next++;
-      items.push(this.expression());
-    } while (this.raw().indent === at.indent && isWord(this.raw(), at.text));
-    this.margin = outer;
+      items.push(this.parseExpr());
+    } while (this.peekRaw().indent === at.indent && matchesToken(this.peekRaw(), at.text));
+    this.bulletColumn = outer;
     const list: Expr = { kind: at.text === '/\\' ? 'and' : 'or', items, at };
     this.#delimited.add(list);
     return list;
   }
 
-  #quantifier(at: Token): Expr {
+  #parseQuantifier(at: Token): Expr {
     this.next++;
     const bounds: Bound[] = [];
     let free: Name[] = [];
     do {
       const tuple = this.accept('<<');
-      const names = this.list(() => this.name('a bound variable'));
+      const names = this.parseList(() => this.parseName('a bound variable'));
       if (tuple) this.expect('>>');
       if (!this.accept('\\in')) {
         if (tuple || bounds.length > 0) this.fail(`expected ${quote('\\in')}`);
         free = names;
         break;
       }
-      bounds.push({ names, tuple, set: this.expression() });
+      bounds.push({ names, tuple, set: this.parseExpr() });
     } while (this.accept(','));
     this.expect(':', ` after what ${at.text} binds`);
-    return { kind: 'quantifier', symbol: at.text, bounds, free, body: this.expression(), at };
+    return { kind: 'quantifier', symbol: at.text, bounds, free, body: this.parseExpr(), at };
   }
 
-  protected bounds(): Bound[] {
-    return this.list(() => {
+  protected parseBounds(): Bound[] {
+    return this.parseList(() => {
       const tuple = this.accept('<<');
-      const names = this.list(() => this.name('a bound variable'));
+      const names = this.parseList(() => this.parseName('a bound variable'));
       if (tuple) this.expect('>>');
       this.expect('\\in');
-      return { names, tuple, set: this.expression() };
+      return { names, tuple, set: this.parseExpr() };
     });
   }
 
-  #tuple(at: Token): Expr {
+  #parseTuple(at: Token): Expr {
     this.next++;
     if (this.accept('>>')) return { kind: 'tuple', items: [], at };
-    const items = this.list(() => this.expression());
+    const items = this.parseList(() => this.parseExpr());
     const [action] = items;
     if (items.length === 1 && action !== undefined && this.accept('>>_'))
-      return { kind: 'angle', action, subscript: this.#subscript(), at };
+      return { kind: 'angle', action, subscript: this.#parseSubscript(), at };
     this.expect('>>');
     return { kind: 'tuple', items, at };
   }
 
-  #braces(at: Token): Expr {
+  #parseBraces(at: Token): Expr {
     this.next++;
     if (this.accept('}')) return { kind: 'set', items: [], at };
-    const first = this.expression();
+    const first = this.parseExpr();
     if (this.accept(':')) {
       const bound = this.#asBound(first);
       const expr: Expr =
         bound === undefined
-          ? { kind: 'map', bounds: this.bounds(), body: first, at }
-          : { kind: 'filter', bound, body: this.expression(), at };
+          ? { kind: 'map', bounds: this.parseBounds(), body: first, at }
+          : { kind: 'filter', bound, body: this.parseExpr(), at };
       this.expect('}');
       return expr;
     }
     const items = [first];
-    while (this.accept(',')) items.push(this.expression());
+    while (this.accept(',')) items.push(this.parseExpr());
     this.expect('}');
     return { kind: 'set', items, at };
   }
 
-  #brackets(at: Token): Expr {
+  #parseBrackets(at: Token): Expr {
     this.next++;
-    const first = this.raw();
-    const second = this.raw(1);
-    if (first.kind === 'name' && isWord(second, '|->'))
-      return { kind: 'record', fields: this.#fields('|->'), at };
-    if (first.kind === 'name' && isWord(second, ':'))
-      return { kind: 'records', fields: this.#fields(':'), at };
-    if (first.kind === 'name' && isWord(second, ',')) return this.#function(this.bounds(), at);
-    const expr = this.expression();
-    if (this.is('|->') || this.is(',')) {
+    const first = this.peekRaw();
+    const second = this.peekRaw(1);
+    if (first.kind === 'name' && matchesToken(second, '|->'))
+      return { kind: 'record', fields: this.#parseFields('|->'), at };
+    if (first.kind === 'name' && matchesToken(second, ':'))
+      return { kind: 'records', fields: this.#parseFields(':'), at };
+    if (first.kind === 'name' && matchesToken(second, ','))
+      return this.#parseFunction(this.parseBounds(), at);
+    const expr = this.parseExpr();
+    if (this.nextIs('|->') || this.nextIs(',')) {
       const bound = this.#asBound(expr);
       if (bound === undefined) this.fail(`expected a bound variable, as in [x \\in S |-> …]`, at);
-      const rest = this.accept(',') ? this.bounds() : [];
-      return this.#function([bound as Bound, ...rest], at);
+      const rest = this.accept(',') ? this.parseBounds() : [];
+      return this.#parseFunction([bound as Bound, ...rest], at);
     }
-    if (this.accept(']_')) return { kind: 'box', action: expr, subscript: this.#subscript(), at };
+    if (this.accept(']_'))
+      return { kind: 'box', action: expr, subscript: this.#parseSubscript(), at };
     if (this.accept('->')) {
-      const to = this.expression();
+      const to = this.parseExpr();
       this.expect(']');
       return { kind: 'functions', from: expr, to, at };
     }
     this.expect('EXCEPT');
-    const updates = this.list(() => this.#update());
+    const updates = this.parseList(() => this.#parseUpdate());
     this.expect(']');
     return { kind: 'except', of: expr, updates, at };
   }
 
-  #function(bounds: readonly Bound[], at: Token): Expr {
+  #parseFunction(bounds: readonly Bound[], at: Token): Expr {
     this.expect('|->');
-    const body = this.expression();
+    const body = this.parseExpr();
     this.expect(']');
     return { kind: 'function', bounds, body, self: undefined, at };
   }
 
-  #fields(separator: string): Field[] {
-    const fields = this.list(() => {
-      const token = this.raw();
+  #parseFields(separator: string): Field[] {
+    const fields = this.parseList(() => {
+      const token = this.peekRaw();
       if (token.kind !== 'name') this.fail('expected the name of a field');
       this.next++;
       this.expect(separator);
-      return { name: token.text, at: token, value: this.expression() };
+      return { name: token.text, at: token, value: this.parseExpr() };
     });
     this.expect(']');
     return fields;
   }
 
-  #update(): Update {
-    const at = this.raw();
+  #parseUpdate(): Update {
+    const at = this.peekRaw();
     this.expect('!', ', as in [f EXCEPT ![x] = y]');
     const path: Expr[] = [];
     for (;;) {
-      const token = this.raw();
+      const token = this.peekRaw();
       if (this.accept('.')) {
-        const field = this.raw();
+        const field = this.peekRaw();
         if (field.kind !== 'name') this.fail('expected the name of a field');
         this.next++;
         path.push({ kind: 'string', value: field.text, at: field });
       } else if (this.accept('[')) {
-        const keys = this.list(() => this.expression());
+        const keys = this.parseList(() => this.parseExpr());
         this.expect(']');
         path.push(
           keys.length === 1 ? (keys[0] as Expr) : { kind: 'tuple', items: keys, at: token },
@@ -357,7 +360,7 @@ export abstract class ExpressionParser extends Cursor {
     }
     if (path.length === 0) this.fail('expected [ or . after !');
     this.expect('=');
-    return { path, value: this.expression(), at };
+    return { path, value: this.parseExpr(), at };
   }
 
   /** Reinterprets `x \in S` or `<<x, y>> \in S` as a binder rather than a membership test. */
@@ -376,85 +379,89 @@ export abstract class ExpressionParser extends Cursor {
   }
 
   /** What follows the underscore of `[A]_v`: a name or something in brackets. */
-  #subscript(): Expr {
+  #parseSubscript(): Expr {
     const at = this.peek();
-    if (at?.kind !== 'name') return this.#postfix(this.#primary(at ?? this.raw()));
+    if (at?.kind !== 'name') return this.#parsePostfix(this.#parsePrimary(at ?? this.peekRaw()));
     const path: PathPart[] = [];
-    let { name } = this.name();
+    let { name } = this.parseName();
     while (this.accept('!')) {
       path.push({ name, at, args: [] });
-      name = this.name().name;
+      name = this.parseName().name;
     }
     return { kind: 'operation', path, name, args: [], selectors: [], at };
   }
 
-  #word(at: Token): Expr {
+  #parseKeywordOrName(at: Token): Expr {
     switch (at.text) {
       case 'IF': {
         this.next++;
-        const test = this.expression();
+        const test = this.parseExpr();
         this.expect('THEN');
-        const whenTrue = this.expression();
+        const whenTrue = this.parseExpr();
         this.expect('ELSE');
-        return { kind: 'if', test, whenTrue, whenFalse: this.expression(), at };
+        return { kind: 'if', test, whenTrue, whenFalse: this.parseExpr(), at };
       }
       case 'CASE':
-        return this.#case(at);
+        return this.#parseCase(at);
       case 'LET': {
         this.next++;
         const units: Unit[] = [];
-        while (!this.is('IN')) units.push(...this.definitions());
+        while (!this.nextIs('IN')) units.push(...this.parseDefinitions());
         this.expect('IN');
-        return { kind: 'let', units, body: this.expression(), at };
+        return { kind: 'let', units, body: this.parseExpr(), at };
       }
       case 'CHOOSE': {
         this.next++;
         const tuple = this.accept('<<');
-        const names = tuple ? this.list(() => this.name()) : [this.name()];
+        const names = tuple ? this.parseList(() => this.parseName()) : [this.parseName()];
         if (tuple) this.expect('>>');
-        const set = this.accept('\\in') ? this.expression() : undefined;
+        const set = this.accept('\\in') ? this.parseExpr() : undefined;
         this.expect(':', ' after what CHOOSE binds');
-        return { kind: 'choose', names, tuple, set, body: this.expression(), at };
+        return { kind: 'choose', names, tuple, set, body: this.parseExpr(), at };
       }
       case 'LAMBDA': {
         this.next++;
-        const params = this.list(() => ({ ...this.name(), arity: 0 }));
+        const params = this.parseList(() => ({ ...this.parseName(), arity: 0 }));
         this.expect(':');
-        return { kind: 'lambda', params, body: this.expression(), at };
+        return { kind: 'lambda', params, body: this.parseExpr(), at };
       }
       default:
-        return this.#reference(at);
+        return this.#parseReference(at);
     }
   }
 
-  #case(at: Token): Expr {
+  #parseCase(at: Token): Expr {
     this.next++;
     const arms: { test: Expr; value: Expr }[] = [];
     let other: Expr | undefined;
     do {
       if (this.accept('OTHER')) {
         this.expect('->');
-        other = this.expression();
+        other = this.parseExpr();
         break;
       }
-      const test = this.expression();
+      const test = this.parseExpr();
       this.expect('->');
-      arms.push({ test, value: this.expression() });
+      arms.push({ test, value: this.parseExpr() });
     } while (this.accept('[]'));
     return { kind: 'case', arms, other, at };
   }
 
   /** A name with arguments, perhaps of an instance: `Op(x)`, `I(x)!Op(y)`, `Init!1`. */
-  #reference(at: Token): Expr {
+  #parseReference(at: Token): Expr {
     const path: PathPart[] = [];
     const selectors: Selector[] = [];
-    let part: PathPart = { name: this.name('an expression').name, at, args: this.#arguments() };
-    if (this.accept('::')) return { ...this.expression(), label: part.name };
+    let part: PathPart = {
+      name: this.parseName('an expression').name,
+      at,
+      args: this.#parseArguments(),
+    };
+    if (this.accept('::')) return { ...this.parseExpr(), label: part.name };
     // No module defines `=`, so `x != y` is an error, and it should be reported at the `!`.
-    while (this.is('!') && !isWord(this.raw(1), '=')) {
+    while (this.nextIs('!') && !matchesToken(this.peekRaw(1), '=')) {
       this.next++;
-      const token = this.raw();
-      if (token.kind === 'number' || isWord(token, ':')) {
+      const token = this.peekRaw();
+      if (token.kind === 'number' || matchesToken(token, ':')) {
         this.next++;
         selectors.push(token.kind === 'number' ? Number(token.text) : ':');
         continue;
@@ -467,29 +474,29 @@ export abstract class ExpressionParser extends Cursor {
         );
       path.push(part);
       if (token.kind === 'symbol') this.next++;
-      const name = token.kind === 'symbol' ? { name: token.text, at: token } : this.name();
-      part = { ...name, args: this.#arguments() };
+      const name = token.kind === 'symbol' ? { name: token.text, at: token } : this.parseName();
+      part = { ...name, args: this.#parseArguments() };
     }
     return { kind: 'operation', path, name: part.name, args: part.args, selectors, at };
   }
 
-  #arguments(): Expr[] {
+  #parseArguments(): Expr[] {
     if (!this.accept('(')) return [];
-    const args = this.list(() => this.argument());
+    const args = this.parseList(() => this.parseArgument());
     this.expect(')');
     return args;
   }
 
   /** An expression, or an operator such as the `+` of `Fold(+, 0, s)`. */
-  protected argument(isOperatorExpected = false): Expr {
-    const token = this.raw();
-    const after = this.raw(1);
-    const ends = isWord(after, ',') || isWord(after, ')');
-    if ((ends || isOperatorExpected) && isOperator(token)) {
+  protected parseArgument(isOperatorExpected = false): Expr {
+    const token = this.peekRaw();
+    const nextToken = this.peekRaw(1);
+    const endsArgument = matchesToken(nextToken, ',') || matchesToken(nextToken, ')');
+    if ((endsArgument || isOperatorExpected) && isOperator(token)) {
       this.next++;
       return operation(token.text, [], token);
     }
-    return this.expression();
+    return this.parseExpr();
   }
 }
 

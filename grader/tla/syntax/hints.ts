@@ -2,18 +2,18 @@
 import type { Token } from './lex.ts';
 
 /** @returns what to write instead, if the token at which parsing has failed shows such a habit */
-export function adviceAt(tokens: readonly Token[], index: number): string | undefined {
-  const [before, token, after] = [-1, 0, 1].map((ahead) => tokens[index + ahead]);
+export function syntaxHintFor(tokens: readonly Token[], index: number): string | undefined {
+  const [previous, token, next] = [-1, 0, 1].map((offset) => tokens[index + offset]);
   if (token === undefined) return undefined;
   const { text, line } = token;
-  const earlier = tokens.slice(0, index).filter((other) => other.line === line);
-  if (text === '!') return after?.text === '=' ? '"not equal" is #' : '"not" is ~';
-  if (text === '==' && earlier.length > 0)
+  const precedingOnLine = tokens.slice(0, index).filter((other) => other.line === line);
+  if (text === '!') return next?.text === '=' ? '"not equal" is #' : '"not" is ~';
+  if (text === '==' && precedingOnLine.length > 0)
     return "== only defines a name; to compare, or to say what x' is, write =";
-  if (text === '=' && earlier[0]?.column === 1) return 'a definition has two: Name == …';
-  if (text === ',' && earlier.at(-2)?.text === 'UNCHANGED')
+  if (text === '=' && precedingOnLine[0]?.column === 1) return 'a definition has two: Name == …';
+  if (text === ',' && precedingOnLine.at(-2)?.text === 'UNCHANGED')
     return 'several variables stand in << >>: UNCHANGED <<a, b>>';
-  if (text === ')' && before?.text === '(') return 'without arguments there are no parentheses';
+  if (text === ')' && previous?.text === '(') return 'without arguments there are no parentheses';
   if (text === ';') return 'no line ends with ; and conditions are joined by /\\';
   return undefined;
 }

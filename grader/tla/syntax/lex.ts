@@ -41,10 +41,10 @@ const WORD = /[A-Za-z0-9_]+/y;
 const DECIMAL = /\d+\.\d+(?![.\w])/y;
 const RADIX_NUMBER = /\\(?:[bB][01]+|[oO][0-7]+|[hH][0-9a-fA-F]+)\b/y;
 const BACKSLASH_WORD = /\\[A-Za-z]+/y;
-const RULE = /-{4,}/y;
-const END = /={4,}/y;
+const HORIZONTAL_RULE = /-{4,}/y;
+const MODULE_END = /={4,}/y;
 /** `<1>2.` begins a step of a proof. */
-const STEP = /<(?:\d+|[*+])>\w*\.*/y;
+const PROOF_STEP = /<(?:\d+|[*+])>\w*\.*/y;
 const ESCAPES: Readonly<Record<string, string>> = {
   n: '\n',
   t: '\t',
@@ -58,18 +58,18 @@ const BASES: Readonly<Record<string, number>> = { b: 2, o: 8, h: 16 };
 /** @throws {TlaError} for an invalid token */
 export function lex(source: Source, options: LexOptions = {}): Token[] {
   const { text } = source;
-  const to = options.to ?? text.length;
+  const endPosition = options.to ?? text.length;
   const tokens: Token[] = [];
-  let at = options.from ?? 0;
+  let position = options.from ?? 0;
   let line = 1;
   let lineStart = 0;
-  for (let i = 0; i < at; i++) {
+  for (let i = 0; i < position; i++) {
     if (text.charCodeAt(i) !== 10) continue;
     line++;
     lineStart = i + 1;
   }
   let lastLine = 0;
-  let depth = 0;
+  let moduleDepth = 0;
 
   const locate = (offset: number): TlaLocation => ({
     source,
@@ -77,10 +77,11 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
     column: offset - lineStart + 1,
   });
   /** The first tab that is not before the current line. */
-  let tabAt = text.indexOf('\t', lineStart);
+  let nextTabOffset = text.indexOf('\t', lineStart);
   const indentOf = (offset: number) => {
-    if (tabAt >= 0 && tabAt < lineStart) tabAt = text.indexOf('\t', lineStart);
-    if (tabAt < 0 || tabAt >= offset) return offset - lineStart + 1;
+    if (nextTabOffset >= 0 && nextTabOffset < lineStart)
+      nextTabOffset = text.indexOf('\t', lineStart);
+    if (nextTabOffset < 0 || nextTabOffset >= offset) return offset - lineStart + 1;
     let indent = 1;
     for (let i = lineStart; i < offset; i++)
       indent = text.charCodeAt(i) === 9 ? indent + 8 - ((indent - 1) % 8) : indent + 1;
@@ -94,162 +95,163 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
       kind,
       text: value,
       offset: start,
-      endOffset: at,
+      endOffset: position,
       indent: indentOf(start),
       firstOnLine: line !== lastLine,
     });
     lastLine = line;
   };
   const match = (pattern: RegExp): string | undefined => {
-    pattern.lastIndex = at;
+    pattern.lastIndex = position;
     return pattern.exec(text)?.[0];
   };
-  const blockComment = () => {
-    const opened = locate(at);
-    let open = 1;
-    at += 2;
-    while (open > 0) {
-      if (at >= to) throw new TlaError('syntax', 'this comment is never closed', opened);
-      if (text.startsWith('(*', at)) {
-        open++;
-        at += 2;
-      } else if (text.startsWith('*)', at)) {
-        open--;
-        at += 2;
+  const skipBlockComment = () => {
+    const commentStart = locate(position);
+    let commentDepth = 1;
+    position += 2;
+    while (commentDepth > 0) {
+      if (position >= endPosition)
+        throw new TlaError('syntax', 'this comment is never closed', commentStart);
+      if (text.startsWith('(*', position)) {
+        commentDepth++;
+        position += 2;
+      } else if (text.startsWith('*)', position)) {
+        commentDepth--;
+        position += 2;
       } else {
-        if (text.charCodeAt(at) === 10) {
+        if (text.charCodeAt(position) === 10) {
           line++;
-          lineStart = at + 1;
+          lineStart = position + 1;
         }
-        at++;
+        position++;
       }
     }
   };
-  const string = () => {
-    const start = at;
+  const scanString = () => {
+    const start = position;
     let value = '';
-    at++;
-    while (text[at] !== '"') {
-      if (at >= to || text[at] === '\n')
+    position++;
+    while (text[position] !== '"') {
+      if (position >= endPosition || text[position] === '\n')
         throw new TlaError('syntax', 'this string is never closed', locate(start));
-      if (text[at] === '\\') {
-        const escaped = ESCAPES[text[++at] ?? ''];
+      if (text[position] === '\\') {
+        const escaped = ESCAPES[text[++position] ?? ''];
         if (escaped === undefined)
           throw new TlaError(
             'syntax',
             'a backslash in a string begins one of \\" \\\\ \\n \\t \\r \\f',
-            locate(at - 1),
+            locate(position - 1),
           );
         value += escaped;
-      } else value += text[at];
-      at++;
+      } else value += text[position];
+      position++;
     }
-    at++;
+    position++;
     push('string', value, start);
   };
 
-  while (at < to) {
-    const start = at;
-    const char = text[at] as string;
+  while (position < endPosition) {
+    const start = position;
+    const char = text[position] as string;
     if (char === '\n') {
-      at++;
+      position++;
       line++;
-      lineStart = at;
+      lineStart = position;
       continue;
     }
     const space = match(SPACE);
     if (space !== undefined) {
-      at += space.length;
+      position += space.length;
       continue;
     }
-    if (text.startsWith('\\*', at)) {
-      const newline = text.indexOf('\n', at);
-      at = newline < 0 ? to : newline;
+    if (text.startsWith('\\*', position)) {
+      const newline = text.indexOf('\n', position);
+      position = newline < 0 ? endPosition : newline;
       continue;
     }
-    if (text.startsWith('(*', at)) {
-      blockComment();
+    if (text.startsWith('(*', position)) {
+      skipBlockComment();
       continue;
     }
     if (char === '"') {
-      string();
+      scanString();
       continue;
     }
-    const step = line === lastLine ? undefined : match(STEP);
+    const step = line === lastLine ? undefined : match(PROOF_STEP);
     if (step !== undefined) {
-      at += step.length;
+      position += step.length;
       push('symbol', step, start);
       continue;
     }
-    const rule = match(RULE);
+    const rule = match(HORIZONTAL_RULE);
     if (rule !== undefined) {
-      at += rule.length;
+      position += rule.length;
       push('rule', rule, start);
       continue;
     }
-    const end = match(END);
+    const end = match(MODULE_END);
     if (end !== undefined) {
-      at += end.length;
+      position += end.length;
       push('end', end, start);
-      depth--;
-      if (options.module && depth <= 0) break;
+      moduleDepth--;
+      if (options.module && moduleDepth <= 0) break;
       continue;
     }
     const word = match(DECIMAL) ?? match(WORD);
     if (word !== undefined) {
       if (/^[WS]F_./.test(word) || /^[WS]F_$/.test(word)) {
-        at += 3;
+        position += 3;
         push('symbol', word.slice(0, 3), start);
         continue;
       }
-      at += word.length;
+      position += word.length;
       if (word === '_') push('symbol', word, start);
       else if (/^[\d.]+$/.test(word)) push('number', word, start);
       else {
-        if (word === 'MODULE' && tokens.at(-1)?.kind === 'rule') depth++;
+        if (word === 'MODULE' && tokens.at(-1)?.kind === 'rule') moduleDepth++;
         push('name', word, start);
       }
       continue;
     }
     const radixNumber = match(RADIX_NUMBER);
     if (radixNumber !== undefined) {
-      at += radixNumber.length;
+      position += radixNumber.length;
       const base = BASES[radixNumber.slice(1, 2).toLowerCase()];
       push('number', `${Number.parseInt(radixNumber.slice(2), base)}`, start);
       continue;
     }
-    const named = match(BACKSLASH_WORD);
-    if (named !== undefined && BACKSLASH_WORDS.has(named)) {
-      at += named.length;
-      push('symbol', ALIASES.get(named) ?? named, start);
+    const backslashName = match(BACKSLASH_WORD);
+    if (backslashName !== undefined && BACKSLASH_WORDS.has(backslashName)) {
+      position += backslashName.length;
+      push('symbol', ALIASES.get(backslashName) ?? backslashName, start);
       continue;
     }
     const unicode = UNICODE.get(char);
     if (unicode !== undefined) {
-      at++;
-      const hasSubscript = unicode === '>>' && text[at] === '_';
-      if (hasSubscript) at++;
+      position++;
+      const hasSubscript = unicode === '>>' && text[position] === '_';
+      if (hasSubscript) position++;
       push('symbol', hasSubscript ? '>>_' : unicode, start);
       continue;
     }
     if (char === 'ℕ' || char === 'ℤ') {
-      at++;
+      position++;
       push('name', char === 'ℕ' ? 'Nat' : 'Int', start);
       continue;
     }
     const symbol = SYMBOLS_BY_FIRST_CHARACTER.get(char)?.find((candidate) =>
-      text.startsWith(candidate, at),
+      text.startsWith(candidate, position),
     );
     if (symbol === undefined)
       throw new TlaError(
         'syntax',
-        `${JSON.stringify(named ?? char)} is no symbol of TLA+`,
-        locate(at),
+        `${JSON.stringify(backslashName ?? char)} is no symbol of TLA+`,
+        locate(position),
       );
-    at += symbol.length;
+    position += symbol.length;
     push('symbol', ALIASES.get(symbol) ?? symbol, start);
   }
-  push('eof', 'the end of the file', at);
+  push('eof', 'the end of the file', position);
   return tokens;
 }
 

@@ -1,7 +1,7 @@
 /** Parses modules. Proofs are skipped, because a model checker has no use for them. */
 import { TlaError } from '../errors.ts';
 import type { Source, TlaLocation } from '../source.ts';
-import { isWord } from './cursor.ts';
+import { matchesToken } from './cursor.ts';
 import { ExpressionParser } from './expressions.ts';
 import { lex, moduleStart, type Token } from './lex.ts';
 import { INFIX, POSTFIX } from './operators.ts';
@@ -19,7 +19,7 @@ export function parseModules(source: Source): Module[] {
     );
   while (from !== undefined) {
     const tokens = lex(source, { from, module: true });
-    modules.push(new Parser(tokens).module());
+    modules.push(new Parser(tokens).parseModule());
     from = moduleStart(source.text, tokens.at(-1)?.offset ?? source.text.length);
   }
   return modules;
@@ -28,108 +28,108 @@ export function parseModules(source: Source): Module[] {
 /** Parses a single expression, such as one typed into the viewer. */
 export function parseExpression(source: Source): Expr {
   const parser = new Parser(lex(source));
-  return parser.singleExpression();
+  return parser.parseSingleExpression();
 }
 
-const UNIT_WORDS = new Set(
+const UNIT_KEYWORDS = new Set(
   (
     'CONSTANT CONSTANTS VARIABLE VARIABLES ASSUME ASSUMPTION AXIOM THEOREM LEMMA PROPOSITION ' +
     'COROLLARY LOCAL INSTANCE RECURSIVE'
   ).split(' '),
 );
-const THEOREM_WORDS = new Set(['THEOREM', 'LEMMA', 'PROPOSITION', 'COROLLARY']);
-const ASSUME_WORDS = new Set(['ASSUME', 'ASSUMPTION', 'AXIOM']);
-const PROOF_WORDS = new Set('PROOF BY OBVIOUS OMITTED USE HIDE'.split(' '));
+const THEOREM_KEYWORDS = new Set(['THEOREM', 'LEMMA', 'PROPOSITION', 'COROLLARY']);
+const ASSUME_KEYWORDS = new Set(['ASSUME', 'ASSUMPTION', 'AXIOM']);
+const PROOF_KEYWORDS = new Set('PROOF BY OBVIOUS OMITTED USE HIDE'.split(' '));
 
 /** Whether a token cannot begin an expression, so that it is an operator in `WITH Op <- +`. */
 const isInfixOnly = ({ kind, text }: Token) =>
   kind === 'symbol' && INFIX.has(text) && !['-', '/\\', '\\/'].includes(text);
 
 class Parser extends ExpressionParser {
-  singleExpression(): Expr {
-    const expr = this.expression();
-    if (this.raw().kind !== 'eof') this.fail('expected one expression');
+  parseSingleExpression(): Expr {
+    const expr = this.parseExpr();
+    if (this.peekRaw().kind !== 'eof') this.fail('expected one expression');
     return expr;
   }
 
-  module(): Module {
+  parseModule(): Module {
     this.next++;
     this.expect('MODULE');
-    const { name, at } = this.name('the name of the module');
-    if (this.raw().kind !== 'rule') this.fail('expected ---- after the name of the module');
+    const { name, at } = this.parseName('the name of the module');
+    if (this.peekRaw().kind !== 'rule') this.fail('expected ---- after the name of the module');
     this.next++;
-    const extended = this.accept('EXTENDS') ? this.list(() => this.name('a module')) : [];
+    const extended = this.accept('EXTENDS') ? this.parseList(() => this.parseName('a module')) : [];
     const units: Unit[] = [];
     for (;;) {
-      const token = this.raw();
+      const token = this.peekRaw();
       if (token.kind === 'end') {
         this.next++;
         return { name, at, extends: extended, units };
       }
       if (token.kind === 'eof') this.fail(`module ${name} needs ==== at its end`);
       if (token.kind === 'rule') {
-        if (this.raw(1).text !== 'MODULE') this.next++;
-        else units.push({ kind: 'module', module: this.module(), at: token });
+        if (this.peekRaw(1).text !== 'MODULE') this.next++;
+        else units.push({ kind: 'module', module: this.parseModule(), at: token });
         continue;
       }
-      units.push(...this.#unit());
+      units.push(...this.#parseUnit());
     }
   }
 
-  #unit(): Unit[] {
-    const token = this.raw();
-    const word = token.kind === 'name' ? token.text : '';
-    if (word === 'CONSTANT' || word === 'CONSTANTS') {
+  #parseUnit(): Unit[] {
+    const token = this.peekRaw();
+    const keyword = token.kind === 'name' ? token.text : '';
+    if (keyword === 'CONSTANT' || keyword === 'CONSTANTS') {
       this.next++;
-      return this.list(() => ({ kind: 'constant', ...this.#declaration() }));
+      return this.parseList(() => ({ kind: 'constant', ...this.#parseDeclaration() }));
     }
-    if (word === 'VARIABLE' || word === 'VARIABLES') {
+    if (keyword === 'VARIABLE' || keyword === 'VARIABLES') {
       this.next++;
-      return this.list(() => ({ kind: 'variable', ...this.name('a variable') }));
+      return this.parseList(() => ({ kind: 'variable', ...this.parseName('a variable') }));
     }
-    if (ASSUME_WORDS.has(word)) return [this.#assumption(word === 'AXIOM')];
-    if (THEOREM_WORDS.has(word)) return this.#theorem();
-    if (PROOF_WORDS.has(word) && !this.#definesAt(this.next)) {
+    if (ASSUME_KEYWORDS.has(keyword)) return [this.#parseAssumption(keyword === 'AXIOM')];
+    if (THEOREM_KEYWORDS.has(keyword)) return this.#parseTheorem();
+    if (PROOF_KEYWORDS.has(keyword) && !this.#isDefinitionAt(this.next)) {
       this.next++;
       this.#skipProof(token.indent);
       return [];
     }
-    return this.definitions();
+    return this.parseDefinitions();
   }
 
   /** Parses a unit of a kind that is also allowed in a LET. */
-  protected definitions(): Unit[] {
+  protected parseDefinitions(): Unit[] {
     if (this.accept('RECURSIVE'))
-      return this.list(() => ({ kind: 'recursive', ...this.#declaration() }));
+      return this.parseList(() => ({ kind: 'recursive', ...this.#parseDeclaration() }));
     const local = this.accept('LOCAL');
-    if (this.is('INSTANCE')) return [this.#instance(undefined, [], local, this.raw())];
-    return [this.#definition(local)];
+    if (this.nextIs('INSTANCE')) return [this.#parseInstance(undefined, [], local, this.peekRaw())];
+    return [this.#parseDefinition(local)];
   }
 
-  #assumption(axiom: boolean): Unit {
-    const at = this.raw();
+  #parseAssumption(axiom: boolean): Unit {
+    const at = this.peekRaw();
     this.next++;
-    const name = isWord(this.raw(1), '==') ? this.name().name : undefined;
+    const name = matchesToken(this.peekRaw(1), '==') ? this.parseName().name : undefined;
     if (name !== undefined) this.expect('==');
-    return { kind: 'assumption', name, body: this.expression(), axiom, at };
+    return { kind: 'assumption', name, body: this.parseExpr(), axiom, at };
   }
 
-  #theorem(): Unit[] {
-    const start = this.raw();
+  #parseTheorem(): Unit[] {
+    const start = this.peekRaw();
     this.next++;
-    const name = isWord(this.raw(1), '==') ? this.name() : undefined;
+    const name = matchesToken(this.peekRaw(1), '==') ? this.parseName() : undefined;
     if (name !== undefined) this.expect('==');
     let body: Expr | undefined;
-    if (this.is('ASSUME')) {
-      while (!isWord(this.raw(), 'PROVE') && this.raw().kind !== 'eof') this.next++;
+    if (this.nextIs('ASSUME')) {
+      while (!matchesToken(this.peekRaw(), 'PROVE') && this.peekRaw().kind !== 'eof') this.next++;
     } else {
       const from = this.next;
       try {
-        body = this.expression();
+        body = this.parseExpr();
       } catch (error) {
         if (!(error instanceof TlaError)) throw error;
         this.next = from + 1;
-        this.margin = 0;
+        this.bulletColumn = 0;
       }
     }
     this.#skipProof(start.indent);
@@ -140,69 +140,73 @@ class Parser extends ExpressionParser {
   /** Skips to the next unit that is indented no further than the theorem. */
   #skipProof(indent: number): void {
     for (; ; this.next++) {
-      const token = this.raw();
+      const token = this.peekRaw();
       if (token.kind === 'eof' || token.kind === 'end' || token.kind === 'rule') return;
       if (!token.firstOnLine || token.indent > indent || token.kind !== 'name') continue;
-      if (UNIT_WORDS.has(token.text) || this.#definesAt(this.next)) return;
+      if (UNIT_KEYWORDS.has(token.text) || this.#isDefinitionAt(this.next)) return;
     }
   }
 
   /** Whether `Name ==`, `Name(…) ==`, `Name[…] ==` or `a + b ==` begins at this token. */
-  #definesAt(start: number): boolean {
-    const at = (index: number) => this.tokens[index] as Token | undefined;
-    if (at(start)?.kind !== 'name') return false;
+  #isDefinitionAt(start: number): boolean {
+    const tokenAt = (index: number) => this.tokens[index] as Token | undefined;
+    if (tokenAt(start)?.kind !== 'name') return false;
     let next = start + 1;
-    const after = at(next);
-    if (after?.kind === 'symbol' && (after.text === '(' || after.text === '[')) {
+    const afterName = tokenAt(next);
+    if (afterName?.kind === 'symbol' && (afterName.text === '(' || afterName.text === '[')) {
       let depth = 0;
       do {
-        const { kind, text } = at(next) ?? { kind: 'eof', text: '' };
+        const { kind, text } = tokenAt(next) ?? { kind: 'eof', text: '' };
         if (kind === 'eof') return false;
         if (kind === 'symbol' && /^[([{]$/.test(text)) depth++;
         if (kind === 'symbol' && /^[)\]}]$/.test(text)) depth--;
         next++;
       } while (depth > 0);
-    } else if (after?.kind === 'symbol' && INFIX.has(after.text) && at(next + 1)?.kind === 'name')
+    } else if (
+      afterName?.kind === 'symbol' &&
+      INFIX.has(afterName.text) &&
+      tokenAt(next + 1)?.kind === 'name'
+    )
       next += 2;
-    const end = at(next);
-    return end !== undefined && isWord(end, '==');
+    const end = tokenAt(next);
+    return end !== undefined && matchesToken(end, '==');
   }
 
   /** `x`, `F(_, _)`, `_ + _`, `-. _` or `_ ^+`. */
-  #declaration(): Param {
+  #parseDeclaration(): Param {
     if (this.accept('_')) {
-      const token = this.raw();
+      const token = this.peekRaw();
       this.next++;
       if (!POSTFIX.has(token.text)) this.expect('_');
       return { name: token.text, at: token, arity: POSTFIX.has(token.text) ? 1 : 2 };
     }
-    if (this.is('-.')) {
-      const at = this.raw();
+    if (this.nextIs('-.')) {
+      const at = this.peekRaw();
       this.next++;
       this.expect('_');
       return { name: '-.', at, arity: 1 };
     }
-    const name = this.name();
+    const name = this.parseName();
     if (!this.accept('(')) return { ...name, arity: 0 };
-    const placeholders = this.list(() => this.expect('_'));
+    const placeholders = this.parseList(() => this.expect('_'));
     this.expect(')');
     return { ...name, arity: placeholders.length };
   }
 
-  #definition(local: boolean): Unit {
+  #parseDefinition(local: boolean): Unit {
     const first = this.peek();
     if (first === undefined) this.fail('expected a definition');
     const at = first as Token;
-    if (isWord(at, '-.') || isWord(at, '-')) {
+    if (matchesToken(at, '-.') || matchesToken(at, '-')) {
       this.next++;
-      const params = [{ ...this.name(), arity: 0 }];
+      const params = [{ ...this.parseName(), arity: 0 }];
       return this.#finishDefinition('-.', params, local, at);
     }
-    const name = this.name('a definition, such as Name == …');
+    const name = this.parseName('a definition, such as Name == …');
     const symbol = this.peek();
-    if (symbol?.kind === 'symbol' && INFIX.has(symbol.text) && !isWord(symbol, '=')) {
+    if (symbol?.kind === 'symbol' && INFIX.has(symbol.text) && !matchesToken(symbol, '=')) {
       this.next++;
-      const params = [name, this.name()].map((param) => ({ ...param, arity: 0 }));
+      const params = [name, this.parseName()].map((param) => ({ ...param, arity: 0 }));
       return this.#finishDefinition(symbol.text, params, local, at);
     }
     if (symbol?.kind === 'symbol' && POSTFIX.has(symbol.text)) {
@@ -210,15 +214,15 @@ class Parser extends ExpressionParser {
       return this.#finishDefinition(symbol.text, [{ ...name, arity: 0 }], local, at);
     }
     if (this.accept('(')) {
-      const params = this.list(() => this.#declaration());
+      const params = this.parseList(() => this.#parseDeclaration());
       this.expect(')');
       return this.#finishDefinition(name.name, params, local, at);
     }
     if (this.accept('[')) {
-      const bounds = this.bounds();
+      const bounds = this.parseBounds();
       this.expect(']');
       this.expect('==');
-      const body = this.expression();
+      const body = this.parseExpr();
       const value: Expr = { kind: 'function', bounds, body, self: name.name, at };
       return { kind: 'definition', ...name, params: [], body: value, local };
     }
@@ -227,34 +231,38 @@ class Parser extends ExpressionParser {
 
   #finishDefinition(name: string, params: readonly Param[], local: boolean, at: TlaLocation): Unit {
     this.expect('==');
-    if (this.is('INSTANCE')) return this.#instance(name, params, local, at);
-    return { kind: 'definition', name, at, params, body: this.expression(), local };
+    if (this.nextIs('INSTANCE')) return this.#parseInstance(name, params, local, at);
+    return { kind: 'definition', name, at, params, body: this.parseExpr(), local };
   }
 
-  #instance(
+  #parseInstance(
     name: string | undefined,
     params: readonly Param[],
     local: boolean,
     at: TlaLocation,
   ): Unit {
     this.expect('INSTANCE');
-    const { name: module } = this.name('a module');
+    const { name: module } = this.parseName('a module');
     const substitutions: Field[] = [];
     if (this.accept('WITH'))
       substitutions.push(
-        ...this.list(() => {
-          const token = this.raw();
+        ...this.parseList(() => {
+          const token = this.peekRaw();
           if (token.kind === 'symbol') this.next++;
-          else this.name();
+          else this.parseName();
           this.expect('<-');
-          return { name: token.text, at: token, value: this.argument(isInfixOnly(this.raw())) };
+          return {
+            name: token.text,
+            at: token,
+            value: this.parseArgument(isInfixOnly(this.peekRaw())),
+          };
         }),
       );
-    const twice = substitutions.find((field, i) =>
+    const duplicate = substitutions.find((field, i) =>
       substitutions.slice(0, i).some((other) => other.name === field.name),
     );
-    if (twice !== undefined)
-      throw new TlaError('syntax', `${twice.name} is substituted twice`, twice.at);
+    if (duplicate !== undefined)
+      throw new TlaError('syntax', `${duplicate.name} is substituted twice`, duplicate.at);
     return { kind: 'instance', name, params, module, substitutions, local, at };
   }
 }

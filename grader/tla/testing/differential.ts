@@ -5,19 +5,19 @@ import type { ModelSources } from '../model.ts';
 import type { SearchOptions } from '../search/stats.ts';
 import { checkNaively } from './naive-checker.ts';
 import { randomModel } from './random-model.ts';
-import { rewritten } from './rewrite.ts';
+import { rewriteRandomly } from './rewrite.ts';
 
 /** The part of a result that all correct checkers agree on, in the naive checker's format. */
-export function answerOf({ outcome, distinct }: CheckSummary): string {
+export function formatVerdict({ outcome, distinct }: CheckSummary): string {
   if (outcome.kind !== 'found') return `${outcome.kind} ${distinct}`;
   const { finding } = outcome;
   if (finding.kind === 'error') return explainError(finding.error).join('\n');
   return finding.kind === 'temporal' ? `not live ${distinct}` : 'unsafe';
 }
 
-export function answerFor(sources: ModelSources, options?: SearchOptions): string {
+export function verdictFor(sources: ModelSources, options?: SearchOptions): string {
   try {
-    return answerOf(check(sources, options));
+    return formatVerdict(check(sources, options));
   } catch (error) {
     if (error instanceof TlaError) return explainError(error).join('\n');
     throw error;
@@ -26,16 +26,16 @@ export function answerFor(sources: ModelSources, options?: SearchOptions): strin
 
 export interface Comparison {
   readonly expected: string;
-  /** The model and both answers, if they differ. */
+  /** The model and both verdicts, if they differ. */
   readonly difference: string | undefined;
 }
 
 /** Two seeds of three have their model rewritten, and one of five has all caches off. */
 export function compareWithNaive(seed: number): Comparison {
-  const { sources: plain, naive } = randomModel(seed);
-  const sources = seed % 3 === 0 ? plain : rewritten(plain, seed);
+  const { sources: original, naive } = randomModel(seed);
+  const sources = seed % 3 === 0 ? original : rewriteRandomly(original, seed);
   const expected = checkNaively(naive);
-  const actual = answerFor(sources, { caches: seed % 5 !== 0 });
+  const actual = verdictFor(sources, { caches: seed % 5 !== 0 });
   if (actual === expected) return { expected, difference: undefined };
   const { specification, config } = sources;
   const lines = [`seed ${seed}: ${actual}, but it is ${expected}`, specification.text, config.text];

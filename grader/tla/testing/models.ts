@@ -25,9 +25,9 @@ export function modelAt(path: string, config: string): ModelSources {
   };
 }
 
-export function sampleModel(name: string, change = (config: string) => config): ModelSources {
+export function sampleModel(name: string, editConfig = (config: string) => config): ModelSources {
   const path = join(ROOT, 'grader', 'tla', 'testdata', `${name}.tla`);
-  return modelAt(path, change(sourceAt(`testdata/${name}.cfg`).text));
+  return modelAt(path, editConfig(sourceAt(`testdata/${name}.cfg`).text));
 }
 
 /** Wraps a model of {@link modelAt} in a module `Cut`, whose constraint bounds the search. */

@@ -4,10 +4,10 @@
  * decided by guessing the truth of each subformula (Lichtenstein and Pnueli).
  */
 
-export type Temporal<State> =
+export type TemporalFormula<State> =
   | { readonly kind: 'state' | 'action'; readonly holds: (from: State, to: State) => boolean }
-  | { readonly kind: 'not' | 'always' | 'eventually'; readonly body: Temporal<State> }
-  | { readonly kind: 'and' | 'or'; readonly items: readonly Temporal<State>[] };
+  | { readonly kind: 'not' | 'always' | 'eventually'; readonly body: TemporalFormula<State> }
+  | { readonly kind: 'and' | 'or'; readonly items: readonly TemporalFormula<State>[] };
 
 export interface Fairness<State> {
   readonly strong: boolean;
@@ -24,14 +24,14 @@ export interface NaiveModel<State> {
   readonly actionConstraint: (from: State, to: State) => boolean;
   readonly view: (state: State) => unknown;
   readonly fairness: readonly Fairness<State>[];
-  readonly property: Temporal<State>;
+  readonly property: TemporalFormula<State>;
   readonly checkDeadlock: boolean;
 }
 
 /** A search that finds a safety violation stops, so its count depends on the order. */
-type Answer = 'unsafe' | `${'holds' | 'not live'} ${number}`;
+type Verdict = 'unsafe' | `${'holds' | 'not live'} ${number}`;
 
-export function checkNaively<State>(model: NaiveModel<State>): Answer {
+export function checkNaively<State>(model: NaiveModel<State>): Verdict {
   const { states, constraint, actionConstraint } = model;
   const initial = states.filter(model.isInitial);
   const reached = new Set(initial.filter(constraint));
@@ -46,19 +46,20 @@ export function checkNaively<State>(model: NaiveModel<State>): Answer {
     }
   }
   const seen = [...initial, ...generated.map(([, to]) => to)];
-  const liveness: Temporal<State>[] = [];
+  const liveness: TemporalFormula<State>[] = [];
   for (const part of conjunctsOf(model.property)) {
-    const always = part.kind === 'always' ? part.body : undefined;
+    const alwaysOperand = part.kind === 'always' ? part.body : undefined;
     const fails =
-      (formula: Temporal<State>) =>
+      (formula: TemporalFormula<State>) =>
       (from: State, to = from) =>
         !truthOf(formula, from, to, new Map());
     if (modalitiesOf(part).length === 0) {
       if (initial.some((state) => fails(part)(state))) return 'unsafe';
-    } else if (always === undefined || modalitiesOf(always).length > 0) liveness.push(part);
-    else if (always.kind === 'action') {
-      if (generated.some(([from, to]) => fails(always)(from, to))) return 'unsafe';
-    } else if (seen.some((state) => fails(always)(state))) return 'unsafe';
+    } else if (alwaysOperand === undefined || modalitiesOf(alwaysOperand).length > 0)
+      liveness.push(part);
+    else if (alwaysOperand.kind === 'action') {
+      if (generated.some(([from, to]) => fails(alwaysOperand)(from, to))) return 'unsafe';
+    } else if (seen.some((state) => fails(alwaysOperand)(state))) return 'unsafe';
   }
   const steps = [
     ...generated.filter(([from, to]) => constraint(to) && actionConstraint(from, to)),
@@ -68,30 +69,30 @@ export function checkNaively<State>(model: NaiveModel<State>): Answer {
   return `${isViolated ? 'not live' : 'holds'} ${new Set([...reached].map(model.view)).size}`;
 }
 
-function conjunctsOf<State>(formula: Temporal<State>): Temporal<State>[] {
+function conjunctsOf<State>(formula: TemporalFormula<State>): TemporalFormula<State>[] {
   return formula.kind === 'and' ? formula.items.flatMap(conjunctsOf) : [formula];
 }
 
-type Modality<State> = Extract<Temporal<State>, { body: unknown }>;
+type Modality<State> = Extract<TemporalFormula<State>, { body: unknown }>;
 
 /** The subformulas that begin with `[]` or `<>`, inner ones first. */
-export function modalitiesOf<State>(formula: Temporal<State>): Modality<State>[] {
+export function modalitiesOf<State>(formula: TemporalFormula<State>): Modality<State>[] {
   if ('holds' in formula) return [];
   if ('items' in formula) return formula.items.flatMap(modalitiesOf);
   return [...modalitiesOf(formula.body), ...(formula.kind === 'not' ? [] : [formula])];
 }
 
 function truthOf<State>(
-  formula: Temporal<State>,
+  formula: TemporalFormula<State>,
   from: State,
   to: State,
-  modalities: ReadonlyMap<Temporal<State>, boolean>,
+  modalities: ReadonlyMap<TemporalFormula<State>, boolean>,
 ): boolean {
-  const of = (part: Temporal<State>) => truthOf(part, from, to, modalities);
+  const evaluate = (part: TemporalFormula<State>) => truthOf(part, from, to, modalities);
   if ('holds' in formula) return formula.holds(from, to);
   if ('items' in formula)
-    return formula.kind === 'and' ? formula.items.every(of) : formula.items.some(of);
-  return formula.kind === 'not' ? !of(formula.body) : modalities.get(formula) === true;
+    return formula.kind === 'and' ? formula.items.every(evaluate) : formula.items.some(evaluate);
+  return formula.kind === 'not' ? !evaluate(formula.body) : modalities.get(formula) === true;
 }
 
 /** A step between two nodes. A node is a state with a guess of which modalities hold there. */
@@ -101,7 +102,7 @@ interface Edge<State> {
   readonly source: number;
   readonly target: number;
   /** A bit for each modality whose guess needs no later step to be right. */
-  readonly settled: number;
+  readonly fulfilledMask: number;
   readonly satisfiesProperty: boolean;
 }
 
@@ -109,45 +110,49 @@ function hasCounterexample<State>(
   model: NaiveModel<State>,
   states: readonly State[],
   steps: readonly (readonly [State, State])[],
-  property: Temporal<State>,
+  property: TemporalFormula<State>,
 ): boolean {
   const modalities = modalitiesOf(property);
-  const guesses = 2 ** modalities.length;
+  const guessCount = 2 ** modalities.length;
   const edges: Edge<State>[] = [];
   for (const [from, to] of steps)
-    for (let later = 0; later < guesses; later++) {
-      const values = new Map<Temporal<State>, boolean>();
-      let [now, settled] = [0, 0];
+    for (let nextGuess = 0; nextGuess < guessCount; nextGuess++) {
+      const values = new Map<TemporalFormula<State>, boolean>();
+      let [currentGuess, fulfilledMask] = [0, 0];
       modalities.forEach((modality, i) => {
-        const [body, then] = [truthOf(modality.body, from, to, values), ((later >> i) & 1) === 1];
-        const value = modality.kind === 'always' ? body && then : body || then;
+        const [body, holdsNext] = [
+          truthOf(modality.body, from, to, values),
+          ((nextGuess >> i) & 1) === 1,
+        ];
+        const value = modality.kind === 'always' ? body && holdsNext : body || holdsNext;
         values.set(modality, value);
-        if (value) now |= 1 << i;
-        if (value === body) settled |= 1 << i;
+        if (value) currentGuess |= 1 << i;
+        if (value === body) fulfilledMask |= 1 << i;
       });
       const [source, target] = [
-        states.indexOf(from) * guesses + now,
-        states.indexOf(to) * guesses + later,
+        states.indexOf(from) * guessCount + currentGuess,
+        states.indexOf(to) * guessCount + nextGuess,
       ];
       edges.push({
         from,
         to,
         source,
         target,
-        settled,
+        fulfilledMask,
         satisfiesProperty: truthOf(property, from, to, values),
       });
     }
-  const first = edges.filter(
+  const initialEdges = edges.filter(
     ({ from, satisfiesProperty }) => model.isInitial(from) && !satisfiesProperty,
   );
   const reached = reachable(
-    first.map(({ target }) => target),
+    initialEdges.map(({ target }) => target),
     neighboursIn(edges, 'source', 'target'),
   );
   const hasFairCycle = (allowed: readonly Edge<State>[]): boolean =>
     componentsOf(allowed).some((cycle) => {
-      if (cycle.reduce((all, { settled }) => all | settled, 0) !== guesses - 1) return false;
+      if (cycle.reduce((mask, { fulfilledMask }) => mask | fulfilledMask, 0) !== guessCount - 1)
+        return false;
       const unmetFairness = model.fairness.find(
         ({ strong, isEnabled, isTaken }) =>
           !cycle.some(({ from, to }) => isTaken(from, to)) &&
@@ -161,9 +166,13 @@ function hasCounterexample<State>(
   return hasFairCycle(edges.filter(({ source }) => reached.has(source)));
 }
 
-type End = 'source' | 'target';
+type Endpoint = 'source' | 'target';
 
-function neighboursIn(edges: readonly Record<End, number>[], from: End, to: End): number[][] {
+function neighboursIn(
+  edges: readonly Record<Endpoint, number>[],
+  from: Endpoint,
+  to: Endpoint,
+): number[][] {
   const neighbours: number[][] = [];
   for (const edge of edges) {
     neighbours[edge[from]] ??= [];
@@ -179,7 +188,7 @@ function reachable(starts: readonly number[], neighbours: readonly number[][]): 
 }
 
 /** The edges of each strongly connected component that has any. */
-function componentsOf<Item extends Record<End, number>>(edges: readonly Item[]): Item[][] {
+function componentsOf<Item extends Record<Endpoint, number>>(edges: readonly Item[]): Item[][] {
   const [forward, backward] = [
     neighboursIn(edges, 'source', 'target'),
     neighboursIn(edges, 'target', 'source'),
@@ -188,8 +197,9 @@ function componentsOf<Item extends Record<End, number>>(edges: readonly Item[]):
   const components = new Map<number | undefined, Item[]>();
   for (const { source } of edges) {
     if (roots.has(source)) continue;
-    const before = reachable([source], backward);
-    for (const node of reachable([source], forward)) if (before.has(node)) roots.set(node, source);
+    const ancestors = reachable([source], backward);
+    for (const node of reachable([source], forward))
+      if (ancestors.has(node)) roots.set(node, source);
     components.set(source, []);
   }
   for (const edge of edges)

@@ -16,10 +16,10 @@ type Thunk = () => NaiveValue;
 type Operator = (...args: readonly (Thunk | Operator)[]) => NaiveValue;
 type Scope = ReadonlyMap<string, Thunk | Operator>;
 
-class NoValue extends Error {}
+class EvaluationError extends Error {}
 
-const fail = (why: string): never => {
-  throw new NoValue(why);
+const fail = (reason: string): never => {
+  throw new EvaluationError(reason);
 };
 
 /** Equal values have the same canonical text. */
@@ -34,48 +34,48 @@ export function canonicalText(value: NaiveValue): string {
 }
 
 const setOf = (items: readonly NaiveValue[]): NaiveValue => {
-  const known = new Map(items.map((item) => [canonicalText(item), item]));
-  return { set: [...known.values()] };
+  const itemsByText = new Map(items.map((item) => [canonicalText(item), item]));
+  return { set: [...itemsByText.values()] };
 };
 const sequence = (values: readonly NaiveValue[]): NaiveValue => ({
   keys: values.map((_, i) => i + 1),
   values,
 });
-const same = (a: NaiveValue, b: NaiveValue) => canonicalText(a) === canonicalText(b);
-const items = (value: NaiveValue) =>
+const isEqual = (a: NaiveValue, b: NaiveValue) => canonicalText(a) === canonicalText(b);
+const asSet = (value: NaiveValue) =>
   typeof value === 'object' && 'set' in value ? value.set : fail('no set');
-const pairs = (value: NaiveValue) =>
+const asFunction = (value: NaiveValue) =>
   typeof value === 'object' && 'keys' in value ? value : fail('no function');
-const number = (value: NaiveValue) => (typeof value === 'number' ? value : fail('no number'));
+const asNumber = (value: NaiveValue) => (typeof value === 'number' ? value : fail('no number'));
 const asBoolean = (value: NaiveValue) => (typeof value === 'boolean' ? value : fail('no boolean'));
 
-function applyFunction(of: NaiveValue, key: NaiveValue): NaiveValue {
-  const { keys, values } = pairs(of);
-  const found = keys.findIndex((element) => same(element, key));
-  return found < 0 ? fail('outside the domain') : (values[found] as NaiveValue);
+function applyFunction(fn: NaiveValue, key: NaiveValue): NaiveValue {
+  const { keys, values } = asFunction(fn);
+  const index = keys.findIndex((element) => isEqual(element, key));
+  return index < 0 ? fail('outside the domain') : (values[index] as NaiveValue);
 }
 
 /** The elements of a sequence in their order. */
 function listOf(value: NaiveValue): NaiveValue[] {
-  const { keys } = pairs(value);
+  const { keys } = asFunction(value);
   return keys.map((_, i) => applyFunction(value, i + 1));
 }
 
-function subsets(all: readonly NaiveValue[]): NaiveValue[][] {
-  const [first, ...rest] = all;
+function subsets(elements: readonly NaiveValue[]): NaiveValue[][] {
+  const [first, ...rest] = elements;
   if (first === undefined) return [[]];
   return subsets(rest).flatMap((subset) => [subset, [first, ...subset]]);
 }
 
-function functions(keys: readonly NaiveValue[], range: readonly NaiveValue[]): NaiveValue[] {
+function allFunctions(keys: readonly NaiveValue[], range: readonly NaiveValue[]): NaiveValue[] {
   const lists = keys.reduce<NaiveValue[][]>(
-    (found) => found.flatMap((values) => range.map((value) => [...values, value])),
+    (prefixes) => prefixes.flatMap((values) => range.map((value) => [...values, value])),
     [[]],
   );
   return lists.map((values) => ({ keys, values }));
 }
 
-const eager =
+const strictOperator =
   (run: (...args: readonly NaiveValue[]) => NaiveValue): Operator =>
   (...args) =>
     run(...args.map((arg) => (arg as Thunk)()));
@@ -84,59 +84,67 @@ const BUILT_IN: Readonly<Record<string, Operator>> = {
   TRUE: () => true,
   FALSE: () => false,
   BOOLEAN: () => ({ set: [true, false] }),
-  '+': eager((a, b) => number(a as NaiveValue) + number(b as NaiveValue)),
-  '-': eager((a, b) => number(a as NaiveValue) - number(b as NaiveValue)),
-  '*': eager((a, b) => number(a as NaiveValue) * number(b as NaiveValue)),
-  '-.': eager((a) => -number(a as NaiveValue)),
-  '%': eager((a, b) => {
-    const [x, y] = [number(a as NaiveValue), number(b as NaiveValue)];
+  '+': strictOperator((a, b) => asNumber(a as NaiveValue) + asNumber(b as NaiveValue)),
+  '-': strictOperator((a, b) => asNumber(a as NaiveValue) - asNumber(b as NaiveValue)),
+  '*': strictOperator((a, b) => asNumber(a as NaiveValue) * asNumber(b as NaiveValue)),
+  '-.': strictOperator((a) => -asNumber(a as NaiveValue)),
+  '%': strictOperator((a, b) => {
+    const [x, y] = [asNumber(a as NaiveValue), asNumber(b as NaiveValue)];
     return y > 0 ? x - y * Math.floor(x / y) : fail('modulo');
   }),
-  '<': eager((a, b) => number(a as NaiveValue) < number(b as NaiveValue)),
-  '<=': eager((a, b) => number(a as NaiveValue) <= number(b as NaiveValue)),
-  '=': eager((a, b) => same(a as NaiveValue, b as NaiveValue)),
-  '#': eager((a, b) => !same(a as NaiveValue, b as NaiveValue)),
-  '..': eager((a, b) => {
-    const [low, high] = [number(a as NaiveValue), number(b as NaiveValue)];
+  '<': strictOperator((a, b) => asNumber(a as NaiveValue) < asNumber(b as NaiveValue)),
+  '<=': strictOperator((a, b) => asNumber(a as NaiveValue) <= asNumber(b as NaiveValue)),
+  '=': strictOperator((a, b) => isEqual(a as NaiveValue, b as NaiveValue)),
+  '#': strictOperator((a, b) => !isEqual(a as NaiveValue, b as NaiveValue)),
+  '..': strictOperator((a, b) => {
+    const [low, high] = [asNumber(a as NaiveValue), asNumber(b as NaiveValue)];
     return { set: Array.from({ length: Math.max(0, high - low + 1) }, (_, i) => low + i) };
   }),
-  '\\in': eager((a, s) => items(s as NaiveValue).some((item) => same(item, a as NaiveValue))),
-  '\\notin': eager((a, s) => !items(s as NaiveValue).some((item) => same(item, a as NaiveValue))),
-  '\\cup': eager((a, b) => setOf([...items(a as NaiveValue), ...items(b as NaiveValue)])),
-  '\\cap': eager((a, b) => ({
-    set: items(a as NaiveValue).filter((item) =>
-      items(b as NaiveValue).some((other) => same(item, other)),
+  '\\in': strictOperator((a, s) =>
+    asSet(s as NaiveValue).some((item) => isEqual(item, a as NaiveValue)),
+  ),
+  '\\notin': strictOperator(
+    (a, s) => !asSet(s as NaiveValue).some((item) => isEqual(item, a as NaiveValue)),
+  ),
+  '\\cup': strictOperator((a, b) => setOf([...asSet(a as NaiveValue), ...asSet(b as NaiveValue)])),
+  '\\cap': strictOperator((a, b) => ({
+    set: asSet(a as NaiveValue).filter((item) =>
+      asSet(b as NaiveValue).some((other) => isEqual(item, other)),
     ),
   })),
-  '\\': eager((a, b) => ({
-    set: items(a as NaiveValue).filter(
-      (item) => !items(b as NaiveValue).some((other) => same(item, other)),
+  '\\': strictOperator((a, b) => ({
+    set: asSet(a as NaiveValue).filter(
+      (item) => !asSet(b as NaiveValue).some((other) => isEqual(item, other)),
     ),
   })),
-  '\\subseteq': eager((a, b) =>
-    items(a as NaiveValue).every((item) =>
-      items(b as NaiveValue).some((other) => same(item, other)),
+  '\\subseteq': strictOperator((a, b) =>
+    asSet(a as NaiveValue).every((item) =>
+      asSet(b as NaiveValue).some((other) => isEqual(item, other)),
     ),
   ),
-  SUBSET: eager((s) => setOf(subsets(items(s as NaiveValue)).map((set) => ({ set })))),
-  UNION: eager((s) => setOf(items(s as NaiveValue).flatMap((element) => [...items(element)]))),
-  DOMAIN: eager((f) => ({ set: pairs(f as NaiveValue).keys })),
-  Cardinality: eager((s) => items(s as NaiveValue).length),
-  Len: eager((s) => pairs(s as NaiveValue).keys.length),
-  Append: eager((s, x) => sequence([...listOf(s as NaiveValue), x as NaiveValue])),
-  '\\o': eager((s, t) => sequence([...listOf(s as NaiveValue), ...listOf(t as NaiveValue)])),
-  Head: eager((s) => listOf(s as NaiveValue)[0] ?? fail('Head')),
-  Tail: eager((s) =>
+  SUBSET: strictOperator((s) => setOf(subsets(asSet(s as NaiveValue)).map((set) => ({ set })))),
+  UNION: strictOperator((s) =>
+    setOf(asSet(s as NaiveValue).flatMap((element) => [...asSet(element)])),
+  ),
+  DOMAIN: strictOperator((f) => ({ set: asFunction(f as NaiveValue).keys })),
+  Cardinality: strictOperator((s) => asSet(s as NaiveValue).length),
+  Len: strictOperator((s) => asFunction(s as NaiveValue).keys.length),
+  Append: strictOperator((s, x) => sequence([...listOf(s as NaiveValue), x as NaiveValue])),
+  '\\o': strictOperator((s, t) =>
+    sequence([...listOf(s as NaiveValue), ...listOf(t as NaiveValue)]),
+  ),
+  Head: strictOperator((s) => listOf(s as NaiveValue)[0] ?? fail('Head')),
+  Tail: strictOperator((s) =>
     listOf(s as NaiveValue).length > 0 ? sequence(listOf(s as NaiveValue).slice(1)) : fail('Tail'),
   ),
   '~': (a) => !asBoolean((a as Thunk)()),
   '=>': (a, b) => !asBoolean((a as Thunk)()) || asBoolean((b as Thunk)()),
-  '<=>': eager((a, b) => asBoolean(a as NaiveValue) === asBoolean(b as NaiveValue)),
+  '<=>': strictOperator((a, b) => asBoolean(a as NaiveValue) === asBoolean(b as NaiveValue)),
 };
 
 /** Every way to bind names to elements of their sets. */
 function bindings(bounds: readonly Bound[], scope: Scope): Scope[] {
-  const sets = bounds.map(({ set }) => items(evaluateNaively(set, scope)));
+  const sets = bounds.map(({ set }) => asSet(evaluateNaively(set, scope)));
   let scopes = [scope];
   bounds.forEach(({ names, tuple }, i) => {
     for (const name of tuple ? [undefined] : names)
@@ -167,7 +175,7 @@ export function evaluateNaively(expr: Expr, scope: Scope): NaiveValue {
       return expr.value;
     case 'operation': {
       const operator = scope.get(expr.name) ?? BUILT_IN[expr.name] ?? fail(`no ${expr.name}`);
-      return (operator as Operator)(...expr.args.map((arg) => argument(arg, scope)));
+      return (operator as Operator)(...expr.args.map((arg) => toArgument(arg, scope)));
     }
     case 'and':
       return expr.items.every((item) => asBoolean(evaluatePart(item)));
@@ -213,7 +221,7 @@ export function evaluateNaively(expr: Expr, scope: Scope): NaiveValue {
       return { keys, values: scopes.map((inner) => evaluatePart(expr.body, inner)) };
     }
     case 'functions':
-      return setOf(functions(items(evaluatePart(expr.from)), items(evaluatePart(expr.to))));
+      return setOf(allFunctions(asSet(evaluatePart(expr.from)), asSet(evaluatePart(expr.to))));
     case 'record':
       return {
         keys: expr.fields.map(({ name }) => name),
@@ -229,17 +237,17 @@ export function evaluateNaively(expr: Expr, scope: Scope): NaiveValue {
       );
     }
     case 'except':
-      return expr.updates.reduce<NaiveValue>((of, { path, value }) => {
+      return expr.updates.reduce<NaiveValue>((fn, { path, value }) => {
         const update = (old: NaiveValue, depth: number): NaiveValue => {
           if (depth === path.length)
             return evaluatePart(value, new Map([...scope, ['@', () => old]]));
           const key = evaluatePart(path[depth] as Expr);
-          const { keys, values } = pairs(old);
-          const next = (element: NaiveValue, i: number) =>
-            same(keys[i] as NaiveValue, key) ? update(element, depth + 1) : element;
-          return { keys, values: values.map(next) };
+          const { keys, values } = asFunction(old);
+          const updateEntry = (element: NaiveValue, i: number) =>
+            isEqual(keys[i] as NaiveValue, key) ? update(element, depth + 1) : element;
+          return { keys, values: values.map(updateEntry) };
         };
-        return update(of, 0);
+        return update(fn, 0);
       }, evaluatePart(expr.of));
     case 'old':
       return (scope.get('@') as Thunk)();
@@ -248,13 +256,13 @@ export function evaluateNaively(expr: Expr, scope: Scope): NaiveValue {
   }
 }
 
-function argument(expr: Expr, scope: Scope): Thunk | Operator {
+function toArgument(expr: Expr, scope: Scope): Thunk | Operator {
   if (expr.kind === 'lambda')
     return (...args: readonly (Thunk | Operator)[]) =>
       evaluateNaively(expr.body, new Map([...scope, ...bindParams(expr.params, args)]));
   if (expr.kind === 'operation' && expr.args.length === 0) {
-    const known = scope.get(expr.name) ?? BUILT_IN[expr.name];
-    if (known !== undefined) return known;
+    const operator = scope.get(expr.name) ?? BUILT_IN[expr.name];
+    if (operator !== undefined) return operator;
   }
   return () => evaluateNaively(expr, scope);
 }

@@ -86,13 +86,13 @@ const SIGNATURES: Readonly<Record<string, string>> = {
 };
 
 export interface OperatorCases {
-  readonly extended: string;
+  readonly extendedModules: string;
   readonly expressions: readonly string[];
 }
 
 export function operatorCases(): OperatorCases[] {
   return Object.entries(SIGNATURES).map(([modules, signatures]) => ({
-    extended: `Integers, TLC, ${modules}`,
+    extendedModules: `Integers, TLC, ${modules}`,
     expressions: signatures.trim().split(/\s+/).flatMap(applicationsOf),
   }));
 }

@@ -4,12 +4,12 @@ import type { Bound, Expr, ExprOf, Name, Param, Unit } from '../syntax/tree.ts';
 
 /**
  * Prints a subexpression.
- * @param binds the names that it sees in addition; undefined if they are not all plain values
+ * @param boundNames the names newly in scope; undefined if they are not all plain values
  */
-type PrintPart = (part: Expr, binds: readonly string[] | undefined) => string;
+type PrintPart = (part: Expr, boundNames: readonly string[] | undefined) => string;
 
 const namesOf = (names: readonly Name[]) => names.map(({ name }) => name);
-const boundBy = (bounds: readonly Bound[]) => bounds.flatMap(({ names }) => namesOf(names));
+const boundNamesOf = (bounds: readonly Bound[]) => bounds.flatMap(({ names }) => namesOf(names));
 
 export const declarationOf = ({ name, arity }: Param) =>
   arity === 0 ? name : `${name}(${new Array(arity).fill('_')})`;
@@ -23,30 +23,31 @@ export function printUnit(unit: Unit, print: PrintPart): string {
       return `VARIABLE ${unit.name}`;
     case 'assumption':
     case 'theorem': {
-      const word = unit.kind === 'theorem' ? 'THEOREM' : unit.axiom ? 'AXIOM' : 'ASSUME';
-      return `${word} ${unit.name === undefined ? '' : `${unit.name} ==`} ${print(unit.body, [])}`;
+      const keyword = unit.kind === 'theorem' ? 'THEOREM' : unit.axiom ? 'AXIOM' : 'ASSUME';
+      return `${keyword} ${unit.name === undefined ? '' : `${unit.name} ==`} ${print(unit.body, [])}`;
     }
     case 'instance': {
       const { name, params, module, substitutions } = unit;
       const fields = substitutions.map(
         (field) => `${field.name} <- ${print(field.value, namesOf(params))}`,
       );
-      const head = name === undefined ? '' : `${applied(name, params.map(declarationOf))} ==`;
+      const head =
+        name === undefined ? '' : `${printApplication(name, params.map(declarationOf))} ==`;
       return `${head} INSTANCE ${module} ${fields.length > 0 ? `WITH ${fields}` : ''}`;
     }
     case 'definition': {
       const { name, params, body } = unit;
       if (body.kind === 'function' && body.self !== undefined)
         return `${name}[${printBounds(body.bounds, print)}] == ${print(body.body, undefined)}`;
-      const binds = params.every(({ arity }) => arity === 0) ? namesOf(params) : undefined;
-      return `${applied(name, params.map(declarationOf))} == ${print(body, binds)}`;
+      const boundNames = params.every(({ arity }) => arity === 0) ? namesOf(params) : undefined;
+      return `${printApplication(name, params.map(declarationOf))} == ${print(body, boundNames)}`;
     }
     case 'module':
       throw new Error('a submodule cannot be printed');
   }
 }
 
-function applied(name: string, args: readonly string[]): string {
+function printApplication(name: string, args: readonly string[]): string {
   if (args.length === 0) return name;
   if (name === '-.' || (PREFIX.has(name) && args.length === 1))
     return `${name.replace('.', '')} ${args}`;
@@ -65,15 +66,17 @@ function printBounds(bounds: readonly Bound[], print: PrintPart): string {
 
 function printOperation(
   { path, name, args, selectors }: ExprOf<'operation'>,
-  part: (expr: Expr) => string,
+  printChild: (expr: Expr) => string,
 ): string {
-  const prefix = path.map((step) => `${applied(step.name, step.args.map(part))}!`).join('');
-  const text = [prefix + applied(name, args.map(part)), ...selectors].join('!');
+  const prefix = path
+    .map((step) => `${printApplication(step.name, step.args.map(printChild))}!`)
+    .join('');
+  const text = [prefix + printApplication(name, args.map(printChild)), ...selectors].join('!');
   return args.length === 0 ? text : `(${text})`;
 }
 
 export function printExpression(expr: Expr, print: PrintPart): string {
-  const part = (inner: Expr) => print(inner, []);
+  const printChild = (inner: Expr) => print(inner, []);
   switch (expr.kind) {
     case 'number':
       return `(${expr.value})`;
@@ -82,28 +85,30 @@ export function printExpression(expr: Expr, print: PrintPart): string {
     case 'string':
       return JSON.stringify(expr.value);
     case 'operation':
-      return printOperation(expr, part);
+      return printOperation(expr, printChild);
     case 'and':
     case 'or':
     case 'times':
-      return `(${expr.items.map(part).join({ and: ' /\\ ', or: ' \\/ ', times: ' \\X ' }[expr.kind])})`;
+      return `(${expr.items.map(printChild).join({ and: ' /\\ ', or: ' \\/ ', times: ' \\X ' }[expr.kind])})`;
     case 'set':
-      return `{${expr.items.map(part)}}`;
+      return `{${expr.items.map(printChild)}}`;
     case 'tuple':
-      return `<< ${expr.items.map(part)} >>`;
+      return `<< ${expr.items.map(printChild)} >>`;
     case 'if':
-      return `(IF ${part(expr.test)} THEN ${part(expr.whenTrue)} ELSE ${part(expr.whenFalse)})`;
+      return `(IF ${printChild(expr.test)} THEN ${printChild(expr.whenTrue)} ELSE ${printChild(expr.whenFalse)})`;
     case 'case': {
-      const arms = expr.arms.map(({ test, value }) => `${part(test)} -> ${part(value)}`);
-      return `(CASE ${[...arms, ...(expr.other ? [`OTHER -> ${part(expr.other)}`] : [])].join(' [] ')})`;
+      const arms = expr.arms.map(
+        ({ test, value }) => `${printChild(test)} -> ${printChild(value)}`,
+      );
+      return `(CASE ${[...arms, ...(expr.other ? [`OTHER -> ${printChild(expr.other)}`] : [])].join(' [] ')})`;
     }
     case 'let': {
-      const inner = (body: Expr) => print(body, undefined);
-      return `(LET ${expr.units.map((unit) => printUnit(unit, inner)).join(' ')} IN ${inner(expr.body)})`;
+      const printInLet = (body: Expr) => print(body, undefined);
+      return `(LET ${expr.units.map((unit) => printUnit(unit, printInLet)).join(' ')} IN ${printInLet(expr.body)})`;
     }
     case 'quantifier': {
       const { symbol, bounds, free, body } = expr;
-      return `(${symbol} ${printBounds(bounds, print)}${namesOf(free)} : ${print(body, [...boundBy(bounds), ...namesOf(free)])})`;
+      return `(${symbol} ${printBounds(bounds, print)}${namesOf(free)} : ${print(body, [...boundNamesOf(bounds), ...namesOf(free)])})`;
     }
     case 'choose': {
       const { names, tuple, set, body } = expr;
@@ -114,37 +119,37 @@ export function printExpression(expr: Expr, print: PrintPart): string {
     case 'lambda':
       return `LAMBDA ${namesOf(expr.params)} : ${print(expr.body, namesOf(expr.params))}`;
     case 'filter':
-      return `{${printBounds([expr.bound], print)} : ${print(expr.body, boundBy([expr.bound]))}}`;
+      return `{${printBounds([expr.bound], print)} : ${print(expr.body, boundNamesOf([expr.bound]))}}`;
     case 'map':
-      return `{${print(expr.body, boundBy(expr.bounds))} : ${printBounds(expr.bounds, print)}}`;
+      return `{${print(expr.body, boundNamesOf(expr.bounds))} : ${printBounds(expr.bounds, print)}}`;
     case 'record':
     case 'records':
-      return `[${expr.fields.map(({ name, value }) => `${name} ${expr.kind === 'record' ? '|->' : ':'} ${part(value)}`)}]`;
+      return `[${expr.fields.map(({ name, value }) => `${name} ${expr.kind === 'record' ? '|->' : ':'} ${printChild(value)}`)}]`;
     case 'functions':
-      return `[${part(expr.from)} -> ${part(expr.to)}]`;
+      return `[${printChild(expr.from)} -> ${printChild(expr.to)}]`;
     case 'function':
-      return `[${printBounds(expr.bounds, print)} |-> ${print(expr.body, boundBy(expr.bounds))}]`;
+      return `[${printBounds(expr.bounds, print)} |-> ${print(expr.body, boundNamesOf(expr.bounds))}]`;
     case 'apply':
-      return `${part(expr.of)}[${expr.args.map(part)}]`;
+      return `${printChild(expr.of)}[${expr.args.map(printChild)}]`;
     case 'field':
-      return `${part(expr.of)}.${expr.name}`;
+      return `${printChild(expr.of)}.${expr.name}`;
     case 'except':
-      return `[${part(expr.of)} EXCEPT ${expr.updates.map(({ path, value }) => `![${path.map(part).join('][')}] = ${print(value, undefined)}`)}]`;
+      return `[${printChild(expr.of)} EXCEPT ${expr.updates.map(({ path, value }) => `![${path.map(printChild).join('][')}] = ${print(value, undefined)}`)}]`;
     case 'old':
       return '(@)';
     case 'prime':
-      return `(${part(expr.body)}')`;
+      return `(${printChild(expr.body)}')`;
     case 'enabled':
     case 'unchanged':
-      return `(${expr.kind.toUpperCase()} ${part(expr.body)})`;
+      return `(${expr.kind.toUpperCase()} ${printChild(expr.body)})`;
     case 'always':
     case 'eventually':
-      return `(${expr.kind === 'always' ? '[]' : '<>'} ${part(expr.body)})`;
+      return `(${expr.kind === 'always' ? '[]' : '<>'} ${printChild(expr.body)})`;
     case 'box':
-      return `([${part(expr.action)}]_(${part(expr.subscript)}))`;
+      return `([${printChild(expr.action)}]_(${printChild(expr.subscript)}))`;
     case 'angle':
-      return `(<< ${part(expr.action)} >>_(${part(expr.subscript)}))`;
+      return `(<< ${printChild(expr.action)} >>_(${printChild(expr.subscript)}))`;
     case 'fair':
-      return `${expr.strong ? 'SF' : 'WF'}_(${part(expr.subscript)})(${part(expr.action)})`;
+      return `${expr.strong ? 'SF' : 'WF'}_(${printChild(expr.subscript)})(${printChild(expr.action)})`;
   }
 }

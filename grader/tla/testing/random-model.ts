@@ -5,38 +5,50 @@
 import type { ModelSources } from '../model.ts';
 import { seededRandom } from '../stdlib/tlc-context.ts';
 import { inlineModel } from './models.ts';
-import { type Fairness, modalitiesOf, type NaiveModel, type Temporal } from './naive-checker.ts';
+import {
+  type Fairness,
+  modalitiesOf,
+  type NaiveModel,
+  type TemporalFormula,
+} from './naive-checker.ts';
 
 /** x and y are in 0..2, s is a subset of 0..1 as a bit set, and h flips in each step if at all. */
 type State = Readonly<Record<'x' | 'y' | 's' | 'h' | 'index', number>>;
-type Bound = Readonly<Record<string, number>>;
+type Bindings = Readonly<Record<string, number>>;
 
-const UNBOUND: Bound = {};
+const NO_BINDINGS: Bindings = {};
 
 interface Term<Result> {
   readonly text: string;
-  readonly of: (from: State, to: State, bound: Bound) => Result;
+  readonly evaluate: (from: State, to: State, bindings: Bindings) => Result;
 }
 
 interface Property {
   readonly text: string;
-  readonly of: (bound: Bound) => Temporal<State>;
+  readonly instantiate: (bindings: Bindings) => TemporalFormula<State>;
 }
 
 /** The naive checker takes twice as long with each further one. */
 const MODALITIES_MAX = 6;
 
-const term = <Result>(text: string, of: Term<Result>['of']): Term<Result> => ({
+const term = <Result>(text: string, evaluate: Term<Result>['evaluate']): Term<Result> => ({
   text: `(${text})`,
-  of,
+  evaluate,
 });
-const always = (body: Temporal<State>): Temporal<State> => ({ kind: 'always', body });
-const eventually = (body: Temporal<State>): Temporal<State> => ({ kind: 'eventually', body });
-const not = (body: Temporal<State>): Temporal<State> => ({ kind: 'not', body });
-const or = (...items: Temporal<State>[]): Temporal<State> => ({ kind: 'or', items });
-const atom = (kind: 'state' | 'action', { of }: Term<boolean>, bound: Bound): Temporal<State> => ({
+const always = (body: TemporalFormula<State>): TemporalFormula<State> => ({ kind: 'always', body });
+const eventually = (body: TemporalFormula<State>): TemporalFormula<State> => ({
+  kind: 'eventually',
+  body,
+});
+const not = (body: TemporalFormula<State>): TemporalFormula<State> => ({ kind: 'not', body });
+const or = (...items: TemporalFormula<State>[]): TemporalFormula<State> => ({ kind: 'or', items });
+const atom = (
+  kind: 'state' | 'action',
+  { evaluate }: Term<boolean>,
+  bindings: Bindings,
+): TemporalFormula<State> => ({
   kind,
-  holds: (from, to) => of(from, to, bound),
+  holds: (from, to) => evaluate(from, to, bindings),
 });
 
 export function randomModel(seed: number): { sources: ModelSources; naive: NaiveModel<State> } {
@@ -48,7 +60,7 @@ class Generator {
   readonly #hasView: boolean;
   readonly #states: State[] = [];
   readonly #actions: Term<boolean>[] = [];
-  #names = 0;
+  #nameCount = 0;
 
   constructor(seed: number) {
     this.#random = seededRandom(seed);
@@ -64,38 +76,38 @@ class Generator {
   }
 
   model() {
-    const start = this.#pick([
+    const init = this.#pick([
       term('x = 0', ({ x }) => x === 0),
       term('x \\in 0..1', ({ x }) => x < 2),
       term('x = 1 \\/ x = 2', ({ x }) => x > 0),
     ]);
     const actions = Array.from({ length: 1 + this.#randomInt(3) }, () =>
-      this.#action(['x', 'y', 's'], [], 2),
+      this.#randomAction(['x', 'y', 's'], [], 2),
     );
-    const hidden = this.#hasView ? "h' = 1 - h" : 'UNCHANGED h';
-    actions.forEach(({ of }, i) => {
+    const hiddenUpdate = this.#hasView ? "h' = 1 - h" : 'UNCHANGED h';
+    actions.forEach(({ evaluate }, i) => {
       const count = this.#states.length;
       const steps = new Array<boolean | undefined>(count * count);
       const isStep = (from: State, to: State) => {
-        const at = from.index * count + to.index;
-        steps[at] ??= (!this.#hasView || from.h !== to.h) && of(from, to, UNBOUND);
-        return steps[at];
+        const index = from.index * count + to.index;
+        steps[index] ??= (!this.#hasView || from.h !== to.h) && evaluate(from, to, NO_BINDINGS);
+        return steps[index];
       };
-      this.#actions.push({ text: `A${i}`, of: isStep });
+      this.#actions.push({ text: `A${i}`, evaluate: isStep });
     });
     const fairness = this.#actions
       .filter(() => this.#randomInt(3) > 0)
-      .map((action) => this.#fairness(action));
-    const constraint = this.#randomInt(4) === 0 ? this.#predicate([], 1) : undefined;
-    const actionConstraint = this.#randomInt(8) === 0 ? this.#relation([]) : undefined;
-    let property = this.#property([], 3);
-    while (modalitiesOf(property.of(UNBOUND)).length > MODALITIES_MAX)
-      property = this.#property([], 2);
+      .map((action) => this.#randomFairness(action));
+    const constraint = this.#randomInt(4) === 0 ? this.#randomPredicate([], 1) : undefined;
+    const actionConstraint = this.#randomInt(8) === 0 ? this.#randomRelation([]) : undefined;
+    let property = this.#randomProperty([], 3);
+    while (modalitiesOf(property.instantiate(NO_BINDINGS)).length > MODALITIES_MAX)
+      property = this.#randomProperty([], 2);
     const checkDeadlock = this.#randomInt(8) === 0;
     const body = [
       'EXTENDS Naturals\nVARIABLES x, y, s, h\nvars == <<x, y, s, h>>',
-      `Init == ${start.text} /\\ y = x /\\ s = {} /\\ h = 0`,
-      ...actions.map(({ text }, i) => `A${i} == ${text} /\\ ${hidden}`),
+      `Init == ${init.text} /\\ y = x /\\ s = {} /\\ h = 0`,
+      ...actions.map(({ text }, i) => `A${i} == ${text} /\\ ${hiddenUpdate}`),
       `Next == ${this.#actions.map(({ text }) => text).join(' \\/ ')}`,
       `Spec == ${['Init', '[][Next]_vars', ...fairness.map(({ text }) => text)].join(' /\\ ')}`,
       `Seen == <<x, ${this.#pick(['y', 'y + 1'])}, s>>`,
@@ -113,13 +125,13 @@ class Generator {
     const naive: NaiveModel<State> = {
       states: this.#states,
       isInitial: (state) =>
-        start.of(state, state, UNBOUND) && state.y === state.x && state.s + state.h === 0,
-      isStep: (from, to) => this.#actions.some(({ of }) => of(from, to, UNBOUND)),
-      constraint: (state) => constraint?.of(state, state, UNBOUND) ?? true,
-      actionConstraint: (from, to) => actionConstraint?.of(from, to, UNBOUND) ?? true,
+        init.evaluate(state, state, NO_BINDINGS) && state.y === state.x && state.s + state.h === 0,
+      isStep: (from, to) => this.#actions.some(({ evaluate }) => evaluate(from, to, NO_BINDINGS)),
+      constraint: (state) => constraint?.evaluate(state, state, NO_BINDINGS) ?? true,
+      actionConstraint: (from, to) => actionConstraint?.evaluate(from, to, NO_BINDINGS) ?? true,
       view: ({ x, y, s }) => `${x}${y}${s}`,
       fairness,
-      property: property.of(UNBOUND),
+      property: property.instantiate(NO_BINDINGS),
       checkDeadlock,
     };
     return { sources: inlineModel(body.join('\n'), config.filter(Boolean).join('\n')), naive };
@@ -133,183 +145,208 @@ class Generator {
     return items[this.#randomInt(items.length)] as Item;
   }
 
-  #oneOf<Item>(...makers: readonly (() => Item)[]): Item {
-    return this.#pick(makers)();
+  #oneOf<Item>(...generators: readonly (() => Item)[]): Item {
+    return this.#pick(generators)();
   }
 
   /** A number in 0..2. */
-  #number(scope: readonly string[], depth: number): Term<number> {
+  #randomNumber(scope: readonly string[], depth: number): Term<number> {
     if (depth > 0 && this.#randomInt(2) === 0) {
-      const [a, b] = [this.#number(scope, depth - 1), this.#number(scope, 0)];
+      const [a, b] = [this.#randomNumber(scope, depth - 1), this.#randomNumber(scope, 0)];
       if (this.#randomInt(4) > 0)
-        return term(`(${a.text} + ${b.text}) % 3`, (...at) => (a.of(...at) + b.of(...at)) % 3);
-      const test = this.#predicate(scope, 0);
-      return term(`IF ${test.text} THEN ${a.text} ELSE ${b.text}`, (...at) =>
-        (test.of(...at) ? a : b).of(...at),
+        return term(
+          `(${a.text} + ${b.text}) % 3`,
+          (...args) => (a.evaluate(...args) + b.evaluate(...args)) % 3,
+        );
+      const test = this.#randomPredicate(scope, 0);
+      return term(`IF ${test.text} THEN ${a.text} ELSE ${b.text}`, (...args) =>
+        (test.evaluate(...args) ? a : b).evaluate(...args),
       );
     }
     const text = this.#pick(['x', 'y', '0', '1', '1', '2', ...scope]);
     return {
       text,
-      of: (from, _, bound) =>
-        text === 'x' || text === 'y' ? from[text] : (bound[text] ?? Number(text)),
+      evaluate: (from, _, bindings) =>
+        text === 'x' || text === 'y' ? from[text] : (bindings[text] ?? Number(text)),
     };
   }
 
-  #predicate(scope: readonly string[], depth: number): Term<boolean> {
-    const [variable, number] = [this.#pick(['x', 'y'] as const), this.#number(scope, 0)];
+  #randomPredicate(scope: readonly string[], depth: number): Term<boolean> {
+    const [variable, number] = [this.#pick(['x', 'y'] as const), this.#randomNumber(scope, 0)];
     const comparison = () =>
       this.#oneOf<Term<boolean>>(
-        () => term(`${variable} = ${number.text}`, (...at) => at[0][variable] === number.of(...at)),
-        () => term(`${variable} # ${number.text}`, (...at) => at[0][variable] !== number.of(...at)),
-        () => term(`${variable} <= ${number.text}`, (...at) => at[0][variable] <= number.of(...at)),
         () =>
-          term(`${number.text} \\notin s`, (...at) => ((at[0].s >> number.of(...at)) & 1) === 0),
+          term(
+            `${variable} = ${number.text}`,
+            (...args) => args[0][variable] === number.evaluate(...args),
+          ),
+        () =>
+          term(
+            `${variable} # ${number.text}`,
+            (...args) => args[0][variable] !== number.evaluate(...args),
+          ),
+        () =>
+          term(
+            `${variable} <= ${number.text}`,
+            (...args) => args[0][variable] <= number.evaluate(...args),
+          ),
+        () =>
+          term(
+            `${number.text} \\notin s`,
+            (...args) => ((args[0].s >> number.evaluate(...args)) & 1) === 0,
+          ),
       );
     if (depth === 0) return comparison();
-    const part = (inner: readonly string[]) => this.#predicate(inner, depth - 1);
+    const subformula = (inner: readonly string[]) => this.#randomPredicate(inner, depth - 1);
     return this.#oneOf(
       comparison,
-      () => this.#junction(this.#pick(['/\\', '\\/', '\\/']), part(scope), part(scope)),
-      () => this.#quantified(this.#pick(['\\A', '\\E']), scope, part),
+      () => this.#junction(this.#pick(['/\\', '\\/', '\\/']), subformula(scope), subformula(scope)),
+      () => this.#quantify(this.#pick(['\\A', '\\E']), scope, subformula),
       () => {
         if (this.#actions.length === 0) return comparison();
-        const [action, wanted] = [this.#pick(this.#actions), this.#number(scope, 1)];
-        const name = `i${++this.#names}`;
+        const [action, target] = [this.#pick(this.#actions), this.#randomNumber(scope, 1)];
+        const name = `i${++this.#nameCount}`;
         return term(
           this.#pick([
-            `ENABLED (${action.text} /\\ ${variable}' = ${wanted.text})`,
+            `ENABLED (${action.text} /\\ ${variable}' = ${target.text})`,
             // This set is lazy: its condition is evaluated under the ENABLED.
-            `\\A ${name} \\in {{n \\in Nat : n = ${wanted.text}}} : ENABLED (${action.text} /\\ ${variable}' \\in ${name})`,
+            `\\A ${name} \\in {{n \\in Nat : n = ${target.text}}} : ENABLED (${action.text} /\\ ${variable}' \\in ${name})`,
           ]),
-          (from, _, bound) =>
+          (from, _, bindings) =>
             this.#states.some(
-              (to) => to[variable] === wanted.of(from, to, bound) && action.of(from, to, bound),
+              (to) =>
+                to[variable] === target.evaluate(from, to, bindings) &&
+                action.evaluate(from, to, bindings),
             ),
         );
       },
-      () => (this.#actions.length === 0 ? comparison() : this.#enabled(this.#pick(this.#actions))),
+      () =>
+        this.#actions.length === 0 ? comparison() : this.#enabledTerm(this.#pick(this.#actions)),
     );
   }
 
   /** A formula about a step that assigns nothing. */
-  #relation(scope: readonly string[]): Term<boolean> {
+  #randomRelation(scope: readonly string[]): Term<boolean> {
     const [a, b, test] = [
-      this.#number(scope, 1),
-      this.#number(scope, 0),
-      this.#predicate(scope, 1),
+      this.#randomNumber(scope, 1),
+      this.#randomNumber(scope, 0),
+      this.#randomPredicate(scope, 1),
     ];
     return this.#oneOf<Term<boolean>>(
       () =>
         term(
           `${b.text} <= ${a.text}'`,
-          (from, to, bound) => b.of(from, to, bound) <= a.of(to, to, bound),
+          (from, to, bindings) => b.evaluate(from, to, bindings) <= a.evaluate(to, to, bindings),
         ),
       () =>
         term(
           `UNCHANGED ${a.text}`,
-          (from, to, bound) => a.of(from, to, bound) === a.of(to, to, bound),
+          (from, to, bindings) => a.evaluate(from, to, bindings) === a.evaluate(to, to, bindings),
         ),
       () =>
         term(
           `${test.text} => ${test.text}'`,
-          (from, to, bound) => !test.of(from, to, bound) || test.of(to, to, bound),
+          (from, to, bindings) =>
+            !test.evaluate(from, to, bindings) || test.evaluate(to, to, bindings),
         ),
     );
   }
 
   #junction(symbol: string, a: Term<boolean>, b: Term<boolean>): Term<boolean> {
-    return term(`${a.text} ${symbol} ${b.text}`, (...at) =>
-      symbol === '/\\' ? a.of(...at) && b.of(...at) : a.of(...at) || b.of(...at),
+    return term(`${a.text} ${symbol} ${b.text}`, (...args) =>
+      symbol === '/\\'
+        ? a.evaluate(...args) && b.evaluate(...args)
+        : a.evaluate(...args) || b.evaluate(...args),
     );
   }
 
-  #quantified(
+  #quantify(
     symbol: string,
     scope: readonly string[],
-    bodyIn: (scope: readonly string[]) => Term<boolean>,
+    makeBody: (scope: readonly string[]) => Term<boolean>,
   ): Term<boolean> {
-    const name = `i${++this.#names}`;
-    const body = bodyIn([...scope, name, name]);
-    const inner = new Map<Bound, Bound[]>();
-    return term(`${symbol} ${name} \\in 0..1 : ${body.text}`, (from, to, bound) => {
-      const all = inner.get(bound) ?? [0, 1].map((value) => ({ ...bound, [name]: value }));
-      inner.set(bound, all);
-      const holds = (instance: Bound) => body.of(from, to, instance);
-      return symbol === '\\A' ? all.every(holds) : all.some(holds);
+    const name = `i${++this.#nameCount}`;
+    const body = makeBody([...scope, name, name]);
+    const instancesCache = new Map<Bindings, Bindings[]>();
+    return term(`${symbol} ${name} \\in 0..1 : ${body.text}`, (from, to, bindings) => {
+      const instances =
+        instancesCache.get(bindings) ?? [0, 1].map((value) => ({ ...bindings, [name]: value }));
+      instancesCache.set(bindings, instances);
+      const holds = (instance: Bindings) => body.evaluate(from, to, instance);
+      return symbol === '\\A' ? instances.every(holds) : instances.some(holds);
     });
   }
 
-  #enabled({ text, of }: Term<boolean>): Term<boolean> {
-    const known = new Map<State, boolean>();
+  #enabledTerm({ text, evaluate }: Term<boolean>): Term<boolean> {
+    const cache = new Map<State, boolean>();
     return term(`ENABLED ${text}`, (from) => {
-      if (!known.has(from))
-        known.set(
+      if (!cache.has(from))
+        cache.set(
           from,
-          this.#states.some((to) => of(from, to, UNBOUND)),
+          this.#states.some((to) => evaluate(from, to, NO_BINDINGS)),
         );
-      return known.get(from) === true;
+      return cache.get(from) === true;
     });
   }
 
   /** An action that gives these variables a value. */
-  #action(
+  #randomAction(
     variables: readonly ('x' | 'y' | 's')[],
     scope: readonly string[],
     depth: number,
   ): Term<boolean> {
-    const part = (inner = scope) => this.#action(variables, inner, depth - 1);
+    const subformula = (inner = scope) => this.#randomAction(variables, inner, depth - 1);
     const assignments = () =>
       variables
-        .map((name) => this.#assignment(name, scope))
+        .map((name) => this.#randomAssignment(name, scope))
         .reduce((a, b) => this.#junction('/\\', a, b));
     if (depth === 0) return assignments();
     return this.#oneOf(
       assignments,
-      () => this.#junction('/\\', this.#predicate(scope, 1), part()),
-      () => this.#junction('/\\', this.#predicate(scope, 0), part()),
-      () => this.#junction('/\\', part(), this.#relation(scope)),
-      () => this.#junction('\\/', part(), part()),
-      () => this.#quantified(this.#pick(['\\E', '\\E', '\\E', '\\A']), scope, part),
+      () => this.#junction('/\\', this.#randomPredicate(scope, 1), subformula()),
+      () => this.#junction('/\\', this.#randomPredicate(scope, 0), subformula()),
+      () => this.#junction('/\\', subformula(), this.#randomRelation(scope)),
+      () => this.#junction('\\/', subformula(), subformula()),
+      () => this.#quantify(this.#pick(['\\E', '\\E', '\\E', '\\A']), scope, subformula),
       () => {
-        const [test, a, b] = [this.#predicate(scope, 0), part(), part()];
-        return term(`IF ${test.text} THEN ${a.text} ELSE ${b.text}`, (...at) =>
-          (test.of(...at) ? a : b).of(...at),
+        const [test, a, b] = [this.#randomPredicate(scope, 0), subformula(), subformula()];
+        return term(`IF ${test.text} THEN ${a.text} ELSE ${b.text}`, (...args) =>
+          (test.evaluate(...args) ? a : b).evaluate(...args),
         );
       },
     );
   }
 
-  #assignment(name: 'x' | 'y' | 's', scope: readonly string[]): Term<boolean> {
-    const [a, b] = [this.#number(scope, 1), this.#number(scope, 0)];
-    const keep = () =>
+  #randomAssignment(name: 'x' | 'y' | 's', scope: readonly string[]): Term<boolean> {
+    const [a, b] = [this.#randomNumber(scope, 1), this.#randomNumber(scope, 0)];
+    const unchanged = () =>
       term(
         this.#pick([`UNCHANGED ${name}`, `${name}' = ${name}`]),
         (from, to) => from[name] === to[name],
       );
     if (name === 's')
       return this.#oneOf<Term<boolean>>(
-        keep,
-        keep,
+        unchanged,
+        unchanged,
         () =>
           term(
             `s' = s \\cup {${a.text} % 2}`,
-            (...at) => at[1].s === (at[0].s | (1 << (a.of(...at) % 2))),
+            (...args) => args[1].s === (args[0].s | (1 << (a.evaluate(...args) % 2))),
           ),
         () => term("s' \\subseteq s", (from, to) => (to.s & ~from.s) === 0),
       );
     return this.#oneOf<Term<boolean>>(
-      keep,
+      unchanged,
       () => term(`${name}' = (${name} + 1) % 3`, (from, to) => to[name] === (from[name] + 1) % 3),
-      () => term(`${name}' = ${a.text}`, (...at) => at[1][name] === a.of(...at)),
+      () => term(`${name}' = ${a.text}`, (...args) => args[1][name] === a.evaluate(...args)),
       () =>
-        term(`${name}' \\in {${a.text}, ${b.text}}`, (...at) =>
-          [a, b].some(({ of }) => of(...at) === at[1][name]),
+        term(`${name}' \\in {${a.text}, ${b.text}}`, (...args) =>
+          [a, b].some(({ evaluate }) => evaluate(...args) === args[1][name]),
         ),
     );
   }
 
-  #subscript(): { text: string; changes: (from: State, to: State) => boolean } {
+  #randomSubscript(): { text: string; changes: (from: State, to: State) => boolean } {
     const text = this.#pick(['vars', 'vars', 'x', 'y'] as const);
     return {
       text,
@@ -317,70 +354,91 @@ class Generator {
     };
   }
 
-  #fairness(action: Term<boolean>): Fairness<State> & { text: string } {
-    const [strong, { text, changes }] = [this.#randomInt(2) === 0, this.#subscript()];
-    const isTaken = (from: State, to: State) => changes(from, to) && action.of(from, to, UNBOUND);
-    const { of } = this.#enabled({ text: '', of: isTaken });
-    const isEnabled = (state: State) => of(state, state, UNBOUND);
+  #randomFairness(action: Term<boolean>): Fairness<State> & { text: string } {
+    const [strong, { text, changes }] = [this.#randomInt(2) === 0, this.#randomSubscript()];
+    const isTaken = (from: State, to: State) =>
+      changes(from, to) && action.evaluate(from, to, NO_BINDINGS);
+    const { evaluate } = this.#enabledTerm({ text: '', evaluate: isTaken });
+    const isEnabled = (state: State) => evaluate(state, state, NO_BINDINGS);
     return { text: `${strong ? 'SF' : 'WF'}_${text}(${action.text})`, strong, isEnabled, isTaken };
   }
 
-  #property(scope: readonly string[], depth: number): Property {
+  #randomProperty(scope: readonly string[], depth: number): Property {
     const [p, q, { text: v, changes }] = [
-      this.#predicate(scope, 1),
-      this.#predicate(scope, 0),
-      this.#subscript(),
+      this.#randomPredicate(scope, 1),
+      this.#randomPredicate(scope, 0),
+      this.#randomSubscript(),
     ];
-    const step = this.#randomInt(2) === 0 ? this.#relation(scope) : this.#pick(this.#actions);
-    const box = term(`[${step.text}]_${v}`, (...at) => !changes(at[0], at[1]) || step.of(...at));
-    const angle = term(`<<${step.text}>>_${v}`, (...at) => changes(at[0], at[1]) && step.of(...at));
-    const property = (text: string, of: Property['of']) => ({ text: `(${text})`, of });
+    const step = this.#randomInt(2) === 0 ? this.#randomRelation(scope) : this.#pick(this.#actions);
+    const box = term(
+      `[${step.text}]_${v}`,
+      (...args) => !changes(args[0], args[1]) || step.evaluate(...args),
+    );
+    const angle = term(
+      `<<${step.text}>>_${v}`,
+      (...args) => changes(args[0], args[1]) && step.evaluate(...args),
+    );
+    const property = (text: string, instantiate: Property['instantiate']): Property => ({
+      text: `(${text})`,
+      instantiate,
+    });
     if (depth === 0 || this.#randomInt(2) === 0) {
-      const { text, strong, isEnabled, isTaken } = this.#fairness(this.#pick(this.#actions));
+      const { text, strong, isEnabled, isTaken } = this.#randomFairness(this.#pick(this.#actions));
       const disabled = not({ kind: 'state', holds: isEnabled });
       const taken = always(eventually({ kind: 'action', holds: isTaken }));
       return this.#pick([
-        property(`[]${p.text}`, (bound) => always(atom('state', p, bound))),
-        property(`<>${p.text}`, (bound) => eventually(atom('state', p, bound))),
-        property(`[]<>${p.text}`, (bound) => always(eventually(atom('state', p, bound)))),
-        property(`<>[]${p.text}`, (bound) => eventually(always(atom('state', p, bound)))),
-        property(`${p.text} ~> ${q.text}`, (bound) =>
-          always(or(not(atom('state', p, bound)), eventually(atom('state', q, bound)))),
+        property(`[]${p.text}`, (bindings) => always(atom('state', p, bindings))),
+        property(`<>${p.text}`, (bindings) => eventually(atom('state', p, bindings))),
+        property(`[]<>${p.text}`, (bindings) => always(eventually(atom('state', p, bindings)))),
+        property(`<>[]${p.text}`, (bindings) => eventually(always(atom('state', p, bindings)))),
+        property(`${p.text} ~> ${q.text}`, (bindings) =>
+          always(or(not(atom('state', p, bindings)), eventually(atom('state', q, bindings)))),
         ),
-        property(`[]${box.text}`, (bound) => always(atom('action', box, bound))),
-        property(`<>[]${box.text}`, (bound) => eventually(always(atom('action', box, bound)))),
-        property(`[]<>${angle.text}`, (bound) => always(eventually(atom('action', angle, bound)))),
+        property(`[]${box.text}`, (bindings) => always(atom('action', box, bindings))),
+        property(`<>[]${box.text}`, (bindings) =>
+          eventually(always(atom('action', box, bindings))),
+        ),
+        property(`[]<>${angle.text}`, (bindings) =>
+          always(eventually(atom('action', angle, bindings))),
+        ),
         property(text, () =>
           or(taken, strong ? eventually(always(disabled)) : always(eventually(disabled))),
         ),
       ]);
     }
-    const name = `i${++this.#names}`;
+    const name = `i${++this.#nameCount}`;
     const [a, b, c] = [scope, scope, [...scope, name]].map((inner) =>
-      this.#property(inner, depth - 1),
+      this.#randomProperty(inner, depth - 1),
     ) as [Property, Property, Property];
-    const instances = (bound: Bound) => [0, 1].map((value) => c.of({ ...bound, [name]: value }));
+    const instances = (bindings: Bindings) =>
+      [0, 1].map((value) => c.instantiate({ ...bindings, [name]: value }));
     return this.#pick([
-      property(`${a.text} /\\ ${b.text}`, (bound) => ({
+      property(`${a.text} /\\ ${b.text}`, (bindings) => ({
         kind: 'and',
-        items: [a.of(bound), b.of(bound)],
+        items: [a.instantiate(bindings), b.instantiate(bindings)],
       })),
-      property(`${a.text} \\/ ${b.text}`, (bound) => or(a.of(bound), b.of(bound))),
-      property(`${a.text} => ${b.text}`, (bound) => or(not(a.of(bound)), b.of(bound))),
-      property(`${q.text} => ${b.text}`, (bound) => or(not(atom('state', q, bound)), b.of(bound))),
-      property(`~${a.text}`, (bound) => not(a.of(bound))),
-      property(`[](${q.text} => ${a.text})`, (bound) =>
-        always(or(not(atom('state', q, bound)), a.of(bound))),
+      property(`${a.text} \\/ ${b.text}`, (bindings) =>
+        or(a.instantiate(bindings), b.instantiate(bindings)),
       ),
-      property(`<>${a.text}`, (bound) => eventually(a.of(bound))),
-      property(`\\A ${name} \\in 0..1 : ${c.text}`, (bound) => ({
+      property(`${a.text} => ${b.text}`, (bindings) =>
+        or(not(a.instantiate(bindings)), b.instantiate(bindings)),
+      ),
+      property(`${q.text} => ${b.text}`, (bindings) =>
+        or(not(atom('state', q, bindings)), b.instantiate(bindings)),
+      ),
+      property(`~${a.text}`, (bindings) => not(a.instantiate(bindings))),
+      property(`[](${q.text} => ${a.text})`, (bindings) =>
+        always(or(not(atom('state', q, bindings)), a.instantiate(bindings))),
+      ),
+      property(`<>${a.text}`, (bindings) => eventually(a.instantiate(bindings))),
+      property(`\\A ${name} \\in 0..1 : ${c.text}`, (bindings) => ({
         kind: 'and',
-        items: instances(bound),
+        items: instances(bindings),
       })),
-      property(`\\E ${name} \\in 0..1 : ${name} = 1 /\\ ${c.text}`, (bound) =>
-        or(...instances(bound).slice(1)),
+      property(`\\E ${name} \\in 0..1 : ${name} = 1 /\\ ${c.text}`, (bindings) =>
+        or(...instances(bindings).slice(1)),
       ),
-      property(`\\E ${name} \\in 0..1 : ${c.text}`, (bound) => or(...instances(bound))),
+      property(`\\E ${name} \\in 0..1 : ${c.text}`, (bindings) => or(...instances(bindings))),
     ]);
   }
 }

@@ -11,7 +11,7 @@ import type { Expr, Module, Unit } from '../syntax/tree.ts';
 import { declarationOf, printExpression, printUnit } from './print.ts';
 
 /** The share of the subformulas that are rewritten. */
-const RATE = 0.15;
+const REWRITE_PROBABILITY = 0.15;
 
 /** Nodes whose operands see no further names, so that each can become an argument. */
 const WITHOUT_BINDERS = new Set(
@@ -20,14 +20,14 @@ const WITHOUT_BINDERS = new Set(
   ),
 );
 
-export function rewritten(sources: ModelSources, seed: number): ModelSources {
+export function rewriteRandomly(sources: ModelSources, seed: number): ModelSources {
   const random = seededRandom(seed);
   const [module] = parseModules(sources.specification) as [Module];
-  const body = new Rewriter(random).units(module.units);
+  const body = new Rewriter(random).rewriteUnits(module.units);
   const extended = module.extends.map(({ name }) => name).join(', ');
   const moduleText = (name: string, text: string) =>
     `---- MODULE ${name} ----\n${extended && `EXTENDS ${extended}`}\n${text}\n====\n`;
-  const instance = random() < 0.3 ? instanceOf(module, sources, random) : undefined;
+  const instance = random() < 0.3 ? wrapInInstance(module, sources, random) : undefined;
   const text =
     instance === undefined
       ? moduleText(module.name, body)
@@ -38,7 +38,7 @@ export function rewritten(sources: ModelSources, seed: number): ModelSources {
 /**
  * A module that takes all that the configuration names from an instance of `Inner`, if possible.
  */
-function instanceOf({ units }: Module, sources: ModelSources, random: () => number) {
+function wrapInInstance({ units }: Module, sources: ModelSources, random: () => number) {
   const { assignments, overrides, ...config } = parseConfig(sources.config);
   const variables = units.filter((unit) => unit.kind === 'variable');
   const constants = units.filter((unit) => unit.kind === 'constant');
@@ -58,7 +58,7 @@ function instanceOf({ units }: Module, sources: ModelSources, random: () => numb
   ].join('\n');
 }
 
-interface Position {
+interface RewriteContext {
   /** The bound names in scope; undefined if one of them cannot be passed as a value. */
   readonly scope: readonly string[] | undefined;
   readonly isFormula: boolean;
@@ -68,21 +68,21 @@ class Rewriter {
   readonly #random: () => number;
   readonly #lines = ['Applied(Operator(_), operand) == Operator(operand)'];
   /** The kinds and names of temporal formulas, and of those that hold a `[][A]_v`. */
-  readonly #temporal = new Set(['always', 'eventually', 'fair', '~>', 'Spec']);
-  readonly #boxed = new Set(['box', 'Spec']);
+  readonly #temporalNames = new Set(['always', 'eventually', 'fair', '~>', 'Spec']);
+  readonly #boxActionNames = new Set(['box', 'Spec']);
   readonly #variables: string[] = [];
-  #names = 0;
+  #nameCount = 0;
 
   constructor(random: () => number) {
     this.#random = random;
   }
 
-  units(units: readonly Unit[]): string {
+  rewriteUnits(units: readonly Unit[]): string {
     for (const unit of units) {
       if (unit.kind === 'variable') this.#variables.push(unit.name);
       if (unit.kind === 'definition')
-        for (const words of [this.#temporal, this.#boxed])
-          if (mentions(unit.body, words)) words.add(unit.name);
+        for (const names of [this.#temporalNames, this.#boxActionNames])
+          if (mentions(unit.body, names)) names.add(unit.name);
       const text = printUnit(unit, (body, binds) =>
         this.#rewrite(body, { scope: binds, isFormula: false }),
       );
@@ -91,21 +91,22 @@ class Rewriter {
     return this.#lines.join('\n');
   }
 
-  #rewrite(expr: Expr, position: Position): string {
-    const { scope, isFormula } = position;
+  #rewrite(expr: Expr, context: RewriteContext): string {
+    const { scope, isFormula } = context;
     // Only [][A]_v and <><<A>>_v may follow these operators with an action, and not a name for it.
-    const isFixed = expr.kind === 'box' || expr.kind === 'angle' || expr.kind === 'lambda';
+    const mustStayInline = expr.kind === 'box' || expr.kind === 'angle' || expr.kind === 'lambda';
     const isOperator =
       expr.kind === 'operation' &&
       expr.args.length === 0 &&
       !isFormula &&
       !/^[a-z]/.test(expr.name);
-    if (isFixed || isOperator || this.#random() >= RATE) return this.#print(expr, position);
-    const name = `r${++this.#names}`;
+    if (mustStayInline || isOperator || this.#random() >= REWRITE_PROBABILITY)
+      return this.#print(expr, context);
+    const name = `r${++this.#nameCount}`;
     const choice = Math.floor(this.#random() * 8);
     if (choice < 2 && WITHOUT_BINDERS.has(expr.kind)) {
       let operand: string | undefined;
-      const body = this.#print(expr, { ...position, scope: undefined }, (part, text) => {
+      const body = this.#print(expr, { ...context, scope: undefined }, (part, text) => {
         const isValue =
           !['box', 'angle', 'lambda'].includes(part.kind) && !/^([A-Z]\w*|\W+)$/.test(text);
         if (operand !== undefined || !isValue || this.#random() < 0.3) return text;
@@ -117,7 +118,7 @@ class Rewriter {
         ? `(LET ${name}(${name}p) == ${body} IN ${name}(${operand}))`
         : `Applied(LAMBDA ${name}p : ${body}, ${operand})`;
     }
-    const text = this.#print(expr, position);
+    const text = this.#print(expr, context);
     if (choice < 4 && scope !== undefined) {
       const call = scope.length === 0 ? name : `${name}(${scope})`;
       this.#lines.push(`${call} == ${text}`);
@@ -132,13 +133,13 @@ class Rewriter {
       return `(LET ${name}(${name}p) == ${body} IN ${name}(LET ${name}v == ${variable} IN ${name}v))`;
     }
     const isQuantified = choice === 4 && isFormula;
-    const isTemporal = isQuantified && mentions(expr, this.#temporal);
-    if (isQuantified && !(isTemporal && mentions(expr, this.#boxed)))
+    const isTemporal = isQuantified && mentions(expr, this.#temporalNames);
+    if (isQuantified && !(isTemporal && mentions(expr, this.#boxActionNames)))
       return `(${isTemporal || this.#random() < 0.5 ? '\\A' : '\\E'} ${name} \\in {1} : ${text})`;
     return `(LET ${name} == ${text} IN ${name})`;
   }
 
-  #print(expr: Expr, { scope }: Position, replace = (_: Expr, text: string) => text): string {
+  #print(expr: Expr, { scope }: RewriteContext, replace = (_: Expr, text: string) => text): string {
     const isFormula = expr.kind === 'and' || expr.kind === 'or' || expr.kind === 'always';
     return printExpression(expr, (part, binds) =>
       replace(
@@ -149,10 +150,10 @@ class Rewriter {
   }
 }
 
-/** Whether a part of the tree has one of the words as its kind or its name. */
-function mentions(part: unknown, words: ReadonlySet<string>): boolean {
-  if (typeof part !== 'object') return typeof part === 'string' && words.has(part);
+/** Whether a part of the tree has one of `names` as its kind or its name. */
+function mentions(part: unknown, names: ReadonlySet<string>): boolean {
+  if (typeof part !== 'object') return typeof part === 'string' && names.has(part);
   for (const key in part)
-    if (key !== 'at' && mentions(part[key as keyof object], words)) return true;
+    if (key !== 'at' && mentions(part[key as keyof object], names)) return true;
   return false;
 }

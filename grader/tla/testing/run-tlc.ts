@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ModelSources } from '../model.ts';
-import { messagesOf, type TlcMessage } from '../tlc/messages.ts';
+import { parseMessages, type TlcMessage } from '../tlc/messages.ts';
 
 /** @param folder receives all files, and serves as TLC's home */
 export function javaArguments(folder: string): string[] {
@@ -24,11 +24,11 @@ export function runTlc({ specification, config }: ModelSources, library = '.'): 
   try {
     for (const { name, text } of [specification, config]) writeFileSync(join(folder, name), text);
     // The models are tiny, so the start of the JVM is most of the time.
-    const quickStart = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx256m'];
+    const fastStartupFlags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx256m'];
     const { stdout, error } = spawnSync(
       'java',
       [
-        ...quickStart,
+        ...fastStartupFlags,
         `-DTLA-Library=${library}`,
         ...javaArguments(folder),
         '-tool',
@@ -37,7 +37,7 @@ export function runTlc({ specification, config }: ModelSources, library = '.'): 
       { cwd: folder, encoding: 'utf8', maxBuffer: 2 ** 28 },
     );
     if (error !== undefined) throw error;
-    return messagesOf(stdout);
+    return parseMessages(stdout);
   } finally {
     rmSync(folder, { recursive: true });
   }

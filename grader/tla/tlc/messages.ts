@@ -6,7 +6,7 @@ export type TlcMessage =
   | { readonly kind: 'printed' | 'preamble'; readonly code?: undefined; readonly text: string };
 
 export const CODES = {
-  nested: 2103,
+  nestedExpression: 2103,
   assumption: 2104,
   initialInvariant: 2107,
   initialProperty: 2108,
@@ -15,7 +15,7 @@ export const CODES = {
   deadlock: 2114,
   temporal: 2116,
   behaviour: 2121,
-  backTo: 2122,
+  backToState: 2122,
   starting: 2185,
   finished: 2186,
   success: 2193,
@@ -32,32 +32,32 @@ const ERROR_CLASSES = ['1', '2'];
 
 export class MessageReader {
   /** A stack, because a message can quote another one including its markers. */
-  readonly #open: { kind: 'error' | 'info'; code: number }[] = [];
+  readonly #openMessages: { kind: 'error' | 'info'; code: number }[] = [];
   #lines: string[] = [];
   #hasStarted = false;
 
   /** @returns the message that this line completes */
   read(line: string): TlcMessage | undefined {
-    const [, before = line, mark, code, severity = ''] =
+    const [, leadingText = line, marker, code, severity = ''] =
       /^(.*)@!@!@(START|END)MSG (\d+)(?::(\d))? @!@!@/.exec(line) ?? [];
-    if (mark === undefined && this.#open.length === 0)
+    if (marker === undefined && this.#openMessages.length === 0)
       return { kind: this.#hasStarted ? 'printed' : 'preamble', text: line };
-    if (before !== '') this.#lines.push(before);
-    if (mark === 'START')
-      this.#open.push({
+    if (leadingText !== '') this.#lines.push(leadingText);
+    if (marker === 'START')
+      this.#openMessages.push({
         kind: ERROR_CLASSES.includes(severity) ? 'error' : 'info',
         code: Number(code),
       });
-    const ended = mark === 'END' ? this.#open.pop() : undefined;
-    if (ended === undefined || this.#open.length > 0) return undefined;
+    const completedMessage = marker === 'END' ? this.#openMessages.pop() : undefined;
+    if (completedMessage === undefined || this.#openMessages.length > 0) return undefined;
     const text = this.#lines.join('\n').trim();
     this.#lines = [];
-    this.#hasStarted ||= ended.code === CODES.starting;
-    return { ...ended, text };
+    this.#hasStarted ||= completedMessage.code === CODES.starting;
+    return { ...completedMessage, text };
   }
 }
 
-export function messagesOf(output: string): TlcMessage[] {
+export function parseMessages(output: string): TlcMessage[] {
   const reader = new MessageReader();
   return output.split('\n').flatMap((line) => reader.read(line) ?? []);
 }

@@ -38,7 +38,8 @@ export function summaryOf(
   sources: ModelSources,
 ): CheckSummary | undefined {
   const errors = messages.filter(({ kind, code }) => kind === 'error' && code !== CODES.behaviour);
-  if (errors.length === 0 && last(messages, CODES.success) === undefined) return undefined;
+  if (errors.length === 0 && lastMessageText(messages, CODES.success) === undefined)
+    return undefined;
   const model = tryOrUndefined(() => loadModel(sources));
   const { variables, trace } = traceOf(messages, sources, model?.variables ?? []);
   const findingOf = ({ code, text }: TlcMessage): Finding | 'memory' => {
@@ -49,9 +50,9 @@ export function summaryOf(
     if (kind === 'deadlock') return { kind, trace };
     const name =
       PROPERTY_NAME.exec(text)?.[1] ?? (kind === 'assumption' ? 'an ASSUME' : 'a property');
-    const defined = model?.modules.root.find(name);
+    const entity = model?.modules.root.find(name);
     const fallback =
-      defined?.kind === 'definition' ? defined.definition.at : locationInConfig(name, sources);
+      entity?.kind === 'definition' ? entity.definition.at : locationInConfig(name, sources);
     return { kind, name, at: locationIn(text, sources) ?? fallback, trace };
   };
   const outcome = outcomeOf(errors[0] && findingOf(errors[0]));
@@ -66,19 +67,19 @@ export function summaryOf(
 
 /** The last counts that TLC reported. */
 function countsOf(messages: readonly TlcMessage[]): Counts {
-  const progress = last(messages, CODES.progress);
-  const counts = last(messages, CODES.counts) ?? progress;
-  const time = last(messages, CODES.finished);
+  const progress = lastMessageText(messages, CODES.progress);
+  const counts = lastMessageText(messages, CODES.counts) ?? progress;
+  const time = lastMessageText(messages, CODES.finished);
   return {
     distinct: numberIn(counts, /(\S+) distinct/),
     generated: numberIn(counts, /(\S+) states generated/),
-    depth: numberIn(last(messages, CODES.depth) ?? progress, /(\d+)/),
+    depth: numberIn(lastMessageText(messages, CODES.depth) ?? progress, /(\d+)/),
     seconds: numberIn(time, /(\d+)ms/) / 1000,
   };
 }
 
-const last = (messages: readonly TlcMessage[], wanted: number) =>
-  messages.findLast(({ code }) => code === wanted)?.text;
+const lastMessageText = (messages: readonly TlcMessage[], messageCode: number) =>
+  messages.findLast(({ code }) => code === messageCode)?.text;
 
 /** Ignores thousands separators, which depend on the locale. */
 const numberIn = (text: string | undefined, pattern: RegExp) =>
@@ -117,51 +118,61 @@ function locationIn(text: string, { specification, read }: ModelSources): TlaLoc
 
 function errorOf(
   errors: readonly TlcMessage[],
-  all: readonly TlcMessage[],
+  messages: readonly TlcMessage[],
   sources: ModelSources,
 ): TlaError {
-  const parserOutput = all.filter(
+  const parserOutput = messages.filter(
     ({ kind, text }) =>
       kind === 'preamble' && !/^(Parsing file|Semantic processing|Linting|\s*$)/.test(text),
   );
-  const joined = (some: readonly TlcMessage[]) => some.map(({ text }) => text).join('\n');
-  const message = joined([...errors.filter(({ code }) => code !== CODES.nested), ...parserOutput]);
-  return new TlaError('evaluation', `TLC says: ${message}`, locationIn(joined(errors), sources));
+  const joinTexts = (selection: readonly TlcMessage[]) =>
+    selection.map(({ text }) => text).join('\n');
+  const message = joinTexts([
+    ...errors.filter(({ code }) => code !== CODES.nestedExpression),
+    ...parserOutput,
+  ]);
+  return new TlaError('evaluation', `TLC says: ${message}`, locationIn(joinTexts(errors), sources));
 }
 
 function traceOf(
   messages: readonly TlcMessage[],
   sources: ModelSources,
-  declared: readonly string[],
+  declaredVariables: readonly string[],
 ): { readonly variables: readonly string[]; readonly trace: Trace } {
-  const withState: readonly unknown[] = [
+  const stateCodes: readonly unknown[] = [
     CODES.state,
     CODES.initialInvariant,
     CODES.initialProperty,
   ];
-  const printed = messages.filter(({ code }) => withState.includes(code));
+  const stateMessages = messages.filter(({ code }) => stateCodes.includes(code));
   // With -continue there is one trace after another.
-  const second = printed.findIndex(
+  const secondTraceStart = stateMessages.findIndex(
     ({ code, text }, i) => i > 0 && (code !== CODES.state || text.startsWith('1:')),
   );
-  const states = printed.slice(0, second < 0 ? undefined : second).map(({ text }) => {
-    // Long arguments of an action take several lines.
-    const [head = ''] = /^\d+: <.*? of module \w+>\n|^[^\n]*\n?/s.exec(text) ?? [];
-    return { head, state: readState(text.slice(head.length)) };
-  });
-  const variables = [...(states[0]?.state.keys() ?? declared)].sort(
-    (a, b) => declared.indexOf(a) - declared.indexOf(b),
+  const states = stateMessages
+    .slice(0, secondTraceStart < 0 ? undefined : secondTraceStart)
+    .map(({ text }) => {
+      // Long arguments of an action take several lines.
+      const [head = ''] = /^\d+: <.*? of module \w+>\n|^[^\n]*\n?/s.exec(text) ?? [];
+      return { head, state: readState(text.slice(head.length)) };
+    });
+  const variables = [...(states[0]?.state.keys() ?? declaredVariables)].sort(
+    (a, b) => declaredVariables.indexOf(a) - declaredVariables.indexOf(b),
   );
   // With -difftrace a state has only what changed.
-  const latest = new Map<string, Value>();
+  const latestValues = new Map<string, Value>();
   const steps = states.map(({ head, state }, i) => {
-    for (const [name, value] of state) latest.set(name, value);
-    const values = variables.map((name) => latest.get(name) as Value);
+    for (const [name, value] of state) latestValues.set(name, value);
+    const values = variables.map((name) => latestValues.get(name) as Value);
     return { action: i === 0 ? undefined : actionOf(head, sources), values };
   });
-  const end = messages.find(({ code }) => code === CODES.backTo || code === CODES.stuttering);
-  if (end === undefined || second >= 0) return { variables, trace: { steps } };
-  const loopsTo = (end.code === CODES.backTo ? numberIn(end.text, /(\d+)/) : steps.length) - 1;
+  const loopMessage = messages.find(
+    ({ code }) => code === CODES.backToState || code === CODES.stuttering,
+  );
+  if (loopMessage === undefined || secondTraceStart >= 0) return { variables, trace: { steps } };
+  const loopsTo =
+    (loopMessage.code === CODES.backToState ? numberIn(loopMessage.text, /(\d+)/) : steps.length) -
+    1;
   return { variables, trace: { steps, loopsTo } };
 }
 

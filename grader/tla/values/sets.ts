@@ -64,7 +64,7 @@ class IntervalSet extends LazySet {
   }
 }
 
-const intervals = new Map<number, SetValue>();
+const intervalCache = new Map<number, SetValue>();
 
 export function interval(low: Value, high: Value): AnySet {
   if (typeof low !== 'number' || typeof high !== 'number')
@@ -74,10 +74,10 @@ export function interval(low: Value, high: Value): AnySet {
   if (size > 256) return new IntervalSet(low, high);
   if (low === 1) return sequenceDomain(high).set;
   const key = low * 512 + size;
-  let cached = intervals.get(key);
+  let cached = intervalCache.get(key);
   if (cached === undefined) {
     cached = new SetValue(Array.from({ length: size }, (_, i) => low + i));
-    if (intervals.size < 4096) intervals.set(key, cached);
+    if (intervalCache.size < 4096) intervalCache.set(key, cached);
   }
   return cached;
 }
@@ -362,17 +362,17 @@ export class InfiniteSet extends LazySet {
   }
 }
 
-const integer = (value: Value) => (typeof value === 'number' ? true : undefined);
+const testInteger = (value: Value) => (typeof value === 'number' ? true : undefined);
 
 export const NAT = new InfiniteSet('Nat', 'integers', (value) =>
   typeof value === 'number' ? value >= 0 : undefined,
 );
-export const INT = new InfiniteSet('Int', 'integers', integer);
-export const REAL = new InfiniteSet('Real', 'numbers', integer);
+export const INT = new InfiniteSet('Int', 'integers', testInteger);
+export const REAL = new InfiniteSet('Real', 'numbers', testInteger);
 export const STRINGS = new InfiniteSet('STRING', 'strings', (value) =>
   value instanceof StringValue ? true : undefined,
 );
-export const ANYTHING = new InfiniteSet('Any', 'all values', () => true);
+export const ANY_SET = new InfiniteSet('Any', 'all values', () => true);
 export const BOOLEANS = new SetValue([false, true]);
 
 /** `Seq(S)` */
@@ -447,10 +447,11 @@ export function insert(set: Value, value: Value): AnySet {
   const position = set.position(value);
   if (position >= 0) return set;
   // `toSpliced` is several times slower.
-  const at = -1 - position;
+  const insertIndex = -1 - position;
   const items = new Array<Value>(set.items.length + 1);
-  for (let i = 0; i < set.items.length; i++) items[i < at ? i : i + 1] = set.items[i] as Value;
-  items[at] = value;
+  for (let i = 0; i < set.items.length; i++)
+    items[i < insertIndex ? i : i + 1] = set.items[i] as Value;
+  items[insertIndex] = value;
   return new SetValue(items);
 }
 
@@ -496,16 +497,16 @@ export function isSubset(a: Value, b: Value): boolean {
 /** `UNION S` */
 export function unionOf(sets: Value): AnySet {
   if (sets instanceof PowerSet) return sets.base;
-  let all: AnySet | undefined;
+  let lazyUnion: AnySet | undefined;
   const items: Value[] = [];
   for (const set of elementsOf(sets)) {
     const member = asSet(set);
     if (member instanceof LazySet && member.size > ENUMERATED_MAX)
-      all = all === undefined ? member : union(all, member);
+      lazyUnion = lazyUnion === undefined ? member : union(lazyUnion, member);
     else for (const item of asEnumerated(member).items) items.push(item);
   }
   const enumerated = setOf(items);
-  return all === undefined ? enumerated : union(enumerated, all);
+  return lazyUnion === undefined ? enumerated : union(enumerated, lazyUnion);
 }
 
 /** @throws {TlaError} when the set is infinite */
@@ -529,8 +530,8 @@ function finitenessOf(set: AnySet): boolean | undefined {
 
 /** Whether a set that is built from all elements of these sets is finite. */
 function finitenessOfAll(sets: readonly AnySet[]): boolean | undefined {
-  const all = sets.map(finitenessOf);
-  return all.includes(undefined) ? undefined : !all.includes(false);
+  const finiteness = sets.map(finitenessOf);
+  return finiteness.includes(undefined) ? undefined : !finiteness.includes(false);
 }
 
 /** @throws {TlaError} if that is not known */

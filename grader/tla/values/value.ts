@@ -29,7 +29,7 @@ export class SetValue {
   /** Sorted by `compare`, without duplicates. */
   declare readonly items: readonly Value[];
   /** The sum of the items' hashes; 0 until computed. */
-  declare private sum: number;
+  declare private hashSum: number;
   declare id: number;
   declare internerId: number;
   /** Caches the result of `domainOf`. */
@@ -37,15 +37,16 @@ export class SetValue {
 
   constructor(items: readonly Value[]) {
     this.items = items;
-    this.sum = 0;
+    this.hashSum = 0;
     this.id = -1;
     this.internerId = 0;
     this.asDomain = undefined;
   }
 
   hash(): number {
-    if (this.sum === 0) for (const item of this.items) this.sum = (this.sum + hash(item)) | 0;
-    return mix(this.sum + Math.imul(this.items.length + 1, 0x9e3779b1));
+    if (this.hashSum === 0)
+      for (const item of this.items) this.hashSum = (this.hashSum + hash(item)) | 0;
+    return mix(this.hashSum + Math.imul(this.items.length + 1, 0x9e3779b1));
   }
 
   format(): string {
@@ -61,9 +62,9 @@ export class SetValue {
     if (typeof value === 'number' || value.constructor === StringValue) {
       // Model values sort first and all other items have one type, so checking the last is enough.
       const last = items[length - 1] as Value;
-      const isAlike =
+      const isSameKind =
         typeof value === 'number' ? typeof last === 'number' : last.constructor === StringValue;
-      return !isAlike && kindMismatch(value, last);
+      return !isSameKind && kindMismatch(value, last);
     }
     for (let i = 0; i < length; i++) if (equal(items[i] as Value, value)) return true;
     return false;
@@ -166,12 +167,12 @@ export function setOf(items: Value[]): SetValue {
       sorted = compare(items[i - 1] as Value, items[i] as Value) < 0;
     if (!sorted) {
       items.sort(compare);
-      let kept = 1;
+      let uniqueCount = 1;
       for (let i = 1; i < length; i++) {
         const item = items[i] as Value;
-        if (compare(items[kept - 1] as Value, item) !== 0) items[kept++] = item;
+        if (compare(items[uniqueCount - 1] as Value, item) !== 0) items[uniqueCount++] = item;
       }
-      items.length = kept;
+      items.length = uniqueCount;
     }
   }
   return new SetValue(items);
@@ -199,15 +200,20 @@ export class Domain {
     this.size = keys.length;
     const [first] = keys;
     const last = keys.at(-1);
-    const integers = typeof first === 'number' && typeof last === 'number';
-    this.low = keys.length === 0 ? 1 : integers && last - first === keys.length - 1 ? first : NaN;
+    const hasIntegerKeys = typeof first === 'number' && typeof last === 'number';
+    this.low =
+      keys.length === 0 ? 1 : hasIntegerKeys && last - first === keys.length - 1 ? first : NaN;
     this.isInterval = !Number.isNaN(this.low);
     this.isRecord = keys.length > 0 && keys.every((key) => key instanceof StringValue);
     this.#set = set;
-    const atoms = keys.every((key) => !isSet(key) && !isFunction(key));
-    if (atoms && keys.length <= SCAN_KEYS_MAX && keys.every((key) => typeof key === 'object'))
+    const hasAtomicKeys = keys.every((key) => !isSet(key) && !isFunction(key));
+    if (
+      hasAtomicKeys &&
+      keys.length <= SCAN_KEYS_MAX &&
+      keys.every((key) => typeof key === 'object')
+    )
       this.#names = keys;
-    else if (!this.isInterval && atoms) {
+    else if (!this.isInterval && hasAtomicKeys) {
       this.#positions = new Map();
       for (let i = 0; i < keys.length; i++) this.#positions.set(keys[i] as Value, i);
     }
@@ -257,13 +263,13 @@ export class Domain {
   }
 }
 
-const sequences: Domain[] = [];
+const sequenceDomains: Domain[] = [];
 
 /** `1..length` */
 export function sequenceDomain(length: number): Domain {
-  for (let n = sequences.length; n <= length; n++)
-    sequences.push(new Domain(Array.from({ length: n }, (_, i) => i + 1)));
-  return sequences[length] as Domain;
+  for (let n = sequenceDomains.length; n <= length; n++)
+    sequenceDomains.push(new Domain(Array.from({ length: n }, (_, i) => i + 1)));
+  return sequenceDomains[length] as Domain;
 }
 
 export function domainOf(set: SetValue): Domain {
@@ -296,24 +302,25 @@ export class FunctionValue {
   declare readonly domain: Domain;
   declare readonly values: readonly Value[];
   /** The sum of the hashes of its key-value pairs; 0 until computed. */
-  declare private sum: number;
+  declare private hashSum: number;
   declare id: number;
   declare internerId: number;
 
   constructor(domain: Domain, values: readonly Value[]) {
     this.domain = domain;
     this.values = values;
-    this.sum = 0;
+    this.hashSum = 0;
     this.id = -1;
     this.internerId = 0;
   }
 
   hash(): number {
-    if (this.sum === 0)
+    if (this.hashSum === 0)
       for (let i = 0; i < this.values.length; i++)
-        this.sum =
-          (this.sum + mix((this.domain.hashes[i] as number) + hash(this.values[i] as Value))) | 0;
-    return mix(this.sum + Math.imul(this.values.length + 1, 0x27d4eb2f));
+        this.hashSum =
+          (this.hashSum + mix((this.domain.hashes[i] as number) + hash(this.values[i] as Value))) |
+          0;
+    return mix(this.hashSum + Math.imul(this.values.length + 1, 0x27d4eb2f));
   }
 
   format(): string {
@@ -341,23 +348,23 @@ export class LazyFunction {
   readonly set: AnySet;
   id = -1;
   internerId = 0;
-  readonly #rule: (argument: Value) => Value;
+  readonly #body: (argument: Value) => Value;
   readonly #cache: ValueMap<Value> | undefined;
   #enumerated: FunctionValue | undefined;
 
   /** Recursive functions set `memoize`, because they need their results repeatedly. */
-  constructor(set: AnySet, rule: (argument: Value) => Value, { memoize }: { memoize: boolean }) {
+  constructor(set: AnySet, body: (argument: Value) => Value, { memoize }: { memoize: boolean }) {
     this.set = set;
-    this.#rule = rule;
+    this.#body = body;
     this.#cache = memoize ? new ValueMap() : undefined;
   }
 
   /** The argument must be in the domain. */
   apply(argument: Value): Value {
-    if (this.#cache === undefined) return this.#rule(argument);
+    if (this.#cache === undefined) return this.#body(argument);
     let value = this.#cache.get(argument);
     if (value === undefined) {
-      value = this.#rule(argument);
+      value = this.#body(argument);
       this.#cache.set(argument, value);
     }
     return value;
@@ -451,10 +458,10 @@ function equalObjects(a: Extract<Value, object>, b: Extract<Value, object>): boo
     return equalItems((a as SetValue).items, (b as SetValue).items);
   if (kind === ModelValue && (a as ModelValue).type === '') return false;
   if (other === ModelValue && (b as ModelValue).type === '') return false;
-  return equalOthers(a, b);
+  return equalSlow(a, b);
 }
 
-function equalOthers(a: Value, b: Value): boolean {
+function equalSlow(a: Value, b: Value): boolean {
   if (a instanceof ModelValue && b instanceof ModelValue && a.type === b.type) return false;
   if (a instanceof FunctionValue || a instanceof LazyFunction) {
     if (b instanceof FunctionValue || b instanceof LazyFunction)
@@ -491,18 +498,18 @@ function equalItems(a: readonly Value[], b: readonly Value[]): boolean {
  */
 export function compare(a: Value, b: Value): number {
   if (typeof a === 'object' && typeof b === 'object') return a === b ? 0 : compareObjects(a, b);
-  return typeof a === 'number' && typeof b === 'number' ? a - b : compareOthers(a, b);
+  return typeof a === 'number' && typeof b === 'number' ? a - b : compareSlow(a, b);
 }
 
 /** `a` and `b` must be distinct objects. */
 function compareObjects(a: Extract<Value, object>, b: Extract<Value, object>): number {
   const kind = a.constructor;
-  if (kind !== b.constructor) return compareOthers(a, b);
+  if (kind !== b.constructor) return compareSlow(a, b);
   if (kind === FunctionValue) return compareFunctions(a as FunctionValue, b as FunctionValue);
   if (kind === SetValue) return compareItems((a as SetValue).items, (b as SetValue).items);
   if (kind === StringValue) return compareStrings(a as StringValue, b as StringValue);
   if (kind === ModelValue) return compareModelValues(a as ModelValue, b as ModelValue);
-  return compareOthers(a, b);
+  return compareSlow(a, b);
 }
 
 function compareStrings(a: StringValue, b: StringValue): number {
@@ -514,7 +521,7 @@ function compareModelValues(a: ModelValue, b: ModelValue): number {
   return a.prefix - b.prefix || (a.name < b.name ? -1 : 1);
 }
 
-function compareOthers(a: Value, b: Value): number {
+function compareSlow(a: Value, b: Value): number {
   if (a instanceof ModelValue) return kindMismatch(a, b) ? 0 : -1;
   if (b instanceof ModelValue) return kindMismatch(a, b) ? 0 : 1;
   if (typeof a === 'boolean' && typeof b === 'boolean') return Number(a) - Number(b);
@@ -552,11 +559,11 @@ function compareItems(a: readonly Value[], b: readonly Value[]): number {
 /** A map whose keys are compared by TLA+ equality. */
 export class ValueMap<Item> {
   readonly #atoms = new Map<Value, Item>();
-  readonly #others = new Map<number, [Value, Item][]>();
+  readonly #buckets = new Map<number, [Value, Item][]>();
 
   get(key: Value): Item | undefined {
     if (!isSet(key) && !isFunction(key)) return this.#atoms.get(key);
-    return this.#others.get(key.hash())?.find(([known]) => equal(known, key))?.[1];
+    return this.#buckets.get(key.hash())?.find(([storedKey]) => equal(storedKey, key))?.[1];
   }
 
   set(key: Value, item: Item): void {
@@ -564,8 +571,8 @@ export class ValueMap<Item> {
       this.#atoms.set(key, item);
       return;
     }
-    const bucket = this.#others.get(key.hash());
-    if (bucket === undefined) this.#others.set(key.hash(), [[key, item]]);
+    const bucket = this.#buckets.get(key.hash());
+    if (bucket === undefined) this.#buckets.set(key.hash(), [[key, item]]);
     else bucket.push([key, item]);
   }
 }

@@ -41,9 +41,9 @@ export function createSpeculator({
 export function runHelper(setup: HelperSetup, send: (result: SpeculationResult) => void): void {
   const queue = new WorkQueue(setup.workers, setup.queue);
   const speculator = createSpeculator(setup);
-  queue.join();
+  queue.registerHelper();
   for (;;) {
-    queue.awaitOffer();
+    queue.awaitWork();
     const slice = queue.claim(speculator.sizer.statesMax);
     if (slice === undefined) continue;
     const result = speculator.speculate(slice);

@@ -73,16 +73,16 @@ function eagerHelper(setup: HelperSetup): HelperThread {
 /** Delays its first slice of a level, so that the main thread speculates on the others. */
 function slowHelper(setup: HelperSetup): HelperThread {
   const { receive, end } = eagerHelper(setup);
-  let held: ReturnType<typeof receive>;
+  let delayedResult: ReturnType<typeof receive>;
   let polls = 0;
   return {
     receive() {
       new WorkQueue(setup.workers, setup.queue).notifySent();
-      if (held === undefined) [held, polls] = [receive(), 0];
+      if (delayedResult === undefined) [delayedResult, polls] = [receive(), 0];
       if (++polls < 50) return undefined;
-      const due = held;
-      held = undefined;
-      return due;
+      const result = delayedResult;
+      delayedResult = undefined;
+      return result;
     },
     end,
   };
@@ -162,9 +162,9 @@ it('rejects an invalid number of workers', () => {
 function checkOnThreads(model: ModelSources, options: CheckOptions & { workers: number }) {
   const start = (setup: HelperSetup): HelperThread => {
     const queue = new WorkQueue(setup.workers, setup.queue);
-    const before = queue.joined;
+    const initialHelperCount = queue.helperCount;
     const helper = startThread(setup);
-    while (queue.joined === before) {
+    while (queue.helperCount === initialHelperCount) {
       expect(helper.receive()).toBeUndefined();
       queue.awaitMessage(0, 10);
     }

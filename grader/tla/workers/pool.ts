@@ -18,7 +18,7 @@ import { SLICE_STATES_MAX, type Slice, WorkQueue } from './work-queue.ts';
 /** A level with fewer states is not worth waking a thread. */
 const LEVEL_STATES_MIN = 32;
 /** How far speculation may run ahead of the search, per worker. */
-const AHEAD_STATES = 4 * SLICE_STATES_MAX;
+const LOOKAHEAD_STATES = 4 * SLICE_STATES_MAX;
 /** After this long the search does a helper's work itself, so it never depends on a helper. */
 const HELPER_TIMEOUT_MS = 250;
 
@@ -41,13 +41,13 @@ export class ExpansionPool implements ExpansionSource {
   /** The logs that await replay, by their first state. */
   readonly #pendingLogs = new Map<number, Int32Array>();
   /** The main thread's next slice. It is claimed early, so the logs before it are ready in time. */
-  #reserved: Slice | undefined;
+  #reservedSlice: Slice | undefined;
   /** The end of the slice that the main thread is expanding. */
-  #ownEnd = -1;
-  /** The last level that was offered. */
+  #mainSliceEnd = -1;
+  /** The last level that was published. */
   #level = 0;
   /** Whether the search has stopped waiting for the log that it needs. */
-  #isOverdue = false;
+  #hasHelperTimedOut = false;
 
   /** @param search its evaluator must use shared values */
   constructor(search: Search, { workers, texts, start }: ExpansionPoolOptions) {
@@ -59,7 +59,7 @@ export class ExpansionPool implements ExpansionSource {
     this.#queue = new WorkQueue(workers);
     this.#speculator = new Speculator(search.expander, stateSpace);
     this.#replayer = new LogReplayer(search);
-    const shared = { queue: this.#queue.cells, values, stateSpace: stateSpace.memory };
+    const shared = { queue: this.#queue.counters, values, stateSpace: stateSpace.memory };
     const setup = { ...shared, texts, isTemporal, workers, seed, environment: { ...environment } };
     try {
       while (this.#helpers.length < workers - 1) this.#helpers.push(start(setup));
@@ -69,10 +69,10 @@ export class ExpansionPool implements ExpansionSource {
   }
 
   tryExpand(index: number): boolean {
-    if (index < this.#ownEnd) return false;
-    if (index === this.#ownEnd) this.#speculator.sizer.end();
+    if (index < this.#mainSliceEnd) return false;
+    if (index === this.#mainSliceEnd) this.#speculator.sizer.end();
     if (!this.#replayer.hasMore) {
-      const entries = this.#offer(index) ? this.#awaitLog(index) : undefined;
+      const entries = this.#publishWork(index) ? this.#awaitLog(index) : undefined;
       if (entries === undefined) return false;
       this.#replayer.open(entries);
     }
@@ -81,9 +81,10 @@ export class ExpansionPool implements ExpansionSource {
   }
 
   /** Notes for a user who asked for several workers. */
-  notesFor(found: Finding | Limit | undefined): string[] {
+  notesFor(stopReason: Finding | Limit | undefined): string[] {
     const reason = this.#abortReason;
-    const isExpected = reason === undefined || (reason === REACHED_FAILURE && found !== undefined);
+    const isExpected =
+      reason === undefined || (reason === REACHED_FAILURE && stopReason !== undefined);
     return isExpected ? [] : [`one worker went on alone, as ${reason}`];
   }
 
@@ -94,8 +95,8 @@ export class ExpansionPool implements ExpansionSource {
     for (const helper of this.#helpers.splice(0)) helper.end();
   }
 
-  /** Offers more of the level to the helpers, and returns whether the pool handles this state. */
-  #offer(index: number): boolean {
+  /** Publishes more of the level to the helpers. Returns whether the pool handles this state. */
+  #publishWork(index: number): boolean {
     if (this.#abortReason !== undefined) return false;
     const { stats } = this.#search.evaluator;
     const { levelEnd } = this.#search.stateSpace;
@@ -105,8 +106,8 @@ export class ExpansionPool implements ExpansionSource {
       this.#pendingLogs.clear();
       this.#queue.beginLevel(stats.level, index);
     }
-    stats.workers = 1 + this.#queue.joined;
-    this.#queue.offerUpTo(Math.min(levelEnd, index + AHEAD_STATES * this.#workers));
+    stats.workers = 1 + this.#queue.helperCount;
+    this.#queue.publishUpTo(Math.min(levelEnd, index + LOOKAHEAD_STATES * this.#workers));
     return true;
   }
 
@@ -118,24 +119,24 @@ export class ExpansionPool implements ExpansionSource {
     const queue = this.#queue;
     const { sizer } = this.#speculator;
     do {
-      const { sent } = queue;
+      const { messageCount } = queue;
       this.#receive();
       if (this.#abortReason !== undefined) return undefined;
       const entries = this.#pendingLogs.get(index);
       if (this.#pendingLogs.delete(index)) {
-        this.#isOverdue = false;
+        this.#hasHelperTimedOut = false;
         return entries;
       }
-      const slice = this.#reserved ?? queue.claim(sizer.statesMax);
-      this.#reserved = queue.claim(sizer.statesMax);
+      const slice = this.#reservedSlice ?? queue.claim(sizer.statesMax);
+      this.#reservedSlice = queue.claim(sizer.statesMax);
       if (slice?.from === index) {
-        this.#ownEnd = slice.to;
+        this.#mainSliceEnd = slice.to;
         sizer.begin(slice);
         return undefined;
       }
-      if (slice !== undefined) this.#accept(this.#speculator.speculate(slice));
-      else if (this.#isOverdue || !queue.awaitMessage(sent, HELPER_TIMEOUT_MS)) {
-        this.#isOverdue = true;
+      if (slice !== undefined) this.#handleResult(this.#speculator.speculate(slice));
+      else if (this.#hasHelperTimedOut || !queue.awaitMessage(messageCount, HELPER_TIMEOUT_MS)) {
+        this.#hasHelperTimedOut = true;
         return undefined;
       }
     } while (!this.#search.evaluator.stats.isTimedOut);
@@ -144,10 +145,11 @@ export class ExpansionPool implements ExpansionSource {
 
   #receive(): void {
     for (const helper of this.#helpers)
-      for (let result = helper.receive(); result; result = helper.receive()) this.#accept(result);
+      for (let result = helper.receive(); result; result = helper.receive())
+        this.#handleResult(result);
   }
 
-  #accept(result: SpeculationResult): void {
+  #handleResult(result: SpeculationResult): void {
     if (result.kind === 'log') this.#pendingLogs.set(result.slice.from, result.entries);
     else if (this.#abortReason === undefined) this.#fallBackToOneThread(result.reason);
   }

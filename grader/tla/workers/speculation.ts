@@ -22,12 +22,12 @@ export type SpeculationResult =
 // A non-negative tag is the index of an action: a successor, followed by its multiplicity.
 /** A new state, followed by its key and, if that is not the state itself, by the state. */
 const ADD = -1;
-/** An edge, followed by a state index, or by `LOCAL` plus the number of an `ADD` in this log. */
+/** An edge, followed by a state index, or by `LOCAL_BASE` plus the index of an `ADD` here. */
 const EDGE = -2;
 /** The end of a state, followed by the number of intermediate states that were only counted. */
 const DONE = -3;
 /** Greater than any state index. */
-const LOCAL = 2 ** 30;
+const LOCAL_BASE = 2 ** 30;
 
 const ENTRIES_MAX = 1 << 24;
 const TOO_MANY_SUCCESSORS = 'some states have too many successors to be handed over';
@@ -85,18 +85,21 @@ export class Speculator implements SuccessorSink {
 
   find(key: Int32Array): number {
     const hash = hashOf(key, key.length);
-    const own = this.#localKeys.find(key, key.length, hash);
-    return own >= 0 ? LOCAL + own : this.#stateSpace.keys.find(key, key.length, hash);
+    const localIndex = this.#localKeys.find(key, key.length, hash);
+    return localIndex >= 0
+      ? LOCAL_BASE + localIndex
+      : this.#stateSpace.keys.find(key, key.length, hash);
   }
 
   add(key: Int32Array, state: Int32Array): number {
     const entries = this.#reserve(1 + key.length + state.length);
-    let at = this.#length;
-    entries[at++] = ADD;
-    for (let i = 0; i < key.length; i++) entries[at++] = key[i] as number;
-    if (key !== state) for (let i = 0; i < state.length; i++) entries[at++] = state[i] as number;
-    this.#length = at;
-    return LOCAL + this.#localKeys.add(key, key.length);
+    let offset = this.#length;
+    entries[offset++] = ADD;
+    for (let i = 0; i < key.length; i++) entries[offset++] = key[i] as number;
+    if (key !== state)
+      for (let i = 0; i < state.length; i++) entries[offset++] = state[i] as number;
+    this.#length = offset;
+    return LOCAL_BASE + this.#localKeys.add(key, key.length);
   }
 
   addEdge(index: number): void {
@@ -108,21 +111,21 @@ export class Speculator implements SuccessorSink {
     throw new SpeculationAborted(REACHED_FAILURE);
   }
 
-  #write(kind: number, number: number): void {
-    if (number !== (number | 0)) throw new SpeculationAborted(TOO_MANY_SUCCESSORS);
+  #write(kind: number, operand: number): void {
+    if (operand !== (operand | 0)) throw new SpeculationAborted(TOO_MANY_SUCCESSORS);
     const entries = this.#reserve(2);
     entries[this.#length++] = kind;
-    entries[this.#length++] = number;
+    entries[this.#length++] = operand;
   }
 
   #reserve(count: number): Int32Array {
     const length = this.#length + count;
     if (length <= this.#entries.length) return this.#entries;
     if (length > ENTRIES_MAX) throw new SpeculationAborted(TOO_MANY_SUCCESSORS);
-    const longer = new Int32Array(length * 2);
-    longer.set(this.#entries);
-    this.#entries = longer;
-    return longer;
+    const resized = new Int32Array(length * 2);
+    resized.set(this.#entries);
+    this.#entries = resized;
+    return resized;
   }
 }
 
@@ -133,9 +136,9 @@ export class LogReplayer {
   readonly #key: Int32Array;
   readonly #state: Int32Array;
   #entries: Int32Array = new Int32Array();
-  #at = 0;
+  #offset = 0;
   /** For each `ADD` so far, the index of its state. */
-  #added: number[] = [];
+  #addedIndexes: number[] = [];
 
   constructor(
     search: SuccessorSink & { readonly evaluator: Evaluator; readonly stateSpace: StateSpace },
@@ -148,13 +151,13 @@ export class LogReplayer {
   }
 
   get hasMore(): boolean {
-    return this.#at < this.#entries.length;
+    return this.#offset < this.#entries.length;
   }
 
   open(entries: Int32Array): void {
     this.#entries = entries;
-    this.#at = 0;
-    this.#added = [];
+    this.#offset = 0;
+    this.#addedIndexes = [];
   }
 
   replayState(): void {
@@ -163,22 +166,28 @@ export class LogReplayer {
     const key = this.#key;
     const state = this.#state;
     const { actions } = this.#evaluator.program;
-    let at = this.#at;
-    for (let kind = entries[at++] as number; kind !== DONE; kind = entries[at++] as number) {
-      if (kind >= 0) sink.count(actions[kind] as Action, entries[at++] as number);
+    let offset = this.#offset;
+    for (
+      let kind = entries[offset++] as number;
+      kind !== DONE;
+      kind = entries[offset++] as number
+    ) {
+      if (kind >= 0) sink.count(actions[kind] as Action, entries[offset++] as number);
       else if (kind === EDGE) {
-        const index = entries[at++] as number;
-        sink.addEdge(index < LOCAL ? index : (this.#added[index - LOCAL] as number));
+        const index = entries[offset++] as number;
+        sink.addEdge(
+          index < LOCAL_BASE ? index : (this.#addedIndexes[index - LOCAL_BASE] as number),
+        );
       } else {
-        for (let i = 0; i < key.length; i++) key[i] = entries[at++] as number;
+        for (let i = 0; i < key.length; i++) key[i] = entries[offset++] as number;
         if (key !== state)
-          for (let i = 0; i < state.length; i++) state[i] = entries[at++] as number;
+          for (let i = 0; i < state.length; i++) state[i] = entries[offset++] as number;
         // An earlier log may have added the same state.
-        const known = sink.find(key);
-        this.#added.push(known >= 0 ? known : sink.add(key, state));
+        const existingIndex = sink.find(key);
+        this.#addedIndexes.push(existingIndex >= 0 ? existingIndex : sink.add(key, state));
       }
     }
-    this.#evaluator.countIntermediate(entries[at++] as number);
-    this.#at = at;
+    this.#evaluator.countIntermediate(entries[offset++] as number);
+    this.#offset = offset;
   }
 }

@@ -13,7 +13,7 @@ export interface HelperThread {
 }
 
 /** The bootstrap is inline, so that even a failure to load the helper's module is reported. */
-const PROGRAM = `
+const BOOTSTRAP_SOURCE = `
 const { program, setup, port } = require('node:worker_threads').workerData;
 import(program)
   .then(({ runHelper }) => runHelper(setup, (result) => port.postMessage(result)))
@@ -21,27 +21,27 @@ import(program)
 `;
 
 /** Worker threads run the built JavaScript, even when this thread runs TypeScript sources. */
-function compiledHelper(): string {
+function helperModuleUrl(): string {
   const url = pathToFileURL(createRequire(import.meta.url).resolve('faultlab/tla'));
   const folder = url.href.endsWith('.ts') ? '../../dist/grader/tla' : '.';
   return new URL(`${folder}/workers/helper.js`, url).href;
 }
 
 export function startThread(setup: HelperSetup): HelperThread {
-  const { port1: ours, port2: port } = new MessageChannel();
-  const worker = new Worker(PROGRAM, {
+  const { port1: mainPort, port2: port } = new MessageChannel();
+  const worker = new Worker(BOOTSTRAP_SOURCE, {
     eval: true,
     execArgv: [],
-    workerData: { program: compiledHelper(), setup, port },
+    workerData: { program: helperModuleUrl(), setup, port },
     transferList: [port],
     resourceLimits: { stackSizeMb: STACK_MB },
   });
   // The event arrives only after the check, in which other threads did the dead thread's work.
   worker.on('error', () => {});
   return {
-    receive: () => receiveMessageOnPort(ours)?.message,
+    receive: () => receiveMessageOnPort(mainPort)?.message,
     end() {
-      ours.close();
+      mainPort.close();
       void worker.terminate();
     },
   };

@@ -9,71 +9,71 @@ export interface Slice {
 
 /** The first unclaimed state. */
 const NEXT = 0;
-/** The first state that has not been offered. */
+/** The first state that has not been published. */
 const END = 1;
 const LEVEL = 2;
 /** How many messages the helpers have sent. */
-const SENT = 3;
+const MESSAGE_COUNT = 3;
 /** The number of helpers that have started. */
-const JOINED = 4;
+const HELPER_COUNT = 4;
 
 export class WorkQueue {
-  readonly cells: Int32Array;
+  readonly counters: Int32Array;
   readonly #workers: number;
 
-  constructor(workers: number, cells: Int32Array = new Int32Array(new SharedArrayBuffer(20))) {
+  constructor(workers: number, counters: Int32Array = new Int32Array(new SharedArrayBuffer(20))) {
     this.#workers = workers;
-    this.cells = cells;
+    this.counters = counters;
   }
 
-  /** Call this only when all offered states have been claimed. */
+  /** Call this only when all published states have been claimed. */
   beginLevel(level: number, from: number): void {
-    Atomics.store(this.cells, NEXT, from);
-    Atomics.store(this.cells, LEVEL, level);
+    Atomics.store(this.counters, NEXT, from);
+    Atomics.store(this.counters, LEVEL, level);
   }
 
-  offerUpTo(end: number): void {
-    if (Atomics.exchange(this.cells, END, end) !== end) Atomics.notify(this.cells, END);
+  publishUpTo(end: number): void {
+    if (Atomics.exchange(this.counters, END, end) !== end) Atomics.notify(this.counters, END);
   }
 
   /** Slices get smaller towards the end of a level, so that all threads finish it together. */
   claim(statesMax: number): Slice | undefined {
-    const { cells } = this;
+    const { counters } = this;
     for (;;) {
-      const from = Atomics.load(cells, NEXT);
-      const left = Atomics.load(cells, END) - from;
-      if (left <= 0) return undefined;
-      const level = Atomics.load(cells, LEVEL);
-      const to = from + Math.min(statesMax, Math.ceil(left / (2 * this.#workers)));
-      if (Atomics.compareExchange(cells, NEXT, from, to) === from) return { from, to, level };
+      const from = Atomics.load(counters, NEXT);
+      const remaining = Atomics.load(counters, END) - from;
+      if (remaining <= 0) return undefined;
+      const level = Atomics.load(counters, LEVEL);
+      const to = from + Math.min(statesMax, Math.ceil(remaining / (2 * this.#workers)));
+      if (Atomics.compareExchange(counters, NEXT, from, to) === from) return { from, to, level };
     }
   }
 
-  awaitOffer(): void {
-    const end = Atomics.load(this.cells, END);
-    if (Atomics.load(this.cells, NEXT) >= end) Atomics.wait(this.cells, END, end);
+  awaitWork(): void {
+    const end = Atomics.load(this.counters, END);
+    if (Atomics.load(this.counters, NEXT) >= end) Atomics.wait(this.counters, END, end);
   }
 
-  get sent(): number {
-    return Atomics.load(this.cells, SENT);
+  get messageCount(): number {
+    return Atomics.load(this.counters, MESSAGE_COUNT);
   }
 
   notifySent(): void {
-    Atomics.add(this.cells, SENT, 1);
-    Atomics.notify(this.cells, SENT);
+    Atomics.add(this.counters, MESSAGE_COUNT, 1);
+    Atomics.notify(this.counters, MESSAGE_COUNT);
   }
 
-  /** @returns whether more than `sent` messages were sent in time */
-  awaitMessage(sent: number, timeoutMs: number): boolean {
-    return Atomics.wait(this.cells, SENT, sent, timeoutMs) !== 'timed-out';
+  /** @returns whether more than `messageCount` messages were sent in time */
+  awaitMessage(messageCount: number, timeoutMs: number): boolean {
+    return Atomics.wait(this.counters, MESSAGE_COUNT, messageCount, timeoutMs) !== 'timed-out';
   }
 
-  get joined(): number {
-    return Atomics.load(this.cells, JOINED);
+  get helperCount(): number {
+    return Atomics.load(this.counters, HELPER_COUNT);
   }
 
-  join(): void {
-    Atomics.add(this.cells, JOINED, 1);
+  registerHelper(): void {
+    Atomics.add(this.counters, HELPER_COUNT, 1);
   }
 }
 

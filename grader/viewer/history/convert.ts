@@ -3,9 +3,9 @@
 import type { CheckRequest } from '../../checkers/check-request.ts';
 import type { Annotation } from '../../checkers/formats/recording.ts';
 import { type History, knownOutput, locationOf, type Operation } from '../../checkers/history.ts';
-import type { Evidence, Judgement } from '../../checkers/judgement.ts';
 import { addTo } from '../../checkers/lists.ts';
 import type { Model } from '../../checkers/model.ts';
+import type { CheckerResult, Evidence } from '../../checkers/result.ts';
 import {
   describeTransactionResult,
   formatMicroOperation,
@@ -25,7 +25,7 @@ const STATE_CHARS_MAX = 400;
 export interface HistoryPageOptions {
   readonly title: string;
   readonly request: CheckRequest;
-  readonly judgement: Judgement<Evidence>;
+  readonly judgement: CheckerResult<Evidence>;
   readonly annotations: readonly Annotation[];
 }
 
@@ -41,28 +41,28 @@ export function historyPageData(options: HistoryPageOptions): HistoryPageData {
   return { title, verdict, summary, ...content };
 }
 
-function commonSource({ request: { history, claim }, annotations }: HistoryPageOptions) {
+function commonTimelineOptions({ request: { history, spec }, annotations }: HistoryPageOptions) {
   let indices: Map<Operation, number> | undefined;
   const locate = (operation: Operation) => {
     if (operation.line !== undefined) return `line ${operation.line}`;
     indices ??= new Map(history.map((entry, i) => [entry, i]));
     return locationOf(history, indices.get(operation)!);
   };
-  return { annotations, locate, showTime: claim.showTime ?? String, operationsMax: OPERATIONS_MAX };
+  return { annotations, locate, showTime: spec.showTime ?? String, operationsMax: OPERATIONS_MAX };
 }
 
 function convertObjectHistory(
   request: Exclude<CheckRequest, { type: 'transactions' }>,
   options: HistoryPageOptions,
 ): PageContent {
-  const { grounds, lines } = options.judgement;
-  const model = request.type === 'objects' ? request.claim.model : undefined;
-  const describer = request.type === 'objects' ? request.claim.model : request.workload;
-  const isSequential = request.type === 'objects' && request.claim.consistency === 'sequential';
+  const { evidence, lines } = options.judgement;
+  const model = request.type === 'objects' ? request.spec.model : undefined;
+  const formatter = request.type === 'objects' ? request.spec.model : request.workload;
+  const isSequential = request.type === 'objects' && request.spec.consistency === 'sequential';
   const byKey = new Map<string, Operation[]>();
   for (const operation of request.history)
-    addTo(byKey, isSequential ? '' : (describer.key?.(operation.input) ?? ''), operation);
-  const contradiction = grounds.type === 'contradiction' ? grounds : undefined;
+    addTo(byKey, isSequential ? '' : (formatter.key?.(operation.input) ?? ''), operation);
+  const contradiction = evidence.type === 'contradiction' ? evidence : undefined;
   const highlights: Highlights = new Map(
     contradiction?.operations.map((operation) => [
       operation,
@@ -70,22 +70,24 @@ function convertObjectHistory(
     ]),
   );
   const keys = contradiction ? [contradiction.key] : [...byKey.keys()].slice(0, KEYS_MAX);
-  const source = { ...commonSource(options), highlights };
+  const source = { ...commonTimelineOptions(options), highlights };
   const timelines = keys.map((key) => {
     const [timeline, indices] = timelineOf({
       ...source,
       key,
       operations: byKey.get(key) ?? [],
-      describe: (operation) => describer.describe(operation.input, knownOutput(operation)),
+      describe: (operation) => formatter.describe(operation.input, knownOutput(operation)),
     });
     const order =
-      grounds.type === 'order' ? grounds.orders?.get(key) : contradiction?.longestOrder?.();
+      evidence.type === 'order' ? evidence.orders?.get(key) : contradiction?.longestOrder?.();
     if (model === undefined || order === undefined) return timeline;
     const type = contradiction ? 'longest' : isSequential ? 'sequential' : 'linearization';
     return { ...timeline, order: { ...replay(model, order, indices), type } } as const;
   });
-  const legalIf = contradiction?.legalIf ? [`It would be ${contradiction.legalIf}.`] : [];
-  const explanation = contradiction ? [contradiction.sentence, ...legalIf] : [lines.join(' ')];
+  const weakerModelNote = contradiction?.legalIf ? [`It would be ${contradiction.legalIf}.`] : [];
+  const explanation = contradiction
+    ? [contradiction.sentence, ...weakerModelNote]
+    : [lines.join(' ')];
   return { explanation, timelines, keyCount: byKey.size };
 }
 
@@ -102,15 +104,15 @@ function replay(
   let state = model.initial;
   for (const [i, entry] of order.entries()) {
     const key = model.key?.(entry.input);
-    const before = states.has(key) ? states.get(key) : model.initial;
-    state = model.step(before, entry.input, knownOutput(entry));
+    const previousState = states.has(key) ? states.get(key) : model.initial;
+    state = model.step(previousState, entry.input, knownOutput(entry));
     states.set(key, state);
     const operation = indices.get(entry);
     if (operation === undefined) continue;
     steps.push({
       operation,
       position: i + 1,
-      stateBefore: describe(before),
+      stateBefore: describe(previousState),
       stateAfter: describe(state),
     });
   }
@@ -121,19 +123,19 @@ function convertTransactionHistory(
   { history }: Extract<CheckRequest, { type: 'transactions' }>,
   options: HistoryPageOptions,
 ): PageContent {
-  const { grounds } = options.judgement;
-  const result = grounds.type === 'isolation' ? grounds.result : undefined;
+  const { evidence } = options.judgement;
+  const result = evidence.type === 'isolation' ? evidence.result : undefined;
   const [anomaly] = result?.anomalies ?? [];
-  const involved =
-    grounds.type === 'weak' ? grounds.result.involved : (anomaly?.transactions ?? []);
-  const name = (t: number) => `T${involved.indexOf(t) + 1}`;
+  const transactionIds =
+    evidence.type === 'weak' ? evidence.result.involved : (anomaly?.transactions ?? []);
+  const nameOf = (t: number) => `T${transactionIds.indexOf(t) + 1}`;
   const stepsOf = (operation: Operation) =>
     microOperationsOf(operation as (typeof history)[number]).map(formatMicroOperation);
   const highlights: Highlights = new Map(
-    involved.map((t) => [history[t]!, { role: 'culprit', name: anomaly && name(t) }]),
+    transactionIds.map((t) => [history[t]!, { role: 'culprit', name: anomaly && nameOf(t) }]),
   );
   const [timeline, indices] = timelineOf({
-    ...commonSource(options),
+    ...commonTimelineOptions(options),
     key: '',
     operations: history,
     highlights,
@@ -141,22 +143,22 @@ function convertTransactionHistory(
   });
   const content = { timelines: [timeline], keyCount: 1 };
   if (result === undefined)
-    return { ...content, explanation: grounds.type === 'weak' ? grounds.result.story : [] };
+    return { ...content, explanation: evidence.type === 'weak' ? evidence.result.story : [] };
   // Below the verdict, the lines that are not indented are those about levels.
   const [, ...levels] = describeTransactionResult(result, { width: Infinity }).filter(
     (line) => !line.startsWith(' '),
   );
   if (anomaly === undefined) return { ...content, explanation: levels };
-  const [ruledOut, ...rest] = levels;
+  const [violatedLevelsLine, ...rest] = levels;
   const { edges, argument, premises } = anomaly;
-  const reasons = argument(name);
+  const reasons = argument(nameOf);
   const explanation = [
-    `${ruledOut} ${meaningOf(anomaly.name)}.`,
-    ...(edges ? (premises?.(name) ?? []) : reasons),
+    `${violatedLevelsLine} ${meaningOf(anomaly.name)}.`,
+    ...(edges ? (premises?.(nameOf) ?? []) : reasons),
     ...rest,
   ];
   const nodes = edges?.map((edge, i) => {
-    const transaction = history[involved[i]!]!;
+    const transaction = history[transactionIds[i]!]!;
     return {
       operation: indices.get(transaction)!,
       steps: stepsOf(transaction),

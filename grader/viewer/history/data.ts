@@ -31,8 +31,8 @@ export interface PageOperation {
   readonly outcome: 'ok' | 'fail' | 'unknown';
   /** Where it is in the file or in the history. */
   readonly location: string;
-  readonly called: string;
-  readonly returned?: string;
+  readonly callTime: string;
+  readonly returnTime?: string;
   /** Columns number the distinct times that are drawn. An unknown outcome has no end. */
   readonly startColumn: number;
   readonly endColumn?: number;

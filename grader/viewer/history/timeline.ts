@@ -23,16 +23,16 @@ export interface TimelineSource {
 /** Returns the timeline, and the index in it of each operation that is drawn. */
 export function timelineOf(source: TimelineSource): [Timeline, ReadonlyMap<Operation, number>] {
   const { key, highlights, showTime } = source;
-  const visible = selectVisibleOperations(source);
-  const annotations = nearbyAnnotations(source.annotations, visible);
+  const visibleOperations = selectVisibleOperations(source);
+  const annotations = nearbyAnnotations(source.annotations, visibleOperations);
   const times = [
-    ...visible.flatMap(({ callAt, returnAt }) => [callAt, returnAt]),
+    ...visibleOperations.flatMap(({ callAt, returnAt }) => [callAt, returnAt]),
     ...annotations.map(({ at }) => at),
   ];
   // Each time has two columns, so that an operation without a duration can end in the second.
-  const sorted = [...new Set(times)].sort((a, b) => a - b);
-  const columns = new Map(sorted.map((time, i) => [time, 2 * i]));
-  const operations = visible.map((operation): PageOperation => {
+  const sortedTimes = [...new Set(times)].sort((a, b) => a - b);
+  const columns = new Map(sortedTimes.map((time, i) => [time, 2 * i]));
+  const operations = visibleOperations.map((operation): PageOperation => {
     const { client, outcome, callAt, returnAt } = operation;
     const endColumn = columns.get(returnAt)! + (returnAt === callAt ? 1 : 0);
     return {
@@ -40,9 +40,9 @@ export function timelineOf(source: TimelineSource): [Timeline, ReadonlyMap<Opera
       outcome,
       text: truncate(source.describe(operation), TEXT_CHARS_MAX),
       location: source.locate(operation),
-      called: showTime(callAt),
+      callTime: showTime(callAt),
       startColumn: columns.get(callAt)!,
-      ...(Number.isFinite(returnAt) ? { returned: showTime(returnAt), endColumn } : {}),
+      ...(Number.isFinite(returnAt) ? { returnTime: showTime(returnAt), endColumn } : {}),
       ...highlights.get(operation),
     };
   });
@@ -52,7 +52,7 @@ export function timelineOf(source: TimelineSource): [Timeline, ReadonlyMap<Opera
     operationCount: source.operations.length,
     annotations: annotations.map(({ at, text }) => ({ column: columns.get(at)!, text })),
   };
-  return [timeline, new Map(visible.map((operation, i) => [operation, i]))];
+  return [timeline, new Map(visibleOperations.map((operation, i) => [operation, i]))];
 }
 
 /** The highlighted operations with their neighbours in time, or else the first ones. */
@@ -61,26 +61,27 @@ function selectVisibleOperations({
   operationsMax,
   highlights,
 }: TimelineSource): History {
-  const all = operations.toSorted(byCall);
-  if (all.length <= operationsMax || highlights.size === 0) return all.slice(0, operationsMax);
+  const sortedOperations = operations.toSorted(byCall);
+  if (sortedOperations.length <= operationsMax || highlights.size === 0)
+    return sortedOperations.slice(0, operationsMax);
   const radius = Math.floor(operationsMax / highlights.size / 2);
-  const isVisible = new Uint8Array(all.length);
-  for (const [i, operation] of all.entries())
+  const isVisible = new Uint8Array(sortedOperations.length);
+  for (const [i, operation] of sortedOperations.entries())
     if (highlights.has(operation)) isVisible.fill(1, Math.max(0, i - radius), i + radius + 1);
-  return all.filter((_, i) => isVisible[i] === 1);
+  return sortedOperations.filter((_, i) => isVisible[i] === 1);
 }
 
 /** The annotations during the operations, and the last before them, which may still apply. */
 function nearbyAnnotations(
   annotations: readonly Annotation[],
-  visible: History,
+  visibleOperations: History,
 ): readonly Annotation[] {
-  const from = visible[0]?.callAt ?? 0;
-  const to = visible.reduce(
+  const from = visibleOperations[0]?.callAt ?? 0;
+  const to = visibleOperations.reduce(
     (last, { callAt, returnAt }) => Math.max(last, Number.isFinite(returnAt) ? returnAt : callAt),
     from,
   );
-  const sorted = annotations.filter(({ at }) => at <= to).sort((a, b) => a.at - b.at);
-  const first = sorted.findLastIndex(({ at }) => at < from);
-  return sorted.slice(Math.max(0, first)).slice(-ANNOTATIONS_MAX);
+  const sortedAnnotations = annotations.filter(({ at }) => at <= to).sort((a, b) => a.at - b.at);
+  const first = sortedAnnotations.findLastIndex(({ at }) => at < from);
+  return sortedAnnotations.slice(Math.max(0, first)).slice(-ANNOTATIONS_MAX);
 }

@@ -4,12 +4,12 @@ import type { DescribedOperation, Finding } from '../../results/report.ts';
 import { collapseRepeats, sanitize } from '../../results/sanitize.ts';
 import { truncate } from '../../text/truncate.ts';
 import type { TraceEvent } from '../../trace/event.ts';
-import { formatAnswer, formatBrief } from '../../trace/format.ts';
-import type { StatePicture } from '../../trace/state-picture.ts';
+import { formatBrief, formatCallOutcome } from '../../trace/format.ts';
+import type { StateDiagram } from '../../trace/state-diagram.ts';
 import { nodesInvolvedIn, nodesMentionedIn } from '../../trace/story.ts';
 import type { PageEvent, PageFinding, PageOperation, RunPageData } from './data.ts';
+import { splitIntoBlocks } from './diagram-blocks.ts';
 import { framesOf, type Violation } from './frames.ts';
-import { blocksOf } from './picture-blocks.ts';
 
 /** Longer strings are truncated to keep the page small. */
 const TEXT_CHARS_MAX = 240;
@@ -18,7 +18,7 @@ export interface RunPageOptions
   extends Pick<RunPageData, 'title' | 'lab' | 'scenario' | 'command'> {
   readonly replay: Replay;
   readonly shrunk?: string;
-  readonly statePicture?: StatePicture | undefined;
+  readonly statePicture?: StateDiagram | undefined;
 }
 
 export function runPageData(options: RunPageOptions): RunPageData {
@@ -29,15 +29,15 @@ export function runPageData(options: RunPageOptions): RunPageData {
   // A node that never booted has no lane.
   const nodes = replay.nodes.filter((node) => activeNodes.has(node));
   const events = eventsOf(trace, nodes);
-  const head = { title, lab, scenario, seed, verdict, command };
+  const metadata = { title, lab, scenario, seed, verdict, command };
   const optionalFields = { shrunk, ...(chart && { chart }) };
-  const framesUntil = (violation?: Violation) =>
+  const buildFrames = (violation?: Violation) =>
     statePicture && framesOf(statePicture, trace, violation);
   if (finding === undefined)
     return {
-      ...head,
+      ...metadata,
       ...optionalFields,
-      frames: framesUntil(),
+      frames: buildFrames(),
       nodes,
       events,
       start: events.length - 1,
@@ -48,10 +48,10 @@ export function runPageData(options: RunPageOptions): RunPageData {
   const pageFinding = pageFindingOf(finding, trace, nodes, (i) => (i < start ? i : i + 1));
   events.splice(start, 0, { atMs, kind: 'fail', text: finding.rule });
   return {
-    ...head,
+    ...metadata,
     ...optionalFields,
     finding: pageFinding,
-    frames: framesUntil({ finding, index: start }),
+    frames: buildFrames({ finding, index: start }),
     nodes,
     events,
     start,
@@ -59,11 +59,11 @@ export function runPageData(options: RunPageOptions): RunPageData {
 }
 
 function eventsOf(trace: readonly TraceLine[], nodes: readonly string[]): PageEvent[] {
-  const index = new Map(nodes.map((node, i) => [node, i]));
+  const laneByNode = new Map(nodes.map((node, i) => [node, i]));
   const operations = new Map<string, number>();
   return trace.map((line): PageEvent => {
     const { atMs, node, kind, short, details } = line;
-    const lane = node === undefined ? undefined : index.get(node);
+    const lane = node === undefined ? undefined : laneByNode.get(node);
     const { message, changes, call, cuts, clock, answered, isCopy, why } = details;
     return {
       atMs: roundToMicroseconds(atMs),
@@ -76,7 +76,7 @@ function eventsOf(trace: readonly TraceLine[], nodes: readonly string[]): PageEv
       why,
       changes,
       ...(call === undefined ? {} : { operationId: internId(operations, `${node} ${call}`) }),
-      ...(answered === undefined ? {} : { answer: formatCallResult(answered) }),
+      ...(answered === undefined ? {} : { resultText: formatCallResult(answered) }),
       cuts,
       clock,
     };
@@ -99,10 +99,10 @@ const envelopeOf = ({ from, to, kind, method }: NonNullable<TraceEvent['wire']>)
 };
 
 /** The text to show after a call: its result, or a description of its error. */
-function formatCallResult(answered: NonNullable<TraceEvent['answered']>): string {
-  const { ok, value } = answered;
+function formatCallResult(callResult: NonNullable<TraceEvent['answered']>): string {
+  const { ok, value } = callResult;
   return shorten(
-    sanitize(ok && value !== undefined ? JSON.stringify(value) : formatAnswer(answered)),
+    sanitize(ok && value !== undefined ? JSON.stringify(value) : formatCallOutcome(callResult)),
   );
 }
 
@@ -145,7 +145,7 @@ function pageFindingOf(
     rule,
     evidence,
     lookAt,
-    pictureBlocks: blocksOf(picture),
+    diagramBlocks: splitIntoBlocks(picture),
     story: story.map(({ atMs, text, event }) => {
       return {
         atMs: roundToMicroseconds(atMs),

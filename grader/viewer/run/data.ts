@@ -2,8 +2,8 @@
 
 import type { Chart, Verdict } from '../../results/report.ts';
 import type { EventKind } from '../../trace/event.ts';
-import type { Arrival, Envelope } from '../../trace/format.ts';
-import type { Shape } from '../../trace/state-picture.ts';
+import type { DeliveryOutcome, MessageHeader } from '../../trace/format.ts';
+import type { Shape } from '../../trace/state-diagram.ts';
 
 export interface RunPageData {
   readonly title: string;
@@ -18,7 +18,7 @@ export interface RunPageData {
   readonly finding?: PageFinding;
   /** The measurements of the run, if it has any. */
   readonly chart?: Chart;
-  /** The lab's state picture, if it has one for this run. */
+  /** The lab's state diagram, if it has one for this run. */
   readonly frames?: PageFrames | undefined;
   readonly nodes: readonly string[];
   readonly events: readonly PageEvent[];
@@ -30,7 +30,7 @@ export interface PageFinding {
   readonly rule: string;
   readonly evidence: string;
   readonly lookAt?: string;
-  readonly pictureBlocks: readonly PageBlock[];
+  readonly diagramBlocks: readonly PageBlock[];
   /** The entries of the story, each with the index of its event if it has one. */
   readonly story: readonly {
     readonly atMs: number;
@@ -43,7 +43,7 @@ export interface PageFinding {
   readonly nodes: readonly number[];
 }
 
-/** A part of a finding's picture. */
+/** A part of a finding's diagram. */
 export type PageBlock =
   | { readonly kind: 'drawing'; readonly text: string }
   | {
@@ -52,7 +52,7 @@ export type PageBlock =
       readonly entries: readonly { readonly time: string; readonly text: string }[];
     };
 
-/** The states of a picture. A frame holds from its event on, and names its parts by index. */
+/** The states of a diagram. A frame holds from its event on, and names its parts by index. */
 export interface PageFrames {
   readonly frames: readonly {
     readonly event: number;
@@ -74,7 +74,7 @@ export interface PageOperation {
   readonly end?: number;
 }
 
-export interface PageEvent extends Arrival {
+export interface PageEvent extends DeliveryOutcome {
   /** Virtual milliseconds. */
   readonly atMs: number;
   /** Index into `nodes`; absent for a cluster-wide event. */
@@ -86,7 +86,7 @@ export interface PageEvent extends Arrival {
   /** Shared by a send and by its deliveries or drop. */
   readonly messageId?: number;
   /** The envelope of the message; only on a send. */
-  readonly wire?: Envelope;
+  readonly wire?: MessageHeader;
   /** The lab's short summary of the message. */
   readonly short?: string | undefined;
   /** Fields of `inspect` that changed. */
@@ -94,7 +94,7 @@ export interface PageEvent extends Arrival {
   /** Shared by the call and the return of a client operation. */
   readonly operationId?: number;
   /** The result of the call, which is shown after it. */
-  readonly answer?: string;
+  readonly resultText?: string;
   /** All links that are cut from now on: `n1>n2`. */
   readonly cuts?: readonly string[];
   readonly clock?: { readonly node: string; readonly rate?: number; readonly jumpMs?: number };

@@ -1,8 +1,8 @@
-/** Draws a lab's state picture after each event that changes it. Equal rows are stored once. */
+/** Draws a lab's state diagram after each event that changes it. Equal rows are stored once. */
 import type { TraceLine } from '../../grading/replay.ts';
 import type { Finding } from '../../results/report.ts';
 import { sanitize } from '../../results/sanitize.ts';
-import { type Shape, type StatePicture, shapesOf } from '../../trace/state-picture.ts';
+import { type Shape, type StateDiagram, shapesOf } from '../../trace/state-diagram.ts';
 import type { PageFrames } from './data.ts';
 
 /** The frame limit for long runs. Frames that lead up to the violation have priority. */
@@ -21,14 +21,14 @@ export interface Violation {
 }
 
 export function framesOf(
-  picture: StatePicture,
+  diagram: StateDiagram,
   trace: readonly TraceLine[],
   violation?: Violation,
 ): PageFrames | undefined {
-  const drawn = drawFrames(picture, trace, violation);
-  if (drawn.every(({ shapes }) => shapes.length === 0)) return undefined;
+  const drawnFrames = drawFrames(diagram, trace, violation);
+  if (drawnFrames.every(({ shapes }) => shapes.length === 0)) return undefined;
   const [heads, rows] = [new Interner<Shape>(), new Interner<PageFrames['rows'][number]>()];
-  const frames = drawn.map(({ event, shapes }) => ({
+  const frames = drawnFrames.map(({ event, shapes }) => ({
     event: violation !== undefined && event >= violation.index ? event + 1 : event,
     shapes: shapes.map((shape) => ({
       head: heads.idOf({ ...shape, rows: [] }),
@@ -39,20 +39,20 @@ export function framesOf(
 }
 
 function drawFrames(
-  picture: StatePicture,
+  diagram: StateDiagram,
   trace: readonly TraceLine[],
   violation: Violation | undefined,
 ): DrawnFrame[] {
   const frames: DrawnFrame[] = [];
   try {
-    if (violation !== undefined) picture.focusOn?.(violation.finding);
+    if (violation !== undefined) diagram.focusOn?.(violation.finding);
     for (const [event, record] of trace.entries()) {
       if (violation !== undefined && event >= violation.index && frames.length >= FRAMES_MAX) {
         // The page must not go on showing the last frame as if it were current.
         frames.push({ event, shapes: [] });
         break;
       }
-      if (picture.update(record)) frames.push({ event, shapes: shapesOf(picture.draw()) });
+      if (diagram.update(record)) frames.push({ event, shapes: shapesOf(diagram.draw()) });
       if (frames.length > FRAMES_MAX) frames.shift();
     }
     return frames;
@@ -70,9 +70,9 @@ class Interner<Value> {
     const key = JSON.stringify(value);
     const existingId = this.#ids.get(key);
     if (existingId !== undefined) return existingId;
-    const clean = (name: string, item: unknown) =>
+    const sanitizeField = (name: string, item: unknown) =>
       typeof item === 'string' && name !== 'caption' ? sanitize(item, TEXT_CHARS_MAX) : item;
     this.#ids.set(key, this.values.length);
-    return this.values.push(JSON.parse(key, clean)) - 1;
+    return this.values.push(JSON.parse(key, sanitizeField)) - 1;
   }
 }

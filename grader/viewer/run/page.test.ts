@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { samplePage, samplePicture } from '../../testing/page.ts';
+import { sampleDiagram, samplePage } from '../../testing/page.ts';
 import { embeddedDataOf } from '../shared/build-page.ts';
 import { runPageData } from './convert.ts';
+import { splitIntoBlocks } from './diagram-blocks.ts';
 import { buildRunPage } from './page.ts';
-import { blocksOf } from './picture-blocks.ts';
 
 const options = samplePage();
 const data = runPageData(options);
@@ -19,7 +19,7 @@ test('the page holds the run as data, and nothing of it as markup', async () => 
 });
 
 test('a timeline is unwrapped, and a drawing is left as it is', () => {
-  const picture = [
+  const diagram = [
     'a ──▶ b',
     '',
     'Steps of',
@@ -29,7 +29,7 @@ test('a timeline is unwrapped, and a drawing is left as it is', () => {
     '       ⋮ 3 more',
     '  10.000 ends',
   ];
-  expect(blocksOf(picture)).toEqual([
+  expect(splitIntoBlocks(diagram)).toEqual([
     { kind: 'drawing', text: 'a ──▶ b' },
     {
       kind: 'timeline',
@@ -43,8 +43,8 @@ test('a timeline is unwrapped, and a drawing is left as it is', () => {
   ]);
 });
 
-test('a state picture has a frame for each change, and is dropped if it throws', () => {
-  const { frames: page, events } = runPageData({ ...options, statePicture: samplePicture() });
+test('a state diagram has a frame for each change, and is dropped if it throws', () => {
+  const { frames: page, events } = runPageData({ ...options, statePicture: sampleDiagram() });
   expect(page?.frames.map(({ event }) => events[event]?.kind)).toEqual([
     'boot',
     'boot',
@@ -54,7 +54,7 @@ test('a state picture has a frame for each change, and is dropped if it throws',
   ]);
   // n1 is up again in the last frame, so that row is stored once.
   expect(page?.rows).toHaveLength(4);
-  const statePicture = { ...samplePicture(), draw: () => JSON.parse('') };
+  const statePicture = { ...sampleDiagram(), draw: () => JSON.parse('') };
   expect(runPageData({ ...options, statePicture }).frames).toBeUndefined();
 });
 

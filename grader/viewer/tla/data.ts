@@ -80,7 +80,7 @@ export type CheckerResponse =
 
 export const lineOf = ({ source, line }: TlaLocation): SourceLine => ({ file: source.name, line });
 
-export function pageStep({ action, values }: Step): PageStep {
+export function toPageStep({ action, values }: Step): PageStep {
   return {
     action: action && { text: formatActionCall(action), at: lineOf(action.at) },
     values: values.map((value) => serializeValue(value)),

@@ -18,10 +18,10 @@ export class BroadcastLog {
   add(text: string, from: NodeId, atMs: number): void {
     const message = { text, from, atMs, dependencies: [...this.deliveredBy(from)] };
     this.sent.push(message);
-    this.#byText.set(text, [...this.withText(text), message]);
+    this.#byText.set(text, [...this.findByText(text), message]);
   }
 
-  withText(text: string): readonly Broadcast[] {
+  findByText(text: string): readonly Broadcast[] {
     return this.#byText.get(text) ?? [];
   }
 
@@ -35,7 +35,7 @@ export class BroadcastLog {
   /** The first message that `node` must deliver before this one, and has not. */
   missingDependency(node: NodeId, message: Broadcast): Broadcast | undefined {
     const delivered = this.deliveredBy(node);
-    return message.dependencies.find((earlier) => !delivered.has(earlier));
+    return message.dependencies.find((dependency) => !delivered.has(dependency));
   }
 }
 

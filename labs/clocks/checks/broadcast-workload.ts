@@ -11,7 +11,7 @@ export class BroadcastWorkload {
   readonly #cluster: ClocksCluster;
   readonly #log: BroadcastLog;
   /** What a node broadcasts once it has delivered a message, keyed by node and message. */
-  readonly #answers = new Map<string, string>();
+  readonly #pendingReplies = new Map<string, string>();
 
   constructor(cluster: ClocksCluster) {
     this.#cluster = cluster;
@@ -19,10 +19,10 @@ export class BroadcastWorkload {
     cluster.onEmit((node, name, value) => {
       if (name !== 'delivers') return;
       const key = `${node} ${value.text}`;
-      const answer = this.#answers.get(key);
+      const answer = this.#pendingReplies.get(key);
       if (answer === undefined) return;
       cluster.after(1, () => {
-        this.#answers.delete(key);
+        this.#pendingReplies.delete(key);
         this.broadcast(node, answer);
       });
     });
@@ -35,11 +35,11 @@ export class BroadcastWorkload {
 
   /** As soon as `node` has delivered `text`, it broadcasts `answer`. */
   answerOnDelivery(node: NodeId, text: string, answer: string): void {
-    this.#answers.set(`${node} ${text}`, answer);
+    this.#pendingReplies.set(`${node} ${text}`, answer);
   }
 
   hasDelivered(node: NodeId, text: string): boolean {
-    return this.#log.withText(text).some((message) => this.#log.deliveredBy(node).has(message));
+    return this.#log.findByText(text).some((message) => this.#log.deliveredBy(node).has(message));
   }
 
   /** These nodes must deliver `text` in time, even though other messages are still in flight. */
@@ -49,9 +49,9 @@ export class BroadcastWorkload {
     withinMs: number,
     reason: string,
   ): void {
-    const missing = () => nodes.filter((node) => !this.hasDelivered(node, text));
-    if (!this.#cluster.runUntil(() => missing().length === 0, withinMs))
-      this.#failHeldBack(text, missing(), `within ${withinMs} ms; ${reason}`);
+    const pendingNodes = () => nodes.filter((node) => !this.hasDelivered(node, text));
+    if (!this.#cluster.runUntil(() => pendingNodes().length === 0, withinMs))
+      this.#failHeldBack(text, pendingNodes(), `within ${withinMs} ms; ${reason}`);
   }
 
   /**
@@ -60,8 +60,8 @@ export class BroadcastWorkload {
    */
   expectDeliveriesAmong({ running, areConnected }: Connectivity): void {
     const log = this.#log;
-    const expectNoneDue = (ms: number) => {
-      const due = () =>
+    const expectBacklogDelivered = (ms: number) => {
+      const findDeliverable = () =>
         running.flatMap((node) =>
           log.sent
             .filter((message) => !log.deliveredBy(node).has(message))
@@ -69,16 +69,16 @@ export class BroadcastWorkload {
             .filter((message) => log.missingDependency(node, message) === undefined)
             .map((message) => ({ node, message })),
         );
-      const dueBefore = due();
+      const deliverable = findDeliverable();
       this.#cluster.run(ms);
-      const late = dueBefore.find(({ node, message }) => !log.deliveredBy(node).has(message));
-      if (late === undefined) return;
-      const reason = `its link from ${late.message.from} works, and it has delivered all that this message depends on`;
-      this.#failHeldBack(late.message.text, [late.node], `within ${ms} ms; ${reason}`);
+      const overdue = deliverable.find(({ node, message }) => !log.deliveredBy(node).has(message));
+      if (overdue === undefined) return;
+      const reason = `its link from ${overdue.message.from} works, and it has delivered all that this message depends on`;
+      this.#failHeldBack(overdue.message.text, [overdue.node], `within ${ms} ms; ${reason}`);
     };
-    expectNoneDue(BROADCAST_AFTER_FAULTS_MS);
+    expectBacklogDelivered(BROADCAST_AFTER_FAULTS_MS);
     for (const node of running) this.broadcast(node, `${node} is still here`);
-    expectNoneDue(DELIVERY_MS);
+    expectBacklogDelivered(DELIVERY_MS);
   }
 
   #failHeldBack(text: string, nodes: readonly NodeId[], details: string): never {
@@ -95,9 +95,13 @@ export class BroadcastWorkload {
   /** Every node must deliver every broadcast in time. */
   expectAllDelivered(withinMs: number): void {
     const [cluster, log] = [this.#cluster, this.#log];
-    const behind = () => cluster.nodes.find((node) => log.deliveredBy(node).size < log.sent.length);
-    cluster.runUntil(() => this.#answers.size === 0 && behind() === undefined, withinMs);
-    const node = behind();
+    const findLaggingNode = () =>
+      cluster.nodes.find((node) => log.deliveredBy(node).size < log.sent.length);
+    cluster.runUntil(
+      () => this.#pendingReplies.size === 0 && findLaggingNode() === undefined,
+      withinMs,
+    );
+    const node = findLaggingNode();
     if (node === undefined) return;
     const delivered = log.deliveredBy(node);
     const message = log.sent.find((each) => !delivered.has(each));

@@ -12,7 +12,7 @@ export interface CausalEvent {
 }
 
 type Vector = ReadonlyMap<NodeId, number>;
-const EMPTY: Vector = new Map();
+const EMPTY_CLOCK: Vector = new Map();
 
 /** The given programs send stamped messages, and envelopes of a link (skeleton/link.ts). */
 const isStamped = (message: WireMessage) =>
@@ -25,27 +25,27 @@ export class Causality {
   readonly #clocksAtSend = new WeakMap<WireMessage, Vector>();
   /** The sender's vector clock when each envelope was first sent. */
   readonly #envelopeClocks = new Map<string, Vector>();
-  readonly #arrived = new Set<string>();
-  readonly #lastInOrder = new Map<string, number>();
+  readonly #arrivedEnvelopes = new Set<string>();
+  readonly #lastDeliveredSeq = new Map<string, number>();
   /** For each node, the vector clock of the stamped message that is being delivered to it. */
   readonly #incomingClocks = new Map<NodeId, Vector>();
 
   /** Whether `a` happened before `b` (Lamport 1978). No event happened before itself. */
-  isBefore(a: CausalEvent, b: CausalEvent): boolean {
+  happenedBefore(a: CausalEvent, b: CausalEvent): boolean {
     return a !== b && countOf(a.vectorClock, a.node) <= countOf(b.vectorClock, a.node);
   }
 
   /** Records an event. With `receives`, the event is the receipt of the current message. */
   record(node: NodeId, atMs: number, { receives = false, count = 1 } = {}): CausalEvent {
-    if (receives) this.#merge(node, this.#incomingClocks.get(node) ?? EMPTY);
-    const vectorClock = new Map(this.#clocks.get(node) ?? EMPTY);
+    if (receives) this.#merge(node, this.#incomingClocks.get(node) ?? EMPTY_CLOCK);
+    const vectorClock = new Map(this.#clocks.get(node) ?? EMPTY_CLOCK);
     vectorClock.set(node, countOf(vectorClock, node) + count);
     this.#clocks.set(node, vectorClock);
     return { node, atMs, vectorClock };
   }
 
   onSend(message: WireMessage): void {
-    const clock = this.#clocks.get(message.from) ?? EMPTY;
+    const clock = this.#clocks.get(message.from) ?? EMPTY_CLOCK;
     if (isStamped(message)) this.#clocksAtSend.set(message, clock);
     if (!isEnvelope(message)) return;
     const key = envelopeKey(message);
@@ -54,23 +54,23 @@ export class Causality {
 
   onDeliver(message: WireMessage): void {
     if (isStamped(message))
-      this.#incomingClocks.set(message.to, this.#clocksAtSend.get(message) ?? EMPTY);
+      this.#incomingClocks.set(message.to, this.#clocksAtSend.get(message) ?? EMPTY_CLOCK);
     if (isEnvelope(message)) this.#deliverInOrder(message);
   }
 
   /** Mirrors `ReliableLink`, which delivers each message once, in the order of sending. */
   #deliverInOrder(message: WireMessage): void {
     const link = `${message.from} ${message.to}`;
-    this.#arrived.add(envelopeKey(message));
-    let next = (this.#lastInOrder.get(link) ?? 0) + 1;
-    for (; this.#arrived.has(`${link} ${next}`); next++) {
-      this.#merge(message.to, this.#envelopeClocks.get(`${link} ${next}`) ?? EMPTY);
-      this.#lastInOrder.set(link, next);
+    this.#arrivedEnvelopes.add(envelopeKey(message));
+    let next = (this.#lastDeliveredSeq.get(link) ?? 0) + 1;
+    for (; this.#arrivedEnvelopes.has(`${link} ${next}`); next++) {
+      this.#merge(message.to, this.#envelopeClocks.get(`${link} ${next}`) ?? EMPTY_CLOCK);
+      this.#lastDeliveredSeq.set(link, next);
     }
   }
 
   #merge(node: NodeId, clock: Vector): void {
-    const merged = new Map(this.#clocks.get(node) ?? EMPTY);
+    const merged = new Map(this.#clocks.get(node) ?? EMPTY_CLOCK);
     for (const [other, count] of clock) merged.set(other, Math.max(countOf(merged, other), count));
     this.#clocks.set(node, merged);
   }

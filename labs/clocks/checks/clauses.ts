@@ -5,9 +5,9 @@ import { broadcastWorkload } from './broadcast-workload.ts';
 import {
   BROADCAST_AFTER_FAULTS_MS,
   DELIVERY_MS,
-  FREE_MUTEX_MS,
+  FREE_MUTEX_GRANT_MS,
   MAX_OFFSET_MS,
-  MESSAGES_PER_TURN_MAX,
+  MESSAGES_PER_ACQUIRE_MAX,
   MUTEX_AFTER_FAULTS_MS,
   RECOVERY_MS,
   SLACK_MS,
@@ -15,18 +15,11 @@ import {
 import { mutexWorkload } from './mutex-workload.ts';
 import { storeWorkload } from './store-workload.ts';
 import type { ClocksContract } from './types.ts';
-import {
-  compareAll,
-  eventsOf,
-  reportStampsAgain,
-  send,
-  sortEverywhere,
-  tickAll,
-} from './workload.ts';
+import { compareAll, eventsOf, reportStampsAgain, send, sortOnNodes, tickAll } from './workload.ts';
 
 type Clauses = readonly SimulatedClause<ClocksContract>[];
 
-const [A, B, C, D] = ['Part A', 'Part B', 'Part C', 'Part D'];
+const [PART_A, PART_B, PART_C, PART_D] = ['Part A', 'Part B', 'Part C', 'Part D'];
 
 const compareEvents: SimulatedClause<ClocksContract>['afterRecovery'] = (cluster) => {
   const [first = '', second = ''] = cluster.nodes;
@@ -39,33 +32,33 @@ const compareEvents: SimulatedClause<ClocksContract>['afterRecovery'] = (cluster
 export const lamportClauses: Clauses = [
   {
     id: 'clock-condition',
-    when: A,
+    when: PART_A,
     text: 'An event that happened before another has a smaller time.',
     rules: ['clock-condition-node', 'clock-condition-message'],
   },
   {
     id: 'total-order',
-    when: A,
+    when: PART_A,
     text: '`compareLamport` is a total order, the same on all nodes, that puts causes first.',
     rules: ['order-against-causality', 'two-orders', 'no-order'],
     afterRecovery(cluster) {
       compareEvents(cluster);
-      sortEverywhere(cluster, eventsOf(cluster));
+      sortOnNodes(cluster, eventsOf(cluster));
     },
   },
 ];
 
 export const mutexClauses: Clauses = [
-  { id: 'mutual-exclusion', when: A, text: 'At most one node holds the mutex.' },
+  { id: 'mutual-exclusion', when: PART_A, text: 'At most one node holds the mutex.' },
   {
     id: 'request-order',
-    when: A,
+    when: PART_A,
     text: 'A request that happened before another is granted first.',
   },
   {
     id: 'mutex-stuck',
-    when: A,
-    text: `On a calm network a free mutex is held within ${FREE_MUTEX_MS / 1000} s, and four nodes that want it for 10 ms each are served within ${FREE_MUTEX_MS / 1000} s. Up to four nodes are served within ${RECOVERY_MS / 1000} s while one link takes 300 ms, or once a silent node is back; after a long time with many faults, within ${MUTEX_AFTER_FAULTS_MS / 1000} s.`,
+    when: PART_A,
+    text: `On a calm network a free mutex is held within ${FREE_MUTEX_GRANT_MS / 1000} s, and four nodes that want it for 10 ms each are served within ${FREE_MUTEX_GRANT_MS / 1000} s. Up to four nodes are served within ${RECOVERY_MS / 1000} s while one link takes 300 ms, or once a silent node is back; after a long time with many faults, within ${MUTEX_AFTER_FAULTS_MS / 1000} s.`,
     afterRecovery(cluster) {
       const mutex = mutexWorkload(cluster);
       mutex.expectProgress(MUTEX_AFTER_FAULTS_MS);
@@ -74,22 +67,22 @@ export const mutexClauses: Clauses = [
   },
   {
     id: 'too-many-messages',
-    when: A,
-    text: `On a calm network a turn costs at most ${MESSAGES_PER_TURN_MAX} messages to each other node, on average.`,
+    when: PART_A,
+    text: `On a calm network a turn costs at most ${MESSAGES_PER_ACQUIRE_MAX} messages to each other node, on average.`,
   },
 ];
 
 export const vectorClauses: Clauses = [
   {
     id: 'vector-relation',
-    when: B,
+    when: PART_B,
     text: '`compareVectors` gives the true relation of any two events.',
     rules: ['vector-before', 'vector-concurrent', 'vector-same'],
     afterRecovery: compareEvents,
   },
   {
     id: 'stamp-changed',
-    when: B,
+    when: PART_B,
     text: 'A vector does not change once it has been given out.',
     afterRecovery: reportStampsAgain,
   },
@@ -98,7 +91,7 @@ export const vectorClauses: Clauses = [
 export const broadcastClauses: Clauses = [
   {
     id: 'delivery',
-    when: B,
+    when: PART_B,
     text: `Each broadcast is delivered once at each node, even if its text is empty or not new: at the sender before \`broadcast\` returns, and at the others within ${RECOVERY_MS / 1000} s once the network works (${BROADCAST_AFTER_FAULTS_MS / 1000} s after many faults).`,
     rules: ['not-delivered', 'not-delivered-here', 'delivered-twice', 'delivered-unsent'],
     afterRecovery(cluster) {
@@ -109,12 +102,12 @@ export const broadcastClauses: Clauses = [
   },
   {
     id: 'causal-delivery',
-    when: B,
+    when: PART_B,
     text: 'No message is delivered before those that its sender had delivered.',
   },
   {
     id: 'held-back',
-    when: B,
+    when: PART_B,
     text: `A message waits for no others: over a calm link, a node that has delivered all it depends on delivers it within ${DELIVERY_MS} ms.`,
     whileFaulty: (cluster, connectivity) =>
       broadcastWorkload(cluster).expectDeliveriesAmong(connectivity),
@@ -124,25 +117,25 @@ export const broadcastClauses: Clauses = [
 export const hlcClauses: Clauses = [
   {
     id: 'hlc-order',
-    when: C,
+    when: PART_C,
     text: 'An event that happened before another has a smaller stamp, and `compareHlc` says so.',
     rules: ['hlc-monotone', 'hlc-monotone-burst', 'hlc-compared'],
     afterRecovery: compareEvents,
   },
   {
     id: 'hlc-wall',
-    when: C,
+    when: PART_C,
     text: '`wallMs` is the highest wall-clock reading that the event knows of, or higher where `logical` was full.',
     rules: ['hlc-behind', 'hlc-ahead'],
   },
   {
     id: 'logical-bound',
-    when: C,
+    when: PART_C,
     text: '`logical` is at most the number of earlier events with the same `wallMs`.',
   },
   {
     id: 'offset',
-    when: C,
+    when: PART_C,
     text: `A stamp is refused exactly if its \`wallMs\` is more than ${MAX_OFFSET_MS} ms ahead of the wall clock.`,
     rules: ['offset', 'refused-needlessly'],
   },
@@ -151,25 +144,29 @@ export const hlcClauses: Clauses = [
 export const storeClauses: Clauses = [
   {
     id: 'external-consistency',
-    when: D,
+    when: PART_D,
     text: 'A commit that begins after another was seen gets a higher timestamp.',
   },
-  { id: 'timestamp-twice', when: D, text: 'No two commits of one node have the same timestamp.' },
+  {
+    id: 'timestamp-twice',
+    when: PART_D,
+    text: 'No two commits of one node have the same timestamp.',
+  },
   {
     id: 'read',
-    when: D,
+    when: PART_D,
     text: '`read` returns a version that was written, and none older than one that anybody has seen.',
     rules: ['stale-read', 'read-unwritten'],
   },
   {
     id: 'snapshot',
-    when: D,
+    when: PART_D,
     text: '`readAt` returns the last version up to its timestamp, however old. No later commit changes that.',
     rules: ['snapshot-incomplete', 'snapshot-from-the-future'],
   },
   {
     id: 'waits',
-    when: D,
+    when: PART_D,
     text: `\`read\` takes at most ${SLACK_MS} ms, and \`readAt\` ends ${SLACK_MS} ms after its timestamp is past by this node's clock. A commit takes at most the width of the interval at its start + ${SLACK_MS} ms, and 1 ms more for each commit that waits already. If the clock is set while calls wait, commits and \`readAt\` may take longer until those have ended.`,
     rules: ['needless-wait', 'read-waits'],
     afterRecovery: (cluster) => storeWorkload(cluster).expectRecovery(),

@@ -12,7 +12,7 @@ type LinkInput = {
 };
 
 /** A node acquires the mutex `turns` times in a row. */
-export type TurnInput = LinkInput & { readonly turns: number; readonly holdMs: number };
+export type MutexInput = LinkInput & { readonly turns: number; readonly holdMs: number };
 
 export type BroadcastInput = LinkInput & {
   readonly text: 'new' | 'repeated' | 'empty';
@@ -39,27 +39,27 @@ const FAULTS = {
   clockJump: { maxMs: HOUR_MS },
 };
 
-function sizesOf(kind: string): Envelope['sizes'] {
+function clusterSizesOf(kind: string): Envelope['sizes'] {
   return [{ [kind]: 3 }, ...[2, 4, 3, 5, 7].map((count) => ({ [kind]: count }))];
 }
 
 export const clockEnvelope = (kind: 'l' | 'v' | 'h'): Envelope<EventInput> => ({
-  sizes: sizesOf(kind),
+  sizes: clusterSizesOf(kind),
   // After a larger jump, hybrid clocks would only refuse each other.
   faults: kind === 'h' ? { ...FAULTS, clockJump: { maxMs: 2 * MAX_OFFSET_MS } } : FAULTS,
   longestFaultMs: LONGEST_FAULT_MS,
   inputs: { kind: ['local', 'send', 'send'], events: [1, 1, 3] },
 });
 
-export const mutexEnvelope: Envelope<TurnInput> = {
-  sizes: sizesOf('m'),
+export const mutexEnvelope: Envelope<MutexInput> = {
+  sizes: clusterSizesOf('m'),
   faults: FAULTS,
   longestFaultMs: LONGEST_FAULT_MS,
   inputs: { turns: [1, 2, 3], holdMs: [0, 5, 50, 400], slowLinkMs: SLOW_LINKS_MS },
 };
 
 export const broadcastEnvelope: Envelope<BroadcastInput> = {
-  sizes: sizesOf('b'),
+  sizes: clusterSizesOf('b'),
   faults: FAULTS,
   longestFaultMs: LONGEST_FAULT_MS,
   inputs: {

@@ -1,14 +1,14 @@
 /** The time and message limits of the contract. */
 
 /** On a healthy network, a free mutex is held within this time. */
-export const FREE_MUTEX_MS = 1000;
-/** Once the network works again, waiting nodes are served and broadcasts delivered within this time. */
+export const FREE_MUTEX_GRANT_MS = 1000;
+/** After the network heals, requests are granted and broadcasts delivered within this time. */
 export const RECOVERY_MS = 5000;
 /** The same, after a long time with many faults. */
 export const MUTEX_AFTER_FAULTS_MS = 12_000;
 export const BROADCAST_AFTER_FAULTS_MS = 8000;
 /** The most messages to each other node for one acquisition and release of the mutex (a turn). */
-export const MESSAGES_PER_TURN_MAX = 4;
+export const MESSAGES_PER_ACQUIRE_MAX = 4;
 /** A message that can be delivered is delivered within this time. */
 export const DELIVERY_MS = 200;
 /** The same value as in skeleton/main.ts. */
@@ -16,5 +16,5 @@ export const MAX_OFFSET_MS = 500;
 /** The time by which a call of a store may exceed the wait that its clock requires. */
 export const SLACK_MS = 10;
 /** The longest wait or partition. It outlasts any timeout that somebody would choose. */
-export const VERY_LONG_MS = 62_000;
+export const LONGEST_WAIT_MS = 62_000;
 export const HOUR_MS = 3_600_000;

@@ -3,40 +3,40 @@
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { recentMessagesOf } from '../feedback/link-messages.ts';
-import { MESSAGES_PER_TURN_MAX, RECOVERY_MS } from './limits.ts';
+import { MESSAGES_PER_ACQUIRE_MAX, RECOVERY_MS } from './limits.ts';
 import type { ClocksCluster } from './types.ts';
 
 const CONTENDED_HOLD_MS = 10;
 
 export class MutexWorkload {
   readonly #cluster: ClocksCluster;
-  readonly #waiting = new Map<NodeId, number>();
-  readonly turns = new Map<NodeId, number>();
+  readonly #waitingSinceMs = new Map<NodeId, number>();
+  readonly grantCounts = new Map<NodeId, number>();
   holder: NodeId | undefined;
 
   constructor(cluster: ClocksCluster) {
     this.#cluster = cluster;
     cluster.onEmit((node, name, _value) => {
-      if (name === 'wants') this.#waiting.set(node, cluster.nowMs);
-      if (name === 'enters') this.#enter(node);
+      if (name === 'wants') this.#waitingSinceMs.set(node, cluster.nowMs);
+      if (name === 'enters') this.#onGrant(node);
       if (name === 'leaves') this.holder = undefined;
     });
   }
 
-  get totalTurns(): number {
-    return [...this.turns.values()].reduce((a, b) => a + b, 0);
+  get totalGrants(): number {
+    return [...this.grantCounts.values()].reduce((a, b) => a + b, 0);
   }
 
-  #enter(node: NodeId): void {
-    this.#waiting.delete(node);
+  #onGrant(node: NodeId): void {
+    this.#waitingSinceMs.delete(node);
     this.holder = node;
-    this.turns.set(node, (this.turns.get(node) ?? 0) + 1);
+    this.grantCounts.set(node, (this.grantCounts.get(node) ?? 0) + 1);
   }
 
   /** Does nothing if the node is paused, or already waits for the mutex or holds it. */
   acquire(node: NodeId, onDone: () => void = () => {}): void {
     if (this.#cluster.isPaused(node)) return;
-    if (this.#waiting.has(node) || this.holder === node) return;
+    if (this.#waitingSinceMs.has(node) || this.holder === node) return;
     this.#cluster.request(node, 'acquire', [], (outcome) => {
       this.#cluster.expect(outcome.ok, {
         kind: 'contract',
@@ -59,70 +59,73 @@ export class MutexWorkload {
   }
 
   /** Requests the mutex now, and releases it `holdMs` after it is granted. */
-  takeTurn(node: NodeId, holdMs: number, onDone?: () => void): void {
+  acquireAndRelease(node: NodeId, holdMs: number, onDone?: () => void): void {
     this.acquire(node, () => this.#cluster.after(holdMs, () => this.release(node, onDone)));
   }
 
-  /** Takes several turns, and asks for each in the instant of the last release. */
-  takeTurns(node: NodeId, { turns, holdMs }: { turns: number; holdMs: number }): void {
+  /** Acquires the mutex `turns` times, each time immediately after the previous release. */
+  acquireRepeatedly(node: NodeId, { turns, holdMs }: { turns: number; holdMs: number }): void {
     if (turns > 0)
-      this.takeTurn(node, holdMs, () => this.takeTurns(node, { turns: turns - 1, holdMs }));
+      this.acquireAndRelease(node, holdMs, () =>
+        this.acquireRepeatedly(node, { turns: turns - 1, holdMs }),
+      );
   }
 
   /** All of `nodes` request the mutex at once, and each must get it in time. */
   contend(nodes: readonly NodeId[], { withinMs }: { withinMs: number }): void {
-    for (const node of nodes) this.takeTurn(node, CONTENDED_HOLD_MS);
+    for (const node of nodes) this.acquireAndRelease(node, CONTENDED_HOLD_MS);
     this.expectAllGranted(withinMs);
   }
 
-  /** The other nodes request the mutex while `paused` is paused, and must get it afterwards. */
-  contendDuringPause(paused: NodeId, others: readonly NodeId[], pauseMs: number): void {
-    this.#cluster.pause(paused);
-    for (const node of others) this.takeTurn(node, 30);
+  /** The others request the mutex while `pausedNode` is paused, and must get it afterwards. */
+  contendDuringPause(pausedNode: NodeId, others: readonly NodeId[], pauseMs: number): void {
+    this.#cluster.pause(pausedNode);
+    for (const node of others) this.acquireAndRelease(node, 30);
     this.#cluster.run(pauseMs);
-    this.#cluster.resume(paused);
+    this.#cluster.resume(pausedNode);
     this.expectAllGranted(RECOVERY_MS);
   }
 
   get #isIdle(): boolean {
-    return this.#waiting.size === 0 && this.holder === undefined;
+    return this.#waitingSinceMs.size === 0 && this.holder === undefined;
   }
 
   /** Runs until every waiting node has had its turn and the mutex is free. */
   expectAllGranted(withinMs: number): void {
     this.#cluster.sometimes(
       'a node has had a turn or waits',
-      this.totalTurns + this.#waiting.size > 0,
+      this.totalGrants + this.#waitingSinceMs.size > 0,
     );
     if (!this.#cluster.runUntil(() => this.#isIdle, withinMs)) this.#failStuck();
   }
 
-  /** Runs until the mutex is free and unwanted. Each turn must follow the last within `stallMs`. */
+  /** Runs until the mutex is idle. Each grant must follow the last within `stallMs`. */
   expectProgress(stallMs: number): void {
     while (!this.#isIdle) {
-      const turns = this.totalTurns;
-      if (!this.#cluster.runUntil(() => this.#isIdle || this.totalTurns > turns, stallMs))
+      const grantsBefore = this.totalGrants;
+      if (!this.#cluster.runUntil(() => this.#isIdle || this.totalGrants > grantsBefore, stallMs))
         this.#failStuck();
     }
   }
 
   /** Checks the cost of all turns so far, which must have had a healthy network, and returns it. */
-  expectFewMessages(): number {
+  expectMessageBudget(): number {
     const cluster = this.#cluster;
     const messages = cluster.count('requests', 'link');
-    cluster.sometimes('a node has had a turn', this.totalTurns > 0);
-    const perTurn = messages / Math.max(1, this.totalTurns) / (cluster.nodes.length - 1);
-    cluster.expect(perTurn <= MESSAGES_PER_TURN_MAX, {
+    cluster.sometimes('a node has had a turn', this.totalGrants > 0);
+    const messagesPerAcquire =
+      messages / Math.max(1, this.totalGrants) / (cluster.nodes.length - 1);
+    cluster.expect(messagesPerAcquire <= MESSAGES_PER_ACQUIRE_MAX, {
       ruleId: 'too-many-messages',
       rule: 'A turn costs at most four messages to each other node, on average (handout, The contract)',
-      evidence: `${messages} messages were sent for ${this.totalTurns} turns of ${cluster.nodes.length} nodes: ${perTurn.toFixed(1)} per turn to each other node`,
+      evidence: `${messages} messages were sent for ${this.totalGrants} turns of ${cluster.nodes.length} nodes: ${messagesPerAcquire.toFixed(1)} per turn to each other node`,
       lookAt: 'which of these messages does anybody wait for?',
     });
-    return perTurn;
+    return messagesPerAcquire;
   }
 
   #failStuck(): never {
-    const waiters = [...this.#waiting].map(
+    const waiters = [...this.#waitingSinceMs].map(
       ([node, sinceMs]) => `${node} since ${formatSeconds(sinceMs)}`,
     );
     return this.#cluster.fail({
@@ -131,7 +134,7 @@ export class MutexWorkload {
       rule: 'If every holder releases it, every request is granted (Lamport 1978, condition III)',
       evidence: `waiting at ${formatSeconds(this.#cluster.nowMs)}: ${waiters.join(', ') || 'none'}; holder: ${this.holder ?? 'none'}`,
       lookAt: 'what is this node waiting for, who has to send it, and when does that node do so?',
-      picture: recentMessagesOf(this.#cluster, [...this.#waiting.keys()][0]),
+      picture: recentMessagesOf(this.#cluster, [...this.#waitingSinceMs.keys()][0]),
     });
   }
 }

@@ -1,9 +1,9 @@
 /** Seed counts for `lab test` and for grading. */
 
 /** A scripted scenario: seeds vary only names and timing. */
-export const SCRIPTED = { test: 4, grade: 20 };
+export const SCRIPTED_SEEDS = { test: 4, grade: 20 };
 /** A scenario with a random plan. */
-export const RANDOM = { test: 15, grade: 100 };
+export const RANDOM_SEEDS = { test: 15, grade: 100 };
 /** A scripted scenario of part D, whose seeds also decide which clock is ahead. */
-export const COMMIT_WAIT = { test: 5, grade: 25 };
-export const SWARM = { test: 100, grade: 200 };
+export const COMMIT_WAIT_SEEDS = { test: 5, grade: 25 };
+export const SWARM_SEEDS = { test: 100, grade: 200 };

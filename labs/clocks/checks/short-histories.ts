@@ -4,25 +4,29 @@
  */
 
 import { type NodeId, type NodeIds, planned } from 'faultlab';
-import { allHistories, type ShortHistory, shareOfSeed } from '../../kit/short-histories.ts';
+import { allHistories, type ShortHistory, shardForSeed } from '../../kit/short-histories.ts';
 import { LOGICAL_MAX } from '../contract.ts';
 import { HOUR_MS, MAX_OFFSET_MS } from './limits.ts';
 import type { ClocksCluster } from './types.ts';
-import { compareAll, eventsOf, send, sortEverywhere, tick, tickAll } from './workload.ts';
+import { compareAll, eventsOf, send, sortOnNodes, tick, tickAll } from './workload.ts';
 
 const NODE_COUNT = 60;
 /** A history is over within this time. */
 const HISTORY_MS = 20;
 
 /** Assigns each of a seed's histories a start time, and as many fresh nodes as it needs. */
-function scheduleHistories<History>(share: readonly History[], ids: NodeIds, nodesEach: number) {
+function scheduleHistories<History>(
+  batch: readonly History[],
+  ids: NodeIds,
+  nodesPerHistory: number,
+) {
   const nodes = Object.values<NodeId>(ids);
-  if (share.length * nodesEach > nodes.length)
-    throw new Error(`${share.length} histories need more than ${nodes.length} nodes: add seeds`);
-  return share.map((history, i) => ({
+  if (batch.length * nodesPerHistory > nodes.length)
+    throw new Error(`${batch.length} histories need more than ${nodes.length} nodes: add seeds`);
+  return batch.map((history, i) => ({
     atMs: i * HISTORY_MS,
     do: 'history' as const,
-    nodes: nodes.slice(i * nodesEach, (i + 1) * nodesEach),
+    nodes: nodes.slice(i * nodesPerHistory, (i + 1) * nodesPerHistory),
     history,
   }));
 }
@@ -73,26 +77,26 @@ const BOUNDARY_COUNTS = [10, 100, 256, 1000, 10_000, 65_536, 100_000];
 
 /** One node reaches a high count. Then a message chain crosses all nodes, and an hour passes. */
 function runLongHistory(cluster: ClocksCluster): void {
-  const [counter = '', listener = '', ...others] = cluster.nodes;
+  const [busyNode = '', receiver = '', ...others] = cluster.nodes;
   tickAll(cluster);
   let count = 1;
   for (const boundaryCount of BOUNDARY_COUNTS) {
-    cluster.invoke(counter, 'skip', boundaryCount - 3 - count);
-    tick(cluster, counter, 2);
-    send(cluster, counter, listener);
-    send(cluster, counter, listener);
+    cluster.invoke(busyNode, 'skip', boundaryCount - 3 - count);
+    tick(cluster, busyNode, 2);
+    send(cluster, busyNode, receiver);
+    send(cluster, busyNode, receiver);
     count = boundaryCount + 1;
   }
   const events = eventsOf(cluster);
   const earlyEvents = [...events];
-  let last = listener;
+  let last = receiver;
   for (const node of others) {
     send(cluster, last, node);
     last = node;
   }
   cluster.run(HOUR_MS);
-  send(cluster, last, counter);
-  tick(cluster, counter);
+  send(cluster, last, busyNode);
+  tick(cluster, busyNode);
   // The events in between have long vectors, and would show nothing more.
   events.splice(earlyEvents.length, Math.max(0, events.length - earlyEvents.length - 4));
 }
@@ -104,15 +108,15 @@ export const allClockHistories = (kind: 'l' | 'v') => ({
   nodes: { [kind]: NODE_COUNT },
   seeds: { test: HISTORY_SEEDS + 1, grade: 2 * (HISTORY_SEEDS + 1) },
   ...planned({ history: runHistory, longLife: runLongHistory }, (_draw, ids, seed) => {
-    const share = seed % (HISTORY_SEEDS + 1);
-    if (share === 0) return [{ atMs: 0, do: 'longLife' }];
+    const batchIndex = seed % (HISTORY_SEEDS + 1);
+    if (batchIndex === 0) return [{ atMs: 0, do: 'longLife' }];
     histories ??= SCOPES.flatMap((scope) => allHistories(scope, () => [null]));
-    return scheduleHistories(shareOfSeed(histories, share, HISTORY_SEEDS), ids, 3);
+    return scheduleHistories(shardForSeed(histories, batchIndex, HISTORY_SEEDS), ids, 3);
   }),
   run(cluster: ClocksCluster) {
     expectArrivals(cluster);
     compareAll(cluster, eventsOf(cluster));
-    if (kind === 'l') sortEverywhere(cluster, eventsOf(cluster));
+    if (kind === 'l') sortOnNodes(cluster, eventsOf(cluster));
   },
 });
 
@@ -131,59 +135,76 @@ interface Arrival {
   readonly sent: RelativeStamp;
 }
 
-const stamps = (aheadsMs: readonly number[], counts: readonly number[]): RelativeStamp[] =>
-  aheadsMs.flatMap((aheadMs) => counts.map((count) => ({ aheadMs, count })));
+const stampCombinations = (
+  offsetsMs: readonly number[],
+  counts: readonly number[],
+): RelativeStamp[] => offsetsMs.flatMap((aheadMs) => counts.map((count) => ({ aheadMs, count })));
 
-const pairs = (lasts: readonly RelativeStamp[], sents: readonly RelativeStamp[]): Arrival[] =>
-  lasts.flatMap((last) => sents.map((sent) => ({ last, sent })));
+const arrivalCombinations = (
+  lastStamps: readonly RelativeStamp[],
+  sentStamps: readonly RelativeStamp[],
+): Arrival[] => lastStamps.flatMap((last) => sentStamps.map((sent) => ({ last, sent })));
 
-const FAR_MS = MAX_OFFSET_MS + 100;
-const SENT_STAMPS = stamps(
-  [-HOUR_MS, -FAR_MS, -1, 0, 1, MAX_OFFSET_MS, MAX_OFFSET_MS + 1, FAR_MS, HOUR_MS],
+const BEYOND_MAX_OFFSET_MS = MAX_OFFSET_MS + 100;
+const SENT_STAMPS = stampCombinations(
+  [
+    -HOUR_MS,
+    -BEYOND_MAX_OFFSET_MS,
+    -1,
+    0,
+    1,
+    MAX_OFFSET_MS,
+    MAX_OFFSET_MS + 1,
+    BEYOND_MAX_OFFSET_MS,
+    HOUR_MS,
+  ],
   [0, 2, 3],
 );
-const atLogicalMax = (...aheadsMs: number[]) => stamps(aheadsMs, [LOGICAL_MAX]);
+const atLogicalMax = (...offsetsMs: number[]) => stampCombinations(offsetsMs, [LOGICAL_MAX]);
 
 const ARRIVALS: readonly Arrival[] = [
   ...SENT_STAMPS.map((sent) => ({ sent })),
-  ...pairs(stamps([-1, 0, 1, FAR_MS], [0, 2]), SENT_STAMPS),
+  ...arrivalCombinations(stampCombinations([-1, 0, 1, BEYOND_MAX_OFFSET_MS], [0, 2]), SENT_STAMPS),
   // A full logical part takes 65,536 events, so these cases are few.
-  ...pairs(atLogicalMax(-1, 1), stamps([0], [0])),
-  ...pairs(atLogicalMax(0), [...stamps([0, 1], [0]), ...atLogicalMax(0)]),
-  ...pairs(stamps([0], [0]), atLogicalMax(-1, 0, MAX_OFFSET_MS)),
-  ...pairs(stamps([1], [2]), atLogicalMax(0)),
-  ...pairs(stamps([0], [LOGICAL_MAX - 1, 2 * LOGICAL_MAX + 1]), stamps([1], [0])),
+  ...arrivalCombinations(atLogicalMax(-1, 1), stampCombinations([0], [0])),
+  ...arrivalCombinations(atLogicalMax(0), [...stampCombinations([0, 1], [0]), ...atLogicalMax(0)]),
+  ...arrivalCombinations(stampCombinations([0], [0]), atLogicalMax(-1, 0, MAX_OFFSET_MS)),
+  ...arrivalCombinations(stampCombinations([1], [2]), atLogicalMax(0)),
+  ...arrivalCombinations(
+    stampCombinations([0], [LOGICAL_MAX - 1, 2 * LOGICAL_MAX + 1]),
+    stampCombinations([1], [0]),
+  ),
 ];
 const ARRIVAL_SEEDS = 9;
 
 function runArrival(cluster: ClocksCluster, { nodes, history }: HistoryArgs<Arrival>): void {
   const [sender = '', receiver = ''] = nodes;
   const { last, sent } = history;
-  const jump = (node: NodeId, ms: number) => ms !== 0 && cluster.jumpClock(node, ms);
+  const jumpClock = (node: NodeId, ms: number) => ms !== 0 && cluster.jumpClock(node, ms);
   const generateEvents = (node: NodeId, count: number) =>
     count > 10 ? cluster.invoke(node, 'burst', count) : tick(cluster, node, count);
   // The message takes 1 ms.
   if (last !== undefined) {
-    jump(receiver, last.aheadMs + 1);
+    jumpClock(receiver, last.aheadMs + 1);
     generateEvents(receiver, last.count + 1);
-    jump(receiver, -last.aheadMs - 1);
+    jumpClock(receiver, -last.aheadMs - 1);
   }
-  jump(sender, sent.aheadMs + 1);
+  jumpClock(sender, sent.aheadMs + 1);
   generateEvents(sender, sent.count);
   sendWithLatency(cluster, sender, receiver, 1);
   cluster.run(1.5);
-  // The next events show what the clock has kept: with a wall clock that is behind, and that moves on.
+  // Probe the clock's state: tick with the wall clock set back, and then as it advances.
   for (const ms of [-10, 10, 1, 1]) {
-    jump(receiver, ms);
+    jumpClock(receiver, ms);
     tick(cluster, receiver);
   }
 }
 
-export const allArrivals = {
+export const allHlcArrivals = {
   nodes: { h: NODE_COUNT },
   seeds: { test: ARRIVAL_SEEDS, grade: 2 * ARRIVAL_SEEDS },
   ...planned({ history: runArrival }, (_draw, ids, seed) =>
-    scheduleHistories(shareOfSeed(ARRIVALS, seed, ARRIVAL_SEEDS), ids, 2),
+    scheduleHistories(shardForSeed(ARRIVALS, seed, ARRIVAL_SEEDS), ids, 2),
   ),
   run(cluster: ClocksCluster) {
     expectArrivals(cluster);

@@ -21,8 +21,8 @@ interface PendingCall {
   isExempt: boolean;
 }
 
-/** `earliestMs` moves in steps of 1 ms, and falls behind by the drift and the drift that is assumed. */
-const STEP_MS = 1;
+/** `earliestMs` advances in steps of 1 ms, and lags by the actual plus the assumed drift. */
+const CLOCK_RESOLUTION_MS = 1;
 const SLOWEST_RATE = 1 - 2 * 200e-6;
 
 export class StoreCalls {
@@ -37,23 +37,23 @@ export class StoreCalls {
     return this.#pending.size;
   }
 
-  /** Notes a call that begins when its clock shows `now`. Returns the function that notes its end. */
+  /** Records a call that begins at clock reading `now`. Returns a callback for its completion. */
   begin(call: StoreCall, now: Interval | undefined): () => void {
     const cluster = this.#cluster;
-    const ahead = this.#waitingOn(call.node);
-    const isExempt = call.method !== 'read' && ahead.some((other) => other.isExempt);
+    const earlierCalls = this.#blockingCallsOn(call.node);
+    const isExempt = call.method !== 'read' && earlierCalls.some((other) => other.isExempt);
     const pending = { call, sinceMs: cluster.nowMs, isExempt };
     this.#pending.add(pending);
     if (now !== undefined) {
-      const commitCount = ahead.filter((other) => other.call.method === 'commit').length;
-      const { ms, reason } = limitOf(call, now, commitCount);
-      const pauses = cluster.faultCount('pause');
+      const commitCount = earlierCalls.filter((other) => other.call.method === 'commit').length;
+      const { ms, reason } = timeLimitOf(call, now, commitCount);
+      const pauseCount = cluster.faultCount('pause');
       // The check comes last in its instant, so that an answer at the very limit counts.
       cluster.after(ms + 0.001, () => {
         if (
           this.#pending.has(pending) &&
           !pending.isExempt &&
-          cluster.faultCount('pause') === pauses
+          cluster.faultCount('pause') === pauseCount
         )
           this.#failSlow(pending, reason);
       });
@@ -63,7 +63,7 @@ export class StoreCalls {
 
   /** Notes that the clock of a node has been set. A call that sleeps cannot know that. */
   exemptCallsOn(node: NodeId): void {
-    for (const pending of this.#waitingOn(node)) pending.isExempt = true;
+    for (const pending of this.#blockingCallsOn(node)) pending.isExempt = true;
   }
 
   failOldest(reason: string): void {
@@ -71,7 +71,7 @@ export class StoreCalls {
     if (oldest !== undefined) this.#failSlow(oldest, reason);
   }
 
-  #waitingOn(node: NodeId): PendingCall[] {
+  #blockingCallsOn(node: NodeId): PendingCall[] {
     return [...this.#pending].filter(({ call }) => call.node === node && call.method !== 'read');
   }
 
@@ -99,18 +99,19 @@ export class StoreCalls {
 export const describeCall = ({ method, key, node }: StoreCall) =>
   `the ${method} of ${JSON.stringify(key)} on ${node}`;
 
-function limitOf(
+function timeLimitOf(
   call: StoreCall,
   { earliestMs, latestMs }: Interval,
   commitsAhead: number,
 ): { readonly ms: number; readonly reason: string } {
-  const slack = `${SLACK_MS} ms more are allowed`;
+  const slackText = `${SLACK_MS} ms more are allowed`;
   if (call.method === 'commit') {
     const widthMs = latestMs - earliestMs;
-    const others = commitsAhead === 0 ? '' : `, and ${commitsAhead} ms for the commits that waited`;
+    const queueText =
+      commitsAhead === 0 ? '' : `, and ${commitsAhead} ms for the commits that waited`;
     return {
       ms: widthMs / SLOWEST_RATE + SLACK_MS + commitsAhead,
-      reason: `the interval of the clock was ${widthMs.toFixed(1)} ms wide; ${slack}${others}`,
+      reason: `the interval of the clock was ${widthMs.toFixed(1)} ms wide; ${slackText}${queueText}`,
     };
   }
   if (call.method !== 'readAt') return { ms: SLACK_MS, reason: `${SLACK_MS} ms are allowed` };
@@ -118,7 +119,7 @@ function limitOf(
   if (waitMs < 0)
     return { ms: SLACK_MS, reason: `its timestamp was past, so ${SLACK_MS} ms are allowed` };
   return {
-    ms: waitMs / SLOWEST_RATE + STEP_MS + SLACK_MS,
-    reason: `its timestamp was past after ${waitMs.toFixed(1)} ms; ${slack}`,
+    ms: waitMs / SLOWEST_RATE + CLOCK_RESOLUTION_MS + SLACK_MS,
+    reason: `its timestamp was past after ${waitMs.toFixed(1)} ms; ${slackText}`,
   };
 }

@@ -13,7 +13,7 @@ import type { ClocksCluster } from './types.ts';
 export const keyOn = (node: NodeId) => node.replace(/^t/, 'k');
 
 /** The rates of a clock that is exact, as fast as allowed, or as slow. */
-export const RATES = { exact: 1, fast: 1.00019, slow: 0.99981 };
+export const CLOCK_RATES = { exact: 1, fast: 1.00019, slow: 0.99981 };
 
 interface ClockState {
   /** By how much the wall clock was ahead of the absolute time at `sinceMs`. */
@@ -32,7 +32,7 @@ export class StoreWorkload {
   #deferredCount = 0;
   #valueCount = 0;
   /** The number of calls that have been answered. */
-  answeredCount = 0;
+  completedCount = 0;
   /** The timestamps that commits have resolved to. */
   readonly timestamps: number[] = [];
 
@@ -45,14 +45,14 @@ export class StoreWorkload {
     return this.#clocks.get(node) ?? { offsetMs: 0, sinceMs: 0, rate: 1 };
   }
 
-  #offset(node: NodeId): number {
+  #offsetMsOf(node: NodeId): number {
     const { offsetMs, sinceMs, rate } = this.#clockOf(node);
     return offsetMs + (rate - 1) * (this.#cluster.nowMs - sinceMs);
   }
 
   /** Sets the rate of a node's clock. The rate must be within 200 ppm of 1. */
-  drift(node: NodeId, rate: number): void {
-    const offsetMs = this.#offset(node);
+  setClockRate(node: NodeId, rate: number): void {
+    const offsetMs = this.#offsetMsOf(node);
     this.#clocks.set(node, { offsetMs, sinceMs: this.#cluster.nowMs, rate });
     this.#cluster.clockRate(node, rate);
   }
@@ -63,7 +63,7 @@ export class StoreWorkload {
    */
   synchronise(node: NodeId, offsetMs: number, uncertaintyMs: number): void {
     if (this.#cluster.isPaused(node)) return;
-    const jumpMs = offsetMs - this.#offset(node);
+    const jumpMs = offsetMs - this.#offsetMsOf(node);
     if (jumpMs !== 0) this.#cluster.jumpClock(node, jumpMs);
     this.#clocks.set(node, { ...this.#clockOf(node), offsetMs, sinceMs: this.#cluster.nowMs });
     this.#cluster.invoke(node, 'synchronised', uncertaintyMs);
@@ -71,7 +71,7 @@ export class StoreWorkload {
   }
 
   /** Sets the clocks as far apart as allowed: one ahead, one behind, one exact. */
-  spreadClocks(uncertaintyMs: number): void {
+  maximizeClockSkew(uncertaintyMs: number): void {
     const directions = this.#cluster.draw.shuffle([1, -1, 0]);
     this.#cluster.nodes.forEach((node, i) => {
       this.synchronise(
@@ -87,11 +87,11 @@ export class StoreWorkload {
     return this.#cluster.invoke(node, 'now');
   }
 
-  /** Commits a value, by default a new one. `then` runs at the time at which the commit resolves. */
+  /** Commits a value, by default a new one. `onResult` runs when the commit resolves. */
   commit(
     node: NodeId,
     key: string,
-    then?: Callback<number>,
+    onResult?: Callback<number>,
     value = `v${++this.#valueCount}`,
   ): void {
     this.#call<number>(
@@ -99,24 +99,24 @@ export class StoreWorkload {
       (done) => this.#cluster.request(node, 'commit', [key, value], done),
       (at) => {
         this.timestamps.push(at);
-        then?.(at);
+        onResult?.(at);
       },
     );
   }
 
-  read(node: NodeId, key: string, then?: Callback<Version | null>): void {
+  read(node: NodeId, key: string, onResult?: Callback<Version | null>): void {
     this.#call(
       { node, key, method: 'read' },
       (done) => this.#cluster.request(node, 'read', [key], done),
-      then,
+      onResult,
     );
   }
 
-  readAt(node: NodeId, key: string, at: number, then?: Callback<Version | null>): void {
+  readAt(node: NodeId, key: string, at: number, onResult?: Callback<Version | null>): void {
     this.#call(
       { node, key, method: 'readAt', at },
       (done) => this.#cluster.request(node, 'readAt', [key, at], done),
-      then,
+      onResult,
     );
   }
 
@@ -134,13 +134,13 @@ export class StoreWorkload {
   #call<Value>(
     call: StoreCall,
     request: (done: Callback<RequestOutcome<Value>>) => void,
-    then: Callback<Value> | undefined,
+    onResult: Callback<Value> | undefined,
   ): void {
     if (this.#cluster.isPaused(call.node)) {
-      this.#defer(20, () => this.#call(call, request, then));
+      this.#defer(20, () => this.#call(call, request, onResult));
       return;
     }
-    const end = this.#calls.begin(call, this.now(call.node));
+    const endCall = this.#calls.begin(call, this.now(call.node));
     request((outcome) => {
       if (!outcome.ok) {
         return this.#cluster.fail({
@@ -150,10 +150,10 @@ export class StoreWorkload {
           evidence: `${describeCall(call)} was rejected with ${outcome.error}${outcome.where}`,
         });
       }
-      end();
+      endCall();
       this.#defer(0, () => {
-        this.answeredCount++;
-        then?.(outcome.value);
+        this.completedCount++;
+        onResult?.(outcome.value);
       });
     });
   }
@@ -171,47 +171,47 @@ export class StoreWorkload {
    * back before the next commit begins.
    */
   commitSequentially(length: number, { reads = false } = {}): void {
-    const next = (remaining: number) => {
+    const commitNext = (remaining: number) => {
       if (remaining === 0) return;
       const node = this.#cluster.draw.pick(this.#cluster.nodes);
-      const onDone = () => next(remaining - 1);
+      const onDone = () => commitNext(remaining - 1);
       this.commit(node, keyOn(node), reads ? () => this.read(node, keyOn(node), onDone) : onDone);
     };
-    next(length);
+    commitNext(length);
   }
 
   /** Fails the run unless all pending calls are answered within `withinMs`. */
-  expectAnswers(withinMs: number, reason: string): void {
+  expectCallsComplete(withinMs: number, reason: string): void {
     const isIdle = () => this.#calls.pendingCount + this.#deferredCount === 0;
     if (!this.#cluster.runUntil(isIdle, withinMs)) this.#calls.failOldest(reason);
   }
 
   /** Waits for all pending calls. Most have a shorter limit of their own. */
-  settle(): void {
-    this.expectAnswers(RECOVERY_MS, 'every timestamp is long past');
+  drainCalls(): void {
+    this.expectCallsComplete(RECOVERY_MS, 'every timestamp is long past');
   }
 
   /** Starts `count` concurrent commits, and waits for them. */
-  commitAtOnce(node: NodeId, count: number): void {
+  commitConcurrently(node: NodeId, count: number): void {
     // Commits to two keys of one node share a clock, but must still get distinct timestamps.
     for (let i = 0; i < count; i++)
       this.commit(node, i % 2 === 0 ? keyOn(node) : `${keyOn(node)}b`);
-    this.settle();
+    this.drainCalls();
   }
 
   /** Reads a key at each of these timestamps, and just before each. */
-  readAround(node: NodeId, key: string, timestamps: readonly number[]): void {
+  readAtAndJustBefore(node: NodeId, key: string, timestamps: readonly number[]): void {
     for (const at of timestamps) for (const ms of [0, 0.001]) this.readAt(node, key, at - ms);
-    this.settle();
+    this.drainCalls();
   }
 
   /** After all faults, the calls end, and each node commits and reads normally. */
   expectRecovery(): void {
-    this.expectAnswers(RECOVERY_MS, 'nobody is silent any more');
+    this.expectCallsComplete(RECOVERY_MS, 'nobody is silent any more');
     for (const node of this.#cluster.nodes) {
       this.read(node, keyOn(node));
       this.commit(node, keyOn(node), () => this.read(node, keyOn(node)));
-      this.readAround(node, keyOn(node), this.timestamps.slice(-5));
+      this.readAtAndJustBefore(node, keyOn(node), this.timestamps.slice(-5));
     }
     this.#cluster.sometimes('a commit was answered', this.timestamps.length > 0);
   }

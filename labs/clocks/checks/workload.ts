@@ -37,7 +37,7 @@ export function compareAll(cluster: ClocksCluster, events: readonly StampedEvent
 }
 
 /** Up to four nodes sort the events, each from another order. The invariant compares the results. */
-export function sortEverywhere(cluster: ClocksCluster, events: readonly StampedEvent<unknown>[]) {
+export function sortOnNodes(cluster: ClocksCluster, events: readonly StampedEvent<unknown>[]) {
   for (const node of cluster.nodes.slice(0, 4))
     cluster.invoke(node, 'sort', cluster.draw.shuffle(events));
 }
@@ -94,7 +94,7 @@ export function pauseFor(cluster: ClocksCluster, { node, ms }: { node: NodeId; m
 }
 
 /** Gives a link a fixed latency of `ms`. */
-export function slowLink(cluster: ClocksCluster, from: NodeId, to: NodeId, ms: number): void {
+export function setLinkLatency(cluster: ClocksCluster, from: NodeId, to: NodeId, ms: number): void {
   cluster.network({ minMs: ms, typicalMs: ms, tailChance: 0 }, { from, to });
 }
 

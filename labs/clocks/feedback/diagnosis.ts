@@ -1,6 +1,6 @@
 /**
  * The diagnosis for a node that entered the mutex out of turn: what it had sent and received since
- * its request, and the request of its rival.
+ * its request, and the competing request.
  */
 import {
   type Diagnosis,
@@ -16,16 +16,20 @@ const formatPayload = ({ args }: Exchange) => formatValue((args as { message: un
 
 export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   if (!['mutual-exclusion', 'request-order'].includes(finding.ruleId)) return undefined;
-  const [rival, node] = about.nodes as [NodeId, NodeId];
-  const requestedMs = (requester: NodeId) =>
+  const [contender, node] = about.nodes as [NodeId, NodeId];
+  const requestTimeMs = (requester: NodeId) =>
     trace.findLast((item) => item.node === requester && item.details.emitted?.name === 'wants')
       ?.atMs ?? 0;
-  const links = firstCopies(exchangesOf(trace, (method) => method === 'link'));
+  const linkMessages = dedupeRetransmissions(exchangesOf(trace, (method) => method === 'link'));
   const requestsOf = (requester: NodeId) =>
-    links.filter(({ from, atMs }) => from === requester && atMs === requestedMs(requester));
-  const isSinceRequest = between(requestedMs(node));
-  const received = links.filter(({ to, arrivedMs }) => to === node && arrivedMs !== undefined);
-  const lastOfEach = new Map(received.map((item) => [item.from, item]));
+    linkMessages.filter(
+      ({ from, atMs }) => from === requester && atMs === requestTimeMs(requester),
+    );
+  const isSinceRequest = between(requestTimeMs(node));
+  const received = linkMessages.filter(
+    ({ to, arrivedMs }) => to === node && arrivedMs !== undefined,
+  );
+  const lastBySender = new Map(received.map((item) => [item.from, item]));
   const peers = [...new Set(trace.flatMap((item) => item.node ?? []))].filter(
     (item) => item !== node,
   );
@@ -33,13 +37,13 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
     (peer) => !received.some((item) => item.from === peer && isSinceRequest(item)),
   );
   const arrivals = [
-    ...received.filter((item) => item.from === rival).slice(-3),
-    ...lastOfEach.values(),
+    ...received.filter((item) => item.from === contender).slice(-3),
+    ...lastBySender.values(),
   ];
   return {
-    title: `How ${rival} and ${node} asked, and what ${node} had heard last`,
+    title: `How ${contender} and ${node} asked, and what ${node} had heard last`,
     moments: [
-      ...describeSends(requestsOf(rival)),
+      ...describeSends(requestsOf(contender)),
       ...describeSends(requestsOf(node)),
       ...[...new Set(arrivals)].map(describeArrival),
     ],
@@ -51,7 +55,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
 }
 
 /** Keeps one copy of each retransmitted envelope, with its earliest arrival. */
-function firstCopies(exchanges: readonly Exchange[]): Exchange[] {
+function dedupeRetransmissions(exchanges: readonly Exchange[]): Exchange[] {
   const firstCopyByKey = new Map<string, Exchange>();
   for (const item of exchanges) {
     const key = `${item.from} ${item.to} ${(item.args as { number: number }).number}`;
@@ -66,9 +70,9 @@ function firstCopies(exchanges: readonly Exchange[]): Exchange[] {
 /** Describes sent messages, with one row for a message that went to several nodes. */
 function describeSends(sent: readonly Exchange[]): TimelineEntry[] {
   return [...new Set(sent.map(formatPayload))].map((text) => {
-    const same = sent.filter((item) => formatPayload(item) === text);
-    const { atMs, from } = same[0] as Exchange;
-    return { atMs, text: `${from} → ${sortNodes(same.map(({ to }) => to))} ${text}` };
+    const samePayload = sent.filter((item) => formatPayload(item) === text);
+    const { atMs, from } = samePayload[0] as Exchange;
+    return { atMs, text: `${from} → ${sortNodes(samePayload.map(({ to }) => to))} ${text}` };
   });
 }
 

@@ -22,15 +22,15 @@ export function formatStamp(stamp: unknown): string {
 /** The number of vector entries that fit on a line. */
 const ENTRIES_MAX = 5;
 
-/** `{v1 2, v2 1}`. Of a long vector it shows only the entries of `focus`, by default the first ones. */
+/** `{v1 2, v2 1}`. A long vector is cut down to `relevantNodes`, by default the first ones. */
 export function formatVector(
   vector: Readonly<Record<string, number>>,
-  focus: readonly string[] = Object.keys(vector),
+  relevantNodes: readonly string[] = Object.keys(vector),
 ): string {
   const nodes = Object.keys(vector);
   const isLong = nodes.length > ENTRIES_MAX;
-  const shown = isLong ? [...new Set(focus)].slice(0, ENTRIES_MAX - 1) : nodes;
-  const entries = shown.map((node) => `${node} ${vector[node] ?? 0}`);
+  const visibleNodes = isLong ? [...new Set(relevantNodes)].slice(0, ENTRIES_MAX - 1) : nodes;
+  const entries = visibleNodes.map((node) => `${node} ${vector[node] ?? 0}`);
   return `{${[...entries, ...(isLong ? ['…'] : [])].join(', ')}}`;
 }
 
@@ -61,8 +61,8 @@ export const outputFormatters: OutputFormattersOf<ClocksContract> = {
     return `delivers "${text}" from ${from}`;
   },
   begins(value) {
-    const { key, value: written } = value ?? {};
-    return `begins to commit ${key}=${written}`;
+    const { key, value: writtenValue } = value ?? {};
+    return `begins to commit ${key}=${writtenValue}`;
   },
   commits: (value) => `has committed, at ${timeOfDay(Number(value?.at))}`,
   reads(value) {

@@ -2,8 +2,8 @@
 import type { InvariantContext, NodeId } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
 
-const messageIn = (envelope: unknown) => (envelope as { message: unknown }).message;
-const LINK_CALL_OPTIONS = { summarize: messageIn, isOneWay: true };
+const payloadOf = (envelope: unknown) => (envelope as { message: unknown }).message;
+const LINK_CALL_OPTIONS = { summarize: payloadOf, isOneWay: true };
 
 export const recentMessagesOf = (run: InvariantContext, node: NodeId | undefined): string[] =>
   lastCalls(run, {

@@ -1,6 +1,6 @@
 /**
  * What `lab explain clocks` asks: about nodes that wait for the mutex, stamps of concurrent events,
- * messages that came too early, whose wall clock a stamp shows, and how much of a commit's wait
+ * messages that were held back, whose wall clock a stamp shows, and how much of a commit's wait
  * turned out to be needed.
  */
 import {
@@ -17,25 +17,29 @@ import {
 import type { HlcTimestamp, StampedEvent, VectorStamp } from '../contract.ts';
 import { formatStamp, timeOfDay } from './format.ts';
 
-const isEmitted = (name: string) => (event: RunEvent) => event.details.emitted?.name === name;
+const isOutputNamed = (name: string) => (event: RunEvent) => event.details.emitted?.name === name;
 
-const valueIn = <Value>(event: RunEvent) => event.details.emitted?.value as Value;
-const stampedEventOf = <Stamp>(event: RunEvent) => valueIn<StampedEvent<Stamp>>(event);
+const emittedValueOf = <Value>(event: RunEvent) => event.details.emitted?.value as Value;
+const stampedEventOf = <Stamp>(event: RunEvent) => emittedValueOf<StampedEvent<Stamp>>(event);
 
 /** Asks the student to compare two vector stamps, without looking at any message. */
 const concurrentQuestion: QuestionMaker = question('concurrent', (run) => {
-  const events = run.events.filter(isEmitted('happened'));
+  const events = run.events.filter(isOutputNamed('happened'));
   const candidates = events.flatMap((target) => {
     const others = events.filter((e) => e.node !== target.node);
     const concurrent = others.filter((e) => run.order(e, target) === 'concurrent');
     const before = others.filter((e) => run.order(e, target) === 'before');
-    const early = concurrent.filter(({ number }) => number < (before.at(-1)?.number ?? 0));
-    return early.length === 0 || before.length < 3 ? [] : [{ target, before, early }];
+    const earlierConcurrent = concurrent.filter(
+      ({ number }) => number < (before.at(-1)?.number ?? 0),
+    );
+    return earlierConcurrent.length === 0 || before.length < 3
+      ? []
+      : [{ target, before, earlierConcurrent }];
   });
   const last = candidates.at(-1);
   if (last === undefined) return undefined;
-  const { target, before, early } = last;
-  const concurrent = early.at(-1) as RunEvent;
+  const { target, before, earlierConcurrent } = last;
+  const concurrent = earlierConcurrent.at(-1) as RunEvent;
   const format = (event: RunEvent) => {
     const { id, stamp } = stampedEventOf<VectorStamp>(event);
     return `${id}, with ${formatStamp(stamp)}`;
@@ -50,8 +54,8 @@ const concurrentQuestion: QuestionMaker = question('concurrent', (run) => {
 
 /** Asks how long a message that arrived before its dependencies was held back. */
 const holdBackQuestion: QuestionMaker = question('waited', (run) => {
-  const candidates = run.events.filter(isEmitted('delivers')).flatMap((delivery) => {
-    const { text, from } = valueIn<{ text: string; from: string }>(delivery);
+  const candidates = run.events.filter(isOutputNamed('delivers')).flatMap((delivery) => {
+    const { text, from } = emittedValueOf<{ text: string; from: string }>(delivery);
     const arrival = run.all('deliver', delivery.node).find(({ details: { wire } }) => {
       const isRequest = wire?.kind === 'request' && wire.from === from;
       return isRequest && JSON.stringify(wire.body).includes(JSON.stringify(text));
@@ -72,7 +76,7 @@ const holdBackQuestion: QuestionMaker = question('waited', (run) => {
 
 /** Asks whose wall clock a hybrid stamp shows. It is often that of another node. */
 const clockSourceQuestion: QuestionMaker = question('whose-clock', (run) => {
-  const events = run.events.filter(isEmitted('happened'));
+  const events = run.events.filter(isOutputNamed('happened'));
   const candidates = events.flatMap((event) => {
     const { stamp, wallMs } = stampedEventOf<HlcTimestamp>(event);
     if (stamp.wallMs === wallMs) return [];
@@ -94,44 +98,48 @@ const clockSourceQuestion: QuestionMaker = question('whose-clock', (run) => {
 });
 
 /** Pairs of commits in a row on different nodes. */
-function commitsInARow(run: RunRecord): { first: Commit; second: Commit }[] {
-  const commits = run.events.filter(isEmitted('begins')).flatMap((begins) => {
-    const { id, value } = valueIn<{ id: string; value: string }>(begins);
-    const isDone = (event: RunEvent) => valueIn<{ id: string }>(event).id === id;
-    const done = run.events.filter(isEmitted('commits')).find(isDone);
-    if (done === undefined) return [];
-    const { at: stamp } = valueIn<{ at: number }>(done);
-    return [{ begins, done, at: stamp, value }];
+function consecutiveCommits(run: RunRecord): { first: Commit; second: Commit }[] {
+  const commits = run.events.filter(isOutputNamed('begins')).flatMap((beginEvent) => {
+    const { id, value } = emittedValueOf<{ id: string; value: string }>(beginEvent);
+    const isSameCommit = (event: RunEvent) => emittedValueOf<{ id: string }>(event).id === id;
+    const commitEvent = run.events.filter(isOutputNamed('commits')).find(isSameCommit);
+    if (commitEvent === undefined) return [];
+    const { at: stamp } = emittedValueOf<{ at: number }>(commitEvent);
+    return [{ beginEvent, commitEvent, at: stamp, value }];
   });
   return commits.flatMap((second, i) => {
     const first = commits[i - 1];
-    return first === undefined || first.done.node === second.done.node ? [] : [{ first, second }];
+    return first === undefined || first.commitEvent.node === second.commitEvent.node
+      ? []
+      : [{ first, second }];
   });
 }
 
 interface Commit {
-  readonly begins: RunEvent;
-  readonly done: RunEvent;
+  readonly beginEvent: RunEvent;
+  readonly commitEvent: RunEvent;
   readonly at: number;
   readonly value: string;
 }
 
 /** Asks how much of a commit wait was unnecessary. The wait assumes the worst clock skew. */
-const spareWaitQuestion: QuestionMaker = question('spare', (run) => {
-  const rows = commitsInARow(run).flatMap(({ first, second }) => {
-    const waitMs = first.done.atMs - first.begins.atMs;
-    const spareMs = second.at - first.at;
+const excessWaitQuestion: QuestionMaker = question('spare', (run) => {
+  const candidates = consecutiveCommits(run).flatMap(({ first, second }) => {
+    const waitMs = first.commitEvent.atMs - first.beginEvent.atMs;
+    const excessMs = second.at - first.at;
     // Commits whose whole wait was unnecessary are skipped, because an answer cannot come before
     // its commit began.
-    return spareMs >= 5 && spareMs <= waitMs - 5 ? [{ first, second, waitMs, spareMs }] : [];
+    return excessMs >= 5 && excessMs <= waitMs - 5
+      ? [{ first, second, waitMs, spareMs: excessMs }]
+      : [];
   });
-  if (rows.length === 0) return undefined;
-  const { first, second, waitMs, spareMs } = run.draw('spare').pick(rows);
+  if (candidates.length === 0) return undefined;
+  const { first, second, waitMs, spareMs: excessMs } = run.draw('spare').pick(candidates);
   return {
-    text: `The commit of ${first.value} on ${first.done.node} (${citeEvent(first.begins)}) was answered after ${waitMs.toFixed(0)} ms, and that of ${second.value} on ${second.done.node} began at once. With the clocks as they were, how many milliseconds earlier could the answer have come, and the timestamps still be in order?`,
-    fact: `${first.value} has ${timeOfDay(first.at)} and ${second.value} ${timeOfDay(second.at)}: ${spareMs.toFixed(1)} ms apart. ${first.done.node} could not know that: it has to allow for two clocks as far apart as can be.`,
-    about: [first.begins, second.done],
-    answer: { number: Math.round(spareMs), tolerance: 2, unit: 'ms' },
+    text: `The commit of ${first.value} on ${first.commitEvent.node} (${citeEvent(first.beginEvent)}) was answered after ${waitMs.toFixed(0)} ms, and that of ${second.value} on ${second.commitEvent.node} began at once. With the clocks as they were, how many milliseconds earlier could the answer have come, and the timestamps still be in order?`,
+    fact: `${first.value} has ${timeOfDay(first.at)} and ${second.value} ${timeOfDay(second.at)}: ${excessMs.toFixed(1)} ms apart. ${first.commitEvent.node} could not know that: it has to allow for two clocks as far apart as can be.`,
+    about: [first.beginEvent, second.commitEvent],
+    answer: { number: Math.round(excessMs), tolerance: 2, unit: 'ms' },
   };
 });
 
@@ -140,14 +148,14 @@ export const explain: readonly Explain[] = [
     scenario: 'A5',
     questions: [
       whatIfLost({
-        pick: isEmitted('enters'),
+        pick: isOutputNamed('enters'),
         messages: ({ details }) => details.wire?.kind === 'request',
       }),
     ],
   },
-  { scenario: 'A6', questions: [whatHappenedBefore({ pick: isEmitted('enters') })] },
+  { scenario: 'A6', questions: [whatHappenedBefore({ pick: isOutputNamed('enters') })] },
   { scenario: 'B1', questions: [concurrentQuestion] },
   { scenario: 'B6', questions: [holdBackQuestion] },
   { scenario: 'C1', questions: [clockSourceQuestion] },
-  { scenario: 'D1', questions: [spareWaitQuestion] },
+  { scenario: 'D1', questions: [excessWaitQuestion] },
 ];

@@ -9,9 +9,9 @@ import {
   type StepOf,
 } from 'faultlab';
 import type { ClockEvent } from '../checks/invariants/clock-events.ts';
-import { FREE_MUTEX_MS, MUTEX_AFTER_FAULTS_MS, RECOVERY_MS } from '../checks/limits.ts';
+import { FREE_MUTEX_GRANT_MS, MUTEX_AFTER_FAULTS_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { mutexWorkload } from '../checks/mutex-workload.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import {
   drainMessages,
@@ -22,14 +22,14 @@ import {
   pauseFor,
   restoreLink,
   send,
-  slowLink,
-  sortEverywhere,
+  setLinkLatency,
+  sortOnNodes,
   tick,
   tickAll,
 } from '../checks/workload.ts';
 
 /** Draws jumps of the wall clocks, so that they are useless for ordering events. */
-const drawJumps = (draw: Draw, nodes: readonly NodeId[]): StepOf[] =>
+const drawClockJumps = (draw: Draw, nodes: readonly NodeId[]): StepOf[] =>
   Array.from({ length: 4 }, () => ({
     atMs: draw.int(0, 500),
     do: 'jumpClock',
@@ -39,7 +39,7 @@ const drawJumps = (draw: Draw, nodes: readonly NodeId[]): StepOf[] =>
 
 const actions = {
   turn: (cluster, { node, holdMs }: { node: NodeId; holdMs: number }) =>
-    mutexWorkload(cluster).takeTurn(node, holdMs),
+    mutexWorkload(cluster).acquireAndRelease(node, holdMs),
   silence: pauseFor,
 } satisfies Actions;
 
@@ -49,7 +49,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     title: 'what happened before has the smaller time, on one node and over messages',
     points: 4,
     nodes: { l: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a node do with its clock at an event, and with the stamp of a message?',
     run(cluster) {
       const events = eventsOf(cluster);
@@ -71,11 +71,11 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     title: 'no late or repeated message, and no wall clock, reverses cause and effect',
     points: 3,
     nodes: { l: 4 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'which clock is read here, and can it go back?',
     ...planned(eventActions, (draw, ids) => [
       drawNetwork(draw),
-      ...drawJumps(draw, Object.values(ids)),
+      ...drawClockJumps(draw, Object.values(ids)),
       ...drawEvents(draw, Object.values(ids), 60),
     ]),
     run: drainMessages,
@@ -85,7 +85,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     title: 'every node puts all events of all nodes in the same order',
     points: 3,
     nodes: { l: 4 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'what decides between two events with the same time?',
     ...planned(eventActions, (draw, ids) => [
       drawNetwork(draw),
@@ -97,7 +97,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       const events = eventsOf(cluster) as ClockEvent<{ time: number }>[];
       const times = new Set(events.map(({ stamp }) => stamp.time));
       cluster.sometimes('two events had the same time', times.size < events.length);
-      sortEverywhere(cluster, events);
+      sortOnNodes(cluster, events);
     },
   },
   {
@@ -105,20 +105,20 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     title: 'nodes take turns, one at a time, with three messages per turn to each other node',
     points: 3,
     nodes: { m: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what must a node have heard, from whom, before it enters?',
     run(cluster) {
       const mutex = mutexWorkload(cluster);
       // After many turns, a node's clock is far ahead of those of nodes that only replied.
       const { m1 } = cluster.ids;
       for (const node of [m1, m1, m1, m1, ...cluster.nodes]) {
-        mutex.contend([node], { withinMs: FREE_MUTEX_MS });
+        mutex.contend([node], { withinMs: FREE_MUTEX_GRANT_MS });
       }
       for (let round = 0; round < 4; round++) {
-        mutex.contend(cluster.nodes, { withinMs: FREE_MUTEX_MS });
+        mutex.contend(cluster.nodes, { withinMs: FREE_MUTEX_GRANT_MS });
       }
-      const perTurn = mutex.expectFewMessages();
-      cluster.reportMetric(`${perTurn.toFixed(1)} messages per turn to each other node`);
+      const messagesPerAcquire = mutex.expectMessageBudget();
+      cluster.reportMetric(`${messagesPerAcquire.toFixed(1)} messages per turn to each other node`);
     },
   },
   {
@@ -127,7 +127,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       'a node that knows of an earlier request is granted its own after it, whatever the wall clocks say',
     points: 3,
     nodes: { m: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how does a node that gets two requests know which was made first?',
     run(cluster) {
       const mutex = mutexWorkload(cluster);
@@ -137,14 +137,14 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       mutex.acquire(third);
       cluster.runUntil(() => mutex.holder === third, 1000);
       // The request of `first` reaches `third` late. `second` gets it at once, and then requests.
-      slowLink(cluster, first, third, 300);
-      mutex.takeTurn(first, 20);
+      setLinkLatency(cluster, first, third, 300);
+      mutex.acquireAndRelease(first, 20);
       cluster.run(60);
-      mutex.takeTurn(second, 20);
+      mutex.acquireAndRelease(second, 20);
       cluster.run(60);
       mutex.release(third);
       mutex.expectAllGranted(RECOVERY_MS);
-      cluster.sometimes('all three have had a turn', mutex.totalTurns === 3);
+      cluster.sometimes('all three have had a turn', mutex.totalGrants === 3);
     },
   },
   {
@@ -159,20 +159,20 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       for (const from of cluster.nodes) {
         for (const to of cluster.nodes) {
           if (from === to) continue;
-          slowLink(cluster, from, to, 250);
+          setLinkLatency(cluster, from, to, 250);
           for (const [first, other] of [
             [from, to],
             [to, from],
           ] as const) {
-            mutex.takeTurn(first, 400);
+            mutex.acquireAndRelease(first, 400);
             cluster.run(cluster.draw.int(0, 40));
-            mutex.takeTurn(other, 400);
+            mutex.acquireAndRelease(other, 400);
             mutex.expectAllGranted(RECOVERY_MS);
           }
           restoreLink(cluster, from, to);
         }
       }
-      cluster.sometimes('all have had their turns', mutex.totalTurns === 24);
+      cluster.sometimes('all have had their turns', mutex.totalGrants === 24);
     },
   },
   {
@@ -180,13 +180,13 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     title: 'when requests are made at the same instant, all nodes agree which comes first',
     points: 2,
     nodes: { m: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what decides between two requests with the same time?',
     run(cluster) {
       cluster.network({ minMs: 5, typicalMs: 5, tailChance: 0 });
       const mutex = mutexWorkload(cluster);
       for (let round = 0; round < 6; round++) {
-        mutex.contend(cluster.nodes, { withinMs: FREE_MUTEX_MS });
+        mutex.contend(cluster.nodes, { withinMs: FREE_MUTEX_GRANT_MS });
         cluster.run(cluster.draw.int(1, 30));
       }
     },
@@ -196,17 +196,17 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     title: 'a silent node has not agreed; when it is back, every node gets a turn',
     points: 2,
     nodes: { m: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what may a node conclude when another one says nothing?',
     run(cluster) {
       const mutex = mutexWorkload(cluster);
-      const [silent = '', ...others] = cluster.draw.shuffle(cluster.nodes);
-      mutex.takeTurn(silent, 100);
-      cluster.runUntil(() => mutex.holder === silent, 1000);
-      mutex.contendDuringPause(silent, others, 8000);
+      const [pausedNode = '', ...others] = cluster.draw.shuffle(cluster.nodes);
+      mutex.acquireAndRelease(pausedNode, 100);
+      cluster.runUntil(() => mutex.holder === pausedNode, 1000);
+      mutex.contendDuringPause(pausedNode, others, 8000);
       // Repeat this with a paused node that has no request of its own.
-      mutex.contendDuringPause(silent, others, 3000);
-      cluster.sometimes('everybody has had a turn', mutex.turns.size === 4);
+      mutex.contendDuringPause(pausedNode, others, 3000);
+      cluster.sometimes('everybody has had a turn', mutex.grantCounts.size === 4);
     },
   },
   {
@@ -215,7 +215,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       'through loss, copies, delays and pauses all nodes take turns, one at a time, in the order of requests',
     points: 2,
     nodes: { m: 4 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'which requests may exist that this node has not heard of yet?',
     ...planned(actions, (draw, ids) => [
       drawNetwork(draw),
@@ -227,11 +227,11 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
           : { atMs, do: 'silence', node, ms: draw.int(50, 1500) };
       }),
     ]),
-    run: repairAndDrain,
+    run: healAndDrain,
   },
 ];
 
-function repairAndDrain(cluster: ClocksCluster): void {
+function healAndDrain(cluster: ClocksCluster): void {
   cluster.network({ dropChance: 0, duplicateChance: 0, tailChance: 0 });
   for (const node of cluster.nodes) cluster.resume(node);
   mutexWorkload(cluster).expectAllGranted(MUTEX_AFTER_FAULTS_MS);

@@ -2,27 +2,27 @@
 
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
-import { FREE_MUTEX_MS, RECOVERY_MS, VERY_LONG_MS } from '../checks/limits.ts';
+import { FREE_MUTEX_GRANT_MS, LONGEST_WAIT_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { mutexWorkload } from '../checks/mutex-workload.ts';
-import { SWARM } from '../checks/seeds.ts';
+import { SWARM_SEEDS } from '../checks/seeds.ts';
 import { allClockHistories } from '../checks/short-histories.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
-import { restoreLink, slowLink } from '../checks/workload.ts';
+import { restoreLink, setLinkLatency } from '../checks/workload.ts';
 import { mutexSwarm } from './h-swarm.ts';
 
-/** The others ask one by one. The holder has heard them all when it releases, and asks again at once. */
+/** The holder releases with all other nodes queued, and immediately requests the mutex again. */
 function reacquireImmediately(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   for (let round = 0; round < 8; round++) {
     const [holder = '', ...others] = cluster.draw.shuffle(cluster.nodes);
-    mutex.takeTurns(holder, { turns: 2, holdMs: 40 * cluster.nodes.length });
+    mutex.acquireRepeatedly(holder, { turns: 2, holdMs: 40 * cluster.nodes.length });
     for (const node of others) {
       cluster.run(30);
-      mutex.takeTurn(node, 10);
+      mutex.acquireAndRelease(node, 10);
     }
     mutex.expectAllGranted(RECOVERY_MS);
   }
-  mutex.expectFewMessages();
+  mutex.expectMessageBudget();
 }
 
 /** Nodes ask again and again, so that answers on a slow link arrive during the next request. */
@@ -30,9 +30,9 @@ function raceOnSlowLink(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   for (let round = 0; round < 16; round++) {
     const [from = '', to = ''] = cluster.draw.shuffle(cluster.nodes);
-    slowLink(cluster, from, to, cluster.draw.pick([20, 60]));
+    setLinkLatency(cluster, from, to, cluster.draw.pick([20, 60]));
     for (const node of cluster.draw.shuffle(cluster.nodes)) {
-      mutex.takeTurns(node, { turns: 2, holdMs: cluster.draw.pick([0, 5]) });
+      mutex.acquireRepeatedly(node, { turns: 2, holdMs: cluster.draw.pick([0, 5]) });
       cluster.run(cluster.draw.pick([0, 5, 10]));
     }
     mutex.expectAllGranted(RECOVERY_MS);
@@ -41,47 +41,47 @@ function raceOnSlowLink(cluster: ClocksCluster): void {
 }
 
 /** The mutex is held for a minute, while the others wait. */
-function holdForLong(cluster: ClocksCluster): void {
+function runLongHold(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   const [holder = '', ...others] = cluster.nodes;
-  mutex.takeTurn(holder, VERY_LONG_MS);
-  cluster.run(FREE_MUTEX_MS);
-  for (const node of others) mutex.takeTurn(node, 10);
-  mutex.expectAllGranted(VERY_LONG_MS + RECOVERY_MS);
+  mutex.acquireAndRelease(holder, LONGEST_WAIT_MS);
+  cluster.run(FREE_MUTEX_GRANT_MS);
+  for (const node of others) mutex.acquireAndRelease(node, 10);
+  mutex.expectAllGranted(LONGEST_WAIT_MS + RECOVERY_MS);
 }
 
 /** Two nodes ask while they hear nothing from each other for a minute. A third answers both. */
-function cutForLong(cluster: ClocksCluster): void {
+function runLongPartition(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   const { m1, m2 } = cluster.ids;
   cluster.cut([m1], [m2]);
   cluster.cut([m2], [m1]);
   // Each would hold it until the end of the cut, so that two nodes that time out hold it at once.
-  const endMs = cluster.nowMs + VERY_LONG_MS;
+  const endMs = cluster.nowMs + LONGEST_WAIT_MS;
   for (const node of [m1, m2])
     mutex.acquire(node, () =>
       cluster.after(Math.max(10, endMs - cluster.nowMs), () => mutex.release(node)),
     );
-  cluster.run(VERY_LONG_MS);
+  cluster.run(LONGEST_WAIT_MS);
   cluster.heal();
   mutex.expectAllGranted(RECOVERY_MS);
 }
 
 /** All nodes take so many turns that their times get four digits. */
-function takeManyTurns(cluster: ClocksCluster): void {
+function runManyAcquisitions(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   const turns = Math.ceil(1200 / cluster.nodes.length ** 2);
-  for (const node of cluster.nodes) mutex.takeTurns(node, { turns, holdMs: 5 });
-  mutex.expectProgress(FREE_MUTEX_MS);
-  mutex.expectFewMessages();
+  for (const node of cluster.nodes) mutex.acquireRepeatedly(node, { turns, holdMs: 5 });
+  mutex.expectProgress(FREE_MUTEX_GRANT_MS);
+  mutex.expectMessageBudget();
 }
 
 const CASES = [
   ...[3, 4, 2, 5].map((m) => ({ m, run: reacquireImmediately })),
   ...[2, 3].map((m) => ({ m, run: raceOnSlowLink })),
-  { m: 3, run: holdForLong },
-  { m: 3, run: cutForLong },
-  ...[2, 12].map((m) => ({ m, run: takeManyTurns })),
+  { m: 3, run: runLongHold },
+  { m: 3, run: runLongPartition },
+  ...[2, 12].map((m) => ({ m, run: runManyAcquisitions })),
 ];
 
 export const lamportLimits: readonly Scenario<ClocksContract>[] = [
@@ -106,7 +106,7 @@ export const lamportLimits: readonly Scenario<ClocksContract>[] = [
     id: 'A12',
     title: 'the mutex holds under any mix of faults',
     points: 2,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     ...mutexSwarm,
   },
 ];

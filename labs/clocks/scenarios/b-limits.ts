@@ -3,11 +3,11 @@
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { broadcastWorkload } from '../checks/broadcast-workload.ts';
-import { DELIVERY_MS, RECOVERY_MS, VERY_LONG_MS } from '../checks/limits.ts';
-import { SWARM } from '../checks/seeds.ts';
+import { DELIVERY_MS, LONGEST_WAIT_MS, RECOVERY_MS } from '../checks/limits.ts';
+import { SWARM_SEEDS } from '../checks/seeds.ts';
 import { allClockHistories } from '../checks/short-histories.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
-import { randomTexts, slowLink } from '../checks/workload.ts';
+import { randomTexts, setLinkLatency } from '../checks/workload.ts';
 import { broadcastSwarm } from './h-swarm.ts';
 
 const EDGE_CASE_STRINGS = [
@@ -25,7 +25,7 @@ const EDGE_CASE_STRINGS = [
 
 /** Each node sends the same edge-case strings. One node has to hold them back. */
 function sendEdgeCaseStrings(cluster: ClocksCluster): void {
-  slowLink(cluster, cluster.ids.b1, cluster.ids.b2, 100);
+  setLinkLatency(cluster, cluster.ids.b1, cluster.ids.b2, 100);
   for (const text of EDGE_CASE_STRINGS)
     for (const node of cluster.nodes) {
       broadcastWorkload(cluster).broadcast(node, text);
@@ -34,9 +34,9 @@ function sendEdgeCaseStrings(cluster: ClocksCluster): void {
 }
 
 /** Nodes answer from inside `deliver`: their own messages, answers, and messages that have waited. */
-function answerEverything(cluster: ClocksCluster): void {
+function replyDuringDelivery(cluster: ClocksCluster): void {
   const { b1, b2, b3 } = cluster.ids;
-  slowLink(cluster, b1, b3, 300);
+  setLinkLatency(cluster, b1, b3, 300);
   const [question = '', ...answers] = randomTexts(cluster, 9);
   let previous = question;
   for (const [i, node] of [b1, b1, b2, b2, b3, b3, b2, b1].entries()) {
@@ -50,7 +50,7 @@ function answerEverything(cluster: ClocksCluster): void {
 }
 
 /** A question is held up for a minute, and all answers to it have to wait for that long. */
-const holdUpAnswers = (count: number) => (cluster: ClocksCluster) => {
+const delayDependencyOfReplies = (count: number) => (cluster: ClocksCluster) => {
   const broadcasts = broadcastWorkload(cluster);
   const { b1, b2, b3 } = cluster.ids;
   const [question = '', ...answers] = randomTexts(cluster, count + 1);
@@ -61,7 +61,7 @@ const holdUpAnswers = (count: number) => (cluster: ClocksCluster) => {
     broadcasts.broadcast(b2, answer);
     cluster.run(1);
   }
-  cluster.run(VERY_LONG_MS);
+  cluster.run(LONGEST_WAIT_MS);
   broadcasts.broadcast(b1, 'thanks for all answers');
   cluster.heal();
   if (!cluster.runUntil(() => broadcasts.hasDelivered(b3, question), RECOVERY_MS)) return;
@@ -74,7 +74,7 @@ function reverseLongChain(cluster: ClocksCluster): void {
   const [last = '', ...chain] = cluster.draw.shuffle(cluster.nodes);
   const texts = randomTexts(cluster, chain.length);
   for (const [i, node] of chain.entries()) {
-    slowLink(cluster, node, last, 60 * (chain.length - i));
+    setLinkLatency(cluster, node, last, 60 * (chain.length - i));
     if (i > 0) cluster.invoke(node, 'answerAtOnce', texts[i - 1] ?? '', texts[i] ?? '');
   }
   broadcastWorkload(cluster).broadcast(chain[0] ?? '', texts[0] ?? '');
@@ -82,9 +82,9 @@ function reverseLongChain(cluster: ClocksCluster): void {
 
 const CASES = [
   ...[3, 2].map((b) => ({ b, run: sendEdgeCaseStrings })),
-  ...[3, 4].map((b) => ({ b, run: answerEverything })),
+  ...[3, 4].map((b) => ({ b, run: replyDuringDelivery })),
   { b: 12, run: reverseLongChain },
-  ...[1, 1030].map((count) => ({ b: 3, run: holdUpAnswers(count) })),
+  ...[1, 1030].map((count) => ({ b: 3, run: delayDependencyOfReplies(count) })),
 ];
 
 export const vectorLimits: readonly Scenario<ClocksContract>[] = [
@@ -114,7 +114,7 @@ export const vectorLimits: readonly Scenario<ClocksContract>[] = [
     id: 'B11',
     title: 'causes come first, and nothing waits needlessly, under any mix of faults',
     points: 2,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     ...broadcastSwarm,
   },
 ];

@@ -3,7 +3,7 @@
 import { type Actions, type NodeId, planned, type Scenario, type StepOf } from 'faultlab';
 import { broadcastWorkload } from '../checks/broadcast-workload.ts';
 import { BROADCAST_AFTER_FAULTS_MS, DELIVERY_MS, RECOVERY_MS } from '../checks/limits.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import {
   compareAll,
@@ -17,17 +17,17 @@ import {
   reportStampsAgain,
   restoreLink,
   send,
-  slowLink,
+  setLinkLatency,
   tick,
   tickAll,
 } from '../checks/workload.ts';
 import type { CausalRelation } from '../contract.ts';
 
-/** Draws three roles, and slows the link from asker to observer so that answers arrive first. */
-function delayQuestions(cluster: ClocksCluster) {
-  const [asker = '', responder = '', observer = ''] = cluster.draw.shuffle(cluster.nodes);
-  slowLink(cluster, asker, observer, 900);
-  return { asker, responder, observer };
+/** Draws three roles, and slows the link from initiator to observer: replies arrive first. */
+function delayLinkToObserver(cluster: ClocksCluster) {
+  const [initiator = '', responder = '', observer = ''] = cluster.draw.shuffle(cluster.nodes);
+  setLinkLatency(cluster, initiator, observer, 900);
+  return { asker: initiator, responder, observer };
 }
 
 const actions = {
@@ -42,7 +42,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'before, after or concurrent: every pair is classified, and a stamp never changes',
     points: 4,
     nodes: { v: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which events of which nodes does a stamp know of?',
     run(cluster) {
       const events = eventsOf(cluster);
@@ -60,7 +60,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
       tick(cluster, v1);
       compareAll(cluster, events);
       // The first of two messages arrives last, and brings nothing new.
-      slowLink(cluster, v1, v2, 100);
+      setLinkLatency(cluster, v1, v2, 100);
       cluster.invoke(v1, 'send', v2);
       restoreLink(cluster, v1, v2);
       send(cluster, v1, v2);
@@ -77,7 +77,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'through loss, copies and overtaking every pair of events is classified correctly',
     points: 3,
     nodes: { v: 4 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'which events of which nodes does a stamp know of?',
     ...planned(eventActions, (draw, ids) => [
       drawNetwork(draw),
@@ -86,7 +86,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     run(cluster) {
       const events = eventsOf(cluster);
       cluster.onEmit((_node, name, value) => {
-        if (name === 'compared') reportConcurrentShare(cluster, value);
+        if (name === 'compared') reportConcurrentPercent(cluster, value);
       });
       drainMessages(cluster);
       reportStampsAgain(cluster);
@@ -98,7 +98,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'every node gets each message once, even a silent node when it is back',
     points: 2,
     nodes: { b: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what happens to a message that arrives and does not fit yet?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
@@ -119,19 +119,19 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'nobody sees an answer before the question',
     points: 3,
     nodes: { b: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what had the sender seen, and how does this node know?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
-      const { asker, responder } = delayQuestions(cluster);
-      // The words do not reveal which of them is the answer.
-      const [question = '', answer = '', thanks = ''] = randomTexts(cluster, 3);
+      const { asker: initiator, responder } = delayLinkToObserver(cluster);
+      // The texts do not reveal which of them is the answer.
+      const [question = '', answer = '', followUp = ''] = randomTexts(cluster, 3);
       broadcasts.answerOnDelivery(responder, question, answer);
-      broadcasts.answerOnDelivery(asker, answer, thanks);
-      cluster.note(`${asker} asks "${question}", ${responder} answers "${answer}"`);
-      broadcasts.broadcast(asker, question);
+      broadcasts.answerOnDelivery(initiator, answer, followUp);
+      cluster.note(`${initiator} asks "${question}", ${responder} answers "${answer}"`);
+      broadcasts.broadcast(initiator, question);
       broadcasts.expectAllDelivered(RECOVERY_MS);
-      cluster.sometimes('the answer was broadcast', broadcasts.hasDelivered(responder, thanks));
+      cluster.sometimes('the answer was broadcast', broadcasts.hasDelivered(responder, followUp));
     },
   },
   {
@@ -139,7 +139,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'a message does not wait for a late one on which it does not depend',
     points: 3,
     nodes: { b: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'for which messages does this one wait, and had its sender delivered them?',
     run: runIndependentMessages,
   },
@@ -148,24 +148,24 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'a chain of answers that arrives backwards is delivered forwards',
     points: 2,
     nodes: { b: 5 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'when a message is delivered, which others may be ready now?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
       const chain = cluster.nodes.slice(0, -1);
       const last = cluster.nodes.at(-1) as NodeId;
-      const words = randomTexts(cluster, chain.length);
+      const texts = randomTexts(cluster, chain.length);
       chain.forEach((node, i) => {
         const ms = 1000 - 240 * i;
-        slowLink(cluster, node, last, ms);
-        if (i > 0) broadcasts.answerOnDelivery(node, words[i - 1] as string, words[i] as string);
+        setLinkLatency(cluster, node, last, ms);
+        if (i > 0) broadcasts.answerOnDelivery(node, texts[i - 1] as string, texts[i] as string);
       });
-      cluster.note(`each node answers the one before: ${words.join(', ')}`);
-      broadcasts.broadcast(chain[0] as NodeId, words[0] as string);
+      cluster.note(`each node answers the one before: ${texts.join(', ')}`);
+      broadcasts.broadcast(chain[0] as NodeId, texts[0] as string);
       broadcasts.expectAllDelivered(RECOVERY_MS);
       cluster.sometimes(
         'the chain is complete',
-        broadcasts.hasDelivered(last, words.at(-1) as string),
+        broadcasts.hasDelivered(last, texts.at(-1) as string),
       );
     },
   },
@@ -174,7 +174,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'with many messages on a bad network, causes come first and everything arrives',
     points: 2,
     nodes: { b: 4 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'what had the sender seen, and how does this node know?',
     ...planned(actions, (draw, ids) => [
       drawNetwork(draw),
@@ -197,52 +197,57 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'an answer that is given while the question is being delivered comes after it',
     points: 1,
     nodes: { b: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what has this node delivered while its `deliver` is running?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
-      const { asker, responder, observer } = delayQuestions(cluster);
+      const { asker: initiator, responder, observer } = delayLinkToObserver(cluster);
       const [question = '', answer = ''] = randomTexts(cluster, 2);
       cluster.invoke(responder, 'answerAtOnce', question, answer);
-      broadcasts.broadcast(asker, question);
+      broadcasts.broadcast(initiator, question);
       broadcasts.expectAllDelivered(RECOVERY_MS);
       cluster.sometimes('the answer was broadcast', broadcasts.hasDelivered(observer, answer));
     },
   },
 ];
 
-function reportConcurrentShare(
+function reportConcurrentPercent(
   cluster: ClocksCluster,
   { relations }: { relations: CausalRelation[][] },
 ): void {
-  const all = relations.flat();
-  const count = (what: CausalRelation) => all.filter((relation) => relation === what).length / 2;
-  const pairs = count('before') + count('after') + count('concurrent');
-  const share = Math.round((100 * count('concurrent')) / pairs);
-  cluster.sometimes('some events were concurrent, and some were not', share > 0 && share < 100);
-  cluster.reportMetric(`of ${pairs} pairs of events, ${share} % were concurrent`);
+  const allRelations = relations.flat();
+  const count = (kind: CausalRelation) =>
+    allRelations.filter((relation) => relation === kind).length / 2;
+  const pairCount = count('before') + count('after') + count('concurrent');
+  const concurrentPercent = Math.round((100 * count('concurrent')) / pairCount);
+  cluster.sometimes(
+    'some events were concurrent, and some were not',
+    concurrentPercent > 0 && concurrentPercent < 100,
+  );
+  cluster.reportMetric(`of ${pairCount} pairs of events, ${concurrentPercent} % were concurrent`);
 }
 
 function runIndependentMessages(cluster: ClocksCluster): void {
   const broadcasts = broadcastWorkload(cluster);
   const [n1 = '', n2 = '', n3 = '', n4 = ''] = cluster.draw.shuffle(cluster.nodes);
-  for (const to of [n2, n3]) slowLink(cluster, n1, to, 2500);
-  slowLink(cluster, n4, n3, 2500);
-  const [late = '', unrelated = '', answer = '', other = ''] = randomTexts(cluster, 4);
-  broadcasts.broadcast(n1, late);
+  for (const to of [n2, n3]) setLinkLatency(cluster, n1, to, 2500);
+  setLinkLatency(cluster, n4, n3, 2500);
+  const [delayedText = '', independentText = '', answer = '', secondIndependentText = ''] =
+    randomTexts(cluster, 4);
+  broadcasts.broadcast(n1, delayedText);
   cluster.run(50);
-  broadcasts.broadcast(n2, unrelated);
+  broadcasts.broadcast(n2, independentText);
   broadcasts.expectDeliveredWithin(
-    unrelated,
+    independentText,
     cluster.nodes,
     DELIVERY_MS,
-    `its sender, ${n2}, had not heard of "${late}"`,
+    `its sender, ${n2}, had not heard of "${delayedText}"`,
   );
   // n4 has the late message, and answers. The answer reaches n2, which must hold it back.
   broadcasts.broadcast(n4, answer);
   cluster.run(50);
-  broadcasts.broadcast(n2, other);
+  broadcasts.broadcast(n2, secondIndependentText);
   const reason = `its sender, ${n2}, had received "${answer}" from ${n4}, but not delivered it`;
-  broadcasts.expectDeliveredWithin(other, cluster.nodes, DELIVERY_MS, reason);
+  broadcasts.expectDeliveredWithin(secondIndependentText, cluster.nodes, DELIVERY_MS, reason);
   broadcasts.expectAllDelivered(BROADCAST_AFTER_FAULTS_MS);
 }

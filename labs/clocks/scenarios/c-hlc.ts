@@ -4,8 +4,8 @@
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { MAX_OFFSET_MS } from '../checks/limits.ts';
-import { RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
-import { allArrivals } from '../checks/short-histories.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
+import { allHlcArrivals } from '../checks/short-histories.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import {
   drainMessages,
@@ -21,13 +21,13 @@ import { LOGICAL_MAX } from '../contract.ts';
 import { hlcSwarm } from './h-swarm.ts';
 
 /** Counts the messages that were refused. */
-function refusals(cluster: ClocksCluster): { count: number } {
+function trackRefusals(cluster: ClocksCluster): { count: number } {
   return cluster.state('refusals', () => {
-    const refused = { count: 0 };
+    const refusals = { count: 0 };
     cluster.onEmit((_node, name, value) => {
-      if (name === 'happened' && value.stamp === 'refused') refused.count++;
+      if (name === 'happened' && value.stamp === 'refused') refusals.count++;
     });
-    return refused;
+    return refusals;
   });
 }
 
@@ -37,7 +37,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     title: 'a stamp shows the highest wall clock that it knows of, and no more',
     points: 4,
     nodes: { h: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which wall-clock readings does this node know of?',
     run(cluster) {
       const { h1, h2, h3 } = cluster.ids;
@@ -59,7 +59,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     title: 'stamps do not go back when a wall clock is set back',
     points: 3,
     nodes: { h: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what is the next stamp when the wall clock has gone back?',
     run(cluster) {
       const { h1, h2, h3 } = cluster.ids;
@@ -80,7 +80,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     title: 'the logical part is as small as it can be, and 0 again when time has moved on',
     points: 3,
     nodes: { h: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'whose logical part goes on, and when does it restart at 0?',
     run(cluster) {
       const { h1, h2, h3 } = cluster.ids;
@@ -130,10 +130,10 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     title: 'a clock that is far ahead moves no other; one within the offset is accepted',
     points: 3,
     nodes: { h: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what would one node with a broken clock do to all others?',
     run(cluster) {
-      const refused = refusals(cluster);
+      const refusals = trackRefusals(cluster);
       const { h1, h2, h3 } = cluster.ids;
       cluster.jumpClock(h2, MAX_OFFSET_MS - 40);
       cluster.jumpClock(h3, 2500);
@@ -143,19 +143,19 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
       send(cluster, h3, h1);
       tick(cluster, h1); // the refused stamp must not have moved the clock
       send(cluster, h1, h3); // an old stamp is always accepted
-      cluster.sometimes(`${h1} has refused the message of ${h3}`, refused.count === 1);
+      cluster.sometimes(`${h1} has refused the message of ${h3}`, refusals.count === 1);
       // The wall clock of h3 is corrected. Its stamps stay ahead, because they never decrease.
       cluster.jumpClock(h3, -2500);
       tick(cluster, h3);
       send(cluster, h3, h2);
-      cluster.sometimes(`${h3} is still refused`, refused.count === 2);
+      cluster.sometimes(`${h3} is still refused`, refusals.count === 2);
       // The offset is measured from h3's wall clock, not its stamps, so h2 is now too far ahead.
       cluster.jumpClock(h2, 600);
       send(cluster, h2, h3);
-      cluster.sometimes(`${h3} has refused the message of ${h2}`, refused.count === 3);
+      cluster.sometimes(`${h3} has refused the message of ${h2}`, refusals.count === 3);
       cluster.run(2300);
       send(cluster, h3, h1);
-      cluster.sometimes(`${h3} is believed again`, refused.count === 3);
+      cluster.sometimes(`${h3} is believed again`, refusals.count === 3);
     },
   },
   {
@@ -163,7 +163,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     title: 'with clocks that drift and jump, and a bad network, all claims of this part hold',
     points: 3,
     nodes: { h: 4 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'what must a stamp be above, and what must it not be above?',
     ...planned(eventActions, (draw, ids) => [
       drawNetwork(draw),
@@ -191,13 +191,13 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     title: 'an arrival is right in every order of the last stamp, the message and the wall clock',
     points: 3,
     lookAt: 'which of the three is the highest here, and which are equal?',
-    ...allArrivals,
+    ...allHlcArrivals,
   },
   {
     id: 'C8',
     title: 'stamps and their comparison are right under any mix of faults',
     points: 2,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     ...hlcSwarm,
   },
 ];

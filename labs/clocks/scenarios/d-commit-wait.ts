@@ -9,15 +9,15 @@ import {
   type StepOf,
 } from 'faultlab';
 import { SLACK_MS } from '../checks/limits.ts';
-import { COMMIT_WAIT, RANDOM } from '../checks/seeds.ts';
-import { keyOn, RATES, storeWorkload } from '../checks/store-workload.ts';
+import { COMMIT_WAIT_SEEDS, RANDOM_SEEDS } from '../checks/seeds.ts';
+import { CLOCK_RATES, keyOn, storeWorkload } from '../checks/store-workload.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import { pauseFor } from '../checks/workload.ts';
 
 /** The clock faults and client calls of random plans. */
 const actions = {
   drift: (cluster, { node, rate }: { node: NodeId; rate: number }) =>
-    storeWorkload(cluster).drift(node, rate),
+    storeWorkload(cluster).setClockRate(node, rate),
   synchronise: (
     cluster,
     { node, offsetMs, uncertaintyMs }: { node: NodeId; offsetMs: number; uncertaintyMs: number },
@@ -42,16 +42,19 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
     title: 'what begins after a commit was answered gets a higher timestamp, on any node',
     points: 4,
     nodes: { t: 3 },
-    seeds: COMMIT_WAIT,
+    seeds: COMMIT_WAIT_SEEDS,
     lookAt: 'how far apart may two correct clocks be?',
     run(cluster) {
       const store = storeWorkload(cluster);
       for (const uncertaintyMs of [4, 25, 60]) {
-        store.spreadClocks(uncertaintyMs);
+        store.maximizeClockSkew(uncertaintyMs);
         store.commitSequentially(12);
-        store.expectAnswers(12 * (2 * uncertaintyMs + SLACK_MS + 1), 'twelve commits in a row');
+        store.expectCallsComplete(
+          12 * (2 * uncertaintyMs + SLACK_MS + 1),
+          'twelve commits in a row',
+        );
       }
-      cluster.sometimes('all were answered', store.answeredCount === 36);
+      cluster.sometimes('all were answered', store.completedCount === 36);
     },
   },
   {
@@ -59,15 +62,15 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
     title: 'a commit waits no longer than its clock is uncertain, and not for other commits',
     points: 3,
     nodes: { t: 3 },
-    seeds: COMMIT_WAIT,
+    seeds: COMMIT_WAIT_SEEDS,
     lookAt: 'until which reading of which clock does a commit wait?',
     run(cluster) {
       const store = storeWorkload(cluster);
       for (const uncertaintyMs of [1, 7, 50]) {
-        store.spreadClocks(uncertaintyMs);
+        store.maximizeClockSkew(uncertaintyMs);
         for (const node of cluster.nodes) {
-          store.commitAtOnce(node, 1);
-          store.commitAtOnce(node, 20);
+          store.commitConcurrently(node, 1);
+          store.commitConcurrently(node, 20);
           cluster.run(cluster.draw.int(0, 30));
         }
       }
@@ -78,7 +81,7 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
     title: 'nobody sees a commit before its timestamp is past, and nobody waits to read',
     points: 3,
     nodes: { t: 2 },
-    seeds: COMMIT_WAIT,
+    seeds: COMMIT_WAIT_SEEDS,
     lookAt: 'when may a version first be seen, and when must it be?',
     run(cluster) {
       const store = storeWorkload(cluster);
@@ -86,28 +89,28 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
       store.synchronise(writer, 40, 40);
       store.synchronise(other, -40, 40);
       for (let round = 0; round < 4; round++) {
-        let newest = 0;
+        let newestTimestamp = 0;
         store.commit(writer, 'x');
         for (let i = 0; i < 30; i++) {
           store.read(writer, 'x', (version) => {
             // A client that sees a new version then commits on the other node.
-            if (version !== null && version.at > newest) store.commit(other, 'y');
-            newest = Math.max(newest, version?.at ?? 0);
+            if (version !== null && version.at > newestTimestamp) store.commit(other, 'y');
+            newestTimestamp = Math.max(newestTimestamp, version?.at ?? 0);
           });
           cluster.run(4);
         }
-        store.expectAnswers(2 * 40 + SLACK_MS + 1, 'the last commit was made before that');
+        store.expectCallsComplete(2 * 40 + SLACK_MS + 1, 'the last commit was made before that');
       }
       store.commit(writer, 'x');
       cluster.run(2);
       store.read(writer, 'x');
-      store.settle();
+      store.drainCalls();
       // The clock is set back as far as allowed. A version that was visible must stay visible.
       store.commit(writer, 'x');
-      store.expectAnswers(2 * 40 + SLACK_MS, 'no other call is open');
+      store.expectCallsComplete(2 * 40 + SLACK_MS, 'no other call is open');
       store.synchronise(writer, -40, 40);
       store.read(writer, 'x');
-      store.expectAnswers(SLACK_MS, 'reads do not wait');
+      store.expectCallsComplete(SLACK_MS, 'reads do not wait');
     },
   },
   {
@@ -115,7 +118,7 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
     title: 'a snapshot at t is what was committed up to t, on all nodes, and stays so',
     points: 3,
     nodes: { t: 2 },
-    seeds: COMMIT_WAIT,
+    seeds: COMMIT_WAIT_SEEDS,
     lookAt: 'which commits may still get a timestamp up to t?',
     run: runSnapshotReads,
   },
@@ -125,22 +128,22 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
       'while the time masters are silent, commits get slower, not wrong, and quick again afterwards',
     points: 2,
     nodes: { t: 3 },
-    seeds: COMMIT_WAIT,
+    seeds: COMMIT_WAIT_SEEDS,
     lookAt: 'when does a commit ask its clock how wrong it is?',
     run(cluster) {
       const store = storeWorkload(cluster);
-      const rates = cluster.draw.shuffle([RATES.fast, RATES.slow, RATES.exact]);
+      const rates = cluster.draw.shuffle([CLOCK_RATES.fast, CLOCK_RATES.slow, CLOCK_RATES.exact]);
       cluster.nodes.forEach((node, i) => {
         store.synchronise(node, 0, 1);
-        store.drift(node, rates[i] ?? 1);
+        store.setClockRate(node, rates[i] ?? 1);
       });
-      store.commitAtOnce(cluster.ids.t1, 1);
+      store.commitConcurrently(cluster.ids.t1, 1);
       cluster.run(90_000); // the clocks are off by up to 17 ms then, and say so
       store.commitSequentially(12);
-      store.expectAnswers(12 * (2 * 19 + SLACK_MS + 1), 'twelve commits in a row');
-      for (const node of cluster.nodes) store.commitAtOnce(node, 1);
+      store.expectCallsComplete(12 * (2 * 19 + SLACK_MS + 1), 'twelve commits in a row');
+      for (const node of cluster.nodes) store.commitConcurrently(node, 1);
       for (const node of cluster.nodes) store.synchronise(node, 0, 1);
-      for (const node of cluster.nodes) store.commitAtOnce(node, 1);
+      for (const node of cluster.nodes) store.commitConcurrently(node, 1);
     },
   },
   {
@@ -149,7 +152,7 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
       'under load, with clocks that drift and are set, and with pauses, all claims of this part hold',
     points: 1,
     nodes: { t: 3 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'how far apart may two correct clocks be?',
     ...planned(actions, (draw, ids) => [
       ...Object.values<NodeId>(ids).map((node): PlanStep => {
@@ -157,7 +160,7 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
           atMs: 0,
           do: 'drift',
           node,
-          rate: draw.pick([RATES.exact, RATES.slow, RATES.fast]),
+          rate: draw.pick([CLOCK_RATES.exact, CLOCK_RATES.slow, CLOCK_RATES.fast]),
         };
       }),
       ...Array.from({ length: 45 }, () => drawStep(draw, Object.values(ids))),
@@ -188,7 +191,7 @@ function drawStep(draw: Draw, nodes: readonly NodeId[]): PlanStep {
 
 function runSnapshotReads(cluster: ClocksCluster): void {
   const store = storeWorkload(cluster);
-  store.spreadClocks(30);
+  store.maximizeClockSkew(30);
   const readAllAt = (at: number) => {
     for (const node of cluster.nodes) store.readAt(node, keyOn(node), at);
   };
@@ -202,10 +205,13 @@ function runSnapshotReads(cluster: ClocksCluster): void {
     cluster.run(cluster.draw.int(0, 8));
     // These commits begin after the snapshot requests, and possibly before their answers.
     for (const node of cluster.nodes) store.commit(node, keyOn(node), (at) => stamps.push(at));
-    store.expectAnswers(2 * 30 + 2 * 30 + 15 + SLACK_MS + 3, 'all timestamps are past by then');
+    store.expectCallsComplete(
+      2 * 30 + 2 * 30 + 15 + SLACK_MS + 3,
+      'all timestamps are past by then',
+    );
   }
   cluster.run(150);
   // Snapshots at timestamps that are long past must be answered at once, and exactly.
   for (const at of [...stamps, ...stamps.map((at) => at - 0.5)]) readAllAt(at);
-  store.expectAnswers(SLACK_MS, 'these timestamps are long past');
+  store.expectCallsComplete(SLACK_MS, 'these timestamps are long past');
 }

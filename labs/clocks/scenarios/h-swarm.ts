@@ -16,15 +16,15 @@ import {
   broadcastEnvelope,
   clockEnvelope,
   type EventInput,
+  type MutexInput,
   mutexEnvelope,
   type StoreInput,
   storeEnvelope,
-  type TurnInput,
 } from '../checks/envelope.ts';
 import { mutexWorkload } from '../checks/mutex-workload.ts';
-import { keyOn, RATES, storeWorkload } from '../checks/store-workload.ts';
+import { CLOCK_RATES, keyOn, storeWorkload } from '../checks/store-workload.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
-import { slowLink } from '../checks/workload.ts';
+import { setLinkLatency } from '../checks/workload.ts';
 
 const SCALE = { startMs: [10], busyMs: [30, 300, 1500], faults: [1, 2, 4, 8] };
 
@@ -49,19 +49,20 @@ export const hlcSwarm = clockSwarm('h', hlcClauses);
 /** Picks the node of an operation. Unless `slowLinkMs` is 0, one of its links becomes that slow. */
 function pickNode(cluster: ClocksCluster, slowLinkMs: number, draw: Draw): NodeId {
   const node = draw.pick(cluster.nodes);
-  if (slowLinkMs > 0) slowLink(cluster, node, draw.pick(without(cluster.nodes, node)), slowLinkMs);
+  if (slowLinkMs > 0)
+    setLinkLatency(cluster, node, draw.pick(without(cluster.nodes, node)), slowLinkMs);
   return node;
 }
 
 export const mutexSwarm = {
   lookAt: 'which requests did this node know of, and which times did they have?',
-  ...swarm<ClocksContract, TurnInput>({
+  ...swarm<ClocksContract, MutexInput>({
     envelope: mutexEnvelope,
     clauses: mutexClauses,
     scale: { ...SCALE, operations: [3, 8, 16] },
     operate(cluster, { turns, holdMs, slowLinkMs }, draw) {
       const node = pickNode(cluster, slowLinkMs, draw);
-      mutexWorkload(cluster).takeTurns(node, { turns, holdMs });
+      mutexWorkload(cluster).acquireRepeatedly(node, { turns, holdMs });
       return node;
     },
     targets: (cluster) => [mutexWorkload(cluster).holder ?? []].flat(),
@@ -78,14 +79,14 @@ export const broadcastSwarm = {
       const node = pickNode(cluster, slowLinkMs, draw);
       const texts = cluster.state('texts', () => ({ count: 0 }));
       const newText = () => randomName(cluster, `text${++texts.count}`);
-      const first = { new: newText(), repeated: 'again', empty: '' }[text];
+      const firstText = { new: newText(), repeated: 'again', empty: '' }[text];
       // A text that is not new would be answered each time.
-      for (let i = 0, question = first; text === 'new' && i < answers; i++) {
+      for (let i = 0, question = firstText; text === 'new' && i < answers; i++) {
         const answer = newText();
         cluster.invoke(draw.pick(cluster.nodes), 'answerAtOnce', question, answer);
         question = answer;
       }
-      broadcastWorkload(cluster).broadcast(node, first);
+      broadcastWorkload(cluster).broadcast(node, firstText);
       return node;
     },
   }),
@@ -99,22 +100,23 @@ function callStore(
   const store = storeWorkload(cluster);
   const node = draw.pick(cluster.nodes);
   const key = keyOn(node);
-  const commitElsewhere = () => store.commitOnSlowestClock(draw.pick(without(cluster.nodes, node)));
+  const commitOnOtherNode = () =>
+    store.commitOnSlowestClock(draw.pick(without(cluster.nodes, node)));
   const calls = {
-    commit: () => store.commit(node, key, commitElsewhere),
+    commit: () => store.commit(node, key, commitOnOtherNode),
     commits() {
       for (let i = 0; i < 3; i++) store.commit(node, key);
     },
     chain: () => store.commitSequentially(3, { reads: true }),
-    read: () => store.read(node, key, commitElsewhere),
+    read: () => store.read(node, key, commitOnOtherNode),
     readAt() {
       const now = store.now(node);
       if (now === undefined) return;
       const at = draw.pick([now.earliestMs, now.latestMs]) + draw.pick([-30, -1, 0, 0, 1, 30]);
-      store.readAt(node, key, at, commitElsewhere);
+      store.readAt(node, key, at, commitOnOtherNode);
     },
     synchronise() {
-      store.drift(node, draw.pick(Object.values(RATES)));
+      store.setClockRate(node, draw.pick(Object.values(CLOCK_RATES)));
       store.synchronise(node, draw.pick([-1, 1, 1, 0]) * uncertaintyMs, uncertaintyMs);
     },
   };
@@ -132,7 +134,7 @@ export const storeSwarm = {
   }),
 };
 
-const hunt = (
+const makeHunt = (
   id: string,
   subject: string,
   part: string,
@@ -147,10 +149,10 @@ const hunt = (
 type ClocksHunt = Hunt<ClocksContract>;
 
 export const hunts: readonly ClocksHunt[] = [
-  hunt('H1', 'the Lamport clock', 'A', clockSwarm('l', lamportClauses)),
-  hunt('H2', 'the mutex', 'A', mutexSwarm),
-  hunt('H3', 'the vector clock', 'B', clockSwarm('v', vectorClauses)),
-  hunt('H4', 'the broadcast', 'B', broadcastSwarm),
-  hunt('H5', 'the hybrid clock', 'C', hlcSwarm),
-  hunt('H6', 'the store', 'D', storeSwarm),
+  makeHunt('H1', 'the Lamport clock', 'A', clockSwarm('l', lamportClauses)),
+  makeHunt('H2', 'the mutex', 'A', mutexSwarm),
+  makeHunt('H3', 'the vector clock', 'B', clockSwarm('v', vectorClauses)),
+  makeHunt('H4', 'the broadcast', 'B', broadcastSwarm),
+  makeHunt('H5', 'the hybrid clock', 'C', hlcSwarm),
+  makeHunt('H6', 'the store', 'D', storeSwarm),
 ];

@@ -1,6 +1,6 @@
 /**
- * Links that lose nothing and keep the order, over a network that loses, copies and reorders. They use
- * numbers, repetitions, and a place where early messages wait. This file is given: the grader uses its
+ * Reliable FIFO links over a network that drops, duplicates and reorders messages. They use
+ * sequence numbers, retransmission and a reorder buffer. This file is given: the grader uses its
  * own copy.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
@@ -21,13 +21,13 @@ export interface LinkRpcs {
 const TIMEOUT_MS = 150;
 const TIMEOUT_MS_MAX = 1000;
 
-/** Refuses what JSON would turn into `{}` or `null` without a word. */
-function plainOnly(field: string, value: unknown): unknown {
-  const isLost =
+/** Rejects values that JSON would silently turn into `{}` or `null`. */
+function rejectNonJson(field: string, value: unknown): unknown {
+  const isLostInJson =
     typeof value === 'number'
       ? !Number.isFinite(value)
       : value instanceof Map || value instanceof Set;
-  if (!isLost) return value;
+  if (!isLostInJson) return value;
   throw new TypeError(
     `send: ${field || 'the message'} is ${String(value)}; a link carries finite numbers, strings, booleans, null, arrays and plain objects`,
   );
@@ -38,18 +38,18 @@ export class ReliableLink<Message> implements Link<Message> {
   readonly peers: readonly NodeId[];
   readonly #node: NodeContext<LinkRpcs, never>;
   /** The number of the last message, by receiver. */
-  readonly #sent = new Map<NodeId, number>();
+  readonly #lastSent = new Map<NodeId, number>();
   /** The number of the last message that was passed on, by sender. */
-  readonly #received = new Map<NodeId, number>();
-  /** Messages that came before their turn: `n1 7`. */
-  readonly #early = new Map<string, Message>();
+  readonly #lastDelivered = new Map<NodeId, number>();
+  /** Messages that arrived out of order, by sender and number: `n1 7`. */
+  readonly #reorderBuffer = new Map<string, Message>();
   #handler: (message: Message, from: NodeId) => void = () => {};
 
   constructor(node: NodeContext<LinkRpcs, never>) {
     this.#node = node;
     this.id = node.id;
     this.peers = node.peers;
-    node.serve('link', (envelope, from) => this.#arrived(envelope, from));
+    node.serve('link', (envelope, from) => this.#receive(envelope, from));
   }
 
   onMessage(handler: (message: Message, from: NodeId) => void): void {
@@ -57,13 +57,16 @@ export class ReliableLink<Message> implements Link<Message> {
   }
 
   send(to: NodeId, message: Message): void {
-    const number = (this.#sent.get(to) ?? 0) + 1;
-    this.#sent.set(to, number);
+    const number = (this.#lastSent.get(to) ?? 0) + 1;
+    this.#lastSent.set(to, number);
     // A copy: the sender may change its object before this is sent once more.
-    void this.#repeat(to, { number, message: JSON.parse(JSON.stringify(message, plainOnly)) });
+    void this.#sendWithRetry(to, {
+      number,
+      message: JSON.parse(JSON.stringify(message, rejectNonJson)),
+    });
   }
 
-  async #repeat(to: NodeId, envelope: Envelope): Promise<void> {
+  async #sendWithRetry(to: NodeId, envelope: Envelope): Promise<void> {
     for (let timeoutMs = TIMEOUT_MS; ; timeoutMs = Math.min(2 * timeoutMs, TIMEOUT_MS_MAX)) {
       try {
         await this.#node.call(to, 'link', envelope, { timeoutMs });
@@ -74,15 +77,15 @@ export class ReliableLink<Message> implements Link<Message> {
     }
   }
 
-  #arrived({ number, message }: Envelope, from: NodeId): null {
-    const last = this.#received.get(from) ?? 0;
-    if (number > last) this.#early.set(`${from} ${number}`, message as Message);
-    for (let next = last + 1; this.#early.has(`${from} ${next}`); next++) {
+  #receive({ number, message }: Envelope, from: NodeId): null {
+    const last = this.#lastDelivered.get(from) ?? 0;
+    if (number > last) this.#reorderBuffer.set(`${from} ${number}`, message as Message);
+    for (let next = last + 1; this.#reorderBuffer.has(`${from} ${next}`); next++) {
       const key = `${from} ${next}`;
-      const turn = this.#early.get(key) as Message;
-      this.#early.delete(key);
-      this.#received.set(from, next);
-      this.#handler(turn, from);
+      const nextMessage = this.#reorderBuffer.get(key) as Message;
+      this.#reorderBuffer.delete(key);
+      this.#lastDelivered.set(from, next);
+      this.#handler(nextMessage, from);
     }
     return null;
   }

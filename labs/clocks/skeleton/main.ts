@@ -46,26 +46,26 @@ class ClockProgram<Stamp> {
   protected readonly node: Node;
   protected readonly clock: Clock<Stamp>;
   /** What the clock gave out, unchanged. */
-  readonly #given: StampedEvent<Stamp>[] = [];
-  #events = 0;
+  readonly #stampedEvents: StampedEvent<Stamp>[] = [];
+  #eventCount = 0;
 
   constructor(node: Node, clock: Clock<Stamp>) {
     this.node = node;
     this.clock = clock;
     node.serve('message', (args) => {
-      this.#happened('receive', this.clock.receive(args.stamp as Stamp), args.stamp as Stamp);
+      this.#emitEvent('receive', this.clock.receive(args.stamp as Stamp), args.stamp as Stamp);
       return null;
     });
   }
 
   local(): void {
-    this.#happened('local', this.clock.tick());
+    this.#emitEvent('local', this.clock.tick());
   }
 
   send(to: NodeId): void {
     const stamp = this.clock.tick();
-    this.#happened('send', stamp);
-    this.node.call(to, 'message', { stamp }).catch(() => {}); // lost: nobody minds
+    this.#emitEvent('send', stamp);
+    this.node.call(to, 'message', { stamp }).catch(() => {}); // message loss is allowed
   }
 
   /** Many events at once, which are not reported. */
@@ -75,13 +75,13 @@ class ClockProgram<Stamp> {
 
   /** Reports all stamps once more, as they are now. */
   remember(): void {
-    for (const { id, stamp } of this.#given) this.node.emit('remembered', { id, stamp });
+    for (const { id, stamp } of this.#stampedEvents) this.node.emit('remembered', { id, stamp });
   }
 
-  #happened(kind: StampedEvent<Stamp>['kind'], stamp: Stamp | 'refused', sent?: Stamp): void {
-    const id = `${this.node.id}.${++this.#events}`;
+  #emitEvent(kind: StampedEvent<Stamp>['kind'], stamp: Stamp | 'refused', sent?: Stamp): void {
+    const id = `${this.node.id}.${++this.#eventCount}`;
     const event = { id, kind, stamp, wallMs: Date.now(), ...(sent === undefined ? {} : { sent }) };
-    if (stamp !== 'refused') this.#given.push(event as StampedEvent<Stamp>);
+    if (stamp !== 'refused') this.#stampedEvents.push(event as StampedEvent<Stamp>);
     this.node.emit('happened', event);
   }
 }
@@ -187,9 +187,9 @@ class BroadcastProgram {
 
   broadcast(text: string): void {
     this.#node.emit('broadcasts', text);
-    const before = this.#ownDeliveries;
+    const deliveriesBefore = this.#ownDeliveries;
     this.#broadcast.broadcast(text);
-    if (this.#ownDeliveries === before) this.#node.emit('notDelivered', text);
+    if (this.#ownDeliveries === deliveriesBefore) this.#node.emit('notDelivered', text);
   }
 }
 
@@ -197,7 +197,7 @@ class StoreProgram {
   readonly #node: Node;
   readonly #time = new TrueTime();
   readonly #store = new Store(this.#time);
-  #calls = 0;
+  #callCount = 0;
 
   constructor(node: Node) {
     this.#node = node;
@@ -212,7 +212,7 @@ class StoreProgram {
   }
 
   async commit(key: string, value: string): Promise<number> {
-    const id = this.#begin('begins', { key, value });
+    const id = this.#beginCall('begins', { key, value });
     const at = await this.#store.commit(key, value);
     this.#node.emit('commits', { id, at });
     return at;
@@ -226,16 +226,16 @@ class StoreProgram {
     return this.#read({ key, at }, () => this.#store.readAt(key, at));
   }
 
-  async #read(what: object, read: () => Promise<Version | null>): Promise<Version | null> {
-    const id = this.#begin('reads', what);
+  async #read(args: object, read: () => Promise<Version | null>): Promise<Version | null> {
+    const id = this.#beginCall('reads', args);
     const version = await read();
     this.#node.emit('sees', { id, version });
     return version;
   }
 
-  #begin(name: string, what: object): string {
-    const id = `${this.#node.id}.${++this.#calls}`;
-    this.#node.emit(name, { id, ...what, ...this.#time.now() });
+  #beginCall(name: string, args: object): string {
+    const id = `${this.#node.id}.${++this.#callCount}`;
+    this.#node.emit(name, { id, ...args, ...this.#time.now() });
     return id;
   }
 }

@@ -13,9 +13,9 @@ import {
   type Isolation,
 } from '../contract.ts';
 import {
+  hintForFalseClaim,
+  hintForUnprovenDenial,
   malformedExperiment,
-  questionAboutDenial,
-  questionAboutGrant,
 } from '../feedback/failures.ts';
 import { wrapText } from './history.ts';
 import {
@@ -33,18 +33,18 @@ export const ANSWER_WITHIN_MS = 10_000;
 
 /** What each procedure has to decide, and with how many experiments. */
 export const PROCEDURES = {
-  classify: { asked: GUARANTEES, experimentsMax: 4 },
-  classifyIsolation: { asked: ISOLATIONS, experimentsMax: 3 },
-  audit: { asked: ['linearizable'], experimentsMax: 3 },
+  classify: { candidateClaims: GUARANTEES, experimentsMax: 4 },
+  classifyIsolation: { candidateClaims: ISOLATIONS, experimentsMax: 3 },
+  audit: { candidateClaims: ['linearizable'], experimentsMax: 3 },
 } as const;
 
 export type Procedure = keyof typeof PROCEDURES;
 type Claims = readonly (Guarantee | Isolation)[];
 
 /** The verdicts of one experiment. */
-interface Result {
-  readonly broken: Claims;
-  readonly undecided: Claims;
+interface ExperimentVerdicts {
+  readonly violatedClaims: Claims;
+  readonly undecidedClaims: Claims;
 }
 
 /** Fails the run, with a story that starts when this store's classification began. */
@@ -56,11 +56,11 @@ interface ClassificationTask {
 }
 
 /** The guarantees of a store, and what a procedure has found and answered. */
-interface Outcome {
+interface Classification {
   readonly name: string;
-  readonly keeps: Claims;
-  readonly granted: Claims;
-  readonly results: readonly Result[];
+  readonly guarantees: Claims;
+  readonly claimedGuarantees: Claims;
+  readonly results: readonly ExperimentVerdicts[];
 }
 
 export function expectClassified(
@@ -74,25 +74,32 @@ export function expectClassified(
   const name = describeConditions(conditions);
   const storyFromMs = cluster.nowMs;
   const fail: Fail = (failure) => cluster.fail({ ...failure, about: { storyFromMs } });
-  const results: Result[] = [];
+  const results: ExperimentVerdicts[] = [];
   cluster.markChart(`${procedure} examines ${name}`);
   const answer = runProcedure(cluster, { procedure, fail }, (experiment) => {
     const problem = validateExperiment(experiment, 'experiment', budget);
     if (problem !== undefined)
       fail(malformedExperiment(`in call ${results.length + 1} of run, ${problem}`));
     const endMs = cluster.nowMs + EXPERIMENT_MS_MAX;
-    const recorded = runExperiment(cluster, experiment as Experiment, conditions);
+    const history = runExperiment(cluster, experiment as Experiment, conditions);
     cluster.run(endMs - cluster.nowMs);
     const claims: Claims = hasTransactions ? ISOLATIONS : GUARANTEES;
-    const verdicts = claims.map((claim) => checkClaim(recorded, claim).type);
-    const broken = claims.filter((_, i) => verdicts[i] === 'broken');
-    if (broken.some((claim) => store.keeps.includes(claim)))
-      throw new Error(`${store.name} broke ${broken.join(', ')}`);
-    results.push({ broken, undecided: claims.filter((_, i) => verdicts[i] === 'undecided') });
-    return broken;
+    const verdicts = claims.map((claim) => checkClaim(history, claim).type);
+    const violatedClaims = claims.filter((_, i) => verdicts[i] === 'broken');
+    if (violatedClaims.some((claim) => store.guarantees.includes(claim)))
+      throw new Error(`${store.name} broke ${violatedClaims.join(', ')}`);
+    results.push({
+      violatedClaims,
+      undecidedClaims: claims.filter((_, i) => verdicts[i] === 'undecided'),
+    });
+    return violatedClaims;
   });
-  const granted = parseAnswer({ procedure, fail }, answer);
-  expectProven(cluster, { procedure, fail }, { name, keeps: store.keeps, granted, results });
+  const claimedGuarantees = parseAnswer({ procedure, fail }, answer);
+  expectAnswerProven(
+    cluster,
+    { procedure, fail },
+    { name, guarantees: store.guarantees, claimedGuarantees, results },
+  );
 }
 
 function failProcedure(fail: Fail, evidence: string): never {
@@ -114,18 +121,23 @@ function runProcedure(
   run: (experiment: unknown) => Claims,
 ): unknown {
   const { experimentsMax } = PROCEDURES[procedure];
-  const requested = cluster.state('wanted', () => {
+  const requestedExperiments = cluster.state('wanted', () => {
     const experiments: unknown[] = [];
     cluster.onEmit((_node, _name, experiment) => experiments.push(experiment));
     return experiments;
   });
-  requested.length = 0;
+  requestedExperiments.length = 0;
   cluster.crash(EXPERIMENTER);
   cluster.restart(EXPERIMENTER);
   const outcomes: RequestOutcome[] = [];
   cluster.request(EXPERIMENTER, 'examine', [procedure], (outcome) => outcomes.push(outcome));
-  for (let done = 0; ; done++) {
-    if (!cluster.runUntil(() => outcomes.length > 0 || requested.length > done, ANSWER_WITHIN_MS))
+  for (let completedCount = 0; ; completedCount++) {
+    if (
+      !cluster.runUntil(
+        () => outcomes.length > 0 || requestedExperiments.length > completedCount,
+        ANSWER_WITHIN_MS,
+      )
+    )
       failProcedure(
         fail,
         `${procedure} has neither called run nor resolved for ${ANSWER_WITHIN_MS / 1000} s`,
@@ -135,66 +147,79 @@ function runProcedure(
       return outcome.ok
         ? outcome.value
         : failProcedure(fail, `${procedure} rejected: ${outcome.error}${outcome.where}`);
-    if (requested.length > experimentsMax)
+    if (requestedExperiments.length > experimentsMax)
       fail({
         kind: 'contract',
         ruleId: 'too-many-experiments',
         rule: `${procedure} runs at most ${experimentsMax} experiments on a store (handout, The contract)`,
-        evidence: `it has called run ${requested.length} times`,
+        evidence: `it has called run ${requestedExperiments.length} times`,
         lookAt: 'which results follow from others, and which experiments fit into one?',
       });
-    cluster.invoke(EXPERIMENTER, 'broken', run(requested[done]));
+    cluster.invoke(EXPERIMENTER, 'broken', run(requestedExperiments[completedCount]));
   }
 }
 
 /** Validates an answer, and returns the guarantees that it grants to the store. */
 function parseAnswer({ procedure, fail }: ClassificationTask, answer: unknown): Claims {
-  const asked: Claims = PROCEDURES[procedure].asked;
-  const isYesOrNo = procedure === 'audit';
-  if (isYesOrNo && typeof answer === 'boolean') return answer ? asked : [];
-  if (!isYesOrNo && Array.isArray(answer) && answer.every((claim) => asked.includes(claim)))
+  const candidateClaims: Claims = PROCEDURES[procedure].candidateClaims;
+  const expectsBoolean = procedure === 'audit';
+  if (expectsBoolean && typeof answer === 'boolean') return answer ? candidateClaims : [];
+  if (
+    !expectsBoolean &&
+    Array.isArray(answer) &&
+    answer.every((claim) => candidateClaims.includes(claim))
+  )
     return answer;
-  const allowed = isYesOrNo ? 'true or false' : `a list of some of ${asked.join(', ')}`;
-  failProcedure(fail, `${procedure} resolved to ${formatValue(answer)}; allowed: ${allowed}`);
+  const allowedAnswers = expectsBoolean
+    ? 'true or false'
+    : `a list of some of ${candidateClaims.join(', ')}`;
+  failProcedure(
+    fail,
+    `${procedure} resolved to ${formatValue(answer)}; allowed: ${allowedAnswers}`,
+  );
 }
 
-function expectProven(
+function expectAnswerProven(
   cluster: ConsistencyCluster,
   { procedure, fail }: ClassificationTask,
-  { name, keeps, granted, results }: Outcome,
+  { name, guarantees, claimedGuarantees, results }: Classification,
 ): void {
-  const lines = results.flatMap(({ broken }, i) =>
-    wrapText(`experiment ${i + 1} broke ${broken.join(', ') || 'nothing'}`, {
+  const lines = results.flatMap(({ violatedClaims }, i) =>
+    wrapText(`experiment ${i + 1} broke ${violatedClaims.join(', ') || 'nothing'}`, {
       width: 78,
       indent: 2,
     }),
   );
   const picture = lines.length > 0 ? lines : ['no experiment was run to its end'];
-  for (const claim of PROCEDURES[procedure].asked) {
-    const isProven = results.some(({ broken }) => broken.includes(claim));
-    const isKept = keeps.includes(claim);
-    if (!isKept && !isProven && results.some(({ undecided }) => undecided.includes(claim))) {
+  for (const claim of PROCEDURES[procedure].candidateClaims) {
+    const isRefuted = results.some(({ violatedClaims }) => violatedClaims.includes(claim));
+    const isGuaranteed = guarantees.includes(claim);
+    if (
+      !isGuaranteed &&
+      !isRefuted &&
+      results.some(({ undecidedClaims }) => undecidedClaims.includes(claim))
+    ) {
       cluster.sometimes(
         `a history in which "${claim}" can be decided; let fewer writes overlap`,
         false,
       );
-    } else if (granted.includes(claim) && !isKept) {
+    } else if (claimedGuarantees.includes(claim) && !isGuaranteed) {
       fail({
         kind: 'safety',
         ruleId: 'trusted-wrongly',
         rule: 'An answer names only what the store keeps (handout, The contract)',
-        evidence: `${procedure} grants "${claim}" to ${name}; ${isProven ? 'its own experiment had broken it' : 'another experiment would have broken it'}`,
+        evidence: `${procedure} grants "${claim}" to ${name}; ${isRefuted ? 'its own experiment had broken it' : 'another experiment would have broken it'}`,
         picture,
-        lookAt: questionAboutGrant(procedure, claim, isProven),
+        lookAt: hintForFalseClaim(procedure, claim, isRefuted),
       });
-    } else if (!granted.includes(claim) && !isProven) {
+    } else if (!claimedGuarantees.includes(claim) && !isRefuted) {
       fail({
         kind: 'safety',
         ruleId: 'denied-without-proof',
         rule: 'What an answer denies, one of its experiments has broken (handout, The contract)',
-        evidence: `${procedure} denies "${claim}" to ${name}; ${isKept ? 'the store keeps it' : 'that is true, but it is a guess'}`,
+        evidence: `${procedure} denies "${claim}" to ${name}; ${isGuaranteed ? 'the store keeps it' : 'that is true, but it is a guess'}`,
         picture,
-        lookAt: questionAboutDenial(claim),
+        lookAt: hintForUnprovenDenial(claim),
       });
     }
   }

@@ -2,8 +2,8 @@
 import type { Clause } from 'faultlab';
 import { ANSWER_WITHIN_MS, PROCEDURES } from './classification.ts';
 
-const EXPERIMENTS = 'In parts A to C';
-const PROCEDURE = 'In part D';
+const IN_EXPERIMENT_PARTS = 'In parts A to C';
+const IN_CLASSIFICATION_PART = 'In part D';
 
 export const clauses: readonly Clause[] = [
   {
@@ -12,33 +12,33 @@ export const clauses: readonly Clause[] = [
   },
   {
     id: 'conviction',
-    when: EXPERIMENTS,
+    when: IN_EXPERIMENT_PARTS,
     text: 'The history of the suspect breaks the guarantee that it lacks: with every seed, whichever node leads, and whatever the lag. Any anomaly that does so counts.',
     rules: ['acquitted', 'nothing-observed', 'blame-unclear', 'no-fault-struck', 'no-last-read'],
   },
   {
     id: 'empty-control',
-    when: EXPERIMENTS,
+    when: IN_EXPERIMENT_PARTS,
     text: 'On the control, at least one write and one read succeed. An acquittal without them says nothing.',
   },
   {
     id: 'too-many-experiments',
-    when: PROCEDURE,
+    when: IN_CLASSIFICATION_PART,
     text: `\`classify\` runs at most ${PROCEDURES.classify.experimentsMax} experiments on a store, \`classifyIsolation\` ${PROCEDURES.classifyIsolation.experimentsMax}, and \`audit\` ${PROCEDURES.audit.experimentsMax}.`,
   },
   {
     id: 'procedure-answers',
-    when: PROCEDURE,
+    when: IN_CLASSIFICATION_PART,
     text: `A procedure never rejects. Within ${ANSWER_WITHIN_MS / 1000} s of its start or its last result, it calls \`run\` or resolves to an answer of its type.`,
   },
   {
     id: 'trusted-wrongly',
-    when: PROCEDURE,
+    when: IN_CLASSIFICATION_PART,
     text: 'An answer names only what the store keeps.',
   },
   {
     id: 'denied-without-proof',
-    when: PROCEDURE,
+    when: IN_CLASSIFICATION_PART,
     text: '**Whatever an answer denies, one of its experiments on that store has broken.** A right guess fails.',
   },
 ];

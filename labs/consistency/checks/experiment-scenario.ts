@@ -32,10 +32,10 @@ export interface ExperimentScenario extends Pick<Scenario, 'id' | 'title' | 'poi
   /** The name under which the submission exports it. */
   readonly experiment: string;
   readonly budget: Budget;
-  readonly suspects: readonly { readonly store: Store; readonly claim: Claim }[];
+  readonly weakStores: readonly { readonly store: Store; readonly claim: Claim }[];
   readonly control: Store;
   /** A violation of this counts too, where only the missing guarantee can have caused it. */
-  readonly orElse?: Claim;
+  readonly fallbackClaim?: Claim;
 }
 
 export function experimentScenario(definition: ExperimentScenario): Scenario<ConsistencyContract> {
@@ -52,7 +52,7 @@ export function experimentScenario(definition: ExperimentScenario): Scenario<Con
 }
 
 function checkExperiment(cluster: ConsistencyCluster, definition: ExperimentScenario): void {
-  const { experiment: name, budget, suspects, control } = definition;
+  const { experiment: name, budget, weakStores, control } = definition;
   cluster.sometimes('all nodes are there', areAllNodesUp(cluster));
   if (!areAllNodesUp(cluster)) return;
   const experiment = cluster.invoke(EXPERIMENTER, 'experiment', name) as Experiment;
@@ -60,9 +60,9 @@ function checkExperiment(cluster: ConsistencyCluster, definition: ExperimentScen
   if (problem !== undefined) cluster.fail(malformedExperiment(problem));
 
   const leader = leaderFor(cluster.seed);
-  for (const { store, claim } of suspects) {
+  for (const { store, claim } of weakStores) {
     const proof = expectViolation(cluster, { definition, experiment, claim }, { store, leader });
-    if (suspects.length > 1) continue;
+    if (weakStores.length > 1) continue;
     for (const line of proof.flatMap((text) => wrapText(text, { width: 74, indent: 2 })))
       cluster.reportMetric(line);
   }
@@ -71,7 +71,7 @@ function checkExperiment(cluster: ConsistencyCluster, definition: ExperimentScen
   // The same experiment must show a violation under the other leaders and at both ends of the lag.
   // So it gains nothing from luck, or from working out the seed.
   for (const [i, lagMs] of [LAG_MIN_MS, LAG_MAX_MS].entries())
-    for (const { store, claim } of suspects) {
+    for (const { store, claim } of weakStores) {
       const conditions = { store, leader: leaderFor(cluster.seed + 1 + i), lagMs };
       expectViolation(cluster, { definition, experiment, claim }, conditions);
     }
@@ -88,23 +88,26 @@ function expectViolation(
   { definition, experiment, claim }: ExperimentContext & { readonly claim: Claim },
   conditions: Conditions,
 ): readonly string[] {
-  const { experiment: name, budget, orElse } = definition;
+  const { experiment: name, budget, fallbackClaim } = definition;
   const store = describeConditions(conditions);
   cluster.note(`the suspect: ${store}`);
-  const recorded = runExperiment(cluster, experiment, conditions);
-  const exact = checkClaim(recorded, claim);
-  const verdict = exact.type === 'no-proof' && orElse ? checkClaim(recorded, orElse) : exact;
+  const history = runExperiment(cluster, experiment, conditions);
+  const claimVerdict = checkClaim(history, claim);
+  const verdict =
+    claimVerdict.type === 'no-proof' && fallbackClaim
+      ? checkClaim(history, fallbackClaim)
+      : claimVerdict;
   if (verdict.type === 'no-proof') {
     const details = { experiment: name, store, claim, needsFault: budget.faultsMax > 0 };
-    cluster.fail(noViolationFailure(recorded, details));
+    cluster.fail(noViolationFailure(history, details));
   }
   cluster.sometimes(
     'a history that the checkers can decide; let fewer writes overlap',
     verdict.type === 'broken',
   );
   if (verdict.type !== 'broken') return [];
-  if (verdict === exact) return verdict.proof;
-  return [`This breaks "${orElse}", but does not single out "${claim}":`, ...verdict.proof];
+  if (verdict === claimVerdict) return verdict.proof;
+  return [`This breaks "${fallbackClaim}", but does not single out "${claim}":`, ...verdict.proof];
 }
 
 function expectControlPasses(
@@ -114,9 +117,9 @@ function expectControlPasses(
 ): void {
   const { name } = conditions.store;
   cluster.note(`the control: ${describeConditions(conditions)}`);
-  const recorded = runExperiment(cluster, experiment, conditions);
-  for (const { claim } of definition.suspects)
-    if (checkClaim(recorded, claim).type === 'broken') throw new Error(`${name} broke "${claim}"`);
-  const empty = emptyControlFailure(recorded, name);
-  if (empty !== undefined) cluster.fail(empty);
+  const history = runExperiment(cluster, experiment, conditions);
+  for (const { claim } of definition.weakStores)
+    if (checkClaim(history, claim).type === 'broken') throw new Error(`${name} broke "${claim}"`);
+  const controlFailure = emptyControlFailure(history, name);
+  if (controlFailure !== undefined) cluster.fail(controlFailure);
 }

@@ -70,8 +70,8 @@ export function wrapText(
   { width, indent }: { width: number; indent: number },
 ): string[] {
   if (text.length <= width) return [text];
-  const space = text.lastIndexOf(' ', width);
-  const end = space > indent ? space : width;
+  const spaceIndex = text.lastIndexOf(' ', width);
+  const end = spaceIndex > indent ? spaceIndex : width;
   return [
     text.slice(0, end),
     ...wrapText(' '.repeat(indent) + text.slice(end).trimStart(), { width, indent }),
@@ -80,17 +80,20 @@ export function wrapText(
 
 /** Operations and faults in the order in which they began. */
 export function formatHistory({ operations, faults }: ExperimentHistory): string[] {
-  const row = (id: number | '', fromMs: number, untilMs: number, what: string) => {
+  const formatRow = (id: number | '', fromMs: number, untilMs: number, description: string) => {
     const times = [fromMs, untilMs].map((ms) => ms.toFixed(0).padStart(7)).join('');
-    const head = `${`${id}`.padStart(2)}${times}  `;
-    return { fromMs, lines: wrapText(head + what, { width: WIDTH, indent: head.length + 10 }) };
+    const prefix = `${`${id}`.padStart(2)}${times}  `;
+    return {
+      fromMs,
+      lines: wrapText(prefix + description, { width: WIDTH, indent: prefix.length + 10 }),
+    };
   };
   const rows = [
     ...faults.map((fault) =>
-      row('', fault.atMs, fault.atMs + fault.forMs, `fault     ${describeFault(fault)}`),
+      formatRow('', fault.atMs, fault.atMs + fault.forMs, `fault     ${describeFault(fault)}`),
     ),
     ...operations.map((operation) =>
-      row(
+      formatRow(
         operation.id,
         operation.calledMs,
         operation.endedMs,
@@ -98,10 +101,10 @@ export function formatHistory({ operations, faults }: ExperimentHistory): string
       ),
     ),
   ].sort((a, b) => a.fromMs - b.fromMs);
-  const rest = rows.length > ROWS_MAX ? [`… and ${rows.length - ROWS_MAX} more`] : [];
+  const truncationNote = rows.length > ROWS_MAX ? [`… and ${rows.length - ROWS_MAX} more`] : [];
   return [
     'op   from  until  (ms)',
     ...rows.slice(0, ROWS_MAX).flatMap(({ lines }) => lines),
-    ...rest,
+    ...truncationNote,
   ];
 }

@@ -34,8 +34,8 @@ export interface Conditions {
   readonly lagMs?: number | undefined;
 }
 
-/** Any three numbers in a row give all three nodes. */
-export const leaderFor = (turn: number): NodeName => NODES[turn % NODES.length]!;
+/** Round-robin: any three consecutive indexes cover all three nodes. */
+export const leaderFor = (index: number): NodeName => NODES[index % NODES.length]!;
 
 /** `the causal store (lag 200 ms)`: the store, with those conditions that matter to it. */
 export function describeConditions({ store: { name, design }, leader, lagMs }: Conditions): string {
@@ -65,14 +65,14 @@ export const areAllNodesUp = (cluster: ConsistencyCluster) =>
 export function runExperiment(
   cluster: ConsistencyCluster,
   experiment: Experiment,
-  on: Conditions,
+  conditions: Conditions,
 ): ExperimentHistory {
   const trial = ++cluster.state('trials', () => ({ count: 0 })).count;
   const setup: Setup = {
     trial,
-    design: on.store.design,
-    leader: on.leader,
-    lagMs: on.lagMs ?? cluster.draw.int(LAG_MIN_MS, LAG_MAX_MS),
+    design: conditions.store.design,
+    leader: conditions.leader,
+    lagMs: conditions.lagMs ?? cluster.draw.int(LAG_MIN_MS, LAG_MAX_MS),
   };
   const { operations, faults = [] } = experiment;
   for (const node of NODES) cluster.invoke(node, 'open', setup);
@@ -85,7 +85,7 @@ export function runExperiment(
     )
   )
     throw new Error(
-      `${on.store.name} ended ${completed.length} of ${operations.length} operations`,
+      `${conditions.store.name} ended ${completed.length} of ${operations.length} operations`,
     );
   for (const node of [...NODES, ...new Set(operations.map(({ client }) => client))])
     cluster.invoke(node, 'close');
@@ -101,10 +101,10 @@ function scheduleOperations(
   const startMs = cluster.nowMs;
   const nowMs = () => Number((cluster.nowMs - startMs).toFixed(3));
   const completed: CompletedOperation[] = [];
-  const all = operations
+  const sortedOperations = operations
     .map((operation, i) => ({ ...operation, id: i + 1 }))
     .sort((a, b) => a.atMs - b.atMs);
-  const runNext = ([next, ...rest]: typeof all, pauseMs: number) => {
+  const runNext = ([next, ...rest]: typeof sortedOperations, pauseMs: number) => {
     if (next === undefined) return;
     cluster.after(Math.max(pauseMs, next.atMs - nowMs()), () => {
       const calledMs = nowMs();
@@ -116,7 +116,7 @@ function scheduleOperations(
   };
   for (const name of CLIENTS)
     runNext(
-      all.filter(({ client }) => client === name),
+      sortedOperations.filter(({ client }) => client === name),
       0,
     );
   return completed;
@@ -127,7 +127,7 @@ const LINKS = NODES.flatMap((from) =>
 );
 type Link = (typeof LINKS)[number];
 
-const cuts = (fault: Fault, { from, to }: Link) =>
+const cutsLink = (fault: Fault, { from, to }: Link) =>
   fault.do === 'cut'
     ? fault.node === from && fault.to === to
     : fault.do === 'isolate' && [from, to].includes(fault.node);
@@ -141,42 +141,44 @@ function scheduleFaults(
   faults: readonly Fault[],
   setup: Setup,
 ): () => boolean {
-  const active: Fault[] = [];
-  let ended = 0;
+  const activeFaults: Fault[] = [];
+  let endedCount = 0;
   cluster.filter(({ from, to }) => {
-    const delays = active.flatMap((fault) =>
+    const delaysMs = activeFaults.flatMap((fault) =>
       fault.do === 'slow' && fault.node === from ? fault.byMs : [],
     );
-    return delays.length > 0 && cluster.nodes.includes(to)
-      ? LATENCY_MS + Math.max(...delays)
+    return delaysMs.length > 0 && cluster.nodes.includes(to)
+      ? LATENCY_MS + Math.max(...delaysMs)
       : undefined;
   });
-  const cutOnlyBy = (fault: Fault) =>
-    LINKS.filter((link) => cuts(fault, link) && !active.some((other) => cuts(other, link)));
-  const begin = (fault: Fault) => {
+  const linksCutOnlyBy = (fault: Fault) =>
+    LINKS.filter(
+      (link) => cutsLink(fault, link) && !activeFaults.some((other) => cutsLink(other, link)),
+    );
+  const injectFault = (fault: Fault) => {
     cluster.markChart(describeFault(fault));
-    for (const { from, to } of cutOnlyBy(fault)) cluster.cut(from, to);
+    for (const { from, to } of linksCutOnlyBy(fault)) cluster.cut(from, to);
     if (fault.do === 'crash') cluster.crash(fault.node);
     if (fault.do === 'clock') cluster.jumpClock(fault.node, fault.byMs);
-    active.push(fault);
+    activeFaults.push(fault);
   };
-  const end = (fault: Fault) => {
-    active.splice(active.indexOf(fault), 1);
-    ended++;
+  const healFault = (fault: Fault) => {
+    activeFaults.splice(activeFaults.indexOf(fault), 1);
+    endedCount++;
     cluster.markChart(describeFault(fault).replace(' is ', ' is no longer '));
-    for (const { from, to } of cutOnlyBy(fault)) cluster.healLink(from, to);
+    for (const { from, to } of linksCutOnlyBy(fault)) cluster.healLink(from, to);
     if (fault.do === 'clock') cluster.jumpClock(fault.node, -fault.byMs);
     if (
       fault.do !== 'crash' ||
-      active.some((other) => other.do === 'crash' && other.node === fault.node)
+      activeFaults.some((other) => other.do === 'crash' && other.node === fault.node)
     )
       return;
     cluster.restart(fault.node);
     cluster.invoke(fault.node, 'open', setup);
   };
   for (const fault of faults) {
-    cluster.after(fault.atMs, () => begin(fault));
-    cluster.after(fault.atMs + fault.forMs, () => end(fault));
+    cluster.after(fault.atMs, () => injectFault(fault));
+    cluster.after(fault.atMs + fault.forMs, () => healFault(fault));
   }
-  return () => ended === faults.length;
+  return () => endedCount === faults.length;
 }

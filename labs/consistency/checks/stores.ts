@@ -10,7 +10,7 @@ export interface Store {
   readonly name: string;
   readonly design: Design;
   /** The guarantees that hold under any faults. A store with a flaw has none. */
-  readonly keeps: readonly (Guarantee | Isolation)[];
+  readonly guarantees: readonly (Guarantee | Isolation)[];
 }
 
 export const SESSION_GUARANTEES = GUARANTEES.slice(0, 4) as readonly SessionGuarantee[];
@@ -18,14 +18,16 @@ export const SESSION_GUARANTEES = GUARANTEES.slice(0, 4) as readonly SessionGuar
 export const causal: Store = {
   name: 'the causal store',
   design: { kind: 'sessions', keeps: SESSION_GUARANTEES },
-  keeps: [...SESSION_GUARANTEES, 'causal'],
+  guarantees: [...SESSION_GUARANTEES, 'causal'],
 };
 
-export function storeWithout(...lacks: readonly SessionGuarantee[]): Store {
-  if (lacks.length === 0) return causal;
-  const keeps = SESSION_GUARANTEES.filter((guarantee) => !lacks.includes(guarantee));
-  const name = `the store without ${keeps.length === 0 ? 'session guarantees' : lacks.join(', ')}`;
-  return { name, design: { kind: 'sessions', keeps }, keeps };
+export function storeWithout(...missingGuarantees: readonly SessionGuarantee[]): Store {
+  if (missingGuarantees.length === 0) return causal;
+  const guarantees = SESSION_GUARANTEES.filter(
+    (guarantee) => !missingGuarantees.includes(guarantee),
+  );
+  const name = `the store without ${guarantees.length === 0 ? 'session guarantees' : missingGuarantees.join(', ')}`;
+  return { name, design: { kind: 'sessions', keeps: guarantees }, guarantees };
 }
 
 /** One for each of the 16 sets of session guarantees. */
@@ -36,34 +38,34 @@ export const SESSION_STORES = Array.from({ length: 2 ** SESSION_GUARANTEES.lengt
 export const sequential: Store = {
   name: 'the sequential store',
   design: { kind: 'sessions', keeps: SESSION_GUARANTEES, hasOneLog: true },
-  keeps: [...causal.keeps, 'sequential'],
+  guarantees: [...causal.guarantees, 'sequential'],
 };
 
 export const quorum: Store = {
   name: 'the sound quorum store',
   design: { kind: 'quorum' },
-  keeps: GUARANTEES,
+  guarantees: GUARANTEES,
 };
 export const leader: Store = {
   name: 'the sound leader store',
   design: { kind: 'leader' },
-  keeps: GUARANTEES,
+  guarantees: GUARANTEES,
 };
 
-const flawed = (what: string, design: Design): Store => ({
-  name: `the store with ${what}`,
+const flawedStore = (flawDescription: string, design: Design): Store => ({
+  name: `the store with ${flawDescription}`,
   design,
-  keeps: [],
+  guarantees: [],
 });
 
-export const FLAWED = {
-  sloppyQuorum: flawed('a sloppy quorum', { kind: 'quorum', flaw: 'sloppy' }),
-  wallClock: flawed('stamps from wall clocks', { kind: 'quorum', flaw: 'wall-clock' }),
-  lateFsync: flawed('a late fsync', { kind: 'leader', flaw: 'late-fsync' }),
-  localReads: flawed('local reads', { kind: 'leader', flaw: 'local-reads' }),
-  earlyAck: flawed('early acknowledgements', { kind: 'leader', flaw: 'early-ack' }),
-  noWriteBack: flawed('no write-back', { kind: 'quorum', flaw: 'no-write-back' }),
-  blindRetry: flawed('blind retries', { kind: 'leader', flaw: 'blind-retry' }),
+export const FLAWED_STORES = {
+  sloppyQuorum: flawedStore('a sloppy quorum', { kind: 'quorum', flaw: 'sloppy' }),
+  wallClock: flawedStore('stamps from wall clocks', { kind: 'quorum', flaw: 'wall-clock' }),
+  lateFsync: flawedStore('a late fsync', { kind: 'leader', flaw: 'late-fsync' }),
+  localReads: flawedStore('local reads', { kind: 'leader', flaw: 'local-reads' }),
+  earlyAck: flawedStore('early acknowledgements', { kind: 'leader', flaw: 'early-ack' }),
+  noWriteBack: flawedStore('no write-back', { kind: 'quorum', flaw: 'no-write-back' }),
+  blindRetry: flawedStore('blind retries', { kind: 'leader', flaw: 'blind-retry' }),
 };
 
 const ISOLATION_DESIGNS: Readonly<Record<string, Omit<DesignOf<'transactions'>, 'kind'>>> = {
@@ -77,10 +79,10 @@ const ISOLATION_DESIGNS: Readonly<Record<string, Omit<DesignOf<'transactions'>, 
 };
 
 /** Each keeps one more of `ISOLATIONS` than the one before. */
-export const TRANSACTIONAL = Object.entries(ISOLATION_DESIGNS).map(
+export const TRANSACTIONAL_STORES = Object.entries(ISOLATION_DESIGNS).map(
   ([name, design], i): Store => ({
     name: `the ${name} store`,
     design: { kind: 'transactions', ...design },
-    keeps: ISOLATIONS.slice(0, i),
+    guarantees: ISOLATIONS.slice(0, i),
   }),
 );

@@ -22,9 +22,9 @@ export function formatValue(value: unknown): string {
 }
 
 const checkThat =
-  (allowed: string, holds: (value: unknown) => boolean): Check =>
+  (allowed: string, predicate: (value: unknown) => boolean): Check =>
   (value, path) =>
-    holds(value) ? undefined : `${path} is ${formatValue(value)}; allowed: ${allowed}`;
+    predicate(value) ? undefined : `${path} is ${formatValue(value)}; allowed: ${allowed}`;
 
 const oneOf = (names: readonly unknown[]) =>
   checkThat(names.join(', '), (value) => names.includes(value));
@@ -34,7 +34,7 @@ const isWithin = (value: unknown, min: number, max: number) =>
 const range = (min: number, max: number) =>
   checkThat(`${min} to ${max}`, (value) => isWithin(value, min, max));
 
-const anObject = checkThat(
+const checkIsObject = checkThat(
   'an object',
   (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
 );
@@ -45,7 +45,7 @@ const objectOf =
     const input = value as Record<string, unknown>;
     const names = Object.keys(fields);
     return (
-      anObject(value, path) ??
+      checkIsObject(value, path) ??
       [
         ...Object.keys(input).map((name) => oneOf(names)(name, `a member of ${path}`)),
         ...names.map((name) => fields[name]!(input[name], `${path}.${name}`)),
@@ -53,26 +53,26 @@ const objectOf =
     );
   };
 
-const taggedBy =
+const taggedUnion =
   (tag: string, kinds: Readonly<Record<string, Fields>>): Check =>
   (value, path) => {
     const kind = (value as Record<string, string> | undefined)?.[tag];
-    const known = oneOf(Object.keys(kinds));
+    const checkTag = oneOf(Object.keys(kinds));
     return (
-      anObject(value, path) ??
-      known(kind, `${path}.${tag}`) ??
-      objectOf({ [tag]: known, ...kinds[kind!] })(value, path)
+      checkIsObject(value, path) ??
+      checkTag(kind, `${path}.${tag}`) ??
+      objectOf({ [tag]: checkTag, ...kinds[kind!] })(value, path)
     );
   };
 
 const listOf =
-  (each: Check, min: number, max: number): Check =>
+  (checkItem: Check, min: number, max: number): Check =>
   (value, path) => {
     if (!Array.isArray(value)) return `${path} is ${formatValue(value)}; allowed: a list`;
-    const length = max === 0 ? oneOf([0]) : range(min, max);
+    const checkLength = max === 0 ? oneOf([0]) : range(min, max);
     return (
-      length(value.length, `${path}.length`) ??
-      Array.from(value, (item, i) => each(item, `${path}[${i}]`)).find(Boolean)
+      checkLength(value.length, `${path}.length`) ??
+      Array.from(value, (item, i) => checkItem(item, `${path}[${i}]`)).find(Boolean)
     );
   };
 
@@ -84,15 +84,15 @@ const value = checkThat(
   'a whole number from 0 to 9999',
   (input) => Number.isInteger(input) && isWithin(input, 0, 9999),
 );
-const action = taggedBy('kind', { read: { key }, write: { key, value } });
-const scheduled = { atMs: range(0, TIME_MAX_MS), node: oneOf(NODES) };
+const action = taggedUnion('kind', { read: { key }, write: { key, value } });
+const scheduleFields = { atMs: range(0, TIME_MAX_MS), node: oneOf(NODES) };
 const operation = objectOf({
-  ...scheduled,
+  ...scheduleFields,
   client: oneOf(CLIENTS),
   do: listOf(action, 1, ACTIONS_MAX),
 });
-const timedFault = { ...scheduled, forMs: range(1, TIME_MAX_MS) };
-const fault = taggedBy('do', {
+const timedFault = { ...scheduleFields, forMs: range(1, TIME_MAX_MS) };
+const fault = taggedUnion('do', {
   isolate: timedFault,
   cut: { ...timedFault, to: oneOf(NODES) },
   slow: { ...timedFault, byMs: range(1, 500) },
@@ -106,12 +106,12 @@ export function validateExperiment(
   name: string,
   budget: Budget,
 ): string | undefined {
-  const shape = objectOf({
+  const checkShape = objectOf({
     operations: listOf(operation, 1, budget.operationsMax),
     faults: (faults, path) =>
       faults === undefined ? undefined : listOf(fault, 0, budget.faultsMax)(faults, path),
   });
-  return shape(input, name) ?? validateCrossFields(input as Experiment, name, budget);
+  return checkShape(input, name) ?? validateCrossFields(input as Experiment, name, budget);
 }
 
 /** Checks the rules that involve several fields. */
@@ -120,23 +120,23 @@ function validateCrossFields(
   name: string,
   { hasTransactions }: Budget,
 ) {
-  const written = new Set<string>();
+  const seenWrites = new Set<string>();
   for (const [i, { do: actions }] of operations.entries()) {
     const path = `${name}.operations[${i}]`;
     for (const item of actions) {
       if (item.kind === 'read') continue;
-      const what = `${item.key} = ${item.value}`;
-      if (written.has(what))
-        return `${path} writes ${what} again; use a new value, so that a read shows which write it saw`;
-      written.add(what);
+      const assignment = `${item.key} = ${item.value}`;
+      if (seenWrites.has(assignment))
+        return `${path} writes ${assignment} again; use a new value, so that a read shows which write it saw`;
+      seenWrites.add(assignment);
       if (!hasTransactions && actions.length > 1)
         return `${path} has a write among ${actions.length} actions; this store has no transactions, so give the write an operation of its own`;
       if (hasTransactions && actions.find((first) => first.key === item.key) === item)
         return `${path} writes ${item.key} without having read it; read it first, so that the history shows which version was replaced`;
     }
   }
-  const loop = faults.findIndex((item) => item.do === 'cut' && item.to === item.node);
-  return loop < 0
+  const selfCutIndex = faults.findIndex((item) => item.do === 'cut' && item.to === item.node);
+  return selfCutIndex < 0
     ? undefined
-    : `${name}.faults[${loop}] cuts ${faults[loop]!.node} from itself; "to" must be another node`;
+    : `${name}.faults[${selfCutIndex}] cuts ${faults[selfCutIndex]!.node} from itself; "to" must be another node`;
 }

@@ -2,14 +2,14 @@
  * Checks the history of an experiment against a guarantee. Every violation comes with its proof.
  */
 import {
-  judgeHistory,
   type Level,
   multiRegister,
   type TransactionHistory,
+  verifyHistory,
   type WeakModel,
 } from 'faultlab';
 import type { Guarantee, Isolation } from '../contract.ts';
-import { proveMissedCause, proveStaleRead } from '../feedback/proofs.ts';
+import { proveMissedDependency, proveStaleRead } from '../feedback/proofs.ts';
 import {
   type CompletedOperation,
   type ExperimentHistory,
@@ -27,20 +27,20 @@ export type Verdict =
   /** A search gave up: there may be a proof. */
   | { readonly type: 'undecided' };
 
-const QUIET_MS = 1000;
+const QUIESCENCE_MS = 1000;
 const SEARCH_STEPS_MAX = 50_000;
 
 /** The time after which a read that misses a write proves it lost, and not merely late. */
-export const quietFromMs = ({ operations, faults }: ExperimentHistory) =>
-  QUIET_MS +
+export const quiescentFromMs = ({ operations, faults }: ExperimentHistory) =>
+  QUIESCENCE_MS +
   Math.max(
     0,
     ...faults.map(({ atMs, forMs }) => atMs + forMs),
     ...operations.filter(writes).map(({ calledMs }) => calledMs),
   );
 
-export function checkClaim(recorded: ExperimentHistory, claim: Claim): Verdict {
-  const { operations } = recorded;
+export function checkClaim(history: ExperimentHistory, claim: Claim): Verdict {
+  const { operations } = history;
   switch (claim) {
     case 'linearizable':
       return checkByCycle(operations, 'strict-serializable') ?? checkBySearch(operations, claim);
@@ -51,15 +51,15 @@ export function checkClaim(recorded: ExperimentHistory, claim: Claim): Verdict {
         checkBySearch(operations, claim)
       );
     case 'no-lost-writes': {
-      const quietMs = quietFromMs(recorded);
+      const quiescentMs = quiescentFromMs(history);
       // Early reads count as failed, so that all others keep their numbers.
-      const counted = operations.map(
+      const withoutEarlyReads = operations.map(
         (operation): CompletedOperation =>
-          writes(operation) || operation.calledMs >= quietMs
+          writes(operation) || operation.calledMs >= quiescentMs
             ? operation
             : { ...operation, answer: { outcome: 'fail' } },
       );
-      return checkClaim({ ...recorded, operations: counted }, 'linearizable');
+      return checkClaim({ ...history, operations: withoutEarlyReads }, 'linearizable');
     }
     default:
       return (
@@ -92,31 +92,33 @@ function checkByCycle(
       );
     return { ...spanOf(operation), input: microOps([]), output: microOps(valuesOf(operation)) };
   });
-  const { verdict, grounds } = judgeHistory(history, {
+  const { verdict, evidence } = verifyHistory(history, {
     model: 'rw-register',
     consistency,
     stepsMax: 0,
   });
   if (verdict !== 'violated') return undefined;
-  if (grounds.type === 'weak') {
-    const chain = consistency === 'writes-follow-reads' ? proveMissedCause(operations) : undefined;
-    return { type: 'broken', proof: chain ?? grounds.result.story };
+  if (evidence.type === 'weak') {
+    const stepwiseProof =
+      consistency === 'writes-follow-reads' ? proveMissedDependency(operations) : undefined;
+    return { type: 'broken', proof: stepwiseProof ?? evidence.result.story };
   }
-  const { anomalies } = grounds.result;
-  const lost = anomalies.find(
+  const { anomalies } = evidence.result;
+  const lostUpdate = anomalies.find(
     ({ name }) => consistency === 'cursor-stability' && name === 'lost-update',
   );
-  const { name, argument, transactions } = lost ?? anomalies[0]!;
+  const { name, argument, transactions } = lostUpdate ?? anomalies[0]!;
   const nameOf = (index: number) => `op ${index + 1}`;
   const sentences = argument(nameOf);
   if (!/^G(0|1c|2|-)/.test(name)) {
-    const chain = consistency === 'strict-serializable' ? proveStaleRead(operations) : undefined;
-    return { type: 'broken', proof: chain ?? sentences };
+    const stepwiseProof =
+      consistency === 'strict-serializable' ? proveStaleRead(operations) : undefined;
+    return { type: 'broken', proof: stepwiseProof ?? sentences };
   }
   const cycle = [...transactions, transactions[0]!].map(nameOf);
   return {
     type: 'broken',
-    proof: sentences.map((why, i) => `${cycle[i]} is before ${cycle[i + 1]}: ${why}.`),
+    proof: sentences.map((reason, i) => `${cycle[i]} is before ${cycle[i + 1]}: ${reason}.`),
   };
 }
 
@@ -136,27 +138,27 @@ function checkBySearch(
       operations.flatMap((operation) => operation.do.map(({ key }) => [key, null])),
     ),
   );
-  const { verdict, grounds } = judgeHistory(history, {
+  const { verdict, evidence } = verifyHistory(history, {
     model,
     consistency,
     stepsMax: SEARCH_STEPS_MAX,
   });
   if (verdict !== 'violated') return { type: verdict === 'ok' ? 'no-proof' : 'undecided' };
-  if (grounds.type !== 'contradiction')
+  if (evidence.type !== 'contradiction')
     return {
       type: 'broken',
       proof: ['No order that keeps that of each client explains all reads.'],
     };
-  const core = operations.filter((operation) =>
-    grounds.operations.some(
+  const unsatCore = operations.filter((operation) =>
+    evidence.operations.some(
       ({ client, callAt }) => client === operation.client && callAt === spanOf(operation).callAt,
     ),
   );
   // The proof can only be followed with the writes whose values are read in it.
-  const relevant = operations.filter((operation) =>
-    core.some((other) => other === operation || readsFrom(other, operation)),
+  const proofOperations = operations.filter((operation) =>
+    unsatCore.some((other) => other === operation || readsFrom(other, operation)),
   );
-  const descriptions = relevant.map(
+  const descriptions = proofOperations.map(
     ({ id, do: actions, answer }) => `op ${id} (${formatActions(actions, answer)})`,
   );
   return {

@@ -12,7 +12,7 @@ import {
   writes,
 } from '../checks/history.ts';
 import { SESSION_GUARANTEES } from '../checks/stores.ts';
-import { type Claim, checkClaim, quietFromMs } from '../checks/verdict.ts';
+import { type Claim, checkClaim, quiescentFromMs } from '../checks/verdict.ts';
 
 export const malformedExperiment = (evidence: string): Failure => ({
   kind: 'contract',
@@ -33,8 +33,8 @@ const keysOf = (operation: CompletedOperation, kind: 'read' | 'write') =>
 
 const isSessionGuarantee = (claim: Claim) => SESSION_GUARANTEES.some((other) => other === claim);
 
-function causeOf(recorded: ExperimentHistory, claim: Claim, needsFault: boolean): Cause {
-  const { operations, faults } = recorded;
+function causeOf(history: ExperimentHistory, claim: Claim, needsFault: boolean): Cause {
+  const { operations, faults } = history;
   const readers = operations.filter((other) => reads(other) && isOk(other));
   const observes = (reader: CompletedOperation, writer: CompletedOperation) =>
     reader !== writer &&
@@ -46,7 +46,7 @@ function causeOf(recorded: ExperimentHistory, claim: Claim, needsFault: boolean)
       description: 'no answered read is of a key that another operation may have written',
       lookAt: 'which read is to show the anomaly, and of which write?',
     };
-  if (isSessionGuarantee(claim) && checkClaim(recorded, 'causal').type === 'broken')
+  if (isSessionGuarantee(claim) && checkClaim(history, 'causal').type === 'broken')
     return {
       ruleId: 'blame-unclear',
       description: 'the history is not causal, but does not show that this guarantee is to blame',
@@ -60,11 +60,11 @@ function causeOf(recorded: ExperimentHistory, claim: Claim, needsFault: boolean)
       description: 'no fault was in force between its first operation and its last',
       lookAt: 'what has to go wrong before this store differs from a sound one, and when?',
     };
-  const quietMs = Math.ceil(quietFromMs(recorded));
-  if (claim === 'no-lost-writes' && !readers.some(({ calledMs }) => calledMs >= quietMs))
+  const quiescentMs = Math.ceil(quiescentFromMs(history));
+  if (claim === 'no-lost-writes' && !readers.some(({ calledMs }) => calledMs >= quiescentMs))
     return {
       ruleId: 'no-last-read',
-      description: `only reads from ${quietMs} ms on count, and there is none`,
+      description: `only reads from ${quiescentMs} ms on count, and there is none`,
       lookAt: 'how do you tell a write that is lost from one that is late?',
     };
   return {
@@ -74,16 +74,16 @@ function causeOf(recorded: ExperimentHistory, claim: Claim, needsFault: boolean)
 }
 
 export function noViolationFailure(
-  recorded: ExperimentHistory,
+  history: ExperimentHistory,
   details: { experiment: string; store: string; claim: Claim; needsFault: boolean },
 ): Failure {
-  const { description, ...cause } = causeOf(recorded, details.claim, details.needsFault);
+  const { description, ...cause } = causeOf(history, details.claim, details.needsFault);
   return {
     ...cause,
     kind: 'liveness',
     rule: `The history must break "${details.claim}" (handout, The guarantees)`,
     evidence: `${details.experiment} does not convict ${details.store}: ${description}`,
-    picture: formatHistory(recorded),
+    picture: formatHistory(history),
   };
 }
 
@@ -92,24 +92,24 @@ export function noViolationFailure(
  * did.
  */
 export function emptyControlFailure(
-  recorded: ExperimentHistory,
+  history: ExperimentHistory,
   store: string,
 ): Failure | undefined {
-  const answered = recorded.operations.filter(isOk);
-  if (answered.some(reads) && answered.some(writes)) return undefined;
+  const okOperations = history.operations.filter(isOk);
+  if (okOperations.some(reads) && okOperations.some(writes)) return undefined;
   return {
     kind: 'liveness',
     ruleId: 'empty-control',
     rule: 'The control answers a write and a read (handout, The contract)',
-    evidence: `the suspect is convicted, but ${store} is acquitted without one ${answered.some(writes) ? 'read' : 'write'} that succeeded`,
-    picture: formatHistory(recorded),
+    evidence: `the suspect is convicted, but ${store} is acquitted without one ${okOperations.some(writes) ? 'read' : 'write'} that succeeded`,
+    picture: formatHistory(history),
     lookAt: 'would this experiment tell a sound store from one that is switched off?',
   };
 }
 
 /** The question for a procedure that grants a guarantee which the store lacks. */
-export function questionAboutGrant(procedure: string, claim: Claim, wasBroken: boolean): string {
-  if (wasBroken) return 'what became of the result of that experiment?';
+export function hintForFalseClaim(procedure: string, claim: Claim, wasViolated: boolean): string {
+  if (wasViolated) return 'what became of the result of that experiment?';
   if (procedure === 'audit')
     return 'which stage is meant for this flaw, and in which state do earlier stages leave the store?';
   if (procedure === 'classifyIsolation')
@@ -120,7 +120,7 @@ export function questionAboutGrant(procedure: string, claim: Claim, wasBroken: b
 }
 
 /** The question for a procedure that denies a guarantee without a proof. */
-export const questionAboutDenial = (claim: Claim): string =>
+export const hintForUnprovenDenial = (claim: Claim): string =>
   isSessionGuarantee(claim)
     ? 'does one session guarantee say anything about another?'
     : 'which result was taken for a proof of this, and does it follow?';

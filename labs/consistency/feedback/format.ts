@@ -14,15 +14,15 @@ const formatVersions = (versions: readonly Version[]) =>
     .map(({ key, value }) => `${key}=${value}`)
     .join(' ')}]`;
 
-const operation: RpcFormatter<Rpcs['forward']> = {
+const operationFormatter: RpcFormatter<Rpcs['forward']> = {
   request: ({ actions }) => formatActions(actions),
   reply: (reply, { actions }) =>
     'term' in reply ? `no, term ${reply.term}` : formatActions(actions, reply),
 };
 
 const FORMATTERS: { [Method in keyof Rpcs]: RpcFormatter<Rpcs[Method]> } = {
-  ask: operation,
-  forward: operation,
+  ask: operationFormatter,
+  forward: operationFormatter,
   spread: { request: ({ versions }) => formatVersions(versions), reply: () => 'ok' },
   commit: {
     request: ({ actions }) => formatActions(actions),
@@ -35,7 +35,7 @@ const FORMATTERS: { [Method in keyof Rpcs]: RpcFormatter<Rpcs[Method]> } = {
   },
   copy: {
     request: ({ term, versions }) => `term ${term} ${formatVersions(versions)}`,
-    reply: ({ term }, sent) => (term === sent.term ? 'ok' : `no, term ${term}`),
+    reply: ({ term }, sentLog) => (term === sentLog.term ? 'ok' : `no, term ${term}`),
   },
 };
 

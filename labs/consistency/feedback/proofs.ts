@@ -26,19 +26,21 @@ const readsOf = (operations: readonly CompletedOperation[]) =>
     );
 
 /** A read shows a write, and nothing of what its writer had read before. */
-export function proveMissedCause(operations: readonly CompletedOperation[]): string[] | undefined {
+export function proveMissedDependency(
+  operations: readonly CompletedOperation[],
+): string[] | undefined {
   for (const { reader, key } of readsOf(operations).filter(({ value }) => value === null))
     for (const effect of operations.filter((operation) => readsFrom(reader, operation)))
-      for (const link of operations.filter(
+      for (const priorRead of operations.filter(
         (operation) => operation.client === effect.client && operation.calledMs < effect.calledMs,
       )) {
         const cause = operations.find(
-          (operation) => writesTo(operation, key) && readsFrom(link, operation),
+          (operation) => writesTo(operation, key) && readsFrom(priorRead, operation),
         );
         if (cause === undefined) continue;
         return [
-          `${link.client} saw ${describeOperation(cause)} in ${describeOperation(link)}.`,
-          `Then ${link.client} ran ${describeOperation(effect)}, so that follows op ${cause.id}.`,
+          `${priorRead.client} saw ${describeOperation(cause)} in ${describeOperation(priorRead)}.`,
+          `Then ${priorRead.client} ran ${describeOperation(effect)}, so that follows op ${cause.id}.`,
           `But ${describeOperation(reader)} shows op ${effect.id} without op ${cause.id}.`,
         ];
       }
@@ -47,25 +49,25 @@ export function proveMissedCause(operations: readonly CompletedOperation[]): str
 
 /** A read shows a value that a later write had replaced before the read began. */
 export function proveStaleRead(operations: readonly CompletedOperation[]): string[] | undefined {
-  const done = operations.filter(isOk);
+  const okOperations = operations.filter(isOk);
   for (const { reader, key, value } of readsOf(operations)) {
-    const old = done.find((operation) =>
+    const staleWrite = okOperations.find((operation) =>
       operation.do.some(
         (action) => action.kind === 'write' && action.key === key && action.value === value,
       ),
     );
-    if (old === undefined) continue;
-    const later = done.find(
+    if (staleWrite === undefined) continue;
+    const newerWrite = okOperations.find(
       (operation) =>
         writesTo(operation, key) &&
-        old.endedMs < operation.calledMs &&
+        staleWrite.endedMs < operation.calledMs &&
         operation.endedMs < reader.calledMs,
     );
-    if (later === undefined) continue;
+    if (newerWrite === undefined) continue;
     return [
-      `${describeOperation(old)} was over before ${describeOperation(later)} began.`,
-      `op ${later.id} was over before ${describeOperation(reader)} began.`,
-      `So op ${reader.id} shows a value that op ${later.id} had replaced.`,
+      `${describeOperation(staleWrite)} was over before ${describeOperation(newerWrite)} began.`,
+      `op ${newerWrite.id} was over before ${describeOperation(reader)} began.`,
+      `So op ${reader.id} shows a value that op ${newerWrite.id} had replaced.`,
     ];
   }
   return undefined;

@@ -19,7 +19,7 @@ type TracedOperation = CompletedOperation & { readonly call: RunEvent; readonly 
 
 /** A run performs the experiment on the suspect, then on the control, and then repeats it. */
 function historiesOf(run: RunRecord): { suspect: TracedOperation[]; control: TracedOperation[] } {
-  const all = run.all('return').flatMap((event): TracedOperation[] => {
+  const tracedOperations = run.all('return').flatMap((event): TracedOperation[] => {
     const call = callOf(run, event);
     if (call?.details.called?.method !== 'operation') return [];
     const [id, node, actions] = call.details.called.args as [number, NodeName, Action[]];
@@ -37,47 +37,51 @@ function historiesOf(run: RunRecord): { suspect: TracedOperation[]; control: Tra
       },
     ];
   });
-  const byId = (operations: TracedOperation[]) => operations.sort((a, b) => a.id - b.id);
-  const count = new Set(all.map(({ id }) => id)).size;
-  return { suspect: byId(all.slice(0, count)), control: byId(all.slice(count, 2 * count)) };
+  const sortById = (operations: TracedOperation[]) => operations.sort((a, b) => a.id - b.id);
+  const count = new Set(tracedOperations.map(({ id }) => id)).size;
+  return {
+    suspect: sortById(tracedOperations.slice(0, count)),
+    control: sortById(tracedOperations.slice(count, 2 * count)),
+  };
 }
 
 const describeOperation = (operation: TracedOperation) =>
   `operation ${operation.id} (${operation.client} on ${operation.node}: ${formatActions(operation.do)})`;
 const eventsOf = (operations: readonly TracedOperation[]) =>
   operations.flatMap(({ call, event }) => [call, event]);
-const tookMs = ({ calledMs, endedMs }: TracedOperation) => Math.round(endedMs - calledMs);
-const brokenBy = (operations: readonly TracedOperation[], claims: readonly Claim[]) =>
+const latencyMs = ({ calledMs, endedMs }: TracedOperation) => Math.round(endedMs - calledMs);
+const claimsViolatedBy = (operations: readonly TracedOperation[], claims: readonly Claim[]) =>
   claims.filter((claim) => checkClaim({ operations, faults: [] }, claim).type === 'broken');
 
 const latencyQuestion = question('price', (run) => {
   const { suspect, control } = historiesOf(run);
-  const slowest = control.toSorted((a, b) => tookMs(b) - tookMs(a))[0];
+  const slowest = control.toSorted((a, b) => latencyMs(b) - latencyMs(a))[0];
   const counterpart = suspect.find(({ id }) => id === slowest?.id);
-  if (!slowest || !counterpart || tookMs(slowest) < tookMs(counterpart) + 30) return undefined;
+  if (!slowest || !counterpart || latencyMs(slowest) < latencyMs(counterpart) + 30)
+    return undefined;
   return {
-    text: `On the suspect, ${describeOperation(counterpart)} took ${tookMs(counterpart)} ms. How long does it take on the causal store?`,
-    fact: `It took ${tookMs(slowest)} ms: ${slowest.node} waited for a write that the session knew of. The price of the guarantee is the rest of the lag.`,
+    text: `On the suspect, ${describeOperation(counterpart)} took ${latencyMs(counterpart)} ms. How long does it take on the causal store?`,
+    fact: `It took ${latencyMs(slowest)} ms: ${slowest.node} waited for a write that the session knew of. The price of the guarantee is the rest of the lag.`,
     about: eventsOf([slowest]),
-    answer: { number: tookMs(slowest), tolerance: 50, unit: 'ms' },
+    answer: { number: latencyMs(slowest), tolerance: 50, unit: 'ms' },
   };
 });
 
-const howManyBroken = (claims: readonly Claim[]) =>
+const violationCountQuestion = (claims: readonly Claim[]) =>
   question('how-many-broken', (run) => {
     const { suspect } = historiesOf(run);
-    const broken = brokenBy(suspect, claims);
+    const violatedClaims = claimsViolatedBy(suspect, claims);
     return {
       text: `How many of these does the history of the suspect break: ${claims.join(', ')}?`,
-      fact: `It breaks ${broken.join(', ')}. A history that breaks a guarantee also breaks all that include it.`,
+      fact: `It breaks ${violatedClaims.join(', ')}. A history that breaks a guarantee also breaks all that include it.`,
       about: eventsOf(suspect),
-      answer: { number: broken.length, tolerance: 0, unit: 'guarantees' },
+      answer: { number: violatedClaims.length, tolerance: 0, unit: 'guarantees' },
     };
   });
 
-const weakestBroken = question('weakest-broken', (run) => {
+const weakestViolationQuestion = question('weakest-broken', (run) => {
   const { suspect } = historiesOf(run);
-  const [weakest] = brokenBy(suspect, GUARANTEES);
+  const [weakest] = claimsViolatedBy(suspect, GUARANTEES);
   if (weakest === undefined) return undefined;
   const options = ['a session guarantee', ...GUARANTEES.slice(SESSION_GUARANTEES.length)];
   return {
@@ -88,7 +92,7 @@ const weakestBroken = question('weakest-broken', (run) => {
   };
 });
 
-const onControl = question('on-control', (run) => {
+const controlOutcomeQuestion = question('on-control', (run) => {
   const { suspect, control } = historiesOf(run);
   const formatOutcome = (operation: TracedOperation) =>
     formatActions(operation.do, operation.answer);
@@ -104,7 +108,7 @@ const onControl = question('on-control', (run) => {
   };
   return {
     text: `On the suspect, ${describeOperation(operation)} succeeded. What becomes of it on the control?`,
-    fact: `The suspect said "${formatOutcome(operation)}". The control said "${formatOutcome(counterpart)}", after ${tookMs(counterpart)} ms.`,
+    fact: `The suspect said "${formatOutcome(operation)}". The control said "${formatOutcome(counterpart)}", after ${latencyMs(counterpart)} ms.`,
     about: eventsOf([counterpart]),
     answer: {
       choice: outcomes[counterpart.answer.outcome],
@@ -113,7 +117,7 @@ const onControl = question('on-control', (run) => {
   };
 });
 
-const takeover = question('takeover', (run) => {
+const failoverQuestion = question('takeover', (run) => {
   const { suspect } = historiesOf(run);
   const vote = run
     .all('deliver')
@@ -136,8 +140,11 @@ const takeover = question('takeover', (run) => {
 });
 
 export const explain: readonly Explain[] = [
-  { scenario: 'A2', questions: [latencyQuestion, howManyBroken(GUARANTEES)] },
-  { scenario: 'B4', questions: [takeover, weakestBroken, onControl] },
-  { scenario: 'B6', questions: [onControl] },
-  { scenario: 'C3', questions: [onControl, howManyBroken(ISOLATIONS)] },
+  { scenario: 'A2', questions: [latencyQuestion, violationCountQuestion(GUARANTEES)] },
+  {
+    scenario: 'B4',
+    questions: [failoverQuestion, weakestViolationQuestion, controlOutcomeQuestion],
+  },
+  { scenario: 'B6', questions: [controlOutcomeQuestion] },
+  { scenario: 'C3', questions: [controlOutcomeQuestion, violationCountQuestion(ISOLATIONS)] },
 ];

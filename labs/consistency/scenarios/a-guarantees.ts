@@ -6,13 +6,16 @@ import type { SessionGuarantee } from '../stores/protocol.ts';
 
 const budget = { operationsMax: 8, faultsMax: 0, hasTransactions: false };
 
-const lacking = (...claims: readonly SessionGuarantee[]) => ({
-  suspects: claims.map((claim) => ({ store: storeWithout(claim), claim })),
+const storesWithout = (...claims: readonly SessionGuarantee[]) => ({
+  weakStores: claims.map((claim) => ({ store: storeWithout(claim), claim })),
   control: causal,
 });
 
 /** The store under test keeps the other three, so any causal violation is due to this one. */
-const lackingOnly = (claim: SessionGuarantee) => ({ ...lacking(claim), orElse: 'causal' as const });
+const storesWithoutOnly = (claim: SessionGuarantee) => ({
+  ...storesWithout(claim),
+  fallbackClaim: 'causal' as const,
+});
 
 export const guarantees = [
   {
@@ -21,7 +24,7 @@ export const guarantees = [
     points: 3,
     lookAt: 'which nodes have a write when it is acknowledged, and when do the others get it?',
     experiment: 'readYourWrites',
-    ...lackingOnly('read-your-writes'),
+    ...storesWithoutOnly('read-your-writes'),
   },
   {
     id: 'A2',
@@ -29,7 +32,7 @@ export const guarantees = [
     points: 3,
     lookAt: 'who reads twice, and does another guarantee make a node wait for that client?',
     experiment: 'monotonicReads',
-    ...lackingOnly('monotonic-reads'),
+    ...storesWithoutOnly('monotonic-reads'),
   },
   {
     id: 'A3',
@@ -37,7 +40,7 @@ export const guarantees = [
     points: 3,
     lookAt: 'which one read shows both that a write is there and that another is not?',
     experiment: 'monotonicWrites',
-    ...lackingOnly('monotonic-writes'),
+    ...storesWithoutOnly('monotonic-writes'),
   },
   {
     id: 'A4',
@@ -45,7 +48,7 @@ export const guarantees = [
     points: 4,
     lookAt: 'what in the history shows that the second writer knew of the first write?',
     experiment: 'writesFollowReads',
-    ...lackingOnly('writes-follow-reads'),
+    ...storesWithoutOnly('writes-follow-reads'),
   },
   {
     id: 'A5',
@@ -53,7 +56,7 @@ export const guarantees = [
     points: 4,
     lookAt: 'can you put all operations into one order, if you ignore the times?',
     experiment: 'sequential',
-    suspects: [{ store: causal, claim: 'sequential' } as const],
+    weakStores: [{ store: causal, claim: 'sequential' } as const],
     control: sequential,
   },
   {
@@ -62,7 +65,7 @@ export const guarantees = [
     points: 3,
     lookAt: 'was the write over when the read began, and can the node that was asked be behind?',
     experiment: 'linearizable',
-    suspects: [{ store: sequential, claim: 'linearizable' } as const],
+    weakStores: [{ store: sequential, claim: 'linearizable' } as const],
     control: leader,
   },
   {
@@ -71,6 +74,6 @@ export const guarantees = [
     points: 5,
     lookAt: 'which operation waits on this store, and what has reached the other nodes by then?',
     experiment: 'anySession',
-    ...lacking(...SESSION_GUARANTEES),
+    ...storesWithout(...SESSION_GUARANTEES),
   },
 ].map((definition) => experimentScenario({ ...definition, budget }));

@@ -3,17 +3,17 @@
  */
 
 import { experimentScenario } from '../checks/experiment-scenario.ts';
-import { TRANSACTIONAL } from '../checks/stores.ts';
+import { TRANSACTIONAL_STORES } from '../checks/stores.ts';
 import { ISOLATIONS, type Isolation } from '../contract.ts';
 
 const budget = { operationsMax: 6, faultsMax: 0, hasTransactions: true };
 
-function below(claim: Isolation) {
+function setupForLevel(claim: Isolation) {
   const level = ISOLATIONS.indexOf(claim);
   return {
     budget,
-    suspects: [{ store: TRANSACTIONAL[level]!, claim }],
-    control: TRANSACTIONAL[level + 1]!,
+    weakStores: [{ store: TRANSACTIONAL_STORES[level]!, claim }],
+    control: TRANSACTIONAL_STORES[level + 1]!,
   };
 }
 
@@ -24,7 +24,7 @@ export const isolation = [
     points: 3,
     lookAt: 'if nothing is ever aborted, which value of a transaction is still never committed?',
     experiment: 'dirtyRead',
-    ...below('read-committed'),
+    ...setupForLevel('read-committed'),
   },
   {
     id: 'C2',
@@ -32,7 +32,7 @@ export const isolation = [
     points: 3,
     lookAt: 'does the commit of the writer fall between two reads of one transaction?',
     experiment: 'fracturedRead',
-    ...below('read-atomic'),
+    ...setupForLevel('read-atomic'),
   },
   {
     id: 'C3',
@@ -40,7 +40,7 @@ export const isolation = [
     points: 3,
     lookAt: 'do two transactions read the same version of the key that they write?',
     experiment: 'lostUpdate',
-    ...below('no-lost-updates'),
+    ...setupForLevel('no-lost-updates'),
   },
   {
     id: 'C4',
@@ -48,7 +48,7 @@ export const isolation = [
     points: 4,
     lookAt: 'are there two snapshots of which each has a commit that the other lacks?',
     experiment: 'longFork',
-    ...below('snapshot-isolation'),
+    ...setupForLevel('snapshot-isolation'),
   },
   {
     id: 'C5',
@@ -56,7 +56,7 @@ export const isolation = [
     points: 4,
     lookAt: 'do both commit, and does each miss a write of the other?',
     experiment: 'writeSkew',
-    ...below('serializable'),
+    ...setupForLevel('serializable'),
   },
   {
     id: 'C6',
@@ -64,6 +64,6 @@ export const isolation = [
     points: 3,
     lookAt: 'which transactions does the leader never check, and was the writer done by then?',
     experiment: 'staleSnapshot',
-    ...below('strict-serializable'),
+    ...setupForLevel('strict-serializable'),
   },
 ].map(experimentScenario);

@@ -16,7 +16,7 @@ import {
 import { CLASSIFICATION_SEEDS } from '../checks/seeds.ts';
 import {
   causal,
-  FLAWED,
+  FLAWED_STORES,
   leader,
   quorum,
   SESSION_GUARANTEES,
@@ -24,7 +24,7 @@ import {
   type Store,
   sequential,
   storeWithout,
-  TRANSACTIONAL,
+  TRANSACTIONAL_STORES,
 } from '../checks/stores.ts';
 import type { ConsistencyContract } from '../checks/types.ts';
 
@@ -46,7 +46,7 @@ const classificationScenario = (
   },
 });
 
-export const classifying: readonly Scenario<ConsistencyContract>[] = [
+export const classification: readonly Scenario<ConsistencyContract>[] = [
   {
     id: 'D1',
     title: 'six stores, from eventual to linearizable, get what they keep and no more',
@@ -73,13 +73,13 @@ export const classifying: readonly Scenario<ConsistencyContract>[] = [
     title: 'seven stores with transactions get what they keep and no more',
     points: 6,
     lookAt: 'does the experiment for this level also work on a store that is weaker still?',
-    ...classificationScenario('classifyIsolation', TRANSACTIONAL),
+    ...classificationScenario('classifyIsolation', TRANSACTIONAL_STORES),
   },
   {
     id: 'D4',
     title: 'an audit convicts each store with a flaw, and passes the sound ones',
     points: 7,
     lookAt: 'in which state does one stage of an experiment leave the store for the next?',
-    ...classificationScenario('audit', [...Object.values(FLAWED), quorum, leader]),
+    ...classificationScenario('audit', [...Object.values(FLAWED_STORES), quorum, leader]),
   },
 ];

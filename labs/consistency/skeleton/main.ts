@@ -14,27 +14,27 @@ const procedures = { classify, classifyIsolation, audit };
 
 class Experimenter {
   readonly #node: Context;
-  readonly #waiting: ((broken: never[]) => void)[] = [];
+  readonly #resolvers: ((violated: never[]) => void)[] = [];
 
   constructor(node: Context) {
     this.#node = node;
   }
 
   experiment(name: string): unknown {
-    const all: Record<string, unknown> = { ...guarantees, ...faults, ...isolation };
-    return all[name];
+    const experiments: Record<string, unknown> = { ...guarantees, ...faults, ...isolation };
+    return experiments[name];
   }
 
   examine(name: keyof typeof procedures): Promise<unknown> {
     return procedures[name]((experiment: Experiment) => {
       this.#node.emit('run', experiment);
-      return new Promise<never[]>((resolve) => this.#waiting.push(resolve));
+      return new Promise<never[]>((resolve) => this.#resolvers.push(resolve));
     });
   }
 
   /** The result of the oldest experiment that has none yet. */
   broken(claims: never[]): void {
-    this.#waiting.shift()?.(claims);
+    this.#resolvers.shift()?.(claims);
   }
 }
 

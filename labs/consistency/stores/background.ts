@@ -6,7 +6,7 @@ import { sleep } from 'faultlab/node';
 import type { Answer, Entry, Request } from './protocol.ts';
 import type { Site } from './site.ts';
 
-const FORWARD_MS = 500;
+const FORWARD_TIMEOUT_MS = 500;
 
 export const idsOf = (entries: readonly Entry[]) => entries.map(({ id }) => id);
 export const versionsIn = (entries: readonly Entry[]) =>
@@ -14,16 +14,18 @@ export const versionsIn = (entries: readonly Entry[]) =>
 
 export function asyncReplication(site: Site) {
   const visible = new Map<number, Entry>();
-  const waiting: (() => void)[] = [];
-  const lastSent = new Map<string, Promise<void>>();
+  const waiters: (() => void)[] = [];
+  const lastSendByPeer = new Map<string, Promise<void>>();
   const issued = () => site.state.issued ?? [];
   const received = () => site.state.received ?? [];
-  const has = (ids: readonly number[]) => ids.every((id) => visible.has(id));
+  const areVisible = (ids: readonly number[]) => ids.every((id) => visible.has(id));
 
   function applyReadyEntries(): void {
-    const next = () => received().find(({ id, after }) => !visible.has(id) && has(after));
-    for (let entry = next(); entry !== undefined; entry = next()) visible.set(entry.id, entry);
-    for (const wake of waiting.splice(0)) wake();
+    const nextReady = () =>
+      received().find(({ id, after }) => !visible.has(id) && areVisible(after));
+    for (let entry = nextReady(); entry !== undefined; entry = nextReady())
+      visible.set(entry.id, entry);
+    for (const wake of waiters.splice(0)) wake();
   }
 
   function receive(entry: Entry): true {
@@ -33,18 +35,18 @@ export function asyncReplication(site: Site) {
   }
 
   async function send(peer: string, entry: Entry): Promise<void> {
-    await lastSent.get(peer);
+    await lastSendByPeer.get(peer);
     while (!(await site.call(peer, 'spread', entry)));
   }
 
-  async function spread(entry: Entry): Promise<void> {
+  async function replicate(entry: Entry): Promise<void> {
     await sleep(site.lagMs);
     receive(entry);
-    for (const peer of site.peers) lastSent.set(peer, send(peer, entry));
+    for (const peer of site.peers) lastSendByPeer.set(peer, send(peer, entry));
   }
 
   applyReadyEntries();
-  for (const entry of issued()) void spread(entry);
+  for (const entry of issued()) void replicate(entry);
 
   return {
     issued,
@@ -52,15 +54,17 @@ export function asyncReplication(site: Site) {
     visible: () => [...visible.values()],
     issue(entry: Entry): void {
       site.save({ issued: [...issued(), entry] });
-      void spread(entry);
+      void replicate(entry);
     },
     async waitFor(ids: readonly number[]): Promise<void> {
-      while (!has(ids)) await new Promise<void>((wake) => waiting.push(wake));
+      while (!areVisible(ids)) await new Promise<void>((wake) => waiters.push(wake));
     },
   };
 }
 
 /** The leader of these stores never changes. */
-export async function askLeader(site: Site, request: Request): Promise<Answer> {
-  return (await site.call(site.leader, 'ask', request, FORWARD_MS)) ?? { outcome: 'unknown' };
+export async function forwardToLeader(site: Site, request: Request): Promise<Answer> {
+  return (
+    (await site.call(site.leader, 'ask', request, FORWARD_TIMEOUT_MS)) ?? { outcome: 'unknown' }
+  );
 }

@@ -10,7 +10,7 @@ import { transactionsStore } from './transactions.ts';
 const CLIENT_TIMEOUT_MS = 600;
 const METHODS = ['ask', 'forward', 'spread', 'commit', 'merge', 'vote', 'copy'] as const;
 
-function storeOf(site: Site, design: Design): Handlers {
+function createStore(site: Site, design: Design): Handlers {
   switch (design.kind) {
     case 'sessions':
       return sessionsStore(site, design);
@@ -25,13 +25,13 @@ function storeOf(site: Site, design: Design): Handlers {
 
 export class StoreNode {
   readonly #node: Context;
-  #opened: Promise<{ site: Site; handlers: Handlers }> = new Promise(() => {});
+  #store: Promise<{ site: Site; handlers: Handlers }> = new Promise(() => {});
 
   constructor(node: Context) {
     this.#node = node;
     for (const method of METHODS) {
       node.serve(method, async (args) => {
-        const { site, handlers } = await this.#opened;
+        const { site, handlers } = await this.#store;
         const reply = await handlers[method]!(args as never);
         await site.readyToSend();
         return reply;
@@ -40,14 +40,14 @@ export class StoreNode {
   }
 
   open(setup: Setup): void {
-    this.#opened = openSite(this.#node, setup).then((site) => ({
+    this.#store = openSite(this.#node, setup).then((site) => ({
       site,
-      handlers: storeOf(site, setup.design),
+      handlers: createStore(site, setup.design),
     }));
   }
 
   close(): void {
-    void this.#opened.then(({ site }) => site.close());
+    void this.#store.then(({ site }) => site.close());
   }
 }
 

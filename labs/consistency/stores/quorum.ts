@@ -5,50 +5,53 @@
  */
 import type { Answer, DesignOf, Request, Version } from './protocol.ts';
 import type { Handlers, Site } from './site.ts';
-import { isWrite, okFrom, stampAfter, versionsOf } from './versions.ts';
+import { isWrite, nextStamp, okAnswer, versionsOf } from './versions.ts';
 
 type Versions = readonly Version[];
 
 export function quorumStore(site: Site, { flaw }: DesignOf<'quorum'>): Handlers {
-  const own = () => site.state.versions ?? [];
+  const localVersions = () => site.state.versions ?? [];
 
   function merge(versions: Versions): Versions {
-    const missing = versions.filter(({ id }) => !own().some((known) => known.id === id));
-    if (missing.length > 0) site.save({ versions: [...own(), ...missing] });
-    return own();
+    const missing = versions.filter(({ id }) => !localVersions().some((local) => local.id === id));
+    if (missing.length > 0) site.save({ versions: [...localVersions(), ...missing] });
+    return localVersions();
   }
 
   /** What this node and another both had; undefined when no other answers. */
   async function readWithWriteBack(): Promise<Versions | undefined> {
     for (;;) {
-      const sent = own();
-      const merged = await site.callAny('merge', sent);
-      if (merged === undefined) return flaw === 'sloppy' ? sent : undefined;
-      if (merged.length === sent.length) return sent;
+      const sentVersions = localVersions();
+      const merged = await site.callAny('merge', sentVersions);
+      if (merged === undefined) return flaw === 'sloppy' ? sentVersions : undefined;
+      if (merged.length === sentVersions.length) return sentVersions;
       merge(merged);
     }
   }
 
   /** What this node or another has. Neither learns anything from it. */
   async function readWithoutWriteBack(): Promise<Versions | undefined> {
-    const theirs = await site.callAny('merge', []);
-    return theirs && [...own(), ...theirs];
+    const peerVersions = await site.callAny('merge', []);
+    return peerVersions && [...localVersions(), ...peerVersions];
   }
 
   async function read({ actions }: Request): Promise<Answer> {
     const versions = await (flaw === 'no-write-back'
       ? readWithoutWriteBack()
       : readWithWriteBack());
-    return versions ? okFrom(actions, versions) : { outcome: 'fail' };
+    return versions ? okAnswer(actions, versions) : { outcome: 'fail' };
   }
 
   async function write({ id, actions }: Request): Promise<Answer> {
-    const before = await readWithWriteBack();
-    if (before === undefined) return { outcome: 'fail' };
+    const priorVersions = await readWithWriteBack();
+    if (priorVersions === undefined) return { outcome: 'fail' };
     merge(
-      versionsOf(actions, { id, stamp: flaw === 'wall-clock' ? Date.now() : stampAfter(before) }),
+      versionsOf(actions, {
+        id,
+        stamp: flaw === 'wall-clock' ? Date.now() : nextStamp(priorVersions),
+      }),
     );
-    return (await readWithWriteBack()) ? okFrom(actions, []) : { outcome: 'unknown' };
+    return (await readWithWriteBack()) ? okAnswer(actions, []) : { outcome: 'unknown' };
   }
 
   return {

@@ -6,7 +6,7 @@
 import { type NodeContext, sleep } from 'faultlab/node';
 import type { Entry, Log, Rpcs, Setup, Version } from './protocol.ts';
 
-const CALL_MS = 100;
+const RPC_TIMEOUT_MS = 100;
 const LATE_FSYNC_MS = 300;
 
 export type Context = NodeContext<Rpcs, object>;
@@ -35,7 +35,7 @@ export async function openSite(node: Context, { trial, design, leader, lagMs }: 
   const file = `experiment-${trial}`;
   const lines = (await node.disk.read(file))?.split('\n').slice(0, -1) ?? [];
   const state: State = Object.assign({}, ...lines.map((line) => JSON.parse(line)));
-  let synced = Promise.resolve();
+  let lastFsync = Promise.resolve();
   let isClosed = false;
 
   function save(change: State): void {
@@ -45,33 +45,34 @@ export async function openSite(node: Context, { trial, design, leader, lagMs }: 
     void node.disk.append(file, `${JSON.stringify(change)}\n`);
     if (design.kind === 'leader' && design.flaw === 'late-fsync')
       void sleep(LATE_FSYNC_MS).then(sync);
-    else synced = sync();
+    else lastFsync = sync();
   }
 
   /** Resolves when a message may leave: never, once the experiment is over. */
-  const readyToSend = () => synced.then(() => (isClosed ? new Promise<void>(() => {}) : undefined));
+  const readyToSend = () =>
+    lastFsync.then(() => (isClosed ? new Promise<void>(() => {}) : undefined));
 
   /** Undefined when no reply came in time. */
   async function call<Method extends keyof Rpcs>(
     peer: string,
     method: Method,
     args: Argument<Method>,
-    timeoutMs = CALL_MS,
+    timeoutMs = RPC_TIMEOUT_MS,
   ) {
     await readyToSend();
     return node.call(peer, method, args, { timeoutMs }).catch(() => undefined);
   }
 
-  /** Calls both peers, for the first reply that counts. With this node, one peer is a majority. */
+  /** Calls both peers, for the first accepted reply. With this node, one peer is a majority. */
   function callAny<Method extends keyof Rpcs>(
     method: Method,
     args: Argument<Method>,
-    counts: (reply: Reply<Method>) => boolean = () => true,
+    isAccepted: (reply: Reply<Method>) => boolean = () => true,
   ): Promise<Reply<Method> | undefined> {
     return new Promise((resolve) => {
       const calls = node.peers.map(async (peer) => {
         const reply = await call(peer, method, args);
-        if (reply !== undefined && counts(reply)) resolve(reply);
+        if (reply !== undefined && isAccepted(reply)) resolve(reply);
       });
       void Promise.all(calls).then(() => resolve(undefined));
     });

@@ -3,7 +3,7 @@
  * Its design says where a transaction runs, what it sees, and which conflicts abort it.
  */
 import { sleep } from 'faultlab/node';
-import { askLeader, asyncReplication, idsOf, versionsIn } from './background.ts';
+import { asyncReplication, forwardToLeader, idsOf, versionsIn } from './background.ts';
 import type { Answer, Commit, DesignOf, Entry, Request } from './protocol.ts';
 import type { Handlers, Site } from './site.ts';
 import { isWrite, resultOf, versionsOf } from './versions.ts';
@@ -15,13 +15,14 @@ export function transactionsStore(
   { copies, sees, guards }: DesignOf<'transactions'>,
 ): Handlers {
   const replica = asyncReplication(site);
-  const current = copies === 'leader' ? replica.issued : replica.visible;
+  const currentEntries = copies === 'leader' ? replica.issued : replica.visible;
 
   function commit({ actions, seen }: Commit): Entry | null {
     const log = replica.issued();
-    const missed = versionsIn(log.filter(({ id }) => !seen.includes(id)));
-    const guarded = { nothing: [], written: actions.filter(isWrite), read: actions }[guards];
-    if (guarded.some(({ key }) => missed.some((version) => version.key === key))) return null;
+    const concurrentWrites = versionsIn(log.filter(({ id }) => !seen.includes(id)));
+    const conflictSet = { nothing: [], written: actions.filter(isWrite), read: actions }[guards];
+    if (conflictSet.some(({ key }) => concurrentWrites.some((version) => version.key === key)))
+      return null;
     const id = log.length + 1;
     const after = copies === 'causal-order' ? seen : idsOf(log).slice(-1);
     const entry = { id, versions: versionsOf(actions, { id, stamp: id }), after };
@@ -29,26 +30,26 @@ export function transactionsStore(
     return entry;
   }
 
-  async function ask(request: Request): Promise<Answer> {
+  async function runTransaction(request: Request): Promise<Answer> {
     const isLeader = site.id === site.leader;
-    if (copies === 'leader' && !isLeader) return askLeader(site, request);
+    if (copies === 'leader' && !isLeader) return forwardToLeader(site, request);
     const { actions } = request;
-    const snapshot = current();
+    const snapshot = currentEntries();
     const seen = idsOf(snapshot);
-    const own = new Map<string, number>();
+    const writeBuffer = new Map<string, number>();
     const values: (number | null)[] = [];
     for (const action of actions) {
       if (action.kind === 'write') {
-        own.set(action.key, action.value);
+        writeBuffer.set(action.key, action.value);
         if (sees === 'uncommitted') commit({ actions: [action], seen });
       }
       values.push(
-        own.get(action.key) ??
-          resultOf(action, versionsIn(sees === 'snapshot' ? snapshot : current())),
+        writeBuffer.get(action.key) ??
+          resultOf(action, versionsIn(sees === 'snapshot' ? snapshot : currentEntries())),
       );
       await sleep(ACTION_MS);
     }
-    if (own.size === 0 || sees === 'uncommitted') return { outcome: 'ok', values };
+    if (writeBuffer.size === 0 || sees === 'uncommitted') return { outcome: 'ok', values };
     const entry = isLeader
       ? commit({ actions, seen })
       : await site.call(site.leader, 'commit', { actions, seen });
@@ -57,5 +58,5 @@ export function transactionsStore(
     return { outcome: 'ok', values };
   }
 
-  return { ask, commit, spread: replica.receive };
+  return { ask: runTransaction, commit, spread: replica.receive };
 }

@@ -19,7 +19,7 @@ type Clause = SimulatedClause<CrdtContract>;
 const withPrecondition = (when: string, list: readonly Clause[]): Clause[] =>
   list.map((clause) => ({ ...clause, when }));
 
-const bytes = (count: number) => `${count.toLocaleString('en')} bytes`;
+const formatBytes = (count: number) => `${count.toLocaleString('en')} bytes`;
 
 const valueClauses = withPrecondition('Values (part A)', [
   { id: 'sum', text: 'A counter shows the sum of the additions that its replica knows.' },
@@ -68,7 +68,7 @@ export const gossipClauses = withPrecondition('Gossip (part B)', [
   },
   {
     id: 'heavy',
-    text: `If 8 nodes have 400 operations and nobody publishes, they send on average at most ${bytes(QUIET_BYTES_MAX)} a second each.`,
+    text: `If 8 nodes have 400 operations and nobody publishes, they send on average at most ${formatBytes(QUIET_BYTES_MAX)} a second each.`,
   },
 ]);
 
@@ -106,11 +106,11 @@ export const sharedSetClauses = withPrecondition('A shared set (part D)', [
   },
   {
     id: 'heavy-change',
-    text: `If one of 300 elements changes every 100 ms, four replicas together send at most ${bytes(CHANGE_BYTES_MAX)} for each change.`,
+    text: `If one of 300 elements changes every 100 ms, four replicas together send at most ${formatBytes(CHANGE_BYTES_MAX)} for each change.`,
   },
   {
     id: 'remembers-all',
-    text: `If 800 elements were removed everywhere and 10 are there, a newcomer has them after at most ${bytes(NEWCOMER_BYTES_MAX)} of all replicas.`,
+    text: `If 800 elements were removed everywhere and 10 are there, a newcomer has them after at most ${formatBytes(NEWCOMER_BYTES_MAX)} of all replicas.`,
   },
 ]);
 

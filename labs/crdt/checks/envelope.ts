@@ -5,7 +5,7 @@
 import type { Envelope } from 'faultlab';
 import { MESSAGE_DELAY_MS_MAX } from '../contract.ts';
 import type { ChangeKind } from './shared-set.ts';
-import { WITH_SEPARATORS } from './steps.ts';
+import { STRING_WITH_SEPARATORS } from './steps.ts';
 
 const faults = {
   faults: {
@@ -23,7 +23,7 @@ const faults = {
 export const gossipEnvelope: Envelope<{ suffix: string }> = {
   ...faults,
   sizes: [{ g: 3 }, { g: 2 }, { g: 3 }, { g: 4 }, { g: 5 }],
-  inputs: { suffix: ['', '', '', WITH_SEPARATORS] },
+  inputs: { suffix: ['', '', '', STRING_WITH_SEPARATORS] },
 };
 
 export const sharedSetEnvelope: Envelope<{ kind: ChangeKind | 'burst'; element: string }> = {
@@ -31,7 +31,7 @@ export const sharedSetEnvelope: Envelope<{ kind: ChangeKind | 'burst'; element: 
   sizes: [{ s: 3 }, { s: 2 }, { s: 2, j: 2 }, { s: 3 }, { s: 4, j: 1 }],
   inputs: {
     kind: ['add', 'add', 'add', 'remove', 'remove', 'burst'],
-    element: ['element1', 'element2', 'element10', '', WITH_SEPARATORS],
+    element: ['element1', 'element2', 'element10', '', STRING_WITH_SEPARATORS],
   },
 };
 

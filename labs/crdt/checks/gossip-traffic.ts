@@ -6,7 +6,7 @@ import { TrafficMeter } from './traffic-meter.ts';
 import type { CrdtCluster } from './types.ts';
 
 /** Measures two seconds without operations, and returns the bytes per node and second. */
-export function expectQuiet(cluster: CrdtCluster): number {
+export function expectLowIdleTraffic(cluster: CrdtCluster): number {
   const meter = new TrafficMeter(cluster);
   cluster.run(2000);
   expectMessageRate(cluster, meter, 'nobody published anything');
@@ -30,7 +30,7 @@ export function expectMessageRate(
   meter: TrafficMeter,
   situation: string,
 ): void {
-  const { node, messagesPerS } = meter.busiest;
+  const { node, messagesPerS } = meter.busiestNode;
   cluster.expect(messagesPerS <= MESSAGES_MAX, {
     kind: 'contract',
     ruleId: 'chatty',

@@ -22,7 +22,7 @@ interface Publication {
 
 export class GossipChecker {
   readonly #cluster: CrdtCluster;
-  readonly #published = new Map<string, Publication>();
+  readonly #publications = new Map<string, Publication>();
   /** The operations that each node has delivered since it booted. */
   readonly #delivered = new Map<NodeId, Set<string>>();
   readonly #deliveredSincePublish = new Map<NodeId, string[]>();
@@ -35,7 +35,7 @@ export class GossipChecker {
     });
     cluster.onEmit((node, name, value) => {
       if (name !== 'delivers') return;
-      this.#deliver(node, typeof value === 'string' ? value : JSON.stringify(value));
+      this.#checkDelivery(node, typeof value === 'string' ? value : JSON.stringify(value));
     });
   }
 
@@ -43,9 +43,9 @@ export class GossipChecker {
   publish(node: NodeId, suffix = ''): string | undefined {
     const cluster = this.#cluster;
     if (!cluster.isUp(node) || cluster.isPaused(node)) return undefined;
-    const operation = randomName(cluster, `operation${this.#published.size + 1}`) + suffix;
+    const operation = randomName(cluster, `operation${this.#publications.size + 1}`) + suffix;
     const dependencies = this.#deliveredSincePublish.get(node) ?? [];
-    this.#published.set(operation, { node, atMs: cluster.nowMs, dependencies });
+    this.#publications.set(operation, { node, atMs: cluster.nowMs, dependencies });
     this.#deliveredSincePublish.set(node, []);
     cluster.invoke(node, 'publish', operation);
     // A node that crashes at a send inside `publish` has not returned.
@@ -67,11 +67,11 @@ export class GossipChecker {
     return this.#cluster.nodes.filter((node) => this.hasDelivered(node, operation)).length;
   }
 
-  #deliver(node: NodeId, operation: string): void {
+  #checkDelivery(node: NodeId, operation: string): void {
     const delivered = this.#delivered.get(node) ?? new Set();
-    const published = this.#published.get(operation);
+    const publication = this.#publications.get(operation);
     const summary = () => `${node} delivers ${operation} at ${formatSeconds(this.#cluster.nowMs)}`;
-    if (published === undefined) {
+    if (publication === undefined) {
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'invented',
@@ -81,7 +81,7 @@ export class GossipChecker {
       });
     }
     const publishedText = () =>
-      `${published.node} published it at ${formatSeconds(published.atMs)}`;
+      `${publication.node} published it at ${formatSeconds(publication.atMs)}`;
     if (delivered.has(operation))
       this.#cluster.fail({
         kind: 'safety',
@@ -90,15 +90,17 @@ export class GossipChecker {
         evidence: `${summary()}, for the second time; ${publishedText()}`,
         lookAt: 'how does a node tell an old operation from a new one, however late a copy comes?',
       });
-    const missing = published.dependencies.find((earlier) => !delivered.has(earlier));
-    if (missing !== undefined)
+    const missingDependency = publication.dependencies.find(
+      (dependency) => !delivered.has(dependency),
+    );
+    if (missingDependency !== undefined)
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'too-early',
         rule: 'An operation is delivered after all that its publisher had delivered (contract, GossipLike)',
-        evidence: `${summary()}, without ${missing}; ${publishedText()}, after ${missing}`,
+        evidence: `${summary()}, without ${missingDependency}; ${publishedText()}, after ${missingDependency}`,
         lookAt: 'what does a node know of the operations that a new one depends on?',
-        about: { nodes: [node, published.node], keys: [operation, missing] },
+        about: { nodes: [node, publication.node], keys: [operation, missingDependency] },
       });
     delivered.add(operation);
     this.#deliveredSincePublish.get(node)?.push(operation);
@@ -106,7 +108,7 @@ export class GossipChecker {
 
   /** Every operation that any running node has must reach all running nodes in time. */
   expectAllDelivered(): void {
-    const failure = this.#awaitSpread(runningNodes(this.#cluster), PROPAGATION_MS);
+    const failure = this.#awaitPropagation(runningNodes(this.#cluster), PROPAGATION_MS);
     if (failure === undefined) return;
     this.#cluster.fail({
       ruleId: 'not-spread',
@@ -126,7 +128,7 @@ export class GossipChecker {
    * Nodes that reach each other must exchange all operations, however many others are out of reach.
    */
   expectDeliveredAmong(group: readonly NodeId[]): void {
-    const failure = this.#awaitSpread(group, DEGRADED_MS);
+    const failure = this.#awaitPropagation(group, DEGRADED_MS);
     if (failure === undefined) return;
     this.#cluster.fail({
       ruleId: 'gossip-stalled',
@@ -136,13 +138,15 @@ export class GossipChecker {
     });
   }
 
-  /** Runs until each node of the group has what any has now. Otherwise it describes what is missing. */
-  #awaitSpread(group: readonly NodeId[], withinMs: number) {
+  /** Runs until the whole group has what any member has now. On timeout, returns the failure. */
+  #awaitPropagation(group: readonly NodeId[], withinMs: number) {
     const cluster = this.#cluster;
     const fromMs = cluster.nowMs;
-    const all = [...new Set(group.flatMap((node) => [...(this.#delivered.get(node) ?? [])]))];
+    const operations = [
+      ...new Set(group.flatMap((node) => [...(this.#delivered.get(node) ?? [])])),
+    ];
     const undelivered = group
-      .flatMap((node) => all.map((operation) => ({ node, operation })))
+      .flatMap((node) => operations.map((operation) => ({ node, operation })))
       .reverse();
     const isFullyDelivered = () => {
       for (let next = undelivered.at(-1); next !== undefined; next = undelivered.at(-1)) {
@@ -153,12 +157,12 @@ export class GossipChecker {
     };
     if (cluster.runUntil(isFullyDelivered, withinMs)) return undefined;
     const { node = '', operation = '' } = undelivered.at(-1) ?? {};
-    const { node: publisher, atMs = 0 } = this.#published.get(operation) ?? {};
-    const count = all.filter((each) => this.hasDelivered(node, each)).length;
+    const { node: publisher, atMs = 0 } = this.#publications.get(operation) ?? {};
+    const count = operations.filter((each) => this.hasDelivered(node, each)).length;
     const holders = group.filter((each) => this.hasDelivered(each, operation));
     return {
       kind: 'liveness',
-      evidence: `${node} has ${count} of ${all.length} operations at ${formatSeconds(cluster.nowMs)}, and ${describeGroup(cluster, group)} could reach each other since ${formatSeconds(fromMs)}; it lacks ${operation}, which ${publisher} published at ${formatSeconds(atMs)} and ${holders.length} of ${group.length} nodes have${cluster.describeSilence(node)}`,
+      evidence: `${node} has ${count} of ${operations.length} operations at ${formatSeconds(cluster.nowMs)}, and ${describeGroup(cluster, group)} could reach each other since ${formatSeconds(fromMs)}; it lacks ${operation}, which ${publisher} published at ${formatSeconds(atMs)} and ${holders.length} of ${group.length} nodes have${cluster.describeSilence(node)}`,
       picture: recentCallsOf(cluster, node),
     } as const;
   }

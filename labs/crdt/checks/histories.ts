@@ -9,7 +9,7 @@ import {
   type HistoryScope,
   type OperationsAfter,
   type ShortHistory,
-  shareOfSeed,
+  shardForSeed,
 } from '../../kit/short-histories.ts';
 import type { TypeName } from '../contract.ts';
 import { type MethodCall, actions as stateActions, stateChecker } from './states.ts';
@@ -28,9 +28,9 @@ const scope = (replicas: number, operations: number, merges: number, restarts = 
 });
 
 /** Where a replica has many operations to choose from, only the smaller scopes are affordable. */
-const SMALL = [scope(3, 3, 1), scope(3, 3, 2), scope(2, 2, 2, 1)];
-const MEDIUM = [...SMALL, scope(2, 3, 2, 1), scope(2, 4, 3)];
-const LARGE = [...MEDIUM, scope(3, 3, 3), scope(3, 4, 2)];
+const SMALL_SCOPES = [scope(3, 3, 1), scope(3, 3, 2), scope(2, 2, 2, 1)];
+const MEDIUM_SCOPES = [...SMALL_SCOPES, scope(2, 3, 2, 1), scope(2, 4, 3)];
+const LARGE_SCOPES = [...MEDIUM_SCOPES, scope(3, 3, 3), scope(3, 4, 2)];
 
 const enumerate = <Operation>(
   scopes: readonly HistoryScope[],
@@ -55,26 +55,26 @@ function stateHistories(
 }
 
 /** The first call is all that a replica can do until it knows an operation. */
-const firstThenAny = (known: readonly MethodCall[], ...calls: MethodCall[]) =>
-  known.length === 0 ? calls.slice(0, 1) : calls;
+const enabledCalls = (causalPast: readonly MethodCall[], ...calls: MethodCall[]) =>
+  causalPast.length === 0 ? calls.slice(0, 1) : calls;
 
 const valueHistories = () => [
-  ...stateHistories('counter', SMALL, () => [call('add', 3), call('add', -3)]),
-  ...stateHistories('set', LARGE, (known) =>
-    firstThenAny(known, call('add', 'element'), call('remove', 'element')),
+  ...stateHistories('counter', SMALL_SCOPES, () => [call('add', 3), call('add', -3)]),
+  ...stateHistories('set', LARGE_SCOPES, (causalPast) =>
+    enabledCalls(causalPast, call('add', 'element'), call('remove', 'element')),
   ),
-  ...stateHistories('set', SMALL, (known) =>
-    firstThenAny(known, call('add', 'element'), call('clear')),
+  ...stateHistories('set', SMALL_SCOPES, (causalPast) =>
+    enabledCalls(causalPast, call('add', 'element'), call('clear')),
   ),
-  ...stateHistories('register', LARGE, (_, i) => [call('write', `value${i}`)]),
-  ...stateHistories('register', SMALL, (known) =>
-    firstThenAny(known, call('write', 'same'), call('write', 'other')),
+  ...stateHistories('register', LARGE_SCOPES, (_, i) => [call('write', `value${i}`)]),
+  ...stateHistories('register', SMALL_SCOPES, (causalPast) =>
+    enabledCalls(causalPast, call('write', 'same'), call('write', 'other')),
   ),
-  ...stateHistories('map', MEDIUM, (known, i) =>
-    firstThenAny(known, call('set', 'key', `value${i}`), call('delete', 'key')),
+  ...stateHistories('map', MEDIUM_SCOPES, (causalPast, i) =>
+    enabledCalls(causalPast, call('set', 'key', `value${i}`), call('delete', 'key')),
   ),
-  ...stateHistories('map', SMALL, (known) =>
-    firstThenAny(known, call('set', 'key', 'same'), call('delete', 'key')),
+  ...stateHistories('map', SMALL_SCOPES, (causalPast) =>
+    enabledCalls(causalPast, call('set', 'key', 'same'), call('delete', 'key')),
   ),
 ];
 
@@ -83,8 +83,11 @@ const nameHistories = () =>
     call('claim', 'name', `account${'abcdefg'.charAt(i)}`),
   ]);
 
-function runStateHistory(cluster: CrdtCluster, { nodes, type, steps }: Roles & StateHistory): void {
-  stateChecker(cluster).startOver();
+function runStateHistory(
+  cluster: CrdtCluster,
+  { nodes, type, steps }: ReplicaNodes & StateHistory,
+): void {
+  stateChecker(cluster).reset();
   runHistory(cluster, nodes, steps, {
     operate: (node, operation) => stateActions.operate(cluster, { node, type, ...operation }),
     snapshot: (node) => cluster.invoke(node, 'save', type),
@@ -111,8 +114,8 @@ function textHistories(
   { initialLength, changes }: { initialLength: number; changes: readonly number[] },
   scopes: readonly HistoryScope[],
 ): TextHistory[] {
-  const editsAfter = (known: readonly Edit[]) => {
-    const length = known.reduce((sum, { change }) => Math.max(0, sum + change), initialLength);
+  const editsAfter = (causalPast: readonly Edit[]) => {
+    const length = causalPast.reduce((sum, { change }) => Math.max(0, sum + change), initialLength);
     return changes.flatMap((change) =>
       Array.from({ length: length + Math.min(0, change) + 1 }, (_, at) => ({ at, change })),
     );
@@ -122,15 +125,15 @@ function textHistories(
 
 const editHistories = () => [
   ...textHistories({ initialLength: 2, changes: [1, 3, -1, -2] }, [scope(2, 2, 1)]),
-  ...textHistories({ initialLength: 1, changes: [1, -1] }, SMALL),
+  ...textHistories({ initialLength: 1, changes: [1, -1] }, SMALL_SCOPES),
   ...textHistories({ initialLength: 0, changes: [1, 2] }, [scope(3, 3, 1), scope(3, 3, 2)]),
   ...textHistories({ initialLength: 0, changes: [1] }, [scope(3, 4, 2), scope(2, 3, 2, 1)]),
 ];
 
-function runTextHistory(cluster: CrdtCluster, history: Roles & TextHistory): void {
+function runTextHistory(cluster: CrdtCluster, history: ReplicaNodes & TextHistory): void {
   const { nodes, initialLength, steps } = history;
   const replicas = textChecker(cluster);
-  replicas.startOver();
+  replicas.reset();
   const snapshot = (node: NodeId) => cluster.invoke(node, 'save');
   if (initialLength > 0) {
     const author = cluster.draw.pick(nodes);
@@ -151,12 +154,12 @@ function runTextHistory(cluster: CrdtCluster, history: Roles & TextHistory): voi
 // ── Running a history ────────────────────────────────────────────────────────────────────────────
 
 /** The node that plays each replica of a history. */
-interface Roles {
+interface ReplicaNodes {
   readonly nodes: readonly NodeId[];
 }
 
 interface SavedState {
-  readonly of: NodeId;
+  readonly owner: NodeId;
   readonly atMs: number;
   readonly data: unknown;
 }
@@ -178,17 +181,21 @@ function runHistory<Operation>(
   steps: ShortHistory<Operation>,
   { operate, snapshot, mergesOldStatesAgain }: Driver<Operation>,
 ): void {
-  const wanted = new Set(steps.map((step) => (step.do === 'operate' ? undefined : step.stateOf)));
+  const stepsToSnapshot = new Set(
+    steps.map((step) => (step.do === 'operate' ? undefined : step.stateOf)),
+  );
   const states = new Map<number | undefined, SavedState>();
   const lastStepMs = new Map<NodeId, number>();
   const merge = (node: NodeId, stateOf: number | undefined) => {
     const state = states.get(stateOf);
     if (state?.data === undefined) return;
-    if (state.atMs < (lastStepMs.get(state.of) ?? 0))
-      cluster.note(`${node} gets the state that ${state.of} had at ${formatSeconds(state.atMs)}`);
-    cluster.invoke(node, 'load', state.data, state.of);
+    if (state.atMs < (lastStepMs.get(state.owner) ?? 0))
+      cluster.note(
+        `${node} gets the state that ${state.owner} had at ${formatSeconds(state.atMs)}`,
+      );
+    cluster.invoke(node, 'load', state.data, state.owner);
   };
-  const last = steps.length - 1;
+  const lastIndex = steps.length - 1;
   for (const [index, step] of steps.entries()) {
     const node = nodes[step.replica] ?? '';
     cluster.run(1);
@@ -196,26 +203,26 @@ function runHistory<Operation>(
     if (step.do === 'operate') operate(node, step.operation);
     else merge(node, step.stateOf);
     lastStepMs.set(node, cluster.nowMs);
-    if (wanted.has(index) || index === last)
-      states.set(index, { of: node, atMs: cluster.nowMs, data: snapshot(node) });
+    if (stepsToSnapshot.has(index) || index === lastIndex)
+      states.set(index, { owner: node, atMs: cluster.nowMs, data: snapshot(node) });
   }
   cluster.run(1);
-  const lastNode = states.get(last)?.of ?? '';
+  const lastNode = states.get(lastIndex)?.owner ?? '';
   const replicaCount = Math.max(2, ...steps.map(({ replica }) => replica + 1));
-  for (const node of nodes.slice(0, replicaCount)) if (node !== lastNode) merge(node, last);
+  for (const node of nodes.slice(0, replicaCount)) if (node !== lastNode) merge(node, lastIndex);
   if (!mergesOldStatesAgain) return;
-  for (const [index, { of }] of states) if (of !== lastNode) merge(lastNode, index);
+  for (const [index, { owner }] of states) if (owner !== lastNode) merge(lastNode, index);
 }
 
 /**
  * A plan that deals the histories out to `seeds` consecutive seeds. They are enumerated on first
  * use, so that loading the lab stays fast.
  */
-function planBySeed<History>(list: () => readonly History[], seeds: number) {
+function planBySeed<History>(listHistories: () => readonly History[], seeds: number) {
   let histories: readonly History[] | undefined;
   return (draw: Draw, ids: NodeIds, seed: number) => {
-    histories ??= list();
-    return shareOfSeed(histories, seed, seeds).map((history, i) => ({
+    histories ??= listHistories();
+    return shardForSeed(histories, seed, seeds).map((history, i) => ({
       atMs: i * HISTORY_MS,
       do: 'history' as const,
       nodes: draw.shuffle(Object.values<NodeId>(ids)),
@@ -227,12 +234,12 @@ function planBySeed<History>(list: () => readonly History[], seeds: number) {
 /** The seeds of a grading need not be consecutive, so it has more of them. */
 const commonFields = (seeds: number) => ({
   seeds: { test: seeds, grade: 2 * seeds },
-  prepare: (cluster: CrdtCluster) => void outputsOf(cluster),
+  prepare: (cluster: CrdtCluster) => void outputCounter(cluster),
   run: (cluster: CrdtCluster) =>
-    cluster.sometimes('something was done', outputsOf(cluster).count > 0),
+    cluster.sometimes('something was done', outputCounter(cluster).count > 0),
 });
 
-const outputsOf = (cluster: CrdtCluster) =>
+const outputCounter = (cluster: CrdtCluster) =>
   cluster.state('outputs', () => {
     const outputs = { count: 0 };
     cluster.onEmit(() => outputs.count++);

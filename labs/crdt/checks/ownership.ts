@@ -12,7 +12,7 @@ export class OwnershipChecker {
   /** The owner of each name, as each leader last reported it. */
   readonly #lastOwners = new Map<NodeId, Readonly<Record<string, string>>>();
   /** The leader that reported each loss, keyed by name and account: `mori1 belu3`. */
-  readonly #notified = new Map<string, NodeId>();
+  readonly #notifierByLoss = new Map<string, NodeId>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -32,7 +32,7 @@ export class OwnershipChecker {
   }
 
   /** Checks that a loss is reported only once, and by the leader that granted the name. */
-  onLost(
+  onNameLost(
     node: NodeId,
     { name, account }: Reports['lost'],
     operations: readonly RecordedOperation[],
@@ -42,7 +42,7 @@ export class OwnershipChecker {
         claim.node === node && isGranted(claim) && String(claim.args) === `${name},${account}`,
     );
     const key = `${name} ${account}`;
-    const earlierNotifier = this.#notified.get(key);
+    const earlierNotifier = this.#notifierByLoss.get(key);
     this.#cluster.expect(hasGranted && earlierNotifier === undefined, {
       kind: 'safety',
       ruleId: 'told-wrongly',
@@ -50,33 +50,33 @@ export class OwnershipChecker {
       evidence: `${node} told ${account} at ${formatSeconds(this.#cluster.nowMs)} that it has lost ${name}; ${earlierNotifier ? `${earlierNotifier} had told it before` : `${node} had not given it that name`}`,
       lookAt: 'how does a leader know that a loss is its own to tell, and new?',
     });
-    this.#notified.set(key, node);
+    this.#notifierByLoss.set(key, node);
   }
 
   /** Checks the owners that a leader reports after a claim or a merge. */
-  checkOwners({ node, known, shownValue }: Observation): void {
+  checkOwners({ node, knownOperations, observedValue }: Observation): void {
     const cluster = this.#cluster;
-    const owners = (shownValue ?? {}) as Readonly<Record<string, string>>;
+    const owners = (observedValue ?? {}) as Readonly<Record<string, string>>;
     this.#lastOwners.set(node, owners);
-    const granted = known.filter(isGranted);
+    const grantedClaims = knownOperations.filter(isGranted);
     const names = new Set([
-      ...granted.map(({ args: [name] }) => String(name)),
+      ...grantedClaims.map(({ args: [name] }) => String(name)),
       ...Object.keys(owners),
     ]);
     for (const name of names) {
-      const accounts = granted.flatMap(({ args: [claimedName, account] }) =>
+      const accounts = grantedClaims.flatMap(({ args: [claimedName, account] }) =>
         claimedName === name ? [account] : [],
       );
       cluster.expect(accounts.includes(owners[name] as string), {
         kind: 'safety',
         ruleId: 'owner',
         rule: 'A name belongs to one of the accounts that it was given to (contract, NamesLike.value)',
-        evidence: `${node} shows ${formatValue('names', shownValue)} at ${formatSeconds(cluster.nowMs)}; ${name} was given to ${accounts.join(' and ') || 'nobody'}`,
+        evidence: `${node} shows ${formatValue('names', observedValue)} at ${formatSeconds(cluster.nowMs)}; ${name} was given to ${accounts.join(' and ') || 'nobody'}`,
         lookAt:
           'what does a merge do with a name that only one side has, and with one that both have?',
       });
     }
-    for (const claim of granted) if (claim.node === node) this.#expectNotified(claim, owners);
+    for (const claim of grantedClaims) if (claim.node === node) this.#expectNotified(claim, owners);
   }
 
   #expectNotified(
@@ -85,7 +85,7 @@ export class OwnershipChecker {
   ): void {
     const [name = '', account = ''] = args.map(String);
     const owner = owners[name];
-    const notifier = this.#notified.get(`${name} ${account}`);
+    const notifier = this.#notifierByLoss.get(`${name} ${account}`);
     const ownerText = `at ${formatSeconds(this.#cluster.nowMs)} ${node} shows that ${owner} owns ${name}`;
     const grantText = `${node} gave it to ${account} at ${formatSeconds(atMs)}`;
     this.#cluster.expect(owner === account || notifier !== undefined, {

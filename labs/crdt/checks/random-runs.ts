@@ -53,16 +53,20 @@ const drawNetwork = (draw: Draw) =>
     profile: { duplicateChance: 0.2, tailChance: draw.pick([0, 0.3, 0.7]), tailMs: 200 },
   }) as const;
 
-const numbered = (word: string, length: number) =>
-  Array.from({ length }, (_, i) => `${word}${i + 1}`);
+const numberedNames = (prefix: string, length: number) =>
+  Array.from({ length }, (_, i) => `${prefix}${i + 1}`);
 
 /** Returns the generator of one run's calls. `i` is the index of the step. */
 function drawCalls(draw: Draw, type: TypeName): (i: number) => MethodCall {
   const drawEdgeCases = () =>
     draw.shuffle(EDGE_CASE_STRINGS).slice(0, draw.pick([2, EDGE_CASE_STRINGS.length]));
-  const keys = draw.chance(0.4) ? drawEdgeCases() : numbered('key', draw.pick([1, 2, 3, 12]));
-  const values = draw.pick([numbered('value', 100), numbered('value', 2), drawEdgeCases()]);
-  const names = numbered('name', draw.pick([1, 3, 12]));
+  const keys = draw.chance(0.4) ? drawEdgeCases() : numberedNames('key', draw.pick([1, 2, 3, 12]));
+  const values = draw.pick([
+    numberedNames('value', 100),
+    numberedNames('value', 2),
+    drawEdgeCases(),
+  ]);
+  const names = numberedNames('name', draw.pick([1, 3, 12]));
   const removalChance = draw.pick([0.2, 0.5]);
   const clearChance = draw.pick([0, 0.3]);
   const call = (method: string, ...args: MethodCall['args']) => ({ method, args });
@@ -80,8 +84,8 @@ function drawCalls(draw: Draw, type: TypeName): (i: number) => MethodCall {
         : call('set', draw.pick(keys), draw.pick(values)),
     // A few accounts ask for many names, but none asks for the same name twice.
     names(i) {
-      const [name, regular] = [draw.pick(names), `account${draw.int(1, 3)}`];
-      const account = claims.has(`${name} ${regular}`) ? `account${10 + i}` : regular;
+      const [name, sharedAccount] = [draw.pick(names), `account${draw.int(1, 3)}`];
+      const account = claims.has(`${name} ${sharedAccount}`) ? `account${10 + i}` : sharedAccount;
       claims.add(`${name} ${account}`);
       return call('claim', name, account);
     },
@@ -100,8 +104,8 @@ function randomStateRuns(types: readonly TypeName[]) {
         if (kind === 'tell') return { atMs, do: kind, type, from: node, to };
         return kind === 'save' ? { atMs, do: kind, type, node } : { atMs, do: kind, node };
       });
-      const clocks = draw.chance(0.5) ? [{ atMs: 0, do: 'alignClocks' } as const] : [];
-      return [drawNetwork(draw), ...clocks, ...steps];
+      const clockSteps = draw.chance(0.5) ? [{ atMs: 0, do: 'alignClocks' } as const] : [];
+      return [drawNetwork(draw), ...clockSteps, ...steps];
     }),
     run(cluster: CrdtCluster) {
       drainDelayedMessages(cluster);
@@ -128,15 +132,16 @@ export const randomTextRuns = {
   ...planned(textActions, (draw, ids) => {
     const style = draw.pick([{}, {}, {}, { alphabet: 'emoji' }, { alphabet: 'repeated' }] as const);
     const lengths = draw.pick([[1], [1, 1, 2], [1, 3, 5]]);
-    const places = draw.pick([[0], [1], [0, 0.5, 1], undefined, undefined]);
-    const eraseChance = draw.pick([0, 0.25, 0.5]);
+    const hotPositions = draw.pick([[0], [1], [0, 0.5, 1], undefined, undefined]);
+    const deleteChance = draw.pick([0, 0.25, 0.5]);
     const outlines = drawOutlines(draw, ids, { hasRestarts: true });
     const steps = outlines.map(({ atMs, kind, node, to }, i): StepOf<typeof textActions> => {
       if (kind === 'tell') return { atMs, do: kind, from: node, to };
       if (kind !== 'operate') return { atMs, do: kind, node };
-      const where = places !== undefined && draw.chance(0.8) ? draw.pick(places) : draw.real(0, 1);
+      const where =
+        hotPositions !== undefined && draw.chance(0.8) ? draw.pick(hotPositions) : draw.real(0, 1);
       const edit = { atMs, node, where, letters: draw.pick(lengths) };
-      if (i < outlines.length - 1 && draw.chance(eraseChance)) return { do: 'erase', ...edit };
+      if (i < outlines.length - 1 && draw.chance(deleteChance)) return { do: 'erase', ...edit };
       return { do: 'type', ...edit, ...style, isKeyByKey: draw.chance(0.4) };
     });
     return [drawNetwork(draw), ...steps];

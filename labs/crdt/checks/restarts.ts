@@ -5,7 +5,7 @@
 import type { Cluster, NodeId } from 'faultlab';
 import { restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { shareOfSeed } from '../../kit/short-histories.ts';
+import { shardForSeed } from '../../kit/short-histories.ts';
 import { MESSAGE_DELAY_MS_MAX } from '../contract.ts';
 import { reboot } from './steps.ts';
 
@@ -15,7 +15,7 @@ export interface Workload {
 }
 
 /** Runs for `forMs`. A node that crashes is restarted before any message in flight reaches it. */
-export function restartAtOnce(cluster: Cluster, forMs: number): void {
+export function runWithInstantRestarts(cluster: Cluster, forMs: number): void {
   const endMs = cluster.nowMs + forMs;
   const isDown = (node: NodeId) => !cluster.isUp(node);
   while (cluster.runUntil(() => cluster.nodes.some(isDown), endMs - cluster.nowMs))
@@ -27,37 +27,37 @@ type Race = (cluster: Cluster, node: NodeId) => void;
 
 /** The node restarts when the `ordinal`-th message from or to it leaves, and that message is late. */
 const withLateMessage =
-  (side: 'from' | 'to', ordinal: number, delayMs: number): Race =>
+  (direction: 'from' | 'to', ordinal: number, delayMs: number): Race =>
   (cluster, node) => {
     let count = 0;
     cluster.filter((message) =>
-      message[side] === node && ++count === ordinal ? delayMs : undefined,
+      message[direction] === node && ++count === ordinal ? delayMs : undefined,
     );
     if (cluster.runUntil(() => count >= ordinal, 1000))
-      cluster.note(`a message ${side} ${node} is ${delayMs} ms late`);
+      cluster.note(`a message ${direction} ${node} is ${delayMs} ms late`);
     cluster.filter(undefined);
     reboot(cluster, node);
     cluster.run(delayMs);
   };
 
 /** The node restarts when all is quiet, and its first messages, or those to it, are lost. */
-const behindCut =
-  (side: 'from' | 'to', forMs: number): Race =>
+const withOneWayCut =
+  (direction: 'from' | 'to', forMs: number): Race =>
   (cluster, node) => {
     const others = without(cluster.nodes, node);
     cluster.run(2000);
-    if (side === 'from') cluster.cut(node, others);
+    if (direction === 'from') cluster.cut(node, others);
     else cluster.cut(others, node);
     reboot(cluster, node);
     cluster.run(forMs);
     cluster.heal();
   };
 
-const RACES = (['from', 'to'] as const).flatMap((side) => [
+const RACES = (['from', 'to'] as const).flatMap((direction) => [
   ...[1, 2, 3].flatMap((ordinal) =>
-    [20, 90, 250, 450, 900].map((delayMs) => withLateMessage(side, ordinal, delayMs)),
+    [20, 90, 250, 450, 900].map((delayMs) => withLateMessage(direction, ordinal, delayMs)),
   ),
-  ...[100, 1500, 12_000].map((forMs) => behindCut(side, forMs)),
+  ...[100, 1500, 12_000].map((forMs) => withOneWayCut(direction, forMs)),
 ]);
 
 /**
@@ -70,8 +70,8 @@ const SEEDS_FOR_ALL_RACES = 7;
  * Runs this seed's share of the races. No operation follows a restart until all have converged,
  * because a new operation often repairs what the race has broken.
  */
-export function raceRestarts(cluster: Cluster, { operate, expectConvergence }: Workload): void {
-  for (const race of shareOfSeed(RACES, cluster.seed, SEEDS_FOR_ALL_RACES)) {
+export function runRestartRaces(cluster: Cluster, { operate, expectConvergence }: Workload): void {
+  for (const race of shardForSeed(RACES, cluster.seed, SEEDS_FOR_ALL_RACES)) {
     const [node = '', other = ''] = cluster.draw.shuffle(cluster.nodes);
     operate(cluster.draw.pick([node, other, other]));
     race(cluster, node);
@@ -85,11 +85,11 @@ export function raceRestarts(cluster: Cluster, { operate, expectConvergence }: W
  */
 export function restartWithOldMessagesInFlight(cluster: Cluster, { operate }: Workload): void {
   const { draw, nodes } = cluster;
-  const latestMs = draw.pick([200, 900, 2500, MESSAGE_DELAY_MS_MAX]);
+  const maxDelayMs = draw.pick([200, 900, 2500, MESSAGE_DELAY_MS_MAX]);
   const lateChance = draw.pick([0, 0.3, 0.7]);
-  cluster.note(`messages are late or arrive again, by up to ${latestMs} ms`);
+  cluster.note(`messages are late or arrive again, by up to ${maxDelayMs} ms`);
   cluster.filter(() => {
-    const delayMs = draw.int(1, latestMs);
+    const delayMs = draw.int(1, maxDelayMs);
     return draw.chance(lateChance) ? delayMs : { duplicateAfterMs: delayMs };
   });
   for (const node of draw.shuffle(nodes).slice(draw.int(0, nodes.length - 1))) {
@@ -101,5 +101,5 @@ export function restartWithOldMessagesInFlight(cluster: Cluster, { operate }: Wo
     if (draw.chance(0.5)) operate(node);
   }
   cluster.filter(undefined);
-  cluster.run(latestMs);
+  cluster.run(maxDelayMs);
 }

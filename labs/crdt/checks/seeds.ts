@@ -1,8 +1,8 @@
 /** Seed counts for `lab test` and for grading. */
 
 /** A scripted scenario: seeds vary only names and timing. */
-export const SCRIPTED = { test: 2, grade: 15 };
+export const SCRIPTED_SEEDS = { test: 2, grade: 15 };
 /** A scenario with a random plan. */
-export const RANDOM = { test: 6, grade: 60 };
+export const RANDOM_SEEDS = { test: 6, grade: 60 };
 /** A scripted scenario of part C. */
 export const TEXT_SEEDS = { test: 3, grade: 15 };

@@ -19,7 +19,7 @@ export interface Addition extends Change {
   /** The replicas that know it, in their current incarnations. */
   readonly knownBy: Set<NodeId>;
   /** The replicas that know that it is undone. */
-  readonly undoneOn: Set<NodeId>;
+  readonly removalKnownBy: Set<NodeId>;
   /** The first removal that may have known of it. */
   removal?: Change;
 }
@@ -40,17 +40,18 @@ export const clocksOf = (run: Pick<InvariantContext, 'state'>): VectorClocks =>
 
 /** Piggybacks the vector clocks on messages. A crash keeps them, as a replica has a disk. */
 export function trackCausality(): Invariant {
-  const carried = new WeakMap<WireMessage, VectorClock>();
+  const clocksAtSend = new WeakMap<WireMessage, VectorClock>();
   return {
     name: 'tracks what replicas may know',
     onSend(message, context) {
-      carried.set(message, clocksOf(context).get(message.from) ?? EMPTY_CLOCK);
+      clocksAtSend.set(message, clocksOf(context).get(message.from) ?? EMPTY_CLOCK);
     },
     onDeliver(message, context) {
       const clocks = clocksOf(context);
-      for (const [node, number] of carried.get(message) ?? EMPTY_CLOCK) {
-        const own = clocks.get(message.to) ?? EMPTY_CLOCK;
-        if (number > (own.get(node) ?? 0)) clocks.set(message.to, new Map(own).set(node, number));
+      for (const [node, number] of clocksAtSend.get(message) ?? EMPTY_CLOCK) {
+        const receiverClock = clocks.get(message.to) ?? EMPTY_CLOCK;
+        if (number > (receiverClock.get(node) ?? 0))
+          clocks.set(message.to, new Map(receiverClock).set(node, number));
       }
     },
   };
@@ -67,7 +68,7 @@ export class SetKnowledge {
 
   onAdd(node: NodeId, element: string, atMs: number): void {
     const change = this.#newChange(node, atMs);
-    const addition = { ...change, knownBy: new Set([node]), undoneOn: new Set<NodeId>() };
+    const addition = { ...change, knownBy: new Set([node]), removalKnownBy: new Set<NodeId>() };
     this.#additions.set(element, [...(this.#additions.get(element) ?? []), addition]);
   }
 
@@ -75,38 +76,40 @@ export class SetKnowledge {
     const removal = this.#newChange(node, atMs);
     for (const addition of this.#additions.get(element) ?? []) {
       if (this.#mayKnow(node, addition)) addition.removal ??= removal;
-      if (addition.knownBy.has(node)) addition.undoneOn.add(node);
+      if (addition.knownBy.has(node)) addition.removalKnownBy.add(node);
     }
   }
 
   onBoot(node: NodeId): void {
-    for (const { knownBy, undoneOn } of this.#allAdditions()) {
+    for (const { knownBy, removalKnownBy } of this.#allAdditions()) {
       knownBy.delete(node);
-      undoneOn.delete(node);
+      removalKnownBy.delete(node);
     }
   }
 
   /** Records that each of these replicas knows what any of them knew. */
-  onContact(group: readonly NodeId[]): void {
-    for (const { knownBy, undoneOn } of this.#allAdditions())
-      for (const nodes of [knownBy, undoneOn])
+  onFullSync(group: readonly NodeId[]): void {
+    for (const { knownBy, removalKnownBy } of this.#allAdditions())
+      for (const nodes of [knownBy, removalKnownBy])
         if (group.some((node) => nodes.has(node))) for (const node of group) nodes.add(node);
   }
 
   /** Learns from the elements that a replica shows, and returns the first one that is wrong. */
-  observe(node: NodeId, shown: ReadonlySet<string>): Anomaly | undefined {
-    for (const element of shown) {
+  observe(node: NodeId, elements: ReadonlySet<string>): Anomaly | undefined {
+    for (const element of elements) {
       const additions = this.#additions.get(element) ?? [];
-      const possible = additions.filter((each) => this.#mayKnow(node, each));
-      const [cause, otherCause] = possible.filter(({ undoneOn }) => !undoneOn.has(node));
-      if (cause === undefined) return { kind: 'back', element, addition: possible.at(-1) };
+      const candidates = additions.filter((each) => this.#mayKnow(node, each));
+      const [cause, otherCause] = candidates.filter(
+        ({ removalKnownBy }) => !removalKnownBy.has(node),
+      );
+      if (cause === undefined) return { kind: 'back', element, addition: candidates.at(-1) };
       if (otherCause === undefined) cause.knownBy.add(node);
     }
     for (const [element, additions] of this.#additions)
       for (const addition of additions) {
-        if (!addition.knownBy.has(node) || shown.has(element)) continue;
+        if (!addition.knownBy.has(node) || elements.has(element)) continue;
         if (addition.removal === undefined) return { kind: 'lost', element, addition };
-        addition.undoneOn.add(node);
+        addition.removalKnownBy.add(node);
       }
     return undefined;
   }

@@ -21,24 +21,27 @@ export function changeRange(
   const replicas = sharedSetChecker(cluster);
   const nodes = runningNodes(cluster);
   const elements = elementRange(cluster, from, to);
-  for (const [turn, node] of nodes.entries())
-    replicas.change(node, kind, ...elements.filter((_, i) => i % nodes.length === turn));
+  for (const [nodeIndex, node] of nodes.entries())
+    replicas.change(node, kind, ...elements.filter((_, i) => i % nodes.length === nodeIndex));
   replicas.expectConvergence();
 }
 
 /** Changes one of 300 elements every 100 ms, and returns the bytes that each change has cost. */
-export function expectCheapChanges(cluster: CrdtCluster, removable: readonly string[]): number {
+export function expectChangeByteBudget(
+  cluster: CrdtCluster,
+  elementsToRemove: readonly string[],
+): number {
   const replicas = sharedSetChecker(cluster);
   const meter = new TrafficMeter(cluster);
   const changeOne = (kind: ChangeKind, element: string) => {
     replicas.change(cluster.draw.pick(cluster.nodes), kind, element);
     cluster.run(100);
   };
-  for (const element of removable) {
+  for (const element of elementsToRemove) {
     changeOne('add', replicas.freshElement());
     changeOne('remove', element);
   }
-  const bytes = Math.round(meter.bytes / (2 * removable.length));
+  const bytes = Math.round(meter.bytes / (2 * elementsToRemove.length));
   cluster.expect(bytes <= CHANGE_BYTES_MAX, {
     kind: 'contract',
     ruleId: 'heavy-change',

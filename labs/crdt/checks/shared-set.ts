@@ -7,16 +7,16 @@ import type { Actions, NodeId } from 'faultlab';
 import { healAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { DEGRADED_MS, SYNC_MS } from '../contract.ts';
-import { formatWord } from '../feedback/format.ts';
+import { quoteIfNeeded } from '../feedback/format.ts';
 import { describeGroup, runningNodes } from './groups.ts';
 import { type Anomaly, clocksOf, SetKnowledge } from './set-knowledge.ts';
-import { randomizeWord } from './steps.ts';
+import { randomizeString } from './steps.ts';
 import type { CrdtCluster } from './types.ts';
 
 export type ChangeKind = 'add' | 'remove';
 
 /** How often the replicas are compared. */
-const SAMPLE_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
 export class SharedSetChecker {
   readonly #cluster: CrdtCluster;
@@ -34,41 +34,43 @@ export class SharedSetChecker {
   change(node: NodeId, kind: ChangeKind, ...elements: readonly string[]): void {
     const cluster = this.#cluster;
     const atMs = cluster.nowMs;
-    const before = this.elementsOf(node);
+    const elementsBefore = this.elementsOf(node);
     for (const element of elements) {
       if (!cluster.isUp(node)) return;
       this.#lastChanges.set(element, { node, kind, atMs });
       if (kind === 'add') this.#knowledge.onAdd(node, element, atMs);
       // If a replica does not show an element, it knows no addition that is left to undo.
-      else if (before.has(element)) this.#knowledge.onRemove(node, element, atMs);
+      else if (elementsBefore.has(element)) this.#knowledge.onRemove(node, element, atMs);
       cluster.invoke(node, kind, element);
     }
-    const after = this.elementsOf(node);
-    const kept = kind === 'remove' ? elements.find((element) => after.has(element)) : undefined;
-    if (kept !== undefined) this.#failResurrected(node, kept, 'it has just removed it');
+    const elementsAfter = this.elementsOf(node);
+    const unremovedElement =
+      kind === 'remove' ? elements.find((element) => elementsAfter.has(element)) : undefined;
+    if (unremovedElement !== undefined)
+      this.#failResurrected(node, unremovedElement, 'it has just removed it');
   }
 
   /** Each replica of the group removes one of its elements, and adds a new one. */
   changeOnEach(group: readonly NodeId[]): void {
     for (const node of group) {
-      const shown = [...this.elementsOf(node)].sort();
-      if (shown.length > 0) this.change(node, 'remove', this.#cluster.draw.pick(shown));
+      const elements = [...this.elementsOf(node)].sort();
+      if (elements.length > 0) this.change(node, 'remove', this.#cluster.draw.pick(elements));
       this.change(node, 'add', this.freshElement());
     }
   }
 
-  /** Makes `count` changes. The first ones leave a trace; the others cancel out, to keep the set small. */
+  /** Makes `count` changes. All but the first ones cancel out, to keep the set small. */
   churn(node: NodeId, count: number): void {
     if (count % 2 === 0)
       this.change(node, 'remove', ...[...this.elementsOf(node)].sort().slice(0, 1));
-    const added = Array.from({ length: Math.ceil(count / 2) }, () => this.freshElement());
-    this.change(node, 'add', ...added);
-    this.change(node, 'remove', ...added.slice(1));
+    const newElements = Array.from({ length: Math.ceil(count / 2) }, () => this.freshElement());
+    this.change(node, 'add', ...newElements);
+    this.change(node, 'remove', ...newElements.slice(1));
   }
 
   /** An element that was never added. A replica that shows it knows exactly this addition. */
   freshElement(): string {
-    return randomizeWord(this.#cluster, `fresh${++this.#freshCount}`);
+    return randomizeString(this.#cluster, `fresh${++this.#freshCount}`);
   }
 
   /** Reads and checks the elements of a replica. One that is down has none. */
@@ -101,9 +103,11 @@ export class SharedSetChecker {
   expectFullSync(): void {
     const period = { group: runningNodes(this.#cluster), sinceMs: this.#cluster.nowMs };
     this.#expectSync(period);
-    this.#cluster.run(Math.max(0, period.sinceMs + SYNC_MS - SAMPLE_MS - this.#cluster.nowMs));
+    this.#cluster.run(
+      Math.max(0, period.sinceMs + SYNC_MS - POLL_INTERVAL_MS - this.#cluster.nowMs),
+    );
     this.#expectSync(period);
-    this.#knowledge.onContact(period.group);
+    this.#knowledge.onFullSync(period.group);
     for (const node of period.group) this.elementsOf(node);
   }
 
@@ -129,7 +133,7 @@ export class SharedSetChecker {
     });
   }
 
-  #expectSync(period: Period): void {
+  #expectSync(period: ConnectedPeriod): void {
     if (this.#converges(period.group, period.sinceMs + SYNC_MS)) return;
     this.#cluster.fail({
       ruleId: 'sets-differ',
@@ -141,7 +145,7 @@ export class SharedSetChecker {
 
   #converges(group: readonly NodeId[], deadlineMs: number): boolean {
     do {
-      this.#cluster.run(SAMPLE_MS);
+      this.#cluster.run(POLL_INTERVAL_MS);
       if (this.#divergentElementIn(group) === undefined) return true;
     } while (this.#cluster.nowMs + 1 < deadlineMs);
     return false;
@@ -152,20 +156,21 @@ export class SharedSetChecker {
     const sets = group.map((node) => ({ node, elements: this.elementsOf(node) }));
     for (const { node: holder, elements } of sets)
       for (const element of elements) {
-        const lacking = sets.find((set) => !set.elements.has(element));
-        if (lacking !== undefined) return { element, holder, other: lacking.node };
+        const setWithoutElement = sets.find((set) => !set.elements.has(element));
+        if (setWithoutElement !== undefined)
+          return { element, holder, other: setWithoutElement.node };
       }
     return undefined;
   }
 
-  #divergenceOf({ group, sinceMs }: Period) {
+  #divergenceOf({ group, sinceMs }: ConnectedPeriod) {
     const cluster = this.#cluster;
     const { element = '', holder = '', other = '' } = this.#divergentElementIn(group) ?? {};
     const last = this.#lastChanges.get(element);
     const lastChange = `${last?.node} ${last?.kind === 'add' ? 'added' : 'removed'} it at ${formatSeconds(last?.atMs ?? 0)}`;
     return {
       kind: 'liveness',
-      evidence: `since ${formatSeconds(sinceMs)} nothing has changed and ${describeGroup(cluster, group)} could reach each other, and at ${formatSeconds(cluster.nowMs)} ${holder} has ${formatWord(element)} and ${other} lacks it; ${lastChange}, which was its last change${cluster.describeSilence(holder, other)}`,
+      evidence: `since ${formatSeconds(sinceMs)} nothing has changed and ${describeGroup(cluster, group)} could reach each other, and at ${formatSeconds(cluster.nowMs)} ${holder} has ${quoteIfNeeded(element)} and ${other} lacks it; ${lastChange}, which was its last change${cluster.describeSilence(holder, other)}`,
       about: { nodes: [holder, other], keys: [element] },
     } as const;
   }
@@ -178,18 +183,18 @@ export class SharedSetChecker {
         'no addition of it can have reached this replica',
       );
     const { removal } = addition;
-    const added = `${addition.node} added it at ${formatSeconds(addition.atMs)}`;
+    const additionText = `${addition.node} added it at ${formatSeconds(addition.atMs)}`;
     if (kind === 'back')
       return this.#failResurrected(
         node,
         element,
-        `${added}, ${removal?.node} removed it at ${formatSeconds(removal?.atMs ?? 0)}, and ${node} has known that it is gone`,
+        `${additionText}, ${removal?.node} removed it at ${formatSeconds(removal?.atMs ?? 0)}, and ${node} has known that it is gone`,
       );
     return this.#cluster.fail({
       kind: 'safety',
       ruleId: 'element-lost',
       rule: 'An element stays until somebody removes it who knows of it (contract, SetLike)',
-      evidence: `${node} lacks ${formatWord(element)} at ${formatSeconds(this.#cluster.nowMs)}; it has known that ${added}, and no removal can have known of that`,
+      evidence: `${node} lacks ${quoteIfNeeded(element)} at ${formatSeconds(this.#cluster.nowMs)}; it has known that ${additionText}, and no removal can have known of that`,
       lookAt: 'a replica lacks an element: has it removed it, or never heard of it?',
       about: { nodes: [node], keys: [element], sinceMs: addition.atMs },
     });
@@ -200,7 +205,7 @@ export class SharedSetChecker {
       kind: 'safety',
       ruleId: 'element-back',
       rule: 'A removed element is gone, and does not come back by itself (contract, SetLike)',
-      evidence: `${node} shows ${formatWord(element)} at ${formatSeconds(this.#cluster.nowMs)}; ${reason}`,
+      evidence: `${node} shows ${quoteIfNeeded(element)} at ${formatSeconds(this.#cluster.nowMs)}; ${reason}`,
       lookAt: 'which additions did the removal undo, and who still had one of them?',
       about: { nodes: [node], keys: [element] },
     });
@@ -208,7 +213,7 @@ export class SharedSetChecker {
 }
 
 /** The replicas of `group` have been able to reach each other since `sinceMs`. */
-interface Period {
+interface ConnectedPeriod {
   readonly group: readonly NodeId[];
   readonly sinceMs: number;
 }
@@ -221,7 +226,7 @@ export const sharedSetChecker = (cluster: CrdtCluster): SharedSetChecker =>
 /** The actions of random plans. */
 export const actions = {
   change(cluster, { node, kind, element }: { node: NodeId; kind: ChangeKind; element: string }) {
-    sharedSetChecker(cluster).change(node, kind, randomizeWord(cluster, element));
+    sharedSetChecker(cluster).change(node, kind, randomizeString(cluster, element));
   },
   fail: (cluster, { node }: { node: NodeId }) => cluster.crash(node),
   /** Ends all faults, and waits for convergence. */

@@ -5,7 +5,7 @@
 import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { TypeName } from '../contract.ts';
-import { describeOperation, formatValue, formatWord } from '../feedback/format.ts';
+import { describeOperation, formatValue, quoteIfNeeded } from '../feedback/format.ts';
 
 /** An operation, with the ids of the operations that its replica knew: its causal past. */
 export interface RecordedOperation {
@@ -16,9 +16,9 @@ export interface RecordedOperation {
   readonly method: string;
   readonly args: readonly (string | number)[];
   readonly answer: unknown;
-  readonly known: ReadonlySet<number>;
+  readonly causalPast: ReadonlySet<number>;
   /** The ids of the writes that were live on its replica, and that it replaces or removes. */
-  readonly replaced: readonly number[];
+  readonly replacedIds: readonly number[];
 }
 
 type Call = Pick<RecordedOperation, 'type' | 'method' | 'args'>;
@@ -27,8 +27,8 @@ type Call = Pick<RecordedOperation, 'type' | 'method' | 'args'>;
 export interface Observation {
   readonly node: NodeId;
   readonly type: TypeName;
-  readonly known: readonly RecordedOperation[];
-  readonly shownValue: unknown;
+  readonly knownOperations: readonly RecordedOperation[];
+  readonly observedValue: unknown;
 }
 
 const WRITE_METHODS = new Set(['add', 'write', 'set']);
@@ -39,20 +39,26 @@ const keyOf = ({ type, args: [first] }: Call) => (type === 'register' ? '' : Str
 const writtenValueOf = ({ args }: RecordedOperation) => String(args.at(-1));
 
 /** Whether a call replaces or removes a write, provided that its replica knows the write. */
-const affects = (call: Call, write: Call) =>
+const supersedes = (call: Call, write: Call) =>
   REPLACING_METHODS.has(call.method) && (call.method === 'clear' || keyOf(call) === keyOf(write));
 
 /** The writes that no causally later operation has replaced or removed. */
-function liveWrites(known: readonly RecordedOperation[]): RecordedOperation[] {
-  const replaced = new Set<number>();
-  for (const operation of known) for (const id of operation.replaced) replaced.add(id);
-  return known.filter(({ id, method }) => WRITE_METHODS.has(method) && !replaced.has(id));
+function liveWrites(knownOperations: readonly RecordedOperation[]): RecordedOperation[] {
+  const replacedIds = new Set<number>();
+  for (const operation of knownOperations)
+    for (const id of operation.replacedIds) replacedIds.add(id);
+  return knownOperations.filter(
+    ({ id, method }) => WRITE_METHODS.has(method) && !replacedIds.has(id),
+  );
 }
 
-/** The ids of the writes that a call replaces or removes on a replica that knows `known`. */
-export const writesReplacedBy = (call: Call, known: readonly RecordedOperation[]): number[] =>
-  liveWrites(known)
-    .filter((write) => affects(call, write))
+/** The ids of the writes that a call replaces or removes on a replica with these operations. */
+export const writesReplacedBy = (
+  call: Call,
+  knownOperations: readonly RecordedOperation[],
+): number[] =>
+  liveWrites(knownOperations)
+    .filter((write) => supersedes(call, write))
     .map(({ id }) => id);
 
 /** Fails the run if a replica's value differs from the specified one. */
@@ -64,58 +70,62 @@ export function expectSpecifiedValue(cluster: Cluster, observation: Observation)
 function expectEntries(cluster: Cluster, observation: Observation): void {
   const entries = entriesOf(observation);
   if (entries === undefined) failMalformed(cluster, observation);
-  const live = liveWrites(observation.known);
+  const live = liveWrites(observation.knownOperations);
   for (const [key, value] of entries) {
     const writes = live.filter((write) => keyOf(write) === key && writtenValueOf(write) === value);
     if (writes.length === 0) failResurrected(cluster, observation, key, value);
-    const copies = entries.filter((entry) => entry[0] === key && entry[1] === value);
-    if (copies.length > (observation.type === 'register' ? writes.length : 1))
+    const occurrences = entries.filter((entry) => entry[0] === key && entry[1] === value);
+    if (occurrences.length > (observation.type === 'register' ? writes.length : 1))
       failMalformed(cluster, observation);
   }
   // A map needs to show only one value for each key.
-  const isShown = (write: RecordedOperation) =>
+  const isVisible = (write: RecordedOperation) =>
     entries.some(
       ([key, value]) =>
         key === keyOf(write) && (observation.type === 'map' || value === writtenValueOf(write)),
     );
-  const missing = live.find((write) => !isShown(write));
+  const missing = live.find((write) => !isVisible(write));
   if (missing !== undefined) failLostWrite(cluster, observation, missing);
 }
 
-function expectSum(cluster: Cluster, { node, known, shownValue }: Observation): void {
-  const sum = known.reduce((all, { args: [amount] }) => all + Number(amount), 0);
-  if (shownValue === sum) return;
-  const terms = known.map(({ node: by, args: [amount] }) => `${amount} on ${by}`);
+function expectSum(cluster: Cluster, { node, knownOperations, observedValue }: Observation): void {
+  const sum = knownOperations.reduce((total, { args: [amount] }) => total + Number(amount), 0);
+  if (observedValue === sum) return;
+  const terms = knownOperations.map(({ node: origin, args: [amount] }) => `${amount} on ${origin}`);
   cluster.fail({
     kind: 'safety',
     ruleId: 'sum',
     rule: 'A counter shows the sum of the additions that its replica knows (contract, CounterLike)',
-    evidence: `${node} shows ${formatValue('counter', shownValue)} at ${formatSeconds(cluster.nowMs)}; it knows of ${terms.slice(-6).join(', ')}${terms.length > 6 ? ' and earlier ones' : ''}, which makes ${sum}`,
+    evidence: `${node} shows ${formatValue('counter', observedValue)} at ${formatSeconds(cluster.nowMs)}; it knows of ${terms.slice(-6).join(', ')}${terms.length > 6 ? ' and earlier ones' : ''}, which makes ${sum}`,
   });
 }
 
 /**
  * The value as key-value pairs; a set's keys are its elements. Undefined if it has the wrong shape.
  */
-function entriesOf({ type, shownValue }: Observation): (readonly [string, string])[] | undefined {
+function entriesOf({
+  type,
+  observedValue,
+}: Observation): (readonly [string, string])[] | undefined {
   const isString = (value: unknown): value is string => typeof value === 'string';
   if (type === 'map') {
-    if (typeof shownValue !== 'object' || shownValue === null || Array.isArray(shownValue))
+    if (typeof observedValue !== 'object' || observedValue === null || Array.isArray(observedValue))
       return undefined;
-    const entries = Object.entries(shownValue);
+    const entries = Object.entries(observedValue);
     return entries.every(([, value]) => isString(value)) ? entries : undefined;
   }
-  const all = type === 'set' ? shownValue : (shownValue as { all?: unknown } | null)?.all;
-  if (!Array.isArray(all) || !all.every(isString)) return undefined;
-  return all.map((value) => (type === 'set' ? [value, value] : ['', value]));
+  const values =
+    type === 'set' ? observedValue : (observedValue as { values?: unknown } | null)?.values;
+  if (!Array.isArray(values) || !values.every(isString)) return undefined;
+  return values.map((value) => (type === 'set' ? [value, value] : ['', value]));
 }
 
-function failMalformed(cluster: Cluster, { node, type, shownValue }: Observation): never {
+function failMalformed(cluster: Cluster, { node, type, observedValue }: Observation): never {
   return cluster.fail({
     kind: 'contract',
     ruleId: 'no-value',
     rule: 'What a replica shows is what the contract says of its type (contract, Part A)',
-    evidence: `${node} shows ${formatValue(type, shownValue)} as its ${type} at ${formatSeconds(cluster.nowMs)}`,
+    evidence: `${node} shows ${formatValue(type, observedValue)} as its ${type} at ${formatSeconds(cluster.nowMs)}`,
     lookAt: 'what does value return here, and is anything in it twice?',
   });
 }
@@ -126,22 +136,24 @@ function failResurrected(
   key: string,
   value: string,
 ): never {
-  const { node, type, known, shownValue } = observation;
-  const writes = known.filter(
+  const { node, type, knownOperations, observedValue } = observation;
+  const writes = knownOperations.filter(
     (operation) =>
       WRITE_METHODS.has(operation.method) &&
       keyOf(operation) === key &&
       writtenValueOf(operation) === value,
   );
-  const later = known.findLast(({ replaced }) => writes.some(({ id }) => replaced.includes(id)));
-  const reason = later
-    ? `${later.node} ${describeOperation(later)} at ${formatSeconds(later.atMs)}, knowing of ${formatWord(value)}`
-    : `nothing that ${node} knows has written ${formatWord(value)}`;
+  const supersedingOperation = knownOperations.findLast(({ replacedIds }) =>
+    writes.some(({ id }) => replacedIds.includes(id)),
+  );
+  const reason = supersedingOperation
+    ? `${supersedingOperation.node} ${describeOperation(supersedingOperation)} at ${formatSeconds(supersedingOperation.atMs)}, knowing of ${quoteIfNeeded(value)}`
+    : `nothing that ${node} knows has written ${quoteIfNeeded(value)}`;
   return cluster.fail({
     kind: 'safety',
     ruleId: 'back',
     rule: 'What was removed or replaced by a replica that knew of it is gone (contract, Part A)',
-    evidence: `${node} shows ${formatValue(type, shownValue)} at ${formatSeconds(cluster.nowMs)}; ${reason}`,
+    evidence: `${node} shows ${formatValue(type, observedValue)} at ${formatSeconds(cluster.nowMs)}; ${reason}`,
     lookAt:
       'how does a replica learn that something is gone, and how does it not forget that again?',
   });
@@ -152,12 +164,12 @@ function failLostWrite(
   observation: Observation,
   write: RecordedOperation,
 ): never {
-  const { node, type, known, shownValue } = observation;
-  const concurrent = known.findLast(
+  const { node, type, knownOperations, observedValue } = observation;
+  const concurrent = knownOperations.findLast(
     (operation) =>
-      affects(operation, write) &&
-      !operation.known.has(write.id) &&
-      !write.known.has(operation.id) &&
+      supersedes(operation, write) &&
+      !operation.causalPast.has(write.id) &&
+      !write.causalPast.has(operation.id) &&
       operation.id !== write.id,
   );
   const concurrentText = concurrent
@@ -167,7 +179,7 @@ function failLostWrite(
     kind: 'safety',
     ruleId: 'lost',
     rule: 'What was written stays until a replica that knows of it removes or replaces it (contract, Part A)',
-    evidence: `${node} shows ${formatValue(type, shownValue)} at ${formatSeconds(cluster.nowMs)}; ${write.node} ${describeOperation(write)} at ${formatSeconds(write.atMs)}, and ${concurrentText}`,
+    evidence: `${node} shows ${formatValue(type, observedValue)} at ${formatSeconds(cluster.nowMs)}; ${write.node} ${describeOperation(write)} at ${formatSeconds(write.atMs)}, and ${concurrentText}`,
     lookAt: 'what had the other replica seen when it removed or replaced something?',
   });
 }
@@ -176,10 +188,10 @@ function failLostWrite(
  * The choice among concurrent values, on which replicas with the same operations must agree.
  * Undefined for types that choose nothing.
  */
-export function choiceOf({ type, shownValue }: Observation): string | undefined {
-  if (type === 'register') return String((shownValue as { value?: unknown }).value);
+export function conflictWinnerOf({ type, observedValue }: Observation): string | undefined {
+  if (type === 'register') return String((observedValue as { value?: unknown }).value);
   if (type !== 'map' && type !== 'names') return undefined;
-  const entries = Object.entries(shownValue ?? {});
+  const entries = Object.entries(observedValue ?? {});
   return entries
     .map(([key, value]) => `${key}: ${value}`)
     .sort()
@@ -189,16 +201,16 @@ export function choiceOf({ type, shownValue }: Observation): string | undefined 
 /** A register's `value()` must be one of `all()`, or null if that is empty. */
 export function expectRegisterValue(
   cluster: Cluster,
-  { node, type, shownValue }: Observation,
+  { node, type, observedValue }: Observation,
 ): void {
   if (type !== 'register') return;
-  const { value, all } = shownValue as { value: unknown; all: readonly unknown[] };
+  const { value, all } = observedValue as { value: unknown; all: readonly unknown[] };
   if (all.length === 0 ? value === null : all.includes(value)) return;
   cluster.fail({
     kind: 'safety',
     ruleId: 'no-value',
     rule: 'The value of a register is one of those that stand (contract, RegisterLike.value)',
-    evidence: `${node} shows ${formatValue(type, shownValue)} at ${formatSeconds(cluster.nowMs)}`,
+    evidence: `${node} shows ${formatValue(type, observedValue)} at ${formatSeconds(cluster.nowMs)}`,
     lookAt: 'are value() and all() made from the same data?',
   });
 }

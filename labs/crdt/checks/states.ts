@@ -10,46 +10,48 @@ import type { Reports, TypeName } from '../contract.ts';
 import { formatValue } from '../feedback/format.ts';
 import { OwnershipChecker } from './ownership.ts';
 import {
-  choiceOf,
+  conflictWinnerOf,
   expectRegisterValue,
   expectSpecifiedValue,
   type Observation,
   type RecordedOperation,
   writesReplacedBy,
 } from './specification.ts';
-import { randomizeWord, restartEmpty } from './steps.ts';
+import { randomizeString, restartEmpty } from './steps.ts';
 import type { CrdtCluster } from './types.ts';
 
 /** On a fault-free network, every message arrives within this time. */
-const ARRIVAL_MS = 25;
+const MAX_LATENCY_MS = 25;
 const STEP_GAP_MS = 10;
 
 export type Argument = string | number;
 
 export class StateChecker {
   readonly #cluster: CrdtCluster;
-  #owners: OwnershipChecker;
+  #ownershipChecker: OwnershipChecker;
   readonly #operations = new Map<number, RecordedOperation>();
   /** The ids of the operations that each replica knows, keyed by replica and type. */
-  readonly #known = new Map<string, readonly number[]>();
+  readonly #knownIds = new Map<string, readonly number[]>();
   /** The first observation for each set of known operations. */
-  readonly #choices = new Map<
+  readonly #firstObservations = new Map<
     string,
     { readonly observation: Observation; readonly atMs: number }
   >();
-  readonly #saved = new Map<string, unknown>();
+  readonly #snapshots = new Map<string, unknown>();
   #lastId = 0;
 
   constructor(cluster: CrdtCluster) {
     this.#cluster = cluster;
-    this.#owners = new OwnershipChecker(cluster);
+    this.#ownershipChecker = new OwnershipChecker(cluster);
     cluster.onBoot((node) => {
-      for (const key of this.#known.keys()) if (key.startsWith(`${node} `)) this.#known.delete(key);
+      for (const key of this.#knownIds.keys())
+        if (key.startsWith(`${node} `)) this.#knownIds.delete(key);
     });
     cluster.onEmit((node, name, value) => {
       if (name === 'did') this.#onOperation(node, value);
       if (name === 'merged') this.#checkObservation(node, value);
-      if (name === 'lost') this.#owners.onLost(node, value, [...this.#operations.values()]);
+      if (name === 'lost')
+        this.#ownershipChecker.onNameLost(node, value, [...this.#operations.values()]);
     });
   }
 
@@ -73,29 +75,32 @@ export class StateChecker {
   /** Sends a state, and waits until it has arrived. */
   sync(type: TypeName, from: NodeId, to: NodeId): void {
     this.send(type, from, to);
-    this.#cluster.run(ARRIVAL_MS);
+    this.#cluster.run(MAX_LATENCY_MS);
   }
 
   /** Sends the state of each replica to all others, so that all know the same operations. */
   syncAll(type: TypeName): void {
     const { nodes } = this.#cluster;
     for (const from of nodes) for (const to of nodes) if (from !== to) this.send(type, from, to);
-    this.#cluster.run(ARRIVAL_MS);
-    const known = new Set(
-      nodes.map((node) => knownSetKey(type, this.#known.get(`${node} ${type}`))),
+    this.#cluster.run(MAX_LATENCY_MS);
+    const distinctOperationSets = new Set(
+      nodes.map((node) => knownSetKey(type, this.#knownIds.get(`${node} ${type}`))),
     );
     this.#cluster.sometimes('something was done', this.#operations.size > 0);
-    this.#cluster.sometimes('all replicas know the same operations', known.size === 1);
+    this.#cluster.sometimes(
+      'all replicas know the same operations',
+      distinctOperationSets.size === 1,
+    );
   }
 
   /** Begins an independent history: all replicas restart empty, and no operation was ever made. */
-  startOver(): void {
+  reset(): void {
     if (this.#operations.size === 0) return;
     restartEmpty(this.#cluster);
-    this.#owners = new OwnershipChecker(this.#cluster);
+    this.#ownershipChecker = new OwnershipChecker(this.#cluster);
     this.#operations.clear();
-    this.#choices.clear();
-    this.#saved.clear();
+    this.#firstObservations.clear();
+    this.#snapshots.clear();
   }
 
   /** Sets all wall clocks forward to the latest one, so that timestamps can be equal. */
@@ -111,14 +116,14 @@ export class StateChecker {
 
   save(type: TypeName, node: NodeId): void {
     const snapshot = this.#cluster.invoke(node, 'save', type);
-    if (snapshot !== undefined) this.#saved.set(`${node} ${type}`, snapshot);
+    if (snapshot !== undefined) this.#snapshots.set(`${node} ${type}`, snapshot);
   }
 
   /** Crashes a replica and restarts it from its last saved state, if it has one. */
-  restartFromSaved(node: NodeId): void {
+  restartFromSnapshot(node: NodeId): void {
     this.#cluster.crash(node);
     this.#cluster.restart(node);
-    for (const [key, snapshot] of this.#saved)
+    for (const [key, snapshot] of this.#snapshots)
       if (key.startsWith(`${node} `)) this.#cluster.invoke(node, 'load', snapshot);
   }
 
@@ -137,11 +142,11 @@ export class StateChecker {
       method,
       args,
       answer,
-      known: new Set(known),
-      replaced: writesReplacedBy({ type, method, args }, this.#operationsOf(known)),
+      causalPast: new Set(known),
+      replacedIds: writesReplacedBy({ type, method, args }, this.#operationsOf(known)),
     };
     this.#operations.set(id, operation);
-    if (type === 'names') this.#owners.onClaim(operation);
+    if (type === 'names') this.#ownershipChecker.onClaim(operation);
     this.#checkObservation(node, { type, known: [...known, id], shows });
   }
 
@@ -154,42 +159,42 @@ export class StateChecker {
     report: Pick<Reports['merged'], 'type' | 'known' | 'shows'>,
   ): void {
     const { type, shows } = report;
-    this.#known.set(`${node} ${type}`, report.known);
-    const known = this.#operationsOf(report.known);
-    const observation: Observation = { node, type, known, shownValue: shows };
-    if (type === 'names') this.#owners.checkOwners(observation);
+    this.#knownIds.set(`${node} ${type}`, report.known);
+    const knownOperations = this.#operationsOf(report.known);
+    const observation: Observation = { node, type, knownOperations, observedValue: shows };
+    if (type === 'names') this.#ownershipChecker.checkOwners(observation);
     else {
       expectSpecifiedValue(this.#cluster, observation);
       expectRegisterValue(this.#cluster, observation);
     }
-    this.#expectSameChoice(observation);
+    this.#expectSameWinner(observation);
   }
 
   /** Replicas that know the same operations must choose the same value. */
-  #expectSameChoice(observation: Observation): void {
-    const choice = choiceOf(observation);
-    if (choice === undefined) return;
-    const { node, type, known, shownValue } = observation;
+  #expectSameWinner(observation: Observation): void {
+    const winner = conflictWinnerOf(observation);
+    if (winner === undefined) return;
+    const { node, type, knownOperations, observedValue } = observation;
     const key = knownSetKey(
       type,
-      known.map(({ id }) => id),
+      knownOperations.map(({ id }) => id),
     );
     const { nowMs } = this.#cluster;
-    const first = this.#choices.get(key) ?? { observation, atMs: nowMs };
-    this.#choices.set(key, first);
-    if (choiceOf(first.observation) === choice) return;
+    const first = this.#firstObservations.get(key) ?? { observation, atMs: nowMs };
+    this.#firstObservations.set(key, first);
+    if (conflictWinnerOf(first.observation) === winner) return;
     this.#cluster.fail({
       kind: 'safety',
       ruleId: 'choice',
       rule: 'Replicas that know the same operations choose the same value (contract, Parts A and E)',
-      evidence: `${node} shows ${formatValue(type, shownValue)} at ${formatSeconds(nowMs)}; ${first.observation.node} knew the same ${known.length} operations at ${formatSeconds(first.atMs)}, and showed ${formatValue(type, first.observation.shownValue)}`,
+      evidence: `${node} shows ${formatValue(type, observedValue)} at ${formatSeconds(nowMs)}; ${first.observation.node} knew the same ${knownOperations.length} operations at ${formatSeconds(first.atMs)}, and showed ${formatValue(type, first.observation.observedValue)}`,
       lookAt: 'on what does the choice depend: on the values, or on how they came here?',
     });
   }
 }
 
-const knownSetKey = (type: TypeName, known: readonly number[] = []) =>
-  `${type} ${[...known].sort((a, b) => a - b)}`;
+const knownSetKey = (type: TypeName, ids: readonly number[] = []) =>
+  `${type} ${[...ids].sort((a, b) => a - b)}`;
 
 export interface MethodCall {
   readonly method: string;
@@ -203,7 +208,7 @@ export const actions = {
       node,
       type,
       method,
-      ...args.map((arg) => (typeof arg === 'string' ? randomizeWord(cluster, arg) : arg)),
+      ...args.map((arg) => (typeof arg === 'string' ? randomizeString(cluster, arg) : arg)),
     );
   },
   alignClocks: (cluster) => stateChecker(cluster).alignClocks(),
@@ -211,7 +216,7 @@ export const actions = {
     stateChecker(cluster).send(type, from, to),
   save: (cluster, { type, node }: { type: TypeName; node: NodeId }) =>
     stateChecker(cluster).save(type, node),
-  revive: (cluster, { node }: { node: NodeId }) => stateChecker(cluster).restartFromSaved(node),
+  revive: (cluster, { node }: { node: NodeId }) => stateChecker(cluster).restartFromSnapshot(node),
 } satisfies Actions;
 
 export const stateChecker = (cluster: CrdtCluster): StateChecker =>

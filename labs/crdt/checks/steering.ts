@@ -3,8 +3,8 @@ import type { Steering } from 'faultlab';
 
 export const steering: Steering = {
   operations: {
-    publish: { of: ['g'], input: { suffix: '' } },
-    add: { of: ['s'], input: { kind: 'add' } },
-    remove: { of: ['s'], input: { kind: 'remove' } },
+    publish: { nodeKinds: ['g'], input: { suffix: '' } },
+    add: { nodeKinds: ['s'], input: { kind: 'add' } },
+    remove: { nodeKinds: ['s'], input: { kind: 'remove' } },
   },
 };

@@ -14,24 +14,24 @@ export function reboot(cluster: Cluster, node: NodeId): void {
 }
 
 /** Longer than a program is likely to wait for a node, or to keep something for it. */
-export const LONG_ABSENCE_MS = 130_000;
+export const LONG_OFFLINE_MS = 130_000;
 
 /** The annotation between two independent histories of one run. */
-export const NEW_HISTORY = 'a new history begins, with empty replicas';
+export const NEW_HISTORY_NOTE = 'a new history begins, with empty replicas';
 
 export function restartEmpty(cluster: Cluster): void {
   powerFailure(cluster);
-  cluster.note(NEW_HISTORY);
+  cluster.note(NEW_HISTORY_NOTE);
 }
 
 /** A string that breaks any program that joins and splits strings with a separator. */
-export const WITH_SEPARATORS = 'a:b c,d|e/f#g@h.i-j_k';
+export const STRING_WITH_SEPARATORS = 'a:b c,d|e/f#g@h.i-j_k';
 
 /** Strings that are falsy, look like numbers, begin with each other, or differ only in case. */
-export const EDGE_CASE_STRINGS = ['', '0', '1', '10', 'A', 'a', WITH_SEPARATORS];
+export const EDGE_CASE_STRINGS = ['', '0', '1', '10', 'A', 'a', STRING_WITH_SEPARATORS];
 
 /**
  * Gives a word of a plan, such as `key1`, another spelling in each run. Edge-case strings are kept.
  */
-export const randomizeWord = (cluster: Cluster, word: string): string =>
+export const randomizeString = (cluster: Cluster, word: string): string =>
   EDGE_CASE_STRINGS.includes(word) ? word : randomName(cluster, word);

@@ -4,7 +4,7 @@ import { gossipClauses, sharedSetClauses } from './clauses.ts';
 import { gossipEnvelope, sharedSetEnvelope } from './envelope.ts';
 import { gossipChecker } from './gossip.ts';
 import { sharedSetChecker } from './shared-set.ts';
-import { randomizeWord } from './steps.ts';
+import { randomizeString } from './steps.ts';
 
 /** A round of gossip takes some hundred milliseconds, so a run is busy for several of them. */
 const scale = { startMs: [10, 1000], busyMs: [1000, 3000, 6000], operations: [2, 5, 12, 40] };
@@ -27,14 +27,14 @@ export const sharedSetSwarm = swarm({
   operate(cluster, { kind, element }, draw) {
     const node = draw.pick(cluster.nodes);
     const replicas = sharedSetChecker(cluster);
-    for (const each of cluster.nodes) replicas.elementsOf(each);
-    const shown = [...replicas.elementsOf(node)].sort();
+    for (const replica of cluster.nodes) replicas.elementsOf(replica);
+    const elements = [...replicas.elementsOf(node)].sort();
     if (kind === 'burst') replicas.churn(node, draw.pick([3, 6, 12, 70]));
     else if (kind === 'add' && draw.chance(0.4))
       replicas.change(node, kind, replicas.freshElement());
-    else if (kind === 'remove' && shown.length > 0 && draw.chance(0.6))
-      replicas.change(node, kind, draw.pick(shown));
-    else replicas.change(node, kind, randomizeWord(cluster, element));
+    else if (kind === 'remove' && elements.length > 0 && draw.chance(0.6))
+      replicas.change(node, kind, draw.pick(elements));
+    else replicas.change(node, kind, randomizeString(cluster, element));
     return node;
   },
 });

@@ -6,7 +6,7 @@
 import { type Failure, type NodeId, StrongConvergence } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Reports } from '../contract.ts';
-import { drawTexts, type Frame } from '../feedback/text-picture.ts';
+import { drawTexts, type Frame } from '../feedback/text-diagram.ts';
 import type { CrdtCluster } from './types.ts';
 
 interface Edit {
@@ -15,13 +15,13 @@ interface Edit {
   readonly typed: string;
   readonly deleted: string;
   /** The ids of the edits that its replica knew. */
-  readonly known: ReadonlySet<number>;
+  readonly knownEditIds: ReadonlySet<number>;
 }
 
 interface Replica {
   text: string;
   /** The ids of the edits that it knows. */
-  readonly known: Set<number>;
+  readonly knownEditIds: Set<number>;
   /** How often these edits have typed and deleted each character. */
   readonly counts: Map<string, { typed: number; deleted: number }>;
   /** The character that was typed here last, unless another edit has happened since. */
@@ -35,9 +35,9 @@ export class TextSpecification {
   readonly #frames: Frame[] = [];
   readonly #convergence = new StrongConvergence();
   /** The id of the edit that typed each character. */
-  readonly #typedBy = new Map<string, number>();
+  readonly #editIdByCharacter = new Map<string, number>();
   /** For each character, those that a replica has shown somewhere after it. */
-  readonly #shownAfter = new Map<string, Set<string>>();
+  readonly #successors = new Map<string, Set<string>>();
   /** For each character, the next one of the word that was typed in one go. */
   readonly #nextInWord = new Map<string, string>();
   #hasRepeatedCharacter = false;
@@ -51,10 +51,10 @@ export class TextSpecification {
   }
 
   knownCountOf(node: NodeId): number {
-    return this.#replicaOf(node).known.size;
+    return this.#replicaOf(node).knownEditIds.size;
   }
 
-  picture(): string[] {
+  diagram(): string[] {
     return drawTexts(this.#cluster.nodes, this.#frames);
   }
 
@@ -63,46 +63,55 @@ export class TextSpecification {
     this.#convergence.reset(node);
   }
 
-  onEdit(node: NodeId, { id, at, text = '', count = 0, shows }: Reports['edits']): void {
-    this.#expectString(node, shows);
+  onEdit(
+    node: NodeId,
+    { id, at, text = '', count = 0, shows: actualText }: Reports['edits'],
+  ): void {
+    this.#expectString(node, actualText);
     const replica = this.#replicaOf(node);
-    const before = replica.text;
-    const expected = before.slice(0, at) + text + before.slice(at + count);
+    const previousText = replica.text;
+    const expected = previousText.slice(0, at) + text + previousText.slice(at + count);
     const atMs = this.#cluster.nowMs;
-    if (shows !== expected)
+    if (actualText !== expected)
       this.#fail({
         ruleId: 'elsewhere',
         rule: 'What somebody types or deletes is where they do it (contract, TextLike.insert and delete)',
-        evidence: `${node} showed "${before}" at ${formatSeconds(atMs)}, where somebody ${count > 0 ? `deleted ${count}` : `typed "${text}"`} at ${at}; now it shows "${shows}", not "${expected}"`,
-        lookAt: hasEmoji(before)
+        evidence: `${node} showed "${previousText}" at ${formatSeconds(atMs)}, where somebody ${count > 0 ? `deleted ${count}` : `typed "${text}"`} at ${at}; now it shows "${actualText}", not "${expected}"`,
+        lookAt: hasEmoji(previousText)
           ? 'an emoji takes two positions, as in text.length: how many does it take in your code?'
           : 'which of the characters behind the same one comes first, and does this replica know all of them?',
       });
-    const deleted = before.slice(at, at + count);
-    this.#edits.set(id, { node, atMs, typed: text, deleted, known: new Set(replica.known) });
-    const continuesWord = before.slice(0, at).endsWith(replica.lastTyped ?? '');
+    const deleted = previousText.slice(at, at + count);
+    this.#edits.set(id, {
+      node,
+      atMs,
+      typed: text,
+      deleted,
+      knownEditIds: new Set(replica.knownEditIds),
+    });
+    const continuesWord = previousText.slice(0, at).endsWith(replica.lastTyped ?? '');
     let previous = continuesWord ? replica.lastTyped : undefined;
     for (const character of text) {
-      if (this.#typedBy.has(character)) this.#hasRepeatedCharacter = true;
-      this.#typedBy.set(character, id);
+      if (this.#editIdByCharacter.has(character)) this.#hasRepeatedCharacter = true;
+      this.#editIdByCharacter.set(character, id);
       if (previous !== undefined) this.#nextInWord.set(previous, character);
       previous = character;
     }
-    this.onApply(node, { id, shows });
+    this.onApply(node, { id, shows: actualText });
     replica.lastTyped = text === '' ? undefined : previous;
   }
 
   onApply(node: NodeId, { id, shows: text }: Reports['applies']): void {
     this.#expectString(node, text);
     const replica = this.#replicaOf(node);
-    const before = replica.text;
-    if (text !== before) this.#frames.push({ atMs: this.#cluster.nowMs, node, text });
+    const previousText = replica.text;
+    if (text !== previousText) this.#frames.push({ atMs: this.#cluster.nowMs, node, text });
     replica.text = text;
     replica.lastTyped = undefined;
-    this.#learn(replica, id);
+    this.#recordEdit(replica, id);
     this.#expectCharacters(node, replica);
     if (!this.#hasRepeatedCharacter) {
-      this.#expectOrder(node, [...before], [...text]);
+      this.#expectOrder(node, [...previousText], [...text]);
       this.#expectWholeWords(node, [...text]);
     }
     const divergence = this.#convergence.deliver(node, String(id), text);
@@ -117,14 +126,14 @@ export class TextSpecification {
   #replicaOf(node: NodeId): Replica {
     let replica = this.#replicas.get(node);
     if (replica === undefined) {
-      replica = { text: '', known: new Set(), counts: new Map(), lastTyped: undefined };
+      replica = { text: '', knownEditIds: new Set(), counts: new Map(), lastTyped: undefined };
       this.#replicas.set(node, replica);
     }
     return replica;
   }
 
-  #learn({ known, counts }: Replica, id: number): void {
-    known.add(id);
+  #recordEdit({ knownEditIds, counts }: Replica, id: number): void {
+    knownEditIds.add(id);
     for (const kind of ['typed', 'deleted'] as const)
       for (const character of this.#edits.get(id)?.[kind] ?? '') {
         const count = counts.get(character) ?? { typed: 0, deleted: 0 };
@@ -133,47 +142,48 @@ export class TextSpecification {
       }
   }
 
-  #expectString(node: NodeId, shows: unknown): void {
-    if (typeof shows === 'string') return;
+  #expectString(node: NodeId, actualText: unknown): void {
+    if (typeof actualText === 'string') return;
     this.#cluster.fail({
       kind: 'contract',
       ruleId: 'no-value',
       rule: 'The value of a text is a string (contract, TextLike.value)',
-      evidence: `${node} shows ${JSON.stringify(shows)} at ${formatSeconds(this.#cluster.nowMs)}`,
+      evidence: `${node} shows ${JSON.stringify(actualText)} at ${formatSeconds(this.#cluster.nowMs)}`,
       lookAt: 'what does value return here?',
     });
   }
 
   /** Several deletions of a repeated character may have hit the same one, so it has two bounds. */
   #expectCharacters(node: NodeId, { text, counts }: Replica): void {
-    const shown = new Map<string, number>();
-    for (const character of text) shown.set(character, (shown.get(character) ?? 0) + 1);
+    const actualCounts = new Map<string, number>();
+    for (const character of text)
+      actualCounts.set(character, (actualCounts.get(character) ?? 0) + 1);
     for (const [character, { typed, deleted }] of counts)
-      if ((shown.get(character) ?? 0) < typed - deleted)
+      if ((actualCounts.get(character) ?? 0) < typed - deleted)
         this.#failCharacter(node, character, 'without');
-    for (const [character, count] of shown) {
+    for (const [character, count] of actualCounts) {
       const { typed = 0, deleted = 0 } = counts.get(character) ?? {};
       if (count > typed - Math.min(1, deleted)) this.#failCharacter(node, character, 'with');
     }
   }
 
-  #failCharacter(node: NodeId, character: string, has: 'with' | 'without'): never {
-    const { text, known } = this.#replicaOf(node);
-    const edits = [...known].flatMap((id) => this.#edits.get(id) ?? []);
+  #failCharacter(node: NodeId, character: string, preposition: 'with' | 'without'): never {
+    const { text, knownEditIds } = this.#replicaOf(node);
+    const edits = [...knownEditIds].flatMap((id) => this.#edits.get(id) ?? []);
     const details = (['typed', 'deleted'] as const).map((kind) => {
       const events = edits
         .filter((edit) => edit[kind].includes(character))
         .map((edit) => `${edit.node} ${kind} it at ${formatSeconds(edit.atMs)}`);
       return events.slice(-3).join(', ') || `nobody has ${kind} it`;
     });
-    const quantity = has === 'with' ? 'once too often' : 'once too seldom';
-    const wrong = this.#hasRepeatedCharacter
+    const quantity = preposition === 'with' ? 'once too often' : 'once too seldom';
+    const discrepancy = this.#hasRepeatedCharacter
       ? `with "${character}" ${quantity}`
-      : `${has} "${character}"`;
+      : `${preposition} "${character}"`;
     return this.#fail({
       ruleId: 'characters',
       rule: 'A text has the characters that were typed and not deleted, each once (contract, TextLike)',
-      evidence: `${node} shows "${text}" at ${formatSeconds(this.#cluster.nowMs)}, ${wrong}; ${details.join(', and ')}`,
+      evidence: `${node} shows "${text}" at ${formatSeconds(this.#cluster.nowMs)}, ${discrepancy}; ${details.join(', and ')}`,
       lookAt: 'how does an edit name its characters, and does every replica find the same ones?',
     });
   }
@@ -182,21 +192,29 @@ export class TextSpecification {
    * Any two characters have the same relative order at all times and on all replicas (Attiya et
    * al. 2016). If the old characters have kept their order, only pairs with a new one are new.
    */
-  #expectOrder(node: NodeId, before: readonly string[], now: readonly string[]): void {
-    const positions = new Map(before.map((character, i) => [character, i]));
-    const kept = now.map((character) => positions.get(character)).filter((i) => i !== undefined);
-    const hasKeptOrder = kept.every((position, i) => position > (kept[i - 1] ?? -1));
-    for (const [i, character] of now.entries()) {
+  #expectOrder(
+    node: NodeId,
+    previousText: readonly string[],
+    currentText: readonly string[],
+  ): void {
+    const positions = new Map(previousText.map((character, i) => [character, i]));
+    const oldPositions = currentText
+      .map((character) => positions.get(character))
+      .filter((i) => i !== undefined);
+    const hasKeptOrder = oldPositions.every(
+      (position, i) => position > (oldPositions[i - 1] ?? -1),
+    );
+    for (const [i, character] of currentText.entries()) {
       if (hasKeptOrder && positions.has(character)) continue;
-      for (const other of now.slice(0, i)) this.#recordOrder(node, other, character);
-      for (const other of now.slice(i + 1)) this.#recordOrder(node, character, other);
+      for (const other of currentText.slice(0, i)) this.#recordOrder(node, other, character);
+      for (const other of currentText.slice(i + 1)) this.#recordOrder(node, character, other);
     }
   }
 
   #recordOrder(node: NodeId, first: string, second: string): void {
-    const successors = this.#shownAfter.get(first) ?? new Set();
-    this.#shownAfter.set(first, successors.add(second));
-    if (!this.#shownAfter.get(second)?.has(first)) return;
+    const successors = this.#successors.get(first) ?? new Set();
+    this.#successors.set(first, successors.add(second));
+    if (!this.#successors.get(second)?.has(first)) return;
     const frame = this.#frames.find(
       ({ text }) => text.includes(second) && text.indexOf(second) < text.indexOf(first),
     );
@@ -213,10 +231,10 @@ export class TextSpecification {
     for (const [i, character] of text.entries()) {
       const next = this.#nextInWord.get(character);
       if (next === undefined || next === text[i + 1]) continue;
-      const id = this.#typedBy.get(character) ?? 0;
+      const id = this.#editIdByCharacter.get(character) ?? 0;
       const interleaved = text
         .slice(i + 1, Math.max(0, text.indexOf(next)))
-        .find((other) => !this.#editOf(other)?.known.has(id));
+        .find((other) => !this.#editOf(other)?.knownEditIds.has(id));
       if (interleaved === undefined) continue;
       this.#fail({
         ruleId: 'torn',
@@ -228,11 +246,11 @@ export class TextSpecification {
   }
 
   #editOf(character: string): Edit | undefined {
-    return this.#edits.get(this.#typedBy.get(character) ?? 0);
+    return this.#edits.get(this.#editIdByCharacter.get(character) ?? 0);
   }
 
   #fail(failure: Omit<Failure, 'kind' | 'picture'>): never {
-    return this.#cluster.fail({ kind: 'safety', ...failure, picture: this.picture() });
+    return this.#cluster.fail({ kind: 'safety', ...failure, picture: this.diagram() });
   }
 }
 

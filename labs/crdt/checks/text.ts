@@ -5,7 +5,7 @@ import { restartEmpty } from './steps.ts';
 import { TextSpecification } from './text-specification.ts';
 import type { CrdtCluster } from './types.ts';
 
-const ARRIVAL_MS = 25;
+const MAX_LATENCY_MS = 25;
 /** The time between two keystrokes. */
 const KEYSTROKE_MS = 5;
 
@@ -22,7 +22,7 @@ const EMOJI = charactersFrom('😀', 64);
 export class TextChecker {
   readonly #cluster: CrdtCluster;
   readonly #alphabet: readonly string[];
-  readonly #saved = new Map<NodeId, unknown>();
+  readonly #snapshots = new Map<NodeId, unknown>();
   #specification: TextSpecification;
   #unusedLetters: string[];
   #usedEmojiCount = 0;
@@ -46,21 +46,21 @@ export class TextChecker {
   }
 
   /** Begins an independent history: all replicas restart empty, and nothing was ever typed. */
-  startOver(): void {
+  reset(): void {
     if (this.#lastId === 0) return;
     restartEmpty(this.#cluster);
     this.#specification = new TextSpecification(this.#cluster);
     this.#unusedLetters = [...this.#alphabet];
-    this.#saved.clear();
+    this.#snapshots.clear();
   }
 
   /** Returns a word of unused letters. It is shorter than `length` if too few are left. */
   freshWord(length: number): string {
-    const take = (isVowel: boolean) => {
-      const found = this.#unusedLetters.findIndex((letter) => VOWELS.includes(letter) === isVowel);
-      return this.#unusedLetters.splice(Math.max(0, found), 1)[0] ?? '';
+    const takeLetter = (isVowel: boolean) => {
+      const index = this.#unusedLetters.findIndex((letter) => VOWELS.includes(letter) === isVowel);
+      return this.#unusedLetters.splice(Math.max(0, index), 1)[0] ?? '';
     };
-    return Array.from({ length }, (_, i) => take(i % 2 === 1)).join('');
+    return Array.from({ length }, (_, i) => takeLetter(i % 2 === 1)).join('');
   }
 
   /** Returns an unused emoji, or '' if none is left. */
@@ -72,8 +72,8 @@ export class TextChecker {
     return this.#specification.textOf(node);
   }
 
-  picture(): string[] {
-    return this.#specification.picture();
+  diagram(): string[] {
+    return this.#specification.diagram();
   }
 
   insert(node: NodeId, at: number, text: string): void {
@@ -102,14 +102,14 @@ export class TextChecker {
   /** Sends all edits that a replica knows, and waits until they have arrived. */
   sync(from: NodeId, to: NodeId): void {
     this.send(from, to);
-    this.#cluster.run(ARRIVAL_MS);
+    this.#cluster.run(MAX_LATENCY_MS);
   }
 
   /** Sends all edits to all replicas, whose texts must then be the same. */
   syncAll(): void {
     const { nodes } = this.#cluster;
     for (const from of nodes) for (const to of nodes) if (from !== to) this.send(from, to);
-    this.#cluster.run(ARRIVAL_MS);
+    this.#cluster.run(MAX_LATENCY_MS);
     const counts = nodes.map((node) => this.#specification.knownCountOf(node));
     this.#cluster.sometimes(
       'all replicas know all edits',
@@ -119,14 +119,14 @@ export class TextChecker {
 
   save(node: NodeId): void {
     const edits = this.#cluster.invoke(node, 'save');
-    if (edits !== undefined) this.#saved.set(node, edits);
+    if (edits !== undefined) this.#snapshots.set(node, edits);
   }
 
   /** Crashes a replica and restarts it from its last saved edits. */
-  restartFromSaved(node: NodeId): void {
+  restartFromSnapshot(node: NodeId): void {
     this.#cluster.crash(node);
     this.#cluster.restart(node);
-    this.#cluster.invoke(node, 'load', this.#saved.get(node) ?? []);
+    this.#cluster.invoke(node, 'load', this.#snapshots.get(node) ?? []);
   }
 }
 
@@ -152,16 +152,16 @@ export const actions = {
     const replicas = textChecker(cluster);
     const characters = [...replicas.textOf(node)];
     let at = lengthOf(characters.slice(0, Math.round(where * characters.length)));
-    const words = {
+    const wordGenerators = {
       unused: () => replicas.freshWord(letters),
       emoji: () => replicas.freshEmoji() + replicas.freshWord(letters - 1),
       repeated: () => 'a'.repeat(letters),
     };
-    const word = words[alphabet ?? 'unused']();
+    const word = wordGenerators[alphabet ?? 'unused']();
     if (word === '') return;
-    for (const piece of isKeyByKey ? word : [word]) {
-      replicas.insert(node, at, piece);
-      at += piece.length;
+    for (const chunk of isKeyByKey ? word : [word]) {
+      replicas.insert(node, at, chunk);
+      at += chunk.length;
     }
   },
   erase(cluster, { node, where, letters = 1 }: TextPosition & { letters?: number }) {
@@ -175,7 +175,7 @@ export const actions = {
   tell: (cluster, { from, to }: { from: NodeId; to: NodeId }) =>
     textChecker(cluster).send(from, to),
   save: (cluster, { node }: { node: NodeId }) => textChecker(cluster).save(node),
-  revive: (cluster, { node }: { node: NodeId }) => textChecker(cluster).restartFromSaved(node),
+  revive: (cluster, { node }: { node: NodeId }) => textChecker(cluster).restartFromSnapshot(node),
 } satisfies Actions;
 
 export const textChecker = (cluster: CrdtCluster): TextChecker =>

@@ -16,7 +16,7 @@ export class TrafficMeter {
     );
   }
 
-  get #elapsedS(): number {
+  get #elapsedSeconds(): number {
     return (this.#cluster.nowMs - this.#fromMs) / 1000;
   }
 
@@ -26,15 +26,16 @@ export class TrafficMeter {
 
   /** The bytes that a node sends per second, averaged over all nodes. */
   get bytesPerS(): number {
-    return this.bytes / this.#messagesAtStart.size / this.#elapsedS;
+    return this.bytes / this.#messagesAtStart.size / this.#elapsedSeconds;
   }
 
   /** The node that has sent the most messages, counting both requests and replies. */
-  get busiest(): { readonly node: NodeId; readonly messagesPerS: number } {
-    const rates = [...this.#messagesAtStart].map(([node, before]) => {
+  get busiestNode(): { readonly node: NodeId; readonly messagesPerS: number } {
+    const rates = [...this.#messagesAtStart].map(([node, countAtStart]) => {
       return {
         node,
-        messagesPerS: (this.#cluster.boundaryCount(node, 'send') - before) / this.#elapsedS,
+        messagesPerS:
+          (this.#cluster.boundaryCount(node, 'send') - countAtStart) / this.#elapsedSeconds,
       };
     });
     return rates.reduce((a, b) => (b.messagesPerS > a.messagesPerS ? b : a));

@@ -8,11 +8,11 @@ import {
   mergeRepeats,
   type Trace,
 } from '../../kit/exchanges.ts';
-import { NEW_HISTORY } from '../checks/steps.ts';
+import { NEW_HISTORY_NOTE } from '../checks/steps.ts';
 
 /** A history with no more steps than this is shown whole. */
 const SHORT_HISTORY_STEPS = 14;
-const LAST_STEPS = 8;
+const RECENT_STEPS_MAX = 8;
 
 const REUSED_IDS_HINT =
   'under which names and numbers does a new life go on, and what do the others know of these?';
@@ -48,7 +48,7 @@ const typeOf = (record: Trace[number] | undefined) =>
 /** The steps of the current history on the value that failed: all, or those of `nodes` if many. */
 function stepsOf(trace: Trace, nodes: readonly NodeId[]): Trace {
   const history = trace.slice(
-    trace.findLastIndex(({ details }) => details.words === NEW_HISTORY) + 1,
+    trace.findLastIndex(({ details }) => details.words === NEW_HISTORY_NOTE) + 1,
   );
   const type = history.map(typeOf).findLast((each) => each !== undefined);
   const steps = history.filter(
@@ -62,13 +62,15 @@ function stepsOf(trace: Trace, nodes: readonly NodeId[]): Trace {
 
 const stepsDiagnosis = (steps: Trace): Diagnosis => ({
   title: 'The last steps of these replicas',
-  moments: (steps.length <= SHORT_HISTORY_STEPS ? steps : steps.slice(-LAST_STEPS)).map(eventEntry),
+  moments: (steps.length <= SHORT_HISTORY_STEPS ? steps : steps.slice(-RECENT_STEPS_MAX)).map(
+    eventEntry,
+  ),
 });
 
 function diagnoseLastSteps(trace: Trace, nodes: readonly NodeId[]): Diagnosis {
   const steps = stepsOf(trace, nodes);
   const last = steps.at(-1);
-  const restarted = nodes.find(
+  const restartedNode = nodes.find(
     (node) =>
       steps.findLastIndex(
         (record) => record.node === node && record.details.emitted?.name === 'did',
@@ -83,46 +85,46 @@ function diagnoseLastSteps(trace: Trace, nodes: readonly NodeId[]): Diagnosis {
     ...stepsDiagnosis(steps),
     lookAt:
       ownOperationHint ??
-      (restarted && `${restarted} has written since a restart: ${REUSED_IDS_HINT}`),
+      (restartedNode && `${restartedNode} has written since a restart: ${REUSED_IDS_HINT}`),
   };
 }
 
-/** Diagnoses a `node` that delivered `operation` before its dependency `missing`. */
+/** Diagnoses a `node` that delivered `operation` before its `dependency`. */
 function diagnoseEarlyDelivery(
   trace: Trace,
   [node, publisher]: readonly NodeId[],
-  [operation = '', missing = '']: readonly string[],
+  [operation = '', dependency = '']: readonly string[],
 ): Diagnosis {
-  const own = trace.filter((record) => record.node === node);
-  const delivery = own.findLast(
+  const nodeEvents = trace.filter((record) => record.node === node);
+  const delivery = nodeEvents.findLast(
     ({ kind, details }) => kind === 'deliver' && mentions(details.wire?.body, operation),
   );
   const wire = delivery?.details.wire;
   const exchange = exchangesOf(trace, () => true).filter(({ args }) => args === wire?.args);
-  const restart = own.findLast(({ kind }) => kind === 'restart');
-  const moments = [
+  const restart = nodeEvents.findLast(({ kind }) => kind === 'restart');
+  const timeline = [
     ...exchange.slice(-1).map((record) => exchangeEntry(record)),
     ...(restart ? [eventEntry(restart)] : []),
   ];
   const title = `The message that brought ${operation}`;
-  if (mentions(wire?.body, missing))
+  if (mentions(wire?.body, dependency))
     return {
       title,
-      moments,
-      lookAt: `${missing} came in the same message: in which order does the sender list operations, and does the receiver rely on it?`,
+      moments: timeline,
+      lookAt: `${dependency} came in the same message: in which order does the sender list operations, and does the receiver rely on it?`,
     };
   if (restart !== undefined && node !== publisher)
     return {
       title,
-      moments,
+      moments: timeline,
       lookAt: `${node} has restarted: does the sender go by what an earlier life of it had?`,
     };
   if (hasRestarted(trace, publisher))
-    return { title, moments, lookAt: `${publisher} has restarted: ${REUSED_IDS_HINT}` };
+    return { title, moments: timeline, lookAt: `${publisher} has restarted: ${REUSED_IDS_HINT}` };
   return {
     title,
-    moments,
-    lookAt: `${missing} was not in it: if it should have been, why did ${wire?.from} leave it out, and if not, what holds ${operation} back?`,
+    moments: timeline,
+    lookAt: `${dependency} was not in it: if it should have been, why did ${wire?.from} leave it out, and if not, what holds ${operation} back?`,
   };
 }
 

@@ -8,20 +8,20 @@ import type { TypeName } from '../contract.ts';
  * Formats a replica's value, such as `{mori, belu}`, `{mori: belu1}` or `7`. It accepts any value,
  * because a submission may return anything.
  */
-export function formatValue(type: TypeName, shows: unknown): string {
+export function formatValue(type: TypeName, replicaValue: unknown): string {
   if (type === 'register') {
-    const { value, all } = (shows ?? {}) as { value?: unknown; all?: unknown };
+    const { value, all } = (replicaValue ?? {}) as { value?: unknown; all?: unknown };
     return `${formatPlain(value)}, of ${formatList(all)}`;
   }
-  return type === 'set' ? formatList(shows) : formatPlain(shows);
+  return type === 'set' ? formatList(replicaValue) : formatPlain(replicaValue);
 }
 
 /** A word as it is. Any other string is quoted, so that the reader sees where it begins and ends. */
-export const formatWord = (text: string) =>
+export const quoteIfNeeded = (text: string) =>
   /^[a-z]\w*$/i.test(text) ? text : JSON.stringify(text);
 
 function formatPlain(value: unknown): string {
-  if (typeof value === 'string') return formatWord(value);
+  if (typeof value === 'string') return quoteIfNeeded(value);
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(formatPlain).join(', ')}]`;
   const members = Object.entries(value).map((entry) => entry.map(formatPlain).join(': '));

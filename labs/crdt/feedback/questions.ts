@@ -8,7 +8,7 @@ import {
   type Explain,
   formatList,
   type Measurement,
-  predict,
+  predictMetric,
   question,
   type RunEvent,
   type RunRecord,
@@ -25,9 +25,9 @@ const isOutputNamed = (name: keyof Reports) => (event: RunEvent) =>
 
 /** The time from the first delivery of the run's first operation to its last delivery. */
 function propagationTimes(run: RunRecord): Measurement[] {
-  const delivered = run.events.filter(isOutputNamed('delivers'));
-  const [first] = delivered;
-  const deliveriesOfFirst = delivered.filter(
+  const deliveries = run.events.filter(isOutputNamed('delivers'));
+  const [first] = deliveries;
+  const deliveriesOfFirst = deliveries.filter(
     ({ details }) => details.emitted?.value === first?.details.emitted?.value,
   );
   const last = deliveriesOfFirst.at(-1);
@@ -44,28 +44,31 @@ function letterOf(event: RunEvent): string | undefined {
 
 /** Asks which edit a replica had not seen, although it happened earlier in real time. */
 const unseenEditQuestion = question('unseen', (run) => {
-  const typed = run.events.filter((event) => isOutputNamed('edits')(event) && letterOf(event));
-  const candidates = typed.flatMap((event) => {
-    const before = typed.filter(
+  const insertions = run.events.filter((event) => isOutputNamed('edits')(event) && letterOf(event));
+  const candidates = insertions.flatMap((event) => {
+    const earlierEdits = insertions.filter(
       (other) => other.number < event.number && other.node !== event.node,
     );
-    const known = before.filter((other) => run.order(other, event) === 'before').slice(-3);
+    const seenEdits = earlierEdits
+      .filter((other) => run.order(other, event) === 'before')
+      .slice(-3);
     // Choose a concurrent edit that is older than a known one, so that timestamps mislead.
-    const concurrentEdit = before.findLast(
-      (other) => run.order(other, event) === 'concurrent' && other.number < (known[2]?.number ?? 0),
+    const concurrentEdit = earlierEdits.findLast(
+      (other) =>
+        run.order(other, event) === 'concurrent' && other.number < (seenEdits[2]?.number ?? 0),
     );
-    return concurrentEdit && known.length === 3 ? [{ event, known, hidden: concurrentEdit }] : [];
+    return concurrentEdit && seenEdits.length === 3 ? [{ event, seenEdits, concurrentEdit }] : [];
   });
   const last = candidates.at(-1);
   if (last === undefined) return undefined;
-  const { event, known, hidden } = last;
+  const { event, seenEdits, concurrentEdit } = last;
   const format = (other: RunEvent) =>
     `"${letterOf(other)}", which ${other.node} typed at ${seconds(other.atMs)}`;
   return {
     text: `${citeEvent(event)}. Which of these characters had not reached ${event.node} by then?`,
-    fact: `${hidden.node} typed "${letterOf(hidden)}" earlier, but no message with it had arrived at ${event.node}. ${formatList(known.map((other) => `"${letterOf(other)}"`))} had arrived.`,
-    about: [hidden, event],
-    answer: { choice: format(hidden), wrong: known.map(format), inOrder: true },
+    fact: `${concurrentEdit.node} typed "${letterOf(concurrentEdit)}" earlier, but no message with it had arrived at ${event.node}. ${formatList(seenEdits.map((other) => `"${letterOf(other)}"`))} had arrived.`,
+    about: [concurrentEdit, event],
+    answer: { choice: format(concurrentEdit), wrong: seenEdits.map(format), inOrder: true },
   };
 });
 
@@ -73,17 +76,17 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'B1',
     questions: [
-      predict({
+      predictMetric({
         id: 'fewer-nodes',
-        of: propagationTimes,
-        holds: () => true,
-        is: (ms, [first]) =>
+        measure: propagationTimes,
+        isExpectedChange: () => true,
+        describeBaseline: (ms, [first]) =>
           `${first ? citeEvent(first) : ''}, and ${ms} ms later all 32 nodes have delivered it.`,
         change: { nodes: { g: 8 } },
-        asks: 'How many would it be with eight nodes?',
+        prompt: 'How many would it be with eight nodes?',
         unit: 'ms',
-        within: 0.35,
-        because:
+        relativeTolerance: 0.35,
+        explanation:
           'In each round, everybody who has it tells others. So the number of rounds grows much more slowly than the number of nodes.',
       }),
     ],

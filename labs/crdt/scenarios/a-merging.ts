@@ -3,18 +3,18 @@
 import { type Draw, type NodeId, planned, randomName, type Scenario, type StepOf } from 'faultlab';
 import { allValueHistories } from '../checks/histories.ts';
 import { randomValueRuns, VALUE_TYPES } from '../checks/random-runs.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { type Argument, actions, stateChecker } from '../checks/states.ts';
 import { drainDelayedMessages } from '../checks/steps.ts';
 import type { CrdtContract } from '../checks/types.ts';
 
-export const merging: readonly Scenario<CrdtContract>[] = [
+export const stateMerging: readonly Scenario<CrdtContract>[] = [
   {
     id: 'A1',
     title: 'all additions to a counter count once, however often a state arrives',
     points: 2,
     nodes: { r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which additions are in both states, and how can a replica tell?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
@@ -35,7 +35,7 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     title: 'a counter also goes down, on every replica',
     points: 2,
     nodes: { r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'two states differ in a number: which of the two is newer?',
     run(cluster) {
       const { r1, r2 } = cluster.ids;
@@ -53,7 +53,7 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     title: 'a replica that restarts with an old state loses nothing that others know',
     points: 3,
     nodes: { r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what do the others know of this replica that it has forgotten itself?',
     run(cluster) {
       const { r1, r2 } = cluster.ids;
@@ -63,7 +63,7 @@ export const merging: readonly Scenario<CrdtContract>[] = [
       replicas.operateAndWait(r1, 'counter', 'add', cluster.draw.int(6, 9));
       replicas.sync('counter', r1, r2);
       cluster.note(`${r1} restarts with what it had saved before the second addition`);
-      replicas.restartFromSaved(r1);
+      replicas.restartFromSnapshot(r1);
       replicas.operateAndWait(r1, 'counter', 'add', cluster.draw.int(1, 4));
       replicas.syncAll('counter');
     },
@@ -73,7 +73,7 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     title: 'an element that is added again stays, although another replica removes it',
     points: 3,
     nodes: { r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which additions did the replica know that removed the element?',
     run(cluster) {
       const { r1, r2 } = cluster.ids;
@@ -95,7 +95,7 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     title: 'clearing a set removes what was there, and nothing that others add meanwhile',
     points: 3,
     nodes: { r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does "all elements" mean to a replica that does not know all of them?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
@@ -134,7 +134,7 @@ export const merging: readonly Scenario<CrdtContract>[] = [
       replicas.sync('register', r3, r1);
       replicas.syncAll('register');
       replicas.save('register', r3);
-      replicas.restartFromSaved(r3);
+      replicas.restartFromSnapshot(r3);
       replicas.syncAll('register');
       write(r2, 'e');
       replicas.syncAll('register');
@@ -149,7 +149,7 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     title: 'a key that is set again stays in the map, although another replica deletes it',
     points: 2,
     nodes: { r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which values did the replica know that deleted the key?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
@@ -178,7 +178,7 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     title: 'through old, late and repeated states and restarts, every replica shows what it knows',
     points: 2,
     nodes: { r: 3 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'which states had this replica merged, and in which order?',
     ...planned(actions, (draw, { r1, r2, r3 }) => {
       const nodes = [r1, r2, r3] as const;
@@ -222,20 +222,21 @@ export const merging: readonly Scenario<CrdtContract>[] = [
       const { r1, r2, r3 } = cluster.ids;
       const replicas = stateChecker(cluster);
       for (const type of VALUE_TYPES) {
-        const calls = (i: number) => WRITE_AND_UNDO[type](randomName(cluster, `word${i}`));
-        const [write, undo] = calls(0);
-        replicas.startOver();
+        const writeAndUndoCalls = (i: number) =>
+          WRITE_AND_UNDO[type](randomName(cluster, `word${i}`));
+        const [write, undo] = writeAndUndoCalls(0);
+        replicas.reset();
         replicas.operateAndWait(r1, type, ...write);
         replicas.syncAll(type);
         replicas.operateAndWait(r1, type, ...undo);
-        replicas.operateAndWait(r3, type, ...calls(1)[0]);
+        replicas.operateAndWait(r3, type, ...writeAndUndoCalls(1)[0]);
         cluster.note(`${r3} is away for a day, and ${r2} restarts twelve times`);
         for (let i = 2; i < 134; i++) {
-          for (const call of calls(i)) replicas.operate(r1, type, ...call);
+          for (const call of writeAndUndoCalls(i)) replicas.operate(r1, type, ...call);
           if (i % 11 !== 0) continue;
-          replicas.restartFromSaved(r2);
+          replicas.restartFromSnapshot(r2);
           replicas.sync(type, r1, r2);
-          replicas.operateAndWait(r2, type, ...calls(1000 + i)[0]);
+          replicas.operateAndWait(r2, type, ...writeAndUndoCalls(1000 + i)[0]);
           replicas.sync(type, r2, r1);
           cluster.run(DAY_MS / 12);
         }
@@ -247,12 +248,12 @@ export const merging: readonly Scenario<CrdtContract>[] = [
   },
 ];
 
-type Type = (typeof VALUE_TYPES)[number];
+type ValueType = (typeof VALUE_TYPES)[number];
 
 const DAY_MS = 24 * 3600 * 1000;
 
 /** How to write the word into a value, and how to take it out again. */
-const WRITE_AND_UNDO: Record<Type, (word: string) => [Call, Call]> = {
+const WRITE_AND_UNDO: Record<ValueType, (word: string) => [Call, Call]> = {
   counter: () => [
     ['add', 5],
     ['add', -4],
@@ -288,7 +289,7 @@ function drawStep(
 }
 
 /** Uses few keys, so that operations conflict, and fresh values, so that each can be identified. */
-function drawOperation(draw: Draw, type: Type, value: string) {
+function drawOperation(draw: Draw, type: ValueType, value: string) {
   const key = `key${draw.int(1, 3)}`;
   const isRemoval = draw.chance(0.35);
   if (type === 'counter')

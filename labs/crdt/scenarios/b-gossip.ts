@@ -4,15 +4,15 @@ import { type NodeId, planned, type Scenario } from 'faultlab';
 import { healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, gossipChecker } from '../checks/gossip.ts';
-import { expectMessageRate, expectQuiet } from '../checks/gossip-traffic.ts';
+import { expectLowIdleTraffic, expectMessageRate } from '../checks/gossip-traffic.ts';
 import {
-  raceRestarts,
-  restartAtOnce,
   restartWithOldMessagesInFlight,
+  runRestartRaces,
+  runWithInstantRestarts,
   type Workload,
 } from '../checks/restarts.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
-import { LONG_ABSENCE_MS, reboot } from '../checks/steps.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
+import { LONG_OFFLINE_MS, reboot } from '../checks/steps.ts';
 import { gossipSwarm } from '../checks/swarms.ts';
 import { TrafficMeter } from '../checks/traffic-meter.ts';
 import type { CrdtContract } from '../checks/types.ts';
@@ -43,7 +43,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       }
       expectMessageRate(cluster, meter, `${g1} published ten operations a second`);
       cluster.reportMetric(
-        `${meter.busiest.node} sent ${Math.round(meter.busiest.messagesPerS)} messages a second, and others fewer`,
+        `${meter.busiestNode.node} sent ${Math.round(meter.busiestNode.messagesPerS)} messages a second, and others fewer`,
       );
       checker.expectAllDelivered();
     },
@@ -76,7 +76,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     title: 'an operation is delivered once, however often and late its copies come',
     points: 2,
     nodes: { g: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how long does a node have to remember what it has delivered?',
     run(cluster) {
       const checker = gossipChecker(cluster);
@@ -94,7 +94,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     title: 'two halves that were apart have everything soon after they meet again',
     points: 3,
     nodes: { g: 8 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'who notices that the others lack something, and when?',
     run(cluster) {
       const checker = gossipChecker(cluster);
@@ -117,7 +117,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     title: 'a node that restarts or comes late gets all, and what it publishes is new to others',
     points: 3,
     nodes: { g: 5 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt:
       'can the others tell what a node says in its second life from what it said in the first?',
     run(cluster) {
@@ -155,11 +155,11 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       }
       checker.expectAllDelivered();
       cluster.run(500);
-      cluster.reportMetric(`each node sent ${expectQuiet(cluster)} bytes a second`);
+      cluster.reportMetric(`each node sent ${expectLowIdleTraffic(cluster)} bytes a second`);
       reboot(cluster, cluster.draw.pick(cluster.nodes));
       checker.expectAllDelivered();
       cluster.run(PROPAGATION_MS);
-      expectQuiet(cluster);
+      expectLowIdleTraffic(cluster);
       checker.publish(cluster.draw.pick(cluster.nodes));
       checker.expectAllDelivered();
     },
@@ -176,9 +176,9 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       const checker = gossipChecker(cluster);
       for (let i = 0; i < 4; i++) {
         checker.publish(cluster.draw.pick(cluster.nodes));
-        restartAtOnce(cluster, 100);
+        runWithInstantRestarts(cluster, 100);
       }
-      restartAtOnce(cluster, 400);
+      runWithInstantRestarts(cluster, 400);
       for (const node of cluster.nodes) cluster.disarm(node);
       checker.expectAllDelivered();
     },
@@ -188,7 +188,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     title: 'through loss, copies, cuts and crashes, all that is known anywhere is known everywhere',
     points: 2,
     nodes: { g: 5 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'who had this operation last, and whom did that node talk to?',
     ...planned(actions, (draw, { g1, g2, g3, g4, g5 }) => {
       const nodes = [g1, g2, g3, g4, g5];
@@ -198,18 +198,18 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         return { atMs, do: 'publish', node: draw.pick(nodes) } as const;
       };
       const faults = Array.from({ length: draw.int(1, 4) }, () => {
-        const at = draw.int(50, 2000);
+        const startMs = draw.int(50, 2000);
         const [node, ...others] = draw.shuffle(nodes) as [NodeId, ...NodeId[]];
         if (draw.chance(0.5)) {
           const groups = [[node, others[0] as NodeId], others.slice(1)];
           return [
-            { atMs: at, do: 'partition', groups } as const,
-            { atMs: at + 600, do: 'heal' } as const,
+            { atMs: startMs, do: 'partition', groups } as const,
+            { atMs: startMs + 600, do: 'heal' } as const,
           ];
         }
         return [
-          { atMs: at, do: 'crash', node } as const,
-          { atMs: at + draw.int(10, 800), do: 'restart', node } as const,
+          { atMs: startMs, do: 'crash', node } as const,
+          { atMs: startMs + draw.int(10, 800), do: 'restart', node } as const,
         ];
       });
       const profile = {
@@ -235,17 +235,17 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     lookAt: 'which way does an operation take, and which other way is there?',
     run(cluster) {
       const checker = gossipChecker(cluster);
-      for (const down of cluster.nodes) {
-        const others = without(cluster.nodes, down);
+      for (const crashedNode of cluster.nodes) {
+        const others = without(cluster.nodes, crashedNode);
         // The node that goes down has passed its operation on to somebody, and cannot do more.
-        const operation = checker.publish(down) ?? '';
-        const hasLeft = () => others.some((node) => checker.hasDelivered(node, operation));
-        cluster.runUntil(hasLeft, PROPAGATION_MS);
-        cluster.crash(down);
+        const operation = checker.publish(crashedNode) ?? '';
+        const hasReachedPeer = () => others.some((node) => checker.hasDelivered(node, operation));
+        cluster.runUntil(hasReachedPeer, PROPAGATION_MS);
+        cluster.crash(crashedNode);
         checker.expectAllDelivered();
         checker.publish(cluster.draw.pick(others));
         checker.expectAllDelivered();
-        cluster.restart(down);
+        cluster.restart(crashedNode);
         checker.expectAllDelivered();
       }
     },
@@ -268,7 +268,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         checker.publish(i % 20 === 0 ? g2 : g1);
         if (i % 10 === 0) cluster.run(100);
       }
-      cluster.run(LONG_ABSENCE_MS + cluster.draw.int(0, 10_000));
+      cluster.run(LONG_OFFLINE_MS + cluster.draw.int(0, 10_000));
       checker.publish(g1);
       cluster.heal();
       checker.expectAllDelivered();
@@ -292,7 +292,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         operate: (node) => checker.publish(node),
         expectConvergence: () => checker.expectAllDelivered(),
       };
-      raceRestarts(cluster, workload);
+      runRestartRaces(cluster, workload);
       restartWithOldMessagesInFlight(cluster, workload);
       checker.expectRecovery();
     },

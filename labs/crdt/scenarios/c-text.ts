@@ -3,8 +3,8 @@
 import { type Draw, type NodeId, planned, type Scenario, type StepOf } from 'faultlab';
 import { allTextHistories } from '../checks/histories.ts';
 import { randomTextRuns } from '../checks/random-runs.ts';
-import { RANDOM, TEXT_SEEDS } from '../checks/seeds.ts';
-import { drainDelayedMessages, LONG_ABSENCE_MS } from '../checks/steps.ts';
+import { RANDOM_SEEDS, TEXT_SEEDS } from '../checks/seeds.ts';
+import { drainDelayedMessages, LONG_OFFLINE_MS } from '../checks/steps.ts';
 import { actions, textChecker } from '../checks/text.ts';
 import type { CrdtContract } from '../checks/types.ts';
 
@@ -64,7 +64,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
       replicas.sync(t1, t2);
       replicas.sync(t3, t1);
       replicas.syncAll();
-      for (const line of replicas.picture()) cluster.reportMetric(line);
+      for (const line of replicas.diagram()) cluster.reportMetric(line);
     },
   },
   {
@@ -123,7 +123,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
       replicas.type(t1, 3, replicas.freshWord(4));
       replicas.sync(t1, t2);
       cluster.note(`${t1} restarts with what it had saved after three characters`);
-      replicas.restartFromSaved(t1);
+      replicas.restartFromSnapshot(t1);
       replicas.type(t1, 3, replicas.freshWord(4));
       replicas.syncAll();
     },
@@ -133,7 +133,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
     title: 'whatever three people type and delete, and whenever they hear of it, they agree',
     points: 4,
     nodes: { t: 3 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'which of the edits did this replica know when the texts parted?',
     ...planned(actions, (draw, { t1, t2, t3 }) => {
       let atMs = 1;
@@ -189,7 +189,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
       replicas.sync(t2, t1);
       replicas.type(t1, 107, replicas.freshWord(2));
       replicas.delete(t1, 2, 104);
-      cluster.run(LONG_ABSENCE_MS);
+      cluster.run(LONG_OFFLINE_MS);
       replicas.type(t1, 0, replicas.freshWord(1));
       replicas.sync(t1, t2);
       replicas.syncAll();

@@ -3,26 +3,26 @@
 import { planned, randomName, type Scenario, type StepOf } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import {
-  raceRestarts,
-  restartAtOnce,
   restartWithOldMessagesInFlight,
+  runRestartRaces,
+  runWithInstantRestarts,
   type Workload,
 } from '../checks/restarts.ts';
-import { SCRIPTED } from '../checks/seeds.ts';
+import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   changeRange,
   elementName,
   elementRange,
-  expectCheapChanges,
+  expectChangeByteBudget,
 } from '../checks/set-workload.ts';
 import { actions, sharedSetChecker } from '../checks/shared-set.ts';
-import { LONG_ABSENCE_MS, reboot } from '../checks/steps.ts';
+import { LONG_OFFLINE_MS, reboot } from '../checks/steps.ts';
 import { sharedSetSwarm } from '../checks/swarms.ts';
 import { TrafficMeter } from '../checks/traffic-meter.ts';
 import type { CrdtContract } from '../checks/types.ts';
 import { NEWCOMER_BYTES_MAX } from '../contract.ts';
 
-const KINDS = ['add', 'add', 'remove'] as const;
+const CHANGE_KINDS = ['add', 'add', 'remove'] as const;
 
 /** Likely sizes of a buffer of recent changes. A replica misses that many, and one more. */
 const BUFFER_SIZES = [8, 10, 16, 20, 32, 50, 64, 100, 128, 200, 256];
@@ -38,12 +38,12 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     run(cluster) {
       changeRange(cluster, 0, 300);
       cluster.run(1500); // Let the messages in flight arrive before measuring.
-      const bytes = expectCheapChanges(cluster, elementRange(cluster, 0, 10));
+      const bytes = expectChangeByteBudget(cluster, elementRange(cluster, 0, 10));
       cluster.reportMetric(`each change cost ${bytes} bytes`);
       // A replica that once needed the whole set must not go on getting it.
       reboot(cluster, cluster.draw.pick(cluster.nodes));
       sharedSetChecker(cluster).expectFullSync();
-      expectCheapChanges(cluster, elementRange(cluster, 10, 50));
+      expectChangeByteBudget(cluster, elementRange(cluster, 10, 50));
     },
   },
   {
@@ -51,7 +51,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     title: 'a change whose messages are lost arrives all the same',
     points: 2,
     nodes: { s: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'who notices that a message was lost, and what is sent then?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
@@ -72,9 +72,9 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       }
       replicas.expectConvergence();
       const { s1, s3 } = cluster.ids;
-      for (const missed of BUFFER_SIZES.flatMap((size) => [size, size + 1])) {
+      for (const missedCount of BUFFER_SIZES.flatMap((size) => [size, size + 1])) {
         cluster.isolate(s3);
-        replicas.churn(s1, missed);
+        replicas.churn(s1, missedCount);
         cluster.heal();
         replicas.expectConvergence();
       }
@@ -85,7 +85,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     title: 'a replica that was away brings back nothing that was removed meanwhile',
     points: 3,
     nodes: { s: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how can the others tell that what it still has is old?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
@@ -102,7 +102,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
         replicas.change(s2, 'remove', ...elements);
         replicas.expectConvergenceAmong([s1, s2]);
       }
-      cluster.run(LONG_ABSENCE_MS + cluster.draw.int(0, 10_000));
+      cluster.run(LONG_OFFLINE_MS + cluster.draw.int(0, 10_000));
       // s3 adds an element again that the others have removed, without knowing of the removal.
       replicas.change(s3, 'add', elementName(cluster, 0), replicas.freshElement());
       replicas.change(s1, 'add', replicas.freshElement());
@@ -168,7 +168,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
           atMs += draw.pick([0, 20, 150, 400]);
           const node = draw.pick(nodes);
           const name = `element${draw.int(1, 5)}`;
-          steps.push({ atMs, do: 'change', node, kind: draw.pick(KINDS), element: name });
+          steps.push({ atMs, do: 'change', node, kind: draw.pick(CHANGE_KINDS), element: name });
         }
         if (draw.chance(0.5)) {
           const node = draw.pick(nodes);
@@ -183,11 +183,11 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     }),
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
-      const last = randomName(cluster, 'last');
+      const finalElement = randomName(cluster, 'last');
       const [node = '', other = ''] = cluster.draw.shuffle(cluster.nodes);
-      replicas.change(node, 'add', last);
+      replicas.change(node, 'add', finalElement);
       replicas.expectConvergence();
-      replicas.change(other, 'remove', last);
+      replicas.change(other, 'remove', finalElement);
       replicas.expectConvergence();
     },
   },
@@ -196,7 +196,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     title: 'a newcomer is a replica like any other, also after those that it met have restarted',
     points: 1,
     nodes: { s: 3, j: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'nobody has a newcomer among its peers: who begins the exchanges with it?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
@@ -232,7 +232,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       for (let i = 0; i < 4; i++) {
         for (const node of cluster.nodes) replicas.change(node, 'add', replicas.freshElement());
         replicas.changeOnEach([cluster.draw.pick(cluster.nodes)]);
-        restartAtOnce(cluster, 200);
+        runWithInstantRestarts(cluster, 200);
       }
       for (const node of cluster.nodes) cluster.disarm(node);
       replicas.expectConvergence();
@@ -249,18 +249,18 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       const replicas = sharedSetChecker(cluster);
       const { s1, s2, s3, s4 } = cluster.ids;
       changeRange(cluster, 0, 12);
-      for (const down of cluster.nodes) {
-        const [witness = '', ...others] = cluster.draw.shuffle(without(cluster.nodes, down));
+      for (const crashedNode of cluster.nodes) {
+        const [relay = '', ...others] = cluster.draw.shuffle(without(cluster.nodes, crashedNode));
         // Only one replica hears of the last changes of the one that goes down.
-        cluster.partition([down, witness], others);
-        replicas.changeOnEach([down]);
-        replicas.expectConvergenceAmong([down, witness]);
-        cluster.crash(down);
+        cluster.partition([crashedNode, relay], others);
+        replicas.changeOnEach([crashedNode]);
+        replicas.expectConvergenceAmong([crashedNode, relay]);
+        cluster.crash(crashedNode);
         cluster.heal();
         replicas.expectConvergence();
         replicas.changeOnEach(others);
         replicas.expectConvergence();
-        cluster.restart(down);
+        cluster.restart(crashedNode);
         replicas.expectConvergence();
       }
       // s2 catches up on very many changes, gets some more, and must pass all of them on.
@@ -306,7 +306,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
         },
         expectConvergence: () => replicas.expectConvergence(),
       };
-      raceRestarts(cluster, workload);
+      runRestartRaces(cluster, workload);
       restartWithOldMessagesInFlight(cluster, workload);
       replicas.expectRecovery();
     },

@@ -3,7 +3,7 @@
 import { planned, randomName, type Scenario } from 'faultlab';
 import { allNameHistories } from '../checks/histories.ts';
 import { randomNameRuns } from '../checks/random-runs.ts';
-import { SCRIPTED } from '../checks/seeds.ts';
+import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { actions, stateChecker } from '../checks/states.ts';
 import { drainDelayedMessages } from '../checks/steps.ts';
 import type { CrdtContract } from '../checks/types.ts';
@@ -14,7 +14,7 @@ export const names: readonly Scenario<CrdtContract>[] = [
     title: 'leaders that hear of each other give each name once',
     points: 1,
     nodes: { l: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which names does a leader know that it has not given out itself?',
     run(cluster) {
       const { l1, l2 } = cluster.ids;

@@ -35,7 +35,7 @@ interface Rpcs {
 type Node = NodeContext<Rpcs, Reports>;
 
 /** Ignores a lost message, which the grader sends again. Any other error is rethrown. */
-const unlessLost = (error: unknown) => {
+const ignoreRpcError = (error: unknown) => {
   if (!(error instanceof RpcError)) throw error;
 };
 
@@ -76,14 +76,14 @@ interface Value {
   merge(state: unknown): void;
 }
 
-const shown = (value: Value) =>
+const readValue = (value: Value) =>
   value.all === undefined ? value.value() : { value: value.value(), all: value.all() };
 
 /** Does what the grader says with values of some types, and carries their states to other nodes. */
 class StateProgram {
   readonly #node: Node;
   readonly #values: Readonly<Partial<Record<TypeName, Value>>>;
-  readonly #known = new Map<TypeName, readonly number[]>();
+  readonly #knownIds = new Map<TypeName, readonly number[]>();
 
   constructor(node: Node, values: Readonly<Partial<Record<TypeName, unknown>>>) {
     this.#node = node;
@@ -96,16 +96,16 @@ class StateProgram {
 
   /** Operation number `id`: `do(7, 'set', 'add', 'mori')`. */
   do(id: number, type: TypeName, method: string, ...args: (string | number)[]): void {
-    const value = this.#of(type);
-    const known = this.#known.get(type) ?? [];
-    this.#known.set(type, [...known, id]);
+    const value = this.#crdtOf(type);
+    const known = this.#knownIds.get(type) ?? [];
+    this.#knownIds.set(type, [...known, id]);
     const operation = (value as unknown as Record<string, (...args: unknown[]) => unknown>)[method];
     const answer = operation?.apply(value, args) ?? null;
-    this.#node.emit('did', { id, type, method, args, answer, known, shows: shown(value) });
+    this.#node.emit('did', { id, type, method, args, answer, known, shows: readValue(value) });
   }
 
   send(type: TypeName, to: NodeId): void {
-    this.#node.call(to, 'state', this.#snapshotOf(type)).catch(unlessLost);
+    this.#node.call(to, 'state', this.#snapshotOf(type)).catch(ignoreRpcError);
   }
 
   /** Returns the snapshot that a real replica would write to its disk. */
@@ -125,18 +125,18 @@ class StateProgram {
   }
 
   #snapshotOf(type: TypeName): Snapshot {
-    return { type, known: this.#known.get(type) ?? [], state: this.#of(type).state() };
+    return { type, known: this.#knownIds.get(type) ?? [], state: this.#crdtOf(type).state() };
   }
 
   #merge({ type, known, state }: Snapshot, from: NodeId): void {
-    const value = this.#of(type);
-    const all = [...new Set([...(this.#known.get(type) ?? []), ...known])];
-    this.#known.set(type, all);
+    const value = this.#crdtOf(type);
+    const mergedIds = [...new Set([...(this.#knownIds.get(type) ?? []), ...known])];
+    this.#knownIds.set(type, mergedIds);
     value.merge(state);
-    this.#node.emit('merged', { from, type, known: all, shows: shown(value) });
+    this.#node.emit('merged', { from, type, known: mergedIds, shows: readValue(value) });
   }
 
-  #of(type: TypeName): Value {
+  #crdtOf(type: TypeName): Value {
     return this.#values[type] as Value;
   }
 }
@@ -154,8 +154,8 @@ class Replica extends StateProgram {
 
 class Leader extends StateProgram {
   constructor(node: Node) {
-    const lost = (name: string, account: string) => node.emit('lost', { name, account });
-    super(node, { names: new Names(node.id, lost) });
+    const onNameLost = (name: string, account: string) => node.emit('lost', { name, account });
+    super(node, { names: new Names(node.id, onNameLost) });
   }
 }
 
@@ -194,21 +194,21 @@ class TextProgram {
   }
 
   insert(id: number, at: number, text: string): void {
-    this.#edited({ id, at, text }, this.#text.insert(at, text));
+    this.#recordEdit({ id, at, text }, this.#text.insert(at, text));
   }
 
   delete(id: number, at: number, count: number): void {
-    this.#edited({ id, at, count }, this.#text.delete(at, count));
+    this.#recordEdit({ id, at, count }, this.#text.delete(at, count));
   }
 
-  #edited(edit: Omit<Reports['edits'], 'operation' | 'shows'>, operation: unknown): void {
+  #recordEdit(edit: Omit<Reports['edits'], 'operation' | 'shows'>, operation: unknown): void {
     this.#node.emit('edits', { ...edit, operation, shows: this.#text.value() });
     // The class may keep an operation and change it later, so it never shares one with `#edits`.
     this.#edits.push({ id: edit.id, operation: copyOf(operation) ?? null });
   }
 
   send(to: NodeId): void {
-    this.#node.call(to, 'edits', { edits: this.#edits }).catch(unlessLost);
+    this.#node.call(to, 'edits', { edits: this.#edits }).catch(ignoreRpcError);
   }
 
   save(): readonly Edit[] {

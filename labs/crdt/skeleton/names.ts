@@ -8,11 +8,11 @@ interface State {
 
 export default class Names implements NamesLike<State> {
   readonly #owners = new Map<string, string>();
-  readonly #lost: OnNameLost;
+  readonly #onNameLost: OnNameLost;
 
-  constructor(leader: string, lost: OnNameLost) {
+  constructor(leader: string, onNameLost: OnNameLost) {
     void leader;
-    this.#lost = lost;
+    this.#onNameLost = onNameLost;
   }
 
   /** @see NamesLike.claim */
@@ -35,6 +35,6 @@ export default class Names implements NamesLike<State> {
   /** @see Mergeable.merge */
   merge(state: State): void {
     // TODO(E): one name, two owners. Who keeps it, and who tells the other one?
-    void [state, this.#lost];
+    void [state, this.#onNameLost];
   }
 }

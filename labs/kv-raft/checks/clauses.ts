@@ -2,7 +2,7 @@
 import type { SimulatedClause } from 'faultlab';
 import { SNAPSHOT_EVERY } from '../contract.ts';
 import { DISK_BYTES_MAX, MEDIAN_LATENCY_MS, REQUESTS_PER_SECOND_MAX } from './costs.ts';
-import { finish } from './final-checks.ts';
+import { runFinalChecks } from './final-checks.ts';
 import { expectMajorityAnswers, expectMinoritySilent } from './persistent-faults.ts';
 import { stopTraffic } from './traffic.ts';
 import type { KvRaftContract } from './types.ts';
@@ -16,10 +16,10 @@ export const clauses: readonly SimulatedClause<KvRaftContract>[] = [
     id: 'linearizability',
     text: 'Histories of gets, puts, appends and compare-and-sets are **linearizable**. So an operation takes effect **once**, whatever was lost or repeated on the way.',
     rules: ['linearizability', 'one-client'],
-    // `finish` also checks convergence and durability, which need the values of its last reads.
+    // This also checks convergence and durability, which need the values of the final reads.
     afterRecovery(cluster) {
       stopTraffic(cluster);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {

@@ -11,7 +11,11 @@ export const DISK_BYTES_MAX = 40_000;
 const TIMED_OPERATIONS = 31;
 
 /** Checks the median latency of `operate`. How soon `readIndex` resolves is up to Raft. */
-export function expectFast(cluster: Cluster<KvRaftContract>, kind: string, operate: () => void) {
+export function expectMedianLatency(
+  cluster: Cluster<KvRaftContract>,
+  kind: string,
+  operate: () => void,
+) {
   const readIndexMs = () =>
     cluster.nodes.reduce((sum, node) => sum + (cluster.invoke(node, 'readIndexMs') ?? 0), 0);
   const latenciesMs = Array.from({ length: TIMED_OPERATIONS }, () => {
@@ -32,11 +36,14 @@ export function expectFast(cluster: Cluster<KvRaftContract>, kind: string, opera
 /** Checks the number of requests for the operations that `operate` begins. */
 export function expectOneRequestEach(cluster: Cluster<KvRaftContract>, operate: () => void): void {
   const workload = kvWorkload(cluster);
-  const [requests, answered] = [cluster.count('requests', 'request'), workload.completedCount];
+  const [requestsBefore, completedBefore] = [
+    cluster.count('requests', 'request'),
+    workload.completedCount,
+  ];
   operate();
   workload.settle();
-  const operations = workload.completedCount - answered;
-  const requestsPerOperation = (cluster.count('requests', 'request') - requests) / operations;
+  const operations = workload.completedCount - completedBefore;
+  const requestsPerOperation = (cluster.count('requests', 'request') - requestsBefore) / operations;
   cluster.expect(requestsPerOperation <= 1.2, {
     kind: 'contract',
     ruleId: 'leader-forgotten',

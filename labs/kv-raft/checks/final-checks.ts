@@ -9,7 +9,7 @@ const CONVERGE_WITHIN_MS = 3000;
 /** How long the grader waits to confirm that an isolated leader does not answer a put. */
 const ISOLATION_MS = 100;
 
-type Values = ReadonlyMap<string, string>;
+type ValuesByKey = ReadonlyMap<string, string>;
 
 /** The clients that are running. A shrunk run omits some. */
 const runningClients = (cluster: Cluster<KvRaftContract>) =>
@@ -20,24 +20,25 @@ const runningClients = (cluster: Cluster<KvRaftContract>) =>
  * including a final get of each key. The last client does these reads, because it has done little
  * else and cannot answer from a cache.
  */
-export function finish(cluster: Cluster<KvRaftContract>): void {
+export function runFinalChecks(cluster: Cluster<KvRaftContract>): void {
   const workload = kvWorkload(cluster);
   workload.settle();
   const keys = workload.usedKeys;
   const reader = runningClients(cluster).at(-1) as NodeId;
-  const read = (): Values => new Map(keys.map((key) => [key, workload.getAndWait(reader, key)]));
+  const readAllKeys = (): ValuesByKey =>
+    new Map(keys.map((key) => [key, workload.getAndWait(reader, key)]));
   // Take the server that answers as the leader, whatever `inspect()` reports.
   let leader: NodeId | undefined;
   cluster.filter((message) => {
     if (message.kind === 'reply' && message.to === reader) leader = message.from;
     return undefined;
   });
-  const finalValues = read();
+  const finalValues = readAllKeys();
   cluster.filter(undefined);
   expectConverged(cluster);
   workload.expectLinearizable();
   expectDumpMatches(cluster, finalValues);
-  expectDurable(cluster, leader ?? workload.awaitLeader(), finalValues, read);
+  expectDurable(cluster, leader ?? workload.awaitLeader(), finalValues, readAllKeys);
 }
 
 export function expectConverged(cluster: Cluster<KvRaftContract>): void {
@@ -53,7 +54,7 @@ export function expectConverged(cluster: Cluster<KvRaftContract>): void {
 }
 
 /** Checks that `dump()` agrees with what clients read. */
-function expectDumpMatches(cluster: Cluster<KvRaftContract>, finalValues: Values): void {
+function expectDumpMatches(cluster: Cluster<KvRaftContract>, finalValues: ValuesByKey): void {
   const [node = ''] = cluster.nodes;
   const dump = cluster.invoke(node, 'dump') ?? {};
   for (const [key, value] of finalValues)
@@ -76,8 +77,8 @@ function expectDumpMatches(cluster: Cluster<KvRaftContract>, finalValues: Values
 function expectDurable(
   cluster: Cluster<KvRaftContract>,
   leader: NodeId,
-  finalValues: Values,
-  read: () => Values,
+  finalValues: ValuesByKey,
+  readAllKeys: () => ValuesByKey,
 ): void {
   const workload = kvWorkload(cluster);
   const [writer = ''] = runningClients(cluster);
@@ -85,14 +86,14 @@ function expectDurable(
   cluster.partition([leader, writer], others);
   const [key] = workload.keys;
   const value = workload.newValue();
-  const applied = workload.highestApplied;
+  const appliedBefore = workload.highestApplied;
   workload.put(writer, key, value);
   cluster.run(ISOLATION_MS);
   cluster.expect(workload.isBusy(writer), {
     kind: 'safety',
     ruleId: 'minority-answered',
     rule: 'Without a majority nothing is committed, so nothing is answered (Raft §8)',
-    evidence: `${leader} reaches no other server, and ${writer} was told that its put of ${key} is done; meanwhile Raft has applied up to index ${workload.highestApplied}, from ${applied}`,
+    evidence: `${leader} reaches no other server, and ${writer} was told that its put of ${key} is done; meanwhile Raft has applied up to index ${workload.highestApplied}, from ${appliedBefore}`,
     lookAt:
       'on how many disks was the entry when Raft applied it? (--with-reference raft tests on the reference solution)',
   });
@@ -101,7 +102,7 @@ function expectDurable(
   cluster.note(`the power fails, and ${leader}, which led, stays down`);
   workload.settle();
   const expected = new Map(finalValues).set(key, value);
-  for (const [name, actual] of read())
+  for (const [name, actual] of readAllKeys())
     cluster.expect(expected.get(name) === actual, {
       kind: 'safety',
       ruleId: 'not-kept',

@@ -18,21 +18,24 @@ function sameStatePerIndex(): Invariant<KvRaftContract> {
       if (name !== 'applied' && name !== 'restored') return;
 
       const { index, keys, digest } = report;
-      const earlier = firstReports.get(index);
-      if (earlier === undefined) {
+      const firstReport = firstReports.get(index);
+      if (firstReport === undefined) {
         firstReports.set(index, { ...report, node, atMs: context.nowMs });
         return;
       }
-      if (earlier.digest === digest) return;
+      if (firstReport.digest === digest) return;
       const isRestored = name === 'restored';
-      const when = isRestored ? `with the snapshot of index ${index}` : `after index ${index}`;
-      const ownKeys = keys === earlier.keys ? 'other keys or values' : formatKeyCount(keys);
-      const earlierKeys = keys === earlier.keys ? 'did' : `held ${formatKeyCount(earlier.keys)}`;
+      const positionText = isRestored
+        ? `with the snapshot of index ${index}`
+        : `after index ${index}`;
+      const actualText = keys === firstReport.keys ? 'other keys or values' : formatKeyCount(keys);
+      const expectedText =
+        keys === firstReport.keys ? 'did' : `held ${formatKeyCount(firstReport.keys)}`;
       context.fail({
         kind: 'safety',
         ruleId: 'one-state',
         rule: 'State machines that have applied the same log hold the same keys (Raft §2)',
-        evidence: `${when}, ${node} holds ${ownKeys} at ${formatSeconds(context.nowMs)}${keys === earlier.keys ? ' than' : ';'} ${earlier.node} ${earlierKeys} at ${formatSeconds(earlier.atMs)}`,
+        evidence: `${positionText}, ${node} holds ${actualText} at ${formatSeconds(context.nowMs)}${keys === firstReport.keys ? ' than' : ';'} ${firstReport.node} ${expectedText} at ${formatSeconds(firstReport.atMs)}`,
         lookAt: isRestored
           ? 'what does the text of the snapshot hold, and what does restore make of it?'
           : 'what does apply use that is not in the log, and what changes the keys before it is called or after it has returned?',

@@ -16,11 +16,11 @@ const isMajority = (cluster: Cluster, servers: readonly NodeId[]) =>
 /** The running servers that a message from or to `client` can get to, directly or through others. */
 function serversLinkedTo(cluster: Cluster, { running, reaches }: Connectivity, client: NodeId) {
   const servers = without(running, ...cluster.clients);
-  const linked = new Set([client]);
-  for (const node of linked)
+  const reachableNodes = new Set([client]);
+  for (const node of reachableNodes)
     for (const server of servers)
-      if (reaches(node, server) || reaches(server, node)) linked.add(server);
-  return without([...linked], client);
+      if (reaches(node, server) || reaches(server, node)) reachableNodes.add(server);
+  return without([...reachableNodes], client);
 }
 
 export function expectMinoritySilent(
@@ -29,18 +29,18 @@ export function expectMinoritySilent(
 ): void {
   stopTraffic(cluster);
   const workload = kvWorkload(cluster);
-  const stranded = cluster.clients
+  const minorityCalls = cluster.clients
     .filter((client) => connectivity.running.includes(client) && !workload.isBusy(client))
     .map((client) => ({ client, servers: serversLinkedTo(cluster, connectivity, client) }))
     .filter(({ servers }) => !isMajority(cluster, servers))
-    .map((each) => ({
-      ...each,
+    .map((call) => ({
+      ...call,
       operation: operationOf(cluster, cluster.draw.pick(KINDS), workload.keys[0]),
     }));
-  if (stranded.length === 0) return;
-  for (const { client, operation } of stranded) workload.invoke(client, operation);
+  if (minorityCalls.length === 0) return;
+  for (const { client, operation } of minorityCalls) workload.invoke(client, operation);
   cluster.run(SILENCE_MS);
-  for (const { client, servers, operation } of stranded)
+  for (const { client, servers, operation } of minorityCalls)
     expectUnanswered(cluster, client, operation, servers);
 }
 
@@ -70,16 +70,16 @@ export function expectMajorityAnswers(
 ): void {
   stopTraffic(cluster);
   const workload = kvWorkload(cluster);
-  const served = cluster.clients.filter((client) => {
+  const majorityClients = cluster.clients.filter((client) => {
     const servers = serversLinkedTo(cluster, connectivity, client);
     const areAllConnected = [client, ...servers].every((a) =>
       without(servers, a).every((b) => connectivity.areConnected(a, b)),
     );
     return isMajority(cluster, servers) && areAllConnected;
   });
-  const client = served.at(-1);
+  const client = majorityClients.at(-1);
   if (client === undefined) return;
-  workload.settleClients(served);
+  workload.settleClients(majorityClients);
   for (const kind of cluster.draw.shuffle(KINDS))
     workload.callAndWait(client, operationOf(cluster, kind, workload.keys[0]));
 }

@@ -3,18 +3,18 @@ import type { Steering, SteeringOperation } from 'faultlab';
 import { raftGoals } from '../../kit/raft-goals.ts';
 import type { KvInput, SwarmKind } from './envelope.ts';
 
-const single = (kind: SwarmKind): SteeringOperation => ({
-  of: ['c'],
+const singleOperation = (kind: SwarmKind): SteeringOperation => ({
+  nodeKinds: ['c'],
   input: { kinds: [kind], count: 1, keyCount: 1 } satisfies KvInput,
 });
 
 export const steering: Steering = {
   clocks: 'independent',
   operations: {
-    get: single('get'),
-    put: single('put'),
-    append: single('append'),
-    cas: single('cas'),
+    get: singleOperation('get'),
+    put: singleOperation('put'),
+    append: singleOperation('append'),
+    cas: singleOperation('cas'),
   },
   goals: raftGoals(['n']),
 };

@@ -5,7 +5,7 @@ import { cutBetween, dropFirst, healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import type { Operation, Reply, RequestArgs } from '../contract.ts';
 import { SLOWEST_CLOCK_RATE } from './envelope.ts';
-import { finish } from './final-checks.ts';
+import { runFinalChecks } from './final-checks.ts';
 import type { KvRaftContract } from './types.ts';
 import { ANSWER_WITHIN_MS, kvWorkload } from './workload.ts';
 
@@ -45,19 +45,19 @@ export function delayNextRequest(cluster: Cluster<KvRaftContract>, kind: Operati
   });
 }
 
-/** Has each follower get one late copy, at `arrivalMs`, of the request that `client` makes in `call`. */
-export function sendLateCopies(
+/** Duplicates the request that `client` makes in `call` to each follower, due at `arrivalMs`. */
+export function sendLateDuplicates(
   cluster: Cluster<KvRaftContract>,
   { client, leader, arrivalMs }: { client: NodeId; leader: NodeId; arrivalMs: number },
   call: () => void,
 ): void {
-  const remaining = new Set(without(cluster.nodes, leader));
-  const giveUpMs = cluster.nowMs + 2500;
+  const followersToReach = new Set(without(cluster.nodes, leader));
+  const dropUntilMs = cluster.nowMs + 2500;
   cluster.filter((message) => {
-    if (message.from !== client || remaining.size === 0) return undefined;
-    if (remaining.delete(message.to)) return { duplicateAfterMs: arrivalMs - cluster.nowMs };
+    if (message.from !== client || followersToReach.size === 0) return undefined;
+    if (followersToReach.delete(message.to)) return { duplicateAfterMs: arrivalMs - cluster.nowMs };
     // The client asks the followers only if the leader is silent.
-    return cluster.nowMs < giveUpMs ? 'drop' : undefined;
+    return cluster.nowMs < dropUntilMs ? 'drop' : undefined;
   });
   call();
   cluster.filter(undefined);
@@ -154,11 +154,11 @@ export function transferLeadership(
 /** Ends a random plan: heals all faults and runs the final checks. */
 export function healAndFinish(cluster: Cluster<KvRaftContract>): void {
   healAll(cluster);
-  finish(cluster);
+  runFinalChecks(cluster);
 }
 
 /** Reads a key, so that the history shows what became of it, and runs the final checks. */
 export function readAndFinish(cluster: Cluster<KvRaftContract>, client: NodeId, key: string): void {
   kvWorkload(cluster).get(client, key);
-  finish(cluster);
+  runFinalChecks(cluster);
 }

@@ -11,7 +11,7 @@ function leaders(cluster: Cluster<KvRaftContract>) {
   return leader === undefined ? [] : [leader];
 }
 
-export const swarmOver = (envelope: Envelope<KvInput>) =>
+export const createSwarm = (envelope: Envelope<KvInput>) =>
   swarm<KvRaftContract, KvInput>({
     envelope,
     clauses,
@@ -24,4 +24,4 @@ export const swarmOver = (envelope: Envelope<KvInput>) =>
 
 /** The swarm with short faults, and these inputs in place of the envelope's. */
 export const shortFaultSwarm = (inputs: Partial<Envelope<KvInput>['inputs']> = {}) =>
-  swarmOver({ ...shortFaultEnvelope, inputs: { ...shortFaultEnvelope.inputs, ...inputs } });
+  createSwarm({ ...shortFaultEnvelope, inputs: { ...shortFaultEnvelope.inputs, ...inputs } });

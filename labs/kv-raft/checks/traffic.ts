@@ -5,7 +5,7 @@ import type { KvInput, SwarmKind } from './envelope.ts';
 import type { KvRaftContract } from './types.ts';
 import { kvWorkload } from './workload.ts';
 
-const STALLS_MS = [50, 400, 1000];
+const STALL_DURATIONS_MS = [50, 400, 1000];
 
 const trafficOf = (cluster: Cluster<KvRaftContract>) =>
   cluster.state('traffic', () => ({ isStopped: false, clientsInSeries: new Set<NodeId>() }));
@@ -26,8 +26,13 @@ export function operationOf(
       return { kind: 'cas', key, from: workload.newValue(), to: workload.newValue() };
     case 'cas': {
       const leader = workload.leader();
-      const held = leader && cluster.invoke(leader, 'dump')?.[key];
-      return { kind, key, from: typeof held === 'string' ? held : '', to: workload.newValue() };
+      const current = leader && cluster.invoke(leader, 'dump')?.[key];
+      return {
+        kind,
+        key,
+        from: typeof current === 'string' ? current : '',
+        to: workload.newValue(),
+      };
     }
     default:
       return { kind, key, value: workload.newValue() };
@@ -60,7 +65,7 @@ export function beginSeries(
 function stallBriefly(cluster: Cluster<KvRaftContract>, draw: Draw): NodeId {
   const server = draw.pick(cluster.nodes);
   cluster.invoke(server, 'stall');
-  cluster.after(draw.pick(STALLS_MS), () => cluster.invoke(server, 'unstall'));
+  cluster.after(draw.pick(STALL_DURATIONS_MS), () => cluster.invoke(server, 'unstall'));
   return server;
 }
 

@@ -86,19 +86,19 @@ export class KvWorkload {
     return `${++this.#lastValue}.`;
   }
 
-  get(client: NodeId, key: string, then?: (result: Result) => void): void {
-    this.invoke(client, { kind: 'get', key }, then);
+  get(client: NodeId, key: string, onComplete?: (result: Result) => void): void {
+    this.invoke(client, { kind: 'get', key }, onComplete);
   }
 
-  put(client: NodeId, key: string, value = this.newValue(), then?: () => void): void {
-    this.invoke(client, { kind: 'put', key, value }, then);
+  put(client: NodeId, key: string, value = this.newValue(), onComplete?: () => void): void {
+    this.invoke(client, { kind: 'put', key, value }, onComplete);
   }
 
-  append(client: NodeId, key: string, value = this.newValue(), then?: () => void): void {
-    this.invoke(client, { kind: 'append', key, value }, then);
+  append(client: NodeId, key: string, value = this.newValue(), onComplete?: () => void): void {
+    this.invoke(client, { kind: 'append', key, value }, onComplete);
   }
 
-  invoke(client: NodeId, input: Operation, then?: (result: Result) => void): void {
+  invoke(client: NodeId, input: Operation, onComplete?: (result: Result) => void): void {
     const call: PendingCall = {
       client,
       input,
@@ -107,14 +107,14 @@ export class KvWorkload {
     };
     this.#history.invoke(call);
     // The method is chosen at run time, and its result is validated below.
-    const untyped: Cluster = this.#cluster;
-    untyped.request(client, input.kind, argsOf(input), (outcome) => {
-      const what = `${client}: ${describeOperation(input)}`;
-      const value = expectResolved(this.#cluster, outcome, what);
-      const result = resultOf(this.#cluster, input.kind, value, what);
+    const untypedCluster: Cluster = this.#cluster;
+    untypedCluster.request(client, input.kind, argsOf(input), (outcome) => {
+      const description = `${client}: ${describeOperation(input)}`;
+      const value = expectResolved(this.#cluster, outcome, description);
+      const result = resultOf(this.#cluster, input.kind, value, description);
       if (hasWritten(input.kind, result)) this.#expectLogged(call);
       this.#history.complete(call, result);
-      if (then) this.#cluster.after(0, () => then(result));
+      if (onComplete) this.#cluster.after(0, () => onComplete(result));
     });
   }
 
@@ -131,7 +131,7 @@ export class KvWorkload {
 
   /** Invokes one operation and waits for its result, while other clients keep running. */
   callAndWait(client: NodeId, input: Operation, withinMs = ANSWER_WITHIN_MS): Result {
-    const start = (then: (result: Result) => void) => this.invoke(client, input, then);
+    const start = (onComplete: (result: Result) => void) => this.invoke(client, input, onComplete);
     return awaitResult(this.#cluster, withinMs, start) ?? this.#failUnanswered([client], withinMs);
   }
 
@@ -173,7 +173,7 @@ export class KvWorkload {
   #failUnanswered(clients: readonly NodeId[], withinMs: number): never {
     const pending = this.#pendingOf(clients);
     const [first] = pending;
-    const what = first
+    const description = first
       ? `${first.client}: ${describeOperation(first.input)}, since ${formatSeconds(first.callAt)}`
       : '';
     const stage =
@@ -184,7 +184,7 @@ export class KvWorkload {
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every operation ends while a majority of the servers can be reached (contract, Kv)',
-      evidence: `${pending.length} open for ${withinMs} ms, the first is ${what}: ${stage}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client) : ''}`,
+      evidence: `${pending.length} open for ${withinMs} ms, the first is ${description}: ${stage}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client) : ''}`,
       lookAt: this.#explainUnanswered(first),
     });
   }

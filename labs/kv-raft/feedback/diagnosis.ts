@@ -5,26 +5,32 @@
 import type { Diagnosis, FailedRun } from 'faultlab';
 import { type Exchange, mentions } from '../../kit/exchanges.ts';
 import { firstWrongStep } from '../../kit/store-causes.ts';
-import { diagnoseAnomaly, diagnoseStore, suspectsOf } from '../../kit/store-diagnosis.ts';
+import { diagnoseAnomaly, diagnoseStore, suspectCallsOf } from '../../kit/store-diagnosis.ts';
 import { isOk, requestIn, tryParseJson } from '../../kit/store-requests.ts';
 import { type ClientCall, StoreTrace } from '../../kit/store-trace.ts';
 
 /** The rules that a client sees broken, perhaps long after the step that was wrong. */
-const SYMPTOMS = ['linearizability', 'one-client', 'not-kept', 'not-logged', 'minority-answered'];
+const SYMPTOM_RULE_IDS = [
+  'linearizability',
+  'one-client',
+  'not-kept',
+  'not-logged',
+  'minority-answered',
+];
 
-const NO_WRONG_STEP =
+const FALLBACK_HINT =
   'no single step of this run is plainly wrong: which server gave the answer in the evidence, and from which entries does it follow?';
 
 export function diagnose(run: FailedRun): Diagnosis | undefined {
   const store = storeTraceOf(run);
   const { ruleId } = run.finding;
   const diagnosis = diagnoseStore(run, store);
-  if (!SYMPTOMS.includes(ruleId)) return diagnosis;
+  if (!SYMPTOM_RULE_IDS.includes(ruleId)) return diagnosis;
   const suspects = suspectsOfSymptom(run, store);
   const step = firstWrongStep(store, store.calls) ?? firstWrongRead(run, store, suspects);
   if (step === undefined)
     return diagnosis && ruleId === 'linearizability'
-      ? { ...diagnosis, lookAt: NO_WRONG_STEP }
+      ? { ...diagnosis, lookAt: FALLBACK_HINT }
       : diagnosis;
   const { call, lookAt } = step;
   if (diagnosis !== undefined && suspects.includes(call)) return { ...diagnosis, lookAt };
@@ -34,7 +40,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
 
 /** The operations that the evidence is about. */
 function suspectsOfSymptom(run: FailedRun, store: StoreTrace): ClientCall[] {
-  if (run.finding.ruleId === 'linearizability') return suspectsOf(run, store);
+  if (run.finding.ruleId === 'linearizability') return suspectCallsOf(run, store);
   if (run.finding.ruleId === 'not-kept')
     return store.calls.slice(store.calls.findLastIndex(({ method }) => method !== 'get'));
   return store.calls.filter(({ client }) => run.about.nodes.includes(client)).slice(-1);
@@ -51,30 +57,30 @@ export const storeTraceOf = (run: Pick<FailedRun, 'trace'>) =>
   new StoreTrace(run, { decode: decodeCommand });
 
 /** Maps a command in a custom format to the last request whose fields it contains. */
-function decodeCommand(text: string, arrived: readonly Exchange[]): unknown {
+function decodeCommand(text: string, deliveredRequests: readonly Exchange[]): unknown {
   const parsed = tryParseJson(text);
   if (parsed === null || requestIn(parsed) !== undefined) return parsed;
   const isInCommand = ({ args }: Exchange) => {
     const request = requestIn(args);
     if (request === undefined || !text.includes(request.client)) return false;
     const { kind: _, ...fields } = request.operation;
-    const words = [request.client, request.seq, ...Object.values(fields)];
-    return words.every((word) => mentions(parsed, JSON.stringify(String(word)).slice(1, -1)));
+    const tokens = [request.client, request.seq, ...Object.values(fields)];
+    return tokens.every((token) => mentions(parsed, JSON.stringify(String(token)).slice(1, -1)));
   };
-  return arrived.findLast(isInCommand)?.args ?? parsed;
+  return deliveredRequests.findLast(isInCommand)?.args ?? parsed;
 }
 
 /** Names the condition of a read (thesis §6.4) that did not hold when this get was answered. */
 function explainRead({ trace }: FailedRun, store: StoreTrace, call: ClientCall) {
-  const answered = store.requestsOf(call).findLast(isOk);
-  if (call.method !== 'get' || answered?.reply === undefined) return undefined;
-  const { to: server, arrivedMs = answered.atMs, reply } = answered;
+  const okExchange = store.requestsOf(call).findLast(isOk);
+  if (call.method !== 'get' || okExchange?.reply === undefined) return undefined;
+  const { to: server, arrivedMs = okExchange.atMs, reply } = okExchange;
   const servers = new Set(trace.flatMap(({ node }) => (node?.startsWith('n') ? node : [])));
   const responders = store.heartbeatResponders(server, arrivedMs, reply.atMs);
   if (2 * (responders.length + 1) <= servers.size)
     return `${server} answered this get though no majority had confirmed its lead since the get came: did it trust its role, a clock or an earlier confirmation?`;
-  const needed = store.entries.findLast(({ atMs }) => atMs <= call.atMs)?.index ?? 0;
-  return store.appliedIndexAt(server, reply.atMs) < needed
-    ? `${server} answered this get before it had applied entry ${needed}: what ends the wait of a get, and when is the value looked up?`
+  const requiredIndex = store.entries.findLast(({ atMs }) => atMs <= call.atMs)?.index ?? 0;
+  return store.appliedIndexAt(server, reply.atMs) < requiredIndex
+    ? `${server} answered this get before it had applied entry ${requiredIndex}: what ends the wait of a get, and when is the value looked up?`
     : undefined;
 }

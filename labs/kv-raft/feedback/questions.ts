@@ -9,7 +9,7 @@ import {
   growsUpTo,
   type Measurement,
   type NodeId,
-  predict,
+  predictMetric,
   question,
   type RunEvent,
   type RunRecord,
@@ -27,25 +27,26 @@ const isReturnOf = (method: Operation['kind']) => (event: RunEvent, run: RunReco
 const isAppend = isReturnOf('append');
 const isGet = isReturnOf('get');
 
-/** The successful replies that were sent for the operation that `answer` completes. */
-function successReplies(run: RunRecord, answer: RunEvent): RunEvent[] {
-  const call = callOf(run, answer)?.number ?? 0;
+/** The successful replies that were sent for the operation that `returnEvent` completes. */
+function successReplies(run: RunRecord, returnEvent: RunEvent): RunEvent[] {
+  const call = callOf(run, returnEvent)?.number ?? 0;
   return run.all('send').filter(({ number, details: { wire } }) => {
-    const isReply = wire?.kind === 'reply' && wire.method === 'request' && wire.to === answer.node;
-    return isReply && (wire.body as Reply).ok && number > call && number < answer.number;
+    const isReply =
+      wire?.kind === 'reply' && wire.method === 'request' && wire.to === returnEvent.node;
+    return isReply && (wire.body as Reply).ok && number > call && number < returnEvent.number;
   });
 }
 
 /** Asks for the final value of a key if the client has to retry an append that took effect. */
-const exactlyOnce = question('once', async (run) => {
+const exactlyOnceQuestion = question('once', async (run) => {
   const appends = run.all('return').filter((event) => isAppend(event, run));
   for (const append of appends) {
     const call = callOf(run, append);
     const [key = '', value = ''] = (call?.details.called?.args ?? []) as string[];
-    const [reply, ...more] = successReplies(run, append);
+    const [reply, ...laterReplies] = successReplies(run, append);
     const isGetOfKey = (event: RunEvent) =>
       callOf(run, event)?.details.called?.args[0] === key && isGet(event, run);
-    if (call === undefined || reply === undefined || more.length > 0) continue;
+    if (call === undefined || reply === undefined || laterReplies.length > 0) continue;
     const rerun = await run.rerun({ drop: [reply.details.message ?? 0] });
     const isGetOfKeyInRerun = (event: RunEvent) =>
       callOf(rerun, event)?.details.called?.args[0] === key && isGet(event, rerun);
@@ -88,29 +89,29 @@ interface AppendEntriesArgs {
 
 /** Which entries a node sends, as index → term, with the first message that carries each. */
 function entriesOf(run: RunRecord, node: NodeId): Map<number, { term: number; event: RunEvent }> {
-  const sent = new Map<number, { term: number; event: RunEvent }>();
+  const sentEntries = new Map<number, { term: number; event: RunEvent }>();
   for (const event of run.all('send', node)) {
     const { wire } = event.details;
     if (wire?.kind !== 'request' || wire.method !== 'appendEntries') continue;
     const { prevLogIndex, entries } = wire.body as AppendEntriesArgs;
     entries.forEach(({ term }, i) => {
       const index = prevLogIndex + 1 + i;
-      if (sent.get(index)?.term !== term) sent.set(index, { term, event });
+      if (sentEntries.get(index)?.term !== term) sentEntries.set(index, { term, event });
     });
   }
-  return sent;
+  return sentEntries;
 }
 
 /** Asks what a deposed leader may answer when another leader has overwritten its entry. */
-const deposed = question('deposed', (run) => {
+const deposedLeaderQuestion = question('deposed', (run) => {
   for (const oldLeader of run.nodes) {
     for (const newLeader of run.nodes.filter((node) => node !== oldLeader)) {
       const [oldEntries, newEntries] = [entriesOf(run, oldLeader), entriesOf(run, newLeader)];
-      const overwritten = [...oldEntries].find(
+      const overwrittenEntry = [...oldEntries].find(
         ([index, { term }]) => (newEntries.get(index)?.term ?? 0) > term,
       );
-      if (overwritten === undefined) continue;
-      const [index, { term, event }] = overwritten;
+      if (overwrittenEntry === undefined) continue;
+      const [index, { term, event }] = overwrittenEntry;
       const newTerm = newEntries.get(index)?.term ?? 0;
       const request = run.all('deliver', oldLeader).findLast(({ number, details: { wire } }) => {
         return wire?.method === 'request' && wire.kind === 'request' && number <= event.number;
@@ -118,7 +119,7 @@ const deposed = question('deposed', (run) => {
       const { wire } = request?.details ?? {};
       if (request === undefined || wire === undefined) continue;
       const { client, operation } = wire.body as RequestArgs;
-      const what = `the ${operation.kind} of ${client}`;
+      const operationText = `the ${operation.kind} of ${client}`;
       return {
         text: `${citeEvent(request)}: ${oldLeader}, leader of term ${term}, puts it at index ${index}, and no other node gets it. Later ${oldLeader} applies index ${index}. What may it then tell ${client}?`,
         fact: `Index ${index} holds an entry of term ${newTerm}, made by ${newLeader}. The index alone does not tell whose entry it is: index and term together do.`,
@@ -126,9 +127,9 @@ const deposed = question('deposed', (run) => {
         answer: {
           choice: `not that it is done: what it applies at index ${index} is an entry of term ${newTerm}, made by ${newLeader}`,
           wrong: [
-            `that it is done: the entry at index ${index} is committed, and that is where it put ${what}`,
-            `that it is done: ${newLeader} has taken over ${what} into term ${newTerm}`,
-            `nothing, ever: whether ${what} is done can no longer be known`,
+            `that it is done: the entry at index ${index} is committed, and that is where it put ${operationText}`,
+            `that it is done: ${newLeader} has taken over ${operationText} into term ${newTerm}`,
+            `nothing, ever: whether ${operationText} is done can no longer be known`,
           ],
         },
       };
@@ -138,11 +139,13 @@ const deposed = question('deposed', (run) => {
 });
 
 /** The latency of each append. */
-function appends(run: RunRecord): Measurement[] {
-  return run.all('return').flatMap((answer) => {
-    const call = callOf(run, answer);
-    const isAppendReturn = call !== undefined && isAppend(answer, run);
-    return isAppendReturn ? [{ value: answer.atMs - call.atMs, about: [call, answer] }] : [];
+function appendLatencies(run: RunRecord): Measurement[] {
+  return run.all('return').flatMap((returnEvent) => {
+    const call = callOf(run, returnEvent);
+    const isAppendReturn = call !== undefined && isAppend(returnEvent, run);
+    return isAppendReturn
+      ? [{ value: returnEvent.atMs - call.atMs, about: [call, returnEvent] }]
+      : [];
   });
 }
 
@@ -153,22 +156,23 @@ export const explain: readonly Explain[] = [
   },
   {
     scenario: 'B4',
-    questions: [deposed, exactlyOnce, whatHappenedBefore({ pick: isAppend })],
+    questions: [deposedLeaderQuestion, exactlyOnceQuestion, whatHappenedBefore({ pick: isAppend })],
   },
   {
     scenario: 'D2',
     questions: [
       whatIfLost({ pick: isGet }),
-      predict({
+      predictMetric({
         id: 'latency',
-        of: appends,
-        holds: growsUpTo(3),
-        is: (ms, [call]) => `${call ? citeEvent(call) : ''}; it is answered after ${ms} ms.`,
+        measure: appendLatencies,
+        isExpectedChange: growsUpTo(3),
+        describeBaseline: (ms, [call]) =>
+          `${call ? citeEvent(call) : ''}; it is answered after ${ms} ms.`,
         change: { latencyFactor: 3 },
-        asks: 'How many would it be if every message took three times as long?',
+        prompt: 'How many would it be if every message took three times as long?',
         unit: 'ms',
-        within: 0.2,
-        because:
+        relativeTolerance: 0.2,
+        explanation:
           'To the leader, to a follower and back, to the client: all of these take three times as long. What the disks take stays as it is.',
       }),
     ],

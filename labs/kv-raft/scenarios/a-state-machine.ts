@@ -4,8 +4,8 @@ import { type Cluster, type NodeId, planned, type Scenario, sortNodes } from 'fa
 import { expectSequentialResult } from '../../kit/clients.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { expectFast, expectNoFlood, expectOneRequestEach } from '../checks/costs.ts';
-import { finish } from '../checks/final-checks.ts';
+import { expectMedianLatency, expectNoFlood, expectOneRequestEach } from '../checks/costs.ts';
+import { runFinalChecks } from '../checks/final-checks.ts';
 import { drawOperations, invokeOperation } from '../checks/operations.ts';
 import { expectUnanswered } from '../checks/persistent-faults.ts';
 import { LONG_RUN, RANDOM_A, SCRIPTED } from '../checks/seeds.ts';
@@ -67,7 +67,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       expect({ kind: 'get', key: y }, { value: c });
       expect({ kind: 'put', key: x, value: b }, {});
       expect({ kind: 'get', key: x }, { value: b });
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -82,7 +82,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       drawOperations([draw, ids], { durationMs: 2500 }),
     ),
     run(cluster) {
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -97,8 +97,10 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       const { c1 } = cluster.ids;
       workload.putAndWait(c1, x);
       for (const kind of ['append', 'put', 'cas'] as const)
-        expectFast(cluster, kind, () => workload.callAndWait(c1, operationOf(cluster, kind, x)));
-      finish(cluster);
+        expectMedianLatency(cluster, kind, () =>
+          workload.callAndWait(c1, operationOf(cluster, kind, x)),
+        );
+      runFinalChecks(cluster);
     },
   },
   {
@@ -115,7 +117,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       reboot(cluster, leader);
       warmUpClients(cluster);
       expectOneRequestEach(cluster, operate);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -157,7 +159,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
           : 'who said that the put was done, and what had been committed by then?',
       });
       cluster.heal();
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -186,7 +188,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       cluster.run(LONG_OUTAGE_MS);
       cluster.heal();
       restartAll(cluster);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -206,7 +208,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
           workload.invoke(client, { kind: 'cas', key: x, from, to });
         workload.settle();
       }
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -236,7 +238,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       expect({ kind: 'cas', key, from: '0', to: '2' }, { done: false });
       expect({ kind: 'cas', key, from: '', to: '3' }, { done: true });
       expect({ kind: 'cas', key, from: '3', to: '' }, { done: true });
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -249,38 +251,38 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4, c5, c6, c7, c8: writer } = cluster.ids;
-      const [x, y, z, unwritten] = workload.keys;
+      const [x, y, z, unwrittenKey] = workload.keys;
       const leader = warmUpClients(cluster);
       const [oldX, oldY] = [workload.putAndWait(writer, x), workload.putAndWait(writer, y)];
-      const stranded = without(cluster.clients, writer);
-      const others = isolateWithClients(cluster, leader, stranded);
-      // On a slow clock the leader does not resign. On a right one, its timeouts end its waits.
-      slowClocks(cluster, cluster.seed % 2 === 1 ? [leader, ...stranded] : stranded);
-      const asked = new Map<NodeId, Operation>();
-      const ask = (client: NodeId, operation: Operation) => {
-        asked.set(client, operation);
+      const isolatedClients = without(cluster.clients, writer);
+      const others = isolateWithClients(cluster, leader, isolatedClients);
+      // With a slow clock the leader does not step down. With a normal one, its timeouts fire.
+      slowClocks(cluster, cluster.seed % 2 === 1 ? [leader, ...isolatedClients] : isolatedClients);
+      const pendingOperations = new Map<NodeId, Operation>();
+      const invoke = (client: NodeId, operation: Operation) => {
+        pendingOperations.set(client, operation);
         workload.invoke(client, operation);
       };
-      ask(c1, operationOf(cluster, 'put', z));
-      ask(c2, { kind: 'get', key: x });
+      invoke(c1, operationOf(cluster, 'put', z));
+      invoke(c2, { kind: 'get', key: x });
       workload.awaitLeader(others);
       const newX = workload.putAndWait(writer, x);
-      for (const key of [y, unwritten]) workload.putAndWait(writer, key);
+      for (const key of [y, unwrittenKey]) workload.putAndWait(writer, key);
       cluster.run(1);
-      ask(c3, { kind: 'get', key: x });
-      ask(c4, { kind: 'get', key: unwritten });
-      ask(c5, { kind: 'cas', key: x, from: newX, to: workload.newValue() });
-      ask(c6, { kind: 'cas', key: x, from: oldX, to: workload.newValue() });
-      ask(c7, { kind: 'put', key: y, value: oldY });
+      invoke(c3, { kind: 'get', key: x });
+      invoke(c4, { kind: 'get', key: unwrittenKey });
+      invoke(c5, { kind: 'cas', key: x, from: newX, to: workload.newValue() });
+      invoke(c6, { kind: 'cas', key: x, from: oldX, to: workload.newValue() });
+      invoke(c7, { kind: 'put', key: y, value: oldY });
       cluster.run(ANSWER_WITHIN_MS);
-      for (const [client, operation] of asked)
+      for (const [client, operation] of pendingOperations)
         expectUnanswered(cluster, client, operation, [leader]);
       resetClocks(cluster);
       // The restart makes it forget who waits for its entries, which is a matter of part B.
       reboot(cluster, leader);
       cluster.heal();
       settleSlowClients(cluster);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
 ];

@@ -4,7 +4,7 @@ import { type Cluster, planned, type Scenario } from 'faultlab';
 import { caseOf } from '../../kit/cases.ts';
 import { cutBetween, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { finish } from '../checks/final-checks.ts';
+import { runFinalChecks } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { drawOperations } from '../checks/operations.ts';
 import { RANDOM_B, SCRIPTED_RACES } from '../checks/seeds.ts';
@@ -15,7 +15,7 @@ import {
   isRequest,
   isSuccessReply,
   readAndFinish,
-  sendLateCopies,
+  sendLateDuplicates,
   startWithLeader,
 } from '../checks/steps.ts';
 import type { KvRaftContract } from '../checks/types.ts';
@@ -23,9 +23,9 @@ import { kvWorkload } from '../checks/workload.ts';
 import { staleEntries } from './b-stale-entries.ts';
 
 /** Time for a detour of the client, an election, and the client's way to the new leader. */
-const COPY_LATE_MS = 5000;
+const DUPLICATE_DELAY_MS = 5000;
 
-function repeatAfterNextIsApplied(cluster: Cluster<KvRaftContract>, key: string): void {
+function redeliverAfterNextIsApplied(cluster: Cluster<KvRaftContract>, key: string): void {
   const workload = kvWorkload(cluster);
   const { c1 } = cluster.ids;
   delayNextRequest(cluster, 'put');
@@ -38,14 +38,16 @@ function repeatAfterNextIsApplied(cluster: Cluster<KvRaftContract>, key: string)
  * A new leader gets a client's next request, and then a copy of its last one, while it has applied
  * neither. The log has them as 5, 6, 5, and only `apply` can tell that the copy is old.
  */
-function repeatBeforeAnyIsApplied(cluster: Cluster<KvRaftContract>, key: string): void {
+function redeliverBeforeAnyIsApplied(cluster: Cluster<KvRaftContract>, key: string): void {
   const workload = kvWorkload(cluster);
   const { c1 } = cluster.ids;
   const leader = workload.awaitLeader();
   const followers = without(cluster.nodes, leader);
-  const arrivalMs = cluster.nowMs + COPY_LATE_MS;
+  const arrivalMs = cluster.nowMs + DUPLICATE_DELAY_MS;
   for (const node of followers) cluster.invoke(node, 'stall');
-  sendLateCopies(cluster, { client: c1, leader, arrivalMs }, () => workload.appendAndWait(c1, key));
+  sendLateDuplicates(cluster, { client: c1, leader, arrivalMs }, () =>
+    workload.appendAndWait(c1, key),
+  );
   cluster.crash(leader);
   cluster.note(`${leader} has answered the append of ${c1}; the others are slow to apply it`);
   workload.awaitLeader(followers);
@@ -73,7 +75,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       workload.appendAndWait(c1, x);
       workload.get(c1, x);
       cluster.sometimes('a reply was lost', cluster.faultCount('filtered') > 0);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -108,10 +110,10 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       cluster.filter((message) =>
         message.from === leader && isSuccessReply(message) ? 'drop' : undefined,
       );
-      const applied = workload.state(leader)?.applied ?? 0;
+      const appliedBefore = workload.state(leader)?.applied ?? 0;
       workload.append(c1, x);
       cluster.runUntil(
-        () => cluster.nodes.every((n) => (workload.state(n)?.applied ?? 0) > applied),
+        () => cluster.nodes.every((n) => (workload.state(n)?.applied ?? 0) > appliedBefore),
         2000,
       );
       cluster.crash(leader);
@@ -121,7 +123,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       workload.get(c1, x);
       workload.settle();
       cluster.restart(leader);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -140,10 +142,10 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       workload.putAndWait(c2, y);
       workload.putAndWait(c3, z);
       const others = without(cluster.nodes, oldLeader);
-      const stranded = [c1, c3];
-      cluster.partition([oldLeader, ...stranded], [...others, c2]);
+      const isolatedClients = [c1, c3];
+      cluster.partition([oldLeader, ...isolatedClients], [...others, c2]);
       // Slow clocks keep these clients from timing out on the only server that they reach.
-      for (const client of stranded) cluster.clockRate(client, 0.05);
+      for (const client of isolatedClients) cluster.clockRate(client, 0.05);
       // Two entries are needed, because the new leader may fill the first index with a no-op.
       workload.append(c1, x);
       cluster.run(30);
@@ -155,11 +157,11 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       workload.awaitLeader(others);
       for (let i = 0; i < 3; i++) workload.appendAndWait(c2, y);
       cluster.heal();
-      cutBetween(cluster, others, stranded);
+      cutBetween(cluster, others, isolatedClients);
       cluster.note(`${oldLeader} hears of what the others have put in its place`);
       cluster.run(800);
       cluster.heal();
-      for (const client of stranded) cluster.clockRate(client, 1);
+      for (const client of isolatedClients) cluster.clockRate(client, 1);
       workload.settle(60_000); // timers that were set on a slow clock stay slow
       readAndFinish(cluster, c2, x);
     },
@@ -175,7 +177,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       const { workload, x } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
       workload.putAndWait(c1, x);
-      caseOf(cluster, [repeatAfterNextIsApplied, repeatBeforeAnyIsApplied])(cluster, x);
+      caseOf(cluster, [redeliverAfterNextIsApplied, redeliverBeforeAnyIsApplied])(cluster, x);
       readAndFinish(cluster, c1, x);
     },
   },
@@ -261,7 +263,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       cluster.note(`${c2} has overwritten what the cas of ${c1} wrote; ${c1} asks again`);
       workload.settle();
       cluster.sometimes('the reply to a cas was lost', isCasExecuted);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {

@@ -8,13 +8,13 @@ import {
   MESSAGE_DELAY_MS_MAX,
   SLOWEST_FSYNC_MS,
 } from '../checks/envelope.ts';
-import { expectConverged, finish } from '../checks/final-checks.ts';
+import { expectConverged, runFinalChecks } from '../checks/final-checks.ts';
 import { LONG_RUN, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import {
   isolateWithClients,
   isRequest,
   rejoinIsolatedLeader,
-  sendLateCopies,
+  sendLateDuplicates,
   slowClocks,
   transferLeadership,
   warmUpClients,
@@ -26,7 +26,7 @@ import { ANSWER_WITHIN_MS, kvWorkload } from '../checks/workload.ts';
 import type { Operation } from '../contract.ts';
 
 /** In each pair, the result of the first operation would be a wrong answer to the second. */
-const PAIRS = [
+const OPERATION_PAIRS = [
   ['cas', 'failing cas'],
   ['failing cas', 'cas'],
   ['put', 'cas'],
@@ -39,22 +39,22 @@ const PAIRS = [
  * copy comes before or after the first entry is applied. Its own entry is applied while the next
  * operation waits.
  */
-const COPY_TIMINGS = [
-  { copyMs: SLOWEST_FSYNC_MS - 10, nextMs: 0 },
-  { copyMs: 200, nextMs: 215 },
+const DUPLICATE_TIMINGS = [
+  { duplicateDelayMs: SLOWEST_FSYNC_MS - 10, nextCallMs: 0 },
+  { duplicateDelayMs: 200, nextCallMs: 215 },
 ];
 
-/** Operations that would each have an effect if they were repeated while the key holds `base`. */
-function repeatableOperations(
+/** Operations that take effect again if they are repeated while the key holds `baseValue`. */
+function nonIdempotentOperations(
   cluster: Cluster<KvRaftContract>,
   key: string,
-  base: string,
+  baseValue: string,
 ): Operation[] {
   const workload = kvWorkload(cluster);
   return [
-    { kind: 'cas', key, from: base, to: workload.newValue() },
-    { kind: 'append', key, value: base },
-    { kind: 'cas', key, from: base, to: workload.newValue() },
+    { kind: 'cas', key, from: baseValue, to: workload.newValue() },
+    { kind: 'append', key, value: baseValue },
+    { kind: 'cas', key, from: baseValue, to: workload.newValue() },
     { kind: 'put', key, value: workload.newValue() },
   ];
 }
@@ -73,20 +73,20 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       const [x] = workload.keys;
       warmUpClients(cluster);
       for (const node of cluster.nodes) cluster.disk(node, { fsyncMs: SLOWEST_FSYNC_MS });
-      for (const { copyMs, nextMs } of COPY_TIMINGS)
-        for (const [first, second] of PAIRS) {
+      for (const { duplicateDelayMs, nextCallMs } of DUPLICATE_TIMINGS)
+        for (const [first, second] of OPERATION_PAIRS) {
           const startMs = cluster.nowMs;
           cluster.filter((message) =>
-            isRequest(message) ? { duplicateAfterMs: copyMs } : undefined,
+            isRequest(message) ? { duplicateAfterMs: duplicateDelayMs } : undefined,
           );
           workload.callAndWait(c1, operationOf(cluster, first, x));
           cluster.filter(undefined);
-          cluster.run(Math.max(0, startMs + nextMs - cluster.nowMs));
+          cluster.run(Math.max(0, startMs + nextCallMs - cluster.nowMs));
           workload.callAndWait(c1, operationOf(cluster, second, x));
           workload.getAndWait(c2, x);
           cluster.run(4 * SLOWEST_FSYNC_MS);
         }
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -102,10 +102,12 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       const [x, y, z] = workload.keys;
       const leader = warmUpClients(cluster);
       const arrivalMs = cluster.nowMs + 2 * ANSWER_WITHIN_MS;
-      sendLateCopies(cluster, { client: c3, leader, arrivalMs }, () => workload.putAndWait(c3, x));
-      const stranded = [c1, c2, c3];
-      const others = isolateWithClients(cluster, leader, stranded);
-      slowClocks(cluster, [leader, ...stranded]);
+      sendLateDuplicates(cluster, { client: c3, leader, arrivalMs }, () =>
+        workload.putAndWait(c3, x),
+      );
+      const isolatedClients = [c1, c2, c3];
+      const others = isolateWithClients(cluster, leader, isolatedClients);
+      slowClocks(cluster, [leader, ...isolatedClients]);
       // In the new leader's log, these three meet a no-op, an equal append with an equal number from
       // c4, and an older request of c3.
       const value = workload.newValue();
@@ -122,8 +124,8 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       cluster.healLink(c3, others);
       cluster.run(Math.max(0, arrivalMs - cluster.nowMs) + 100);
       workload.appendAndWait(c4, y);
-      rejoinIsolatedLeader(cluster, leader, stranded);
-      finish(cluster);
+      rejoinIsolatedLeader(cluster, leader, isolatedClients);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -138,8 +140,8 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       const { c1, c2, c3, c4, c5: writer } = cluster.ids;
       const [x, y, z] = workload.keys;
       const leader = warmUpClients(cluster);
-      const stranded = without(cluster.clients, writer);
-      const others = isolateWithClients(cluster, leader, stranded);
+      const isolatedClients = without(cluster.clients, writer);
+      const others = isolateWithClients(cluster, leader, isolatedClients);
       workload.append(c1, x);
       workload.invoke(c2, operationOf(cluster, 'cas', y));
       workload.put(c3, z);
@@ -148,11 +150,11 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       workload.awaitLeader(others);
       workload.appendAndWait(writer, x);
       cluster.heal();
-      cutBetween(cluster, cluster.nodes, stranded);
+      cutBetween(cluster, cluster.nodes, isolatedClients);
       expectConverged(cluster);
       transferLeadership(cluster, leader, writer);
       cluster.heal();
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -176,12 +178,15 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       // Each kind of operation is the last of some client, and a server may treat that differently.
       for (const [i, client] of clients.entries()) {
         const key = randomName(cluster, `k${i}`);
-        const base = workload.newValue();
-        for (const operation of repeatableOperations(cluster, key, base).slice(0, 1 + (i % 4))) {
+        const baseValue = workload.newValue();
+        for (const operation of nonIdempotentOperations(cluster, key, baseValue).slice(
+          0,
+          1 + (i % 4),
+        )) {
           cluster.jumpClock(client, -1000);
           workload.callAndWait(client, operation);
         }
-        workload.callAndWait(writer, { kind: 'put', key, value: base });
+        workload.callAndWait(writer, { kind: 'put', key, value: baseValue });
       }
       for (let i = 0; i < 40; i++) workload.appendAndWait(cluster.ids.c2, x);
       const lastArrivalMs = cluster.nowMs + MESSAGE_DELAY_MS_MAX;
@@ -191,7 +196,7 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       // A server that forgets idle clients may do so only as it applies entries, or at a snapshot.
       for (let i = 0; i < 55; i++) workload.putAndWait(writer, x);
       cluster.run(Math.max(0, lastArrivalMs - cluster.nowMs) + 200);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {

@@ -4,7 +4,7 @@ import { type Cluster, type NodeId, planned, randomName, type Scenario } from 'f
 import { cutBetween, healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { DISK_BYTES_MAX } from '../checks/costs.ts';
-import { expectConverged, finish } from '../checks/final-checks.ts';
+import { expectConverged, runFinalChecks } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { LONG_RUN, LONG_SWARM, RANDOM_C, SCRIPTED } from '../checks/seeds.ts';
 import {
@@ -29,7 +29,7 @@ import { type Operation, SNAPSHOT_EVERY } from '../contract.ts';
 const ENTRIES_WITHOUT_SNAPSHOT_MAX = SNAPSHOT_EVERY + 10;
 
 /** Performs `count` puts on all keys but the first. They grow the log but not the state. */
-function overwrite(
+function growLog(
   cluster: Cluster<KvRaftContract>,
   count: number,
   clients: readonly NodeId[] = cluster.clients,
@@ -61,7 +61,7 @@ function expectRecentSnapshots(cluster: Cluster<KvRaftContract>): void {
 }
 
 /** Has an operation executed, and cuts its client off before the reply. So it has one entry. */
-function executeUnanswered(
+function executeAndDropReply(
   cluster: Cluster<KvRaftContract>,
   client: NodeId,
   operation: Operation,
@@ -83,13 +83,13 @@ function appendUntilSnapshot(cluster: Cluster<KvRaftContract>, client: NodeId, k
   const workload = kvWorkload(cluster);
   const leader = workload.awaitLeader();
   const snapshotIndex = () => workload.state(leader)?.snapshotIndex;
-  const before = snapshotIndex();
+  const initialIndex = snapshotIndex();
   cluster.filter((message) => (isSuccessReply(message) ? 10 : undefined));
-  for (let i = 0; i < ENTRIES_WITHOUT_SNAPSHOT_MAX && snapshotIndex() === before; i++) {
+  for (let i = 0; i < ENTRIES_WITHOUT_SNAPSHOT_MAX && snapshotIndex() === initialIndex; i++) {
     workload.settle();
     workload.append(client, key);
-    const isOver = () => !workload.isBusy(client) || snapshotIndex() !== before;
-    cluster.runUntil(isOver, ANSWER_WITHIN_MS);
+    const isDone = () => !workload.isBusy(client) || snapshotIndex() !== initialIndex;
+    cluster.runUntil(isDone, ANSWER_WITHIN_MS);
   }
   cluster.filter(undefined);
   cluster.isolate(client);
@@ -124,13 +124,13 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     run(cluster) {
       const workload = kvWorkload(cluster);
       workload.awaitLeader();
-      overwrite(cluster, 330);
+      growLog(cluster, 330);
       // The entries of repeated requests count as well.
       cluster.filter((message) => (isRequest(message) ? { duplicateAfterMs: 1 } : undefined));
-      overwrite(cluster, 70);
+      growLog(cluster, 70);
       cluster.run(300);
       expectSmallDisks(cluster, '400 puts to three keys');
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -147,10 +147,10 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       for (const key of workload.keys) workload.appendAndWait(c1, key);
       for (const text of EDGE_CASE_STRINGS)
         workload.callAndWait(c1, { kind: 'put', key: workload.keys[0] + text, value: text });
-      overwrite(cluster, SNAPSHOT_EVERY + cluster.draw.int(0, SNAPSHOT_EVERY));
+      growLog(cluster, SNAPSHOT_EVERY + cluster.draw.int(0, SNAPSHOT_EVERY));
       powerFailure(cluster);
       for (const key of workload.keys) workload.callAndWait(c2, { kind: 'get', key });
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -164,18 +164,18 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       const workload = kvWorkload(cluster);
       const { c1, c2, c3 } = cluster.ids;
       const [x] = workload.keys;
-      const other = randomName(cluster, 'v');
+      const casKey = randomName(cluster, 'v');
       workload.awaitLeader();
       workload.putAndWait(c1, x);
-      const from = workload.putAndWait(c3, other);
+      const from = workload.putAndWait(c3, casKey);
       // These two operations take effect, their replies are lost, and snapshots compact their
       // entries.
       cluster.filter((message) =>
         message.to !== c2 && isSuccessReply(message) ? 'drop' : undefined,
       );
       workload.append(c1, x);
-      workload.invoke(c3, { kind: 'cas', key: other, from, to: workload.newValue() });
-      overwrite(cluster, 2 * SNAPSHOT_EVERY, [c2]);
+      workload.invoke(c3, { kind: 'cas', key: casKey, from, to: workload.newValue() });
+      growLog(cluster, 2 * SNAPSHOT_EVERY, [c2]);
       powerFailure(cluster);
       cluster.filter(undefined);
       workload.settle();
@@ -201,14 +201,14 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       const { c1, c2 } = cluster.ids;
       const [x, y] = workload.keys;
       const leader = workload.awaitLeader();
-      const [isolated, other] = without(cluster.nodes, leader) as [NodeId, NodeId];
+      const [isolatedNode, other] = without(cluster.nodes, leader) as [NodeId, NodeId];
       for (const key of [y, x]) workload.appendAndWait(c1, key);
-      const cleared = randomName(cluster, 'v');
-      workload.putAndWait(c1, cleared);
+      const clearedKey = randomName(cluster, 'v');
+      workload.putAndWait(c1, clearedKey);
       expectConverged(cluster);
-      cluster.isolate(isolated);
-      workload.callAndWait(c1, { kind: 'put', key: cleared, value: '' });
-      overwrite(cluster, 3 * SNAPSHOT_EVERY, [c2]);
+      cluster.isolate(isolatedNode);
+      workload.callAndWait(c1, { kind: 'put', key: clearedKey, value: '' });
+      growLog(cluster, 3 * SNAPSHOT_EVERY, [c2]);
       workload.appendAndWait(c1, x);
       cluster.heal();
       expectConverged(cluster);
@@ -221,7 +221,7 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       workload.get(c1, y);
       workload.settle();
       cluster.restart(leader);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -243,7 +243,7 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     run(cluster) {
       const workload = kvWorkload(cluster);
       healAll(cluster);
-      finish(cluster);
+      runFinalChecks(cluster);
       expectSmallDisks(cluster, `${workload.completedCount} operations`);
     },
   },
@@ -259,16 +259,16 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       const { c1, c2, c3, c4: writer } = cluster.ids;
       const [x] = workload.keys;
       const leader = warmUpClients(cluster);
-      const stranded = [c1, c2, c3];
-      const others = isolateWithClients(cluster, leader, stranded);
-      slowClocks(cluster, [leader, ...stranded]);
+      const isolatedClients = [c1, c2, c3];
+      const others = isolateWithClients(cluster, leader, isolatedClients);
+      slowClocks(cluster, [leader, ...isolatedClients]);
       workload.append(c1, x);
       workload.invoke(c2, operationOf(cluster, 'cas', randomName(cluster, 'v')));
       workload.get(c3, x);
       workload.awaitLeader(others);
-      overwrite(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
-      rejoinIsolatedLeader(cluster, leader, stranded);
-      finish(cluster);
+      growLog(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
+      rejoinIsolatedLeader(cluster, leader, isolatedClients);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -287,20 +287,20 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       cluster.isolate(successor);
       const key = randomName(cluster, 'v');
       const [first, second] = [workload.newValue(), workload.newValue()];
-      executeUnanswered(cluster, c1, operationOf(cluster, 'append', x));
-      executeUnanswered(cluster, c2, { kind: 'cas', key, from: '', to: first });
-      executeUnanswered(cluster, c3, { kind: 'cas', key, from: second, to: workload.newValue() });
+      executeAndDropReply(cluster, c1, operationOf(cluster, 'append', x));
+      executeAndDropReply(cluster, c2, { kind: 'cas', key, from: '', to: first });
+      executeAndDropReply(cluster, c3, { kind: 'cas', key, from: second, to: workload.newValue() });
       workload.callAndWait(writer, { kind: 'put', key, value: second });
-      overwrite(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
+      growLog(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
       cluster.heal();
       cutBetween(cluster, cluster.nodes, [c1, c2, c3]);
       expectConverged(cluster);
-      overwrite(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
+      growLog(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
       // In half of the runs, it also restores a snapshot that it has made of a restored state.
       if (cluster.seed % 2 === 0) reboot(cluster, successor);
       transferLeadership(cluster, successor, writer);
       cluster.heal();
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {

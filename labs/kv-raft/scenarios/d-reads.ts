@@ -3,9 +3,9 @@
 import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { expectFast, expectOneRequestEach } from '../checks/costs.ts';
+import { expectMedianLatency, expectOneRequestEach } from '../checks/costs.ts';
 import { SLOWEST_CLOCK_RATE } from '../checks/envelope.ts';
-import { finish } from '../checks/final-checks.ts';
+import { runFinalChecks } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { RANDOM_D, SCRIPTED, SCRIPTED_RACES, SWARM } from '../checks/seeds.ts';
 import { reboot, resetClocks, startWithLeader, warmUpClients } from '../checks/steps.ts';
@@ -51,12 +51,12 @@ function readBehindWrites(cluster: Cluster<KvRaftContract>): void {
   const [reader = '', ...writers] = cluster.clients;
   const [x] = workload.keys;
   const leader = warmUpClients(cluster);
-  let isOver = false;
+  let isStopped = false;
   const write = (client: NodeId) => {
-    if (!isOver) workload.put(client, x, workload.newValue(), () => write(client));
+    if (!isStopped) workload.put(client, x, workload.newValue(), () => write(client));
   };
   const applyNext = () => {
-    if (isOver) return;
+    if (isStopped) return;
     cluster.invoke(leader, 'applyNext');
     cluster.after(APPLY_MS, applyNext);
   };
@@ -66,7 +66,7 @@ function readBehindWrites(cluster: Cluster<KvRaftContract>): void {
   for (const writer of writers) write(writer);
   cluster.run(5 * APPLY_MS);
   workload.getAndWait(reader, x);
-  isOver = true;
+  isStopped = true;
   cluster.invoke(leader, 'unstall');
 }
 
@@ -105,17 +105,17 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       workload.putAndWait(c1, x);
       workload.callAndWait(c2, { kind: 'get', key: x });
       const logLength = () => workload.state(leader)?.lastLogIndex ?? 0;
-      const before = logLength();
+      const lengthBefore = logLength();
       for (let i = 0; i < 50; i++)
         workload.getAndWait(i % 2 === 0 ? c1 : c2, i % 3 === 0 ? workload.keys[1] : x);
-      const added = logLength() - before;
-      cluster.expect(added <= 5, {
+      const addedEntries = logLength() - lengthBefore;
+      cluster.expect(addedEntries <= 5, {
         kind: 'contract',
         ruleId: 'reads-write',
         rule: 'A get writes nothing to the log (handout, Part D)',
-        evidence: `50 gets added ${added} entries to the log of ${leader}`,
+        evidence: `50 gets added ${addedEntries} entries to the log of ${leader}`,
       });
-      expectFast(cluster, 'get', () => workload.getAndWait(c1, x));
+      expectMedianLatency(cluster, 'get', () => workload.getAndWait(c1, x));
       // The second get of each pair arrives while the first is being confirmed.
       expectOneRequestEach(cluster, () => {
         for (let i = 0; i < 10; i++) {
@@ -137,7 +137,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       cluster.heal();
       // In a Raft without no-op entries, a new leader needs this write to learn the commit index.
       workload.putAndWait(c2, x);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -152,7 +152,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       const { c1 } = cluster.ids;
       workload.putAndWait(c1, x);
       readFromDeposedLeader(cluster, oldLeader);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -185,7 +185,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
         workload.settle();
         cluster.restart(leader);
       }
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -207,7 +207,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       readFromDeposedLeader(cluster, oldLeader);
       resetClocks(cluster);
       reboot(cluster, oldLeader);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -232,7 +232,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
         cluster.resume(oldLeader);
         workload.settle();
       }
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -254,7 +254,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     run(cluster) {
       healAll(cluster);
       for (const node of cluster.nodes) cluster.clockRate(node, 1);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -269,20 +269,20 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       const { c1, c2, c3 } = cluster.ids;
       for (const client of cluster.clients) workload.putAndWait(client, x);
       const others = without(cluster.nodes, oldLeader);
-      const stranded = [c1, c3];
+      const isolatedClients = [c1, c3];
       for (const [side, other] of [
-        [stranded, others],
+        [isolatedClients, others],
         [[oldLeader], [c2]],
       ] as const) {
         cluster.cut(side, other);
         cluster.cut(other, side);
       }
       // Slow clocks keep the old leader and its clients from timing out on the delayed replies.
-      for (const node of [oldLeader, ...stranded]) cluster.clockRate(node, 0.05);
-      const askedAtMs = cluster.nowMs;
+      for (const node of [oldLeader, ...isolatedClients]) cluster.clockRate(node, 0.05);
+      const readStartMs = cluster.nowMs;
       cluster.filter((message) => {
         if (!others.includes(message.from) || message.to !== oldLeader) return undefined;
-        return cluster.nowMs < askedAtMs + 20 ? 1500 - (cluster.nowMs - askedAtMs) : 'drop';
+        return cluster.nowMs < readStartMs + 20 ? 1500 - (cluster.nowMs - readStartMs) : 'drop';
       });
       workload.get(c1, x);
       cluster.note(
@@ -298,9 +298,9 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       workload.expectLinearizable();
       cluster.filter(undefined);
       cluster.heal();
-      for (const node of [oldLeader, ...stranded]) cluster.clockRate(node, 1);
+      for (const node of [oldLeader, ...isolatedClients]) cluster.clockRate(node, 1);
       workload.settle(60_000); // timers that were set on a slow clock stay slow
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -336,7 +336,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       workload.settle(ANSWER_WITHIN_MS / SLOW_READER_RATE);
       readBehindWrites(cluster);
       readBehindLastWrite(cluster);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {

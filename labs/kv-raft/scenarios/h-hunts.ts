@@ -3,9 +3,9 @@
 import { clientsOf, type Draw, type Hunt, type NodeId, type NodeIds, planned } from 'faultlab';
 import { healAll } from '../../kit/faults.ts';
 import { envelope } from '../checks/envelope.ts';
-import { finish } from '../checks/final-checks.ts';
+import { runFinalChecks } from '../checks/final-checks.ts';
 import { actions, type KvFault, type KvStep, randomPlan } from '../checks/nemesis.ts';
-import { shortFaultSwarm, swarmOver } from '../checks/swarm.ts';
+import { createSwarm, shortFaultSwarm } from '../checks/swarm.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 
 const FAULTS: readonly KvFault[] = ['crashLeader', 'isolateLeader', 'pauseLeader', 'powerCycle'];
@@ -42,26 +42,26 @@ function drawPlan(draw: Draw, ids: NodeIds): KvStep[] {
   return steps;
 }
 
-const common = {
+const huntDefaults = {
   needs: ['A', 'B'],
   lookAt: 'which server answered, what had it applied by then, and who knew of that answer?',
   ...planned(actions, drawPlan),
   run(cluster) {
     for (const node of cluster.nodes) cluster.disarm(node);
     healAll(cluster);
-    finish(cluster);
+    runFinalChecks(cluster);
   },
 } satisfies Partial<Hunt<KvRaftContract>>;
 
 export const hunts: readonly Hunt<KvRaftContract>[] = [
   {
-    ...common,
+    ...huntDefaults,
     id: 'H1',
     title: 'three servers, and power that fails between disk and answer',
     nodes: { n: 3, c: 3 },
   },
   {
-    ...common,
+    ...huntDefaults,
     id: 'H2',
     title: 'five servers, and power that fails between disk and answer',
     nodes: { n: 5, c: 4 },
@@ -69,15 +69,15 @@ export const hunts: readonly Hunt<KvRaftContract>[] = [
   {
     id: 'H3',
     title: 'any mix of short faults',
-    needs: common.needs,
-    lookAt: common.lookAt,
+    needs: huntDefaults.needs,
+    lookAt: huntDefaults.lookAt,
     ...shortFaultSwarm(),
   },
   {
     id: 'H4',
     title: 'any mix of faults, up to the limits of the contract',
-    needs: common.needs,
-    lookAt: common.lookAt,
-    ...swarmOver(envelope),
+    needs: huntDefaults.needs,
+    lookAt: huntDefaults.lookAt,
+    ...createSwarm(envelope),
   },
 ];

@@ -25,15 +25,15 @@ class ServerProgram {
     // What Raft reports goes to the state machine. Both share the node's disk and network.
     const outputs = {
       apply: (entry: Entry) =>
-        this.#inTurn(() => {
+        this.#runOrQueue(() => {
           this.#server.apply(entry);
-          this.#reached('applied', entry.index);
+          this.#reportState('applied', entry.index);
         }),
       restore: (snapshot: { index: number; data: string }) =>
-        this.#inTurn(() => {
+        this.#runOrQueue(() => {
           this.#server.restore(snapshot);
           this.#snapshotIndex = snapshot.index;
-          this.#reached('restored', snapshot.index);
+          this.#reportState('restored', snapshot.index);
         }),
     };
     const context = {
@@ -61,15 +61,15 @@ class ServerProgram {
     });
   }
 
-  #inTurn(work: () => void): void {
+  #runOrQueue(work: () => void): void {
     if (this.#backlog === undefined) work();
     else this.#backlog.push(work);
   }
 
-  #reached(how: 'applied' | 'restored', index: number): void {
+  #reportState(output: 'applied' | 'restored', index: number): void {
     this.#applied = index;
     const state = this.#server.dump();
-    this.#node.emit(how, { index, keys: Object.keys(state).length, digest: digestOf(state) });
+    this.#node.emit(output, { index, keys: Object.keys(state).length, digest: digestOf(state) });
   }
 
   start(): Promise<void> {

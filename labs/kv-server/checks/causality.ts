@@ -9,13 +9,13 @@ import { formatSeconds } from '../../kit/format.ts';
 import { SERVER } from '../contract.ts';
 
 /** Maps each node to the virtual time of its latest event in the clock owner's causal past. */
-type Clock = ReadonlyMap<NodeId, number>;
+type VectorClock = ReadonlyMap<NodeId, number>;
 
-const EMPTY_CLOCK: Clock = new Map();
+const EMPTY_CLOCK: VectorClock = new Map();
 
 class VectorClocks {
-  readonly #clocks = new Map<NodeId, Clock>();
-  readonly #messageClocks = new WeakMap<WireMessage, Clock>();
+  readonly #clocks = new Map<NodeId, VectorClock>();
+  readonly #messageClocks = new WeakMap<WireMessage, VectorClock>();
 
   send(message: WireMessage, nowMs: number): void {
     const clock = this.#clocks.get(message.from) ?? EMPTY_CLOCK;
@@ -31,7 +31,7 @@ class VectorClocks {
   }
 
   /** Whether what `node` did at `atMs` is in the causal past of `observer`. */
-  knows(observer: NodeId, node: NodeId, atMs: number): boolean {
+  hasInCausalPast(observer: NodeId, node: NodeId, atMs: number): boolean {
     return observer === node || (this.#clocks.get(observer)?.get(node) ?? -1) >= atMs;
   }
 }
@@ -65,10 +65,11 @@ export function expectCausalHandover(
   predecessor: LockEvent | undefined,
 ): void {
   const clocks = clocksOf(cluster);
-  const hasHeardFromServer = clocks.knows(client, SERVER, requestedAtMs);
+  const hasHeardFromServer = clocks.hasInCausalPast(client, SERVER, requestedAtMs);
   const followsPredecessor =
-    predecessor === undefined || clocks.knows(client, predecessor.client, predecessor.atMs);
-  const missing = hasHeardFromServer
+    predecessor === undefined ||
+    clocks.hasInCausalPast(client, predecessor.client, predecessor.atMs);
+  const missingLinkText = hasHeardFromServer
     ? `${predecessor?.client} ${predecessor?.description} at ${formatSeconds(predecessor?.atMs ?? 0)}, and no message since then can have told ${client} of it`
     : `since it asked, at ${formatSeconds(requestedAtMs)}, ${SERVER} has told it nothing`;
   if (!hasHeardFromServer || !followsPredecessor)
@@ -76,17 +77,17 @@ export function expectCausalHandover(
       kind: 'safety',
       ruleId: 'not-told',
       rule: 'A client has a lock because the server told it so (handout, The contract)',
-      evidence: `${client} took the lock at ${formatSeconds(cluster.nowMs)}; ${missing}`,
+      evidence: `${client} took the lock at ${formatSeconds(cluster.nowMs)}; ${missingLinkText}`,
       lookAt: 'which answer of the server says that the lock is its own?',
-      picture: lastWrites(cluster, client),
+      picture: formatLastWrites(cluster, client),
     });
 }
 
 /**
- * A picture of a client's last calls, together with the puts of other clients that may have
+ * A diagram of a client's last calls, together with the puts of other clients that may have
  * succeeded.
  */
-export const lastWrites = (cluster: Cluster, client: NodeId | undefined): string[] =>
+export const formatLastWrites = (cluster: Cluster, client: NodeId | undefined): string[] =>
   lastCalls(cluster, {
     title: client === undefined ? 'that may have written' : `of ${client}, and puts of others`,
     pick: ({ from, method, reply }) =>

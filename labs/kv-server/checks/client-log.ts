@@ -13,7 +13,7 @@ interface ClientLog {
   lastReply?: { readonly atMs: number; readonly message: KvServerMessage };
 }
 
-export function logOf(run: Pick<InvariantContext, 'state'>, client: NodeId): ClientLog {
+export function clientLogOf(run: Pick<InvariantContext, 'state'>, client: NodeId): ClientLog {
   return run.state(`messages of ${client}`, () => ({ puts: [] }));
 }
 
@@ -23,13 +23,13 @@ export function recordClientLogs(): Invariant<KvServerContract> {
     name: 'client logs',
     onSend(message, context) {
       if (message.kind !== 'request') return;
-      const log = logOf(context, message.from);
+      const log = clientLogOf(context, message.from);
       log.lastRequestAtMs = context.nowMs;
       if (message.method === 'put') log.puts.push({ atMs: context.nowMs, args: message.args });
     },
     onDeliver(message, context) {
       if (message.from === SERVER)
-        logOf(context, message.to).lastReply = { atMs: context.nowMs, message };
+        clientLogOf(context, message.to).lastReply = { atMs: context.nowMs, message };
     },
   };
 }
@@ -39,12 +39,12 @@ export interface PutCall extends PutArgs {
   readonly callAtMs: number;
 }
 
-/** Says why a put that resolves to `maybe` now had no reason to; undefined if it may have one. */
-export function whyMaybeIsNeedless(
+/** Explains why this put must not resolve to `maybe` now. Undefined if `maybe` is allowed. */
+export function explainUnjustifiedMaybe(
   run: Pick<InvariantContext, 'state' | 'nowMs'>,
   { client, callAtMs, key, value, version }: PutCall,
 ): { readonly reason: string; readonly lookAt: string } | undefined {
-  const { puts, lastReply } = logOf(run, client);
+  const { puts, lastReply } = clientLogOf(run, client);
   if (lastReply === undefined || lastReply.atMs < callAtMs)
     return {
       reason: 'it gave up before any reply had come',

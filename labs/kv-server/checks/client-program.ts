@@ -9,27 +9,28 @@ const RESUME_POLL_MS = 50;
 
 export class ClientPrograms {
   readonly #cluster: Cluster;
-  readonly #boots = new Map<NodeId, number>();
+  readonly #restartCounts = new Map<NodeId, number>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
     // The first boot of a node is no restart, and may come after the first step of its program.
     cluster.onBoot((node) => {
-      if (cluster.nowMs > 0) this.#boots.set(node, (this.#boots.get(node) ?? 0) + 1);
+      if (cluster.nowMs > 0)
+        this.#restartCounts.set(node, (this.#restartCounts.get(node) ?? 0) + 1);
     });
   }
 
   /** Takes the client's next step after `ms`, unless the client has restarted by then. */
-  after(client: NodeId, ms: number, step: () => void): void {
-    const boots = this.#boots.get(client);
+  scheduleStep(client: NodeId, ms: number, step: () => void): void {
+    const restartCount = this.#restartCounts.get(client);
     this.#cluster.after(ms, () => {
-      if (this.#boots.get(client) === boots) this.whenRunning(client, step);
+      if (this.#restartCounts.get(client) === restartCount) this.runWhenUnpaused(client, step);
     });
   }
 
   /** Takes the step now, or when the client is no longer paused. */
-  whenRunning(client: NodeId, step: () => void): void {
-    if (this.#cluster.isPaused(client)) this.after(client, RESUME_POLL_MS, step);
+  runWhenUnpaused(client: NodeId, step: () => void): void {
+    if (this.#cluster.isPaused(client)) this.scheduleStep(client, RESUME_POLL_MS, step);
     else step();
   }
 }

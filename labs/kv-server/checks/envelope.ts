@@ -46,7 +46,7 @@ export const callEnvelope: Envelope<CallInput> = {
     { n: 1, c: 5 },
   ],
   roles: ROLES,
-  faults: { ...NETWORK_FAULTS, pause: { of: ['n', 'c'] } },
+  faults: { ...NETWORK_FAULTS, pause: { nodeKinds: ['n', 'c'] } },
   longestFaultMs: LONGEST_FAULT_MS,
   inputs: {
     kind: ['get', 'put', 'put'],
@@ -76,9 +76,9 @@ export const leaseEnvelope: Envelope<LeaseInput> = {
   roles: ROLES,
   faults: {
     ...NETWORK_FAULTS,
-    pause: { of: ['n', 's', 'c'] },
-    crash: { of: ['c'] },
-    clockJump: { of: ['n', 's', 'c'], maxMs: CLOCK_JUMP_MS },
+    pause: { nodeKinds: ['n', 's', 'c'] },
+    crash: { nodeKinds: ['c'] },
+    clockJump: { nodeKinds: ['n', 's', 'c'], maxMs: CLOCK_JUMP_MS },
   },
   longestFaultMs: LONGEST_FAULT_MS,
   inputs: {

@@ -5,14 +5,14 @@ import { recordCalls } from '../../kit/calls.ts';
 import { trackCausality } from './causality.ts';
 import { recordClientLogs } from './client-log.ts';
 import { recordLastPuts } from './lease-grants.ts';
-import { fence } from './storage.ts';
+import { fencingInvariant } from './storage.ts';
 import type { KvServerContract } from './types.ts';
 
 /** The hunt whose clients call get and put themselves. */
-export const CALL_HUNT = 'H1';
+export const KV_HUNT_ID = 'H1';
 
 /** Creates the invariants of one run. */
 export const invariants = ({ id }: Scenario<KvServerContract>): Invariant<KvServerContract>[] =>
-  /^[AB]/.test(id) || id === CALL_HUNT
+  /^[AB]/.test(id) || id === KV_HUNT_ID
     ? [recordCalls(), recordClientLogs()]
-    : [recordCalls('get', 'put'), recordLastPuts(), fence(), trackCausality()];
+    : [recordCalls('get', 'put'), recordLastPuts(), fencingInvariant(), trackCausality()];

@@ -2,7 +2,7 @@
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { expectCausalHandover, lastWrites } from './causality.ts';
+import { expectCausalHandover, formatLastWrites } from './causality.ts';
 import type { KvServerCluster, KvServerContract } from './types.ts';
 
 export const RENEW_RULE = 'renew tells whether the lock is still held (contract, LeaseLike)';
@@ -13,7 +13,7 @@ interface Grant {
   readonly requestedAtMs: number;
   readonly atMs: number;
   /** The earliest moment at which the lease can have begun. */
-  readonly takenAtMs: number;
+  readonly earliestStartMs: number;
   /** When the client began its last successful renewal. */
   renewedAtMs?: number;
 }
@@ -54,7 +54,7 @@ export class LeaseGrants {
   readonly #leaseMs: number;
   readonly #byToken = new Map<number, Grant>();
   /** The grant with the highest token. */
-  #latest: Grant | undefined;
+  #latestGrant: Grant | undefined;
   /** The client that was given the lock last, unless it has released it or restarted. */
   holder: NodeId | undefined;
 
@@ -65,7 +65,7 @@ export class LeaseGrants {
   }
 
   describeLatest(): string {
-    return `the last lease: ${describeGrant(this.#latest)}`;
+    return `the last lease: ${describeGrant(this.#latestGrant)}`;
   }
 
   /**
@@ -74,21 +74,24 @@ export class LeaseGrants {
    */
   beginAcquire(client: NodeId): (token: number) => void {
     const cluster = this.#cluster;
-    const [previous, requestedAtMs] = [this.#latest, cluster.nowMs];
+    const [previousGrant, requestedAtMs] = [this.#latestGrant, cluster.nowMs];
     return (token) => {
-      const same = this.#byToken.get(token);
-      if (same !== undefined || (previous !== undefined && token < previous.token))
+      const duplicateGrant = this.#byToken.get(token);
+      if (
+        duplicateGrant !== undefined ||
+        (previousGrant !== undefined && token < previousGrant.token)
+      )
         cluster.fail({
           kind: 'safety',
           ruleId: 'token-order',
           rule: 'A fencing token is given out once, and is higher than those before (contract, LeaseLike)',
-          evidence: `${client} was given token ${token} at ${formatSeconds(cluster.nowMs)}; ${same ? describeGrant(same) : `before it asked, ${describeGrant(previous)}`}`,
+          evidence: `${client} was given token ${token} at ${formatSeconds(cluster.nowMs)}; ${duplicateGrant ? describeGrant(duplicateGrant) : `before it asked, ${describeGrant(previousGrant)}`}`,
           lookAt: 'what grows with each holder, and is known to all?',
-          picture: lastWrites(cluster, client),
+          picture: formatLastWrites(cluster, client),
         });
-      const predecessor = previous && {
-        client: previous.client,
-        atMs: previous.requestedAtMs,
+      const predecessor = previousGrant && {
+        client: previousGrant.client,
+        atMs: previousGrant.requestedAtMs,
         description: 'asked for it',
       };
       expectCausalHandover(cluster, client, requestedAtMs, predecessor);
@@ -99,12 +102,12 @@ export class LeaseGrants {
         client,
         requestedAtMs,
         atMs: cluster.nowMs,
-        takenAtMs: Math.max(requestedAtMs, put?.client === client ? put.atMs : 0),
+        earliestStartMs: Math.max(requestedAtMs, put?.client === client ? put.atMs : 0),
       };
       this.#byToken.set(token, grant);
-      if (this.#latest !== undefined && token < this.#latest.token) return;
+      if (this.#latestGrant !== undefined && token < this.#latestGrant.token) return;
       this.#expectExpired(client);
-      this.#latest = grant;
+      this.#latestGrant = grant;
       this.holder = client;
     };
   }
@@ -112,40 +115,40 @@ export class LeaseGrants {
   /** Notes that a client renews, and returns the function that checks the answer `true`. */
   beginRenew(client: NodeId, token: number | undefined): () => void {
     const cluster = this.#cluster;
-    const [latest, askedAtMs] = [this.#latest, cluster.nowMs];
+    const [latestGrant, requestedAtMs] = [this.#latestGrant, cluster.nowMs];
     return () => {
       const grant = token === undefined ? undefined : this.#byToken.get(token);
       if (grant === undefined) return;
       // A higher token was granted before this call began, so this lease was already over.
-      if (latest !== undefined && latest.token > grant.token)
+      if (latestGrant !== undefined && latestGrant.token > grant.token)
         cluster.fail({
           kind: 'safety',
           ruleId: 'renewed',
           rule: RENEW_RULE,
-          evidence: `${client}, with token ${token}, asked at ${formatSeconds(askedAtMs)} and was told at ${formatSeconds(cluster.nowMs)} that it still holds the lock; ${describeGrant(latest)}`,
+          evidence: `${client}, with token ${token}, asked at ${formatSeconds(requestedAtMs)} and was told at ${formatSeconds(cluster.nowMs)} that it still holds the lock; ${describeGrant(latestGrant)}`,
           lookAt: 'what did the server answer to this renewal, and what does that say?',
-          picture: lastWrites(cluster, client),
+          picture: formatLastWrites(cluster, client),
         });
-      grant.renewedAtMs = askedAtMs;
+      grant.renewedAtMs = requestedAtMs;
     };
   }
 
   /** Checks that the previous holder's lease has expired or was released. */
-  #expectExpired(next: NodeId): void {
-    const [cluster, lease, holder] = [this.#cluster, this.#latest, this.holder];
-    if (holder === undefined || holder === next || lease === undefined) return;
-    const silentSinceMs = lease.renewedAtMs ?? lease.takenAtMs;
-    if (cluster.nowMs - silentSinceMs >= this.#leaseMs) return;
+  #expectExpired(nextHolder: NodeId): void {
+    const [cluster, lease, holder] = [this.#cluster, this.#latestGrant, this.holder];
+    if (holder === undefined || holder === nextHolder || lease === undefined) return;
+    const lastRenewalMs = lease.renewedAtMs ?? lease.earliestStartMs;
+    if (cluster.nowMs - lastRenewalMs >= this.#leaseMs) return;
     const hasClockJumped = cluster.faultCount('clock') > 0;
     cluster.fail({
       kind: 'safety',
       ruleId: 'lease-taken',
       rule: 'A lease that is renewed in time is not taken away (contract, LeaseLike)',
-      evidence: `${holder} ${lease.renewedAtMs === undefined ? 'took' : 'renewed'} its lease of ${this.#leaseMs} ms at ${formatSeconds(silentSinceMs)}, and ${next} was given the lock at ${formatSeconds(cluster.nowMs)}`,
+      evidence: `${holder} ${lease.renewedAtMs === undefined ? 'took' : 'renewed'} its lease of ${this.#leaseMs} ms at ${formatSeconds(lastRenewalMs)}, and ${nextHolder} was given the lock at ${formatSeconds(cluster.nowMs)}`,
       ...(hasClockJumped
         ? {}
         : { lookAt: 'since when has the holder been silent, and who sees that?' }),
-      picture: lastWrites(cluster, next),
+      picture: formatLastWrites(cluster, nextHolder),
     });
   }
 }

@@ -7,14 +7,15 @@ import { type Cluster, type NodeId, randomName } from 'faultlab';
 import { expectResolved } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { STORAGE } from '../contract.ts';
-import { lastWrites } from './causality.ts';
+import { formatLastWrites } from './causality.ts';
 import { clientPrograms } from './client-program.ts';
 import { LeaseGrants, RENEW_RULE } from './lease-grants.ts';
-import { ANSWER_WITHIN_MS, LEASE_MS_MIN, TAKEOVER_MS } from './limits.ts';
+import { ANSWER_WITHIN_MS, LEASE_MS_MIN, TAKEOVER_GRACE_MS } from './limits.ts';
 import { WRITE_RULE } from './storage.ts';
 import type { ClientMethods, KvServerCluster } from './types.ts';
 
-const NEVER_REJECTS = 'acquire, renew and release resolve; they never reject (contract, LeaseLike)';
+const NO_REJECTION_RULE =
+  'acquire, renew and release resolve; they never reject (contract, LeaseLike)';
 
 export interface LeaseOptions {
   /** @default 500 to 800, by seed */
@@ -32,13 +33,13 @@ export class LeaseWorkload {
   /** The token of the lease that each client believes it holds. */
   readonly #tokens = new Map<NodeId, number>();
   /** The call of each client that has not ended. */
-  readonly #pending = new Map<NodeId, 'acquire' | 'renew' | 'release'>();
+  readonly #pendingCalls = new Map<NodeId, 'acquire' | 'renew' | 'release'>();
   /** The value that each client wrote last. */
   readonly #lastWrites = new Map<NodeId, string>();
   #areClientsRunning = false;
   #writeCount = 0;
   /** The values that the storage has accepted. */
-  readonly #written = new Set<string>();
+  readonly #acceptedValues = new Set<string>();
 
   constructor(cluster: KvServerCluster, { name = 'lease', leaseMs }: LeaseOptions) {
     this.#cluster = cluster;
@@ -47,13 +48,13 @@ export class LeaseWorkload {
     this.#grants = new LeaseGrants(cluster, this.#lockName, this.leaseMs);
     const programs = clientPrograms(cluster);
     cluster.onEmit((node, output, write) => {
-      if (node === STORAGE && output === 'written' && write) this.#written.add(write.value);
+      if (node === STORAGE && output === 'written' && write) this.#acceptedValues.add(write.value);
     });
     cluster.onBoot((node) => {
       this.#forgetLeaseOf(node);
-      this.#pending.delete(node);
+      this.#pendingCalls.delete(node);
       if (this.#areClientsRunning && cluster.clients.includes(node))
-        programs.after(node, 1, () => this.#runClient(node));
+        programs.scheduleStep(node, 1, () => this.#runClient(node));
     });
   }
 
@@ -62,7 +63,7 @@ export class LeaseWorkload {
     return this.#grants.holder;
   }
 
-  acquire(client: NodeId, then?: (token: number) => void): void {
+  acquire(client: NodeId, onDone?: (token: number) => void): void {
     const recordGrant = this.#grants.beginAcquire(client);
     this.#call(client, 'acquire', [this.leaseMs], (token) => {
       if (typeof token !== 'number' || !Number.isInteger(token))
@@ -74,13 +75,13 @@ export class LeaseWorkload {
         });
       recordGrant(token);
       this.#tokens.set(client, token);
-      then?.(token);
+      onDone?.(token);
     });
   }
 
-  release(client: NodeId, then?: () => void): void {
+  release(client: NodeId, onDone?: () => void): void {
     this.#forgetLeaseOf(client);
-    this.#call(client, 'release', [], () => then?.());
+    this.#call(client, 'release', [], () => onDone?.());
   }
 
   #forgetLeaseOf(client: NodeId): void {
@@ -88,30 +89,30 @@ export class LeaseWorkload {
     this.#tokens.delete(client);
   }
 
-  renew(client: NodeId, then: (isHeld: boolean) => void): void {
+  renew(client: NodeId, onDone: (isHeld: boolean) => void): void {
     const recordRenewal = this.#grants.beginRenew(client, this.#tokens.get(client));
     this.#call(client, 'renew', [], (answer) => {
       if (answer === true) recordRenewal();
-      then(answer === true);
+      onDone(answer === true);
     });
   }
 
   /** Renews periodically. With a live holder and no message loss, every renewal must succeed. */
   renewEvery(client: NodeId, ms: number): void {
-    clientPrograms(this.#cluster).after(client, ms, () => {
+    clientPrograms(this.#cluster).scheduleStep(client, ms, () => {
       this.renew(client, (isHeld) => {
         if (isHeld) this.renewEvery(client, ms);
         // Wait a little: if another client took the lock, that is the better finding.
-        else this.#cluster.after(50, () => this.expectRenewed(client, isHeld, true));
+        else this.#cluster.after(50, () => this.expectRenewResult(client, isHeld, true));
       });
     });
   }
 
   /** Writes with the client's token. The invariant `fence` judges what the storage does. */
-  write(client: NodeId, then?: () => void): void {
+  write(client: NodeId, onDone?: () => void): void {
     const value = randomName(this.#cluster, `w${++this.#writeCount}`);
     this.#lastWrites.set(client, value);
-    this.#request(client, 'write', [this.#tokens.get(client) ?? 0, value], () => then?.());
+    this.#request(client, 'write', [this.#tokens.get(client) ?? 0, value], () => onDone?.());
   }
 
   /** Waits until the client holds the lock. The default allows for the last lease to expire. */
@@ -119,14 +120,14 @@ export class LeaseWorkload {
     this.expectAnyHolder([client], withinMs);
   }
 
-  expectAnyHolder(clients: readonly NodeId[], withinMs = this.leaseMs + TAKEOVER_MS): NodeId {
+  expectAnyHolder(clients: readonly NodeId[], withinMs = this.leaseMs + TAKEOVER_GRACE_MS): NodeId {
     const holder = () => clients.find((client) => client === this.holder);
     this.#cluster.runUntil(() => holder() !== undefined, withinMs);
     return holder() ?? this.failStuck(clients[0] ?? '');
   }
 
   failStuck(client: NodeId): never {
-    const call = this.#pending.get(client) ?? 'acquire';
+    const call = this.#pendingCalls.get(client) ?? 'acquire';
     const now = formatSeconds(this.#cluster.nowMs);
     const [problem, lookAt] =
       call === 'acquire'
@@ -143,14 +144,14 @@ export class LeaseWorkload {
       rule: 'A lock whose holder is silent goes to somebody who wants it (contract, LeaseLike)',
       evidence: `${problem}; a lease runs for ${this.leaseMs} ms; ${this.#grants.describeLatest()}`,
       lookAt,
-      picture: lastWrites(this.#cluster, client),
+      picture: formatLastWrites(this.#cluster, client),
     });
   }
 
   /** The last write of the current holder must have been accepted. */
   expectWritten(client: NodeId): void {
     const value = this.#lastWrites.get(client) ?? '';
-    this.#cluster.expect(this.#written.has(value), {
+    this.#cluster.expect(this.#acceptedValues.has(value), {
       kind: 'liveness',
       ruleId: 'write-refused',
       rule: WRITE_RULE,
@@ -169,11 +170,11 @@ export class LeaseWorkload {
     return answer;
   }
 
-  expectRenewal(client: NodeId, expected: boolean): void {
-    this.expectRenewed(client, this.awaitRenewal(client), expected);
+  renewAndExpect(client: NodeId, expected: boolean): void {
+    this.expectRenewResult(client, this.awaitRenewal(client), expected);
   }
 
-  expectRenewed(client: NodeId, answer: boolean | undefined, expected: boolean): void {
+  expectRenewResult(client: NodeId, answer: boolean | undefined, expected: boolean): void {
     if (answer === expected) return;
     const isReleased = this.holder === undefined;
     this.#cluster.fail({
@@ -186,22 +187,23 @@ export class LeaseWorkload {
         : isReleased
           ? 'what does a client still know of a lock that it has given back?'
           : 'how does a holder find out that somebody else has the lock?',
-      picture: lastWrites(this.#cluster, client),
+      picture: formatLastWrites(this.#cluster, client),
     });
   }
 
   /** Without faults, an idle client gets the lease, renews it, and loses it by its release. */
   expectLeaseCycle(client: NodeId): void {
     const expectCallEnds = () => {
-      const hasEnded = () => !this.#pending.has(client);
-      if (!this.#cluster.runUntil(hasEnded, this.leaseMs + TAKEOVER_MS)) this.failStuck(client);
+      const hasEnded = () => !this.#pendingCalls.has(client);
+      if (!this.#cluster.runUntil(hasEnded, this.leaseMs + TAKEOVER_GRACE_MS))
+        this.failStuck(client);
     };
     this.acquire(client);
     expectCallEnds();
-    this.expectRenewal(client, true);
+    this.renewAndExpect(client, true);
     this.release(client);
     expectCallEnds();
-    this.expectRenewal(client, false);
+    this.renewAndExpect(client, false);
   }
 
   /**
@@ -215,8 +217,8 @@ export class LeaseWorkload {
   }
 
   #runClient(client: NodeId): void {
-    const pause = (ms: number, then: () => void) =>
-      clientPrograms(this.#cluster).after(client, ms, then);
+    const pause = (ms: number, onDone: () => void) =>
+      clientPrograms(this.#cluster).scheduleStep(client, ms, onDone);
     const writeAndRenew = (remaining: number) => {
       if (remaining === 0) {
         this.release(client, () => pause(20, () => this.#runClient(client)));
@@ -232,14 +234,14 @@ export class LeaseWorkload {
   /** Checks progress: the storage accepts ten more writes within `ms`. */
   expectProgress(ms: number): void {
     this.startClients();
-    const before = this.#written.size;
-    const goal = before + 10;
-    if (this.#cluster.runUntil(() => this.#written.size >= goal, ms)) return;
+    const initialCount = this.#acceptedValues.size;
+    const targetCount = initialCount + 10;
+    if (this.#cluster.runUntil(() => this.#acceptedValues.size >= targetCount, ms)) return;
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-work',
       rule: 'Once all faults have ended, holders take turns and their writes are taken',
-      evidence: `${this.#written.size - before} writes were taken in ${formatSeconds(ms)}; ${this.#grants.describeLatest()}`,
+      evidence: `${this.#acceptedValues.size - initialCount} writes were taken in ${formatSeconds(ms)}; ${this.#grants.describeLatest()}`,
       lookAt: 'whom does the key of the lock name now, and does that client know?',
     });
   }
@@ -248,12 +250,12 @@ export class LeaseWorkload {
     client: NodeId,
     call: 'acquire' | 'renew' | 'release',
     args: readonly unknown[],
-    done: (result: unknown) => void,
+    onResult: (result: unknown) => void,
   ): void {
-    this.#pending.set(client, call);
+    this.#pendingCalls.set(client, call);
     this.#request(client, `${call}Lease`, [this.#lockName, ...args], (result) => {
-      this.#pending.delete(client);
-      done(result);
+      this.#pendingCalls.delete(client);
+      onResult(result);
     });
   }
 
@@ -262,14 +264,14 @@ export class LeaseWorkload {
     client: NodeId,
     method: keyof ClientMethods,
     args: readonly unknown[],
-    done: (result: unknown) => void,
+    onResult: (result: unknown) => void,
   ): void {
     const [cluster, programs] = [this.#cluster, clientPrograms(this.#cluster)];
-    programs.whenRunning(client, () =>
+    programs.runWhenUnpaused(client, () =>
       cluster.request(client, method, args, (outcome) => {
-        const what = `the ${method.replace('Lease', '')} of ${client}`;
-        const result = expectResolved(cluster, outcome, what, NEVER_REJECTS);
-        programs.after(client, 0, () => done(result));
+        const operationText = `the ${method.replace('Lease', '')} of ${client}`;
+        const result = expectResolved(cluster, outcome, operationText, NO_REJECTION_RULE);
+        programs.scheduleStep(client, 0, () => onResult(result));
       }),
     );
   }

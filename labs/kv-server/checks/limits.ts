@@ -13,13 +13,13 @@ export const ACQUIRE_WITHIN_MS = 4000;
 export const HANDOVER_WITHIN_MS = 1500;
 export const POLLS_PER_S_MAX = 30;
 export const LEASE_POLLS_PER_S_MAX = 100;
-export const TURNS_MIN = 5;
+export const ACQUISITIONS_MIN = 5;
 /** The lease of a silent holder passes on within its length and this time. */
-export const TAKEOVER_MS = 2000;
+export const TAKEOVER_GRACE_MS = 2000;
 /** The maximum message delay. */
 export const MESSAGE_DELAY_MS_MAX = 3000;
 /** Longer than any limit on attempts, and long enough to show a backoff without a bound. */
-export const VERY_LONG_MS = 400_000;
+export const LONG_WAIT_MS = 400_000;
 export const LEASE_MS_MIN = 500;
 export const LEASE_MS_MAX = 20_000;
 export const CLOCK_JUMP_MS = 3_600_000;

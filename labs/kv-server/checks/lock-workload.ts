@@ -6,7 +6,7 @@
 import { type Cluster, type NodeId, randomName } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { GetResult } from '../contract.ts';
-import { expectCausalHandover, type LockEvent, lastWrites } from './causality.ts';
+import { expectCausalHandover, formatLastWrites, type LockEvent } from './causality.ts';
 import { ACQUIRE_WITHIN_MS, HANDOVER_WITHIN_MS } from './limits.ts';
 import type { KvServerContract } from './types.ts';
 
@@ -16,11 +16,11 @@ export class LockWorkload {
   #holder: { readonly client: NodeId; readonly sinceMs: number } | undefined;
   #lastRelease: LockEvent | undefined;
   /** How often each client has held the lock. */
-  readonly turns = new Map<NodeId, number>();
+  readonly acquisitionCounts = new Map<NodeId, number>();
   /** The start time of each pending call, keyed by a description such as `acquire of c1`. */
-  readonly #pending = new Map<string, number>();
+  readonly #pendingCalls = new Map<string, number>();
   /** The question to ask when two clients hold the lock. A scenario may set a more specific one. */
-  conflictQuestion = 'how does a client know that the lock is its own?';
+  conflictHint = 'how does a client know that the lock is its own?';
 
   constructor(cluster: Cluster<KvServerContract>, name: string) {
     this.#cluster = cluster;
@@ -31,36 +31,36 @@ export class LockWorkload {
     return this.#holder?.client;
   }
 
-  acquire(client: NodeId, then?: () => void): void {
+  acquire(client: NodeId, onDone?: () => void): void {
     const requestedAtMs = this.#cluster.nowMs;
     this.#call(client, 'acquire', () => {
       const { nowMs } = this.#cluster;
-      const other = this.#holder;
-      if (other !== undefined)
+      const currentHolder = this.#holder;
+      if (currentHolder !== undefined)
         this.#cluster.fail({
           kind: 'safety',
           ruleId: 'mutual-exclusion',
           rule: 'Mutual exclusion: at most one client holds the lock (contract, LockLike)',
-          evidence: `${other.client} has held it since ${formatSeconds(other.sinceMs)}; ${client} was given it at ${formatSeconds(nowMs)}`,
-          lookAt: this.conflictQuestion,
-          picture: lastWrites(this.#cluster, client),
+          evidence: `${currentHolder.client} has held it since ${formatSeconds(currentHolder.sinceMs)}; ${client} was given it at ${formatSeconds(nowMs)}`,
+          lookAt: this.conflictHint,
+          picture: formatLastWrites(this.#cluster, client),
         });
       expectCausalHandover(this.#cluster, client, requestedAtMs, this.#lastRelease);
       this.#holder = { client, sinceMs: nowMs };
-      this.turns.set(client, (this.turns.get(client) ?? 0) + 1);
-      then?.();
+      this.acquisitionCounts.set(client, (this.acquisitionCounts.get(client) ?? 0) + 1);
+      onDone?.();
     });
   }
 
-  release(client: NodeId, then?: () => void): void {
+  release(client: NodeId, onDone?: () => void): void {
     this.#holder = undefined;
     this.#lastRelease = { client, atMs: this.#cluster.nowMs, description: 'released it' };
-    this.#call(client, 'release', () => then?.());
+    this.#call(client, 'release', () => onDone?.());
   }
 
-  #call(client: NodeId, method: 'acquire' | 'release', then: () => void): void {
+  #call(client: NodeId, method: 'acquire' | 'release', onDone: () => void): void {
     const key = `${method} of ${client}`;
-    this.#pending.set(key, this.#cluster.nowMs);
+    this.#pendingCalls.set(key, this.#cluster.nowMs);
     this.#cluster.request(client, method, [this.#lockName], (outcome) => {
       if (!outcome.ok) {
         this.#cluster.fail({
@@ -71,39 +71,41 @@ export class LockWorkload {
         });
       }
       this.#cluster.after(0, () => {
-        this.#pending.delete(key);
-        then();
+        this.#pendingCalls.delete(key);
+        onDone();
       });
     });
   }
 
   /** Acquires the lock, holds it for about `holdMs` (occasionally much longer), and releases it. */
-  takeTurn(client: NodeId, holdMs: number, then?: () => void): void {
+  runLockCycle(client: NodeId, holdMs: number, onDone?: () => void): void {
     const { draw } = this.#cluster;
     const ms = draw.chance(0.15) ? draw.int(200, 600) : draw.int(holdMs / 2, 1.5 * holdMs);
-    this.acquire(client, () => this.#cluster.after(ms, () => this.release(client, then)));
+    this.acquire(client, () => this.#cluster.after(ms, () => this.release(client, onDone)));
   }
 
   /** All clients take turns in a loop until the time is up. */
   contend(options: {
     readonly ms: number;
     readonly holdMs: number;
-    readonly restMs: number;
+    readonly thinkTimeMs: number;
   }): void {
     const endMs = this.#cluster.nowMs + options.ms;
     for (const client of this.#cluster.clients) {
-      const nextTurn = () => {
+      const runNextCycle = () => {
         if (this.#cluster.nowMs >= endMs) return;
-        this.takeTurn(client, options.holdMs, () => this.#cluster.after(options.restMs, nextTurn));
+        this.runLockCycle(client, options.holdMs, () =>
+          this.#cluster.after(options.thinkTimeMs, runNextCycle),
+        );
       };
-      this.#cluster.after(this.#cluster.draw.int(0, 10), nextTurn);
+      this.#cluster.after(this.#cluster.draw.int(0, 10), runNextCycle);
     }
     this.#cluster.run(options.ms);
   }
 
   /** Waits until nobody holds the lock and nobody wants it. */
-  settle(withinMs = ACQUIRE_WITHIN_MS * this.#cluster.clients.length): void {
-    const isIdle = () => this.#pending.size === 0 && this.#holder === undefined;
+  awaitIdle(withinMs = ACQUIRE_WITHIN_MS * this.#cluster.clients.length): void {
+    const isIdle = () => this.#pendingCalls.size === 0 && this.#holder === undefined;
     if (this.#cluster.runUntil(isIdle, withinMs)) return;
     this.failStuck();
   }
@@ -115,8 +117,8 @@ export class LockWorkload {
   /** The holder releases just after a poll, the worst case for a client with a long backoff. */
   expectQuickHandover(): void {
     const cluster = this.#cluster;
-    const polls = cluster.count('requests');
-    cluster.runUntil(() => cluster.count('requests') > polls, ACQUIRE_WITHIN_MS);
+    const requestsBefore = cluster.count('requests');
+    cluster.runUntil(() => cluster.count('requests') > requestsBefore, ACQUIRE_WITHIN_MS);
     cluster.run(20);
     this.release(this.holder ?? this.failStuck());
     if (!cluster.runUntil(() => this.holder !== undefined, HANDOVER_WITHIN_MS))
@@ -126,21 +128,23 @@ export class LockWorkload {
   failStuck(
     lookAt = 'if the key names a holder, who could take that away, and if not, when do those who wait look again?',
   ): never {
-    const pending = [...this.#pending].map(
-      ([what, sinceMs]) => `the ${what} since ${formatSeconds(sinceMs)}`,
+    const pending = [...this.#pendingCalls].map(
+      ([callName, sinceMs]) => `the ${callName} since ${formatSeconds(sinceMs)}`,
     );
-    const waiting = [...this.#pending.keys()].map((what) => what.split(' of ')[1] ?? '');
-    const silence = this.#cluster.describeSilence(...waiting);
+    const waitingClients = [...this.#pendingCalls.keys()].map(
+      (callName) => callName.split(' of ')[1] ?? '',
+    );
+    const inactivityNote = this.#cluster.describeSilence(...waitingClients);
     const holder =
       this.#holder && `${this.#holder.client} since ${formatSeconds(this.#holder.sinceMs)}`;
     const evidence = `still open at ${formatSeconds(this.#cluster.nowMs)}: ${pending.join(', ') || 'no calls'}; holder: ${holder ?? 'nobody'}`;
     // Take the picture first, because reading the key adds a call.
-    const picture = lastWrites(this.#cluster, waiting[0]);
+    const picture = formatLastWrites(this.#cluster, waitingClients[0]);
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'lock-stuck',
       rule: 'A lock that is free is given to somebody who wants it (handout, The contract)',
-      evidence: `${evidence}${silence}${this.#describeKey()}`,
+      evidence: `${evidence}${inactivityNote}${this.#describeKey()}`,
       lookAt,
       picture,
     });

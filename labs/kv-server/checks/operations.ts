@@ -21,7 +21,9 @@ interface OperationStep {
 
 export const actions = {
   ask: (cluster, { client, kind, key, atOnce }: OperationStep) =>
-    kvWorkload(cluster).startOperation(client, kind, randomName(cluster, key), { atOnce }),
+    kvWorkload(cluster).startOperation(client, kind, randomName(cluster, key), {
+      maxInFlight: atOnce,
+    }),
 } satisfies Actions;
 
 export function drawOperations(

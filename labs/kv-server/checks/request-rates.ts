@@ -1,4 +1,4 @@
-/** Meters the requests of each client, so that one that is too eager cannot hide among the others. */
+/** Measures request rates per client, because an average would hide one that polls too often. */
 
 import type { NodeId } from 'faultlab';
 import type { KvServerCluster } from './types.ts';

@@ -16,11 +16,11 @@ export function dropOrDelayFirst(
   cluster.filter((message) => {
     if (!isFirst || !matches(message)) return undefined;
     isFirst = false;
-    const what =
+    const messageText =
       message.kind === 'reply'
         ? `the reply to the ${message.method} of ${message.to}`
         : `the ${message.method} of ${message.from}`;
-    cluster.note(`${what} ${action === 'drop' ? 'is lost' : `takes ${action} ms`}`);
+    cluster.note(`${messageText} ${action === 'drop' ? 'is lost' : `takes ${action} ms`}`);
     return action;
   });
 }

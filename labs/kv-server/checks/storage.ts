@@ -8,10 +8,10 @@ import type { KvServerContract } from './types.ts';
 export const WRITE_RULE =
   'The storage takes the writes of the current holder, and reports them (contract, StorageLike)';
 
-export function fence(): Invariant<KvServerContract> {
-  let last: (WriteArgs & { readonly atMs: number }) | undefined;
+export function fencingInvariant(): Invariant<KvServerContract> {
+  let lastWrite: (WriteArgs & { readonly atMs: number }) | undefined;
   /** The writes that have been emitted and not yet answered. */
-  const unanswered: WriteArgs[] = [];
+  const pendingWrites: WriteArgs[] = [];
   return {
     name: 'fence',
     onEmit(node, name, write, context) {
@@ -24,33 +24,35 @@ export function fence(): Invariant<KvServerContract> {
           evidence: `${node} emitted written with ${JSON.stringify(write)}, and not with the arguments of the write`,
           lookAt: 'what does `written` contain, according to the contract?',
         });
-      if (last !== undefined && write.token < last.token)
+      if (lastWrite !== undefined && write.token < lastWrite.token)
         context.fail({
           kind: 'safety',
           ruleId: 'fence',
           rule: 'Fencing: no write is taken after one with a higher token (contract, StorageLike)',
-          evidence: `${last.value} with token ${last.token} was taken at ${formatSeconds(last.atMs)}, and ${write.value} with token ${write.token} at ${formatSeconds(context.nowMs)}`,
+          evidence: `${lastWrite.value} with token ${lastWrite.token} was taken at ${formatSeconds(lastWrite.atMs)}, and ${write.value} with token ${write.token} at ${formatSeconds(context.nowMs)}`,
           lookAt: 'who is able to notice that this writer is late?',
         });
-      last = { ...write, atMs: context.nowMs };
-      unanswered.push(write);
+      lastWrite = { ...write, atMs: context.nowMs };
+      pendingWrites.push(write);
     },
     onSend(message, context) {
       if (message.from !== STORAGE || message.kind !== 'reply' || message.method !== 'write')
         return;
       const { token, value } = message.args;
-      const index = unanswered.findIndex((write) => write.token === token && write.value === value);
+      const index = pendingWrites.findIndex(
+        (write) => write.token === token && write.value === value,
+      );
       const isEmitted = index !== -1;
-      if (isEmitted) unanswered.splice(index, 1);
-      const isLate = !isEmitted && last !== undefined && token < last.token;
+      if (isEmitted) pendingWrites.splice(index, 1);
+      const isStale = !isEmitted && lastWrite !== undefined && token < lastWrite.token;
       const isOk = message.body?.ok;
-      if (isLate ? isOk === false : isOk === true && isEmitted) return;
-      const highest =
-        last === undefined
+      if (isStale ? isOk === false : isOk === true && isEmitted) return;
+      const highestTokenText =
+        lastWrite === undefined
           ? 'it had accepted no write'
-          : `the highest token that it had accepted was ${last.token}`;
-      const evidence = `${message.to} wrote ${value} with token ${token}; ${STORAGE} replied ${JSON.stringify(message.body)}, and emitted ${isEmitted ? 'the write' : 'no such write'}; ${highest}`;
-      if (isLate)
+          : `the highest token that it had accepted was ${lastWrite.token}`;
+      const evidence = `${message.to} wrote ${value} with token ${token}; ${STORAGE} replied ${JSON.stringify(message.body)}, and emitted ${isEmitted ? 'the write' : 'no such write'}; ${highestTokenText}`;
+      if (isStale)
         context.fail({
           kind: 'safety',
           ruleId: 'late-write-taken',

@@ -10,13 +10,13 @@ import { expectResolved } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
 import type { GetResult, PutResult, Version } from '../contract.ts';
-import { logOf, whyMaybeIsNeedless } from './client-log.ts';
+import { clientLogOf, explainUnjustifiedMaybe } from './client-log.ts';
 import { ANSWER_WITHIN_MS } from './limits.ts';
 import type { KvServerContract } from './types.ts';
 
-const NEVER_REJECTS = 'A get and a put resolve; they never reject (contract, Kv)';
+const NO_REJECTION_RULE = 'A get and a put resolve; they never reject (contract, Kv)';
 
-const ERRORS = { get: ['no-key'], put: ['no-key', 'version', 'maybe'] };
+const ALLOWED_ERRORS = { get: ['no-key'], put: ['no-key', 'version', 'maybe'] };
 
 export type Input =
   | { readonly kind: 'get'; readonly key: string }
@@ -39,7 +39,7 @@ interface PendingCall {
 
 interface OperationOptions {
   /** @default 1 */
-  readonly atOnce?: number;
+  readonly maxInFlight?: number;
   /** What a put adds to the version that the client saw last. @default 0 */
   readonly versionOffset?: number;
   /** @default a new one */
@@ -70,19 +70,19 @@ export class KvWorkload {
     return this.#history.completed.length;
   }
 
-  get(client: NodeId, key: string, then?: (result: GetResult) => void): void {
-    this.call(client, { kind: 'get', key }, (result) => then?.(result as GetResult));
+  get(client: NodeId, key: string, onResult?: (result: GetResult) => void): void {
+    this.call(client, { kind: 'get', key }, (result) => onResult?.(result as GetResult));
   }
 
   put(
     client: NodeId,
     key: string,
     version: Version,
-    then?: (result: PutResult) => void,
+    onResult?: (result: PutResult) => void,
     value = this.newValue(),
   ): void {
     const input = { kind: 'put', key, value, version } as const;
-    this.call(client, input, (result) => then?.(result));
+    this.call(client, input, (result) => onResult?.(result));
   }
 
   /** A value that is unique in this run. */
@@ -90,25 +90,30 @@ export class KvWorkload {
     return randomName(this.#cluster, `v${++this.#valueCount}`);
   }
 
-  call(client: NodeId, input: Input, then: (result: Result) => void): void {
+  call(client: NodeId, input: Input, onResult: (result: Result) => void): void {
     const args = input.kind === 'get' ? [input.key] : [input.key, input.value, input.version];
     const call: PendingCall = {
       node: client,
-      client: this.#freeNameOf(client),
+      client: this.#unusedNameOf(client),
       input,
       callAt: this.#cluster.nowMs,
     };
     this.#history.invoke(call);
     this.#cluster.request(client, input.kind, args, (outcome) => {
-      const what = `${client}: ${describeInput(input)}`;
-      const result = expectResolved(this.#cluster, outcome, what, NEVER_REJECTS) as Result;
+      const operationText = `${client}: ${describeInput(input)}`;
+      const result = expectResolved(
+        this.#cluster,
+        outcome,
+        operationText,
+        NO_REJECTION_RULE,
+      ) as Result;
       this.#expectValidResult(client, input, result);
       if (!result.ok && result.error === 'maybe') {
         this.expectRequest(client, input, call.callAt, result);
         this.#expectIndeterminate(call);
         this.#history.completeIndeterminate(call, result);
       } else this.#history.complete(call, result);
-      this.#cluster.after(0, () => then(result));
+      this.#cluster.after(0, () => onResult(result));
     });
   }
 
@@ -116,7 +121,7 @@ export class KvWorkload {
     const isValid =
       result?.ok === true
         ? Number.isInteger(result.version) && (input.kind === 'put' || 'value' in result)
-        : result?.ok === false && ERRORS[input.kind].includes(result.error);
+        : result?.ok === false && ALLOWED_ERRORS[input.kind].includes(result.error);
     this.#cluster.expect(isValid, {
       kind: 'contract',
       ruleId: 'unknown-result',
@@ -128,7 +133,7 @@ export class KvWorkload {
 
   /** Fails unless the client has sent a request since `sinceMs`. Without one, no server is to blame. */
   expectRequest(client: NodeId, input: Input, sinceMs: number, result: Result | undefined): void {
-    if ((logOf(this.#cluster, client).lastRequestAtMs ?? -1) >= sinceMs) return;
+    if ((clientLogOf(this.#cluster, client).lastRequestAtMs ?? -1) >= sinceMs) return;
     this.#cluster.fail({
       kind: 'safety',
       ruleId: 'no-request',
@@ -140,29 +145,29 @@ export class KvWorkload {
 
   #expectIndeterminate({ node, input, callAt }: PendingCall): void {
     if (input.kind === 'get') return;
-    const needless = whyMaybeIsNeedless(this.#cluster, {
+    const violation = explainUnjustifiedMaybe(this.#cluster, {
       ...input,
       client: node,
       callAtMs: callAt,
     });
-    if (needless === undefined) return;
+    if (violation === undefined) return;
     this.#cluster.fail({
       kind: 'safety',
       ruleId: 'needless-maybe',
       rule: 'maybe is allowed only when the answer cannot be known (contract, Kv.put)',
-      evidence: `${node} answered maybe to ${describeInput(input)}, but ${needless.reason}`,
-      lookAt: needless.lookAt,
+      evidence: `${node} answered maybe to ${describeInput(input)}, but ${violation.reason}`,
+      lookAt: violation.lookAt,
       picture: lastCallsOf(this.#cluster, node),
     });
   }
 
   /** Waits until all calls are answered. */
-  settle(withinMs?: number, lookAt?: string): void {
-    this.settleClients(this.#cluster.clients, withinMs, lookAt);
+  awaitPendingCalls(withinMs?: number, lookAt?: string): void {
+    this.awaitCallsOf(this.#cluster.clients, withinMs, lookAt);
   }
 
   /** Waits until the calls of these clients are answered. */
-  settleClients(
+  awaitCallsOf(
     clients: readonly NodeId[],
     withinMs = ANSWER_WITHIN_MS,
     lookAt = 'what does the client do when no reply comes?',
@@ -174,18 +179,19 @@ export class KvWorkload {
     }
     const [first, ...otherCalls] = this.#pendingOf(...clients);
     const otherCount = otherCalls.length;
-    const others =
+    const otherCallsText =
       otherCount === 0
         ? ''
         : `, and ${otherCount} more ${otherCount === 1 ? 'call is' : 'calls are'} open`;
-    const silence = first === undefined ? '' : this.#cluster.describeSilence(first.node);
-    const since = first === undefined ? '' : `, since ${formatSeconds(first.callAt)}`;
-    const what = first === undefined ? '' : `${first.client}: ${describeInput(first.input)}`;
+    const inactivityNote = first === undefined ? '' : this.#cluster.describeSilence(first.node);
+    const sinceText = first === undefined ? '' : `, since ${formatSeconds(first.callAt)}`;
+    const operationText =
+      first === undefined ? '' : `${first.client}: ${describeInput(first.input)}`;
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every call ends once the network lets messages through (contract, Kv)',
-      evidence: `at ${formatSeconds(nowMs + withinMs)} no answer to ${what}${since}${others}${silence}`,
+      evidence: `at ${formatSeconds(nowMs + withinMs)} no answer to ${operationText}${sinceText}${otherCallsText}${inactivityNote}`,
       lookAt,
       picture: lastCallsOf(this.#cluster, first?.node),
     });
@@ -196,16 +202,16 @@ export class KvWorkload {
   }
 
   /** The calls of one name in a history never overlap. */
-  #freeNameOf(client: NodeId): string {
-    const taken = this.#pendingOf(client).map((call) => call.client);
+  #unusedNameOf(client: NodeId): string {
+    const usedNames = this.#pendingOf(client).map((call) => call.client);
     let name = client;
-    for (let n = 2; taken.includes(name); n++) name = `${client}.${n}`;
+    for (let n = 2; usedNames.includes(name); n++) name = `${client}.${n}`;
     return name;
   }
 
   /**
    * The client gets a key, or puts it at the version that it saw last, so that some puts conflict.
-   * Does nothing if the client is paused or already has `atOnce` calls pending.
+   * Does nothing if the client is paused or already has `maxInFlight` calls pending.
    */
   startOperation(
     client: NodeId,
@@ -213,19 +219,19 @@ export class KvWorkload {
     key: string,
     options: OperationOptions = {},
   ): void {
-    const { atOnce = 1, versionOffset = 0, value } = options;
-    if (this.#pendingOf(client).length >= atOnce || this.#cluster.isPaused(client)) return;
-    const slot = `${client} ${key}`;
+    const { maxInFlight = 1, versionOffset = 0, value } = options;
+    if (this.#pendingOf(client).length >= maxInFlight || this.#cluster.isPaused(client)) return;
+    const clientKey = `${client} ${key}`;
     if (kind === 'get') {
       this.get(client, key, (result) => {
-        this.#seenVersions.set(slot, result.ok ? result.version : 0);
+        this.#seenVersions.set(clientKey, result.ok ? result.version : 0);
       });
     } else {
-      const version = Math.max(0, (this.#seenVersions.get(slot) ?? 0) + versionOffset);
-      const remember = (result: PutResult) => {
-        if (result.ok) this.#seenVersions.set(slot, result.version);
+      const version = Math.max(0, (this.#seenVersions.get(clientKey) ?? 0) + versionOffset);
+      const recordVersion = (result: PutResult) => {
+        if (result.ok) this.#seenVersions.set(clientKey, result.version);
       };
-      this.put(client, key, version, remember, value);
+      this.put(client, key, version, recordVersion, value);
     }
   }
 
@@ -233,7 +239,7 @@ export class KvWorkload {
   readAllKeys(): void {
     for (const key of new Set(this.#history.operations.map(({ input }) => input.key))) {
       this.get(this.#cluster.ids.c1, key);
-      this.settle();
+      this.awaitPendingCalls();
     }
   }
 
@@ -246,7 +252,7 @@ export class KvWorkload {
    * Rules out a client that stays safe by refusing everything: on a healthy network, each client in
    * turn must be able to get a key and put it at that version.
    */
-  expectPuts(): void {
+  expectPutsSucceed(): void {
     const key = randomName(this.#cluster, 'k1');
     for (const client of this.#cluster.clients) {
       let answer: PutResult | undefined;

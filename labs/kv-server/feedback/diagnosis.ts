@@ -3,13 +3,13 @@ import type { Diagnosis, FailedRun } from 'faultlab';
 import { between, exchangeEntry, exchangesOf } from '../../kit/exchanges.ts';
 
 export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
-  const culprit = finding.core?.find(({ isCulprit }) => isCulprit);
-  if (culprit === undefined) return undefined;
+  const violatingOperation = finding.core?.find(({ isCulprit }) => isCulprit);
+  if (violatingOperation === undefined) return undefined;
   // `c4.2` stands for a second concurrent call of c4.
-  const [client] = culprit.client.split('.');
+  const [client] = violatingOperation.client.split('.');
   const requests = exchangesOf(trace, () => true)
     .filter(({ from }) => from === client)
-    .filter(between(culprit.callAtMs, culprit.returnAtMs));
+    .filter(between(violatingOperation.callAtMs, violatingOperation.returnAtMs));
   return {
     title: `Requests of ${client} during that call`,
     moments: requests.slice(-6).map((request) => exchangeEntry(request)),

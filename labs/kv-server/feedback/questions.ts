@@ -9,14 +9,14 @@ import {
   formatList,
   type Measurement,
   outputs,
-  predict,
+  predictMetric,
   question,
   type RunEvent,
   type RunRecord,
   seconds,
-  whatAnswerIfLost,
   whatHappenedBefore,
   whatIfLost,
+  whatResultIfLost,
 } from 'faultlab';
 import type { PutArgs, PutReply, PutResult, WriteArgs } from '../contract.ts';
 
@@ -33,8 +33,8 @@ const isPut = (answer: RunEvent, run: RunRecord) =>
   callOf(run, answer)?.details.called?.method === 'put';
 
 /** Asks what the server did with a put that resolved to `maybe`. */
-const maybe = question('maybe', (run) => {
-  const maybes = run.all('return').flatMap((answer) => {
+const maybeQuestion = question('maybe', (run) => {
+  const indeterminatePuts = run.all('return').flatMap((answer) => {
     const result = resultOf(answer);
     const call = callOf(run, answer);
     if (call === undefined || result?.ok !== false || result.error !== 'maybe') return [];
@@ -47,15 +47,17 @@ const maybe = question('maybe', (run) => {
     const successReply = replies.find(
       ({ details }) => (details.wire?.body as PutReply | undefined)?.ok === true,
     );
-    return [{ answer, call, replies, done: successReply }];
+    return [{ answer, call, replies, successReply }];
   });
   // Prefer a put that did not take effect, which makes the more instructive question.
-  const chosen = maybes.find(({ done }) => done === undefined) ?? maybes[0];
-  if (chosen === undefined) return undefined;
-  const { answer, call, replies, done } = chosen;
-  const happened = (event: RunEvent) => `it happened once, at ${seconds(event.atMs)}`;
-  const refused = `it did not happen: the server refused every request that reached it`;
-  const others = replies.map(happened);
+  const chosenPut =
+    indeterminatePuts.find(({ successReply }) => successReply === undefined) ??
+    indeterminatePuts[0];
+  if (chosenPut === undefined) return undefined;
+  const { answer, call, replies, successReply } = chosenPut;
+  const describeSuccess = (event: RunEvent) => `it happened once, at ${seconds(event.atMs)}`;
+  const refusedChoice = `it did not happen: the server refused every request that reached it`;
+  const successChoices = replies.map(describeSuccess);
   return {
     text: `${citeEvent(call)}; it resolves to maybe at ${seconds(answer.atMs)}. What became of this put on the server?`,
     fact: `The server answered ${replies.length === 1 ? 'one request' : `${replies.length} requests`} of this put: ${formatList(
@@ -63,10 +65,10 @@ const maybe = question('maybe', (run) => {
     )}. The client could not tell which of these stories was true, and said so.`,
     about: [call, answer],
     answer: {
-      choice: done === undefined ? refused : happened(done),
+      choice: successReply === undefined ? refusedChoice : describeSuccess(successReply),
       wrong: [
-        refused,
-        ...others,
+        refusedChoice,
+        ...successChoices,
         'it happened twice: with the first request and with the one after it',
         'it did not happen: none of its requests reached the server',
         'it had not happened when the client said maybe, but a late request did it afterwards',
@@ -79,30 +81,30 @@ const isWrite = (event: RunEvent) =>
   event.kind === 'call' && event.details.called?.method === 'write';
 
 /** Asks what would have been written without fencing. */
-const fence = question('fence', (run) => {
+const fencingQuestion = question('fence', (run) => {
   const writes = run.all('deliver').filter(({ details: { wire } }) => {
     return wire?.method === 'write' && wire.kind === 'request';
   });
   const argsOf = ({ details }: RunEvent) => details.wire?.body as WriteArgs;
-  const written = outputs<WriteArgs>(run, 'written').map(({ value }) => value.value);
-  const refused = writes.filter((event) => !written.includes(argsOf(event).value));
-  const [late] = refused;
-  if (late === undefined) return undefined;
-  const values = (list: readonly RunEvent[]) =>
+  const writtenValues = outputs<WriteArgs>(run, 'written').map(({ value }) => value.value);
+  const refusedWrites = writes.filter((event) => !writtenValues.includes(argsOf(event).value));
+  const [staleWrite] = refusedWrites;
+  if (staleWrite === undefined) return undefined;
+  const formatValues = (list: readonly RunEvent[]) =>
     list.map((event) => argsOf(event).value).join(' → ');
-  const accepted = writes.filter((event) => !refused.includes(event));
-  const byToken = [...writes].sort((a, b) => argsOf(a).token - argsOf(b).token);
+  const acceptedWrites = writes.filter((event) => !refusedWrites.includes(event));
+  const writesByToken = [...writes].sort((a, b) => argsOf(a).token - argsOf(b).token);
   return {
     text: `Suppose that the storage service took every write, whatever its token, and all else in this run stayed the same. In which order would the values be written?`,
-    fact: `${citeEvent(late)} with token ${argsOf(late).token}, after a write with token ${Math.max(...accepted.filter((event) => event.number < late.number).map((event) => argsOf(event).token))}: without the fence, ${argsOf(late).value}, from a lease that was over, would overwrite it.`,
+    fact: `${citeEvent(staleWrite)} with token ${argsOf(staleWrite).token}, after a write with token ${Math.max(...acceptedWrites.filter((event) => event.number < staleWrite.number).map((event) => argsOf(event).token))}: without the fence, ${argsOf(staleWrite).value}, from a lease that was over, would overwrite it.`,
     about: writes,
     answer: {
-      choice: values(writes),
+      choice: formatValues(writes),
       wrong: [
-        values(accepted),
-        values(byToken),
-        values([...accepted, ...refused]),
-        values([...writes].reverse()),
+        formatValues(acceptedWrites),
+        formatValues(writesByToken),
+        formatValues([...acceptedWrites, ...refusedWrites]),
+        formatValues([...writes].reverse()),
       ],
     },
   };
@@ -112,32 +114,34 @@ const isLeaseGrant = (answer: RunEvent, run: RunRecord) =>
   callOf(run, answer)?.details.called?.method === 'acquireLease';
 
 /** The time from the waiting client's call until it gets its token. */
-function leaseWait(run: RunRecord): Measurement[] {
-  const token = run.all('return').findLast((answer) => isLeaseGrant(answer, run));
-  const call = token && callOf(run, token);
-  return token && call ? [{ value: token.atMs - call.atMs, about: [call, token] }] : [];
+function measureLeaseWait(run: RunRecord): Measurement[] {
+  const grantEvent = run.all('return').findLast((answer) => isLeaseGrant(answer, run));
+  const call = grantEvent && callOf(run, grantEvent);
+  return grantEvent && call
+    ? [{ value: grantEvent.atMs - call.atMs, about: [call, grantEvent] }]
+    : [];
 }
 
-const plausible = ['maybe', 'version', 'no-key'];
+const PLAUSIBLE_ANSWERS = ['maybe', 'version', 'no-key'];
 
 export const explain: readonly Explain[] = [
   {
     scenario: 'B1',
     questions: [
-      maybe,
-      whatAnswerIfLost({
+      maybeQuestion,
+      whatResultIfLost({
         id: 'reply-lost',
-        lose: 'reply',
+        messageToDrop: 'reply',
         pick: (answer, run) => isPut(answer, run) && resultOf(answer)?.ok === true,
-        plausible,
-        answerWords: formatAnswer,
+        distractors: PLAUSIBLE_ANSWERS,
+        formatResult: formatAnswer,
       }),
-      whatAnswerIfLost({
+      whatResultIfLost({
         id: 'request-lost',
-        lose: 'request',
+        messageToDrop: 'request',
         pick: (answer, run) => isPut(answer, run) && resultOf(answer)?.ok === true,
-        plausible,
-        answerWords: formatAnswer,
+        distractors: PLAUSIBLE_ANSWERS,
+        formatResult: formatAnswer,
       }),
     ],
   },
@@ -147,20 +151,21 @@ export const explain: readonly Explain[] = [
       whatHappenedBefore({
         pick: (event, run) => isWrite(event) && event.node === pausedClient(run),
       }),
-      fence,
+      fencingQuestion,
       whatIfLost({
         pick: (event, run) =>
           event.kind === 'return' && isLeaseGrant(event, run) && event.atMs > 100,
       }),
-      predict({
+      predictMetric({
         id: 'waiting',
-        of: leaseWait,
-        is: (ms) => `The second client has waited ${ms} ms for the lease when it gets its token.`,
+        measure: measureLeaseWait,
+        describeBaseline: (ms) =>
+          `The second client has waited ${ms} ms for the lease when it gets its token.`,
         change: { latencyFactor: 20 },
-        asks: 'How many would it be if every message took twenty times as long?',
+        prompt: 'How many would it be if every message took twenty times as long?',
         unit: 'ms',
-        within: 0.08,
-        because:
+        relativeTolerance: 0.08,
+        explanation:
           'The lease itself lasts as long as before; only the round trips to the server get longer, before the client begins to count and after.',
       }),
     ],

@@ -2,9 +2,9 @@
 
 import { type Draw, planned, randomName, type Scenario } from 'faultlab';
 import { lastCallsOf } from '../../kit/calls.ts';
-import { logOf } from '../checks/client-log.ts';
+import { clientLogOf } from '../checks/client-log.ts';
 import { actions, drawOperations } from '../checks/operations.ts';
-import { RANDOM_FEW, SCRIPTED_FEW } from '../checks/seeds.ts';
+import { FEW_RANDOM_SEEDS, FEW_SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import type { KvServerContract } from '../checks/types.ts';
 import { describeInput, type Input, kvWorkload } from '../checks/workload.ts';
 import type { GetResult, PutResult, Version } from '../contract.ts';
@@ -13,17 +13,30 @@ import type { GetResult, PutResult, Version } from '../contract.ts';
 type Step = readonly [Input, GetResult | PutResult];
 
 /** Names that every plain object inherits, and texts that look like something else. */
-const TRICKY_TEXTS = ['constructor', 'toString', '__proto__', '', '7', '07', 'null', '{"a":"\n"}'];
+const EDGE_CASE_STRINGS = [
+  'constructor',
+  'toString',
+  '__proto__',
+  '',
+  '7',
+  '07',
+  'null',
+  '{"a":"\n"}',
+];
 /** Two texts that look the same, and two long ones that differ only at the end. */
-const SIMILAR_TEXTS = ['\u00e9', 'e\u0301', ...['a', 'b'].map((end) => 'x'.repeat(300) + end)];
+const LOOKALIKE_STRINGS = [
+  '\u00e9',
+  'e\u0301',
+  ...['a', 'b'].map((suffix) => 'x'.repeat(300) + suffix),
+];
 
-export const server: readonly Scenario<KvServerContract>[] = [
+export const serverScenarios: readonly Scenario<KvServerContract>[] = [
   {
     id: 'A1',
     title: 'a get returns what was put, and versions count the puts',
     points: 5,
     nodes: { n: 1, c: 2 },
-    seeds: SCRIPTED_FEW,
+    seeds: FEW_SCRIPTED_SEEDS,
     lookAt: 'what did client.ts send, what did server.ts reply, and what did client.ts return?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -60,7 +73,7 @@ export const server: readonly Scenario<KvServerContract>[] = [
         [put(b, x, 1), { ok: true, version: 2 }],
         [put(b, '', 2), { ok: true, version: 3 }],
         [get(b), { ok: true, value: '', version: 3 }],
-        ...[...TRICKY_TEXTS, ...SIMILAR_TEXTS, a.toUpperCase(), ` ${a} `].flatMap(
+        ...[...EDGE_CASE_STRINGS, ...LOOKALIKE_STRINGS, a.toUpperCase(), ` ${a} `].flatMap(
           (text): Step[] => [
             [put(text, x, 1), noKey],
             [get(text), noKey],
@@ -78,11 +91,11 @@ export const server: readonly Scenario<KvServerContract>[] = [
         workload.call(client, input, (result) => {
           answer = result;
         });
-        workload.settle();
+        workload.awaitPendingCalls();
         if (matchesExpected(answer, expected)) continue;
         workload.expectRequest(client, input, callAtMs, answer);
         const isReplyRight = matchesExpected(
-          logOf(cluster, client).lastReply?.message.body,
+          clientLogOf(cluster, client).lastReply?.message.body,
           expected,
         );
         cluster.fail({
@@ -103,7 +116,7 @@ export const server: readonly Scenario<KvServerContract>[] = [
     title: 'exactly one of several puts at the same version happens',
     points: 5,
     nodes: { n: 1, c: 5 },
-    seeds: SCRIPTED_FEW,
+    seeds: FEW_SCRIPTED_SEEDS,
     lookAt: 'what does the server compare, and what happens between comparing and writing?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -115,7 +128,7 @@ export const server: readonly Scenario<KvServerContract>[] = [
             if (result.ok) winners.push(client);
           });
         }
-        workload.settle();
+        workload.awaitPendingCalls();
         if (winners.length !== 1)
           cluster.fail({
             kind: 'safety',
@@ -133,13 +146,13 @@ export const server: readonly Scenario<KvServerContract>[] = [
     title: 'ten clients see one history, with one request for each call',
     points: 5,
     nodes: { n: 1, c: 10 },
-    seeds: RANDOM_FEW,
+    seeds: FEW_RANDOM_SEEDS,
     lookAt: 'when does a call of the client take effect at the server?',
     ...planned(actions, (draw, ids) => drawOperations([draw, ids], { keys: 3, durationMs: 1500 })),
     run(cluster) {
       const workload = kvWorkload(cluster);
-      workload.settle();
-      workload.expectPuts();
+      workload.awaitPendingCalls();
+      workload.expectPutsSucceed();
       workload.expectLinearizable();
       const requests = cluster.count('requests', 'get') + cluster.count('requests', 'put');
       cluster.expect(requests === workload.completedCount, {

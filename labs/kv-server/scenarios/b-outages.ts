@@ -4,14 +4,14 @@ import { type Actions, clientsOf, type NodeId, planned, randomName, type Scenari
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { timedFault } from '../../kit/faults.ts';
 import {
+  LONG_WAIT_MS,
   OUTAGE_MS,
   REQUESTS_IN_OUTAGE_MAX,
   SLOW_ANSWER_WITHIN_MS,
-  VERY_LONG_MS,
 } from '../checks/limits.ts';
 import { actions, drawOperations } from '../checks/operations.ts';
 import { busiestClient } from '../checks/request-rates.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { dropOrDelayFirst, isPut } from '../checks/single-faults.ts';
 import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
 import { kvWorkload } from '../checks/workload.ts';
@@ -38,7 +38,7 @@ const faults = {
   ),
 } satisfies Actions;
 
-function expectNoFlood(cluster: KvServerCluster): void {
+function expectNoRetryStorm(cluster: KvServerCluster): void {
   const { client, requests } = busiestClient(cluster, OUTAGE_MS);
   cluster.expect(requests <= REQUESTS_IN_OUTAGE_MAX, {
     kind: 'contract',
@@ -49,7 +49,7 @@ function expectNoFlood(cluster: KvServerCluster): void {
   });
 }
 
-export const outages: readonly Scenario<KvServerContract>[] = [
+export const outageScenarios: readonly Scenario<KvServerContract>[] = [
   {
     id: 'B5',
     title: 'a server that is away for a long time is not flooded, and is found again',
@@ -62,17 +62,17 @@ export const outages: readonly Scenario<KvServerContract>[] = [
       const workload = kvWorkload(cluster);
       const key = randomName(cluster, 'a');
       workload.put(c1, key, 0);
-      workload.settle();
+      workload.awaitPendingCalls();
       cluster.isolate(SERVER);
       const { kind, isLong } = caseOf(cluster, OUTAGE_CASES);
       for (const client of cluster.clients)
         workload.startOperation(client, kind, key, { versionOffset: 1 });
-      const outageMs = isLong ? VERY_LONG_MS : OUTAGE_MS;
-      for (let ms = 0; ms < outageMs; ms += OUTAGE_MS) expectNoFlood(cluster);
+      const outageMs = isLong ? LONG_WAIT_MS : OUTAGE_MS;
+      for (let ms = 0; ms < outageMs; ms += OUTAGE_MS) expectNoRetryStorm(cluster);
       if (isLong) cluster.run(cluster.draw.int(0, OUTAGE_MS));
       cluster.heal();
-      workload.settle();
-      workload.expectPuts();
+      workload.awaitPendingCalls();
+      workload.expectPutsSucceed();
       workload.expectLinearizable();
     },
   },
@@ -81,7 +81,7 @@ export const outages: readonly Scenario<KvServerContract>[] = [
     title: 'through loss, delays and pauses the answers are true',
     points: 2,
     nodes: { n: 1, c: 5 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'which reply belongs to which attempt, and what had the others done by then?',
     ...planned(faults, (draw, ids) => [
       {
@@ -107,8 +107,8 @@ export const outages: readonly Scenario<KvServerContract>[] = [
       cluster.heal();
       for (const node of [...cluster.nodes, ...cluster.clients]) cluster.resume(node);
       cluster.network({ dropChance: 0, tailChance: 0 });
-      workload.settle();
-      workload.expectPuts();
+      workload.awaitPendingCalls();
+      workload.expectPutsSucceed();
       workload.expectLinearizable();
     },
   },
@@ -117,25 +117,25 @@ export const outages: readonly Scenario<KvServerContract>[] = [
     title: 'a network that takes half a second each way is slow, not broken',
     points: 2,
     nodes: { n: 1, c: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does the client know after a timeout that it did not know before?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const key = randomName(cluster, 'a');
       workload.put(cluster.ids.c1, key, 0);
-      workload.settle();
+      workload.awaitPendingCalls();
       cluster.network({ minMs: 500, typicalMs: 550, tailChance: 0 });
       for (const client of cluster.clients) {
         workload.put(client, client, 0);
         workload.get(client, key);
       }
-      workload.settle(
+      workload.awaitPendingCalls(
         SLOW_ANSWER_WITHIN_MS,
         'when does a reply come here, and which attempt still waits for one?',
       );
       cluster.network({ minMs: 1, typicalMs: 3 });
       cluster.run(1000);
-      workload.expectPuts();
+      workload.expectPutsSucceed();
       workload.expectLinearizable();
     },
   },
@@ -144,7 +144,7 @@ export const outages: readonly Scenario<KvServerContract>[] = [
     title: 'when two clients write the same value, neither claims the put of the other',
     points: 2,
     nodes: { n: 1, c: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'a client finds its own value under the key: who else could have written that?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
@@ -170,7 +170,7 @@ export const outages: readonly Scenario<KvServerContract>[] = [
         put(c1);
         cluster.run(20);
         put(c2);
-        workload.settle();
+        workload.awaitPendingCalls();
         cluster.expect(winners.length === 1, {
           kind: 'safety',
           ruleId: 'one-winner',
@@ -178,7 +178,7 @@ export const outages: readonly Scenario<KvServerContract>[] = [
           evidence: `${c1} and ${c2} put ${key}=${value} at version ${version}; the first request of ${c1} was lost, and ${winners.join(' and ') || 'nobody'} ${winners.length > 1 ? 'were' : 'was'} told ok`,
         });
         workload.get(c3, key);
-        workload.settle();
+        workload.awaitPendingCalls();
       }
       workload.expectLinearizable();
     },

@@ -6,8 +6,8 @@
 import { type NodeId, randomName, type Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
-import { MESSAGE_DELAY_MS_MAX, VERY_LONG_MS } from '../checks/limits.ts';
-import { SWARM } from '../checks/seeds.ts';
+import { LONG_WAIT_MS, MESSAGE_DELAY_MS_MAX } from '../checks/limits.ts';
+import { SWARM_SEEDS } from '../checks/seeds.ts';
 import { isPut } from '../checks/single-faults.ts';
 import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
 import { kvWorkload } from '../checks/workload.ts';
@@ -30,24 +30,24 @@ function putSeries(cluster: KvServerCluster, client: NodeId, count: number, with
   cluster.runUntil(() => version === count, withinMs);
 }
 
-/** Two puts are refused. Their first attempts arrive when their versions have become the right ones. */
-const lateAttempts = (putsBetween: number) => (cluster: KvServerCluster) => {
+/** Two puts fail on retry. Their delayed first attempts arrive once their versions match. */
+const delayFirstAttempts = (putsBetween: number) => (cluster: KvServerCluster) => {
   const { c1, c2 } = cluster.ids;
   const workload = kvWorkload(cluster);
   const keys = [randomName(cluster, 'a'), randomName(cluster, 'b')];
   const putAll = (client: NodeId, version: number) => {
     for (const key of keys) {
       workload.put(client, key, version);
-      workload.settle(2 * MESSAGE_DELAY_MS_MAX);
+      workload.awaitPendingCalls(2 * MESSAGE_DELAY_MS_MAX);
     }
   };
   putAll(c2, 0);
-  const delayed = new Set<string>();
+  const delayedKeys = new Set<string>();
   cluster.filter((message) => {
     if (message.kind !== 'request' || message.method !== 'put') return undefined;
     const key = message.args?.key;
-    if (message.from !== c1 || !keys.includes(key) || delayed.has(key)) return undefined;
-    delayed.add(key);
+    if (message.from !== c1 || !keys.includes(key) || delayedKeys.has(key)) return undefined;
+    delayedKeys.add(key);
     cluster.note(`the first request of ${c1} to put ${key} takes ${MESSAGE_DELAY_MS_MAX} ms`);
     return MESSAGE_DELAY_MS_MAX;
   });
@@ -58,7 +58,7 @@ const lateAttempts = (putsBetween: number) => (cluster: KvServerCluster) => {
 };
 
 /** A put happens. Its replies are lost, while other puts of the same client get theirs. */
-function overtakenPut(cluster: KvServerCluster): void {
+function dropRepliesToOnePut(cluster: KvServerCluster): void {
   const { c1 } = cluster.ids;
   const key = randomName(cluster, 'a');
   cluster.filter((message) =>
@@ -75,7 +75,7 @@ function overtakenPut(cluster: KvServerCluster): void {
 }
 
 /** A put happens, and its client is cut off before the reply arrives. All others go on. */
-function absentClient(cluster: KvServerCluster): void {
+function disconnectClientAfterPut(cluster: KvServerCluster): void {
   const { c1, c2 } = cluster.ids;
   const key = randomName(cluster, 'a');
   cluster.filter((message) => (isPut(message, 'reply') && message.to === c1 ? 'drop' : undefined));
@@ -83,7 +83,7 @@ function absentClient(cluster: KvServerCluster): void {
   kvWorkload(cluster).put(c1, key, 0);
   cluster.runUntil(() => cluster.faultCount('filtered') > 0, 100);
   cluster.cut(c1, SERVER);
-  cluster.run(VERY_LONG_MS);
+  cluster.run(LONG_WAIT_MS);
   kvWorkload(cluster).put(c2, key, 1);
   for (const client of without(cluster.clients, c1)) putSeries(cluster, client, 100, 2000);
   cluster.filter(undefined);
@@ -91,14 +91,14 @@ function absentClient(cluster: KvServerCluster): void {
 }
 
 const RETRY_CASES = [
-  lateAttempts(0),
-  lateAttempts(1),
-  lateAttempts(150),
-  overtakenPut,
-  absentClient,
+  delayFirstAttempts(0),
+  delayFirstAttempts(1),
+  delayFirstAttempts(150),
+  dropRepliesToOnePut,
+  disconnectClientAfterPut,
 ];
 
-export const retries: readonly Scenario<KvServerContract>[] = [
+export const retryScenarios: readonly Scenario<KvServerContract>[] = [
   {
     id: 'B9',
     title: 'the answer to a put is true, however much happens between its attempts',
@@ -109,7 +109,7 @@ export const retries: readonly Scenario<KvServerContract>[] = [
     run(cluster) {
       const workload = kvWorkload(cluster);
       caseOf(cluster, RETRY_CASES)(cluster);
-      workload.settle();
+      workload.awaitPendingCalls();
       workload.readAllKeys();
       workload.expectLinearizable();
     },
@@ -118,7 +118,7 @@ export const retries: readonly Scenario<KvServerContract>[] = [
     id: 'B10',
     title: 'the answers are true under any mix of faults',
     points: 2,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     ...callSwarm,
   },
 ];

@@ -6,12 +6,12 @@ import { without } from '../../kit/nodes.ts';
 import {
   ACQUIRE_WITHIN_MS,
   ANSWER_WITHIN_MS,
+  LONG_WAIT_MS,
   POLLS_PER_S_MAX,
-  VERY_LONG_MS,
 } from '../checks/limits.ts';
 import { lockWorkload } from '../checks/lock-workload.ts';
 import { expectLowPollRate } from '../checks/request-rates.ts';
-import { SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { dropOrDelayFirst, isPut } from '../checks/single-faults.ts';
 import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
 import { lockSwarm } from './h-swarm.ts';
@@ -21,7 +21,7 @@ const SINGLE_FAULTS = (['acquire', 'release'] as const).flatMap((call) =>
   (['get', 'put'] as const).flatMap((method) =>
     (['request', 'reply'] as const).flatMap((kind) =>
       (['drop', 50, 900] as const).flatMap((action) =>
-        [false, true].map((comesBack) => ({ call, method, kind, action, comesBack })),
+        [false, true].map((reacquires) => ({ call, method, kind, action, reacquires })),
       ),
     ),
   ),
@@ -32,59 +32,60 @@ type SingleFault = (typeof SINGLE_FAULTS)[number];
 /** One message of a turn is lost or late, and at this very moment a second client wants the lock. */
 function raceWithOneFault(cluster: KvServerCluster, fault: SingleFault): void {
   const { c1, c2 } = cluster.ids;
-  const { call, method, kind, action, comesBack } = fault;
+  const { call, method, kind, action, reacquires } = fault;
   const workload = lockWorkload(cluster);
-  const before = (next: typeof call) => {
-    if (next !== call) return;
+  const armFaultFor = (nextCall: typeof call) => {
+    if (nextCall !== call) return;
     dropOrDelayFirst(
       cluster,
       (message) => {
         if (message.kind !== kind || message.method !== method) return false;
-        cluster.after(1, () => workload.takeTurn(c2, 200));
+        cluster.after(1, () => workload.runLockCycle(c2, 200));
         return true;
       },
       action,
     );
   };
   // The second turn lasts until every late message of the first has arrived.
-  const takeSecondTurn = () =>
+  const reacquire = () =>
     workload.acquire(c1, () => cluster.after(1500, () => workload.release(c1)));
-  before('acquire');
+  armFaultFor('acquire');
   workload.acquire(c1, () => {
-    before('release');
-    workload.release(c1, comesBack ? takeSecondTurn : undefined);
+    armFaultFor('release');
+    workload.release(c1, reacquires ? reacquire : undefined);
   });
   cluster.run(ANSWER_WITHIN_MS);
-  workload.settle();
+  workload.awaitIdle();
   cluster.filter(undefined);
   workload.acquire(c2);
   workload.expectHolder(c2);
 }
 
 /** Each put of a release is overtaken by one more client that wants the lock. */
-function raceWithNewcomers(cluster: KvServerCluster): void {
+function raceReleaseWithAcquires(cluster: KvServerCluster): void {
   const { c1 } = cluster.ids;
   const workload = lockWorkload(cluster);
-  const newcomers = without(cluster.clients, c1);
+  const contenders = without(cluster.clients, c1);
   workload.acquire(c1);
   workload.expectHolder(c1);
   cluster.filter((message) => {
-    const next = isPut(message, 'request') && message.from === c1 ? newcomers.pop() : undefined;
-    if (next === undefined) return undefined;
-    cluster.note(`the put of ${c1} takes 50 ms, and ${next} begins to acquire`);
-    cluster.after(1, () => workload.takeTurn(next, 20));
+    const contender =
+      isPut(message, 'request') && message.from === c1 ? contenders.pop() : undefined;
+    if (contender === undefined) return undefined;
+    cluster.note(`the put of ${c1} takes 50 ms, and ${contender} begins to acquire`);
+    cluster.after(1, () => workload.runLockCycle(contender, 20));
     return 50;
   });
   workload.release(c1);
-  workload.settle();
+  workload.awaitIdle();
 }
 
 const RACES = [
   ...SINGLE_FAULTS.map((fault) => (cluster: KvServerCluster) => raceWithOneFault(cluster, fault)),
-  raceWithNewcomers,
+  raceReleaseWithAcquires,
 ];
 
-export const lockLimits: readonly Scenario<KvServerContract>[] = [
+export const lockLimitScenarios: readonly Scenario<KvServerContract>[] = [
   {
     id: 'C8',
     title: 'a lock that is held for minutes stays held, and then passes on at once',
@@ -95,13 +96,13 @@ export const lockLimits: readonly Scenario<KvServerContract>[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = lockWorkload(cluster);
-      workload.conflictQuestion = 'what entitles a client to take a lock that has a holder?';
+      workload.conflictHint = 'what entitles a client to take a lock that has a holder?';
       workload.acquire(c1);
       workload.expectHolder(c1);
       for (const next of [c2, c1]) {
         cluster.run(100);
         workload.acquire(next);
-        cluster.run(next === c2 ? VERY_LONG_MS : 1000);
+        cluster.run(next === c2 ? LONG_WAIT_MS : 1000);
         expectLowPollRate(cluster, { ms: 3000, perSecondMax: POLLS_PER_S_MAX });
         workload.expectQuickHandover();
       }
@@ -112,13 +113,13 @@ export const lockLimits: readonly Scenario<KvServerContract>[] = [
     title: 'locks with different names have nothing to do with each other',
     points: 1,
     nodes: { n: 1, c: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what do two instances of your lock on one client share?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const [first, second] = [lockWorkload(cluster, 'lock1'), lockWorkload(cluster, 'lock12')];
-      first.takeTurn(c2, 20);
-      first.settle();
+      first.runLockCycle(c2, 20);
+      first.awaitIdle();
       for (const lock of [first, second]) {
         lock.acquire(c1);
         lock.expectHolder(c1);
@@ -146,7 +147,7 @@ export const lockLimits: readonly Scenario<KvServerContract>[] = [
     id: 'C11',
     title: 'the lock holds under any mix of faults',
     points: 2,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     ...lockSwarm,
   },
 ];

@@ -3,29 +3,29 @@
 import { planned, type Scenario } from 'faultlab';
 import {
   ACQUIRE_WITHIN_MS,
+  ACQUISITIONS_MIN,
   ANSWER_WITHIN_MS,
   POLLS_PER_S_MAX,
-  TURNS_MIN,
 } from '../checks/limits.ts';
 import { lockWorkload } from '../checks/lock-workload.ts';
 import { expectLowPollRate } from '../checks/request-rates.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { isPut } from '../checks/single-faults.ts';
 import type { KvServerContract } from '../checks/types.ts';
 import { SERVER } from '../contract.ts';
 
-export const lock: readonly Scenario<KvServerContract>[] = [
+export const lockScenarios: readonly Scenario<KvServerContract>[] = [
   {
     id: 'C1',
     title: 'five clients take turns, and never two at a time',
     points: 3,
     nodes: { n: 1, c: 5 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'two clients find the lock free at the same time: who decides?',
     run(cluster) {
       const workload = lockWorkload(cluster);
-      workload.contend({ ms: 4000, holdMs: 20, restMs: 5 });
-      workload.settle();
+      workload.contend({ ms: 4000, holdMs: 20, thinkTimeMs: 5 });
+      workload.awaitIdle();
     },
   },
   {
@@ -33,13 +33,15 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     title: 'a client that took the lock and was never told still has it',
     points: 4,
     nodes: { n: 1, c: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'put said maybe: who knows the truth?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = lockWorkload(cluster);
-      let lost = 0;
-      cluster.filter((message) => (isPut(message, 'reply') && lost++ === 0 ? 'drop' : undefined));
+      let putReplyCount = 0;
+      cluster.filter((message) =>
+        isPut(message, 'reply') && putReplyCount++ === 0 ? 'drop' : undefined,
+      );
       workload.acquire(c1);
       workload.expectHolder(c1);
       workload.acquire(c2);
@@ -47,7 +49,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
       workload.release(c1);
       workload.expectHolder(c2);
       workload.release(c2);
-      workload.settle();
+      workload.awaitIdle();
     },
   },
   {
@@ -55,7 +57,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     title: 'a lock whose release was not confirmed is still freed, and only once',
     points: 4,
     nodes: { n: 1, c: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'who may hold the lock by the time a release is retried?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
@@ -74,13 +76,13 @@ export const lock: readonly Scenario<KvServerContract>[] = [
       });
       workload.release(c1);
       cluster.note(`${c1} releases the lock, and hears no reply to its puts`);
-      workload.conflictQuestion = 'who may hold the lock by the time a release is retried?';
-      const isTaken = () => workload.holder !== undefined;
-      if (!cluster.runUntil(isTaken, ACQUIRE_WITHIN_MS)) {
+      workload.conflictHint = 'who may hold the lock by the time a release is retried?';
+      const isHeld = () => workload.holder !== undefined;
+      if (!cluster.runUntil(isHeld, ACQUIRE_WITHIN_MS)) {
         // A release may need a reply first, as when waiters write to the key of the lock, too.
         cluster.filter(undefined);
         cluster.note(`${c1} hears replies again`);
-        cluster.runUntil(isTaken, ANSWER_WITHIN_MS + ACQUIRE_WITHIN_MS);
+        cluster.runUntil(isHeld, ANSWER_WITHIN_MS + ACQUIRE_WITHIN_MS);
       }
       const first = workload.holder ?? workload.failStuck();
       cluster.note(`${first} has the lock; from now on ${c1} hears replies again`);
@@ -89,7 +91,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
       workload.release(first);
       workload.expectHolder(first === c2 ? c3 : c2);
       workload.release(first === c2 ? c3 : c2);
-      workload.settle();
+      workload.awaitIdle();
     },
   },
   {
@@ -97,7 +99,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     title: 'through loss and delays there is one holder at a time, and in the end none',
     points: 3,
     nodes: { n: 1, c: 4 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'what can have happened between the get and the put?',
     ...planned({}, (draw) => [
       {
@@ -112,10 +114,10 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     ]),
     run(cluster) {
       const workload = lockWorkload(cluster);
-      workload.contend({ ms: 6000, holdMs: 30, restMs: 10 });
+      workload.contend({ ms: 6000, holdMs: 30, thinkTimeMs: 10 });
       cluster.network({ dropChance: 0, tailChance: 0 });
-      workload.settle();
-      cluster.sometimes('somebody held the lock', workload.turns.size > 0);
+      workload.awaitIdle();
+      cluster.sometimes('somebody held the lock', workload.acquisitionCounts.size > 0);
     },
   },
   {
@@ -123,7 +125,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     title: 'waiting clients ask rarely, and still get a free lock soon',
     points: 3,
     nodes: { n: 1, c: 5 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how often does a client look while the lock is taken?',
     run(cluster) {
       const { c1 } = cluster.ids;
@@ -141,19 +143,19 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     title: 'nobody waits forever',
     points: 3,
     nodes: { n: 1, c: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'who is faster: the client that has just released the lock, or one that waits?',
     run(cluster) {
       const workload = lockWorkload(cluster);
-      workload.contend({ ms: 30_000, holdMs: 40, restMs: 30 });
-      workload.settle();
+      workload.contend({ ms: 30_000, holdMs: 40, thinkTimeMs: 30 });
+      workload.awaitIdle();
       for (const client of cluster.clients) {
-        const turns = workload.turns.get(client) ?? 0;
-        cluster.expect(turns >= TURNS_MIN, {
+        const acquisitions = workload.acquisitionCounts.get(client) ?? 0;
+        cluster.expect(acquisitions >= ACQUISITIONS_MIN, {
           kind: 'liveness',
           ruleId: 'starved',
           rule: 'Four clients that contend for 30 s all get their turns (handout, The contract)',
-          evidence: `${client} had ${turns} turns; in all: ${[...workload.turns].map(([id, n]) => `${id} ${n}`).join(', ')}; at least ${TURNS_MIN} are expected`,
+          evidence: `${client} had ${acquisitions} turns; in all: ${[...workload.acquisitionCounts].map(([id, n]) => `${id} ${n}`).join(', ')}; at least ${ACQUISITIONS_MIN} are expected`,
         });
       }
     },
@@ -163,24 +165,24 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     title: 'while the server cannot be reached nobody gets the lock; then everybody does',
     points: 3,
     nodes: { n: 1, c: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a client know of the lock while nobody answers?',
     run(cluster) {
       const workload = lockWorkload(cluster);
       const [first = '', ...others] = cluster.clients;
       // The lock has had a holder, and is free again.
-      workload.takeTurn(first, 50);
-      workload.settle();
+      workload.runLockCycle(first, 50);
+      workload.awaitIdle();
       cluster.isolate(SERVER);
       for (const client of [...others, first]) {
-        workload.takeTurn(client, 20);
+        workload.runLockCycle(client, 20);
         cluster.run(cluster.draw.int(1, 400));
       }
       // A client that acquires the lock now has not heard from the server, which the workload
       // detects.
       cluster.run(cluster.draw.int(500, 2500));
       cluster.heal();
-      workload.settle();
+      workload.awaitIdle();
     },
   },
 ];

@@ -2,7 +2,7 @@
 
 import { type Actions, type Cluster, planned, type Scenario } from 'faultlab';
 import { leaseWorkload } from '../checks/lease-workload.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import type { KvServerContract } from '../checks/types.ts';
 
 const faults = {
@@ -16,18 +16,18 @@ const faults = {
 
 const FAULTS = ['crashHolder', 'pauseHolder', 'jump'] as const;
 
-export const lease: readonly Scenario<KvServerContract>[] = [
+export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
   {
     id: 'D1',
     title: 'holders take turns, and each token is higher than the one before',
     points: 4,
     nodes: { n: 1, s: 1, c: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what grows with each holder, and is known to all?',
     run(cluster) {
       const workload = leaseWorkload(cluster);
-      for (let turn = 0; turn < 9; turn++) {
-        const client = cluster.clients[turn % 3] ?? '';
+      for (let round = 0; round < 9; round++) {
+        const client = cluster.clients[round % 3] ?? '';
         workload.acquire(client);
         workload.expectHolder(client);
         workload.write(client);
@@ -43,7 +43,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
     title: 'the lease of a crashed holder ends, and another client gets the lock',
     points: 4,
     nodes: { n: 1, s: 1, c: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how does a waiting client notice that the holder is silent?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -75,7 +75,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
     title: 'a holder that renews in time keeps the lock, whatever the wall clocks say',
     points: 4,
     nodes: { n: 1, s: 1, c: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which clock says that a lease is over, and whose?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
@@ -103,7 +103,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
     title: 'a holder that was paused beyond its lease does no damage when it continues',
     points: 5,
     nodes: { n: 1, s: 1, c: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'who is able to notice that this writer is late?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -131,15 +131,15 @@ export const lease: readonly Scenario<KvServerContract>[] = [
         cluster.note(`the reply to the put of ${c1} is lost`);
         return 'drop';
       });
-      workload.expectRenewal(c1, false);
+      workload.renewAndExpect(c1, false);
       workload.write(c2);
       cluster.run(200);
       workload.expectWritten(c2);
       // A lease that was lost or released cannot be regained by renewing it.
-      workload.expectRenewal(c1, false);
+      workload.renewAndExpect(c1, false);
       workload.release(c2);
       cluster.run(200);
-      workload.expectRenewal(c2, false);
+      workload.renewAndExpect(c2, false);
     },
   },
   {
@@ -147,7 +147,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
     title: 'delayed writes are refused once the lock has a new holder',
     points: 3,
     nodes: { n: 1, s: 1, c: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does the storage remember, and since when?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -196,7 +196,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
     title: 'through crashes, pauses, loss and clock jumps the fence holds, and work continues',
     points: 2,
     nodes: { n: 1, s: 1, c: 4 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'what is true of a holder when its write arrives?',
     ...planned(faults, (draw) => [
       {

@@ -10,16 +10,16 @@ import {
   CLOCK_JUMP_MS,
   LEASE_MS_MAX,
   LEASE_POLLS_PER_S_MAX,
-  TAKEOVER_MS,
-  VERY_LONG_MS,
+  LONG_WAIT_MS,
+  TAKEOVER_GRACE_MS,
 } from '../checks/limits.ts';
 import { expectLowPollRate } from '../checks/request-rates.ts';
-import { SCRIPTED_FEW, SWARM } from '../checks/seeds.ts';
+import { FEW_SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { dropOrDelayFirst, isPut } from '../checks/single-faults.ts';
 import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
 import { leaseSwarm } from './h-swarm.ts';
 
-const LEASES_MS = [1000, 6000, LEASE_MS_MAX];
+const LEASE_DURATIONS_MS = [1000, 6000, LEASE_MS_MAX];
 
 /** So long that a holder can renew in time although a message is lost. */
 const LONG_LEASE_MS = 8000;
@@ -31,32 +31,32 @@ const SINGLE_FAULTS = CALLS.flatMap((call) =>
 );
 
 /** The lease passes on three times: after a crash, after mere silence, and after a release. */
-function passLeaseOn(cluster: KvServerCluster): void {
+function handOverLease(cluster: KvServerCluster): void {
   const { c1 } = cluster.ids;
-  const leaseMs = caseOf(cluster, LEASES_MS);
+  const leaseMs = caseOf(cluster, LEASE_DURATIONS_MS);
   const workload = leaseWorkload(cluster, { leaseMs });
   workload.acquire(c1);
   workload.expectHolder(c1);
   // What the holder does with a lease of another name has no effect on this one.
   leaseWorkload(cluster, { leaseMs, name: 'other' }).expectLeaseCycle(c1);
   workload.renewEvery(c1, leaseMs / 4);
-  let waiting: readonly NodeId[] = without(cluster.clients, c1);
-  for (const client of waiting) workload.acquire(client);
+  let waiters: readonly NodeId[] = without(cluster.clients, c1);
+  for (const client of waiters) workload.acquire(client);
   const expectNextHolder = (withinMs?: number) => {
-    const holder = workload.expectAnyHolder(waiting, withinMs);
-    waiting = without(waiting, holder);
+    const holder = workload.expectAnyHolder(waiters, withinMs);
+    waiters = without(waiters, holder);
     return holder;
   };
   const ms = cluster.draw.int(2 * leaseMs, 3 * leaseMs);
   expectLowPollRate(cluster, { ms, perSecondMax: LEASE_POLLS_PER_S_MAX });
   cluster.crash(c1);
   cluster.after(leaseMs / 2, () => {
-    for (const client of waiting) cluster.jumpClock(client, -CLOCK_JUMP_MS);
+    for (const client of waiters) cluster.jumpClock(client, -CLOCK_JUMP_MS);
   });
   cluster.note(`${expectNextHolder()} has the lease, and never renews it`);
-  const third = expectNextHolder();
+  const thirdHolder = expectNextHolder();
   cluster.run(leaseMs / 4);
-  workload.release(third);
+  workload.release(thirdHolder);
   expectNextHolder(ACQUIRE_WITHIN_MS);
 }
 
@@ -65,31 +65,31 @@ function holdThroughOneFault(cluster: KvServerCluster): void {
   const { c1, c2 } = cluster.ids;
   const { call, kind, action } = caseOf(cluster, SINGLE_FAULTS);
   const workload = leaseWorkload(cluster, { leaseMs: LONG_LEASE_MS });
-  const before = (next: (typeof CALLS)[number]) => {
-    if (next === call) dropOrDelayFirst(cluster, (message) => isPut(message, kind), action);
+  const armFaultFor = (nextCall: (typeof CALLS)[number]) => {
+    if (nextCall === call) dropOrDelayFirst(cluster, (message) => isPut(message, kind), action);
   };
   // A client in doubt may wait for its own lease to end.
-  const inDoubtMs = ANSWER_WITHIN_MS + LONG_LEASE_MS + TAKEOVER_MS;
-  before('acquire');
+  const worstCaseWaitMs = ANSWER_WITHIN_MS + LONG_LEASE_MS + TAKEOVER_GRACE_MS;
+  armFaultFor('acquire');
   workload.acquire(c1);
-  workload.expectHolder(c1, inDoubtMs);
+  workload.expectHolder(c1, worstCaseWaitMs);
   workload.acquire(c2);
-  before('renew');
+  armFaultFor('renew');
   // The contract lets a renewal in doubt say false. The holder then stops renewing.
   const isHeld = workload.awaitRenewal(c1, 2 * ANSWER_WITHIN_MS);
-  if (isHeld !== false || call !== 'renew') workload.expectRenewed(c1, isHeld, true);
+  if (isHeld !== false || call !== 'renew') workload.expectRenewResult(c1, isHeld, true);
   for (let i = 0; isHeld && i < 5; i++) {
     cluster.run(LONG_LEASE_MS / 4);
-    workload.expectRenewal(c1, true);
+    workload.renewAndExpect(c1, true);
   }
-  before('release');
+  armFaultFor('release');
   workload.release(c1);
-  workload.expectHolder(c2, isHeld && call !== 'release' ? ACQUIRE_WITHIN_MS : inDoubtMs);
+  workload.expectHolder(c2, isHeld && call !== 'release' ? ACQUIRE_WITHIN_MS : worstCaseWaitMs);
   cluster.run(ANSWER_WITHIN_MS);
-  workload.expectRenewal(c2, true);
+  workload.renewAndExpect(c2, true);
 }
 
-/** What is added to the first token. As texts, or as 32-bit numbers, the sums have another order. */
+/** Offsets from the first token. The tokens sort differently as strings or as 32-bit integers. */
 const TOKEN_OFFSETS = [0, 0, 2, 1, 1, 2, 8, 10, 8, 100, 20, 2 ** 31, 100, 2 ** 32 + 5, 2 ** 32 + 4];
 
 /** Writes with chosen tokens, of which the invariant `fence` judges each. */
@@ -115,21 +115,21 @@ function writeWithAnyTokens(cluster: KvServerCluster): void {
       cluster.request(cluster.draw.pick(cluster.clients), 'write', args, () => {});
       cluster.run(gapMs);
     }
-    cluster.run(VERY_LONG_MS);
+    cluster.run(LONG_WAIT_MS);
     workload.write(c1);
     cluster.run(100);
   }
 }
 
-export const leaseLimits: readonly Scenario<KvServerContract>[] = [
+export const leaseLimitScenarios: readonly Scenario<KvServerContract>[] = [
   {
     id: 'D7',
     title: 'a lease of any length lasts that long, and then passes to the next of several',
     points: 3,
     nodes: { n: 1, s: 1, c: 4 },
-    seeds: seedsFor(LEASES_MS, 2),
+    seeds: seedsFor(LEASE_DURATIONS_MS, 2),
     lookAt: 'from which moment does a waiting client count, and up to what?',
-    run: passLeaseOn,
+    run: handOverLease,
   },
   {
     id: 'D8',
@@ -145,7 +145,7 @@ export const leaseLimits: readonly Scenario<KvServerContract>[] = [
     title: 'the storage judges a write by its token alone, however late it comes',
     points: 1,
     nodes: { n: 1, s: 1, c: 2 },
-    seeds: SCRIPTED_FEW,
+    seeds: FEW_SCRIPTED_SEEDS,
     lookAt: 'which two numbers does the storage compare?',
     run: writeWithAnyTokens,
   },
@@ -153,7 +153,7 @@ export const leaseLimits: readonly Scenario<KvServerContract>[] = [
     id: 'D10',
     title: 'the lease and the fence hold under any mix of faults',
     points: 2,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     ...leaseSwarm,
   },
 ];

@@ -12,14 +12,14 @@ import {
   leaseEnvelope,
   lockEnvelope,
 } from '../checks/envelope.ts';
-import { CALL_HUNT } from '../checks/invariants.ts';
+import { KV_HUNT_ID } from '../checks/invariants.ts';
 import { leaseWorkload } from '../checks/lease-workload.ts';
 import { LEASE_MS_MIN } from '../checks/limits.ts';
 import { lockWorkload } from '../checks/lock-workload.ts';
 import type { KvServerContract } from '../checks/types.ts';
 import { kvWorkload } from '../checks/workload.ts';
 
-const LEASES_MS = [LEASE_MS_MIN, 800, 2500];
+const LEASE_DURATIONS_MS = [LEASE_MS_MIN, 800, 2500];
 const SCALE = { startMs: [10], busyMs: [300, 1500, 4000], faults: [2, 4, 8] };
 
 export const callSwarm = {
@@ -31,7 +31,7 @@ export const callSwarm = {
     operate(cluster, { kind, key, versionOffset, hasCommonValue }, draw) {
       const client = draw.pick(cluster.clients);
       kvWorkload(cluster).startOperation(client, kind, randomName(cluster, key), {
-        atOnce: 3,
+        maxInFlight: 3,
         versionOffset,
         ...(hasCommonValue ? { value: randomName(cluster, 'common') } : {}),
       });
@@ -48,7 +48,7 @@ export const lockSwarm = {
     scale: { ...SCALE, operations: [3, 6, 12] },
     operate(cluster, input, draw) {
       const client = clientLoopsOf(cluster).pickIdle(draw);
-      if (client !== undefined) clientLoopsOf(cluster).takeLock(client, input);
+      if (client !== undefined) clientLoopsOf(cluster).runLockCycles(client, input);
       return client;
     },
     targets: (cluster) => [lockWorkload(cluster).holder ?? []].flat(),
@@ -61,10 +61,11 @@ export const leaseSwarm = {
     envelope: leaseEnvelope,
     clauses: leaseClauses,
     scale: { ...SCALE, operations: [4, 10, 30] },
-    prepare: (cluster) => void leaseWorkload(cluster, { leaseMs: caseOf(cluster, LEASES_MS) }),
+    prepare: (cluster) =>
+      void leaseWorkload(cluster, { leaseMs: caseOf(cluster, LEASE_DURATIONS_MS) }),
     operate(cluster, input, draw) {
       const client = clientLoopsOf(cluster).pickIdle(draw);
-      if (client !== undefined) clientLoopsOf(cluster).takeLease(client, input);
+      if (client !== undefined) clientLoopsOf(cluster).runLeaseCycle(client, input);
       return client;
     },
     targets: (cluster) => [leaseWorkload(cluster).holder ?? []].flat(),
@@ -73,7 +74,7 @@ export const leaseSwarm = {
 
 export const hunts: readonly Hunt<KvServerContract>[] = [
   {
-    id: CALL_HUNT,
+    id: KV_HUNT_ID,
     title: 'the answers are true under any mix of faults',
     needs: ['B'],
     ...callSwarm,

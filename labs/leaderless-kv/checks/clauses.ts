@@ -1,6 +1,5 @@
 /** The contract of the store. The handout's rules are generated from it. */
 import type { SimulatedClause } from 'faultlab';
-import { expectOnlyOnOwners, expectSloppyPutsOnOwners } from './copies.ts';
 import {
   awaitSettled,
   fullConnectivity,
@@ -11,6 +10,7 @@ import {
   probeTombstoneCollection,
   probeVisibility,
 } from './probes.ts';
+import { expectOnlyOnOwners, expectSloppyPutsOnOwners } from './replicas.ts';
 import type { LeaderlessContract } from './types.ts';
 
 const RING = 'The ring (part A), measured with 1,000 keys';

@@ -15,7 +15,7 @@ interface Invocation {
   /** The level whose guarantees apply: `quorum` for a sloppy call that can reach all owners. */
   readonly effectiveLevel: Level;
   readonly callAtMs: number;
-  answer?: { readonly atMs: number; readonly ok: boolean };
+  completion?: { readonly atMs: number; readonly ok: boolean };
 }
 
 export interface Put extends Invocation {
@@ -42,28 +42,28 @@ export function formatValues(values: readonly string[]): string {
   return `[${texts.length > 4 ? `${texts.slice(0, 3).join(', ')} and ${texts.length - 3} more` : texts.join(', ')}]`;
 }
 
-const nameOf = ({ value, readValues }: Put) =>
+const describePut = ({ value, readValues }: Put) =>
   value === null ? `the delete of ${formatValues(readValues)}` : `the put of ${formatText(value)}`;
 
 /** `the put of fig3 (quorum, on n4)` */
 export const describeCall = (call: Call) =>
-  `${call.kind === 'put' ? nameOf(call) : `the get of ${formatText(call.key)}`} (${call.level}, on ${call.node})`;
+  `${call.kind === 'put' ? describePut(call) : `the get of ${formatText(call.key)}`} (${call.level}, on ${call.node})`;
 
 /** Points the diagnosis of a failure at one call. */
-export const aboutCall = ({ key, node, callAtMs }: Call) => ({
+export const subjectOfCall = ({ key, node, callAtMs }: Call) => ({
   keys: [key],
   operations: [{ client: node, callAtMs }],
 });
 
 function describeOperation(call: Call): DescribedOperation {
-  const { node, level, callAtMs, answer } = call;
+  const { node, level, callAtMs, completion } = call;
   const failure =
-    answer === undefined ? 'no answer' : call.kind === 'get' ? 'unavailable' : 'maybe';
+    completion === undefined ? 'no answer' : call.kind === 'get' ? 'unavailable' : 'maybe';
   const text =
     call.kind === 'get'
-      ? `get (${level}) → ${answer?.ok ? formatValues(call.values) : failure}`
-      : `put ${call.value === null ? null : formatText(call.value)} over ${formatValues(call.readValues)} (${level}) → ${answer?.ok ? 'ok' : failure}`;
-  return { client: node, callAtMs, text, ...(answer && { returnAtMs: answer.atMs }) };
+      ? `get (${level}) → ${completion?.ok ? formatValues(call.values) : failure}`
+      : `put ${call.value === null ? null : formatText(call.value)} over ${formatValues(call.readValues)} (${level}) → ${completion?.ok ? 'ok' : failure}`;
+  return { client: node, callAtMs, text, ...(completion && { returnAtMs: completion.atMs }) };
 }
 
 /** Whether the write quorum and the read quorum must intersect. */
@@ -82,25 +82,25 @@ interface MissedPut {
 }
 
 export const describeMiss = ({ put, staleValue }: MissedPut) =>
-  `${describeCall(put)} ${staleValue === undefined ? '' : `replaced ${formatText(staleValue)}, and `}got ok at ${formatSeconds(put.answer?.atMs ?? 0)}`;
+  `${describeCall(put)} ${staleValue === undefined ? '' : `replaced ${formatText(staleValue)}, and `}got ok at ${formatSeconds(put.completion?.atMs ?? 0)}`;
 
-const PICTURED_PUTS = 4;
+const DIAGRAM_PUTS = 4;
 
 /** All puts of one key, and its gets that succeeded. */
 export class KeyHistory {
   readonly puts: Put[] = [];
   readonly gets: Get[] = [];
   readonly #deletes: Put[] = [];
-  readonly #byValue = new Map<string, Put>();
+  readonly #putsByValue = new Map<string, Put>();
 
   add(invocation: Invocation, value: string | null, readValues: readonly string[]): Put {
     const replaces = new Set(readValues);
-    for (const earlier of this.putsOf(readValues))
-      for (const older of earlier.replaces) replaces.add(older);
+    for (const earlierPut of this.putsOf(readValues))
+      for (const olderValue of earlierPut.replaces) replaces.add(olderValue);
     const put: Put = { ...invocation, kind: 'put', value, readValues, replaces };
     this.puts.push(put);
     if (value === null) this.#deletes.push(put);
-    else this.#byValue.set(value, put);
+    else this.#putsByValue.set(value, put);
     return put;
   }
 
@@ -108,27 +108,27 @@ export class KeyHistory {
    * Whether a get returned this value, or has a reason not to: a returned value or a delete has
    * replaced it. Any delete may have taken effect, even without an ok.
    */
-  isAccountedFor(value: string, { values }: Get): boolean {
+  isReturnedOrReplaced(value: string, { values }: Get): boolean {
     return (
       values.includes(value) ||
-      values.some((other) => this.#byValue.get(other)?.replaces.has(value)) ||
+      values.some((other) => this.#putsByValue.get(other)?.replaces.has(value)) ||
       this.#deletes.some(({ replaces }) => replaces.has(value))
     );
   }
 
   /** Whether a put adds or replaces something that no other put does, and so must be written. */
-  changesCopies(put: Put): boolean {
+  requiresWrite(put: Put): boolean {
     const isReplacedByOthers = (value: string) =>
       this.puts.some((other) => other !== put && other.replaces.has(value));
     return put.value !== null || !put.readValues.every(isReplacedByOthers);
   }
 
   /** The puts that succeeded before this get began and that it does not reflect. */
-  missedBy(get: Get): MissedPut[] {
+  putsMissedBy(get: Get): MissedPut[] {
     return this.puts.flatMap((put) => {
-      if (!put.answer?.ok || put.answer.atMs >= get.callAtMs) return [];
+      if (!put.completion?.ok || put.completion.atMs >= get.callAtMs) return [];
       const staleValue = get.values.find((value) => put.replaces.has(value));
-      const isReflected = put.value === null || this.isAccountedFor(put.value, get);
+      const isReflected = put.value === null || this.isReturnedOrReplaced(put.value, get);
       return staleValue === undefined && isReflected ? [] : [{ put, staleValue }];
     });
   }
@@ -139,18 +139,18 @@ export class KeyHistory {
     const violationDetails = (reason: string, ...puts: Put[]) => ({
       kind: 'safety' as const,
       evidence: `${describeCall(get)} returned ${formatValues(values)}; ${reason}`,
-      ...this.illustrate([get], puts),
+      ...this.buildCounterexample([get], puts),
     });
-    const unexpected = values.find(
-      (value, i) => !this.#byValue.has(value) || values.indexOf(value) < i,
+    const unexpectedValue = values.find(
+      (value, i) => !this.#putsByValue.has(value) || values.indexOf(value) < i,
     );
-    if (unexpected !== undefined)
+    if (unexpectedValue !== undefined)
       return {
         ruleId: 'not-put',
         rule: 'A get returns values that were put under its key, each once (contract, GetResult)',
         ...violationDetails(
-          `${formatText(unexpected)} was ${this.#byValue.has(unexpected) ? 'put only once' : 'never put there'}`,
-          ...this.putsOf([unexpected]),
+          `${formatText(unexpectedValue)} was ${this.#putsByValue.has(unexpectedValue) ? 'put only once' : 'never put there'}`,
+          ...this.putsOf([unexpectedValue]),
         ),
         lookAt:
           'where does this value come from, and how is a put recognised when it arrives again?',
@@ -168,7 +168,7 @@ export class KeyHistory {
           ),
         };
     }
-    const miss = this.missedBy(get).find(({ put }) => quorumsIntersect(put, get));
+    const miss = this.putsMissedBy(get).find(({ put }) => quorumsIntersect(put, get));
     if (miss === undefined) return undefined;
     if (miss.staleValue !== undefined)
       return {
@@ -184,25 +184,27 @@ export class KeyHistory {
   }
 
   /** The conflicting calls, and a picture that marks them among the neighbouring puts. */
-  illustrate(
+  buildCounterexample(
     gets: readonly Get[],
     puts: readonly Put[],
   ): Required<Pick<Failure, 'core' | 'picture' | 'about'>> {
-    const from = Math.max(0, this.puts.findIndex((put) => puts.includes(put)) - 1);
-    const marked: Call[] = [...puts, ...gets];
-    const calls = [...new Set([...this.puts.slice(from, from + PICTURED_PUTS), ...marked])];
-    const picture = calls
+    const firstIndex = Math.max(0, this.puts.findIndex((put) => puts.includes(put)) - 1);
+    const markedCalls: Call[] = [...puts, ...gets];
+    const calls = [
+      ...new Set([...this.puts.slice(firstIndex, firstIndex + DIAGRAM_PUTS), ...markedCalls]),
+    ];
+    const diagram = calls
       .sort((a, b) => a.callAtMs - b.callAtMs)
       .map(
         (call) =>
-          `${marked.includes(call) ? '>' : ' '} ${formatSeconds(call.callAtMs).padStart(8)}  ${call.node}  ${describeOperation(call).text}`,
+          `${markedCalls.includes(call) ? '>' : ' '} ${formatSeconds(call.callAtMs).padStart(8)}  ${call.node}  ${describeOperation(call).text}`,
       )
       .map((line) => (line.length > 76 ? `${line.slice(0, 75)}…` : line));
     const about = { keys: gets.slice(0, 1).map(({ key }) => key) };
-    return { core: marked.map(describeOperation), picture, about };
+    return { core: markedCalls.map(describeOperation), picture: diagram, about };
   }
 
   putsOf(values: readonly string[]): Put[] {
-    return values.flatMap((value) => this.#byValue.get(value) ?? []);
+    return values.flatMap((value) => this.#putsByValue.get(value) ?? []);
   }
 }

@@ -1,47 +1,47 @@
 /**
  * Bounds which nodes can have taken part in a call, for any protocol. A node that stored a put has
- * finished an fsync that has the call in its causal past. A node that answered a get is in the causal past of the
- * result. This catches a premature ok immediately, without needing a crash.
+ * finished an fsync that has the call in its causal past. A node that answered a get is in the
+ * causal past of the result. This catches a premature ok immediately, without needing a crash.
  */
 import type { Failure, Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { OWNERS, REPLIES_NEEDED } from '../contract.ts';
-import { aboutCall, type Call, describeCall, type Get } from './history.ts';
+import { type Call, describeCall, type Get, subjectOfCall } from './history.ts';
 
-type TimesMs = Readonly<Record<NodeId, number>>;
-type Run = Pick<InvariantContext, 'state' | 'nowMs'>;
+type VectorClock = Readonly<Record<NodeId, number>>;
+type RunContext = Pick<InvariantContext, 'state' | 'nowMs'>;
 /** Knowledge travels in messages, and in the context of a get that a client passes to a put. */
-type CausalLink = WireMessage | Get;
+type ClockCarrier = WireMessage | Get;
 
-const participationOf = (run: Run) =>
+const vectorClocksOf = (run: RunContext) =>
   run.state('participation', () => ({
     /** The vector clock of each node when its pending fsync began. It has at most one. */
-    syncingClocks: new Map<NodeId, TimesMs>(),
+    syncingClocks: new Map<NodeId, VectorClock>(),
     /** The same for the last fsync that has finished. */
-    syncedClocks: new Map<NodeId, TimesMs>(),
+    syncedClocks: new Map<NodeId, VectorClock>(),
     /** The vector clock of each node: the latest time of each other node in its causal past. */
     clocks: new Map<NodeId, Record<NodeId, number>>(),
     /** The vector clock of the node that each carrier came from, when it left. */
-    carriedClocks: new Map<CausalLink, TimesMs>(),
+    carriedClocks: new Map<ClockCarrier, VectorClock>(),
   }));
 
-export function recordSend(run: Run, carrier: CausalLink, from: NodeId): void {
-  const { clocks, carriedClocks } = participationOf(run);
+export function recordSend(run: RunContext, carrier: ClockCarrier, from: NodeId): void {
+  const { clocks, carriedClocks } = vectorClocksOf(run);
   carriedClocks.set(carrier, { ...clocks.get(from), [from]: run.nowMs });
 }
 
-export function recordReceive(run: Run, carrier: CausalLink, to: NodeId): void {
-  const { clocks, carriedClocks } = participationOf(run);
+export function recordReceive(run: RunContext, carrier: ClockCarrier, to: NodeId): void {
+  const { clocks, carriedClocks } = vectorClocksOf(run);
   const clock = clocks.get(to) ?? {};
-  const carried = carriedClocks.get(carrier) ?? {};
-  for (const node in carried) clock[node] = Math.max(carried[node] ?? 0, clock[node] ?? 0);
+  const senderClock = carriedClocks.get(carrier) ?? {};
+  for (const node in senderClock) clock[node] = Math.max(senderClock[node] ?? 0, clock[node] ?? 0);
   clocks.set(to, clock);
 }
 
 export const trackParticipation: Invariant = {
   name: 'enough nodes take part in a call',
   onFsync(node, phase, context) {
-    const { clocks, syncingClocks, syncedClocks } = participationOf(context);
+    const { clocks, syncingClocks, syncedClocks } = vectorClocksOf(context);
     if (phase === 'begin') syncingClocks.set(node, { ...clocks.get(node), [node]: context.nowMs });
     else syncedClocks.set(node, syncingClocks.get(node) ?? {});
   },
@@ -51,26 +51,29 @@ export const trackParticipation: Invariant = {
 
 /** Returns a violation if too few nodes took part in a call that has just succeeded. */
 export function checkQuorum(
-  run: Run,
+  run: RunContext,
   call: Call,
   preferenceList: readonly NodeId[],
 ): Failure | undefined {
-  const { syncedClocks, clocks } = participationOf(run);
-  const tookPart = (node: NodeId) => {
+  const { syncedClocks, clocks } = vectorClocksOf(run);
+  const hasParticipated = (node: NodeId) => {
     if (call.kind === 'put') return (syncedClocks.get(node)?.[call.node] ?? -1) >= call.callAtMs;
     return node === call.node || (clocks.get(call.node)?.[node] ?? -1) >= call.callAtMs;
   };
   const owners = preferenceList.slice(0, OWNERS);
-  const eligible = { one: [call.node], quorum: owners, all: owners, sloppy: preferenceList }[
+  const eligibleNodes = { one: [call.node], quorum: owners, all: owners, sloppy: preferenceList }[
     call.effectiveLevel
   ];
-  const participants = eligible.filter(tookPart);
+  const participants = eligibleNodes.filter(hasParticipated);
   if (participants.length >= REPLIES_NEEDED[call.effectiveLevel]) return undefined;
   const participantsText =
     participants.length === 0 ? 'none of them' : `only ${participants.join(' and ')}`;
-  const callText = `${describeCall(call)} began at ${formatSeconds(call.callAtMs)} and got ok at ${formatSeconds(run.nowMs)}; it needs ${REPLIES_NEEDED[call.effectiveLevel]} of ${eligible.join(', ')}`;
-  const about = aboutCall(call);
-  if (call.level === 'sloppy' && preferenceList.filter(tookPart).length >= REPLIES_NEEDED.sloppy)
+  const callText = `${describeCall(call)} began at ${formatSeconds(call.callAtMs)} and got ok at ${formatSeconds(run.nowMs)}; it needs ${REPLIES_NEEDED[call.effectiveLevel]} of ${eligibleNodes.join(', ')}`;
+  const about = subjectOfCall(call);
+  if (
+    call.level === 'sloppy' &&
+    preferenceList.filter(hasParticipated).length >= REPLIES_NEEDED.sloppy
+  )
     return {
       kind: 'safety',
       ruleId: 'stand-in-counted',

@@ -8,12 +8,12 @@ import { healAll, powerFailure } from '../../kit/faults.ts';
 import { type Level, OWNERS } from '../contract.ts';
 import type { Get } from './history.ts';
 import { isRunning, preferenceListOf } from './placement.ts';
-import { RANDOM } from './seeds.ts';
+import { RANDOM_SEEDS } from './seeds.ts';
 import type { LeaderlessCluster } from './types.ts';
 import { BOOT_MS, workloadOf } from './workload.ts';
 
 const DURATION_MS = 4000;
-const TAIL_MS = 400;
+const TAIL_LATENCY_MS = 400;
 
 interface OperationStep {
   readonly client: number;
@@ -31,9 +31,10 @@ const actions = {
     const node = preferenceListOf(cluster, key)[index] as NodeId;
     if (!isRunning(cluster, node)) return;
     const gets = cluster.state<Get[]>(`gets of ${key} by ${client}`, () => []);
-    const basedOn = gets.findLast(({ answer }) => answer?.ok);
+    const contextFrom = gets.findLast(({ completion }) => completion?.ok);
     if (what === 'get') gets.push(workloadOf(cluster).beginGet(node, key, level));
-    else workloadOf(cluster).beginPut(node, key, level, { basedOn, isDelete: what === 'delete' });
+    else
+      workloadOf(cluster).beginPut(node, key, level, { contextFrom, isDelete: what === 'delete' });
   },
 } satisfies Actions;
 
@@ -68,7 +69,7 @@ function drawFaults(draw: Draw, nodes: readonly NodeId[]): Steps {
     dropChance: draw.pick([0, 0.05, 0.2]),
     duplicateChance: draw.pick([0, 0.2]),
     tailChance: draw.pick([0, 0.15]),
-    tailMs: TAIL_MS,
+    tailMs: TAIL_LATENCY_MS,
   };
   const steps: Steps = [
     { atMs: 0, do: 'network', profile },
@@ -107,7 +108,7 @@ export const randomScenario = (
   expectAfterRecovery?: (cluster: LeaderlessCluster) => void,
 ) => ({
   nodes: 5,
-  seeds: RANDOM,
+  seeds: RANDOM_SEEDS,
   ...planned(actions, (draw, ids) => [
     ...drawCalls(draw, mix),
     ...drawFaults(draw, Object.values(ids)),
@@ -115,14 +116,14 @@ export const randomScenario = (
   run(cluster: LeaderlessCluster) {
     cluster.markChart('all faults are over');
     healAll(cluster, (node) => cluster.disk(node, { fsyncMs: 1 }));
-    cluster.run(TAIL_MS + BOOT_MS);
+    cluster.run(TAIL_LATENCY_MS + BOOT_MS);
     expectAfterRecovery?.(cluster);
     const workload = workloadOf(cluster);
     for (const key of workload.histories.keys()) {
       const [a, b] = preferenceListOf(cluster, key);
-      const basedOn = workload.get(a, key, 'all');
+      const contextFrom = workload.get(a, key, 'all');
       workload.put(b, key, mix.levels.at(-1) as Level, {
-        basedOn,
+        contextFrom,
         isDelete: mix.hasDeletes ?? false,
       });
       workload.get(a, key, 'all');

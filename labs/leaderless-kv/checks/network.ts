@@ -3,13 +3,13 @@ import type { Cluster, NodeId } from 'faultlab';
 import { QUIET_BYTES_PER_SECOND } from '../contract.ts';
 
 /** The number of keys for which the contract limits traffic. */
-export const MANY_KEYS = 200;
+export const TRAFFIC_KEY_COUNT = 200;
 /** With this latency, a round trip and a write to the disk take just under 200 ms. */
 export const HEALTHY_LATENCY_MS_MAX = 92;
 /** The maximum message delay. */
 export const MESSAGE_DELAY_MS_MAX = 1000;
 
-const METERED_MS = 10_000;
+const MEASUREMENT_MS = 10_000;
 
 export const fixedLatency = (ms: number) => ({ minMs: ms, typicalMs: ms, tailChance: 0 });
 
@@ -19,16 +19,16 @@ export function setLinkLatency(cluster: Cluster, a: NodeId, b: NodeId, ms: numbe
 }
 
 /** Checks the traffic of the next 10 s, and returns it in bytes per node and second. */
-export function expectQuiet(cluster: Cluster, situation: string): number {
-  const before = cluster.count('bytes');
-  cluster.run(METERED_MS);
-  const bytesPerNode = (cluster.count('bytes') - before) / cluster.nodes.length;
-  const rate = Math.round(bytesPerNode / (METERED_MS / 1000));
-  cluster.expect(rate <= QUIET_BYTES_PER_SECOND, {
+export function expectLowIdleTraffic(cluster: Cluster, situation: string): number {
+  const bytesBefore = cluster.count('bytes');
+  cluster.run(MEASUREMENT_MS);
+  const bytesPerNode = (cluster.count('bytes') - bytesBefore) / cluster.nodes.length;
+  const bytesPerSecond = Math.round(bytesPerNode / (MEASUREMENT_MS / 1000));
+  cluster.expect(bytesPerSecond <= QUIET_BYTES_PER_SECOND, {
     kind: 'contract',
     ruleId: 'chatty',
     rule: 'While no copies differ, a node sends at most 1000 bytes a second (contract, QUIET_BYTES_PER_SECOND)',
-    evidence: `${situation}, each node sent ${rate} bytes a second`,
+    evidence: `${situation}, each node sent ${bytesPerSecond} bytes a second`,
   });
-  return rate;
+  return bytesPerSecond;
 }

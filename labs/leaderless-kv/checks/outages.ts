@@ -8,25 +8,25 @@ import { BOOT_MS } from './workload.ts';
 export const OUTAGE_KINDS = ['cut', 'crash', 'pause'] as const;
 
 interface Outage {
-  readonly how: (typeof OUTAGE_KINDS)[number];
+  readonly kind: (typeof OUTAGE_KINDS)[number];
   readonly nodes: readonly NodeId[];
   /** When the first fault began. @default now */
   readonly sinceMs?: number;
 }
 
-/** Takes nodes away, calls `meanwhile`, and returns when they are back and have booted. */
+/** Faults the nodes, calls `duringOutage`, and returns when they are back and have booted. */
 export function runOutage(
   cluster: Cluster,
-  { how, nodes, sinceMs = cluster.nowMs }: Outage,
-  meanwhile?: () => void,
+  { kind, nodes, sinceMs = cluster.nowMs }: Outage,
+  duringOutage?: () => void,
 ): void {
-  if (how === 'cut') cluster.partition(without(cluster.nodes, ...nodes));
-  else if (how === 'crash') crashAll(cluster, nodes);
+  if (kind === 'cut') cluster.partition(without(cluster.nodes, ...nodes));
+  else if (kind === 'crash') crashAll(cluster, nodes);
   else for (const node of nodes) cluster.pause(node);
-  meanwhile?.();
+  duringOutage?.();
   cluster.run(Math.max(0, sinceMs + OUTAGE_MS - BOOT_MS - cluster.nowMs));
-  if (how === 'cut') cluster.heal();
-  else if (how === 'pause') for (const node of nodes) cluster.resume(node);
+  if (kind === 'cut') cluster.heal();
+  else if (kind === 'pause') for (const node of nodes) cluster.resume(node);
   else {
     restartAll(cluster, nodes);
     cluster.run(BOOT_MS);

@@ -6,9 +6,9 @@
 import type { NodeId } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { TOMBSTONE_GC_MS } from '../contract.ts';
-import { expectHandedOff, expectOnlyOnOwners, expectUpToDate } from './copies.ts';
 import type { Get } from './history.ts';
 import { newKeys, preferenceListOf, preferenceListsOf } from './placement.ts';
+import { expectHandedOff, expectOnlyOnOwners, expectUpToDate } from './replicas.ts';
 import { withSpecialChars } from './texts.ts';
 import type { LeaderlessCluster } from './types.ts';
 import { workloadOf } from './workload.ts';
@@ -26,13 +26,18 @@ function keysForAllPositions(cluster: LeaderlessCluster, pair: readonly NodeId[]
 }
 
 /** One node replaces an old value, and the other replaces or deletes the result. */
-export function writeAsPair(cluster: LeaderlessCluster, { endsWithDelete = false } = {}): void {
+export function writeOnIsolatedPair(
+  cluster: LeaderlessCluster,
+  { endsWithDelete = false } = {},
+): void {
   const workload = workloadOf(cluster);
   const [first, second] = cluster.draw.shuffle(cluster.nodes) as [NodeId, NodeId];
   const keys = keysForAllPositions(cluster, [first, second]);
   const putOn = (node: NodeId, gets: readonly Get[], isDelete = false) =>
     workload.expectSuccess(
-      gets.map((basedOn) => workload.beginPut(node, basedOn.key, 'sloppy', { basedOn, isDelete })),
+      gets.map((contextFrom) =>
+        workload.beginPut(node, contextFrom.key, 'sloppy', { contextFrom, isDelete }),
+      ),
     );
   const getOn = (node: NodeId) => {
     const gets = workload.expectSuccess(keys.map((key) => workload.beginGet(node, key, 'sloppy')));

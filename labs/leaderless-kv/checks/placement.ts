@@ -16,8 +16,8 @@ export const isRunning = (cluster: LeaderlessCluster, node: NodeId) =>
 
 /** Fresh keys. No key is a substring of another. */
 export function newKeys(cluster: LeaderlessCluster, count: number): string[] {
-  const numbers = cluster.state('keys', () => ({ next: cluster.draw.int(1000, 5000) }));
-  return Array.from({ length: count }, () => `cart${numbers.next++}`);
+  const counter = cluster.state('keys', () => ({ next: cluster.draw.int(1000, 5000) }));
+  return Array.from({ length: count }, () => `cart${counter.next++}`);
 }
 
 /**
@@ -27,13 +27,13 @@ export function newKeys(cluster: LeaderlessCluster, count: number): string[] {
 export function preferenceListsOf(
   cluster: LeaderlessCluster,
   keys: readonly string[],
-  others?: readonly NodeId[],
+  ringNodes?: readonly NodeId[],
 ): NodeId[][] {
   const coordinator = cluster.nodes.find((node) => isRunning(cluster, node)) as NodeId;
-  const lists = others
-    ? cluster.invoke(coordinator, 'preferenceLists', keys, others)
+  const lists = ringNodes
+    ? cluster.invoke(coordinator, 'preferenceLists', keys, ringNodes)
     : cluster.invoke(coordinator, 'preferenceLists', keys);
-  const nodes = others ?? cluster.nodes;
+  const nodes = ringNodes ?? cluster.nodes;
   return keys.map((key, i) => {
     const list = lists?.[i];
     if (
@@ -65,7 +65,7 @@ export const ownersOf = (cluster: LeaderlessCluster, key: string): NodeId[] =>
   preferenceListOf(cluster, key).slice(0, OWNERS);
 
 /** Up to `count` fresh keys that these nodes own. Fewer are found if the nodes share few keys. */
-export function newKeysOf(
+export function newKeysOwnedBy(
   cluster: LeaderlessCluster,
   owners: readonly NodeId[],
   count: number,
@@ -83,5 +83,5 @@ export function newKey(cluster: LeaderlessCluster, textOf = (tag: string) => tag
   const [a, b, c, ...rest] = preferenceListOf(cluster, key);
   const owners = cluster.draw.shuffle([a, b, c]) as [NodeId, NodeId, NodeId];
   cluster.note(`the owners of ${formatText(key)} are ${a}, ${b} and ${c}`);
-  return { key, owners, others: cluster.draw.shuffle(rest) as [NodeId, NodeId] };
+  return { key, owners, fallbacks: cluster.draw.shuffle(rest) as [NodeId, NodeId] };
 }

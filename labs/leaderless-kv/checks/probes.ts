@@ -12,15 +12,15 @@ import {
   SETTLE_MS,
   TOMBSTONE_GC_MS,
 } from '../contract.ts';
+import { newKey, ownersOf } from './placement.ts';
 import {
-  copiesOn,
   expectAgreement,
   expectRepaired,
   expectReplicated,
+  readReplicas,
   replaceDisk,
-} from './copies.ts';
-import { newKey, ownersOf } from './placement.ts';
-import { expectNotStored, FORGOTTEN } from './tables.ts';
+} from './replicas.ts';
+import { expectNotStored, TOMBSTONE_GC_RULE } from './tables.ts';
 import type { LeaderlessCluster } from './types.ts';
 import { workloadOf } from './workload.ts';
 
@@ -66,9 +66,9 @@ export function probeAvailability(cluster: LeaderlessCluster, connectivity: Conn
   const workload = workloadOf(cluster);
   const { key, owners } = newKey(cluster);
   const canSucceed = (node: NodeId, level: Level) => {
-    const eligible = level === 'sloppy' ? cluster.nodes : owners;
-    const reached = eligible.filter((other) => connectivity.areConnected(node, other));
-    return eligible.includes(node) && reached.length >= REPLIES_NEEDED[level];
+    const eligibleNodes = level === 'sloppy' ? cluster.nodes : owners;
+    const reachableNodes = eligibleNodes.filter((other) => connectivity.areConnected(node, other));
+    return eligibleNodes.includes(node) && reachableNodes.length >= REPLIES_NEEDED[level];
   };
   workload.expectSuccess(
     connectivity.running.flatMap((node) =>
@@ -92,14 +92,14 @@ export function probeReadRepair(cluster: LeaderlessCluster, connectivity: Connec
       return;
     const owners = ownersOf(cluster, key);
     const reader = cluster.draw.pick(owners);
-    const answering = owners.filter((owner) => connectivity.areConnected(reader, owner));
-    const canOthersAnswer = without(owners, ...answering).some((other) =>
-      answering.some((owner) => connectivity.areConnected(owner, other)),
+    const responders = owners.filter((owner) => connectivity.areConnected(reader, owner));
+    const canOthersAnswer = without(owners, ...responders).some((other) =>
+      responders.some((owner) => connectivity.areConnected(owner, other)),
     );
-    if (answering.length < REPLIES_NEEDED.quorum || canOthersAnswer) continue;
-    const before = copiesOn(cluster, key, answering);
-    const get = workloadOf(cluster).get(reader, key, answering.length === 3 ? 'all' : 'quorum');
-    expectRepaired(cluster, get, { answering, before });
+    if (responders.length < REPLIES_NEEDED.quorum || canOthersAnswer) continue;
+    const earlierGets = readReplicas(cluster, key, responders);
+    const get = workloadOf(cluster).get(reader, key, responders.length === 3 ? 'all' : 'quorum');
+    expectRepaired(cluster, get, { responders, earlierGets });
   }
 }
 
@@ -119,34 +119,36 @@ export function probeConvergence(cluster: LeaderlessCluster): void {
   expectAgreement(cluster);
 }
 
-/** Deletes the values of some keys. These are forgotten, as are the keys that were deleted before. */
+/**
+ * Deletes the values of some keys. These are forgotten, as are the keys that were deleted before.
+ */
 export function probeTombstoneCollection(cluster: LeaderlessCluster): void {
   if (cluster.draw.chance(0.5)) return;
   const workload = workloadOf(cluster);
-  const deleted = keysOf(cluster).filter((key) => {
+  const deletedKeys = keysOf(cluster).filter((key) => {
     const node = cluster.draw.pick(ownersOf(cluster, key));
-    const basedOn = workload.get(node, key, 'all');
-    const last = workload.historyOf(key).puts.at(-1);
-    if (basedOn.values.length === 0)
-      return last?.value === null && last.answer?.ok && last.readValues.length > 0;
+    const contextFrom = workload.get(node, key, 'all');
+    const lastPut = workload.historyOf(key).puts.at(-1);
+    if (contextFrom.values.length === 0)
+      return lastPut?.value === null && lastPut.completion?.ok && lastPut.readValues.length > 0;
     if (cluster.draw.chance(0.3)) return false;
-    workload.put(node, key, 'all', { basedOn, isDelete: true });
+    workload.put(node, key, 'all', { contextFrom, isDelete: true });
     return true;
   });
   cluster.run(TOMBSTONE_GC_MS);
-  expectNotStored(cluster, cluster.nodes, deleted, FORGOTTEN);
+  expectNotStored(cluster, cluster.nodes, deletedKeys, TOMBSTONE_GC_RULE);
 }
 
 /** Every owner adds a value to each key, which shows a dot that is used for the second time. */
 export function probeVisibility(cluster: LeaderlessCluster): void {
   const workload = workloadOf(cluster);
-  const copies = keysOf(cluster).flatMap((key) =>
+  const replicas = keysOf(cluster).flatMap((key) =>
     ownersOf(cluster, key).map((node) => ({ node, key })),
   );
   const readAll = (level: Level) =>
-    workload.expectSuccess(copies.map(({ node, key }) => workload.beginGet(node, key, level)));
+    workload.expectSuccess(replicas.map(({ node, key }) => workload.beginGet(node, key, level)));
   readAll('one');
-  workload.expectSuccess(copies.map(({ node, key }) => workload.beginPut(node, key, 'quorum')));
+  workload.expectSuccess(replicas.map(({ node, key }) => workload.beginPut(node, key, 'quorum')));
   readAll('all');
 }
 

@@ -1,12 +1,15 @@
-/** What `lab steer leaderless-kv` offers. `place` selects a node from the preference list of the key. */
+/**
+ * What `lab steer leaderless-kv` offers. `place` selects a node from the preference list of the
+ * key.
+ */
 import type { Steering } from 'faultlab';
 
-const onOneKey = (what: string) => ({ what, key: 'hot' });
+const hotKeyInput = (what: string) => ({ what, key: 'hot' });
 
 export const steering: Steering = {
   operations: {
-    get: { input: { ...onOneKey('get'), context: 'none' } },
-    put: { input: onOneKey('put') },
-    delete: { parts: ['E', 'F'], input: onOneKey('delete') },
+    get: { input: { ...hotKeyInput('get'), context: 'none' } },
+    put: { input: hotKeyInput('put') },
+    delete: { parts: ['E', 'F'], input: hotKeyInput('delete') },
   },
 };

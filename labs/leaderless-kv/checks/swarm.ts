@@ -25,11 +25,11 @@ const CHECK_ORDER: readonly ClauseId[] = [
 
 const keysOf = (cluster: LeaderlessCluster) =>
   cluster.state('swarm keys', () => {
-    const [hot = '', odd = '', ...cold] = newKeys(cluster, COLD_KEYS + 2);
+    const [hot = '', specialKey = '', ...cold] = newKeys(cluster, COLD_KEYS + 2);
     return {
       hot: [hot],
       longer: [`${hot}0`],
-      odd: [withSpecialChars(odd)],
+      odd: [withSpecialChars(specialKey)],
       builtIn: ['constructor'],
       any: cold,
     };
@@ -42,8 +42,11 @@ function operate(cluster: LeaderlessCluster, operation: Operation, draw: Draw): 
   const { what, level, place, context } = operation;
   if (!isAnyRunning(cluster)) return undefined;
   const key = draw.pick(keysOf(cluster)[operation.key]);
-  const callable = preferenceListOf(cluster, key).slice(0, level === 'sloppy' ? undefined : OWNERS);
-  const node = callable[place % callable.length];
+  const coordinators = preferenceListOf(cluster, key).slice(
+    0,
+    level === 'sloppy' ? undefined : OWNERS,
+  );
+  const node = coordinators[place % coordinators.length];
   if (node === undefined || !isRunning(cluster, node)) return undefined;
   const workload = workloadOf(cluster);
   const options = {
@@ -54,8 +57,8 @@ function operate(cluster: LeaderlessCluster, operation: Operation, draw: Draw): 
   else if (what === 'update' || what === 'remove') workload.beginUpdate(node, key, level, options);
   else {
     const gets = context === 'none' ? [] : workload.historyOf(key).gets;
-    const basedOn = context === 'any' && gets.length > 0 ? draw.pick(gets) : gets.at(-1);
-    workload.beginPut(node, key, level, { ...options, basedOn });
+    const contextFrom = context === 'any' && gets.length > 0 ? draw.pick(gets) : gets.at(-1);
+    workload.beginPut(node, key, level, { ...options, contextFrom });
   }
   return node;
 }
@@ -71,18 +74,24 @@ function groupsOf(cluster: LeaderlessCluster): NodeId[][] {
 
 export function swarmFor(features: Features) {
   const { inputs } = envelope;
-  const skipped = new Set<string>([
+  const unsupportedNames = new Set<string>([
     ...(features.hasHandoff ? [] : ['sloppy', 'handoff', 'only-owners']),
     ...(features.hasAntiEntropy ? [] : ['convergence']),
     ...(features.hasDeletes ? [] : ['delete', 'remove', 'forgetting']),
   ]);
-  const applies = (name: string) => !skipped.has(name);
+  const isSupported = (name: string) => !unsupportedNames.has(name);
   return swarm<LeaderlessContract, Operation>({
     envelope: {
       ...envelope,
-      inputs: { ...inputs, what: inputs.what.filter(applies), level: inputs.level.filter(applies) },
+      inputs: {
+        ...inputs,
+        what: inputs.what.filter(isSupported),
+        level: inputs.level.filter(isSupported),
+      },
     },
-    clauses: CHECK_ORDER.filter(applies).flatMap((id) => clauses.filter((each) => each.id === id)),
+    clauses: CHECK_ORDER.filter(isSupported).flatMap((id) =>
+      clauses.filter((each) => each.id === id),
+    ),
     prepare(cluster) {
       Object.assign(featuresOf(cluster), features);
       // Keys are drawn before anything else, so that they stay the same when a plan is shrunk.

@@ -4,16 +4,16 @@
  * names the offending row. A count of bytes also finds rows that are encoded.
  */
 import type { Cluster, Failure, NodeId } from 'faultlab';
-import { formatText, occursIn } from './texts.ts';
+import { containsTag, formatText } from './texts.ts';
 
 export type Rule = Pick<Failure, 'ruleId' | 'rule'>;
 
-export const ONLY_OWNERS: Rule = {
+export const ONLY_OWNERS_RULE: Rule = {
   ruleId: 'hint-kept',
   rule: '10 s after the faults, only the owners of a key store its values (handout, The contract)',
 };
 
-export const FORGOTTEN: Rule = {
+export const TOMBSTONE_GC_RULE: Rule = {
   ruleId: 'not-forgotten',
   rule: '60 s after all owners have its delete, no node stores a key (contract, TOMBSTONE_GC_MS)',
 };
@@ -47,17 +47,19 @@ const sizeOf = (rows: readonly Row[]) => rows.reduce((sum, { line }) => sum + li
 export const tableBytesOn = (cluster: Cluster, node: NodeId) => sizeOf(rowsOn(cluster, node));
 
 /** Whether a key or a value occurs in a table of this node. */
-export const stores = (cluster: Cluster, node: NodeId, text: string) =>
-  rowsOn(cluster, node).some(({ line }) => occursIn(line, text));
+export const isStoredOn = (cluster: Cluster, node: NodeId, text: string) =>
+  rowsOn(cluster, node).some(({ line }) => containsTag(line, text));
 
-/** Runs until `condition` holds, or for `withinMs`. Reading tables after every event is too slow. */
+/**
+ * Runs until `condition` holds, or for `withinMs`. Reading tables after every event is too slow.
+ */
 export function pollUntil(
   cluster: Cluster,
   condition: () => boolean,
-  { everyMs, withinMs }: { readonly everyMs: number; readonly withinMs: number },
+  { intervalMs, withinMs }: { readonly intervalMs: number; readonly withinMs: number },
 ): void {
   const endMs = cluster.nowMs + withinMs;
-  while (cluster.nowMs + everyMs <= endMs && !condition()) cluster.run(everyMs);
+  while (cluster.nowMs + intervalMs <= endMs && !condition()) cluster.run(intervalMs);
 }
 
 /** Checks that none of these keys or values occurs in a table of these nodes. */
@@ -69,7 +71,7 @@ export function expectNotStored(
 ): void {
   for (const node of nodes)
     for (const row of rowsOn(cluster, node)) {
-      const text = texts.find((each) => occursIn(row.line, each));
+      const text = texts.find((each) => containsTag(row.line, each));
       if (text === undefined) continue;
       const evidence = `${node} still stores ${formatText(text)}, in ${describeRow(row)}`;
       cluster.fail({ kind: 'liveness', ...rule, evidence });

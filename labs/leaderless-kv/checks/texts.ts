@@ -5,7 +5,7 @@
  */
 import type { Draw } from 'faultlab';
 
-const TAG = /^(cart|[a-z]+-)\d+\b/;
+const TAG_PATTERN = /^(cart|[a-z]+-)\d+\b/;
 const LETTERS = [...'bcdfghjklmnpqstvwxz'];
 
 /** Keys at the start, in the middle and at the end of the range of the given `hash`. */
@@ -18,19 +18,19 @@ export const withSpecialChars = (tag: string) => `${tag} a:b/c|d,e;f#g@h.i=J_"k"
 export const paddedTo = (length: number, draw: Draw) => (tag: string) =>
   `${tag} ${Array.from({ length: length - tag.length - 1 }, () => draw.pick(LETTERS)).join('')}`;
 
-export const tagOf = (text: string) => TAG.exec(text)?.[0] ?? text;
+export const tagOf = (text: string) => TAG_PATTERN.exec(text)?.[0] ?? text;
 
 /** All tags in a text, such as a line of a table. */
 export const tagsIn = (text: string): string[] => text.match(/(?:cart|[a-z]+-)\d+/g) ?? [];
 
 /** `jam-4…` for a long text, and `""` for the empty one. */
 export function formatText(text: string): string {
-  const short = tagOf(text).slice(0, 40);
-  return text === '' ? '""' : short === text ? text : `${short}…`;
+  const prefix = tagOf(text).slice(0, 40);
+  return text === '' ? '""' : prefix === text ? text : `${prefix}…`;
 }
 
 /** Whether a line of a table has this text's tag. `jam-4` does not occur in `jam-41`. */
-export function occursIn(line: string, text: string): boolean {
-  const [, ...rests] = line.split(tagOf(text));
-  return text !== '' && rests.some((rest) => !/^\d/.test(rest));
+export function containsTag(line: string, text: string): boolean {
+  const [, ...suffixes] = line.split(tagOf(text));
+  return text !== '' && suffixes.some((suffix) => !/^\d/.test(suffix));
 }

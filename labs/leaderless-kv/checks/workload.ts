@@ -4,10 +4,17 @@ import type { Cluster, NodeId } from 'faultlab';
 import { expectResolved } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { ANSWER_MS, type Level } from '../contract.ts';
-import { aboutCall, type Call, describeCall, type Get, KeyHistory, type Put } from './history.ts';
+import {
+  type Call,
+  describeCall,
+  type Get,
+  KeyHistory,
+  type Put,
+  subjectOfCall,
+} from './history.ts';
 import { checkQuorum, recordReceive, recordSend } from './invariants.ts';
 import { isRunning, preferenceListOf } from './placement.ts';
-import { SCRIPTED } from './seeds.ts';
+import { SCRIPTED_SEEDS } from './seeds.ts';
 import type { LeaderlessCluster } from './types.ts';
 
 /** A node counts as reachable when it has been running for this long. */
@@ -16,7 +23,7 @@ const VALUE_WORDS = ['fig', 'tea', 'jam', 'egg', 'oil', 'nut', 'pie', 'rye'];
 
 interface PutOptions {
   /** The get whose context is passed. @default none */
-  readonly basedOn?: Get | undefined;
+  readonly contextFrom?: Get | undefined;
   readonly isDelete?: boolean;
   /** Makes the value from its tag. @default the tag alone */
   readonly textOf?: (tag: string) => string;
@@ -61,7 +68,7 @@ export class Workload {
 
   /** A read-modify-write: a get, and a put with its context. */
   update(node: NodeId, key: string, level: Level, options: PutOptions = {}): Put {
-    return this.put(node, key, level, { ...options, basedOn: this.get(node, key, level) });
+    return this.put(node, key, level, { ...options, contextFrom: this.get(node, key, level) });
   }
 
   /** Puts a value for each key on all its owners. */
@@ -73,25 +80,25 @@ export class Workload {
   /** Begins a read-modify-write. The put is left out if the get fails. */
   beginUpdate(node: NodeId, key: string, level: Level, options: PutOptions = {}): void {
     const cluster = this.#cluster;
-    const basedOn = this.beginGet(node, key, level, () =>
+    const contextFrom = this.beginGet(node, key, level, () =>
       cluster.after(1, () => {
-        if (isRunning(cluster, node)) this.beginPut(node, key, level, { ...options, basedOn });
+        if (isRunning(cluster, node)) this.beginPut(node, key, level, { ...options, contextFrom });
       }),
     );
   }
 
   beginPut(node: NodeId, key: string, level: Level, options: PutOptions = {}): Put {
-    const { basedOn, isDelete, textOf = (tag) => tag } = options;
+    const { contextFrom, isDelete, textOf = (tag) => tag } = options;
     const value = isDelete
       ? null
       : textOf(`${this.#cluster.draw.pick(VALUE_WORDS)}-${++this.#valueCount}`);
     const put = this.historyOf(key).add(
       this.#newInvocation(node, key, level),
       value,
-      basedOn?.values ?? [],
+      contextFrom?.values ?? [],
     );
-    if (basedOn !== undefined) recordReceive(this.#cluster, basedOn, node);
-    this.#request(put, [key, value, basedOn?.context ?? '', level]);
+    if (contextFrom !== undefined) recordReceive(this.#cluster, contextFrom, node);
+    this.#request(put, [key, value, contextFrom?.context ?? '', level]);
     return put;
   }
 
@@ -111,7 +118,7 @@ export class Workload {
   awaitAll(calls: readonly Call[]): void {
     const cluster = this.#cluster;
     for (const call of calls)
-      cluster.runUntil(() => !this.#isAwaited(call), BOOT_MS + ANSWER_MS + 2);
+      cluster.runUntil(() => !this.#isPending(call), BOOT_MS + ANSWER_MS + 2);
     // Advance the clock, so that the next call begins strictly after these have ended.
     cluster.run(1);
   }
@@ -119,16 +126,16 @@ export class Workload {
   /** Waits until these calls have resolved, and checks that all succeeded. */
   expectSuccess<SomeCall extends Call>(calls: readonly SomeCall[]): readonly SomeCall[] {
     this.awaitAll(calls);
-    const failed = calls.find(({ answer }) => !answer?.ok);
-    if (failed === undefined) return calls;
-    const tookMs = Math.round((failed.answer?.atMs ?? 0) - failed.callAtMs);
+    const failedCall = calls.find(({ completion }) => !completion?.ok);
+    if (failedCall === undefined) return calls;
+    const latencyMs = Math.round((failedCall.completion?.atMs ?? 0) - failedCall.callAtMs);
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'refused',
       rule: 'A call succeeds if its node can reach enough nodes for its level (handout, The contract)',
-      evidence: `${describeCall(failed)} began at ${formatSeconds(failed.callAtMs)}, and gave up after ${tookMs} ms`,
+      evidence: `${describeCall(failedCall)} began at ${formatSeconds(failedCall.callAtMs)}, and gave up after ${latencyMs} ms`,
       lookAt: 'whom does this node ask, how many answers does it need, and does it count its own?',
-      about: aboutCall(failed),
+      about: subjectOfCall(failedCall),
     });
   }
 
@@ -139,17 +146,17 @@ export class Workload {
 
   #request(call: Call, args: readonly unknown[], onSuccess?: () => void): void {
     const cluster = this.#cluster;
-    const list = preferenceListOf(cluster, call.key);
+    const preferenceList = preferenceListOf(cluster, call.key);
     this.#pending.add(call);
     cluster.request(call.node, call.kind, args, (outcome) => {
       const rule = 'A call resolves; it never rejects (contract, ReplicaLike)';
       this.#pending.delete(call);
-      this.#record(call, expectResolved(cluster, outcome, describeCall(call), rule));
-      if (!call.answer?.ok) return;
+      this.#recordResult(call, expectResolved(cluster, outcome, describeCall(call), rule));
+      if (!call.completion?.ok) return;
       const history = this.historyOf(call.key);
-      const needsQuorum = call.kind === 'get' || history.changesCopies(call);
+      const needsQuorum = call.kind === 'get' || history.requiresWrite(call);
       const failure =
-        (needsQuorum && checkQuorum(cluster, call, list)) ||
+        (needsQuorum && checkQuorum(cluster, call, preferenceList)) ||
         (call.kind === 'get' && history.check(call));
       if (failure) cluster.fail(failure);
       if (call.kind === 'get') {
@@ -161,29 +168,31 @@ export class Workload {
     if (this.#pending.has(call)) this.#watchDeadline(call);
   }
 
-  #isAwaited(call: Call): boolean {
+  #isPending(call: Call): boolean {
     return this.#pending.has(call) && this.#cluster.isUp(call.node);
   }
 
-  /** A call has its 2 s once its node has booted. A pause may have hit that node, and excuses it. */
+  /**
+   * A call has its 2 s once its node has booted. A pause may have hit that node, and excuses it.
+   */
   #watchDeadline(call: Call): void {
     const cluster = this.#cluster;
-    const pauses = cluster.faultCount('pause');
+    const pauseCount = cluster.faultCount('pause');
     const bootingMs = (this.#restartedAtMs.get(call.node) ?? 0) + BOOT_MS - cluster.nowMs;
     cluster.after(Math.max(0, bootingMs) + ANSWER_MS + 1, () => {
-      if (!this.#isAwaited(call) || cluster.faultCount('pause') !== pauses) return;
+      if (!this.#isPending(call) || cluster.faultCount('pause') !== pauseCount) return;
       cluster.fail({
         kind: 'liveness',
         ruleId: 'no-answer',
         rule: 'Every call resolves within 2 s (contract, ANSWER_MS)',
         evidence: `${describeCall(call)} began at ${formatSeconds(call.callAtMs)}, and had no answer 2 s later`,
         lookAt: 'what does this call wait for, and what ends the wait if that never comes?',
-        about: aboutCall(call),
+        about: subjectOfCall(call),
       });
     });
   }
 
-  #record(call: Call, result: unknown): void {
+  #recordResult(call: Call, result: unknown): void {
     const { ok, values, context } = (result ?? {}) as Record<string, unknown>;
     const hasValues =
       typeof context === 'string' &&
@@ -197,7 +206,7 @@ export class Workload {
         evidence: `${describeCall(call)} resolved to ${JSON.stringify(result)?.slice(0, 200)}`,
         lookAt: 'which member is missing, or has another type?',
       });
-    call.answer = { atMs: this.#cluster.nowMs, ok: ok === true };
+    call.completion = { atMs: this.#cluster.nowMs, ok: ok === true };
     if (ok && call.kind === 'get') Object.assign(call, { values, context });
   }
 }
@@ -209,7 +218,7 @@ export const workloadOf = (cluster: LeaderlessCluster) =>
 export const scriptedScenario = (
   run: (cluster: LeaderlessCluster, workload: Workload) => void,
 ) => ({
-  seeds: SCRIPTED,
+  seeds: SCRIPTED_SEEDS,
   run(cluster: LeaderlessCluster) {
     cluster.run(BOOT_MS);
     run(cluster, workloadOf(cluster));

@@ -45,32 +45,32 @@ function explainTooFewDisks({ trace }: FailedRun, { value, changes, exchanges }:
     ({ details }) =>
       details.called?.method === 'put' && valueTagOf(details.called.args[1]) === value,
   );
-  const sent = exchanges.filter(({ args }) => value !== null && mentions(args, value));
-  const answered = sent.filter(({ reply, isLost }) => reply && !isLost);
+  const requests = exchanges.filter(({ args }) => value !== null && mentions(args, value));
+  const ackedRequests = requests.filter(({ reply, isLost }) => reply && !isLost);
   const hasStored = (node: NodeId | undefined) =>
     changes.some((change) => change.node === node && containsValue(value)(change));
   if (!hasStored(put?.node))
     return `${put?.node} has not written ${value} itself: when does a node count its own copy?`;
-  const withoutWrite = answered.find(({ to }) => !hasStored(to));
-  if (withoutWrite !== undefined)
-    return `${withoutWrite.to} answered, and never stored ${value}: has ${withoutWrite.from} given this put a name (a dot) that it had used before, and where does its count come from?`;
+  const ackWithoutWrite = ackedRequests.find(({ to }) => !hasStored(to));
+  if (ackWithoutWrite !== undefined)
+    return `${ackWithoutWrite.to} answered, and never stored ${value}: has ${ackWithoutWrite.from} given this put a name (a dot) that it had used before, and where does its count come from?`;
   const isSynced = ({ to, arrivedMs = 0, reply }: Exchange) =>
     trace
       .filter(between(arrivedMs, reply?.atMs))
       .some(({ node, details }) => node === to && details.request?.kind === 'fsync');
-  const unsynced = answered.find((exchange) => !isSynced(exchange));
-  if (unsynced === undefined)
-    return `${answered.length} of the ${sent.length} requests with ${value} had been answered: what does a put count as an answer, and how many does it need?`;
-  const copies = trace.filter(
+  const unsyncedAck = ackedRequests.find((exchange) => !isSynced(exchange));
+  if (unsyncedAck === undefined)
+    return `${ackedRequests.length} of the ${requests.length} requests with ${value} had been answered: what does a put count as an answer, and how many does it need?`;
+  const deliveries = trace.filter(
     ({ node, kind, details }) =>
-      node === unsynced.to &&
+      node === unsyncedAck.to &&
       kind === 'deliver' &&
       details.wire?.kind === 'request' &&
       mentions(details.wire.body, value as string),
   );
-  return copies.length > 1
-    ? `${unsynced.to} got ${value} twice, and replied before its fsync: what does its handler wait for when it has the copy already?`
-    : `${unsynced.to} replied to ${unsynced.method} before its fsync: what does that handler wait for?`;
+  return deliveries.length > 1
+    ? `${unsyncedAck.to} got ${value} twice, and replied before its fsync: what does its handler wait for when it has the copy already?`
+    : `${unsyncedAck.to} replied to ${unsyncedAck.method} before its fsync: what does that handler wait for?`;
 }
 
 /** The owners whose copies the finding shows. */
@@ -83,17 +83,17 @@ function explainMissingHandoff(run: FailedRun, { key, value, changes, exchanges 
   const hints = changes.filter(({ node, row }) => !owners.includes(node) && row !== undefined);
   const hint = value === null ? hints[0] : hints.find(containsValue(value));
   if (hint === undefined) return undefined;
-  const stored = changes.find(
+  const ownerWrite = changes.find(
     (change) => owners.includes(change.node) && containsValue(value)(change),
   );
-  if (stored !== undefined) return explainLostWrite(run, stored, value);
+  if (ownerWrite !== undefined) return explainLostWrite(run, ownerWrite, value);
   const { node, atMs } = hint;
-  const sent = exchanges.filter(
+  const requests = exchanges.filter(
     ({ from, to, args }) => from === node && owners.includes(to) && mentions(args, key),
   );
   if (
     value !== null &&
-    sent.some((exchange) => hasArrived(exchange) && mentions(exchange.args, value))
+    requests.some((exchange) => hasArrived(exchange) && mentions(exchange.args, value))
   )
     return `the owners were sent ${value}, and did not keep it: which name and count did ${node} give it, and had they seen those?`;
   const deletion = changes.find(
@@ -101,13 +101,13 @@ function explainMissingHandoff(run: FailedRun, { key, value, changes, exchanges 
   );
   if (deletion === undefined) {
     const restart = run.trace.findLast((event) => event.node === node && event.kind === 'restart');
-    return sent.some(between(Math.max(restart?.atMs ?? 0, atMs + ANSWER_MS)))
+    return requests.some(between(Math.max(restart?.atMs ?? 0, atMs + ANSWER_MS)))
       ? undefined
       : `${node} still has ${value ?? 'the tombstone'}, and has not sent it since ${restart ? 'its restart' : 'the put'}: which rows does handoff go through, and when?`;
   }
-  const when = `${node} deleted its hint at ${formatTimestamp(deletion.atMs)}`;
-  if (sent.some(({ reply }) => reply && between(atMs, deletion.atMs)(reply)))
-    return `${when}, when owners had confirmed a copy without ${value}: is what was sent still what it has?`;
+  const deletionText = `${node} deleted its hint at ${formatTimestamp(deletion.atMs)}`;
+  if (requests.some(({ reply }) => reply && between(atMs, deletion.atMs)(reply)))
+    return `${deletionText}, when owners had confirmed a copy without ${value}: is what was sent still what it has?`;
   const confirmation = exchanges.find(
     ({ from, to, args, reply }) =>
       from === node &&
@@ -117,20 +117,20 @@ function explainMissingHandoff(run: FailedRun, { key, value, changes, exchanges 
       !owners.includes(to),
   );
   if (confirmation !== undefined)
-    return `${when}, when ${confirmation.to} had confirmed it, and none of ${owners.join(', ')}: who must have a hint before it goes?`;
-  const lastMs = sent.findLast((exchange) => exchange.atMs < deletion.atMs - 1)?.atMs ?? atMs;
-  return `${when}, ${formatSeconds(deletion.atMs - atMs)} after it got it, and ${formatSeconds(deletion.atMs - lastMs)} after a request that no owner answered: what allows the deletion?`;
+    return `${deletionText}, when ${confirmation.to} had confirmed it, and none of ${owners.join(', ')}: who must have a hint before it goes?`;
+  const lastMs = requests.findLast((exchange) => exchange.atMs < deletion.atMs - 1)?.atMs ?? atMs;
+  return `${deletionText}, ${formatSeconds(deletion.atMs - atMs)} after it got it, and ${formatSeconds(deletion.atMs - lastMs)} after a request that no owner answered: what allows the deletion?`;
 }
 
 /** Explains a write that its node had not synced when it crashed. */
 function explainLostWrite({ trace }: FailedRun, { node, atMs }: RowChange, value: string | null) {
-  const next = trace
+  const crashOrFsync = trace
     .filter(between(atMs))
     .find(
       ({ kind, details, ...event }) =>
         event.node === node && (kind === 'crash' || details.request?.kind === 'fsync'),
     );
-  return next?.kind === 'crash'
+  return crashOrFsync?.kind === 'crash'
     ? `${node} wrote ${value} at ${formatTimestamp(atMs)}, and crashed before its fsync: had it confirmed the hint by then?`
     : undefined;
 }
@@ -159,10 +159,10 @@ function explainResurrection({ changes, citedValues }: KeyTrace): string | undef
 /** Explains a value that is no longer in any row. */
 function explainDeletedRow({ value, changes }: KeyTrace): string | undefined {
   const deletion = changes.at(-1);
-  const before = changes.findLast(
+  const lastWrite = changes.findLast(
     (change) => change.node === deletion?.node && change.row !== undefined,
   );
-  return deletion && deletion.row === undefined && before && containsValue(value)(before)
+  return deletion && deletion.row === undefined && lastWrite && containsValue(value)(lastWrite)
     ? `${deletion.node} deleted a row that had ${value} at ${formatTimestamp(deletion.atMs)}: which rows may be removed for their age?`
     : undefined;
 }
@@ -183,8 +183,8 @@ function explainDivergence(run: FailedRun, { key, value, changes, exchanges }: K
     return 'the nodes have not talked since: what starts a comparison?';
   if (ownerExchanges.length === 0)
     return `${owners.join(' and ')} have not talked to each other since: how does a node choose whom to compare with?`;
-  const sent = ownerExchanges.findLast(({ args }) => mentions(args, key));
-  return sent === undefined
+  const lastRequest = ownerExchanges.findLast(({ args }) => mentions(args, key));
+  return lastRequest === undefined
     ? `the owners have compared ${ownerExchanges.length} times, and never named ${key}: does its row go into their hashes, with its version, also after a boot?`
-    : `${sent.from} sends its old copy again and again, and never gets the ${value === null ? 'tombstone' : 'newer one'}: why does ${sent.to} not send it?`;
+    : `${lastRequest.from} sends its old copy again and again, and never gets the ${value === null ? 'tombstone' : 'newer one'}: why does ${lastRequest.to} not send it?`;
 }

@@ -42,24 +42,25 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
         }
       : [],
   );
-  const [aboutKey] = run.about.keys.map(tagOf);
-  const relevant = calls.filter(({ key }) => aboutKey === undefined || key === aboutKey);
-  const citedPuts = relevant.filter(({ value }) => value && mentions(finding.evidence, value));
-  const [culprit] = finding.core ?? [];
-  const subject = relevant.find(
-    ({ atMs, node, isPut }) => isPut && atMs === culprit?.callAtMs && node === culprit.client,
+  const [failedKey] = run.about.keys.map(tagOf);
+  const keyCalls = calls.filter(({ key }) => failedKey === undefined || key === failedKey);
+  const citedPuts = keyCalls.filter(({ value }) => value && mentions(finding.evidence, value));
+  const [offendingCall] = finding.core ?? [];
+  const offendingPut = keyCalls.find(
+    ({ atMs, node, isPut }) =>
+      isPut && atMs === offendingCall?.callAtMs && node === offendingCall.client,
   );
-  const first =
-    (finding.ruleId === 'not-handed-off' ? subject : undefined) ??
+  const firstCall =
+    (finding.ruleId === 'not-handed-off' ? offendingPut : undefined) ??
     citedPuts.at(-2) ??
     citedPuts[0] ??
-    relevant.findLast(({ key }) => key === aboutKey || mentions(finding.evidence, key));
-  if (first === undefined) return undefined;
-  const { key } = first;
+    keyCalls.findLast(({ key }) => key === failedKey || mentions(finding.evidence, key));
+  if (firstCall === undefined) return undefined;
+  const { key } = firstCall;
   const values = calls.flatMap((call) => (call.key === key && call.value) || []);
   const valuesIn = (body: unknown) =>
     `[${values.filter((value) => mentions(body, value)).join(', ')}]`;
-  const isSinceFirstCall = between(first.atMs);
+  const isSinceFirstCall = between(firstCall.atMs);
   const exchanges = exchangesOf(trace, () => true);
   const summarize = (body: unknown) =>
     typeof body === 'object'
@@ -67,26 +68,26 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
       : formatValue(typeof body === 'string' ? formatText(body) : body);
   const messageEvent = (exchange: Exchange): NodeEvent => {
     const { atMs, from, to, method, args } = exchange;
-    const rest = `${method} ${summarize(args)} ⇒ ${describeOutcome(exchange, summarize)}`;
-    return { atMs, node: to, describe: (nodes) => `${from} → ${nodes} ${rest}` };
+    const exchangeText = `${method} ${summarize(args)} ⇒ ${describeOutcome(exchange, summarize)}`;
+    return { atMs, node: to, describe: (nodes) => `${from} → ${nodes} ${exchangeText}` };
   };
-  const namesKey = ({ args, reply }: Exchange) => mentions([args, reply?.body], key);
+  const mentionsKey = ({ args, reply }: Exchange) => mentions([args, reply?.body], key);
   const [call] = run.about.operations;
   // Rows do not explain whom a call asked, or what it waited for.
   if (call !== undefined && finding.ruleId !== 'too-few-disks') {
     const requests = exchanges
       .filter(between(call.callAtMs, call.callAtMs + ANSWER_MS))
-      .filter((exchange) => exchange.from === call.client && namesKey(exchange));
+      .filter((exchange) => exchange.from === call.client && mentionsKey(exchange));
     return {
       title: `Requests of ${call.client} that name ${key}, since the call began`,
       moments: mergeRepeats(groupByNode(requests.map(messageEvent))),
     };
   }
-  const messages = exchanges.filter(isSinceFirstCall).filter(namesKey).map(messageEvent);
+  const messages = exchanges.filter(isSinceFirstCall).filter(mentionsKey).map(messageEvent);
   const changes = changesOf(trace, key);
   const rows = groupByNode(changes.map((change) => rowEvent(change, run.epochMs)));
-  const earlier = rows.filter((row) => !isSinceFirstCall(row)).slice(-2);
-  const quietSinceMs = (messages.at(-1) ?? first).atMs + 1;
+  const earlierRows = rows.filter((row) => !isSinceFirstCall(row)).slice(-2);
+  const quietSinceMs = (messages.at(-1) ?? firstCall).atMs + 1;
   const otherTraffic =
     finding.atMs - quietSinceMs > QUIET_MS
       ? summariseTraffic(exchanges, quietSinceMs, finding.atMs)
@@ -105,35 +106,38 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
         },
       ]
     : [];
-  const moments = [
+  const timeline = [
     ...context,
-    ...earlier,
+    ...earlierRows,
     ...rows.filter(isSinceFirstCall),
     ...groupByNode(messages),
   ];
   const title = `Rows with ${key}, and the values in messages that name it`;
   const citedValues = values.filter((value) => mentions(finding.evidence, value));
-  const wrongRow = firstWrongRow(trace, { key, changes, named: citedValues });
+  const wrongRow = firstWrongRow(trace, { key, changes, citedValues: citedValues });
   if (wrongRow !== undefined) {
     const { change, lookAt } = wrongRow;
     const changesSoFar = changes.slice(0, changes.indexOf(change) + 1);
     const lastChangeByNode = new Map(changesSoFar.slice(0, -1).map((item) => [item.node, item]));
-    const last = changesSoFar.filter(
+    const latestChanges = changesSoFar.filter(
       (item) => item === change || lastChangeByNode.get(item.node) === item,
     );
-    const received = messages.filter(
+    const receivedMessages = messages.filter(
       ({ node, atMs }) => node === change.node && atMs <= change.atMs,
     );
     const args = context.filter(between(0, change.atMs));
-    const events = [...received.slice(-2), ...last.map((item) => rowEvent(item, run.epochMs))];
+    const events = [
+      ...receivedMessages.slice(-2),
+      ...latestChanges.map((item) => rowEvent(item, run.epochMs)),
+    ];
     return { title, moments: [...args, ...groupByNode(events)], lookAt };
   }
   return {
     title,
-    moments: mergeRepeats([...moments, ...otherTraffic]),
+    moments: mergeRepeats([...timeline, ...otherTraffic]),
     lookAt: explainFailure(run, {
       key,
-      value: (subject ?? citedPuts.at(-1))?.value ?? null,
+      value: (offendingPut ?? citedPuts.at(-1))?.value ?? null,
       citedValues,
       changes,
       exchanges,
@@ -142,8 +146,8 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
 }
 
 function rowEvent({ atMs, node, table, row }: RowChange, epochMs: number): NodeEvent {
-  const what = row === undefined ? 'deleted' : formatRow(row, epochMs);
-  return { atMs, node, describe: (nodes) => `${table} of ${nodes}: ${what}` };
+  const summary = row === undefined ? 'deleted' : formatRow(row, epochMs);
+  return { atMs, node, describe: (nodes) => `${table} of ${nodes}: ${summary}` };
 }
 
 function groupByNode(events: readonly NodeEvent[]): TimelineEntry[] {
@@ -170,15 +174,17 @@ function summariseTraffic(
   sinceMs: number,
   atMs: number,
 ): TimelineEntry[] {
-  const answered = exchanges.filter((exchange) => exchange.atMs >= sinceMs && exchange.reply);
-  const distinct = (names: readonly string[]) => [...new Set(names)].sort();
-  const routes = distinct(answered.map(({ from }) => from)).map(
-    (node) =>
-      `${node} → ${distinct(answered.flatMap(({ from, to }) => (from === node ? to : [])))}`,
+  const completedExchanges = exchanges.filter(
+    (exchange) => exchange.atMs >= sinceMs && exchange.reply,
   );
-  const what =
-    answered.length === 0
+  const distinct = (names: readonly string[]) => [...new Set(names)].sort();
+  const routes = distinct(completedExchanges.map(({ from }) => from)).map(
+    (node) =>
+      `${node} → ${distinct(completedExchanges.flatMap(({ from, to }) => (from === node ? to : [])))}`,
+  );
+  const summary =
+    completedExchanges.length === 0
       ? 'none'
-      : `${answered.length} (${distinct(answered.map(({ method }) => method)).join(', ')}); ${routes.join('; ')}`;
-  return [{ atMs, text: `other requests answered since ${formatTimestamp(sinceMs)}: ${what}` }];
+      : `${completedExchanges.length} (${distinct(completedExchanges.map(({ method }) => method)).join(', ')}); ${routes.join('; ')}`;
+  return [{ atMs, text: `other requests answered since ${formatTimestamp(sinceMs)}: ${summary}` }];
 }

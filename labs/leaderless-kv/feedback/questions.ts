@@ -5,7 +5,7 @@
 import {
   type Explain,
   type Measurement,
-  predict,
+  predictMetric,
   question,
   type RunRecord,
   seconds,
@@ -15,10 +15,12 @@ import type { Level } from '../contract.ts';
 
 /** The calls of one method that were answered. */
 function callsOf(run: RunRecord, method: 'get' | 'put') {
-  const ends = new Map(run.all('return').map((end) => [`${end.node} ${end.details.call}`, end]));
+  const completions = new Map(
+    run.all('return').map((end) => [`${end.node} ${end.details.call}`, end]),
+  );
   return run.all('call').flatMap((begin) => {
     const { called, call } = begin.details;
-    const end = ends.get(`${begin.node} ${call}`);
+    const end = completions.get(`${begin.node} ${call}`);
     if (called?.method !== method || end === undefined) return [];
     const { ok, values = [] } = (end.details.answered?.value ?? {}) as {
       ok?: boolean;
@@ -46,25 +48,25 @@ const siblingsQuestion = question('siblings', (run) => {
 });
 
 const indeterminatePutsQuestion = question('maybes', (run) => {
-  const failed = callsOf(run, 'put').filter(({ level, ok }) => level === 'all' && !ok);
-  const returned = new Set(callsOf(run, 'get').flatMap(({ values }) => values));
-  const read = failed.filter(({ value }) => returned.has(value));
-  const [first] = failed;
+  const failedPuts = callsOf(run, 'put').filter(({ level, ok }) => level === 'all' && !ok);
+  const returnedValues = new Set(callsOf(run, 'get').flatMap(({ values }) => values));
+  const visiblePuts = failedPuts.filter(({ value }) => returnedValues.has(value));
+  const [first] = failedPuts;
   if (first === undefined) return undefined;
   return {
-    text: `With R=1 W=3, the chart shows no successful put in the partition: ${failed.length} puts were answered with "maybe". How many of their values did some get return?`,
-    fact: `${read.length} of ${failed.length}. A put that fails is not undone on the owners that have it. R + W > N promises something only about puts that succeed.`,
+    text: `With R=1 W=3, the chart shows no successful put in the partition: ${failedPuts.length} puts were answered with "maybe". How many of their values did some get return?`,
+    fact: `${visiblePuts.length} of ${failedPuts.length}. A put that fails is not undone on the owners that have it. R + W > N promises something only about puts that succeed.`,
     about: [first.begin, first.end],
-    answer: { number: read.length, tolerance: 2, unit: 'values' },
+    answer: { number: visiblePuts.length, tolerance: 2, unit: 'values' },
   };
 });
 
 const partitionSiblingsQuestion = question('after-the-cut', (run) => {
   const gets = callsOf(run, 'get').filter(({ level }) => level === 'quorum');
   const [largestGet] = gets.toSorted((a, b) => b.values.length - a.values.length);
-  const failed = gets.find(({ ok }) => !ok);
-  if (!largestGet || !failed) return undefined;
-  const { node } = failed.begin;
+  const failedGet = gets.find(({ ok }) => !ok);
+  if (!largestGet || !failedGet) return undefined;
+  const { node } = failedGet.begin;
   return {
     text: `With R=2 W=2, the gets on ${node} fail for the 12 rounds of the partition. Its client goes on to put a value in each round, with the last context that it got. What is the largest number of siblings that a get of this key returns afterwards?`,
     fact: `${largestGet.values.length}, at ${seconds(largestGet.end.atMs)}. Puts with the same context do not replace each other, so each one that ${node} kept is a sibling.`,
@@ -74,11 +76,11 @@ const partitionSiblingsQuestion = question('after-the-cut', (run) => {
 });
 
 const staleReadQuestion = question('stale-without-fault', (run) => {
-  const stale = callsOf(run, 'get').find(({ values }) => values.length === 0);
-  const put = callsOf(run, 'put').find(({ key }) => key === stale?.key);
-  if (!stale || !put) return undefined;
+  const staleGet = callsOf(run, 'get').find(({ values }) => values.length === 0);
+  const put = callsOf(run, 'put').find(({ key }) => key === staleGet?.key);
+  if (!staleGet || !put) return undefined;
   const arrival = run
-    .all('deliver', stale.begin.node)
+    .all('deliver', staleGet.begin.node)
     .find(({ details }) => JSON.stringify([details.wire?.body]).includes(put.value));
   if (arrival === undefined) return undefined;
   const windowMs = Math.round(arrival.atMs - put.end.atMs);
@@ -91,10 +93,10 @@ const staleReadQuestion = question('stale-without-fault', (run) => {
 });
 
 const putLatencies =
-  (wanted: Level) =>
+  (putLevel: Level) =>
   (run: RunRecord): Measurement[] =>
     callsOf(run, 'put')
-      .filter(({ level }) => level === wanted)
+      .filter(({ level }) => level === putLevel)
       .map(({ begin, end }) => ({ value: end.atMs - begin.atMs, about: [begin, end] }));
 
 const farOwnerDownQuestion = question('far-owner-down', async (run) => {
@@ -103,12 +105,12 @@ const farOwnerDownQuestion = question('far-owner-down', async (run) => {
     await run.rerun({ before: (cluster) => cluster.absent(cluster.ids.n3) }),
   );
   if (!baseline || !withOwnerDown) return undefined;
-  const tookMs = Math.round(withOwnerDown.value);
+  const latencyMs = Math.round(withOwnerDown.value);
   return {
     text: `With W=2, a put takes ${Math.round(baseline.value)} ms. How many would it take if the far owner were down?`,
-    fact: `Run again: ${tookMs} ms. A quorum waits for the fastest owners. It need not know whether the last one is slow or dead.`,
+    fact: `Run again: ${latencyMs} ms. A quorum waits for the fastest owners. It need not know whether the last one is slow or dead.`,
     about: baseline.about,
-    answer: { number: tookMs, tolerance: 5, unit: 'ms' },
+    answer: { number: latencyMs, tolerance: 5, unit: 'ms' },
   };
 });
 
@@ -123,14 +125,14 @@ export const explain: readonly Explain[] = [
     questions: [
       staleReadQuestion,
       farOwnerDownQuestion,
-      predict({
+      predictMetric({
         id: 'half-the-distance',
-        of: putLatencies('all'),
-        is: (ms) => `With W=3, a put takes ${ms} ms.`,
+        measure: putLatencies('all'),
+        describeBaseline: (ms) => `With W=3, a put takes ${ms} ms.`,
         change: { latencyFactor: 0.5 },
-        asks: 'How many would it take if every message took half as long?',
+        prompt: 'How many would it take if every message took half as long?',
         unit: 'ms',
-        because:
+        explanation:
           'Nearly all of it is the way to the farthest owner and back. Writers pay that, so that a get of one copy is fresh.',
       }),
     ],

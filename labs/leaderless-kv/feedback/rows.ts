@@ -60,74 +60,83 @@ function putsOf(trace: Trace, key: string): Put[] {
     if (result?.ok) valuesByContext.set(result.context, result.values.map(tagOf));
     if (called?.method !== 'put') continue;
     const values = (called.args[2] !== '' && valuesByContext.get(called.args[2])) || [];
-    const older = puts.flatMap(({ value, replaces }) =>
+    const olderValues = puts.flatMap(({ value, replaces }) =>
       value !== null && values.includes(value) ? [...replaces] : [],
     );
     puts.push({
       atMs,
       node,
       value: valueTagOf(called.args[1]),
-      replaces: new Set([...values, ...older]),
+      replaces: new Set([...values, ...olderValues]),
     });
   }
   return puts;
 }
 
 /**
- * The first wrong row change. A row may keep a replaced value, unless it is one of the `named`
- * values that a get has returned.
+ * The first wrong row change. A row may keep a replaced value, unless it is one of the
+ * `citedValues` that a get has returned.
  */
 export function firstWrongRow(
   trace: Trace,
-  { key, changes, named }: { key: string; changes: readonly RowChange[]; named: readonly string[] },
+  {
+    key,
+    changes,
+    citedValues,
+  }: { key: string; changes: readonly RowChange[]; citedValues: readonly string[] },
 ): WrongRow | undefined {
   const puts = putsOf(trace, key);
   const values = puts.flatMap(({ value }) => value || []);
   const rowVersions = new Map<string, { atMs: number; values: readonly string[] }>();
   const crashes = trace.filter(({ kind }) => kind === 'crash');
   const wipedMs = trace.find(({ details }) => details.fault?.do === 'wipe')?.atMs ?? Infinity;
-  const stored = new Set<Put>();
+  const storedPuts = new Set<Put>();
   for (const change of changes) {
     const { atMs, node, table, name, row } = change;
-    const last = rowVersions.get(`${node} ${table} ${name}`);
+    const lastVersion = rowVersions.get(`${node} ${table} ${name}`);
     // A crash may have undone the last change.
     const isLastChangeIntact =
-      last && !crashes.some((crash) => crash.node === node && between(last.atMs, atMs)(crash));
-    const before = isLastChangeIntact ? last.values : [];
-    const after = values.filter((value) => mentions(row, value));
-    rowVersions.set(`${node} ${table} ${name}`, { atMs, values: after });
+      lastVersion &&
+      !crashes.some((crash) => crash.node === node && between(lastVersion.atMs, atMs)(crash));
+    const valuesBefore = isLastChangeIntact ? lastVersion.values : [];
+    const valuesAfter = values.filter((value) => mentions(row, value));
+    rowVersions.set(`${node} ${table} ${name}`, { atMs, values: valuesAfter });
     // After a deletion or a wipe, a reused dot is a likelier cause than a wrong merge.
     if (row === undefined || atMs >= wipedMs) break;
-    const begun = puts.filter((put) => put.atMs <= atMs);
-    const ownPut = begun.find(
+    const invokedPuts = puts.filter((put) => put.atMs <= atMs);
+    const ownPut = invokedPuts.find(
       (put) =>
-        put.node === node && !stored.has(put) && (put.value === null || after.includes(put.value)),
+        put.node === node &&
+        !storedPuts.has(put) &&
+        (put.value === null || valuesAfter.includes(put.value)),
     );
-    if (ownPut !== undefined) stored.add(ownPut);
-    const step = ownPut
+    if (ownPut !== undefined) storedPuts.add(ownPut);
+    const writeText = ownPut
       ? `its own ${ownPut.value === null ? 'delete' : `put of ${ownPut.value}`}`
       : 'a copy that it got';
-    const when = `${node} stored ${step} at ${formatTimestamp(atMs)}`;
-    const lost = values.find(
+    const eventText = `${node} stored ${writeText} at ${formatTimestamp(atMs)}`;
+    const lostValue = values.find(
       (value) =>
-        before.includes(value) &&
-        !after.includes(value) &&
-        begun.every(({ replaces }) => !replaces.has(value)),
+        valuesBefore.includes(value) &&
+        !valuesAfter.includes(value) &&
+        invokedPuts.every(({ replaces }) => !replaces.has(value)),
     );
-    if (lost !== undefined)
+    if (lostValue !== undefined)
       return {
         change,
-        lookAt: `${when}, and dropped ${lost}, which no client had replaced: ${ownPut ? 'which siblings may a put remove?' : explainDroppedValue(trace, changes, change, lost)}`,
+        lookAt: `${eventText}, and dropped ${lostValue}, which no client had replaced: ${ownPut ? 'which siblings may a put remove?' : explainDroppedValue(trace, changes, change, lostValue)}`,
       };
     const replacingPutOf = (value: string) =>
-      begun.find(
-        (put) => put.value !== null && after.includes(put.value) && put.replaces.has(value),
+      invokedPuts.find(
+        (put) => put.value !== null && valuesAfter.includes(put.value) && put.replaces.has(value),
       );
-    const kept = named.find((value) => after.includes(value) && replacingPutOf(value));
-    if (kept !== undefined)
+    const staleValue = citedValues.find(
+      (value) => valuesAfter.includes(value) && replacingPutOf(value),
+    );
+    if (staleValue !== undefined)
       return {
         change,
-        lookAt: `${when}, and has ${kept} beside ${replacingPutOf(kept)?.value}, which replaced it: ${explainKeptValue(ownPut, kept, before)}`,
+        lookAt: `${eventText}, and has ${staleValue} beside ${replacingPutOf(staleValue)?.value}, which replaced it: ${explainKeptValue(ownPut, staleValue, valuesBefore)}`,
       };
   }
   return undefined;
@@ -138,28 +147,28 @@ function explainDroppedValue(
   trace: Trace,
   changes: readonly RowChange[],
   { node, atMs, name }: RowChange,
-  lost: string,
+  lostValue: string,
 ): string {
-  const copy = exchangesOf(trace, () => true).findLast(
+  const incomingRequest = exchangesOf(trace, () => true).findLast(
     ({ to, arrivedMs = Infinity, args }) =>
       to === node && arrivedMs <= atMs && mentions(args, tagOf(name)),
   );
   const senderChange = changes.findLast(
-    (change) => change.node === copy?.from && change.atMs < copy.atMs,
+    (change) => change.node === incomingRequest?.from && change.atMs < incomingRequest.atMs,
   );
-  return mentions(senderChange?.row, lost) && !mentions(copy?.args, lost)
-    ? `${copy?.from} had it, and left it out: what must a copy hold of all that its clock covers?`
+  return mentions(senderChange?.row, lostValue) && !mentions(incomingRequest?.args, lostValue)
+    ? `${incomingRequest?.from} had it, and left it out: what must a copy hold of all that its clock covers?`
     : 'is a copy merged with the row as it is when it is stored, and which siblings does the merge keep?';
 }
 
 function explainKeptValue(
   ownPut: Put | undefined,
-  kept: string,
-  before: readonly string[],
+  staleValue: string,
+  valuesBefore: readonly string[],
 ): string {
-  if (ownPut?.replaces.has(kept))
-    return `does the context cover ${kept}, as the get made it, and what does put remove by it?`;
-  return before.includes(kept)
+  if (ownPut?.replaces.has(staleValue))
+    return `does the context cover ${staleValue}, as the get made it, and what does put remove by it?`;
+  return valuesBefore.includes(staleValue)
     ? 'how does the merge tell that a sibling of its own is replaced?'
     : 'has it come under the same name as before, and how does the merge tell that it is old?';
 }

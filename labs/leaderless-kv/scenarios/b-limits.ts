@@ -6,11 +6,11 @@
 import type { Scenario } from 'faultlab';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { expectShortContext } from '../checks/contexts.ts';
-import { copiesOn, expectReplicated } from '../checks/copies.ts';
 import { fixedLatency, HEALTHY_LATENCY_MS_MAX, MESSAGE_DELAY_MS_MAX } from '../checks/network.ts';
 import { OUTAGE_KINDS, runOutage } from '../checks/outages.ts';
 import { newKey, ownersOf } from '../checks/placement.ts';
-import { LONG_RUN, MEASUREMENT, SWARM } from '../checks/seeds.ts';
+import { expectReplicated, readReplicas } from '../checks/replicas.ts';
+import { LONG_RUN_SEEDS, MEASUREMENT_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { swarmFor } from '../checks/swarm.ts';
 import { paddedTo, withSpecialChars } from '../checks/texts.ts';
 import type { LeaderlessContract } from '../checks/types.ts';
@@ -35,25 +35,25 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
         workload.beginGet(a, key, level),
         workload.beginPut(a, key, level),
       ];
-      for (const lateMs of [50, 150, 300, 600, MESSAGE_DELAY_MS_MAX]) {
-        cluster.note(`${c} is silent; ${b} gets all messages twice, and is ${lateMs} ms late`);
+      for (const delayMs of [50, 150, 300, 600, MESSAGE_DELAY_MS_MAX]) {
+        cluster.note(`${c} is silent; ${b} gets all messages twice, and is ${delayMs} ms late`);
         cluster.filter(({ from, to }) => {
           if (from === c || to === c) return 'drop';
-          return from === b ? lateMs : 'duplicate';
+          return from === b ? delayMs : 'duplicate';
         });
         workload.awaitAll(getAndPut('all'));
-        cluster.note(`messages to ${a} are ${lateMs} ms late`);
-        cluster.filter(({ to }) => (to === a ? lateMs : undefined));
-        const earlier = getAndPut('quorum');
+        cluster.note(`messages to ${a} are ${delayMs} ms late`);
+        cluster.filter(({ to }) => (to === a ? delayMs : undefined));
+        const earlierCalls = getAndPut('quorum');
         cluster.run(25);
-        if (lateMs === 300 || lateMs === MESSAGE_DELAY_MS_MAX) {
+        if (delayMs === 300 || delayMs === MESSAGE_DELAY_MS_MAX) {
           cluster.crash(a);
           cluster.restart(a);
           cluster.run(BOOT_MS);
         }
         cluster.note(`nothing leaves ${a} any more, but the late replies still arrive`);
         cluster.filter(({ from }) => (from === a ? 'drop' : undefined));
-        workload.awaitAll([...earlier, ...getAndPut('quorum')]);
+        workload.awaitAll([...earlierCalls, ...getAndPut('quorum')]);
         cluster.filter(undefined);
         workload.update(c, key, 'all');
         cluster.run(SETTLE_MS);
@@ -62,7 +62,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
       cluster.filter(() => MESSAGE_DELAY_MS_MAX);
       workload.awaitAll([...getAndPut('quorum'), ...getAndPut('all')]);
     }),
-    seeds: LONG_RUN,
+    seeds: LONG_RUN_SEEDS,
   },
   {
     id: 'B12',
@@ -80,12 +80,12 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
             workload.beginPut(node, key, level),
           ]),
         );
-      for (const how of OUTAGE_KINDS) {
-        runOutage(cluster, { how, nodes: [b, c] }, () => {
+      for (const kind of OUTAGE_KINDS) {
+        runOutage(cluster, { kind, nodes: [b, c] }, () => {
           const endMs = cluster.nowMs + OUTAGE_MS - 400;
           while (cluster.nowMs < endMs) {
             workload.beginGet(a, key, 'all');
-            workload.beginPut(a, key, 'quorum', { basedOn: workload.get(a, key, 'one') });
+            workload.beginPut(a, key, 'quorum', { contextFrom: workload.get(a, key, 'one') });
             cluster.run(cluster.draw.int(100, 250));
           }
         });
@@ -95,7 +95,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
       cluster.network(fixedLatency(HEALTHY_LATENCY_MS_MAX));
       for (const level of ['quorum', 'all'] as const) callAllOwners(level);
     }),
-    seeds: LONG_RUN,
+    seeds: LONG_RUN_SEEDS,
   },
   {
     id: 'B13',
@@ -105,13 +105,13 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
     lookAt: 'where is a key or a value split, joined, used as a member name, or tested for truth?',
     ...scriptedScenario((cluster, workload) => {
       const { key } = newKey(cluster);
-      const long = paddedTo(5000, cluster.draw);
+      const padToLongText = paddedTo(5000, cluster.draw);
       const cases = [
         { key, textOf: () => '' },
         { key: `${key}0`, textOf: withSpecialChars },
-        { key: key.toUpperCase(), textOf: long },
+        { key: key.toUpperCase(), textOf: padToLongText },
         { key: newKey(cluster, withSpecialChars).key, textOf: withSpecialChars },
-        { key: newKey(cluster, long).key, textOf: withSpecialChars },
+        { key: newKey(cluster, padToLongText).key, textOf: withSpecialChars },
         { key: 'constructor', textOf: withSpecialChars },
       ].map((each) => ({ ...each, owners: cluster.draw.shuffle(ownersOf(cluster, each.key)) }));
       for (const { key, textOf, owners } of cases)
@@ -120,12 +120,12 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
       cluster.run(BOOT_MS);
       for (const { key, owners } of cases)
         for (const node of owners) {
-          copiesOn(cluster, key, owners);
+          readReplicas(cluster, key, owners);
           workload.update(node, key, 'quorum');
           expectReplicated(cluster, key);
         }
     }),
-    seeds: LONG_RUN,
+    seeds: LONG_RUN_SEEDS,
   },
   {
     id: 'B14',
@@ -142,11 +142,11 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
       expectShortContext(cluster, workload.get(c, key, 'all'));
       powerFailure(cluster);
       cluster.run(2 * TOMBSTONE_GC_MS);
-      workload.put(a, key, 'all', { basedOn: oldGet });
-      copiesOn(cluster, key, owners);
+      workload.put(a, key, 'all', { contextFrom: oldGet });
+      readReplicas(cluster, key, owners);
       for (const node of owners) workload.update(node, key, 'all');
       for (const node of owners) workload.put(node, key, 'all');
-      runOutage(cluster, { how: 'cut', nodes: [c] }, () => {
+      runOutage(cluster, { kind: 'cut', nodes: [c] }, () => {
         for (let i = 0; i < MANY_RESTARTS; i++) {
           for (const node of [a, b]) workload.update(node, key, 'quorum');
           crashAll(cluster, [a, b]);
@@ -156,7 +156,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
       });
       workload.get(c, key, 'all');
     }),
-    seeds: MEASUREMENT,
+    seeds: MEASUREMENT_SEEDS,
   },
   {
     id: 'B15',
@@ -196,7 +196,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
     title: 'under any mix of faults, quorums keep all their promises',
     points: 3,
     lookAt: 'which fault in the story came just before the first wrong row or message?',
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     ...swarmFor({}),
   },
 ];

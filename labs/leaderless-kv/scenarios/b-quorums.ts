@@ -4,21 +4,21 @@ import type { Scenario } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectShortContext } from '../checks/contexts.ts';
-import { copiesOn, expectRepaired, expectReplicated } from '../checks/copies.ts';
 import { randomScenario } from '../checks/nemesis.ts';
 import { fixedLatency } from '../checks/network.ts';
 import { newKey } from '../checks/placement.ts';
+import { expectRepaired, expectReplicated, readReplicas } from '../checks/replicas.ts';
 import type { LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario } from '../checks/workload.ts';
 import { PROPAGATION_MS } from '../contract.ts';
 import { quorumLimits } from './b-limits.ts';
 
 const STRICT_LEVELS = ['one', 'all', 'quorum'] as const;
-const common = { nodes: 5, points: 2 };
+const scenarioDefaults = { nodes: 5, points: 2 };
 
 export const quorums: readonly Scenario<LeaderlessContract>[] = [
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'B1',
     title: 'a put reaches all owners at every level, and replaces what its client had read',
     lookAt: 'who is sent a put, and what does each of them do with the value that it had?',
@@ -34,33 +34,33 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'B2',
     title: 'a quorum get sees the last quorum put, whichever owner is cut off',
     lookAt: 'two owners answer differently: how does the get know which value is the newer one?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
-      for (const isolated of [...owners, ...owners]) {
-        cluster.partition([isolated], without(cluster.nodes, isolated));
-        workload.update(cluster.draw.pick(without(owners, isolated)), key, 'quorum');
+      for (const isolatedOwner of [...owners, ...owners]) {
+        cluster.partition([isolatedOwner], without(cluster.nodes, isolatedOwner));
+        workload.update(cluster.draw.pick(without(owners, isolatedOwner)), key, 'quorum');
       }
       cluster.heal();
       for (const owner of owners) workload.get(owner, key, 'quorum');
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'B3',
     title: 'a call fails in time without enough owners, and succeeds when they are back',
     lookAt: 'what is known after a timeout, and what may be undone then?',
     ...scriptedScenario((cluster, workload) => {
-      const { key, owners, others } = newKey(cluster);
+      const { key, owners, fallbacks } = newKey(cluster);
       const [a, b, c] = owners;
       workload.put(a, key, 'all');
-      const basedOn = workload.get(a, key, 'all');
-      cluster.partition([a, ...others], [b, c]);
+      const contextFrom = workload.get(a, key, 'all');
+      cluster.partition([a, ...fallbacks], [b, c]);
       workload.awaitAll([
-        workload.beginPut(a, key, 'quorum', { basedOn }),
+        workload.beginPut(a, key, 'quorum', { contextFrom }),
         workload.beginGet(a, key, 'quorum'),
       ]);
       workload.awaitAll([workload.beginPut(b, key, 'all'), workload.beginGet(c, key, 'all')]);
@@ -72,7 +72,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'B4',
     title: 'concurrent values stay side by side, until a client that has seen them replaces them',
     lookAt: 'what had the client of each put seen, and what had only its node seen?',
@@ -82,42 +82,42 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
       cluster.partition();
       for (const owner of owners) workload.put(owner, key, 'one');
       cluster.heal();
-      const basedOn = workload.get(c, key, 'all');
-      for (const owner of [a, a, b]) workload.put(owner, key, 'quorum', { basedOn });
+      const contextFrom = workload.get(c, key, 'all');
+      for (const owner of [a, a, b]) workload.put(owner, key, 'quorum', { contextFrom });
       workload.update(c, key, 'quorum');
       cluster.disk(c, { fsyncMs: 20 });
       cluster.note('six puts begin in the same instant');
       workload.expectSuccess(
         [...owners, ...owners].map((owner) => workload.beginPut(owner, key, 'all')),
       );
-      copiesOn(cluster, key, owners);
+      readReplicas(cluster, key, owners);
       workload.update(b, key, 'quorum');
       workload.get(a, key, 'quorum');
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'B5',
     title: 'two clients that write in turns leave two siblings and a short context',
     lookAt: 'a context covers one sibling and not the other: what tells the two apart?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const other = newKey(cluster);
-      let basedOn = workload.get(owners[0], key, 'quorum');
-      for (let turn = 0; turn < 100; turn++) {
-        const node = turn < 4 ? owners[0] : cluster.draw.pick(owners);
+      let contextFrom = workload.get(owners[0], key, 'quorum');
+      for (let round = 0; round < 100; round++) {
+        const node = round < 4 ? owners[0] : cluster.draw.pick(owners);
         const otherClientGet = workload.get(node, key, 'quorum');
-        workload.put(node, key, 'quorum', { basedOn });
-        basedOn = otherClientGet;
-        expectShortContext(cluster, basedOn);
+        workload.put(node, key, 'quorum', { contextFrom });
+        contextFrom = otherClientGet;
+        expectShortContext(cluster, contextFrom);
         // A context must grow neither with time nor with the puts of other keys.
-        if (turn % 2 === 0) workload.update(cluster.draw.pick(other.owners), other.key, 'one');
+        if (round % 2 === 0) workload.update(cluster.draw.pick(other.owners), other.key, 'one');
         cluster.run(200);
       }
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'B6',
     title: 'a put replaces what its client has seen, also on an owner that has not seen it',
     lookAt: 'the old value arrives after the put that replaced it: what remembers that it is old?',
@@ -126,8 +126,8 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
       const [a, b, c] = owners;
       cluster.partition();
       workload.put(a, key, 'one');
-      workload.put(b, key, 'one', { basedOn: workload.get(a, key, 'one') });
-      workload.put(c, key, 'one', { basedOn: workload.get(b, key, 'one') });
+      workload.put(b, key, 'one', { contextFrom: workload.get(a, key, 'one') });
+      workload.put(c, key, 'one', { contextFrom: workload.get(b, key, 'one') });
       cluster.partition([a, c]);
       workload.get(a, key, 'quorum');
       cluster.heal();
@@ -135,7 +135,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'B7',
     title: 'a put that succeeded survives a power failure, and later puts are told from it',
     lookAt: 'what names a put, and can a node use that name again after a crash?',
@@ -160,7 +160,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
       cluster.run(11);
       losePower();
       workload.put(b, key, 'all');
-      copiesOn(cluster, key, owners);
+      readReplicas(cluster, key, owners);
       // Gets may see this put, which no disk has yet. Their contexts must not cover the next one.
       cluster.run(PROPAGATION_MS);
       workload.beginPut(b, key, 'one');
@@ -168,13 +168,13 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
       cluster.run(11);
       losePower();
       workload.put(b, key, 'all');
-      for (const basedOn of gets.filter(({ answer }) => answer?.ok))
-        workload.put(c, key, 'all', { basedOn });
-      copiesOn(cluster, key, owners);
+      for (const contextFrom of gets.filter(({ completion }) => completion?.ok))
+        workload.put(c, key, 'all', { contextFrom });
+      readReplicas(cluster, key, owners);
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'B8',
     title: 'a put whose messages are late, doubled or unanswered is still one put',
     lookAt: 'what happens when a put arrives again after a client has replaced it?',
@@ -187,18 +187,18 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
         if (from !== a) return undefined;
         return to === c ? 400 : 'duplicate';
       });
-      const unanswered = workload.beginPut(a, key, 'quorum');
+      const pendingPut = workload.beginPut(a, key, 'quorum');
       cluster.run(50);
       workload.update(b, key, 'quorum');
       cluster.run(500);
       cluster.filter(undefined);
       cluster.partition([a, c]);
-      workload.awaitAll([unanswered]);
+      workload.awaitAll([pendingPut]);
       workload.get(c, key, 'quorum');
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'B9',
     title: 'a get repairs the owners that it finds behind',
     lookAt: 'which of the answers differ from the result, and is the own copy one of them?',
@@ -207,26 +207,26 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
       const [a, b, c] = owners;
       // The stale copies are in turn: the other owner's, the reader's own, both, all, and two of three.
       const rounds = [
-        { writers: [a], answering: [a, b] },
-        { writers: [b], answering: [a, b] },
-        { writers: [a, b], answering: [a, b] },
-        { writers: owners, answering: owners },
-        ...owners.map((writer) => ({ writers: [writer], answering: owners })),
+        { writers: [a], responders: [a, b] },
+        { writers: [b], responders: [a, b] },
+        { writers: [a, b], responders: [a, b] },
+        { writers: owners, responders: owners },
+        ...owners.map((writer) => ({ writers: [writer], responders: owners })),
       ];
-      for (const { writers, answering } of rounds) {
+      for (const { writers, responders } of rounds) {
         cluster.partition();
         for (const writer of writers) workload.update(writer, key, 'one');
         cluster.run(1000);
-        const before = copiesOn(cluster, key, answering);
-        cluster.partition(answering);
-        cluster.note(`a get on ${a} needs ${answering.join(', ')}`);
-        const get = workload.get(a, key, answering.includes(c) ? 'all' : 'quorum');
-        expectRepaired(cluster, get, { answering, before });
+        const earlierGets = readReplicas(cluster, key, responders);
+        cluster.partition(responders);
+        cluster.note(`a get on ${a} needs ${responders.join(', ')}`);
+        const get = workload.get(a, key, responders.includes(c) ? 'all' : 'quorum');
+        expectRepaired(cluster, get, { responders, earlierGets });
       }
       cluster.note('from now on, repairs meet newer puts');
       cluster.network(fixedLatency(20));
-      for (let turn = 0; turn < 30; turn++) {
-        if (turn % 3 === 0) workload.beginGet(cluster.draw.pick(owners), key, 'all');
+      for (let round = 0; round < 30; round++) {
+        if (round % 3 === 0) workload.beginGet(cluster.draw.pick(owners), key, 'all');
         workload.beginUpdate(cluster.draw.pick(owners), key, 'one');
         cluster.run(7);
       }

@@ -5,46 +5,48 @@
 
 import type { Scenario, WireMessage } from 'faultlab';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
+import type { Put } from '../checks/history.ts';
+import { randomScenario } from '../checks/nemesis.ts';
+import { newKey, newKeysOwnedBy } from '../checks/placement.ts';
 import {
-  copiesOn,
   expectHandedOff,
   expectOnlyOnOwners,
   expectRepaired,
   expectReplicated,
   expectUpToDate,
-} from '../checks/copies.ts';
-import type { Put } from '../checks/history.ts';
-import { randomScenario } from '../checks/nemesis.ts';
-import { newKey, newKeysOf } from '../checks/placement.ts';
-import { expectSpaceFreed, pollUntil, stores, tableBytesOn } from '../checks/tables.ts';
+  readReplicas,
+} from '../checks/replicas.ts';
+import { expectSpaceFreed, isStoredOn, pollUntil, tableBytesOn } from '../checks/tables.ts';
 import { paddedTo } from '../checks/texts.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario, type Workload } from '../checks/workload.ts';
 import { ANSWER_MS, OUTAGE_MS, SETTLE_MS } from '../contract.ts';
 import { handoffLimits } from './c-limits.ts';
 
-const common = { nodes: 5, points: 2 };
+const scenarioDefaults = { nodes: 5, points: 2 };
 
 /** A value of this length is more than all else that a stand-in may keep. */
 const LONG_VALUE_CHARS = 8000;
 
-/** A store may hand off to one owner at a time. With so many keys, each is likely to have a hint. */
+/**
+ * A store may hand off to one owner at a time. With so many keys, each is likely to have a hint.
+ */
 const HINTED_KEYS = 8;
 
 const carriesValueOf = ({ body }: WireMessage, { value }: Put) =>
   JSON.stringify([body]).includes(`${value}`);
 
 /** Begins a put in the instant in which a stand-in sends its hint. */
-function putWhenHandoffLeaves(cluster: LeaderlessCluster, workload: Workload): void {
-  const { key, owners, others } = newKey(cluster);
-  const [d, e] = others;
-  cluster.partition(owners, others);
+function putWhenHintIsSent(cluster: LeaderlessCluster, workload: Workload): void {
+  const { key, owners, fallbacks } = newKey(cluster);
+  const [d, e] = fallbacks;
+  cluster.partition(owners, fallbacks);
   const first = workload.put(d, key, 'sloppy');
   cluster.run(2000);
   let isInFlight = false;
   let second: Put | undefined;
   cluster.filter((message) => {
-    if (!others.includes(message.from) || !owners.includes(message.to)) return undefined;
+    if (!fallbacks.includes(message.from) || !owners.includes(message.to)) return undefined;
     isInFlight ||= message.from === d && carriesValueOf(message, first);
     return second && carriesValueOf(message, second) ? 'drop' : 70;
   });
@@ -65,23 +67,23 @@ function putWhenHandoffLeaves(cluster: LeaderlessCluster, workload: Workload): v
  * is paused, and finds both its timer and the puts waiting when it resumes.
  */
 function putWhenHandoffIsDue(cluster: LeaderlessCluster, workload: Workload): void {
-  const { key, owners, others } = newKey(cluster);
-  const [d, e] = others;
-  const keys = [key, ...newKeysOf(cluster, owners, HINTED_KEYS - 1)];
+  const { key, owners, fallbacks } = newKey(cluster);
+  const [d, e] = fallbacks;
+  const keys = [key, ...newKeysOwnedBy(cluster, owners, HINTED_KEYS - 1)];
   const beginPuts = () => keys.map((each) => workload.beginPut(e, each, 'sloppy'));
-  cluster.partition(owners, others);
+  cluster.partition(owners, fallbacks);
   workload.expectSuccess(beginPuts());
   cluster.pause(d);
   cluster.run(5000);
-  let isOnItsWay = false;
+  let isInFlight = false;
   const laterPuts = beginPuts();
   cluster.filter((message) => {
     const hasLaterPut = laterPuts.some((put) => carriesValueOf(message, put));
-    isOnItsWay ||= message.to === d && hasLaterPut;
+    isInFlight ||= message.to === d && hasLaterPut;
     if (!owners.includes(message.to)) return undefined;
     return message.from === e || hasLaterPut ? 'drop' : 70;
   });
-  cluster.runUntil(() => isOnItsWay, ANSWER_MS);
+  cluster.runUntil(() => isInFlight, ANSWER_MS);
   cluster.heal();
   cluster.resume(d);
   cluster.note(`the second put of each key reaches no owner until ${e} is gone`);
@@ -93,7 +95,7 @@ function putWhenHandoffIsDue(cluster: LeaderlessCluster, workload: Workload): vo
 
 export const handoff: readonly Scenario<LeaderlessContract>[] = [
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'C1',
     title: 'a sloppy call prefers the owners, succeeds with any two nodes, and fails with one',
     lookAt: 'what does a stand-in answer when it is asked for a key that it keeps for others?',
@@ -106,19 +108,19 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
       }
       workload.areOwnersReachable = false;
       for (const reader of first.owners.slice(0, 2)) {
-        const answering = first.owners.slice(0, 2);
+        const responders = first.owners.slice(0, 2);
         cluster.partition();
         workload.update(first.owners[0], first.key, 'one');
         cluster.run(1000);
-        const before = copiesOn(cluster, first.key, answering);
-        cluster.partition(answering);
+        const earlierGets = readReplicas(cluster, first.key, responders);
+        cluster.partition(responders);
         const get = workload.get(reader, first.key, 'sloppy');
-        expectRepaired(cluster, get, { answering, before });
+        expectRepaired(cluster, get, { responders, earlierGets });
       }
       for (const round of [0, 1, 2, 3]) {
-        const { key, owners, others } = newKey(cluster);
-        const [a, alone] = owners;
-        const [d, e] = others;
+        const { key, owners, fallbacks } = newKey(cluster);
+        const [a, isolatedOwner] = owners;
+        const [d, e] = fallbacks;
         const [writer = a, reader = d] =
           [
             [a, d],
@@ -134,44 +136,44 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
         });
         cluster.partition();
         workload.awaitAll([
-          workload.beginPut(round % 2 === 0 ? alone : d, key, 'sloppy'),
+          workload.beginPut(round % 2 === 0 ? isolatedOwner : d, key, 'sloppy'),
           workload.beginGet(e, key, 'sloppy'),
         ]);
       }
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'C2',
     title: 'stand-ins hand what they took to the owners, and then remove it',
     lookAt: 'how does a stand-in learn that an owner is back, and when is its work done?',
     ...scriptedScenario((cluster, workload) => {
       for (const hasOwner of [false, true]) {
-        const { key, owners, others } = newKey(cluster);
+        const { key, owners, fallbacks } = newKey(cluster);
         const [a, b, c] = owners;
-        cluster.partition(others, owners);
+        cluster.partition(fallbacks, owners);
         workload.expectSuccess(
-          [...others, b].map((node) => workload.beginPut(node, key, 'sloppy')),
+          [...fallbacks, b].map((node) => workload.beginPut(node, key, 'sloppy')),
         );
         if (hasOwner) {
           // The stand-ins receive a copy that lacks the values in their hints.
-          cluster.partition([a, ...others], [b, c]);
+          cluster.partition([a, ...fallbacks], [b, c]);
           workload.put(a, key, 'sloppy');
         }
         cluster.heal();
         expectHandedOff(cluster);
         expectOnlyOnOwners(cluster);
       }
-      const { key, owners, others } = newKey(cluster);
-      const bytesBefore = others.map((node) => tableBytesOn(cluster, node));
+      const { key, owners, fallbacks } = newKey(cluster);
+      const bytesBefore = fallbacks.map((node) => tableBytesOn(cluster, node));
       const textOf = paddedTo(LONG_VALUE_CHARS, cluster.draw);
-      cluster.partition(others, owners);
-      workload.put(others[0], key, 'sloppy', { textOf });
+      cluster.partition(fallbacks, owners);
+      workload.put(fallbacks[0], key, 'sloppy', { textOf });
       cluster.heal();
-      workload.get(others[1], key, 'sloppy');
+      workload.get(fallbacks[1], key, 'sloppy');
       expectHandedOff(cluster);
       expectOnlyOnOwners(cluster);
-      for (const [i, node] of others.entries())
+      for (const [i, node] of fallbacks.entries())
         expectSpaceFreed(cluster, node, {
           bytesMax: (bytesBefore[i] ?? 0) + LONG_VALUE_CHARS / 2,
           reason: `${node} has handed off a value of ${LONG_VALUE_CHARS} characters`,
@@ -179,26 +181,26 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'C3',
     title: 'what only stand-ins have survives their crash, and handoffs that are lost',
     lookAt: 'what does a stand-in know after a restart, and what after a handoff without a reply?',
     ...scriptedScenario((cluster, workload) => {
-      const { key, owners, others } = newKey(cluster);
-      cluster.partition(owners, others);
-      cluster.disk(others[1], { fsyncMs: 20 });
-      workload.put(others[0], key, 'sloppy');
-      crashAll(cluster, others);
-      restartAll(cluster, others);
+      const { key, owners, fallbacks } = newKey(cluster);
+      cluster.partition(owners, fallbacks);
+      cluster.disk(fallbacks[1], { fsyncMs: 20 });
+      workload.put(fallbacks[0], key, 'sloppy');
+      crashAll(cluster, fallbacks);
+      restartAll(cluster, fallbacks);
       // The link is one-way: the stand-ins hear the owners, but cannot reach them.
-      cluster.healLink(owners, others);
+      cluster.healLink(owners, fallbacks);
       cluster.run(BOOT_MS + OUTAGE_MS - cluster.nowMs);
       cluster.heal();
       expectHandedOff(cluster);
 
-      const [d, e] = others;
+      const [d, e] = fallbacks;
       const endMs = cluster.nowMs + OUTAGE_MS - 3 * BOOT_MS;
-      cluster.partition(owners, others);
+      cluster.partition(owners, fallbacks);
       const { value } = workload.put(d, key, 'sloppy');
       cluster.crash(e);
       for (const owner of owners) {
@@ -206,8 +208,8 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
         cluster.onCrash(owner, 'lose');
       }
       cluster.heal();
-      const isHintRemoved = () => !stores(cluster, d, value ?? '');
-      pollUntil(cluster, isHintRemoved, { everyMs: 5, withinMs: endMs - cluster.nowMs });
+      const isHintRemoved = () => !isStoredOn(cluster, d, value ?? '');
+      pollUntil(cluster, isHintRemoved, { intervalMs: 5, withinMs: endMs - cluster.nowMs });
       cluster.note(`${e} is gone, and the owners lose power as soon as ${d} has removed its hint`);
       crashAll(cluster, owners);
       restartAll(cluster, owners);
@@ -215,33 +217,33 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'C4',
     title: 'a node that stands in again does not overwrite what it handed off before',
     lookAt:
       'how does a stand-in name a put when it has removed the earlier ones, and what does that name cover?',
     ...scriptedScenario((cluster, workload) => {
-      const { key, owners, others } = newKey(cluster);
+      const { key, owners, fallbacks } = newKey(cluster);
       for (let round = 0; round < 3; round++) {
-        cluster.partition(owners, others);
+        cluster.partition(owners, fallbacks);
         if (round === 2) {
           powerFailure(cluster);
           cluster.run(BOOT_MS);
         }
-        workload.update(others[0], key, 'sloppy');
-        workload.update(others[0], key, 'sloppy');
+        workload.update(fallbacks[0], key, 'sloppy');
+        workload.update(fallbacks[0], key, 'sloppy');
         cluster.heal();
         expectHandedOff(cluster);
       }
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'C5',
     title: 'a put that arrives during a handoff is handed off, too',
     lookAt: 'the owner confirms what was sent: is that still what the stand-in has?',
     ...scriptedScenario((cluster, workload) => {
-      if (cluster.seed % 2 === 1) putWhenHandoffLeaves(cluster, workload);
+      if (cluster.seed % 2 === 1) putWhenHintIsSent(cluster, workload);
       else putWhenHandoffIsDue(cluster, workload);
     }),
     seeds: { test: 6, grade: 12 },

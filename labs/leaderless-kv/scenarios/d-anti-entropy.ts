@@ -6,19 +6,25 @@
 import type { NodeId, Scenario } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { expectAgreement, expectConverged, replaceDisk } from '../checks/copies.ts';
 import { randomScenario } from '../checks/nemesis.ts';
-import { expectQuiet, fixedLatency, MANY_KEYS } from '../checks/network.ts';
+import { expectLowIdleTraffic, fixedLatency, TRAFFIC_KEY_COUNT } from '../checks/network.ts';
 import { runOutage } from '../checks/outages.ts';
-import { newKey, newKeys, newKeysOf, ownersOf, preferenceListOf } from '../checks/placement.ts';
-import { LONG_RUN, MEASUREMENT, SWARM } from '../checks/seeds.ts';
+import {
+  newKey,
+  newKeys,
+  newKeysOwnedBy,
+  ownersOf,
+  preferenceListOf,
+} from '../checks/placement.ts';
+import { expectAgreement, expectConverged, replaceDisk } from '../checks/replicas.ts';
+import { LONG_RUN_SEEDS, MEASUREMENT_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { swarmFor } from '../checks/swarm.ts';
 import { HASH_BOUNDARY_KEYS, paddedTo, withSpecialChars } from '../checks/texts.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
 import { SETTLE_MS } from '../contract.ts';
 
-const common = { nodes: 5, points: 2 };
+const scenarioDefaults = { nodes: 5, points: 2 };
 
 /** With keys this long, the size of a message shows that it has all of them, in any encoding. */
 const LONG_KEY_CHARS = 300;
@@ -36,14 +42,14 @@ function updateAndCrashWriter(
 }
 
 /** Lets one key differ, and checks what its repair costs. Returns how many keys were named. */
-function expectNarrowRepair(
+function expectIncrementalRepair(
   cluster: LeaderlessCluster,
   { key, owners }: ReturnType<typeof newKey>,
 ): number {
-  const namedKeys = new Set<string>();
+  const transferredKeys = new Set<string>();
   let largestBytes = 0;
   cluster.filter(({ body, sizeBytes }) => {
-    for (const name of JSON.stringify([body]).match(/cart\d{4}/g) ?? []) namedKeys.add(name);
+    for (const name of JSON.stringify([body]).match(/cart\d{4}/g) ?? []) transferredKeys.add(name);
     largestBytes = Math.max(largestBytes, sizeBytes);
     return undefined;
   });
@@ -51,28 +57,28 @@ function expectNarrowRepair(
   cluster.run(SETTLE_MS);
   cluster.filter(undefined);
   expectAgreement(cluster, [key]);
-  const isListed = namedKeys.size > MANY_KEYS / 4;
-  cluster.expect(!isListed && largestBytes < (MANY_KEYS - 2) * LONG_KEY_CHARS, {
+  const listsTooManyKeys = transferredKeys.size > TRAFFIC_KEY_COUNT / 4;
+  cluster.expect(!listsTooManyKeys && largestBytes < (TRAFFIC_KEY_COUNT - 2) * LONG_KEY_CHARS, {
     kind: 'contract',
     ruleId: 'lists-all',
     rule: 'To repair one key of 200, messages name at most 50 keys (handout, The contract)',
-    evidence: isListed
-      ? `messages named ${namedKeys.size} of ${MANY_KEYS} keys to repair one`
-      : `to repair one key, a message had ${largestBytes} bytes, as many as all ${MANY_KEYS} keys`,
+    evidence: listsTooManyKeys
+      ? `messages named ${transferredKeys.size} of ${TRAFFIC_KEY_COUNT} keys to repair one`
+      : `to repair one key, a message had ${largestBytes} bytes, as many as all ${TRAFFIC_KEY_COUNT} keys`,
   });
-  return namedKeys.size;
+  return transferredKeys.size;
 }
 
 export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'D1',
     title: 'an owner gets a put that it missed, though nobody reads it and its sender is gone',
     lookAt: 'who notices that two copies differ, and from what?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       // Two keys with the same history cancel each other out in a careless sum.
-      const keys = [key, ...(cluster.seed % 3 === 0 ? newKeysOf(cluster, owners, 1) : [])];
+      const keys = [key, ...(cluster.seed % 3 === 0 ? newKeysOwnedBy(cluster, owners, 1) : [])];
       for (const each of keys) workload.put(owners[0], each, 'all');
       cluster.run(3000);
       updateAndCrashWriter(cluster, keys, owners);
@@ -80,7 +86,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'D2',
     title: 'an owner with an empty disk gets everything back, and its new puts are new',
     lookAt: 'what do the others remember about this node that it has forgotten itself?',
@@ -106,14 +112,14 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     }),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'D3',
     title: 'owners that agree send little, and still notice when one of them loses its disk',
     sizes: [5, 3],
     lookAt: 'do two owners with the same values compute the same hash, and over the same keys?',
     ...scriptedScenario((cluster, workload) => {
       const { n1, n2 } = cluster.ids;
-      const keys = newKeys(cluster, MANY_KEYS).map(
+      const keys = newKeys(cluster, TRAFFIC_KEY_COUNT).map(
         (key) => `${key}/of/a/customer/with/a/long/name`,
       );
       const putOnOtherOwners = (key: string, level: 'one' | 'all') =>
@@ -138,37 +144,42 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
       cluster.crash(n2);
       cluster.restart(n2);
       cluster.run(BOOT_MS + SETTLE_MS);
-      const rate = expectQuiet(cluster, `from 10 s after the last put, with ${MANY_KEYS} keys`);
+      const rate = expectLowIdleTraffic(
+        cluster,
+        `from 10 s after the last put, with ${TRAFFIC_KEY_COUNT} keys`,
+      );
       cluster.reportMetric(`at rest, a node sends ${rate} bytes a second`);
       expectAgreement(cluster);
       replaceDisk(cluster, n1);
       expectConverged(cluster);
     }),
-    seeds: LONG_RUN,
+    seeds: LONG_RUN_SEEDS,
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'D4',
     title: 'one key that differs is found without listing the others',
     nodes: 3,
     lookAt: 'the hashes over all keys differ: how can two nodes narrow down where?',
     ...scriptedScenario((cluster, workload) => {
       // The missing key sorts first, so it shifts any groups that are formed by position.
-      const missing = newKey(cluster);
-      const stale = newKey(cluster);
-      const others = newKeys(cluster, MANY_KEYS - 2).map(paddedTo(LONG_KEY_CHARS, cluster.draw));
-      workload.populate([stale.key, ...others]);
-      const counts = [stale, missing].map((placement) => {
+      const missingPlacement = newKey(cluster);
+      const stalePlacement = newKey(cluster);
+      const otherKeys = newKeys(cluster, TRAFFIC_KEY_COUNT - 2).map(
+        paddedTo(LONG_KEY_CHARS, cluster.draw),
+      );
+      workload.populate([stalePlacement.key, ...otherKeys]);
+      const counts = [stalePlacement, missingPlacement].map((placement) => {
         cluster.run(SETTLE_MS);
-        const count = expectNarrowRepair(cluster, placement);
+        const count = expectIncrementalRepair(cluster, placement);
         cluster.restart(placement.owners[0]);
         return count;
       });
       cluster.reportMetric(
-        `messages named ${Math.max(...counts)} of ${MANY_KEYS} keys to repair one`,
+        `messages named ${Math.max(...counts)} of ${TRAFFIC_KEY_COUNT} keys to repair one`,
       );
     }),
-    seeds: MEASUREMENT,
+    seeds: MEASUREMENT_SEEDS,
   },
   {
     id: 'D5',
@@ -178,23 +189,24 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     ...randomScenario({ levels: ['one', 'one', 'quorum'] }, expectConverged),
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'D6',
     title: 'any two owners repair each other after the longest fault, whichever node is gone',
     sizes: [5, 5, 3, 5, 5, 5],
     lookAt: 'what is left of a comparison that failed, and does a dead peer hold up the others?',
     ...scriptedScenario((cluster, workload) => {
-      const gone = cluster.nodes.toSorted()[cluster.seed % cluster.nodes.length] ?? cluster.ids.n1;
+      const deadNode =
+        cluster.nodes.toSorted()[cluster.seed % cluster.nodes.length] ?? cluster.ids.n1;
       const keys = newKeys(cluster, 40).map((key, i) =>
         i % 4 === 0 ? withSpecialChars(key) : key,
       );
       workload.populate(keys.slice(20));
       // A store that compares more rarely while nothing differs has slowed down by now.
       cluster.run(cluster.draw.int(20_000, 40_000));
-      runOutage(cluster, { how: 'cut', nodes: cluster.nodes }, () => {
-        cluster.crash(gone);
+      runOutage(cluster, { kind: 'cut', nodes: cluster.nodes }, () => {
+        cluster.crash(deadNode);
         for (const key of [...keys, ...HASH_BOUNDARY_KEYS, 'constructor']) {
-          const writers = cluster.draw.shuffle(without(ownersOf(cluster, key), gone));
+          const writers = cluster.draw.shuffle(without(ownersOf(cluster, key), deadNode));
           for (const node of writers.slice(0, cluster.draw.int(1, 2)))
             if (cluster.draw.chance(0.5)) workload.beginUpdate(node, key, 'one');
             else workload.beginPut(node, key, 'one');
@@ -205,34 +217,34 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     seeds: { test: 6, grade: 12 },
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'D7',
     title: 'anti-entropy finishes while clients keep writing, and overwrites none of their puts',
     nodes: 3,
     lookAt: 'what can change between the start of a comparison and its end?',
     ...scriptedScenario((cluster, workload) => {
-      const cold = newKey(cluster);
+      const coldPlacement = newKey(cluster);
       const hotKeys = newKeys(cluster, 3);
-      const [a, b, c] = cold.owners;
-      workload.put(a, cold.key, 'all');
-      updateAndCrashWriter(cluster, [cold.key], cold.owners);
+      const [a, b, c] = coldPlacement.owners;
+      workload.put(a, coldPlacement.key, 'all');
+      updateAndCrashWriter(cluster, [coldPlacement.key], coldPlacement.owners);
       cluster.network(fixedLatency(40));
       const endMs = cluster.nowMs + SETTLE_MS;
       while (cluster.nowMs < endMs) {
         for (const node of [b, c]) workload.beginUpdate(node, cluster.draw.pick(hotKeys), 'one');
         cluster.run(50);
       }
-      expectAgreement(cluster, [cold.key]);
+      expectAgreement(cluster, [coldPlacement.key]);
       expectConverged(cluster);
     }),
-    seeds: LONG_RUN,
+    seeds: LONG_RUN_SEEDS,
   },
   {
     id: 'D8',
     title: 'under any mix of faults, and after a lost disk, owners agree in the end',
     points: 2,
     lookAt: 'which fault in the story made these copies differ, and what should have noticed?',
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     ...swarmFor({ hasAntiEntropy: true }),
   },
 ];

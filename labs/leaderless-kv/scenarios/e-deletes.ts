@@ -3,20 +3,20 @@
 import type { NodeId, Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import { randomScenario } from '../checks/nemesis.ts';
+import { OUTAGE_KINDS, runOutage } from '../checks/outages.ts';
+import { writeOnIsolatedPair } from '../checks/pairs.ts';
+import { newKey, newKeys, newKeysOwnedBy } from '../checks/placement.ts';
 import {
-  copiesOn,
   expectConverged,
   expectHandedOff,
   expectRepaired,
   expectReplicated,
-} from '../checks/copies.ts';
-import { randomScenario } from '../checks/nemesis.ts';
-import { OUTAGE_KINDS, runOutage } from '../checks/outages.ts';
-import { writeAsPair } from '../checks/pairs.ts';
-import { newKey, newKeys, newKeysOf } from '../checks/placement.ts';
-import { LONG_RUN, SWARM } from '../checks/seeds.ts';
+  readReplicas,
+} from '../checks/replicas.ts';
+import { LONG_RUN_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { swarmFor } from '../checks/swarm.ts';
-import { expectNotStored, FORGOTTEN, pollUntil, stores } from '../checks/tables.ts';
+import { expectNotStored, isStoredOn, pollUntil, TOMBSTONE_GC_RULE } from '../checks/tables.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario } from '../checks/workload.ts';
 import { ANSWER_MS, OUTAGE_MS, PROPAGATION_MS, SETTLE_MS, TOMBSTONE_GC_MS } from '../contract.ts';
@@ -30,12 +30,12 @@ function awaitTombstoneCollection(
   owners: readonly NodeId[],
   keys: readonly string[],
 ): void {
-  const isStored = () => owners.some((node) => keys.some((key) => stores(cluster, node, key)));
+  const isStored = () => owners.some((node) => keys.some((key) => isStoredOn(cluster, node, key)));
   // The removal of an encoded row cannot be observed.
   if (isStored())
-    pollUntil(cluster, () => !isStored(), { everyMs: 250, withinMs: TOMBSTONE_GC_MS });
+    pollUntil(cluster, () => !isStored(), { intervalMs: 250, withinMs: TOMBSTONE_GC_MS });
   else cluster.run(TOMBSTONE_GC_MS);
-  expectNotStored(cluster, owners, keys, FORGOTTEN);
+  expectNotStored(cluster, owners, keys, TOMBSTONE_GC_RULE);
   cluster.note(`the owners have forgotten ${keys.join(', ')}`);
 }
 
@@ -50,9 +50,9 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
       workload.put(a, key, 'all');
-      const basedOn = workload.get(a, key, 'quorum');
+      const contextFrom = workload.get(a, key, 'quorum');
       workload.put(b, key, 'all');
-      workload.put(a, key, 'quorum', { basedOn, isDelete: true });
+      workload.put(a, key, 'quorum', { contextFrom, isDelete: true });
       cluster.partition([a, b]);
       workload.update(b, key, 'quorum', DELETE);
       cluster.partition([a, c]);
@@ -63,12 +63,15 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       workload.put(b, key, 'all', DELETE);
       workload.get(b, key, 'all');
       // This delete reaches two owners before its value does, and before they know the key.
-      const [unknown = key] = newKeysOf(cluster, owners, 1);
+      const [unseenKey = key] = newKeysOwnedBy(cluster, owners, 1);
       cluster.partition([b, c]);
-      workload.put(a, unknown, 'one');
-      workload.put(b, unknown, 'quorum', { basedOn: workload.get(a, unknown, 'one'), ...DELETE });
+      workload.put(a, unseenKey, 'one');
+      workload.put(b, unseenKey, 'quorum', {
+        contextFrom: workload.get(a, unseenKey, 'one'),
+        ...DELETE,
+      });
       cluster.partition([a, c]);
-      workload.get(a, unknown, 'quorum');
+      workload.get(a, unseenKey, 'quorum');
     }),
   },
   {
@@ -80,17 +83,17 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       'from when does each owner count the age of a tombstone, and who can still send it a copy?',
     ...scriptedScenario((cluster, workload) => {
       const [a, b, c] = newKey(cluster).owners;
-      const rounds = OUTAGE_KINDS.map((how) => ({ how, keys: newKeys(cluster, 2) }));
+      const rounds = OUTAGE_KINDS.map((kind) => ({ kind, keys: newKeys(cluster, 2) }));
       const allKeys = rounds.flatMap(({ keys }) => keys);
       workload.populate(allKeys);
       // Let the values age, so that the age of a tombstone differs from that of its value.
       cluster.run(TOMBSTONE_GC_MS + cluster.draw.int(0, SETTLE_MS));
-      for (const { how, keys } of rounds) {
-        const [missed = '', deletedInMinority = ''] = keys;
-        runOutage(cluster, { how, nodes: [c] }, () => {
-          workload.update(a, missed, 'quorum', DELETE);
-          cluster.note(`${missed} is deleted`);
-          if (how !== 'cut') return;
+      for (const { kind, keys } of rounds) {
+        const [deletedInMajority = '', deletedInMinority = ''] = keys;
+        runOutage(cluster, { kind, nodes: [c] }, () => {
+          workload.update(a, deletedInMajority, 'quorum', DELETE);
+          cluster.note(`${deletedInMajority} is deleted`);
+          if (kind !== 'cut') return;
           workload.update(c, deletedInMinority, 'one', DELETE);
           crashAll(cluster, [a, b]);
           restartAll(cluster, [a, b]);
@@ -98,8 +101,8 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
         expectConverged(cluster);
       }
       cluster.run(TOMBSTONE_GC_MS);
-      const deleted = allKeys.filter((key) => workload.get(c, key, 'one').values.length === 0);
-      expectNotStored(cluster, cluster.nodes, deleted, FORGOTTEN);
+      const deletedKeys = allKeys.filter((key) => workload.get(c, key, 'one').values.length === 0);
+      expectNotStored(cluster, cluster.nodes, deletedKeys, TOMBSTONE_GC_RULE);
       for (const key of allKeys) workload.get(c, key, 'all');
     }),
   },
@@ -112,27 +115,27 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
-      const [other = ''] = newKeys(cluster, 1);
-      const oldGets = [key, other].map((each) => {
+      const [otherKey = ''] = newKeys(cluster, 1);
+      const oldGets = [key, otherKey].map((each) => {
         workload.put(a, each, 'all');
-        const basedOn = workload.get(b, each, 'all');
+        const contextFrom = workload.get(b, each, 'all');
         workload.update(a, each, 'all', DELETE);
-        return basedOn;
+        return contextFrom;
       });
-      cluster.note(`${key} and ${other} are deleted, and a minute passes`);
+      cluster.note(`${key} and ${otherKey} are deleted, and a minute passes`);
       cluster.run(TOMBSTONE_GC_MS);
-      expectNotStored(cluster, owners, [key, other], FORGOTTEN);
+      expectNotStored(cluster, owners, [key, otherKey], TOMBSTONE_GC_RULE);
       workload.put(a, key, 'all');
-      workload.put(b, key, 'all', { basedOn: oldGets[0] });
-      copiesOn(cluster, key, owners);
+      workload.put(b, key, 'all', { contextFrom: oldGets[0] });
+      readReplicas(cluster, key, owners);
       // Here the old context comes first, so the new dot meets it in a stored clock.
       cluster.partition([b, c]);
-      workload.put(b, other, 'quorum', { basedOn: oldGets[1], ...DELETE });
-      workload.put(a, other, 'one');
+      workload.put(b, otherKey, 'quorum', { contextFrom: oldGets[1], ...DELETE });
+      workload.put(a, otherKey, 'one');
       cluster.heal();
-      workload.get(c, other, 'all');
+      workload.get(c, otherKey, 'all');
     }),
-    seeds: LONG_RUN,
+    seeds: LONG_RUN_SEEDS,
   },
   {
     id: 'E4',
@@ -141,58 +144,58 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     nodes: 5,
     lookAt: 'which hints are sent, and can one be older than a tombstone gets?',
     ...scriptedScenario((cluster, workload) => {
-      const { key, owners, others } = newKey(cluster);
+      const { key, owners, fallbacks } = newKey(cluster);
       const [a, b] = owners;
-      const [d] = others;
+      const [d] = fallbacks;
       workload.put(a, key, 'all');
-      const basedOn = workload.get(a, key, 'all');
-      cluster.partition(owners, others);
-      workload.put(d, key, 'sloppy', { basedOn, isDelete: true });
-      crashAll(cluster, others);
-      restartAll(cluster, others);
+      const contextFrom = workload.get(a, key, 'all');
+      cluster.partition(owners, fallbacks);
+      workload.put(d, key, 'sloppy', { contextFrom, isDelete: true });
+      crashAll(cluster, fallbacks);
+      restartAll(cluster, fallbacks);
       cluster.heal();
       expectHandedOff(cluster);
 
       // A get gives the stand-ins their last chance to copy a value that was deleted long before.
-      const [stale = key] = newKeysOf(cluster, owners, 1);
-      workload.put(a, stale, 'all');
+      const [staleKey = key] = newKeysOwnedBy(cluster, owners, 1);
+      workload.put(a, staleKey, 'all');
       const endMs = cluster.nowMs + OUTAGE_MS;
-      cluster.partition([a, ...others], without(owners, a));
-      workload.update(b, stale, 'quorum', DELETE);
+      cluster.partition([a, ...fallbacks], without(owners, a));
+      workload.update(b, staleKey, 'quorum', DELETE);
       cluster.run(endMs - ANSWER_MS - PROPAGATION_MS - cluster.nowMs);
-      workload.expectSuccess([a, d].map((node) => workload.beginGet(node, stale, 'sloppy')));
+      workload.expectSuccess([a, d].map((node) => workload.beginGet(node, staleKey, 'sloppy')));
       cluster.run(PROPAGATION_MS);
-      crashAll(cluster, others);
+      crashAll(cluster, fallbacks);
       cluster.heal();
       expectConverged(cluster);
-      awaitTombstoneCollection(cluster, owners, [stale]);
-      restartAll(cluster, others);
+      awaitTombstoneCollection(cluster, owners, [staleKey]);
+      restartAll(cluster, fallbacks);
       expectConverged(cluster);
 
-      const [viaFallback = key, reused = key] = newKeysOf(cluster, owners, 2);
-      const keys = [...new Set([key, viaFallback, reused])];
-      cluster.partition([a, ...others]);
+      const [hintedKey = key, reusedKey = key] = newKeysOwnedBy(cluster, owners, 2);
+      const keys = [...new Set([key, hintedKey, reusedKey])];
+      cluster.partition([a, ...fallbacks]);
       workload.expectSuccess(
         keys.map((each) => workload.beginPut(each === key ? a : d, each, 'sloppy')),
       );
       cluster.run(PROPAGATION_MS);
-      const onOwner = keys.filter((each) => workload.get(a, each, 'one').values.length > 0);
-      crashAll(cluster, others);
+      const keysOnOwner = keys.filter((each) => workload.get(a, each, 'one').values.length > 0);
+      crashAll(cluster, fallbacks);
       cluster.heal();
-      for (const each of onOwner) workload.update(a, each, 'all', DELETE);
-      cluster.note(`${onOwner.join(', ')}: deleted`);
-      awaitTombstoneCollection(cluster, owners, onOwner);
-      restartAll(cluster, others);
+      for (const each of keysOnOwner) workload.update(a, each, 'all', DELETE);
+      cluster.note(`${keysOnOwner.join(', ')}: deleted`);
+      awaitTombstoneCollection(cluster, owners, keysOnOwner);
+      restartAll(cluster, fallbacks);
       cluster.run(BOOT_MS);
-      cluster.note(`${d} is called for ${reused} at once`);
+      cluster.note(`${d} is called for ${reusedKey} at once`);
       workload.areOwnersReachable = true;
-      workload.get(d, reused, 'sloppy');
-      workload.put(d, reused, 'sloppy');
+      workload.get(d, reusedKey, 'sloppy');
+      workload.put(d, reusedKey, 'sloppy');
       cluster.run(SETTLE_MS);
-      for (const each of keys) copiesOn(cluster, each, owners);
+      for (const each of keys) readReplicas(cluster, each, owners);
       cluster.run(TOMBSTONE_GC_MS);
-      const untouched = onOwner.filter((each) => each !== reused);
-      expectNotStored(cluster, cluster.nodes, untouched, FORGOTTEN);
+      const untouchedKeys = keysOnOwner.filter((each) => each !== reusedKey);
+      expectNotStored(cluster, cluster.nodes, untouchedKeys, TOMBSTONE_GC_RULE);
     }),
   },
   {
@@ -212,28 +215,28 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     nodes: 5,
     lookAt: 'where is a copy without values taken for no copy at all?',
     ...scriptedScenario((cluster, workload) => {
-      const { key, owners, others } = newKey(cluster);
+      const { key, owners, fallbacks } = newKey(cluster);
       const [a, b, c] = owners;
       for (const level of ['one', 'quorum', 'all', 'sloppy'] as const) {
         workload.put(b, key, 'all');
-        workload.update(level === 'sloppy' ? others[0] : a, key, level, DELETE);
+        workload.update(level === 'sloppy' ? fallbacks[0] : a, key, level, DELETE);
         expectReplicated(cluster, key);
       }
       for (const deleter of [a, b, c, b, a]) {
         workload.put(a, key, 'all');
-        const answering = deleter === c ? owners : [a, b];
-        const before = copiesOn(cluster, key, answering);
+        const responders = deleter === c ? owners : [a, b];
+        const earlierGets = readReplicas(cluster, key, responders);
         cluster.partition();
         workload.update(deleter, key, 'one', DELETE);
         cluster.run(1000);
-        cluster.partition(answering);
+        cluster.partition(responders);
         const get = workload.get(a, key, deleter === c ? 'all' : 'quorum');
-        expectRepaired(cluster, get, { answering, before });
+        expectRepaired(cluster, get, { responders, earlierGets });
         cluster.heal();
       }
-      writeAsPair(cluster, { endsWithDelete: true });
+      writeOnIsolatedPair(cluster, { endsWithDelete: true });
     }),
-    seeds: LONG_RUN,
+    seeds: LONG_RUN_SEEDS,
   },
   ...garbageCollection,
   {
@@ -241,7 +244,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     title: 'under any mix of faults, the whole store keeps all its promises',
     points: 2,
     lookAt: 'where was a copy of this key when the faults ended, and what became of each?',
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     ...swarmFor({ hasHandoff: true, hasAntiEntropy: true, hasDeletes: true }),
   },
 ];

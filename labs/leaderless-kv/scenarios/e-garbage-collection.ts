@@ -3,17 +3,17 @@
 import type { NodeId, Scenario } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { expectAgreement, expectConverged, expectHandedOff } from '../checks/copies.ts';
-import { expectQuiet, MANY_KEYS } from '../checks/network.ts';
+import { expectLowIdleTraffic, TRAFFIC_KEY_COUNT } from '../checks/network.ts';
 import { runOutage } from '../checks/outages.ts';
 import { newKey, newKeys, ownersOf, preferenceListOf } from '../checks/placement.ts';
-import { LONG_RUN } from '../checks/seeds.ts';
+import { expectAgreement, expectConverged, expectHandedOff } from '../checks/replicas.ts';
+import { LONG_RUN_SEEDS } from '../checks/seeds.ts';
 import {
   expectNotStored,
   expectSpaceFreed,
-  FORGOTTEN,
+  isStoredOn,
   pollUntil,
-  stores,
+  TOMBSTONE_GC_RULE,
   tableBytesOn,
 } from '../checks/tables.ts';
 import { paddedTo, withSpecialChars } from '../checks/texts.ts';
@@ -24,7 +24,7 @@ import { type Level, PROPAGATION_MS, SETTLE_MS, TOMBSTONE_GC_MS } from '../contr
 const DELETED_KEYS = 40;
 /** Keys this long outweigh the counters and hashes that a store may keep for good. */
 const LONG_KEY_CHARS = 600;
-const REMAINING_SHARE = 1 / 4;
+const REMAINING_FRACTION = 1 / 4;
 const BOOKKEEPING_BYTES = 2000;
 const DELETE = { isDelete: true };
 
@@ -40,8 +40,11 @@ function deleteAll(
     keys.map((key) => workload.beginGet(preferenceListOf(cluster, key)[0], key, 'all')),
   );
   workload.expectSuccess(
-    gets.map((basedOn) =>
-      workload.beginPut(nodeOf(basedOn.key), basedOn.key, level, { basedOn, ...DELETE }),
+    gets.map((contextFrom) =>
+      workload.beginPut(nodeOf(contextFrom.key), contextFrom.key, level, {
+        contextFrom,
+        ...DELETE,
+      }),
     ),
   );
   cluster.run(PROPAGATION_MS);
@@ -80,28 +83,31 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
       cluster.note(`${keys.length} keys are deleted`);
       const deletedBytes = nodes.map((node) => tableBytesOn(cluster, node));
       const endMs = cluster.nowMs + TOMBSTONE_GC_MS;
-      for (let turn = 1; turn <= 4; turn++) {
+      for (let round = 1; round <= 4; round++) {
         cluster.run(TOMBSTONE_GC_MS / 6 - 777);
         // A get while the owners are forgetting a key may hand one of them the tombstone again.
         for (const key of readKeys)
-          if (ownersOf(cluster, key).every((owner) => stores(cluster, owner, key))) read(key);
-        if (turn === 4 && cluster.seed % 2 === 0) powerFailure(cluster);
+          if (ownersOf(cluster, key).every((owner) => isStoredOn(cluster, owner, key))) read(key);
+        if (round === 4 && cluster.seed % 2 === 0) powerFailure(cluster);
       }
       cluster.run(endMs - cluster.nowMs);
-      expectNotStored(cluster, nodes, keys, FORGOTTEN);
+      expectNotStored(cluster, nodes, keys, TOMBSTONE_GC_RULE);
       for (const [i, node] of nodes.entries()) {
-        const [before = 0, after = 0] = [emptyBytes[i], deletedBytes[i]];
+        const [bytesBefore = 0, bytesAfter = 0] = [emptyBytes[i], deletedBytes[i]];
         expectSpaceFreed(cluster, node, {
-          bytesMax: before + REMAINING_SHARE * Math.max(0, after - before) + BOOKKEEPING_BYTES,
-          reason: `a minute ago, when all keys were deleted, ${node} had ${after} bytes in rows`,
+          bytesMax:
+            bytesBefore +
+            REMAINING_FRACTION * Math.max(0, bytesAfter - bytesBefore) +
+            BOOKKEEPING_BYTES,
+          reason: `a minute ago, when all keys were deleted, ${node} had ${bytesAfter} bytes in rows`,
         });
       }
       cluster.note('clients read keys that are forgotten');
       for (const key of readKeys) read(key);
       cluster.run(TOMBSTONE_GC_MS);
-      expectNotStored(cluster, nodes, readKeys, FORGOTTEN);
+      expectNotStored(cluster, nodes, readKeys, TOMBSTONE_GC_RULE);
     }),
-    seeds: LONG_RUN,
+    seeds: LONG_RUN_SEEDS,
   },
   {
     id: 'E8',
@@ -110,33 +116,34 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
     nodes: 3,
     lookAt: 'is the row that is removed still the one whose time has run out?',
     ...scriptedScenario((cluster, workload) => {
-      const { key: first, owners } = newKey(cluster);
+      const { key: firstKey, owners } = newKey(cluster);
       const [a, b, c] = owners;
-      const [revived = '', deletedTwice = '', halfDeleted = '', empty = ''] = newKeys(cluster, 4);
-      workload.populate([first, revived, deletedTwice, halfDeleted]);
-      workload.put(a, empty, 'all', { textOf: () => '' });
-      workload.update(a, first, 'all', DELETE);
+      const [rewrittenKey = '', twiceDeletedKey = '', partlyDeletedKey = '', emptyValueKey = ''] =
+        newKeys(cluster, 4);
+      workload.populate([firstKey, rewrittenKey, twiceDeletedKey, partlyDeletedKey]);
+      workload.put(a, emptyValueKey, 'all', { textOf: () => '' });
+      workload.update(a, firstKey, 'all', DELETE);
       const endMs = cluster.nowMs + TOMBSTONE_GC_MS + SETTLE_MS;
       // These tombstones would end 4 s after the first, which shows how long they live.
       cluster.run(4000);
-      for (const key of [revived, deletedTwice]) {
+      for (const key of [rewrittenKey, twiceDeletedKey]) {
         workload.update(a, key, 'all', DELETE);
         workload.put(b, key, 'all');
       }
-      const basedOn = workload.get(a, halfDeleted, 'all');
-      workload.put(b, halfDeleted, 'all');
-      workload.put(a, halfDeleted, 'all', { basedOn, ...DELETE });
+      const contextFrom = workload.get(a, partlyDeletedKey, 'all');
+      workload.put(b, partlyDeletedKey, 'all');
+      workload.put(a, partlyDeletedKey, 'all', { contextFrom, ...DELETE });
 
-      const findPurgedOwner = () => owners.find((owner) => !stores(cluster, owner, first));
+      const findPurgedOwner = () => owners.find((owner) => !isStoredOn(cluster, owner, firstKey));
       pollUntil(cluster, () => findPurgedOwner() !== undefined, {
-        everyMs: 100,
+        intervalMs: 100,
         withinMs: TOMBSTONE_GC_MS,
       });
       const writer = findPurgedOwner() ?? a;
-      cluster.note(`${writer} puts ${first} again, while others may still have its tombstone`);
-      workload.put(writer, first, 'all');
-      runOutage(cluster, { how: 'cut', nodes: [c] }, () =>
-        workload.update(a, deletedTwice, 'quorum', DELETE),
+      cluster.note(`${writer} puts ${firstKey} again, while others may still have its tombstone`);
+      workload.put(writer, firstKey, 'all');
+      runOutage(cluster, { kind: 'cut', nodes: [c] }, () =>
+        workload.update(a, twiceDeletedKey, 'quorum', DELETE),
       );
       expectConverged(cluster);
       cluster.run(Math.max(0, endMs - cluster.nowMs));
@@ -151,25 +158,31 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
     sizes: [3, 5],
     lookAt: 'do handoff, a delete and the removal of a row each update the hashes?',
     ...scriptedScenario((cluster, workload) => {
-      const keys = newKeys(cluster, MANY_KEYS).map((key) => `${key}/of/a/customer`);
+      const keys = newKeys(cluster, TRAFFIC_KEY_COUNT).map((key) => `${key}/of/a/customer`);
       workload.populate(keys);
-      putThroughPair(cluster, keys.slice(0, MANY_KEYS / 2));
+      putThroughPair(cluster, keys.slice(0, TRAFFIC_KEY_COUNT / 2));
       deleteAll(
         cluster,
         keys.filter((_, i) => i % 2 === 0),
         'all',
       );
-      const forgottenAtMs = cluster.nowMs + TOMBSTONE_GC_MS;
+      const purgedAtMs = cluster.nowMs + TOMBSTONE_GC_MS;
       cluster.run(SETTLE_MS);
-      expectQuiet(cluster, `from 10 s after half of ${MANY_KEYS} keys were deleted`);
-      cluster.run(forgottenAtMs - cluster.nowMs);
+      expectLowIdleTraffic(
+        cluster,
+        `from 10 s after half of ${TRAFFIC_KEY_COUNT} keys were deleted`,
+      );
+      cluster.run(purgedAtMs - cluster.nowMs);
       // This node computes its hashes anew, and the others have removed keys from theirs.
       cluster.crash(cluster.ids.n3);
       cluster.restart(cluster.ids.n3);
       cluster.run(BOOT_MS + SETTLE_MS);
-      expectQuiet(cluster, `from 70 s after half of ${MANY_KEYS} keys were deleted`);
+      expectLowIdleTraffic(
+        cluster,
+        `from 70 s after half of ${TRAFFIC_KEY_COUNT} keys were deleted`,
+      );
       expectAgreement(cluster);
     }),
-    seeds: LONG_RUN,
+    seeds: LONG_RUN_SEEDS,
   },
 ];

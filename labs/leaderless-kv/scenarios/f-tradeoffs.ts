@@ -3,10 +3,10 @@
 import type { ChartSeries, NodeId, Scenario } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
-import { aboutCall, type Call, describeCall, type Get } from '../checks/history.ts';
+import { type Call, describeCall, type Get, subjectOfCall } from '../checks/history.ts';
 import { setLinkLatency } from '../checks/network.ts';
 import { newKey, newKeys } from '../checks/placement.ts';
-import { MEASUREMENT } from '../checks/seeds.ts';
+import { MEASUREMENT_SEEDS } from '../checks/seeds.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
 import { type Level, REPLIES_NEEDED } from '../contract.ts';
@@ -20,16 +20,16 @@ const SETTINGS = [
 /** The rounds in each of a scenario's three phases. A round is one column of the chart. */
 const ROUNDS = 12;
 /** The time for a call that does not need the owner that is cut off. */
-const CUT_OFF_LIMIT_MS = 100;
-const common = { nodes: 3, points: 2, seeds: MEASUREMENT };
+const PARTITION_LATENCY_MS_MAX = 100;
+const scenarioDefaults = { nodes: 3, points: 2, seeds: MEASUREMENT_SEEDS };
 
 const mean = (values: readonly number[]) =>
   Math.round(values.reduce((sum, value) => sum + value, 0) / Math.max(1, values.length));
 const percentOf = <Item>(items: readonly Item[], predicate: (item: Item) => boolean) =>
   mean(items.map((item) => (predicate(item) ? 100 : 0)));
-const isOk = ({ answer }: Call) => answer?.ok === true;
-const latencyMsOf = ({ answer, callAtMs }: Call) => (answer?.atMs ?? callAtMs) - callAtMs;
-const levelSeries = (name: string, unit: string, read: () => number): ChartSeries => ({
+const isOk = ({ completion }: Call) => completion?.ok === true;
+const latencyMsOf = ({ completion, callAtMs }: Call) => (completion?.atMs ?? callAtMs) - callAtMs;
+const gaugeSeries = (name: string, unit: string, read: () => number): ChartSeries => ({
   name,
   unit,
   of: 'level',
@@ -40,7 +40,7 @@ const levelSeries = (name: string, unit: string, read: () => number): ChartSerie
 const percentStale = (cluster: LeaderlessCluster, gets: readonly Get[]) =>
   percentOf(
     gets.filter(isOk),
-    (get) => workloadOf(cluster).historyOf(get.key).missedBy(get).length > 0,
+    (get) => workloadOf(cluster).historyOf(get.key).putsMissedBy(get).length > 0,
   );
 
 function expectLatencyBelow(
@@ -53,7 +53,7 @@ function expectLatencyBelow(
     ruleId: 'waits-too-long',
     rule: 'A call does not wait for more owners than its level needs (handout, The contract)',
     evidence: `${describeCall(call)} began at ${formatSeconds(call.callAtMs)} and took ${Math.round(latencyMsOf(call))} ms; it has to take less than ${limitMs} ms`,
-    about: aboutCall(call),
+    about: subjectOfCall(call),
   });
 }
 
@@ -73,9 +73,9 @@ function measurePartition(cluster: LeaderlessCluster): void {
   cluster.chart(
     roundMs,
     trials.flatMap(({ name, puts, gets }) => [
-      levelSeries(`${name} puts ok`, '%', () => percentOf(lastRounds(puts), isOk)),
-      levelSeries(`${name} gets ok`, '%', () => percentOf(lastRounds(gets), isOk)),
-      levelSeries(`${name} stale`, '%', () => percentStale(cluster, lastRounds(gets))),
+      gaugeSeries(`${name} puts ok`, '%', () => percentOf(lastRounds(puts), isOk)),
+      gaugeSeries(`${name} gets ok`, '%', () => percentOf(lastRounds(gets), isOk)),
+      gaugeSeries(`${name} stale`, '%', () => percentStale(cluster, lastRounds(gets))),
     ]),
   );
   const runPhase = () => {
@@ -83,13 +83,13 @@ function measurePartition(cluster: LeaderlessCluster): void {
       cluster.run(BOOT_MS);
       for (const { key, put, puts, gets } of trials)
         for (const node of nodes) {
-          const basedOn = gets.findLast((get) => get.node === node && isOk(get));
-          puts.push(workload.beginPut(node, key, put, { basedOn }));
+          const contextFrom = gets.findLast((get) => get.node === node && isOk(get));
+          puts.push(workload.beginPut(node, key, put, { contextFrom }));
         }
-      cluster.run(roundMs - BOOT_MS - CUT_OFF_LIMIT_MS);
+      cluster.run(roundMs - BOOT_MS - PARTITION_LATENCY_MS_MAX);
       for (const { key, get, gets } of trials)
         gets.push(...nodes.map((node) => workload.beginGet(node, key, get)));
-      cluster.run(CUT_OFF_LIMIT_MS);
+      cluster.run(PARTITION_LATENCY_MS_MAX);
     }
     return trials.flatMap(({ puts, gets }) => [
       ...lastRounds(puts, ROUNDS),
@@ -100,26 +100,32 @@ function measurePartition(cluster: LeaderlessCluster): void {
 
   cluster.network({ tailChance: 0 });
   // A call that is still pending when the partition begins may fail.
-  const before = runPhase().filter((call) => call.answer !== undefined || canSucceed(call));
+  const callsBefore = runPhase().filter(
+    (call) => call.completion !== undefined || canSucceed(call),
+  );
   cluster.markChart(`${ids.n3} is cut off from ${ids.n1} and ${ids.n2}`);
   cluster.isolate(ids.n3);
-  const during = runPhase();
+  const callsInPartition = runPhase();
   const summary = trials.map(({ name, puts, gets }) => {
-    const [written, read] = [lastRounds(puts, ROUNDS), lastRounds(gets, ROUNDS)];
-    return `${name} in the partition: puts ${percentOf(written, isOk)} % ok, gets ${percentOf(read, isOk)} % ok, ${percentStale(cluster, read)} % stale`;
+    const [phasePuts, phaseGets] = [lastRounds(puts, ROUNDS), lastRounds(gets, ROUNDS)];
+    return `${name} in the partition: puts ${percentOf(phasePuts, isOk)} % ok, gets ${percentOf(phaseGets, isOk)} % ok, ${percentStale(cluster, phaseGets)} % stale`;
   });
   cluster.markChart('the network is whole again');
   cluster.heal();
-  workload.expectSuccess([...before, ...during.filter(canSucceed), ...runPhase()]);
-  workload.awaitAll(during);
-  for (const call of during.filter(canSucceed)) expectLatencyBelow(cluster, call, CUT_OFF_LIMIT_MS);
+  workload.expectSuccess([...callsBefore, ...callsInPartition.filter(canSucceed), ...runPhase()]);
+  workload.awaitAll(callsInPartition);
+  for (const call of callsInPartition.filter(canSucceed))
+    expectLatencyBelow(cluster, call, PARTITION_LATENCY_MS_MAX);
   for (const line of summary) cluster.reportMetric(line);
 }
 
-const NEAR_MS = 15;
-const FAR_MS = 70;
+const NEAR_LATENCY_MS = 15;
+const FAR_LATENCY_MS = 70;
 /** The round trip to the nearest owner that a level does not need. */
-const LATENCY_LIMITS_MS: Partial<Record<Level, number>> = { one: 2 * NEAR_MS, quorum: 2 * FAR_MS };
+const LATENCY_LIMITS_MS: Partial<Record<Level, number>> = {
+  one: 2 * NEAR_LATENCY_MS,
+  quorum: 2 * FAR_LATENCY_MS,
+};
 
 /**
  * In each round a client writes a new key, and as soon as that has succeeded, another reads it on
@@ -133,12 +139,12 @@ function measureLatency(cluster: LeaderlessCluster): void {
   const gets: Get[] = [];
   const meanMs = (calls: readonly Call[], rounds: number) =>
     mean(calls.slice(-rounds).map(latencyMsOf));
-  setLinkLatency(cluster, n1, n2, NEAR_MS);
-  for (const node of [n1, n2]) setLinkLatency(cluster, node, n3, FAR_MS);
+  setLinkLatency(cluster, n1, n2, NEAR_LATENCY_MS);
+  for (const node of [n1, n2]) setLinkLatency(cluster, node, n3, FAR_LATENCY_MS);
   cluster.chart(roundMs, [
-    levelSeries('a put takes', 'ms', () => meanMs(puts, 1)),
-    { ...levelSeries('a get takes', 'ms', () => meanMs(gets, 1)), scaledAs: 'a put takes' },
-    levelSeries('stale gets', '%', () => percentStale(cluster, gets.slice(-1))),
+    gaugeSeries('a put takes', 'ms', () => meanMs(puts, 1)),
+    { ...gaugeSeries('a get takes', 'ms', () => meanMs(gets, 1)), scaledAs: 'a put takes' },
+    gaugeSeries('stale gets', '%', () => percentStale(cluster, gets.slice(-1))),
   ]);
   for (const [i, setting] of SETTINGS.entries()) {
     if (i > 0) cluster.markChart(`from ${SETTINGS[i - 1]?.name} to ${setting.name}`);
@@ -158,39 +164,40 @@ function measureLatency(cluster: LeaderlessCluster): void {
 }
 
 /** Each owner in turn is cut off, and then far away. The others must not wait for it. */
-function avoidEachOwner(cluster: LeaderlessCluster): void {
+function isolateAndDelayEachOwner(cluster: LeaderlessCluster): void {
   const workload = workloadOf(cluster);
   const { key, owners } = newKey(cluster);
   const expectFast = (node: NodeId, level: Level, limitMs: number | undefined) => {
-    const basedOn = workload.get(node, key, level);
-    const put = workload.put(node, key, level, { basedOn });
-    for (const call of [basedOn, put]) expectLatencyBelow(cluster, call, limitMs);
+    const contextFrom = workload.get(node, key, level);
+    const put = workload.put(node, key, level, { contextFrom });
+    for (const call of [contextFrom, put]) expectLatencyBelow(cluster, call, limitMs);
   };
   cluster.network({ tailChance: 0 });
-  for (const isolated of owners) {
-    cluster.isolate(isolated);
+  for (const isolatedOwner of owners) {
+    cluster.isolate(isolatedOwner);
     const blockedCalls = owners.flatMap((node) => [
       workload.beginPut(node, key, 'all'),
       workload.beginGet(node, key, 'all'),
     ]);
-    for (const node of owners) expectFast(node, 'one', CUT_OFF_LIMIT_MS);
-    for (const node of without(owners, isolated)) {
-      expectFast(node, 'quorum', CUT_OFF_LIMIT_MS);
+    for (const node of owners) expectFast(node, 'one', PARTITION_LATENCY_MS_MAX);
+    for (const node of without(owners, isolatedOwner)) {
+      expectFast(node, 'quorum', PARTITION_LATENCY_MS_MAX);
       // This part does not need part C, so a sloppy call may fail.
-      const sloppy = [
+      const sloppyCalls = [
         workload.beginGet(node, key, 'sloppy'),
         workload.beginPut(node, key, 'sloppy'),
       ];
-      workload.awaitAll(sloppy);
-      for (const call of sloppy.filter(isOk)) expectLatencyBelow(cluster, call, CUT_OFF_LIMIT_MS);
+      workload.awaitAll(sloppyCalls);
+      for (const call of sloppyCalls.filter(isOk))
+        expectLatencyBelow(cluster, call, PARTITION_LATENCY_MS_MAX);
     }
     workload.awaitAll(blockedCalls);
     cluster.heal();
   }
-  for (const far of owners) {
-    const [a = far, b = far] = without(owners, far);
-    setLinkLatency(cluster, a, b, NEAR_MS);
-    for (const node of [a, b]) setLinkLatency(cluster, node, far, FAR_MS);
+  for (const farOwner of owners) {
+    const [a = farOwner, b = farOwner] = without(owners, farOwner);
+    setLinkLatency(cluster, a, b, NEAR_LATENCY_MS);
+    for (const node of [a, b]) setLinkLatency(cluster, node, farOwner, FAR_LATENCY_MS);
     cluster.run(1000);
     for (const node of [a, b])
       for (const level of ['one', 'quorum'] as const)
@@ -200,25 +207,25 @@ function avoidEachOwner(cluster: LeaderlessCluster): void {
 
 export const tradeoffs: readonly Scenario<LeaderlessContract>[] = [
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'F1',
     title: 'in a partition, each setting gives up answers or freshness, and no more than it must',
     lookAt: 'which calls can each side finish alone, and do they wait behind those that it cannot?',
     run: measurePartition,
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'F2',
     title: 'without a partition, a call waits only for the nearest owners that it needs',
     lookAt: 'are all owners asked at once, and which answer ends the wait?',
     run: measureLatency,
   },
   {
-    ...common,
+    ...scenarioDefaults,
     id: 'F3',
     title: 'no call waits for an owner that it does not need, whichever owner that is',
     nodes: 5,
     lookAt: 'is one owner asked before the others, or does a call wait behind another?',
-    ...scriptedScenario(avoidEachOwner),
+    ...scriptedScenario(isolateAndDelayEachOwner),
   },
 ];

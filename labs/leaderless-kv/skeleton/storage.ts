@@ -12,7 +12,7 @@ export class LogStorage implements Storage {
   readonly #tables = new Map<string, Map<string, unknown>>();
   #lastWrite = Promise.resolve();
   /** Changes that come during one write share the next. */
-  #waiting = '';
+  #pendingLines = '';
 
   constructor(disk: Disk) {
     this.#disk = disk;
@@ -65,14 +65,14 @@ export class LogStorage implements Storage {
   #record(change: Change): Promise<void> {
     const line = lineOf(change);
     this.#apply(line);
-    if (this.#waiting === '') this.#lastWrite = this.#lastWrite.then(() => this.#write());
-    this.#waiting += line;
+    if (this.#pendingLines === '') this.#lastWrite = this.#lastWrite.then(() => this.#write());
+    this.#pendingLines += line;
     return this.#lastWrite;
   }
 
   async #write(): Promise<void> {
-    const lines = this.#waiting;
-    this.#waiting = '';
+    const lines = this.#pendingLines;
+    this.#pendingLines = '';
     await this.#disk.append(FILE, lines);
     await this.#disk.fsync(FILE);
   }

@@ -4,46 +4,46 @@
  */
 
 import type { Invariant, NodeId } from 'faultlab';
-import type { Phase, Run } from '../contract.ts';
+import type { Phase, TaskId } from '../contract.ts';
 import { findJob } from './submitted-jobs.ts';
 import type { MapReduceContract, RunState } from './types.ts';
 import { isWorker } from './workers.ts';
 
-export interface TaskAttempt extends Run {
+export interface TaskAttempt extends TaskId {
   readonly worker: NodeId;
   /** How many words or pairs the function was given. */
   readonly size: number;
-  readonly fromMs: number;
+  readonly startMs: number;
   /** The end time. It is unset while the attempt runs, and stays unset if its worker crashes. */
-  toMs?: number;
-  /** Whether the result was that of a sequential run. It is set together with `toMs`. */
-  isRight?: boolean;
+  endMs?: number;
+  /** Whether the result was that of a sequential run. It is set together with `endMs`. */
+  isCorrect?: boolean;
   /** When a crash of its worker ended the attempt. */
   crashedMs?: number;
 }
 
-export const formatTask = ({ phase, task }: Pick<Run, 'phase' | 'task'>) => `${phase} ${task}`;
+export const formatTask = ({ phase, task }: Pick<TaskId, 'phase' | 'task'>) => `${phase} ${task}`;
 
-export const isSameTask = (a: Run, b: Run) =>
+export const isSameTask = (a: TaskId, b: TaskId) =>
   a.job === b.job && a.phase === b.phase && a.task === b.task;
 
 /** All attempts of the run, in the order in which they began. */
 export const attemptsOf = (run: RunState): TaskAttempt[] => run.state('attempts', () => []);
 
-export const attemptsAt = (run: RunState, task: Run): TaskAttempt[] =>
+export const attemptsOfTask = (run: RunState, task: TaskId): TaskAttempt[] =>
   attemptsOf(run).filter((attempt) => isSameTask(attempt, task));
 
-export const hasEnded = ({ toMs }: TaskAttempt) => toMs !== undefined;
+export const hasEnded = ({ endMs }: TaskAttempt) => endMs !== undefined;
 
 export const isRunning = (attempt: TaskAttempt) =>
   !hasEnded(attempt) && attempt.crashedMs === undefined;
 
 /** The tasks of one phase of a job that have been run to the end, on whichever worker. */
 export function endedTasks(run: RunState, job: string, phase: Phase): Set<number> {
-  const ended = attemptsOf(run).filter(
+  const endedAttempts = attemptsOf(run).filter(
     (attempt) => attempt.job === job && attempt.phase === phase && hasEnded(attempt),
   );
-  return new Set(ended.map(({ task }) => task));
+  return new Set(endedAttempts.map(({ task }) => task));
 }
 
 /** Records the attempts of workers. It checks nothing. */
@@ -52,14 +52,14 @@ export function attemptRecorder(): Invariant<MapReduceContract> {
     name: 'attempts',
     onEmit(worker, name, value, context) {
       if (!isWorker(worker)) return;
-      if (name === 'begins') attemptsOf(context).push({ ...value, worker, fromMs: context.nowMs });
+      if (name === 'begins') attemptsOf(context).push({ ...value, worker, startMs: context.nowMs });
       if (name !== 'ends') return;
-      const attempt = attemptsAt(context, value).find(
+      const attempt = attemptsOfTask(context, value).find(
         (each) => each.worker === worker && isRunning(each),
       );
       if (attempt === undefined) return;
-      attempt.toMs = context.nowMs;
-      attempt.isRight =
+      attempt.endMs = context.nowMs;
+      attempt.isCorrect =
         findJob(context, value.job)?.digests[value.phase][value.task] === value.digest;
     },
     onCrash(worker, context) {

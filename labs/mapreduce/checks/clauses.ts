@@ -3,26 +3,26 @@
 import type { Connectivity, SimulatedClause } from 'faultlab';
 import { COORDINATOR, FILES } from '../contract.ts';
 import { attemptsOf, isRunning } from './attempts.ts';
-import { expectNoIdleWorker, expectQuietWhileIdle, idleWorkersIn } from './costs.ts';
+import { expectLowIdleTraffic, expectNoIdleWorker, idleWorkersIn } from './costs.ts';
 import { jobClient } from './job-client.ts';
 import {
-  AFTER_FAULTS,
   DISK_BYTES_MAX,
   DURABLE_AFTER_MS,
   EXTRA_ATTEMPTS_MAX,
   FIRST_TASK_MS,
   IDLE_REQUESTS_PER_S_MAX,
+  RECOVERY_DEADLINE,
   RECOVERY_MS,
   SLOW_JOB_MS,
-  SLOWDOWN,
+  SLOWDOWN_FACTOR,
 } from './limits.ts';
 import { defaultInputs } from './submitted-jobs.ts';
 import type { MapReduceCluster, MapReduceContract } from './types.ts';
 import { isWorker, workersOf } from './workers.ts';
 
 const WITHOUT_FAULTS = 'While nothing fails';
-const FROM_B = 'From part B on';
-const FROM_C = 'From part C on';
+const FROM_PART_B = 'From part B on';
+const FROM_PART_C = 'From part C on';
 
 export const clauses: readonly SimulatedClause<MapReduceContract>[] = [
   {
@@ -61,41 +61,41 @@ export const clauses: readonly SimulatedClause<MapReduceContract>[] = [
     text: `While there is no job, a worker costs at most ${IDLE_REQUESTS_PER_S_MAX} requests per second.`,
     afterRecovery(cluster) {
       expectAllJobsDone(cluster);
-      expectQuietWhileIdle(cluster);
+      expectLowIdleTraffic(cluster);
     },
   },
   {
     id: 'half-output',
-    when: FROM_B,
+    when: FROM_PART_B,
     text: 'An output file is complete or absent at every moment.',
   },
   {
     id: 'not-done',
-    when: FROM_B,
+    when: FROM_PART_B,
     text: `Once nothing fails any more, a job is done within ${RECOVERY_MS / 1000} s, even if only one worker is left.`,
     whileFaulty(cluster, connectivity) {
-      if (canWork(connectivity)) expectJobDone(cluster, connectivity);
+      if (canMakeProgress(connectivity)) expectJobDone(cluster, connectivity);
     },
     afterRecovery: expectAllJobsDone,
   },
   {
     id: 'disk-grows',
-    when: FROM_B,
+    when: FROM_PART_B,
     text: `After eight jobs of four map tasks with 100 words each, the disk of a worker holds at most ${DISK_BYTES_MAX / 1024} KiB.`,
   },
   {
     id: 'late-output',
-    when: FROM_C,
+    when: FROM_PART_C,
     text: 'No file appears under the name of an output when the job is done. The caller has taken the outputs away, and the next job may use the same names.',
   },
   {
     id: 'straggler',
-    when: FROM_C,
-    text: `When one of four workers is ${SLOWDOWN} times slower, 12 map and 4 reduce tasks are done within ${SLOW_JOB_MS / 1000} s.`,
+    when: FROM_PART_C,
+    text: `When one of four workers is ${SLOWDOWN_FACTOR} times slower, 12 map and 4 reduce tasks are done within ${SLOW_JOB_MS / 1000} s.`,
   },
   {
     id: 'needless-runs',
-    when: FROM_C,
+    when: FROM_PART_C,
     text: `While nothing fails, 32 tasks cost at most ${32 + EXTRA_ATTEMPTS_MAX} runs.`,
   },
   {
@@ -106,7 +106,7 @@ export const clauses: readonly SimulatedClause<MapReduceContract>[] = [
 ];
 
 /** Whether the only faults that are left are workers that do not come back. */
-function canWork({ running, reaches }: Connectivity): boolean {
+function canMakeProgress({ running, reaches }: Connectivity): boolean {
   const isConnected = running.every((a) => running.every((b) => reaches(a, b)));
   return (
     isConnected &&
@@ -122,10 +122,10 @@ function canWork({ running, reaches }: Connectivity): boolean {
 function expectJobDone(cluster: MapReduceCluster, { running } = { running: cluster.nodes }): void {
   const jobs = jobClient(cluster);
   const { current } = jobs;
-  const begun = attemptsOf(cluster).filter(({ worker }) => running.includes(worker));
-  const slow = begun.filter(isRunning);
-  cluster.runUntil(() => jobs.current !== current || !slow.some(isRunning), RECOVERY_MS);
-  if (jobs.current === current) jobs.expectDone(AFTER_FAULTS);
+  const attempts = attemptsOf(cluster).filter(({ worker }) => running.includes(worker));
+  const runningAttempts = attempts.filter(isRunning);
+  cluster.runUntil(() => jobs.current !== current || !runningAttempts.some(isRunning), RECOVERY_MS);
+  if (jobs.current === current) jobs.expectDone(RECOVERY_DEADLINE);
 }
 
 function expectAllJobsDone(cluster: MapReduceCluster): void {

@@ -3,7 +3,7 @@
 import { formatSeconds } from '../../kit/format.ts';
 import { COORDINATOR } from '../contract.ts';
 import { ganttChart } from '../feedback/gantt-chart.ts';
-import { attemptsAt, attemptsOf, formatTask, type TaskAttempt } from './attempts.ts';
+import { attemptsOf, attemptsOfTask, formatTask, type TaskAttempt } from './attempts.ts';
 import { DURABLE_AFTER_MS } from './limits.ts';
 import { findJob } from './submitted-jobs.ts';
 import type { MapReduceCluster } from './types.ts';
@@ -19,7 +19,7 @@ const BEFORE_FIRST_READ_MS = 0.01;
 export class CoordinatorCrashes {
   readonly #cluster: MapReduceCluster;
   /** The attempts whose tasks must not run again, each with the crash that it must survive. */
-  readonly #finished: { readonly attempt: TaskAttempt; readonly crashedMs: number }[] = [];
+  readonly #finishedAttempts: { readonly attempt: TaskAttempt; readonly crashedMs: number }[] = [];
   /** Attempts that began earlier belong to another incarnation, so their reports may be refused. */
   #assignmentsFromMs = 0;
 
@@ -33,9 +33,9 @@ export class CoordinatorCrashes {
     cluster.crash(COORDINATOR);
     const crashedMs = cluster.nowMs;
     for (const attempt of attemptsOf(cluster)) {
-      const { fromMs, toMs = crashedMs } = attempt;
-      if (fromMs >= this.#assignmentsFromMs && toMs < crashedMs - DURABLE_AFTER_MS)
-        this.#finished.push({ attempt, crashedMs });
+      const { startMs, endMs = crashedMs } = attempt;
+      if (startMs >= this.#assignmentsFromMs && endMs < crashedMs - DURABLE_AFTER_MS)
+        this.#finishedAttempts.push({ attempt, crashedMs });
     }
     cluster.run(downMs);
     cluster.restart(COORDINATOR);
@@ -53,7 +53,7 @@ export class CoordinatorCrashes {
   }
 
   /** Like {@link crash}, but what the workers send meanwhile arrives before the disk is read. */
-  crashAndHoldMessages(downMs: number): void {
+  crashAndDelayMessages(downMs: number): void {
     const cluster = this.#cluster;
     const arrivalMs = cluster.nowMs + downMs + BEFORE_FIRST_READ_MS;
     cluster.filter(({ from, to }) =>
@@ -64,17 +64,17 @@ export class CoordinatorCrashes {
     cluster.filter(undefined);
   }
 
-  expectNothingRunAgain(): void {
+  expectNoReruns(): void {
     const cluster = this.#cluster;
-    for (const { attempt, crashedMs } of this.#finished) {
-      const again = attemptsAt(cluster, attempt).find(({ fromMs }) => fromMs > crashedMs);
-      if (again === undefined) continue;
+    for (const { attempt, crashedMs } of this.#finishedAttempts) {
+      const rerun = attemptsOfTask(cluster, attempt).find(({ startMs }) => startMs > crashedMs);
+      if (rerun === undefined) continue;
       cluster.fail({
         kind: 'contract',
         ruleId: 'run-again',
         rule: 'What was finished half a second before the coordinator crashed is not run again (handout, The contract)',
-        evidence: `${formatTask(again)} of ${again.job} had been run to the end before ${COORDINATOR} crashed at ${formatSeconds(crashedMs)}, and began again on ${again.worker} at ${formatSeconds(again.fromMs)}`,
-        picture: ganttChart(cluster, findJob(cluster, again.job)?.submittedMs ?? 0),
+        evidence: `${formatTask(rerun)} of ${rerun.job} had been run to the end before ${COORDINATOR} crashed at ${formatSeconds(crashedMs)}, and began again on ${rerun.worker} at ${formatSeconds(rerun.startMs)}`,
+        picture: ganttChart(cluster, findJob(cluster, rerun.job)?.submittedMs ?? 0),
       });
     }
   }

@@ -10,20 +10,21 @@ import type { JobSpec, SubmittedJob } from './submitted-jobs.ts';
 import type { MapReduceCluster } from './types.ts';
 import { workersOf } from './workers.ts';
 
-const attemptsIn = (cluster: MapReduceCluster, { job }: SubmittedJob) =>
+const attemptsOfJob = (cluster: MapReduceCluster, { job }: SubmittedJob) =>
   attemptsOf(cluster).filter((attempt) => attempt.job === job.id);
 
 /** Counts the requests of two seconds without a job, after one second for tidying up. */
-export function expectQuietWhileIdle(cluster: MapReduceCluster): void {
+export function expectLowIdleTraffic(cluster: MapReduceCluster): void {
   cluster.run(1000);
-  const [before, fromMs] = [cluster.count('requests'), cluster.nowMs];
+  const [requestsBefore, fromMs] = [cluster.count('requests'), cluster.nowMs];
   cluster.run(2000);
-  const perWorker = (cluster.count('requests') - before) / 2 / workersOf(cluster).length;
-  cluster.expect(perWorker <= IDLE_REQUESTS_PER_S_MAX, {
+  const requestsPerSecond =
+    (cluster.count('requests') - requestsBefore) / 2 / workersOf(cluster).length;
+  cluster.expect(requestsPerSecond <= IDLE_REQUESTS_PER_S_MAX, {
     kind: 'contract',
     ruleId: 'chatter',
     rule: `While there is no job, a worker costs at most ${IDLE_REQUESTS_PER_S_MAX} requests a second (handout, The contract)`,
-    evidence: `there was no job from ${formatSeconds(fromMs)} to ${formatSeconds(cluster.nowMs)}, and the nodes sent ${perWorker.toFixed(0)} requests a second for each worker`,
+    evidence: `there was no job from ${formatSeconds(fromMs)} to ${formatSeconds(cluster.nowMs)}, and the nodes sent ${requestsPerSecond.toFixed(0)} requests a second for each worker`,
     lookAt: 'how often does an idle worker ask, and which timers are still running?',
   });
 }
@@ -31,7 +32,7 @@ export function expectQuietWhileIdle(cluster: MapReduceCluster): void {
 /** Submits a job, whose first task must begin in time. */
 export function expectPromptStart(cluster: MapReduceCluster, spec: JobSpec): SubmittedJob {
   const submission = jobClient(cluster).submit(spec);
-  const hasBegun = () => attemptsIn(cluster, submission).length > 0;
+  const hasBegun = () => attemptsOfJob(cluster, submission).length > 0;
   cluster.expect(cluster.runUntil(hasBegun, FIRST_TASK_MS), {
     ruleId: 'late-begin',
     rule: 'A job begins within half a second (handout, The contract)',
@@ -42,24 +43,24 @@ export function expectPromptStart(cluster: MapReduceCluster, spec: JobSpec): Sub
 
 /** The workers that ran no task of a job. */
 export function idleWorkersIn(cluster: MapReduceCluster, submission: SubmittedJob): NodeId[] {
-  const attempts = attemptsIn(cluster, submission);
+  const attempts = attemptsOfJob(cluster, submission);
   return workersOf(cluster).filter((node) => !attempts.some(({ worker }) => worker === node));
 }
 
 export function expectNoIdleWorker(cluster: MapReduceCluster, submission: SubmittedJob): void {
   const { job } = submission;
-  const idle = idleWorkersIn(cluster, submission);
-  cluster.expect(idle.length === 0, {
+  const idleWorkers = idleWorkersIn(cluster, submission);
+  cluster.expect(idleWorkers.length === 0, {
     ruleId: 'idle-worker',
     rule: 'All workers take part in a job that has enough tasks (handout, The contract)',
-    evidence: `${job.id} had ${job.inputs.length} map tasks of equal length, and ${idle.join(', ')} ran none of its tasks${cluster.describeSilence(...idle)}`,
+    evidence: `${job.id} had ${job.inputs.length} map tasks of equal length, and ${idleWorkers.join(', ')} ran none of its tasks${cluster.describeSilence(...idleWorkers)}`,
     lookAt: 'does this worker still ask for tasks, and what is the reply?',
   });
 }
 
 export function expectFewAttempts(cluster: MapReduceCluster, submission: SubmittedJob): void {
   const { job, submittedMs } = submission;
-  const attempts = attemptsIn(cluster, submission).length;
+  const attempts = attemptsOfJob(cluster, submission).length;
   const tasks = job.inputs.length + job.outputs.length;
   cluster.expect(attempts <= tasks + EXTRA_ATTEMPTS_MAX, {
     kind: 'contract',

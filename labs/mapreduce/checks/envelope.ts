@@ -2,7 +2,12 @@
 
 import type { Envelope, WireMessage } from 'faultlab';
 import { COORDINATOR, FILES, type Job } from '../contract.ts';
-import { LONGEST_FAULT_MS, MESSAGE_DELAY_MS_MAX, SLOW_FSYNC_MS, SLOWDOWN } from './limits.ts';
+import {
+  LONGEST_FAULT_MS,
+  MESSAGE_DELAY_MS_MAX,
+  SLOW_FSYNC_MS,
+  SLOWDOWN_FACTOR,
+} from './limits.ts';
 import { isWorker, withWorkers } from './workers.ts';
 
 /** One job of the swarm. */
@@ -13,18 +18,18 @@ export type JobInput = {
   readonly reduces: number;
 };
 
-const mayBeLate = ({ from, to, method }: WireMessage) =>
+const canBeDelayed = ({ from, to, method }: WireMessage) =>
   to === COORDINATOR ? isWorker(from) : to === FILES && method === 'rename';
 
 export const partBEnvelope: Envelope<JobInput> = {
   sizes: [withWorkers(3), withWorkers(2), withWorkers(1), withWorkers(4), withWorkers(5)],
   roles: { m: 'coordinator', f: 'file service', w: 'worker' },
   faults: {
-    crash: { of: ['w'] },
-    powerFailure: { of: ['w'] },
-    wipe: { of: ['w'] },
-    fullDisk: { of: ['w'] },
-    slowDisk: { of: ['w'], maxMs: SLOW_FSYNC_MS },
+    crash: { nodeKinds: ['w'] },
+    powerFailure: { nodeKinds: ['w'] },
+    wipe: { nodeKinds: ['w'] },
+    fullDisk: { nodeKinds: ['w'] },
+    slowDisk: { nodeKinds: ['w'], maxMs: SLOW_FSYNC_MS },
     partition: {},
     oneWayCut: {},
     loss: {},
@@ -43,11 +48,11 @@ export const partCEnvelope: Envelope<JobInput> = {
   ...partBEnvelope,
   faults: {
     ...partBEnvelope.faults,
-    pause: { of: ['w'] },
-    slowCpu: { of: ['w'], minSpeed: 1 / SLOWDOWN },
+    pause: { nodeKinds: ['w'] },
+    slowCpu: { nodeKinds: ['w'], minSpeed: 1 / SLOWDOWN_FACTOR },
     delay: {
       maxMs: MESSAGE_DELAY_MS_MAX,
-      only: { text: 'renames and messages from workers to the coordinator', matches: mayBeLate },
+      only: { text: 'renames and messages from workers to the coordinator', matches: canBeDelayed },
     },
   },
 };
@@ -56,8 +61,8 @@ export const envelope: Envelope<JobInput> = {
   ...partCEnvelope,
   faults: {
     ...partCEnvelope.faults,
-    crash: { of: ['w', 'm'] },
-    powerFailure: { of: ['w', 'm'] },
-    slowDisk: { of: ['w', 'm'], maxMs: SLOW_FSYNC_MS },
+    crash: { nodeKinds: ['w', 'm'] },
+    powerFailure: { nodeKinds: ['w', 'm'] },
+    slowDisk: { nodeKinds: ['w', 'm'], maxMs: SLOW_FSYNC_MS },
   },
 };

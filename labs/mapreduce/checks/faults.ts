@@ -28,13 +28,13 @@ export function setSweepCrashMode(cluster: MapReduceCluster, nodes: readonly Nod
  */
 export function workerRunning(cluster: MapReduceCluster, phase: Phase): NodeId | undefined {
   return attemptsOf(cluster).findLast(
-    (run) => run.phase === phase && !hasEnded(run) && cluster.isUp(run.worker),
+    (attempt) => attempt.phase === phase && !hasEnded(attempt) && cluster.isUp(attempt.worker),
   )?.worker;
 }
 
 /** The worker whose disk has the newest output of a map task. */
 export const workerWithMapOutput = (cluster: MapReduceCluster): NodeId | undefined =>
-  attemptsOf(cluster).findLast((run) => run.phase === 'map' && hasEnded(run))?.worker;
+  attemptsOf(cluster).findLast((attempt) => attempt.phase === 'map' && hasEnded(attempt))?.worker;
 
 const ROLES = ['runs a map', 'runs a reduce', 'has map output'] as const;
 
@@ -44,62 +44,62 @@ interface WorkerFault {
 }
 
 function targetOf(cluster: MapReduceCluster, { role }: WorkerFault): NodeId {
-  const found =
+  const worker =
     role === 'has map output'
       ? workerWithMapOutput(cluster)
       : workerRunning(cluster, role === 'runs a map' ? 'map' : 'reduce');
-  return found ?? cluster.draw.pick(workersOf(cluster));
+  return worker ?? cluster.draw.pick(workersOf(cluster));
 }
 
-/** Makes an action that faults the worker in `role` for `forMs`. `begin` returns the undo. */
-const onWorker =
+/** Makes an action that faults the worker in `role` for `forMs`. `inject` returns the undo. */
+const workerFault =
   <Args extends WorkerFault = WorkerFault>(
-    begin: (cluster: MapReduceCluster, worker: NodeId, args: Args) => () => void,
+    inject: (cluster: MapReduceCluster, worker: NodeId, args: Args) => () => void,
   ) =>
   (cluster: MapReduceCluster, args: NoInfer<Args>): void =>
-    endAfter(cluster, args.forMs, begin(cluster, targetOf(cluster, args), args as Args));
+    endAfter(cluster, args.forMs, inject(cluster, targetOf(cluster, args), args as Args));
 
-const openRepairsOf = (cluster: MapReduceCluster) =>
+const pendingUndosOf = (cluster: MapReduceCluster) =>
   cluster.state('repairs', () => new Set<() => void>());
 
 /**
  * Wraps the undo of a disk or CPU fault so that it runs once, at the latest in
  * {@link endAllFaults}.
  */
-function repairLater(cluster: MapReduceCluster, repair: () => void): () => void {
-  const repairOnce = () => {
-    if (openRepairsOf(cluster).delete(repairOnce)) repair();
+function registerUndo(cluster: MapReduceCluster, undo: () => void): () => void {
+  const undoOnce = () => {
+    if (pendingUndosOf(cluster).delete(undoOnce)) undo();
   };
-  openRepairsOf(cluster).add(repairOnce);
-  return repairOnce;
+  pendingUndosOf(cluster).add(undoOnce);
+  return undoOnce;
 }
 
 const SLOW_CPU_SPEED = 0.05;
 
 export const actions = {
   order: (cluster) => jobClient(cluster).enqueue({ words: defaultInputs(8), reduces: 5 }),
-  crashWorker: onWorker((cluster, worker) => {
+  crashWorker: workerFault((cluster, worker) => {
     cluster.crash(worker);
     return () => cluster.restart(worker);
   }),
-  loseDisk: onWorker((cluster, worker) => {
+  loseDisk: workerFault((cluster, worker) => {
     cluster.wipe(worker);
     return () => cluster.restart(worker);
   }),
-  fillDisk: onWorker((cluster, worker) => {
+  fillDisk: workerFault((cluster, worker) => {
     cluster.limitDisk(worker, 0);
-    return repairLater(cluster, () => cluster.limitDisk(worker, Number.POSITIVE_INFINITY));
+    return registerUndo(cluster, () => cluster.limitDisk(worker, Number.POSITIVE_INFINITY));
   }),
-  pauseWorker: onWorker((cluster, worker) => {
+  pauseWorker: workerFault((cluster, worker) => {
     cluster.pause(worker);
     return () => cluster.resume(worker);
   }),
-  slowWorker: onWorker((cluster, worker) => {
+  slowWorker: workerFault((cluster, worker) => {
     cluster.cpu(worker, { speed: SLOW_CPU_SPEED });
-    return repairLater(cluster, () => cluster.cpu(worker, { speed: 1 }));
+    return registerUndo(cluster, () => cluster.cpu(worker, { speed: 1 }));
   }),
   /** Cuts the worker off from one node, or from all other workers. Its other links stay up. */
-  cutWorker: onWorker(
+  cutWorker: workerFault(
     (cluster, worker, { from }: WorkerFault & { readonly from: NodeId | 'workers' }) => {
       const others = from === 'workers' ? without(workersOf(cluster), worker) : [from];
       cutBetween(cluster, [worker], others);
@@ -119,7 +119,7 @@ type Fault = Exclude<keyof typeof actions, 'order'>;
  */
 export function randomPlan(kinds: readonly Fault[]): (draw: Draw) => StepOf<typeof actions>[] {
   return (draw) => {
-    const chosen = draw.shuffle(kinds).slice(0, 3);
+    const chosenKinds = draw.shuffle(kinds).slice(0, 3);
     const steps: StepOf<typeof actions>[] = [
       { atMs: 0, do: 'network', profile: { dropChance: draw.pick([0, 0, 0.05, 0.2]) } },
       { atMs: 0, do: 'order' },
@@ -131,7 +131,7 @@ export function randomPlan(kinds: readonly Fault[]): (draw: Draw) => StepOf<type
       const forMs = draw.pick([50, 500, 2500, 9000]);
       steps.push({
         atMs,
-        do: draw.pick(chosen),
+        do: draw.pick(chosenKinds),
         role,
         forMs,
         from: draw.pick([COORDINATOR, FILES, 'workers']),
@@ -141,9 +141,12 @@ export function randomPlan(kinds: readonly Fault[]): (draw: Draw) => StepOf<type
   };
 }
 
-/** Ends all faults, except that the workers in `paused` stay paused. */
-export function endAllFaults(cluster: MapReduceCluster, paused: readonly NodeId[] = []): void {
+/** Ends all faults, except that `pausedWorkers` stay paused. */
+export function endAllFaults(
+  cluster: MapReduceCluster,
+  pausedWorkers: readonly NodeId[] = [],
+): void {
   healAll(cluster);
-  for (const repair of openRepairsOf(cluster)) repair();
-  for (const worker of paused) cluster.pause(worker);
+  for (const undo of pendingUndosOf(cluster)) undo();
+  for (const worker of pausedWorkers) cluster.pause(worker);
 }

@@ -8,8 +8,8 @@ import { lastCalls, recordCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { FILES } from '../contract.ts';
 import { attemptRecorder, endedTasks } from './attempts.ts';
-import { OUTPUT_RULE, originOfOutput } from './job-result.ts';
-import { differenceOf } from './output-difference.ts';
+import { diagnoseOutput, OUTPUT_RULE } from './job-result.ts';
+import { diffOutput } from './output-difference.ts';
 import { pairsComeFromWorkers, pairsStayOnWorkers } from './shuffle.ts';
 import { findJob, type SubmittedJob, submittedJobsOf } from './submitted-jobs.ts';
 import { stepRecorder } from './task-steps.ts';
@@ -22,14 +22,14 @@ function phaseOrder(): Invariant<MapReduceContract> {
     onEmit(worker, name, value, context) {
       if (name !== 'begins' || value.phase !== 'reduce') return;
       const inputs = findJob(context, value.job)?.job.inputs ?? [];
-      const ended = endedTasks(context, value.job, 'map');
-      const unfinished = [...inputs.keys()].filter((map) => !ended.has(map));
-      if (unfinished.length === 0) return;
+      const endedMaps = endedTasks(context, value.job, 'map');
+      const unfinishedMaps = [...inputs.keys()].filter((map) => !endedMaps.has(map));
+      if (unfinishedMaps.length === 0) return;
       context.fail({
         kind: 'safety',
         ruleId: 'phases',
         rule: 'A reduce task needs the output of every map task, so it begins after all of them (MapReduce, §3.1)',
-        evidence: `reduce ${value.task} began on ${worker} at ${formatSeconds(context.nowMs)}; no worker had run map ${unfinished.join(', ')} to the end`,
+        evidence: `reduce ${value.task} began on ${worker} at ${formatSeconds(context.nowMs)}; no worker had run map ${unfinishedMaps.join(', ')} to the end`,
         lookAt: 'what made the coordinator count these map tasks as done?',
       });
     },
@@ -37,29 +37,37 @@ function phaseOrder(): Invariant<MapReduceContract> {
 }
 
 /** An output file is complete or absent. From part C on, none appears after its job. */
-function atomicOutputs({ allowsLate }: { allowsLate: boolean }): Invariant<MapReduceContract> {
+function atomicOutputs({
+  allowsLateOutput,
+}: {
+  allowsLateOutput: boolean;
+}): Invariant<MapReduceContract> {
   return {
     name: 'outputs',
     onEmit(node, name, value, context) {
       if (name !== 'holds' || node !== FILES) return;
       const { name: file, text, by } = value;
-      const writers = submittedJobsOf(context).filter(({ job }) => job.outputs.includes(file));
-      const submission = writers.at(-1);
+      const jobsWithOutput = submittedJobsOf(context).filter(({ job }) =>
+        job.outputs.includes(file),
+      );
+      const submission = jobsWithOutput.at(-1);
       if (submission === undefined) return;
-      const differenceFor = ({ job, expected }: SubmittedJob) =>
-        differenceOf(expected[job.outputs.indexOf(file)] ?? '', text);
+      const differenceFor = ({ job, expectedOutputs }: SubmittedJob) =>
+        diffOutput(expectedOutputs[job.outputs.indexOf(file)] ?? '', text);
       const isCollected = submission.doneMs !== undefined;
       const difference = differenceFor(submission);
       if (!isCollected && difference === undefined) return;
       // Any job may have an empty output, so an empty file says nothing about where it is from.
       const finishedJob = isCollected
         ? submission
-        : writers.slice(0, -1).findLast((earlier) => text !== '' && !differenceFor(earlier));
+        : jobsWithOutput
+            .slice(0, -1)
+            .findLast((earlierJob) => text !== '' && !differenceFor(earlierJob));
       const picture = lastCalls(context, {
         title: `that give the name ${file}`,
         pick: ({ args }) => (args as { to?: unknown } | null)?.to === file,
       });
-      if (finishedJob !== undefined && !allowsLate) {
+      if (finishedJob !== undefined && !allowsLateOutput) {
         const currentJobText = isCollected ? '' : `, where ${submission.job.id} is to write now`;
         context.fail({
           kind: 'safety',
@@ -74,7 +82,7 @@ function atomicOutputs({ allowsLate }: { allowsLate: boolean }): Invariant<MapRe
       if (finishedJob !== undefined || difference === undefined) return;
       const evidence = `at ${formatSeconds(context.nowMs)} ${by} made ${file} hold ${text.length} characters: it ${difference.description}`;
       const task = submission.job.outputs.indexOf(file);
-      const { origin, lookAt, hasWrongInput } = originOfOutput(context, submission, task);
+      const { origin, lookAt, hasWrongInput } = diagnoseOutput(context, submission, task);
       if (difference.isPartial && !hasWrongInput)
         context.fail({
           kind: 'safety',
@@ -100,7 +108,7 @@ export const PART_B_HUNT = 'H1';
 
 /** Creates the invariants for one run. */
 export function invariants({ id }: Scenario<MapReduceContract>): Invariant<MapReduceContract>[] {
-  const allowsLate = id.startsWith('B') || id === PART_B_HUNT;
+  const allowsLateOutput = id.startsWith('B') || id === PART_B_HUNT;
   return [
     recordCalls('rename', 'remove', 'write'),
     attemptRecorder(),
@@ -108,6 +116,6 @@ export function invariants({ id }: Scenario<MapReduceContract>): Invariant<MapRe
     phaseOrder(),
     pairsStayOnWorkers(),
     pairsComeFromWorkers(),
-    ...(id.startsWith('A') ? [] : [atomicOutputs({ allowsLate })]),
+    ...(id.startsWith('A') ? [] : [atomicOutputs({ allowsLateOutput })]),
   ];
 }

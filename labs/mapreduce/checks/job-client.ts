@@ -8,8 +8,8 @@ import { formatSeconds } from '../../kit/format.ts';
 import { COORDINATOR, FILES } from '../contract.ts';
 import { ganttChart } from '../feedback/gantt-chart.ts';
 import { endedTasks } from './attempts.ts';
-import { expectComputedByWorkers, takeOutputs } from './job-result.ts';
-import { AFTER_FAULTS, type Deadline } from './limits.ts';
+import { collectAndCheckOutputs, expectComputedByWorkers } from './job-result.ts';
+import { type Deadline, RECOVERY_DEADLINE } from './limits.ts';
 import { generateJob, type JobSpec, type SubmittedJob, submittedJobsOf } from './submitted-jobs.ts';
 import type { MapReduceCluster } from './types.ts';
 import { workersOf } from './workers.ts';
@@ -21,18 +21,18 @@ export class JobClient {
   readonly #cluster: MapReduceCluster;
   readonly #queue: JobSpec[] = [];
   /** The job for which `run` has not resolved. */
-  #unresolved: SubmittedJob | undefined;
+  #pendingJob: SubmittedJob | undefined;
   /** Whether the current incarnation of the coordinator has been given that job. */
-  #hasCalled = false;
-  #boots = 0;
+  #hasCalledRun = false;
+  #bootCount = 0;
 
   constructor(cluster: MapReduceCluster) {
     this.#cluster = cluster;
     cluster.onBoot((node) => {
       if (node !== COORDINATOR) return;
-      this.#hasCalled = false;
-      const delayMs = (cluster.seed + this.#boots++) % 2 === 0 ? RECONNECT_MS : 0;
-      cluster.after(delayMs, () => this.#call());
+      this.#hasCalledRun = false;
+      const delayMs = (cluster.seed + this.#bootCount++) % 2 === 0 ? RECONNECT_MS : 0;
+      cluster.after(delayMs, () => this.#callRun());
     });
   }
 
@@ -49,9 +49,9 @@ export class JobClient {
     submittedJobsOf(cluster).push(submission);
     for (const [i, input] of submission.job.inputs.entries())
       cluster.invoke(FILES, 'put', input, submission.texts[i] ?? '');
-    this.#unresolved = submission;
-    this.#hasCalled = false;
-    this.#call();
+    this.#pendingJob = submission;
+    this.#hasCalledRun = false;
+    this.#callRun();
     return submission;
   }
 
@@ -61,29 +61,29 @@ export class JobClient {
     else this.#queue.push(spec);
   }
 
-  #call(): void {
-    const [cluster, submission] = [this.#cluster, this.#unresolved];
-    if (submission === undefined || this.#hasCalled || !cluster.isUp(COORDINATOR)) return;
-    this.#hasCalled = true;
+  #callRun(): void {
+    const [cluster, submission] = [this.#cluster, this.#pendingJob];
+    if (submission === undefined || this.#hasCalledRun || !cluster.isUp(COORDINATOR)) return;
+    this.#hasCalledRun = true;
     cluster.request(COORDINATOR, 'run', [submission.job], (outcome) => {
       const rule =
         'run resolves when the job is done; it never rejects (contract, CoordinatorLike)';
       expectResolved(cluster, outcome, `run of ${submission.job.id}`, rule);
-      this.#unresolved = undefined;
+      this.#pendingJob = undefined;
       cluster.after(0, () => this.#finish(submission));
     });
   }
 
   #finish(submission: SubmittedJob): void {
     submission.doneMs = this.#cluster.nowMs;
-    takeOutputs(this.#cluster, submission);
+    collectAndCheckOutputs(this.#cluster, submission);
     expectComputedByWorkers(this.#cluster, submission);
     const next = this.#queue.shift();
     if (next !== undefined) this.submit(next);
   }
 
   /** The current job, if there is one, must be done by the deadline, which counts from now. */
-  expectDone({ ruleId, text, withinMs }: Deadline = AFTER_FAULTS, lookAt?: string): void {
+  expectDone({ ruleId, text, withinMs }: Deadline = RECOVERY_DEADLINE, lookAt?: string): void {
     const [cluster, submission] = [this.#cluster, this.current];
     if (submission === undefined) return;
     if (cluster.runUntil(() => submission.doneMs !== undefined, withinMs)) return;

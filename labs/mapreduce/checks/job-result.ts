@@ -2,9 +2,9 @@
 
 import { lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { FILES, type Run } from '../contract.ts';
-import { attemptsAt, formatTask, type TaskAttempt } from './attempts.ts';
-import { differenceOf } from './output-difference.ts';
+import { FILES, type TaskId } from '../contract.ts';
+import { attemptsOfTask, formatTask, type TaskAttempt } from './attempts.ts';
+import { diffOutput } from './output-difference.ts';
 import { pairsFor, type SubmittedJob } from './submitted-jobs.ts';
 import type { MapReduceCluster, RunState } from './types.ts';
 
@@ -15,13 +15,13 @@ const isOk = (reply: unknown) =>
   typeof reply === 'object' && reply !== null && 'ok' in reply && reply.ok;
 
 /** Takes the outputs away, and compares each with that of a sequential run. */
-export function takeOutputs(cluster: MapReduceCluster, submission: SubmittedJob): void {
-  const { job, expected } = submission;
+export function collectAndCheckOutputs(cluster: MapReduceCluster, submission: SubmittedJob): void {
+  const { job, expectedOutputs } = submission;
   for (const [task, output] of job.outputs.entries()) {
     const text = cluster.invoke(FILES, 'take', output) ?? undefined;
-    const difference = differenceOf(expected[task] ?? '', text);
+    const difference = diffOutput(expectedOutputs[task] ?? '', text);
     if (difference === undefined) continue;
-    const { origin, lookAt } = originOfOutput(cluster, submission, task);
+    const { origin, lookAt } = diagnoseOutput(cluster, submission, task);
     cluster.fail({
       kind: 'safety',
       ruleId: 'output',
@@ -36,7 +36,7 @@ export function takeOutputs(cluster: MapReduceCluster, submission: SubmittedJob)
   }
 }
 
-interface Origin {
+interface OutputDiagnosis {
   readonly origin: string;
   readonly hasWrongInput?: true;
   /** A question about the first step that may have gone wrong. */
@@ -44,23 +44,29 @@ interface Origin {
 }
 
 /** Says whether a wrong output was already wrong when a function returned it. */
-export function originOfOutput(run: RunState, submission: SubmittedJob, task: number): Origin {
+export function diagnoseOutput(
+  run: RunState,
+  submission: SubmittedJob,
+  task: number,
+): OutputDiagnosis {
   const { job } = submission;
-  const attempts = attemptsAt(run, { job: job.id, phase: 'reduce', task });
+  const attempts = attemptsOfTask(run, { job: job.id, phase: 'reduce', task });
   if (attempts.length === 0) return { origin: 'that task never ran' };
   const maps = job.inputs.flatMap((_, map) =>
-    attemptsAt(run, { job: job.id, phase: 'map', task: map }),
+    attemptsOfTask(run, { job: job.id, phase: 'map', task: map }),
   );
-  const wrong = [...maps, ...attempts].find(({ isRight }) => isRight === false);
-  if (wrong !== undefined)
+  const wrongAttempt = [...maps, ...attempts].find(({ isCorrect }) => isCorrect === false);
+  if (wrongAttempt !== undefined)
     return {
-      origin: describeWrongInput(wrong, submission),
+      origin: describeWrongInput(wrongAttempt, submission),
       hasWrongInput: true,
-      lookAt: WRONG_INPUT_QUESTIONS[wrong.phase],
+      lookAt: WRONG_INPUT_QUESTIONS[wrongAttempt.phase],
     };
-  const runs = attempts.map(({ worker, fromMs }) => `${worker} from ${formatSeconds(fromMs)}`);
+  const attemptTexts = attempts.map(
+    ({ worker, startMs }) => `${worker} from ${formatSeconds(startMs)}`,
+  );
   return {
-    origin: `it ran on ${runs.join(', ')}, and no function returned a wrong result`,
+    origin: `it ran on ${attemptTexts.join(', ')}, and no function returned a wrong result`,
     lookAt:
       'who wrote, renamed or removed the file with this text, and what did the file service reply?',
   };
@@ -72,34 +78,38 @@ const WRONG_INPUT_QUESTIONS = {
 };
 
 function describeWrongInput(attempt: TaskAttempt, submission: SubmittedJob): string {
-  const { phase, task, worker, size, fromMs } = attempt;
+  const { phase, task, worker, size, startMs } = attempt;
   const [unit, expectedSize] =
     phase === 'map'
       ? ['words', submission.texts[task]?.match(/\S+/g)?.length ?? 0]
       : ['pairs', pairsFor(submission, task).length];
   const input =
     size === expectedSize ? `the wrong ${unit}` : `${size} ${unit} instead of ${expectedSize}`;
-  return `at ${formatSeconds(fromMs)} ${worker} gave ${input} to ${formatTask(attempt)}`;
+  return `at ${formatSeconds(startMs)} ${worker} gave ${input} to ${formatTask(attempt)}`;
 }
 
 /** For each task, a function on some worker must have returned the right result. */
 export function expectComputedByWorkers(cluster: MapReduceCluster, submission: SubmittedJob): void {
   const { job, digests } = submission;
   const tasks = (['map', 'reduce'] as const).flatMap((phase) =>
-    digests[phase].map((_, task): Run => ({ job: job.id, phase, task })),
+    digests[phase].map((_, task): TaskId => ({ job: job.id, phase, task })),
   );
-  const left = tasks.filter((task) => !attemptsAt(cluster, task).some(({ isRight }) => isRight));
-  if (left.length === 0) return;
-  const wrong = left
-    .flatMap((task) => attemptsAt(cluster, task))
-    .find(({ isRight }) => isRight === false);
+  const uncomputedTasks = tasks.filter(
+    (task) => !attemptsOfTask(cluster, task).some(({ isCorrect }) => isCorrect),
+  );
+  if (uncomputedTasks.length === 0) return;
+  const wrongAttempt = uncomputedTasks
+    .flatMap((task) => attemptsOfTask(cluster, task))
+    .find(({ isCorrect }) => isCorrect === false);
   const detail =
-    wrong === undefined ? '' : ` on its input: ${describeWrongInput(wrong, submission)}`;
+    wrongAttempt === undefined
+      ? ''
+      : ` on its input: ${describeWrongInput(wrongAttempt, submission)}`;
   cluster.fail({
     kind: 'contract',
     ruleId: 'not-run',
     rule: 'Workers make the outputs, with the functions of the job (contract, Functions)',
-    evidence: `${job.id} was said to be done, and no worker has run ${left.map(formatTask).join(', ')} to the end${detail}`,
+    evidence: `${job.id} was said to be done, and no worker has run ${uncomputedTasks.map(formatTask).join(', ')} to the end${detail}`,
     lookAt: 'which code calls the functions that each worker gets, and with what?',
   });
 }

@@ -15,9 +15,9 @@ import { isFileRequest, runUntilStep, type TaskStep } from './task-steps.ts';
 import type { MapReduceCluster } from './types.ts';
 
 /** A worker that is cut off for this long has given its attempt up. */
-const FAILURE_MS = 3000;
+const GIVE_UP_MS = 3000;
 
-export interface LateRenames {
+export interface LateRenameCase {
   /**
    * The words of each of the four inputs. From 250 on, the reduce task gets a backup attempt.
    * @default 50
@@ -28,32 +28,42 @@ export interface LateRenames {
   /** For how long renames are late after that. */
   readonly lateForMs: number;
   /** Also hits the renames of other drafts than the first. */
-  readonly hitsAllDrafts?: boolean;
+  readonly affectsAllFiles?: boolean;
   /** A worker is paused at this step until the first rename has left. Then its attempt fails. */
   readonly failsAt?: TaskStep;
   /** Called when the first rename has left. */
-  readonly meanwhile?: (cluster: MapReduceCluster) => void;
+  readonly onFirstRename?: (cluster: MapReduceCluster) => void;
 }
 
-export function runWithLateRenames(cluster: MapReduceCluster, renames: LateRenames): void {
-  const { words, lostForMs = 0, lateForMs, hitsAllDrafts = false, failsAt, meanwhile } = renames;
+export function runWithLateRenames(cluster: MapReduceCluster, renames: LateRenameCase): void {
+  const {
+    words,
+    lostForMs = 0,
+    lateForMs,
+    affectsAllFiles = false,
+    failsAt,
+    onFirstRename,
+  } = renames;
   const jobs = jobClient(cluster);
-  let first: { readonly draft: string; readonly atMs: number } | undefined;
+  let firstRename: { readonly tempFile: string; readonly atMs: number } | undefined;
   let lastArrivalMs = 0;
   cluster.filter((message) => {
     if (!isFileRequest(message, 'rename')) return undefined;
-    const { from: draft } = message.args;
-    if (first === undefined) {
-      first = { draft, atMs: cluster.nowMs };
-      const loss = lostForMs === 0 ? '' : `are lost for ${formatSeconds(lostForMs)}, and then `;
+    const { from: tempFile } = message.args;
+    if (firstRename === undefined) {
+      firstRename = { tempFile, atMs: cluster.nowMs };
+      const lossText = lostForMs === 0 ? '' : `are lost for ${formatSeconds(lostForMs)}, and then `;
       cluster.note(
-        `renames ${hitsAllDrafts ? '' : `of ${draft} `}${loss}take ${MESSAGE_DELAY_MS_MAX / 1000} s`,
+        `renames ${affectsAllFiles ? '' : `of ${tempFile} `}${lossText}take ${MESSAGE_DELAY_MS_MAX / 1000} s`,
       );
     }
-    const sinceMs = cluster.nowMs - first.atMs;
-    if (sinceMs >= lostForMs + lateForMs || !(hitsAllDrafts || draft === first.draft))
+    const elapsedMs = cluster.nowMs - firstRename.atMs;
+    if (
+      elapsedMs >= lostForMs + lateForMs ||
+      !(affectsAllFiles || tempFile === firstRename.tempFile)
+    )
       return undefined;
-    if (sinceMs < lostForMs) return 'drop';
+    if (elapsedMs < lostForMs) return 'drop';
     lastArrivalMs = cluster.nowMs + MESSAGE_DELAY_MS_MAX;
     return MESSAGE_DELAY_MS_MAX;
   });
@@ -64,9 +74,9 @@ export function runWithLateRenames(cluster: MapReduceCluster, renames: LateRenam
   if (zombie !== undefined) {
     cutBetween(cluster, [zombie], without(cluster.nodes, zombie, COORDINATOR));
     cluster.resume(zombie);
-    cluster.after(FAILURE_MS, () => cluster.heal());
+    cluster.after(GIVE_UP_MS, () => cluster.heal());
   }
-  meanwhile?.(cluster);
+  onFirstRename?.(cluster);
   cluster.runUntil(() => jobs.current === undefined, lostForMs + lateForMs);
   cluster.filter(undefined);
   cluster.note('renames are on time again');

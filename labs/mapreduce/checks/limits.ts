@@ -7,7 +7,7 @@ export const FIRST_TASK_MS = 500;
 export const IDLE_REQUESTS_PER_S_MAX = 30;
 /** Enough for the map output of two jobs of B6, in any format. */
 export const DISK_BYTES_MAX = 16 * 1024;
-export const SLOWDOWN = 40;
+export const SLOWDOWN_FACTOR = 40;
 export const SLOW_JOB_MS = 3000;
 /** How many extra attempts a job may take without faults. */
 export const EXTRA_ATTEMPTS_MAX = 3;
@@ -25,20 +25,20 @@ export interface Deadline {
   readonly withinMs: number;
 }
 
-export const AFTER_FAULTS: Deadline = {
+export const RECOVERY_DEADLINE: Deadline = {
   ruleId: 'not-done',
   text: `within ${RECOVERY_MS / 1000} s once nothing fails any more`,
   withinMs: RECOVERY_MS,
 };
 
-export const WITH_STRAGGLER: Deadline = {
+export const STRAGGLER_DEADLINE: Deadline = {
   ruleId: 'straggler',
-  text: `within ${SLOW_JOB_MS / 1000} s when one of four workers is ${SLOWDOWN} times slower`,
+  text: `within ${SLOW_JOB_MS / 1000} s when one of four workers is ${SLOWDOWN_FACTOR} times slower`,
   withinMs: SLOW_JOB_MS,
 };
 
 /** 1.5 times what the work takes if so many workers share it evenly, and a second. */
-export const withoutFaults = (
+export const faultFreeDeadline = (
   { workMs }: Pick<SubmittedJob, 'workMs'>,
   workers: number,
 ): Deadline => ({
@@ -48,7 +48,7 @@ export const withoutFaults = (
 });
 
 /** Extends a deadline by time that the scenario does not grade. */
-export const extended = (deadline: Deadline, byMs: number): Deadline => ({
+export const extendDeadline = (deadline: Deadline, extraMs: number): Deadline => ({
   ...deadline,
-  withinMs: deadline.withinMs + byMs,
+  withinMs: deadline.withinMs + extraMs,
 });

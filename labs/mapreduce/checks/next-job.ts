@@ -21,10 +21,10 @@ export function runNextJob(cluster: MapReduceCluster, duringJob: () => void): vo
  */
 export function expectTwoJobsDone(cluster: MapReduceCluster): void {
   if (submittedJobsOf(cluster).length === 0) return;
-  const paused = workersOf(cluster).filter((worker) => cluster.isPaused(worker));
-  endAllFaults(cluster, paused.slice(0, 2));
+  const pausedWorkers = workersOf(cluster).filter((worker) => cluster.isPaused(worker));
+  endAllFaults(cluster, pausedWorkers.slice(0, 2));
   jobClient(cluster).expectDone();
   runNextJob(cluster, () => {
-    for (const worker of paused) cluster.resume(worker);
+    for (const worker of pausedWorkers) cluster.resume(worker);
   });
 }

@@ -14,8 +14,8 @@ import type { MapReduceCluster } from './types.ts';
 import { workersOf } from './workers.ts';
 
 interface Outage {
-  readonly begin: (cluster: MapReduceCluster) => void;
-  readonly at: TaskStep;
+  readonly inject: (cluster: MapReduceCluster) => void;
+  readonly step: TaskStep;
   readonly forMs: number;
 }
 
@@ -25,7 +25,7 @@ function limitDisks(cluster: MapReduceCluster, sizeBytes: number): void {
 
 const fillDisks = (cluster: MapReduceCluster) => limitDisks(cluster, 0);
 
-const FAULTS: readonly Outage['begin'][] = [
+const FAULTS: readonly Outage['inject'][] = [
   (cluster) => cluster.isolate(FILES),
   (cluster) => cluster.cut(FILES, without(cluster.nodes, FILES)),
   (cluster) => cutBetween(cluster, workersOf(cluster), [COORDINATOR]),
@@ -38,16 +38,16 @@ const FAULTS: readonly Outage['begin'][] = [
 ];
 
 export const OUTAGES: readonly Outage[] = [1500, LONGEST_FAULT_MS].flatMap((forMs) =>
-  TASK_STEPS.flatMap((at) => FAULTS.map((begin) => ({ begin, at, forMs }))),
+  TASK_STEPS.flatMap((step) => FAULTS.map((inject) => ({ inject, step, forMs }))),
 );
 
-export function runWithOutage(cluster: MapReduceCluster, { begin, at, forMs }: Outage): void {
+export function runWithOutage(cluster: MapReduceCluster, { inject, step, forMs }: Outage): void {
   const jobs = jobClient(cluster);
   jobs.submit({ words: defaultInputs(4), reduces: 2 });
-  runUntilStep(cluster, at);
-  begin(cluster);
+  runUntilStep(cluster, step);
+  inject(cluster);
   cluster.runUntil(() => jobs.current === undefined, forMs);
-  if (begin === fillDisks) limitDisks(cluster, Number.POSITIVE_INFINITY);
+  if (inject === fillDisks) limitDisks(cluster, Number.POSITIVE_INFINITY);
   else cluster.heal();
   jobs.expectDone();
 }

@@ -27,7 +27,7 @@ export function failMapOutput(context: Pick<InvariantContext, 'fail'>, evidence:
 /** Before its first reduce task, a worker has no text to send to any node but a worker. */
 export function pairsStayOnWorkers(): Invariant<MapReduceContract> {
   const [mappers, reducers] = [new Set<NodeId>(), new Set<NodeId>()];
-  let words: ReadonlySet<string> | undefined;
+  let inputWords: ReadonlySet<string> | undefined;
   return {
     name: 'pairs are not handed in',
     onEmit(node, name, value, context) {
@@ -40,12 +40,12 @@ export function pairsStayOnWorkers(): Invariant<MapReduceContract> {
     },
     onSend({ from, to, method, body }, context) {
       if (to !== COORDINATOR || !mappers.has(from) || reducers.has(from)) return;
-      words ??= new Set(submittedJobsOf(context).flatMap(({ texts }) => wordsIn(texts)));
-      const sent = new Set(wordsIn(body).filter((word) => words?.has(word)));
-      if (sent.size < WORDS_IN_PAIRS_MIN) return;
+      inputWords ??= new Set(submittedJobsOf(context).flatMap(({ texts }) => wordsIn(texts)));
+      const sentWords = new Set(wordsIn(body).filter((word) => inputWords?.has(word)));
+      if (sentWords.size < WORDS_IN_PAIRS_MIN) return;
       failMapOutput(
         context,
-        `${from}, which has run no reduce task, sent ${sent.size} different words of the inputs to ${COORDINATOR} at ${formatSeconds(context.nowMs)}, in "${method}"`,
+        `${from}, which has run no reduce task, sent ${sentWords.size} different words of the inputs to ${COORDINATOR} at ${formatSeconds(context.nowMs)}, in "${method}"`,
       );
     },
   };
@@ -58,28 +58,30 @@ const wordsIn = (value: unknown): string[] =>
 /** A right result of a reduce task needs a chain of messages from each map task's worker. */
 export function pairsComeFromWorkers(): Invariant<MapReduceContract> {
   /** One bit for each map task of the run. */
-  const bits = new Map<string, bigint>();
+  const bitByMapTask = new Map<string, bigint>();
   const bitOf = (job: string, map: number) => {
-    const bit = bits.get(`${job} ${map}`) ?? 1n << BigInt(bits.size);
-    bits.set(`${job} ${map}`, bit);
+    const bit = bitByMapTask.get(`${job} ${map}`) ?? 1n << BigInt(bitByMapTask.size);
+    bitByMapTask.set(`${job} ${map}`, bit);
     return bit;
   };
   /** The map tasks whose pairs can have reached each worker. */
-  const reached = new Map<NodeId, bigint>();
-  const reachedAt = (worker: NodeId) => reached.get(worker) ?? 0n;
+  const mapBitsByWorker = new Map<NodeId, bigint>();
+  const mapBitsOf = (worker: NodeId) => mapBitsByWorker.get(worker) ?? 0n;
   return {
     name: 'pairs come from workers',
     onDeliver({ from, to }) {
-      if (isWorker(from) && isWorker(to)) reached.set(to, reachedAt(to) | reachedAt(from));
+      if (isWorker(from) && isWorker(to)) mapBitsByWorker.set(to, mapBitsOf(to) | mapBitsOf(from));
     },
     onEmit(worker, name, value, context) {
       if (name !== 'ends' || !isWorker(worker)) return;
       const { job, phase, task, digest } = value;
-      if (phase === 'map') return void reached.set(worker, reachedAt(worker) | bitOf(job, task));
+      if (phase === 'map')
+        return void mapBitsByWorker.set(worker, mapBitsOf(worker) | bitOf(job, task));
       const submission = findJob(context, job);
       if (submission?.digests.reduce[task] !== digest) return;
       const map = submission.pairs.findIndex(
-        (parts, each) => parts[task]?.length && (reachedAt(worker) & bitOf(job, each)) === 0n,
+        (partitions, each) =>
+          partitions[task]?.length && (mapBitsOf(worker) & bitOf(job, each)) === 0n,
       );
       if (map === -1) return;
       failMapOutput(

@@ -30,7 +30,7 @@ export interface SubmittedJob {
   /** The pairs that each map task produces for each reduce task. */
   readonly pairs: readonly (readonly (readonly Pair[])[])[];
   /** The expected text of each output file. */
-  readonly expected: readonly string[];
+  readonly expectedOutputs: readonly string[];
   /** The digest of each task's result. */
   readonly digests: Readonly<Record<Phase, readonly number[]>>;
   readonly submittedMs: number;
@@ -53,26 +53,28 @@ export const findJob = (run: RunState, id: string): SubmittedJob | undefined =>
 /** Generates the next job of a run. */
 export function generateJob(cluster: MapReduceCluster, spec: JobSpec): SubmittedJob {
   const { app = 'count', reduces, hasNewOutputs = false } = spec;
-  const number = submittedJobsOf(cluster).length + 1;
-  const names = (kind: string, count: number, first: number) =>
+  const jobNumber = submittedJobsOf(cluster).length + 1;
+  const drawNames = (kind: string, count: number, first: number) =>
     Array.from({ length: count }, (_, i) => randomName(cluster, `${kind}${first + i}`));
   const texts = textsOf(cluster, spec);
   const job: Job = {
-    id: randomName(cluster, `job${number}`),
+    id: randomName(cluster, `job${jobNumber}`),
     app,
     inputs:
-      'inputsOf' in spec ? spec.inputsOf.job.inputs : names('input', texts.length, 100 * number),
-    outputs: names('output', reduces, hasNewOutputs ? 100 * number : 0),
+      'inputsOf' in spec
+        ? spec.inputsOf.job.inputs
+        : drawNames('input', texts.length, 100 * jobNumber),
+    outputs: drawNames('output', reduces, hasNewOutputs ? 100 * jobNumber : 0),
   };
   const pairs = texts.map((text, task) => mapped(job, task, text));
-  const expected = job.outputs.map((_, task) => reduced(job, pairsFor({ pairs }, task)));
+  const expectedOutputs = job.outputs.map((_, task) => reduced(job, pairsFor({ pairs }, task)));
   const words = texts.flatMap((text) => text.match(/\S+/g) ?? []);
   return {
     job,
     texts,
     pairs,
-    expected,
-    digests: { map: pairs.map(digestOf), reduce: expected.map(digestOf) },
+    expectedOutputs,
+    digests: { map: pairs.map(digestOf), reduce: expectedOutputs.map(digestOf) },
     submittedMs: cluster.nowMs,
     workMs: 4 * words.length + pairs.flat(2).length,
   };
@@ -80,16 +82,16 @@ export function generateJob(cluster: MapReduceCluster, spec: JobSpec): Submitted
 
 /** All pairs that a reduce task must get. */
 export const pairsFor = ({ pairs }: Pick<SubmittedJob, 'pairs'>, reduce: number): Pair[] =>
-  pairs.flatMap((parts) => parts[reduce] ?? []);
+  pairs.flatMap((partitions) => partitions[reduce] ?? []);
 
 /** The letters with which every random word of this run begins. A number follows them. */
-export const wordStemOf = (cluster: MapReduceCluster): string => randomName(cluster, 'word');
+export const wordPrefixOf = (cluster: MapReduceCluster): string => randomName(cluster, 'word');
 
 function textsOf(cluster: MapReduceCluster, spec: InputSpec): readonly string[] {
   if ('texts' in spec) return spec.texts;
   if ('inputsOf' in spec) return spec.inputsOf.texts;
   const { words, vocabulary = 200 } = spec;
-  const stem = wordStemOf(cluster);
-  const word = () => `${stem}${cluster.draw.int(1, vocabulary)}`;
-  return words.map((count) => Array.from({ length: count }, word).join(' '));
+  const prefix = wordPrefixOf(cluster);
+  const drawWord = () => `${prefix}${cluster.draw.int(1, vocabulary)}`;
+  return words.map((count) => Array.from({ length: count }, drawWord).join(' '));
 }

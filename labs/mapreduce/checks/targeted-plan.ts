@@ -7,41 +7,56 @@
 import type { Draw, Envelope, NodeId, SwarmStep } from 'faultlab';
 import { COORDINATOR, FILES } from '../contract.ts';
 import type { JobInput } from './envelope.ts';
-import { LONGEST_FAULT_MS, MESSAGE_DELAY_MS_MAX, SLOW_FSYNC_MS, SLOWDOWN } from './limits.ts';
+import {
+  LONGEST_FAULT_MS,
+  MESSAGE_DELAY_MS_MAX,
+  SLOW_FSYNC_MS,
+  SLOWDOWN_FACTOR,
+} from './limits.ts';
 
 type Injection = Extract<SwarmStep, { readonly do: 'inject' }>;
 /** A fault without its timing. The conditional type distributes over the kinds of faults. */
-type Untimed<Step = Injection> = Step extends unknown ? Omit<Step, 'atMs' | 'do' | 'forMs'> : never;
-type Generator = (draw: Draw, workers: readonly NodeId[]) => Untimed;
+type UntimedFault<Step = Injection> = Step extends unknown
+  ? Omit<Step, 'atMs' | 'do' | 'forMs'>
+  : never;
+type FaultGenerator = (draw: Draw, workers: readonly NodeId[]) => UntimedFault;
 
 /** The worker that took the step, one with map output, or all. */
-function drawVictims(draw: Draw, workers: readonly NodeId[]): Pick<Injection, 'nodes' | 'target'> {
+function drawTargets(draw: Draw, workers: readonly NodeId[]): Pick<Injection, 'nodes' | 'target'> {
   if (draw.chance(0.2)) return { nodes: workers };
   return { nodes: [draw.pick(workers)], target: draw.pick(['source', 'source', 'preferred']) };
 }
 
-const LOST_TYPES = ['some', 'some', 'any', 'write', 'write.reply', 'rename', 'rename.reply'];
+const DROPPED_MESSAGE_TYPES = [
+  'some',
+  'some',
+  'any',
+  'write',
+  'write.reply',
+  'rename',
+  'rename.reply',
+];
 
-const PART_B_FAULTS: readonly Generator[] = [
-  (draw, workers) => ({ fault: 'crash', ...drawVictims(draw, workers) }),
-  (draw, workers) => ({ fault: 'wipe', ...drawVictims(draw, workers) }),
-  (draw, workers) => ({ fault: 'fullDisk', ...drawVictims(draw, workers) }),
+const PART_B_FAULTS: readonly FaultGenerator[] = [
+  (draw, workers) => ({ fault: 'crash', ...drawTargets(draw, workers) }),
+  (draw, workers) => ({ fault: 'wipe', ...drawTargets(draw, workers) }),
+  (draw, workers) => ({ fault: 'fullDisk', ...drawTargets(draw, workers) }),
   (draw, workers) => ({
     fault: 'partition',
     others: draw.pick([[COORDINATOR], [FILES], workers]),
-    ...drawVictims(draw, workers),
+    ...drawTargets(draw, workers),
   }),
   (draw, workers) => ({
     fault: 'oneWayCut',
     others: draw.pick([[COORDINATOR], [FILES], workers]),
     direction: draw.pick(['inbound', 'outbound']),
-    ...drawVictims(draw, workers),
+    ...drawTargets(draw, workers),
   }),
   (draw) => ({
     fault: 'loss',
     nodes: [],
     messages: {
-      type: draw.pick(LOST_TYPES),
+      type: draw.pick(DROPPED_MESSAGE_TYPES),
       side: 'any',
       chance: 1,
       count: draw.pick([1, 2, 6, 30]),
@@ -49,12 +64,12 @@ const PART_B_FAULTS: readonly Generator[] = [
   }),
 ];
 
-const PART_C_FAULTS: readonly Generator[] = [
-  (draw, workers) => ({ fault: 'pause', ...drawVictims(draw, workers) }),
+const PART_C_FAULTS: readonly FaultGenerator[] = [
+  (draw, workers) => ({ fault: 'pause', ...drawTargets(draw, workers) }),
   (draw, workers) => ({
     fault: 'slowCpu',
-    speed: draw.pick([1 / SLOWDOWN, 0.2]),
-    ...drawVictims(draw, workers),
+    speed: draw.pick([1 / SLOWDOWN_FACTOR, 0.2]),
+    ...drawTargets(draw, workers),
   }),
   (draw) => ({
     fault: 'delay',
@@ -71,11 +86,11 @@ const PART_C_FAULTS: readonly Generator[] = [
       count: draw.pick([1, 3, 20]),
     },
     delayMs: draw.pick([500, 1500, MESSAGE_DELAY_MS_MAX]),
-    ...drawVictims(draw, workers),
+    ...drawTargets(draw, workers),
   }),
 ];
 
-const PART_D_FAULTS: readonly Generator[] = [
+const PART_D_FAULTS: readonly FaultGenerator[] = [
   () => ({ fault: 'crash', nodes: [COORDINATOR] }),
   (draw) => ({
     fault: 'crash',
@@ -113,7 +128,7 @@ function drawTrigger(draw: Draw, { maps, reduces }: JobInput): NonNullable<Injec
 
 export interface TargetedPlanOptions {
   readonly envelope: Envelope<JobInput>;
-  readonly faults: readonly Generator[];
+  readonly faults: readonly FaultGenerator[];
   readonly workers: readonly NodeId[];
   readonly atMs: number;
 }
@@ -127,8 +142,8 @@ export function drawTargetedPlan(draw: Draw, options: TargetedPlanOptions): Swar
     words: draw.pick(inputs.words),
     reduces: draw.pick(inputs.reduces),
   });
-  const first = { ...drawJob(), words: Math.max(...inputs.words) };
-  const jobs = [first, ...Array.from({ length: draw.int(0, 3) }, drawJob)];
+  const firstJob = { ...drawJob(), words: Math.max(...inputs.words) };
+  const jobs = [firstJob, ...Array.from({ length: draw.int(0, 3) }, drawJob)];
   const injections = Array.from(
     { length: draw.int(2, 5) },
     (): Injection => ({
@@ -137,7 +152,7 @@ export function drawTargetedPlan(draw: Draw, options: TargetedPlanOptions): Swar
       ...draw.pick(faults)(draw, workers),
       forMs: draw.pick([20, 20, 300, 1500, 1500, 4000, 4000, LONGEST_FAULT_MS]),
       seed: draw.int(1, 999_999),
-      on: drawTrigger(draw, first),
+      on: drawTrigger(draw, firstJob),
     }),
   );
   const slowDisks: Injection = {
@@ -145,7 +160,7 @@ export function drawTargetedPlan(draw: Draw, options: TargetedPlanOptions): Swar
     do: 'inject',
     fault: 'slowDisk',
     fsyncMs: SLOW_FSYNC_MS,
-    nodes: envelope.faults.slowDisk?.of?.includes('m') ? [COORDINATOR, ...workers] : workers,
+    nodes: envelope.faults.slowDisk?.nodeKinds?.includes('m') ? [COORDINATOR, ...workers] : workers,
     forMs: MESSAGE_DELAY_MS_MAX,
   };
   return [

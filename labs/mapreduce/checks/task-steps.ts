@@ -57,11 +57,11 @@ export function stepRecorder(): Invariant<MapReduceContract> {
  */
 export function runUntilStep(cluster: MapReduceCluster, step: TaskStep): NodeId | undefined {
   const [steps, jobs] = [stepsOf(cluster), jobClient(cluster)];
-  let seen = steps.length;
+  let nextIndex = steps.length;
   let node: NodeId | undefined;
   cluster.runUntil(() => {
-    for (; seen < steps.length && node === undefined; seen++)
-      if (steps[seen]?.step === step) node = steps[seen]?.node;
+    for (; nextIndex < steps.length && node === undefined; nextIndex++)
+      if (steps[nextIndex]?.step === step) node = steps[nextIndex]?.node;
     return node !== undefined || jobs.current === undefined;
   }, RECOVERY_MS);
   return node;

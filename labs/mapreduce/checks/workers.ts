@@ -8,4 +8,4 @@ export const workersOf = ({ nodes }: { readonly nodes: readonly NodeId[] }): Nod
   nodes.filter(isWorker);
 
 /** The nodes of a cluster with `w` workers. */
-export const withWorkers = (w: number) => ({ m: 1, f: 1, w });
+export const withWorkers = (workerCount: number) => ({ m: 1, f: 1, w: workerCount });

@@ -6,7 +6,7 @@ import type { Diagnosis, FailedRun } from 'faultlab';
 import { between, type Exchange, exchangeEntry, exchangesOf } from '../../kit/exchanges.ts';
 
 const RECENT_MS = 3000;
-const MISSED_DEADLINES = ['not-done', 'slow-job', 'straggler'];
+const DEADLINE_RULE_IDS = ['not-done', 'slow-job', 'straggler'];
 
 /** The fields of a message, without their values. */
 const shapeOf = (value: unknown) =>
@@ -18,12 +18,12 @@ const fileArgsOf = ({ args }: Exchange) =>
   args as { name?: string; from?: string; at?: number; text?: string };
 
 export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
-  if (MISSED_DEADLINES.includes(finding.ruleId)) {
-    const recent = exchangesOf(trace, () => true).filter(
+  if (DEADLINE_RULE_IDS.includes(finding.ruleId)) {
+    const recentExchanges = exchangesOf(trace, () => true).filter(
       between(finding.atMs - RECENT_MS, finding.atMs - 100),
     );
     const lastOfEachKind = new Map(
-      recent.map((exchange) => [
+      recentExchanges.map((exchange) => [
         `${exchange.method} ${shapeOf(exchange.args)} ${shapeOf(exchange.reply?.body)}`,
         exchange,
       ]),
@@ -34,12 +34,15 @@ export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
     };
   }
   if (finding.ruleId !== 'output' && finding.ruleId !== 'half-output') return undefined;
-  const answered = exchangesOf(trace, (method) => method === 'write' || method === 'rename').filter(
-    ({ reply }) => reply,
+  const completedExchanges = exchangesOf(
+    trace,
+    (method) => method === 'write' || method === 'rename',
+  ).filter(({ reply }) => reply);
+  const lastExchange = completedExchanges.at(-1);
+  if (lastExchange?.method !== 'rename') return undefined;
+  const writes = completedExchanges.filter(
+    (exchange) => fileArgsOf(exchange).name === fileArgsOf(lastExchange).from,
   );
-  const last = answered.at(-1);
-  if (last?.method !== 'rename') return undefined;
-  const writes = answered.filter((exchange) => fileArgsOf(exchange).name === fileArgsOf(last).from);
   if (new Set(writes.map(({ from }) => from)).size < 2) return undefined;
   return {
     title: 'The last rename, and the writes to its file',
@@ -52,7 +55,7 @@ export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
             `write ${fileArgsOf(exchange).text?.length} characters at ${fileArgsOf(exchange).at}`,
           ),
         ),
-      exchangeEntry(last),
+      exchangeEntry(lastExchange),
     ],
   };
 }

@@ -3,13 +3,14 @@
 import type { OutputFormattersOf } from 'faultlab';
 import { formatTask } from '../checks/attempts.ts';
 import type { MapReduceContract } from '../checks/types.ts';
-import type { Run } from '../contract.ts';
+import type { TaskId } from '../contract.ts';
 
-const formatRun = (verb: string) => (run: Run) => `${verb} ${formatTask(run)} of ${run.job}`;
+const taskFormatter = (verb: string) => (task: TaskId) =>
+  `${verb} ${formatTask(task)} of ${task.job}`;
 
 export const outputFormatters: OutputFormattersOf<MapReduceContract> = {
-  begins: formatRun('begins'),
-  ends: formatRun('has run'),
+  begins: taskFormatter('begins'),
+  ends: taskFormatter('has run'),
   holds(value) {
     const { name, text, by } = value;
     return `holds ${name}, ${text.length} characters, by ${by}`;

@@ -12,7 +12,7 @@ const COLUMNS = 52;
  * ends with `✗` was ended by a crash, and one with `…` has not ended.
  */
 export function ganttChart(cluster: Cluster, fromMs: number): string[] {
-  const endOf = ({ toMs, crashedMs }: TaskAttempt) => toMs ?? crashedMs ?? cluster.nowMs;
+  const endOf = ({ endMs, crashedMs }: TaskAttempt) => endMs ?? crashedMs ?? cluster.nowMs;
   const attempts = attemptsOf(cluster).filter((attempt) => endOf(attempt) >= fromMs);
   const untilMs = Math.max(cluster.nowMs, fromMs + 1);
   const columnOf = (ms: number) =>
@@ -21,17 +21,17 @@ export function ganttChart(cluster: Cluster, fromMs: number): string[] {
     const cells: string[] = Array.from({ length: COLUMNS }, () => ' ');
     for (const attempt of attempts) {
       if (attempt.worker !== worker) continue;
-      const { phase, task, fromMs, toMs, crashedMs } = attempt;
-      const [from, to] = [columnOf(fromMs), columnOf(endOf(attempt))];
-      const end = toMs !== undefined ? '' : crashedMs !== undefined ? '✗' : '…';
-      const length = Math.max(1, to - from - 1);
-      const bar = `${phase.charAt(0)}${task}`.padEnd(length, '─').slice(0, length) + end;
+      const { phase, task, startMs, endMs, crashedMs } = attempt;
+      const [startColumn, endColumn] = [columnOf(startMs), columnOf(endOf(attempt))];
+      const endMarker = endMs !== undefined ? '' : crashedMs !== undefined ? '✗' : '…';
+      const length = Math.max(1, endColumn - startColumn - 1);
+      const bar = `${phase.charAt(0)}${task}`.padEnd(length, '─').slice(0, length) + endMarker;
       [...bar].forEach((cell, i) => {
-        if (from + i < COLUMNS) cells[from + i] = cell;
+        if (startColumn + i < COLUMNS) cells[startColumn + i] = cell;
       });
     }
     return `${worker.padEnd(5)}${cells.join('').trimEnd()}`;
   });
-  const [from, until] = [formatSeconds(fromMs), formatSeconds(untilMs)];
-  return [...lines, `     ${from}${until.padStart(COLUMNS - from.length)}`];
+  const [startLabel, endLabel] = [formatSeconds(fromMs), formatSeconds(untilMs)];
+  return [...lines, `     ${startLabel}${endLabel.padStart(COLUMNS - startLabel.length)}`];
 }

@@ -7,7 +7,7 @@ import {
   formatList,
   growsUpTo,
   type Measurement,
-  predict,
+  predictMetric,
   question,
   type RunEvent,
   type RunRecord,
@@ -18,13 +18,13 @@ import {
   whichLine,
 } from 'faultlab';
 import { formatTask, isSameTask } from '../checks/attempts.ts';
-import { COORDINATOR, type Job, type Outputs, type Run } from '../contract.ts';
+import { COORDINATOR, type Job, type Outputs, type TaskId } from '../contract.ts';
 
 const taskEventsOf = (run: RunRecord, name: 'begins' | 'ends', node?: string) =>
   run
     .all('emit', node)
     .filter(({ details }) => details.emitted?.name === name)
-    .map((event) => ({ event, ...(event.details.emitted?.value as Run) }));
+    .map((event) => ({ event, ...(event.details.emitted?.value as TaskId) }));
 
 const isRunCall = ({ kind, details }: RunEvent) =>
   kind === 'call' && details.called?.method === 'run';
@@ -43,29 +43,31 @@ function formatMapTasks(numbers: readonly number[]): string {
 const rerunQuestion = question('again', (run) => {
   const [crash] = run.all('crash');
   if (crash === undefined) return undefined;
-  const isMap = ({ phase }: Run) => phase === 'map';
-  const before = taskEventsOf(run, 'ends').filter(
+  const isMap = ({ phase }: TaskId) => phase === 'map';
+  const finishedMaps = taskEventsOf(run, 'ends').filter(
     (other) => isMap(other) && other.event.number < crash.number,
   );
-  const after = taskEventsOf(run, 'begins').filter(
+  const laterMaps = taskEventsOf(run, 'begins').filter(
     (other) => isMap(other) && other.event.number > crash.number,
   );
-  const rerun = after.filter((other) => before.some((done) => isSameTask(done, other)));
-  if (rerun.length === 0) return undefined;
-  const numbers = (list: readonly Run[]) => list.map(({ task }) => task);
-  const onLostDisk = before.filter(({ event }) => event.node === crash.node);
-  const onOtherDisks = before.filter(({ event }) => event.node !== crash.node);
+  const rerunMaps = laterMaps.filter((other) =>
+    finishedMaps.some((completion) => isSameTask(completion, other)),
+  );
+  if (rerunMaps.length === 0) return undefined;
+  const taskNumbersOf = (list: readonly TaskId[]) => list.map(({ task }) => task);
+  const mapsOnLostDisk = finishedMaps.filter(({ event }) => event.node === crash.node);
+  const mapsOnOtherDisks = finishedMaps.filter(({ event }) => event.node !== crash.node);
   return {
-    text: `${crash.node} crashes at ${seconds(crash.atMs)}, and its disk is lost. By then ${before.length} map tasks had been run to the end. Which of them were run again?`,
-    fact: `${rerun.map(({ event, task }) => `map ${task} began again on ${event.node} at ${seconds(event.atMs)}`).join('; ')}. Their pairs were on the disk of ${crash.node}, and reduce tasks still needed them.`,
-    about: [crash, ...rerun.map(({ event }) => event)],
+    text: `${crash.node} crashes at ${seconds(crash.atMs)}, and its disk is lost. By then ${finishedMaps.length} map tasks had been run to the end. Which of them were run again?`,
+    fact: `${rerunMaps.map(({ event, task }) => `map ${task} began again on ${event.node} at ${seconds(event.atMs)}`).join('; ')}. Their pairs were on the disk of ${crash.node}, and reduce tasks still needed them.`,
+    about: [crash, ...rerunMaps.map(({ event }) => event)],
     answer: {
-      choice: formatMapTasks(numbers(rerun)),
+      choice: formatMapTasks(taskNumbersOf(rerunMaps)),
       wrong: [
         'none of them: what was finished stays finished',
-        `all of them: ${formatMapTasks(numbers(before))}`,
-        formatMapTasks(numbers(onOtherDisks)),
-        formatMapTasks(numbers(onLostDisk)),
+        `all of them: ${formatMapTasks(taskNumbersOf(finishedMaps))}`,
+        formatMapTasks(taskNumbersOf(mapsOnOtherDisks)),
+        formatMapTasks(taskNumbersOf(mapsOnLostDisk)),
       ],
     },
   };
@@ -79,27 +81,27 @@ const pausedWorkerQuestion = question('asleep', (run) => {
   const pausedTask = taskEventsOf(run, 'begins', resume.node).findLast(
     ({ event }) => event.number < pause.number,
   );
-  const others = taskEventsOf(run, 'ends').filter(
+  const tasksDuringPause = taskEventsOf(run, 'ends').filter(
     ({ event }) => event.number > pause.number && event.number < resume.number,
   );
-  const done = pausedTask && others.find((other) => isSameTask(other, pausedTask));
-  if (pausedTask === undefined || done === undefined) return undefined;
-  const format = ({ event }: typeof done) =>
+  const completion = pausedTask && tasksDuringPause.find((other) => isSameTask(other, pausedTask));
+  if (pausedTask === undefined || completion === undefined) return undefined;
+  const format = ({ event }: typeof completion) =>
     `${event.node} had run it to the end at ${seconds(event.atMs)}`;
-  const wrong = others.filter(
+  const distractors = tasksDuringPause.filter(
     (other) => !isSameTask(other, pausedTask) && other.phase === 'reduce',
   );
   return {
     text: `${resume.node} falls asleep at ${seconds(pause.atMs)}, when it is at ${formatTask(pausedTask)}, and wakes up at ${seconds(resume.atMs)}. What had become of that task meanwhile?`,
-    fact: `${done.event.node} had run ${formatTask(pausedTask)} to the end at ${seconds(done.event.atMs)}. The output was made from that attempt; what ${resume.node} had made came too late.`,
+    fact: `${completion.event.node} had run ${formatTask(pausedTask)} to the end at ${seconds(completion.event.atMs)}. The output was made from that attempt; what ${resume.node} had made came too late.`,
     about: [pause, resume],
     answer: {
-      choice: format(done),
+      choice: format(completion),
       wrong: [
         `it was open: nobody but ${resume.node} could finish it`,
-        ...wrong.slice(-1).map(format),
+        ...distractors.slice(-1).map(format),
         `another worker was at it, and had not finished it`,
-        ...wrong.map(format),
+        ...distractors.map(format),
       ],
     },
   };
@@ -110,10 +112,10 @@ const isOutput = ({ details: { emitted } }: RunEvent, run: RunRecord) =>
   jobsOf(run).some(({ outputs }) => outputs.includes((emitted.value as Outputs['holds']).name));
 
 /** The time from the submission of a job until it is done. */
-function jobTimes(run: RunRecord): Measurement[] {
+function jobDurations(run: RunRecord): Measurement[] {
   return run.events.filter(isRunCall).flatMap((call) => {
-    const done = run.all('return').find(({ details }) => details.call === call.details.call);
-    return done ? [{ value: done.atMs - call.atMs, about: [call, done] }] : [];
+    const completion = run.all('return').find(({ details }) => details.call === call.details.call);
+    return completion ? [{ value: completion.atMs - call.atMs, about: [call, completion] }] : [];
   });
 }
 
@@ -132,16 +134,17 @@ export const explain: readonly Explain[] = [
     questions: [
       pausedWorkerQuestion,
       whatChanged({ pick: ({ node }) => node === COORDINATOR, fields: ['phase', 'open'] }),
-      predict({
+      predictMetric({
         id: 'latency',
-        of: (run) => jobTimes(run).slice(-1),
-        is: (ms) => `The last job is done ${ms} ms after it was ordered.`,
+        measure: (run) => jobDurations(run).slice(-1),
+        describeBaseline: (ms) => `The last job is done ${ms} ms after it was ordered.`,
         change: { latencyFactor: 15 },
-        asks: 'How many would it be if every message took fifteen times as long, and every function just as long as now?',
+        prompt:
+          'How many would it be if every message took fifteen times as long, and every function just as long as now?',
         unit: 'ms',
-        within: 0.25,
-        holds: growsUpTo(15),
-        because:
+        relativeTolerance: 0.25,
+        isExpectedChange: growsUpTo(15),
+        explanation:
           'What the functions take stays as it is; each step between two tasks takes its messages.',
       }),
     ],

@@ -2,11 +2,11 @@
 
 import type { Scenario } from 'faultlab';
 import { seedsFor } from '../../kit/cases.ts';
-import { expectNoIdleWorker, expectPromptStart, expectQuietWhileIdle } from '../checks/costs.ts';
+import { expectLowIdleTraffic, expectNoIdleWorker, expectPromptStart } from '../checks/costs.ts';
 import { jobClient } from '../checks/job-client.ts';
-import { extended, withoutFaults } from '../checks/limits.ts';
+import { extendDeadline, faultFreeDeadline } from '../checks/limits.ts';
 import { FAULT_FREE_SEEDS } from '../checks/seeds.ts';
-import { defaultInputs, type JobSpec, wordStemOf } from '../checks/submitted-jobs.ts';
+import { defaultInputs, type JobSpec, wordPrefixOf } from '../checks/submitted-jobs.ts';
 import type { MapReduceCluster, MapReduceContract } from '../checks/types.ts';
 import { withWorkers } from '../checks/workers.ts';
 import { WRITE_CHARS_MAX } from '../contract.ts';
@@ -15,36 +15,36 @@ import { WRITE_CHARS_MAX } from '../contract.ts';
 const PAUSES_MS = [0, 0, 130, 370, 710, 1130, 60_000, 10_290];
 /** Tiny tasks take less time than their messages, so A5 allows this much for each. */
 const TASK_OVERHEAD_MS = 300;
-const SIZES = [2, 1, 5].map(withWorkers);
+const CLUSTER_SIZES = [2, 1, 5].map(withWorkers);
 
 /** A job whose only output has exactly so many characters. */
 function jobWithOutputOf(cluster: MapReduceCluster, chars: number): JobSpec {
   const [lineChars, countChars] = [16, ' 1\n'.length];
   const words = Array.from({ length: Math.floor(chars / lineChars) }, (_, i) => {
     const wordChars = lineChars - countChars + (i === 0 ? chars % lineChars : 0);
-    return `${wordStemOf(cluster)}${i}`.padEnd(wordChars, 'é');
+    return `${wordPrefixOf(cluster)}${i}`.padEnd(wordChars, 'é');
   });
   return { texts: [words.join('\n')], reduces: 1 };
 }
 
 function runJobsOfAllShapes(cluster: MapReduceCluster): void {
   const jobs = jobClient(cluster);
-  const run = (spec: JobSpec) => {
+  const runJob = (spec: JobSpec) => {
     const submission = jobs.submit(spec);
     const { inputs, outputs } = submission.job;
     const overheadMs = (inputs.length + outputs.length) * TASK_OVERHEAD_MS;
-    jobs.expectDone(extended(withoutFaults(submission, 1), overheadMs));
+    jobs.expectDone(extendDeadline(faultFreeDeadline(submission, 1), overheadMs));
     return submission;
   };
   // Two-digit task numbers expose names joined without a separator, and tasks sorted as strings.
-  const wide = run({ words: defaultInputs(13, 30), reduces: 13 });
-  run({ app: 'index', inputsOf: wide, reduces: 3 });
-  run({ words: [0, 0], reduces: 2 });
-  run({ words: [10, 10, 10], reduces: 2, vocabulary: 1 });
+  const manyTaskJob = runJob({ words: defaultInputs(13, 30), reduces: 13 });
+  runJob({ app: 'index', inputsOf: manyTaskJob, reduces: 3 });
+  runJob({ words: [0, 0], reduces: 2 });
+  runJob({ words: [10, 10, 10], reduces: 2, vocabulary: 1 });
   for (const chars of [-1, 0, 1, WRITE_CHARS_MAX])
-    run(jobWithOutputOf(cluster, WRITE_CHARS_MAX + chars));
+    runJob(jobWithOutputOf(cluster, WRITE_CHARS_MAX + chars));
   // The ids of the tenth job and of those after it begin with the id of the first.
-  for (const maps of [1, 3, 2, 4]) run({ words: defaultInputs(maps, 20), reduces: 5 - maps });
+  for (const maps of [1, 3, 2, 4]) runJob({ words: defaultInputs(maps, 20), reduces: 5 - maps });
 }
 
 export const phases: readonly Scenario<MapReduceContract>[] = [
@@ -58,11 +58,11 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
       'who asks whom for work, and what does a reduce task need before it can begin? (MapReduce, §3.1)',
     run(cluster) {
       const jobs = jobClient(cluster);
-      jobs.expectDone(withoutFaults(jobs.submit({ words: defaultInputs(6), reduces: 3 }), 3));
+      jobs.expectDone(faultFreeDeadline(jobs.submit({ words: defaultInputs(6), reduces: 3 }), 3));
       // This job has more outputs than distinct words, so some are empty, and one empty input.
-      const small = jobs.submit({ app: 'index', words: [3, 0, 5], reduces: 7, vocabulary: 4 });
+      const smallJob = jobs.submit({ app: 'index', words: [3, 0, 5], reduces: 7, vocabulary: 4 });
       jobs.expectDone(
-        withoutFaults(small, 3),
+        faultFreeDeadline(smallJob, 3),
         'what is in an output file when no pair belongs there?',
       );
     },
@@ -78,7 +78,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
       const jobs = jobClient(cluster);
       const longTask = cluster.draw.int(0, 6);
       const words = defaultInputs(7).map((count, i) => (i === longTask ? 6 * count : count));
-      jobs.expectDone(withoutFaults(jobs.submit({ words, reduces: 3 }), 1));
+      jobs.expectDone(faultFreeDeadline(jobs.submit({ words, reduces: 3 }), 1));
     },
   },
   {
@@ -93,7 +93,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
       cluster.absent(w4);
       const jobs = jobClient(cluster);
       jobs.submit({ words: defaultInputs(2), reduces: 1 });
-      jobs.expectDone(withoutFaults({ workMs: 600 }, 1));
+      jobs.expectDone(faultFreeDeadline({ workMs: 600 }, 1));
       cluster.run(2000);
       // The worker joins before the job, or in the middle of one that goes on for seconds.
       const joinsDuringJob = cluster.seed % 2 === 0;
@@ -103,7 +103,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
         words: defaultInputs(joinsDuringJob ? 30 : 12),
         reduces: 4,
       });
-      jobs.expectDone(withoutFaults(submission, joinsDuringJob ? 2 : 4));
+      jobs.expectDone(faultFreeDeadline(submission, joinsDuringJob ? 2 : 4));
       expectNoIdleWorker(cluster, submission);
     },
   },
@@ -116,13 +116,13 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     lookAt: 'how often does a worker ask, and how soon would it have to know?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      expectQuietWhileIdle(cluster);
+      expectLowIdleTraffic(cluster);
       for (const pauseMs of PAUSES_MS) {
         cluster.run(pauseMs);
         const submission = expectPromptStart(cluster, { words: defaultInputs(4), reduces: 1 });
-        jobs.expectDone(withoutFaults(submission, 1));
+        jobs.expectDone(faultFreeDeadline(submission, 1));
       }
-      expectQuietWhileIdle(cluster);
+      expectLowIdleTraffic(cluster);
     },
   },
   {
@@ -130,8 +130,8 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     title: 'jobs of any shape follow one another, on one worker or on five',
     points: 2,
     nodes: withWorkers(2),
-    sizes: SIZES,
-    seeds: seedsFor(SIZES),
+    sizes: CLUSTER_SIZES,
+    seeds: seedsFor(CLUSTER_SIZES),
     lookAt: 'what is special about this job, and what is left over from those before it?',
     run: runJobsOfAllShapes,
   },
@@ -145,7 +145,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     run(cluster) {
       const jobs = jobClient(cluster);
       const spec = { words: defaultInputs(30, 200), reduces: 10, vocabulary: 400 };
-      jobs.expectDone(withoutFaults(jobs.submit(spec), 5));
+      jobs.expectDone(faultFreeDeadline(jobs.submit(spec), 5));
     },
   },
 ];

@@ -13,14 +13,14 @@ import {
 } from '../checks/faults.ts';
 import { jobClient } from '../checks/job-client.ts';
 import { DISK_BYTES_MAX, RECOVERY_MS, SLOW_FSYNC_MS } from '../checks/limits.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { defaultInputs } from '../checks/submitted-jobs.ts';
 import { runUntilStep } from '../checks/task-steps.ts';
 import type { MapReduceContract } from '../checks/types.ts';
 import { withWorkers, workersOf } from '../checks/workers.ts';
 
 /** After so many jobs, a worker's files must fit in `DISK_BYTES_MAX`. */
-const JOBS = 8;
+const JOB_COUNT = 8;
 
 export const leases: readonly Scenario<MapReduceContract>[] = [
   {
@@ -28,7 +28,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     title: 'the tasks of a worker that crashes are done by others',
     points: 4,
     nodes: withWorkers(4),
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how is it noticed that a worker is gone, and which tasks does it leave?',
     run(cluster) {
       const jobs = jobClient(cluster);
@@ -38,9 +38,9 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       // The first crashed worker stays down, so its map output is lost. The second one restarts.
       cluster.runUntil(() => workerRunning(cluster, 'reduce') !== undefined, RECOVERY_MS);
       cluster.run(cluster.draw.int(0, 60));
-      const second = workerRunning(cluster, 'reduce') ?? cluster.ids.w2;
-      cluster.crash(second);
-      cluster.after(cluster.draw.int(20, 1500), () => cluster.restart(second));
+      const secondVictim = workerRunning(cluster, 'reduce') ?? cluster.ids.w2;
+      cluster.crash(secondVictim);
+      cluster.after(cluster.draw.int(20, 1500), () => cluster.restart(secondVictim));
       jobs.expectDone();
     },
   },
@@ -68,7 +68,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     title: 'map tasks whose output was lost with a disk are run again',
     points: 4,
     nodes: withWorkers(4),
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt:
       'a map task is done, and its output cannot be fetched: which node notices, and which must know?',
     run(cluster) {
@@ -117,7 +117,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     title: 'a lost reply costs a message, and not the job',
     points: 3,
     nodes: withWorkers(3),
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt:
       'a rename is repeated, and the reply is no-file: what has happened? (contract, FileRpcs)',
     run(cluster) {
@@ -129,9 +129,9 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
         if (method !== 'rename')
           return kind === 'reply' && cluster.draw.chance(0.3) ? 'drop' : undefined;
         const { to } = args;
-        const times = dropCounts.get(to) ?? 0;
-        if (kind !== droppedKind || times === 2) return undefined;
-        dropCounts.set(to, times + 1);
+        const dropCount = dropCounts.get(to) ?? 0;
+        if (kind !== droppedKind || dropCount === 2) return undefined;
+        dropCounts.set(to, dropCount + 1);
         return 'drop';
       });
       cluster.note('three in ten replies are lost');
@@ -150,10 +150,10 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       const jobs = jobClient(cluster);
       const workers = workersOf(cluster);
       for (const worker of workers) cluster.onCrash(worker, 'keep');
-      for (let i = 1; i <= JOBS; i++) {
+      for (let i = 1; i <= JOB_COUNT; i++) {
         jobs.submit({ words: defaultInputs(4, 100), reduces: 1, hasNewOutputs: true });
         // A worker that restarts no longer knows which files it has written.
-        if (cluster.seed % 2 === 0 && i <= JOBS - 2) {
+        if (cluster.seed % 2 === 0 && i <= JOB_COUNT - 2) {
           runUntilStep(cluster, 'reduce begins');
           crashAll(cluster, workers);
           restartAll(cluster, workers);
@@ -166,7 +166,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
           kind: 'contract',
           ruleId: 'disk-grows',
           rule: 'A worker removes the map output of earlier jobs from its disk (handout, The contract)',
-          evidence: `after ${JOBS} jobs of 4 map tasks with 100 words each the disk of ${worker} holds ${bytes} bytes; at most ${DISK_BYTES_MAX} are allowed`,
+          evidence: `after ${JOB_COUNT} jobs of 4 map tasks with 100 words each the disk of ${worker} holds ${bytes} bytes; at most ${DISK_BYTES_MAX} are allowed`,
         });
       }
     },
@@ -176,7 +176,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     title: 'through crashes, lost and full disks, cuts and loss, the outputs are right',
     points: 1,
     nodes: withWorkers(4),
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'which task is open, and what does its worker wait for?',
     ...planned(actions, randomPlan(['crashWorker', 'loseDisk', 'fillDisk', 'cutWorker'])),
     run(cluster) {

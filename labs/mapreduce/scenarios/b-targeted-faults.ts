@@ -7,9 +7,9 @@ import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import { attemptsOf, endedTasks, hasEnded } from '../checks/attempts.ts';
 import { jobClient } from '../checks/job-client.ts';
-import { AFTER_FAULTS, extended, RECOVERY_MS } from '../checks/limits.ts';
+import { extendDeadline, RECOVERY_DEADLINE, RECOVERY_MS } from '../checks/limits.ts';
 import { OUTAGES, runWithOutage } from '../checks/outages.ts';
-import { SCRIPTED, SWARM_SEEDS } from '../checks/seeds.ts';
+import { SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { failMapOutput } from '../checks/shuffle.ts';
 import { defaultInputs } from '../checks/submitted-jobs.ts';
 import { runUntilStep } from '../checks/task-steps.ts';
@@ -28,7 +28,7 @@ const REPEATED_CRASHES = (['crash', 'wipe'] as const).flatMap((fault) =>
 
 /** A reduce task takes as long as a map task, so that each lease up to 3 s ends in one of them. */
 const LOSSES_DURING_REDUCE = [200, 400, 850].flatMap((words) =>
-  [true, false].map((comesBack) => ({ words, comesBack })),
+  [true, false].map((restartsWorker) => ({ words, restartsWorker })),
 );
 
 /** Every disk is lost, and with it all pairs. A reduce task can only follow new map tasks. */
@@ -40,19 +40,21 @@ function loseAllDisks(cluster: MapReduceCluster): void {
   const endedMaps = cluster.draw.pick([6, 12]);
   cluster.runUntil(() => endedTasks(cluster, job.id, 'map').size >= endedMaps, RECOVERY_MS);
   cluster.run(cluster.draw.int(5, 100));
-  const lostMs = cluster.nowMs;
+  const wipedAtMs = cluster.nowMs;
   for (const worker of workers) cluster.wipe(worker);
   cluster.run(100);
   restartAll(cluster, workers);
   jobs.expectDone();
-  const later = attemptsOf(cluster).filter((run) => run.fromMs > lostMs && hasEnded(run));
-  const skipped = [...job.inputs.keys()].filter(
-    (map) => !later.some(({ phase, task }) => phase === 'map' && task === map),
+  const laterAttempts = attemptsOf(cluster).filter(
+    (run) => run.startMs > wipedAtMs && hasEnded(run),
   );
-  if (skipped.length === 0) return;
+  const skippedMaps = [...job.inputs.keys()].filter(
+    (map) => !laterAttempts.some(({ phase, task }) => phase === 'map' && task === map),
+  );
+  if (skippedMaps.length === 0) return;
   failMapOutput(
     cluster,
-    `all workers lost their disks at ${formatSeconds(lostMs)}, before any reduce task had ended, but ${job.id} was done without running map ${skipped.join(', ')} again`,
+    `all workers lost their disks at ${formatSeconds(wipedAtMs)}, before any reduce task had ended, but ${job.id} was done without running map ${skippedMaps.join(', ')} again`,
   );
 }
 
@@ -74,9 +76,9 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
         if (worker === undefined) break;
         // A map task has been reported by then, and a reduce task is writing or has reported.
         if (at.endsWith('ends')) cluster.run(cluster.draw.int(0, 8));
-        const hit = fault === 'wipe' ? workersOf(cluster) : [worker];
-        for (const each of hit) cluster[fault](each);
-        restartAll(cluster, hit);
+        const victims = fault === 'wipe' ? workersOf(cluster) : [worker];
+        for (const each of victims) cluster[fault](each);
+        restartAll(cluster, victims);
       }
       jobs.expectDone();
     },
@@ -98,18 +100,18 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     seeds: seedsFor(LOSSES_DURING_REDUCE, 2),
     lookAt: 'a reduce task is reported while map tasks are open again: what becomes of the report?',
     run(cluster) {
-      const { words, comesBack } = caseOf(cluster, LOSSES_DURING_REDUCE);
+      const { words, restartsWorker } = caseOf(cluster, LOSSES_DURING_REDUCE);
       const jobs = jobClient(cluster);
       const { workMs } = jobs.submit({ words: defaultInputs(4, words), reduces: 1 });
       const reducer = runUntilStep(cluster, 'reduce begins') ?? cluster.ids.w1;
-      const holder = attemptsOf(cluster).find(({ worker }) => worker !== reducer)?.worker;
-      const victim = holder ?? cluster.draw.pick(without(workersOf(cluster), reducer));
+      const mapWorker = attemptsOf(cluster).find(({ worker }) => worker !== reducer)?.worker;
+      const victim = mapWorker ?? cluster.draw.pick(without(workersOf(cluster), reducer));
       cluster.wipe(victim);
-      if (comesBack) cluster.restart(victim);
-      jobs.expectDone(extended(AFTER_FAULTS, workMs));
+      if (restartsWorker) cluster.restart(victim);
+      jobs.expectDone(extendDeadline(RECOVERY_DEADLINE, workMs));
       // The map tasks that nobody needs any more end during the next job.
       jobs.submit({ words: defaultInputs(2, words), reduces: 2, hasNewOutputs: true });
-      jobs.expectDone(extended(AFTER_FAULTS, workMs));
+      jobs.expectDone(extendDeadline(RECOVERY_DEADLINE, workMs));
     },
   },
   {
@@ -117,7 +119,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     title: 'when all disks are lost, all map tasks run again',
     points: 1,
     nodes: withWorkers(3),
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how many lost map tasks does one failed reduce task bring back?',
     run: loseAllDisks,
   },

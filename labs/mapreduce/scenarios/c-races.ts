@@ -3,7 +3,11 @@
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { restartAll } from '../../kit/faults.ts';
-import { type LateRenames, renameIntoNextJob, runWithLateRenames } from '../checks/late-renames.ts';
+import {
+  type LateRenameCase,
+  renameIntoNextJob,
+  runWithLateRenames,
+} from '../checks/late-renames.ts';
 import { SWARM_SEEDS } from '../checks/seeds.ts';
 import type { MapReduceCluster, MapReduceContract } from '../checks/types.ts';
 import { withWorkers, workersOf } from '../checks/workers.ts';
@@ -15,7 +19,7 @@ function replaceWorkers(cluster: MapReduceCluster): void {
   restartAll(cluster, workersOf(cluster));
 }
 
-const LATE_RENAMES: readonly LateRenames[] = [
+const LATE_RENAMES: readonly LateRenameCase[] = [
   // A backup attempt is reported while the rename is on its way.
   { words: 250, lateForMs: 4000 },
   { words: 400, lateForMs: 4000 },
@@ -25,12 +29,12 @@ const LATE_RENAMES: readonly LateRenames[] = [
   { lostForMs: 3000, lateForMs: 4500 },
   { lostForMs: 7000, lateForMs: 4500 },
   // The first rename takes effect, and no reply says so.
-  { words: 250, lateForMs: 8000, hitsAllDrafts: true },
+  { words: 250, lateForMs: 8000, affectsAllFiles: true },
   // An older attempt is reported as failed.
   { lateForMs: 4500, failsAt: 'fetch' },
   { lateForMs: 4500, failsAt: 'reduce begins' },
   // The worker of the chosen attempt is gone.
-  { lateForMs: 4500, meanwhile: replaceWorkers },
+  { lateForMs: 4500, onFirstRename: replaceWorkers },
 ];
 
 const RENAME_CASES = [

@@ -8,14 +8,14 @@ import { expectFewAttempts } from '../checks/costs.ts';
 import { actions, randomPlan } from '../checks/faults.ts';
 import { jobClient } from '../checks/job-client.ts';
 import {
+  faultFreeDeadline,
   MESSAGE_DELAY_MS_MAX,
   RECOVERY_MS,
-  SLOWDOWN,
-  WITH_STRAGGLER,
-  withoutFaults,
+  SLOWDOWN_FACTOR,
+  STRAGGLER_DEADLINE,
 } from '../checks/limits.ts';
 import { expectTwoJobsDone, runNextJob } from '../checks/next-job.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { defaultInputs } from '../checks/submitted-jobs.ts';
 import type { MapReduceCluster, MapReduceContract, MapReduceMessage } from '../checks/types.ts';
 import { isWorker, withWorkers, workersOf } from '../checks/workers.ts';
@@ -36,17 +36,17 @@ const STRAGGLERS = [
  */
 const PAUSE_POINTS: readonly ((
   message: MapReduceMessage,
-  hasWritten: ReadonlySet<NodeId>,
+  writers: ReadonlySet<NodeId>,
 ) => NodeId | undefined)[] = [
   // The worker has written only part of its output.
   ({ kind, method, from }) => (kind === 'request' && method === 'write' ? from : undefined),
   // The worker's write is done, but it has not reported to the coordinator.
-  ({ kind, method, to }, hasWritten) =>
-    kind === 'reply' && method === 'write' && hasWritten.has(to) ? to : undefined,
+  ({ kind, method, to }, writers) =>
+    kind === 'reply' && method === 'write' && writers.has(to) ? to : undefined,
   // The worker has just sent its report to the coordinator.
-  ({ from, to }, hasWritten) => (to === COORDINATOR && hasWritten.has(from) ? from : undefined),
+  ({ from, to }, writers) => (to === COORDINATOR && writers.has(from) ? from : undefined),
   // The coordinator has just replied to that report.
-  ({ from, to }, hasWritten) => (from === COORDINATOR && hasWritten.has(to) ? to : undefined),
+  ({ from, to }, writers) => (from === COORDINATOR && writers.has(to) ? to : undefined),
 ];
 
 /** There is one more point: the function has ended, and none of its output has left the worker. */
@@ -57,22 +57,22 @@ const PAUSE_POINT_COUNT = PAUSE_POINTS.length + 1;
  */
 function pauseAtPoint(cluster: MapReduceCluster): () => NodeId | undefined {
   const workerToPause = PAUSE_POINTS[cluster.seed % PAUSE_POINT_COUNT];
-  const hasWritten = new Set<NodeId>();
-  let paused: NodeId | undefined;
+  const writers = new Set<NodeId>();
+  let pausedWorker: NodeId | undefined;
   const pause = (worker: NodeId | undefined) => {
-    if (paused !== undefined || worker === undefined || !isWorker(worker)) return;
-    paused = worker;
+    if (pausedWorker !== undefined || worker === undefined || !isWorker(worker)) return;
+    pausedWorker = worker;
     cluster.after(0, () => cluster.pause(worker));
   };
   cluster.filter((message) => {
-    pause(workerToPause?.(message, hasWritten));
-    if (message.kind === 'request' && message.method === 'write') hasWritten.add(message.from);
+    pause(workerToPause?.(message, writers));
+    if (message.kind === 'request' && message.method === 'write') writers.add(message.from);
     return undefined;
   });
   cluster.onEmit((node, name, value) => {
     if (!workerToPause && name === 'ends' && value.phase === 'reduce') pause(node);
   });
-  return () => paused;
+  return () => pausedWorker;
 }
 
 /**
@@ -80,14 +80,14 @@ function pauseAtPoint(cluster: MapReduceCluster): () => NodeId | undefined {
  * requests for work are excluded, because a delayed one would claim a task that nobody then runs.
  */
 function reduceReportFilter(cluster: MapReduceCluster): (message: MapReduceMessage) => boolean {
-  const sentAfterEnd = new Map<TaskAttempt, number>();
+  const sendCountsAfterEnd = new Map<TaskAttempt, number>();
   return ({ from, to }) => {
-    const run = attemptsOf(cluster).findLast(({ worker }) => worker === from);
-    if (to !== COORDINATOR || run?.phase !== 'reduce') return false;
-    if (!hasEnded(run)) return true;
-    const sent = sentAfterEnd.get(run) ?? 0;
-    sentAfterEnd.set(run, sent + 1);
-    return sent < 2;
+    const attempt = attemptsOf(cluster).findLast(({ worker }) => worker === from);
+    if (to !== COORDINATOR || attempt?.phase !== 'reduce') return false;
+    if (!hasEnded(attempt)) return true;
+    const sentCount = sendCountsAfterEnd.get(attempt) ?? 0;
+    sendCountsAfterEnd.set(attempt, sentCount + 1);
+    return sentCount < 2;
   };
 }
 
@@ -102,13 +102,15 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
       'the worker may be paused between any two lines of your code: which of the lines after it can do harm?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      const paused = pauseAtPoint(cluster);
+      const pausedWorker = pauseAtPoint(cluster);
       jobs.submit({ words: defaultInputs(6), reduces: 4 });
       jobs.expectDone();
       const resumeAll = () => {
         for (const worker of workersOf(cluster)) cluster.resume(worker);
       };
-      cluster.note(`the outputs are taken away${paused() ? `; ${paused()} is still paused` : ''}`);
+      cluster.note(
+        `the outputs are taken away${pausedWorker() ? `; ${pausedWorker()} is still paused` : ''}`,
+      );
       // Depending on the seed, the worker resumes before the next job begins or during it.
       if (Math.floor((cluster.seed - 1) / PAUSE_POINT_COUNT) % 2 === 0) {
         resumeAll();
@@ -119,19 +121,19 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
   },
   {
     id: 'C2',
-    title: `a worker that is ${SLOWDOWN} times slower does not delay the job`,
+    title: `a worker that is ${SLOWDOWN_FACTOR} times slower does not delay the job`,
     points: 5,
     nodes: withWorkers(4),
     seeds: seedsFor(STRAGGLERS, 2),
     lookAt: 'what could the workers do that have no task? (MapReduce, §3.6)',
     run(cluster) {
       const straggler = caseOf(cluster, STRAGGLERS);
-      const slowDown = (worker: NodeId) => cluster.cpu(worker, { speed: 1 / SLOWDOWN });
+      const slowDown = (worker: NodeId) => cluster.cpu(worker, { speed: 1 / SLOWDOWN_FACTOR });
       const jobs = jobClient(cluster);
       // In every second round of the cases, an earlier job has had much longer tasks.
       if (Math.floor((cluster.seed - 1) / STRAGGLERS.length) % 2 === 1) {
         jobs.expectDone(
-          withoutFaults(jobs.submit({ words: defaultInputs(4, 500), reduces: 1 }), 1),
+          faultFreeDeadline(jobs.submit({ words: defaultInputs(4, 500), reduces: 1 }), 1),
         );
         cluster.run(3000);
       }
@@ -139,14 +141,18 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
       cluster.run(200);
       const submission = jobs.submit({ words: defaultInputs(12), reduces: 4 });
       if (straggler !== 'from the start') {
-        let begun = 0;
+        let startedCount = 0;
         cluster.onEmit((worker, name, value) => {
-          if (name === 'begins' && value.phase === straggler.phase && ++begun === straggler.nth)
+          if (
+            name === 'begins' &&
+            value.phase === straggler.phase &&
+            ++startedCount === straggler.nth
+          )
             slowDown(worker);
         });
-        cluster.runUntil(() => begun >= straggler.nth, RECOVERY_MS);
+        cluster.runUntil(() => startedCount >= straggler.nth, RECOVERY_MS);
       }
-      jobs.expectDone(WITH_STRAGGLER);
+      jobs.expectDone(STRAGGLER_DEADLINE);
       const { submittedMs, doneMs = 0 } = submission;
       cluster.reportMetric(`done after ${formatSeconds(doneMs - submittedMs)}`);
       for (const line of ganttChart(cluster, submittedMs)) cluster.reportMetric(line);
@@ -157,7 +163,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     title: 'a task that takes much longer than the others is completed',
     points: 4,
     nodes: withWorkers(3),
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how does the coordinator tell a worker that is busy from one that is gone?',
     run(cluster) {
       const jobs = jobClient(cluster);
@@ -166,7 +172,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
         cluster.seed % 2 === 1
           ? { words: [2000, ...defaultInputs(4)], reduces: 2 }
           : { words: defaultInputs(3, 3500), reduces: 1 };
-      jobs.expectDone(withoutFaults(jobs.submit(spec), 1));
+      jobs.expectDone(faultFreeDeadline(jobs.submit(spec), 1));
     },
   },
   {
@@ -174,7 +180,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     title: 'on a calm cluster hardly any task runs twice',
     points: 4,
     nodes: withWorkers(4),
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which tasks are worth a second worker, and when?',
     run(cluster) {
       const jobs = jobClient(cluster);
@@ -184,7 +190,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
         const words = Array.from({ length: 24 }, () => cluster.draw.int(35, 65));
         words[cluster.draw.int(0, 23)] = 150;
         const submission = jobs.submit({ words, reduces: 8 });
-        jobs.expectDone(withoutFaults(submission, 3));
+        jobs.expectDone(faultFreeDeadline(submission, 3));
         expectFewAttempts(cluster, submission);
       }
     },
@@ -194,7 +200,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     title: 'late messages change nothing about a task or a job that is done',
     points: 3,
     nodes: withWorkers(3),
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'a message arrives after five seconds: which job, task and attempt is it about?',
     run(cluster) {
       const jobs = jobClient(cluster);
@@ -226,7 +232,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
       'through pauses, slow workers, crashes and cuts, the outputs are right, and none appears late',
     points: 2,
     nodes: withWorkers(5),
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'which worker acts on something that is no longer true?',
     ...planned(
       actions,

@@ -7,7 +7,7 @@ import { endedTasks } from '../checks/attempts.ts';
 import { CoordinatorCrashes } from '../checks/coordinator-crashes.ts';
 import { actions, randomPlan, setSweepCrashMode } from '../checks/faults.ts';
 import { jobClient } from '../checks/job-client.ts';
-import { type LateRenames, runWithLateRenames } from '../checks/late-renames.ts';
+import { type LateRenameCase, runWithLateRenames } from '../checks/late-renames.ts';
 import {
   DURABLE_AFTER_MS,
   LONGEST_FAULT_MS,
@@ -15,7 +15,7 @@ import {
   SLOW_FSYNC_MS,
 } from '../checks/limits.ts';
 import { expectTwoJobsDone } from '../checks/next-job.ts';
-import { RANDOM, SWARM_SEEDS } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { defaultInputs } from '../checks/submitted-jobs.ts';
 import { runUntilStep } from '../checks/task-steps.ts';
 import type { MapReduceCluster, MapReduceContract } from '../checks/types.ts';
@@ -26,34 +26,34 @@ import { swarmOf } from './h-swarm.ts';
 
 type CrashCase = (cluster: MapReduceCluster, crashes: CoordinatorCrashes) => void;
 
-function runIntoJob(cluster: MapReduceCluster, maps = 15): void {
+function runJobPartway(cluster: MapReduceCluster, maps = 15): void {
   jobClient(cluster).submit({ words: defaultInputs(maps), reduces: 5 });
   cluster.run(cluster.draw.int(800, 1500));
 }
 
 /** Each case begins a job, and crashes the coordinator when some of its tasks are long done. */
 const CRASHES_IN_A_JOB: readonly CrashCase[] = [
-  function once(cluster, crashes) {
-    runIntoJob(cluster);
+  function singleCrash(cluster, crashes) {
+    runJobPartway(cluster);
     crashes.crash(cluster.draw.int(50, 1000));
   },
-  function amongReduceTasks(cluster, crashes) {
+  function crashInReducePhase(cluster, crashes) {
     const { job } = jobClient(cluster).submit({ words: defaultInputs(30, 150), reduces: 15 });
     cluster.runUntil(() => endedTasks(cluster, job.id, 'reduce').size >= 10, 2 * RECOVERY_MS);
     crashes.crash(cluster.draw.int(50, 1000));
   },
-  function forLong(cluster, crashes) {
-    runIntoJob(cluster);
+  function longOutage(cluster, crashes) {
+    runJobPartway(cluster);
     crashes.crash(LONGEST_FAULT_MS);
   },
-  function inTheSecondJob(cluster, crashes) {
+  function crashInSecondJob(cluster, crashes) {
     jobClient(cluster).submit({ words: defaultInputs(18, 10), reduces: 7 });
     jobClient(cluster).expectDone();
-    runIntoJob(cluster);
+    runJobPartway(cluster);
     crashes.crash(cluster.draw.int(50, 1000));
   },
   function withTornRecords(cluster, crashes) {
-    runIntoJob(cluster, 60);
+    runJobPartway(cluster, 60);
     for (let i = 0; i < 3; i++) {
       crashes.crashInWrite(50);
       cluster.run(1000);
@@ -65,32 +65,32 @@ const CRASHES_IN_A_JOB: readonly CrashCase[] = [
     cluster.note(`all that ${COORDINATOR} sends is lost, until it crashes`);
     cluster.filter(({ from }) => (from === COORDINATOR ? 'drop' : undefined));
     cluster.run(100);
-    crashes.crashAndHoldMessages(700);
+    crashes.crashAndDelayMessages(700);
   },
   function duringRecovery(cluster, crashes) {
-    runIntoJob(cluster);
+    runJobPartway(cluster);
     crashes.crash(50);
     for (let i = 0; i < 3; i++) crashes.crashInWrite(50);
     crashes.crash(50);
   },
   function withMessagesAtBoot(cluster, crashes) {
-    runIntoJob(cluster);
-    crashes.crashAndHoldMessages(700);
+    runJobPartway(cluster);
+    crashes.crashAndDelayMessages(700);
   },
 ];
 
 /** Cuts the power of the coordinator, and of the workers as well, so that no report comes again. */
-const powerCut = (hits: 'coordinator' | 'all', afterMs: number) => (cluster: MapReduceCluster) => {
+const powerCut = (scope: 'coordinator' | 'all', afterMs: number) => (cluster: MapReduceCluster) => {
   cluster.run(afterMs);
   cluster.crash(COORDINATOR);
-  if (hits === 'all') for (const worker of workersOf(cluster)) cluster.crash(worker);
+  if (scope === 'all') for (const worker of workersOf(cluster)) cluster.crash(worker);
   cluster.run(100);
   restartAll(cluster);
 };
 
-const LATE_RENAMES: readonly LateRenames[] = (['all', 'coordinator'] as const).flatMap((hits) =>
+const LATE_RENAMES: readonly LateRenameCase[] = (['all', 'coordinator'] as const).flatMap((scope) =>
   [0, 100].flatMap((afterMs) =>
-    [50, 250].map((words) => ({ words, lateForMs: 4500, meanwhile: powerCut(hits, afterMs) })),
+    [50, 250].map((words) => ({ words, lateForMs: 4500, onFirstRename: powerCut(scope, afterMs) })),
   ),
 );
 
@@ -120,7 +120,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
       if (cluster.draw.chance(0.5)) cluster.onCrash(COORDINATOR, 'lose');
       caseOf(cluster, CRASHES_IN_A_JOB)(cluster, crashes);
       jobClient(cluster).expectDone();
-      crashes.expectNothingRunAgain();
+      crashes.expectNoReruns();
     },
   },
   {
@@ -161,10 +161,10 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
       cluster.crash(COORDINATOR);
       cluster.run(cluster.draw.int(5, 60));
       cluster.restart(COORDINATOR);
-      const slow = cluster.draw.pick(workersOf(cluster));
-      cluster.pause(slow);
+      const pausedWorker = cluster.draw.pick(workersOf(cluster));
+      cluster.pause(pausedWorker);
       cluster.run(cluster.draw.int(20, 400));
-      cluster.resume(slow);
+      cluster.resume(pausedWorker);
       jobs.expectDone();
       cluster.run(1000);
     },
@@ -174,7 +174,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     title: 'through all these faults the outputs are right, and none appears late',
     points: 2,
     nodes: withWorkers(4),
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'which node still knows something from before the last crash, and is it still true?',
     ...planned(
       actions,
@@ -219,7 +219,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
         crashes.crash(50);
         if (idleMs > 0) cluster.run(idleMs);
       }
-      crashes.expectNothingRunAgain();
+      crashes.expectNoReruns();
     },
   },
   {

@@ -26,7 +26,7 @@ import { COORDINATOR } from '../contract.ts';
 const ENVELOPES = { B: partBEnvelope, C: partCEnvelope, D: envelope };
 const START_MS = 100;
 /** The share of the runs whose faults wait for steps of tasks. */
-const TARGETED_SHARE = 0.7;
+const TARGETED_CHANCE = 0.7;
 
 export function swarmOf(part: keyof typeof ENVELOPES) {
   const options: SwarmOptions<MapReduceContract, JobInput> = {
@@ -56,11 +56,11 @@ export function swarmOf(part: keyof typeof ENVELOPES) {
         .map(({ worker }) => worker),
     groups: (cluster) => [workersOf(cluster)],
   };
-  const random = swarm(options);
-  const targeted = targetedSwarm(options, TARGETED_FAULTS[part]);
+  const randomScenario = swarm(options);
+  const targetedScenario = targetedSwarm(options, TARGETED_FAULTS[part]);
   const plan = (draw: Draw, ids: NodeIds, seed: number) =>
-    (draw.chance(TARGETED_SHARE) ? targeted : random).plan(draw, ids, seed);
-  return { ...random, plan };
+    (draw.chance(TARGETED_CHANCE) ? targetedScenario : randomScenario).plan(draw, ids, seed);
+  return { ...randomScenario, plan };
 }
 
 function targetedSwarm(

@@ -36,7 +36,7 @@ function hashOf(text: string): number {
 }
 
 /** The reduce task that gets this key. */
-const partOf = (key: string, parts: number) => hashOf(key) % parts;
+const partitionOf = (key: string, parts: number) => hashOf(key) % parts;
 
 /** A hash of a function's result, by which the grader knows whether it is the right one. */
 export const digestOf = (result: unknown): number => hashOf(JSON.stringify(result));
@@ -45,7 +45,7 @@ export const digestOf = (result: unknown): number => hashOf(JSON.stringify(resul
 export function mapped({ app, inputs, outputs }: Job, task: number, text: string): Pair[][] {
   const parts: Pair[][] = outputs.map(() => []);
   for (const pair of APPS[app].map(inputs[task] ?? '', wordsOf(text)))
-    parts[partOf(pair[0], parts.length)]?.push(pair);
+    parts[partitionOf(pair[0], parts.length)]?.push(pair);
   return parts;
 }
 
@@ -53,8 +53,8 @@ export function mapped({ app, inputs, outputs }: Job, task: number, text: string
 export function reduced({ app }: Job, pairs: readonly Pair[]): string {
   const values = new Map<string, string[]>();
   for (const [key, value] of pairs) {
-    const known = values.get(key);
-    if (known) known.push(value);
+    const group = values.get(key);
+    if (group) group.push(value);
     else values.set(key, [value]);
   }
   const keys = [...values.keys()].sort();

@@ -3,7 +3,7 @@ import type { Failure, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { CONVERGE_MS, CONVERGE_PARTITIONED_MS } from '../contract.ts';
 import { callsBetween } from '../feedback/calls.ts';
-import { formatBound, formatView } from '../feedback/format.ts';
+import { formatTimeLimit, formatView } from '../feedback/format.ts';
 import { type GroundTruth, isNewcomer } from './ground-truth.ts';
 import { CONCURRENT_FAILURES_MAX } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
@@ -20,7 +20,7 @@ export class Agreement {
   readonly #truth: GroundTruth;
   readonly #views: Views;
   /** The members that have booted, and have not been seen to agree with a peer since. */
-  readonly #joining = new Set<NodeId>();
+  readonly #joiningNodes = new Set<NodeId>();
   /** Counts reports and faults, so that views are compared only after a change. */
   #version = 0;
   /** The longest time that the members took to agree. */
@@ -37,14 +37,15 @@ export class Agreement {
   }
 
   onBoot(node: NodeId): void {
-    this.#joining.add(node);
+    this.#joiningNodes.add(node);
   }
 
   /** The time that the contract gives the members, from now. */
   get limitMs(): number {
     const undetectedFailures = (observer: NodeId) =>
       this.#cluster.nodes.filter(
-        (of) => !this.#truth.isRunning(of) && this.#hasWrongView({ observer, subject: of }),
+        (subject) =>
+          !this.#truth.isRunning(subject) && this.#hasWrongView({ observer, subject: subject }),
       ).length;
     const hasManyFailures = this.#truth.running.some(
       (node) => undetectedFailures(node) > CONCURRENT_FAILURES_MAX,
@@ -52,9 +53,9 @@ export class Agreement {
     return this.#truth.isPartitioned || hasManyFailures ? CONVERGE_PARTITIONED_MS : CONVERGE_MS;
   }
 
-  /** Runs until all agree. `spentMs` of the limit have passed already. */
-  expect(limitMs = this.limitMs, spentMs = 0): void {
-    const fromMs = this.#cluster.nowMs - spentMs;
+  /** Runs until all agree. `elapsedMs` of the limit have passed already. */
+  expectWithin(limitMs = this.limitMs, elapsedMs = 0): void {
+    const fromMs = this.#cluster.nowMs - elapsedMs;
     const observers = this.#observers();
     let disagreement = this.#findDisagreement(observers);
     this.#runUntil(
@@ -64,13 +65,13 @@ export class Agreement {
           disagreement = this.#findDisagreement(observers);
         return disagreement === undefined;
       },
-      Math.max(0, limitMs - spentMs),
+      Math.max(0, limitMs - elapsedMs),
     );
-    // A member may have become stranded meanwhile.
+    // A member may have become isolated meanwhile.
     disagreement &&= this.#findDisagreement(this.#observers());
     if (disagreement !== undefined) this.#fail(disagreement, limitMs);
     this.slowestMs = Math.max(this.slowestMs, this.#cluster.nowMs - fromMs);
-    for (const node of observers) this.#joining.delete(node);
+    for (const node of observers) this.#joiningNodes.delete(node);
     this.#truth.onAgreement(observers);
   }
 
@@ -78,8 +79,8 @@ export class Agreement {
   awaitNoSuspicions(): boolean {
     const { running } = this.#truth;
     if (this.#observers().length < running.length) return false;
-    const isSuspected = (of: NodeId) =>
-      running.some((node) => this.#views.stateOf(node, of) === 'suspect');
+    const isSuspected = (subject: NodeId) =>
+      running.some((node) => this.#views.stateOf(node, subject) === 'suspect');
     return this.#runUntil(() => !running.some(isSuspected), CONVERGE_MS);
   }
 
@@ -92,22 +93,24 @@ export class Agreement {
     }, withinMs);
   }
 
-  /** The members that must agree: all but those in one part with a stranded member. */
+  /** The members that must agree: all but those connected to an isolated member. */
   #observers(): NodeId[] {
     const { running } = this.#truth;
-    const stranded = running.filter((node) => this.#isStranded(node, running));
-    return running.filter((node) => !stranded.some((each) => this.#truth.isConnected(node, each)));
+    const isolatedNodes = running.filter((node) => this.#isIsolated(node, running));
+    return running.filter(
+      (node) => !isolatedNodes.some((other) => this.#truth.isConnected(node, other)),
+    );
   }
 
   /**
    * A member that has booted may wait until it reaches a peer. And a newcomer need not look for
    * peers that have left: if all of them have, they cannot find it when they return.
    */
-  #isStranded(node: NodeId, running: readonly NodeId[]): boolean {
+  #isIsolated(node: NodeId, running: readonly NodeId[]): boolean {
     const peers = running.filter(
       (peer) => peer !== node && !isNewcomer(peer) && this.#truth.isConnected(node, peer),
     );
-    if (peers.length === 0) return this.#joining.has(node);
+    if (peers.length === 0) return this.#joiningNodes.has(node);
     const views = this.#views;
     return peers.every(
       (peer) => views.stateOf(node, peer) === 'left' && !views.stateOf(peer, node),
@@ -132,7 +135,9 @@ export class Agreement {
     const cluster = this.#cluster;
     const state = this.#views.stateOf(observer, subject);
     const others = this.#truth.running.filter((node) => node !== observer && node !== subject);
-    const informed = others.filter((node) => !this.#hasWrongView({ observer: node, subject }));
+    const correctObservers = others.filter(
+      (node) => !this.#hasWrongView({ observer: node, subject }),
+    );
     const view =
       state === undefined
         ? `has not heard of ${subject}`
@@ -141,9 +146,9 @@ export class Agreement {
       ? this.#truth.describe(subject)
       : `${subject} is cut off from it`;
     const comparison =
-      informed.length === 0
+      correctObservers.length === 0
         ? 'no other member knows better'
-        : `${informed.length} of ${others.length} others know better`;
+        : `${correctObservers.length} of ${others.length} others know better`;
     return cluster.fail({
       kind: 'liveness',
       evidence: `${observer} ${view} at ${formatSeconds(cluster.nowMs)}; ${details}; ${comparison}${cluster.describeSilence(observer)}`,
@@ -158,7 +163,7 @@ export class Agreement {
   ): Pick<Failure, 'ruleId' | 'rule' | 'lookAt'> {
     const constant =
       limitMs === CONVERGE_PARTITIONED_MS ? 'CONVERGE_PARTITIONED_MS' : 'CONVERGE_MS';
-    const deadline = `within ${formatBound(limitMs)} (contract, ${constant})`;
+    const deadline = `within ${formatTimeLimit(limitMs)} (contract, ${constant})`;
     const state = this.#views.stateOf(observer, subject);
     if (!this.#truth.isConnected(observer, subject))
       return {

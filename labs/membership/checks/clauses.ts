@@ -8,22 +8,22 @@ import {
   PHI_THRESHOLD,
   TOLERATED_SILENCE_MS,
 } from '../contract.ts';
-import { formatBound } from '../feedback/format.ts';
+import { formatTimeLimit } from '../feedback/format.ts';
 import { groupOf } from './group.ts';
 import {
   CONCURRENT_FAILURES_MAX,
   CRASHED_AT_LEAVE_MAX,
-  GRADUAL,
+  GRADUAL_RISE,
   LONG_SILENCE_INTERVALS,
   RATE_WINDOW_MS,
   RECOVERY_MS,
   SHORT_SILENCE_INTERVALS,
-  SLOW,
+  SLOW_MEMBER,
   WARM_UP_MS,
 } from './limits.ts';
 import { expectSteadyMessageRate } from './message-rate.ts';
 import type { MembershipCluster, MembershipContract } from './types.ts';
-import { holdFaults } from './workload.ts';
+import { freezeFaults } from './workload.ts';
 
 const DETECTOR = 'The detector (part A)';
 const REPORTS = 'Each report of a member, when it is made';
@@ -38,12 +38,12 @@ export const clauses: readonly SimulatedClause<MembershipContract>[] = [
   {
     id: 'false-death',
     when: REPORTS,
-    text: `A member that others can reach is not declared dead. Nor is one that is silent for up to ${formatBound(TOLERATED_SILENCE_MS)}, and then runs for ${formatBound(RECOVERY_MS)} or longer (${formatBound(WARM_UP_MS)} after a restart).`,
+    text: `A member that others can reach is not declared dead. Nor is one that is silent for up to ${formatTimeLimit(TOLERATED_SILENCE_MS)}, and then runs for ${formatTimeLimit(RECOVERY_MS)} or longer (${formatTimeLimit(WARM_UP_MS)} after a restart).`,
   },
   {
     id: 'risen',
     when: REPORTS,
-    text: `From ${formatBound(CONVERGE_MS)} after a member is gone, no member reports it alive, however much later old news arrives. Members that have just started may.`,
+    text: `From ${formatTimeLimit(CONVERGE_MS)} after a member is gone, no member reports it alive, however much later old news arrives. Members that have just started may.`,
   },
   {
     id: 'false-leave',
@@ -53,7 +53,7 @@ export const clauses: readonly SimulatedClause<MembershipContract>[] = [
   {
     id: 'leaver-dead',
     when: REPORTS,
-    text: `A member that has left is not declared dead by those who were running when it left. That holds if it had been up for ${formatBound(WARM_UP_MS)} and the network is whole, also when up to ${CRASHED_AT_LEAVE_MAX} others have just crashed, or one crashes just afterwards.`,
+    text: `A member that has left is not declared dead by those who were running when it left. That holds if it had been up for ${formatTimeLimit(WARM_UP_MS)} and the network is whole, also when up to ${CRASHED_AT_LEAVE_MAX} others have just crashed, or one crashes just afterwards.`,
   },
   {
     id: 'needless-doubt',
@@ -63,30 +63,30 @@ export const clauses: readonly SimulatedClause<MembershipContract>[] = [
   {
     id: 'blames-others',
     when: REPORTS,
-    text: `While each message from or to one member takes ${formatBound(SLOW.latencyMs)}, that member suspects others at most ${SLOW.suspicionsMax} times in ${formatBound(SLOW.forMs)}.`,
+    text: `While each message from or to one member takes ${formatTimeLimit(SLOW_MEMBER.latencyMs)}, that member suspects others at most ${SLOW_MEMBER.suspicionsMax} times in ${formatTimeLimit(SLOW_MEMBER.forMs)}.`,
   },
   {
     id: 'agreement',
     when: PROGRESS,
     rules: ['not-detected', 'not-back', 'not-known', 'leave-lost'],
-    text: `All agree within ${formatBound(CONVERGE_MS)} after a member crashes, restarts, joins or leaves, or the network is whole again, however long it was cut. They have ${formatBound(CONVERGE_PARTITIONED_MS)} if a member has more than ${CONCURRENT_FAILURES_MAX} deaths to find. After a boot, the time counts from when the member can reach one of its \`peers\`.`,
+    text: `All agree within ${formatTimeLimit(CONVERGE_MS)} after a member crashes, restarts, joins or leaves, or the network is whole again, however long it was cut. They have ${formatTimeLimit(CONVERGE_PARTITIONED_MS)} if a member has more than ${CONCURRENT_FAILURES_MAX} deaths to find. After a boot, the time counts from when the member can reach one of its \`peers\`.`,
     whileFaulty: expectAgreementUnderFaults,
     afterRecovery: expectRecovery,
   },
   {
     id: 'cut-unnoticed',
     when: PROGRESS,
-    text: `While the network is cut in parts, the members of each part agree within ${formatBound(CONVERGE_PARTITIONED_MS)}.`,
+    text: `While the network is cut in parts, the members of each part agree within ${formatTimeLimit(CONVERGE_PARTITIONED_MS)}.`,
   },
   {
     id: 'leave-hangs',
     when: PROGRESS,
-    text: `\`leave\` resolves within ${formatBound(LEAVE_MS)}, also just after any number of others have crashed.`,
+    text: `\`leave\` resolves within ${formatTimeLimit(LEAVE_MS)}, also just after any number of others have crashed.`,
   },
   {
     id: 'chatty',
     when: PROGRESS,
-    text: `While nothing changes, each member sends at most ${MESSAGES_MAX} messages a second, requests and replies, on average over ${formatBound(RATE_WINDOW_MS)} or longer.`,
+    text: `While nothing changes, each member sends at most ${MESSAGES_MAX} messages a second, requests and replies, on average over ${formatTimeLimit(RATE_WINDOW_MS)} or longer.`,
     afterRecovery: expectSteadyMessageRate,
   },
   {
@@ -117,12 +117,12 @@ export const clauses: readonly SimulatedClause<MembershipContract>[] = [
   {
     id: 'no-degrees',
     when: DETECTOR,
-    text: `When a sender that beats every ${GRADUAL.intervalMs} ms falls silent, it is above 1 at least ${GRADUAL.riseMs} ms before it reaches ${PHI_THRESHOLD}.`,
+    text: `When a sender that beats every ${GRADUAL_RISE.intervalMs} ms falls silent, it is above 1 at least ${GRADUAL_RISE.riseMs} ms before it reaches ${PHI_THRESHOLD}.`,
   },
 ];
 
 function expectAgreementUnderFaults(cluster: MembershipCluster): void {
-  holdFaults(cluster);
+  freezeFaults(cluster);
   groupOf(cluster).expectStableAgreement();
 }
 
@@ -130,14 +130,14 @@ function expectAgreementUnderFaults(cluster: MembershipCluster): void {
 function expectRecovery(cluster: MembershipCluster): void {
   const group = groupOf(cluster);
   expectAgreementUnderFaults(cluster);
-  const paused = cluster.nodes.filter((node) => cluster.isPaused(node));
-  if (paused.length > 0 || group.truth.isPartitioned) {
-    group.switchOffLeavers();
-    for (const node of paused) group.resume(node);
+  const pausedNodes = cluster.nodes.filter((node) => cluster.isPaused(node));
+  if (pausedNodes.length > 0 || group.truth.isPartitioned) {
+    group.stopLeavers();
+    for (const node of pausedNodes) group.resume(node);
     group.heal();
     group.expectStableAgreement();
   }
-  group.switchOffLeavers();
+  group.stopLeavers();
   group.expectJoined(...cluster.nodes);
   group.expectCrashDetected(cluster.draw.pick(cluster.nodes));
 }

@@ -5,13 +5,13 @@
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { LEAVE_MS, type MemberState } from '../contract.ts';
-import { formatBound } from '../feedback/format.ts';
+import { formatTimeLimit } from '../feedback/format.ts';
 import type { GroundTruth } from './ground-truth.ts';
 import { CRASHED_AT_LEAVE_MAX, WARM_UP_MS } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
 
 /** What one member thinks of another; undefined if it has never heard of it. */
-export type StateOf = (observer: NodeId, of: NodeId) => MemberState | undefined;
+export type StateOf = (observer: NodeId, subject: NodeId) => MemberState | undefined;
 
 interface Departure {
   readonly witnesses: Set<NodeId>;
@@ -27,10 +27,10 @@ export class Departures {
   readonly #truth: GroundTruth;
   readonly #stateOf: StateOf;
   /** The members that have called `leave` since their last boot. */
-  readonly #current = new Map<NodeId, Departure>();
-  readonly #everLeft = new Set<NodeId>();
+  readonly #byNode = new Map<NodeId, Departure>();
+  readonly #pastLeavers = new Set<NodeId>();
   /** The members that have called `leave`, and are not yet known to be back. */
-  readonly #unrefuted = new Set<NodeId>();
+  readonly #unrefutedLeavers = new Set<NodeId>();
 
   constructor(cluster: MembershipCluster, truth: GroundTruth, stateOf: StateOf) {
     this.#cluster = cluster;
@@ -47,16 +47,16 @@ export class Departures {
       hasResolved: false,
       lostMembers: new Set(),
     };
-    this.#current.set(node, departure);
-    this.#everLeft.add(node);
-    this.#unrefuted.add(node);
-    const call = `leave of ${node} was called at ${formatSeconds(cluster.nowMs)}`;
+    this.#byNode.set(node, departure);
+    this.#pastLeavers.add(node);
+    this.#unrefutedLeavers.add(node);
+    const callDescription = `leave of ${node} was called at ${formatSeconds(cluster.nowMs)}`;
     const fail = (outcome: string, lookAt: string) =>
       cluster.fail({
         kind: 'liveness',
         ruleId: 'leave-hangs',
-        rule: `After ${formatBound(LEAVE_MS)}, leave has resolved (contract, LEAVE_MS)`,
-        evidence: `${call}, and ${outcome}`,
+        rule: `After ${formatTimeLimit(LEAVE_MS)}, leave has resolved (contract, LEAVE_MS)`,
+        evidence: `${callDescription}, and ${outcome}`,
         lookAt,
       });
     cluster.note(`${node} calls leave`);
@@ -78,34 +78,34 @@ export class Departures {
   /** A member has no witnesses if the group does not know its current incarnation. */
   #witnessesOf(node: NodeId): NodeId[] {
     const truth = this.#truth;
-    const others = truth.running.filter((other) => other !== node && !this.#current.has(other));
+    const others = truth.running.filter((other) => other !== node && !this.#byNode.has(other));
     const goneCount = this.#cluster.nodes.filter(
       (other) => truth.uptimeMs(other) >= 0 && other !== node && !others.includes(other),
     ).length;
-    const isWarm = (member: NodeId) =>
+    const isWarmedUp = (member: NodeId) =>
       truth.uptimeMs(member) >= Math.min(WARM_UP_MS, this.#cluster.nowMs);
     const nonAliveStates: readonly unknown[] = truth.hasDeadGossip(node)
       ? ['suspect', 'dead', 'left']
       : [];
     const isAccepted = !others.some((other) => nonAliveStates.includes(this.#stateOf(other, node)));
-    if (!isWarm(node) || !isAccepted || truth.isPartitioned || goneCount > CRASHED_AT_LEAVE_MAX)
+    if (!isWarmedUp(node) || !isAccepted || truth.isPartitioned || goneCount > CRASHED_AT_LEAVE_MAX)
       return [];
-    return others.filter((other) => isWarm(other) && this.#stateOf(node, other) === 'alive');
+    return others.filter((other) => isWarmedUp(other) && this.#stateOf(node, other) === 'alive');
   }
 
   onBoot(node: NodeId): void {
-    if (this.#current.delete(node)) this.#truth.onRejoin(node);
-    for (const { witnesses } of this.#current.values()) witnesses.delete(node);
+    if (this.#byNode.delete(node)) this.#truth.onRejoin(node);
+    for (const { witnesses } of this.#byNode.values()) witnesses.delete(node);
   }
 
   /** A member has crashed, or is paused. */
   onSilent(node: NodeId): void {
-    const own = this.#current.get(node);
-    if (own !== undefined && !own.hasResolved) {
-      own.isPending = false;
-      own.witnesses.clear();
+    const ownDeparture = this.#byNode.get(node);
+    if (ownDeparture !== undefined && !ownDeparture.hasResolved) {
+      ownDeparture.isPending = false;
+      ownDeparture.witnesses.clear();
     }
-    for (const [leaver, departure] of this.#current) {
+    for (const [leaver, departure] of this.#byNode) {
       if (leaver === node) continue;
       // The news must survive the loss of one member, but not that of all who were told.
       if (departure.lostMembers.add(node).size > 1) this.#keepInformedWitnesses(leaver, departure);
@@ -114,17 +114,17 @@ export class Departures {
 
   /** A member has been paused for so long that the news may have passed it by. */
   onLongPause(node: NodeId): void {
-    for (const [leaver, { witnesses }] of this.#current)
+    for (const [leaver, { witnesses }] of this.#byNode)
       if (this.#stateOf(node, leaver) !== 'left') witnesses.delete(node);
   }
 
   onPartition(): void {
-    for (const [leaver, departure] of this.#current) this.#keepInformedWitnesses(leaver, departure);
+    for (const [leaver, departure] of this.#byNode) this.#keepInformedWitnesses(leaver, departure);
   }
 
   /** All agree, and no running member is suspected. */
-  onSettled(): void {
-    for (const node of this.#truth.running) this.#unrefuted.delete(node);
+  onConverged(): void {
+    for (const node of this.#truth.running) this.#unrefutedLeavers.delete(node);
   }
 
   #keepInformedWitnesses(leaver: NodeId, { witnesses }: Departure): void {
@@ -134,26 +134,26 @@ export class Departures {
 
   /** Whether the member has called `leave` since its last boot. */
   isLeaving(node: NodeId): boolean {
-    return this.#current.has(node);
+    return this.#byNode.has(node);
   }
 
   /** Whether a call of `leave` is still running, and must resolve. */
   get hasPending(): boolean {
-    return [...this.#current.values()].some(({ isPending }) => isPending);
+    return [...this.#byNode.values()].some(({ isPending }) => isPending);
   }
 
   isWitness(observer: NodeId, leaver: NodeId): boolean {
-    return this.#current.get(leaver)?.witnesses.has(observer) ?? false;
+    return this.#byNode.get(leaver)?.witnesses.has(observer) ?? false;
   }
 
   /** Whether `observer` may report that `subject` has left: it has, or that is old news. */
   mayHaveLeft(observer: NodeId, subject: NodeId): boolean {
-    if (!this.#everLeft.has(subject)) return false;
+    if (!this.#pastLeavers.has(subject)) return false;
     if (this.#truth.isDeadGossipAllowed(observer, subject) || this.isLeaving(subject)) return true;
-    return this.#unrefuted.has(subject) && !this.#truth.isReachable(observer, subject);
+    return this.#unrefutedLeavers.has(subject) && !this.#truth.isReachable(observer, subject);
   }
 
   hasEverLeft(node: NodeId): boolean {
-    return this.#everLeft.has(node);
+    return this.#pastLeavers.has(node);
   }
 }

@@ -8,16 +8,16 @@ import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { PHI_THRESHOLD } from '../contract.ts';
 import { HeartbeatHistory } from './heartbeat-history.ts';
-import { GRADUAL, LONG_SILENCE_INTERVALS, SHORT_SILENCE_INTERVALS } from './limits.ts';
+import { GRADUAL_RISE, LONG_SILENCE_INTERVALS, SHORT_SILENCE_INTERVALS } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
 
 const SAMPLE_MS = 200;
 /** The sampling interval while the rise of a suspicion is timed. */
 const FINE_SAMPLE_MS = 20;
 /** The last sample of a short silence, in intervals. A mean of real arrivals is not exact. */
-const NEARLY_LONG_INTERVALS = SHORT_SILENCE_INTERVALS - 0.1;
+const LAST_SHORT_SAMPLE_INTERVALS = SHORT_SILENCE_INTERVALS - 0.1;
 /** Formulas that are evaluated twice may differ by this share. */
-const ROUNDING = 1e-6;
+const RELATIVE_TOLERANCE = 1e-6;
 
 export class DetectorChecker {
   readonly #cluster: MembershipCluster;
@@ -33,7 +33,7 @@ export class DetectorChecker {
     cluster.onBoot((node) => {
       if (this.#histories.has(node)) this.#startHeartbeats(node);
       if (node !== this.#watcher) return;
-      for (const history of this.#histories.values()) history.onWatched(cluster.nowMs);
+      for (const history of this.#histories.values()) history.onWatchStart(cluster.nowMs);
       cluster.after(0, () => this.#sample());
     });
     const sample = () => {
@@ -48,7 +48,7 @@ export class DetectorChecker {
     history.onHeartbeat(cluster.nowMs);
     const { heartbeatCount } = history;
     cluster.after(0, () => this.#sample());
-    cluster.after(NEARLY_LONG_INTERVALS * history.shortestIntervalMs, () => {
+    cluster.after(LAST_SHORT_SAMPLE_INTERVALS * history.shortestIntervalMs, () => {
       if (history.heartbeatCount === heartbeatCount) this.#sample();
     });
   }
@@ -73,16 +73,16 @@ export class DetectorChecker {
   }
 
   /** The suspicion for a chart, capped a little above the threshold. */
-  level(node: NodeId): number {
+  cappedSuspicion(node: NodeId): number {
     return Math.min(this.#histories.get(node)?.suspicion ?? 0, 1.5 * PHI_THRESHOLD);
   }
 
   /** Runs until `count` more heartbeats have arrived. */
   awaitHeartbeats(node: NodeId, count: number): void {
     const history = this.#historyOf(node);
-    const goal = history.heartbeatCount + count;
+    const targetCount = history.heartbeatCount + count;
     const haveArrived = this.#cluster.runUntil(
-      () => history.heartbeatCount >= goal,
+      () => history.heartbeatCount >= targetCount,
       3 * count * history.everyMs,
     );
     this.#cluster.sometimes(`${count} heartbeats of a sender arrived`, haveArrived);
@@ -99,7 +99,7 @@ export class DetectorChecker {
   }
 
   /** Users choose their own thresholds, so there must be levels between 0 and certainty. */
-  expectGradual(node: NodeId): void {
+  expectGradualRise(node: NodeId): void {
     const history = this.#historyOf(node);
     const cluster = this.#cluster;
     let lowUntilMs = cluster.nowMs;
@@ -109,41 +109,41 @@ export class DetectorChecker {
       this.#sample();
     }
     const riseMs = Math.round(cluster.nowMs - lowUntilMs);
-    cluster.expect(riseMs >= GRADUAL.riseMs, {
+    cluster.expect(riseMs >= GRADUAL_RISE.riseMs, {
       kind: 'safety',
       ruleId: 'no-degrees',
-      rule: `Suspicion grows by degrees: it passes 1 at least ${GRADUAL.riseMs} ms before ${PHI_THRESHOLD} (handout, The contract)`,
-      evidence: `${this.#summaryOf(node, history.suspicion)}, and below 1 only ${riseMs} ms before`,
+      rule: `Suspicion grows by degrees: it passes 1 at least ${GRADUAL_RISE.riseMs} ms before ${PHI_THRESHOLD} (handout, The contract)`,
+      evidence: `${this.#describeSuspicion(node, history.suspicion)}, and below 1 only ${riseMs} ms before`,
       lookAt: 'does the detector measure, or does it decide?',
     });
   }
 
   /** Asks many times in one instant, which must not change the answer. */
-  expectSameAnswers(node: NodeId): void {
-    const answers = Array.from({ length: 50 }, () => this.#ask()?.get(node) ?? 0);
-    const [first = 0, last = 0] = [answers[0], answers.at(-1)];
-    this.#cluster.expect(first === last || Math.abs(last - first) <= ROUNDING * first, {
+  expectRepeatableReads(node: NodeId): void {
+    const readings = Array.from({ length: 50 }, () => this.#readSuspicions()?.get(node) ?? 0);
+    const [first = 0, last = 0] = [readings[0], readings.at(-1)];
+    this.#cluster.expect(first === last || Math.abs(last - first) <= RELATIVE_TOLERANCE * first, {
       kind: 'safety',
       ruleId: 'asking-changes',
       rule: 'Asking for a suspicion changes nothing (contract, DetectorLike.suspicion)',
-      evidence: `${this.#summaryOf(node, first)}, and ${formatLevel(last)} after ${answers.length} more questions in the same instant`,
+      evidence: `${this.#describeSuspicion(node, first)}, and ${formatLevel(last)} after ${readings.length} more questions in the same instant`,
       lookAt: 'what does suspicion store?',
     });
   }
 
   /** The suspicion of each sender, or undefined while the watcher is down. */
-  #ask(): Map<NodeId, number> | undefined {
-    const answer = this.#cluster.invoke(this.#watcher, 'suspicions');
+  #readSuspicions(): Map<NodeId, number> | undefined {
+    const reply = this.#cluster.invoke(this.#watcher, 'suspicions');
     if (!this.#cluster.isUp(this.#watcher)) return undefined;
     const suspicions = new Map<NodeId, number>();
     for (const node of this.#histories.keys()) {
-      const suspicion = answer?.[node];
+      const suspicion = reply?.[node];
       if (typeof suspicion !== 'number' || !(suspicion >= 0))
         this.#cluster.fail({
           kind: 'contract',
           ruleId: 'no-level',
           rule: 'A suspicion is a number from 0 on (contract, DetectorLike.suspicion)',
-          evidence: this.#summaryOf(node, suspicion),
+          evidence: this.#describeSuspicion(node, suspicion),
           lookAt: 'what is divided by zero, or was never set?',
         });
       suspicions.set(node, suspicion);
@@ -152,7 +152,7 @@ export class DetectorChecker {
   }
 
   #sample(): void {
-    for (const [node, suspicion] of this.#ask() ?? []) {
+    for (const [node, suspicion] of this.#readSuspicions() ?? []) {
       this.#checkSuspicion(node, suspicion);
       this.#historyOf(node).suspicion = suspicion;
     }
@@ -161,12 +161,12 @@ export class DetectorChecker {
   #checkSuspicion(node: NodeId, suspicion: number): void {
     const history = this.#historyOf(node);
     const silentMs = this.#cluster.nowMs - history.silentSinceMs;
-    if (suspicion < history.suspicion * (1 - ROUNDING))
+    if (suspicion < history.suspicion * (1 - RELATIVE_TOLERANCE))
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'suspicion-falls',
         rule: 'While a node is silent, its suspicion does not fall (handout, The contract)',
-        evidence: `${this.#summaryOf(node, suspicion)}, and ${formatLevel(history.suspicion)} before; no heartbeat came in between`,
+        evidence: `${this.#describeSuspicion(node, suspicion)}, and ${formatLevel(history.suspicion)} before; no heartbeat came in between`,
         lookAt: 'what but a heartbeat makes a suspicion smaller here?',
       });
     if (
@@ -177,18 +177,18 @@ export class DetectorChecker {
         kind: 'safety',
         ruleId: 'false-alarm',
         rule: `A silence of less than ${SHORT_SILENCE_INTERVALS} usual intervals is no death (handout, The contract)`,
-        evidence: this.#summaryOf(node, suspicion),
+        evidence: this.#describeSuspicion(node, suspicion),
       });
     if (suspicion < PHI_THRESHOLD && silentMs >= LONG_SILENCE_INTERVALS * history.longestIntervalMs)
       this.#cluster.fail({
         kind: 'liveness',
         ruleId: 'overlooked',
         rule: `A silence of ${LONG_SILENCE_INTERVALS} usual intervals is a death (handout, The contract)`,
-        evidence: this.#summaryOf(node, suspicion),
+        evidence: this.#describeSuspicion(node, suspicion),
       });
   }
 
-  #summaryOf(node: NodeId, suspicion: unknown): string {
+  #describeSuspicion(node: NodeId, suspicion: unknown): string {
     const { everyMs, silentSinceMs } = this.#historyOf(node);
     const { nowMs } = this.#cluster;
     const level = typeof suspicion === 'number' ? formatLevel(suspicion) : String(suspicion);

@@ -34,11 +34,11 @@ class Outage {
   }
 }
 
-class MemberFacts {
+class MemberRecord {
   /** The member is down or paused. */
   readonly silence = new Outage();
   /** The member is silent, or the network is partitioned. */
-  readonly separation = new Outage();
+  readonly unreachability = new Outage();
   /** Undefined while the member runs. */
   silentSinceMs: number | undefined = 0;
   runningSinceMs = 0;
@@ -59,22 +59,22 @@ class MemberFacts {
 
 export class GroundTruth {
   readonly #cluster: MembershipCluster;
-  readonly #members: ReadonlyMap<NodeId, MemberFacts>;
+  readonly #members: ReadonlyMap<NodeId, MemberRecord>;
   /** During a partition: the index of each member's side. */
   #sideOf = new Map<NodeId, number>();
 
   constructor(cluster: MembershipCluster) {
     this.#cluster = cluster;
-    this.#members = new Map(cluster.nodes.map((node) => [node, new MemberFacts()]));
+    this.#members = new Map(cluster.nodes.map((node) => [node, new MemberRecord()]));
     // Initial members are expected from the start. Nobody misses a newcomer before its first boot.
-    for (const node of cluster.nodes) if (!isNewcomer(node)) this.#of(node).silence.begin(0);
+    for (const node of cluster.nodes) if (!isNewcomer(node)) this.#recordOf(node).silence.begin(0);
   }
 
   // ── What happens ───────────────────────────────────────────────────────────────────────────────
 
   onBoot(node: NodeId): void {
     const { nowMs } = this.#cluster;
-    const member = this.#of(node);
+    const member = this.#recordOf(node);
     // A list of members on its disk is as old as the crash.
     if (this.#cluster.diskBytes(node) > 0) this.#allowStaleGossipFrom(member, member.silence);
     if (member.bootedAtMs === NEVER && (isNewcomer(node) || nowMs === 0)) this.#onFirstBoot(member);
@@ -86,30 +86,30 @@ export class GroundTruth {
   /** The member has crashed, or is paused. */
   onSilent(node: NodeId): void {
     const { nowMs } = this.#cluster;
-    const member = this.#of(node);
+    const member = this.#recordOf(node);
     if (member.silentSinceMs !== undefined) return;
     member.silentSinceMs = nowMs;
     member.silence.begin(nowMs);
-    member.separation.begin(nowMs);
+    member.unreachability.begin(nowMs);
     if (member.leftAtMs === undefined) this.#onGone(member);
   }
 
   onResume(node: NodeId): void {
-    const member = this.#of(node);
+    const member = this.#recordOf(node);
     if (member.silence.isLong(this.#cluster.nowMs))
       this.#allowStaleGossipFrom(member, member.silence);
     this.#onRunning(member, RECOVERY_MS);
   }
 
   onLeft(node: NodeId): void {
-    const member = this.#of(node);
+    const member = this.#recordOf(node);
     member.leftAtMs = this.#cluster.nowMs;
     this.#onGone(member);
   }
 
   /** The member boots after a call of `leave`, which need not have resolved. */
   onRejoin(node: NodeId): void {
-    this.#allowDeadGossip(this.#of(node));
+    this.#allowDeadGossip(this.#recordOf(node));
   }
 
   /** The network is cut into these parts, or is whole if there are none. */
@@ -119,12 +119,12 @@ export class GroundTruth {
     this.#sideOf = new Map(parts.flatMap((part, i) => part.map((node) => [node, i] as const)));
     for (const member of this.#members.values()) {
       if (member.bootedAtMs === NEVER) continue;
-      if (wasPartitioned && member.separation.isLong(nowMs)) {
+      if (wasPartitioned && member.unreachability.isLong(nowMs)) {
         this.#allowDeadGossip(member);
-        this.#allowStaleGossipFrom(member, member.separation);
+        this.#allowStaleGossipFrom(member, member.unreachability);
       }
-      if (this.isPartitioned) member.separation.begin(nowMs);
-      else if (member.silentSinceMs === undefined) member.separation.end(nowMs, WARM_UP_MS);
+      if (this.isPartitioned) member.unreachability.begin(nowMs);
+      else if (member.silentSinceMs === undefined) member.unreachability.end(nowMs, WARM_UP_MS);
       if (member.deadGossipUntilMs > nowMs) this.#allowDeadGossip(member);
     }
     this.#postponeDeadlines();
@@ -132,39 +132,39 @@ export class GroundTruth {
 
   /** These members agree on who is alive. */
   onAgreement(nodes: readonly NodeId[]): void {
-    for (const node of nodes) this.#of(node).agreedAtMs = this.#cluster.nowMs;
+    for (const node of nodes) this.#recordOf(node).agreedAtMs = this.#cluster.nowMs;
     for (const member of this.#members.values()) member.isDetectionPending = false;
   }
 
   /**
    * All agree, and no running member is suspected. Only absent members can still hold stale gossip.
    */
-  onSettled(): void {
+  onConverged(): void {
     for (const member of this.#members.values())
       member.deadGossipUntilMs = Math.min(member.deadGossipUntilMs, this.#cluster.nowMs);
   }
 
-  #onFirstBoot(member: MemberFacts): void {
+  #onFirstBoot(member: MemberRecord): void {
     const { nowMs } = this.#cluster;
     member.silentSinceMs = undefined;
     member.runningSinceMs = nowMs;
     member.silence.end(nowMs, 0);
-    if (this.isPartitioned) member.separation.begin(nowMs);
+    if (this.isPartitioned) member.unreachability.begin(nowMs);
   }
 
-  #onRunning(member: MemberFacts, recoveryMs: number): void {
+  #onRunning(member: MemberRecord, recoveryMs: number): void {
     const { nowMs } = this.#cluster;
-    const outage = this.isPartitioned ? member.silence : member.separation;
+    const outage = this.isPartitioned ? member.silence : member.unreachability;
     if (outage.isLong(nowMs)) this.#allowDeadGossip(member);
     member.silence.end(nowMs, recoveryMs);
-    if (!this.isPartitioned) member.separation.end(nowMs, recoveryMs);
+    if (!this.isPartitioned) member.unreachability.end(nowMs, recoveryMs);
     member.silentSinceMs = undefined;
     member.runningSinceMs = nowMs;
     member.agreedAtMs = NEVER;
     member.isDetectionPending = false;
   }
 
-  #onGone(member: MemberFacts): void {
+  #onGone(member: MemberRecord): void {
     member.knownGoneAtMs = this.#cluster.nowMs + CONVERGE_MS;
     member.isDetectionPending = true;
     this.#postponeDeadlines();
@@ -177,23 +177,23 @@ export class GroundTruth {
   #postponeDeadlines(): void {
     const { nowMs } = this.#cluster;
     const members = [...this.#members.values()];
-    const open = members.filter(
+    const undetectedMembers = members.filter(
       ({ isDetectionPending, knownGoneAtMs }) => isDetectionPending && knownGoneAtMs > nowMs,
     );
-    if (!this.isPartitioned && open.length <= CONCURRENT_FAILURES_MAX) return;
-    for (const member of open) member.knownGoneAtMs = nowMs + CONVERGE_PARTITIONED_MS;
+    if (!this.isPartitioned && undetectedMembers.length <= CONCURRENT_FAILURES_MAX) return;
+    for (const member of undetectedMembers) member.knownGoneAtMs = nowMs + CONVERGE_PARTITIONED_MS;
   }
 
-  #allowDeadGossip(member: MemberFacts): void {
+  #allowDeadGossip(member: MemberRecord): void {
     member.deadGossipUntilMs = Math.max(
       member.deadGossipUntilMs,
-      this.#cluster.nowMs + this.#limitMs,
+      this.#cluster.nowMs + this.#convergenceLimitMs,
     );
   }
 
   /** A member is back from an outage, with all the news that was current when it began. */
-  #allowStaleGossipFrom(source: MemberFacts, { sinceMs }: Outage): void {
-    const untilMs = this.#cluster.nowMs + this.#limitMs;
+  #allowStaleGossipFrom(source: MemberRecord, { sinceMs }: Outage): void {
+    const untilMs = this.#cluster.nowMs + this.#convergenceLimitMs;
     for (const member of this.#members.values()) {
       if (member === source) continue;
       if (member.deadGossipUntilMs > sinceMs) this.#allowDeadGossip(member);
@@ -205,9 +205,9 @@ export class GroundTruth {
   }
 
   /** How long news may take to reach all, also a member that must find all deaths by itself. */
-  get #limitMs(): number {
+  get #convergenceLimitMs(): number {
     const goneCount = this.#cluster.nodes.filter(
-      (node) => this.#of(node).bootedAtMs !== NEVER && !this.isRunning(node),
+      (node) => this.#recordOf(node).bootedAtMs !== NEVER && !this.isRunning(node),
     ).length;
     return this.isPartitioned || goneCount > CONCURRENT_FAILURES_MAX
       ? CONVERGE_PARTITIONED_MS
@@ -225,7 +225,7 @@ export class GroundTruth {
   }
 
   isRunning(node: NodeId): boolean {
-    const { silentSinceMs, leftAtMs } = this.#of(node);
+    const { silentSinceMs, leftAtMs } = this.#recordOf(node);
     return silentSinceMs === undefined && leftAtMs === undefined;
   }
 
@@ -239,56 +239,59 @@ export class GroundTruth {
   }
 
   hasLeft(node: NodeId): boolean {
-    return this.#of(node).leftAtMs !== undefined;
+    return this.#recordOf(node).leftAtMs !== undefined;
   }
 
   /** The time since the member last booted; negative before its first boot. */
   uptimeMs(node: NodeId): number {
-    return this.#cluster.nowMs - this.#of(node).bootedAtMs;
+    return this.#cluster.nowMs - this.#recordOf(node).bootedAtMs;
   }
 
   /** Whether the member has been silent for longer than others must wait for it. */
   isLongSilent(node: NodeId): boolean {
-    const { silentSinceMs, silence } = this.#of(node);
+    const { silentSinceMs, silence } = this.#recordOf(node);
     return silentSinceMs !== undefined && silence.isLong(this.#cluster.nowMs);
   }
 
   /** Whether `observer` could not have heard from `subject` for longer than it must wait. */
   isLongUnreachable(observer: NodeId, subject: NodeId): boolean {
     if (this.isReachable(observer, subject)) return false;
-    return this.hasLeft(subject) || this.#of(subject).separation.isLong(this.#cluster.nowMs);
+    return (
+      this.hasLeft(subject) || this.#recordOf(subject).unreachability.isLong(this.#cluster.nowMs)
+    );
   }
 
   /** Whether news that the member is gone can still be on its way. */
   hasDeadGossip(node: NodeId): boolean {
-    return this.#cluster.nowMs < this.#of(node).deadGossipUntilMs;
+    return this.#cluster.nowMs < this.#recordOf(node).deadGossipUntilMs;
   }
 
   /** Whether stale gossip explains why `observer` regards `subject` as gone. */
   isDeadGossipAllowed(observer: NodeId, subject: NodeId): boolean {
-    const wasEverGone = this.#of(subject).deadGossipUntilMs !== LONG_AGO;
+    const wasEverGone = this.#recordOf(subject).deadGossipUntilMs !== LONG_AGO;
     return this.hasDeadGossip(subject) || (wasEverGone && this.#hasJustStarted(observer));
   }
 
   /** Whether `observer` may report `subject` as alive: it is, or that news is not yet too old. */
   mayBeAlive(observer: NodeId, subject: NodeId): boolean {
     if (this.isRunning(subject) || this.#hasJustStarted(observer)) return true;
-    const { knownGoneAtMs, aliveGossipUntilMs } = this.#of(subject);
+    const { knownGoneAtMs, aliveGossipUntilMs } = this.#recordOf(subject);
     const { nowMs } = this.#cluster;
-    const { separation, runningSinceMs } = this.#of(observer);
+    const { unreachability, runningSinceMs } = this.#recordOf(observer);
     // A member that was paused meanwhile is still processing its queued messages.
-    const isCatchingUp = separation.sinceMs < knownGoneAtMs && nowMs - runningSinceMs < CONVERGE_MS;
+    const isCatchingUp =
+      unreachability.sinceMs < knownGoneAtMs && nowMs - runningSinceMs < CONVERGE_MS;
     return nowMs < Math.max(knownGoneAtMs, aliveGossipUntilMs) || isCatchingUp;
   }
 
   /** A member that has just started knows nothing against which it could check stale gossip. */
   #hasJustStarted(node: NodeId): boolean {
-    return this.uptimeMs(node) < this.#limitMs;
+    return this.uptimeMs(node) < this.#convergenceLimitMs;
   }
 
   /** Describes a member for the evidence, such as `n3 has been silent since 1.204 s`. */
   describe(node: NodeId): string {
-    const { leftAtMs, silentSinceMs, runningSinceMs } = this.#of(node);
+    const { leftAtMs, silentSinceMs, runningSinceMs } = this.#recordOf(node);
     if (leftAtMs !== undefined) return `${node} left at ${formatSeconds(leftAtMs)}`;
     if (silentSinceMs !== undefined)
       return `${node} has been silent since ${formatSeconds(silentSinceMs)}`;
@@ -297,7 +300,7 @@ export class GroundTruth {
       : `${node} is running`;
   }
 
-  #of(node: NodeId): MemberFacts {
+  #recordOf(node: NodeId): MemberRecord {
     const member = this.#members.get(node);
     if (member === undefined) throw new Error(`${node} is not a member`);
     return member;

@@ -21,14 +21,14 @@ export class Group {
   constructor(cluster: MembershipCluster) {
     this.#cluster = cluster;
     this.truth = new GroundTruth(cluster);
-    this.#departures = new Departures(cluster, this.truth, (observer, of) =>
-      this.views.stateOf(observer, of),
+    this.#departures = new Departures(cluster, this.truth, (observer, subject) =>
+      this.views.stateOf(observer, subject),
     );
     this.views = new Views(cluster, this.truth, this.#departures);
     this.#agreement = new Agreement(cluster, this.truth, this.views);
     cluster.onBoot((node) => {
-      for (const each of [this.truth, this.#departures, this.views, this.#agreement])
-        each.onBoot(node);
+      for (const tracker of [this.truth, this.#departures, this.views, this.#agreement])
+        tracker.onBoot(node);
       this.#agreement.onChange();
     });
     cluster.onEmit((node, name, value) => {
@@ -48,7 +48,7 @@ export class Group {
   // ── Faults ─────────────────────────────────────────────────────────────────────────────────────
 
   /** Keeps the newcomers from booting. It must be called before time passes. */
-  holdBackNewcomers(): void {
+  deferNewcomers(): void {
     const newcomers = this.#cluster.nodes.filter(isNewcomer);
     for (const node of newcomers) this.#cluster.absent(node);
   }
@@ -130,7 +130,7 @@ export class Group {
   }
 
   /** The members leave in quick succession, and are switched off. */
-  leaveInTurn(nodes: readonly NodeId[]): void {
+  leaveOneByOne(nodes: readonly NodeId[]): void {
     for (const node of nodes) {
       this.scheduleLeave(node, 0);
       this.#cluster.run(100);
@@ -144,7 +144,7 @@ export class Group {
   }
 
   /** Switches off the members that have called `leave`, whether or not it has resolved. */
-  switchOffLeavers(): void {
+  stopLeavers(): void {
     for (const node of this.#cluster.nodes)
       if (this.#departures.isLeaving(node)) this.#cluster.crash(node);
   }
@@ -158,30 +158,30 @@ export class Group {
 
   /** Fails the run unless all running, connected members agree in time on who is alive. */
   expectAgreement(): void {
-    this.#agreement.expect();
+    this.#agreement.expectWithin();
   }
 
   /** Runs for `ms`, after which the members must still agree. */
   expectAgreementAfter(ms: number): void {
     this.#cluster.run(ms);
-    this.#agreement.expect(CONVERGE_MS, CONVERGE_MS);
+    this.#agreement.expectWithin(CONVERGE_MS, CONVERGE_MS);
   }
 
   /** All members must agree, and must still agree once no stale gossip can be in flight. */
   expectStableAgreement(): void {
     const fromMs = this.#cluster.nowMs;
     const { limitMs } = this.#agreement;
-    this.#agreement.expect(limitMs);
+    this.#agreement.expectWithin(limitMs);
     this.#cluster.run(Math.max(0, fromMs + CONVERGE_MS - this.#cluster.nowMs));
-    this.#agreement.expect(limitMs, this.#cluster.nowMs - fromMs);
+    this.#agreement.expectWithin(limitMs, this.#cluster.nowMs - fromMs);
     this.awaitNoSuspicions();
   }
 
   /** Waits until no running member is suspected. After that, earlier changes excuse no report. */
   awaitNoSuspicions(): void {
     if (!this.#agreement.awaitNoSuspicions()) return;
-    this.truth.onSettled();
-    this.#departures.onSettled();
+    this.truth.onConverged();
+    this.#departures.onConverged();
   }
 
   /** Crashes members, which all others must detect. This fails a submission that suspects nobody. */

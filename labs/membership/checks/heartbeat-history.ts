@@ -15,49 +15,51 @@ export class HeartbeatHistory {
   silentSinceMs = 0;
   /** The last suspicion that was sampled in this silence. */
   suspicion = 0;
-  #candidatesMs: readonly number[] = [];
-  #heartbeatsToLearn = 0;
+  #candidateIntervalsMs: readonly number[] = [];
+  #warmUpHeartbeatsLeft = 0;
 
   constructor(everyMs: number) {
     this.everyMs = everyMs;
-    this.onWatched(0);
+    this.onWatchStart(0);
   }
 
-  onWatched(nowMs: number): void {
+  onWatchStart(nowMs: number): void {
     this.silentSinceMs = nowMs;
     this.suspicion = 0;
-    this.#heartbeatsToLearn = 0;
-    this.#relearn(WARM_UP_HEARTBEATS);
+    this.#warmUpHeartbeatsLeft = 0;
+    this.#restartWarmUp(WARM_UP_HEARTBEATS);
   }
 
   onIntervalChange(everyMs: number): void {
-    this.#relearn(ADAPTATION_HEARTBEATS);
+    this.#restartWarmUp(ADAPTATION_HEARTBEATS);
     this.everyMs = everyMs;
   }
 
   onHeartbeat(nowMs: number): void {
     if (nowMs - this.silentSinceMs >= PAUSE_INTERVALS * this.everyMs)
-      this.#relearn(WARM_UP_HEARTBEATS);
+      this.#restartWarmUp(WARM_UP_HEARTBEATS);
     this.heartbeatCount++;
-    this.#heartbeatsToLearn--;
+    this.#warmUpHeartbeatsLeft--;
     this.silentSinceMs = nowMs;
     this.suspicion = 0;
   }
 
-  #relearn(heartbeats: number): void {
-    this.#candidatesMs = [...this.#acceptedMs, ASSUMED_INTERVAL_MS];
-    this.#heartbeatsToLearn = Math.max(this.#heartbeatsToLearn, heartbeats);
+  #restartWarmUp(heartbeats: number): void {
+    this.#candidateIntervalsMs = [...this.#acceptedIntervalsMs, ASSUMED_INTERVAL_MS];
+    this.#warmUpHeartbeatsLeft = Math.max(this.#warmUpHeartbeatsLeft, heartbeats);
   }
 
-  get #acceptedMs(): number[] {
-    return this.#heartbeatsToLearn > 0 ? [this.everyMs, ...this.#candidatesMs] : [this.everyMs];
+  get #acceptedIntervalsMs(): number[] {
+    return this.#warmUpHeartbeatsLeft > 0
+      ? [this.everyMs, ...this.#candidateIntervalsMs]
+      : [this.everyMs];
   }
 
   get shortestIntervalMs(): number {
-    return Math.min(...this.#acceptedMs);
+    return Math.min(...this.#acceptedIntervalsMs);
   }
 
   get longestIntervalMs(): number {
-    return Math.max(...this.#acceptedMs);
+    return Math.max(...this.#acceptedIntervalsMs);
   }
 }

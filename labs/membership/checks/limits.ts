@@ -14,7 +14,7 @@ export const ADAPTATION_HEARTBEATS = 60;
 /** The interval that a detector may assume until it has learnt the real one. */
 export const ASSUMED_INTERVAL_MS = 1000;
 /** At this interval, the suspicion takes at least `riseMs` from 1 to its threshold. */
-export const GRADUAL = { intervalMs: 500, riseMs: 200 } as const;
+export const GRADUAL_RISE = { intervalMs: 500, riseMs: 200 } as const;
 
 // ── Members ──────────────────────────────────────────────────────────────────────────────────────
 
@@ -30,4 +30,4 @@ export const LOSS_CHANCE = 0.1;
 /** The shortest time over which the message rate is averaged. */
 export const RATE_WINDOW_MS = 2000;
 /** A slow member: the latency of its messages, and how often it may suspect others in that time. */
-export const SLOW = { latencyMs: 300, suspicionsMax: 10, forMs: 20_000 } as const;
+export const SLOW_MEMBER = { latencyMs: 300, suspicionsMax: 10, forMs: 20_000 } as const;

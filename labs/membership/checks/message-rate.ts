@@ -4,8 +4,8 @@
 import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { MESSAGES_MAX } from '../contract.ts';
-import { trafficOf } from '../feedback/calls.ts';
-import { formatBound } from '../feedback/format.ts';
+import { describeTraffic } from '../feedback/calls.ts';
+import { formatTimeLimit } from '../feedback/format.ts';
 import type { MembershipCluster } from './types.ts';
 
 /** The sampling interval. It is short, so that a flood of messages ends the run at once. */
@@ -18,20 +18,21 @@ const STEADY_WINDOW_MS = 6000;
 export function expectMessageRate(cluster: MembershipCluster, forMs: number): void {
   const fromMs = cluster.nowMs;
   const members = cluster.nodes.filter((node) => cluster.isUp(node));
-  const before = new Map(members.map((node) => [node, cluster.boundaryCount(node, 'send')]));
-  const sentBy = (node: NodeId) => cluster.boundaryCount(node, 'send') - (before.get(node) ?? 0);
+  const initialCounts = new Map(members.map((node) => [node, cluster.boundaryCount(node, 'send')]));
+  const countSentBy = (node: NodeId) =>
+    cluster.boundaryCount(node, 'send') - (initialCounts.get(node) ?? 0);
   const budget = (MESSAGES_MAX * forMs) / 1000;
   for (let elapsedMs = 0; elapsedMs < forMs; elapsedMs += SAMPLE_MS) {
     cluster.run(SAMPLE_MS);
-    const offender = members.find((node) => sentBy(node) > budget);
+    const offender = members.find((node) => countSentBy(node) > budget);
     if (offender === undefined) continue;
-    const mean = members.reduce((sum, node) => sum + sentBy(node), 0) / members.length;
+    const mean = members.reduce((sum, node) => sum + countSentBy(node), 0) / members.length;
     cluster.fail({
       kind: 'contract',
       ruleId: 'chatty',
-      rule: `A member sends at most ${MESSAGES_MAX} messages a second, here ${budget} in ${formatBound(forMs)} (contract, MESSAGES_MAX)`,
-      evidence: `in a calm group of ${members.length}, ${offender} sent ${sentBy(offender)} messages from ${formatSeconds(fromMs)} to ${formatSeconds(cluster.nowMs)}; the average member sent ${Math.round(mean)} messages`,
-      picture: trafficOf(cluster, offender, fromMs),
+      rule: `A member sends at most ${MESSAGES_MAX} messages a second, here ${budget} in ${formatTimeLimit(forMs)} (contract, MESSAGES_MAX)`,
+      evidence: `in a calm group of ${members.length}, ${offender} sent ${countSentBy(offender)} messages from ${formatSeconds(fromMs)} to ${formatSeconds(cluster.nowMs)}; the average member sent ${Math.round(mean)} messages`,
+      picture: describeTraffic(cluster, offender, fromMs),
       lookAt:
         'which of these messages are too many: its own requests, or its replies to many others?',
     });
@@ -47,12 +48,12 @@ export function expectSteadyMessageRate(cluster: MembershipCluster): void {
 /** Charts the size of the group, and the messages and bytes that each member sends. */
 export function chartMessageRates(cluster: Cluster, everyMs: number): void {
   const members = () => cluster.nodes.filter((node) => cluster.isUp(node)).length;
-  const ratePerMember = (what: 'messages' | 'bytes') => {
-    let before = 0;
+  const ratePerMember = (metric: 'messages' | 'bytes') => {
+    let previousTotal = 0;
     return () => {
-      const now = cluster.count(what);
-      const delta = now - before;
-      before = now;
+      const total = cluster.count(metric);
+      const delta = total - previousTotal;
+      previousTotal = total;
       return delta / members() / (everyMs / 1000);
     };
   };

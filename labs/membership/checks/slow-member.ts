@@ -2,18 +2,22 @@
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
-import { formatBound } from '../feedback/format.ts';
+import { formatTimeLimit } from '../feedback/format.ts';
 import { groupOf } from './group.ts';
-import { SLOW } from './limits.ts';
+import { SLOW_MEMBER } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
 
-export const USUAL_LATENCY = { minMs: 1, typicalMs: 3 } as const;
-const SLOW_LATENCY = { minMs: SLOW.latencyMs, typicalMs: SLOW.latencyMs + 2, tailChance: 0 };
+export const NORMAL_LATENCY = { minMs: 1, typicalMs: 3 } as const;
+const SLOW_LATENCY = {
+  minMs: SLOW_MEMBER.latencyMs,
+  typicalMs: SLOW_MEMBER.latencyMs + 2,
+  tailChance: 0,
+};
 
 /** Slows down all links of a member, and counts how often it suspects others. They stay slow. */
 export function expectFewSuspicionsWhileSlow(cluster: MembershipCluster, node: NodeId): void {
   const { views } = groupOf(cluster);
-  const latency = formatBound(SLOW.latencyMs);
+  const latency = formatTimeLimit(SLOW_MEMBER.latencyMs);
   for (const other of without(cluster.nodes, node)) {
     cluster.network(SLOW_LATENCY, { from: node, to: other });
     cluster.network(SLOW_LATENCY, { from: other, to: node });
@@ -21,13 +25,13 @@ export function expectFewSuspicionsWhileSlow(cluster: MembershipCluster, node: N
   cluster.note(`each message from or to ${node} takes ${latency}`);
   const fromMs = cluster.nowMs;
   const countBefore = views.falseSuspicionCount(node);
-  const count = () => views.falseSuspicionCount(node) - countBefore;
-  cluster.runUntil(() => count() > SLOW.suspicionsMax, SLOW.forMs);
-  cluster.reportMetric(`${node}, which is slow, suspected others ${count()} times`);
-  cluster.expect(count() <= SLOW.suspicionsMax, {
+  const countSuspicions = () => views.falseSuspicionCount(node) - countBefore;
+  cluster.runUntil(() => countSuspicions() > SLOW_MEMBER.suspicionsMax, SLOW_MEMBER.forMs);
+  cluster.reportMetric(`${node}, which is slow, suspected others ${countSuspicions()} times`);
+  cluster.expect(countSuspicions() <= SLOW_MEMBER.suspicionsMax, {
     kind: 'safety',
     ruleId: 'blames-others',
-    rule: `A member whose messages take ${latency} each way suspects others at most ${SLOW.suspicionsMax} times in ${formatBound(SLOW.forMs)} (handout, The contract)`,
-    evidence: `${node} has suspected others ${count()} times from ${formatSeconds(fromMs)} to ${formatSeconds(cluster.nowMs)}; all of them were there, and quick`,
+    rule: `A member whose messages take ${latency} each way suspects others at most ${SLOW_MEMBER.suspicionsMax} times in ${formatTimeLimit(SLOW_MEMBER.forMs)} (handout, The contract)`,
+    evidence: `${node} has suspected others ${countSuspicions()} times from ${formatSeconds(fromMs)} to ${formatSeconds(cluster.nowMs)}; all of them were there, and quick`,
   });
 }

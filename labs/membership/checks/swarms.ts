@@ -11,7 +11,7 @@ import {
 } from './envelope.ts';
 import { groupOf } from './group.ts';
 import type { MembershipContract } from './types.ts';
-import { beginEvent, holdFaults, prepareGroup } from './workload.ts';
+import { beginEvent, freezeFaults, prepareGroup } from './workload.ts';
 
 const options: SwarmOptions<MembershipContract, GroupEvent> = {
   envelope,
@@ -67,7 +67,7 @@ export const largeGroupSwarm = {
         id,
         text,
         afterRecovery(cluster) {
-          holdFaults(cluster);
+          freezeFaults(cluster);
           groupOf(cluster).expectAgreement();
         },
       })),

@@ -3,7 +3,7 @@ import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { type MemberOutputs, type MemberState, TOLERATED_SILENCE_MS } from '../contract.ts';
 import { callsAbout, callsBetween } from '../feedback/calls.ts';
-import { formatBound, formatView } from '../feedback/format.ts';
+import { formatTimeLimit, formatView } from '../feedback/format.ts';
 import type { Departures } from './departures.ts';
 import { type GroundTruth, isNewcomer } from './ground-truth.ts';
 import type { MembershipCluster } from './types.ts';
@@ -12,9 +12,9 @@ const STATES: readonly unknown[] = ['alive', 'suspect', 'dead', 'left'];
 
 export const isAlive = (state: MemberState | undefined) => state === 'alive' || state === 'suspect';
 
-interface Report {
+interface ViewReport {
   readonly observer: NodeId;
-  readonly of: NodeId;
+  readonly subject: NodeId;
   readonly state: MemberState;
 }
 
@@ -23,7 +23,7 @@ export class Views {
   readonly #truth: GroundTruth;
   readonly #departures: Departures;
   /** What each member has reported since its last boot. */
-  readonly #reported = new Map<NodeId, Map<NodeId, MemberState>>();
+  readonly #viewsByObserver = new Map<NodeId, Map<NodeId, MemberState>>();
   readonly #falseSuspicions = new Map<NodeId, number>();
   /** Set while no message is lost or late. A member that others can reach is then not suspected. */
   isNetworkReliable = false;
@@ -35,13 +35,13 @@ export class Views {
   }
 
   onBoot(node: NodeId): void {
-    this.#reported.set(node, new Map());
+    this.#viewsByObserver.set(node, new Map());
   }
 
   /** `view` comes from the submission, and may be anything. */
   onReport(observer: NodeId, view: Partial<MemberOutputs['view']> | undefined): void {
-    const { of = '', state } = view ?? {};
-    if (!this.#cluster.nodes.includes(of) || state === undefined || !STATES.includes(state))
+    const { of: subject = '', state } = view ?? {};
+    if (!this.#cluster.nodes.includes(subject) || state === undefined || !STATES.includes(state))
       this.#cluster.fail({
         kind: 'contract',
         ruleId: 'no-view',
@@ -50,19 +50,22 @@ export class Views {
         lookAt: 'which names and which states does the contract have?',
       });
     // Nobody talks to a member that has left, so it cannot know who is there.
-    if (of === observer || this.#truth.hasLeft(observer)) return;
-    const report = { observer, of, state };
-    if (state === 'alive' || (state === 'suspect' && !isAlive(this.stateOf(observer, of))))
+    if (subject === observer || this.#truth.hasLeft(observer)) return;
+    const report: ViewReport = { observer, subject, state };
+    if (state === 'alive' || (state === 'suspect' && !isAlive(this.stateOf(observer, subject))))
       this.#checkAlive(report);
     if (state === 'suspect') this.#checkSuspect(report);
     if (state === 'dead') this.#checkDead(report);
     if (state === 'left') this.#checkLeft(report);
-    this.#reported.get(observer)?.set(of, state);
+    this.#viewsByObserver.get(observer)?.set(subject, state);
   }
 
   /** What a member thinks of another; undefined if it has never heard of it. */
-  stateOf(observer: NodeId, of: NodeId): MemberState | undefined {
-    return this.#reported.get(observer)?.get(of) ?? (isNewcomer(of) ? undefined : 'alive');
+  stateOf(observer: NodeId, subject: NodeId): MemberState | undefined {
+    return (
+      this.#viewsByObserver.get(observer)?.get(subject) ??
+      (isNewcomer(subject) ? undefined : 'alive')
+    );
   }
 
   /** How often the member has suspected one that it could reach. */
@@ -70,8 +73,8 @@ export class Views {
     return this.#falseSuspicions.get(node) ?? 0;
   }
 
-  #checkAlive(report: Report): void {
-    if (this.#truth.mayBeAlive(report.observer, report.of)) return;
+  #checkAlive(report: ViewReport): void {
+    if (this.#truth.mayBeAlive(report.observer, report.subject)) return;
     this.#cluster.fail({
       kind: 'safety',
       ruleId: 'risen',
@@ -81,31 +84,32 @@ export class Views {
     });
   }
 
-  #checkSuspect(report: Report): void {
-    const { observer, of } = report;
-    if (!this.#truth.isReachable(observer, of) || this.#departures.isLeaving(of)) return;
+  #checkSuspect(report: ViewReport): void {
+    const { observer, subject } = report;
+    if (!this.#truth.isReachable(observer, subject) || this.#departures.isLeaving(subject)) return;
     this.#falseSuspicions.set(observer, this.falseSuspicionCount(observer) + 1);
     if (!this.isNetworkReliable) return;
     this.#cluster.fail({
       kind: 'safety',
       ruleId: 'needless-doubt',
       rule: 'A member that others can reach is not suspected (SWIM §3; handout, The contract)',
-      evidence: `${this.#summaryOf(report)}; only some links are cut, and no message is lost or late on the others`,
+      evidence: `${this.#describeReport(report)}; only some links are cut, and no message is lost or late on the others`,
       lookAt: 'which other members did it ask, and what did they find out?',
-      picture: callsAbout(this.#cluster, observer, of),
+      picture: callsAbout(this.#cluster, observer, subject),
     });
   }
 
-  #checkDead(report: Report): void {
-    const { observer, of } = report;
-    const isWitness = this.#departures.isWitness(observer, of);
+  #checkDead(report: ViewReport): void {
+    const { observer, subject } = report;
+    const isWitness = this.#departures.isWitness(observer, subject);
     const mayBeDead =
-      this.#truth.isDeadGossipAllowed(observer, of) || this.#truth.isLongUnreachable(observer, of);
+      this.#truth.isDeadGossipAllowed(observer, subject) ||
+      this.#truth.isLongUnreachable(observer, subject);
     if (mayBeDead && !isWitness) return;
     const details = {
       kind: 'safety',
       evidence: this.#evidenceOf(report),
-      picture: callsBetween(this.#cluster, observer, of),
+      picture: callsBetween(this.#cluster, observer, subject),
     } as const;
     if (isWitness)
       this.#cluster.fail({
@@ -116,14 +120,14 @@ export class Views {
     this.#cluster.fail({
       ...details,
       ruleId: 'false-death',
-      rule: `A member that others can reach, or that is silent for ${formatBound(TOLERATED_SILENCE_MS)} only, is not declared dead (contract, TOLERATED_SILENCE_MS)`,
+      rule: `A member that others can reach, or that is silent for ${formatTimeLimit(TOLERATED_SILENCE_MS)} only, is not declared dead (contract, TOLERATED_SILENCE_MS)`,
     });
   }
 
-  #checkLeft(report: Report): void {
-    const { observer, of } = report;
-    if (this.#departures.mayHaveLeft(observer, of)) return;
-    const hasEverLeft = this.#departures.hasEverLeft(of);
+  #checkLeft(report: ViewReport): void {
+    const { observer, subject } = report;
+    if (this.#departures.mayHaveLeft(observer, subject)) return;
+    const hasEverLeft = this.#departures.hasEverLeft(subject);
     this.#cluster.fail({
       kind: 'safety',
       ruleId: 'false-leave',
@@ -135,14 +139,14 @@ export class Views {
     });
   }
 
-  #summaryOf({ observer, of, state }: Report): string {
-    return `${observer} ${formatView({ of, state })} at ${formatSeconds(this.#cluster.nowMs)}`;
+  #describeReport({ observer, subject, state }: ViewReport): string {
+    return `${observer} ${formatView({ of: subject, state })} at ${formatSeconds(this.#cluster.nowMs)}`;
   }
 
-  #evidenceOf(report: Report): string {
-    const { of } = report;
-    const isJustLeaving = this.#departures.isLeaving(of) && this.#truth.isRunning(of);
-    const details = isJustLeaving ? `${of} is just leaving` : this.#truth.describe(of);
-    return `${this.#summaryOf(report)}; ${details}`;
+  #evidenceOf(report: ViewReport): string {
+    const { subject } = report;
+    const isJustLeaving = this.#departures.isLeaving(subject) && this.#truth.isRunning(subject);
+    const details = isJustLeaving ? `${subject} is just leaving` : this.#truth.describe(subject);
+    return `${this.#describeReport(report)}; ${details}`;
   }
 }

@@ -10,12 +10,12 @@ const DAY_MS = 86_400_000;
 
 /** Holds the newcomers back, and sets the wall clock of each member that restarts. */
 export function prepareGroup(cluster: MembershipCluster): void {
-  groupOf(cluster).holdBackNewcomers();
-  const booted = new Set<NodeId>();
+  groupOf(cluster).deferNewcomers();
+  const bootedNodes = new Set<NodeId>();
   cluster.onBoot((node) => {
-    if (booted.has(node) && cluster.seed % 3 === 0)
+    if (bootedNodes.has(node) && cluster.seed % 3 === 0)
       cluster.jumpClock(node, cluster.draw.pick([-DAY_MS, DAY_MS]));
-    booted.add(node);
+    bootedNodes.add(node);
   });
 }
 
@@ -35,10 +35,10 @@ export function beginEvent(
       return node;
     }
     case 'the network is cut in parts': {
-      const cuts = [0, draw.int(1, members.length - 1), members.length];
-      if (draw.chance(0.3)) cuts.push(draw.int(1, members.length - 1));
-      const ends = [...new Set(cuts)].sort((a, b) => a - b);
-      group.partition(...ends.slice(1).map((end, i) => members.slice(ends[i], end)));
+      const splitPoints = [0, draw.int(1, members.length - 1), members.length];
+      if (draw.chance(0.3)) splitPoints.push(draw.int(1, members.length - 1));
+      const boundaries = [...new Set(splitPoints)].sort((a, b) => a - b);
+      group.partition(...boundaries.slice(1).map((end, i) => members.slice(boundaries[i], end)));
       endAfter(cluster, forMs, () => group.heal());
       return members[0];
     }
@@ -52,8 +52,9 @@ export function beginEvent(
       return node;
     }
     case 'a member joins or returns': {
-      const down = members.filter((member) => !cluster.isUp(member));
-      const node = down.find((member) => isNewcomer(member) || draw.chance(0.5)) ?? down[0];
+      const downNodes = members.filter((member) => !cluster.isUp(member));
+      const node =
+        downNodes.find((member) => isNewcomer(member) || draw.chance(0.5)) ?? downNodes[0];
       if (node !== undefined) cluster.restart(node);
       return node;
     }
@@ -61,12 +62,12 @@ export function beginEvent(
 }
 
 /** Ends the loss of messages, and lets the present pauses and the partition persist. */
-export function holdFaults(cluster: MembershipCluster): void {
+export function freezeFaults(cluster: MembershipCluster): void {
   endFaults(cluster);
   setLossy(cluster, false);
   const group = groupOf(cluster);
-  const paused = cluster.nodes.filter((node) => cluster.isPaused(node));
-  if (paused.length > 0) cluster.note(`the pause of ${paused.join(', ')} goes on`);
+  const pausedNodes = cluster.nodes.filter((node) => cluster.isPaused(node));
+  if (pausedNodes.length > 0) cluster.note(`the pause of ${pausedNodes.join(', ')} goes on`);
   if (group.truth.isPartitioned) cluster.note('the partition goes on');
   group.awaitDepartures();
 }

@@ -10,13 +10,14 @@ export const benchmark: Benchmark<MembershipContract> = {
   operations: 3,
   setUp: (cluster) => cluster.run(3000),
   operate(cluster, i) {
-    const [crashed = '', ...others] = cluster.nodes.slice(i);
-    const unaware = new Set(others);
+    const [victim = '', ...others] = cluster.nodes.slice(i);
+    const pendingObservers = new Set(others);
     cluster.onEmit((node, name, view) => {
-      if (name === 'view' && view.of === crashed && view.state === 'dead') unaware.delete(node);
+      if (name === 'view' && view.of === victim && view.state === 'dead')
+        pendingObservers.delete(node);
     });
-    cluster.crash(crashed);
-    awaitOperation(cluster, () => unaware.size === 0, CONVERGE_MS);
+    cluster.crash(victim);
+    awaitOperation(cluster, () => pendingObservers.size === 0, CONVERGE_MS);
   },
   reference: { messages: 365, fsyncs: 0, latencyMs: 6794 },
 };

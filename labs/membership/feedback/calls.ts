@@ -1,4 +1,4 @@
-/** Pictures of the calls that concern one member, or that make up one member's message rate. */
+/** Diagrams of the calls that concern one member, or that make up one member's message rate. */
 import type { NodeId } from 'faultlab';
 import { callsOf, formatTimestamp, lastCalls } from '../../kit/calls.ts';
 import type { MembershipCluster } from '../checks/types.ts';
@@ -18,39 +18,51 @@ export const filterToMember =
     });
 
 /** The last calls between a member and an observer that is wrong about it. */
-export function callsBetween(cluster: MembershipCluster, observer: NodeId, of: NodeId): string[] {
-  const both = [observer, of];
+export function callsBetween(
+  cluster: MembershipCluster,
+  observer: NodeId,
+  subject: NodeId,
+): string[] {
+  const endpoints = [observer, subject];
   return lastCalls(cluster, {
-    title: `between ${observer} and ${of} (of lists, what is about ${of})`,
-    pick: ({ from, to }) => both.includes(from) && both.includes(to),
-    summarize: filterToMember(of),
+    title: `between ${observer} and ${subject} (of lists, what is about ${subject})`,
+    pick: ({ from, to }) => endpoints.includes(from) && endpoints.includes(to),
+    summarize: filterToMember(subject),
     rowsMax: 4,
   });
 }
 
 /** The last calls with which an observer has tried to reach a member. */
-export function callsAbout(cluster: MembershipCluster, observer: NodeId, of: NodeId): string[] {
+export function callsAbout(
+  cluster: MembershipCluster,
+  observer: NodeId,
+  subject: NodeId,
+): string[] {
   return lastCalls(cluster, {
-    title: `of ${observer} to or about ${of}`,
-    pick: ({ from, to, args }) => from === observer && (to === of || mentions(args, of)),
-    summarize: filterToMember(of),
+    title: `of ${observer} to or about ${subject}`,
+    pick: ({ from, to, args }) => from === observer && (to === subject || mentions(args, subject)),
+    summarize: filterToMember(subject),
     rowsMax: 3,
   });
 }
 
 /** The requests that a member has sent and received since `sinceMs`, counted by method. */
-export function trafficOf(cluster: MembershipCluster, node: NodeId, sinceMs: number): string[] {
+export function describeTraffic(
+  cluster: MembershipCluster,
+  node: NodeId,
+  sinceMs: number,
+): string[] {
   const calls = callsOf(cluster).filter(({ atMs }) => atMs >= sinceMs);
   const rows = (['from', 'to'] as const).flatMap((side) => {
-    const own = calls.filter((call) => call[side] === node);
-    return [...new Set(own.map(({ method }) => method))].map((method) => {
-      const group = own.filter((call) => call.method === method);
+    const nodeCalls = calls.filter((call) => call[side] === node);
+    return [...new Set(nodeCalls.map(({ method }) => method))].map((method) => {
+      const group = nodeCalls.filter((call) => call.method === method);
       const peerCount = new Set(group.map(({ from, to }) => (side === 'from' ? to : from))).size;
       const [first, last] = [group[0], group.at(-1)].map((call) =>
         formatTimestamp(call?.atMs ?? 0),
       );
-      const what = side === 'from' ? `requests ${method} to` : `replies to ${method} of`;
-      return `  ${first}–${last} ${group.length} ${what} ${peerCount} member${peerCount === 1 ? '' : 's'}`;
+      const label = side === 'from' ? `requests ${method} to` : `replies to ${method} of`;
+      return `  ${first}–${last} ${group.length} ${label} ${peerCount} member${peerCount === 1 ? '' : 's'}`;
     });
   });
   return rows.length === 0 ? [] : [`What ${node} has sent:`, ...rows];

@@ -17,71 +17,80 @@ const WRONG_STATES: Readonly<Record<string, readonly unknown[]>> = {
   risen: ['alive', 'suspect'],
   'false-leave': ['left'],
 };
-const DISAGREEMENTS = ['not-detected', 'not-back', 'leave-lost', 'cut-unnoticed'];
+const AGREEMENT_RULES = ['not-detected', 'not-back', 'leave-lost', 'cut-unnoticed'];
 const ROWS_MAX = 6;
 
 export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
-  const [node, of] = about.nodes;
+  const [node, subject] = about.nodes;
   const wrongStates = WRONG_STATES[finding.ruleId];
-  if (node === undefined || of === undefined) return undefined;
-  if (wrongStates === undefined && !DISAGREEMENTS.includes(finding.ruleId)) return undefined;
+  if (node === undefined || subject === undefined) return undefined;
+  if (wrongStates === undefined && !AGREEMENT_RULES.includes(finding.ruleId)) return undefined;
   const records = trace.filter(
     (record) =>
       record.node === node &&
-      (stateIn(record, of) !== undefined || ['pause', 'resume', 'restart'].includes(record.kind)),
+      (reportedState(record, subject) !== undefined ||
+        ['pause', 'resume', 'restart'].includes(record.kind)),
   );
   // The event in which the wrong report is made runs to its end, and may make further reports.
   const wrongIndex = records.findIndex(
-    (record) => record.atMs >= finding.atMs && wrongStates?.includes(stateIn(record, of)),
+    (record) =>
+      record.atMs >= finding.atMs && wrongStates?.includes(reportedState(record, subject)),
   );
   const history = wrongIndex < 0 ? records : records.slice(0, wrongIndex + 1);
-  const lastReport = history.findLast((record) => stateIn(record, of) !== undefined);
+  const lastReport = history.findLast((record) => reportedState(record, subject) !== undefined);
   if (lastReport === undefined) return undefined;
-  const message = messageBehind(lastReport, of, trace);
-  const moments = history.slice(-ROWS_MAX).flatMap((record) => {
+  const message = findCausingMessage(lastReport, subject, trace);
+  const entries = history.slice(-ROWS_MAX).flatMap((record) => {
     return record === lastReport && message ? [message, eventEntry(record)] : [eventEntry(record)];
   });
-  const diagnosis = { title: `What ${node} has thought of ${of}`, moments };
+  const diagnosis = { title: `What ${node} has thought of ${subject}`, moments: entries };
   if (finding.ruleId !== 'false-death') return diagnosis;
   if (message !== undefined)
-    return { ...diagnosis, lookAt: `why does this message make ${node} declare ${of} dead?` };
-  const before = history.slice(0, history.indexOf(lastReport));
-  return { ...diagnosis, lookAt: questionAboutTimer(before, { node, of, atMs: finding.atMs }) };
+    return { ...diagnosis, lookAt: `why does this message make ${node} declare ${subject} dead?` };
+  const earlierRecords = history.slice(0, history.indexOf(lastReport));
+  return {
+    ...diagnosis,
+    lookAt: chooseTimeoutHint(earlierRecords, { node, subject, atMs: finding.atMs }),
+  };
 }
 
 /** The state that a record reports for a member, if any. */
-function stateIn({ details }: TraceRecord, of: NodeId): unknown {
+function reportedState({ details }: TraceRecord, subject: NodeId): unknown {
   const view = details.emitted?.value;
   const isView = typeof view === 'object' && view !== null && 'of' in view && 'state' in view;
-  return isView && view.of === of ? view.state : undefined;
+  return isView && view.of === subject ? view.state : undefined;
 }
 
 /** The message whose arrival led to a report, if it names the member that the report is about. */
-function messageBehind(report: TraceRecord, of: NodeId, trace: Trace): TimelineEntry | undefined {
+function findCausingMessage(
+  report: TraceRecord,
+  subject: NodeId,
+  trace: Trace,
+): TimelineEntry | undefined {
   const cause = trace[report.details.cause ?? -1];
   const wire = cause?.kind === 'deliver' ? cause.details.wire : undefined;
-  if (wire === undefined || !JSON.stringify([wire.from, wire.body]).includes(`"${of}"`))
+  if (wire === undefined || !JSON.stringify([wire.from, wire.body]).includes(`"${subject}"`))
     return undefined;
-  const what = wire.kind === 'reply' ? `the reply to ${wire.method}` : wire.method;
-  const text = `${what} arrives from ${wire.from}: ${formatValue(filterToMember(of)(wire.body))}`;
+  const label = wire.kind === 'reply' ? `the reply to ${wire.method}` : wire.method;
+  const text = `${label} arrives from ${wire.from}: ${formatValue(filterToMember(subject)(wire.body))}`;
   return { atMs: report.atMs, text };
 }
 
 /** The question for a death that the observer has declared by itself. */
-function questionAboutTimer(
-  before: readonly TraceRecord[],
-  { node, of, atMs }: { node: NodeId; of: NodeId; atMs: number },
+function chooseTimeoutHint(
+  earlierRecords: readonly TraceRecord[],
+  { node, subject, atMs }: { node: NodeId; subject: NodeId; atMs: number },
 ): string {
-  const states = before.flatMap((record) => stateIn(record, of) ?? []);
-  const last = before.at(-1);
+  const states = earlierRecords.flatMap((record) => reportedState(record, subject) ?? []);
+  const last = earlierRecords.at(-1);
   const isRecent = atMs - (last?.atMs ?? 0) < TOLERATED_SILENCE_MS;
   if (last?.kind === 'resume' && isRecent)
-    return `${node} has just been paused itself: does that time count against ${of}?`;
+    return `${node} has just been paused itself: does that time count against ${subject}?`;
   if (!states.includes('suspect'))
-    return `${node} has never suspected ${of}: how much silence does it take for a death?`;
+    return `${node} has never suspected ${subject}: how much silence does it take for a death?`;
   if (states.at(-1) === 'alive')
     return 'the suspicion had been refuted: what ends its timer, or what does that check?';
   if (isRecent)
     return 'this suspicion has had little time: how long is its timer, and which suspicion started it?';
-  return `no refutation has won at ${node}: did ${of} hear of the suspicion, and did its answer arrive in time?`;
+  return `no refutation has won at ${node}: did ${subject} hear of the suspicion, and did its answer arrive in time?`;
 }

@@ -4,7 +4,7 @@ import type { OutputFormattersOf } from 'faultlab';
 import type { MembershipContract } from '../checks/types.ts';
 
 /** Formats a time limit: `1.2 s`. */
-export const formatBound = (ms: number) => `${ms / 1000} s`;
+export const formatTimeLimit = (ms: number) => `${ms / 1000} s`;
 
 const VIEW_TEMPLATES: Readonly<Record<string, string>> = {
   alive: 'regards % as alive',
@@ -15,9 +15,9 @@ const VIEW_TEMPLATES: Readonly<Record<string, string>> = {
 
 /** `declares n3 dead`. A submission may have reported anything. */
 export function formatView(view: unknown): string {
-  const { of, state } = (view ?? {}) as Readonly<Record<string, unknown>>;
+  const { of: subject, state } = (view ?? {}) as Readonly<Record<string, unknown>>;
   const template = typeof state === 'string' ? VIEW_TEMPLATES[state] : undefined;
-  return template?.replace('%', String(of)) ?? `reports ${JSON.stringify(view)}`;
+  return template?.replace('%', String(subject)) ?? `reports ${JSON.stringify(view)}`;
 }
 
 export const outputFormatters: OutputFormattersOf<MembershipContract> = {

@@ -8,7 +8,7 @@ import {
   type Explain,
   formatList,
   type Measurement,
-  predict,
+  predictMetric,
   question,
   type RunEvent,
   type RunRecord,
@@ -24,11 +24,11 @@ type View = MemberOutputs['view'];
 const viewOf = (event: RunEvent) =>
   event.details.emitted?.name === 'view' ? (event.details.emitted.value as View) : undefined;
 
-const reports = (state: View['state']) => (event: RunEvent) => viewOf(event)?.state === state;
+const isReportOf = (state: View['state']) => (event: RunEvent) => viewOf(event)?.state === state;
 
 /** Asks whether a member detected a death itself, or which member told it. */
 const gossipSourceQuestion = question('told-by', (run) => {
-  const deaths = run.events.filter(reports('dead')).flatMap((event) => {
+  const deaths = run.events.filter(isReportOf('dead')).flatMap((event) => {
     const cause = run.causeOf(event);
     const from = cause?.kind === 'deliver' ? cause.details.wire?.from : undefined;
     return cause && from !== undefined ? [{ event, cause, from }] : [];
@@ -37,8 +37,10 @@ const gossipSourceQuestion = question('told-by', (run) => {
   const last = deaths.at(-1);
   if (last === undefined) return undefined;
   const { event, cause, from } = last;
-  const of = viewOf(event)?.of;
-  const others = run.nodes.filter((node) => node !== event.node && node !== of && node !== from);
+  const subject = viewOf(event)?.of;
+  const others = run.nodes.filter(
+    (node) => node !== event.node && node !== subject && node !== from,
+  );
   return {
     text: `${citeEvent(event)}. How did ${event.node} come to that?`,
     fact: `It was busy with ${citeEvent(cause)}.`,
@@ -62,26 +64,26 @@ const suspicionCountQuestion = question('who-doubted', (run) => {
     const resume = run.all('resume', pause.node).find(({ number }) => number > pause.number);
     if (resume === undefined) return [];
     const suspicions = run.events
-      .filter(reports('suspect'))
+      .filter(isReportOf('suspect'))
       .filter((event) => viewOf(event)?.of === pause.node)
       .filter(({ number }) => number > pause.number && number < resume.number);
     const suspecters = run.nodes.filter((node) => suspicions.some((event) => event.node === node));
     return [{ pause, resume, suspecters }];
   });
-  const found = pauses.find(
+  const example = pauses.find(
     ({ suspecters }) => suspecters.length > 0 && suspecters.length < run.nodes.length - 1,
   );
-  if (found === undefined) return undefined;
-  const { pause, resume, suspecters } = found;
+  if (example === undefined) return undefined;
+  const { pause, resume, suspecters } = example;
   const others = run.nodes.filter((node) => node !== pause.node);
-  const count = (n: number) => `${n} of ${others.length}`;
+  const formatCount = (n: number) => `${n} of ${others.length}`;
   return {
     text: `${pause.node} was stopped from ${seconds(pause.atMs)} to ${seconds(resume.atMs)}. How many of the others had reported a doubt about it by then?`,
     fact: `${formatList(suspecters)}. The rest had not called it meanwhile, and had not been told yet.`,
     about: [pause, resume],
     answer: {
-      choice: count(suspecters.length),
-      wrong: [others.length, 0, suspecters.length + 1, suspecters.length - 1].map(count),
+      choice: formatCount(suspecters.length),
+      wrong: [others.length, 0, suspecters.length + 1, suspecters.length - 1].map(formatCount),
       inOrder: true,
     },
   };
@@ -91,7 +93,7 @@ const suspicionCountQuestion = question('who-doubted', (run) => {
 function detectionTimes(run: RunRecord): Measurement[] {
   return run.all('crash').flatMap((crash) => {
     const deaths = run.events
-      .filter(reports('dead'))
+      .filter(isReportOf('dead'))
       .filter((event) => viewOf(event)?.of === crash.node && event.number > crash.number);
     const last = deaths.at(-1);
     return last ? [{ value: last.atMs - crash.atMs, about: [crash, last] }] : [];
@@ -114,31 +116,32 @@ export const explain: readonly Explain[] = [
     scenario: 'B1',
     questions: [
       gossipSourceQuestion,
-      whatCaused({ pick: reports('dead') }),
-      predict({
+      whatCaused({ pick: isReportOf('dead') }),
+      predictMetric({
         id: 'slower-network',
-        of: detectionTimes,
-        holds: (before, after) => after > 0.5 * before && after < 2 * before,
-        is: (ms, [crash]) =>
+        measure: detectionTimes,
+        isExpectedChange: (before, after) => after > 0.5 * before && after < 2 * before,
+        describeBaseline: (ms, [crash]) =>
           `${crash ? citeEvent(crash) : ''}, and ${ms} ms later all others have declared it dead.`,
         change: { latencyFactor: 5 },
-        asks: 'How many would it be if every message took five times as long?',
+        prompt: 'How many would it be if every message took five times as long?',
         unit: 'ms',
-        within: 0.3,
-        because:
+        relativeTolerance: 0.3,
+        explanation:
           'A death is found out by waiting, and nearly all of that is your own patience; the way of the messages is a small part.',
       }),
-      predict({
+      predictMetric({
         id: 'more-members',
-        of: messageCounts,
-        holds: () => true,
-        is: (messages) =>
+        measure: messageCounts,
+        isExpectedChange: () => true,
+        describeBaseline: (messages) =>
           `With ten members, each sends ${messages} messages in ten calm seconds, requests and replies.`,
         change: { nodes: 20 },
-        asks: 'How many would it be with twenty members?',
+        prompt: 'How many would it be with twenty members?',
         unit: 'messages',
-        within: 0.2,
-        because: 'What counts is how many others a member talks to in each round of your protocol.',
+        relativeTolerance: 0.2,
+        explanation:
+          'What counts is how many others a member talks to in each round of your protocol.',
       }),
     ],
   },
@@ -146,7 +149,9 @@ export const explain: readonly Explain[] = [
     scenario: 'B3',
     questions: [
       suspicionCountQuestion,
-      whatHappenedBefore({ pick: (event) => reports('alive')(event) || reports('dead')(event) }),
+      whatHappenedBefore({
+        pick: (event) => isReportOf('alive')(event) || isReportOf('dead')(event),
+      }),
       whichLine(),
     ],
   },

@@ -4,11 +4,11 @@ import type { NodeId, Scenario } from 'faultlab';
 import { detectorChecker } from '../checks/detector.ts';
 import {
   ADAPTATION_HEARTBEATS,
-  GRADUAL,
+  GRADUAL_RISE,
   INTERVAL_MS,
   SHORT_SILENCE_INTERVALS,
 } from '../checks/limits.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { PHI_THRESHOLD } from '../contract.ts';
 
@@ -21,18 +21,18 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'a silent node is suspected more and more, until a heartbeat arrives',
     points: 3,
     nodes: { w: 1, h: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a heartbeat change, and what does time change?',
     run(cluster) {
       const { h1 } = cluster.ids;
       const checker = detectorChecker(cluster);
-      checker.setHeartbeatInterval(h1, GRADUAL.intervalMs);
+      checker.setHeartbeatInterval(h1, GRADUAL_RISE.intervalMs);
       checker.awaitHeartbeats(h1, 15);
       cluster.pause(h1);
-      cluster.run(GRADUAL.intervalMs);
-      checker.expectSameAnswers(h1);
-      checker.expectGradual(h1);
-      checker.expectSameAnswers(h1);
+      cluster.run(GRADUAL_RISE.intervalMs);
+      checker.expectRepeatableReads(h1);
+      checker.expectGradualRise(h1);
+      checker.expectRepeatableReads(h1);
       cluster.run(LONG_PAUSE_MS);
       cluster.resume(h1);
       checker.awaitHeartbeats(h1, 5);
@@ -45,17 +45,17 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'one threshold suits a sender that beats often and one that beats rarely',
     points: 3,
     nodes: { w: 1, h: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how long is a silence, in intervals that are usual on this link?',
     run(cluster) {
       const { h1, h2 } = cluster.ids;
       const checker = detectorChecker(cluster);
-      const level = (name: string, read: () => number) =>
+      const gaugeSeries = (name: string, read: () => number) =>
         ({ name, unit: '', of: 'level', read }) as const;
       cluster.chart(500, [
-        level('dead from', () => PHI_THRESHOLD),
-        { ...level('10 beats/s', () => checker.level(h1)), scaledAs: 'dead from' },
-        { ...level('2 beats/3 s', () => checker.level(h2)), scaledAs: 'dead from' },
+        gaugeSeries('dead from', () => PHI_THRESHOLD),
+        { ...gaugeSeries('10 beats/s', () => checker.cappedSuspicion(h1)), scaledAs: 'dead from' },
+        { ...gaugeSeries('2 beats/3 s', () => checker.cappedSuspicion(h2)), scaledAs: 'dead from' },
       ]);
       checker.setHeartbeatInterval(h1, 100);
       checker.setHeartbeatInterval(h2, 1500);
@@ -73,7 +73,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'two lost heartbeats are no death, however regular the sender was',
     points: 3,
     nodes: { w: 1, h: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a formula say when all intervals were the same?',
     run(cluster) {
       const checker = detectorChecker(cluster);
@@ -101,7 +101,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'the death of a sender is found out, also after few heartbeats or none',
     points: 3,
     nodes: { w: 1, h: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what is known of a sender that has not beaten twice?',
     run(cluster) {
       const checker = detectorChecker(cluster);
@@ -119,7 +119,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'after one long pause, a death is found out as soon as before',
     points: 2,
     nodes: { w: 1, h: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does the pause itself do to what is usual?',
     run(cluster) {
       const { h1 } = cluster.ids;
@@ -143,7 +143,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'a sender that has changed its rhythm is judged by the new one',
     points: 3,
     nodes: { w: 1, h: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'for how long does an old interval count, and does a new one get in?',
     run(cluster) {
       const { h1, h2 } = cluster.ids;
@@ -168,7 +168,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'setting the wall clock neither kills nor revives a node',
     points: 2,
     nodes: { w: 1, h: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which clock tells how long a silence is: the one that people can set?',
     run(cluster) {
       const { w1, h1, h2 } = cluster.ids;
@@ -195,7 +195,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'through loss, copies and delays all deaths are found out, and no others',
     points: 3,
     nodes: { w: 1, h: 6 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'what does a heartbeat that comes late, or twice, do to what is usual?',
     run: runLossyNetwork,
   },
@@ -205,7 +205,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
       'the first heartbeats are judged rightly, however soon they come, and if they come twice',
     points: 2,
     nodes: { w: 1, h: 4 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which intervals does the history hold after the first heartbeats, and are they usual?',
     run: runFirstHeartbeats,
   },
@@ -240,11 +240,11 @@ function runFirstHeartbeats(cluster: MembershipCluster): void {
     [h4, INTERVAL_MS.max],
   ]);
   /** All senders send a heartbeat at multiples of this time. */
-  const commonBeatMs = 6000;
+  const commonPeriodMs = 6000;
   for (const [sender, everyMs] of intervalsMs) checker.setHeartbeatInterval(sender, everyMs);
   for (const [round, heartbeats] of [1, 2, 3, 5, 8, 12].entries()) {
     cluster.crash(w1);
-    cluster.run(2 * commonBeatMs - (cluster.nowMs % commonBeatMs) - 1);
+    cluster.run(2 * commonPeriodMs - (cluster.nowMs % commonPeriodMs) - 1);
     cluster.restart(w1);
     const isFirstRepeated = (round + cluster.seed) % 2 === 0;
     cluster.note(

@@ -3,18 +3,18 @@ import type { NodeId, Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { groupOf } from '../checks/group.ts';
 import { expectSteadyMessageRate } from '../checks/message-rate.ts';
-import { SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { fixedGroupSwarm } from '../checks/swarms.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 
-export const limits: readonly Scenario<MembershipContract>[] = [
+export const limitScenarios: readonly Scenario<MembershipContract>[] = [
   {
     id: 'B11',
     title: 'in a group of two to four, any members may crash and restart, again and again',
     points: 3,
     nodes: 2,
     sizes: [2, 3, 4],
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a member do that has nobody to ask, and what is left of earlier crashes?',
     run: runSmallGroup,
   },
@@ -24,7 +24,7 @@ export const limits: readonly Scenario<MembershipContract>[] = [
     points: 2,
     nodes: 7,
     sizes: [7, 8, 7],
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which members were asked to try, and were they three different, running ones?',
     run: runWorstCuts,
   },
@@ -34,7 +34,7 @@ export const limits: readonly Scenario<MembershipContract>[] = [
     points: 2,
     nodes: 4,
     sizes: [4, 2, 3],
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'for how long, and how often, does a member try to reach one that it regards as dead?',
     run(cluster) {
       const group = groupOf(cluster);
@@ -55,7 +55,7 @@ export const limits: readonly Scenario<MembershipContract>[] = [
     id: 'B14',
     title: 'under any mix of faults, only the dead are declared dead, and all agree',
     points: 3,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     ...fixedGroupSwarm,
   },
 ];
@@ -97,16 +97,16 @@ function runWorstCuts(cluster: MembershipCluster): void {
   // Members that take their helpers in the order of `peers` meet the cut ones first.
   const members: readonly NodeId[] =
     cluster.seed % 2 === 1 ? cluster.nodes : cluster.draw.shuffle(cluster.nodes);
-  const [center = '', ...others] = members.slice(0, 7);
-  const cutOff = others.slice(0, 3);
+  const [target = '', ...others] = members.slice(0, 7);
+  const disconnectedNodes = others.slice(0, 3);
   cluster.network({ tailChance: 0 });
   cluster.run(1000);
   group.expectCrashDetected(...members.slice(7));
   group.awaitNoSuspicions();
   cluster.run(3000);
   group.views.isNetworkReliable = true;
-  cluster.cut(cutOff, center);
-  if (cluster.seed % 3 !== 0) cluster.cut(center, cutOff);
+  cluster.cut(disconnectedNodes, target);
+  if (cluster.seed % 3 !== 0) cluster.cut(target, disconnectedNodes);
   cluster.run(40_000);
-  group.expectCrashDetected(center);
+  group.expectCrashDetected(target);
 }

@@ -7,10 +7,10 @@ import { type NodeId, planned, type Scenario } from 'faultlab';
 import { actions, groupOf } from '../checks/group.ts';
 import { LOSS_CHANCE, RATE_WINDOW_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { expectMessageRate, expectSteadyMessageRate } from '../checks/message-rate.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { MESSAGES_MAX, TOLERATED_SILENCE_MS } from '../contract.ts';
-import { limits } from './b-limits.ts';
+import { limitScenarios } from './b-limits.ts';
 
 export const swim: readonly Scenario<MembershipContract>[] = [
   {
@@ -18,7 +18,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'a member that crashes is dead for all others, and no other member is',
     points: 4,
     nodes: 10,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'who told it so, and what had that member seen?',
     run(cluster) {
       const { n3, n9 } = cluster.ids;
@@ -37,7 +37,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'a member that others can reach is not suspected when links are cut',
     points: 4,
     nodes: 9,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'whom can a member ask that does not get an answer itself, and how many of them?',
     run(cluster) {
       const { n1, n2, n3, n4, n5 } = cluster.ids;
@@ -57,7 +57,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'a member that is silent for a second is not declared dead',
     points: 3,
     nodes: 9,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how does a member refute that it is suspected, and how long does it have?',
     run(cluster) {
       const { n2, n5, n7 } = cluster.ids;
@@ -75,7 +75,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'while every tenth message is lost, only a member that crashes is declared dead',
     points: 3,
     nodes: 10,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which single message, when it is lost, makes a member dead here?',
     run(cluster) {
       const group = groupOf(cluster);
@@ -91,7 +91,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'a member that restarts is alive again for all others, and stays so',
     points: 3,
     nodes: 9,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt:
       'of two pieces of news about one member, which is newer, and which member decides that?',
     run(cluster) {
@@ -123,7 +123,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'two halves of a cut network declare each other dead, and find each other again',
     points: 4,
     nodes: 9,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which member sends the first message to one that it regards as dead?',
     run(cluster) {
       const group = groupOf(cluster);
@@ -151,7 +151,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'a member that was paused does not declare the others dead',
     points: 3,
     nodes: 9,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what has a member received while it was paused, and which of its timers fire then?',
     run(cluster) {
       const { n3, n5 } = cluster.ids;
@@ -191,7 +191,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'a member that is silent again and again, but never for long, is not declared dead',
     points: 3,
     nodes: 9,
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'which suspicion does this timer belong to, and what has been said since?',
     run(cluster) {
       const { n4, n6 } = cluster.ids;
@@ -215,7 +215,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       'through crashes, restarts, pauses and loss, only the dead are declared dead, and all agree',
     points: 4,
     nodes: 9,
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'which message would have prevented this, and to whom was it not sent?',
     ...planned(actions, (draw, ids) => [
       { atMs: 0, do: 'network', profile: { dropChance: draw.pick([0, 0, 0.05]) } },
@@ -234,7 +234,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       expectDetectedWithoutFirstSuspecter(cluster, group.truth.running.at(-1) ?? cluster.ids.n1);
     },
   },
-  ...limits,
+  ...limitScenarios,
 ];
 
 /** Crashes a member, and then the first that suspects it. Others must finish what that one began. */

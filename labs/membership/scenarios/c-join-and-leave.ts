@@ -6,11 +6,11 @@ import { isNewcomer } from '../checks/ground-truth.ts';
 import { actions, groupOf } from '../checks/group.ts';
 import { RATE_WINDOW_MS, WARM_UP_MS } from '../checks/limits.ts';
 import { chartMessageRates, expectMessageRate } from '../checks/message-rate.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
-import { expectFewSuspicionsWhileSlow, USUAL_LATENCY } from '../checks/slow-member.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
+import { expectFewSuspicionsWhileSlow, NORMAL_LATENCY } from '../checks/slow-member.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { CONVERGE_MS, TOLERATED_SILENCE_MS } from '../contract.ts';
-import { limits } from './c-limits.ts';
+import { limitScenarios } from './c-limits.ts';
 
 export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
   {
@@ -18,12 +18,12 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'a newcomer knows all and is known to all, and its crash is found out',
     points: 3,
     nodes: { n: 7, j: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a newcomer need to know, and who needs to know of it?',
     run(cluster) {
       const { n2, j1, j2 } = cluster.ids;
       const group = groupOf(cluster);
-      group.holdBackNewcomers();
+      group.deferNewcomers();
       cluster.run(1000);
       cluster.crash(n2); // A newcomer may contact n2 first.
       group.expectAgreement();
@@ -39,12 +39,12 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'a member that leaves is gone for all others, and is not declared dead',
     points: 3,
     nodes: { n: 8, j: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which members knew that it leaves when it was switched off?',
     run(cluster) {
       const { n2, n4, n5, n6, n7, j1 } = cluster.ids;
       const group = groupOf(cluster);
-      group.holdBackNewcomers();
+      group.deferNewcomers();
       cluster.run(1000);
       // n4 crashes unnoticed just before n2 leaves, so n2 may try to notify it.
       cluster.crash(n4);
@@ -83,12 +83,12 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'a member that has left is not brought back by old news',
     points: 3,
     nodes: { n: 8, j: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how old is this news, and what did this member still know of the one it is about?',
     run(cluster) {
       const { n4, n5, j1 } = cluster.ids;
       const group = groupOf(cluster);
-      group.holdBackNewcomers();
+      group.deferNewcomers();
       cluster.run(1000);
       cluster.restart(j1);
       // n4 and n5 are paused just after they learn of the newcomer, so their gossip goes stale.
@@ -115,12 +115,12 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       { n: 7, j: 2 },
       { n: 2, j: 2 },
     ],
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a newcomer do when nobody answers?',
     run(cluster) {
       const { j1, j2 } = cluster.ids;
       const group = groupOf(cluster);
-      group.holdBackNewcomers();
+      group.deferNewcomers();
       cluster.run(1000);
       // j1 joins one half of a cut network. The other half hears of it when that is old news.
       const half = [j1, ...cluster.nodes.slice(0, Math.floor(cluster.nodes.length / 2) - 1)];
@@ -145,14 +145,14 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'a slow member does not suspect all others',
     points: 3,
     nodes: 9,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'when nobody answers in time, who is slow?',
     run(cluster) {
       const { n2, n4, n6 } = cluster.ids;
       const group = groupOf(cluster);
       // n2 is slow from its boot on, and n6 after it has got used to quick answers.
       expectFewSuspicionsWhileSlow(cluster, n2);
-      cluster.network(USUAL_LATENCY);
+      cluster.network(NORMAL_LATENCY);
       group.expectAgreementAfter(5000);
       expectFewSuspicionsWhileSlow(cluster, n6);
       group.expectCrashDetected(n4);
@@ -167,17 +167,17 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     lookAt: 'what does one more member cost each of the others?',
     run(cluster) {
       const group = groupOf(cluster);
-      group.holdBackNewcomers();
+      group.deferNewcomers();
       chartMessageRates(cluster, 500);
       cluster.run(1000);
-      let waiting = cluster.nodes.filter(isNewcomer);
+      let pendingNewcomers = cluster.nodes.filter(isNewcomer);
       for (const size of [8, 16, 32, 64]) {
-        const joining = size - (cluster.nodes.length - waiting.length);
-        for (const node of waiting.slice(0, joining)) {
+        const joinCount = size - (cluster.nodes.length - pendingNewcomers.length);
+        for (const node of pendingNewcomers.slice(0, joinCount)) {
           cluster.restart(node);
           cluster.run(50);
         }
-        waiting = waiting.slice(joining);
+        pendingNewcomers = pendingNewcomers.slice(joinCount);
         cluster.markChart(`${size} members`);
         group.expectAgreement();
         expectMessageRate(cluster, RATE_WINDOW_MS);
@@ -187,7 +187,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       group.expectCrashDetected(cluster.ids.j5);
       // So much news must not crowd out that of the next crash.
       cluster.markChart('half of the members leave, and one crashes');
-      group.leaveInTurn(group.truth.running.filter(isNewcomer).slice(0, 31));
+      group.leaveOneByOne(group.truth.running.filter(isNewcomer).slice(0, 31));
       group.expectAgreement();
       group.expectCrashDetected(...cluster.nodes.slice(-1));
     },
@@ -198,7 +198,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       'while members join, leave, crash and return, only the dead are declared dead, and all agree',
     points: 3,
     nodes: { n: 5, j: 4 },
-    seeds: RANDOM,
+    seeds: RANDOM_SEEDS,
     lookAt: 'which message would have prevented this, and to whom was it not sent?',
     ...planned(actions, (draw, ids) => [
       ...Object.values<NodeId>(ids)
@@ -225,7 +225,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       group.expectCrashDetected(cluster.nodes.at(-1) ?? cluster.ids.n1);
     },
   },
-  ...limits,
+  ...limitScenarios,
 ];
 
 function runRejoins(cluster: MembershipCluster): void {

@@ -7,31 +7,31 @@ import { without } from '../../kit/nodes.ts';
 import { isNewcomer } from '../checks/ground-truth.ts';
 import { groupOf } from '../checks/group.ts';
 import { CRASHED_AT_LEAVE_MAX, LOSS_CHANCE } from '../checks/limits.ts';
-import { SWARM } from '../checks/seeds.ts';
+import { SWARM_SEEDS } from '../checks/seeds.ts';
 import { changingGroupSwarm } from '../checks/swarms.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { CONVERGE_MS, TOLERATED_SILENCE_MS } from '../contract.ts';
 
-const LEAVING_GROUP = CRASHED_AT_LEAVE_MAX + 2;
+const LEAVING_GROUP_SIZE = CRASHED_AT_LEAVE_MAX + 2;
 const RESTARTED_GROUP = { n: 4, j: 3 };
 const PARTITIONED_GROUP = { n: 2, j: 2 };
 const SMALL_GROUP = { n: 5, j: 3 };
 /** In a group of this size, a newcomer cannot wait until each member has pinged it. */
 const LARGE_GROUP = { n: 2, j: 26 };
 
-export const limits: readonly Scenario<MembershipContract>[] = [
+export const limitScenarios: readonly Scenario<MembershipContract>[] = [
   {
     id: 'C9',
     title: 'a member that leaves amid crashes or loss is not declared dead',
     points: 2,
-    nodes: LEAVING_GROUP,
-    sizes: [...Array.from({ length: 6 }, () => LEAVING_GROUP), 32],
+    nodes: LEAVING_GROUP_SIZE,
+    sizes: [...Array.from({ length: 6 }, () => LEAVING_GROUP_SIZE), 32],
     seeds: { test: 7, grade: 35 },
     lookAt: 'which running members had confirmed the news when leave resolved?',
     run(cluster) {
       const group = groupOf(cluster);
       cluster.run(2000);
-      if (cluster.nodes.length === LEAVING_GROUP) runLeavesUnderFaults(cluster);
+      if (cluster.nodes.length === LEAVING_GROUP_SIZE) runLeavesUnderFaults(cluster);
       // Nobody is left to answer. In a large group, there is no time to try each member in turn.
       crashAll(cluster, without(cluster.nodes, cluster.ids.n1));
       group.leave(cluster.ids.n1);
@@ -74,7 +74,7 @@ export const limits: readonly Scenario<MembershipContract>[] = [
     id: 'C12',
     title: 'while members come and go under any mix of faults, the contract holds',
     points: 2,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     ...changingGroupSwarm,
   },
 ];
@@ -82,7 +82,7 @@ export const limits: readonly Scenario<MembershipContract>[] = [
 function runLeavesUnderFaults(cluster: MembershipCluster): void {
   const group = groupOf(cluster);
   const { draw, nodes } = cluster;
-  const expectLeftAndBack = () => {
+  const expectAgreementAndRejoin = () => {
     group.expectAgreement();
     group.expectJoined(...nodes);
   };
@@ -91,20 +91,20 @@ function runLeavesUnderFaults(cluster: MembershipCluster): void {
     const [leaver = '', ...others] = draw.shuffle(nodes);
     crashAll(cluster, others.slice(1));
     group.leave(leaver);
-    expectLeftAndBack();
+    expectAgreementAndRejoin();
   }
   // The first member that has heard of it crashes, and others may have crashed before.
   const leaver = draw.pick(nodes);
-  let informed: NodeId | undefined;
+  let firstWitness: NodeId | undefined;
   cluster.onEmit((node, name, value) => {
-    if (name === 'view' && value.of === leaver && value.state === 'left') informed ??= node;
+    if (name === 'view' && value.of === leaver && value.state === 'left') firstWitness ??= node;
   });
   for (const crashedCount of [0, CRASHED_AT_LEAVE_MAX - 1, CRASHED_AT_LEAVE_MAX - 1]) {
-    informed = undefined;
+    firstWitness = undefined;
     crashAll(cluster, draw.shuffle(without(nodes, leaver)).slice(0, crashedCount));
     group.leave(leaver);
-    if (informed !== undefined) cluster.crash(informed);
-    expectLeftAndBack();
+    if (firstWitness !== undefined) cluster.crash(firstWitness);
+    expectAgreementAndRejoin();
   }
   // Messages are lost.
   cluster.network({ dropChance: LOSS_CHANCE });
@@ -113,7 +113,7 @@ function runLeavesUnderFaults(cluster: MembershipCluster): void {
     group.expectAgreement();
   }
   cluster.network({ dropChance: 0 });
-  expectLeftAndBack();
+  expectAgreementAndRejoin();
 }
 
 /**
@@ -122,7 +122,7 @@ function runLeavesUnderFaults(cluster: MembershipCluster): void {
 function runStaleGossip(cluster: MembershipCluster): void {
   const { n1, n2, n3, n4, j1, j2, j3 } = cluster.ids;
   const group = groupOf(cluster);
-  group.holdBackNewcomers();
+  group.deferNewcomers();
   cluster.run(1000);
   cluster.restart(j1);
   cluster.restart(j2);
@@ -156,15 +156,15 @@ function runStaleGossip(cluster: MembershipCluster): void {
 function runStaleGossipOfMissedIncarnation(cluster: MembershipCluster): void {
   const { n1, n2, j1, j2 } = cluster.ids;
   const group = groupOf(cluster);
-  const expectGone = () => {
+  const removeNewcomer = () => {
     if (cluster.seed % 2 === 0) cluster.crash(j1);
     else group.leave(j1);
     group.expectStableAgreement();
   };
-  group.holdBackNewcomers();
+  group.deferNewcomers();
   cluster.run(1000);
   group.expectJoined(j1);
-  expectGone();
+  removeNewcomer();
   group.partition([n1], [n2, j1, j2]);
   group.expectAgreement();
   group.expectJoined(j1);
@@ -173,7 +173,7 @@ function runStaleGossipOfMissedIncarnation(cluster: MembershipCluster): void {
   group.pause(j2);
   cluster.cut([n1, n2, j1], j2);
   group.expectStableAgreement();
-  expectGone();
+  removeNewcomer();
   // The gossip about j1 dies down.
   cluster.run(CONVERGE_MS);
   group.heal();
@@ -191,13 +191,13 @@ function runJoinsUnderFaults(cluster: MembershipCluster): void {
   const { j1, j2, j3 } = cluster.ids;
   const group = groupOf(cluster);
   const peers = cluster.nodes.filter((node) => !isNewcomer(node));
-  group.holdBackNewcomers();
+  group.deferNewcomers();
   cluster.run(1000);
   // Only two peers answer. The others then restart, and must learn of the newcomer.
-  const crashed = (cluster.seed % 2 === 1 ? peers : cluster.draw.shuffle(peers)).slice(0, -2);
-  group.expectCrashDetected(...crashed);
+  const crashedPeers = (cluster.seed % 2 === 1 ? peers : cluster.draw.shuffle(peers)).slice(0, -2);
+  group.expectCrashDetected(...crashedPeers);
   group.expectJoined(j1);
-  group.expectJoined(...crashed);
+  group.expectJoined(...crashedPeers);
   // Two newcomers join at once, and the first member that hears of one of them crashes.
   cluster.restart(j2);
   cluster.restart(j3);
@@ -226,7 +226,7 @@ function runJoinsUnderFaults(cluster: MembershipCluster): void {
 function runJoinThroughRestartedPeer(cluster: MembershipCluster): void {
   const { n1, j1 } = cluster.ids;
   const group = groupOf(cluster);
-  group.holdBackNewcomers();
+  group.deferNewcomers();
   cluster.run(1000);
   for (const node of without(cluster.nodes.filter(isNewcomer), j1)) {
     cluster.restart(node);
@@ -242,7 +242,7 @@ function runJoinThroughRestartedPeer(cluster: MembershipCluster): void {
   group.heal();
   group.expectCrashDetected(n1);
   // Two members remain, and must keep in touch among so many that are gone.
-  group.leaveInTurn(without(cluster.nodes.filter(isNewcomer), j1));
+  group.leaveOneByOne(without(cluster.nodes.filter(isNewcomer), j1));
   group.expectAgreement();
   group.expectAgreementAfter(60_000);
 }

@@ -17,24 +17,24 @@ import {
   type Value,
 } from '../contract.ts';
 import { formatBallot, formatProposal } from '../feedback/format.ts';
-import { keyOf, ledgerOf } from './ledger.ts';
+import { historyOf, keyOf } from './history.ts';
 import type { PaxosContract, PaxosMessage } from './types.ts';
 
-type Timed<What> = What & { readonly atMs: number };
-type OkReply = Timed<{ readonly ballot: Ballot; readonly method: string }>;
+type Timestamped<Fields> = Fields & { readonly atMs: number };
+type OkReply = Timestamped<{ readonly ballot: Ballot; readonly method: string }>;
 
 /** What an acceptor had already said when a request first arrived. */
-interface Arrival {
+interface StateAtArrival {
   readonly highestOk: OkReply | undefined;
   /** How many proposals it had accepted. */
   readonly acceptedCount: number;
 }
 
-type SentPromise = Timed<Prepare & Pick<Arrival, 'acceptedCount'>> & {
+type SentPromise = Timestamped<Prepare & Pick<StateAtArrival, 'acceptedCount'>> & {
   readonly reports: ReadonlyMap<Slot, Proposal>;
 };
 /** `ordinal` counts the proposals that the acceptor had accepted before. */
-type Accepted = Timed<Proposal> & { readonly ordinal: number };
+type AcceptedProposal = Timestamped<Proposal> & { readonly ordinal: number };
 
 class AcceptorChecker {
   readonly #id: NodeId;
@@ -43,35 +43,38 @@ class AcceptorChecker {
   #forgottenBelow: Slot = 0;
   #highestOk: OkReply | undefined;
   /** Keyed by the arguments of a request, which its copies and its reply share. */
-  readonly #arrivals = new WeakMap<object, Arrival>();
+  readonly #arrivals = new WeakMap<object, StateAtArrival>();
   readonly #ballots = new Set<string>();
   /** The proposals that have arrived in time to be accepted. */
   readonly #proposals = new Map<string, Value>();
   readonly #promises: SentPromise[] = [];
-  readonly #accepted = new Map<string, Accepted>();
+  readonly #accepted = new Map<string, AcceptedProposal>();
 
   constructor(id: NodeId, context: InvariantContext) {
     this.#id = id;
     this.#context = context;
   }
 
-  onRequest(m: PaxosMessage): void {
-    if (m.method === 'forget') {
-      this.#forgottenBelow = Math.max(this.#forgottenBelow, m.args.below);
+  onRequest(message: PaxosMessage): void {
+    if (message.method === 'forget') {
+      this.#forgottenBelow = Math.max(this.#forgottenBelow, message.args.below);
       return;
     }
-    const ledger = ledgerOf(this.#context);
-    if (isBelow(ledger.highestBallot, m.args.ballot)) ledger.highestBallot = m.args.ballot;
+    const history = historyOf(this.#context);
+    if (isBelow(history.highestBallot, message.args.ballot))
+      history.highestBallot = message.args.ballot;
     const highestOk = this.#highestOk;
-    if (!this.#arrivals.has(m.args))
-      this.#arrivals.set(m.args, { highestOk, acceptedCount: this.#accepted.size });
-    this.#ballots.add(formatBallot(m.args.ballot));
-    const isTooLate = highestOk !== undefined && isBelow(m.args.ballot, highestOk.ballot);
-    if (m.method === 'accept' && !isTooLate) this.#proposals.set(keyOf(m.args), m.args.value);
+    if (!this.#arrivals.has(message.args))
+      this.#arrivals.set(message.args, { highestOk, acceptedCount: this.#accepted.size });
+    this.#ballots.add(formatBallot(message.args.ballot));
+    const isBelowPromise =
+      highestOk !== undefined && isBelow(message.args.ballot, highestOk.ballot);
+    if (message.method === 'accept' && !isBelowPromise)
+      this.#proposals.set(keyOf(message.args), message.args.value);
   }
 
-  onReply(m: Extract<PaxosMessage, { kind: 'reply'; method: 'prepare' | 'accept' }>): void {
-    const { method, args, body: reply } = m;
+  onReply(message: Extract<PaxosMessage, { kind: 'reply'; method: 'prepare' | 'accept' }>): void {
+    const { method, args, body: reply } = message;
     const { ballot } = args;
     if (!reply.ok) {
       this.#expectJustifiedRefusal(method, ballot, reply);
@@ -97,13 +100,13 @@ class AcceptorChecker {
     const reports = new Map<Slot, Proposal>();
     for (const proposal of accepted) {
       this.#expectWasProposed(proposal);
-      const other = reports.get(proposal.slot);
-      if (other !== undefined)
+      const duplicate = reports.get(proposal.slot);
+      if (duplicate !== undefined)
         this.#context.fail({
           kind: 'contract',
           ruleId: 'slot-reported-twice',
           rule: 'A promise reports one proposal for each slot (contract, Promised)',
-          evidence: `one promise of ${this.#id} reported ${formatProposal(other)}, and ${formatProposal(proposal)}`,
+          evidence: `one promise of ${this.#id} reported ${formatProposal(duplicate)}, and ${formatProposal(proposal)}`,
           lookAt: 'what becomes of the proposal that a slot had before?',
         });
       reports.set(proposal.slot, proposal);
@@ -115,10 +118,16 @@ class AcceptorChecker {
     const key = keyOf(proposal);
     if (this.#accepted.has(key)) return;
     const { ballot, slot, value } = proposal;
-    const timed = { ballot, slot, value, atMs: this.#context.nowMs, ordinal: this.#accepted.size };
-    for (const promise of this.#promises) this.#expectReported(promise, timed);
-    this.#accepted.set(key, timed);
-    ledgerOf(this.#context).recordAccept(this.#id, timed, timed.atMs);
+    const acceptance = {
+      ballot,
+      slot,
+      value,
+      atMs: this.#context.nowMs,
+      ordinal: this.#accepted.size,
+    };
+    for (const promise of this.#promises) this.#expectReported(promise, acceptance);
+    this.#accepted.set(key, acceptance);
+    historyOf(this.#context).recordAccept(this.#id, acceptance, acceptance.atMs);
   }
 
   #expectJustifiedRefusal(method: string, ballot: Ballot, { promised }: Refusal): void {
@@ -134,18 +143,18 @@ class AcceptorChecker {
     });
   }
 
-  #expectPromiseKept(before: OkReply | undefined, now: OkReply): void {
-    if (before === undefined || !isBelow(now.ballot, before.ballot)) return;
+  #expectPromiseKept(earlierOk: OkReply | undefined, currentOk: OkReply): void {
+    if (earlierOk === undefined || !isBelow(currentOk.ballot, earlierOk.ballot)) return;
     const format = ({ method, ballot, atMs }: OkReply) =>
       `${method} in ballot ${formatBallot(ballot)} at ${formatSeconds(atMs)}`;
-    const evidence = `${this.#id} said ok to ${format(before)}, and to ${format(now)}`;
-    this.#failIfCrashedSince(before.atMs, evidence);
+    const evidence = `${this.#id} said ok to ${format(earlierOk)}, and to ${format(currentOk)}`;
+    this.#failIfCrashedSince(earlierOk.atMs, evidence);
     this.#context.fail({
       kind: 'safety',
       ruleId: 'promise-broken',
       rule: 'After an ok, an acceptor refuses all lower ballots (Paxos Made Simple §2.2, P1a)',
       evidence,
-      lookAt: `what does an ok to ${before.method} leave behind, and how does ${now.method} compare its ballot with that?`,
+      lookAt: `what does an ok to ${earlierOk.method} leave behind, and how does ${currentOk.method} compare its ballot with that?`,
       picture: this.#recentRequests(),
     });
   }
@@ -176,13 +185,13 @@ class AcceptorChecker {
    * proposal had to be refused, so their order does not matter. Any other proposal must be
    * reported if its ok had left before the prepare arrived.
    */
-  #expectReported(promise: SentPromise, proposal: Accepted): void {
+  #expectReported(promise: SentPromise, proposal: AcceptedProposal): void {
     const { slot, ballot } = proposal;
     if (slot < promise.from || slot < this.#forgottenBelow) return;
     if (proposal.ordinal >= promise.acceptedCount && !isBelow(ballot, promise.ballot)) return;
-    const reported = promise.reports.get(slot);
-    if (reported !== undefined && !isBelow(reported.ballot, ballot)) return;
-    const report = reported ? formatProposal(reported) : 'nothing for that slot';
+    const reportedProposal = promise.reports.get(slot);
+    if (reportedProposal !== undefined && !isBelow(reportedProposal.ballot, ballot)) return;
+    const report = reportedProposal ? formatProposal(reportedProposal) : 'nothing for that slot';
     const evidence = `${this.#id} accepted ${formatProposal(proposal)} at ${formatSeconds(proposal.atMs)}; its promise of ${formatBallot(promise.ballot)} from slot ${promise.from} on, at ${formatSeconds(promise.atMs)}, reports ${report}`;
     this.#failIfCrashedSince(Math.min(promise.atMs, proposal.atMs), evidence);
     this.#context.fail({
@@ -214,16 +223,17 @@ export function acceptorInvariant(): Invariant<PaxosContract> {
   return {
     name: 'acceptors keep their word',
     onBoot(node, context) {
-      if (ledgerOf(context).acceptors.includes(node) && !checkers.has(node))
+      if (historyOf(context).acceptors.includes(node) && !checkers.has(node))
         checkers.set(node, new AcceptorChecker(node, context));
     },
     onCrash(node, context) {
       const checker = checkers.get(node);
       if (checker) checker.lastCrashMs = context.nowMs;
     },
-    onDeliver: (m) => checkers.get(m.to)?.onRequest(m),
-    onSend(m) {
-      if (m.kind === 'reply' && m.method !== 'forget') checkers.get(m.from)?.onReply(m);
+    onDeliver: (message) => checkers.get(message.to)?.onRequest(message),
+    onSend(message) {
+      if (message.kind === 'reply' && message.method !== 'forget')
+        checkers.get(message.from)?.onReply(message);
     },
   };
 }

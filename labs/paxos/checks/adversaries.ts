@@ -10,11 +10,11 @@ import type { Ballot } from '../contract.ts';
 import { formatBallot } from '../feedback/format.ts';
 import { propose } from './commands.ts';
 import { decide } from './decisions.ts';
+import { historyOf } from './history.ts';
 import { awaitLeader, leaders } from './leaders.ts';
-import { ledgerOf } from './ledger.ts';
 import { ballot, prepare, send, sendAndWait } from './tester.ts';
 import type { PaxosCluster } from './types.ts';
-import { concernsAcceptor } from './well-formed.ts';
+import { isAcceptorMessage } from './well-formed.ts';
 import { PROGRESS_TIMEOUT_MS, stopDropping } from './workload.ts';
 
 /** Long enough for any back-off without a limit, and any limit on retries, to show. */
@@ -28,8 +28,8 @@ export function slowDownMessages(cluster: PaxosCluster): void {
 }
 
 /** Gives a value to a proposer, or to a replica if it comes to lead. */
-function offerValue(cluster: PaxosCluster, node: NodeId): void {
-  if (!ledgerOf(cluster).replicas.includes(node)) decide(cluster, node);
+function submitValue(cluster: PaxosCluster, node: NodeId): void {
+  if (!historyOf(cluster).replicas.includes(node)) decide(cluster, node);
   else if (awaitLeader(cluster, [node])) propose(cluster, node);
 }
 
@@ -46,35 +46,35 @@ export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
   let hasProposed = false;
   cluster.absent(node);
   if (promisedRound > 0) {
-    for (const acceptor of ledgerOf(cluster).acceptors)
+    for (const acceptor of historyOf(cluster).acceptors)
       sendAndWait(cluster, acceptor, prepare(ballot(promisedRound)));
     cluster.note(`all have promised round ${promisedRound}; ${a1} hears of no higher one`);
   }
   cluster.disk(node, { fsyncMs: 30 });
   cluster.onCrash(node, 'lose');
   cluster.note(`the last accept in each life of ${node} is lost`);
-  cluster.filter((m) => {
-    if (m.method === 'forget' || !concernsAcceptor(m)) return undefined;
-    if (willCrash && m.method === 'accept' && m.args.value !== null) {
+  cluster.filter((message) => {
+    if (message.method === 'forget' || !isAcceptorMessage(message)) return undefined;
+    if (willCrash && message.method === 'accept' && message.args.value !== null) {
       hasProposed = true;
       return 'drop';
     }
     if (promisedRound === 0) return undefined;
     const isLost =
-      m.kind === 'request'
-        ? m.to === a1 && m.args.ballot.round > promisedRound
-        : m.from !== a1 && !m.body.ok;
+      message.kind === 'request'
+        ? message.to === a1 && message.args.ballot.round > promisedRound
+        : message.from !== a1 && !message.body.ok;
     return isLost ? 'drop' : undefined;
   });
   for (let incarnation = 0; incarnation < 3; incarnation++) {
     [willCrash, hasProposed] = [false, false];
     cluster.restart(node);
-    if (savesFirst && ledgerOf(cluster).replicas.includes(node)) {
-      offerValue(cluster, node);
+    if (savesFirst && historyOf(cluster).replicas.includes(node)) {
+      submitValue(cluster, node);
       cluster.run(300);
     }
     willCrash = true;
-    offerValue(cluster, node);
+    submitValue(cluster, node);
     cluster.runUntil(() => hasProposed, PROGRESS_TIMEOUT_MS);
     cluster.crash(node);
   }
@@ -86,18 +86,22 @@ export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
  * Leaves a node one acceptor short of a majority, first in phase 1 and then in phase 2, for long
  * enough to repeat its requests. Those that arrive do so twice. In the end, a bare majority is up.
  */
-export function withholdMajority(cluster: PaxosCluster, node: NodeId): void {
-  const { acceptors, majority } = ledgerOf(cluster);
-  const [decisive, ...crashed] = cluster.draw.shuffle(acceptors).slice(majority - 1);
-  for (const acceptor of crashed) cluster.crash(acceptor);
-  for (const withheld of ['prepare', 'accept']) {
-    cluster.note(`each ${withheld} to ${decisive} is lost, and the others arrive twice`);
+export function blockQuorum(cluster: PaxosCluster, node: NodeId): void {
+  const { acceptors, majority } = historyOf(cluster);
+  const [lastQuorumMember, ...crashedAcceptors] = cluster.draw
+    .shuffle(acceptors)
+    .slice(majority - 1);
+  for (const acceptor of crashedAcceptors) cluster.crash(acceptor);
+  for (const droppedMethod of ['prepare', 'accept']) {
+    cluster.note(
+      `each ${droppedMethod} to ${lastQuorumMember} is lost, and the others arrive twice`,
+    );
     cluster.filter(({ to, method }) => {
-      if (method !== withheld) return undefined;
-      return to === decisive ? 'drop' : 'duplicate';
+      if (method !== droppedMethod) return undefined;
+      return to === lastQuorumMember ? 'drop' : 'duplicate';
     });
     const endMs = cluster.nowMs + PROGRESS_TIMEOUT_MS;
-    offerValue(cluster, node);
+    submitValue(cluster, node);
     cluster.run(Math.max(0, endMs - cluster.nowMs));
   }
   stopDropping(cluster);
@@ -115,36 +119,37 @@ const PREEMPTION_LATENCY_MS = 20;
  * up.
  */
 export function preemptEachBallot(cluster: PaxosCluster, node: NodeId): void {
-  const { acceptors, replicas } = ledgerOf(cluster);
-  const turns = new Map<number, number>();
+  const { acceptors, replicas } = historyOf(cluster);
+  const indexByRound = new Map<number, number>();
   const preemptedRounds = new Set<number>();
-  let isOver = false;
+  let isStopped = false;
   const resumeAll = () => {
     for (const acceptor of acceptors) cluster.resume(acceptor);
   };
 
-  function preempt(used: Ballot, turn: number): void {
-    if (isOver) return;
-    const supporter = acceptors[turn % acceptors.length] ?? node;
-    const others = without(acceptors, supporter);
+  function preempt(targetBallot: Ballot, ballotIndex: number): void {
+    if (isStopped) return;
+    const soleVoter = acceptors[ballotIndex % acceptors.length] ?? node;
+    const others = without(acceptors, soleVoter);
     resumeAll();
-    if (turn % acceptors.length === 0) cluster.pause(supporter);
-    for (const other of others) send(cluster, other, prepare(ballot(used.round)));
-    cluster.note(`t1 outbids ${formatBallot(used)} at ${others}`);
+    if (ballotIndex % acceptors.length === 0) cluster.pause(soleVoter);
+    for (const other of others) send(cluster, other, prepare(ballot(targetBallot.round)));
+    cluster.note(`t1 outbids ${formatBallot(targetBallot)} at ${others}`);
   }
 
-  cluster.filter((m) => {
-    if (m.from === 't1' || m.to === 't1') return 1;
-    if (m.method === 'forget' || !concernsAcceptor(m)) return PREEMPTION_LATENCY_MS;
+  cluster.filter((message) => {
+    if (message.from === 't1' || message.to === 't1') return 1;
+    if (message.method === 'forget' || !isAcceptorMessage(message)) return PREEMPTION_LATENCY_MS;
     // A refusal would end the attempt before it has counted the oks.
-    if (m.kind === 'reply') return m.body.ok ? PREEMPTION_LATENCY_MS : 2 * PREEMPTION_LATENCY_MS;
-    const { round } = m.args.ballot;
-    const turn = turns.get(round) ?? turns.size;
-    turns.set(round, turn);
-    const phase = Math.floor(turn / acceptors.length) % 2 === 0 ? 'prepare' : 'accept';
-    if (m.method === phase && !preemptedRounds.has(round)) {
+    if (message.kind === 'reply')
+      return message.body.ok ? PREEMPTION_LATENCY_MS : 2 * PREEMPTION_LATENCY_MS;
+    const { round } = message.args.ballot;
+    const ballotIndex = indexByRound.get(round) ?? indexByRound.size;
+    indexByRound.set(round, ballotIndex);
+    const phase = Math.floor(ballotIndex / acceptors.length) % 2 === 0 ? 'prepare' : 'accept';
+    if (message.method === phase && !preemptedRounds.has(round)) {
       preemptedRounds.add(round);
-      cluster.after(0, () => preempt(m.args.ballot, turn));
+      cluster.after(0, () => preempt(message.args.ballot, ballotIndex));
     }
     return PREEMPTION_LATENCY_MS;
   });
@@ -152,11 +157,11 @@ export function preemptEachBallot(cluster: PaxosCluster, node: NodeId): void {
   const isReplica = replicas.includes(node);
   const endMs = cluster.nowMs + PREEMPTION_MS_MAX;
   if (!isReplica) decide(cluster, node);
-  while (turns.size <= PREEMPTED_BALLOTS && cluster.nowMs < endMs) {
+  while (indexByRound.size <= PREEMPTED_BALLOTS && cluster.nowMs < endMs) {
     if (isReplica && leaders(cluster).length > 0) propose(cluster, node);
     cluster.run(2 * PREEMPTION_LATENCY_MS);
   }
-  isOver = true;
+  isStopped = true;
   resumeAll();
   cluster.filter(undefined);
   cluster.note('t1 gives up');

@@ -1,15 +1,15 @@
 /**
- * The contract, from which the handout's rules are generated. Invariants check the clauses without a
- * precondition at every event. The others say here how a swarm checks them.
+ * The contract, from which the handout's rules are generated. Invariants check the clauses without
+ * a precondition at every event. The others say here how a swarm checks them.
  */
 import type { NodeId, SimulatedClause } from 'faultlab';
 import { BURST_SIZE, commit, expectCaughtUp, expectCommandsApplied } from './commands.ts';
-import { connectedAmong, replicaGroups } from './connectivity.ts';
+import { nodesWithQuorum, replicaGroups } from './connectivity.ts';
 import { expectDecided } from './decisions.ts';
-import { DISK_BYTES_MAX, expectForgotten, expectLogSurvives, expectNoWrites } from './disks.ts';
+import { DISK_BYTES_MAX, expectCompacted, expectLogSurvives, expectNoWrites } from './disks.ts';
 import { BACKLOG_MAX } from './envelope.ts';
-import { awaitStableBallot, elect, expectOneLeader, expectTakeover } from './leaders.ts';
-import { ledgerOf } from './ledger.ts';
+import { historyOf } from './history.ts';
+import { awaitStableBallot, expectLeader, expectOneLeader, expectTakeover } from './leaders.ts';
 import { expectReadsAnswered } from './reads.ts';
 import { expectAllAnswered } from './tester.ts';
 import type { PaxosCluster, PaxosContract } from './types.ts';
@@ -21,23 +21,23 @@ export const BURST_MS = 500;
 const WHILE_CONNECTED = 'While progress is owed';
 const WITHOUT_FAULTS = 'Without faults';
 /** How long a swarm watches a cluster that must be at rest. */
-const WATCH_MS = 1000;
+const OBSERVATION_MS = 1000;
 
 /** Runs a check on the connected replicas, both during faults and after them. */
 function onConnectedReplicas(
-  check: (cluster: PaxosCluster, among?: NodeId[]) => void,
+  check: (cluster: PaxosCluster, replicas?: NodeId[]) => void,
 ): Pick<PaxosClause, 'whileFaulty' | 'afterRecovery'> {
   return {
     whileFaulty(cluster, connectivity) {
       const groups = replicaGroups(cluster, connectivity);
-      // That a leader is found beside stranded replicas is a clause of its own.
-      if (groups?.stranded.length === 0) check(cluster, groups.connected);
+      // That a leader is found beside replicas without a quorum is a clause of its own.
+      if (groups?.withoutQuorum.length === 0) check(cluster, groups.connected);
     },
     afterRecovery: (cluster) => check(cluster),
   };
 }
 
-const SAFETY: readonly PaxosClause[] = [
+const SAFETY_CLAUSES: readonly PaxosClause[] = [
   {
     id: 'promises',
     text: 'An acceptor refuses exactly the ballots below the highest that it has said ok to. So a repeated request gets an ok again, unless a higher ballot came in between.',
@@ -86,10 +86,10 @@ export const safeForgetting: PaxosClause = {
   text: 'Acceptors are told to forget only slots that every replica has applied, and has on its disk. No such slot gets another value.',
   rules: ['forgotten-too-soon', 'choice-overruled'],
   afterRecovery: (cluster) =>
-    expectLogSurvives(cluster, cluster.draw.pick(ledgerOf(cluster).replicas)),
+    expectLogSurvives(cluster, cluster.draw.pick(historyOf(cluster).replicas)),
 };
 
-export const replies: PaxosClause = {
+export const acceptorLiveness: PaxosClause = {
   id: 'replies',
   when: WHILE_CONNECTED,
   text: 'An acceptor answers within 1 s.',
@@ -98,14 +98,14 @@ export const replies: PaxosClause = {
   afterRecovery: (cluster) => expectAllAnswered(cluster, cluster.nodes),
 };
 
-export const decisions: PaxosClause = {
+export const proposerLiveness: PaxosClause = {
   id: 'decisions',
   when: WHILE_CONNECTED,
   text: '`decide` resolves within 5 s on each connected proposer, even with five at once.',
   rules: ['no-decision'],
   whileFaulty: (cluster, connectivity) =>
-    expectDecided(cluster, ...connectedAmong(cluster, connectivity, ledgerOf(cluster).proposers)),
-  afterRecovery: (cluster) => expectDecided(cluster, ...ledgerOf(cluster).proposers),
+    expectDecided(cluster, ...nodesWithQuorum(cluster, connectivity, historyOf(cluster).proposers)),
+  afterRecovery: (cluster) => expectDecided(cluster, ...historyOf(cluster).proposers),
 };
 
 export const election: PaxosClause = {
@@ -113,7 +113,7 @@ export const election: PaxosClause = {
   when: WHILE_CONNECTED,
   text: 'A connected replica leads within 5 s. **One replica is enough**: no majority of the replicas is needed for anything.',
   rules: ['no-leader'],
-  ...onConnectedReplicas(elect),
+  ...onConnectedReplicas(expectLeader),
 };
 
 export const takeover: PaxosClause = {
@@ -123,13 +123,13 @@ export const takeover: PaxosClause = {
   rules: ['no-takeover'],
   whileFaulty(cluster, connectivity) {
     const groups = replicaGroups(cluster, connectivity);
-    if (groups === undefined || groups.stranded.length === 0) return;
+    if (groups === undefined || groups.withoutQuorum.length === 0) return;
     expectTakeover(cluster, groups);
     commit(cluster, groups.connected);
   },
 };
 
-export const catchingUp: PaxosClause = {
+export const catchUp: PaxosClause = {
   id: 'catching-up',
   when: WHILE_CONNECTED,
   text: `Within 5 s more, all connected replicas apply what is chosen, even if no command comes, and even one that is ${BACKLOG_MAX} commands behind.`,
@@ -137,18 +137,18 @@ export const catchingUp: PaxosClause = {
   ...onConnectedReplicas(expectCaughtUp),
 };
 
-export const commands: PaxosClause = {
+export const commandLiveness: PaxosClause = {
   id: 'commands',
   when: WHILE_CONNECTED,
   text: 'If a leader stays, they apply each of its commands within 5 s.',
   rules: ['not-applied'],
-  ...onConnectedReplicas((cluster, among) => {
-    expectCommandsApplied(cluster, among);
-    commit(cluster, among);
+  ...onConnectedReplicas((cluster, replicas) => {
+    expectCommandsApplied(cluster, replicas);
+    commit(cluster, replicas);
   }),
 };
 
-export const answers: PaxosClause = {
+export const readLiveness: PaxosClause = {
   id: 'answers',
   when: WHILE_CONNECTED,
   text: 'A read is answered within 5 s: with a number if the replica stays leader, and with `null` if it stays a follower.',
@@ -162,7 +162,7 @@ export const stability: PaxosClause = {
   text: 'From 1 s after the first applied command, or once all faults have had their effect, exactly one replica leads, and `prepare` is sent only for reads.',
   rules: ['phase-one-again', 'not-one-leader'],
   afterRecovery(cluster) {
-    if (awaitStableBallot(cluster)) expectOneLeader(cluster, WATCH_MS);
+    if (awaitStableBallot(cluster)) expectOneLeader(cluster, OBSERVATION_MS);
   },
 };
 
@@ -173,12 +173,12 @@ const pipelining: PaxosClause = {
   rules: ['one-at-a-time'],
 };
 
-export const smallAcceptors: PaxosClause = {
+export const boundedAcceptorDisk: PaxosClause = {
   id: 'small-acceptors',
   when: WITHOUT_FAULTS,
   text: `5 s after all replicas have applied every slot with a proposal, an acceptor has at most ${DISK_BYTES_MAX} bytes on its disk.`,
   rules: ['not-forgotten'],
-  afterRecovery: expectForgotten,
+  afterRecovery: expectCompacted,
 };
 
 export const noIdleWrites: PaxosClause = {
@@ -189,24 +189,24 @@ export const noIdleWrites: PaxosClause = {
   afterRecovery(cluster) {
     if (!awaitStableBallot(cluster)) return;
     expectNoWrites(cluster, {
-      during: 'a pause in commands and reads',
-      work: () => cluster.run(WATCH_MS),
+      periodText: 'a pause in commands and reads',
+      workload: () => cluster.run(OBSERVATION_MS),
     });
   },
 };
 
 export const CLAUSES: readonly PaxosClause[] = [
-  ...SAFETY,
+  ...SAFETY_CLAUSES,
   safeForgetting,
-  replies,
-  decisions,
+  acceptorLiveness,
+  proposerLiveness,
   election,
   takeover,
-  catchingUp,
-  commands,
-  answers,
+  catchUp,
+  commandLiveness,
+  readLiveness,
   stability,
   pipelining,
-  smallAcceptors,
+  boundedAcceptorDisk,
   noIdleWrites,
 ];

@@ -4,17 +4,17 @@ import { type Failure, type NodeId, sortNodes } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { formatValue } from '../feedback/format.ts';
-import { takeoverSteps } from '../feedback/takeover.ts';
+import { describeTakeover } from '../feedback/takeover.ts';
+import { historyOf } from './history.ts';
 import {
   describeReplicas,
-  elect,
   expectElected,
+  expectLeader,
+  leaderBallotOf,
   leaders,
-  leadershipOf,
   runningReplicas,
   stateOf,
 } from './leaders.ts';
-import { ledgerOf } from './ledger.ts';
 import type { PaxosCluster } from './types.ts';
 import { drawValue, PROGRESS_TIMEOUT_MS } from './workload.ts';
 
@@ -28,20 +28,20 @@ export const commandsOf = (cluster: PaxosCluster) =>
 /** Gives a command to a replica. If that is running, it must take it if, and only if, it leads. */
 export function propose(cluster: PaxosCluster, node: NodeId, command = drawValue(cluster)): string {
   if (!cluster.isUp(node) || cluster.isPaused(node)) return command;
-  const ballot = leadershipOf(cluster, node);
+  const ballot = leaderBallotOf(cluster, node);
   const isLeader = ballot !== undefined;
   if (isLeader) {
     expectElected(cluster, node);
-    ledgerOf(cluster).proposedValues.add(command);
+    historyOf(cluster).proposedValues.add(command);
     commandsOf(cluster).push({ command, ballot });
   }
-  const answer = cluster.invoke(node, 'propose', command);
-  if (answer === isLeader) return command;
+  const result = cluster.invoke(node, 'propose', command);
+  if (result === isLeader) return command;
   return cluster.fail({
     kind: 'contract',
     ruleId: 'propose-answer',
     rule: 'propose returns true on a leader, and false on any other replica (contract, ReplicaLike.propose)',
-    evidence: `${node} said that it ${isLeader ? 'leads' : 'does not lead'}, and returned ${JSON.stringify(answer)} for the command ${formatValue(command)}`,
+    evidence: `${node} said that it ${isLeader ? 'leads' : 'does not lead'}, and returned ${JSON.stringify(result)} for the command ${formatValue(command)}`,
     lookAt: 'do propose and inspect go by the same role?',
   });
 }
@@ -50,29 +50,29 @@ export const proposeBurst = (cluster: PaxosCluster, leader: NodeId, count: numbe
   Array.from({ length: count }, () => propose(cluster, leader));
 
 /** Says at which stage the first slot is stuck that one of these replicas has not applied. */
-function explainDelay(
+function explainStall(
   cluster: PaxosCluster,
-  among: NodeId[],
+  replicas: NodeId[],
 ): Pick<Failure, 'lookAt' | 'picture'> & { readonly stage: string } {
-  const ledger = ledgerOf(cluster);
-  const lengthOf = (node: NodeId) => ledger.logOf(node).length;
-  const slot = Math.min(...among.map(lengthOf));
-  const laggard = among.find((node) => lengthOf(node) === slot);
-  const informed = among.filter((node) => lengthOf(node) > slot);
-  const [leader] = leaders(cluster, among);
-  if (informed.length > 0 && (leader === undefined || informed.includes(leader)))
+  const history = historyOf(cluster);
+  const lengthOf = (node: NodeId) => history.logOf(node).length;
+  const slot = Math.min(...replicas.map(lengthOf));
+  const laggingReplica = replicas.find((node) => lengthOf(node) === slot);
+  const replicasAhead = replicas.filter((node) => lengthOf(node) > slot);
+  const [leader] = leaders(cluster, replicas);
+  if (replicasAhead.length > 0 && (leader === undefined || replicasAhead.includes(leader)))
     return {
-      stage: `${laggard} lacks slot ${slot}, which ${informed} applied`,
+      stage: `${laggingReplica} lacks slot ${slot}, which ${replicasAhead} applied`,
       lookAt: 'how does a replica learn the slots that it lacks?',
       picture: lastCalls(cluster, {
-        title: `between ${laggard} and other replicas`,
-        pick: ({ from, to }) => [from, to].includes(laggard ?? '') && to.startsWith('r'),
+        title: `between ${laggingReplica} and other replicas`,
+        pick: ({ from, to }) => [from, to].includes(laggingReplica ?? '') && to.startsWith('r'),
         rowsMax: 3,
       }),
     };
-  const choice = ledger.chosen.get(slot);
-  const picture = leader ? takeoverSteps(cluster, stateOf(cluster, leader).ballot, slot) : [];
-  if (Math.max(ledger.lastCommandSlot, ...ledger.chosen.keys()) < slot)
+  const choice = history.chosen.get(slot);
+  const picture = leader ? describeTakeover(cluster, stateOf(cluster, leader).ballot, slot) : [];
+  if (Math.max(history.lastCommandSlot, ...history.chosen.keys()) < slot)
     return {
       stage: 'no command is proposed for a slot that is still open',
       lookAt: 'which slot did the command get, and what was proposed for it?',
@@ -91,101 +91,107 @@ function explainDelay(
   };
 }
 
-function failNotApplied(cluster: PaxosCluster, what: string, among: NodeId[]): never {
-  const { stage, ...advice } = explainDelay(cluster, among);
+function failNotApplied(cluster: PaxosCluster, summary: string, replicas: NodeId[]): never {
+  const { stage, ...diagnosis } = explainStall(cluster, replicas);
   return cluster.fail({
     kind: 'liveness',
     ruleId: 'not-applied',
     rule: 'A command of a leader is applied by all connected replicas within 5 s (handout, The contract)',
-    evidence: `${what}; ${stage}; ${describeReplicas(cluster, among)}`,
-    ...advice,
+    evidence: `${summary}; ${stage}; ${describeReplicas(cluster, replicas)}`,
+    ...diagnosis,
   });
 }
 
-const replicasWithout = (cluster: PaxosCluster, command: string, among: readonly NodeId[]) =>
-  among.filter((node) => !ledgerOf(cluster).logOf(node).includes(command));
+const replicasWithout = (cluster: PaxosCluster, command: string, replicas: readonly NodeId[]) =>
+  replicas.filter((node) => !historyOf(cluster).logOf(node).includes(command));
 
 export function expectApplied(
   cluster: PaxosCluster,
   command: string,
-  { among = runningReplicas(cluster), withinMs = PROGRESS_TIMEOUT_MS } = {},
+  { among: replicas = runningReplicas(cluster), withinMs = PROGRESS_TIMEOUT_MS } = {},
 ): void {
-  const laggards = () => replicasWithout(cluster, command, among);
-  if (cluster.runUntil(() => laggards().length === 0, withinMs)) return;
+  const laggingReplicas = () => replicasWithout(cluster, command, replicas);
+  if (cluster.runUntil(() => laggingReplicas().length === 0, withinMs)) return;
   failNotApplied(
     cluster,
-    `${formatValue(command)} is not applied by ${sortNodes(laggards())}`,
-    among,
+    `${formatValue(command)} is not applied by ${sortNodes(laggingReplicas())}`,
+    replicas,
   );
 }
 
 /** The present leader must get each command applied that it has taken, as often as it took it. */
 export function expectCommandsApplied(
   cluster: PaxosCluster,
-  among = runningReplicas(cluster),
+  replicas = runningReplicas(cluster),
 ): void {
-  const leader = elect(cluster, among);
-  const ballot = leadershipOf(cluster, leader);
+  const leader = expectLeader(cluster, replicas);
+  const ballot = leaderBallotOf(cluster, leader);
   const commands = commandsOf(cluster).flatMap((each) =>
     each.ballot === ballot ? [each.command] : [],
   );
-  const isDeposed = () => leadershipOf(cluster, leader) !== ballot;
+  const isDeposed = () => leaderBallotOf(cluster, leader) !== ballot;
   const endMs = cluster.nowMs + PROGRESS_TIMEOUT_MS;
-  for (const [command, times] of countEach(commands)) {
+  for (const [command, count] of countOccurrences(commands)) {
     const timesAppliedBy = (node: NodeId) =>
-      ledgerOf(cluster)
+      historyOf(cluster)
         .logOf(node)
         .filter((value) => value === command).length;
-    const laggards = () => among.filter((node) => timesAppliedBy(node) < times);
-    if (cluster.runUntil(() => laggards().length === 0 || isDeposed(), endMs - cluster.nowMs))
+    const laggingReplicas = () => replicas.filter((node) => timesAppliedBy(node) < count);
+    if (
+      cluster.runUntil(() => laggingReplicas().length === 0 || isDeposed(), endMs - cluster.nowMs)
+    )
       continue;
-    const what = `${leader} took ${formatValue(command)}${times > 1 ? ` ${times} times` : ''} in ballot ${ballot}`;
-    failNotApplied(cluster, `${what}, and it is missing at ${sortNodes(laggards())}`, among);
+    const summary = `${leader} took ${formatValue(command)}${count > 1 ? ` ${count} times` : ''} in ballot ${ballot}`;
+    failNotApplied(
+      cluster,
+      `${summary}, and it is missing at ${sortNodes(laggingReplicas())}`,
+      replicas,
+    );
   }
 }
 
-function countEach(items: readonly string[]): Map<string, number> {
+function countOccurrences(items: readonly string[]): Map<string, number> {
   const counts = new Map<string, number>();
   for (const item of items) counts.set(item, (counts.get(item) ?? 0) + 1);
   return counts;
 }
 
 /**
- * Gives each leader its time to reach a goal. A deposed leader need not reach it, so `begin` starts
+ * Gives each leader its time to reach a goal. A deposed leader need not reach it, so it starts
  * again with the next. Returns the leader that reached it, or undefined.
  */
 function retryAcrossLeaders(
   cluster: PaxosCluster,
-  among: NodeId[],
-  begin: (leader: NodeId) => () => boolean,
+  replicas: NodeId[],
+  startAttempt: (leader: NodeId) => () => boolean,
 ): NodeId | undefined {
-  elect(cluster, among);
+  expectLeader(cluster, replicas);
   const endMs = cluster.nowMs + 2 * PROGRESS_TIMEOUT_MS;
   for (;;) {
-    const leader = elect(cluster, among);
-    const ballot = leadershipOf(cluster, leader);
-    const isReached = begin(leader);
-    const isDeposed = () => leadershipOf(cluster, leader) !== ballot;
-    const hasEnded = cluster.runUntil(() => isReached() || isDeposed(), PROGRESS_TIMEOUT_MS);
-    if (isReached()) return leader;
+    const leader = expectLeader(cluster, replicas);
+    const ballot = leaderBallotOf(cluster, leader);
+    const isGoalReached = startAttempt(leader);
+    const isDeposed = () => leaderBallotOf(cluster, leader) !== ballot;
+    const hasEnded = cluster.runUntil(() => isGoalReached() || isDeposed(), PROGRESS_TIMEOUT_MS);
+    if (isGoalReached()) return leader;
     if (!hasEnded || cluster.nowMs >= endMs) return undefined;
     cluster.run(1);
   }
 }
 
-/** Gets a command applied by all of `among`, and returns the leader that took it. */
-export function commit(cluster: PaxosCluster, among = runningReplicas(cluster)): NodeId {
+/** Gets a command applied by all of `replicas`, and returns the leader that took it. */
+export function commit(cluster: PaxosCluster, replicas = runningReplicas(cluster)): NodeId {
   let command = '';
-  const laggards = () => replicasWithout(cluster, command, among);
+  const laggingReplicas = () => replicasWithout(cluster, command, replicas);
   return (
-    retryAcrossLeaders(cluster, among, (leader) => {
+    retryAcrossLeaders(cluster, replicas, (leader) => {
       command = propose(cluster, leader);
-      return () => laggards().length === 0;
+      return () => laggingReplicas().length === 0;
     }) ??
     failNotApplied(
       cluster,
-      `${formatValue(command)} is not applied by ${sortNodes(laggards())}`,
-      among,
+      `${formatValue(command)} is not applied by ${sortNodes(laggingReplicas())}`,
+      replicas,
     )
   );
 }
@@ -193,30 +199,33 @@ export function commit(cluster: PaxosCluster, among = runningReplicas(cluster)):
 /** Commits this many commands in bursts, and returns the leader that took the last. */
 export function commitMany(cluster: PaxosCluster, count: number): NodeId {
   for (let remaining = count; ; remaining -= BURST_SIZE) {
-    proposeBurst(cluster, elect(cluster), Math.min(remaining, BURST_SIZE) - 1);
+    proposeBurst(cluster, expectLeader(cluster), Math.min(remaining, BURST_SIZE) - 1);
     const leader = commit(cluster);
     if (remaining <= BURST_SIZE) return leader;
   }
 }
 
-/** All that is chosen by now must be applied by all of `among`, without a further command. */
-export function expectCaughtUp(cluster: PaxosCluster, among = runningReplicas(cluster)): void {
-  const ledger = ledgerOf(cluster);
-  const lastSlot = Math.max(-1, ...ledger.chosen.keys());
-  const laggards = () => among.filter((node) => ledger.logOf(node).length <= lastSlot);
-  if (retryAcrossLeaders(cluster, among, () => () => laggards().length === 0) !== undefined) return;
-  const { stage, ...advice } = explainDelay(cluster, among);
+/** All that is chosen by now must be applied by all of `replicas`, without a further command. */
+export function expectCaughtUp(cluster: PaxosCluster, replicas = runningReplicas(cluster)): void {
+  const history = historyOf(cluster);
+  const lastSlot = Math.max(-1, ...history.chosen.keys());
+  const laggingReplicas = () => replicas.filter((node) => history.logOf(node).length <= lastSlot);
+  if (
+    retryAcrossLeaders(cluster, replicas, () => () => laggingReplicas().length === 0) !== undefined
+  )
+    return;
+  const { stage, ...diagnosis } = explainStall(cluster, replicas);
   cluster.fail({
     kind: 'liveness',
     ruleId: 'chosen-not-applied',
     rule: 'Connected replicas apply what is chosen within 5 s, even if no command comes (handout, The contract)',
-    evidence: `${sortNodes(laggards())} did not get up to the chosen slot ${lastSlot}; ${stage}; ${describeReplicas(cluster, among)}`,
-    ...advice,
+    evidence: `${sortNodes(laggingReplicas())} did not get up to the chosen slot ${lastSlot}; ${stage}; ${describeReplicas(cluster, replicas)}`,
+    ...diagnosis,
   });
 }
 
 /** Returns the leader once the initial campaigns are over. */
-export function stableLeader(cluster: PaxosCluster): NodeId {
+export function awaitStableLeader(cluster: PaxosCluster): NodeId {
   commit(cluster);
   cluster.run(1000);
   return commit(cluster);

@@ -30,13 +30,13 @@ export function decide(cluster: PaxosCluster, node: NodeId, length?: number): vo
 export function expectDecided(cluster: PaxosCluster, ...nodes: readonly NodeId[]): void {
   for (const node of nodes) decide(cluster, node);
   const { nowMs } = cluster;
-  const undecided = () => nodes.filter((node) => !decisionsOf(cluster).get(node));
-  if (cluster.runUntil(() => undecided().length === 0, PROGRESS_TIMEOUT_MS)) return;
+  const undecidedProposers = () => nodes.filter((node) => !decisionsOf(cluster).get(node));
+  if (cluster.runUntil(() => undecidedProposers().length === 0, PROGRESS_TIMEOUT_MS)) return;
   cluster.fail({
     kind: 'liveness',
     ruleId: 'no-decision',
     rule: 'A connected proposer decides within 5 s (handout, The contract)',
-    evidence: `${sortNodes(undecided())} did not decide from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}; ${describeTraffic(cluster)}${cluster.describeSilence(...undecided())}`,
-    picture: lastCallsOf(cluster, undecided()[0]),
+    evidence: `${sortNodes(undecidedProposers())} did not decide from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}; ${describeTraffic(cluster)}${cluster.describeSilence(...undecidedProposers())}`,
+    picture: lastCallsOf(cluster, undecidedProposers()[0]),
   });
 }

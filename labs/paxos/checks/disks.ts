@@ -1,4 +1,7 @@
-/** Checks on the simulated disks: that acceptors stay small, and that an idle cluster writes nothing. */
+/**
+ * Checks on the simulated disks: that acceptors stay small, and that an idle cluster writes
+ * nothing.
+ */
 
 import { type NodeId, sortNodes } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
@@ -6,7 +9,7 @@ import { powerFailure } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import { commit } from './commands.ts';
-import { ledgerOf } from './ledger.ts';
+import { historyOf } from './history.ts';
 import type { PaxosCluster } from './types.ts';
 import { PROGRESS_TIMEOUT_MS } from './workload.ts';
 
@@ -17,57 +20,57 @@ export const DISK_BYTES_MAX = 2000;
  * Commands move the log past them first.
  */
 function fillProposedSlots(cluster: PaxosCluster): void {
-  const ledger = ledgerOf(cluster);
-  const { lastCommandSlot } = ledger;
-  while (ledger.replicas.some((node) => ledger.logOf(node).length <= lastCommandSlot))
+  const history = historyOf(cluster);
+  const { lastCommandSlot } = history;
+  while (history.replicas.some((node) => history.logOf(node).length <= lastCommandSlot))
     commit(cluster);
 }
 
-export function expectForgotten(cluster: PaxosCluster): void {
+export function expectCompacted(cluster: PaxosCluster): void {
   fillProposedSlots(cluster);
-  const oversized = () =>
-    ledgerOf(cluster).acceptors.filter((node) => cluster.diskBytes(node) > DISK_BYTES_MAX);
-  if (cluster.runUntil(() => oversized().length === 0, PROGRESS_TIMEOUT_MS)) return;
-  const sizes = oversized().map((node) => `${node} has ${cluster.diskBytes(node)} bytes`);
-  const { forgottenBelow, lastCommandSlot } = ledgerOf(cluster);
-  const forgets =
+  const oversizedAcceptors = () =>
+    historyOf(cluster).acceptors.filter((node) => cluster.diskBytes(node) > DISK_BYTES_MAX);
+  if (cluster.runUntil(() => oversizedAcceptors().length === 0, PROGRESS_TIMEOUT_MS)) return;
+  const sizes = oversizedAcceptors().map((node) => `${node} has ${cluster.diskBytes(node)} bytes`);
+  const { forgottenBelow, lastCommandSlot } = historyOf(cluster);
+  const forgetText =
     forgottenBelow === 0
       ? 'no forget was sent'
       : `forget was sent for the slots below ${forgottenBelow}`;
-  const log = lastCommandSlot < 0 ? '' : `, and the last command is in slot ${lastCommandSlot}`;
+  const logText = lastCommandSlot < 0 ? '' : `, and the last command is in slot ${lastCommandSlot}`;
   cluster.fail({
     kind: 'liveness',
     ruleId: 'not-forgotten',
     rule: `5 s after all replicas have everything, an acceptor has at most ${DISK_BYTES_MAX} bytes (handout, The contract)`,
-    evidence: `${sizes.join(', ')}; ${forgets}${log}`,
+    evidence: `${sizes.join(', ')}; ${forgetText}${logText}`,
     lookAt: 'does a forget reach each acceptor in the end, and does it reach its disk?',
   });
 }
 
 /** Cuts the power, and restarts no replica but `survivor`, which must still have the whole log. */
 export function expectLogSurvives(cluster: PaxosCluster, survivor: NodeId): void {
-  powerFailure(cluster, ...without(ledgerOf(cluster).replicas, survivor));
+  powerFailure(cluster, ...without(historyOf(cluster).replicas, survivor));
   commit(cluster);
 }
 
-/** No node may write while `work` runs. `during` names that time in the evidence. */
+/** No node may write while `workload` runs. `periodText` names that time in the evidence. */
 export function expectNoWrites(
   cluster: PaxosCluster,
-  { during, work }: { readonly during: string; readonly work: () => void },
+  { periodText, workload }: { readonly periodText: string; readonly workload: () => void },
 ): void {
   const { nowMs } = cluster;
   const writesOf = (node: NodeId) =>
     cluster.boundaryCount(node, 'write') + cluster.boundaryCount(node, 'fsync');
-  const before = cluster.nodes.map(writesOf);
-  work();
-  const writers = cluster.nodes.filter((node, i) => writesOf(node) !== before[i]);
+  const writesBefore = cluster.nodes.map(writesOf);
+  workload();
+  const writers = cluster.nodes.filter((node, i) => writesOf(node) !== writesBefore[i]);
   const [writer] = writers;
   if (writer === undefined) return;
   cluster.fail({
     kind: 'liveness',
     ruleId: 'read-writes',
     rule: 'From 5 s after the last command, no node writes, reads or not (handout, The contract)',
-    evidence: `${sortNodes(writers)} wrote to the disk during ${during}, from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}`,
+    evidence: `${sortNodes(writers)} wrote to the disk during ${periodText}, from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}`,
     lookAt: 'which message changes nothing at its receiver, and is saved all the same?',
     picture: lastCalls(cluster, {
       title: `to ${writer}`,

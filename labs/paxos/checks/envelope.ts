@@ -12,7 +12,7 @@ export const PROPOSER_SIZES = [
   { a: 1, p: 2 },
 ] as const;
 
-export const MOST_PROPOSERS = { a: 3, p: 5 };
+export const MAX_PROPOSER_CLUSTER = { a: 3, p: 5 };
 
 export const REPLICA_SIZES = [
   { a: 3, r: 3 },
@@ -36,7 +36,7 @@ export type ValueInput = {
 };
 
 export const ENVELOPE: Envelope<ValueInput> = {
-  sizes: [...PROPOSER_SIZES, MOST_PROPOSERS, ...REPLICA_SIZES, ONE_ACCEPTOR],
+  sizes: [...PROPOSER_SIZES, MAX_PROPOSER_CLUSTER, ...REPLICA_SIZES, ONE_ACCEPTOR],
   roles: { a: 'acceptor', p: 'proposer', r: 'replica', t: 'tester' },
   faults: {
     crash: {},

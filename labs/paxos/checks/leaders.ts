@@ -5,12 +5,12 @@ import { lastCalls, lastCallsOf } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { isBelow, NO_BALLOT, type ReplicaState } from '../contract.ts';
 import { formatBallot } from '../feedback/format.ts';
-import { ledgerOf } from './ledger.ts';
+import { historyOf } from './history.ts';
 import type { PaxosCluster } from './types.ts';
 import { describeTraffic, PROGRESS_TIMEOUT_MS } from './workload.ts';
 
 export const runningReplicas = (cluster: PaxosCluster) =>
-  ledgerOf(cluster).replicas.filter((node) => cluster.isUp(node) && !cluster.isPaused(node));
+  historyOf(cluster).replicas.filter((node) => cluster.isUp(node) && !cluster.isPaused(node));
 
 export function stateOf(cluster: PaxosCluster, node: NodeId): ReplicaState {
   const { role = 'follower', ballot } = cluster.inspect(node) ?? {};
@@ -18,14 +18,14 @@ export function stateOf(cluster: PaxosCluster, node: NodeId): ReplicaState {
 }
 
 /** The ballot in which a replica leads, as text; undefined if it does not lead. */
-export function leadershipOf(cluster: PaxosCluster, node: NodeId): string | undefined {
+export function leaderBallotOf(cluster: PaxosCluster, node: NodeId): string | undefined {
   const { role, ballot } = stateOf(cluster, node);
   return role === 'leader' ? formatBallot(ballot) : undefined;
 }
 
 /** The replicas that claim to be leader, highest ballot first. */
-export function leaders(cluster: PaxosCluster, among = runningReplicas(cluster)): NodeId[] {
-  return among
+export function leaders(cluster: PaxosCluster, replicas = runningReplicas(cluster)): NodeId[] {
+  return replicas
     .map((node) => ({ node, state: stateOf(cluster, node) }))
     .filter(({ state }) => state.role === 'leader')
     .sort((a, b) => (isBelow(a.state.ballot, b.state.ballot) ? 1 : -1))
@@ -33,27 +33,30 @@ export function leaders(cluster: PaxosCluster, among = runningReplicas(cluster))
 }
 
 /** `r1 leader 3.r1 applied 7, r2 …` */
-export function describeReplicas(cluster: PaxosCluster, among = runningReplicas(cluster)): string {
-  const states = among.map((node) => {
+export function describeReplicas(
+  cluster: PaxosCluster,
+  replicas = runningReplicas(cluster),
+): string {
+  const states = replicas.map((node) => {
     const { role, ballot } = stateOf(cluster, node);
-    const what = role === 'follower' ? role : `${role} ${formatBallot(ballot)}`;
-    return `${node} ${what} applied ${ledgerOf(cluster).logOf(node).length}`;
+    const roleText = role === 'follower' ? role : `${role} ${formatBallot(ballot)}`;
+    return `${node} ${roleText} applied ${historyOf(cluster).logOf(node).length}`;
   });
   return states.join(', ');
 }
 
 /** A replica that claims to lead must have promises of a majority for the ballot that it shows. */
 export function expectElected(cluster: PaxosCluster, leader: NodeId): void {
-  const ledger = ledgerOf(cluster);
+  const history = historyOf(cluster);
   const { ballot } = stateOf(cluster, leader);
-  const promises = ballot.node === leader ? ledger.promisesFor(ballot) : [];
-  const promisers = new Set(promises.map(({ acceptor }) => acceptor));
-  if (promisers.size >= ledger.majority) return;
+  const promises = ballot.node === leader ? history.promisesFor(ballot) : [];
+  const promisingAcceptors = new Set(promises.map(({ acceptor }) => acceptor));
+  if (promisingAcceptors.size >= history.majority) return;
   cluster.fail({
     kind: 'contract',
     ruleId: 'leader-without-majority',
     rule: 'A leader has completed phase 1 of the ballot that it shows (contract, ReplicaState)',
-    evidence: `${leader} says that it leads in ballot ${JSON.stringify(ballot)}; of ${ledger.acceptors.length} acceptors, it has a promise for that from ${sortNodes(promisers).join(',') || 'none'}`,
+    evidence: `${leader} says that it leads in ballot ${JSON.stringify(ballot)}; of ${history.acceptors.length} acceptors, it has a promise for that from ${sortNodes(promisingAcceptors).join(',') || 'none'}`,
     lookAt: 'which replies count as promises, and which ballot does inspect show?',
     picture: lastCalls(cluster, {
       title: `of ${leader} in phase 1`,
@@ -64,30 +67,30 @@ export function expectElected(cluster: PaxosCluster, leader: NodeId): void {
 }
 
 /** Whether one of these replicas leads, now or within the time limit. */
-export const awaitLeader = (cluster: PaxosCluster, among = runningReplicas(cluster)) =>
-  cluster.runUntil(() => leaders(cluster, among).length > 0, PROGRESS_TIMEOUT_MS);
+export const awaitLeader = (cluster: PaxosCluster, replicas = runningReplicas(cluster)) =>
+  cluster.runUntil(() => leaders(cluster, replicas).length > 0, PROGRESS_TIMEOUT_MS);
 
-export function elect(cluster: PaxosCluster, among = runningReplicas(cluster)): NodeId {
+export function expectLeader(cluster: PaxosCluster, replicas = runningReplicas(cluster)): NodeId {
   const { nowMs } = cluster;
-  awaitLeader(cluster, among);
-  const [leader] = leaders(cluster, among);
+  awaitLeader(cluster, replicas);
+  const [leader] = leaders(cluster, replicas);
   if (leader === undefined)
     return cluster.fail({
       kind: 'liveness',
       ruleId: 'no-leader',
       rule: 'A connected replica leads within 5 s (handout, The contract)',
-      evidence: `no leader from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}: ${describeReplicas(cluster, among)}; ${describeTraffic(cluster)}`,
+      evidence: `no leader from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}: ${describeReplicas(cluster, replicas)}; ${describeTraffic(cluster)}`,
       lookAt: 'when does a replica begin phase 1, with which round, and what if that fails?',
-      picture: lastCallsOf(cluster, among[0]),
+      picture: lastCallsOf(cluster, replicas[0]),
     });
   expectElected(cluster, leader);
   return leader;
 }
 
-/** One of `connected` must lead, although the `stranded` replicas still talk to them. */
+/** One of `connected` must lead, although those in `withoutQuorum` still talk to them. */
 export function expectTakeover(
   cluster: PaxosCluster,
-  { connected, stranded }: Readonly<Record<'connected' | 'stranded', NodeId[]>>,
+  { connected, withoutQuorum }: Readonly<Record<'connected' | 'withoutQuorum', NodeId[]>>,
 ): void {
   const { nowMs } = cluster;
   if (awaitLeader(cluster, connected)) return;
@@ -95,7 +98,7 @@ export function expectTakeover(
     kind: 'liveness',
     ruleId: 'no-takeover',
     rule: 'A replica that has lost the acceptors does not keep the others from leading (handout, The contract)',
-    evidence: `${stranded} reached the replicas, but no majority of the acceptors; none of ${connected} led from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}: ${describeReplicas(cluster)}`,
+    evidence: `${withoutQuorum} reached the replicas, but no majority of the acceptors; none of ${connected} led from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}: ${describeReplicas(cluster)}`,
     lookAt: 'what keeps a follower from campaigning, and does that show that its leader can lead?',
     picture: lastCalls(cluster, {
       title: `from and to ${connected[0]}`,
@@ -106,24 +109,24 @@ export function expectTakeover(
 }
 
 /**
- * Waits for the aftermath of faults to end. They can leave a higher ballot at a few acceptors, which
- * may depose the leader at any time. Returns false if such a ballot remains.
+ * Waits for the aftermath of faults to end. They can leave a higher ballot at a few acceptors,
+ * which may depose the leader at any time. Returns false if such a ballot remains.
  */
 export function awaitStableBallot(cluster: PaxosCluster): boolean {
-  const ledger = ledgerOf(cluster);
-  const before = ledger.highestBallot;
-  if (cluster.runUntil(() => ledger.highestBallot !== before, PROGRESS_TIMEOUT_MS))
+  const history = historyOf(cluster);
+  const ballotBefore = history.highestBallot;
+  if (cluster.runUntil(() => history.highestBallot !== ballotBefore, PROGRESS_TIMEOUT_MS))
     cluster.run(2 * PROGRESS_TIMEOUT_MS);
-  return !isBelow(stateOf(cluster, elect(cluster)).ballot, ledger.highestBallot);
+  return !isBelow(stateOf(cluster, expectLeader(cluster)).ballot, history.highestBallot);
 }
 
-/** Watches a cluster without faults and reads for `forMs`, in which `work` may give commands. */
-export function expectOneLeader(cluster: PaxosCluster, forMs: number, work = () => {}): void {
+/** Watches a cluster without faults and reads for `forMs`, while `workload` may propose. */
+export function expectOneLeader(cluster: PaxosCluster, forMs: number, workload = () => {}): void {
   const { nowMs } = cluster;
-  const before = cluster.count('requests', 'prepare');
-  work();
+  const preparesBefore = cluster.count('requests', 'prepare');
+  workload();
   cluster.run(nowMs + forMs - cluster.nowMs);
-  const prepares = cluster.count('requests', 'prepare') - before;
+  const prepares = cluster.count('requests', 'prepare') - preparesBefore;
   if (prepares > 0)
     cluster.fail({
       kind: 'liveness',

@@ -7,21 +7,21 @@ import { type Invariant, type InvariantContext, type NodeId, sortNodes } from 'f
 import { lastCalls } from '../../kit/calls.ts';
 import type { Outputs, Slot } from '../contract.ts';
 import { formatValue } from '../feedback/format.ts';
-import { ledgerOf } from './ledger.ts';
+import { historyOf } from './history.ts';
 import type { PaxosContract } from './types.ts';
-import { concernsAcceptor } from './well-formed.ts';
+import { isAcceptorMessage } from './well-formed.ts';
 
 export function expectChosen(
   context: InvariantContext,
   node: NodeId,
   { slot, value }: { readonly slot: Slot; readonly value: unknown },
 ): void {
-  const ledger = ledgerOf(context);
-  const choice = ledger.chosen.get(slot);
+  const history = historyOf(context);
+  const choice = history.chosen.get(slot);
   if (choice !== undefined && choice.value === value) return;
   const explanation = choice
     ? `${sortNodes(choice.acceptors)} have chosen ${formatValue(choice.value)}`
-    : `of ${ledger.acceptors.length} acceptors, it was accepted by ${ledger.describeAcceptances(slot, value)}`;
+    : `of ${history.acceptors.length} acceptors, it was accepted by ${history.describeAcceptances(slot, value)}`;
   context.fail({
     kind: 'safety',
     ruleId: 'not-chosen',
@@ -38,38 +38,39 @@ export function expectChosen(
 
 export const learnerInvariant: Invariant<PaxosContract> = {
   name: 'only choices are learnt',
-  onBoot: (node, context) => void ledgerOf(context).logs.set(node, []),
+  onBoot: (node, context) => void historyOf(context).logs.set(node, []),
   onEmit(node, name, output, context) {
     if (name !== 'apply') return;
-    const applied = (output ?? {}) as Outputs['apply'];
-    const ledger = ledgerOf(context);
-    const log = ledger.logOf(node);
-    if (applied.slot !== log.length) {
+    const entry = (output ?? {}) as Outputs['apply'];
+    const history = historyOf(context);
+    const log = history.logOf(node);
+    if (entry.slot !== log.length) {
       context.fail({
         kind: 'contract',
         ruleId: 'apply-in-order',
         rule: 'Each slot is applied once in a life, from slot 0 on, in order (contract, Outputs)',
-        evidence: `${node} applied slot ${applied.slot}; slot ${log.length} was due`,
+        evidence: `${node} applied slot ${entry.slot}; slot ${log.length} was due`,
         lookAt: 'what waits while an earlier slot is open, and where does a new life begin?',
       });
     }
-    expectChosen(context, node, applied);
-    log.push(applied.value);
-    ledger.maxApplied.set(node, Math.max(ledger.maxApplied.get(node) ?? 0, log.length));
+    expectChosen(context, node, entry);
+    log.push(entry.value);
+    history.maxApplied.set(node, Math.max(history.maxApplied.get(node) ?? 0, log.length));
   },
-  onSend(m, context) {
-    if (m.kind !== 'request' || m.method !== 'forget' || !concernsAcceptor(m)) return;
-    const { below } = m.body;
-    const ledger = ledgerOf(context);
-    ledger.forgottenBelow = Math.max(ledger.forgottenBelow, below);
-    const maxAppliedBy = (replica: NodeId) => ledger.maxApplied.get(replica) ?? 0;
-    const laggingReplica = ledger.replicas.find((replica) => maxAppliedBy(replica) < below);
+  onSend(message, context) {
+    if (message.kind !== 'request' || message.method !== 'forget' || !isAcceptorMessage(message))
+      return;
+    const { below } = message.body;
+    const history = historyOf(context);
+    history.forgottenBelow = Math.max(history.forgottenBelow, below);
+    const maxAppliedBy = (replica: NodeId) => history.maxApplied.get(replica) ?? 0;
+    const laggingReplica = history.replicas.find((replica) => maxAppliedBy(replica) < below);
     if (laggingReplica === undefined) return;
     context.fail({
       kind: 'safety',
       ruleId: 'forgotten-too-soon',
       rule: 'Acceptors forget only what every replica has (contract, AcceptorRpcs.forget)',
-      evidence: `${m.from} told ${m.to} to forget the slots below ${below}; ${laggingReplica} has never applied slot ${maxAppliedBy(laggingReplica)}`,
+      evidence: `${message.from} told ${message.to} to forget the slots below ${below}; ${laggingReplica} has never applied slot ${maxAppliedBy(laggingReplica)}`,
       lookAt: `if ${laggingReplica} is the only replica left, where does it get this slot from?`,
     });
   },

@@ -13,10 +13,10 @@ import { cutBetween, healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { propose } from './commands.ts';
 import { decide } from './decisions.ts';
+import { historyOf } from './history.ts';
 import { leaders, runningReplicas } from './leaders.ts';
-import { ledgerOf } from './ledger.ts';
 import { read } from './reads.ts';
-import { RANDOM } from './seeds.ts';
+import { RANDOM_SEEDS } from './seeds.ts';
 import type { PaxosCluster } from './types.ts';
 
 /** A fault that lasts `forMs`. With `isAimed` it hits the leader, if there is one; else `node`. */
@@ -27,10 +27,10 @@ interface TimedFault {
 }
 
 const timedFault =
-  (begin: (cluster: PaxosCluster, node: NodeId) => () => void) =>
+  (inject: (cluster: PaxosCluster, node: NodeId) => () => void) =>
   (cluster: PaxosCluster, { node, isAimed, forMs }: TimedFault) => {
     const [target = node] = isAimed ? leaders(cluster) : [];
-    endAfter(cluster, forMs, begin(cluster, target));
+    endAfter(cluster, forMs, inject(cluster, target));
   };
 
 const TIMED_FAULTS = {
@@ -64,7 +64,7 @@ const actions = {
   },
   blackout: (cluster) => powerFailure(cluster),
   decide(cluster) {
-    for (const node of ledgerOf(cluster).proposers) decide(cluster, node);
+    for (const node of historyOf(cluster).proposers) decide(cluster, node);
   },
   propose(cluster) {
     for (const node of leaders(cluster)) propose(cluster, node);
@@ -116,7 +116,7 @@ function drawPlan(
 }
 
 export const randomPlan = (options: RandomPlanOptions) => ({
-  seeds: RANDOM,
+  seeds: RANDOM_SEEDS,
   ...planned(actions, (draw, ids) => drawPlan(draw, ids, options)),
 });
 

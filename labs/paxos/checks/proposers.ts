@@ -8,23 +8,23 @@ import { callsOf, lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { type Ballot, isBelow, NO_BALLOT, type Proposal, type Value } from '../contract.ts';
 import { formatBallot, formatProposal, formatValue } from '../feedback/format.ts';
-import { takeoverSteps } from '../feedback/takeover.ts';
-import { keyOf, ledgerOf } from './ledger.ts';
+import { describeTakeover } from '../feedback/takeover.ts';
+import { historyOf, keyOf } from './history.ts';
 import type { PaxosContract } from './types.ts';
-import { concernsAcceptor } from './well-formed.ts';
+import { isAcceptorMessage } from './well-formed.ts';
 
 /** What one promise says about one slot. */
-interface Report {
+interface SlotReport {
   readonly acceptor: NodeId;
   readonly proposal: Proposal | undefined;
 }
 
-const sendersOf = (reports: readonly Report[]) => [
+const sendersOf = (reports: readonly SlotReport[]) => [
   ...new Set(reports.map(({ acceptor }) => acceptor)),
 ];
 
 /** Whether some majority of the reports allows `value`. A proposer may ignore later promises. */
-function isJustified(value: Value, reports: readonly Report[], majority: number): boolean {
+function isJustified(value: Value, reports: readonly SlotReport[], majority: number): boolean {
   const isHighest = (ballot: Ballot) =>
     sendersOf(reports.filter(({ proposal }) => !proposal || !isBelow(ballot, proposal.ballot)))
       .length >= majority;
@@ -34,7 +34,7 @@ function isJustified(value: Value, reports: readonly Report[], majority: number)
   );
 }
 
-const formatReport = ({ acceptor, proposal }: Report) =>
+const formatReport = ({ acceptor, proposal }: SlotReport) =>
   `${acceptor} ${proposal ? `${formatValue(proposal.value)} in ${formatBallot(proposal.ballot)}` : 'nothing'}`;
 
 /** Names the first node that asked to forget a slot, if that call is still on record. */
@@ -46,8 +46,8 @@ function describeForget(context: InvariantContext, slot: number): string {
   return call === undefined ? '' : ` by ${call.from} at ${formatSeconds(call.atMs)}`;
 }
 
-const reportsFor = ({ ballot, slot }: Proposal, context: InvariantContext): Report[] =>
-  ledgerOf(context)
+const reportsFor = ({ ballot, slot }: Proposal, context: InvariantContext): SlotReport[] =>
+  historyOf(context)
     .promisesFor(ballot)
     .filter(({ from }) => from <= slot)
     .map(({ acceptor, accepted }) => ({
@@ -57,7 +57,7 @@ const reportsFor = ({ ballot, slot }: Proposal, context: InvariantContext): Repo
 
 function expectSafe(proposal: Proposal, context: InvariantContext): void {
   const { ballot, slot, value } = proposal;
-  const { majority, acceptors, replicas, chosen, proposedValues } = ledgerOf(context);
+  const { majority, acceptors, replicas, chosen, proposedValues } = historyOf(context);
   const choice = chosen.get(slot);
   if (choice?.value === value) return;
   const reports = reportsFor(proposal, context);
@@ -84,21 +84,21 @@ function expectSafe(proposal: Proposal, context: InvariantContext): void {
       rule: 'A proposal has the value of the highest proposal that a majority reports (Paxos Made Simple §2.2, P2c)',
       evidence: `${summary}; the promises had reported: ${[...new Set(reports.map(formatReport))].join(', ')}`,
       lookAt: 'which of the reported values may be chosen already?',
-      picture: replicas.length > 0 ? takeoverSteps(context, ballot, slot) : [],
+      picture: replicas.length > 0 ? describeTakeover(context, ballot, slot) : [],
     });
   }
   if (choice !== undefined && isBelow(choice.ballot, ballot)) {
-    const applied = ledgerOf(context).logOf(ballot.node).length;
+    const appliedCount = historyOf(context).logOf(ballot.node).length;
     context.fail({
       kind: 'safety',
       ruleId: 'choice-overruled',
       rule: 'Once a value is chosen, every higher proposal has that value (Paxos Made Simple §2.2, P2b)',
-      evidence: `${summary}; ${sortNodes(choice.acceptors)} had chosen ${formatValue(choice.value)} there at ${formatSeconds(choice.atMs)}, and were told to forget it${describeForget(context, slot)}; ${ballot.node} has applied ${applied} slots in this life`,
+      evidence: `${summary}; ${sortNodes(choice.acceptors)} had chosen ${formatValue(choice.value)} there at ${formatSeconds(choice.atMs)}, and were told to forget it${describeForget(context, slot)}; ${ballot.node} has applied ${appliedCount} slots in this life`,
       lookAt:
-        applied > slot
+        appliedCount > slot
           ? `${ballot.node} has this slot: did it look at its log again after phase 1?`
           : `${ballot.node} has lost this slot in a crash: who took it for durable there, and is it in each save, and read again?`,
-      picture: takeoverSteps(context, ballot, slot),
+      picture: describeTakeover(context, ballot, slot),
     });
   }
   if (value === null ? replicas.length > 0 : proposedValues.has(value)) return;
@@ -114,9 +114,9 @@ function expectSafe(proposal: Proposal, context: InvariantContext): void {
 /** Without the lab's workload nobody records which values were asked for, so all count as such. */
 export const anyValueIsAllowed: Invariant<PaxosContract> = {
   name: 'any value may be proposed',
-  onSend(m, context) {
-    if (m.kind === 'request' && m.method === 'accept' && concernsAcceptor(m))
-      ledgerOf(context).proposedValues.add(m.body.value);
+  onSend(message, context) {
+    if (message.kind === 'request' && message.method === 'accept' && isAcceptorMessage(message))
+      historyOf(context).proposedValues.add(message.body.value);
   },
 };
 
@@ -124,38 +124,49 @@ export function proposerInvariant(): Invariant<PaxosContract> {
   const proposals = new Map<string, { value: Value; atMs: number }>();
   return {
     name: 'proposals are justified',
-    onDeliver(m, context) {
-      if (m.kind !== 'reply' || m.method !== 'prepare' || !concernsAcceptor(m)) return;
-      if (m.body.ok) ledgerOf(context).recordPromise({ ...m.body, ...m.args, acceptor: m.from });
-    },
-    onSend(m, context) {
-      if (m.kind !== 'request' || m.method === 'forget' || m.from === 't1' || !concernsAcceptor(m))
+    onDeliver(message, context) {
+      if (message.kind !== 'reply' || message.method !== 'prepare' || !isAcceptorMessage(message))
         return;
-      const { ballot } = m.body;
-      if (ballot.node !== m.from) {
+      if (message.body.ok)
+        historyOf(context).recordPromise({
+          ...message.body,
+          ...message.args,
+          acceptor: message.from,
+        });
+    },
+    onSend(message, context) {
+      if (
+        message.kind !== 'request' ||
+        message.method === 'forget' ||
+        message.from === 't1' ||
+        !isAcceptorMessage(message)
+      )
+        return;
+      const { ballot } = message.body;
+      if (ballot.node !== message.from) {
         context.fail({
           kind: 'contract',
           ruleId: 'foreign-ballot',
           rule: 'No two nodes use the same ballot (Paxos Made Simple §2.5)',
-          evidence: `${m.from} sent ${m.method} with the ballot ${JSON.stringify(ballot)}`,
+          evidence: `${message.from} sent ${message.method} with the ballot ${JSON.stringify(ballot)}`,
           lookAt: 'whose name belongs into a ballot, also when its value comes from another?',
         });
       }
-      if (m.method !== 'accept') return;
-      const proposal = m.body;
-      const earlier = proposals.get(keyOf(proposal));
-      if (earlier === undefined) {
+      if (message.method !== 'accept') return;
+      const proposal = message.body;
+      const earlierProposal = proposals.get(keyOf(proposal));
+      if (earlierProposal === undefined) {
         proposals.set(keyOf(proposal), { value: proposal.value, atMs: context.nowMs });
-        const ledger = ledgerOf(context);
+        const history = historyOf(context);
         if (proposal.value !== null)
-          ledger.lastCommandSlot = Math.max(ledger.lastCommandSlot, proposal.slot);
+          history.lastCommandSlot = Math.max(history.lastCommandSlot, proposal.slot);
         expectSafe(proposal, context);
-      } else if (earlier.value !== proposal.value) {
+      } else if (earlierProposal.value !== proposal.value) {
         context.fail({
           kind: 'safety',
           ruleId: 'ballot-used-twice',
           rule: 'A ballot has one value for each slot (Paxos Made Simple §2.2, §2.5)',
-          evidence: `${m.from} proposed ${formatProposal(proposal)} at ${formatSeconds(context.nowMs)}, and ${formatValue(earlier.value)} in the same slot and ballot at ${formatSeconds(earlier.atMs)}`,
+          evidence: `${message.from} proposed ${formatProposal(proposal)} at ${formatSeconds(context.nowMs)}, and ${formatValue(earlierProposal.value)} in the same slot and ballot at ${formatSeconds(earlierProposal.atMs)}`,
           lookAt: 'how does a node know which slots it has used, and after a crash, which rounds?',
         });
       }

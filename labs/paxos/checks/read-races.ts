@@ -4,11 +4,11 @@ import type { NodeId } from 'faultlab';
 import { caseOf } from '../../kit/cases.ts';
 import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { commit, propose, stableLeader } from './commands.ts';
+import { awaitStableLeader, commit, propose } from './commands.ts';
 import { LONGEST_FAULT_MS } from './envelope.ts';
+import { historyOf } from './history.ts';
 import { awaitLeader, stateOf } from './leaders.ts';
-import { ledgerOf } from './ledger.ts';
-import { expectAnswer, read } from './reads.ts';
+import { expectReadResult, read } from './reads.ts';
 import type { PaxosCluster } from './types.ts';
 import { PROGRESS_TIMEOUT_MS, stopDropping } from './workload.ts';
 
@@ -16,8 +16,8 @@ import { PROGRESS_TIMEOUT_MS, stopDropping } from './workload.ts';
  * Keeps a leader with a slow clock in place until all its timers are set at that rate. Whatever it
  * trusts for some time, it then trusts for a hundred times as long.
  */
-export function stretchTimers(cluster: PaxosCluster, leader: NodeId): void {
-  const others = without(ledgerOf(cluster).replicas, leader);
+export function runUntilTimersSlowed(cluster: PaxosCluster, leader: NodeId): void {
+  const others = without(historyOf(cluster).replicas, leader);
   for (const node of others) cluster.pause(node);
   for (let i = 0; i < 5; i++) {
     cluster.run(300);
@@ -27,58 +27,63 @@ export function stretchTimers(cluster: PaxosCluster, leader: NodeId): void {
   for (const node of others) cluster.resume(node);
 }
 
-/** A new leader gets a read, and cannot complete an inherited slot. In the end it can, or is deposed. */
+/**
+ * A new leader gets a read, and cannot complete an inherited slot. In the end it can, or is
+ * deposed.
+ */
 export function readDuringStuckTakeover(cluster: PaxosCluster): void {
   cluster.filter(undefined);
-  const old = stableLeader(cluster);
-  const successor = cluster.draw.pick(without(ledgerOf(cluster).replicas, old));
-  cutBetween(cluster, [old], [successor]);
-  const inherited = propose(cluster, old);
+  const oldLeader = awaitStableLeader(cluster);
+  const successor = cluster.draw.pick(without(historyOf(cluster).replicas, oldLeader));
+  cutBetween(cluster, [oldLeader], [successor]);
+  const inheritedCommand = propose(cluster, oldLeader);
   cluster.run(80);
-  cluster.crash(old);
-  cluster.filter((m) =>
-    m.from === successor && m.method === 'accept' && m.args?.value === inherited
+  cluster.crash(oldLeader);
+  cluster.filter((message) =>
+    message.from === successor &&
+    message.method === 'accept' &&
+    message.args?.value === inheritedCommand
       ? 'drop'
       : undefined,
   );
-  cluster.note(`each accept of ${inherited} from ${successor} is lost`);
+  cluster.note(`each accept of ${inheritedCommand} from ${successor} is lost`);
   awaitLeader(cluster);
-  const pending = read(cluster, successor);
+  const pendingRead = read(cluster, successor);
   if (caseOf(cluster, [true, false])) cluster.run(LONGEST_FAULT_MS);
   else {
     cluster.run(100);
     cluster.isolate(successor);
-    cluster.restart(old);
-    commit(cluster, [old]);
+    cluster.restart(oldLeader);
+    commit(cluster, [oldLeader]);
   }
   cluster.heal();
   stopDropping(cluster);
-  expectAnswer(cluster, pending, 'anything');
+  expectReadResult(cluster, pendingRead, 'anything');
 }
 
 /** A replaced leader gets a read, and has no reply for it until it leads in a new ballot. */
 export function readAcrossTwoLeaderships(cluster: PaxosCluster): void {
-  const leader = stableLeader(cluster);
+  const leader = awaitStableLeader(cluster);
   const { round } = stateOf(cluster, leader).ballot;
   cluster.pause(leader);
   cluster.isolate(leader);
   const successor = commit(cluster);
-  cluster.filter((m) =>
-    m.to.startsWith('a') &&
-    m.method !== 'forget' &&
-    m.args.ballot.round <= round &&
-    m.from === leader
+  cluster.filter((message) =>
+    message.to.startsWith('a') &&
+    message.method !== 'forget' &&
+    message.args.ballot.round <= round &&
+    message.from === leader
       ? 'drop'
       : undefined,
   );
   cluster.note(`each request of ${leader} in round ${round} is lost`);
   cluster.resume(leader);
-  const pending = read(cluster, leader);
+  const pendingRead = read(cluster, leader);
   cluster.heal();
   cluster.run(1000);
   cluster.crash(successor);
   cluster.runUntil(() => stateOf(cluster, leader).ballot.round > round, PROGRESS_TIMEOUT_MS);
   cluster.run(200);
   stopDropping(cluster);
-  expectAnswer(cluster, pending, 'anything');
+  expectReadResult(cluster, pendingRead, 'anything');
 }

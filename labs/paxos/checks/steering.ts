@@ -1,24 +1,26 @@
-/** What `lab steer paxos` offers. Safety does not depend on clocks, so each node has its own time. */
+/**
+ * What `lab steer paxos` offers. Safety does not depend on clocks, so each node has its own time.
+ */
 import type { Steering } from 'faultlab';
 import { propose } from './commands.ts';
-import { leaders, leadershipOf } from './leaders.ts';
+import { leaderBallotOf, leaders } from './leaders.ts';
 import { read } from './reads.ts';
 import type { PaxosCluster, PaxosContract } from './types.ts';
 
 export const steering: Steering<PaxosContract> = {
   clocks: 'independent',
   operations: {
-    send: { of: ['t'], parts: ['A', 'D'] },
-    decide: { of: ['p'], input: { characters: 8 } },
+    send: { nodeKinds: ['t'], parts: ['A', 'D'] },
+    decide: { nodeKinds: ['p'], input: { characters: 8 } },
     propose: {
-      of: ['r'],
+      nodeKinds: ['r'],
       begin(cluster, node) {
         propose(cluster, node);
-        return leadershipOf(cluster, node) !== undefined;
+        return leaderBallotOf(cluster, node) !== undefined;
       },
     },
     read: {
-      of: ['r'],
+      nodeKinds: ['r'],
       parts: ['E'],
       begin(cluster, node) {
         read(cluster, node);
@@ -34,9 +36,9 @@ export const steering: Steering<PaxosContract> = {
     },
     elect: {
       text: 'completes phase 1 with',
-      of: ['r'],
+      nodeKinds: ['r'],
       peers: ['a'],
-      isReached: (cluster, { node }) => leadershipOf(cluster, node) !== undefined,
+      isReached: (cluster, { node }) => leaderBallotOf(cluster, node) !== undefined,
     },
   },
 };

@@ -1,6 +1,6 @@
 /**
- * The swarm of each part. `lab hunt` draws from the whole envelope. `lab test` draws shorter faults,
- * of which more fit into its time, and leaves the limits to scripted scenarios.
+ * The swarm of each part. `lab hunt` draws from the whole envelope. `lab test` draws shorter
+ * faults, of which more fit into its time, and leaves the limits to scripted scenarios.
  */
 import { type Draw, type Envelope, type NodeId, swarm } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
@@ -9,18 +9,18 @@ import { formatBallot } from '../feedback/format.ts';
 import * as clause from './clauses.ts';
 import { BURST_SIZE, commandsOf, propose, proposeBurst } from './commands.ts';
 import { decide } from './decisions.ts';
-import { DISK_BYTES_MAX, expectForgotten } from './disks.ts';
+import { DISK_BYTES_MAX, expectCompacted } from './disks.ts';
 import { ENVELOPE, ONE_ACCEPTOR, REPLICA_SIZES, type ValueInput } from './envelope.ts';
+import { historyOf } from './history.ts';
 import { leaders, runningReplicas } from './leaders.ts';
-import { ledgerOf } from './ledger.ts';
 import { read } from './reads.ts';
 import { accept, ballot, forget, prepare, send, sendAndWait } from './tester.ts';
 import type { PaxosCluster, PaxosContract } from './types.ts';
 import { BOOT_MS, drawValue, newValue } from './workload.ts';
 
-type Limits = Envelope<ValueInput>;
+type PaxosEnvelope = Envelope<ValueInput>;
 
-export const SHORT_FAULTS: Limits = {
+export const SHORT_FAULTS: PaxosEnvelope = {
   ...ENVELOPE,
   faults: {
     ...ENVELOPE.faults,
@@ -49,18 +49,18 @@ const FIRST_ROUND = 8;
 const highestRoundOf = (cluster: PaxosCluster) =>
   cluster.state('highest round', () => ({ round: FIRST_ROUND }));
 
-function askAcceptor(cluster: PaxosCluster, input: AcceptorInput): NodeId {
+function sendToAcceptor(cluster: PaxosCluster, input: AcceptorInput): NodeId {
   const { method, roundsAhead, owner, slot } = input;
   const { a1 } = cluster.ids;
   const highest = highestRoundOf(cluster);
-  const used = ballot(highest.round + roundsAhead, owner);
-  highest.round = Math.max(highest.round, used.round);
+  const requestBallot = ballot(highest.round + roundsAhead, owner);
+  highest.round = Math.max(highest.round, requestBallot.round);
   // A ballot has one value for a slot, and neighbouring ballots often have the same.
   const values = [null, '', 'x', 'x', 'y'];
-  const value = values[(used.round + slot + owner.charCodeAt(1)) % values.length] ?? null;
+  const value = values[(requestBallot.round + slot + owner.charCodeAt(1)) % values.length] ?? null;
   const requests = {
-    prepare: prepare(used, slot),
-    accept: accept(used, slot, value),
+    prepare: prepare(requestBallot, slot),
+    accept: accept(requestBallot, slot, value),
     forget: forget(slot),
   };
   send(cluster, a1, requests[method]);
@@ -68,7 +68,7 @@ function askAcceptor(cluster: PaxosCluster, input: AcceptorInput): NodeId {
 }
 
 /** Makes the acceptor show its promise and its proposals after a crash. */
-function auditAcceptor(cluster: PaxosCluster): void {
+function probeAcceptorAfterCrash(cluster: PaxosCluster): void {
   const { round } = highestRoundOf(cluster);
   powerFailure(cluster);
   const prepares = [round - 1, round, round + 1].map((each) => prepare(ballot(each, 'p4')));
@@ -78,33 +78,33 @@ function auditAcceptor(cluster: PaxosCluster): void {
 function fillAndForget(cluster: PaxosCluster): void {
   const { round } = highestRoundOf(cluster);
   const slot = Math.max(...SLOTS) + 1;
-  const large = accept(ballot(round + 1), slot, newValue(cluster, DISK_BYTES_MAX));
-  sendAndWait(cluster, cluster.ids.a1, large, forget(slot + 1));
-  expectForgotten(cluster);
+  const largeAccept = accept(ballot(round + 1), slot, newValue(cluster, DISK_BYTES_MAX));
+  sendAndWait(cluster, cluster.ids.a1, largeAccept, forget(slot + 1));
+  expectCompacted(cluster);
 }
 
 /** The tester sends one acceptor any requests that correct proposers could. */
-export function acceptorSwarm({ forgets }: { readonly forgets: boolean }) {
+export function acceptorSwarm({ sendsForget }: { readonly sendsForget: boolean }) {
   const scenario = swarm<PaxosContract, AcceptorInput>({
     envelope: {
       sizes: [ONE_ACCEPTOR],
       faults: {
-        crash: { of: ['a'] },
-        pause: { of: ['a'] },
+        crash: { nodeKinds: ['a'] },
+        pause: { nodeKinds: ['a'] },
         duplication: { maxMs: 300 },
         delay: { maxMs: 100 },
-        slowDisk: { of: ['a'], maxMs: 30 },
+        slowDisk: { nodeKinds: ['a'], maxMs: 30 },
       },
       longestFaultMs: 40,
       inputs: {
-        method: ['prepare', 'prepare', 'accept', 'accept', forgets ? 'forget' : 'accept'],
+        method: ['prepare', 'prepare', 'accept', 'accept', sendsForget ? 'forget' : 'accept'],
         roundsAhead: [-2, -1, 0, 0, 0, 1, 1, 2],
         owner: ['p2', 'p4', 'r3'],
         slot: SLOTS,
       },
     },
-    clauses: [clause.replies],
-    operate: askAcceptor,
+    clauses: [clause.acceptorLiveness],
+    operate: sendToAcceptor,
     scale: {
       startMs: [BOOT_MS],
       busyMs: [20, 100, 400],
@@ -116,30 +116,31 @@ export function acceptorSwarm({ forgets }: { readonly forgets: boolean }) {
     ...scenario,
     run(cluster: PaxosCluster) {
       scenario.run(cluster);
-      auditAcceptor(cluster);
-      if (forgets) fillAndForget(cluster);
+      probeAcceptorAfterCrash(cluster);
+      if (sendsForget) fillAndForget(cluster);
     },
   };
 }
 
 // ── Proposers ───────────────────────────────────────────────────────────────────────────────────
 
-export const proposerSwarm = (limits: Limits, sizes: Limits['sizes']) =>
+export const proposerSwarm = (envelope: PaxosEnvelope, sizes: PaxosEnvelope['sizes']) =>
   swarm<PaxosContract, ValueInput>({
-    envelope: { ...limits, sizes },
-    clauses: [clause.replies, clause.decisions],
+    envelope: { ...envelope, sizes },
+    clauses: [clause.acceptorLiveness, clause.proposerLiveness],
     operate(cluster, { characters }, draw) {
-      const proposer = draw.pick(ledgerOf(cluster).proposers);
+      const proposer = draw.pick(historyOf(cluster).proposers);
       decide(cluster, proposer, characters);
       return proposer;
     },
-    groups: (cluster) => [ledgerOf(cluster).acceptors, ledgerOf(cluster).proposers],
+    groups: (cluster) => [historyOf(cluster).acceptors, historyOf(cluster).proposers],
     // One value is chosen within milliseconds, so the faults have to come early.
     scale: { startMs: [BOOT_MS], busyMs: [10, 60, 1000], operations: [3, 10, 20] },
   });
 
 // ── Replicas ────────────────────────────────────────────────────────────────────────────────────
 
+/** `outbid` preempts the leader with a higher ballot. */
 type LogInput = ValueInput & { readonly operation: 'propose' | 'burst' | 'read' | 'outbid' };
 
 /** Bursts end here, because every command is repeated for as long as a fault lasts. */
@@ -148,21 +149,21 @@ const BURST_COMMANDS_MAX = 60;
 /** The tester, if there is one, plays a candidate that reaches some acceptors and then vanishes. */
 function preemptLeader(cluster: PaxosCluster, draw: Draw): undefined {
   if (!cluster.nodes.includes('t1')) return;
-  const { acceptors, highestBallot } = ledgerOf(cluster);
-  const higher = ballot(highestBallot.round + draw.pick([1, 1, 100]));
-  const reached = draw.shuffle(acceptors).slice(0, draw.int(1, acceptors.length));
-  cluster.note(`t1 sends ${reached} a prepare in ballot ${formatBallot(higher)}`);
-  for (const node of reached) send(cluster, node, prepare(higher));
+  const { acceptors, highestBallot } = historyOf(cluster);
+  const higherBallot = ballot(highestBallot.round + draw.pick([1, 1, 100]));
+  const recipients = draw.shuffle(acceptors).slice(0, draw.int(1, acceptors.length));
+  cluster.note(`t1 sends ${recipients} a prepare in ballot ${formatBallot(higherBallot)}`);
+  for (const node of recipients) send(cluster, node, prepare(higherBallot));
 }
 
 /** Calls every running replica, whatever its role. */
 function callReplicas(cluster: PaxosCluster, { operation, characters }: LogInput, draw: Draw) {
-  const wouldBeLeaders = leaders(cluster);
+  const claimedLeaders = leaders(cluster);
   for (const node of runningReplicas(cluster)) {
     if (operation === 'read') read(cluster, node);
     else propose(cluster, node, drawValue(cluster, characters));
   }
-  const [leader] = wouldBeLeaders;
+  const [leader] = claimedLeaders;
   if (leader && operation === 'burst' && commandsOf(cluster).length < BURST_COMMANDS_MAX)
     proposeBurst(cluster, leader, draw.int(2, BURST_SIZE - 1));
   return leader;
@@ -170,34 +171,34 @@ function callReplicas(cluster: PaxosCluster, { operation, characters }: LogInput
 
 const replicaSwarm =
   (operations: readonly LogInput['operation'][], clauses: readonly clause.PaxosClause[]) =>
-  (limits: Limits) =>
+  (envelope: PaxosEnvelope) =>
     swarm<PaxosContract, LogInput>({
       envelope: {
-        ...limits,
+        ...envelope,
         sizes: REPLICA_SIZES,
-        inputs: { ...limits.inputs, operation: operations },
+        inputs: { ...envelope.inputs, operation: operations },
       },
-      clauses: [clause.replies, clause.election, ...clauses],
+      clauses: [clause.acceptorLiveness, clause.election, ...clauses],
       operate: (cluster, input, draw) =>
         input.operation === 'outbid'
           ? preemptLeader(cluster, draw)
           : callReplicas(cluster, input, draw),
       targets: (cluster) => leaders(cluster),
-      groups: (cluster) => [ledgerOf(cluster).acceptors, ledgerOf(cluster).replicas],
+      groups: (cluster) => [historyOf(cluster).acceptors, historyOf(cluster).replicas],
       scale: { startMs: [100, 1500], busyMs: [500, 2000, 4000], operations: [4, 12, 40] },
     });
 
 export const logSwarm = replicaSwarm(
   ['propose', 'propose', 'propose', 'burst', 'outbid'],
-  [clause.takeover, clause.catchingUp, clause.commands, clause.stability],
+  [clause.takeover, clause.catchUp, clause.commandLiveness, clause.stability],
 );
 
 export const forgettingSwarm = replicaSwarm(
   ['propose', 'propose', 'propose', 'burst', 'outbid'],
-  [clause.commands, clause.smallAcceptors, clause.safeForgetting],
+  [clause.commandLiveness, clause.boundedAcceptorDisk, clause.safeForgetting],
 );
 
 export const readSwarm = replicaSwarm(
   ['propose', 'burst', 'read', 'read', 'read', 'outbid'],
-  [clause.answers, clause.commands, clause.noIdleWrites],
+  [clause.readLiveness, clause.commandLiveness, clause.noIdleWrites],
 );

@@ -1,12 +1,12 @@
 /**
- * Requests from the tester to acceptors. The invariants check the replies, and whether there was one
- * is read from the network, as the tester runs beside the submission's code.
+ * Requests from the tester to acceptors. The invariants check the replies, and whether there was
+ * one is read from the network, as the tester runs beside the submission's code.
  */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import type { Ballot, Slot, Value } from '../contract.ts';
 import { formatRequest } from '../feedback/format.ts';
-import { ledgerOf } from './ledger.ts';
+import { historyOf } from './history.ts';
 import type { AcceptorRequest, PaxosCluster, PaxosContract } from './types.ts';
 import { BOOT_MS } from './workload.ts';
 
@@ -30,7 +30,7 @@ interface Traffic {
   /** The requests before its first reply. They may have come while it booted, and been lost. */
   earlyRequests: number;
   /** The last request of the tester whose reply has reached it, as JSON. */
-  lastAnswered?: string;
+  lastAckedRequest?: string;
 }
 
 const trafficOf = (run: Pick<InvariantContext, 'state'>) =>
@@ -42,7 +42,7 @@ export function trafficInvariant(): Invariant<PaxosContract> {
     name: 'counts the replies of acceptors',
     onBoot(node, context) {
       traffic = trafficOf(context);
-      if (ledgerOf(context).acceptors.includes(node))
+      if (historyOf(context).acceptors.includes(node))
         traffic.set(node, { requests: 0, replies: 0, earlyRequests: 0 });
     },
     onDeliver({ kind, from, to, method, args }) {
@@ -51,7 +51,7 @@ export function trafficInvariant(): Invariant<PaxosContract> {
       if (kind === 'request') {
         acceptor.requests++;
         if (acceptor.replies === 0) acceptor.earlyRequests++;
-      } else if (to === 't1') acceptor.lastAnswered = JSON.stringify([method, args]);
+      } else if (to === 't1') acceptor.lastAckedRequest = JSON.stringify([method, args]);
     },
     onSend({ from }) {
       const acceptor = traffic.get(from);
@@ -85,9 +85,9 @@ export function sendAndWait(
   const traffic = trafficOf(cluster).get(to);
   for (const request of requests) {
     const json = JSON.stringify(request);
-    delete traffic?.lastAnswered;
+    delete traffic?.lastAckedRequest;
     send(cluster, to, request);
-    if (!cluster.runUntil(() => traffic?.lastAnswered === json, REPLY_TIMEOUT_MS))
+    if (!cluster.runUntil(() => traffic?.lastAckedRequest === json, REPLY_TIMEOUT_MS))
       failWithoutReply(cluster, `${to} did not answer ${formatRequest(request)}`);
   }
 }

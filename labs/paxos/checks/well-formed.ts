@@ -4,42 +4,44 @@
 import type { Invariant, WireMessage } from 'faultlab';
 
 const fieldsOf = (value: unknown) => (value ?? {}) as Record<string, unknown>;
-const isCount = (value: unknown) => Number.isInteger(value) && (value as number) >= 0;
+const isNonNegativeInteger = (value: unknown) => Number.isInteger(value) && (value as number) >= 0;
 const isBallot = (value: unknown) =>
-  isCount(fieldsOf(value).round) && typeof fieldsOf(value).node === 'string';
+  isNonNegativeInteger(fieldsOf(value).round) && typeof fieldsOf(value).node === 'string';
 
 function isProposal(proposal: unknown): boolean {
   const { ballot, slot, value } = fieldsOf(proposal);
-  return isBallot(ballot) && isCount(slot) && (value === null || typeof value === 'string');
+  return (
+    isBallot(ballot) && isNonNegativeInteger(slot) && (value === null || typeof value === 'string')
+  );
 }
 
 /** False for messages between replicas, whose format the student chooses. */
-export const concernsAcceptor = ({ from, to }: WireMessage) =>
+export const isAcceptorMessage = ({ from, to }: WireMessage) =>
   from.startsWith('a') || to.startsWith('a');
 
 function isWellFormed({ kind, method, body }: WireMessage): boolean {
   const { ballot, from, below, ok, promised, accepted } = fieldsOf(body);
-  if (method === 'forget') return kind === 'reply' || isCount(below);
+  if (method === 'forget') return kind === 'reply' || isNonNegativeInteger(below);
   if (method !== 'prepare' && method !== 'accept') return false;
   if (kind === 'request')
-    return method === 'accept' ? isProposal(body) : isBallot(ballot) && isCount(from);
+    return method === 'accept' ? isProposal(body) : isBallot(ballot) && isNonNegativeInteger(from);
   if (ok !== true) return ok === false && isBallot(promised);
   return method === 'accept' || (Array.isArray(accepted) && accepted.every(isProposal));
 }
 
-export const wellFormed: Invariant = {
+export const wellFormedInvariant: Invariant = {
   name: 'well-formed messages',
-  onSend(m, context) {
+  onSend(message, context) {
     if (
-      !concernsAcceptor(m) ||
-      (isWellFormed(m) && m.to.startsWith('a') === (m.kind === 'request'))
+      !isAcceptorMessage(message) ||
+      (isWellFormed(message) && message.to.startsWith('a') === (message.kind === 'request'))
     )
       return;
     context.fail({
       kind: 'contract',
       ruleId: 'well-formed',
       rule: 'Acceptors get and give only the messages of the contract (contract, AcceptorRpcs)',
-      evidence: `${m.from} sent ${m.to} a ${m.kind} of ${m.method}: ${JSON.stringify(m.body)?.slice(0, 160)}`,
+      evidence: `${message.from} sent ${message.to} a ${message.kind} of ${message.method}: ${JSON.stringify(message.body)?.slice(0, 160)}`,
       lookAt: 'which field is missing, or has another type than in contract.ts?',
     });
   },

@@ -2,7 +2,7 @@
 
 import { type Cluster, type NodeId, randomName } from 'faultlab';
 import type { AcceptorRpcs } from '../contract.ts';
-import { ledgerOf } from './ledger.ts';
+import { historyOf } from './history.ts';
 import type { PaxosCluster } from './types.ts';
 
 /** The time limit for a decision, an election, a commit or a read of connected nodes. */
@@ -13,14 +13,14 @@ export const BOOT_MS = 5;
 /** A value that a submission cannot predict, padded to `length`. A length of 0 makes it empty. */
 export function drawValue(cluster: PaxosCluster, length?: number): string {
   if (length === 0) return '';
-  const name = randomName(cluster, `value${++ledgerOf(cluster).valueCount}`);
+  const name = randomName(cluster, `value${++historyOf(cluster).valueCount}`);
   return `${name} `.padEnd(length ?? 0, 'x').trim();
 }
 
 /** Draws a value, and allows nodes to propose it. */
 export function newValue(cluster: PaxosCluster, length?: number): string {
   const value = drawValue(cluster, length);
-  ledgerOf(cluster).proposedValues.add(value);
+  historyOf(cluster).proposedValues.add(value);
   return value;
 }
 
@@ -29,10 +29,10 @@ export function callAsync(
   cluster: Cluster,
   node: NodeId,
   [method, ...args]: [string, ...unknown[]],
-  done: (value: unknown) => void,
+  onResult: (value: unknown) => void,
 ): void {
   cluster.request(node, method, args, (outcome) => {
-    if (outcome.ok) return done(outcome.value);
+    if (outcome.ok) return onResult(outcome.value);
     cluster.fail({
       kind: 'contract',
       ruleId: 'rejected',
@@ -47,10 +47,12 @@ export function callAsync(
 export function dropRequests(
   cluster: PaxosCluster,
   node: NodeId,
-  dropped: keyof AcceptorRpcs,
+  droppedMethod: keyof AcceptorRpcs,
 ): void {
-  cluster.filter(({ from, method }) => (from === node && method === dropped ? 'drop' : undefined));
-  cluster.note(`each ${dropped} of ${node} is lost`);
+  cluster.filter(({ from, method }) =>
+    from === node && method === droppedMethod ? 'drop' : undefined,
+  );
+  cluster.note(`each ${droppedMethod} of ${node} is lost`);
 }
 
 export function stopDropping(cluster: PaxosCluster): void {

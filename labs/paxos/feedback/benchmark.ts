@@ -4,12 +4,13 @@ import { awaitOperation } from '../../kit/benchmarks.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import { replicasIn } from '../contract.ts';
 
-const WAIT_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 function awaitLeader(cluster: PaxosCluster): string {
-  const find = () => replicasIn(cluster.nodes).find((id) => cluster.inspect(id)?.role === 'leader');
-  awaitOperation(cluster, () => find() !== undefined, WAIT_MS);
-  return find() ?? cluster.ids.r1;
+  const findLeader = () =>
+    replicasIn(cluster.nodes).find((id) => cluster.inspect(id)?.role === 'leader');
+  awaitOperation(cluster, () => findLeader() !== undefined, TIMEOUT_MS);
+  return findLeader() ?? cluster.ids.r1;
 }
 
 function appliedValues(cluster: PaxosCluster): ReadonlySet<unknown> {
@@ -26,7 +27,7 @@ export const benchmark: Benchmark<PaxosContract> = {
   operate(cluster, i) {
     const applied = appliedValues(cluster);
     cluster.invoke(awaitLeader(cluster), 'propose', `command${i}`);
-    awaitOperation(cluster, () => applied.has(`command${i}`), WAIT_MS);
+    awaitOperation(cluster, () => applied.has(`command${i}`), TIMEOUT_MS);
   },
   fault: { text: 'the leader crashes', inject: (cluster) => cluster.crash(awaitLeader(cluster)) },
   reference: { messages: 10.4, fsyncs: 12.5, latencyMs: 6.4, recoveryMs: 372 },

@@ -32,8 +32,10 @@ export function formatRequest([method, args]: AcceptorRequest): string {
 }
 
 export const messageFormatters: MessageFormattersOf<PaxosContract> = {
-  prepare: (m) => (m.kind === 'reply' ? formatReply(m.body) : formatPrepare(m.body)),
-  accept: (m) => (m.kind === 'reply' ? formatReply(m.body) : formatAccept(m.body)),
+  prepare: (message) =>
+    message.kind === 'reply' ? formatReply(message.body) : formatPrepare(message.body),
+  accept: (message) =>
+    message.kind === 'reply' ? formatReply(message.body) : formatAccept(message.body),
 };
 
 export const outputFormatters: OutputFormattersOf<PaxosContract> = {

@@ -12,7 +12,7 @@ import {
   whatHappenedBefore,
   whatIfLost,
 } from 'faultlab';
-import { keyOf } from '../checks/ledger.ts';
+import { keyOf } from '../checks/history.ts';
 import { acceptorsIn, type Outputs, type Proposal } from '../contract.ts';
 import { formatProposal } from './format.ts';
 
@@ -36,25 +36,27 @@ function decidingAcceptance(run: RunRecord, kind: 'send' | 'deliver', slot: numb
 }
 
 const whenChosenQuestion = question('when-chosen', (run) => {
-  const [chosen, learnt] = [
+  const [quorumSent, quorumDelivered] = [
     decidingAcceptance(run, 'send', 0),
     decidingAcceptance(run, 'deliver', 0),
   ];
-  const [first] = acceptancesOf(run, 'send');
-  const last = run.all('return').at(-1);
-  if (!chosen || !learnt || !first || !last) return undefined;
-  const proposed = run
+  const [firstAcceptance] = acceptancesOf(run, 'send');
+  const lastReturn = run.all('return').at(-1);
+  if (!quorumSent || !quorumDelivered || !firstAcceptance || !lastReturn) return undefined;
+  const firstAcceptSends = run
     .all('send')
     .filter(({ details }) => details.method === 'accept')
     .slice(0, 1);
   const format = ({ number }: { number: number }) => `#${number}`;
   return {
     text: 'Which of these events is the first that proves to you, who see the whole run, that a value is chosen?',
-    fact: `With the ok of ${chosen.acceptor} at ${seconds(chosen.event.atMs)}, a majority had accepted ${formatProposal(chosen.proposal)}. Its proposer heard of that only at ${seconds(learnt.event.atMs)}.`,
-    about: [chosen.event, learnt.event],
+    fact: `With the ok of ${quorumSent.acceptor} at ${seconds(quorumSent.event.atMs)}, a majority had accepted ${formatProposal(quorumSent.proposal)}. Its proposer heard of that only at ${seconds(quorumDelivered.event.atMs)}.`,
+    about: [quorumSent.event, quorumDelivered.event],
     answer: {
-      choice: format(chosen.event),
-      wrong: [first.event, learnt.event, ...proposed, last].map(format),
+      choice: format(quorumSent.event),
+      wrong: [firstAcceptance.event, quorumDelivered.event, ...firstAcceptSends, lastReturn].map(
+        format,
+      ),
     },
   };
 });
@@ -69,17 +71,17 @@ const chosenBeforeQuestion = question('chosen-before', (run) => {
   if (earlyChoices.length === 0) return undefined;
   const format = (slotList: readonly number[]) =>
     `slots ${[...new Set(slotList)].sort((a, b) => a - b).join(', ')}`;
-  const leftoverSlots = acceptancesOf(run, 'send').flatMap(({ proposal }) =>
+  const inheritedSlots = acceptancesOf(run, 'send').flatMap(({ proposal }) =>
     proposal.ballot.node === 't1' ? proposal.slot : [],
   );
-  const repeatedSlots = leftoverSlots.filter((slot, i) => leftoverSlots.indexOf(slot) < i);
+  const repeatedSlots = inheritedSlots.filter((slot, i) => inheritedSlots.indexOf(slot) < i);
   return {
     text: 't1 plays the earlier leaders. In which slots was a value chosen before any of your replicas had started?',
     fact: `Chosen were ${earlyChoices.map(({ proposal }) => formatProposal(proposal)).join(', and ')}. With one acceptor down, your leader could not tell these from the slots that were still open.`,
     about: earlyChoices.map(({ event }) => event),
     answer: {
       choice: format(earlyChoices.map(({ proposal }) => proposal.slot)),
-      wrong: ['in none', format(leftoverSlots), format(repeatedSlots)],
+      wrong: ['in none', format(inheritedSlots), format(repeatedSlots)],
     },
   };
 });

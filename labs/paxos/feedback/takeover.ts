@@ -18,11 +18,11 @@ interface Call<Args, Ok> {
   readonly reply?: { readonly body: Ok | Refusal; readonly afterMs: number };
 }
 
-type Run = Pick<InvariantContext, 'state'>;
+type RunState = Pick<InvariantContext, 'state'>;
 
 /** The calls to acceptors in a ballot. `checks/well-formed.ts` has checked their types. */
-function callsIn<Args extends { readonly ballot: Ballot }, Ok>(
-  run: Run,
+function callsInBallot<Args extends { readonly ballot: Ballot }, Ok>(
+  run: RunState,
   method: 'prepare' | 'accept',
   { round, node }: Ballot,
 ): Call<Args, Ok>[] {
@@ -34,11 +34,11 @@ function callsIn<Args extends { readonly ballot: Ballot }, Ok>(
 
 /** `#0, #2–#5` */
 function formatSlots(slots: readonly Slot[]): string {
-  const all = new Set(slots);
-  const firsts = [...all].filter((slot) => !all.has(slot - 1)).sort((a, b) => a - b);
-  const ranges = firsts.map((first) => {
+  const slotSet = new Set(slots);
+  const rangeStarts = [...slotSet].filter((slot) => !slotSet.has(slot - 1)).sort((a, b) => a - b);
+  const ranges = rangeStarts.map((first) => {
     let last = first;
-    while (all.has(last + 1)) last++;
+    while (slotSet.has(last + 1)) last++;
     return last === first ? `#${first}` : `#${first}–#${last}`;
   });
   return [...ranges.slice(0, RANGES_MAX), ...(ranges.length > RANGES_MAX ? ['…'] : [])].join(', ');
@@ -75,34 +75,37 @@ function slotSteps(accepts: readonly Call<Proposal, { readonly ok: true }>[], sl
   const [first] = accepts;
   const lastMs = accepts.at(-1)?.atMs ?? 0;
   if (first === undefined) return [];
-  const repeats = lastMs > first.atMs ? `, and last does so at ${formatTimestamp(lastMs)}` : '';
-  const silence = accepts.some(({ reply }) => reply) || repeats === '' ? '' : '; no reply';
+  const retryText = lastMs > first.atMs ? `, and last does so at ${formatTimestamp(lastMs)}` : '';
+  const noReplyText = accepts.some(({ reply }) => reply) || retryText === '' ? '' : '; no reply';
   return [
-    [first.atMs, `proposes ${formatValue(first.args.value)} for #${slot}${repeats}${silence}`],
+    [
+      first.atMs,
+      `proposes ${formatValue(first.args.value)} for #${slot}${retryText}${noReplyText}`,
+    ],
     ...replySteps(accepts, () => `accepts #${slot}`),
   ];
 }
 
 /** The picture of a finding about `slot`. It is empty if the run has not recorded its calls. */
-export function takeoverSteps(run: Run, ballot: Ballot, slot: Slot): string[] {
-  const prepares = callsIn<Prepare, Promised>(run, 'prepare', ballot);
-  const accepts = callsIn<Proposal, { readonly ok: true }>(run, 'accept', ballot);
+export function describeTakeover(run: RunState, ballot: Ballot, slot: Slot): string[] {
+  const prepares = callsInBallot<Prepare, Promised>(run, 'prepare', ballot);
+  const accepts = callsInBallot<Proposal, { readonly ok: true }>(run, 'accept', ballot);
   const [first] = prepares;
   if (first === undefined) return [];
-  const forSlot = accepts.filter(({ args }) => args.slot === slot);
+  const slotAccepts = accepts.filter(({ args }) => args.slot === slot);
   const steps: Step[] = [
     [first.atMs, `prepares from #${first.args.from}`],
     ...replySteps(prepares, (promise) => describePromise(promise, slot)),
-    ...slotSteps(forSlot, slot),
+    ...slotSteps(slotAccepts, slot),
   ];
-  const refused = [...prepares, ...accepts].filter(({ reply }) => reply?.body.ok === false);
-  const [refusal] = replySteps<unknown, { readonly ok: true }>(refused, () => '');
+  const refusedCalls = [...prepares, ...accepts].filter(({ reply }) => reply?.body.ok === false);
+  const [refusal] = replySteps<unknown, { readonly ok: true }>(refusedCalls, () => '');
   if (refusal && !steps.some(([atMs]) => atMs === refusal[0])) steps.push(refusal);
-  const proposed = formatSlots(accepts.map(({ args }) => args.slot)) || 'no slot';
+  const proposedSlots = formatSlots(accepts.map(({ args }) => args.slot)) || 'no slot';
   const lines = [
     `Steps of ${ballot.node} in ballot ${formatBallot(ballot)}:`,
     ...steps.sort(([a], [b]) => a - b).map(([atMs, text]) => `  ${formatTimestamp(atMs)} ${text}`),
-    `  In all, it proposed for ${proposed}${forSlot.length === 0 ? `; not for #${slot}` : ''}`,
+    `  In all, it proposed for ${proposedSlots}${slotAccepts.length === 0 ? `; not for #${slot}` : ''}`,
   ];
   return lines.map((line) => (line.length > WIDTH ? `${line.slice(0, WIDTH - 1)}…` : line));
 }

@@ -4,7 +4,7 @@
 
 import { planned, type Scenario, type StepOf } from 'faultlab';
 import { ONE_ACCEPTOR } from '../checks/envelope.ts';
-import { SCRIPTED } from '../checks/seeds.ts';
+import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { acceptorSwarm } from '../checks/swarms.ts';
 import { accept, ballot, prepare, send, sendAndWait } from '../checks/tester.ts';
 import type { AcceptorRequest, PaxosCluster, PaxosContract } from '../checks/types.ts';
@@ -35,7 +35,7 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     title: 'an acceptor promises a ballot, and then refuses the lower ones only',
     points: 3,
     nodes: ONE_ACCEPTOR,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how are two ballots compared?',
     run(cluster) {
       const { a1 } = cluster.ids;
@@ -58,8 +58,8 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
         accept(promised, 1, newValue(cluster)),
       );
       // These rounds are in another order as text, and as 32-bit integers.
-      for (const next of [99, 100, 2 ** 31, 2 ** 32 + 1])
-        sendAndWait(cluster, a1, prepare(ballot(next)), prepare(ballot(next - 1)));
+      for (const nextRound of [99, 100, 2 ** 31, 2 ** 32 + 1])
+        sendAndWait(cluster, a1, prepare(ballot(nextRound)), prepare(ballot(nextRound - 1)));
     },
   },
   {
@@ -67,25 +67,31 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     title: 'a promise reports the highest proposal accepted in each slot',
     points: 3,
     nodes: ONE_ACCEPTOR,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a promise tell its proposer?',
     run(cluster) {
       const { a1 } = cluster.ids;
       const round = cluster.draw.int(2, 40);
-      for (const [later, slots] of [[0, 2, 3], [2, 5], [0]].entries()) {
-        const next = ballot(round + later);
+      for (const [roundOffset, slots] of [[0, 2, 3], [2, 5], [0]].entries()) {
+        const nextBallot = ballot(round + roundOffset);
         sendAndWait(
           cluster,
           a1,
-          prepare(next),
-          ...slots.map((slot) => accept(next, slot, slot === 5 ? null : newValue(cluster))),
+          prepare(nextBallot),
+          ...slots.map((slot) => accept(nextBallot, slot, slot === 5 ? null : newValue(cluster))),
         );
       }
-      const [next, last] = [ballot(round + 3), ballot(round + 4)];
-      sendAndWait(cluster, a1, prepare(next, 2));
+      const [nextBallot, lastBallot] = [ballot(round + 3), ballot(round + 4)];
+      sendAndWait(cluster, a1, prepare(nextBallot, 2));
       // One value comes in two ballots, and each ballot asks again after it has proposed.
-      for (const used of [next, last])
-        sendAndWait(cluster, a1, accept(used, 10, ''), prepare(used, 3), prepare(used));
+      for (const proposalBallot of [nextBallot, lastBallot])
+        sendAndWait(
+          cluster,
+          a1,
+          accept(proposalBallot, 10, ''),
+          prepare(proposalBallot, 3),
+          prepare(proposalBallot),
+        );
     },
   },
   {
@@ -93,7 +99,7 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     title: 'to accept a ballot is to promise it, even without its prepare',
     points: 3,
     nodes: ONE_ACCEPTOR,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'may a lower proposal replace a higher one?',
     run(cluster) {
       const { a1 } = cluster.ids;
@@ -114,7 +120,7 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     title: 'what an acceptor has said ok to survives a crash',
     points: 4,
     nodes: ONE_ACCEPTOR,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what is on the disk when a reply leaves?',
     run(cluster) {
       const { a1 } = cluster.ids;
@@ -122,21 +128,26 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
       cluster.disk(a1, { fsyncMs: 20 });
       // Each request is sent once, and then as two concurrent copies. The second copy finds the
       // state already changed, but not yet durable.
-      for (const times of [1, 2]) {
-        const next = round + 3 * times;
-        crashAtReply(cluster, ...Array<AcceptorRequest>(times).fill(prepare(ballot(next))));
-        sendAndWait(cluster, a1, prepare(ballot(next - 1)));
+      for (const copyCount of [1, 2]) {
+        const nextRound = round + 3 * copyCount;
         crashAtReply(
           cluster,
-          ...Array<AcceptorRequest>(times).fill(accept(ballot(next), times, newValue(cluster))),
+          ...Array<AcceptorRequest>(copyCount).fill(prepare(ballot(nextRound))),
         );
-        sendAndWait(cluster, a1, prepare(ballot(next + 1)));
+        sendAndWait(cluster, a1, prepare(ballot(nextRound - 1)));
+        crashAtReply(
+          cluster,
+          ...Array<AcceptorRequest>(copyCount).fill(
+            accept(ballot(nextRound), copyCount, newValue(cluster)),
+          ),
+        );
+        sendAndWait(cluster, a1, prepare(ballot(nextRound + 1)));
       }
       // Only an accept raises the promise: first for an empty slot, and then for the same value.
       const value = newValue(cluster);
-      for (const next of [round + 10, round + 12]) {
-        crashAtReply(cluster, accept(ballot(next), 0, value));
-        sendAndWait(cluster, a1, prepare(ballot(next - 1)));
+      for (const nextRound of [round + 10, round + 12]) {
+        crashAtReply(cluster, accept(ballot(nextRound), 0, value));
+        sendAndWait(cluster, a1, prepare(ballot(nextRound - 1)));
       }
       sendAndWait(cluster, a1, prepare(ballot(round + 13)));
     },
@@ -173,6 +184,6 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     points: 3,
     seeds: { test: 60, grade: 200 },
     lookAt: 'which earlier reply does the last one contradict?',
-    ...acceptorSwarm({ forgets: false }),
+    ...acceptorSwarm({ sendsForget: false }),
   },
 ];

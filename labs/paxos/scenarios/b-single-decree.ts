@@ -4,18 +4,18 @@ import type { Scenario } from 'faultlab';
 import { caseOf } from '../../kit/cases.ts';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import {
+  blockQuorum,
   crashAtEachProposal,
   OUTAGE_MS,
   preemptEachBallot,
   slowDownMessages,
-  withholdMajority,
 } from '../checks/adversaries.ts';
 import { decide, expectDecided } from '../checks/decisions.ts';
 import { DISK_BYTES_MAX } from '../checks/disks.ts';
-import { MOST_PROPOSERS, PROPOSER_SIZES } from '../checks/envelope.ts';
-import { ledgerOf } from '../checks/ledger.ts';
+import { MAX_PROPOSER_CLUSTER, PROPOSER_SIZES } from '../checks/envelope.ts';
+import { historyOf } from '../checks/history.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
-import { SCRIPTED } from '../checks/seeds.ts';
+import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { proposerSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
 import { accept, ballot, prepare, sendAndWait } from '../checks/tester.ts';
 import type { PaxosContract } from '../checks/types.ts';
@@ -31,7 +31,9 @@ const BALLOT_PAIRS = [
   [ballot(9, 't1'), ballot(10, 't0')],
 ] as const;
 
-/** The positions of the reply with the newer proposal among three: in the middle, first and last. */
+/**
+ * The positions of the reply with the newer proposal among three: in the middle, first and last.
+ */
 const REPLY_POSITIONS = [1, 0, 2] as const;
 
 export const randomDecisions: Scenario<PaxosContract> = {
@@ -54,7 +56,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     title: 'a proposer gets a value chosen, and a later one learns the same',
     points: 3,
     nodes: { a: 3, p: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what are the two phases, and when is each over?',
     run(cluster) {
       const { p1, p2 } = cluster.ids;
@@ -72,7 +74,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     seeds: { test: 4, grade: 16 },
     lookAt: 'for how many replies does a phase wait, and who is asked again?',
     run(cluster) {
-      withholdMajority(cluster, cluster.ids.p1);
+      blockQuorum(cluster, cluster.ids.p1);
       expectDecided(cluster, cluster.ids.p1);
     },
   },
@@ -85,16 +87,17 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     lookAt: 'which of the reported values may be chosen already?',
     run(cluster) {
       const { p1, a1, a2, a3, a4, a5 } = cluster.ids;
-      const [low, high] = caseOf(cluster, BALLOT_PAIRS);
-      const [older, newer] = [newValue(cluster), newValue(cluster)];
-      for (const node of [a1, a2]) sendAndWait(cluster, node, accept(low, 0, older));
-      for (const node of [a3, a4, a5]) sendAndWait(cluster, node, accept(high, 0, newer));
+      const [lowBallot, highBallot] = caseOf(cluster, BALLOT_PAIRS);
+      const [olderValue, newerValue] = [newValue(cluster), newValue(cluster)];
+      for (const node of [a1, a2]) sendAndWait(cluster, node, accept(lowBallot, 0, olderValue));
+      for (const node of [a3, a4, a5])
+        sendAndWait(cluster, node, accept(highBallot, 0, newerValue));
       cluster.note(
-        `${a1},${a2} have accepted ${older} in ballot ${formatBallot(low)}, the others ${newer} in ${formatBallot(high)}`,
+        `${a1},${a2} have accepted ${olderValue} in ballot ${formatBallot(lowBallot)}, the others ${newerValue} in ${formatBallot(highBallot)}`,
       );
       crashAll(cluster, [a4, a5]);
-      const order = [a1, a2].toSpliced(caseOf(cluster, REPLY_POSITIONS), 0, a3);
-      cluster.filter(({ from }) => 1 + 12 * Math.max(0, order.indexOf(from)));
+      const replyOrder = [a1, a2].toSpliced(caseOf(cluster, REPLY_POSITIONS), 0, a3);
+      cluster.filter(({ from }) => 1 + 12 * Math.max(0, replyOrder.indexOf(from)));
       expectDecided(cluster, p1);
     },
   },
@@ -103,23 +106,23 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     title: 'a proposer that is overtaken between its phases begins again, above the other',
     points: 3,
     nodes: { a: 3, p: 1, t: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a refusal tell about the next round to try?',
     run(cluster) {
       const { p1, a1, a2, a3 } = cluster.ids;
-      const earlier = ballot(cluster.draw.int(1000, 9000));
-      for (const node of [a1, a2, a3]) sendAndWait(cluster, node, prepare(earlier));
-      cluster.note(`all acceptors have promised round ${earlier.round}`);
+      const earlierBallot = ballot(cluster.draw.int(1000, 9000));
+      for (const node of [a1, a2, a3]) sendAndWait(cluster, node, prepare(earlierBallot));
+      cluster.note(`all acceptors have promised round ${earlierBallot.round}`);
       cluster.filter(({ from, to, method }) =>
         from === p1 && to !== a1 && method === 'accept' ? 'drop' : undefined,
       );
       decide(cluster, p1);
       cluster.runUntil(() => cluster.count('requests', 'accept') > 0, PROGRESS_TIMEOUT_MS);
-      const [high, value] = [ballot(cluster.draw.int(50_000, 90_000)), newValue(cluster)];
+      const [highBallot, value] = [ballot(cluster.draw.int(50_000, 90_000)), newValue(cluster)];
       for (const node of [a2, a3])
-        sendAndWait(cluster, node, prepare(high), accept(high, 0, value));
+        sendAndWait(cluster, node, prepare(highBallot), accept(highBallot, 0, value));
       cluster.note(
-        `the accept of ${p1} reached only ${a1}; ${a2},${a3} chose ${value} in round ${high.round}`,
+        `the accept of ${p1} reached only ${a1}; ${a2},${a3} chose ${value} in round ${highBallot.round}`,
       );
       // With one ok and one refusal, there is no majority of either.
       if (caseOf(cluster, [false, true])) cluster.crash(a3);
@@ -132,7 +135,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     title: 'a proposer that restarts uses no ballot again',
     points: 3,
     nodes: { a: 3, p: 1, t: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what must a proposer remember?',
     run(cluster) {
       crashAtEachProposal(cluster, cluster.ids.p1);
@@ -143,14 +146,14 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     id: 'B6',
     title: 'five proposers that begin together all decide',
     points: 2,
-    nodes: MOST_PROPOSERS,
-    seeds: SCRIPTED,
+    nodes: MAX_PROPOSER_CLUSTER,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'if all try again at once, who ever gets through phase 2? (§2.4)',
     run(cluster) {
       cluster.filter(({ kind, method }) => (kind === 'request' && method === 'accept' ? 30 : 5));
       cluster.note('an accept takes 30 ms, and every other message 5 ms');
       for (const node of cluster.nodes) cluster.disk(node, { writeMs: 0, fsyncMs: 0 });
-      expectDecided(cluster, ...ledgerOf(cluster).proposers);
+      expectDecided(cluster, ...historyOf(cluster).proposers);
     },
   },
   {
@@ -194,7 +197,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     lookAt: 'how often does a proposer try, and how long can its waits grow?',
     run(cluster) {
       const { p1, a1, a2 } = cluster.ids;
-      crashAll(cluster, ledgerOf(cluster).acceptors);
+      crashAll(cluster, historyOf(cluster).acceptors);
       decide(cluster, p1);
       cluster.run(OUTAGE_MS * cluster.draw.real(1, 1.2));
       slowDownMessages(cluster);

@@ -6,6 +6,7 @@ import { without } from '../../kit/nodes.ts';
 import { crashAtEachProposal } from '../checks/adversaries.ts';
 import { BURST_MS } from '../checks/clauses.ts';
 import {
+  awaitStableLeader,
   BURST_SIZE,
   commit,
   expectApplied,
@@ -13,14 +14,13 @@ import {
   expectCommandsApplied,
   propose,
   proposeBurst,
-  stableLeader,
 } from '../checks/commands.ts';
 import { DISK_BYTES_MAX } from '../checks/disks.ts';
 import { MESSAGE_DELAY_MS_MAX } from '../checks/envelope.ts';
-import { elect, expectOneLeader, leaders } from '../checks/leaders.ts';
-import { ledgerOf } from '../checks/ledger.ts';
+import { historyOf } from '../checks/history.ts';
+import { expectLeader, expectOneLeader, leaders } from '../checks/leaders.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
-import { SCRIPTED } from '../checks/seeds.ts';
+import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { accept, ballot, prepare, sendAndWait } from '../checks/tester.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import {
@@ -31,35 +31,44 @@ import {
   stopDropping,
 } from '../checks/workload.ts';
 
-/** Commands that are easily taken for a no-op, for a repetition, or for something other than text. */
+/**
+ * Commands that are easily taken for a no-op, for a repetition, or for something other than text.
+ */
 const EDGE_CASE_COMMANDS = ['', 'null', '0', 'twice', 'twice', '__proto__', '{"é":\n"😀"}'];
 
-/** Gives a leader two commands, and drops the accepts of the first for a time. Returns the second. */
+/**
+ * Gives a leader two commands, and drops the accepts of the first for a time. Returns the second.
+ */
 function leaveGap(cluster: PaxosCluster, leader: NodeId, forMs: number): string {
-  const slow = drawValue(cluster);
-  cluster.filter((m) => (m.method === 'accept' && m.args?.value === slow ? 'drop' : undefined));
-  cluster.note(`for ${forMs} ms, each accept of ${slow} is lost`);
-  propose(cluster, leader, slow);
-  const quick = propose(cluster, leader);
+  const blockedCommand = drawValue(cluster);
+  cluster.filter((message) =>
+    message.method === 'accept' && message.args?.value === blockedCommand ? 'drop' : undefined,
+  );
+  cluster.note(`for ${forMs} ms, each accept of ${blockedCommand} is lost`);
+  propose(cluster, leader, blockedCommand);
+  const laterCommand = propose(cluster, leader);
   cluster.run(forMs);
   cluster.filter(undefined);
-  return quick;
+  return laterCommand;
 }
 
 /** A new leader has an open slot when copies of its predecessor's last messages arrive. */
-function hearLateFromOldLeader(cluster: PaxosCluster): void {
-  const old = stableLeader(cluster);
-  const lost = drawValue(cluster);
-  cluster.filter((m) => {
-    if (m.from === old && m.to.startsWith('r')) return { duplicateAfterMs: MESSAGE_DELAY_MS_MAX };
-    return m.method === 'accept' && m.args?.value === lost ? 'drop' : undefined;
+function replayOldLeaderMessages(cluster: PaxosCluster): void {
+  const oldLeader = awaitStableLeader(cluster);
+  const droppedCommand = drawValue(cluster);
+  cluster.filter((message) => {
+    if (message.from === oldLeader && message.to.startsWith('r'))
+      return { duplicateAfterMs: MESSAGE_DELAY_MS_MAX };
+    return message.method === 'accept' && message.args?.value === droppedCommand
+      ? 'drop'
+      : undefined;
   });
   cluster.note(
-    `messages of ${old} to replicas arrive again after ${MESSAGE_DELAY_MS_MAX} ms; each accept of ${lost} is lost`,
+    `messages of ${oldLeader} to replicas arrive again after ${MESSAGE_DELAY_MS_MAX} ms; each accept of ${droppedCommand} is lost`,
   );
   cluster.run(300);
-  cluster.crash(old);
-  propose(cluster, elect(cluster), lost);
+  cluster.crash(oldLeader);
+  propose(cluster, expectLeader(cluster), droppedCommand);
   cluster.run(MESSAGE_DELAY_MS_MAX + 2000);
   for (const node of leaders(cluster)) propose(cluster, node);
   stopDropping(cluster);
@@ -86,12 +95,12 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'all replicas apply the commands of a leader, in the same slots',
     points: 2,
     nodes: { a: 3, r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'who tells the other replicas what is chosen?',
     run(cluster) {
-      const leader = stableLeader(cluster);
+      const leader = awaitStableLeader(cluster);
       for (let i = 0; i < 5; i++) expectApplied(cluster, propose(cluster, leader));
-      for (const follower of without(ledgerOf(cluster).replicas, leader))
+      for (const follower of without(historyOf(cluster).replicas, leader))
         propose(cluster, follower);
       for (const command of [...EDGE_CASE_COMMANDS, drawValue(cluster, DISK_BYTES_MAX)])
         propose(cluster, leader, command);
@@ -103,22 +112,22 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'a leader stays, and needs only phase 2, for many slots at once',
     points: 3,
     nodes: { a: 3, r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does one phase 1 cover?',
     run(cluster) {
-      const leader = stableLeader(cluster);
-      const ledger = ledgerOf(cluster);
+      const leader = awaitStableLeader(cluster);
+      const history = historyOf(cluster);
       cluster.network({ minMs: 20, typicalMs: 20, tailChance: 0 });
-      let applied = 0;
+      let appliedCount = 0;
       expectOneLeader(cluster, 2 * PROGRESS_TIMEOUT_MS, () => {
         const commands = proposeBurst(cluster, leader, BURST_SIZE);
         cluster.run(BURST_MS);
-        applied = commands.filter((command) => ledger.logOf(leader).includes(command)).length;
+        appliedCount = commands.filter((command) => history.logOf(leader).includes(command)).length;
       });
-      cluster.expect(applied === BURST_SIZE, {
+      cluster.expect(appliedCount === BURST_SIZE, {
         ruleId: 'one-at-a-time',
         rule: `A leader applies ${BURST_SIZE} commands within ${BURST_MS} ms when a message takes 20 ms (handout, The contract)`,
-        evidence: `${leader} applied ${applied} of them in that time`,
+        evidence: `${leader} applied ${appliedCount} of them in that time`,
         lookAt: 'does a slot have to wait for the one before it to be chosen? (§3)',
       });
     },
@@ -128,13 +137,13 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'a new leader completes open slots, and fills the gaps between them',
     points: 2,
     nodes: { a: 3, r: 2, t: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a new leader owe the slots before its first command?',
     run(cluster) {
-      const { replicas } = ledgerOf(cluster);
+      const { replicas } = historyOf(cluster);
       const { a1, a2, a3 } = cluster.ids;
       for (const node of replicas) cluster.absent(node);
-      const last = newValue(cluster);
+      const lastValue = newValue(cluster);
       sendAndWait(
         cluster,
         a1,
@@ -150,7 +159,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
         prepare(ballot(3)),
       );
       for (const node of [a1, a3])
-        sendAndWait(cluster, node, accept(ballot(3), 3, null), accept(ballot(3), 5, last));
+        sendAndWait(cluster, node, accept(ballot(3), 3, null), accept(ballot(3), 5, lastValue));
       cluster.note('earlier leaders have left proposals in slots 0, 2, 3 and 5');
       cluster.crash(a3);
       restartAll(cluster, replicas);
@@ -163,15 +172,15 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'a slot that is chosen early waits for the one before it',
     points: 1,
     nodes: { a: 3, r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'in which order are slots chosen?',
     run(cluster) {
-      const leader = stableLeader(cluster);
-      const quick = leaveGap(cluster, leader, 100);
-      expectApplied(cluster, quick);
+      const leader = awaitStableLeader(cluster);
+      const laterCommand = leaveGap(cluster, leader, 100);
+      expectApplied(cluster, laterCommand);
       expectCommandsApplied(cluster);
       // This gap lasts long enough to be passed on, saved and reported, and then the power fails.
-      leaveGap(cluster, elect(cluster), 2500);
+      leaveGap(cluster, expectLeader(cluster), 2500);
       powerFailure(cluster);
       commit(cluster);
     },
@@ -181,15 +190,15 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'any replica can take over, even the last one',
     points: 2,
     nodes: { a: 3, r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'whose majority does a leader need?',
     run(cluster) {
       for (let crashes = 0; crashes < 2; crashes++) {
-        const leader = stableLeader(cluster);
-        const { length } = ledgerOf(cluster).logOf(leader);
+        const leader = awaitStableLeader(cluster);
+        const { length } = historyOf(cluster).logOf(leader);
         propose(cluster, leader);
         cluster.runUntil(
-          () => ledgerOf(cluster).logOf(leader).length > length,
+          () => historyOf(cluster).logOf(leader).length > length,
           PROGRESS_TIMEOUT_MS,
         );
         cluster.isolate(leader);
@@ -204,11 +213,11 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'a leader that is refused gives way, and its slot gets the chosen value',
     points: 2,
     nodes: { a: 3, r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a refusal tell a leader?',
     run(cluster) {
-      const leader = stableLeader(cluster);
-      const others = without(ledgerOf(cluster).replicas, leader);
+      const leader = awaitStableLeader(cluster);
+      const others = without(historyOf(cluster).replicas, leader);
       cluster.isolate(leader);
       propose(cluster, leader);
       commit(cluster, others);
@@ -217,12 +226,12 @@ export const log: readonly Scenario<PaxosContract>[] = [
       commit(cluster);
       // The next deposed leader has no command, and the other replicas stay.
       restartAll(cluster, others);
-      const idle = stableLeader(cluster);
-      cluster.pause(idle);
-      cluster.isolate(idle);
+      const idleLeader = awaitStableLeader(cluster);
+      cluster.pause(idleLeader);
+      cluster.isolate(idleLeader);
       commit(cluster);
       cluster.heal();
-      cluster.resume(idle);
+      cluster.resume(idleLeader);
       cluster.run(PROGRESS_TIMEOUT_MS);
       expectOneLeader(cluster, 1000);
     },
@@ -244,11 +253,11 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'a replica that leads again brings no old proposal into its new ballot',
     points: 1,
     nodes: { a: 3, r: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which ballot does a repeated accept carry?',
     run(cluster) {
-      const leader = stableLeader(cluster);
-      const others = without(ledgerOf(cluster).replicas, leader);
+      const leader = awaitStableLeader(cluster);
+      const others = without(historyOf(cluster).replicas, leader);
       dropRequests(cluster, leader, 'accept');
       propose(cluster, leader);
       cluster.isolate(leader);
@@ -261,7 +270,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
       stopDropping(cluster);
       commit(cluster);
       restartAll(cluster, others);
-      hearLateFromOldLeader(cluster);
+      replayOldLeaderMessages(cluster);
       commit(cluster);
     },
   },

@@ -5,30 +5,30 @@ import { caseOf } from '../../kit/cases.ts';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import {
+  blockQuorum,
   OUTAGE_MS,
   preemptEachBallot,
   slowDownMessages,
-  withholdMajority,
 } from '../checks/adversaries.ts';
 import {
+  awaitStableLeader,
   commit,
   commitMany,
   expectCaughtUp,
   expectCommandsApplied,
   propose,
-  stableLeader,
 } from '../checks/commands.ts';
 import { BACKLOG_MAX, LONGEST_FAULT_MS } from '../checks/envelope.ts';
-import { awaitLeader, elect, expectTakeover } from '../checks/leaders.ts';
-import { ledgerOf } from '../checks/ledger.ts';
-import { SCRIPTED } from '../checks/seeds.ts';
+import { historyOf } from '../checks/history.ts';
+import { awaitLeader, expectLeader, expectTakeover } from '../checks/leaders.ts';
+import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { logSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
 import { accept, ballot, prepare, sendAndWait } from '../checks/tester.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import { drawValue, newValue, PROGRESS_TIMEOUT_MS, stopDropping } from '../checks/workload.ts';
 
 const followersOf = (cluster: PaxosCluster, leader: NodeId) =>
-  without(ledgerOf(cluster).replicas, leader);
+  without(historyOf(cluster).replicas, leader);
 
 /**
  * Leaves one slot for each way in which three acceptors can hold no proposal, or one of three
@@ -36,15 +36,15 @@ const followersOf = (cluster: PaxosCluster, leader: NodeId) =>
  */
 function preloadAllProposalCombinations(cluster: PaxosCluster, acceptors: readonly NodeId[]): void {
   const ballots = [ballot(9), ballot(10, 't0'), ballot(10)];
-  const choices = ballots.length + 1;
-  const slots = Array.from({ length: choices ** acceptors.length }, (_, slot) => slot);
-  for (const [rank, used] of ballots.entries())
+  const optionCount = ballots.length + 1;
+  const slots = Array.from({ length: optionCount ** acceptors.length }, (_, slot) => slot);
+  for (const [rank, proposalBallot] of ballots.entries())
     for (const slot of cluster.draw.shuffle(slots)) {
       const length = cluster.draw.pick([null, 0, undefined, undefined]);
       const value = length === null ? null : newValue(cluster, length);
-      for (const [place, node] of acceptors.entries())
-        if (Math.floor(slot / choices ** place) % choices === rank)
-          sendAndWait(cluster, node, accept(used, slot, value));
+      for (const [position, node] of acceptors.entries())
+        if (Math.floor(slot / optionCount ** position) % optionCount === rank)
+          sendAndWait(cluster, node, accept(proposalBallot, slot, value));
     }
   cluster.note(`earlier leaders have left proposals in most of ${slots.length} slots`);
 }
@@ -56,13 +56,16 @@ function preloadAllProposalCombinations(cluster: PaxosCluster, acceptors: readon
 function completeOldCampaign(cluster: PaxosCluster): void {
   const { r1, r2, a1, a3 } = cluster.ids;
   const rounds = new Set<number>();
-  let reachable = a1;
+  let reachableAcceptor = a1;
   cluster.absent(r2);
-  cluster.filter((m) => {
-    if (m.from === r2 && m.to === a3) return 'drop';
-    if (m.from !== r1 || m.method !== 'prepare' || !m.to.startsWith('a')) return undefined;
-    const [firstRound] = rounds.add(m.args.ballot.round);
-    return m.args.ballot.round === firstRound && m.to === reachable ? undefined : 'drop';
+  cluster.filter((message) => {
+    if (message.from === r2 && message.to === a3) return 'drop';
+    if (message.from !== r1 || message.method !== 'prepare' || !message.to.startsWith('a'))
+      return undefined;
+    const [firstRound] = rounds.add(message.args.ballot.round);
+    return message.args.ballot.round === firstRound && message.to === reachableAcceptor
+      ? undefined
+      : 'drop';
   });
   cluster.note(`${r1} reaches only ${a1}, in its first ballot; ${r2} does not reach ${a3}`);
   cluster.runUntil(() => rounds.size > 0, PROGRESS_TIMEOUT_MS);
@@ -72,7 +75,7 @@ function completeOldCampaign(cluster: PaxosCluster): void {
   cluster.crash(r2);
   const campaigns = rounds.size;
   cluster.runUntil(() => rounds.size > campaigns, PROGRESS_TIMEOUT_MS);
-  reachable = a3;
+  reachableAcceptor = a3;
   cluster.note(`the first ballot of ${r1} now reaches ${a3}`);
   cluster.run(1500);
   stopDropping(cluster);
@@ -84,11 +87,11 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     title: 'an idle leader that was replaced unawares learns what was chosen',
     points: 1,
     nodes: { a: 3, r: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt:
       'if no command comes and no other replica is left, who can tell a leader of its successor?',
     run(cluster) {
-      const leader = caseOf(cluster, [stableLeader, elect])(cluster);
+      const leader = caseOf(cluster, [awaitStableLeader, expectLeader])(cluster);
       const others = followersOf(cluster, leader);
       cluster.pause(leader);
       cluster.isolate(leader);
@@ -105,14 +108,14 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     title: 'a leader that has lost the acceptors lets another replica take over',
     points: 1,
     nodes: { a: 3, r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a heartbeat tell a follower about the acceptors?',
     run(cluster) {
-      const leader = stableLeader(cluster);
+      const leader = awaitStableLeader(cluster);
       const connected = followersOf(cluster, leader);
-      cutBetween(cluster, [leader], ledgerOf(cluster).acceptors);
+      cutBetween(cluster, [leader], historyOf(cluster).acceptors);
       if (caseOf(cluster, [true, false])) propose(cluster, leader);
-      expectTakeover(cluster, { connected, stranded: [leader] });
+      expectTakeover(cluster, { connected, withoutQuorum: [leader] });
       commit(cluster, connected);
       cluster.heal();
       expectCaughtUp(cluster);
@@ -135,9 +138,9 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     run(cluster) {
       const { r1 } = cluster.ids;
       for (const node of followersOf(cluster, r1)) cluster.absent(node);
-      withholdMajority(cluster, r1);
+      blockQuorum(cluster, r1);
       commit(cluster);
-      restartAll(cluster, ledgerOf(cluster).replicas);
+      restartAll(cluster, historyOf(cluster).replicas);
       commit(cluster);
     },
   },
@@ -146,15 +149,17 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     title: 'no replica gives up, however long a fault lasts',
     points: 1,
     nodes: { a: 3, r: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which retry has a limit, and which wait has none?',
     run(cluster) {
-      const { acceptors } = ledgerOf(cluster);
-      const lost = drawValue(cluster);
-      const first = stableLeader(cluster);
-      cluster.filter((m) => (m.method === 'accept' && m.args?.value === lost ? 'drop' : undefined));
-      cluster.note(`each accept of ${lost} is lost`);
-      propose(cluster, first, lost);
+      const { acceptors } = historyOf(cluster);
+      const droppedCommand = drawValue(cluster);
+      const firstLeader = awaitStableLeader(cluster);
+      cluster.filter((message) =>
+        message.method === 'accept' && message.args?.value === droppedCommand ? 'drop' : undefined,
+      );
+      cluster.note(`each accept of ${droppedCommand} is lost`);
+      propose(cluster, firstLeader, droppedCommand);
       cluster.run(LONGEST_FAULT_MS);
       stopDropping(cluster);
       expectCommandsApplied(cluster);
@@ -170,19 +175,19 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     title: 'a new leader takes the highest report for each slot, in any order of replies',
     points: 1,
     nodes: { a: 5, r: 1, t: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which report counts for a slot, and which slot does the first command get?',
     run(cluster) {
       const { r1, a1, a2, a3, a4, a5 } = cluster.ids;
       for (const node of [r1, a4, a5]) cluster.absent(node);
       preloadAllProposalCombinations(cluster, [a1, a2, a3]);
-      const high = ballot(cluster.draw.int(50_000, 90_000));
+      const highBallot = ballot(cluster.draw.int(50_000, 90_000));
       for (const node of [a1, a2, a3]) {
-        sendAndWait(cluster, node, prepare(high));
+        sendAndWait(cluster, node, prepare(highBallot));
         // An acceptor that writes for one request at a time must keep up with all the slots.
         cluster.disk(node, { writeMs: 0, fsyncMs: 0 });
       }
-      cluster.note(`${a1},${a2},${a3} have promised round ${high.round}`);
+      cluster.note(`${a1},${a2},${a3} have promised round ${highBallot.round}`);
       cluster.restart(r1);
       commit(cluster);
     },
@@ -192,7 +197,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     title: 'a replica counts an ok only for the ballot and the phase that asked for it',
     points: 1,
     nodes: { a: 3, r: 2, t: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which counts outlive a campaign?',
     run(cluster) {
       completeOldCampaign(cluster);
@@ -208,7 +213,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     seeds: { test: 2, grade: 8 },
     lookAt: 'how does a leader know what a replica lacks, also after that replica has restarted?',
     run(cluster) {
-      const leader = stableLeader(cluster);
+      const leader = awaitStableLeader(cluster);
       const follower = cluster.draw.pick(followersOf(cluster, leader));
       cutBetween(cluster, [leader], [follower]);
       propose(cluster, leader);
@@ -234,18 +239,18 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     title: 'a log goes on when replies take almost 100 ms, and when one acceptor refuses',
     points: 1,
     nodes: { a: 3, r: 2, t: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how long does a call wait, and what if neither oks nor refusals can make a majority?',
     run(cluster) {
       const { a1, a2 } = cluster.ids;
-      const leader = stableLeader(cluster);
+      const leader = awaitStableLeader(cluster);
       slowDownMessages(cluster);
       commit(cluster);
       crashAll(cluster, [leader, a1]);
       commit(cluster);
-      const high = ballot(cluster.draw.int(50_000, 90_000));
-      sendAndWait(cluster, a2, prepare(high));
-      cluster.note(`${a2} alone has promised round ${high.round}`);
+      const highBallot = ballot(cluster.draw.int(50_000, 90_000));
+      sendAndWait(cluster, a2, prepare(highBallot));
+      cluster.note(`${a2} alone has promised round ${highBallot.round}`);
       commit(cluster);
     },
   },

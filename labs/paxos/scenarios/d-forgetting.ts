@@ -4,13 +4,19 @@ import type { NodeId, Scenario } from 'faultlab';
 import { caseOf } from '../../kit/cases.ts';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { commit, commitMany, expectApplied, propose, stableLeader } from '../checks/commands.ts';
-import { DISK_BYTES_MAX, expectForgotten, expectLogSurvives } from '../checks/disks.ts';
+import {
+  awaitStableLeader,
+  commit,
+  commitMany,
+  expectApplied,
+  propose,
+} from '../checks/commands.ts';
+import { DISK_BYTES_MAX, expectCompacted, expectLogSurvives } from '../checks/disks.ts';
 import { MESSAGE_DELAY_MS_MAX, ONE_ACCEPTOR, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
-import { elect } from '../checks/leaders.ts';
-import { ledgerOf } from '../checks/ledger.ts';
+import { historyOf } from '../checks/history.ts';
+import { expectLeader } from '../checks/leaders.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
-import { SCRIPTED } from '../checks/seeds.ts';
+import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { acceptorSwarm, forgettingSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
 import { accept, ballot, forget, prepare, sendAndWait } from '../checks/tester.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
@@ -37,20 +43,20 @@ function commitLargeCommands(cluster: PaxosCluster, leader: NodeId): string {
 }
 
 /** Commits large commands while no forget reaches `acceptor`. Returns the last one. */
-function withholdForgets(cluster: PaxosCluster, acceptor: NodeId): string {
+function dropForgets(cluster: PaxosCluster, acceptor: NodeId): string {
   cluster.filter(({ to, method }) => (to === acceptor && method === 'forget' ? 'drop' : undefined));
   cluster.note(`each forget to ${acceptor} is lost`);
-  const last = commitLargeCommands(cluster, stableLeader(cluster));
+  const lastCommand = commitLargeCommands(cluster, awaitStableLeader(cluster));
   cluster.run(1500);
   stopDropping(cluster);
-  return last;
+  return lastCommand;
 }
 
 /** The ways in which an acceptor can be left with slots that the leader has told it to forget. */
 const MISSED_FORGETS = [
-  withholdForgets,
+  dropForgets,
   function crashAtForget(cluster: PaxosCluster, acceptor: NodeId) {
-    withholdForgets(cluster, acceptor);
+    dropForgets(cluster, acceptor);
     cluster.onCrash(acceptor, 'lose');
     cluster.crashAt(acceptor, 'send', 1, 'forget.reply');
     cluster.runUntil(() => !cluster.isUp(acceptor), PROGRESS_TIMEOUT_MS);
@@ -58,15 +64,15 @@ const MISSED_FORGETS = [
     cluster.restart(acceptor);
   },
   function restartReplicas(cluster: PaxosCluster, acceptor: NodeId) {
-    const last = withholdForgets(cluster, acceptor);
-    const { replicas } = ledgerOf(cluster);
+    const lastCommand = dropForgets(cluster, acceptor);
+    const { replicas } = historyOf(cluster);
     crashAll(cluster, replicas);
     restartAll(cluster, replicas);
-    elect(cluster);
-    expectApplied(cluster, last);
+    expectLeader(cluster);
+    expectApplied(cluster, lastCommand);
   },
   function repeatAcceptsLate(cluster: PaxosCluster, acceptor: NodeId) {
-    const leader = stableLeader(cluster);
+    const leader = awaitStableLeader(cluster);
     cluster.filter(({ to, method }) =>
       to === acceptor && method === 'accept'
         ? { duplicateAfterMs: MESSAGE_DELAY_MS_MAX }
@@ -88,11 +94,11 @@ export const randomForgetting: Scenario<PaxosContract> = {
   lookAt: 'what does each node have after a power failure?',
   run(cluster) {
     recover(cluster);
-    commitLargeCommands(cluster, stableLeader(cluster));
-    expectForgotten(cluster);
+    commitLargeCommands(cluster, awaitStableLeader(cluster));
+    expectCompacted(cluster);
     // The only survivor is a leader that has saved nothing but its round since it booted.
     powerFailure(cluster);
-    expectLogSurvives(cluster, elect(cluster));
+    expectLogSurvives(cluster, expectLeader(cluster));
   },
 };
 
@@ -102,7 +108,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     title: 'an acceptor forgets the slots that it is told to, and nothing else',
     points: 2,
     nodes: ONE_ACCEPTOR,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what may an acceptor forget?',
     run(cluster) {
       const { a1 } = cluster.ids;
@@ -115,7 +121,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
         ),
       );
       sendAndWait(cluster, a1, forget(2), prepare(ballot(round - 1)));
-      expectForgotten(cluster);
+      expectCompacted(cluster);
       sendAndWait(cluster, a1, prepare(ballot(round + 1), 2));
       // An accept for a forgotten slot is answered by its ballot, and is a promise like any other.
       sendAndWait(cluster, a1, accept(ballot(round), 0, null), accept(ballot(round + 3), 1, null));
@@ -133,7 +139,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     lookAt: 'who knows what all replicas have?',
     run(cluster) {
       caseOf(cluster, MISSED_FORGETS)(cluster, cluster.ids.a1);
-      expectForgotten(cluster);
+      expectCompacted(cluster);
     },
   },
   {
@@ -141,16 +147,16 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     title: 'nothing is forgotten while a replica is away, and it catches up unasked',
     points: 2,
     nodes: { a: 3, r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does the leader know of a replica that is silent?',
     run(cluster) {
-      const crashed = stableLeader(cluster);
-      cluster.crash(crashed);
-      const last = commitLargeCommands(cluster, stableLeader(cluster));
+      const crashedLeader = awaitStableLeader(cluster);
+      cluster.crash(crashedLeader);
+      const lastCommand = commitLargeCommands(cluster, awaitStableLeader(cluster));
       cluster.run(1500);
-      cluster.restart(crashed);
-      expectApplied(cluster, last);
-      expectForgotten(cluster);
+      cluster.restart(crashedLeader);
+      expectApplied(cluster, lastCommand);
+      expectCompacted(cluster);
     },
   },
   {
@@ -158,31 +164,31 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     title: 'what acceptors forget is on the disk of every replica',
     points: 3,
     nodes: { a: 3, r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a replica have: what it has applied, or what is durable?',
     run(cluster) {
       for (const role of ['follower', 'leader']) {
-        const leader = stableLeader(cluster);
-        const ledger = ledgerOf(cluster);
-        const slow =
-          role === 'leader' ? leader : cluster.draw.pick(without(ledger.replicas, leader));
-        cluster.disk(slow, { fsyncMs: SLOWEST_FSYNC_MS });
-        cluster.onCrash(slow, 'lose');
-        const { length } = ledger.logOf(leader);
+        const leader = awaitStableLeader(cluster);
+        const history = historyOf(cluster);
+        const slowReplica =
+          role === 'leader' ? leader : cluster.draw.pick(without(history.replicas, leader));
+        cluster.disk(slowReplica, { fsyncMs: SLOWEST_FSYNC_MS });
+        cluster.onCrash(slowReplica, 'lose');
+        const { length } = history.logOf(leader);
         proposeLarge(cluster, leader);
         // The second command comes while the first is being written.
         cluster.run(SLOWEST_FSYNC_MS / 2);
         propose(cluster, leader);
-        cluster.runUntil(() => ledger.forgottenBelow > length + 1, 2 * PROGRESS_TIMEOUT_MS);
+        cluster.runUntil(() => history.forgottenBelow > length + 1, 2 * PROGRESS_TIMEOUT_MS);
         cluster.run(50);
-        crashAll(cluster, ledger.replicas);
-        cluster.disk(slow, { fsyncMs: 1 });
-        cluster.restart(slow);
+        crashAll(cluster, history.replicas);
+        cluster.disk(slowReplica, { fsyncMs: 1 });
+        cluster.restart(slowReplica);
         commit(cluster);
         restartAll(cluster);
         commit(cluster);
       }
-      expectForgotten(cluster);
+      expectCompacted(cluster);
     },
   },
   {
@@ -190,28 +196,28 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     title: 'a slot that is forgotten during a campaign is not taken for a gap',
     points: 1,
     nodes: { a: 3, r: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what can a candidate learn while it waits for promises?',
     run(cluster) {
-      const leader = stableLeader(cluster);
-      const ledger = ledgerOf(cluster);
-      const rival = cluster.draw.pick(without(ledger.replicas, leader));
+      const leader = awaitStableLeader(cluster);
+      const history = historyOf(cluster);
+      const candidate = cluster.draw.pick(without(history.replicas, leader));
       const prepares = cluster.count('requests', 'prepare');
-      dropRequests(cluster, rival, 'prepare');
-      cluster.isolate(rival);
+      dropRequests(cluster, candidate, 'prepare');
+      cluster.isolate(candidate);
       cluster.runUntil(() => cluster.count('requests', 'prepare') > prepares, PROGRESS_TIMEOUT_MS);
       cluster.heal();
       // This command need not be applied, because a candidate may ignore a lower ballot.
-      const { length } = ledger.logOf(leader);
+      const { length } = history.logOf(leader);
       propose(cluster, leader);
-      cluster.runUntil(() => ledger.forgottenBelow > length, PROGRESS_TIMEOUT_MS);
+      cluster.runUntil(() => history.forgottenBelow > length, PROGRESS_TIMEOUT_MS);
       cluster.run(100);
       cluster.crash(leader);
       stopDropping(cluster);
       commit(cluster);
       powerFailure(cluster);
-      commitLargeCommands(cluster, stableLeader(cluster));
-      expectForgotten(cluster);
+      commitLargeCommands(cluster, awaitStableLeader(cluster));
+      expectCompacted(cluster);
     },
   },
   randomForgetting,
@@ -223,12 +229,12 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     seeds: { test: 1, grade: 4 },
     lookAt: 'what does an acceptor keep for a slot that it has forgotten?',
     run(cluster) {
-      const leader = stableLeader(cluster);
+      const leader = awaitStableLeader(cluster);
       for (const node of cluster.nodes) cluster.disk(node, { writeMs: 0, fsyncMs: 0 });
       proposeLarge(cluster, leader);
       commitMany(cluster, LONG_LOG_SLOTS);
-      expectForgotten(cluster);
-      expectLogSurvives(cluster, cluster.draw.pick(ledgerOf(cluster).replicas));
+      expectCompacted(cluster);
+      expectLogSurvives(cluster, cluster.draw.pick(historyOf(cluster).replicas));
     },
   },
   {
@@ -237,7 +243,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     points: 1,
     seeds: { test: 40, grade: 150 },
     lookAt: 'what does a forget change, besides the slots below it?',
-    ...acceptorSwarm({ forgets: true }),
+    ...acceptorSwarm({ sendsForget: true }),
   },
   {
     id: 'D9',

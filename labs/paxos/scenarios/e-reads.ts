@@ -5,30 +5,30 @@ import { caseOf } from '../../kit/cases.ts';
 import { crashAll, cutBetween, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { slowDownMessages } from '../checks/adversaries.ts';
-import { commit, propose, proposeBurst, stableLeader } from '../checks/commands.ts';
+import { awaitStableLeader, commit, propose, proposeBurst } from '../checks/commands.ts';
 import { expectNoWrites } from '../checks/disks.ts';
-import { elect, leaders, leadershipOf, runningReplicas } from '../checks/leaders.ts';
-import { ledgerOf } from '../checks/ledger.ts';
+import { historyOf } from '../checks/history.ts';
+import { expectLeader, leaderBallotOf, leaders, runningReplicas } from '../checks/leaders.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
 import {
   readAcrossTwoLeaderships,
   readDuringStuckTakeover,
-  stretchTimers,
+  runUntilTimersSlowed,
 } from '../checks/read-races.ts';
 import {
-  expectAnswer,
-  expectLeaderAnswers,
+  expectLeaderRead,
   expectNullFromFollower,
+  expectReadResult,
   expectReadsAnswered,
   read,
 } from '../checks/reads.ts';
-import { SCRIPTED } from '../checks/seeds.ts';
+import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { readSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
 import type { PaxosContract } from '../checks/types.ts';
 import { dropRequests, PROGRESS_TIMEOUT_MS, stopDropping } from '../checks/workload.ts';
 
 /** Commands this far apart keep several slots open at all times, when messages are slow. */
-const COMMAND_GAP_MS = 25;
+const COMMAND_INTERVAL_MS = 25;
 
 export const randomReads: Scenario<PaxosContract> = {
   id: 'E6',
@@ -41,7 +41,7 @@ export const randomReads: Scenario<PaxosContract> = {
     recover(cluster);
     commit(cluster);
     powerFailure(cluster);
-    expectAnswer(cluster, read(cluster, stableLeader(cluster)), 'a number');
+    expectReadResult(cluster, read(cluster, awaitStableLeader(cluster)), 'a number');
   },
 };
 
@@ -51,21 +51,21 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     title: 'a leader answers reads, and nobody writes for them',
     points: 3,
     nodes: { a: 3, r: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a leader have to find out for a read?',
     run(cluster) {
       // While a replica is away, acceptors forget nothing.
       if (caseOf(cluster, [false, true])) cluster.absent(cluster.ids.r3);
-      const leader = stableLeader(cluster);
+      const leader = awaitStableLeader(cluster);
       cluster.run(PROGRESS_TIMEOUT_MS);
       expectNoWrites(cluster, {
-        during: 'a pause in commands and reads',
-        work: () => cluster.run(PROGRESS_TIMEOUT_MS),
+        periodText: 'a pause in commands and reads',
+        workload: () => cluster.run(PROGRESS_TIMEOUT_MS),
       });
       expectNoWrites(cluster, {
-        during: `10 reads of ${leader}`,
-        work() {
-          for (let i = 0; i < 10; i++) expectAnswer(cluster, read(cluster, leader), 'a number');
+        periodText: `10 reads of ${leader}`,
+        workload() {
+          for (let i = 0; i < 10; i++) expectReadResult(cluster, read(cluster, leader), 'a number');
           cluster.run(100);
         },
       });
@@ -86,24 +86,24 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     seeds: { test: 6, grade: 18 },
     lookAt: 'how does a leader know, without a clock, that it still leads?',
     run(cluster) {
-      const leader = stableLeader(cluster);
-      expectAnswer(cluster, read(cluster, leader), 'a number');
+      const leader = awaitStableLeader(cluster);
+      expectReadResult(cluster, read(cluster, leader), 'a number');
       // The leader is paused, so that it sets no timer that the slow clock would stretch.
       cluster.pause(leader);
       cluster.clockRate(leader, 0.01);
       // The successor gets a bare majority, and the other acceptors keep accepting the old ballot.
-      const { acceptors, majority } = ledgerOf(cluster);
+      const { acceptors, majority } = historyOf(cluster);
       const minority = [leader, ...acceptors.slice(majority)];
       cluster.partition(minority, without(cluster.nodes, ...minority));
-      commit(cluster, without(ledgerOf(cluster).replicas, leader));
+      commit(cluster, without(historyOf(cluster).replicas, leader));
       cluster.clockRate(leader, 1);
       cluster.resume(leader);
-      const pending = read(cluster, leader);
+      const pendingRead = read(cluster, leader);
       cluster.run(2000);
       cluster.heal();
       // Only the acceptors can now tell the leader that it was deposed.
-      crashAll(cluster, without(ledgerOf(cluster).replicas, leader));
-      expectAnswer(cluster, pending, 'anything');
+      crashAll(cluster, without(historyOf(cluster).replicas, leader));
+      expectReadResult(cluster, pendingRead, 'anything');
     },
   },
   {
@@ -111,34 +111,36 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     title: 'a new leader answers only when it has what the old one had applied',
     points: 2,
     nodes: { a: 3, r: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which slots may be chosen although the new leader has not applied them?',
     run(cluster) {
-      const first = stableLeader(cluster);
-      cutBetween(cluster, [first], without(ledgerOf(cluster).replicas, first));
-      const commands = proposeBurst(cluster, first, 3);
-      const slowest = commands[caseOf(cluster, [0, 1, 2])];
+      const firstLeader = awaitStableLeader(cluster);
+      cutBetween(cluster, [firstLeader], without(historyOf(cluster).replicas, firstLeader));
+      const commands = proposeBurst(cluster, firstLeader, 3);
+      const slowestCommand = commands[caseOf(cluster, [0, 1, 2])];
       cluster.run(80);
-      cluster.crash(first);
-      cluster.filter((m) => (m.method !== 'accept' ? 1 : m.args?.value === slowest ? 40 : 10));
-      cluster.note(
-        `from now on, an accept takes longer than a prepare, most of all that of ${slowest}`,
+      cluster.crash(firstLeader);
+      cluster.filter((message) =>
+        message.method !== 'accept' ? 1 : message.args?.value === slowestCommand ? 40 : 10,
       );
-      const second = elect(cluster);
-      expectAnswer(cluster, read(cluster, second), 'a number');
+      cluster.note(
+        `from now on, an accept takes longer than a prepare, most of all that of ${slowestCommand}`,
+      );
+      const secondLeader = expectLeader(cluster);
+      expectReadResult(cluster, read(cluster, secondLeader), 'a number');
 
       // The same replica is replaced, and becomes a new leader again.
-      const ballot = leadershipOf(cluster, second);
-      cluster.pause(second);
-      cluster.restart(first);
+      const ballot = leaderBallotOf(cluster, secondLeader);
+      cluster.pause(secondLeader);
+      cluster.restart(firstLeader);
       commit(cluster);
-      cluster.crash(first);
-      cluster.resume(second);
-      expectAnswer(cluster, read(cluster, second), 'anything');
-      cluster.runUntil(() => leadershipOf(cluster, second) !== ballot, PROGRESS_TIMEOUT_MS);
-      expectLeaderAnswers(cluster, elect(cluster));
+      cluster.crash(firstLeader);
+      cluster.resume(secondLeader);
+      expectReadResult(cluster, read(cluster, secondLeader), 'anything');
+      cluster.runUntil(() => leaderBallotOf(cluster, secondLeader) !== ballot, PROGRESS_TIMEOUT_MS);
+      expectLeaderRead(cluster, expectLeader(cluster));
       cluster.heal();
-      cluster.restart(first);
+      cluster.restart(firstLeader);
       readDuringStuckTakeover(cluster);
     },
   },
@@ -150,11 +152,11 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     seeds: { test: 4, grade: 16 },
     lookAt: 'may a read share a confirmation that is under way, or trust one that is over?',
     run(cluster) {
-      const leader = stableLeader(cluster);
-      expectAnswer(cluster, read(cluster, leader), 'a number');
+      const leader = awaitStableLeader(cluster);
+      expectReadResult(cluster, read(cluster, leader), 'a number');
       // The leader's clock is slowed, so that none of its calls times out.
       cluster.clockRate(leader, 0.01);
-      if (caseOf(cluster, [false, true])) stretchTimers(cluster, leader);
+      if (caseOf(cluster, [false, true])) runUntilTimersSlowed(cluster, leader);
       const untilMs = cluster.nowMs + 50;
       cluster.filter(({ from, to }) => {
         if (from !== leader && to !== leader) return undefined;
@@ -163,7 +165,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
       });
       cluster.note(`${leader} gets a read; the replies take 5 s, and its later messages are lost`);
       read(cluster, leader);
-      commit(cluster, without(ledgerOf(cluster).replicas, leader));
+      commit(cluster, without(historyOf(cluster).replicas, leader));
       read(cluster, leader);
       cluster.run(PROGRESS_TIMEOUT_MS);
     },
@@ -173,21 +175,21 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     title: 'a read that waits for open slots ends when its leader is deposed',
     points: 2,
     nodes: { a: 3, r: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'who ends the wait of a read?',
     run(cluster) {
-      const leader = stableLeader(cluster);
-      expectAnswer(cluster, read(cluster, leader), 'a number');
+      const leader = awaitStableLeader(cluster);
+      expectReadResult(cluster, read(cluster, leader), 'a number');
       dropRequests(cluster, leader, 'accept');
       // The leader opens more slots than its successor will fill.
       proposeBurst(cluster, leader, 5);
-      const pending = read(cluster, leader);
+      const pendingRead = read(cluster, leader);
       cluster.run(100);
       cluster.isolate(leader);
-      commit(cluster, without(ledgerOf(cluster).replicas, leader));
+      commit(cluster, without(historyOf(cluster).replicas, leader));
       cluster.heal();
       stopDropping(cluster);
-      expectAnswer(cluster, pending, 'anything');
+      expectReadResult(cluster, pendingRead, 'anything');
       readAcrossTwoLeaderships(cluster);
     },
   },
@@ -197,32 +199,32 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     title: 'reads end although messages are lost, an acceptor is down, and commands keep coming',
     points: 1,
     nodes: { a: 3, r: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a read wait for, and can that fail, or move away?',
     run(cluster) {
-      const first = stableLeader(cluster);
+      const firstLeader = awaitStableLeader(cluster);
       cluster.crash(cluster.ids.a1);
-      cluster.cut(first, ledgerOf(cluster).acceptors);
+      cluster.cut(firstLeader, historyOf(cluster).acceptors);
       for (let i = 0; i < 3; i++) {
-        read(cluster, first);
+        read(cluster, firstLeader);
         cluster.run(30);
       }
       cluster.heal();
       expectReadsAnswered(cluster);
-      const leader = stableLeader(cluster);
+      const leader = awaitStableLeader(cluster);
       slowDownMessages(cluster);
-      let isBusy = true;
-      const keepBusy = () => {
+      let isUnderLoad = true;
+      const generateLoad = () => {
         for (const node of leaders(cluster)) {
           propose(cluster, node);
           read(cluster, node);
         }
-        if (isBusy) cluster.after(COMMAND_GAP_MS, keepBusy);
+        if (isUnderLoad) cluster.after(COMMAND_INTERVAL_MS, generateLoad);
       };
-      keepBusy();
+      generateLoad();
       cluster.run(1500);
-      expectLeaderAnswers(cluster, leader);
-      isBusy = false;
+      expectLeaderRead(cluster, leader);
+      isUnderLoad = false;
       expectReadsAnswered(cluster);
     },
   },

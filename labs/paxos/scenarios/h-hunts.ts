@@ -1,7 +1,9 @@
-/** What `lab hunt` runs: the swarm of each part over the whole envelope, and the random scenarios. */
+/**
+ * What `lab hunt` runs: the swarm of each part over the whole envelope, and the random scenarios.
+ */
 
 import type { Hunt, Scenario } from 'faultlab';
-import { ENVELOPE, MOST_PROPOSERS, PROPOSER_SIZES } from '../checks/envelope.ts';
+import { ENVELOPE, MAX_PROPOSER_CLUSTER, PROPOSER_SIZES } from '../checks/envelope.ts';
 import {
   acceptorSwarm,
   forgettingSwarm,
@@ -28,14 +30,14 @@ export const hunts: readonly Hunt<PaxosContract>[] = [
     title: 'an acceptor keeps its word, whatever is asked and whenever it crashes',
     needs: ['A'],
     lookAt,
-    ...acceptorSwarm({ forgets: false }),
+    ...acceptorSwarm({ sendsForget: false }),
   },
   {
     id: 'H2',
     title: 'under all faults of the contract, one value is chosen',
     needs: ['B'],
     lookAt,
-    ...proposerSwarm(ENVELOPE, [...PROPOSER_SIZES, MOST_PROPOSERS]),
+    ...proposerSwarm(ENVELOPE, [...PROPOSER_SIZES, MAX_PROPOSER_CLUSTER]),
   },
   {
     id: 'H3',

@@ -17,10 +17,10 @@ import Proposer from './proposer.ts';
 import Replica from './replica.ts';
 
 /** Each class has messages and a memory of its own type. */
-async function make<Made, Node, Saved>(
-  Class: new (node: Node, memory: StableStorage<Saved>) => Made,
+async function instantiate<Instance, Node, Saved>(
+  Class: new (node: Node, memory: StableStorage<Saved>) => Instance,
   node: { readonly disk: Disk },
-): Promise<Made> {
+): Promise<Instance> {
   return new Class(node as Node, await openMemory(node.disk));
 }
 
@@ -33,12 +33,12 @@ class Program {
 }
 
 class AcceptorProgram extends Program {
-  start = () => make(Acceptor, this.node);
+  start = () => instantiate(Acceptor, this.node);
 }
 
 class ProposerProgram extends Program {
   async decide(value: string) {
-    const proposer: ProposerLike = await make(Proposer, this.node);
+    const proposer: ProposerLike = await instantiate(Proposer, this.node);
     return proposer.decide(value);
   }
 }
@@ -47,7 +47,7 @@ class ReplicaProgram extends Program {
   #replica: ReplicaLike | undefined;
 
   async start() {
-    this.#replica = await make(Replica, this.node);
+    this.#replica = await instantiate(Replica, this.node);
   }
 
   propose = (command: string) => this.#replica?.propose(command) ?? false;

@@ -4,13 +4,13 @@ import type { StableStorage } from './contract.ts';
 
 export async function openMemory<Saved>(disk: Disk): Promise<StableStorage<Saved>> {
   const text = await disk.read('memory');
-  let last = Promise.resolve();
+  let lastWrite = Promise.resolve();
   /** What the next write will take. Saves that come during one write share the next. */
-  let waiting: string | undefined;
+  let pendingJson: string | undefined;
 
   async function write(): Promise<void> {
-    const data = waiting as string;
-    waiting = undefined;
+    const data = pendingJson as string;
+    pendingJson = undefined;
     await disk.write('memory.next', data);
     await disk.fsync('memory.next');
     await disk.rename('memory.next', 'memory');
@@ -20,10 +20,10 @@ export async function openMemory<Saved>(disk: Disk): Promise<StableStorage<Saved
   return {
     found: text === undefined ? undefined : JSON.parse(text),
     save(value) {
-      if (waiting === undefined) last = last.then(write);
-      waiting = JSON.stringify(value);
-      return last;
+      if (pendingJson === undefined) lastWrite = lastWrite.then(write);
+      pendingJson = JSON.stringify(value);
+      return lastWrite;
     },
-    synced: () => last,
+    synced: () => lastWrite,
   };
 }

@@ -4,17 +4,17 @@
  */
 import { type Cluster, type NodeId, seconds } from 'faultlab';
 import { BANK, type Payment } from '../contract.ts';
-import { formatPayment, times } from '../feedback/format.ts';
+import { formatPayment, formatTimes } from '../feedback/format.ts';
 import { LEDGER_FILE, parseLedger } from '../skeleton/ledger.ts';
 import type { PaymentsContract } from './types.ts';
 
 /** Long enough for a backoff that has doubled throughout the longest fault. */
-export const COMPLETION_MS = 60_000;
+export const COMPLETION_TIMEOUT_MS = 60_000;
 
 interface Call {
   readonly shop: NodeId;
   /** The customer and the amount, as text. */
-  readonly what: string;
+  readonly paymentText: string;
   readonly atMs: number;
   isResolved: boolean;
 }
@@ -31,7 +31,12 @@ class Audit {
   /** Begins a payment. */
   pay(shop: NodeId, payment: Payment): void {
     const cluster = this.#cluster;
-    const call = { shop, what: formatPayment(payment), atMs: cluster.nowMs, isResolved: false };
+    const call = {
+      shop,
+      paymentText: formatPayment(payment),
+      atMs: cluster.nowMs,
+      isResolved: false,
+    };
     this.#calls.push(call);
     cluster.request(shop, 'pay', [payment], (outcome) => {
       if (!outcome.ok) this.#failIncomplete(call, `rejected: ${outcome.error}`);
@@ -42,14 +47,14 @@ class Audit {
 
   /** Runs until every payment has resolved. */
   awaitPayments(): void {
-    const pending = () => this.#calls.find(({ isResolved }) => !isResolved);
-    this.#cluster.runUntil(() => pending() === undefined, COMPLETION_MS);
-    const call = pending();
+    const findPendingCall = () => this.#calls.find(({ isResolved }) => !isResolved);
+    this.#cluster.runUntil(() => findPendingCall() === undefined, COMPLETION_TIMEOUT_MS);
+    const call = findPendingCall();
     if (call) this.#failIncomplete(call, `still waits at ${seconds(this.#cluster.nowMs)}`);
   }
 
   /** Ends a run. A power cut shows whether each charge was durable when `pay` resolved. */
-  close(): void {
+  runFinalChecks(): void {
     const cluster = this.#cluster;
     this.awaitPayments();
     cluster.onCrash(BANK, 'lose');
@@ -61,35 +66,41 @@ class Audit {
 
   #checkLedger(): void {
     const charges = parseLedger(this.#cluster.readFile(BANK, LEDGER_FILE)).map(formatPayment);
-    for (const what of new Set([...charges, ...this.#calls.map((call) => call.what)])) {
-      const calls = this.#calls.filter((call) => call.what === what);
-      const charged = charges.filter((charge) => charge === what).length;
-      const resolved = calls.filter(({ isResolved }) => isResolved).length;
-      const about = { nodes: [...new Set(calls.map(({ shop }) => shop)), BANK], keys: [what] };
-      this.#cluster.expect(charged <= calls.length, {
+    for (const paymentText of new Set([
+      ...charges,
+      ...this.#calls.map((call) => call.paymentText),
+    ])) {
+      const calls = this.#calls.filter((call) => call.paymentText === paymentText);
+      const chargeCount = charges.filter((charge) => charge === paymentText).length;
+      const resolvedCount = calls.filter(({ isResolved }) => isResolved).length;
+      const subject = {
+        nodes: [...new Set(calls.map(({ shop }) => shop)), BANK],
+        keys: [paymentText],
+      };
+      this.#cluster.expect(chargeCount <= calls.length, {
         kind: 'safety',
         ruleId: 'at-most-once',
         rule: 'A payment is charged at most once',
-        evidence: `pay was called ${times(calls.length)} for ${what}, which is in the ledger ${times(charged)}`,
-        about,
+        evidence: `pay was called ${formatTimes(calls.length)} for ${paymentText}, which is in the ledger ${formatTimes(chargeCount)}`,
+        about: subject,
       });
-      this.#cluster.expect(charged >= resolved, {
+      this.#cluster.expect(chargeCount >= resolvedCount, {
         kind: 'safety',
         ruleId: 'at-least-once',
         rule: 'When pay resolves, the payment is in the ledger',
-        evidence: `pay resolved ${times(resolved)} for ${what}, which is ${charged === 0 ? 'not in the ledger' : `in the ledger only ${times(charged)}`}`,
-        about,
+        evidence: `pay resolved ${formatTimes(resolvedCount)} for ${paymentText}, which is ${chargeCount === 0 ? 'not in the ledger' : `in the ledger only ${formatTimes(chargeCount)}`}`,
+        about: subject,
       });
     }
   }
 
-  #failIncomplete({ shop, what, atMs }: Call, outcome: string): never {
+  #failIncomplete({ shop, paymentText, atMs }: Call, outcome: string): never {
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'completion',
       rule: 'Once the faults are over, pay resolves',
-      evidence: `pay for ${what} on ${shop} ${outcome}`,
-      about: { nodes: [shop, BANK], keys: [what], sinceMs: atMs },
+      evidence: `pay for ${paymentText} on ${shop} ${outcome}`,
+      about: { nodes: [shop, BANK], keys: [paymentText], sinceMs: atMs },
     });
   }
 }

@@ -1,6 +1,6 @@
 /** The contract of the lab. */
 import type { SimulatedClause } from 'faultlab';
-import { auditOf, COMPLETION_MS } from './audit.ts';
+import { auditOf, COMPLETION_TIMEOUT_MS } from './audit.ts';
 import type { PaymentsContract } from './types.ts';
 
 export const clauses: readonly SimulatedClause<PaymentsContract>[] = [
@@ -11,7 +11,7 @@ export const clauses: readonly SimulatedClause<PaymentsContract>[] = [
   },
   {
     id: 'completion',
-    text: `\`pay\` never rejects, and resolves within ${COMPLETION_MS / 1000} s once there are no more faults.`,
-    afterRecovery: (cluster) => auditOf(cluster).close(),
+    text: `\`pay\` never rejects, and resolves within ${COMPLETION_TIMEOUT_MS / 1000} s once there are no more faults.`,
+    afterRecovery: (cluster) => auditOf(cluster).runFinalChecks(),
   },
 ];

@@ -5,7 +5,7 @@ export const envelope: Envelope<{ customer: string; dollars: number }> = {
   sizes: [{ s: 2, b: 1 }],
   roles: { s: 'shop', b: 'bank' },
   faults: {
-    crash: { of: ['b'] },
+    crash: { nodeKinds: ['b'] },
     partition: {},
     loss: {},
     duplication: { maxMs: 30_000 },

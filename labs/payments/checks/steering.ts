@@ -1,4 +1,4 @@
 /** What `lab steer payments` offers. */
 import type { Steering } from 'faultlab';
 
-export const steering: Steering = { operations: { pay: { of: ['s'] } } };
+export const steering: Steering = { operations: { pay: { nodeKinds: ['s'] } } };

@@ -3,23 +3,28 @@ import type { Diagnosis, FailedRun, TraceRecord } from 'faultlab';
 import type { Payment } from '../contract.ts';
 import { formatPayment, formatRequest } from './format.ts';
 
-const EVENTS_SHOWN = 8;
+const EVENTS_MAX = 8;
 
 export function diagnose({ about, trace }: FailedRun): Diagnosis | undefined {
-  const [what] = about.keys;
-  if (what === undefined) return undefined;
-  const moments = trace
+  const [paymentText] = about.keys;
+  if (paymentText === undefined) return undefined;
+  const timeline = trace
     .filter(({ atMs }) => atMs >= about.sinceMs)
     .flatMap((record) => {
       const { atMs, node, kind } = record;
       if (kind === 'crash') return { atMs, text: `${node} crashes, and its memory is gone` };
-      const event = describe(record);
-      return event && formatPayment(event.payment) === what ? { atMs, text: event.text } : [];
+      const event = describeEvent(record);
+      return event && formatPayment(event.payment) === paymentText
+        ? { atMs, text: event.text }
+        : [];
     });
-  return { title: `What happened to ${what}`, moments: moments.slice(-EVENTS_SHOWN) };
+  return { title: `What happened to ${paymentText}`, moments: timeline.slice(-EVENTS_MAX) };
 }
 
-function describe({ node, details }: TraceRecord): { payment: Payment; text: string } | undefined {
+function describeEvent({
+  node,
+  details,
+}: TraceRecord): { payment: Payment; text: string } | undefined {
   const { kind, wire, called, emitted } = details;
   if (called) return { payment: called.args[0] as Payment, text: `${node} begins pay` };
   if (emitted) return { payment: emitted.value as Payment, text: `${node} takes the money` };

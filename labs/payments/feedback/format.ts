@@ -7,7 +7,8 @@ import type { Payment } from '../contract.ts';
 export const formatPayment = (payment?: Partial<Payment> | null) =>
   `${payment?.customer}'s $${payment?.dollars}`;
 
-export const times = (count: number) => ['0 times', 'once', 'twice'][count] ?? `${count} times`;
+export const formatTimes = (count: number) =>
+  ['0 times', 'once', 'twice'][count] ?? `${count} times`;
 
 /** Shows the end of a long key, which varies most, even if the key is based on a counter. */
 function formatKey({ key }: Payment): string {

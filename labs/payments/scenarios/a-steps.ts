@@ -15,12 +15,12 @@ const ADA = { customer: 'Ada', dollars: 42 };
 const LESLIE = { customer: 'Leslie', dollars: 5 };
 const BARBARA = { customer: 'Barbara', dollars: 42 };
 
-function loseNext(cluster: PaymentsCluster, kind: 'request' | 'reply', count = 1): void {
+function dropNext(cluster: PaymentsCluster, kind: 'request' | 'reply', count = 1): void {
   let remaining = count;
   cluster.filter((message) => (message.kind === kind && remaining-- > 0 ? 'drop' : undefined));
 }
 
-export const anyFaults = swarm({
+export const paymentSwarm = swarm({
   envelope,
   clauses,
   operate(cluster: PaymentsCluster, payment, draw) {
@@ -31,7 +31,7 @@ export const anyFaults = swarm({
   targets: () => [BANK],
 });
 
-export const steps: readonly Scenario<PaymentsContract>[] = [
+export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
   {
     id: 'A1',
     title: 'a payment reaches the bank',
@@ -43,7 +43,7 @@ export const steps: readonly Scenario<PaymentsContract>[] = [
       audit.pay('s1', ADA);
       audit.awaitPayments();
       audit.pay('s1', LESLIE);
-      audit.close();
+      audit.runFinalChecks();
     },
   },
   {
@@ -54,7 +54,7 @@ export const steps: readonly Scenario<PaymentsContract>[] = [
     lookAt: 'what does pay do when call rejects? (step 2)',
     run(cluster) {
       const audit = auditOf(cluster);
-      loseNext(cluster, 'request');
+      dropNext(cluster, 'request');
       audit.pay('s1', ADA);
       audit.awaitPayments();
 
@@ -62,7 +62,7 @@ export const steps: readonly Scenario<PaymentsContract>[] = [
       audit.pay('s1', LESLIE);
       cluster.run(envelope.longestFaultMs);
       cluster.heal();
-      audit.close();
+      audit.runFinalChecks();
     },
   },
   {
@@ -73,7 +73,7 @@ export const steps: readonly Scenario<PaymentsContract>[] = [
     lookAt: 'how can the bank tell a retry from a new payment? (step 3)',
     run(cluster) {
       const audit = auditOf(cluster);
-      loseNext(cluster, 'reply');
+      dropNext(cluster, 'reply');
       audit.pay('s1', ADA);
       audit.awaitPayments();
 
@@ -82,21 +82,21 @@ export const steps: readonly Scenario<PaymentsContract>[] = [
       audit.awaitPayments();
 
       cluster.note('Leslie buys it twice in each shop, all at once');
-      loseNext(cluster, 'reply', 4);
+      dropNext(cluster, 'reply', 4);
       for (const shop of ['s1', 's2', 's1', 's2']) audit.pay(shop, LESLIE);
       audit.awaitPayments();
 
       cluster.note('a copy of the next request arrives very late');
       let isFirst = true;
       cluster.filter(() => {
-        const fate = isFirst ? { duplicateAfterMs: envelope.longestFaultMs } : undefined;
+        const action = isFirst ? { duplicateAfterMs: envelope.longestFaultMs } : undefined;
         isFirst = false;
-        return fate;
+        return action;
       });
       audit.pay('s2', BARBARA);
       for (let dollars = 1; dollars <= 20; dollars++) audit.pay('s2', { ...ADA, dollars });
       cluster.run(envelope.longestFaultMs + 1000);
-      audit.close();
+      audit.runFinalChecks();
     },
   },
   {
@@ -107,7 +107,7 @@ export const steps: readonly Scenario<PaymentsContract>[] = [
     lookAt: 'what does the bank still know after a crash? (step 4)',
     run(cluster) {
       const audit = auditOf(cluster);
-      loseNext(cluster, 'reply');
+      dropNext(cluster, 'reply');
       audit.pay('s1', ADA);
       cluster.run(500);
       cluster.crash(BANK);
@@ -124,9 +124,9 @@ export const steps: readonly Scenario<PaymentsContract>[] = [
       payAcrossCrash('fsync', LESLIE);
       cluster.onCrash(BANK, 'torn');
       payAcrossCrash('write', BARBARA);
-      loseNext(cluster, 'reply', 2);
+      dropNext(cluster, 'reply', 2);
       payAcrossCrash('fsync', LESLIE, BARBARA, LESLIE);
-      audit.close();
+      audit.runFinalChecks();
     },
   },
   {
@@ -135,6 +135,6 @@ export const steps: readonly Scenario<PaymentsContract>[] = [
     points: 20,
     seeds: { test: 100, grade: 300 },
     lookAt: 'which step of the handout is about the faults of this run?',
-    ...anyFaults,
+    ...paymentSwarm,
   },
 ];

@@ -4,17 +4,22 @@ import { without } from '../../kit/nodes.ts';
 import { LAG_MAX } from '../contract.ts';
 import { isQuorum } from './configurations.ts';
 import { MESSAGE_DELAY_MAX_MS } from './envelope.ts';
-import { PROGRESS_MS, REMOVAL_MS, SNAPSHOT_MS, TRANSFER_MS } from './limits.ts';
-import { observedOf } from './observed.ts';
+import {
+  PROGRESS_WITHIN_MS,
+  REMOVAL_WITHIN_MS,
+  SNAPSHOT_WITHIN_MS,
+  TRANSFER_WITHIN_MS,
+} from './limits.ts';
+import { observationsOf } from './observations.ts';
 import { operatorOf } from './operator.ts';
 import { expectStableLeader } from './stability.ts';
 import type { RaftCluster, RaftContract } from './types.ts';
 
-const CHANGES = 'When a leader appends a configuration';
-const CONNECTED = 'While a quorum is connected';
+const ON_CONFIGURATION_APPEND = 'When a leader appends a configuration';
+const WHILE_CONNECTED = 'While a quorum is connected';
 const WHILE_STABLE =
   'While all servers are connected, members or not, and no change or transfer is under way';
-const PROGRESS = `${PROGRESS_MS / 1000} s`;
+const PROGRESS_LIMIT_TEXT = `${PROGRESS_WITHIN_MS / 1000} s`;
 
 export const clauses: readonly SimulatedClause<RaftContract>[] = [
   { id: 'well-formed', text: 'States, messages and outputs have the fields of `contract.ts`.' },
@@ -56,48 +61,52 @@ export const clauses: readonly SimulatedClause<RaftContract>[] = [
   },
   {
     id: 'wrong-snapshot',
-    text: `A snapshot has the last configuration up to its index. A server with a fast disk that crashes ${SNAPSHOT_MS} ms or more after it has taken or received one restores it.`,
+    text: `A snapshot has the last configuration up to its index. A server with a fast disk that crashes ${SNAPSHOT_WITHIN_MS} ms or more after it has taken or received one restores it.`,
     rules: ['wrong-snapshot', 'snapshot-lost'],
   },
   {
     id: 'wrong-answer',
     text: 'Only a leader accepts a change, or a transfer to another voter. An accepted change is in its log, and a refused one is not.',
   },
-  { id: 'one-change-at-a-time', when: CHANGES, text: 'The configuration before it is committed.' },
+  {
+    id: 'one-change-at-a-time',
+    when: ON_CONFIGURATION_APPEND,
+    text: 'The configuration before it is committed.',
+  },
   {
     id: 'unsafe-step',
-    when: CHANGES,
+    when: ON_CONFIGURATION_APPEND,
     text: 'It adds or removes at most one voter, enters joint consensus from the present voters, or leaves it for the new ones.',
   },
   {
     id: 'change-before-own-entry',
-    when: CHANGES,
+    when: ON_CONFIGURATION_APPEND,
     text: 'If it adds or removes a voter without joint consensus, an entry of the leader’s term is committed.',
   },
   {
     id: 'promoted-too-early',
-    when: CHANGES,
+    when: ON_CONFIGURATION_APPEND,
     text: `Each new voter is a learner that has accepted entries, a heartbeat or a snapshot from this leader, and lacks at most ${LAG_MAX} of the committed ones.`,
   },
   {
     id: 'progress',
-    when: CONNECTED,
-    text: `Within ${PROGRESS} each, there is a leader, a new command is committed, and all connected members have applied it.`,
+    when: WHILE_CONNECTED,
+    text: `Within ${PROGRESS_LIMIT_TEXT} each, there is a leader, a new command is committed, and all connected members have applied it.`,
     rules: ['no-leader', 'no-commit', 'member-behind'],
     whileFaulty: expectProgressUnderFaults,
     afterRecovery: expectRecovery,
   },
   {
     id: 'changes-end',
-    when: CONNECTED,
-    text: `Within ${PROGRESS} each, a leader accepts a change whose new voters are connected learners, and that change is finished. Neither needs a command, nor the same leader.`,
+    when: WHILE_CONNECTED,
+    text: `Within ${PROGRESS_LIMIT_TEXT} each, a leader accepts a change whose new voters are connected learners, and that change is finished. Neither needs a command, nor the same leader.`,
     rules: ['change-refused', 'change-unfinished'],
     afterRecovery: expectAnotherChange,
   },
   {
     id: 'removal',
     when: WHILE_STABLE,
-    text: `Within ${REMOVAL_MS / 1000} s, a leader that is no voter has stepped down, and servers that are no members get no more entries or heartbeats.`,
+    text: `Within ${REMOVAL_WITHIN_MS / 1000} s, a leader that is no voter has stepped down, and servers that are no members get no more entries or heartbeats.`,
     rules: ['removed-leader-stays', 'outsider-served'],
   },
   {
@@ -109,7 +118,7 @@ export const clauses: readonly SimulatedClause<RaftContract>[] = [
   {
     id: 'transfer-fails',
     when: WHILE_STABLE,
-    text: `A leader accepts a transfer to another voter. That one is the next leader, within ${TRANSFER_MS / 1000} s, although commands keep coming or it has up to 100 entries to catch up on.`,
+    text: `A leader accepts a transfer to another voter. That one is the next leader, within ${TRANSFER_WITHIN_MS / 1000} s, although commands keep coming or it has up to 100 entries to catch up on.`,
   },
 ];
 
@@ -119,15 +128,15 @@ export const clauses: readonly SimulatedClause<RaftContract>[] = [
  */
 function expectProgressUnderFaults(cluster: RaftCluster, links: Connectivity): void {
   const operator = operatorOf(cluster);
-  const observed = observedOf(cluster);
+  const observations = observationsOf(cluster);
   operator.isLoadStopped = true;
   cluster.run(MESSAGE_DELAY_MAX_MS);
-  const isUndecided = [...observed.states.values()].some((state) =>
-    observed.hasLaterConfiguration(state),
+  const hasPendingConfiguration = [...observations.states.values()].some((state) =>
+    observations.hasLaterConfiguration(state),
   );
   const componentOf = (node: string) =>
     links.running.filter((other) => other === node || links.areConnected(node, other));
-  const isUndisturbed = (nodes: readonly string[]) =>
+  const isIsolatedComponent = (nodes: readonly string[]) =>
     nodes.every(
       (node) =>
         componentOf(node).length === nodes.length &&
@@ -135,8 +144,10 @@ function expectProgressUnderFaults(cluster: RaftCluster, links: Connectivity): v
     );
   const quorum = links.running
     .map(componentOf)
-    .find((nodes) => isUndisturbed(nodes) && isQuorum(operator.committed, nodes));
-  if (!isUndecided && quorum !== undefined) operator.commit(quorum);
+    .find(
+      (nodes) => isIsolatedComponent(nodes) && isQuorum(operator.committedConfiguration, nodes),
+    );
+  if (!hasPendingConfiguration && quorum !== undefined) operator.commit(quorum);
 }
 
 function expectRecovery(cluster: RaftCluster): void {
@@ -150,7 +161,7 @@ function expectRecovery(cluster: RaftCluster): void {
 /** Adds or removes a learner, which shows that no fault has left a change pending for ever. */
 function expectAnotherChange(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
-  const { voters, learners } = operator.committed;
+  const { voters, learners } = operator.committedConfiguration;
   const others = without(cluster.nodes, ...voters);
   if (others.length > 0) operator.change({ voters, learners: learners.length > 0 ? [] : others });
 }

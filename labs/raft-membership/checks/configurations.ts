@@ -22,7 +22,7 @@ export const isQuorum = (configuration: Configuration, nodes: readonly NodeId[])
   );
 
 /** The nodes that are in exactly one of two lists. */
-export const differenceOf = (a: readonly NodeId[], b: readonly NodeId[]) => [
+export const symmetricDifference = (a: readonly NodeId[], b: readonly NodeId[]) => [
   ...without(a, ...b),
   ...without(b, ...a),
 ];
@@ -33,7 +33,7 @@ export const isSameSet = (a: readonly NodeId[], b: readonly NodeId[]) =>
 export const hasMembers = (configuration: Configuration, { voters, learners }: Members) =>
   isSameSet(configuration.voters, voters) && isSameSet(configuration.learners, learners);
 
-export const isSame = (a: Configuration, b: Configuration) =>
+export const isSameConfiguration = (a: Configuration, b: Configuration) =>
   hasMembers(a, b) && isSameSet(a.oldVoters, b.oldVoters);
 
 /** `{n1,n2,n3}`, joint `{n1,n2,n3}&{n1,n4,n5}`, and with learners `{n1,n2,n3}+n4`. */

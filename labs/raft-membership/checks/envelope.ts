@@ -1,7 +1,7 @@
 /** The clusters, faults and requests under which the contract holds. */
 import type { Envelope } from 'faultlab';
 
-export type Request =
+export type OperatorRequest =
   | 'propose'
   | 'add learner'
   | 'promote'
@@ -12,27 +12,27 @@ export type Request =
 
 export type MembershipInput = {
   /** Each step of a series is one of these. */
-  readonly requests: readonly Request[];
+  readonly requests: readonly OperatorRequest[];
   /** The length of the series. */
   readonly count: number;
 };
 
 export const MESSAGE_DELAY_MAX_MS = 1500;
 
-export const SINGLE_CHANGES: readonly Request[][] = [
+export const SINGLE_CHANGE_MIXES: readonly OperatorRequest[][] = [
   ['propose'],
   ['add learner', 'promote', 'promote', 'demote or remove'],
   ['propose', 'add learner', 'promote', 'demote or remove'],
 ];
-export const JOINT_CHANGES: readonly Request[][] = [
+export const JOINT_CHANGE_MIXES: readonly OperatorRequest[][] = [
   ['add learner', 'add learner', 'replace voters'],
   ['propose', 'add learner', 'add learner', 'replace voters', 'promote'],
 ];
-export const SNAPSHOTS: readonly Request[][] = [
+export const SNAPSHOT_MIXES: readonly OperatorRequest[][] = [
   ['snapshot', 'add learner', 'replace voters', 'promote', 'propose'],
   ['snapshot', 'snapshot', 'add learner', 'promote', 'demote or remove'],
 ];
-const TRANSFERS: readonly Request[][] = [
+const TRANSFER_MIXES: readonly OperatorRequest[][] = [
   ['transfer', 'propose', 'propose'],
   ['transfer', 'add learner', 'add learner', 'promote', 'replace voters'],
 ];
@@ -52,7 +52,7 @@ export const envelope = {
   },
   longestFaultMs: 2000,
   inputs: {
-    requests: [...SINGLE_CHANGES, ...JOINT_CHANGES, ...SNAPSHOTS, ...TRANSFERS],
+    requests: [...SINGLE_CHANGE_MIXES, ...JOINT_CHANGE_MIXES, ...SNAPSHOT_MIXES, ...TRANSFER_MIXES],
     count: [1, 4, 12],
   },
 } satisfies Envelope<MembershipInput>;

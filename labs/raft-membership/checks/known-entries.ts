@@ -13,65 +13,70 @@ interface SentEntry {
   readonly entry: LogEntry;
   readonly prevTerm: Term;
   /** The last configuration up to here, once it has been looked up. */
-  latest?: ConfigurationEntry | undefined;
+  latestConfiguration?: ConfigurationEntry | undefined;
 }
 
 export class KnownEntries {
-  readonly #sent = new Map<string, SentEntry>();
+  readonly #sentEntries = new Map<string, SentEntry>();
   /** By index. Index 0 stands for the empty log. */
-  readonly #applied: { readonly entry: LogEntry; readonly latest: ConfigurationEntry }[];
+  readonly #appliedEntries: {
+    readonly entry: LogEntry;
+    readonly latestConfiguration: ConfigurationEntry;
+  }[];
 
   constructor(initial: Configuration) {
-    const latest = { index: 0, configuration: initial };
-    this.#applied = [{ entry: { term: 0, command: null }, latest }];
+    const latestConfiguration = { index: 0, configuration: initial };
+    this.#appliedEntries = [{ entry: { term: 0, command: null }, latestConfiguration }];
   }
 
   /** The highest index that any server has applied. */
   get appliedIndex(): LogIndex {
-    return this.#applied.length - 1;
+    return this.#appliedEntries.length - 1;
   }
 
   /** The last configuration that any server has applied. */
-  get committed(): ConfigurationEntry {
-    return this.committedAt(this.appliedIndex);
+  get committedConfiguration(): ConfigurationEntry {
+    return this.committedConfigurationAt(this.appliedIndex);
   }
 
-  committedAt(index: LogIndex): ConfigurationEntry {
-    const latest = this.#applied[index]?.latest;
-    if (latest === undefined) throw new Error(`no server has applied index ${index}`);
-    return latest;
+  committedConfigurationAt(index: LogIndex): ConfigurationEntry {
+    const latestConfiguration = this.#appliedEntries[index]?.latestConfiguration;
+    if (latestConfiguration === undefined) throw new Error(`no server has applied index ${index}`);
+    return latestConfiguration;
   }
 
-  appliedAt(index: LogIndex): LogEntry | undefined {
-    return this.#applied[index]?.entry;
+  appliedEntryAt(index: LogIndex): LogEntry | undefined {
+    return this.#appliedEntries[index]?.entry;
   }
 
   /** Records the entry after `appliedIndex`. */
   addApplied(entry: LogEntry): void {
     const { configuration } = entry;
-    const latest = configuration ? { index: this.#applied.length, configuration } : this.committed;
-    this.#applied.push({ entry, latest });
+    const latestConfiguration = configuration
+      ? { index: this.#appliedEntries.length, configuration }
+      : this.committedConfiguration;
+    this.#appliedEntries.push({ entry, latestConfiguration });
   }
 
   addSent({ prevLogIndex, prevLogTerm, entries }: AppendEntriesArgs): void {
     let prevTerm = prevLogTerm;
     for (const [i, entry] of entries.entries()) {
       const key = `${prevLogIndex + 1 + i}/${entry.term}`;
-      if (!this.#sent.has(key)) this.#sent.set(key, { entry, prevTerm });
+      if (!this.#sentEntries.has(key)) this.#sentEntries.set(key, { entry, prevTerm });
       prevTerm = entry.term;
     }
   }
 
   /** The last configuration of a log that ends here; undefined if it has entries that nobody has sent. */
-  latestAt(index: LogIndex, term: Term): ConfigurationEntry | undefined {
-    const applied = this.#applied[index];
-    if (applied?.entry.term === term) return applied.latest;
-    const sent = this.#sent.get(`${index}/${term}`);
-    if (sent === undefined) return undefined;
-    const { configuration } = sent.entry;
-    sent.latest ??= configuration
+  latestConfigurationAt(index: LogIndex, term: Term): ConfigurationEntry | undefined {
+    const appliedEntry = this.#appliedEntries[index];
+    if (appliedEntry?.entry.term === term) return appliedEntry.latestConfiguration;
+    const sentEntry = this.#sentEntries.get(`${index}/${term}`);
+    if (sentEntry === undefined) return undefined;
+    const { configuration } = sentEntry.entry;
+    sentEntry.latestConfiguration ??= configuration
       ? { index, configuration }
-      : this.latestAt(index - 1, sent.prevTerm);
-    return sent.latest;
+      : this.latestConfigurationAt(index - 1, sentEntry.prevTerm);
+    return sentEntry.latestConfiguration;
   }
 }

@@ -8,7 +8,7 @@ import { without } from '../../kit/nodes.ts';
 import type { Members } from '../contract.ts';
 import { isJoint, isSameSet } from './configurations.ts';
 import { operatorOf } from './operator.ts';
-import { addSparesAsLearners, cutOff, dropConfigurations, votersOnly } from './steps.ts';
+import { addSparesAsLearners, dropConfigurations, isolateGroup, votersOnly } from './steps.ts';
 import type { RaftCluster } from './types.ts';
 
 const ROLES = [
@@ -28,44 +28,44 @@ const TIMEOUT_MS = 1200;
 interface Change {
   readonly members: Members;
   /** The server that has the role. */
-  readonly subject: NodeId;
+  readonly testedNode: NodeId;
   /** Without these, each quorum of the joint configuration needs all other voters. */
-  readonly dispensable: readonly NodeId[];
+  readonly nodesToCrash: readonly NodeId[];
 }
 
 function changeFor(cluster: RaftCluster, leader: NodeId, { role, outcome }: RoleCase): Change {
-  const { founders, spares } = operatorOf(cluster);
-  const [follower = '', other = ''] = without(founders, leader);
-  const [incoming = '', second = '', learner = ''] = spares;
-  // The third founder alone could not replace an entry that the leader and a follower have.
-  const founder = outcome === 'replaced' ? leader : follower;
-  const voter = role === 'incoming voter' ? incoming : founder;
+  const { initialVoters, spares } = operatorOf(cluster);
+  const [follower = '', otherFollower = ''] = without(initialVoters, leader);
+  const [incoming = '', secondIncoming = '', learner = ''] = spares;
+  // The third voter alone could not replace an entry that the leader and a follower have.
+  const initialVoter = outcome === 'replaced' ? leader : follower;
+  const voter = role === 'incoming voter' ? incoming : initialVoter;
   return {
     members: {
-      voters: [role === 'staying voter' ? founder : other, incoming, second],
-      learners: role === 'demoted voter' ? [learner, founder] : [learner],
+      voters: [role === 'staying voter' ? initialVoter : otherFollower, incoming, secondIncoming],
+      learners: role === 'demoted voter' ? [learner, initialVoter] : [learner],
     },
-    subject: role === 'learner' ? learner : voter,
-    dispensable: [leader, second],
+    testedNode: role === 'learner' ? learner : voter,
+    nodesToCrash: [leader, secondIncoming],
   };
 }
 
 /** Leaves `voter` with the only log that can win, among two of the three voters. */
 function expectSoleCandidateWins(cluster: RaftCluster, voter: NodeId): void {
   const operator = operatorOf(cluster);
-  const others = without(operator.committed.voters, voter);
-  const behind = without(others, operator.awaitLeader()).slice(0, 1);
-  crashAll(cluster, behind);
+  const others = without(operator.committedConfiguration.voters, voter);
+  const laggingVoters = without(others, operator.awaitLeader()).slice(0, 1);
+  crashAll(cluster, laggingVoters);
   operator.commit();
-  crashAll(cluster, without(others, ...behind));
-  restartAll(cluster, behind);
+  crashAll(cluster, without(others, ...laggingVoters));
+  restartAll(cluster, laggingVoters);
   cluster.note(`of the running voters, only ${voter} has the whole log`);
   operator.commit();
   restartAll(cluster);
 }
 
 /** Lets the election timer of a server that is no voter fire while nobody else can win. */
-function timeOutFirst(cluster: RaftCluster, node: NodeId): void {
+function forceElectionTimeout(cluster: RaftCluster, node: NodeId): void {
   cluster.crash(operatorOf(cluster).awaitLeader());
   cluster.filter(({ kind, from }) => (kind === 'request' && from !== node ? 'drop' : undefined));
   cluster.note(`there is no leader, and only the requests of ${node} arrive`);
@@ -78,17 +78,19 @@ export function catchUpInRole(cluster: RaftCluster, roleCase: RoleCase): void {
   const operator = operatorOf(cluster);
   const { role, outcome } = roleCase;
   addSparesAsLearners(cluster);
-  const leader = operator.beginChange((self) => changeFor(cluster, self, roleCase).members);
-  const { members, subject, dispensable } = changeFor(cluster, leader, roleCase);
-  const others = cutOff(
-    cluster,
-    outcome === 'replaced' ? [...new Set([leader, subject])] : [subject],
+  const leader = operator.beginChange(
+    (currentLeader) => changeFor(cluster, currentLeader, roleCase).members,
   );
-  cluster.note(`the ${role} ${subject} is away until the configuration is ${outcome}`);
+  const { members, testedNode, nodesToCrash } = changeFor(cluster, leader, roleCase);
+  const others = isolateGroup(
+    cluster,
+    outcome === 'replaced' ? [...new Set([leader, testedNode])] : [testedNode],
+  );
+  cluster.note(`the ${role} ${testedNode} is away until the configuration is ${outcome}`);
   if (outcome === 'joint') {
     dropConfigurations(cluster, (next) => !isJoint(next) && isSameSet(next.voters, members.voters));
     cluster.run(150);
-    crashAll(cluster, dispensable);
+    crashAll(cluster, nodesToCrash);
     cluster.filter(undefined);
   } else {
     operator.awaitStable(others);
@@ -99,15 +101,16 @@ export function catchUpInRole(cluster: RaftCluster, roleCase: RoleCase): void {
   operator.commit();
   operator.awaitStable();
   restartAll(cluster);
-  for (const restarts of [false, true]) {
-    if (restarts) cluster.crash(subject);
-    cluster.restart(subject);
-    if (operator.committed.voters.includes(subject)) expectSoleCandidateWins(cluster, subject);
-    else timeOutFirst(cluster, subject);
+  for (const shouldRestart of [false, true]) {
+    if (shouldRestart) cluster.crash(testedNode);
+    cluster.restart(testedNode);
+    if (operator.committedConfiguration.voters.includes(testedNode))
+      expectSoleCandidateWins(cluster, testedNode);
+    else forceElectionTimeout(cluster, testedNode);
     operator.commit();
   }
-  if (operator.committed.voters.includes(subject)) return;
+  if (operator.committedConfiguration.voters.includes(testedNode)) return;
   // No earlier role may keep a server from leading once it is a voter.
-  operator.change(votersOnly([subject, ...operator.committed.voters.slice(1)]));
-  expectSoleCandidateWins(cluster, subject);
+  operator.change(votersOnly([testedNode, ...operator.committedConfiguration.voters.slice(1)]));
+  expectSoleCandidateWins(cluster, testedNode);
 }

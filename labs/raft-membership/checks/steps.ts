@@ -6,8 +6,8 @@ import { operatorOf } from './operator.ts';
 import type { RaftCluster } from './types.ts';
 
 /** Seed counts for `lab test` and for grading. */
-export const SCRIPTED = { test: 4, grade: 20 };
-export const SWARM = { test: 16, grade: 200 };
+export const SCRIPTED_SEEDS = { test: 4, grade: 20 };
+export const SWARM_SEEDS = { test: 16, grade: 200 };
 
 /** Longer than a few election timeouts, so that whatever can go wrong in a partition does. */
 export const PARTITION_MS = 2500;
@@ -17,7 +17,7 @@ export const votersOnly = (voters: readonly NodeId[]): Members => ({ voters, lea
 /** Makes all spare servers learners. Returns the leader. */
 export function addSparesAsLearners(cluster: RaftCluster): NodeId {
   const operator = operatorOf(cluster);
-  return operator.change({ voters: operator.founders, learners: operator.spares });
+  return operator.change({ voters: operator.initialVoters, learners: operator.spares });
 }
 
 /** The servers that claim to lead, deposed ones too. */
@@ -27,13 +27,13 @@ export const leadersOf = (cluster: RaftCluster) =>
 export const usesPreVote = (cluster: RaftCluster) => cluster.count('requests', 'preVote') > 0;
 
 /** A voter other than the leader. */
-export const anyFollower = (cluster: RaftCluster, leader: NodeId) =>
-  cluster.draw.pick(without(operatorOf(cluster).committed.voters, leader));
+export const drawFollower = (cluster: RaftCluster, leader: NodeId) =>
+  cluster.draw.pick(without(operatorOf(cluster).committedConfiguration.voters, leader));
 
-/** Cuts `side` off from all other servers. Returns those. */
-export function cutOff(cluster: RaftCluster, side: readonly NodeId[]): NodeId[] {
-  const others = without(cluster.nodes, ...side);
-  cluster.partition(side, others);
+/** Partitions `group` from the other servers, and returns the others. */
+export function isolateGroup(cluster: RaftCluster, group: readonly NodeId[]): NodeId[] {
+  const others = without(cluster.nodes, ...group);
+  cluster.partition(group, others);
   return others;
 }
 
@@ -57,9 +57,9 @@ export function awaitConfiguration(
   nodes: readonly NodeId[],
   matches: (configuration: Configuration) => boolean,
 ): void {
-  const hasIt = (node: NodeId) => {
+  const hasMatchingConfiguration = (node: NodeId) => {
     const state = cluster.inspect(node);
     return state !== undefined && matches(state.configuration);
   };
-  cluster.runUntil(() => nodes.every(hasIt), 1000);
+  cluster.runUntil(() => nodes.every(hasMatchingConfiguration), 1000);
 }

@@ -10,7 +10,7 @@ interface ServerStatus {
   readonly sinceMs: number;
 }
 
-function describe(node: NodeId, { state, isDown }: ServerStatus): string {
+function describeServer(node: NodeId, { state, isDown }: ServerStatus): string {
   const { role, term, lastLogIndex, lastLogTerm, commitIndex, configuration } = state;
   const log = `log to ${lastLogIndex}/t${lastLogTerm}, commit ${commitIndex}`;
   return `${node} ${isDown ? 'down' : role}, term ${term}, ${log}, ${formatConfiguration(configuration)}`;
@@ -29,9 +29,12 @@ export function diagnose({ trace, finding }: FailedRun): Diagnosis | undefined {
     const state = { ...before?.state, ...changes } as RaftState;
     statuses.set(node, { state, isDown: false, sinceMs: hasChanged ? atMs : before.sinceMs });
   }
-  const moments = sortNodes(statuses.keys()).flatMap((node) => {
+  const timeline = sortNodes(statuses.keys()).flatMap((node) => {
     const status = statuses.get(node);
-    return status ? { atMs: status.sinceMs, text: describe(node, status) } : [];
+    return status ? { atMs: status.sinceMs, text: describeServer(node, status) } : [];
   });
-  return { title: 'Each server at the end, and since when it has its role and members', moments };
+  return {
+    title: 'Each server at the end, and since when it has its role and members',
+    moments: timeline,
+  };
 }

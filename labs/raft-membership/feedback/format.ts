@@ -16,9 +16,11 @@ function formatMessage(m: RaftMessage): string {
       : term;
   if (m.kind === 'reply') return `${term} ${m.body.success ? 'ok' : 'refused'}`;
   const { prevLogIndex, prevLogTerm, entries, leaderCommit } = m.body;
-  const last = entries.findLast(({ configuration }) => configuration)?.configuration;
-  const carried = last ? ` with ${formatConfiguration(last)}` : '';
-  return `${term} prev ${prevLogIndex}/t${prevLogTerm} +${entries.length}${carried} commit ${leaderCommit}`;
+  const lastConfiguration = entries.findLast(({ configuration }) => configuration)?.configuration;
+  const configurationText = lastConfiguration
+    ? ` with ${formatConfiguration(lastConfiguration)}`
+    : '';
+  return `${term} prev ${prevLogIndex}/t${prevLogTerm} +${entries.length}${configurationText} commit ${leaderCommit}`;
 }
 
 export const messageFormatters: NonNullable<SimulatedLab['messageFormatters']> = {

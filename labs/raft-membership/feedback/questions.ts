@@ -10,7 +10,7 @@ import {
   whatIfLost,
   whichLine,
 } from 'faultlab';
-import { formatConfiguration, isJoint, isSame } from '../checks/configurations.ts';
+import { formatConfiguration, isJoint, isSameConfiguration } from '../checks/configurations.ts';
 import type { Configuration, RaftState } from '../contract.ts';
 
 const isElected = ({ details }: RunEvent) => details.role === 'leader';
@@ -19,33 +19,33 @@ const isConfigurationApplied = ({ details: { emitted } }: RunEvent) =>
   emitted?.name === 'apply' && 'configuration' in Object(emitted.value);
 
 /** The changes of one server's configuration, in order. */
-function historyOf(run: RunRecord, node: string) {
+function configurationHistory(run: RunRecord, node: string) {
   const history: { event: RunEvent; configuration: Configuration }[] = [];
-  for (const event of run.events.filter((each) => each.node === node)) {
+  for (const event of run.events.filter((candidate) => candidate.node === node)) {
     const state = run.stateAfter(node, event.number) as Partial<RaftState> | undefined;
     // A server that has not read its disk yet has an empty log.
     const configuration = state?.lastLogIndex ? state.configuration : undefined;
     const last = history.at(-1)?.configuration;
-    if (configuration && !(last && isSame(last, configuration)))
+    if (configuration && !(last && isSameConfiguration(last, configuration)))
       history.push({ event, configuration });
   }
   return history;
 }
 
 /** Asks why a server goes back to a configuration that it has had before. */
-const undoneQuestion = question('undone', (run) => {
+const rollbackQuestion = question('undone', (run) => {
   for (const node of run.nodes) {
-    const history = historyOf(run, node);
-    const i = history.findIndex(({ configuration }, at) => {
-      const earlier = at > 2 ? history[at - 2]?.configuration : undefined;
-      return earlier !== undefined && isSame(earlier, configuration);
+    const history = configurationHistory(run, node);
+    const i = history.findIndex(({ configuration }, position) => {
+      const earlier = position > 2 ? history[position - 2]?.configuration : undefined;
+      return earlier !== undefined && isSameConfiguration(earlier, configuration);
     });
-    const [lost, back] = [history[i - 1], history[i]];
-    if (lost === undefined || back === undefined) continue;
+    const [revertedChange, rollback] = [history[i - 1], history[i]];
+    if (revertedChange === undefined || rollback === undefined) continue;
     return {
-      text: `${citeEvent(back.event)}. ${node} goes from ${formatConfiguration(lost.configuration)} back to ${formatConfiguration(back.configuration)}, and nobody has asked for that. Why?`,
-      fact: `${node} had acted on that configuration since #${lost.event.number}. No server has applied it by then.`,
-      about: [lost.event, back.event],
+      text: `${citeEvent(rollback.event)}. ${node} goes from ${formatConfiguration(revertedChange.configuration)} back to ${formatConfiguration(rollback.configuration)}, and nobody has asked for that. Why?`,
+      fact: `${node} had acted on that configuration since #${revertedChange.event.number}. No server has applied it by then.`,
+      about: [revertedChange.event, rollback.event],
       answer: {
         choice: 'its entry was not committed, and a later leader has replaced it',
         wrong: [
@@ -65,17 +65,18 @@ const majorityOf = (voters: readonly string[]) => Math.floor(voters.length / 2) 
 const quorumQuestion = question('quorum', (run) => {
   const [first] = run.nodes
     .flatMap(
-      (node) => historyOf(run, node).find(({ configuration }) => isJoint(configuration)) ?? [],
+      (node) =>
+        configurationHistory(run, node).find(({ configuration }) => isJoint(configuration)) ?? [],
     )
     .sort((a, b) => a.event.number - b.event.number);
   if (first === undefined) return undefined;
   const { event, configuration: joint } = first;
-  const [old, next] = [majorityOf(joint.oldVoters), majorityOf(joint.voters)];
+  const [oldMajority, newMajority] = [majorityOf(joint.oldVoters), majorityOf(joint.voters)];
   return {
     text: `${citeEvent(event)}. On how many servers, at the least, must the entry with ${formatConfiguration(joint)} be before it is committed?`,
-    fact: `${old} of the old voters and ${next} of the new ones: a configuration is committed by its own quorum.`,
+    fact: `${oldMajority} of the old voters and ${newMajority} of the new ones: a configuration is committed by its own quorum.`,
     about: [event],
-    answer: { number: old + next, tolerance: 0, unit: 'servers' },
+    answer: { number: oldMajority + newMajority, tolerance: 0, unit: 'servers' },
   };
 });
 
@@ -83,7 +84,7 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'B4',
     questions: [
-      undoneQuestion,
+      rollbackQuestion,
       whatCaused({ pick: isConfigurationApplied }),
       whichLine({ method: 'appendEntries' }),
     ],

@@ -6,10 +6,10 @@ import { operatorOf } from '../checks/operator.ts';
 import { expectStableLeader } from '../checks/stability.ts';
 import {
   addSparesAsLearners,
-  anyFollower,
-  cutOff,
+  drawFollower,
+  isolateGroup,
   PARTITION_MS,
-  SCRIPTED,
+  SCRIPTED_SEEDS,
   votersOnly,
 } from '../checks/steps.ts';
 import type { RaftContract } from '../checks/types.ts';
@@ -20,14 +20,14 @@ export const learners: readonly Scenario<RaftContract>[] = [
     title: 'the founders elect a leader and commit, and the spare servers have no part in it',
     points: 4,
     nodes: 7,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'where does your Raft use node.peers, and what should it use there now?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const leader = expectStableLeader(cluster);
       cluster.crash(leader);
-      cutOff(cluster, operator.spares);
-      operator.commit(operator.founders);
+      isolateGroup(cluster, operator.spares);
+      operator.commit(operator.initialVoters);
     },
   },
   {
@@ -35,13 +35,13 @@ export const learners: readonly Scenario<RaftContract>[] = [
     title: 'a learner gets the whole log, from this leader and from every later one',
     points: 5,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'when does a leader begin to send to a server, and how does the next one know of it?',
     run(cluster) {
       const operator = operatorOf(cluster);
       operator.commitMany(120);
       const leader = operator.change({
-        voters: operator.founders,
+        voters: operator.initialVoters,
         learners: operator.spares.slice(0, 1),
       });
       cluster.crash(leader);
@@ -57,17 +57,20 @@ export const learners: readonly Scenario<RaftContract>[] = [
     title: 'learners make no quorum, break none, and never campaign',
     points: 6,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'whose copies and votes are counted, and out of how many?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const leader = addSparesAsLearners(cluster);
-      const others = cutOff(cluster, [leader, ...operator.spares]);
+      const others = isolateGroup(cluster, [leader, ...operator.spares]);
       operator.propose(leader);
       cluster.run(PARTITION_MS);
       operator.commit(others);
       cluster.heal();
-      const rest = cutOff(cluster, [anyFollower(cluster, operator.commit()), ...operator.spares]);
+      const rest = isolateGroup(cluster, [
+        drawFollower(cluster, operator.commit()),
+        ...operator.spares,
+      ]);
       cluster.run(PARTITION_MS);
       operator.commit(rest);
       cluster.heal();
@@ -80,13 +83,13 @@ export const learners: readonly Scenario<RaftContract>[] = [
       'only a leader changes the members, one change at a time, and a removed learner gets nothing',
     points: 5,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'when is a change over, and what does a leader forget about a server that has left?',
     run(cluster) {
       const operator = operatorOf(cluster);
-      const { founders, spares } = operator;
+      const { initialVoters, spares } = operator;
       const withLearners = (count: number) => ({
-        voters: founders,
+        voters: initialVoters,
         learners: spares.slice(0, count),
       });
       for (const node of without(cluster.nodes, operator.commit()))
@@ -99,8 +102,8 @@ export const learners: readonly Scenario<RaftContract>[] = [
       }
       cluster.heal();
       operator.change(withLearners(2));
-      for (const spare of spares) operator.change({ voters: founders, learners: [spare] });
-      operator.change(votersOnly(founders));
+      for (const spare of spares) operator.change({ voters: initialVoters, learners: [spare] });
+      operator.change(votersOnly(initialVoters));
       expectStableLeader(cluster);
       // The same servers come back, with logs that have fallen behind.
       operator.change(withLearners(2));

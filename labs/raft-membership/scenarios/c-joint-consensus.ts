@@ -4,33 +4,37 @@ import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { isJoint, isSameSet } from '../checks/configurations.ts';
-import { JOINT_CHANGES } from '../checks/envelope.ts';
-import { casesOf, JOINT_KINDS, SERVER_COUNT } from '../checks/interruptions/cases.ts';
+import { JOINT_CHANGE_MIXES } from '../checks/envelope.ts';
+import {
+  interruptionCases,
+  JOINT_CHANGE_KINDS,
+  SERVER_COUNT,
+} from '../checks/interruptions/cases.ts';
 import { runFaultFreeChange, runInterruptedChange } from '../checks/interruptions/run.ts';
 import { operatorOf } from '../checks/operator.ts';
 
 import { expectStableLeader } from '../checks/stability.ts';
 import {
   addSparesAsLearners,
-  anyFollower,
   awaitConfiguration,
-  cutOff,
+  drawFollower,
   dropConfigurations,
+  isolateGroup,
   PARTITION_MS,
-  SWARM,
+  SWARM_SEEDS,
   votersOnly,
 } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 
-const REPLACEMENTS = [
+const REPLACEMENT_CASES = [
   ...Array<'in a row'>(3).fill('in a row'),
-  ...JOINT_KINDS.filter((_, i) => i % 5 === 0),
+  ...JOINT_CHANGE_KINDS.filter((_, i) => i % 5 === 0),
 ];
-const SPLITS = ['leader with the old', 'leader with the new', 'no leader'] as const;
-const INTERRUPTED = casesOf(JOINT_KINDS, 2);
+const PARTITION_CASES = ['leader with the old', 'leader with the new', 'no leader'] as const;
+const INTERRUPTION_CASES = interruptionCases(JOINT_CHANGE_KINDS, 2);
 
-/** Begins to replace the founders by the spare servers, and lets all but the leader stay joint. */
+/** Begins to replace the initial voters by the spares. All but the leader stay joint. */
 function stallInJoint(cluster: RaftCluster): NodeId {
   const operator = operatorOf(cluster);
   dropConfigurations(
@@ -43,23 +47,26 @@ function stallInJoint(cluster: RaftCluster): NodeId {
   return leader;
 }
 
-function replaceVotersInARow(cluster: RaftCluster): void {
+function replaceVotersRepeatedly(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const leader = addSparesAsLearners(cluster);
   // One voter for another is two changes of a single server.
-  const [replaced, [first = '', ...rest]] = [anyFollower(cluster, leader), operator.spares];
+  const [replacedVoter, [firstSpare = '', ...otherSpares]] = [
+    drawFollower(cluster, leader),
+    operator.spares,
+  ];
   operator.change({
-    voters: [...without(operator.founders, replaced), first],
-    learners: [...rest, replaced],
+    voters: [...without(operator.initialVoters, replacedVoter), firstSpare],
+    learners: [...otherSpares, replacedVoter],
   });
   operator.change(votersOnly(operator.spares));
   expectStableLeader(cluster);
-  crashAll(cluster, [...operator.founders, cluster.draw.pick(operator.spares)]);
+  crashAll(cluster, [...operator.initialVoters, cluster.draw.pick(operator.spares)]);
   operator.commit();
   restartAll(cluster);
-  const last = operator.change(votersOnly(cluster.nodes));
+  const lastLeader = operator.change(votersOnly(cluster.nodes));
   // Each half of a joint configuration may be a single voter.
-  operator.change({ voters: [last], learners: without(cluster.nodes, last) });
+  operator.change({ voters: [lastLeader], learners: without(cluster.nodes, lastLeader) });
   operator.change(votersOnly(cluster.nodes));
 }
 
@@ -69,11 +76,11 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     title: 'several voters are replaced in one change, and the old ones can be switched off',
     points: 5,
     nodes: 6,
-    seeds: seedsFor(REPLACEMENTS),
+    seeds: seedsFor(REPLACEMENT_CASES),
     lookAt: 'which two entries make this change, and when is the second one appended?',
     run(cluster) {
-      const replacement = caseOf(cluster, REPLACEMENTS);
-      if (replacement === 'in a row') replaceVotersInARow(cluster);
+      const replacement = caseOf(cluster, REPLACEMENT_CASES);
+      if (replacement === 'in a row') replaceVotersRepeatedly(cluster);
       else runFaultFreeChange(cluster, replacement);
     },
   },
@@ -82,31 +89,33 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     title: 'in joint consensus, neither the old voters nor the new ones commit or elect alone',
     points: 6,
     nodes: 6,
-    seeds: seedsFor(SPLITS, 2),
+    seeds: seedsFor(PARTITION_CASES, 2),
     lookAt: 'is a majority of all six the same as a majority of each three?',
     run(cluster) {
       const operator = operatorOf(cluster);
-      const { founders, spares } = operator;
-      const split = caseOf(cluster, SPLITS);
+      const { initialVoters, spares } = operator;
+      const partitionCase = caseOf(cluster, PARTITION_CASES);
       addSparesAsLearners(cluster);
-      if (split === 'no leader') {
+      if (partitionCase === 'no leader') {
         const leader = stallInJoint(cluster);
         cluster.crash(leader);
-        cutOff(
+        isolateGroup(
           cluster,
-          cluster.draw.chance(0.5) ? spares : [...spares, ...without(founders, leader).slice(0, 1)],
+          cluster.draw.chance(0.5)
+            ? spares
+            : [...spares, ...without(initialVoters, leader).slice(0, 1)],
         );
       } else {
         const leader = operator.beginChange(() => votersOnly(spares));
-        cutOff(
+        isolateGroup(
           cluster,
-          split === 'leader with the old'
-            ? [...founders, ...spares.slice(0, 1)]
+          partitionCase === 'leader with the old'
+            ? [...initialVoters, ...spares.slice(0, 1)]
             : [leader, ...spares],
         );
         operator.propose(leader);
         cluster.run(100);
-        operator.requestChange(leader, votersOnly(founders));
+        operator.requestChange(leader, votersOnly(initialVoters));
       }
       cluster.filter(undefined);
       cluster.run(PARTITION_MS);
@@ -120,17 +129,19 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     title: 'the next leader finishes a change that its predecessor has begun',
     points: 5,
     nodes: SERVER_COUNT,
-    seeds: seedsFor(INTERRUPTED),
+    seeds: seedsFor(INTERRUPTION_CASES),
     lookAt: 'a new leader finds a joint configuration in its log: what does it wait for, and do?',
     run: (cluster) =>
-      runInterruptedChange(cluster, caseOf(cluster, INTERRUPTED), { hasJointConsensus: true }),
+      runInterruptedChange(cluster, caseOf(cluster, INTERRUPTION_CASES), {
+        hasJointConsensus: true,
+      }),
   },
   {
     id: 'C4',
     title: 'under any mix of faults, any voters are replaced, and all servers apply one log',
     points: 4,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     lookAt: 'which step of the change had each server reached at that moment?',
-    ...membershipSwarm(JOINT_CHANGES),
+    ...membershipSwarm(JOINT_CHANGE_MIXES),
   },
 ];

@@ -3,64 +3,72 @@ import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { MESSAGE_DELAY_MAX_MS, SNAPSHOTS } from '../checks/envelope.ts';
+import { MESSAGE_DELAY_MAX_MS, SNAPSHOT_MIXES } from '../checks/envelope.ts';
 import {
-  casesOf,
   criticalCases,
-  JOINT_KINDS,
-  SINGLE_KINDS,
+  interruptionCases,
+  JOINT_CHANGE_KINDS,
+  SINGLE_CHANGE_KINDS,
 } from '../checks/interruptions/cases.ts';
 import { runInterruptedChange } from '../checks/interruptions/run.ts';
-import { PROGRESS_MS, SNAPSHOT_MS } from '../checks/limits.ts';
-import { observedOf } from '../checks/observed.ts';
+import { PROGRESS_WITHIN_MS, SNAPSHOT_WITHIN_MS } from '../checks/limits.ts';
+import { observationsOf } from '../checks/observations.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { catchUpInRole, ROLE_CASES } from '../checks/roles.ts';
 
 import { awaitDurableSnapshots, expectRestored } from '../checks/stability.ts';
-import { anyFollower, cutOff, PARTITION_MS, SWARM, votersOnly } from '../checks/steps.ts';
+import {
+  drawFollower,
+  isolateGroup,
+  PARTITION_MS,
+  SWARM_SEEDS,
+  votersOnly,
+} from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { LAG_MAX } from '../contract.ts';
 
-const POSITIONS = ['after the change', 'before it', 'in joint consensus'] as const;
-type Position = (typeof POSITIONS)[number];
-const RECEIVERS = [
-  ...POSITIONS,
-  ...POSITIONS,
+const SNAPSHOT_POSITIONS = ['after the change', 'before it', 'in joint consensus'] as const;
+type SnapshotPosition = (typeof SNAPSHOT_POSITIONS)[number];
+const INSTALL_CASES = [
+  ...SNAPSHOT_POSITIONS,
+  ...SNAPSHOT_POSITIONS,
   ...criticalCases(5),
   ...ROLE_CASES,
-  ...casesOf(SINGLE_KINDS, 2),
-  ...casesOf(JOINT_KINDS, 1),
+  ...interruptionCases(SINGLE_CHANGE_KINDS, 2),
+  ...interruptionCases(JOINT_CHANGE_KINDS, 1),
 ];
 
 /** The index for a snapshot, just after a change through joint consensus. */
-function snapshotIndex(cluster: RaftCluster, position: Position): number {
-  const { entries } = observedOf(cluster);
-  const joint = entries.committedAt(entries.committed.index - 1).index;
+function snapshotIndex(cluster: RaftCluster, position: SnapshotPosition): number {
+  const { entries } = observationsOf(cluster);
+  const jointIndex = entries.committedConfigurationAt(
+    entries.committedConfiguration.index - 1,
+  ).index;
   const indices = {
-    'after the change': entries.committed.index,
-    'before it': joint - 1,
-    'in joint consensus': joint,
+    'after the change': entries.committedConfiguration.index,
+    'before it': jointIndex - 1,
+    'in joint consensus': jointIndex,
   };
   return indices[position];
 }
 
-function sendToOldAndNewMember(cluster: RaftCluster, position: Position): void {
+function sendToOldAndNewMember(cluster: RaftCluster, position: SnapshotPosition): void {
   const operator = operatorOf(cluster);
-  const [late = '', ...newVoters] = operator.spares;
-  const absent = anyFollower(cluster, operator.commit());
-  const others = cutOff(cluster, [absent]);
-  const voters = [...operator.founders, ...newVoters];
+  const [lateJoiner = '', ...newVoters] = operator.spares;
+  const isolatedFollower = drawFollower(cluster, operator.commit());
+  const others = isolateGroup(cluster, [isolatedFollower]);
+  const voters = [...operator.initialVoters, ...newVoters];
   operator.change(votersOnly(voters), others);
   const index = snapshotIndex(cluster, position);
-  for (const node of without(voters, absent)) operator.snapshot(node, index);
+  for (const node of without(voters, isolatedFollower)) operator.snapshot(node, index);
   cluster.heal();
-  operator.change({ voters, learners: [late] });
+  operator.change({ voters, learners: [lateJoiner] });
   // A leader may also keep the entries of a snapshot, and send these.
-  for (const node of [absent, late]) operator.snapshot(node, index);
-  cluster.run(SNAPSHOT_MS);
-  powerFailure(cluster, ...without(operator.founders, absent));
-  expectRestored(cluster, [absent, late], index);
+  for (const node of [isolatedFollower, lateJoiner]) operator.snapshot(node, index);
+  cluster.run(SNAPSHOT_WITHIN_MS);
+  powerFailure(cluster, ...without(operator.initialVoters, isolatedFollower));
+  expectRestored(cluster, [isolatedFollower, lateJoiner], index);
   operator.commit();
   restartAll(cluster);
 }
@@ -69,35 +77,35 @@ function sendToOldAndNewMember(cluster: RaftCluster, position: Position): void {
 function replaceLongerLog(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const leader = operator.commit();
-  const others = cutOff(cluster, [leader]);
+  const others = isolateGroup(cluster, [leader]);
   for (let i = 0; i < 30; i++) operator.propose(leader);
-  operator.requestChange(leader, votersOnly(operator.committed.voters));
+  operator.requestChange(leader, votersOnly(operator.committedConfiguration.voters));
   operator.commit(others);
   for (const node of others) operator.snapshot(node);
   cluster.heal();
   // A new entry would repair the log, so only heartbeats follow the snapshot for a while.
-  cluster.run(SNAPSHOT_MS);
+  cluster.run(SNAPSHOT_WITHIN_MS);
   operator.commit();
 }
 
 /** A follower misses one entry and gets a snapshot for it. No later entry or term makes it write. */
 function crashAfterReceiving(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
-  const { appliedIndex, restoredIndex } = observedOf(cluster);
-  const follower = anyFollower(cluster, operator.commit());
+  const { appliedIndex, restoredIndex } = observationsOf(cluster);
+  const follower = drawFollower(cluster, operator.commit());
   cluster.crash(follower);
   const index = operator.snapshot(operator.commit());
   cluster.restart(follower);
-  cluster.runUntil(() => (appliedIndex.get(follower) ?? 0) >= index, PROGRESS_MS);
+  cluster.runUntil(() => (appliedIndex.get(follower) ?? 0) >= index, PROGRESS_WITHIN_MS);
   // This is an earlier snapshot, or none, if the leader has kept the entry and sent that.
-  const received = restoredIndex.get(follower) ?? 0;
+  const receivedIndex = restoredIndex.get(follower) ?? 0;
   cluster.filter(({ kind, method }) =>
     kind === 'request' && method === 'installSnapshot' ? 'drop' : undefined,
   );
-  cluster.run(SNAPSHOT_MS);
+  cluster.run(SNAPSHOT_WITHIN_MS);
   cluster.crash(follower);
   cluster.restart(follower);
-  expectRestored(cluster, [follower], received);
+  expectRestored(cluster, [follower], receivedIndex);
   cluster.filter(undefined);
   operator.commit();
 }
@@ -105,12 +113,12 @@ function crashAfterReceiving(cluster: RaftCluster): void {
 /** A snapshot that is on its way, or whose call has failed, makes no learner ready to vote. */
 function loseSnapshotsToLearner(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
-  const { voters, learners } = operator.committed;
+  const { voters, learners } = operator.committedConfiguration;
   cluster.filter((m) => {
     if (m.kind !== 'request' || !learners.includes(m.to)) return undefined;
     return m.method === 'appendEntries' && m.body.entries.length === 0 ? undefined : 'drop';
   });
-  cutOff(cluster, learners);
+  isolateGroup(cluster, learners);
   const leader = operator.commitMany(LAG_MAX + 1, voters);
   operator.snapshot(leader);
   cluster.heal();
@@ -125,22 +133,22 @@ function loseSnapshotsToLearner(cluster: RaftCluster): void {
 /** A follower gets a command and a configuration, both uncommitted, and then a snapshot of the first. */
 function sendSnapshotOfPrefix(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
-  const { appliedIndex } = observedOf(cluster);
+  const { appliedIndex } = observationsOf(cluster);
   const leader = operator.commit();
-  const { voters } = operator.committed;
-  const [follower = '', removed = ''] = without(voters, leader);
+  const { voters } = operator.committedConfiguration;
+  const [follower = '', removedNode = ''] = without(voters, leader);
   const index = appliedIndex.get(leader) ?? 0;
   const delayMs = 1000;
   const heartbeatsEndMs = cluster.nowMs + delayMs - 50;
   // In every other run, the follower has applied both entries when the snapshot arrives.
-  const isOvertaken = caseOf(cluster, [false, true]);
-  const snapshotDelayMs = isOvertaken ? MESSAGE_DELAY_MAX_MS : delayMs;
+  const isSnapshotStale = caseOf(cluster, [false, true]);
+  const snapshotDelayMs = isSnapshotStale ? MESSAGE_DELAY_MAX_MS : delayMs;
   let isConfigurationSent = false;
   cluster.filter((m) => {
     if (m.kind !== 'request') return undefined;
     if (m.from !== leader) return 'drop';
     if (m.method !== 'appendEntries') return m.to === follower ? snapshotDelayMs : undefined;
-    if (isOvertaken && cluster.nowMs >= heartbeatsEndMs) return undefined;
+    if (isSnapshotStale && cluster.nowMs >= heartbeatsEndMs) return undefined;
     const { entries, leaderCommit } = m.body;
     if (m.to !== follower) return entries.length > 0 && !isConfigurationSent ? 'drop' : undefined;
     // The follower would ignore the snapshot if it knew that the command is committed.
@@ -150,7 +158,7 @@ function sendSnapshotOfPrefix(cluster: RaftCluster): void {
   });
   operator.propose(leader);
   cluster.run(20);
-  operator.requestChange(leader, votersOnly(without(voters, removed)));
+  operator.requestChange(leader, votersOnly(without(voters, removedNode)));
   cluster.runUntil(() => (appliedIndex.get(leader) ?? 0) > index, delayMs);
   operator.snapshot(leader, index + 1);
   cluster.note(`two entries, and then a snapshot of the first, are late at ${follower}`);
@@ -164,9 +172,9 @@ function sendSnapshotOfPrefix(cluster: RaftCluster): void {
 /** A follower needs a snapshot, and gets it only when the term of its sender is over. */
 function sendSnapshotOfOldTerm(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
-  const { states, restoredIndex } = observedOf(cluster);
+  const { states, restoredIndex } = observationsOf(cluster);
   const termOf = (node: string) => states.get(node)?.term ?? 0;
-  const follower = anyFollower(cluster, operator.commit());
+  const follower = drawFollower(cluster, operator.commit());
   cluster.crash(follower);
   const leader = operator.commit();
   const [index, term] = [operator.snapshot(leader), termOf(leader)];
@@ -201,22 +209,25 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a server that restarts from a snapshot knows the members, and no uncommitted ones',
     points: 4,
     nodes: 5,
-    seeds: seedsFor(POSITIONS, 2),
+    seeds: seedsFor(SNAPSHOT_POSITIONS, 2),
     lookAt: 'which configuration goes into a snapshot, and which holds after a boot?',
     run(cluster) {
       const operator = operatorOf(cluster);
-      const { founders, spares } = operator;
-      const members = { voters: [...founders.slice(0, 1), ...spares], learners: founders.slice(1) };
+      const { initialVoters, spares } = operator;
+      const members = {
+        voters: [...initialVoters.slice(0, 1), ...spares],
+        learners: initialVoters.slice(1),
+      };
       operator.change(members);
-      const index = snapshotIndex(cluster, caseOf(cluster, POSITIONS));
+      const index = snapshotIndex(cluster, caseOf(cluster, SNAPSHOT_POSITIONS));
       for (const node of cluster.nodes) operator.snapshot(node, index);
-      cluster.run(SNAPSHOT_MS);
+      cluster.run(SNAPSHOT_WITHIN_MS);
       powerFailure(cluster);
       expectRestored(cluster, cluster.nodes, index);
       operator.commit();
       // This leader takes a snapshot while its log ends in a configuration that will be replaced.
       const leader = operator.beginChange(() => votersOnly(members.voters));
-      const others = cutOff(cluster, [leader]);
+      const others = isolateGroup(cluster, [leader]);
       operator.snapshot(leader);
       operator.commit(others);
       cluster.heal();
@@ -228,31 +239,31 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a server that gets a snapshot learns the members from it',
     points: 4,
     nodes: 6,
-    seeds: seedsFor(RECEIVERS),
+    seeds: seedsFor(INSTALL_CASES),
     lookAt: 'the entries with the change are gone: how does this server hear of it, and keep it?',
     run(cluster) {
-      const receiver = caseOf(cluster, RECEIVERS);
-      if (typeof receiver === 'object' && 'role' in receiver)
-        return catchUpInRole(cluster, receiver);
-      if (typeof receiver === 'object')
-        return runInterruptedChange(cluster, receiver, {
+      const installCase = caseOf(cluster, INSTALL_CASES);
+      if (typeof installCase === 'object' && 'role' in installCase)
+        return catchUpInRole(cluster, installCase);
+      if (typeof installCase === 'object')
+        return runInterruptedChange(cluster, installCase, {
           hasJointConsensus: true,
           hasSnapshots: true,
         });
-      sendToOldAndNewMember(cluster, receiver);
+      sendToOldAndNewMember(cluster, installCase);
       replaceLongerLog(cluster);
       crashAfterReceiving(cluster);
       loseSnapshotsToLearner(cluster);
       sendSnapshotOfPrefix(cluster);
-      if (receiver === 'after the change') sendSnapshotOfOldTerm(cluster);
+      if (installCase === 'after the change') sendSnapshotOfOldTerm(cluster);
     },
   },
   {
     id: 'D3',
     title: 'under any mix of faults, snapshots and changes, each server has the members of its log',
     points: 2,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     lookAt: 'a snapshot comes late, or covers only part of a log: which configuration holds then?',
-    ...membershipSwarm(SNAPSHOTS),
+    ...membershipSwarm(SNAPSHOT_MIXES),
   },
 ];

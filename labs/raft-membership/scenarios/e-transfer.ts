@@ -4,28 +4,40 @@ import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import { isVoter } from '../checks/configurations.ts';
 import { MESSAGE_DELAY_MAX_MS } from '../checks/envelope.ts';
-import { casesOf, JOINT_KINDS, SERVER_COUNT, SINGLE_KINDS } from '../checks/interruptions/cases.ts';
-import { contestElection } from '../checks/interruptions/faults.ts';
+import {
+  interruptionCases,
+  JOINT_CHANGE_KINDS,
+  SERVER_COUNT,
+  SINGLE_CHANGE_KINDS,
+} from '../checks/interruptions/cases.ts';
+import { forceContestedElection } from '../checks/interruptions/faults.ts';
 import { runInterruptedChange } from '../checks/interruptions/run.ts';
-import { PROGRESS_MS } from '../checks/limits.ts';
+import { PROGRESS_WITHIN_MS } from '../checks/limits.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { expectLeaderStays, expectTransfer } from '../checks/stability.ts';
-import { addSparesAsLearners, anyFollower, SWARM, votersOnly } from '../checks/steps.ts';
+import { addSparesAsLearners, drawFollower, SWARM_SEEDS, votersOnly } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 
-const TARGETS = ['up to date', 'behind', 'under load', 'behind a snapshot'] as const;
+const TARGET_STATES = ['up to date', 'behind', 'under load', 'behind a snapshot'] as const;
 /** With the entries that commit them, these are just under the 100 of the contract. */
 const MISSED_COMMANDS = 95;
-const OBSTACLES = ['target is down', 'target is down and behind', 'timeoutNow is lost'] as const;
+const TRANSFER_FAULTS = [
+  'target is down',
+  'target is down and behind',
+  'timeoutNow is lost',
+] as const;
 const FAILED_TRANSFERS = [
-  ...OBSTACLES,
-  ...OBSTACLES,
-  ...casesOf([...SINGLE_KINDS, ...JOINT_KINDS.filter(({ voters }) => voters < 4)], 1),
+  ...TRANSFER_FAULTS,
+  ...TRANSFER_FAULTS,
+  ...interruptionCases(
+    [...SINGLE_CHANGE_KINDS, ...JOINT_CHANGE_KINDS.filter(({ voters }) => voters < 4)],
+    1,
+  ),
 ];
 const ALL_FEATURES = { hasJointConsensus: true, hasSnapshots: true, hasTransfers: true };
-/** The founders to which the leadership goes in turn. The first leader is 0. */
-const ROUTES = [[1, 2], [1, 0], [1], [1, 0, 1], [1, 2, 0]];
+/** The transfer targets in order, as indices of the initial voters. The first leader is 0. */
+const TRANSFER_SEQUENCES = [[1, 2], [1, 0], [1], [1, 0, 1], [1, 2, 0]];
 /** A reply matters after the transfer is given up, and before its call times out. */
 const REPLY_DELAYS_MS = [900, 1400];
 
@@ -33,7 +45,7 @@ const REPLY_DELAYS_MS = [900, 1400];
 function transferWithEntryInFlight(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const leader = operator.commit();
-  const to = anyFollower(cluster, leader);
+  const to = drawFollower(cluster, leader);
   // The leader has to hear first that the target is up to date.
   cluster.run(50);
   cluster.filter((m) => {
@@ -48,19 +60,19 @@ function transferWithEntryInFlight(cluster: RaftCluster): void {
 }
 
 /** Nothing is left of a transfer that has been given up, even when it could succeed again. */
-function giveUpTransfer(cluster: RaftCluster, obstacle: (typeof OBSTACLES)[number]): void {
+function forceTransferAbort(cluster: RaftCluster, fault: (typeof TRANSFER_FAULTS)[number]): void {
   const operator = operatorOf(cluster);
-  const first = operator.commit();
-  const to = anyFollower(cluster, first);
-  if (obstacle === 'timeoutNow is lost')
+  const firstLeader = operator.commit();
+  const to = drawFollower(cluster, firstLeader);
+  if (fault === 'timeoutNow is lost')
     cluster.filter(({ method }) => (method === 'timeoutNow' ? 'drop' : undefined));
   else cluster.crash(to);
   operator.requestTransfer(
-    obstacle === 'target is down and behind' ? operator.commit() : first,
+    fault === 'target is down and behind' ? operator.commit() : firstLeader,
     to,
   );
   operator.commit();
-  cluster.run(PROGRESS_MS);
+  cluster.run(PROGRESS_WITHIN_MS);
   cluster.filter(undefined);
   cluster.restart(to);
   expectLeaderStays(cluster, operator.awaitLeader(), 500);
@@ -70,12 +82,12 @@ function giveUpTransfer(cluster: RaftCluster, obstacle: (typeof OBSTACLES)[numbe
 /** No command follows the change, so its entry is the last that is committed. */
 function transferAfterChange(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
-  operator.finishChange({ voters: operator.founders, learners: operator.spares.slice(0, 1) });
+  operator.finishChange({ voters: operator.initialVoters, learners: operator.spares.slice(0, 1) });
   cluster.run(200);
-  const first = operator.awaitStable();
-  expectTransfer(cluster, first, anyFollower(cluster, first));
-  expectTransfer(cluster, operator.commit(), first);
-  expectLeaderStays(cluster, first);
+  const firstLeader = operator.awaitStable();
+  expectTransfer(cluster, firstLeader, drawFollower(cluster, firstLeader));
+  expectTransfer(cluster, operator.commit(), firstLeader);
+  expectLeaderStays(cluster, firstLeader);
 }
 
 /** The target of a transfer begins a term, and is removed before its replies tell the leader of it. */
@@ -83,7 +95,7 @@ function removeTarget(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const leader = operator.commit();
   const delayMs = caseOf(cluster, REPLY_DELAYS_MS);
-  const target = anyFollower(cluster, leader);
+  const target = drawFollower(cluster, leader);
   const term = cluster.inspect(leader)?.term ?? 0;
   cluster.filter((m) => {
     if (m.from !== target) return undefined;
@@ -92,8 +104,8 @@ function removeTarget(cluster: RaftCluster): void {
   });
   operator.requestTransfer(leader, target);
   cluster.run(delayMs - 200);
-  operator.requestChange(leader, votersOnly(without(operator.founders, target)));
-  const isRemoved = cluster.runUntil(() => !isVoter(operator.committed, target), 150);
+  operator.requestChange(leader, votersOnly(without(operator.initialVoters, target)));
+  const isRemoved = cluster.runUntil(() => !isVoter(operator.committedConfiguration, target), 150);
   cluster.filter(undefined);
   const state = cluster.inspect(leader);
   if (isRemoved && state?.role === 'leader' && state.term === term) {
@@ -106,11 +118,11 @@ function removeTarget(cluster: RaftCluster): void {
 /** A leader may accept a transfer during a change. If that transfer fails, the change still ends. */
 function transferDuringChange(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
-  const to = anyFollower(cluster, addSparesAsLearners(cluster));
+  const to = drawFollower(cluster, addSparesAsLearners(cluster));
   cluster.crash(to);
   const isLeaving = caseOf(cluster, [false, true]);
-  const leader = operator.beginChange((self) =>
-    votersOnly(isLeaving ? without(cluster.nodes, self) : cluster.nodes),
+  const leader = operator.beginChange((currentLeader) =>
+    votersOnly(isLeaving ? without(cluster.nodes, currentLeader) : cluster.nodes),
   );
   operator.requestTransfer(leader, to);
   operator.awaitStable();
@@ -121,7 +133,7 @@ function transferDuringChange(cluster: RaftCluster): void {
 function delayTimeoutNow(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const leader = operator.commit();
-  const to = anyFollower(cluster, leader);
+  const to = drawFollower(cluster, leader);
   cluster.filter((m) => {
     if (m.kind === 'reply') return undefined;
     if (m.method === 'timeoutNow') return MESSAGE_DELAY_MAX_MS;
@@ -143,33 +155,33 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     title: 'the chosen voter is the next leader, even if it lags or commands keep coming',
     points: 5,
     nodes: 5,
-    seeds: seedsFor(TARGETS, 2),
+    seeds: seedsFor(TARGET_STATES, 2),
     lookAt: 'what must be true of the target when it gets timeoutNow, and how does it stay true?',
     run(cluster) {
       const operator = operatorOf(cluster);
-      const target = caseOf(cluster, TARGETS);
+      const targetState = caseOf(cluster, TARGET_STATES);
       operator.change(votersOnly(cluster.nodes));
       for (let round = 0; round < 3; round++) {
-        const to = anyFollower(cluster, operator.commit());
-        const isBehind = target.startsWith('behind');
+        const to = drawFollower(cluster, operator.commit());
+        const isBehind = targetState.startsWith('behind');
         if (isBehind) cluster.crash(to);
         const leader = isBehind
           ? operator.commitMany(round === 2 ? MISSED_COMMANDS : 40)
           : operator.awaitLeader();
-        if (target === 'behind a snapshot') operator.snapshot(leader);
+        if (targetState === 'behind a snapshot') operator.snapshot(leader);
         cluster.restart(to);
-        let isLoaded = target === 'under load';
-        const load = () => {
-          if (!isLoaded) return;
+        let isUnderLoad = targetState === 'under load';
+        const keepProposing = () => {
+          if (!isUnderLoad) return;
           operator.propose(leader);
-          cluster.after(5, load);
+          cluster.after(5, keepProposing);
         };
-        cluster.filter((m) => (isLoaded && m.to === to ? 20 : undefined));
-        load();
+        cluster.filter((m) => (isUnderLoad && m.to === to ? 20 : undefined));
+        keepProposing();
         // Each round asks at another point between two heartbeats.
-        if (isLoaded) cluster.run(50 + 17 * round);
+        if (isUnderLoad) cluster.run(50 + 17 * round);
         expectTransfer(cluster, leader, to);
-        isLoaded = false;
+        isUnderLoad = false;
       }
       transferWithEntryInFlight(cluster);
       operator.commit();
@@ -184,10 +196,9 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     lookAt:
       'what ends a transfer whose target is down, and what is left of one that has succeeded?',
     run(cluster) {
-      const obstacle = caseOf(cluster, FAILED_TRANSFERS);
-      if (typeof obstacle === 'object')
-        return runInterruptedChange(cluster, obstacle, ALL_FEATURES);
-      giveUpTransfer(cluster, obstacle);
+      const fault = caseOf(cluster, FAILED_TRANSFERS);
+      if (typeof fault === 'object') return runInterruptedChange(cluster, fault, ALL_FEATURES);
+      forceTransferAbort(cluster, fault);
       transferAfterChange(cluster);
       removeTarget(cluster);
       transferDuringChange(cluster);
@@ -198,27 +209,31 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     title: 'leadership goes only from a leader to a voter, and an old timeoutNow changes nothing',
     points: 3,
     nodes: 5,
-    seeds: seedsFor(ROUTES),
+    seeds: seedsFor(TRANSFER_SEQUENCES),
     lookAt: 'who may be the target, and of which term must a timeoutNow be?',
     run(cluster) {
       const operator = operatorOf(cluster);
-      const { founders, spares } = operator;
-      const leader = operator.change({ voters: founders, learners: spares.slice(0, 1) });
-      const [second = '', third = ''] = without(founders, leader);
+      const { initialVoters, spares } = operator;
+      const leader = operator.change({ voters: initialVoters, learners: spares.slice(0, 1) });
+      const [firstFollower = '', secondFollower = ''] = without(initialVoters, leader);
       for (const to of [leader, ...spares]) operator.requestTransfer(leader, to);
-      operator.requestTransfer(second, third);
+      operator.requestTransfer(firstFollower, secondFollower);
       cluster.note('each message of the next transfers arrives again later');
       cluster.filter(() => ({ duplicateAfterMs: MESSAGE_DELAY_MAX_MS }));
-      for (const to of caseOf(cluster, ROUTES))
-        expectTransfer(cluster, operator.awaitLeader(), [leader, second, third][to] ?? leader);
+      for (const to of caseOf(cluster, TRANSFER_SEQUENCES))
+        expectTransfer(
+          cluster,
+          operator.awaitLeader(),
+          [leader, firstFollower, secondFollower][to] ?? leader,
+        );
       cluster.filter(undefined);
       expectLeaderStays(cluster, operator.awaitLeader());
       // The election of a transfer keeps the rules of any other.
       delayTimeoutNow(cluster);
       for (let round = 0; round < 3; round++) {
-        const last = operator.commit();
-        operator.requestTransfer(last, anyFollower(cluster, last));
-        contestElection(cluster);
+        const currentLeader = operator.commit();
+        operator.requestTransfer(currentLeader, drawFollower(cluster, currentLeader));
+        forceContestedElection(cluster);
       }
       operator.commit();
     },
@@ -227,7 +242,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     id: 'E4',
     title: 'under any mix of faults, changes, snapshots and transfers, the whole contract holds',
     points: 4,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     lookAt: 'what does a transfer meet that it was not written for: a change, or a later term?',
     ...membershipSwarm(),
   },

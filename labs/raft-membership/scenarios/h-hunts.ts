@@ -1,6 +1,6 @@
 /** The hunts, for `lab hunt`. */
 import type { Hunt } from 'faultlab';
-import { JOINT_CHANGES, SINGLE_CHANGES } from '../checks/envelope.ts';
+import { JOINT_CHANGE_MIXES, SINGLE_CHANGE_MIXES } from '../checks/envelope.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftContract } from '../checks/types.ts';
 
@@ -12,14 +12,14 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     title: 'voters come and go one by one',
     needs: ['B'],
     lookAt: LOOK_AT,
-    ...membershipSwarm(SINGLE_CHANGES),
+    ...membershipSwarm(SINGLE_CHANGE_MIXES),
   },
   {
     id: 'H2',
     title: 'any voters are replaced',
     needs: ['C'],
     lookAt: LOOK_AT,
-    ...membershipSwarm([...SINGLE_CHANGES, ...JOINT_CHANGES]),
+    ...membershipSwarm([...SINGLE_CHANGE_MIXES, ...JOINT_CHANGE_MIXES]),
   },
   {
     id: 'H3',

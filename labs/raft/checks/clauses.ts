@@ -7,8 +7,8 @@ import type { NodeId, SimulatedClause } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import {
   connectedMajorities,
+  isolatedMajority,
   nodesWithoutQuorum,
-  undisturbedMajority,
   unreachableNodes,
 } from './connectivity.ts';
 import { BACKLOG_MAX, LONGEST_SNAPSHOT_CHARACTERS } from './envelope.ts';
@@ -24,9 +24,9 @@ import {
 } from './leadership.ts';
 import { expectReadServed, expectReadsAnswered } from './reads.ts';
 import { receivedStateOf } from './received-state.ts';
-import { expectSecondSnapshotKept } from './snapshots.ts';
+import { expectSecondSnapshotDurable } from './snapshots.ts';
 import type { RaftCluster, RaftContract } from './types.ts';
-import { RECOVERY_COMMIT_WITHIN_MS, RECOVERY_ELECTION_WITHIN_MS, raft } from './workload.ts';
+import { RECOVERY_COMMIT_WITHIN_MS, RECOVERY_ELECTION_WITHIN_MS, workloadOf } from './workload.ts';
 
 export type RaftClause = SimulatedClause<RaftContract>;
 
@@ -40,13 +40,13 @@ const onConnectedMajority = (
   check: (cluster: RaftCluster, nodes: readonly NodeId[]) => void,
 ): Pick<RaftClause, 'whileFaulty' | 'afterRecovery'> => ({
   whileFaulty(cluster, connectivity) {
-    const majority = undisturbedMajority(cluster, connectivity);
+    const majority = isolatedMajority(cluster, connectivity);
     if (majority !== undefined) check(cluster, majority);
   },
   afterRecovery: (cluster) => check(cluster, cluster.nodes),
 });
 
-const SAFETY: readonly RaftClause[] = [
+const SAFETY_CLAUSES: readonly RaftClause[] = [
   {
     id: 'election-safety',
     text: 'A term has at most one leader, which has the votes of a majority.',
@@ -117,7 +117,7 @@ export const durability: RaftClause = {
   rules: ['durable-before-reply', 'durability', 'term-monotonic'],
   afterRecovery(cluster) {
     powerFailure(cluster);
-    raft(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
+    workloadOf(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
   },
 };
 
@@ -128,7 +128,7 @@ const durableCommits: RaftClause = {
 };
 
 /** A node must stay silent after a failed fsync, so restart it before checking for progress. */
-function rebootSilentNodes(cluster: RaftCluster, nodes: readonly NodeId[]): void {
+function rebootHaltedNodes(cluster: RaftCluster, nodes: readonly NodeId[]): void {
   for (const node of nodes) {
     if (receivedStateOf(cluster).failedFsyncAtMs(node) === undefined) continue;
     cluster.crash(node);
@@ -136,31 +136,31 @@ function rebootSilentNodes(cluster: RaftCluster, nodes: readonly NodeId[]): void
   }
 }
 
-export const silence: RaftClause = {
+export const failStopAfterFsyncError: RaftClause = {
   id: 'not-silent',
   when: WITH_DISKS,
   text: `From ${SILENT_WITHIN_MS} ms after an fsync has failed, a node sends nothing until its next boot.`,
-  whileFaulty: (cluster, { running }) => rebootSilentNodes(cluster, running),
-  afterRecovery: (cluster) => rebootSilentNodes(cluster, cluster.nodes),
+  whileFaulty: (cluster, { running }) => rebootHaltedNodes(cluster, running),
+  afterRecovery: (cluster) => rebootHaltedNodes(cluster, cluster.nodes),
 };
 
-export const snapshotsKept: RaftClause = {
+export const snapshotDurability: RaftClause = {
   id: 'snapshot-forgotten',
   when: WITH_DISKS,
   text: 'A snapshot that is handed to a node whose disk works is durable within 1 s.',
   afterRecovery(cluster) {
-    for (let i = 0; i < 2; i++) raft(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
-    expectSecondSnapshotKept(cluster, cluster.draw.pick(cluster.nodes));
+    for (let i = 0; i < 2; i++) workloadOf(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
+    expectSecondSnapshotDurable(cluster, cluster.draw.pick(cluster.nodes));
   },
 };
 
-export const campaigns: RaftClause = {
+export const campaignLiveness: RaftClause = {
   id: 'no-campaign',
   text: 'A node that does not lead, and hears nobody, asks for votes at least every 3 s.',
   whileFaulty: (cluster, connectivity) => expectCampaigns(cluster, unreachableNodes(connectivity)),
 };
 
-export const election: RaftClause = {
+export const electionLiveness: RaftClause = {
   id: 'election',
   when: WHILE_CONNECTED,
   text: 'It has a leader within 3 s, or 5 s after the worst of the faults. Its other nodes follow within 0.5 s, and an old leader within 2 s.',
@@ -170,14 +170,14 @@ export const election: RaftClause = {
   }),
 };
 
-export const commits: RaftClause = {
+export const commitLiveness: RaftClause = {
   id: 'commits',
   when: WHILE_CONNECTED,
   text: `All its nodes apply a command within 4 s, or 6 s after the worst of the faults. That needs no further command, and holds for a node that is ${BACKLOG_MAX} commands behind.`,
   rules: ['no-commit', 'not-applied-everywhere'],
   ...onConnectedMajority((cluster, nodes) => {
-    raft(cluster).expectCaughtUp({ nodes, withinMs: RECOVERY_COMMIT_WITHIN_MS });
-    raft(cluster).commit({ nodes, withinMs: RECOVERY_COMMIT_WITHIN_MS });
+    workloadOf(cluster).expectCaughtUp({ nodes, withinMs: RECOVERY_COMMIT_WITHIN_MS });
+    workloadOf(cluster).commit({ nodes, withinMs: RECOVERY_COMMIT_WITHIN_MS });
   }),
 };
 
@@ -189,7 +189,7 @@ export const stability: RaftClause = {
   whileFaulty(cluster, connectivity) {
     if (!usesPreVote(cluster) || connectedMajorities(cluster, connectivity).length === 0) return;
     const withinMs = STEP_DOWN_WITHIN_MS + RECOVERY_COMMIT_WITHIN_MS;
-    raft(cluster).commit({ nodes: connectivity.running, on: [], withinMs });
+    workloadOf(cluster).commit({ nodes: connectivity.running, applyingNodes: [], withinMs });
   },
 };
 
@@ -205,9 +205,9 @@ export const checkQuorum: RaftClause = {
   text: 'A leader that does not hear a majority resigns within 3 s.',
   whileFaulty(cluster, connectivity) {
     if (!usesPreVote(cluster)) return;
-    const cutOff = nodesWithoutQuorum(cluster, connectivity);
-    expectSteppedDown(cluster, cutOff);
-    expectReadsAnswered(cluster, cutOff);
+    const minorityNodes = nodesWithoutQuorum(cluster, connectivity);
+    expectSteppedDown(cluster, minorityNodes);
+    expectReadsAnswered(cluster, minorityNodes);
   },
 };
 
@@ -218,7 +218,7 @@ const freshReads: RaftClause = {
   rules: ['stale-read', 'unconfirmed-read'],
 };
 
-export const reads: RaftClause = {
+export const readLiveness: RaftClause = {
   id: 'reads',
   when: IN_PART_E,
   text: 'A leader with a majority, once it has committed a command of its term, answers a read within 1 s, and applies up to its index within 1 s more. It adds no entry for it. A deposed leader answers within 1.5 s, with null.',
@@ -237,7 +237,7 @@ export const steadyState: RaftClause = {
   afterRecovery: (cluster) => expectSteadyState(cluster, 700),
 };
 
-const COSTS: readonly RaftClause[] = [
+const PERFORMANCE_CLAUSES: readonly RaftClause[] = [
   { id: 'slow-commit', text: 'A command is committed within 20 ms on average (B13).' },
   {
     id: 'slow-catch-up',
@@ -258,19 +258,19 @@ const COSTS: readonly RaftClause[] = [
 ].map((clause) => ({ ...clause, when: WITHOUT_FAULTS }));
 
 export const CLAUSES: readonly RaftClause[] = [
-  ...SAFETY,
-  campaigns,
+  ...SAFETY_CLAUSES,
+  campaignLiveness,
   durability,
   durableCommits,
-  silence,
-  snapshotsKept,
-  election,
-  commits,
+  failStopAfterFsyncError,
+  snapshotDurability,
+  electionLiveness,
+  commitLiveness,
   steadyState,
-  ...COSTS,
+  ...PERFORMANCE_CLAUSES,
   stability,
   preVotes,
   checkQuorum,
   freshReads,
-  reads,
+  readLiveness,
 ];

@@ -18,17 +18,17 @@ export function nameOf(command: Command): string {
 const SPECIAL_CHARACTERS_MAX = 10_000;
 
 /** Pads a text to `characters` in all. */
-export function padded(text: string, characters: number): string {
-  const special = characters <= SPECIAL_CHARACTERS_MAX ? SPECIAL_CHARACTERS : '';
-  return `${text} ${special}`.padEnd(characters, 'x');
+export function padText(text: string, characters: number): string {
+  const specialCharacters = characters <= SPECIAL_CHARACTERS_MAX ? SPECIAL_CHARACTERS : '';
+  return `${text} ${specialCharacters}`.padEnd(characters, 'x');
 }
 
 /** A command in one short line. */
 export function formatCommand(command: Command | null): string {
   if (command === null) return 'no-op';
   if (typeof command !== 'string') return String(JSON.stringify(command));
-  const start = command.slice(0, SHOWN_CHARACTERS_MAX);
-  const [name] = /^[a-z]+\d+/.exec(start) ?? [];
-  const text = name ?? JSON.stringify(start);
-  return (name ?? start) === command ? text : `${text}… (${command.length} characters)`;
+  const prefix = command.slice(0, SHOWN_CHARACTERS_MAX);
+  const [name] = /^[a-z]+\d+/.exec(prefix) ?? [];
+  const text = name ?? JSON.stringify(prefix);
+  return (name ?? prefix) === command ? text : `${text}… (${command.length} characters)`;
 }

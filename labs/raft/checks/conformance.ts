@@ -42,9 +42,9 @@ function stepsOf(trace: readonly TraceRecord[]) {
 class Incarnation {
   readonly #node: string;
   /** Unanswered requests, oldest first. Ids are reused, so that heartbeats become equal steps. */
-  readonly #unanswered: { id: number; key: string; arrival: TraceRecord }[] = [];
+  readonly #pendingRequests: { id: number; key: string; arrival: TraceRecord }[] = [];
   /** Until its first positive reply, the node may still be reading its log from the disk. */
-  #hasPromised = false;
+  #hasAcknowledged = false;
   #lastLeaderRequest: TraceRecord | undefined;
 
   constructor(node: string) {
@@ -75,13 +75,13 @@ class Incarnation {
       case 'emit': {
         const { name, value } = details.emitted;
         if (name !== 'apply' && name !== 'restore') return undefined;
-        return ['Apply', this.#node, entryIn(value, 'index', 'term')];
+        return ['Apply', this.#node, parsePosition(value, 'index', 'term')];
       }
       case 'change': {
         const isShorter =
           Number(details.changes.lastLogIndex) < Number(details.before.lastLogIndex);
-        if (!isShorter || !this.#hasPromised) return undefined;
-        return ['Cut', this.#node, numberIn(details.changes, 'lastLogIndex')];
+        if (!isShorter || !this.#hasAcknowledged) return undefined;
+        return ['Cut', this.#node, parseNumber(details.changes, 'lastLogIndex')];
       }
       default:
         return undefined;
@@ -89,11 +89,11 @@ class Incarnation {
   }
 
   #onRequest(arrival: TraceRecord, { from, method, body }: WireMessage): ActionCall {
-    const request = requestIn(method, body);
-    const used = new Set(this.#unanswered.map(({ id }) => id));
+    const request = parseRequest(method, body);
+    const usedIds = new Set(this.#pendingRequests.map(({ id }) => id));
     let id = 1;
-    while (used.has(id)) id++;
-    this.#unanswered.push({ id, key: JSON.stringify([from, method, request]), arrival });
+    while (usedIds.has(id)) id++;
+    this.#pendingRequests.push({ id, key: JSON.stringify([from, method, request]), arrival });
     const { term, last, prev } = request;
     if (method === 'requestVote') return ['HearCandidate', this.#node, { id, from, term, last }];
     this.#lastLeaderRequest = arrival;
@@ -105,18 +105,18 @@ class Incarnation {
    * to the node: the oldest for an acceptance, the newest for a refusal in a later term.
    */
   #onReply(event: TraceRecord, wire: WireMessage): ConformanceStep | undefined {
-    const requested = requestIn(wire.method, wire.args);
-    const key = JSON.stringify([wire.to, wire.method, requested]);
-    const term = numberIn(wire.body, 'term');
-    const isLaterTermRefusal = !isAccepted(wire) && term > requested.term;
-    const pending = this.#unanswered
+    const requestFields = parseRequest(wire.method, wire.args);
+    const key = JSON.stringify([wire.to, wire.method, requestFields]);
+    const term = parseNumber(wire.body, 'term');
+    const isLaterTermRefusal = !isAccepted(wire) && term > requestFields.term;
+    const pending = this.#pendingRequests
       .filter((other) => other.key === key)
       .at(isLaterTermRefusal ? -1 : 0);
     if (pending === undefined) return undefined;
-    this.#unanswered.splice(this.#unanswered.indexOf(pending), 1);
+    this.#pendingRequests.splice(this.#pendingRequests.indexOf(pending), 1);
     const { id, arrival: request } = pending;
     if (!isAccepted(wire)) return { call: ['Refuse', this.#node, id, term], event, request };
-    this.#hasPromised = true;
+    this.#hasAcknowledged = true;
     return {
       call: [wire.method === 'requestVote' ? 'Vote' : 'Confirm', this.#node, id],
       event,
@@ -126,7 +126,7 @@ class Incarnation {
 }
 
 function actionOfSend({ from, method, body }: WireMessage): ActionCall {
-  const { term, last, entries, commit } = requestIn(method, body);
+  const { term, last, entries, commit } = parseRequest(method, body);
   return method === 'requestVote'
     ? ['Campaign', from, term, last]
     : ['Lead', from, term, entries, commit];
@@ -135,56 +135,62 @@ function actionOfSend({ from, method, body }: WireMessage): ActionCall {
 function actionOfReply(reply: WireMessage): ActionCall | undefined {
   if (!isAccepted(reply)) return undefined;
   const { from, to, method, args } = reply;
-  const { term, last } = requestIn(method, args);
+  const { term, last } = parseRequest(method, args);
   return method === 'requestVote'
     ? ['HearVote', to, from, term, last]
     : ['HearConfirmation', from, term, last.index];
 }
 
 function isAccepted({ method, body, args }: WireMessage): boolean {
-  if (method === 'installSnapshot') return fieldIn(body, 'term') === fieldIn(args, 'term');
-  return Boolean(fieldIn(body, method === 'requestVote' ? 'voteGranted' : 'success'));
+  if (method === 'installSnapshot') return readField(body, 'term') === readField(args, 'term');
+  return Boolean(readField(body, method === 'requestVote' ? 'voteGranted' : 'success'));
 }
 
-const EMPTY = { index: 0, term: 0 };
+const ZERO_POSITION = { index: 0, term: 0 };
 
-function requestIn(method: string, body: unknown) {
-  const term = numberIn(body, 'term');
+function parseRequest(method: string, body: unknown) {
+  const term = parseNumber(body, 'term');
   if (method === 'requestVote') {
-    const last = entryIn(body, 'lastLogIndex', 'lastLogTerm');
-    return { term, prev: EMPTY, last, entries: [], commit: 0 };
+    const last = parsePosition(body, 'lastLogIndex', 'lastLogTerm');
+    return { term, prev: ZERO_POSITION, last, entries: [], commit: 0 };
   }
   if (method === 'installSnapshot') {
-    const last = entryIn(body, 'lastIncludedIndex', 'lastIncludedTerm');
-    return { term, prev: EMPTY, last, entries: [last], commit: last.index };
+    const last = parsePosition(body, 'lastIncludedIndex', 'lastIncludedTerm');
+    return { term, prev: ZERO_POSITION, last, entries: [last], commit: last.index };
   }
-  const prev = entryIn(body, 'prevLogIndex', 'prevLogTerm');
-  const rawEntries = fieldIn(body, 'entries');
+  const prev = parsePosition(body, 'prevLogIndex', 'prevLogTerm');
+  const rawEntries = readField(body, 'entries');
   if (!Array.isArray(rawEntries)) throw new MalformedFieldError('entries is no array');
-  const all = [
+  const positions = [
     prev,
     ...Array.from(rawEntries, (entry, i) => ({
       index: prev.index + 1 + i,
-      term: numberIn(entry, 'term'),
+      term: parseNumber(entry, 'term'),
     })),
   ];
   // Only the first and the last entry of each term are kept; they imply those in between.
-  const entries = all.filter(
-    (other, i) => all[i - 1]?.term !== other.term || all[i + 1]?.term !== other.term,
+  const entries = positions.filter(
+    (other, i) => positions[i - 1]?.term !== other.term || positions[i + 1]?.term !== other.term,
   );
-  return { term, prev, last: all.at(-1) ?? prev, entries, commit: numberIn(body, 'leaderCommit') };
+  return {
+    term,
+    prev,
+    last: positions.at(-1) ?? prev,
+    entries,
+    commit: parseNumber(body, 'leaderCommit'),
+  };
 }
 
 /** Index 0 has no term, so any term is accepted for it. */
-function entryIn(value: unknown, indexField: string, termField: string) {
-  const index = numberIn(value, indexField);
-  return index === 0 ? EMPTY : { index, term: numberIn(value, termField) };
+function parsePosition(value: unknown, indexField: string, termField: string) {
+  const index = parseNumber(value, indexField);
+  return index === 0 ? ZERO_POSITION : { index, term: parseNumber(value, termField) };
 }
 
-const fieldIn = (value: unknown, name: string): unknown => Object(value)[name];
+const readField = (value: unknown, name: string): unknown => Object(value)[name];
 
-function numberIn(value: unknown, name: string): number {
-  const field = fieldIn(value, name);
+function parseNumber(value: unknown, name: string): number {
+  const field = readField(value, name);
   if (typeof field === 'number' && Number.isSafeInteger(field) && field >= 0) return field;
   const actual =
     typeof field === 'number' ? field : (JSON.stringify(field)?.slice(0, 40) ?? 'missing');

@@ -22,18 +22,18 @@ export const connectedMajorities = (cluster: RaftCluster, links: Connectivity) =
   );
 
 /** The connected majority that has no link with any other running node. Nobody can disturb it. */
-export const undisturbedMajority = (cluster: RaftCluster, links: Connectivity) =>
+export const isolatedMajority = (cluster: RaftCluster, links: Connectivity) =>
   connectedMajorities(cluster, links).find((nodes) =>
     without(links.running, ...nodes).every((other) =>
       nodes.every((node) => !links.reaches(other, node) && !links.reaches(node, other)),
     ),
   );
 
-const heardBy = (node: NodeId, links: Connectivity) =>
+const inboundPeersOf = (node: NodeId, links: Connectivity) =>
   without(links.running, node).filter((other) => links.reaches(other, node));
 
 export const unreachableNodes = (links: Connectivity) =>
-  links.running.filter((node) => heardBy(node, links).length === 0);
+  links.running.filter((node) => inboundPeersOf(node, links).length === 0);
 
 export const nodesWithoutQuorum = (cluster: RaftCluster, links: Connectivity) =>
-  links.running.filter((node) => !isMajority(cluster, heardBy(node, links).length + 1));
+  links.running.filter((node) => !isMajority(cluster, inboundPeersOf(node, links).length + 1));

@@ -9,27 +9,29 @@ import { Table } from './table.ts';
 import type { RaftContract, RaftMessage } from './types.ts';
 
 class ContactTracker {
-  /** The number of the last mark before each message was sent. */
-  readonly #sentAfter = new Map<RaftMessage, number>();
-  /** By receiver and sender: the highest such number among the messages that have arrived. */
-  readonly #heardAfter = new Table<NodeId, NodeId, number>();
-  #marks = 0;
+  /** The epoch in which each message was sent. */
+  readonly #sendEpochs = new Map<RaftMessage, number>();
+  /** By receiver and sender: the highest epoch among the messages that have arrived. */
+  readonly #latestReceivedEpochs = new Table<NodeId, NodeId, number>();
+  #epoch = 0;
 
-  /** Marks this moment, and returns a function that lists whom `node` has heard from since. */
-  watch(run: Pick<InvariantContext, 'state'>, node: NodeId): () => NodeId[] {
-    const mark = ++this.#marks;
-    return () => membersOf(run).filter((peer) => (this.#heardAfter.get(node, peer) ?? 0) >= mark);
+  /** Begins an epoch, and returns a function that lists whom `node` has heard from since. */
+  trackSenders(run: Pick<InvariantContext, 'state'>, node: NodeId): () => NodeId[] {
+    const epoch = ++this.#epoch;
+    return () =>
+      membersOf(run).filter((peer) => (this.#latestReceivedEpochs.get(node, peer) ?? 0) >= epoch);
   }
 
   recordSend(m: RaftMessage): void {
-    if (this.#marks > 0) this.#sentAfter.set(m, this.#marks);
+    if (this.#epoch > 0) this.#sendEpochs.set(m, this.#epoch);
   }
 
   recordArrival(m: RaftMessage): void {
-    if (this.#marks === 0) return;
-    const mark = this.#sentAfter.get(m) ?? 0;
-    this.#sentAfter.delete(m);
-    if (mark > (this.#heardAfter.get(m.to, m.from) ?? 0)) this.#heardAfter.set(m.to, m.from, mark);
+    if (this.#epoch === 0) return;
+    const epoch = this.#sendEpochs.get(m) ?? 0;
+    this.#sendEpochs.delete(m);
+    if (epoch > (this.#latestReceivedEpochs.get(m.to, m.from) ?? 0))
+      this.#latestReceivedEpochs.set(m.to, m.from, epoch);
   }
 }
 

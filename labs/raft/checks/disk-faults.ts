@@ -8,10 +8,10 @@ import type { NodeId } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { SILENT_WITHIN_MS } from './invariants/durability.ts';
 import { receivedStateOf } from './received-state.ts';
-import { machinesOf } from './state-machines.ts';
+import { stateMachinesOf } from './state-machines.ts';
 import { dropCampaignsOf, isCampaign } from './steps.ts';
 import type { RaftCluster } from './types.ts';
-import { RECOVERY_COMMIT_WITHIN_MS, raft } from './workload.ts';
+import { RECOVERY_COMMIT_WITHIN_MS, workloadOf } from './workload.ts';
 
 interface Roles {
   readonly leader: NodeId;
@@ -29,24 +29,24 @@ export interface DiskOperation {
   /** Runs just after. */
   begin?(cluster: RaftCluster, roles: Roles): void;
   /** The disk is used only after an election timeout, or a leader's next attempt. */
-  readonly isSlow?: boolean;
+  readonly startsAfterTimeout?: boolean;
 }
 
 /** The fault is injected at the `nth` such boundary of the operation. */
 export interface DiskFault {
-  readonly at: 'write' | 'fsync' | 'send' | 'failed fsync';
+  readonly boundary: 'write' | 'fsync' | 'send' | 'failed fsync';
   readonly nth: number;
 }
 
-const faultsAt = (at: DiskFault['at'], count: number): DiskFault[] =>
-  Array.from({ length: count }, (_, i) => ({ at, nth: i + 1 }));
+const faultsAt = (boundary: DiskFault['boundary'], count: number): DiskFault[] =>
+  Array.from({ length: count }, (_, i) => ({ boundary, nth: i + 1 }));
 
 export const CRASHES = [...faultsAt('write', 4), ...faultsAt('fsync', 3), ...faultsAt('send', 2)];
 export const FAILED_FSYNCS = faultsAt('failed fsync', 3);
 
 /** Cuts the leader off with entries of its own, which the others replace by fewer. */
 function divergeLeaderLog(cluster: RaftCluster, { leader }: Roles): void {
-  const workload = raft(cluster);
+  const workload = workloadOf(cluster);
   cluster.isolate(leader);
   workload.proposeMany(leader, 6);
   workload.commit({ nodes: without(cluster.nodes, leader) });
@@ -54,23 +54,25 @@ function divergeLeaderLog(cluster: RaftCluster, { leader }: Roles): void {
 
 function leaveFollowerBehind(cluster: RaftCluster, { follower }: Roles): void {
   cluster.isolate(follower);
-  for (let i = 0; i < 2; i++) raft(cluster).commit({ nodes: without(cluster.nodes, follower) });
+  for (let i = 0; i < 2; i++)
+    workloadOf(cluster).commit({ nodes: without(cluster.nodes, follower) });
 }
 
-function compactAllBut(cluster: RaftCluster, excluded: NodeId): void {
-  for (const node of without(cluster.nodes, excluded)) machinesOf(cluster).takeSnapshot(node);
+function compactAllBut(cluster: RaftCluster, excludedNode: NodeId): void {
+  for (const node of without(cluster.nodes, excludedNode))
+    stateMachinesOf(cluster).takeSnapshot(node);
 }
 
 /** Leaves an entry in the logs that the follower has confirmed, and does not know to be committed. */
 function addUncommittedEntry(cluster: RaftCluster, { leader, follower }: Roles): void {
-  const workload = raft(cluster);
+  const workload = workloadOf(cluster);
   const index = workload.propose(leader)?.index ?? 0;
   cluster.runUntil(() => (workload.state(follower)?.lastLogIndex ?? 0) >= index, 50);
   cluster.run(2);
 }
 
 const takeSnapshot = (cluster: RaftCluster, node: NodeId) =>
-  machinesOf(cluster).takeSnapshot(node, { lag: cluster.draw.pick([0, 0, 1, 3]) });
+  stateMachinesOf(cluster).takeSnapshot(node, { lag: cluster.draw.pick([0, 0, 1, 3]) });
 
 const heal = (cluster: RaftCluster) => cluster.heal();
 const APPEND_REPLY = 'appendEntries.reply';
@@ -91,7 +93,7 @@ export const LOG_OPERATIONS: readonly DiskOperation[] = [
     text: 'votes',
     victim: 'follower',
     message: 'requestVote.reply',
-    isSlow: true,
+    startsAfterTimeout: true,
     begin(cluster, { leader, follower }) {
       cluster.isolate(leader);
       dropCampaignsOf(cluster, follower);
@@ -101,7 +103,7 @@ export const LOG_OPERATIONS: readonly DiskOperation[] = [
     text: 'campaigns',
     victim: 'follower',
     message: 'appendEntries',
-    isSlow: true,
+    startsAfterTimeout: true,
     begin(cluster, { leader, follower }) {
       cluster.isolate(leader);
       cluster.filter((m) => (isCampaign(m) && m.from !== follower ? 'drop' : undefined));
@@ -111,7 +113,7 @@ export const LOG_OPERATIONS: readonly DiskOperation[] = [
     text: 'replaces entries',
     victim: 'leader',
     message: APPEND_REPLY,
-    isSlow: true,
+    startsAfterTimeout: true,
     prepare: divergeLeaderLog,
     begin: heal,
   },
@@ -137,7 +139,7 @@ export const SNAPSHOT_OPERATIONS: readonly DiskOperation[] = [
     text: 'installs a snapshot',
     victim: 'follower',
     message: SNAPSHOT_REPLY,
-    isSlow: true,
+    startsAfterTimeout: true,
     prepare(cluster, roles) {
       leaveFollowerBehind(cluster, roles);
       compactAllBut(cluster, roles.follower);
@@ -148,7 +150,7 @@ export const SNAPSHOT_OPERATIONS: readonly DiskOperation[] = [
     text: 'installs a snapshot in place of its own entries',
     victim: 'leader',
     message: SNAPSHOT_REPLY,
-    isSlow: true,
+    startsAfterTimeout: true,
     prepare(cluster, roles) {
       divergeLeaderLog(cluster, roles);
       compactAllBut(cluster, roles.leader);
@@ -171,32 +173,32 @@ export function runDiskFaultMatrix(
 ): void {
   const { operations, faults, rounds } = options;
   const pairs = faults.flatMap((fault) => operations.map((operation) => ({ operation, fault })));
-  const first = ((cluster.seed - 1) * rounds) % pairs.length;
-  const share = [...pairs, ...pairs].slice(first, first + rounds);
-  for (const { operation, fault } of cluster.draw.shuffle(share))
+  const offset = ((cluster.seed - 1) * rounds) % pairs.length;
+  const selectedPairs = [...pairs, ...pairs].slice(offset, offset + rounds);
+  for (const { operation, fault } of cluster.draw.shuffle(selectedPairs))
     runRound(cluster, operation, fault);
-  raft(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
+  workloadOf(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
 }
 
 const HEALTHY_DISK = { writeMs: 0.1, fsyncMs: 1 };
 /** On the slower disks, messages arrive in the middle of a write, an fsync or a recovery. */
-const DISKS = [HEALTHY_DISK, { writeMs: 0.1, fsyncMs: 12 }, { writeMs: 6, fsyncMs: 6 }];
+const DISK_PROFILES = [HEALTHY_DISK, { writeMs: 0.1, fsyncMs: 12 }, { writeMs: 6, fsyncMs: 6 }];
 
 function runRound(cluster: RaftCluster, operation: DiskOperation, fault: DiskFault): void {
   const { draw } = cluster;
-  const { leader } = raft(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
+  const { leader } = workloadOf(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
   const roles = { leader, follower: draw.pick(without(cluster.nodes, leader)) };
   const victim = roles[operation.victim];
   operation.prepare?.(cluster, roles);
   cluster.note(`${victim} ${operation.text}`);
-  cluster.disk(victim, draw.pick(DISKS));
+  cluster.disk(victim, draw.pick(DISK_PROFILES));
   cluster.onCrash(victim, draw.pick(['lose', 'lose', 'torn', 'torn', 'seeded', 'keep'] as const));
   injectFault(cluster, { operation, fault, roles, victim });
   cluster.crash(victim);
   cluster.disarm(victim);
   cluster.filter(undefined);
   cluster.restart(victim);
-  raft(cluster).propose(victim);
+  workloadOf(cluster).propose(victim);
   cluster.heal();
   cluster.run(draw.int(0, 30));
   cluster.disk(victim, HEALTHY_DISK);
@@ -208,36 +210,37 @@ function injectFault(
   round: { operation: DiskOperation; fault: DiskFault; roles: Roles; victim: NodeId },
 ): void {
   const { operation, fault, roles, victim } = round;
-  const operations = () => cluster.boundaryCount(victim, 'write');
-  const fsyncs = () => cluster.boundaryCount(victim, 'fsync');
-  const [operationsBefore, fsyncsBefore] = [operations(), fsyncs()];
-  if (fault.at !== 'failed fsync')
+  const countWrites = () => cluster.boundaryCount(victim, 'write');
+  const countFsyncs = () => cluster.boundaryCount(victim, 'fsync');
+  const [writesBefore, fsyncsBefore] = [countWrites(), countFsyncs()];
+  if (fault.boundary !== 'failed fsync')
     cluster.crashAt(
       victim,
-      fault.at,
+      fault.boundary,
       fault.nth,
-      fault.at === 'send' ? operation.message : undefined,
+      fault.boundary === 'send' ? operation.message : undefined,
     );
   else if (fault.nth === 1) cluster.failNextFsync(victim);
   operation.begin?.(cluster, roles);
   const isDown = () => !cluster.isUp(victim);
-  if (operation.isSlow) cluster.runUntil(() => isDown() || operations() > operationsBefore, 1500);
-  proposeMeanwhile(cluster, [cluster.draw.real(0, 3), 8, 20, 45]);
-  if (fault.at !== 'failed fsync') {
+  if (operation.startsAfterTimeout)
+    cluster.runUntil(() => isDown() || countWrites() > writesBefore, 1500);
+  scheduleProposals(cluster, [cluster.draw.real(0, 3), 8, 20, 45]);
+  if (fault.boundary !== 'failed fsync') {
     cluster.runUntil(isDown, 100);
     return;
   }
-  if (fault.nth > 1 && cluster.runUntil(() => fsyncs() >= fsyncsBefore + fault.nth - 1, 100))
+  if (fault.nth > 1 && cluster.runUntil(() => countFsyncs() >= fsyncsBefore + fault.nth - 1, 100))
     cluster.failNextFsync(victim);
   if (!cluster.runUntil(() => receivedStateOf(cluster).failedFsyncAtMs(victim) !== undefined, 100))
     return;
   // A node that is not silent gets the chance to promise more, or to campaign.
-  proposeMeanwhile(cluster, [20, SILENT_WITHIN_MS + 20]);
+  scheduleProposals(cluster, [20, SILENT_WITHIN_MS + 20]);
   cluster.run(SILENT_WITHIN_MS + cluster.draw.pick([80, 600]));
 }
 
-function proposeMeanwhile(cluster: RaftCluster, delaysMs: readonly number[]): void {
-  const workload = raft(cluster);
+function scheduleProposals(cluster: RaftCluster, delaysMs: readonly number[]): void {
+  const workload = workloadOf(cluster);
   for (const delayMs of delaysMs)
     cluster.after(delayMs, () => {
       const leader = workload.leader();

@@ -47,7 +47,7 @@ export const ENVELOPE = {
 
 const { crash, powerFailure, pause, partition, oneWayCut, loss, failedFsync, clockJump } =
   ENVELOPE.faults;
-const LATE = { maxMs: 900 };
+const SHORT_DELAY = { maxMs: 900 };
 
 /** Short faults that a node without a disk survives. */
 export const NETWORK_FAULTS = {
@@ -55,8 +55,8 @@ export const NETWORK_FAULTS = {
   partition,
   oneWayCut,
   loss,
-  duplication: LATE,
-  delay: LATE,
+  duplication: SHORT_DELAY,
+  delay: SHORT_DELAY,
   clockJump,
 };
 
@@ -65,10 +65,10 @@ export const DISK_FAULTS = { crash, powerFailure, slowDisk: { maxMs: 200 }, fail
 /** A part of the envelope with short faults and small commands, in which runs are cheap. */
 export const shortFaultEnvelope = (
   faults: Envelope['faults'],
-  what: readonly RaftInput['what'][],
+  operations: readonly RaftInput['what'][],
 ): Envelope<RaftInput> => ({
   sizes: ENVELOPE.sizes,
   faults,
   longestFaultMs: 1200,
-  inputs: { ...ENVELOPE.inputs, what, characters: [0, 8, 8, 8, 100] },
+  inputs: { ...ENVELOPE.inputs, what: operations, characters: [0, 8, 8, 8, 100] },
 });

@@ -5,11 +5,11 @@
 
 import { type NodeId, sortNodes } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
-import { lastIndexIn, lastIndexOf } from './steps.ts';
+import { lastEntryIndexOf, lastEntryIndexOfMessage } from './steps.ts';
 import type { RaftCluster, RaftMessage } from './types.ts';
-import { raft } from './workload.ts';
+import { workloadOf } from './workload.ts';
 
-const LATE_MS = 700;
+const DELAY_MS = 700;
 
 export interface FollowerFault {
   /** What happens, after the names of the nodes. */
@@ -22,19 +22,25 @@ type FilterAction = 'drop' | number | { duplicateAfterMs: number };
 /** A fault that filters the messages from or to the minority. */
 const messageFault = (
   text: string,
-  decide: (m: RaftMessage, isInbound: boolean, cluster: RaftCluster) => FilterAction | undefined,
+  chooseAction: (
+    m: RaftMessage,
+    isInbound: boolean,
+    cluster: RaftCluster,
+  ) => FilterAction | undefined,
 ): FollowerFault => ({
   text,
   begin: (cluster, minority) =>
     cluster.filter((m) => {
       const isInbound = minority.includes(m.to);
-      return isInbound === minority.includes(m.from) ? undefined : decide(m, isInbound, cluster);
+      return isInbound === minority.includes(m.from)
+        ? undefined
+        : chooseAction(m, isInbound, cluster);
     }),
 });
 
 const isSnapshot = (m: RaftMessage) => m.method === 'installSnapshot';
 const carriesLog = (m: RaftMessage) =>
-  isSnapshot(m) || (m.method === 'appendEntries' && lastIndexOf(m.args) > 0);
+  isSnapshot(m) || (m.method === 'appendEntries' && lastEntryIndexOf(m.args) > 0);
 
 export const FOLLOWER_FAULTS: readonly FollowerFault[] = [
   {
@@ -50,7 +56,7 @@ export const FOLLOWER_FAULTS: readonly FollowerFault[] = [
   messageFault('nothing arrives', (_, isInbound) => (isInbound ? 'drop' : undefined)),
   messageFault('nothing gets out', (_, isInbound) => (isInbound ? undefined : 'drop')),
   messageFault('entries are lost', (m, isInbound) =>
-    isInbound && lastIndexIn(m) > 0 ? 'drop' : undefined,
+    isInbound && lastEntryIndexOfMessage(m) > 0 ? 'drop' : undefined,
   ),
   messageFault('only heartbeats arrive', (m, isInbound) =>
     isInbound && carriesLog(m) ? 'drop' : undefined,
@@ -59,10 +65,10 @@ export const FOLLOWER_FAULTS: readonly FollowerFault[] = [
     !isInbound && carriesLog(m) ? 'drop' : undefined,
   ),
   messageFault('all but heartbeats is late', (m, isInbound) =>
-    isInbound && carriesLog(m) ? LATE_MS : undefined,
+    isInbound && carriesLog(m) ? DELAY_MS : undefined,
   ),
   messageFault('replies are late', (m, isInbound) =>
-    !isInbound && m.kind === 'reply' ? LATE_MS : undefined,
+    !isInbound && m.kind === 'reply' ? DELAY_MS : undefined,
   ),
   messageFault('half of the messages are lost', (_m, _isInbound, { draw }) =>
     draw.chance(0.5) ? 'drop' : undefined,
@@ -71,7 +77,7 @@ export const FOLLOWER_FAULTS: readonly FollowerFault[] = [
     draw.int(1, draw.pick([10, 60, 400])),
   ),
   messageFault('messages arrive again later', (_m, _isInbound, { draw }) => ({
-    duplicateAfterMs: draw.int(1, LATE_MS),
+    duplicateAfterMs: draw.int(1, DELAY_MS),
   })),
 ];
 
@@ -87,15 +93,15 @@ export function injectIntoMinority(
   cluster: RaftCluster,
   hooks: {
     readonly afterCommand?: (leader: NodeId) => void;
-    readonly afterFault?: (what: string) => void;
+    readonly afterFault?: (description: string) => void;
   } = {},
 ): void {
-  const workload = raft(cluster);
+  const workload = workloadOf(cluster);
   const { draw } = cluster;
   for (const fault of draw.shuffle(FOLLOWER_FAULTS)) {
-    const minority = minorityWithout(cluster, workload.elect());
-    const what = `${sortNodes(minority)}: ${fault.text}`;
-    cluster.note(what);
+    const minority = minorityWithout(cluster, workload.awaitLeader());
+    const description = `${sortNodes(minority)}: ${fault.text}`;
+    cluster.note(description);
     fault.begin(cluster, minority);
     const gapMs = draw.pick([5, 30, 70]);
     for (let commands = draw.pick([1, 5, 12]); commands > 0; commands--) {
@@ -109,6 +115,6 @@ export function injectIntoMinority(
     cluster.heal();
     for (const node of minority) cluster.resume(node);
     workload.expectCaughtUp();
-    hooks.afterFault?.(what);
+    hooks.afterFault?.(description);
   }
 }

@@ -30,7 +30,7 @@ interface FollowerRecord {
   /** The AppendEntries that came last. */
   lastAppend?: AppendEntriesArgs;
   /** For each term: the last index that this node has confirmed to the leader, and when. */
-  readonly confirmed: Map<Term, { readonly end: LogIndex; readonly atMs: number }>;
+  readonly acksByTerm: Map<Term, { readonly endIndex: LogIndex; readonly atMs: number }>;
   /** The highest index that the messages confirmed by this node prove to be committed. */
   provenCommitIndex: LogIndex;
 }
@@ -123,7 +123,7 @@ export class MessageHistory {
       votes.push({ voter: m.from, atMs, args });
     } else if (m.method === 'appendEntries' && m.body.success) {
       const args = m.args;
-      this.#confirm(m.from, args.term, lastCoveredIndexOf(args), atMs);
+      this.#recordSentAck(m.from, args.term, lastCoveredIndexOf(args), atMs);
       const follower = this.#follower(m.from);
       follower.provenCommitIndex = Math.max(
         follower.provenCommitIndex,
@@ -131,22 +131,22 @@ export class MessageHistory {
       );
     } else if (m.method === 'installSnapshot') {
       const { term, lastIncludedIndex } = m.args;
-      if (m.body.term === term) this.#confirm(m.from, term, lastIncludedIndex, atMs);
+      if (m.body.term === term) this.#recordSentAck(m.from, term, lastIncludedIndex, atMs);
     }
   }
 
   #follower(node: NodeId): FollowerRecord {
     let follower = this.#followers.get(node);
     if (follower === undefined) {
-      follower = { confirmed: new Map(), provenCommitIndex: 0 };
+      follower = { acksByTerm: new Map(), provenCommitIndex: 0 };
       this.#followers.set(node, follower);
     }
     return follower;
   }
 
-  #confirm(node: NodeId, term: Term, end: LogIndex, atMs: number): void {
-    const { confirmed } = this.#follower(node);
-    if (end > (confirmed.get(term)?.end ?? -1)) confirmed.set(term, { end, atMs });
+  #recordSentAck(node: NodeId, term: Term, endIndex: LogIndex, atMs: number): void {
+    const { acksByTerm } = this.#follower(node);
+    if (endIndex > (acksByTerm.get(term)?.endIndex ?? -1)) acksByTerm.set(term, { endIndex, atMs });
   }
 
   #onDeliver(m: RaftMessage, atMs: number): void {
@@ -160,7 +160,7 @@ export class MessageHistory {
       const args = m.args;
       const reply = m.body;
       this.#answeredAppends.set(m.to, m.from, { args, reply, atMs });
-      if (reply.success) this.#recordAck(m.to, m.from, args);
+      if (reply.success) this.#recordReceivedAck(m.to, m.from, args);
     } else if (m.method === 'requestVote' || m.method === 'preVote') {
       const reply = m.body;
       const campaign = this.campaigns.get(m.to);
@@ -169,7 +169,7 @@ export class MessageHistory {
     }
   }
 
-  #recordAck(leader: NodeId, follower: NodeId, args: AppendEntriesArgs): void {
+  #recordReceivedAck(leader: NodeId, follower: NodeId, args: AppendEntriesArgs): void {
     let leaderRecord = this.#leaders.get(leader);
     if (leaderRecord === undefined || leaderRecord.term < args.term) {
       leaderRecord = { term: args.term, matchIndex: new Map() };
@@ -183,15 +183,16 @@ export class MessageHistory {
   }
 
   /** Records the apply as unjustified if no message shows that the entry is committed. */
-  #onApply(node: NodeId, applied: RaftOutputs['apply'], context: InvariantContext): void {
+  #onApply(node: NodeId, appliedEntry: RaftOutputs['apply'], context: InvariantContext): void {
     const { role, term = 0 } = this.#states.get(node) ?? {};
     // The state is from before this event, which may have deposed the node.
     const isLeader =
       role === 'leader' && (this.#followers.get(node)?.lastAppend?.term ?? 0) <= term;
     const failure = isLeader
-      ? this.#checkLeaderApply(node, applied, context)
-      : this.#checkFollowerApply(node, applied, context.nowMs);
-    if (failure !== undefined) this.#unjustifiedApplies.set(`${node} ${applied.index}`, failure);
+      ? this.#checkLeaderApply(node, appliedEntry, context)
+      : this.#checkFollowerApply(node, appliedEntry, context.nowMs);
+    if (failure !== undefined)
+      this.#unjustifiedApplies.set(`${node} ${appliedEntry.index}`, failure);
   }
 
   #checkLeaderApply(
@@ -200,17 +201,17 @@ export class MessageHistory {
     context: InvariantContext,
   ): Failure | undefined {
     const holders: NodeId[] = [];
-    for (const [id, end] of this.#leaders.get(node)?.matchIndex ?? [])
-      if (end >= index) holders.push(id);
-    const members = membersOf(context).length;
-    if (2 * (holders.length + 1) > members) return undefined;
-    const who = holders.length === 0 ? 'nobody' : `only ${holders.join(', ')}`;
+    for (const [id, endIndex] of this.#leaders.get(node)?.matchIndex ?? [])
+      if (endIndex >= index) holders.push(id);
+    const clusterSize = membersOf(context).length;
+    if (2 * (holders.length + 1) > clusterSize) return undefined;
+    const holdersText = holders.length === 0 ? 'nobody' : `only ${holders.join(', ')}`;
     return {
       kind: 'safety',
       ruleId: 'committed-without-majority',
       about: { atMs: context.nowMs },
       rule: 'Only what a majority holds is committed (Raft §5.3)',
-      evidence: `${node}, the leader, applied index ${index} at ${formatSeconds(context.nowMs)}; by then ${who} had confirmed it, in a cluster of ${members}`,
+      evidence: `${node}, the leader, applied index ${index} at ${formatSeconds(context.nowMs)}; by then ${holdersText} had confirmed it, in a cluster of ${clusterSize}`,
       lookAt: 'what exactly does the leader count before it moves commitIndex?',
     };
   }
@@ -220,11 +221,11 @@ export class MessageHistory {
     { index, term, command }: RaftOutputs['apply'],
     atMs: number,
   ): Failure | undefined {
-    const { lastAppend: last, confirmed, provenCommitIndex } = this.#followers.get(node) ?? {};
+    const { lastAppend: last, acksByTerm, provenCommitIndex } = this.#followers.get(node) ?? {};
     if (last === undefined || provenCommitIndex === undefined || index <= provenCommitIndex)
       return undefined;
-    const end = Math.max(lastCoveredIndexOf(last), confirmed?.get(last.term)?.end ?? 0);
-    if (index > Math.min(last.leaderCommit, end)) {
+    const endIndex = Math.max(lastCoveredIndexOf(last), acksByTerm?.get(last.term)?.endIndex ?? 0);
+    if (index > Math.min(last.leaderCommit, endIndex)) {
       return {
         kind: 'safety',
         ruleId: 'commits-too-far',
@@ -259,24 +260,24 @@ export class MessageHistory {
    * Explains how `leader` won `term` without an applied entry, by finding a voter that held the
    * entry. Returns undefined if all votes were valid; then the entry was applied too early.
    */
-  wrongVote(leader: NodeId, term: Term, entry: FirstApply): Failure | undefined {
+  findInvalidVote(leader: NodeId, term: Term, entry: FirstApply): Failure | undefined {
     for (const { voter, atMs, args } of this.#votes.get(`${term} ${leader}`) ?? []) {
-      const heldMs = this.#heldSinceMs(voter, entry);
-      if (heldMs === undefined || heldMs > atMs) continue;
+      const storedSinceMs = this.#storedSinceMs(voter, entry);
+      if (storedSinceMs === undefined || storedSinceMs > atMs) continue;
       const { lastLogIndex, lastLogTerm } = args;
       const isOlder =
         lastLogTerm < entry.term || (lastLogTerm === entry.term && lastLogIndex < entry.index);
       if (!isOlder) continue;
-      const heldText = `${voter} had index ${entry.index} (term ${entry.term}) by ${formatSeconds(heldMs)}`;
+      const storedText = `${voter} had index ${entry.index} (term ${entry.term}) by ${formatSeconds(storedSinceMs)}`;
       const votedText = `at ${formatSeconds(atMs)} it voted for ${leader}, whose log ended at index ${lastLogIndex} (term ${lastLogTerm})`;
-      const crashedMs = this.#lastCrashMs.get(voter) ?? 0;
-      if (crashedMs >= heldMs && crashedMs <= atMs) {
+      const crashedAtMs = this.#lastCrashMs.get(voter) ?? 0;
+      if (crashedAtMs >= storedSinceMs && crashedAtMs <= atMs) {
         return {
           kind: 'safety',
           ruleId: 'durability',
           about: { nodes: [voter], atMs },
           rule: 'Durability: what was committed is there after any crash (Raft §5.4, Figure 2)',
-          evidence: `${heldText}, and crashed at ${formatSeconds(crashedMs)}; ${votedText}`,
+          evidence: `${storedText}, and crashed at ${formatSeconds(crashedAtMs)}; ${votedText}`,
           lookAt: `was this entry on the disk of ${voter} when ${voter} was counted among those that hold it?`,
         };
       }
@@ -285,7 +286,7 @@ export class MessageHistory {
         ruleId: 'vote-for-older-log',
         about: { nodes: [voter], atMs },
         rule: 'A node votes only for a candidate whose log is at least as up to date as its own (Raft §5.4.1)',
-        evidence: `${heldText}; ${votedText}`,
+        evidence: `${storedText}; ${votedText}`,
         lookAt: 'which of two logs is more up to date, and is it compared before each vote?',
       };
     }
@@ -296,13 +297,13 @@ export class MessageHistory {
    * Since when a node has held an entry that was applied later; undefined if the wire does not show
    * it.
    */
-  #heldSinceMs(
+  #storedSinceMs(
     node: NodeId,
-    { index, term, leaderTerm, ...applied }: FirstApply,
+    { index, term, leaderTerm, ...appliedEntry }: FirstApply,
   ): number | undefined {
-    if (node === applied.node) return applied.atMs;
-    for (const [confirmedTerm, { end, atMs }] of this.#followers.get(node)?.confirmed ?? [])
-      if (confirmedTerm >= term && confirmedTerm <= leaderTerm && end >= index) return atMs;
+    if (node === appliedEntry.node) return appliedEntry.atMs;
+    for (const [confirmedTerm, { endIndex, atMs }] of this.#followers.get(node)?.acksByTerm ?? [])
+      if (confirmedTerm >= term && confirmedTerm <= leaderTerm && endIndex >= index) return atMs;
     return undefined;
   }
 
@@ -311,9 +312,9 @@ export class MessageHistory {
    * crashed.
    */
   confirmedBeforeCrashMs(node: NodeId, term: Term, index: LogIndex): number | undefined {
-    const confirmed = this.#followers.get(node)?.confirmed.get(term);
-    if (confirmed === undefined || confirmed.end < index) return undefined;
-    return (this.#lastCrashMs.get(node) ?? 0) >= confirmed.atMs ? confirmed.atMs : undefined;
+    const ack = this.#followers.get(node)?.acksByTerm.get(term);
+    if (ack === undefined || ack.endIndex < index) return undefined;
+    return (this.#lastCrashMs.get(node) ?? 0) >= ack.atMs ? ack.atMs : undefined;
   }
 
   /** The last AppendEntries of `leader` that `follower` has answered. */

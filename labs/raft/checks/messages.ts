@@ -31,7 +31,9 @@ export function lastPositionOf(args: AppendEntriesArgs | InstallSnapshotArgs): P
 }
 
 /** The request that a reply confirms. A field that a submission has added may turn a snapshot down. */
-export function confirmedBy(m: RaftMessage): AppendEntriesArgs | InstallSnapshotArgs | undefined {
+export function acknowledgedRequestOf(
+  m: RaftMessage,
+): AppendEntriesArgs | InstallSnapshotArgs | undefined {
   if (m.kind !== 'reply') return undefined;
   if (m.method === 'appendEntries') return m.body.success ? m.args : undefined;
   if (m.method !== 'installSnapshot' || m.body.term !== m.args.term) return undefined;

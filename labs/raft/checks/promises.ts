@@ -6,7 +6,7 @@
 import type { InvariantContext, NodeId } from 'faultlab';
 import type { AppendEntriesArgs, InstallSnapshotArgs, Term } from '../contract.ts';
 import {
-  confirmedBy,
+  acknowledgedRequestOf,
   isBehind,
   isLeaderMessage,
   lastPositionOf,
@@ -15,7 +15,7 @@ import {
 import type { RaftMessage } from './types.ts';
 
 /** A node has said that it holds this entry of the leader of `leaderTerm`. */
-export interface HeldEntry extends Position {
+export interface StoredEntry extends Position {
   readonly leaderTerm: Term;
   readonly atMs: number;
 }
@@ -30,23 +30,28 @@ export class NodePromises {
   hasRecovered = false;
   crashedAtMs: number | undefined;
   /** The end of its log, as far as it has shown it since its boot or has made it durable. */
-  #reported: HeldEntry | undefined;
-  #durable: HeldEntry | undefined;
+  #lastReportedEntry: StoredEntry | undefined;
+  #lastDurableEntry: StoredEntry | undefined;
   /** The last entry that it has made durable and knows to be committed. */
-  #committed: HeldEntry | undefined;
+  #lastCommittedEntry: StoredEntry | undefined;
 
   /** An entry that is in its log now. A newer leader may have replaced any but a committed one. */
-  get heldEntry(): HeldEntry | undefined {
-    const reported =
-      this.#reported?.leaderTerm === this.newestLeaderTerm ? this.#reported : undefined;
-    if (reported === undefined || this.#committed === undefined) return reported ?? this.#committed;
-    return isBehind(reported, this.#committed) ? this.#committed : reported;
+  get storedEntry(): StoredEntry | undefined {
+    const reportedEntry =
+      this.#lastReportedEntry?.leaderTerm === this.newestLeaderTerm
+        ? this.#lastReportedEntry
+        : undefined;
+    if (reportedEntry === undefined || this.#lastCommittedEntry === undefined)
+      return reportedEntry ?? this.#lastCommittedEntry;
+    return isBehind(reportedEntry, this.#lastCommittedEntry)
+      ? this.#lastCommittedEntry
+      : reportedEntry;
   }
 
   recordCrash(atMs: number): void {
     this.crashedAtMs = atMs;
     this.hasRecovered = false;
-    this.#reported = this.#durable;
+    this.#lastReportedEntry = this.#lastDurableEntry;
   }
 
   recordSend(m: RaftMessage, atMs: number): void {
@@ -58,36 +63,39 @@ export class NodePromises {
     if (isLeaderMessage(m)) {
       this.newestLeaderTerm = Math.max(this.newestLeaderTerm, term);
       if (term > (this.vote?.term ?? 0)) this.vote = { term, candidate: m.from, atMs };
-      this.#reported = later(this.#reported, heldEntryOf(m.body, atMs));
+      this.#lastReportedEntry = newerEntry(this.#lastReportedEntry, storedEntryOf(m.body, atMs));
     } else if (m.method === 'requestVote' && m.body.voteGranted) {
       this.hasRecovered = true;
       if (m.args.term > (this.vote?.term ?? 0))
         this.vote = { term: m.args.term, candidate: m.to, atMs };
     } else if (term === m.args.term && m.method !== 'requestVote') {
       this.hasRecovered = true;
-      const args = confirmedBy(m);
-      if (args !== undefined) this.#recordConfirmation(args, atMs);
+      const args = acknowledgedRequestOf(m);
+      if (args !== undefined) this.#recordAck(args, atMs);
     }
   }
 
-  #recordConfirmation(args: AppendEntriesArgs | InstallSnapshotArgs, atMs: number): void {
-    const last = heldEntryOf(args, atMs);
-    this.#reported = later(this.#reported, last);
+  #recordAck(args: AppendEntriesArgs | InstallSnapshotArgs, atMs: number): void {
+    const last = storedEntryOf(args, atMs);
+    this.#lastReportedEntry = newerEntry(this.#lastReportedEntry, last);
     // A leader need not count the reply to a heartbeat, which then need not wait for the disk.
     if ('entries' in args && args.entries.length === 0) return;
-    this.#durable = later(this.#durable, last);
-    const committed = 'entries' in args ? committedPositionOf(args) : last;
-    if (committed !== undefined && committed.index > (this.#committed?.index ?? 0))
-      this.#committed = { ...last, ...committed };
+    this.#lastDurableEntry = newerEntry(this.#lastDurableEntry, last);
+    const committedPosition = 'entries' in args ? committedPositionOf(args) : last;
+    if (
+      committedPosition !== undefined &&
+      committedPosition.index > (this.#lastCommittedEntry?.index ?? 0)
+    )
+      this.#lastCommittedEntry = { ...last, ...committedPosition };
   }
 }
 
-function heldEntryOf(args: AppendEntriesArgs | InstallSnapshotArgs, atMs: number): HeldEntry {
+function storedEntryOf(args: AppendEntriesArgs | InstallSnapshotArgs, atMs: number): StoredEntry {
   const { index, term } = lastPositionOf(args);
   return { index, term, leaderTerm: args.term, atMs };
 }
 
-const later = (a: HeldEntry | undefined, b: HeldEntry) =>
+const newerEntry = (a: StoredEntry | undefined, b: StoredEntry) =>
   a === undefined || (b.leaderTerm - a.leaderTerm || b.index - a.index) > 0 ? b : a;
 
 /** The last committed entry whose term the message shows. */
@@ -103,11 +111,11 @@ const allPromisesOf = (run: Pick<InvariantContext, 'state'>) =>
   run.state('raft promises', createPromises);
 
 export function promisesOf(run: Pick<InvariantContext, 'state'>, node: NodeId): NodePromises {
-  const all = allPromisesOf(run);
-  let promises = all.get(node);
+  const promisesByNode = allPromisesOf(run);
+  let promises = promisesByNode.get(node);
   if (promises === undefined) {
     promises = new NodePromises();
-    all.set(node, promises);
+    promisesByNode.set(node, promises);
   }
   return promises;
 }

@@ -34,9 +34,9 @@ export class Proposals {
     receivedStateOf(this.#cluster).recordProposal(command);
     const role = this.#cluster.inspect(node)?.role;
     this.#isProposing = true;
-    const answer: Proposal | undefined = this.#cluster.invoke(node, 'propose', command);
+    const result: Proposal | undefined = this.#cluster.invoke(node, 'propose', command);
     this.#isProposing = false;
-    if (answer?.isLeader !== true) return undefined;
+    if (result?.isLeader !== true) return undefined;
     if (role !== 'leader')
       this.#cluster.fail({
         kind: 'contract',
@@ -45,15 +45,15 @@ export class Proposals {
         evidence: `${node} is a ${role}, and answers propose with isLeader: true`,
         lookAt: 'what does propose check first, and does inspect show the same role?',
       });
-    const accepted = { command, index: answer.index, term: answer.term, leader: node };
-    this.#byPosition.set(accepted.term, accepted.index, accepted);
-    this.#byCommand.set(command, accepted);
-    this.#lastByTerm.set(accepted.term, accepted);
-    return accepted;
+    const proposal = { command, index: result.index, term: result.term, leader: node };
+    this.#byPosition.set(proposal.term, proposal.index, proposal);
+    this.#byCommand.set(command, proposal);
+    this.#lastByTerm.set(proposal.term, proposal);
+    return proposal;
   }
 
   /** The last command that the leader of a term has accepted. */
-  lastIn(term: Term): AcceptedProposal | undefined {
+  lastInTerm(term: Term): AcceptedProposal | undefined {
     return this.#lastByTerm.get(term);
   }
 
@@ -62,16 +62,16 @@ export class Proposals {
     if ((expected?.command ?? null) === command) return;
     // If a no-op stands in the place of a command, that command shows up elsewhere, or never.
     if (command === null && expected?.command !== '') return;
-    const elsewhere = command === null ? undefined : this.#byCommand.get(command);
-    if (elsewhere !== undefined)
+    const misplacedProposal = command === null ? undefined : this.#byCommand.get(command);
+    if (misplacedProposal !== undefined)
       this.#cluster.fail({
         kind: 'contract',
         ruleId: 'wrong-place',
         rule: 'propose says at which index, in which term, the command will stand (contract, Proposal)',
-        evidence: `${elsewhere.leader} said that ${formatCommand(command)} would stand at index ${elsewhere.index} in term ${elsewhere.term}; it is applied at index ${index}, of term ${term}`,
+        evidence: `${misplacedProposal.leader} said that ${formatCommand(command)} would stand at index ${misplacedProposal.index} in term ${misplacedProposal.term}; it is applied at index ${index}, of term ${term}`,
         lookAt: 'what is the index of the entry that propose has just added?',
       });
-    const promised =
+    const expectedText =
       expected === undefined
         ? 'no propose has named that place'
         : `${expected.leader} accepted ${formatCommand(expected.command)} for that place`;
@@ -79,7 +79,7 @@ export class Proposals {
       kind: 'safety',
       ruleId: 'command-changed',
       rule: 'Raft copies a command and never interprets it (contract, Command)',
-      evidence: `${node} applies ${formatCommand(command)} at index ${index}, of term ${term}; ${promised}`,
+      evidence: `${node} applies ${formatCommand(command)} at index ${index}, of term ${term}; ${expectedText}`,
       lookAt:
         'what happens to the text of a command between propose, the messages, the files and apply?',
     });

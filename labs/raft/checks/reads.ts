@@ -5,9 +5,9 @@ import { formatSeconds } from '../../kit/format.ts';
 import type { LogIndex } from '../contract.ts';
 import { contactsOf } from './contacts.ts';
 import { receivedStateOf } from './received-state.ts';
-import { machinesOf } from './state-machines.ts';
+import { stateMachinesOf } from './state-machines.ts';
 import type { RaftCluster } from './types.ts';
-import { raft } from './workload.ts';
+import { workloadOf } from './workload.ts';
 
 /** The time limit for a leader that hears a majority. */
 export const READ_WITHIN_MS = 1000;
@@ -25,17 +25,17 @@ const unansweredReadsOf = (cluster: RaftCluster) =>
   cluster.state('raft reads', () => {
     const reads = new Set<Read>();
     cluster.onBoot((node) => {
-      for (const each of reads) if (each.node === node) reads.delete(each);
+      for (const pendingRead of reads) if (pendingRead.node === node) reads.delete(pendingRead);
     });
     return reads;
   });
 
 /** Issues a read. A node that is down or paused never hears of it. */
-export function read(cluster: RaftCluster, node: NodeId): Read {
+export function issueRead(cluster: RaftCluster, node: NodeId): Read {
   const result: Read = { node, atMs: cluster.nowMs, answer: undefined };
   if (!cluster.isUp(node) || cluster.isPaused(node)) return result;
-  const committed = machinesOf(cluster).lastCommandIndex;
-  const heardSince = contactsOf(cluster).watch(cluster, node);
+  const commitIndex = stateMachinesOf(cluster).lastCommandIndex;
+  const peersHeardSinceCall = contactsOf(cluster).trackSenders(cluster, node);
   unansweredReadsOf(cluster).add(result);
   cluster.request(node, 'readIndex', [], (outcome) => {
     if (!outcome.ok)
@@ -48,8 +48,8 @@ export function read(cluster: RaftCluster, node: NodeId): Read {
     unansweredReadsOf(cluster).delete(result);
     result.answer = outcome.value;
     if (outcome.value === null) return;
-    expectFresh(cluster, node, outcome.value, committed);
-    expectConfirmed(cluster, result, heardSince());
+    expectFresh(cluster, node, outcome.value, commitIndex);
+    expectQuorumConfirmed(cluster, result, peersHeardSinceCall());
   });
   return result;
 }
@@ -57,30 +57,34 @@ export function read(cluster: RaftCluster, node: NodeId): Read {
 /** Issues a read to every node that claims to be leader. */
 export function readOnLeaders(cluster: RaftCluster): void {
   for (const node of cluster.nodes)
-    if (raft(cluster).state(node)?.role === 'leader') read(cluster, node);
+    if (workloadOf(cluster).state(node)?.role === 'leader') issueRead(cluster, node);
 }
 
-function expectFresh(cluster: RaftCluster, node: NodeId, answer: LogIndex, committed: LogIndex) {
-  cluster.expect(answer >= committed, {
+function expectFresh(cluster: RaftCluster, node: NodeId, answer: LogIndex, commitIndex: LogIndex) {
+  cluster.expect(answer >= commitIndex, {
     kind: 'safety',
     ruleId: 'stale-read',
     rule: 'A read sees every command committed before it began (thesis §6.4)',
-    evidence: `${node} answered readIndex with ${answer}; index ${committed} was committed before`,
+    evidence: `${node} answered readIndex with ${answer}; index ${commitIndex} was committed before`,
     lookAt:
       'how does this node know, at this moment, that nobody else leads, and what is committed?',
   });
 }
 
 /** Unless the node has heard from a majority since the call, its answer is fresh only by luck. */
-function expectConfirmed(cluster: RaftCluster, { node, atMs }: Read, heard: readonly NodeId[]) {
-  if (2 * (heard.length + 1) > cluster.nodes.length || receivedStateOf(cluster).hasCustomRpcs)
+function expectQuorumConfirmed(
+  cluster: RaftCluster,
+  { node, atMs }: Read,
+  peersHeard: readonly NodeId[],
+) {
+  if (2 * (peersHeard.length + 1) > cluster.nodes.length || receivedStateOf(cluster).hasCustomRpcs)
     return;
   cluster.fail({
     kind: 'safety',
     ruleId: 'unconfirmed-read',
     about: { nodes: [node] },
     rule: 'A leader answers a read only after a majority has confirmed it since the call (thesis §6.4)',
-    evidence: `${node} was asked for a read at ${formatSeconds(atMs)}, and answers with an index at ${formatSeconds(cluster.nowMs)}; ${heard.length === 0 ? 'no message that was sent in between has reached it' : `of the messages that were sent in between, only those of ${sortNodes(heard)} have reached it, in a cluster of ${cluster.nodes.length}`}`,
+    evidence: `${node} was asked for a read at ${formatSeconds(atMs)}, and answers with an index at ${formatSeconds(cluster.nowMs)}; ${peersHeard.length === 0 ? 'no message that was sent in between has reached it' : `of the messages that were sent in between, only those of ${sortNodes(peersHeard)} have reached it, in a cluster of ${cluster.nodes.length}`}`,
     lookAt: 'which replies count for a read, and could their requests have left before it came?',
   });
 }
@@ -90,21 +94,21 @@ export function expectReadsAnswered(cluster: RaftCluster, nodes: readonly NodeId
   const reads = [...unansweredReadsOf(cluster)].filter(({ node }) => nodes.includes(node));
   const firstUnanswered = () => reads.find(({ answer }) => answer === undefined);
   cluster.runUntil(() => firstUnanswered() === undefined, REFUSE_READS_WITHIN_MS);
-  const unanswered = firstUnanswered();
-  if (unanswered === undefined) return;
+  const pendingRead = firstUnanswered();
+  if (pendingRead === undefined) return;
   cluster.fail({
     kind: 'liveness',
     ruleId: 'read-not-answered',
     rule: 'Every read is answered, with null if its node does not lead (contract, readIndex)',
-    evidence: `${unanswered.node} was asked for a read at ${formatSeconds(unanswered.atMs)}, and has not answered by ${formatSeconds(cluster.nowMs)}: ${raft(cluster).describe()}`,
+    evidence: `${pendingRead.node} was asked for a read at ${formatSeconds(pendingRead.atMs)}, and has not answered by ${formatSeconds(cluster.nowMs)}: ${workloadOf(cluster).describe()}`,
     lookAt: 'what becomes of a read that waits, when its leader steps down or its round is lost?',
   });
 }
 
 /** Checks that a read of a leader that hears a majority gets an index, and returns it. */
-export function expectIndex(cluster: RaftCluster, result: Read): LogIndex {
-  const leftMs = Math.max(0, result.atMs + READ_WITHIN_MS - cluster.nowMs);
-  cluster.runUntil(() => result.answer !== undefined, leftMs);
+export function expectReadIndex(cluster: RaftCluster, result: Read): LogIndex {
+  const remainingMs = Math.max(0, result.atMs + READ_WITHIN_MS - cluster.nowMs);
+  cluster.runUntil(() => result.answer !== undefined, remainingMs);
   if (typeof result.answer === 'number') return result.answer;
   return cluster.fail({
     kind: 'liveness',
@@ -122,14 +126,14 @@ export function expectReadServed(
   cluster: RaftCluster,
   nodes: readonly NodeId[] = cluster.nodes,
 ): void {
-  const workload = raft(cluster);
+  const workload = workloadOf(cluster);
   const { leader } = workload.commit({ nodes });
   const reads = [0, 2, 0].map((gapMs) => {
-    const result = read(cluster, leader);
+    const result = issueRead(cluster, leader);
     cluster.run(gapMs);
     return result;
   });
-  const answer = Math.max(...reads.map((result) => expectIndex(cluster, result)));
+  const answer = Math.max(...reads.map((result) => expectReadIndex(cluster, result)));
   cluster.expect(
     cluster.runUntil(() => workload.appliedUpTo(leader) >= answer, READ_WITHIN_MS),
     {

@@ -17,7 +17,7 @@ class ReceivedByNode {
   /** When each entry first arrived. */
   readonly entries = new Table<Term, LogIndex, Sequence>();
   readonly voteRequests = new Table<Term, NodeId, Sequence>();
-  readonly snapshots: (Position & { readonly arrived: Sequence })[] = [];
+  readonly snapshots: (Position & { readonly arrivalSequence: Sequence })[] = [];
   /** When the fsyncs that are under way began. */
   pendingFsyncs: Sequence[] = [];
   /** What arrived up to here may be durable: an fsync has followed it, or a crash. */
@@ -35,13 +35,13 @@ class ReceivedState {
   /** Set by a scenario whose failed fsync is that of a file. No later fsync makes up for that. */
   ignoresFsyncRetries = false;
 
-  #of(node: NodeId): ReceivedByNode {
-    let received = this.#nodes.get(node);
-    if (received === undefined) {
-      received = new ReceivedByNode();
-      this.#nodes.set(node, received);
+  #stateOf(node: NodeId): ReceivedByNode {
+    let nodeState = this.#nodes.get(node);
+    if (nodeState === undefined) {
+      nodeState = new ReceivedByNode();
+      this.#nodes.set(node, nodeState);
     }
-    return received;
+    return nodeState;
   }
 
   /** Call it before a node gets the command. */
@@ -55,13 +55,14 @@ class ReceivedState {
 
   recordArrival(m: RaftMessage): void {
     if (m.kind !== 'request') return;
-    const { voteRequests, snapshots } = this.#of(m.to);
-    const arrived = ++this.#sequence;
-    if (m.method === 'appendEntries') this.#recordEntries(m.to, m.body, arrived);
-    else if (m.method === 'installSnapshot') snapshots.push({ ...lastPositionOf(m.body), arrived });
+    const { voteRequests, snapshots } = this.#stateOf(m.to);
+    const arrivalSequence = ++this.#sequence;
+    if (m.method === 'appendEntries') this.#recordEntries(m.to, m.body, arrivalSequence);
+    else if (m.method === 'installSnapshot')
+      snapshots.push({ ...lastPositionOf(m.body), arrivalSequence });
     else if (m.method === 'requestVote') {
       const { term, candidateId } = m.body;
-      voteRequests.set(term, candidateId, voteRequests.get(term, candidateId) ?? arrived);
+      voteRequests.set(term, candidateId, voteRequests.get(term, candidateId) ?? arrivalSequence);
     }
   }
 
@@ -73,64 +74,69 @@ class ReceivedState {
     this.#recordEntries(m.from, m.body, 0);
   }
 
-  #recordEntries(node: NodeId, args: AppendEntriesArgs, arrived: Sequence): void {
-    const { entries } = this.#of(node);
+  #recordEntries(node: NodeId, args: AppendEntriesArgs, arrivalSequence: Sequence): void {
+    const { entries } = this.#stateOf(node);
     let index = args.prevLogIndex;
     for (const { term } of args.entries)
-      if (entries.get(term, ++index) === undefined) entries.set(term, index, arrived);
+      if (entries.get(term, ++index) === undefined) entries.set(term, index, arrivalSequence);
   }
 
   recordFsync(node: NodeId, phase: 'begin' | 'done'): void {
-    const received = this.#of(node);
-    if (phase === 'begin') received.pendingFsyncs.push(++this.#sequence);
-    else received.syncedUpTo = received.pendingFsyncs.shift() ?? received.syncedUpTo;
+    const nodeState = this.#stateOf(node);
+    if (phase === 'begin') nodeState.pendingFsyncs.push(++this.#sequence);
+    else nodeState.syncedUpTo = nodeState.pendingFsyncs.shift() ?? nodeState.syncedUpTo;
   }
 
   recordFailedFsync(node: NodeId, atMs: number): void {
-    const received = this.#of(node);
-    received.failedFsyncAtMs = atMs;
+    const nodeState = this.#stateOf(node);
+    nodeState.failedFsyncAtMs = atMs;
     // If it stays pending, the next successful fsync inherits its start, and so covers nothing
     // newer.
-    if (!this.ignoresFsyncRetries) received.pendingFsyncs.shift();
+    if (!this.ignoresFsyncRetries) nodeState.pendingFsyncs.shift();
   }
 
   recordCrash(node: NodeId): void {
-    const received = this.#of(node);
-    received.pendingFsyncs = [];
-    received.failedFsyncAtMs = undefined;
-    received.syncedUpTo = this.#sequence;
+    const nodeState = this.#stateOf(node);
+    nodeState.pendingFsyncs = [];
+    nodeState.failedFsyncAtMs = undefined;
+    nodeState.syncedUpTo = this.#sequence;
   }
 
   /** When an fsync of the node has failed since its last crash. */
   failedFsyncAtMs(node: NodeId): number | undefined {
-    return this.#of(node).failedFsyncAtMs;
+    return this.#stateOf(node).failedFsyncAtMs;
   }
 
   /** Whether the node has made this entry, or has been sent it, or a snapshot that may cover it. */
-  mayHave(node: NodeId, { index, term }: Position): boolean {
+  mayHaveEntry(node: NodeId, { index, term }: Position): boolean {
     if (index === 0 || this.hasCustomRpcs || this.#leaders.get(term) === node) return true;
-    const { entries, snapshots } = this.#of(node);
+    const { entries, snapshots } = this.#stateOf(node);
     return (
       entries.get(term, index) !== undefined ||
-      snapshots.some((last) => last.index > index || (last.index === index && last.term === term))
+      snapshots.some(
+        (snapshot) =>
+          snapshot.index > index || (snapshot.index === index && snapshot.term === term),
+      )
     );
   }
 
   /** Whether an entry has arrived, and no fsync has covered it, nor a snapshot that includes it. */
   isUnsynced(node: NodeId, { index, term }: Position): boolean {
-    const { entries, snapshots, syncedUpTo } = this.#of(node);
+    const { entries, snapshots, syncedUpTo } = this.#stateOf(node);
     if ((entries.get(term, index) ?? 0) <= syncedUpTo) return false;
-    return !snapshots.some((last) => last.index >= index && last.arrived <= syncedUpTo);
+    return !snapshots.some(
+      (snapshot) => snapshot.index >= index && snapshot.arrivalSequence <= syncedUpTo,
+    );
   }
 
   /** Whether the node has made an entry of this command, and no fsync has covered it. */
   isProposalUnsynced(node: NodeId, term: Term, command: Command | null): boolean {
     if (command === null || this.#leaders.get(term) !== node) return false;
-    return (this.#proposals.get(command) ?? 0) > this.#of(node).syncedUpTo;
+    return (this.#proposals.get(command) ?? 0) > this.#stateOf(node).syncedUpTo;
   }
 
   isVoteUnsynced(node: NodeId, { term, candidateId }: RequestVoteArgs): boolean {
-    const { voteRequests, syncedUpTo } = this.#of(node);
+    const { voteRequests, syncedUpTo } = this.#stateOf(node);
     return (voteRequests.get(term, candidateId) ?? 0) > syncedUpTo;
   }
 }

@@ -2,7 +2,7 @@
 
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { machinesOf } from './state-machines.ts';
+import { stateMachinesOf } from './state-machines.ts';
 import type { RaftCluster } from './types.ts';
 import { COMMIT_WITHIN_MS } from './workload.ts';
 
@@ -10,8 +10,8 @@ import { COMMIT_WITHIN_MS } from './workload.ts';
 export const SNAPSHOT_WITHIN_MS = 1000;
 
 /** Restarts the running node with the latest snapshot, which it must then restore. */
-export function expectSnapshotKept(cluster: RaftCluster): void {
-  const machines = machinesOf(cluster);
+export function expectSnapshotDurable(cluster: RaftCluster): void {
+  const machines = stateMachinesOf(cluster);
   const [node, index] = [...machines.latestSnapshots]
     .filter(([id]) => cluster.isUp(id))
     .reduce((a, b) => (b[1] > a[1] ? b : a), ['', 0]);
@@ -21,22 +21,22 @@ export function expectSnapshotKept(cluster: RaftCluster): void {
   cluster.crash(node);
   cluster.restart(node);
   cluster.runUntil(() => machines.appliedUpTo(node) > 0, COMMIT_WITHIN_MS);
-  const restoredTo = machines.restoredUpTo(node);
-  cluster.expect(restoredTo >= index, {
+  const restoredIndex = machines.restoredUpTo(node);
+  cluster.expect(restoredIndex >= index, {
     kind: 'safety',
     ruleId: 'snapshot-forgotten',
     rule: 'After a restart, applying starts over from the latest snapshot (contract, RaftOutputs)',
-    evidence: `${node} was given a snapshot up to index ${index}, and crashed ${formatSeconds(SNAPSHOT_WITHIN_MS)} later or more; then it ${restoredTo === 0 ? 'restored none' : `restored one up to index ${restoredTo}`}`,
+    evidence: `${node} was given a snapshot up to index ${index}, and crashed ${formatSeconds(SNAPSHOT_WITHIN_MS)} later or more; then it ${restoredIndex === 0 ? 'restored none' : `restored one up to index ${restoredIndex}`}`,
     lookAt: 'what becomes of the data that snapshot() is called with?',
   });
 }
 
-/** Like `expectSnapshotKept`, for a snapshot that comes while the one before it is being written. */
-export function expectSecondSnapshotKept(cluster: RaftCluster, node: NodeId): void {
-  const machines = machinesOf(cluster);
+/** Like `expectSnapshotDurable`, for a snapshot taken while the previous one is being written. */
+export function expectSecondSnapshotDurable(cluster: RaftCluster, node: NodeId): void {
+  const machines = stateMachinesOf(cluster);
   machines.latestSnapshots.clear();
   machines.takeSnapshot(node, { lag: 1 });
   cluster.run(cluster.draw.pick([0, 0.5, 1.5]));
   machines.takeSnapshot(node);
-  expectSnapshotKept(cluster);
+  expectSnapshotDurable(cluster);
 }

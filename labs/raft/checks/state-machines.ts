@@ -5,7 +5,7 @@
 
 import type { NodeId } from 'faultlab';
 import type { LogIndex, RaftOutputs } from '../contract.ts';
-import { formatCommand, nameOf, padded } from './commands.ts';
+import { formatCommand, nameOf, padText } from './commands.ts';
 import type { RaftCluster } from './types.ts';
 
 /** The state machine of one node since its last boot. */
@@ -13,14 +13,14 @@ interface StateMachine {
   /** The last index that it has applied. */
   index: LogIndex;
   /** The index of the last snapshot that it restored; 0 if there was none. */
-  restoredTo: LogIndex;
+  restoredIndex: LogIndex;
 }
 
 export class StateMachines {
   readonly #cluster: RaftCluster;
   readonly #machines = new Map<NodeId, StateMachine>();
   /** The names of the applied commands by index, without no-ops. */
-  readonly #names: string[] = [];
+  readonly #commandNames: string[] = [];
   readonly #indexByName = new Map<string, LogIndex>();
   readonly #snapshotData = new Map<LogIndex, string>();
   /** The latest snapshot that each node was given. */
@@ -35,7 +35,7 @@ export class StateMachines {
 
   constructor(cluster: RaftCluster) {
     this.#cluster = cluster;
-    cluster.onBoot((node) => this.#machines.set(node, { index: 0, restoredTo: 0 }));
+    cluster.onBoot((node) => this.#machines.set(node, { index: 0, restoredIndex: 0 }));
     cluster.onEmit((node, name, value) => {
       if (name === 'apply') this.#apply(node, value);
       else if (name === 'restore') this.#restore(node, value);
@@ -43,7 +43,7 @@ export class StateMachines {
   }
 
   #machine(node: NodeId): StateMachine {
-    return this.#machines.get(node) ?? { index: 0, restoredTo: 0 };
+    return this.#machines.get(node) ?? { index: 0, restoredIndex: 0 };
   }
 
   #apply(node: NodeId, { index, command }: RaftOutputs['apply']): void {
@@ -52,7 +52,7 @@ export class StateMachines {
     if (typeof command === 'string' && index > this.lastCommandIndex) {
       const name = nameOf(command);
       this.lastCommandIndex = index;
-      this.#names[index] = name;
+      this.#commandNames[index] = name;
       this.#indexByName.set(name, index);
     }
     if (this.snapshotEvery === 0 || index % this.snapshotEvery !== 0) return;
@@ -76,21 +76,22 @@ export class StateMachines {
   }
 
   #serialize(index: LogIndex): string {
-    const names = JSON.stringify(this.#names.slice(0, index + 1).flat());
-    return this.snapshotCharacters === 0 ? names : padded(names, this.snapshotCharacters);
+    const names = JSON.stringify(this.#commandNames.slice(0, index + 1).flat());
+    return this.snapshotCharacters === 0 ? names : padText(names, this.snapshotCharacters);
   }
 
   #restore(node: NodeId, { index, data }: RaftOutputs['restore']): void {
     this.restoreCount++;
     const expected = this.#snapshotData.get(index);
     if (data !== expected || expected === undefined) {
-      const [origin] = [...this.#snapshotData].find(([, text]) => text === data) ?? [];
-      const what = origin === undefined ? formatCommand(data) : `the data of index ${origin}`;
+      const [sourceIndex] = [...this.#snapshotData].find(([, text]) => text === data) ?? [];
+      const dataText =
+        sourceIndex === undefined ? formatCommand(data) : `the data of index ${sourceIndex}`;
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'snapshot-content',
         rule: 'A restored snapshot is one that the state machine has made (Raft §7)',
-        evidence: `${node} restored index ${index} from ${what}; ${expected === undefined ? 'no snapshot was taken there' : `the snapshot was ${formatCommand(expected)}`}`,
+        evidence: `${node} restored index ${index} from ${dataText}; ${expected === undefined ? 'no snapshot was taken there' : `the snapshot was ${formatCommand(expected)}`}`,
         lookAt:
           'do the index and the data of a snapshot stay together, and unchanged, on all ways?',
       });
@@ -103,13 +104,13 @@ export class StateMachines {
   }
 
   restoredUpTo(node: NodeId): LogIndex {
-    return this.#machine(node).restoredTo;
+    return this.#machine(node).restoredIndex;
   }
 
-  /** Whether each of `on` has applied the command since its last boot. */
-  isApplied(command: string, on: readonly NodeId[] = this.#cluster.nodes): boolean {
+  /** Whether each of `nodes` has applied the command since its last boot. */
+  isApplied(command: string, nodes: readonly NodeId[] = this.#cluster.nodes): boolean {
     const index = this.#indexByName.get(nameOf(command));
-    return index !== undefined && on.every((node) => this.appliedUpTo(node) >= index);
+    return index !== undefined && nodes.every((node) => this.appliedUpTo(node) >= index);
   }
 
   isAppliedAnywhere(command: string): boolean {
@@ -117,5 +118,5 @@ export class StateMachines {
   }
 }
 
-export const machinesOf = (cluster: RaftCluster) =>
+export const stateMachinesOf = (cluster: RaftCluster) =>
   cluster.state('raft state machines', () => new StateMachines(cluster));

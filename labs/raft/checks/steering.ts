@@ -1,10 +1,10 @@
 /** What `lab steer raft` offers. Safety does not depend on clocks, so each node has its own time. */
 import type { Steering } from 'faultlab';
 import { raftGoals } from '../../kit/raft-goals.ts';
-import { read } from './reads.ts';
-import { machinesOf } from './state-machines.ts';
+import { issueRead } from './reads.ts';
+import { stateMachinesOf } from './state-machines.ts';
 import type { RaftContract } from './types.ts';
-import { raft } from './workload.ts';
+import { workloadOf } from './workload.ts';
 
 const PARTS_WITH_LOG = ['B', 'C', 'D', 'E'];
 
@@ -12,23 +12,23 @@ export const steering: Steering<RaftContract> = {
   clocks: 'independent',
   operations: {
     propose: {
-      of: ['n'],
+      nodeKinds: ['n'],
       parts: PARTS_WITH_LOG,
-      begin: (cluster, node) => raft(cluster).propose(node) !== undefined,
+      begin: (cluster, node) => workloadOf(cluster).propose(node) !== undefined,
     },
     snapshot: {
-      of: ['n'],
+      nodeKinds: ['n'],
       parts: ['D', 'E'],
       begin(cluster, node) {
-        machinesOf(cluster).takeSnapshot(node);
-        return raft(cluster).appliedUpTo(node) > 0;
+        stateMachinesOf(cluster).takeSnapshot(node);
+        return workloadOf(cluster).appliedUpTo(node) > 0;
       },
     },
     read: {
-      of: ['n'],
+      nodeKinds: ['n'],
       parts: ['E'],
       begin(cluster, node) {
-        read(cluster, node);
+        issueRead(cluster, node);
         return true;
       },
     },

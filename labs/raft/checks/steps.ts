@@ -7,7 +7,7 @@ import { type NodeId, sortNodes } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import type { AppendEntriesArgs } from '../contract.ts';
 import type { RaftCluster, RaftMessage } from './types.ts';
-import { raft } from './workload.ts';
+import { workloadOf } from './workload.ts';
 
 /** Whether a message asks for a vote or a pre-vote. */
 export const isCampaign = (m: RaftMessage) =>
@@ -18,43 +18,45 @@ const SLOW_CLOCK_RATE = 0.25;
 const MAKE_LEADER_WITHIN_MS = 8000;
 
 /**
- * Makes `node` leader of `among`, the only nodes connected afterwards. The clocks of the others run
+ * Makes `node` leader of `connectedNodes`, and isolates the rest. The clocks of the others run
  * slowly meanwhile, so that they rarely time out, and their campaigns are not heard; whether they
- * vote for `node` is still for their own rules to decide. Messages for which `drop` holds are lost
+ * vote for `node` is still for their own rules to decide. Messages matching `shouldDrop` are lost
  * from now on.
  */
 export function makeLeader(
   cluster: RaftCluster,
   node: NodeId,
-  among: readonly NodeId[] = cluster.nodes,
-  drop?: (message: RaftMessage) => boolean,
+  connectedNodes: readonly NodeId[] = cluster.nodes,
+  shouldDrop?: (message: RaftMessage) => boolean,
 ): void {
-  const workload = raft(cluster);
-  const others = among.filter((id) => id !== node);
+  const workload = workloadOf(cluster);
+  const others = connectedNodes.filter((id) => id !== node);
   for (const other of others) cluster.clockRate(other, SLOW_CLOCK_RATE);
-  cluster.filter((m) => ((isCampaign(m) && m.from !== node) || drop?.(m) ? 'drop' : undefined));
+  cluster.filter((m) =>
+    (isCampaign(m) && m.from !== node) || shouldDrop?.(m) ? 'drop' : undefined,
+  );
   // A stale leader, whose term the others have left behind, does not count.
   const isLeader = () =>
-    workload.leader(among) === node &&
-    among.every((id) => workload.termOf(id) <= workload.termOf(node));
-  const rival = workload.leader(others);
-  cluster.partition(among.filter((id) => id !== rival));
+    workload.leader(connectedNodes) === node &&
+    connectedNodes.every((id) => workload.termOf(id) <= workload.termOf(node));
+  const otherLeader = workload.leader(others);
+  cluster.partition(connectedNodes.filter((id) => id !== otherLeader));
   const { nowMs } = cluster;
   if (!cluster.runUntil(isLeader, MAKE_LEADER_WITHIN_MS)) {
-    const what = `${node}, the only candidate that ${sortNodes(others)} can hear, is not elected`;
-    workload.failWithoutLeader(among, nowMs, what);
+    const symptom = `${node}, the only candidate that ${sortNodes(others)} can hear, is not elected`;
+    workload.failWithoutLeader(connectedNodes, nowMs, symptom);
   }
   for (const other of others) cluster.clockRate(other, 1);
-  cluster.partition(among);
-  cluster.filter(drop && ((m) => (drop(m) ? 'drop' : undefined)));
+  cluster.partition(connectedNodes);
+  cluster.filter(shouldDrop && ((m) => (shouldDrop(m) ? 'drop' : undefined)));
 }
 
 /** The highest index that a message carries; 0 for a heartbeat. */
-export function lastIndexIn(m: RaftMessage): number {
-  return m.kind === 'request' && m.method === 'appendEntries' ? lastIndexOf(m.body) : 0;
+export function lastEntryIndexOfMessage(m: RaftMessage): number {
+  return m.kind === 'request' && m.method === 'appendEntries' ? lastEntryIndexOf(m.body) : 0;
 }
 
-export const lastIndexOf = ({ prevLogIndex, entries }: AppendEntriesArgs) =>
+export const lastEntryIndexOf = ({ prevLogIndex, entries }: AppendEntriesArgs) =>
   entries.length === 0 ? 0 : prevLogIndex + entries.length;
 
 /**
@@ -66,23 +68,23 @@ export function crashWhileProposing(
   schedule: {
     readonly rounds: number;
     readonly commands: number;
-    readonly everyMs: number;
-    readonly restMs: number;
+    readonly intervalMs: number;
+    readonly recoveryMs: number;
   },
   armCrash: (node: NodeId) => void,
 ): void {
-  const workload = raft(cluster);
+  const workload = workloadOf(cluster);
   for (let round = 0; round < schedule.rounds; round++) {
     const node = cluster.draw.pick(cluster.nodes);
     armCrash(node);
     for (let i = 0; i < schedule.commands; i++) {
       const leader = workload.leader();
       if (leader !== undefined) workload.propose(leader);
-      cluster.run(schedule.everyMs);
+      cluster.run(schedule.intervalMs);
     }
     cluster.disarm(node);
     cluster.restart(node);
-    cluster.run(schedule.restMs);
+    cluster.run(schedule.recoveryMs);
   }
   workload.commit({ withinMs: 6000 });
 }
@@ -90,7 +92,7 @@ export function crashWhileProposing(
 /** Makes `node` the leader, and commits one command on all nodes. */
 export function electAndCommit(cluster: RaftCluster, node: NodeId): void {
   makeLeader(cluster, node);
-  raft(cluster).commit();
+  workloadOf(cluster).commit();
 }
 
 export const firstFollowerOf = (cluster: RaftCluster, leader: NodeId) =>
@@ -103,7 +105,7 @@ export function dropCampaignsOf(cluster: RaftCluster, node: NodeId): void {
 
 /** Until the next filter, `node` gets heartbeats but no entries. */
 export function dropEntriesTo(cluster: RaftCluster, node: NodeId): void {
-  cluster.filter((m) => (m.to === node && lastIndexIn(m) > 0 ? 'drop' : undefined));
+  cluster.filter((m) => (m.to === node && lastEntryIndexOfMessage(m) > 0 ? 'drop' : undefined));
 }
 
 /** Cancels the crash points that were not reached, and restarts the nodes that reached theirs. */

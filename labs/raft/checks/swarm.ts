@@ -2,15 +2,15 @@
 
 import { type Draw, type Envelope, type NodeId, swarm } from 'faultlab';
 import {
-  campaigns,
+  campaignLiveness,
   checkQuorum,
-  commits,
+  commitLiveness,
   durability,
-  election,
+  electionLiveness,
+  failStopAfterFsyncError,
   type RaftClause,
-  reads,
-  silence,
-  snapshotsKept,
+  readLiveness,
+  snapshotDurability,
   stability,
   steadyState,
 } from './clauses.ts';
@@ -22,54 +22,54 @@ import {
   type RaftInput,
   shortFaultEnvelope,
 } from './envelope.ts';
-import { read, readOnLeaders } from './reads.ts';
-import { machinesOf } from './state-machines.ts';
+import { issueRead, readOnLeaders } from './reads.ts';
+import { stateMachinesOf } from './state-machines.ts';
 import type { RaftCluster, RaftContract } from './types.ts';
-import { raft } from './workload.ts';
+import { workloadOf } from './workload.ts';
 
 const leadersOf = (cluster: RaftCluster) =>
-  cluster.nodes.filter((node) => raft(cluster).state(node)?.role === 'leader');
+  cluster.nodes.filter((node) => workloadOf(cluster).state(node)?.role === 'leader');
 
 /** A run has at most one of the longest commands, as each costs as much as the rest of the run. */
 function drawCommand(cluster: RaftCluster, characters: number): string {
-  const run = cluster.state('raft long command', () => ({ hasOne: false }));
+  const run = cluster.state('raft long command', () => ({ hasLongestCommand: false }));
   const isLongest = characters === LONGEST_COMMAND_CHARACTERS;
-  if (isLongest && run.hasOne) return raft(cluster).newCommand();
-  run.hasOne ||= isLongest;
-  return characters === 0 ? '' : raft(cluster).newCommand(characters);
+  if (isLongest && run.hasLongestCommand) return workloadOf(cluster).newCommand();
+  run.hasLongestCommand ||= isLongest;
+  return characters === 0 ? '' : workloadOf(cluster).newCommand(characters);
 }
 
 function operate(cluster: RaftCluster, input: RaftInput, draw: Draw): NodeId | undefined {
-  const { what, count, characters } = input;
+  const { what: operation, count, characters } = input;
   const leaders = leadersOf(cluster);
-  const anyNode = draw.pick(cluster.nodes);
-  switch (what) {
+  const randomNode = draw.pick(cluster.nodes);
+  switch (operation) {
     case 'idle':
       return undefined;
     case 'propose':
       for (const leader of leaders)
         for (let i = 0; i < count; i++)
-          raft(cluster).propose(leader, drawCommand(cluster, characters));
+          workloadOf(cluster).propose(leader, drawCommand(cluster, characters));
       return leaders[0];
     case 'read':
       readOnLeaders(cluster);
       return leaders[0];
     case 'misdirect':
-      raft(cluster).propose(anyNode);
-      read(cluster, anyNode);
-      return anyNode;
+      workloadOf(cluster).propose(randomNode);
+      issueRead(cluster, randomNode);
+      return randomNode;
     case 'snapshot': {
-      const node = draw.pick([anyNode, ...leaders]);
-      machinesOf(cluster).takeSnapshot(node, { lag: draw.int(0, count - 1) });
+      const node = draw.pick([randomNode, ...leaders]);
+      stateMachinesOf(cluster).takeSnapshot(node, { lag: draw.int(0, count - 1) });
       return node;
     }
     case 'compact':
-      machinesOf(cluster).snapshotEvery = count;
+      stateMachinesOf(cluster).snapshotEvery = count;
       return undefined;
   }
 }
 
-function swarmOver(envelope: Envelope<RaftInput>, clauses: readonly RaftClause[]) {
+function createSwarm(envelope: Envelope<RaftInput>, clauses: readonly RaftClause[]) {
   return swarm<RaftContract, RaftInput>({
     envelope,
     clauses,
@@ -86,38 +86,36 @@ function swarmOver(envelope: Envelope<RaftInput>, clauses: readonly RaftClause[]
 
 const ALL_FAULTS = { ...NETWORK_FAULTS, ...DISK_FAULTS };
 const ALL_CLAUSES = [
-  silence,
-  campaigns,
+  failStopAfterFsyncError,
+  campaignLiveness,
   checkQuorum,
-  election,
-  commits,
-  reads,
+  electionLiveness,
+  commitLiveness,
+  readLiveness,
   stability,
   steadyState,
-  snapshotsKept,
+  snapshotDurability,
   durability,
 ];
 
 export const SWARMS = {
-  elections: swarmOver(shortFaultEnvelope(NETWORK_FAULTS, ['idle']), [
-    campaigns,
-    election,
+  elections: createSwarm(shortFaultEnvelope(NETWORK_FAULTS, ['idle']), [
+    campaignLiveness,
+    electionLiveness,
     steadyState,
   ]),
-  replication: swarmOver(shortFaultEnvelope(NETWORK_FAULTS, ['propose', 'propose', 'misdirect']), [
-    campaigns,
-    election,
-    commits,
-    steadyState,
-  ]),
-  persistence: swarmOver(shortFaultEnvelope(ALL_FAULTS, ['propose', 'propose', 'misdirect']), [
-    silence,
-    campaigns,
-    election,
-    commits,
+  replication: createSwarm(
+    shortFaultEnvelope(NETWORK_FAULTS, ['propose', 'propose', 'misdirect']),
+    [campaignLiveness, electionLiveness, commitLiveness, steadyState],
+  ),
+  persistence: createSwarm(shortFaultEnvelope(ALL_FAULTS, ['propose', 'propose', 'misdirect']), [
+    failStopAfterFsyncError,
+    campaignLiveness,
+    electionLiveness,
+    commitLiveness,
     durability,
   ]),
-  snapshots: swarmOver(
+  snapshots: createSwarm(
     shortFaultEnvelope(ALL_FAULTS, [
       'propose',
       'propose',
@@ -126,9 +124,16 @@ export const SWARMS = {
       'snapshot',
       'compact',
     ]),
-    [silence, campaigns, election, commits, snapshotsKept, durability],
+    [
+      failStopAfterFsyncError,
+      campaignLiveness,
+      electionLiveness,
+      commitLiveness,
+      snapshotDurability,
+      durability,
+    ],
   ),
-  reads: swarmOver(
+  reads: createSwarm(
     shortFaultEnvelope(NETWORK_FAULTS, [
       'propose',
       'propose',
@@ -137,8 +142,8 @@ export const SWARMS = {
       'misdirect',
       'snapshot',
     ]),
-    [checkQuorum, election, commits, reads, stability],
+    [checkQuorum, electionLiveness, commitLiveness, readLiveness, stability],
   ),
-  shortFaults: swarmOver(shortFaultEnvelope(ALL_FAULTS, ENVELOPE.inputs.what), ALL_CLAUSES),
-  wholeEnvelope: swarmOver(ENVELOPE, ALL_CLAUSES),
+  shortFaults: createSwarm(shortFaultEnvelope(ALL_FAULTS, ENVELOPE.inputs.what), ALL_CLAUSES),
+  wholeEnvelope: createSwarm(ENVELOPE, ALL_CLAUSES),
 };

@@ -8,10 +8,10 @@ import { formatSeconds } from '../../kit/format.ts';
 import { leaderAmong } from '../../kit/nodes.ts';
 import type { LogIndex, RaftState } from '../contract.ts';
 import { noLeaderHint, notAppliedHint } from '../feedback/liveness-hints.ts';
-import { formatCommand, nameOf, padded } from './commands.ts';
+import { formatCommand, nameOf, padText } from './commands.ts';
 import { MessageHistory } from './message-history.ts';
 import { type AcceptedProposal, Proposals } from './proposals.ts';
-import { machinesOf, type StateMachines } from './state-machines.ts';
+import { type StateMachines, stateMachinesOf } from './state-machines.ts';
 import type { RaftCluster } from './types.ts';
 
 /** The time limit for an election, which allows for a few split votes. */
@@ -34,7 +34,7 @@ export class RaftWorkload {
   constructor(cluster: RaftCluster) {
     this.#cluster = cluster;
     this.#proposals = new Proposals(cluster);
-    this.#machines = machinesOf(cluster);
+    this.#machines = stateMachinesOf(cluster);
   }
 
   state(node: NodeId): RaftState | undefined {
@@ -51,7 +51,10 @@ export class RaftWorkload {
   }
 
   /** Waits for a leader among `nodes`. */
-  elect(nodes: readonly NodeId[] = this.#cluster.nodes, withinMs = ELECTION_WITHIN_MS): NodeId {
+  awaitLeader(
+    nodes: readonly NodeId[] = this.#cluster.nodes,
+    withinMs = ELECTION_WITHIN_MS,
+  ): NodeId {
     const { nowMs } = this.#cluster;
     this.#cluster.runUntil(() => this.leader(nodes) !== undefined, withinMs);
     return this.leader(nodes) ?? this.failWithoutLeader(nodes, nowMs);
@@ -61,13 +64,13 @@ export class RaftWorkload {
   failWithoutLeader(
     nodes: readonly NodeId[],
     sinceMs: number,
-    what = `no leader among ${sortNodes(nodes)}`,
+    symptom = `no leader among ${sortNodes(nodes)}`,
   ): never {
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-leader',
       rule: 'Liveness (Raft §5.2, §5.6): a connected majority elects a leader',
-      evidence: `${what} from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}: ${this.describe(nodes)}`,
+      evidence: `${symptom} from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}: ${this.describe(nodes)}`,
       lookAt: noLeaderHint(this.#cluster, nodes),
     });
   }
@@ -81,7 +84,7 @@ export class RaftWorkload {
   newCommand(characters = 0): string {
     const count = ++this.#commandCount;
     const name = `${randomName(this.#cluster, `command ${count}.`)}${count}`;
-    return characters > NAME_CHARACTERS ? padded(name, characters) : name;
+    return characters > NAME_CHARACTERS ? padText(name, characters) : name;
   }
 
   /** Proposes to one node; undefined when it does not lead. */
@@ -94,8 +97,8 @@ export class RaftWorkload {
     return Array.from({ length: count }, () => this.propose(node)?.command ?? []).flat();
   }
 
-  isApplied(command: string, on: readonly NodeId[] = this.#cluster.nodes): boolean {
-    return this.#machines.isApplied(command, on);
+  isApplied(command: string, applyingNodes: readonly NodeId[] = this.#cluster.nodes): boolean {
+    return this.#machines.isApplied(command, applyingNodes);
   }
 
   isAppliedAnywhere(command: string): boolean {
@@ -103,29 +106,40 @@ export class RaftWorkload {
   }
 
   /**
-   * Gets a command committed by the leader among `nodes` and applied on all of `on`. If the leader
-   * changes, a new command is proposed. On a timeout, the failure says how far it got.
+   * Gets a command committed by the leader among `nodes` and applied on `applyingNodes`. If the
+   * leader changes, a new command is proposed. On a timeout, the failure says how far it got.
    */
   commit(
-    options: { nodes?: readonly NodeId[]; on?: readonly NodeId[]; withinMs?: number } = {},
+    options: {
+      nodes?: readonly NodeId[];
+      applyingNodes?: readonly NodeId[];
+      withinMs?: number;
+    } = {},
   ): AcceptedProposal {
-    const { nodes = this.#cluster.nodes, on = nodes, withinMs = COMMIT_WITHIN_MS } = options;
+    const {
+      nodes = this.#cluster.nodes,
+      applyingNodes = nodes,
+      withinMs = COMMIT_WITHIN_MS,
+    } = options;
     const sinceMs = this.#cluster.nowMs;
-    const leftMs = () => Math.max(1, sinceMs + withinMs - this.#cluster.nowMs);
+    const remainingMs = () => Math.max(1, sinceMs + withinMs - this.#cluster.nowMs);
     let lastAttempt: AcceptedProposal | undefined;
     while (this.#cluster.nowMs < sinceMs + withinMs) {
-      const attempt = this.propose(this.elect(nodes, leftMs()));
+      const attempt = this.propose(this.awaitLeader(nodes, remainingMs()));
       if (attempt === undefined) {
         this.#cluster.run(10);
         continue;
       }
       lastAttempt = attempt;
-      const isDone = () => this.isApplied(attempt.command, on);
+      const isDone = () => this.isApplied(attempt.command, applyingNodes);
       const term = this.termOf(attempt.leader);
-      this.#cluster.runUntil(() => isDone() || !this.#leads(attempt.leader, term), leftMs());
+      this.#cluster.runUntil(
+        () => isDone() || !this.#isLeaderInTerm(attempt.leader, term),
+        remainingMs(),
+      );
       if (isDone()) return attempt;
     }
-    return this.#failWithoutCommit(lastAttempt, on, sinceMs);
+    return this.#failWithoutCommit(lastAttempt, applyingNodes, sinceMs);
   }
 
   /**
@@ -136,44 +150,50 @@ export class RaftWorkload {
   expectCaughtUp({ nodes = this.#cluster.nodes, withinMs = COMMIT_WITHIN_MS } = {}): void {
     const sinceMs = this.#cluster.nowMs;
     const leader = this.leader(nodes);
-    const last = leader === undefined ? undefined : this.#proposals.lastIn(this.termOf(leader));
-    if (last !== undefined) {
-      const isDone = () => nodes.every((node) => this.appliedUpTo(node) >= last.index);
-      if (!this.#cluster.runUntil(() => isDone() || !this.#leads(last.leader, last.term), withinMs))
-        this.#failWithoutCommit(last, nodes, sinceMs);
+    const lastProposal =
+      leader === undefined ? undefined : this.#proposals.lastInTerm(this.termOf(leader));
+    if (lastProposal !== undefined) {
+      const isDone = () => nodes.every((node) => this.appliedUpTo(node) >= lastProposal.index);
+      if (
+        !this.#cluster.runUntil(
+          () => isDone() || !this.#isLeaderInTerm(lastProposal.leader, lastProposal.term),
+          withinMs,
+        )
+      )
+        this.#failWithoutCommit(lastProposal, nodes, sinceMs);
       if (isDone()) return;
     }
     this.commit({ nodes, withinMs: RECOVERY_COMMIT_WITHIN_MS });
   }
 
-  #leads(node: NodeId, term: number): boolean {
+  #isLeaderInTerm(node: NodeId, term: number): boolean {
     const state = this.state(node);
     return state?.role === 'leader' && state.term === term;
   }
 
   #failWithoutCommit(
     attempt: AcceptedProposal | undefined,
-    on: readonly NodeId[],
+    applyingNodes: readonly NodeId[],
     sinceMs: number,
   ): never {
     const index = attempt?.index ?? Number.POSITIVE_INFINITY;
     const isCommitted = this.#cluster.nodes.some((node) => this.appliedUpTo(node) >= index);
-    const appliedOn = on.filter((node) => this.appliedUpTo(node) >= index);
-    const cause = MessageHistory.of(this.#cluster)?.unjustifiedApply(index, appliedOn);
+    const caughtUpNodes = applyingNodes.filter((node) => this.appliedUpTo(node) >= index);
+    const cause = MessageHistory.of(this.#cluster)?.unjustifiedApply(index, caughtUpNodes);
     if (cause !== undefined) this.#cluster.fail(cause);
-    const what =
+    const symptom =
       attempt === undefined
         ? 'no node accepted a command'
         : `${attempt.leader} accepted ${formatCommand(attempt.command)} for index ${index}`;
     const stage = isCommitted
-      ? `committed, but applied only on ${sortNodes(appliedOn).join(',') || 'others'}`
+      ? `committed, but applied only on ${sortNodes(caughtUpNodes).join(',') || 'others'}`
       : 'there is a leader, but nothing is committed';
-    const nodes = on.length === 0 ? this.#cluster.nodes : on;
+    const nodes = applyingNodes.length === 0 ? this.#cluster.nodes : applyingNodes;
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: isCommitted ? 'not-applied-everywhere' : 'no-commit',
       rule: 'Liveness (Raft §5.3): a leader with a majority commits, and all learn of it',
-      evidence: `${what}; from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}: ${stage}; ${this.describe(nodes)}`,
+      evidence: `${symptom}; from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}: ${stage}; ${this.describe(nodes)}`,
       lookAt: attempt
         ? notAppliedHint(this.#cluster, attempt, nodes)
         : 'does a node that leads take a command?',
@@ -183,13 +203,13 @@ export class RaftWorkload {
   /** Lets `ms` pass and demands that none of `commands` is applied anywhere. */
   expectNoProgress(commands: readonly string[], ms: number, reason: string): void {
     this.#cluster.run(ms);
-    const applied = commands.find((command) => this.isAppliedAnywhere(command));
-    this.#cluster.expect(applied === undefined, {
+    const appliedCommand = commands.find((command) => this.isAppliedAnywhere(command));
+    this.#cluster.expect(appliedCommand === undefined, {
       kind: 'safety',
       ruleId: 'committed-without-majority',
-      about: { keys: [nameOf(applied ?? '')] },
+      about: { keys: [nameOf(appliedCommand ?? '')] },
       rule: 'Only what a majority holds is committed (Raft §5.3)',
-      evidence: `${applied} was applied although ${reason}; ${this.describe()}`,
+      evidence: `${appliedCommand} was applied although ${reason}; ${this.describe()}`,
       lookAt: 'what exactly does the leader count before it moves commitIndex?',
     });
   }
@@ -210,7 +230,7 @@ export class RaftWorkload {
     }
     for (const node of majority) this.#cluster.restart(node);
     this.#cluster.partition(majority);
-    this.elect(majority, RECOVERY_ELECTION_WITHIN_MS);
+    this.awaitLeader(majority, RECOVERY_ELECTION_WITHIN_MS);
     this.commit({ nodes: majority, withinMs: RECOVERY_COMMIT_WITHIN_MS });
     return majority;
   }
@@ -240,6 +260,6 @@ const RELIABLE_NETWORK = {
 };
 
 /** The workload of a run, created when the run starts. */
-export function raft(cluster: RaftCluster): RaftWorkload {
+export function workloadOf(cluster: RaftCluster): RaftWorkload {
   return cluster.state('raft', () => new RaftWorkload(cluster));
 }

@@ -3,12 +3,12 @@
  * node and the kind of steps; the trace supplies them.
  */
 import type { Diagnosis, FailedRun, NodeId } from 'faultlab';
-import { between, LATE_MS, mentions, mergeRepeats } from '../../kit/exchanges.ts';
-import { unsafeReplacement } from '../../kit/files.ts';
+import { between, LATE_THRESHOLD_MS, mentions, mergeRepeats } from '../../kit/exchanges.ts';
+import { explainUnsafeReplacement } from '../../kit/files.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import type { AppendEntriesArgs, AppendEntriesReply } from '../contract.ts';
 import { describeStep, type Step, stepsOf } from './steps.ts';
-import { firstSuspectStep, termIn } from './suspect-steps.ts';
+import { firstSuspectStep, termOfBody } from './suspect-steps.ts';
 
 type StepFilter = (step: Step) => boolean;
 
@@ -61,11 +61,14 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   };
 }
 
-function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diagnosis | undefined {
+function diagnoseRule(
+  { finding, about }: FailedRun,
+  allSteps: readonly Step[],
+): Diagnosis | undefined {
   // For leader completeness the cause is the commit, although the story goes on to the later
   // leader.
-  const decidedMs = finding.ruleId === 'leader-completeness' ? about.sinceMs : about.atMs;
-  const steps = all.filter(between(0, decidedMs));
+  const causeAtMs = finding.ruleId === 'leader-completeness' ? about.sinceMs : about.atMs;
+  const steps = allSteps.filter(between(0, causeAtMs));
   const stepsOn = (node: NodeId | undefined) => steps.filter((step) => step.node === node);
   // An invariant ends the run in the step that breaks it.
   const node = steps.findLast((step) => about.nodes.includes(step.node))?.node;
@@ -73,7 +76,7 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
   const title = `The last steps of ${node} that bear on this`;
   // A voter that has restarted may have read back a different log from the one it had.
   const isVoteAfterCrash =
-    finding.ruleId === 'vote-for-older-log' && sinceRestart(nodeSteps).length > 0;
+    finding.ruleId === 'vote-for-older-log' && stepsSinceRestart(nodeSteps).length > 0;
   if (isVoteAfterCrash) return diagnoseCrash(nodeSteps);
   switch (finding.ruleId) {
     case 'vote-forgotten':
@@ -92,19 +95,19 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
     case 'not-silent':
     case 'committed-before-durable':
     case 'durable-before-reply': {
-      const failed = nodeSteps.filter(({ cause }) => cause.details.error).slice(-1);
+      const diskErrorSteps = nodeSteps.filter(({ cause }) => cause.details.error).slice(-1);
       const last = lastMatching(
         nodeSteps,
         (step) => concernsDisk(step) || concernsVote(step),
-        failed.length > 0 ? 6 : 4,
+        diskErrorSteps.length > 0 ? 6 : 4,
       );
       const lookAt =
-        failed.length > 0
+        diskErrorSteps.length > 0
           ? 'the disk has reported an error: what does the code do then, and what may it still believe to be durable?'
           : undefined;
       return diagnosisOf(
         title,
-        [...nodeSteps.filter(isSnapshot).slice(-1), ...failed, ...last],
+        [...nodeSteps.filter(isSnapshot).slice(-1), ...diskErrorSteps, ...last],
         lookAt,
       );
     }
@@ -131,7 +134,7 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
         title,
         [
           ...nodeSteps.filter(isSnapshot).slice(-1),
-          ...sinceRestart(nodeSteps).filter(concernsLog).slice(0, 2),
+          ...stepsSinceRestart(nodeSteps).filter(concernsLog).slice(0, 2),
           ...lastMatching(nodeSteps, concernsLog, 3),
         ],
         lastHandlerHint(finding.ruleId, nodeSteps),
@@ -141,16 +144,16 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
     case 'stale-read':
     case 'unconfirmed-read':
     case 'read-not-answered': {
-      const reader = stepsOn(about.nodes[0]);
-      const readPosition = reader.findLastIndex(
+      const readerSteps = stepsOn(about.nodes[0]);
+      const readPosition = readerSteps.findLastIndex(
         ({ cause }) => cause.details.called?.method === 'readIndex',
       );
-      const since = reader.slice(readPosition).filter(isActive);
+      const laterSteps = readerSteps.slice(readPosition).filter(isActive);
       return diagnosisOf(`The read on ${about.nodes[0]}`, [
-        ...reader.slice(0, readPosition).filter(concernsTerm).slice(-1),
-        ...since.slice(0, 4),
-        ...since.filter(concernsTerm).slice(0, 1),
-        ...since.filter(concernsLog).slice(-1),
+        ...readerSteps.slice(0, readPosition).filter(concernsTerm).slice(-1),
+        ...laterSteps.slice(0, 4),
+        ...laterSteps.filter(concernsTerm).slice(0, 1),
+        ...laterSteps.filter(concernsLog).slice(-1),
       ]);
     }
     case 'not-followed':
@@ -178,12 +181,18 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
 
 /** A hint about how the first vote was lost. */
 function secondVoteHint(nodeSteps: readonly Step[]): string | undefined {
-  const sinceBoot = sinceRestart(nodeSteps);
-  const read = sinceBoot.findIndex(({ cause }) => cause.details.request?.kind === 'read');
-  if (sinceBoot.slice(0, Math.max(read, 0)).some((step) => involvesRpc(step, 'requestVote')))
+  const restartSteps = stepsSinceRestart(nodeSteps);
+  const diskReadIndex = restartSteps.findIndex(
+    ({ cause }) => cause.details.request?.kind === 'read',
+  );
+  if (
+    restartSteps
+      .slice(0, Math.max(diskReadIndex, 0))
+      .some((step) => involvesRpc(step, 'requestVote'))
+  )
     return 'this request was handled before the disk had been read: what do handlers wait for after a boot?';
-  const term = nodeSteps.slice(nodeSteps.findLastIndex(({ changes }) => 'term' in changes));
-  if (sinceBoot.includes(term[0] as Step) && term[0]?.cause.kind === 'disk')
+  const termSteps = nodeSteps.slice(nodeSteps.findLastIndex(({ changes }) => 'term' in changes));
+  if (restartSteps.includes(termSteps[0] as Step) && termSteps[0]?.cause.kind === 'disk')
     return 'its vote was not read after the restart: is it in all that is written, also when a file is written anew?';
   return undefined;
 }
@@ -194,13 +203,18 @@ function lastHandlerHint(ruleId: string, nodeSteps: readonly Step[]): string | u
   if (last === undefined) return undefined;
   const { node, cause, changes } = last;
   const request = cause.details.wire?.kind === 'request' ? cause.details.wire : undefined;
-  const sinceBoot = sinceRestart(nodeSteps);
+  const restartSteps = stepsSinceRestart(nodeSteps);
   const hasHeardNothing =
-    sinceBoot.length > 0 && sinceBoot.every(({ cause }) => cause.kind !== 'deliver');
+    restartSteps.length > 0 && restartSteps.every(({ cause }) => cause.kind !== 'deliver');
   if (hasHeardNothing && 'commitIndex' in changes)
     return `${node} has heard from nobody since its restart, and moves its commitIndex: how much of a log on the disk is known to be committed?`;
-  const end = nodeSteps.findLast(({ changes }) => changes.lastLogIndex)?.changes.lastLogIndex;
-  if (ruleId === 'vote-for-older-log' && end !== undefined && snapshotIndex(nodeSteps) === end)
+  const logEndIndex = nodeSteps.findLast(({ changes }) => changes.lastLogIndex)?.changes
+    .lastLogIndex;
+  if (
+    ruleId === 'vote-for-older-log' &&
+    logEndIndex !== undefined &&
+    snapshotIndex(nodeSteps) === logEndIndex
+  )
     return `the whole log of ${node} is in its snapshot: which last index and term does it compare with?`;
   if (request?.method !== 'appendEntries') return undefined;
   const { term, prevLogIndex } = request.body as AppendEntriesArgs;
@@ -215,57 +229,61 @@ function lastHandlerHint(ruleId: string, nodeSteps: readonly Step[]): string | u
 const snapshotIndex = (nodeSteps: readonly Step[]) =>
   Number(nodeSteps.findLast(isSnapshot)?.cause.details.called?.args[0] ?? 0);
 
-function sinceRestart(nodeSteps: readonly Step[]): Step[] {
+function stepsSinceRestart(nodeSteps: readonly Step[]): Step[] {
   const i = nodeSteps.findLastIndex(({ cause }) => cause.kind === 'restart');
   return i < 0 ? [] : nodeSteps.slice(i);
 }
 
 /** The steps of the latest incarnation, which may be the first. */
-function sinceBootOf(nodeSteps: readonly Step[]): readonly Step[] {
-  const steps = sinceRestart(nodeSteps);
+function stepsSinceBoot(nodeSteps: readonly Step[]): readonly Step[] {
+  const steps = stepsSinceRestart(nodeSteps);
   return steps.length > 0 ? steps : nodeSteps;
 }
 
 /** Shows what a node wrote before its last crash, and what it recovered afterwards. */
 function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis | undefined {
-  const after = sinceRestart(nodeSteps);
-  if (after.length === 0) return undefined;
-  const before = nodeSteps.slice(0, -after.length);
+  const stepsAfter = stepsSinceRestart(nodeSteps);
+  if (stepsAfter.length === 0) return undefined;
+  const stepsBefore = nodeSteps.slice(0, -stepsAfter.length);
   const lastChange = (field: 'term' | 'lastLogIndex') =>
-    before.findLast(({ changes }) => field in changes);
-  const recovered = after.find(({ changes }) => changes.term)?.changes;
+    stepsBefore.findLast(({ changes }) => field in changes);
+  const recoveredState = stepsAfter.find(({ changes }) => changes.term)?.changes;
   const newTerm = lastChange('term');
   const hasLostTerm =
-    newTerm !== undefined && Number(recovered?.term) < Number(newTerm.changes.term);
+    newTerm !== undefined && Number(recoveredState?.term) < Number(newTerm.changes.term);
   const isIntact =
-    recovered !== undefined &&
+    recoveredState !== undefined &&
     !hasLostTerm &&
-    recovered.lastLogIndex === lastChange('lastLogIndex')?.changes.lastLogIndex;
-  const lossyCrashIndex = before.findLastIndex(({ cause }) => cause.details.lostOperations);
-  const failedFsync = sinceBootOf(before).find(({ cause }) => cause.details.error === 'EIO');
+    recoveredState.lastLogIndex === lastChange('lastLogIndex')?.changes.lastLogIndex;
+  const lossyCrashIndex = stepsBefore.findLastIndex(({ cause }) => cause.details.lostOperations);
+  const failedFsync = stepsSinceBoot(stepsBefore).find(
+    ({ cause }) => cause.details.error === 'EIO',
+  );
   const failedFsyncHint =
     failedFsync &&
     `an fsync failed at ${formatSeconds(failedFsync.atMs)}, before this crash: what did the code do then, and what did it believe to be durable?`;
   const steps = [
     ...(failedFsync ? [failedFsync] : []),
-    ...(hasLostTerm ? before.slice(before.indexOf(newTerm)).filter(concernsDisk).slice(0, 3) : []),
+    ...(hasLostTerm
+      ? stepsBefore.slice(stepsBefore.indexOf(newTerm)).filter(concernsDisk).slice(0, 3)
+      : []),
     ...(lossyCrashIndex < 0
       ? []
-      : before
+      : stepsBefore
           .slice(lossyCrashIndex)
           .filter((step) => isInterruption(step) || step.cause.kind === 'disk')
           .slice(0, 4)),
-    ...before.filter(concernsDisk).slice(-5),
-    ...after.filter(concernsDisk).slice(0, 2),
-    ...after.filter(concernsLog).slice(0, 2),
-    ...after.filter(concernsVote).slice(-2),
+    ...stepsBefore.filter(concernsDisk).slice(-5),
+    ...stepsAfter.filter(concernsDisk).slice(0, 2),
+    ...stepsAfter.filter(concernsLog).slice(0, 2),
+    ...stepsAfter.filter(concernsVote).slice(-2),
   ];
-  const hasVoted = after.slice(-1).some((step) => involvesRpc(step, 'requestVote'));
+  const hasVoted = stepsAfter.slice(-1).some((step) => involvesRpc(step, 'requestVote'));
   const voteHint =
     isIntact && hasVoted
       ? 'its log is as long as before the crash: what does it compare before it votes?'
       : undefined;
-  const lengths = [lastChange('lastLogIndex')?.changes.lastLogIndex, recovered?.lastLogIndex];
+  const lengths = [lastChange('lastLogIndex')?.changes.lastLogIndex, recoveredState?.lastLogIndex];
   const longerLogHint =
     Number(lengths[1]) > Number(lengths[0])
       ? `its log ended at ${lengths[0]} before the crash, and at ${lengths[1]} after it: how does start read entries that were replaced?`
@@ -276,26 +294,26 @@ function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis |
     failedFsyncHint ??
       longerLogHint ??
       voteHint ??
-      unsafeWriteHint(before) ??
+      unsafeWriteHint(stepsBefore) ??
       lookAt ??
-      unsavedTermHint(hasLostTerm && newTerm, before),
+      unsavedTermHint(hasLostTerm && newTerm, stepsBefore),
   );
 }
 
-/** A hint for a file that was replaced unsafely. `before` holds the steps up to the crash. */
-function unsafeWriteHint(before: readonly Step[]): string | undefined {
-  const requests = before.flatMap(({ cause }) => cause.details.request ?? []);
-  return unsafeReplacement(requests, before.at(-1)?.cause.details.undoneNames ?? []);
+/** A hint for a file that was replaced unsafely. `stepsBefore` holds the steps up to the crash. */
+function unsafeWriteHint(stepsBefore: readonly Step[]): string | undefined {
+  const requests = stepsBefore.flatMap(({ cause }) => cause.details.request ?? []);
+  return explainUnsafeReplacement(requests, stepsBefore.at(-1)?.cause.details.undoneNames ?? []);
 }
 
 /** A hint for a term that `step` raised, and that was lost in the crash. */
 function unsavedTermHint(
   step: Step | false | undefined,
-  before: readonly Step[],
+  stepsBefore: readonly Step[],
 ): string | undefined {
   if (!step) return undefined;
-  const since = before.slice(before.indexOf(step));
-  if (since.some(({ cause }) => cause.details.request?.kind === 'fsync'))
+  const laterSteps = stepsBefore.slice(stepsBefore.indexOf(step));
+  if (laterSteps.some(({ cause }) => cause.details.request?.kind === 'fsync'))
     return `term ${step.changes.term} came at ${formatSeconds(step.atMs)}, and later fsyncs did not save it: does this way to a new term write it?`;
   return step.changes.role === 'candidate'
     ? `${step.node} asked for votes in term ${step.changes.term} before an fsync: what must a campaign wait for?`
@@ -303,19 +321,19 @@ function unsavedTermHint(
 }
 
 function diagnoseSilentRestart(nodes: readonly Step[][]): Diagnosis | undefined {
-  const silent = nodes.find((nodeSteps) => {
-    const sinceBoot = sinceRestart(nodeSteps);
+  const silentNodeSteps = nodes.find((nodeSteps) => {
+    const restartSteps = stepsSinceRestart(nodeSteps);
     return (
-      sinceBoot.length > 0 &&
-      sinceBoot.at(-1)?.cause.kind !== 'crash' &&
-      sinceBoot.every(({ effects }) => effects.every(({ kind }) => kind !== 'send'))
+      restartSteps.length > 0 &&
+      restartSteps.at(-1)?.cause.kind !== 'crash' &&
+      restartSteps.every(({ effects }) => effects.every(({ kind }) => kind !== 'send'))
     );
   });
   return (
-    silent &&
+    silentNodeSteps &&
     diagnoseCrash(
-      silent,
-      `${silent[0]?.node} has sent nothing since its restart: what have its crashes left in the files, and can start read that?`,
+      silentNodeSteps,
+      `${silentNodeSteps[0]?.node} has sent nothing since its restart: what have its crashes left in the files, and can start read that?`,
     )
   );
 }
@@ -325,27 +343,32 @@ function diagnoseEarlyCommit(
   steps: readonly Step[],
   command: string | undefined,
 ): Diagnosis | undefined {
-  const applies = ({ effects }: Step) =>
+  const appliesCommand = ({ effects }: Step) =>
     effects.some(
       ({ details }) => details.emitted && mentions(details.emitted.value, command ?? 'index'),
     );
-  const commit = command === undefined ? steps.findLast(applies) : steps.find(applies);
+  const commit =
+    command === undefined ? steps.findLast(appliesCommand) : steps.find(appliesCommand);
   if (commit === undefined) return undefined;
   const nodeSteps = steps
     .slice(0, steps.indexOf(commit) + 1)
     .filter(({ node }) => node === commit.node);
-  const term = nodeSteps.slice(nodeSteps.findLastIndex(({ changes }) => changes.role === 'leader'));
-  const replies = term.filter((step) => isReply(step) && involvesRpc(step, 'appendEntries'));
-  const lastOfEach = new Map(replies.map((step) => [step.cause.details.wire?.from, step]));
-  const lateReplies = replies.filter(({ atMs, sentMs = atMs }) => atMs - sentMs > LATE_MS);
+  const termSteps = nodeSteps.slice(
+    nodeSteps.findLastIndex(({ changes }) => changes.role === 'leader'),
+  );
+  const replies = termSteps.filter((step) => isReply(step) && involvesRpc(step, 'appendEntries'));
+  const lastReplyByFollower = new Map(replies.map((step) => [step.cause.details.wire?.from, step]));
+  const lateReplies = replies.filter(
+    ({ atMs, sentMs = atMs }) => atMs - sentMs > LATE_THRESHOLD_MS,
+  );
   const hasLedBefore = nodeSteps.filter(({ changes }) => changes.role === 'leader').length > 1;
   return diagnosisOf(
     `What ${commit.node} had heard in this term when it committed`,
     [
-      ...term.slice(0, 1),
+      ...termSteps.slice(0, 1),
       ...lateReplies.slice(-2),
-      ...lastOfEach.values(),
-      ...lastMatching(term, (step) => isReply(step) || concernsLog(step), 4),
+      ...lastReplyByFollower.values(),
+      ...lastMatching(termSteps, (step) => isReply(step) || concernsLog(step), 4),
     ],
     hasLedBefore
       ? `${commit.node} has led before: what does it count, and is any of that left from its earlier term?`
@@ -369,31 +392,33 @@ function diagnoseStuckCandidate(nodes: readonly Step[][]): Diagnosis | undefined
 
 /** Shows how the first leader was deposed. */
 function diagnoseLostLeadership(steps: readonly Step[]): Diagnosis | undefined {
-  const elected = steps.findIndex(({ changes }) => changes.role === 'leader');
-  const since = steps.slice(elected + 1);
-  const end = since.find(({ node, changes }) => node === steps[elected]?.node && changes.role);
-  if (end === undefined) return undefined;
-  const before = since.slice(0, since.indexOf(end) + 1);
-  const rival = before.find(({ changes }) => changes.role === 'candidate') ?? end;
-  const title = `How ${end.node} lost the lead`;
-  if ('term' in end.changes)
+  const electionIndex = steps.findIndex(({ changes }) => changes.role === 'leader');
+  const laterSteps = steps.slice(electionIndex + 1);
+  const stepDown = laterSteps.find(
+    ({ node, changes }) => node === steps[electionIndex]?.node && changes.role,
+  );
+  if (stepDown === undefined) return undefined;
+  const stepsBefore = laterSteps.slice(0, laterSteps.indexOf(stepDown) + 1);
+  const campaignStep = stepsBefore.find(({ changes }) => changes.role === 'candidate') ?? stepDown;
+  const title = `How ${stepDown.node} lost the lead`;
+  if ('term' in stepDown.changes)
     return diagnosisOf(title, [
-      ...before
-        .slice(0, before.indexOf(rival))
-        .filter(({ node }) => node === rival.node)
+      ...stepsBefore
+        .slice(0, stepsBefore.indexOf(campaignStep))
+        .filter(({ node }) => node === campaignStep.node)
         .filter(isActive)
         .slice(-3),
-      rival,
-      ...lastMatching(before, concernsCampaign, 2),
+      campaignStep,
+      ...lastMatching(stepsBefore, concernsCampaign, 2),
     ]);
   return diagnosisOf(
     title,
     lastMatching(
-      before.filter(({ node }) => node === end.node),
+      stepsBefore.filter(({ node }) => node === stepDown.node),
       isActive,
       5,
     ),
-    `${end.node} stepped down without a higher term: whom had it heard, how long ago, and by which clock?`,
+    `${stepDown.node} stepped down without a higher term: whom had it heard, how long ago, and by which clock?`,
   );
 }
 
@@ -408,16 +433,18 @@ function diagnoseCampaigns(nodes: readonly Step[][]): Diagnosis {
         .slice(-1),
       ...nodeSteps.filter((step) => step.cause.details.wire?.kind === 'request').slice(-1),
     ]);
-  const termNotRaised = steps.find(({ cause: { details }, effects }) => {
+  const staleTermStep = steps.find(({ cause: { details }, effects }) => {
     const reply = effects.find((effect) => effect.details.wire?.args === details.wire?.args)
       ?.details.wire;
-    return details.method === 'requestVote' && termIn(reply?.body) < termIn(details.wire?.args);
+    return (
+      details.method === 'requestVote' && termOfBody(reply?.body) < termOfBody(details.wire?.args)
+    );
   });
   return diagnosisOf(
     'What these nodes last became, asked, and were asked',
     steps,
-    termNotRaised &&
-      `${termNotRaised.node} refuses a vote, and stays below the term of the request: when does a request raise the term of its receiver? (§5.1)`,
+    staleTermStep &&
+      `${staleTermStep.node} refuses a vote, and stays below the term of the request: when does a request raise the term of its receiver? (§5.1)`,
   );
 }
 

@@ -20,29 +20,32 @@ export function noLeaderHint(cluster: RaftCluster, nodes: readonly NodeId[]): st
   });
   if (campaigns.length === 0)
     return 'nobody has asked for a vote for a second: what starts an election, and what puts it off? (§5.2)';
-  const refused = campaigns.flatMap(refusalsOf);
-  const outdated = refused.find(({ node, term }) => (stateOf(cluster, node)?.term ?? 0) < term);
-  if (outdated !== undefined)
-    return `${outdated.by} refuses ${outdated.node}, as it is in term ${outdated.term}: what does ${outdated.node} learn from a higher term in a reply? (§5.1)`;
-  const idle = nodes.find((node) => campaigns.every((campaign) => campaign.node !== node));
-  const [first] = refused;
-  if (first !== undefined && idle !== undefined)
-    return `${first.by} refuses ${first.node}, and ${idle} asks for no vote itself: what puts its election off? (§5.2)`;
-  const rivals = campaigns.filter(({ method, args }) => {
-    const isSame = (other: Campaign) => other.method === method && other.args.term === args.term;
-    return method === 'requestVote' && campaigns.filter(isSame).length > 1;
+  const allRefusals = campaigns.flatMap(refusalsOf);
+  const higherTermRefusal = allRefusals.find(
+    ({ node, term }) => (stateOf(cluster, node)?.term ?? 0) < term,
+  );
+  if (higherTermRefusal !== undefined)
+    return `${higherTermRefusal.voter} refuses ${higherTermRefusal.node}, as it is in term ${higherTermRefusal.term}: what does ${higherTermRefusal.node} learn from a higher term in a reply? (§5.1)`;
+  const idleNode = nodes.find((node) => campaigns.every((campaign) => campaign.node !== node));
+  const [firstRefusal] = allRefusals;
+  if (firstRefusal !== undefined && idleNode !== undefined)
+    return `${firstRefusal.voter} refuses ${firstRefusal.node}, and ${idleNode} asks for no vote itself: what puts its election off? (§5.2)`;
+  const splitVoteCampaigns = campaigns.filter(({ method, args }) => {
+    const isSameElection = (other: Campaign) =>
+      other.method === method && other.args.term === args.term;
+    return method === 'requestVote' && campaigns.filter(isSameElection).length > 1;
   });
-  if (rivals.length > 1)
-    return `${formatList(rivals.map(({ node }) => node))} ask for votes in the same term, and vote for themselves: how long does each wait before it tries again? (§5.2)`;
-  if (first?.method === 'preVote')
-    return `${first.by} would not vote for ${first.node}: does a term, a log, or the time since it heard a leader speak against ${first.node}?`;
-  if (first !== undefined)
-    return `${first.by} refuses ${first.node}: which of the terms, earlier votes and logs that it compares speaks against ${first.node}?`;
+  if (splitVoteCampaigns.length > 1)
+    return `${formatList(splitVoteCampaigns.map(({ node }) => node))} ask for votes in the same term, and vote for themselves: how long does each wait before it tries again? (§5.2)`;
+  if (firstRefusal?.method === 'preVote')
+    return `${firstRefusal.voter} would not vote for ${firstRefusal.node}: does a term, a log, or the time since it heard a leader speak against ${firstRefusal.node}?`;
+  if (firstRefusal !== undefined)
+    return `${firstRefusal.voter} refuses ${firstRefusal.node}: which of the terms, earlier votes and logs that it compares speaks against ${firstRefusal.node}?`;
   return 'who starts an election, who refuses its vote, and what resets the election timer?';
 }
 
 function refusalsOf({ node, method, refusals }: Campaign & { readonly node: NodeId }) {
-  return [...refusals].map(([by, term]) => ({ node, method, by, term }));
+  return [...refusals].map(([voter, term]) => ({ node, method, voter, term }));
 }
 
 /** The hint for an entry of `leader` that some of `nodes` have not applied. */
@@ -51,13 +54,13 @@ export function notAppliedHint(
   { leader, index }: { leader: NodeId; index: LogIndex },
   nodes: readonly NodeId[],
 ): string {
-  const silent = nodes.find((node) => cluster.describeSilence(node) !== '');
-  if (silent !== undefined)
-    return `what has ${silent} been waiting for since it sent its last message?`;
+  const silentNode = nodes.find((node) => cluster.describeSilence(node) !== '');
+  if (silentNode !== undefined)
+    return `what has ${silentNode} been waiting for since it sent its last message?`;
   const termOf = (node: NodeId) => stateOf(cluster, node)?.term ?? 0;
-  const newer = nodes.find((node) => termOf(node) > termOf(leader));
-  if (newer !== undefined)
-    return `${leader} leads term ${termOf(leader)} while ${newer} is in term ${termOf(newer)}: where does a leader learn of a higher term? (§5.1)`;
+  const higherTermNode = nodes.find((node) => termOf(node) > termOf(leader));
+  if (higherTermNode !== undefined)
+    return `${leader} leads term ${termOf(leader)} while ${higherTermNode} is in term ${termOf(higherTermNode)}: where does a leader learn of a higher term? (§5.1)`;
   if (cluster.faultCount('refused') > 0)
     return `a call of ${leader} was refused: what was wrong with it, and what becomes of the error?`;
   const others = nodes.filter((node) => node !== leader);
@@ -94,9 +97,9 @@ function laggingFollowerHint(
     return `${node} had confirmed index ${args.prevLogIndex} by ${formatSeconds(confirmedMs)}, and does not have it since its crash: was it on the disk when the reply left?`;
   if (!reply.success)
     return `${node} refuses what comes after index ${args.prevLogIndex}: where does ${leader} go on after a refusal? (§5.3)`;
-  const end = lastCoveredIndexOf(args);
-  if (end < index)
-    return `${node} confirms its log up to index ${end}, and ${leader} sends nothing after it: up to where does ${leader} believe that ${node} has the log?`;
+  const endIndex = lastCoveredIndexOf(args);
+  if (endIndex < index)
+    return `${node} confirms its log up to index ${endIndex}, and ${leader} sends nothing after it: up to where does ${leader} believe that ${node} has the log?`;
   if (args.leaderCommit >= index)
     return `${node} has the entry, and was told leaderCommit ${args.leaderCommit}: what keeps its own commitIndex back?`;
   return `${node} has the entry: when does ${leader} tell it that the entry is committed?`;

@@ -22,10 +22,10 @@ export class Logs {
   readonly #logs = new Map<NodeId, Map<LogIndex, LogEntry>>();
   readonly overwrites: Overwrite[] = [];
 
-  /** Replays the run up to event number `until`, or all of it. */
-  constructor(run: RunRecord, until = Number.POSITIVE_INFINITY) {
+  /** Replays the run up to `lastEventNumber`, or all of it. */
+  constructor(run: RunRecord, lastEventNumber = Number.POSITIVE_INFINITY) {
     for (const event of run.all('send')) {
-      if (event.number > until) break;
+      if (event.number > lastEventNumber) break;
       const { wire } = event.details;
       if (wire?.method !== 'appendEntries') continue;
       const args = (wire.kind === 'request' ? wire.body : wire.args) as AppendEntriesArgs;
@@ -42,14 +42,14 @@ export class Logs {
     { leaderId }: AppendEntriesArgs,
     { index, entry }: { index: LogIndex; entry: LogEntry },
   ): void {
-    const before = this.at(node, index);
+    const before = this.entryAt(node, index);
     if (before !== undefined && before.term !== entry.term) {
       const holders = this.holdersOf(index, before);
       const after = entry;
       if (node !== leaderId)
         this.overwrites.push({ event, node, leader: leaderId, index, before, after, holders });
-      for (const later of [...this.#log(node).keys()])
-        if (later > index) this.#log(node).delete(later);
+      for (const otherIndex of [...this.#log(node).keys()])
+        if (otherIndex > index) this.#log(node).delete(otherIndex);
     }
     this.#log(node).set(index, entry);
   }
@@ -60,21 +60,21 @@ export class Logs {
     return log;
   }
 
-  at(node: NodeId, index: LogIndex): LogEntry | undefined {
+  entryAt(node: NodeId, index: LogIndex): LogEntry | undefined {
     return this.#log(node).get(index);
   }
 
   /** The last entry that the messages show the node to hold; undefined if there is none. */
-  last(node: NodeId): { index: LogIndex; term: number } | undefined {
+  lastPosition(node: NodeId): { index: LogIndex; term: number } | undefined {
     const index = Math.max(0, ...this.#log(node).keys());
-    const entry = this.at(node, index);
+    const entry = this.entryAt(node, index);
     return entry && { index, term: entry.term };
   }
 
   holdersOf(index: LogIndex, { term, command }: LogEntry): NodeId[] {
     return [...this.#logs.keys()].sort().filter((node) => {
-      const own = this.at(node, index);
-      return own?.term === term && own.command === command;
+      const entry = this.entryAt(node, index);
+      return entry?.term === term && entry.command === command;
     });
   }
 }

@@ -9,7 +9,7 @@ import {
   growsUpTo,
   type Measurement,
   type NodeId,
-  predict,
+  predictMetric,
   question,
   type RunEvent,
   type RunRecord,
@@ -58,7 +58,7 @@ const overwriteQuestion = question('overwritten', (run) => {
 
 /** Asks why a node may vote for a candidate that lacks some of the voter's entries (§5.4.1). */
 const voteQuestion = question('voted', (run) => {
-  const granted = run.all('send').flatMap((event) => {
+  const grantedVotes = run.all('send').flatMap((event) => {
     const { wire } = event.details;
     const isGranted =
       wire?.kind === 'reply' &&
@@ -67,25 +67,28 @@ const voteQuestion = question('voted', (run) => {
     if (!isGranted) return [];
     const args = wire.args as RequestVoteArgs;
     const logs = new Logs(run, event.number);
-    const voterLast = logs.last(wire.from);
-    if (voterLast === undefined || logs.at(wire.to, voterLast.index)?.term === voterLast.term)
+    const voterLastEntry = logs.lastPosition(wire.from);
+    if (
+      voterLastEntry === undefined ||
+      logs.entryAt(wire.to, voterLastEntry.index)?.term === voterLastEntry.term
+    )
       return [];
-    return [{ event, args, voterLast, voter: wire.from, candidate: wire.to }];
+    return [{ event, args, voterLast: voterLastEntry, voter: wire.from, candidate: wire.to }];
   });
   // A vote for a log that ends in a newer term, and at most one entry further than the voter's own.
-  const vote = granted.find(
-    ({ args, voterLast }) =>
-      args.lastLogTerm > voterLast.term && args.lastLogIndex <= voterLast.index + 1,
+  const vote = grantedVotes.find(
+    ({ args, voterLast: voterLastEntry }) =>
+      args.lastLogTerm > voterLastEntry.term && args.lastLogIndex <= voterLastEntry.index + 1,
   );
   if (vote === undefined) return undefined;
-  const { event, args, voterLast, voter, candidate } = vote;
+  const { event, args, voterLast: voterLastEntry, voter, candidate } = vote;
   const [index, term] = [args.lastLogIndex, args.lastLogTerm];
   return {
     text: `${citeEvent(event)}: ${voter} votes for ${candidate} in term ${args.term}. The log of ${voter} holds entries that ${candidate} lacks. Why may ${voter} vote for it all the same?`,
-    fact: `${candidate} asked with last index ${index} of term ${term}; the last entry of ${voter} was index ${voterLast.index} of term ${voterLast.term}.`,
+    fact: `${candidate} asked with last index ${index} of term ${term}; the last entry of ${voter} was index ${voterLastEntry.index} of term ${voterLastEntry.term}.`,
     about: [event],
     answer: {
-      choice: `the last entry of ${candidate} is of term ${term}, and that of ${voter} is of term ${voterLast.term}: the later term wins`,
+      choice: `the last entry of ${candidate} is of term ${term}, and that of ${voter} is of term ${voterLastEntry.term}: the later term wins`,
       wrong: [
         `${candidate} had led before, in term ${term}, and a node that has led is up to date`,
         `the log of ${candidate} has more committed entries than that of ${voter}`,
@@ -100,11 +103,11 @@ const isElected = ({ details }: RunEvent) => details.role === 'leader';
 /** Asks which nodes claim to be leader, at a moment when the answer is least obvious. */
 const leadersQuestion = question('who-led', (run) => {
   const firstMs = run.all('state').find(isElected)?.atMs ?? 0;
-  const moments = run
+  const sampleTimesMs = run
     .all('state')
     .filter(({ atMs }) => atMs > firstMs)
     .map(({ atMs }) => atMs + 15);
-  const samples = moments.map((ms) => {
+  const samples = sampleTimesMs.map((ms) => {
     const leaders = run.nodes.flatMap((node) => {
       const { role, term } = (run.stateAt(node, ms) ?? {}) as Partial<RaftState>;
       return role === 'leader' ? [{ node, term }] : [];
@@ -124,8 +127,8 @@ const leadersQuestion = question('who-led', (run) => {
     .all('state')
     .filter((event) => isElected(event) && event.atMs <= ms)
     .map(({ node = '', details }) => ({ node, term: details.term as number }));
-  const { term: newest } = elections.at(-1) ?? {};
-  const others = run.nodes.map((node) => [{ node, term: newest }]);
+  const { term: newestTerm } = elections.at(-1) ?? {};
+  const singleLeaderChoices = run.nodes.map((node) => [{ node, term: newestTerm }]);
   const subsets = [
     leaders.slice(0, 1),
     leaders.slice(1),
@@ -142,7 +145,10 @@ const leadersQuestion = question('who-led', (run) => {
       })
       .join(', ')}.`,
     about: run.events.filter(({ atMs, kind }) => kind === 'state' && Math.abs(atMs - ms) < 400),
-    answer: { choice: format(leaders), wrong: [...[...subsets, ...others].map(format), 'nobody'] },
+    answer: {
+      choice: format(leaders),
+      wrong: [...[...subsets, ...singleLeaderChoices].map(format), 'nobody'],
+    },
   };
 });
 
@@ -163,7 +169,7 @@ const restartStateQuestion = question('remembers', (run) => {
   const { event, node, before, after } = restart;
   const format = ({ role, term, votedFor, commitIndex, lastLogIndex }: Partial<RaftState>) =>
     `${role}, term ${term}, votedFor ${votedFor ?? 'nobody'}, lastLogIndex ${lastLogIndex}, commitIndex ${commitIndex}`;
-  const wrong = [
+  const wrongStates = [
     before,
     { ...after, commitIndex: before.commitIndex },
     { ...after, votedFor: null },
@@ -173,7 +179,7 @@ const restartStateQuestion = question('remembers', (run) => {
     text: `${citeEvent(event)}. Until its power failed it was ${format(before as RaftState)}. What is it once it has read its disk, before the first message arrives?`,
     fact: `${node} then says: ${format(after)}. The term, the vote and the log are persistent; the role and commitIndex are not, and come back from a leader (Figure 2).`,
     about: [event],
-    answer: { choice: format(after), wrong: wrong.map(format) },
+    answer: { choice: format(after), wrong: wrongStates.map(format) },
   };
 });
 
@@ -184,12 +190,14 @@ const isProposal = (event: RunEvent) =>
 function commitLatencies(run: RunRecord): Measurement[] {
   return run.events.filter(isProposal).flatMap((proposal) => {
     const command = proposal.details.called?.args[0];
-    const applied = run
+    const applyEvent = run
       .all('emit', proposal.node)
       .find(
         ({ details }) => (details.emitted?.value as { command?: unknown })?.command === command,
       );
-    return applied ? [{ value: applied.atMs - proposal.atMs, about: [proposal, applied] }] : [];
+    return applyEvent
+      ? [{ value: applyEvent.atMs - proposal.atMs, about: [proposal, applyEvent] }]
+      : [];
   });
 }
 
@@ -214,17 +222,18 @@ export const explain: readonly Explain[] = [
     questions: [
       restartStateQuestion,
       whatCaused({ pick: isCommandApplied }),
-      predict({
+      predictMetric({
         id: 'latency',
-        of: commitLatencies,
-        holds: growsUpTo(4),
-        is: (ms, [proposal]) =>
+        measure: commitLatencies,
+        isExpectedChange: growsUpTo(4),
+        describeBaseline: (ms, [proposal]) =>
           `${proposal ? citeEvent(proposal) : ''}, and its node applies it after ${ms} ms.`,
         change: { latencyFactor: 4 },
-        asks: 'How many would it be if every message took four times as long, and every disk operation just as long as now?',
+        prompt:
+          'How many would it be if every message took four times as long, and every disk operation just as long as now?',
         unit: 'ms',
-        within: 0.2,
-        because:
+        relativeTolerance: 0.2,
+        explanation:
           'Each round trip to a follower that your code needs takes four times as long; what the disks take stays as it is.',
       }),
     ],

@@ -1,7 +1,7 @@
 /** Groups a trace into steps: one event on one node, with all its immediate effects. */
 import { type NodeId, sortNodes, type TimelineEntry, type WireMessage } from 'faultlab';
 import { formatTimestamp } from '../../kit/calls.ts';
-import { LATE_MS, type Trace } from '../../kit/exchanges.ts';
+import { LATE_THRESHOLD_MS, type Trace } from '../../kit/exchanges.ts';
 import type { RaftOutputs, RaftState } from '../contract.ts';
 import { messageFormatters } from './format.ts';
 
@@ -35,7 +35,7 @@ const FIELDS = ['role', 'term', 'votedFor', 'lastLogIndex', 'commitIndex'] as co
 
 export function stepsOf(trace: Trace): Step[] {
   const steps: Step[] = [];
-  const last = new Map<NodeId, Step>();
+  const lastStepByNode = new Map<NodeId, Step>();
   const sentMs = new Map<number | undefined, number>();
   for (const record of trace) {
     const { atMs, node, kind, details } = record;
@@ -52,9 +52,9 @@ export function stepsOf(trace: Trace): Step[] {
         changes: {},
       };
       steps.push(step);
-      last.set(node, step);
+      lastStepByNode.set(node, step);
     }
-    const step = last.get(node);
+    const step = lastStepByNode.get(node);
     if (step === undefined || !EFFECTS.has(kind)) continue;
     step.effects.push(record);
     Object.assign(step.changes, details.changes);
@@ -83,16 +83,17 @@ export function describeStep(step: Step): TimelineEntry {
 const formatBody = (wire: WireMessage) => messageFormatters[wire.method]?.(wire) ?? '…';
 
 function formatCause({ atMs, sentMs = atMs, cause: { details, kind, text } }: Step): string {
-  const { wire, called } = details;
-  if (called?.method === 'snapshot') return `snapshot(${called.args[0]}, …)`;
+  const { wire, called: call } = details;
+  if (call?.method === 'snapshot') return `snapshot(${call.args[0]}, …)`;
   if (kind === 'timer') return 'on a timer';
   if (kind === 'disk') return `on disk, ${text.replace(/ \.$/, '')}`;
   if (wire === undefined) return text;
-  const late = atMs - sentMs > LATE_MS ? `, sent at ${formatTimestamp(sentMs)}` : '';
+  const sentAtText =
+    atMs - sentMs > LATE_THRESHOLD_MS ? `, sent at ${formatTimestamp(sentMs)}` : '';
   const request = `${wire.method} (${formatBody({ ...wire, kind: 'request', body: wire.args })})`;
   return wire.kind === 'request'
-    ? `gets ${request} from ${wire.from}${late}`
-    : `gets the reply of ${wire.from} (${formatBody(wire)}) to ${request}${late}`;
+    ? `gets ${request} from ${wire.from}${sentAtText}`
+    : `gets the reply of ${wire.from} (${formatBody(wire)}) to ${request}${sentAtText}`;
 }
 
 function formatChanges({ effects, changes }: Step): string[] {
@@ -107,11 +108,14 @@ function formatOutputs(effects: Trace): string[] {
     effects.flatMap(({ details: { emitted } }) =>
       emitted?.name === name ? (emitted.value as RaftOutputs['apply']).index : [],
     );
-  const applied = indices('apply');
-  const list = applied.length > 4 ? `${applied[0]} … ${applied.at(-1)}` : applied.join(', ');
+  const appliedIndices = indices('apply');
+  const list =
+    appliedIndices.length > 4
+      ? `${appliedIndices[0]} … ${appliedIndices.at(-1)}`
+      : appliedIndices.join(', ');
   return [
     ...indices('restore').map((index) => `restores ${index}`),
-    ...(applied.length > 0 ? [`applies ${list}`] : []),
+    ...(appliedIndices.length > 0 ? [`applies ${list}`] : []),
     ...effects
       .filter(({ details }) => details.answered?.method === 'readIndex')
       .map(({ text }) => text),
@@ -121,11 +125,11 @@ function formatOutputs(effects: Trace): string[] {
 function formatSends(effects: Trace): string[] {
   const receivers = new Map<string, NodeId[]>();
   for (const wire of effects.flatMap(({ details }) => details.wire ?? [])) {
-    const what = `${wire.kind === 'reply' ? 'replies' : `sends ${wire.method}`} (${formatBody(wire)})`;
-    receivers.set(what, [...(receivers.get(what) ?? []), wire.to]);
+    const sendText = `${wire.kind === 'reply' ? 'replies' : `sends ${wire.method}`} (${formatBody(wire)})`;
+    receivers.set(sendText, [...(receivers.get(sendText) ?? []), wire.to]);
   }
-  return [...receivers].map(([what, nodes]) => {
-    const distinct = new Set(nodes);
-    return `${what} to ${sortNodes(distinct)}${distinct.size < nodes.length ? `, ${nodes.length} in all` : ''}`;
+  return [...receivers].map(([sendText, nodes]) => {
+    const distinctNodes = new Set(nodes);
+    return `${sendText} to ${sortNodes(distinctNodes)}${distinctNodes.size < nodes.length ? `, ${nodes.length} in all` : ''}`;
   });
 }

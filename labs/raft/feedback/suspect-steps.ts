@@ -20,33 +20,33 @@ interface StepWithStates extends Step {
 type Check = (step: StepWithStates) => string | false | undefined;
 
 /** The term of a message; NaN for a student's own messages that have none. */
-export const termIn = (body: unknown) => (body as { term?: number } | null)?.term ?? Number.NaN;
-const receivedIn = ({ cause }: Step, kind: 'request' | 'reply') =>
+export const termOfBody = (body: unknown) => (body as { term?: number } | null)?.term ?? Number.NaN;
+const receivedMessageOf = ({ cause }: Step, kind: 'request' | 'reply') =>
   cause.details.wire?.kind === kind ? cause.details.wire : undefined;
-const sentIn = ({ effects }: Step) => effects.flatMap(({ details }) => details.wire ?? []);
-const appliedIn = ({ effects }: Step) =>
+const sentMessagesOf = ({ effects }: Step) => effects.flatMap(({ details }) => details.wire ?? []);
+const appliedEntriesOf = ({ effects }: Step) =>
   effects.flatMap(({ details: { emitted } }) =>
     emitted?.name === 'apply' ? (emitted.value as RaftOutputs['apply']) : [],
   );
 /** The reply to the step's request, if it is sent within the same step. */
 const replyTo = (step: Step) =>
-  sentIn(step).find(
-    ({ kind, args }) => kind === 'reply' && args === receivedIn(step, 'request')?.args,
+  sentMessagesOf(step).find(
+    ({ kind, args }) => kind === 'reply' && args === receivedMessageOf(step, 'request')?.args,
   );
 const advancesCommitIndex = ({ before, after }: StepWithStates) =>
   after.commitIndex > before.commitIndex;
 
 const checkRequest: Check = (step) => {
   const { node, before, after } = step;
-  const request = receivedIn(step, 'request');
+  const request = receivedMessageOf(step, 'request');
   if (request === undefined) return undefined;
   const { method } = request;
-  const term = termIn(request.body);
+  const term = termOfBody(request.body);
   const reply = replyTo(step)?.body;
   if (method === 'preVote' && after.term > before.term && after.term === term)
     return `${node} has taken term ${term} from a preVote: what may that handler change? (thesis §9.6)`;
-  if (reply !== undefined && termIn(reply) < before.term)
-    return `${node} is in term ${before.term}, and its reply to ${method} says ${termIn(reply)}: whose term belongs into a reply?`;
+  if (reply !== undefined && termOfBody(reply) < before.term)
+    return `${node} is in term ${before.term}, and its reply to ${method} says ${termOfBody(reply)}: whose term belongs into a reply?`;
   if (method !== 'appendEntries' || reply === undefined) return undefined;
   const { success } = reply as AppendEntriesReply;
   if (success && term < before.term)
@@ -60,26 +60,26 @@ const checkRequest: Check = (step) => {
 
 const checkReply: Check = (step) => {
   const { node, before, after } = step;
-  const reply = receivedIn(step, 'reply');
+  const reply = receivedMessageOf(step, 'reply');
   if (reply === undefined) return undefined;
-  const isFromOlderTerm = reply.method !== 'preVote' && termIn(reply.args) < before.term;
+  const isFromOlderTerm = reply.method !== 'preVote' && termOfBody(reply.args) < before.term;
   if (
     isFromOlderTerm &&
     (advancesCommitIndex(step) || (after.role === 'leader' && before.role !== 'leader'))
   )
-    return `${node} is in term ${before.term}, and counts a reply to its ${reply.method} of term ${termIn(reply.args)}: what does it check after the await?`;
+    return `${node} is in term ${before.term}, and counts a reply to its ${reply.method} of term ${termOfBody(reply.args)}: what does it check after the await?`;
   return undefined;
 };
 
 const checkSends: Check = (step) => {
   const { node, before, after } = step;
-  const requests = sentIn(step).filter(({ kind }) => kind === 'request');
+  const requests = sentMessagesOf(step).filter(({ kind }) => kind === 'request');
   const append = requests.find(({ method }) => method === 'appendEntries');
   const isFollower = before.role === 'follower' && after.role === 'follower';
-  if (append !== undefined && isFollower && termIn(append.body) === after.term)
+  if (append !== undefined && isFollower && termOfBody(append.body) === after.term)
     return `${node} is a follower, and sends appendEntries in term ${after.term}: what can happen between its check of the role and the call?`;
   const vote = requests.find(({ method }) => method === 'requestVote');
-  if (vote !== undefined && isFollower && termIn(vote.body) === after.term)
+  if (vote !== undefined && isFollower && termOfBody(vote.body) === after.term)
     return `${node} is a follower, and asks for votes in term ${after.term}: what did its campaign wait for, and what does it check afterwards?`;
   const prev = (append?.body as AppendEntriesArgs | undefined)?.prevLogIndex ?? 0;
   return (
@@ -92,7 +92,7 @@ const checkState: Check = (step) => {
   const { node, cause, before, after } = step;
   if (cause.details.called?.method === 'snapshot' && after.lastLogIndex !== before.lastLogIndex)
     return `snapshot() has moved the end of the log from ${before.lastLogIndex} to ${after.lastLogIndex}: which index may it take, and which entries does it cut?`;
-  const last = appliedIn(step).at(-1);
+  const last = appliedEntriesOf(step).at(-1);
   if (last === undefined) return undefined;
   if (last.index > after.commitIndex)
     return `${node} applies index ${last.index}, and its commitIndex is ${after.commitIndex}: can the loop that applies run twice at once, or too far?`;

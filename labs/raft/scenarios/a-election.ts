@@ -8,15 +8,15 @@ import {
   expectCampaigns,
   expectFollowed,
   expectSteadyState,
-  LONG_WATCH_MS,
+  LONG_WINDOW_MS,
 } from '../checks/leadership.ts';
 import { isLeaderMessage } from '../checks/messages.ts';
-import { actions, drawPlan } from '../checks/plans/steady.ts';
-import { COSTLY, RANDOM, SCRIPTED } from '../checks/seeds.ts';
-import { firstFollowerOf, lastIndexIn } from '../checks/steps.ts';
+import { actions, drawPlan } from '../checks/plans/steady-load.ts';
+import { RANDOM_PLAN_SEEDS, SCRIPTED_SEEDS, SLOW_SCENARIO_SEEDS } from '../checks/seeds.ts';
+import { firstFollowerOf, lastEntryIndexOfMessage } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
-import { ELECTION_WITHIN_MS, RECOVERY_ELECTION_WITHIN_MS, raft } from '../checks/workload.ts';
+import { ELECTION_WITHIN_MS, RECOVERY_ELECTION_WITHIN_MS, workloadOf } from '../checks/workload.ts';
 
 /** Delays all votes, so that they reach candidates that have gone on to a later term. */
 function delayVotesPastTerm(cluster: RaftCluster, leader: NodeId): void {
@@ -28,36 +28,41 @@ function delayVotesPastTerm(cluster: RaftCluster, leader: NodeId): void {
   cluster.run(2500);
   cluster.filter(undefined);
   cluster.heal();
-  raft(cluster).elect(cluster.nodes, 5000);
+  workloadOf(cluster).awaitLeader(cluster.nodes, 5000);
 }
 
 /** Lets a candidate win after its timer has begun the next pre-vote, whose replies come later still. */
-function delayPreVotesPastVictory(cluster: RaftCluster, leader: NodeId): void {
+function delayPreVotesPastElection(cluster: RaftCluster, leader: NodeId): void {
   const candidate = firstFollowerOf(cluster, leader);
   cluster.run(200);
   cluster.isolate(leader);
   cluster.note(`only ${candidate} is heard, and once it has asked for votes, replies are late`);
-  let hasAsked = false;
+  let hasRequestedVotes = false;
   cluster.filter((m) => {
-    if (m.kind === 'reply') return hasAsked ? 600 : undefined;
+    if (m.kind === 'reply') return hasRequestedVotes ? 600 : undefined;
     if (m.from !== candidate) return 'drop';
-    hasAsked ||= m.method === 'requestVote';
+    hasRequestedVotes ||= m.method === 'requestVote';
     return undefined;
   });
   cluster.run(2000);
   cluster.filter(undefined);
   cluster.heal();
-  raft(cluster).elect(cluster.nodes, 5000);
+  workloadOf(cluster).awaitLeader(cluster.nodes, 5000);
 }
 
 /** Changes leaders until one has led three times. A timer left from an earlier term then shows. */
 function electRepeatedly(cluster: RaftCluster): void {
-  const agree = () => expectAgreedLeader(cluster, cluster.nodes, RECOVERY_ELECTION_WITHIN_MS);
+  const awaitAgreedLeader = () =>
+    expectAgreedLeader(cluster, cluster.nodes, RECOVERY_ELECTION_WITHIN_MS);
   const leaders: NodeId[] = [];
-  for (let leader = agree(); leaders.filter((id) => id === leader).length < 2; leader = agree()) {
+  for (
+    let leader = awaitAgreedLeader();
+    leaders.filter((id) => id === leader).length < 2;
+    leader = awaitAgreedLeader()
+  ) {
     leaders.push(leader);
     cluster.isolate(leader);
-    raft(cluster).elect(without(cluster.nodes, leader));
+    workloadOf(cluster).awaitLeader(without(cluster.nodes, leader));
     cluster.heal();
   }
   cluster.run(500);
@@ -70,10 +75,10 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'three nodes elect a leader, and agree on its term',
     points: 2,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'who starts an election, when, and what does a voter answer? (Figure 2, RequestVote)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       // All messages have the same latency, so only randomised timeouts can break a tie.
       cluster.network({ minMs: 8, typicalMs: 8, tailChance: 0 });
       let firstTerm: number | undefined;
@@ -81,7 +86,7 @@ export const election: readonly Scenario<RaftContract>[] = [
         if (m.method === 'requestVote') firstTerm ??= m.args.term;
         return undefined;
       });
-      expectFollowed(cluster, workload.elect());
+      expectFollowed(cluster, workload.awaitLeader());
       cluster.expect(firstTerm === 1, {
         kind: 'contract',
         ruleId: 'first-term',
@@ -96,12 +101,12 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'on a calm network the leader stays leader, with few messages',
     points: 2,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a follower do when a heartbeat arrives, and how often is one sent?',
     run(cluster) {
-      raft(cluster).elect();
+      workloadOf(cluster).awaitLeader();
       cluster.run(500);
-      expectSteadyState(cluster, LONG_WATCH_MS);
+      expectSteadyState(cluster, LONG_WINDOW_MS);
     },
   },
   {
@@ -109,14 +114,14 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'when the leader is cut off, the others elect one; the old one follows when it returns',
     points: 2,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a leader do when it sees a higher term, in a request or in a reply? (§5.1)',
     run(cluster) {
-      const workload = raft(cluster);
-      const oldLeader = workload.elect();
+      const workload = workloadOf(cluster);
+      const oldLeader = workload.awaitLeader();
       cluster.isolate(oldLeader);
       const rest = without(cluster.nodes, oldLeader);
-      workload.elect(rest);
+      workload.awaitLeader(rest);
       cluster.heal();
       const hasOneLeader = () =>
         cluster.nodes.filter((node) => workload.state(node)?.role === 'leader').length === 1;
@@ -133,16 +138,16 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'no leader is elected without a majority; once it is back, one is',
     points: 2,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how many votes make a majority, and whose are counted?',
     run(cluster) {
-      const workload = raft(cluster);
-      const leader = workload.elect();
+      const workload = workloadOf(cluster);
+      const leader = workload.awaitLeader();
       // A node that wins here has no majority, which an invariant detects.
       cluster.partition(without(cluster.nodes, leader).slice(0, 2));
       cluster.run(2500);
       cluster.heal();
-      workload.elect();
+      workload.awaitLeader();
     },
   },
   {
@@ -150,17 +155,17 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'half of an even cluster is no majority; together the halves elect a leader',
     points: 2,
     nodes: 4,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what is a majority of four?',
     run(cluster) {
-      const workload = raft(cluster);
-      const leader = workload.elect();
+      const workload = workloadOf(cluster);
+      const leader = workload.awaitLeader();
       const others = without(cluster.nodes, leader);
       const half = others.slice(0, 2);
       cluster.partition(half, [leader, ...others.slice(2)]);
       cluster.run(2500);
       cluster.heal();
-      workload.elect();
+      workload.awaitLeader();
     },
   },
   {
@@ -171,12 +176,12 @@ export const election: readonly Scenario<RaftContract>[] = [
     seeds: { test: 3, grade: 20 },
     lookAt: 'are election timeouts random, and drawn anew each time? (§5.2, split votes)',
     run(cluster) {
-      const workload = raft(cluster);
-      workload.elect();
+      const workload = workloadOf(cluster);
+      workload.awaitLeader();
       for (let round = 0; round < 6; round++) {
-        const isolated = cluster.draw.shuffle(cluster.nodes).slice(0, 3);
-        for (const node of isolated) cluster.isolate(node);
-        workload.elect(without(cluster.nodes, ...isolated));
+        const isolatedNodes = cluster.draw.shuffle(cluster.nodes).slice(0, 3);
+        for (const node of isolatedNodes) cluster.isolate(node);
+        workload.awaitLeader(without(cluster.nodes, ...isolatedNodes));
         cluster.heal();
         cluster.run(150);
       }
@@ -208,9 +213,9 @@ export const election: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       cluster.heal();
       cluster.network({ tailChance: 0, duplicateChance: 0 });
-      const leader = raft(cluster).elect(cluster.nodes, 5000);
+      const leader = workloadOf(cluster).awaitLeader(cluster.nodes, 5000);
       if (cluster.seed % 3 === 1) delayVotesPastTerm(cluster, leader);
-      if (cluster.seed % 6 === 2) delayPreVotesPastVictory(cluster, leader);
+      if (cluster.seed % 6 === 2) delayPreVotesPastElection(cluster, leader);
     },
   },
   {
@@ -219,19 +224,26 @@ export const election: readonly Scenario<RaftContract>[] = [
       'through random cuts and pauses there is never a second leader, and in the end there is one',
     points: 1,
     nodes: 5,
-    seeds: RANDOM,
+    seeds: RANDOM_PLAN_SEEDS,
     lookAt: 'what happens between asking for votes and counting them?',
     ...planned(actions, (draw, ids) =>
       drawPlan([draw, ids], {
         durationMs: 4000,
-        faults: ['isolateLeader', 'leaderWithOne', 'deafLeader', 'pauseLeader', 'isolate', 'pause'],
+        faults: [
+          'isolateLeader',
+          'isolateLeaderWithFollower',
+          'cutLinksToLeader',
+          'pauseLeader',
+          'isolate',
+          'pause',
+        ],
       }).filter((step) => step.do !== 'propose'),
     ),
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       cluster.heal();
       for (const node of cluster.nodes) cluster.resume(node);
-      workload.elect(cluster.nodes, 5000);
+      workload.awaitLeader(cluster.nodes, 5000);
     },
   },
   {
@@ -239,10 +251,10 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'a candidate that is not elected gives no other vote in the same term',
     points: 2,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a candidate forget when it hears of a leader of its own term?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3, n4, n5 } = cluster.ids;
       // Three nodes sleep past their election timeouts, and wake up as candidates of one term.
       for (const node of [n4, n5]) cluster.clockRate(node, 0.1);
@@ -251,24 +263,25 @@ export const election: readonly Scenario<RaftContract>[] = [
       cluster.run(1100);
       // n1 is heard and wins; n2 learns of it by heartbeats. Then the request of n3 reaches n2.
       // A node may refuse all votes while it hears a leader, so on even seeds it hears it only once.
-      const isHeardOnce = cluster.seed % 2 === 0;
-      let hasHeard = false;
+      const deliversOneHeartbeat = cluster.seed % 2 === 0;
+      let hasDeliveredHeartbeat = false;
       cluster.filter((m) => {
         if (m.to === n2 && isLeaderMessage(m)) {
-          if (lastIndexIn(m) > 0 || (isHeardOnce && hasHeard)) return 'drop';
-          hasHeard = true;
+          if (lastEntryIndexOfMessage(m) > 0 || (deliversOneHeartbeat && hasDeliveredHeartbeat))
+            return 'drop';
+          hasDeliveredHeartbeat = true;
         }
         if (m.kind !== 'request' || m.method !== 'requestVote') return undefined;
         if (m.from === n1) return 30;
         if (m.from !== n3 || m.to !== n2) return 'drop';
-        return isHeardOnce ? 900 : 300;
+        return deliversOneHeartbeat ? 900 : 300;
       });
       for (const node of [n1, n2, n3]) cluster.resume(node);
-      cluster.run(isHeardOnce ? 1200 : 600);
+      cluster.run(deliversOneHeartbeat ? 1200 : 600);
       cluster.filter(undefined);
       for (const node of [n4, n5]) cluster.clockRate(node, 1);
       cluster.run(1000);
-      expectFollowed(cluster, workload.elect());
+      expectFollowed(cluster, workload.awaitLeader());
     },
   },
   {
@@ -276,21 +289,21 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'an old leader that hears nobody does not prevent the election of a new one',
     points: 1,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which AppendEntries reset the election timer, and does one of an older term?',
     run(cluster) {
-      const workload = raft(cluster);
-      const oldLeader = workload.elect();
+      const workload = workloadOf(cluster);
+      const oldLeader = workload.awaitLeader();
       const rest = without(cluster.nodes, oldLeader);
       cluster.isolate(oldLeader);
-      const newLeader = workload.elect(rest);
+      const newLeader = workload.awaitLeader(rest);
       expectFollowed(cluster, newLeader, rest);
       // All hear the old leader, if it still sends; it hears nobody, and so learns of no new term.
       cluster.heal();
       cluster.cut(rest, oldLeader);
       cluster.crash(newLeader);
       cluster.note(`${oldLeader} can be heard again, hears nobody, and ${newLeader} has crashed`);
-      workload.elect(without(rest, newLeader));
+      workload.awaitLeader(without(rest, newLeader));
     },
   },
   {
@@ -298,18 +311,18 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'setting a wall clock neither starts an election nor prevents one',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which clock says how long ago a leader was heard: the one that people can set?',
     run(cluster) {
-      const workload = raft(cluster);
-      const leader = workload.elect();
+      const workload = workloadOf(cluster);
+      const leader = workload.awaitLeader();
       const term = workload.termOf(leader);
       expectFollowed(cluster, leader);
       for (const ms of [60_000, 60_000, -90_000, 60_000, 60_000]) {
         cluster.run(cluster.draw.int(50, 150));
         for (const node of cluster.nodes) cluster.jumpClock(node, ms);
         cluster.run(400);
-        const currentTerm = workload.termOf(workload.elect());
+        const currentTerm = workload.termOf(workload.awaitLeader());
         cluster.expect(currentTerm === term, {
           ruleId: 'needless-election',
           rule: 'A leader that is heard stays leader (Raft §5.2)',
@@ -318,7 +331,7 @@ export const election: readonly Scenario<RaftContract>[] = [
       }
       cluster.isolate(leader);
       for (const node of cluster.nodes) cluster.jumpClock(node, -60_000);
-      workload.elect(without(cluster.nodes, leader));
+      workload.awaitLeader(without(cluster.nodes, leader));
     },
   },
   {
@@ -327,10 +340,10 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     sizes: [3, 2],
-    seeds: COSTLY,
+    seeds: SLOW_SCENARIO_SEEDS,
     lookAt: 'does a node wait longer after each campaign that fails, or give up?',
     run(cluster) {
-      raft(cluster).elect();
+      workloadOf(cluster).awaitLeader();
       cluster.partition();
       cluster.run(LONGEST_FAULT_MS);
       for (let i = 0; i < 2; i++) {

@@ -5,27 +5,32 @@ import { without } from '../../kit/nodes.ts';
 import { SPECIAL_CHARACTERS } from '../checks/commands.ts';
 import { BACKLOG_MAX, LONGEST_COMMAND_CHARACTERS, LONGEST_FAULT_MS } from '../checks/envelope.ts';
 import { injectIntoMinority } from '../checks/follower-faults.ts';
-import { shortTerms } from '../checks/plans/leader-changes.ts';
-import { actions, drawPlan } from '../checks/plans/steady.ts';
-import { COSTLY, RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { leaderChurnScenario } from '../checks/plans/leader-changes.ts';
+import { actions, drawPlan } from '../checks/plans/steady-load.ts';
+import {
+  RANDOM_PLAN_SEEDS,
+  SCRIPTED_SEEDS,
+  SLOW_SCENARIO_SEEDS,
+  SWARM_SEEDS,
+} from '../checks/seeds.ts';
 import {
   dropCampaignsOf,
   dropEntriesTo,
   electAndCommit,
   firstFollowerOf,
   isCampaign,
-  lastIndexIn,
-  lastIndexOf,
+  lastEntryIndexOf,
+  lastEntryIndexOfMessage,
   makeLeader,
 } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
 import type { RaftContract, RaftMessage } from '../checks/types.ts';
-import { raft } from '../checks/workload.ts';
+import { workloadOf } from '../checks/workload.ts';
 
 /** The index up to which a reply confirms the entries of its request; 0 if there were none. */
 function confirmedIndexOf(m: RaftMessage): number {
   const isConfirmed = m.kind === 'reply' && m.method === 'appendEntries' && m.body.success;
-  return isConfirmed ? lastIndexOf(m.args) : 0;
+  return isConfirmed ? lastEntryIndexOf(m.args) : 0;
 }
 
 export const replication: readonly Scenario<RaftContract>[] = [
@@ -34,11 +39,11 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'commands are applied by all nodes, in the order of the log',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt:
       'how does an entry come from propose() to the others, and how do they learn of its commit?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       for (let i = 0; i < 5; i++) workload.commit();
     },
   },
@@ -47,14 +52,14 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'with one follower away commands are committed; it catches up when it returns',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does the leader do with a follower that does not answer? (§5.3)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { leader } = workload.commit();
-      const isolated = firstFollowerOf(cluster, leader);
-      cluster.isolate(isolated);
-      const rest = without(cluster.nodes, isolated);
+      const isolatedFollower = firstFollowerOf(cluster, leader);
+      cluster.isolate(isolatedFollower);
+      const rest = without(cluster.nodes, isolatedFollower);
       for (let i = 0; i < 4; i++) workload.commit({ nodes: rest });
       cluster.heal();
       workload.commit();
@@ -65,10 +70,10 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'nothing is committed without a majority; once it is back, all is',
     points: 1,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does the leader count before it moves commitIndex? (Figure 2, Rules for Servers)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { leader } = workload.commit();
       const follower = firstFollowerOf(cluster, leader);
       cluster.partition([leader, follower]);
@@ -83,11 +88,11 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'an entry of an older term is not committed by counting (Figure 8)',
     points: 3,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt:
       'may a leader call an entry of an older term committed because a majority has it? (§5.4.2)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3, n4, n5 } = cluster.ids;
       // (a) n1 leads; its new entry reaches n2 only.
       electAndCommit(cluster, n1);
@@ -96,7 +101,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       cluster.run(300);
       cluster.note(`${n1} leads; its last entry reaches ${n2} only, then ${n1} is cut off`);
       // (b) n1 is away; n5 is elected by n3 and n4 and takes an entry that reaches nobody.
-      makeLeader(cluster, n5, [n3, n4, n5], (m) => m.from === n5 && lastIndexIn(m) > 0);
+      makeLeader(cluster, n5, [n3, n4, n5], (m) => m.from === n5 && lastEntryIndexOfMessage(m) > 0);
       workload.propose(n5);
       cluster.run(100);
       cluster.note(
@@ -104,8 +109,13 @@ export const replication: readonly Scenario<RaftContract>[] = [
       );
       // (c) n1 is back, leads, and its old entry reaches n3: a majority holds it. What n1 adds in
       // this term reaches n3 too, but not n2.
-      const oldEnd = workload.state(n2)?.lastLogIndex ?? 0;
-      makeLeader(cluster, n1, [n1, n2, n3], (m) => m.to === n2 && lastIndexIn(m) > oldEnd);
+      const oldLastIndex = workload.state(n2)?.lastLogIndex ?? 0;
+      makeLeader(
+        cluster,
+        n1,
+        [n1, n2, n3],
+        (m) => m.to === n2 && lastEntryIndexOfMessage(m) > oldLastIndex,
+      );
       workload.propose(n1);
       cluster.run(400);
       cluster.note(
@@ -123,19 +133,23 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'entries of a cut-off leader are replaced by those that the majority committed',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a follower do with entries that conflict with the leader’s? (§5.3)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { leader } = workload.commit();
       cluster.isolate(leader);
-      const lost = workload.proposeMany(leader, 3);
+      const uncommittedCommands = workload.proposeMany(leader, 3);
       const rest = without(cluster.nodes, leader);
       workload.commit({ nodes: rest });
       workload.commit({ nodes: rest });
       cluster.heal();
       workload.commit();
-      workload.expectNoProgress(lost, 300, 'they stood only in the log of a deposed leader');
+      workload.expectNoProgress(
+        uncommittedCommands,
+        300,
+        'they stood only in the log of a deposed leader',
+      );
     },
   },
   {
@@ -143,10 +157,10 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a log with 60 wrong entries is corrected with few messages',
     points: 1,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'by how much does nextIndex go back when a follower refuses? (end of §5.3)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { leader } = workload.commit();
       const follower = firstFollowerOf(cluster, leader);
       cluster.partition([leader, follower]);
@@ -156,20 +170,20 @@ export const replication: readonly Scenario<RaftContract>[] = [
       }
       const rest = without(cluster.nodes, leader, follower);
       cluster.partition(rest);
-      const next = workload.elect(rest);
-      workload.proposeMany(next, 60);
+      const nextLeader = workload.awaitLeader(rest);
+      workload.proposeMany(nextLeader, 60);
       workload.commit({ nodes: rest });
       // The next leader begins with nextIndex after its own 60 entries.
-      const connectedNodes = without(cluster.nodes, next);
+      const connectedNodes = without(cluster.nodes, nextLeader);
       cluster.partition(connectedNodes);
       const before = cluster.count('requests', 'appendEntries');
       workload.commit({ nodes: connectedNodes, withinMs: 3000 });
-      const used = cluster.count('requests', 'appendEntries') - before;
-      cluster.expect(used <= 100, {
+      const requestCount = cluster.count('requests', 'appendEntries') - before;
+      cluster.expect(requestCount <= 100, {
         kind: 'contract',
         ruleId: 'slow-catch-up',
         rule: 'Catching up takes at most 100 AppendEntries here (handout, The contract)',
-        evidence: `${used} AppendEntries until two logs, 60 entries astray, agreed again`,
+        evidence: `${requestCount} AppendEntries until two logs, 60 entries astray, agreed again`,
       });
     },
   },
@@ -178,23 +192,23 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a long log of an old term does not win over a short log of a newer one',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which of two logs is more up to date? (§5.4.1, last paragraph)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n1);
       workload.proposeMany(n1, 10);
       workload.commit({ nodes: [n2, n3] });
       // n1 has the longer log and the follower has the newer one, so only the follower may win.
-      const leader = workload.elect([n2, n3]);
+      const leader = workload.awaitLeader([n2, n3]);
       const follower = leader === n2 ? n3 : n2;
       cluster.crash(leader);
       cluster.partition([n1, follower]);
       cluster.filter((m) => {
-        const campaign = m.method === 'requestVote' || m.method === 'preVote';
-        return campaign && m.kind === 'request' && m.from === follower ? 400 : undefined;
+        const isVoteRpc = m.method === 'requestVote' || m.method === 'preVote';
+        return isVoteRpc && m.kind === 'request' && m.from === follower ? 400 : undefined;
       });
       cluster.run(2000);
       cluster.filter(undefined);
@@ -206,10 +220,10 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'an AppendEntries that comes late does not cut off what came after it',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'when exactly may a follower delete entries? (Figure 2, AppendEntries, 3)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
@@ -217,7 +231,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       let count = 0;
       cluster.filter((m) => {
         if (m.kind !== 'request' || m.method !== 'appendEntries' || m.to !== n2) return undefined;
-        return lastIndexIn(m) === 0 || ++count % 3 === 0 ? 260 : undefined;
+        return lastEntryIndexOfMessage(m) === 0 || ++count % 3 === 0 ? 260 : undefined;
       });
       for (let i = 0; i < 20; i++) {
         workload.propose(n1);
@@ -240,14 +254,14 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'each command goes to each follower about once',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what is sent while an earlier AppendEntries has not been answered yet?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       // Messages stay in order, or else a leader that pipelines would have to repeat some.
       cluster.network({ minMs: 3, typicalMs: 3, tailChance: 0 });
       workload.commit();
-      const leader = workload.elect();
+      const leader = workload.awaitLeader();
       const before = cluster.count('bytes', 'appendEntries');
       const commandBytes = 5000;
       for (let i = 0; i < 10; i++) {
@@ -255,13 +269,13 @@ export const replication: readonly Scenario<RaftContract>[] = [
         cluster.run(1);
       }
       workload.commit();
-      const used = cluster.count('bytes', 'appendEntries') - before;
-      const allowed = 10 * commandBytes * 2 * 3;
-      cluster.expect(used <= allowed, {
+      const sentBytes = cluster.count('bytes', 'appendEntries') - before;
+      const maxBytes = 10 * commandBytes * 2 * 3;
+      cluster.expect(sentBytes <= maxBytes, {
         kind: 'contract',
         ruleId: 'too-many-bytes',
         rule: 'A command is sent to each follower about once (handout, The contract)',
-        evidence: `${used} bytes for 10 commands of ${commandBytes} to 2 followers; at most ${allowed}`,
+        evidence: `${sentBytes} bytes for 10 commands of ${commandBytes} to 2 followers; at most ${maxBytes}`,
       });
     },
   },
@@ -270,27 +284,27 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a leader that is elected again counts nothing from its earlier term',
     points: 1,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt:
       'which parts of nextIndex and matchIndex may outlive a term? (Figure 2, volatile state on leaders)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3, n4, n5 } = cluster.ids;
       makeLeader(cluster, n1);
       const { index } = workload.commit();
       // n2 takes ten entries from n1, and says so twice; the first reply is very late. The clocks
       // of both are slow, so that n1 is still waiting for that reply.
-      const lateMs = 4500;
-      const end = index + 10;
+      const delayMs = 4500;
+      const lastIndex = index + 10;
       let replies = 0;
       cluster.partition([n1, n2]);
       for (const node of [n1, n2]) cluster.clockRate(node, 0.2);
       cluster.filter((m) =>
-        m.from === n2 && confirmedIndexOf(m) === end && ++replies === 1 ? lateMs : undefined,
+        m.from === n2 && confirmedIndexOf(m) === lastIndex && ++replies === 1 ? delayMs : undefined,
       );
       workload.proposeMany(n1, 10);
       cluster.runUntil(() => replies > 0, 2000);
-      const lateAtMs = cluster.nowMs + lateMs;
+      const arrivalMs = cluster.nowMs + delayMs;
       cluster.runUntil(() => replies > 1, 1500);
       cluster.run(50);
       for (const node of [n1, n2]) cluster.clockRate(node, 1);
@@ -305,12 +319,12 @@ export const replication: readonly Scenario<RaftContract>[] = [
       cluster.note(`${n3} leads, and its log has replaced these entries everywhere`);
       makeLeader(cluster, n1);
       cluster.filter((m) =>
-        isCampaign(m) || (lastIndexIn(m) > 0 && m.to !== n3) ? 'drop' : undefined,
+        isCampaign(m) || (lastEntryIndexOfMessage(m) > 0 && m.to !== n3) ? 'drop' : undefined,
       );
       cluster.note(`${n1} leads again; what it takes now reaches ${n3} only`);
       const commands = workload.proposeMany(n1, 4);
-      const restMs = Math.max(600, lateAtMs + 300 - cluster.nowMs);
-      workload.expectNoProgress(commands, restMs, `they reached only ${n3}: two of five have them`);
+      const waitMs = Math.max(600, arrivalMs + 300 - cluster.nowMs);
+      workload.expectNoProgress(commands, waitMs, `they reached only ${n3}: two of five have them`);
       cluster.filter(undefined);
       workload.commit();
     },
@@ -320,10 +334,10 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a confirmed heartbeat does not confirm entries that the follower lacks',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does success in a reply say, and about which index?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       // n2 hears heartbeats and acknowledges them, but entries do not reach it; n3 is away.
@@ -341,36 +355,43 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'through random cuts, delays and duplicates all logs stay one log, and grow again',
     points: 1,
     nodes: 5,
-    seeds: RANDOM,
+    seeds: RANDOM_PLAN_SEEDS,
     lookAt: 'after each await: is this still the same term, and am I still its leader?',
     ...planned(actions, (draw, ids) =>
       drawPlan([draw, ids], {
         durationMs: 5000,
-        faults: ['isolateLeader', 'leaderWithOne', 'deafLeader', 'pauseLeader', 'isolate', 'pause'],
+        faults: [
+          'isolateLeader',
+          'isolateLeaderWithFollower',
+          'cutLinksToLeader',
+          'pauseLeader',
+          'isolate',
+          'pause',
+        ],
       }),
     ),
-    run: (cluster) => raft(cluster).recover(),
+    run: (cluster) => workloadOf(cluster).recover(),
   },
   {
     id: 'B13',
     title: 'a command is committed within 20 ms on average, whenever it comes',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a new entry wait for before it is sent, and a commit before it is seen?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { leader } = workload.commit();
       const count = 20;
-      let sumMs = 0;
+      let totalLatencyMs = 0;
       for (let i = 0; i < count; i++) {
         cluster.run(cluster.draw.int(20, 70));
         const startedMs = cluster.nowMs;
         const command = workload.propose(leader)?.command ?? '';
         cluster.runUntil(() => workload.isApplied(command, [leader]), 1000);
-        sumMs += cluster.nowMs - startedMs;
+        totalLatencyMs += cluster.nowMs - startedMs;
       }
-      const meanMs = sumMs / count;
+      const meanMs = totalLatencyMs / count;
       cluster.expect(meanMs <= 20, {
         kind: 'contract',
         ruleId: 'slow-commit',
@@ -384,10 +405,10 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a node whose log is behind does not keep others from being elected',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which messages reset the election timer, and does one that is refused?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
@@ -408,25 +429,25 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a follower that missed more than one message can hold is brought back',
     points: 1,
     nodes: 3,
-    seeds: COSTLY,
+    seeds: SLOW_SCENARIO_SEEDS,
     lookAt: 'how much does one AppendEntries carry at most? (handout, The contract)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       // On even seeds it is away from the start, so it also misses the leader's no-op.
-      const isolated =
+      const isolatedFollower =
         cluster.seed % 2 === 0
           ? cluster.ids.n3
           : firstFollowerOf(cluster, workload.commit().leader);
-      const rest = without(cluster.nodes, isolated);
-      cluster.isolate(isolated);
-      const leader = workload.elect(rest);
-      const large = 'x'.repeat(50_000);
+      const rest = without(cluster.nodes, isolatedFollower);
+      cluster.isolate(isolatedFollower);
+      const leader = workload.awaitLeader(rest);
+      const padding = 'x'.repeat(50_000);
       for (let i = 0; i < 30; i++) {
-        workload.propose(leader, `${workload.newCommand()} ${large}`);
+        workload.propose(leader, `${workload.newCommand()} ${padding}`);
         cluster.run(10);
       }
       workload.commit({ nodes: rest });
-      cluster.note(`${isolated} has missed 1.5 MB of commands`);
+      cluster.note(`${isolatedFollower} has missed 1.5 MB of commands`);
       cluster.heal();
       workload.commit();
     },
@@ -436,10 +457,10 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a node that is alone in its cluster leads, and commits',
     points: 1,
     nodes: 1,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what happens only when a reply arrives, though it could be known before?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       for (let i = 0; i < 3; i++) workload.commit();
     },
   },
@@ -448,21 +469,21 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a heartbeat commits nothing that a follower has from an earlier leader',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt:
       'up to which entry has an AppendEntries shown that the logs agree? (Figure 2, AppendEntries, 5)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n1);
-      const lost = workload.proposeMany(n1, 6);
+      const uncommittedCommands = workload.proposeMany(n1, 6);
       makeLeader(cluster, n2, [n2, n3]);
       for (let i = 0; i < 4; i++) workload.commit({ nodes: [n2, n3] });
       // n1 hears heartbeats, with the new commitIndex, but none of the new entries.
       dropEntriesTo(cluster, n1);
       cluster.heal();
-      workload.expectNoProgress(lost, 1000, `they stood only in the log of ${n1}`);
+      workload.expectNoProgress(uncommittedCommands, 1000, `they stood only in the log of ${n1}`);
       cluster.filter(undefined);
       workload.commit();
     },
@@ -472,10 +493,10 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'two answers about the same entries confirm them once',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'is matchIndex worked out from what was sent, or from what it was before?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
@@ -497,10 +518,10 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     sizes: [3, 5, 3, 4],
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what makes the leader send again, when a message or its reply never arrives?',
     run(cluster) {
-      raft(cluster).commit();
+      workloadOf(cluster).commit();
       injectIntoMinority(cluster);
     },
   },
@@ -512,11 +533,11 @@ export const replication: readonly Scenario<RaftContract>[] = [
     seeds: { test: 1, grade: 5 },
     lookAt: 'does anything depend on what a command says, on its length, or on how many wait?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { leader } = workload.commit();
-      const isolated = firstFollowerOf(cluster, leader);
-      const nodes = without(cluster.nodes, isolated);
-      cluster.isolate(isolated);
+      const isolatedFollower = firstFollowerOf(cluster, leader);
+      const nodes = without(cluster.nodes, isolatedFollower);
+      cluster.isolate(isolatedFollower);
       cluster.run(LONGEST_FAULT_MS);
       const longest = workload.newCommand(LONGEST_COMMAND_CHARACTERS);
       for (const command of ['', 'null', '0', 'same', 'same', SPECIAL_CHARACTERS, longest])
@@ -536,24 +557,24 @@ export const replication: readonly Scenario<RaftContract>[] = [
     seeds: { test: 1, grade: 5 },
     lookAt: 'does the first entry of a new leader always travel with all that come before it?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n1);
       for (let i = 0; i < 22; i++) workload.propose(n1, workload.newCommand(50_000));
       // The last one fills a batch of most leaders, so that nothing newer travels with it.
       workload.propose(n1, workload.newCommand(250_000));
-      const oldEnd = workload.state(n1)?.lastLogIndex ?? 0;
-      makeLeader(cluster, n2, [n2, n3], (m) => lastIndexIn(m) > 0);
+      const oldLastIndex = workload.state(n1)?.lastLogIndex ?? 0;
+      makeLeader(cluster, n2, [n2, n3], (m) => lastEntryIndexOfMessage(m) > 0);
       workload.propose(n2);
       cluster.note(`${n1} has more entries than one message holds, ${n2} one of a later term`);
       // Until n1 goes back to where the logs agree, every request is delivered, and rejected.
-      const commonEnd = workload.state(n3)?.lastLogIndex ?? 0;
-      let hasGoneBack = false;
+      const commonLastIndex = workload.state(n3)?.lastLogIndex ?? 0;
+      let hasBacktracked = false;
       makeLeader(cluster, n1, [n1, n3], (m) => {
-        if (m.method !== 'appendEntries' || lastIndexIn(m) === 0) return false;
-        hasGoneBack ||= m.from === n1 && m.args.prevLogIndex <= commonEnd;
-        return hasGoneBack && lastIndexIn(m) > oldEnd;
+        if (m.method !== 'appendEntries' || lastEntryIndexOfMessage(m) === 0) return false;
+        hasBacktracked ||= m.from === n1 && m.args.prevLogIndex <= commonLastIndex;
+        return hasBacktracked && lastEntryIndexOfMessage(m) > oldLastIndex;
       });
       cluster.note(`${n1} leads again; only its old entries reach ${n3}`);
       cluster.run(500);
@@ -567,15 +588,15 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     sizes: [3, 5, 3, 4],
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     lookAt: 'what does this code assume of logs that differ in several terms? (Figures 7 and 8)',
-    ...shortTerms({ hasCrashes: false, hasSnapshots: false }),
+    ...leaderChurnScenario({ hasCrashes: false, hasSnapshots: false }),
   },
   {
     id: 'B23',
     title: 'under any mix of network faults, a connected majority commits',
     points: 1,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     lookAt: 'what if this message comes twice, never, or after one that was sent later?',
     ...SWARMS.replication,
   },

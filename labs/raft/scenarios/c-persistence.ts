@@ -11,10 +11,10 @@ import {
 } from '../checks/disk-faults.ts';
 import { expectCampaigns } from '../checks/leadership.ts';
 import { bounce } from '../checks/plans/hunt-actions.ts';
-import { shortTerms } from '../checks/plans/leader-changes.ts';
-import { actions, drawPlan } from '../checks/plans/steady.ts';
+import { leaderChurnScenario } from '../checks/plans/leader-changes.ts';
+import { actions, drawPlan } from '../checks/plans/steady-load.ts';
 import { receivedStateOf } from '../checks/received-state.ts';
-import { RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { RANDOM_PLAN_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import {
   crashWhileProposing,
   disarmAndRestartAll,
@@ -27,7 +27,7 @@ import {
 } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
-import { raft } from '../checks/workload.ts';
+import { workloadOf } from '../checks/workload.ts';
 
 function powerOff(cluster: RaftCluster, mode: 'lose' | 'torn' | 'seeded'): void {
   for (const node of cluster.nodes) cluster.onCrash(node, mode);
@@ -36,7 +36,7 @@ function powerOff(cluster: RaftCluster, mode: 'lose' | 'torn' | 'seeded'): void 
 
 /** Checks that the leader, n1, counts its own copy of an entry only once that copy is durable. */
 function expectCountedWhenDurable(cluster: RaftCluster): void {
-  const workload = raft(cluster);
+  const workload = workloadOf(cluster);
   const { n1, n2, n3 } = cluster.ids;
   cluster.isolate(n3);
   cluster.disk(n1, { fsyncMs: 300, writeMs: 5 });
@@ -60,8 +60,8 @@ function expectCountedWhenDurable(cluster: RaftCluster): void {
  * else reaches it afterwards, so its own timer must begin the next campaign.
  */
 function interruptCandidate(cluster: RaftCluster, node: NodeId): void {
-  const workload = raft(cluster);
-  const rival = firstFollowerOf(cluster, node);
+  const workload = workloadOf(cluster);
+  const otherCandidate = firstFollowerOf(cluster, node);
   cluster.partition();
   workload.propose(node);
   cluster.run(100);
@@ -69,17 +69,17 @@ function interruptCandidate(cluster: RaftCluster, node: NodeId): void {
   cluster.run(100);
   const term = workload.termOf(node);
   cluster.disk(node, { fsyncMs: 2000 });
-  const letCampaign = (candidate: NodeId) =>
+  const allowOnlyCampaignOf = (candidate: NodeId) =>
     cluster.filter((m) => {
-      const isHeard = m.from === candidate && (m.method === 'preVote' || m.to === node);
-      return m.kind === 'request' && !isHeard ? 'drop' : undefined;
+      const isDelivered = m.from === candidate && (m.method === 'preVote' || m.to === node);
+      return m.kind === 'request' && !isDelivered ? 'drop' : undefined;
     });
-  letCampaign(node);
+  allowOnlyCampaignOf(node);
   cluster.heal();
   cluster.runUntil(() => workload.termOf(node) > term, 3000);
   cluster.run(20);
   cluster.disk(node, { fsyncMs: 1 });
-  letCampaign(rival);
+  allowOnlyCampaignOf(otherCandidate);
   cluster.runUntil(() => workload.termOf(node) > term + 1, 1500);
   cluster.partition();
   cluster.run(3000);
@@ -91,10 +91,10 @@ function interruptCandidate(cluster: RaftCluster, node: NodeId): void {
 
 /** Each command of a burst comes during the fsync of the one before. The last must be written, too. */
 function proposeDuringFsyncs(cluster: RaftCluster): void {
-  const workload = raft(cluster);
-  const leader = workload.elect();
+  const workload = workloadOf(cluster);
+  const leader = workload.awaitLeader();
   const nodes = [leader, firstFollowerOf(cluster, leader)];
-  const fsyncs = () => cluster.boundaryCount(leader, 'fsync');
+  const countFsyncs = () => cluster.boundaryCount(leader, 'fsync');
   cluster.partition(nodes);
   cluster.disk(leader, { fsyncMs: 10 });
   cluster.note(`commands reach ${leader} while it is writing earlier ones`);
@@ -103,8 +103,8 @@ function proposeDuringFsyncs(cluster: RaftCluster): void {
     for (let i = 1; i < burst; i++) {
       cluster.run(2);
       workload.propose(leader);
-      const before = fsyncs();
-      cluster.runUntil(() => fsyncs() > before, 50);
+      const before = countFsyncs();
+      cluster.runUntil(() => countFsyncs() > before, 50);
     }
     workload.expectCaughtUp({ nodes });
   }
@@ -115,7 +115,7 @@ function proposeDuringFsyncs(cluster: RaftCluster): void {
  * candidate brings it a higher one. The leader's clock is slow, so that it still awaits the reply.
  */
 function interruptRefusal(cluster: RaftCluster): void {
-  const workload = raft(cluster);
+  const workload = workloadOf(cluster);
   const { n1, n2, n3 } = cluster.ids;
   electAndCommit(cluster, n1);
   dropEntriesTo(cluster, n3);
@@ -125,16 +125,16 @@ function interruptRefusal(cluster: RaftCluster): void {
   makeLeader(cluster, n2, [n1, n2]);
   cluster.clockRate(n2, 0.1);
   cluster.restart(n3);
-  let hasAsked = false;
+  let hasRequestedVotes = false;
   cluster.filter((m) => {
     if (m.from !== n3 && m.to !== n3) return 'drop';
     if (m.kind === 'reply') return m.to === n2 && m.body.term > m.args.term ? 100 : undefined;
-    if (m.from !== n1) return m.from === n2 && hasAsked ? undefined : 'drop';
-    hasAsked ||= m.method === 'requestVote';
-    return hasAsked ? 600 : undefined;
+    if (m.from !== n1) return m.from === n2 && hasRequestedVotes ? undefined : 'drop';
+    hasRequestedVotes ||= m.method === 'requestVote';
+    return hasRequestedVotes ? 600 : undefined;
   });
   cluster.heal();
-  cluster.runUntil(() => hasAsked, 3000);
+  cluster.runUntil(() => hasRequestedVotes, 3000);
   cluster.disk(n3, { fsyncMs: 1200 });
   cluster.note(`${n3} is behind, and hears of the terms of ${n2} and ${n1} during one fsync`);
   cluster.run(600);
@@ -147,7 +147,7 @@ function interruptRefusal(cluster: RaftCluster): void {
 
 /** An fsync fails while the replies to a campaign are on their way. They must not wake the node. */
 function failFsyncDuringCampaign(cluster: RaftCluster): void {
-  const workload = raft(cluster);
+  const workload = workloadOf(cluster);
   const { leader } = workload.commit();
   const node = firstFollowerOf(cluster, leader);
   cluster.disk(node, { fsyncMs: 1500 });
@@ -178,22 +178,22 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'committed commands survive when all nodes lose power, again and again',
     points: 2,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what is on the disk when a command is called committed?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const commands: string[] = [];
       for (let round = 0; round < 4; round++) {
         commands.push(workload.commit().command, workload.commit().command);
         powerOff(cluster, 'lose');
         restartAll(cluster);
         workload.commit();
-        const lost = commands.find((command) => !workload.isApplied(command));
-        cluster.expect(lost === undefined, {
+        const lostCommand = commands.find((command) => !workload.isApplied(command));
+        cluster.expect(lostCommand === undefined, {
           kind: 'safety',
           ruleId: 'durability',
           rule: 'Durability: what was committed is there after any crash (Raft §5.4, Figure 2)',
-          evidence: `${lost} was committed before power loss ${round + 1}; afterwards: ${workload.describe()}`,
+          evidence: `${lostCommand} was committed before power loss ${round + 1}; afterwards: ${workload.describe()}`,
         });
       }
     },
@@ -203,13 +203,13 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a committed entry survives a crash of its leader',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what must be durable before a follower may answer AppendEntries? (Figure 2)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
       for (let round = 0; round < 5; round++) {
-        const leader = workload.elect();
+        const leader = workload.awaitLeader();
         const proposal = workload.propose(leader);
         const command = proposal?.command ?? '';
         cluster.runUntil(() => workload.isAppliedAnywhere(command), 2000);
@@ -228,7 +228,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a leader counts itself only when its own disk has the entry',
     points: 2,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'is the leader’s own copy durable when it is counted? (thesis §10.2.1)',
     run(cluster) {
       const { n1, n2 } = cluster.ids;
@@ -247,7 +247,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     seeds: { test: 6, grade: 60 },
     lookAt: 'in which order do the parts of your state reach the disk?',
     run(cluster) {
-      const schedule = { rounds: 6, commands: 5, everyMs: 60, restMs: 100 };
+      const schedule = { rounds: 6, commands: 5, intervalMs: 60, recoveryMs: 100 };
       crashWhileProposing(cluster, schedule, (node) => {
         const boundary = cluster.draw.pick(['fsync', 'write', 'send'] as const);
         cluster.onCrash(node, cluster.draw.pick(['lose', 'keep', 'torn'] as const));
@@ -264,7 +264,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     seeds: { test: 15, grade: 100 },
     lookAt: 'where are currentTerm and votedFor when the vote leaves?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       // Vote replies are slow, so several candidates ask in the same term; voters crash on voting.
       cluster.filter((m) => (m.method === 'requestVote' ? cluster.draw.int(1, 60) : undefined));
       // Reads are slow too, so requests arrive while a node is still recovering its state.
@@ -296,10 +296,10 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     seeds: { test: 8, grade: 40 },
     lookAt: 'how does a node tell a record that was cut off from a whole one?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       for (let round = 0; round < 5; round++) {
         workload.commit();
-        const leader = workload.elect();
+        const leader = workload.awaitLeader();
         for (let i = 0; i < 4; i++) workload.propose(leader);
         cluster.run(cluster.draw.real(0.2, 6));
         powerOff(cluster, cluster.draw.chance(0.7) ? 'torn' : 'seeded');
@@ -316,7 +316,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     seeds: { test: 6, grade: 30 },
     lookAt: 'what does a node know about its disk after an fsync has failed?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
@@ -329,19 +329,19 @@ export const persistence: readonly Scenario<RaftContract>[] = [
         return workload.propose(leader)?.command ?? '';
       });
       cluster.run(300);
-      const committed = commands.filter((command) => workload.isAppliedAnywhere(command));
+      const committedCommands = commands.filter((command) => workload.isAppliedAnywhere(command));
       cluster.crash(n2);
       cluster.crash(leader);
       cluster.restart(n2);
       cluster.heal();
       cluster.partition([n2, n3]);
       workload.commit({ nodes: [n2, n3] });
-      const lost = committed.find((command) => !workload.isApplied(command, [n2]));
-      cluster.expect(lost === undefined, {
+      const lostCommand = committedCommands.find((command) => !workload.isApplied(command, [n2]));
+      cluster.expect(lostCommand === undefined, {
         kind: 'safety',
         ruleId: 'durability',
         rule: 'Durability: what was committed is there after any crash (Raft §5.4, Figure 2)',
-        evidence: `${lost} was committed with ${n2}, whose fsync had failed; after a crash ${n2} does not have it`,
+        evidence: `${lostCommand} was committed with ${n2}, whose fsync had failed; after a crash ${n2} does not have it`,
       });
     },
   },
@@ -350,7 +350,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'leaders that crash at their first fsyncs do not lose what others hold',
     points: 1,
     nodes: 3,
-    seeds: RANDOM,
+    seeds: RANDOM_PLAN_SEEDS,
     lookAt: 'what leaves the leader before its own write is durable, and who counts on it?',
     ...planned(actions, (draw, ids) =>
       drawPlan([draw, ids], {
@@ -358,32 +358,39 @@ export const persistence: readonly Scenario<RaftContract>[] = [
         faults: ['crashLeaderAtFsync', 'crashLeader', 'crash', 'powerCycle', 'isolateLeader'],
       }),
     ),
-    run: (cluster) => raft(cluster).recover(),
+    run: (cluster) => workloadOf(cluster).recover(),
   },
   {
     id: 'C9',
     title: 'through random crashes, cuts and clock jumps nothing committed is lost',
     points: 1,
     nodes: 5,
-    seeds: RANDOM,
+    seeds: RANDOM_PLAN_SEEDS,
     lookAt: 'is everything that this reply promises on the disk?',
     ...planned(actions, (draw, ids) =>
       drawPlan([draw, ids], {
         durationMs: 5000,
-        faults: ['crashLeader', 'crash', 'powerCycle', 'leaderWithOne', 'jumpClock', 'pauseLeader'],
+        faults: [
+          'crashLeader',
+          'crash',
+          'powerCycle',
+          'isolateLeaderWithFollower',
+          'jumpClock',
+          'pauseLeader',
+        ],
       }),
     ),
-    run: (cluster) => raft(cluster).recover(),
+    run: (cluster) => workloadOf(cluster).recover(),
   },
   {
     id: 'C10',
     title: 'a candidate counts its own vote only when its own disk has it',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'a vote for oneself is a vote: where is it when it is counted?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n3);
       cluster.crash(n3);
@@ -409,10 +416,10 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a follower with a slow disk confirms nothing before it is written',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a follower answer when it has the entry already, but its disk does not?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
@@ -435,10 +442,10 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a candidate whose term is over before its vote is written gives up',
     points: 1,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what may have changed while the candidate waited for its disk?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3, n4, n5 } = cluster.ids;
       cluster.run(50);
       // n1 is the first to campaign, and its disk takes more than a second for its vote.
@@ -448,13 +455,13 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       cluster.filter(undefined);
       cluster.clockRate(n1, 0.1);
       // Meanwhile two leaders are elected, each in a new term, and n1 votes for the second.
-      const first = workload.elect([n2, n3, n4, n5]);
-      cluster.crash(first);
-      workload.elect(without(cluster.nodes, n1, first), 5000);
+      const firstLeader = workload.awaitLeader([n2, n3, n4, n5]);
+      cluster.crash(firstLeader);
+      workload.awaitLeader(without(cluster.nodes, n1, firstLeader), 5000);
       cluster.run(4000);
       cluster.clockRate(n1, 1);
       cluster.disk(n1, { fsyncMs: 1 });
-      cluster.restart(first);
+      cluster.restart(firstLeader);
       interruptCandidate(cluster, workload.commit({ withinMs: 6000 }).leader);
     },
   },
@@ -467,7 +474,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     sweep: ['fsync', 'write'],
     lookAt: 'which operation on the disk is the last one before the crash, and what does it leave?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       for (const node of cluster.nodes) cluster.onCrash(node, 'torn');
       cluster.run(600);
       for (let i = 0; i < 4; i++) {
@@ -484,23 +491,23 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a term that came with an AppendEntries survives a crash',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'when does currentTerm reach the disk, if the node does not vote? (Figure 2)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
       electAndCommit(cluster, n1);
       // One heartbeat from n1 to n3 is delayed by 20 s. Then n1 loses power.
-      const lateMs = 20_000;
-      let arrivesMs = 0;
+      const delayMs = 20_000;
+      let arrivalMs = 0;
       cluster.filter((m) => {
         if (m.kind !== 'request' || m.from !== n1 || m.to !== n3) return undefined;
-        if (arrivesMs > 0) return 'drop';
-        arrivesMs = cluster.nowMs + lateMs;
-        return lateMs;
+        if (arrivalMs > 0) return 'drop';
+        arrivalMs = cluster.nowMs + delayMs;
+        return delayMs;
       });
-      cluster.runUntil(() => arrivesMs > 0, 1000);
+      cluster.runUntil(() => arrivalMs > 0, 1000);
       cluster.crash(n1);
       cluster.restart(n1);
       cluster.note(`a heartbeat of ${n1} to ${n3} is very late, and ${n1} has lost power`);
@@ -509,7 +516,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       workload.commit();
       crashAll(cluster);
       cluster.note('all lose power');
-      cluster.run(arrivesMs - 30 - cluster.nowMs);
+      cluster.run(arrivalMs - 30 - cluster.nowMs);
       cluster.restart(n3);
       cluster.run(60);
       cluster.filter(undefined);
@@ -522,10 +529,10 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'entries that a leader has replaced do not come back after a crash',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how do the files say that entries are gone?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n1);
@@ -552,10 +559,10 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a vote is remembered through two crashes in a row',
     points: 1,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a node write when it boots, and is the vote in it?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3, n4, n5 } = cluster.ids;
       // n2 asks all for their votes, and only n1 hears it: both are in a term that the others do
       // not know.
@@ -595,10 +602,10 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a leader that is elected again counts only what its disk has now',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a node know of its own disk once its log has been replaced?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n1);
@@ -628,7 +635,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'whichever fsync fails, the node is silent until its next boot',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'does every fsync report to the same place: of a vote, of entries, and at a boot?',
     run(cluster) {
       runDiskFaultMatrix(cluster, { operations: LOG_OPERATIONS, faults: FAILED_FSYNCS, rounds: 9 });
@@ -643,13 +650,13 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     sizes: [3, 3, 5],
     seeds: { test: 15, grade: 100 },
     lookAt: 'is the log in the files the log in memory, also after entries were replaced?',
-    ...shortTerms({ hasCrashes: true, hasSnapshots: false }),
+    ...leaderChurnScenario({ hasCrashes: true, hasSnapshots: false }),
   },
   {
     id: 'C21',
     title: 'under any mix of faults of disks and network, nothing that was promised is lost',
     points: 1,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     lookAt: 'what can arrive while a write is under way, and which fsync does its reply wait for?',
     ...SWARMS.persistence,
   },

@@ -13,52 +13,53 @@ import {
 import { LONGEST_SNAPSHOT_CHARACTERS } from '../checks/envelope.ts';
 import { injectIntoMinority } from '../checks/follower-faults.ts';
 import {
-  COMPACTED_LOGS,
-  duplicateHistory,
-  OVERLAPS,
+  COMPACTION_CASES,
+  OVERLAP_CASES,
   overlapSnapshot,
+  redeliverAllRequests,
 } from '../checks/late-requests.ts';
 import { lastPositionOf } from '../checks/messages.ts';
 import { bounce } from '../checks/plans/hunt-actions.ts';
-import { shortTerms } from '../checks/plans/leader-changes.ts';
-import { actions, drawPlan } from '../checks/plans/steady.ts';
+import { leaderChurnScenario } from '../checks/plans/leader-changes.ts';
+import { actions, drawPlan } from '../checks/plans/steady-load.ts';
 import { promisesOf } from '../checks/promises.ts';
 import { receivedStateOf } from '../checks/received-state.ts';
-import { RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
-import { expectSecondSnapshotKept, expectSnapshotKept } from '../checks/snapshots.ts';
-import { machinesOf } from '../checks/state-machines.ts';
+import { RANDOM_PLAN_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
+import { expectSecondSnapshotDurable, expectSnapshotDurable } from '../checks/snapshots.ts';
+import { stateMachinesOf } from '../checks/state-machines.ts';
 import {
   crashWhileProposing,
   dropCampaignsOf,
   electAndCommit,
   firstFollowerOf,
   isCampaign,
-  lastIndexIn,
+  lastEntryIndexOfMessage,
   makeLeader,
 } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract, RaftMessage } from '../checks/types.ts';
-import { raft } from '../checks/workload.ts';
+import { workloadOf } from '../checks/workload.ts';
 import type { InstallSnapshotArgs } from '../contract.ts';
 
-const SHORT_TERMS = shortTerms({ hasCrashes: true, hasSnapshots: true });
+const LEADER_CHURN = leaderChurnScenario({ hasCrashes: true, hasSnapshots: true });
 
 /** Lets a snapshot reach a follower that has none of its own there, and has applied further. */
-function overtakeSnapshot(cluster: RaftCluster): void {
-  const workload = raft(cluster);
-  const leader = workload.elect();
+function deliverStaleSnapshot(cluster: RaftCluster): void {
+  const workload = workloadOf(cluster);
+  const leader = workload.awaitLeader();
   const follower = firstFollowerOf(cluster, leader);
   const nodes = without(cluster.nodes, follower);
-  machinesOf(cluster).snapshotEvery = 0;
+  stateMachinesOf(cluster).snapshotEvery = 0;
   let isSent = false;
   cluster.filter((m) => {
     if (m.kind !== 'request' || m.to !== follower) return undefined;
-    if (m.method !== 'installSnapshot') return lastIndexIn(m) > 0 && !isSent ? 800 : undefined;
+    if (m.method !== 'installSnapshot')
+      return lastEntryIndexOfMessage(m) > 0 && !isSent ? 800 : undefined;
     isSent = true;
     return 1500;
   });
   workload.commit({ nodes });
-  machinesOf(cluster).takeSnapshot(leader);
+  stateMachinesOf(cluster).takeSnapshot(leader);
   cluster.note(
     `entries to ${follower} are late, and the snapshot that follows them is later still`,
   );
@@ -76,36 +77,38 @@ function overtakeSnapshot(cluster: RaftCluster): void {
 function delayNewSnapshot(
   cluster: RaftCluster,
   follower: NodeId,
-  arrivesMs: number,
+  arrivalMs: number,
 ): InstallSnapshotArgs | undefined {
   const nodes = without(cluster.nodes, follower);
   let index = Number.POSITIVE_INFINITY;
-  let delayed: InstallSnapshotArgs | undefined;
+  let delayedSnapshot: InstallSnapshotArgs | undefined;
   cluster.filter((m) => {
     if (m.from === follower && isCampaign(m)) return 'drop';
     if (!carriesLogTo(follower, m)) return undefined;
-    if (m.method !== 'installSnapshot' || m.args.lastIncludedIndex < index || delayed)
+    if (m.method !== 'installSnapshot' || m.args.lastIncludedIndex < index || delayedSnapshot)
       return 'drop';
-    delayed = m.args;
-    return Math.max(1, arrivesMs - cluster.nowMs);
+    delayedSnapshot = m.args;
+    return Math.max(1, arrivalMs - cluster.nowMs);
   });
-  ({ index } = raft(cluster).commit({ nodes }));
-  for (const node of nodes) machinesOf(cluster).takeSnapshot(node);
-  cluster.runUntil(() => delayed !== undefined, 700);
-  return delayed;
+  ({ index } = workloadOf(cluster).commit({ nodes }));
+  for (const node of nodes) stateMachinesOf(cluster).takeSnapshot(node);
+  cluster.runUntil(() => delayedSnapshot !== undefined, 700);
+  return delayedSnapshot;
 }
 
 const carriesLogTo = (node: NodeId, m: RaftMessage) =>
-  m.to === node && m.kind === 'request' && (m.method === 'installSnapshot' || lastIndexIn(m) > 0);
+  m.to === node &&
+  m.kind === 'request' &&
+  (m.method === 'installSnapshot' || lastEntryIndexOfMessage(m) > 0);
 
 /** Loses snapshots for so long that their calls time out, which confirms nothing. */
 function loseSnapshots(cluster: RaftCluster): void {
-  const workload = raft(cluster);
-  const follower = firstFollowerOf(cluster, workload.elect());
+  const workload = workloadOf(cluster);
+  const follower = firstFollowerOf(cluster, workload.awaitLeader());
   const nodes = without(cluster.nodes, follower);
   cluster.filter((m) => (carriesLogTo(follower, m) ? 'drop' : undefined));
   workload.commit({ nodes });
-  for (const node of nodes) machinesOf(cluster).takeSnapshot(node);
+  for (const node of nodes) stateMachinesOf(cluster).takeSnapshot(node);
   cluster.note(`for 3 s, all entries and snapshots to ${follower} are lost`);
   cluster.run(3000);
   cluster.filter(undefined);
@@ -114,43 +117,46 @@ function loseSnapshots(cluster: RaftCluster): void {
 
 /** Lets a snapshot reach a follower that is still writing a newer one. */
 function reorderSnapshots(cluster: RaftCluster): void {
-  const follower = firstFollowerOf(cluster, raft(cluster).elect());
-  const arrivesMs = cluster.nowMs + 1500;
-  delayNewSnapshot(cluster, follower, arrivesMs + 25);
-  delayNewSnapshot(cluster, follower, arrivesMs);
+  const follower = firstFollowerOf(cluster, workloadOf(cluster).awaitLeader());
+  const arrivalMs = cluster.nowMs + 1500;
+  delayNewSnapshot(cluster, follower, arrivalMs + 25);
+  delayNewSnapshot(cluster, follower, arrivalMs);
   cluster.note(`two snapshots are on their way to ${follower}, and the newer one arrives first`);
   cluster.disk(follower, { fsyncMs: 60 });
-  cluster.run(Math.max(0, arrivesMs + 400 - cluster.nowMs));
+  cluster.run(Math.max(0, arrivalMs + 400 - cluster.nowMs));
   cluster.disk(follower, { fsyncMs: 1 });
   cluster.filter(undefined);
-  raft(cluster).commit({ withinMs: 6000 });
+  workloadOf(cluster).commit({ withinMs: 6000 });
 }
 
 /** Lets a snapshot reach a follower that lacks it, but has gone on to a later term. */
 function delaySnapshotPastTerm(cluster: RaftCluster, { isBooting }: { isBooting: boolean }): void {
-  const workload = raft(cluster);
-  const follower = firstFollowerOf(cluster, workload.elect());
+  const workload = workloadOf(cluster);
+  const follower = firstFollowerOf(cluster, workload.awaitLeader());
   const others = without(cluster.nodes, follower);
-  const arrivesMs = cluster.nowMs + 3000;
-  const late = delayNewSnapshot(cluster, follower, arrivesMs);
+  const arrivalMs = cluster.nowMs + 3000;
+  const delayedSnapshot = delayNewSnapshot(cluster, follower, arrivalMs);
   for (const node of others) bounce(cluster, { node });
-  cluster.run(Math.max(0, arrivesMs - 100 - cluster.nowMs));
+  cluster.run(Math.max(0, arrivalMs - 100 - cluster.nowMs));
   const term = promisesOf(cluster, follower).term.value;
-  if (late !== undefined && late.term < term && cluster.nowMs < arrivesMs) {
-    cluster.note(`${follower} is in term ${term}; a snapshot of term ${late.term} is on its way`);
+  if (delayedSnapshot !== undefined && delayedSnapshot.term < term && cluster.nowMs < arrivalMs) {
+    cluster.note(
+      `${follower} is in term ${term}; a snapshot of term ${delayedSnapshot.term} is on its way`,
+    );
     if (isBooting) {
-      cluster.run(Math.max(0, arrivesMs - 1 - cluster.nowMs));
+      cluster.run(Math.max(0, arrivalMs - 1 - cluster.nowMs));
       cluster.disk(follower, { writeMs: 15 });
       bounce(cluster, { node: follower });
     }
     cluster.run(300);
     cluster.disk(follower, { writeMs: 0.1 });
-    const isInstalled = machinesOf(cluster).restoredUpTo(follower) === late.lastIncludedIndex;
+    const isInstalled =
+      stateMachinesOf(cluster).restoredUpTo(follower) === delayedSnapshot.lastIncludedIndex;
     cluster.expect(!isInstalled || receivedStateOf(cluster).hasCustomRpcs, {
       kind: 'safety',
       ruleId: 'stale-term',
       rule: 'A request of an older term is refused (Raft §5.1; Figure 13, 1)',
-      evidence: `${follower} was in term ${term} when installSnapshot of term ${late.term} came from ${late.leaderId}, and has restored it`,
+      evidence: `${follower} was in term ${term} when installSnapshot of term ${delayedSnapshot.term} came from ${delayedSnapshot.leaderId}, and has restored it`,
       lookAt: 'what does the handler of InstallSnapshot compare first?',
     });
   }
@@ -159,18 +165,18 @@ function delaySnapshotPastTerm(cluster: RaftCluster, { isBooting }: { isBooting:
 }
 
 /** Lets a snapshot reach a follower that has confirmed entries beyond it, and has applied none. */
-function snapshotInsideLog(cluster: RaftCluster): void {
-  const workload = raft(cluster);
+function deliverSnapshotOfLogPrefix(cluster: RaftCluster): void {
+  const workload = workloadOf(cluster);
   const { leader, index } = workload.commit();
   const follower = firstFollowerOf(cluster, leader);
-  machinesOf(cluster).snapshotEvery = 0;
+  stateMachinesOf(cluster).snapshotEvery = 0;
   // The leader hears the follower for a while yet, through late replies to its heartbeats.
   cluster.filter((m) => {
     if (isCampaign(m)) return 'drop';
     if (m.method !== 'appendEntries' || ![m.from, m.to].includes(follower)) return undefined;
     if (m.kind === 'reply') return m.args.entries.length > 0 ? 'drop' : 300;
-    const committed = Math.min(m.body.leaderCommit, lastPositionOf(m.body).index);
-    return committed > index ? 'drop' : 3;
+    const commitIndex = Math.min(m.body.leaderCommit, lastPositionOf(m.body).index);
+    return commitIndex > index ? 'drop' : 3;
   });
   cluster.run(300);
   const others = without(cluster.nodes, leader, follower);
@@ -180,7 +186,7 @@ function snapshotInsideLog(cluster: RaftCluster): void {
   cluster.runUntil(() => workload.state(follower)?.lastLogIndex === index + 4, 150);
   for (const node of others) cluster.resume(node);
   cluster.runUntil(() => workload.appliedUpTo(leader) >= index + 4, 500);
-  machinesOf(cluster).takeSnapshot(leader, { lag: 2 });
+  stateMachinesOf(cluster).takeSnapshot(leader, { lag: 2 });
   cluster.note(
     `${leader} has a snapshot, and has not heard that ${follower} has entries beyond it`,
   );
@@ -199,7 +205,7 @@ function crashAtSnapshotReply(cluster: RaftCluster, node: NodeId): void {
   cluster.disarm(node);
   cluster.disk(node, { fsyncMs: 1 });
   cluster.restart(node);
-  raft(cluster).commit();
+  workloadOf(cluster).commit();
 }
 
 export const snapshots: readonly Scenario<RaftContract>[] = [
@@ -208,18 +214,18 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'entries that a snapshot covers are removed from the disk',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'when is the part of the log that a snapshot replaces cut from the files?',
     run(cluster) {
-      const workload = raft(cluster);
-      machinesOf(cluster).snapshotEvery = 10;
-      const leader = workload.elect();
-      let proposed = 0;
+      const workload = workloadOf(cluster);
+      stateMachinesOf(cluster).snapshotEvery = 10;
+      const leader = workload.awaitLeader();
+      let proposedBytes = 0;
       for (let i = 0; i < 10; i++) {
         for (let k = 0; k < 10; k++) {
           const command = `${workload.newCommand()} ${'x'.repeat(1000)}`;
           workload.propose(leader, command);
-          proposed += command.length;
+          proposedBytes += command.length;
         }
         cluster.run(80);
       }
@@ -229,17 +235,17 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       // The files must not grow while the cluster is idle, either.
       if (cluster.seed % 4 === 0) cluster.run(6000);
       // Snapshots omit the padding of commands, so the log accounts for nearly all disk usage.
-      const allowed = proposed / 2;
+      const maxBytes = proposedBytes / 2;
       for (const node of cluster.nodes) {
         const size = cluster.diskBytes(node);
-        cluster.expect(size <= allowed, {
+        cluster.expect(size <= maxBytes, {
           kind: 'contract',
           ruleId: 'log-too-large',
           rule: 'The log is cut at the snapshot (Raft §7; handout, The contract)',
-          evidence: `the files of ${node} hold ${size} bytes; with a snapshot every ten entries, half of the ${proposed} bytes of all commands is more than enough`,
+          evidence: `the files of ${node} hold ${size} bytes; with a snapshot every ten entries, half of the ${proposedBytes} bytes of all commands is more than enough`,
         });
       }
-      expectSnapshotKept(cluster);
+      expectSnapshotDurable(cluster);
     },
   },
   {
@@ -247,21 +253,21 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a follower that missed more than the log holds is brought back by a snapshot',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does the leader send when nextIndex lies before its first entry? (Figure 13)',
     run(cluster) {
-      const workload = raft(cluster);
-      machinesOf(cluster).snapshotEvery = 5;
+      const workload = workloadOf(cluster);
+      stateMachinesOf(cluster).snapshotEvery = 5;
       const { leader } = workload.commit();
-      const isolated = firstFollowerOf(cluster, leader);
-      cluster.isolate(isolated);
-      const rest = without(cluster.nodes, isolated);
+      const isolatedFollower = firstFollowerOf(cluster, leader);
+      cluster.isolate(isolatedFollower);
+      const rest = without(cluster.nodes, isolatedFollower);
       for (let i = 0; i < 14; i++) workload.commit({ nodes: rest });
       if (cluster.seed % 4 === 0) {
-        machinesOf(cluster).snapshotCharacters = LONGEST_SNAPSHOT_CHARACTERS;
+        stateMachinesOf(cluster).snapshotCharacters = LONGEST_SNAPSHOT_CHARACTERS;
         workload.commit({ nodes: rest });
-        for (const node of rest) machinesOf(cluster).takeSnapshot(node);
-        machinesOf(cluster).snapshotCharacters = 0;
+        for (const node of rest) stateMachinesOf(cluster).takeSnapshot(node);
+        stateMachinesOf(cluster).snapshotCharacters = 0;
       }
       // Snapshots are delayed, so a leader that does not wait for the reply sends many copies.
       cluster.filter((m) =>
@@ -270,14 +276,14 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       const before = cluster.count('requests', 'installSnapshot');
       cluster.heal();
       workload.commit({ withinMs: 5000 });
-      const sent = cluster.count('requests', 'installSnapshot') - before;
-      cluster.expect(sent <= 6, {
+      const snapshotCount = cluster.count('requests', 'installSnapshot') - before;
+      cluster.expect(snapshotCount <= 6, {
         kind: 'contract',
         ruleId: 'snapshots-sent',
         rule: 'A follower far behind gets a snapshot about once (Raft §7; handout, The contract)',
-        evidence: `${sent} InstallSnapshot requests brought one follower back; at most 6 are expected`,
+        evidence: `${snapshotCount} InstallSnapshot requests brought one follower back; at most 6 are expected`,
       });
-      expectSnapshotKept(cluster);
+      expectSnapshotDurable(cluster);
     },
   },
   {
@@ -289,14 +295,14 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     lookAt:
       'which files hold the snapshot and the rest of the log, and can one be newer than the other?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       if (cluster.seed % 6 === 0) {
         // The shortest snapshot covers only the first entry.
         const { leader } = workload.commit();
-        machinesOf(cluster).takeSnapshot(leader, { lag: workload.appliedUpTo(leader) - 1 });
-        expectSnapshotKept(cluster);
+        stateMachinesOf(cluster).takeSnapshot(leader, { lag: workload.appliedUpTo(leader) - 1 });
+        expectSnapshotDurable(cluster);
       }
-      machinesOf(cluster).snapshotEvery = 4;
+      stateMachinesOf(cluster).snapshotEvery = 4;
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
       const commands: string[] = [];
       for (let round = 0; round < 4; round++) {
@@ -305,15 +311,15 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
         crashAll(cluster);
         restartAll(cluster);
         workload.commit();
-        const lost = commands.find((command) => !workload.isApplied(command));
-        cluster.expect(lost === undefined, {
+        const lostCommand = commands.find((command) => !workload.isApplied(command));
+        cluster.expect(lostCommand === undefined, {
           kind: 'safety',
           ruleId: 'durability',
           rule: 'Durability: what was committed is there after any crash (Raft §5.4, §7)',
-          evidence: `${lost} was committed before power loss ${round + 1}, and is gone; ${workload.describe()}`,
+          evidence: `${lostCommand} was committed before power loss ${round + 1}, and is gone; ${workload.describe()}`,
         });
       }
-      expectSnapshotKept(cluster);
+      expectSnapshotDurable(cluster);
     },
   },
   {
@@ -321,20 +327,21 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'an InstallSnapshot that comes late does not roll the state back',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what is a snapshot worth that ends before what has been applied already?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
-      machinesOf(cluster).snapshotEvery = 5;
+      stateMachinesOf(cluster).snapshotEvery = 5;
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
       for (let i = 0; i < 12; i++) workload.commit({ nodes: [n1, n2] });
       // The first snapshot is delayed until n3 has installed another one and moved past it.
-      let first = true;
+      let isFirstSnapshot = true;
       cluster.filter((m) => {
-        if (m.kind !== 'request' || m.method !== 'installSnapshot' || !first) return undefined;
-        first = false;
+        if (m.kind !== 'request' || m.method !== 'installSnapshot' || !isFirstSnapshot)
+          return undefined;
+        isFirstSnapshot = false;
         return 700;
       });
       cluster.heal();
@@ -344,10 +351,10 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       }
       cluster.filter(undefined);
       workload.commit();
-      overtakeSnapshot(cluster);
+      deliverStaleSnapshot(cluster);
       if (cluster.seed % 2 === 0) reorderSnapshots(cluster);
       else delaySnapshotPastTerm(cluster, { isBooting: cluster.seed % 4 === 3 });
-      expectSnapshotKept(cluster);
+      expectSnapshotDurable(cluster);
     },
   },
   {
@@ -358,14 +365,14 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     seeds: { test: 10, grade: 80 },
     lookAt: 'is there an instant at which neither the old files nor the new ones are complete?',
     run(cluster) {
-      machinesOf(cluster).snapshotEvery = 4;
-      const schedule = { rounds: 5, commands: 8, everyMs: 40, restMs: 150 };
+      stateMachinesOf(cluster).snapshotEvery = 4;
+      const schedule = { rounds: 5, commands: 8, intervalMs: 40, recoveryMs: 150 };
       crashWhileProposing(cluster, schedule, (node) => {
         cluster.onCrash(node, cluster.draw.pick(['lose', 'torn', 'keep', 'seeded'] as const));
         const boundary = cluster.draw.pick(['fsync', 'write'] as const);
         cluster.crashAt(node, boundary, cluster.draw.int(1, 12));
       });
-      expectSnapshotKept(cluster);
+      expectSnapshotDurable(cluster);
     },
   },
   {
@@ -373,7 +380,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'through random faults, snapshots and logs stay one history',
     points: 1,
     nodes: 3,
-    seeds: RANDOM,
+    seeds: RANDOM_PLAN_SEEDS,
     lookAt: 'which index does each part of the code mean: that of the log, or that of the array?',
     ...planned(actions, (draw, ids) =>
       drawPlan([draw, ids], {
@@ -383,9 +390,9 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       }),
     ),
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       workload.recover();
-      expectSnapshotKept(cluster);
+      expectSnapshotDurable(cluster);
     },
   },
   {
@@ -393,41 +400,41 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a snapshot that conflicts with the log replaces all of it',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how much of a log may stay after a snapshot that contradicts it? (Figure 13, 6–7)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n3);
       // n3 diverges by thirty entries; the others commit half as many, with snapshots.
       cluster.isolate(n3);
       for (let i = 0; i < 30; i++) workload.propose(n3);
       cluster.run(100);
-      machinesOf(cluster).snapshotEvery = 5;
+      stateMachinesOf(cluster).snapshotEvery = 5;
       makeLeader(cluster, n1, [n1, n2]);
       for (let i = 0; i < 14; i++) workload.commit({ nodes: [n1, n2] });
       // After the snapshot no entry reaches n3, because an AppendEntries would repair its log.
       let isSent = false;
       cluster.filter((m) => {
         isSent ||= m.kind === 'request' && m.method === 'installSnapshot' && m.to === n3;
-        return isSent && m.to === n3 && lastIndexIn(m) > 0 ? 'drop' : undefined;
+        return isSent && m.to === n3 && lastEntryIndexOfMessage(m) > 0 ? 'drop' : undefined;
       });
       cluster.heal();
-      const restores = machinesOf(cluster).restoreCount;
-      if (cluster.runUntil(() => machinesOf(cluster).restoreCount > restores, 3000)) {
+      const restoresBefore = stateMachinesOf(cluster).restoreCount;
+      if (cluster.runUntil(() => stateMachinesOf(cluster).restoreCount > restoresBefore, 3000)) {
         cluster.run(100);
-        const ends = [n1, n3].map((node) => workload.state(node)?.lastLogIndex ?? 0);
-        const [leaderEnd = 0, end = 0] = ends;
-        cluster.expect(end <= leaderEnd, {
+        const lastIndices = [n1, n3].map((node) => workload.state(node)?.lastLogIndex ?? 0);
+        const [leaderLastIndex = 0, lastIndex = 0] = lastIndices;
+        cluster.expect(lastIndex <= leaderLastIndex, {
           kind: 'safety',
           ruleId: 'conflicting-rest-kept',
           rule: 'A snapshot replaces the whole of a log that conflicts with it (Raft Figure 13, 7)',
-          evidence: `${n3} installed a snapshot from ${n1}, whose log ends at ${leaderEnd}; its own still ends at ${end}`,
+          evidence: `${n3} installed a snapshot from ${n1}, whose log ends at ${leaderLastIndex}; its own still ends at ${lastIndex}`,
         });
       }
       cluster.filter(undefined);
       workload.commit();
-      expectSnapshotKept(cluster);
+      expectSnapshotDurable(cluster);
     },
   },
   {
@@ -435,51 +442,54 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a snapshot that agrees with the log leaves what comes after it in place',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'may acknowledged entries be dropped when a snapshot arrives? (Figure 13, 6)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       const { index } = workload.commit();
-      const [shortEnd, longEnd] = [index + 8, index + 10];
-      const logEndsAt = (node: NodeId, end: number) => () =>
-        workload.state(node)?.lastLogIndex === end;
+      const [shortLogEnd, longLogEnd] = [index + 8, index + 10];
+      const logEndsAt = (node: NodeId, lastIndex: number) => () =>
+        workload.state(node)?.lastLogIndex === lastIndex;
       // n3 takes eight entries, and its reply is slow; n2 takes ten, and its reply is slower.
       let allowedToN2: 'heartbeats' | 'all' | 'snapshots' = 'heartbeats';
       cluster.filter((m) => {
         if (isCampaign(m)) return 'drop';
         if (m.kind === 'reply')
           return m.from === n3 ? 600 : allowedToN2 === 'all' ? 900 : undefined;
-        if (m.to === n3) return lastIndexIn(m) > shortEnd ? 'drop' : undefined;
+        if (m.to === n3) return lastEntryIndexOfMessage(m) > shortLogEnd ? 'drop' : undefined;
         const isBlocked =
-          allowedToN2 === 'heartbeats' ? lastIndexIn(m) > 0 : allowedToN2 === 'snapshots';
+          allowedToN2 === 'heartbeats'
+            ? lastEntryIndexOfMessage(m) > 0
+            : allowedToN2 === 'snapshots';
         return isBlocked && m.method === 'appendEntries' ? 'drop' : undefined;
       });
-      for (let end = index; end < shortEnd; end++) workload.propose(n1);
-      cluster.runUntil(logEndsAt(n3, shortEnd), 1000);
+      for (let lastIndex = index; lastIndex < shortLogEnd; lastIndex++) workload.propose(n1);
+      cluster.runUntil(logEndsAt(n3, shortLogEnd), 1000);
       allowedToN2 = 'all';
-      for (let end = shortEnd; end < longEnd; end++) workload.propose(n1);
-      cluster.runUntil(logEndsAt(n2, longEnd), 1000);
+      for (let lastIndex = shortLogEnd; lastIndex < longLogEnd; lastIndex++) workload.propose(n1);
+      cluster.runUntil(logEndsAt(n2, longLogEnd), 1000);
       cluster.run(2);
       allowedToN2 = 'snapshots';
       cluster.note(
-        `${n2} holds all up to ${longEnd}, ${n3} up to ${shortEnd}, and ${n1} hears of it later`,
+        `${n2} holds all up to ${longLogEnd}, ${n3} up to ${shortLogEnd}, and ${n1} hears of it later`,
       );
       // When n1 hears from n3, it commits eight and takes a snapshot, the next thing to reach n2.
-      machinesOf(cluster).snapshotEvery = shortEnd;
+      stateMachinesOf(cluster).snapshotEvery = shortLogEnd;
       cluster.run(1500);
       cluster.filter(undefined);
       // A leader that waits for replies before it sends more has committed in other steps.
-      if (machinesOf(cluster).latestSnapshots.size === 0) machinesOf(cluster).snapshotEvery = 1;
+      if (stateMachinesOf(cluster).latestSnapshots.size === 0)
+        stateMachinesOf(cluster).snapshotEvery = 1;
       // What was committed since must be on n2 or on n3.
       cluster.crash(n1);
       workload.commit({ nodes: [n2, n3] });
       cluster.restart(n1);
-      snapshotInsideLog(cluster);
+      deliverSnapshotOfLogPrefix(cluster);
       for (const lag of [cluster.draw.int(1, 3), 0])
-        overlapSnapshot(cluster, { ...caseOf(cluster, OVERLAPS), lag });
-      expectSnapshotKept(cluster);
+        overlapSnapshot(cluster, { ...caseOf(cluster, OVERLAP_CASES), lag });
+      expectSnapshotDurable(cluster);
     },
   },
   {
@@ -487,14 +497,14 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a node whose whole log is in its snapshot still knows how up to date it is',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what are the last index and term of a log without entries?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
-      machinesOf(cluster).snapshotEvery = 1;
+      stateMachinesOf(cluster).snapshotEvery = 1;
       for (let i = 0; i < 3; i++) workload.commit({ nodes: [n1, n2] });
       cluster.run(100);
       cluster.crash(n1);
@@ -504,7 +514,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       cluster.run(1500);
       cluster.filter(undefined);
       workload.commit({ nodes: [n2, n3] });
-      expectSnapshotKept(cluster);
+      expectSnapshotDurable(cluster);
     },
   },
   {
@@ -512,27 +522,27 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a snapshot that was confirmed is on the disk',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does the leader conclude from the reply to InstallSnapshot?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
-      machinesOf(cluster).snapshotEvery = 5;
+      stateMachinesOf(cluster).snapshotEvery = 5;
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
       for (let i = 0; i < 12; i++) workload.commit({ nodes: [n1, n2] });
       // No later snapshot may hide the loss of this one.
-      machinesOf(cluster).snapshotEvery = 0;
+      stateMachinesOf(cluster).snapshotEvery = 0;
       crashAtSnapshotReply(cluster, n3);
       // The extra boot shifts the numbers that a node may give to its files.
       if (cluster.seed % 2 === 0) bounce(cluster, { node: n3 });
       for (let round = 0; round < 6; round++) {
         cluster.isolate(n3);
         for (let i = 0; i < 2; i++) workload.commit({ nodes: [n1, n2] });
-        for (const node of [n1, n2]) machinesOf(cluster).takeSnapshot(node);
+        for (const node of [n1, n2]) stateMachinesOf(cluster).takeSnapshot(node);
         crashAtSnapshotReply(cluster, n3);
       }
-      expectSnapshotKept(cluster);
+      expectSnapshotDurable(cluster);
     },
   },
   {
@@ -540,24 +550,24 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a follower whose snapshot goes further than its leader knows takes what comes after it',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt:
       'does the log agree at an index that only the snapshot covers? (Figure 2, AppendEntries, 2)',
     run(cluster) {
-      const workload = raft(cluster);
-      duplicateHistory(cluster, caseOf(cluster, COMPACTED_LOGS));
+      const workload = workloadOf(cluster);
+      redeliverAllRequests(cluster, caseOf(cluster, COMPACTION_CASES));
       const { n1, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       // n3 takes and applies what n1 sends, and n1 hears nothing of it.
       cluster.filter((m) => (m.from === n3 && m.kind === 'reply' ? 'drop' : undefined));
-      const end = workload.appliedUpTo(n3) + 6;
+      const lastIndex = workload.appliedUpTo(n3) + 6;
       for (let i = 0; i < 6; i++) workload.propose(n1);
-      cluster.runUntil(() => workload.appliedUpTo(n3) >= end, 2000);
-      machinesOf(cluster).takeSnapshot(n3);
+      cluster.runUntil(() => workload.appliedUpTo(n3) >= lastIndex, 2000);
+      stateMachinesOf(cluster).takeSnapshot(n3);
       cluster.run(100);
       cluster.filter(undefined);
       workload.commit();
-      expectSnapshotKept(cluster);
+      expectSnapshotDurable(cluster);
     },
   },
   {
@@ -570,16 +580,17 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     lookAt: 'what follows a snapshot that is lost, or is answered when there is a newer one?',
     run(cluster) {
       const { draw, nodes } = cluster;
-      raft(cluster).commit();
+      workloadOf(cluster).commit();
       injectIntoMinority(cluster, {
         afterCommand(leader) {
           const node = draw.pick([leader, draw.pick(nodes)]);
-          if (draw.chance(0.6)) machinesOf(cluster).takeSnapshot(node, { lag: draw.int(0, 2) });
+          if (draw.chance(0.6))
+            stateMachinesOf(cluster).takeSnapshot(node, { lag: draw.int(0, 2) });
         },
       });
       if (cluster.seed % 3 === 1) loseSnapshots(cluster);
-      for (let i = 0; i < 2; i++) raft(cluster).commit();
-      expectSecondSnapshotKept(cluster, draw.pick(nodes));
+      for (let i = 0; i < 2; i++) workloadOf(cluster).commit();
+      expectSecondSnapshotDurable(cluster, draw.pick(nodes));
     },
   },
   {
@@ -591,10 +602,10 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     lookAt: 'which files count if the work on a snapshot ends here, and what do they hold?',
     run(cluster) {
       const faults = [...CRASHES, ...FAILED_FSYNCS];
-      machinesOf(cluster).snapshotCharacters = 100;
+      stateMachinesOf(cluster).snapshotCharacters = 100;
       runDiskFaultMatrix(cluster, { operations: SNAPSHOT_OPERATIONS, faults, rounds: 20 });
-      raft(cluster).commit();
-      expectSecondSnapshotKept(cluster, cluster.draw.pick(cluster.nodes));
+      workloadOf(cluster).commit();
+      expectSecondSnapshotDurable(cluster, cluster.draw.pick(cluster.nodes));
     },
   },
   {
@@ -605,20 +616,20 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     sizes: [3, 3, 5],
     seeds: { test: 15, grade: 100 },
     lookAt: 'what if two logs part just before a snapshot, at it, or just after it?',
-    ...SHORT_TERMS,
+    ...LEADER_CHURN,
     prepare(cluster) {
-      machinesOf(cluster).snapshotEvery = cluster.draw.pick([1, 2, 5]);
+      stateMachinesOf(cluster).snapshotEvery = cluster.draw.pick([1, 2, 5]);
     },
     run(cluster) {
-      const [node = cluster.ids.n1] = SHORT_TERMS.run(cluster);
-      expectSecondSnapshotKept(cluster, node);
+      const [node = cluster.ids.n1] = LEADER_CHURN.run(cluster);
+      expectSecondSnapshotDurable(cluster, node);
     },
   },
   {
     id: 'D15',
     title: 'under any mix of faults, with snapshots at any time, all logs stay one log',
     points: 1,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     lookAt: 'which index, kept across an await or in a message, can a snapshot have overtaken?',
     ...SWARMS.snapshots,
   },

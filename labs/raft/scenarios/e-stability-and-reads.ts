@@ -3,25 +3,30 @@
 import { type NodeId, planned, type Scenario, sortNodes } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { injectIntoMinority } from '../checks/follower-faults.ts';
-import { expectSteppedDown, expectUndisturbed, usesPreVote } from '../checks/leadership.ts';
-import { actions, drawPlan } from '../checks/plans/steady.ts';
+import { expectSteppedDown, expectStillLeader, usesPreVote } from '../checks/leadership.ts';
+import { actions, drawPlan } from '../checks/plans/steady-load.ts';
 import {
-  expectIndex,
+  expectReadIndex,
   expectReadServed,
   expectReadsAnswered,
+  issueRead,
   READ_WITHIN_MS,
   type Read,
-  read,
 } from '../checks/reads.ts';
-import { COSTLY, RANDOM, SCRIPTED, SWARM } from '../checks/seeds.ts';
+import {
+  RANDOM_PLAN_SEEDS,
+  SCRIPTED_SEEDS,
+  SLOW_SCENARIO_SEEDS,
+  SWARM_SEEDS,
+} from '../checks/seeds.ts';
 import { electAndCommit, firstFollowerOf, isCampaign, makeLeader } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
-import { raft } from '../checks/workload.ts';
+import { workloadOf } from '../checks/workload.ts';
 import type { RequestVoteArgs } from '../contract.ts';
 
 /** The largest set of nodes that includes the leader and is not a majority. */
-const withoutMajority = (cluster: RaftCluster, leader: NodeId) => [
+const largestMinorityWith = (cluster: RaftCluster, leader: NodeId) => [
   leader,
   ...without(cluster.nodes, leader).slice(0, Math.floor(cluster.nodes.length / 2) - 1),
 ];
@@ -32,37 +37,37 @@ function dropVoteRequests(cluster: RaftCluster): void {
   cluster.filter((m) =>
     isCampaign(m) && (m.from !== n1 || m.method === 'requestVote') ? 'drop' : undefined,
   );
-  cluster.runUntil(() => raft(cluster).termOf(n1) >= 3, 4000);
+  cluster.runUntil(() => workloadOf(cluster).termOf(n1) >= 3, 4000);
   cluster.note(`${n1} has campaigned in terms that the others have not heard of`);
 }
 
 /** Only its refusals can tell the leader of a lower term why n1 does not follow. */
-function returnWithHigherTerm(cluster: RaftCluster): void {
+function rejoinWithHigherTerm(cluster: RaftCluster): void {
   const { n1, n2, n3 } = cluster.ids;
   dropVoteRequests(cluster);
   cluster.isolate(n1);
   cluster.filter(undefined);
-  raft(cluster).commit({ nodes: [n2, n3] });
+  workloadOf(cluster).commit({ nodes: [n2, n3] });
   cluster.heal();
-  raft(cluster).commit();
+  workloadOf(cluster).commit();
 }
 
 /** n2 learns of a much higher term from one pre-vote reply, and the next reply says yes. */
-function refuseAheadOfMajority(cluster: RaftCluster): void {
+function deliverRefusalBeforePreVote(cluster: RaftCluster): void {
   const { n2, n3 } = cluster.ids;
   dropVoteRequests(cluster);
   cluster.filter((m) => {
     if (isCampaign(m)) return m.from === n2 ? undefined : 'drop';
     return m.from === n3 ? 40 : undefined;
   });
-  cluster.runUntil(() => raft(cluster).termOf(n2) > 0, 3000);
+  cluster.runUntil(() => workloadOf(cluster).termOf(n2) > 0, 3000);
   cluster.run(100);
 }
 
 /** A deposed leader is refused, and is elected again before the refusal arrives. */
 function delayRefusalPastTerm(cluster: RaftCluster, node: NodeId): void {
-  const workload = raft(cluster);
-  const lateMs = 1900;
+  const workload = workloadOf(cluster);
+  const delayMs = 1900;
   // Its clock is slow, so that it does not resign before it is heard again.
   cluster.clockRate(node, 0.1);
   cluster.isolate(node);
@@ -71,7 +76,7 @@ function delayRefusalPastTerm(cluster: RaftCluster, node: NodeId): void {
   cluster.filter((m) => {
     if (m.to !== node) return undefined;
     isRefused ||= m.kind === 'reply';
-    return m.kind === 'reply' ? lateMs : 'drop';
+    return m.kind === 'reply' ? delayMs : 'drop';
   });
   cluster.heal();
   cluster.runUntil(() => isRefused, 1000);
@@ -79,28 +84,32 @@ function delayRefusalPastTerm(cluster: RaftCluster, node: NodeId): void {
   cluster.clockRate(node, 1);
   workload.commit();
   makeLeader(cluster, node);
-  const again = workload.commit();
-  cluster.run(lateMs);
-  expectUndisturbed(cluster, again, 'only a reply from an earlier term has arrived since');
+  const secondTermCommit = workload.commit();
+  cluster.run(delayMs);
+  expectStillLeader(
+    cluster,
+    secondTermCommit,
+    'only a reply from an earlier term has arrived since',
+  );
 }
 
 /** n2 campaigns first, and its request reaches n1 only when n1 has won that term. */
 function delayRequestOfLoser(cluster: RaftCluster): void {
   const { n1, n2, n3 } = cluster.ids;
-  const lateMs = 2000;
-  let hasAsked = false;
+  const delayMs = 2000;
+  let hasRequestedVotes = false;
   cluster.filter((m) => {
     if (!isCampaign(m) || (m.from === n2 && m.method === 'preVote')) return undefined;
     if (m.from !== n2 || m.to !== n1) return 'drop';
-    hasAsked = true;
-    return lateMs;
+    hasRequestedVotes = true;
+    return delayMs;
   });
-  cluster.runUntil(() => hasAsked, 3000);
+  cluster.runUntil(() => hasRequestedVotes, 3000);
   makeLeader(cluster, n1, [n1, n3]);
   cluster.heal();
-  const first = raft(cluster).commit();
-  cluster.run(lateMs);
-  expectUndisturbed(cluster, first, `only an old requestVote of ${n2} has arrived since`);
+  const firstCommit = workloadOf(cluster).commit();
+  cluster.run(delayMs);
+  expectStillLeader(cluster, firstCommit, `only an old requestVote of ${n2} has arrived since`);
 }
 
 export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
@@ -109,27 +118,27 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     title: 'a node that comes back after a long absence does not disturb the leader (pre-vote)',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what happens to the term of a node that cannot win? (thesis §9.6)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       if (cluster.seed % 2 === 0) delayRequestOfLoser(cluster);
       const { leader } = workload.commit();
       const term = workload.termOf(leader);
-      const isolated = firstFollowerOf(cluster, leader);
-      cluster.isolate(isolated);
+      const isolatedFollower = firstFollowerOf(cluster, leader);
+      cluster.isolate(isolatedFollower);
       for (let i = 0; i < 5; i++) {
-        workload.commit({ nodes: without(cluster.nodes, isolated) });
+        workload.commit({ nodes: without(cluster.nodes, isolatedFollower) });
         cluster.run(500);
       }
       cluster.heal();
       workload.commit();
       cluster.run(1000);
-      const currentTerm = workload.termOf(workload.elect());
+      const currentTerm = workload.termOf(workload.awaitLeader());
       cluster.expect(currentTerm === term, {
         ruleId: 'disturbed',
         rule: 'A node that rejoins does not depose a working leader (pre-vote, thesis §9.6)',
-        evidence: `${leader} led term ${term} until ${isolated} came back; now it is term ${currentTerm}`,
+        evidence: `${leader} led term ${term} until ${isolatedFollower} came back; now it is term ${currentTerm}`,
       });
       if (cluster.seed % 2 === 1) delayRefusalPastTerm(cluster, leader);
     },
@@ -140,10 +149,10 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     sizes: [3, 5, 4],
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how does a leader notice that nobody answers it? (thesis §6.2)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { leader } = workload.commit();
       const rest = without(cluster.nodes, leader);
       for (const node of rest) cluster.cut(node, leader);
@@ -151,11 +160,11 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       workload.commit({ nodes: rest, withinMs: 5000 });
       // The next leader hears no majority from its first moment on, only the rest of a minority.
       cluster.heal();
-      const second = workload.commit().leader;
-      cluster.isolate(second);
-      const next = workload.elect(without(cluster.nodes, second));
-      cluster.partition(withoutMajority(cluster, next));
-      expectSteppedDown(cluster, [next]);
+      const secondLeader = workload.commit().leader;
+      cluster.isolate(secondLeader);
+      const nextLeader = workload.awaitLeader(without(cluster.nodes, secondLeader));
+      cluster.partition(largestMinorityWith(cluster, nextLeader));
+      expectSteppedDown(cluster, [nextLeader]);
     },
   },
   {
@@ -163,32 +172,32 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     title: 'with one link broken the cluster settles on a leader, and works',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'why should a node that hears the leader help another to depose it? (thesis §4.2.3)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { leader } = workload.commit();
-      const before = workload.termOf(leader);
-      const unreachable = firstFollowerOf(cluster, leader);
-      cluster.cut(leader, unreachable);
-      cluster.cut(unreachable, leader);
+      const termBefore = workload.termOf(leader);
+      const unreachableFollower = firstFollowerOf(cluster, leader);
+      cluster.cut(leader, unreachableFollower);
+      cluster.cut(unreachableFollower, leader);
       cluster.run(1500);
       for (let i = 0; i < 5; i++) {
-        const current = workload.elect();
-        const proposal = workload.propose(current);
+        const currentLeader = workload.awaitLeader();
+        const proposal = workload.propose(currentLeader);
         const isCommitted = () => workload.isAppliedAnywhere(proposal?.command ?? '');
         cluster.expect(proposal !== undefined && cluster.runUntil(isCommitted, 1000), {
           ruleId: 'no-commit',
           rule: 'One broken link does not stop a cluster of three',
-          evidence: `${proposal?.command ?? 'a command'} was not committed by ${current} within 1 s: ${workload.describe()}`,
+          evidence: `${proposal?.command ?? 'a command'} was not committed by ${currentLeader} within 1 s: ${workload.describe()}`,
         });
         cluster.run(500);
       }
-      const after = workload.termOf(workload.elect());
-      cluster.expect(after === before, {
+      const termAfter = workload.termOf(workload.awaitLeader());
+      cluster.expect(termAfter === termBefore, {
         ruleId: 'leader-flapping',
         rule: 'A partial partition does not make leaders take turns (thesis §4.2.3, §9.6)',
-        evidence: `the term went from ${before} to ${after} in 4 s, with only ${leader}–${unreachable} cut`,
+        evidence: `the term went from ${termBefore} to ${termAfter} in 4 s, with only ${leader}–${unreachableFollower} cut`,
       });
     },
   },
@@ -197,21 +206,21 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     title: 'a leader answers a read with an index that is fresh, and writes nothing for it',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what must a leader hear before it may answer? (thesis §6.4)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       expectReadServed(cluster);
-      const leader = workload.elect();
+      const leader = workload.awaitLeader();
       cluster.run(300);
-      const end = workload.state(leader)?.lastLogIndex;
-      read(cluster, leader);
+      const lastIndex = workload.state(leader)?.lastLogIndex;
+      issueRead(cluster, leader);
       cluster.run(1000);
-      cluster.expect(workload.state(leader)?.lastLogIndex === end, {
+      cluster.expect(workload.state(leader)?.lastLogIndex === lastIndex, {
         kind: 'contract',
         ruleId: 'read-writes',
         rule: 'readIndex writes nothing to the log (contract)',
-        evidence: `the log of ${leader} ended at ${end} before and at ${workload.state(leader)?.lastLogIndex} after`,
+        evidence: `the log of ${leader} ended at ${lastIndex} before and at ${workload.state(leader)?.lastLogIndex} after`,
       });
     },
   },
@@ -220,20 +229,20 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     title: 'a deposed leader does not answer reads with old data',
     points: 1,
     nodes: 5,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'can a leader be deposed without noticing?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { leader } = workload.commit();
       cluster.pause(leader);
       const rest = without(cluster.nodes, leader);
       workload.commit({ nodes: rest });
       cluster.jumpClock(leader, -10_000);
       cluster.resume(leader);
-      const reads = [read(cluster, leader), read(cluster, leader)];
+      const reads = [issueRead(cluster, leader), issueRead(cluster, leader)];
       cluster.run(1500);
-      const answered = reads.every(({ answer }) => answer !== undefined);
-      cluster.expect(answered, {
+      const areAllAnswered = reads.every(({ answer }) => answer !== undefined);
+      cluster.expect(areAllAnswered, {
         ruleId: 'read-not-answered',
         rule: 'A leader that is deposed answers its reads with null (contract, readIndex)',
         evidence: `${leader} was deposed by ${sortNodes(rest)}, and did not answer a read within 1.5 s: ${workload.describe()}`,
@@ -246,10 +255,10 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     title: 'a new leader does not answer reads before it knows what is committed',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a new leader know of commitIndex? (§8, thesis §6.4 step 1)',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       // n2 and n3 take the entry, but never hear that it is committed; n1 applies it and dies.
@@ -259,11 +268,11 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       cluster.filter((m) =>
         m.kind === 'request' && m.method === 'appendEntries' ? 120 : undefined,
       );
-      const next = workload.elect([n2, n3], 4000);
-      read(cluster, next);
+      const nextLeader = workload.awaitLeader([n2, n3], 4000);
+      issueRead(cluster, nextLeader);
       for (let i = 0; i < 10; i++) {
         cluster.run(20);
-        read(cluster, next);
+        issueRead(cluster, nextLeader);
       }
       cluster.filter(undefined);
       cluster.run(1500);
@@ -275,16 +284,16 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     title: 'through one-way cuts, pauses and clock jumps no read is stale, and work continues',
     points: 1,
     nodes: 5,
-    seeds: RANDOM,
+    seeds: RANDOM_PLAN_SEEDS,
     lookAt: 'what does this leader know for sure at the moment it answers?',
     ...planned(actions, (draw, ids) =>
       drawPlan([draw, ids], {
         durationMs: 4500,
         faults: [
-          'deafLeader',
+          'cutLinksToLeader',
           'pauseLeader',
           'isolateLeader',
-          'leaderWithOne',
+          'isolateLeaderWithFollower',
           'jumpClock',
           'read',
         ],
@@ -292,17 +301,17 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
         step.do === 'propose' && draw.chance(0.3) ? { ...step, do: 'read' as const } : step,
       ),
     ),
-    run: (cluster) => expectReadServed(cluster, raft(cluster).recover()),
+    run: (cluster) => expectReadServed(cluster, workloadOf(cluster).recover()),
   },
   {
     id: 'E8',
     title: 'a node whose log is behind does not raise the term (pre-vote)',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what exactly would a voter have to check before it says that it would vote?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
@@ -334,13 +343,13 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     title: 'a node that is refused learns of the term that it has missed',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a node do with the term in the reply to a pre-vote?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
-      if (cluster.seed % 2 === 0) returnWithHigherTerm(cluster);
-      else refuseAheadOfMajority(cluster);
+      if (cluster.seed % 2 === 0) rejoinWithHigherTerm(cluster);
+      else deliverRefusalBeforePreVote(cluster);
       electAndCommit(cluster, n1);
       cluster.isolate(n2);
       workload.commit({ nodes: [n1, n3] });
@@ -360,12 +369,12 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     title: 'a node that is alone in its cluster answers reads',
     points: 1,
     nodes: 1,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a read wait for when there is nobody to ask?',
     run(cluster) {
       // This read comes before the leader has committed anything, and no other read follows it.
-      read(cluster, raft(cluster).elect());
-      raft(cluster).commit();
+      issueRead(cluster, workloadOf(cluster).awaitLeader());
+      workloadOf(cluster).commit();
       expectReadsAnswered(cluster, cluster.nodes);
       expectReadServed(cluster);
     },
@@ -375,10 +384,10 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     title: 'a node that gets no heartbeats, but can reach all others, does not depose their leader',
     points: 1,
     nodes: 3,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a leader answer when it is asked whether it would vote for somebody else?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { leader } = workload.commit();
       const term = workload.termOf(leader);
       const cutOffFollower = firstFollowerOf(cluster, leader);
@@ -390,7 +399,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       );
       cluster.run(3000);
       const rest = without(cluster.nodes, cutOffFollower);
-      const currentTerm = workload.termOf(workload.elect());
+      const currentTerm = workload.termOf(workload.awaitLeader());
       cluster.expect(currentTerm === term && workload.leader(rest) === leader, {
         ruleId: 'disturbed',
         rule: 'A node that does not hear a working leader does not depose it (thesis §4.2.3, §9.6)',
@@ -401,7 +410,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       // If the node has raised its term meanwhile, its first reply deposes the leader.
       cluster.filter(undefined);
       workload.commit();
-      expectUndisturbed(cluster, { leader, term }, `${cutOffFollower} got no heartbeats for 3 s`);
+      expectStillLeader(cluster, { leader, term }, `${cutOffFollower} got no heartbeats for 3 s`);
     },
   },
   {
@@ -413,16 +422,16 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     seeds: { test: 6, grade: 30 },
     lookAt: 'when was the request sent whose reply counts for this read?',
     run(cluster) {
-      const workload = raft(cluster);
+      const workload = workloadOf(cluster);
       const { leader } = workload.commit();
-      const minority = withoutMajority(cluster, leader);
+      const minority = largestMinorityWith(cluster, leader);
       const rest = without(cluster.nodes, ...minority);
       // The leader's clock is slow, so that it is still waiting when the replies come.
-      const lateMs = 2500;
-      const arrivesMs = cluster.nowMs + lateMs;
+      const delayMs = 2500;
+      const arrivalMs = cluster.nowMs + delayMs;
       cluster.clockRate(leader, 0.1);
-      cluster.filter((m) => (m.to === leader && rest.includes(m.from) ? lateMs : undefined));
-      if (cluster.seed % 2 === 0) read(cluster, leader);
+      cluster.filter((m) => (m.to === leader && rest.includes(m.from) ? delayMs : undefined));
+      if (cluster.seed % 2 === 0) issueRead(cluster, leader);
       workload.propose(leader);
       cluster.run(120);
       cluster.filter((m) =>
@@ -431,18 +440,18 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       cluster.note(
         `${leader} hears no majority any more; replies of ${sortNodes(rest)} are still on their way`,
       );
-      cluster.run(Math.max(0, arrivesMs - 50 - cluster.nowMs));
+      cluster.run(Math.max(0, arrivalMs - 50 - cluster.nowMs));
       const successor = workload.leader(rest);
       if (successor !== undefined) workload.propose(successor);
       for (let i = 0; i < 4; i++) {
         cluster.run(40);
-        read(cluster, leader);
+        issueRead(cluster, leader);
       }
       cluster.run(300);
       cluster.clockRate(leader, 1);
       cluster.filter(undefined);
       workload.commit();
-      for (const node of cluster.nodes) read(cluster, node);
+      for (const node of cluster.nodes) issueRead(cluster, node);
       expectReadsAnswered(cluster, cluster.nodes);
       expectReadServed(cluster);
     },
@@ -453,16 +462,17 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     sizes: [3, 5, 5, 4],
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what can a minority do to a leader, or keep from it?',
     run(cluster) {
-      const first = raft(cluster).commit();
+      const firstCommit = workloadOf(cluster).commit();
       injectIntoMinority(cluster, {
         afterCommand(leader) {
-          if (usesPreVote(cluster)) expectIndex(cluster, read(cluster, leader));
+          if (usesPreVote(cluster)) expectReadIndex(cluster, issueRead(cluster, leader));
         },
-        afterFault(what) {
-          if (usesPreVote(cluster)) expectUndisturbed(cluster, first, `then this was all: ${what}`);
+        afterFault(faultText) {
+          if (usesPreVote(cluster))
+            expectStillLeader(cluster, firstCommit, `then this was all: ${faultText}`);
         },
       });
       expectReadServed(cluster);
@@ -473,30 +483,30 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     title: 'a steady stream of commands and reads starves no read, and costs no election',
     points: 1,
     nodes: 3,
-    seeds: COSTLY,
+    seeds: SLOW_SCENARIO_SEEDS,
     lookAt: 'can a new read or command put off an older read, or a heartbeat, again and again?',
     run(cluster) {
-      const workload = raft(cluster);
-      const first = workload.commit();
-      const follower = firstFollowerOf(cluster, first.leader);
+      const workload = workloadOf(cluster);
+      const firstCommit = workload.commit();
+      const follower = firstFollowerOf(cluster, firstCommit.leader);
       // The only follower that answers is always busy, so a read never finds the leader idle.
       cluster.crash(follower);
       cluster.network({ minMs: 6, typicalMs: 6, tailChance: 0 });
       const reads: Read[] = [];
       for (const endMs = cluster.nowMs + READ_WITHIN_MS + 100; cluster.nowMs < endMs; ) {
-        if (reads.length % 3 === 0) workload.propose(first.leader);
-        reads.push(read(cluster, first.leader));
+        if (reads.length % 3 === 0) workload.propose(firstCommit.leader);
+        reads.push(issueRead(cluster, firstCommit.leader));
         cluster.run(5);
       }
-      for (const each of reads) expectIndex(cluster, each);
-      expectUndisturbed(cluster, first, `only ${follower} has crashed`);
+      for (const pendingRead of reads) expectReadIndex(cluster, pendingRead);
+      expectStillLeader(cluster, firstCommit, `only ${follower} has crashed`);
     },
   },
   {
     id: 'E15',
     title: 'under any mix of network faults, every read is fresh and is answered',
     points: 1,
-    seeds: SWARM,
+    seeds: SWARM_SEEDS,
     lookAt: 'what is left of a pre-vote or a round of reads when the term or the role changes?',
     ...SWARMS.reads,
   },

@@ -14,12 +14,12 @@ import {
   followerActions,
 } from '../checks/plans/follower-faults.ts';
 import { actions } from '../checks/plans/hunt-actions.ts';
-import { shortTerms } from '../checks/plans/leader-changes.ts';
-import { drawNode, FAULTS as SCENARIO_FAULTS } from '../checks/plans/steady.ts';
+import { leaderChurnScenario } from '../checks/plans/leader-changes.ts';
+import { drawNode, FAULTS as SCENARIO_FAULTS } from '../checks/plans/steady-load.ts';
 import { expectReadServed, expectReadsAnswered } from '../checks/reads.ts';
 import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
-import { raft } from '../checks/workload.ts';
+import { workloadOf } from '../checks/workload.ts';
 
 type HuntStep = StepOf<typeof actions>;
 
@@ -48,8 +48,8 @@ type Fault = keyof typeof FAULTS;
 /** The order determines which plan a seed draws, so it must not change. */
 const ALL_FAULTS: readonly Fault[] = [
   'isolateLeader',
-  'leaderWithOne',
-  'deafLeader',
+  'isolateLeaderWithFollower',
+  'cutLinksToLeader',
   'pauseLeader',
   'crashLeader',
   'crashLeaderAtFsync',
@@ -89,10 +89,10 @@ const SINGLE_NODE_FAULTS: readonly Fault[] = [
 function drawPlan(
   draw: Draw,
   ids: NodeIds,
-  faults = draw.int(2, 12),
-  candidates = ALL_FAULTS,
+  faultCount = draw.int(2, 12),
+  candidateFaults = ALL_FAULTS,
 ): HuntStep[] {
-  const kinds = draw.shuffle(candidates).slice(0, draw.int(1, 4));
+  const kinds = draw.shuffle(candidateFaults).slice(0, draw.int(1, 4));
   const steps: HuntStep[] = [];
   const snapshotEvery = draw.pick([0, 0, 1, 3, 10]);
   if (snapshotEvery > 0) steps.push({ atMs: 0, do: 'snapshots', every: snapshotEvery });
@@ -101,13 +101,13 @@ function drawPlan(
   const commands = draw.pick([1, 3, 8]);
   const repairChance = draw.pick([0.3, 0.8, 1]);
   let atMs = draw.int(150, 500);
-  for (let i = 0; i < faults; i++) {
+  for (let i = 0; i < faultCount; i++) {
     // Some commands are in flight when the fault happens, and others arrive just after it.
     for (let j = draw.int(0, commands); j > 0; j--)
       steps.push({ atMs: atMs + draw.int(-10, 30), do: 'propose' });
     const kind = draw.pick(kinds);
     steps.push(drawStep(FAULTS, { atMs, do: kind }, [draw, ids]));
-    if (kind === 'crashAt') steps.push({ atMs: atMs + draw.int(5, 60), do: 'revive' });
+    if (kind === 'crashAt') steps.push({ atMs: atMs + draw.int(5, 60), do: 'restartCrashedNodes' });
     if (draw.chance(repairChance))
       steps.push({ atMs: atMs + draw.int(5, 2 * intervalMs), do: 'repair' });
     atMs += draw.int(20, 2 * intervalMs);
@@ -137,7 +137,10 @@ function drawElections(draw: Draw, ids: NodeIds): HuntStep[] {
   for (let atMs = 150; atMs < 2500; atMs += draw.int(10, 160)) {
     const kind = draw.pick(kinds);
     steps.push(drawStep(FAULTS, { atMs, do: kind }, [draw, ids]));
-    steps.push({ atMs: atMs + draw.int(1, 40), do: draw.chance(0.7) ? 'revive' : 'repair' });
+    steps.push({
+      atMs: atMs + draw.int(1, 40),
+      do: draw.chance(0.7) ? 'restartCrashedNodes' : 'repair',
+    });
     steps.push({ atMs, do: 'propose' });
   }
   return steps;
@@ -152,7 +155,7 @@ function drawCrashesAfterReplies(draw: Draw, ids: NodeIds): HuntStep[] {
     { atMs: 0, do: 'snapshots', every: draw.pick([1, 3, 100]) },
   ];
   for (let atMs = 100; atMs < 3000; atMs += draw.int(10, 60)) {
-    steps.push({ atMs, do: draw.chance(0.1) ? 'repair' : 'revive' });
+    steps.push({ atMs, do: draw.chance(0.1) ? 'repair' : 'restartCrashedNodes' });
     steps.push({ atMs, do: 'crashAt', ...drawNode(draw, ids), boundary: 'send', after: 1, method });
     steps.push({ atMs, do: draw.chance(0.2) ? 'isolateLeader' : 'propose' });
   }
@@ -176,7 +179,7 @@ function withReads(draw: Draw, plan: HuntStep[]): HuntStep[] {
 function recover(cluster: RaftCluster): readonly NodeId[] {
   // No election need succeed while an fsync takes as long as the election timeout.
   for (const node of cluster.nodes) cluster.disk(node, { fsyncMs: 1 });
-  return raft(cluster).recover();
+  return workloadOf(cluster).recover();
 }
 
 const baseHunt = {
@@ -198,7 +201,7 @@ const partEHunt = {
   },
 } satisfies Partial<Hunt>;
 
-const SHORT_TERMS = shortTerms({ hasCrashes: true, hasSnapshots: true });
+const LEADER_CHURN = leaderChurnScenario({ hasCrashes: true, hasSnapshots: true });
 
 export const hunts: readonly Hunt<RaftContract>[] = [
   {
@@ -248,7 +251,10 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     sweep: ['write', 'fsync', 'send'],
     ...planned(actions, (draw, ids) => [
       ...drawPlan(draw, ids, 2),
-      ...Array.from({ length: 20 }, (_, i) => ({ atMs: 250 + 25 * i, do: 'revive' as const })),
+      ...Array.from({ length: 20 }, (_, i) => ({
+        atMs: 250 + 25 * i,
+        do: 'restartCrashedNodes' as const,
+      })),
     ]),
   },
   {
@@ -270,21 +276,21 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     id: 'H9',
     title: 'short terms among three nodes, whose entries reach few',
     nodes: 3,
-    ...SHORT_TERMS,
+    ...LEADER_CHURN,
   },
   {
     ...baseHunt,
     id: 'H10',
     title: 'short terms among five nodes, whose entries reach few',
     nodes: 5,
-    ...SHORT_TERMS,
+    ...LEADER_CHURN,
   },
   {
     ...partEHunt,
     id: 'H11',
     title: 'pre-votes between short terms',
     nodes: 3,
-    ...SHORT_TERMS,
+    ...LEADER_CHURN,
   },
   {
     ...partEHunt,

@@ -8,18 +8,18 @@ import type { Cluster, Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { AppendArgs, Entry, Epoch, InstallArgs, LogIndex } from '../contract.ts';
 import {
-  endOf,
   type LogMethod,
+  lastPositionOf,
   type Message,
   type ReplicatedKvContract,
   type ReplyOf,
   type RequestOf,
 } from './types.ts';
 
-/** `end` is the last index that the replica has acknowledged to the primary of `epoch`. */
+/** `lastIndex` is the highest index that the replica has acknowledged to the primary of `epoch`. */
 interface Acknowledgement {
   readonly epoch: Epoch;
-  readonly end: LogIndex;
+  readonly lastIndex: LogIndex;
   readonly atMs: number;
 }
 
@@ -35,12 +35,15 @@ class AcknowledgementTracker {
   /** The highest index that was delivered to each replica. */
   readonly #highestDelivered = new Map<NodeId, LogIndex>();
   /** The last event on each replica that could explain a loss. */
-  readonly #lastPossibleCause = new Map<NodeId, { readonly what: string; readonly atMs: number }>();
+  readonly #lastPossibleCause = new Map<
+    NodeId,
+    { readonly description: string; readonly atMs: number }
+  >();
   isAsync = false;
   /** Called with a replica that has just answered a request that was old or did not fit. */
   onPossibleLoss: (node: NodeId) => void = () => {};
 
-  noteSent({ method, body }: RequestOf<LogMethod>): void {
+  recordSend({ method, body }: RequestOf<LogMethod>): void {
     if (method !== 'append') return;
     const { epoch, entries } = body;
     const log = this.#logs.get(epoch) ?? new Map<string, Entry[]>();
@@ -48,43 +51,49 @@ class AcknowledgementTracker {
     for (const entry of entries) {
       if (entry.key === null) continue;
       const keyEntries = log.get(entry.key) ?? [];
-      const before = keyEntries.findLastIndex(({ index }) => index <= entry.index);
-      if (keyEntries[before]?.index !== entry.index) keyEntries.splice(before + 1, 0, entry);
+      const previousOffset = keyEntries.findLastIndex(({ index }) => index <= entry.index);
+      if (keyEntries[previousOffset]?.index !== entry.index)
+        keyEntries.splice(previousOffset + 1, 0, entry);
       log.set(entry.key, keyEntries);
     }
   }
 
-  noteDelivered({ method, to, body }: RequestOf<LogMethod>, atMs: number): void {
+  recordDelivery({ method, to, body }: RequestOf<LogMethod>, atMs: number): void {
     const { epoch } = body;
     this.#highestEpochs.set(to, Math.max(epoch, this.#highestEpochs.get(to) ?? 0));
     const { entries = [], snapshot } = body as Partial<AppendArgs & InstallArgs>;
     const [first, last] = [entries[0], snapshot ?? entries.at(-1)];
     if (last === undefined) return;
-    const reached = this.#highestDelivered.get(to) ?? 0;
-    this.#highestDelivered.set(to, Math.max(reached, last.index));
-    if (last.index > reached) return;
+    const highestDelivered = this.#highestDelivered.get(to) ?? 0;
+    this.#highestDelivered.set(to, Math.max(highestDelivered, last.index));
+    if (last.index > highestDelivered) return;
     const indexRange =
       !first || first === last ? `${last.index}` : `${first.index} to ${last.index}`;
-    const what = `${method === 'install' ? 'a snapshot' : 'an append'} of index ${indexRange} had come late, or again`;
-    this.#lastPossibleCause.set(to, { what, atMs });
+    const description = `${method === 'install' ? 'a snapshot' : 'an append'} of index ${indexRange} had come late, or again`;
+    this.#lastPossibleCause.set(to, { description, atMs });
   }
 
-  noteReply(message: ReplyOf<LogMethod>, atMs: number): void {
+  recordReply(message: ReplyOf<LogMethod>, atMs: number): void {
     const { from, args, body } = message;
     const { epoch } = args;
     // In mode async a follower may ignore a snapshot until it learns that its own log is wrong.
     if (message.method === 'install' && this.isAsync) return;
-    const end = endOf(message).index;
-    const before = this.#acks.get(from);
-    if (message.method === 'install' || !body.ok || end < (before?.end ?? 0))
+    const lastIndex = lastPositionOf(message).index;
+    const previousAck = this.#acks.get(from);
+    if (message.method === 'install' || !body.ok || lastIndex < (previousAck?.lastIndex ?? 0))
       this.onPossibleLoss(from);
     if (!body.ok) return;
-    if (before && (before.epoch > epoch || (before.epoch === epoch && before.end >= end))) return;
-    this.#acks.set(from, { epoch, end, atMs });
+    if (
+      previousAck &&
+      (previousAck.epoch > epoch ||
+        (previousAck.epoch === epoch && previousAck.lastIndex >= lastIndex))
+    )
+      return;
+    this.#acks.set(from, { epoch, lastIndex, atMs });
   }
 
-  noteCrash(node: NodeId, atMs: number): void {
-    this.#lastPossibleCause.set(node, { what: 'it had crashed', atMs });
+  recordCrash(node: NodeId, atMs: number): void {
+    this.#lastPossibleCause.set(node, { description: 'it had crashed', atMs });
   }
 
   /** Reads a replica's values and checks that they include all that it has acknowledged. */
@@ -95,18 +104,20 @@ class AcknowledgementTracker {
       // Another primary may have replaced the end of this log.
       if (!outcome.ok || !outcome.value || (this.#highestEpochs.get(node) ?? 0) > ack.epoch) return;
       const values = outcome.value;
-      const lost = this.#findLostEntry(values, ack);
-      if (lost === undefined) return;
-      const { key, index } = lost;
-      const found = key !== null && values[key];
-      const last = this.#lastPossibleCause.get(node);
+      const lostEntry = this.#findLostEntry(values, ack);
+      if (lostEntry === undefined) return;
+      const { key, index } = lostEntry;
+      const actualValue = key !== null && values[key];
+      const lastCause = this.#lastPossibleCause.get(node);
       const possibleCause =
-        last && last.atMs >= ack.atMs - DUPLICATE_WITHIN_MS ? last.what : undefined;
+        lastCause && lastCause.atMs >= ack.atMs - DUPLICATE_WITHIN_MS
+          ? lastCause.description
+          : undefined;
       cluster.fail({
         kind: 'safety',
         ruleId: 'copy-forgotten',
         rule: 'A follower that has said ok has the log of the primary up to there, durably (contract, AppendReply)',
-        evidence: `at ${formatSeconds(ack.atMs)} ${node} said that it had index ${ack.end} (epoch ${ack.epoch}); at ${formatSeconds(cluster.nowMs)} it no longer had ${key}=${lost.value} (index ${index}), but ${found ? `${found}, an older value` : 'nothing there'}${possibleCause === undefined ? '' : `; ${possibleCause}`}`,
+        evidence: `at ${formatSeconds(ack.atMs)} ${node} said that it had index ${ack.lastIndex} (epoch ${ack.epoch}); at ${formatSeconds(cluster.nowMs)} it no longer had ${key}=${lostEntry.value} (index ${index}), but ${actualValue ? `${actualValue}, an older value` : 'nothing there'}${possibleCause === undefined ? '' : `; ${possibleCause}`}`,
         lookAt: possibleCause?.endsWith('again')
           ? 'what does a follower do with what it has already, and with what follows that?'
           : 'where was this entry when the follower said ok, and what has become of it since?',
@@ -117,12 +128,13 @@ class AcknowledgementTracker {
   /** Finds a key's last entry for which the replica has no value, or an older one. */
   #findLostEntry(
     values: Readonly<Record<string, string>>,
-    { epoch, end }: Acknowledgement,
+    { epoch, lastIndex }: Acknowledgement,
   ): Entry | undefined {
     for (const [key, entries] of this.#logs.get(epoch) ?? []) {
-      const last = entries.findLast(({ index }) => index <= end);
-      const found = entries.findLast(({ value }) => value === values[key]);
-      const isOlder = found !== undefined && last !== undefined && found.index < last.index;
+      const last = entries.findLast(({ index }) => index <= lastIndex);
+      const actualEntry = entries.findLast(({ value }) => value === values[key]);
+      const isOlder =
+        actualEntry !== undefined && last !== undefined && actualEntry.index < last.index;
       if (last !== undefined && (values[key] === undefined || isOlder)) return last;
     }
     return undefined;
@@ -139,17 +151,18 @@ export function trackAcknowledgements(): Invariant<ReplicatedKvContract> {
     name: 'acknowledgements',
     onSend(message, context: InvariantContext) {
       if (!isLogMessage(message)) return;
-      if (message.kind === 'request') trackerOf(context).noteSent(message);
-      else trackerOf(context).noteReply(message, context.nowMs);
+      if (message.kind === 'request') trackerOf(context).recordSend(message);
+      else trackerOf(context).recordReply(message, context.nowMs);
     },
     onDeliver(message, context: InvariantContext) {
       if (message.kind !== 'request' || !isLogMessage(message)) return;
-      trackerOf(context).noteDelivered(message, context.nowMs);
+      trackerOf(context).recordDelivery(message, context.nowMs);
     },
     onEmit(_node, name, value, context) {
       if (name === 'view') trackerOf(context).isAsync = value.mode === 'async';
     },
-    onCrash: (node, context: InvariantContext) => trackerOf(context).noteCrash(node, context.nowMs),
+    onCrash: (node, context: InvariantContext) =>
+      trackerOf(context).recordCrash(node, context.nowMs),
   };
 }
 

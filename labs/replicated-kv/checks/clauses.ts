@@ -1,7 +1,12 @@
 /** The contract of the lab. The handout lists these sentences. */
 import type { Clause, SimulatedClause } from 'faultlab';
 import { DISK_BYTES_MAX, IDLE_REQUESTS_PER_SECOND_MAX } from './costs.ts';
-import { expectOnAllDisks, expectProgress, expectRecovered, LAG_MS } from './recovery.ts';
+import {
+  expectOnAllDisks,
+  expectProgress,
+  expectRecovered,
+  REPLICATION_LAG_MS,
+} from './recovery.ts';
 import {
   CALL_WITHIN_MS,
   CONVERGE_WITHIN_MS,
@@ -15,11 +20,11 @@ import { ANSWER_WITHIN_MS, DISK_RECOVERY_MS, RETRY_AFTER_MS } from './store-work
 import { trafficOf } from './traffic.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
-const ONE_DISK = 'A store on one disk';
-const REPLICAS = 'Replicas, under all faults';
-const CONNECTED =
+const WHEN_SINGLE_STORE = 'A store on one disk';
+const WHEN_REPLICATED = 'Replicas, under all faults';
+const WHEN_CONNECTED =
   'While a client, the view service and all replicas that it hears are connected, and these replicas are more than half (in mode `sync`: all)';
-const WITHOUT_FAULTS = 'On a calm network';
+const WHEN_FAULT_FREE = 'On a calm network';
 
 const seconds = (ms: number) => `${ms / 1000} s`;
 
@@ -51,48 +56,48 @@ export const clauses: readonly SimulatedClause<ReplicatedKvContract>[] = [
   },
   {
     id: 'rot',
-    when: ONE_DISK,
+    when: WHEN_SINGLE_STORE,
     text: 'After rot it either serves everything correctly, or answers everything with `corrupt`. A crash alone is never `corrupt`.',
     rules: ['not-corrupt', 'half-corrupt', 'corrupt-takes-puts'],
   },
   {
     id: 'no-puts',
-    when: ONE_DISK,
+    when: WHEN_SINGLE_STORE,
     text: `While its disk works it takes puts, without a reboot: as soon as there is room again, ${RETRY_AFTER_MS} ms after an fsync that failed once, and ${seconds(DISK_RECOVERY_MS)} after several.`,
   },
   {
     id: 'group-commit',
-    when: ONE_DISK,
+    when: WHEN_SINGLE_STORE,
     text: 'With an fsync of 10 ms, 400 puts by 20 callers take at most 100 fsyncs and 1.2 s. Puts one after another take at most 1.5 fsyncs each.',
     rules: ['no-group-commit', 'slow-commit', 'needless-fsyncs'],
   },
   {
     id: 'copies',
-    when: REPLICAS,
+    when: WHEN_REPLICATED,
     text: 'An entry is acknowledged, applied or called committed only when it has as many durable copies as the mode demands.',
     rules: ['too-few-copies', 'commit-too-early', 'not-on-disk', 'copy-forgotten'],
   },
   {
     id: 'agreement',
-    when: REPLICAS,
+    when: WHEN_REPLICATED,
     text: 'A replica applies each index once, in order, without gaps. The entry that was committed at an index is the same everywhere; in mode `async` this holds within each epoch.',
     rules: ['in-order', 'agreement', 'entry-epoch'],
   },
   {
     id: 'once',
-    when: REPLICAS,
+    when: WHEN_REPLICATED,
     text: 'A put is in the log at most once, and is acknowledged with the index of its own entry.',
     rules: ['done-twice', 'acknowledged'],
   },
   {
     id: 'values',
-    when: REPLICAS,
+    when: WHEN_REPLICATED,
     text: 'A snapshot and `contents()` have exactly the values that the log leads to.',
     rules: ['wrong-snapshot', 'wrong-contents', 'no-contents'],
   },
   {
     id: 'promises',
-    when: REPLICAS,
+    when: WHEN_REPLICATED,
     text: 'A promise to an epoch is durable before it is announced, and is kept. The answer to a fence names the last entry of the log, and `choose` picks an answer with the most data.',
     rules: [
       'promise-not-on-disk',
@@ -105,13 +110,13 @@ export const clauses: readonly SimulatedClause<ReplicatedKvContract>[] = [
   },
   {
     id: 'sessions',
-    when: REPLICAS,
+    when: WHEN_REPLICATED,
     text: 'A read returns the committed value at its version, which is not older than what its client has put or seen (part D).',
     rules: ['session', 'wrong-version'],
   },
   {
     id: 'progress',
-    when: CONNECTED,
+    when: WHEN_CONNECTED,
     text: `Puts are acknowledged again ${seconds(FAILOVER_WITHIN_MS)} after the loss of the primary (part C), and ${seconds(RECOVERY_WITHIN_MS)} after any other fault. In mode \`async\` a primary that is cut off goes on acknowledging.`,
     rules: ['no-put', 'no-failover', 'not-available'],
     whileFaulty(cluster, connectivity) {
@@ -121,35 +126,36 @@ export const clauses: readonly SimulatedClause<ReplicatedKvContract>[] = [
   },
   {
     id: 'no-get',
-    when: CONNECTED,
+    when: WHEN_CONNECTED,
     text: `Once a put is acknowledged, gets are answered within ${seconds(FAILOVER_WITHIN_MS)}.`,
   },
   {
     id: 'not-caught-up',
-    when: CONNECTED,
+    when: WHEN_CONNECTED,
     text: `These replicas hold the same within ${seconds(CONVERGE_WITHIN_MS)}, however long one was away.`,
     afterRecovery(cluster) {
       trafficOf(cluster).stop();
-      const last = expectRecovered(cluster);
-      if (!replicaWorkload(cluster).mayHaveLostPuts) sessionWorkload(cluster).readAgain(last);
-      expectOnAllDisks(cluster, last);
+      const lastPut = expectRecovered(cluster);
+      if (!replicaWorkload(cluster).mayHaveLostPuts)
+        sessionWorkload(cluster).expectFinalReads(lastPut);
+      expectOnAllDisks(cluster, lastPut);
     },
   },
   {
     id: 'latency',
-    when: WITHOUT_FAULTS,
-    text: `A put is acknowledged within ${seconds(PUT_WITHIN_MS)}, and soonest in mode \`async\`. A follower writes and applies an entry within ${seconds(LAG_MS)}.`,
+    when: WHEN_FAULT_FREE,
+    text: `A put is acknowledged within ${seconds(PUT_WITHIN_MS)}, and soonest in mode \`async\`. A follower writes and applies an entry within ${seconds(REPLICATION_LAG_MS)}.`,
     rules: ['lags', 'async-waits'],
   },
   {
     id: 'traffic',
-    when: WITHOUT_FAULTS,
+    when: WHEN_FAULT_FREE,
     text: `An idle cluster of three sends at most ${IDLE_REQUESTS_PER_SECOND_MAX} requests a second. A follower that lacks 10 of 40 entries is sent at most 150, until it has them.`,
     rules: ['chatter', 'sent-again'],
   },
   {
     id: 'local-reads',
-    when: WITHOUT_FAULTS,
+    when: WHEN_FAULT_FREE,
     text: 'A replica that is up to date answers a read alone, with one request (part D).',
     rules: ['no-read', 'needless-requests'],
   },

@@ -8,7 +8,7 @@ export const IDLE_REQUESTS_PER_SECOND_MAX = 240;
 export const PUTS_PER_COMPACTION_MAX = 2500;
 
 /** `situation` says when the disk is measured: `after 300 puts`. */
-export function expectSmallDisk(cluster: Cluster, node: NodeId, situation: string): void {
+export function expectBoundedDiskUsage(cluster: Cluster, node: NodeId, situation: string): void {
   const bytes = cluster.diskBytes(node);
   cluster.expect(bytes <= DISK_BYTES_MAX, {
     kind: 'contract',
@@ -35,10 +35,10 @@ export function repeatUntilCompacted(
 }
 
 /** Lets an idle cluster of three run for two seconds, and counts its requests. */
-export function expectQuiet(cluster: Cluster, situation: string): void {
-  const before = cluster.count('requests');
+export function expectLowIdleTraffic(cluster: Cluster, situation: string): void {
+  const requestsBefore = cluster.count('requests');
   cluster.run(2000);
-  const perSecond = (cluster.count('requests') - before) / 2;
+  const perSecond = (cluster.count('requests') - requestsBefore) / 2;
   cluster.expect(perSecond <= IDLE_REQUESTS_PER_SECOND_MAX, {
     kind: 'contract',
     ruleId: 'chatter',

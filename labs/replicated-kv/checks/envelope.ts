@@ -17,7 +17,7 @@ export type ReplicaKind = 'put' | 'insert' | 'get' | 'read' | 'failing disk';
 export const MESSAGE_DELAY_MAX_MS = 3000;
 export const SLOWEST_FSYNC_MS = 400;
 
-const REPLICAS = { of: ['n'] };
+const REPLICAS = { nodeKinds: ['n'] };
 
 const APPENDS = {
   text: 'appends',

@@ -10,9 +10,9 @@ import { formatSeconds } from '../../kit/format.ts';
 import type { Entry, Epoch, LogIndex, LogPosition, PutArgs, PutReply } from '../contract.ts';
 import type { EmitArguments, Message, ReplicatedKvContract } from './types.ts';
 
-/** The time at which a node first received everything up to `upTo`, an index or an epoch. */
+/** When a node first received everything up to `highWaterMark`, an index or an epoch. */
 interface Arrival {
-  readonly upTo: number;
+  readonly highWaterMark: number;
   readonly atMs: number;
 }
 
@@ -26,9 +26,9 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   /** The start times of the pending fsyncs, which complete in this order. */
   readonly #pendingStartsMs = new Map<NodeId, number[]>();
   /** The last fsync of each node that succeeded. */
-  readonly #lastSucceeded = new Map<NodeId, FsyncInterval>();
+  readonly #lastSuccessfulFsyncs = new Map<NodeId, FsyncInterval>();
   /** The last fsync of each node that failed. */
-  readonly #lastFailed = new Map<NodeId, FsyncInterval>();
+  readonly #lastFailedFsyncs = new Map<NodeId, FsyncInterval>();
   /** When an entry first reached a node, by node, index and epoch. */
   readonly #entryArrivals = new Map<NodeId, Map<string, number>>();
   /** The snapshots that each node received. A snapshot delivers all entries up to its index. */
@@ -38,24 +38,24 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   /** When each put first reached any replica. It may be retried or forwarded later. */
   readonly #putArrivals = new Map<string, number>();
   readonly #primaries = new Map<Epoch, NodeId>();
-  readonly #applied = new Map<LogIndex, Entry>();
+  readonly #appliedEntries = new Map<LogIndex, Entry>();
   #isAsync = false;
 
   onEmit(...[, name, value]: EmitArguments): void {
     if (name === 'view') this.#primaries.set(value.epoch, value.primary);
     if (name === 'view') this.#isAsync ||= value.mode === 'async';
-    if (name === 'apply') this.#applied.set(value.index, value);
+    if (name === 'apply') this.#appliedEntries.set(value.index, value);
   }
 
   onFsync(node: NodeId, phase: 'begin' | 'done', { nowMs }: InvariantContext): void {
-    const begun = this.#pendingStartsMs.get(node) ?? [];
-    this.#pendingStartsMs.set(node, begun);
-    if (phase === 'begin') begun.push(nowMs);
-    else this.#lastSucceeded.set(node, { fromMs: begun.shift() ?? nowMs, toMs: nowMs });
+    const startsMs = this.#pendingStartsMs.get(node) ?? [];
+    this.#pendingStartsMs.set(node, startsMs);
+    if (phase === 'begin') startsMs.push(nowMs);
+    else this.#lastSuccessfulFsyncs.set(node, { fromMs: startsMs.shift() ?? nowMs, toMs: nowMs });
   }
 
   onFsyncFailed(node: NodeId, { nowMs }: InvariantContext): void {
-    this.#lastFailed.set(node, {
+    this.#lastFailedFsyncs.set(node, {
       fromMs: this.#pendingStartsMs.get(node)?.shift() ?? nowMs,
       toMs: nowMs,
     });
@@ -95,9 +95,10 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   onSend({ kind, method, from, args, body }: Message, context: InvariantContext): void {
     if (kind !== 'reply' || method === 'view' || body.ok !== true) return;
     if (method === 'put') this.#checkPut(from, args, body, context);
-    if (method === 'append') this.#checkCopy(from, args.entries.at(-1), context);
+    if (method === 'append') this.#checkFollowerAck(from, args.entries.at(-1), context);
     // In mode async a follower may ignore a snapshot until it learns that its own log is wrong.
-    if (method === 'install' && !this.#isAsync) this.#checkCopy(from, args.snapshot, context);
+    if (method === 'install' && !this.#isAsync)
+      this.#checkFollowerAck(from, args.snapshot, context);
     // Any ok is a promise. There is no epoch before the first, so that one needs no record.
     if (method === 'fence' || method === 'append' || method === 'install')
       if (args.epoch > 1) this.#checkPromise(from, args.epoch, context);
@@ -117,55 +118,59 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
 
   /** The entry must be on the disk of the primary that created it, or of a later primary. */
   #checkPut(from: NodeId, args: PutArgs, reply: PutReply, context: InvariantContext): void {
-    const entry = reply.ok ? this.#applied.get(reply.version) : undefined;
+    const entry = reply.ok ? this.#appliedEntries.get(reply.version) : undefined;
     const primaries = [...this.#primaries]
       .filter(([epoch]) => epoch >= (entry?.epoch ?? 0))
       .map(([, node]) => node);
     const put = formatPut(args);
     this.#expectSynced(
       primaries,
-      { what: put, arrivedMs: this.#putArrivals.get(put), by: from },
+      { description: put, arrivedMs: this.#putArrivals.get(put), responder: from },
       context,
     );
   }
 
-  #checkCopy(from: NodeId, last: LogPosition | undefined, context: InvariantContext): void {
+  #checkFollowerAck(from: NodeId, last: LogPosition | undefined, context: InvariantContext): void {
     // A former primary wrote its own entries without receiving them in a message.
     if (!last?.index || this.#primaries.get(last.epoch) === from) return;
     const asEntryMs = this.#entryArrivals.get(from)?.get(entryId(last));
     const inSnapshotMs = firstArrivalMs(this.#snapshotArrivals.get(from), last.index);
     const arrivedMs = Math.min(...[asEntryMs, inSnapshotMs].filter((ms) => ms !== undefined));
-    const what = `index ${last.index} (epoch ${last.epoch})`;
-    this.#expectSynced([from], { what, arrivedMs, by: from }, context);
+    const description = `index ${last.index} (epoch ${last.epoch})`;
+    this.#expectSynced([from], { description, arrivedMs, responder: from }, context);
   }
 
   #isSynced(node: NodeId, arrivedMs: number | undefined): boolean {
-    return !arrivedMs || (this.#lastSucceeded.get(node)?.fromMs ?? -1) >= arrivedMs;
+    return !arrivedMs || (this.#lastSuccessfulFsyncs.get(node)?.fromMs ?? -1) >= arrivedMs;
   }
 
   /** Checks that one of these nodes has begun and finished an fsync since `arrivedMs`. */
   #expectSynced(
     nodes: readonly NodeId[],
-    { what, arrivedMs, by }: { what: string; arrivedMs: number | undefined; by: NodeId },
+    {
+      description,
+      arrivedMs,
+      responder,
+    }: { description: string; arrivedMs: number | undefined; responder: NodeId },
     context: InvariantContext,
   ): void {
     if (nodes.some((node) => this.#isSynced(node, arrivedMs))) return;
-    const disk = nodes.includes(by) ? by : (nodes.at(-1) ?? by);
+    const diskOwner = nodes.includes(responder) ? responder : (nodes.at(-1) ?? responder);
     context.fail({
       kind: 'safety',
       ruleId: 'not-on-disk',
       rule: 'What a replica says ok to is on a disk (contract, AppendReply and Mode)',
-      evidence: `${what} came at ${formatSeconds(arrivedMs ?? 0)}, and ${by} said ok to it at ${formatSeconds(context.nowMs)}; ${this.#describeLastFsync(disk, arrivedMs)}`,
+      evidence: `${description} came at ${formatSeconds(arrivedMs ?? 0)}, and ${responder} said ok to it at ${formatSeconds(context.nowMs)}; ${this.#describeLastFsync(diskOwner, arrivedMs)}`,
       lookAt: 'which fsync says that this is on the disk, and has it succeeded?',
     });
   }
 
   /** Describes a node's failed fsync since `arrivedMs`, or else its last successful one. */
   #describeLastFsync(node: NodeId, arrivedMs = 0): string {
-    const last = this.#lastSucceeded.get(node);
-    const failed = this.#lastFailed.get(node);
-    if (failed && failed.fromMs >= arrivedMs) {
-      return `the fsync of ${node} from ${formatSeconds(failed.fromMs)} to ${formatSeconds(failed.toMs)} failed`;
+    const last = this.#lastSuccessfulFsyncs.get(node);
+    const failedFsync = this.#lastFailedFsyncs.get(node);
+    if (failedFsync && failedFsync.fromMs >= arrivedMs) {
+      return `the fsync of ${node} from ${formatSeconds(failedFsync.fromMs)} to ${formatSeconds(failedFsync.toMs)} failed`;
     }
     return last === undefined
       ? `${node} has never synced anything`
@@ -175,18 +180,19 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
 
 /** Records an arrival, unless an earlier one already covers it. */
 function recordArrival(
-  all: Map<NodeId, Arrival[]>,
+  arrivalsByNode: Map<NodeId, Arrival[]>,
   node: NodeId,
-  upTo: number,
+  highWaterMark: number,
   atMs: number,
 ): void {
-  const before = all.get(node) ?? [];
-  if ((before.at(-1)?.upTo ?? 0) < upTo) all.set(node, [...before, { upTo, atMs }]);
+  const arrivals = arrivalsByNode.get(node) ?? [];
+  if ((arrivals.at(-1)?.highWaterMark ?? 0) < highWaterMark)
+    arrivalsByNode.set(node, [...arrivals, { highWaterMark, atMs }]);
 }
 
 /** The time of the first arrival that covers `target`. */
 const firstArrivalMs = (arrivals: readonly Arrival[] | undefined, target: number) =>
-  arrivals?.find(({ upTo }) => upTo >= target)?.atMs;
+  arrivals?.find(({ highWaterMark }) => highWaterMark >= target)?.atMs;
 
 const formatPut = ({ key, value }: PutArgs) => `${key}=${value}`;
 const entryId = ({ index, epoch }: LogPosition) => `${index} ${epoch}`;

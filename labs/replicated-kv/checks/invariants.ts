@@ -9,7 +9,7 @@ import { fsyncBeforeAck } from './fsync.ts';
 import { snapshotsMatchLog } from './log-history.ts';
 import { wellFormed } from './message-shapes.ts';
 import { promisesKept } from './promises.ts';
-import { mostDataPromoted } from './promotion.ts';
+import { mostUpToDatePromoted } from './promotion.ts';
 import { atMostOnce, replicationSafety } from './replication.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
@@ -17,47 +17,47 @@ const formatEntry = ({ key, value, epoch }: Entry) =>
   `${key === null ? 'nothing' : `${key}=${value}`} (epoch ${epoch})`;
 
 /** Each incarnation applies each index once, in order and without gaps. */
-function inOrder(): Invariant<ReplicatedKvContract> {
-  const applied = new Map<NodeId, number>();
+function appliedInOrder(): Invariant<ReplicatedKvContract> {
+  const appliedIndexes = new Map<NodeId, number>();
   /** The nodes that have neither applied nor restored anything since they booted. */
-  const justBooted = new Set<NodeId>();
+  const newlyBootedNodes = new Set<NodeId>();
   return {
     name: 'in order',
     onBoot(node) {
-      applied.set(node, 0);
-      justBooted.add(node);
+      appliedIndexes.set(node, 0);
+      newlyBootedNodes.add(node);
     },
     onEmit(node, name, value, context) {
-      const isFirst = justBooted.delete(node);
-      if (name === 'restore') applied.set(node, value.index);
+      const isFirst = newlyBootedNodes.delete(node);
+      if (name === 'restore') appliedIndexes.set(node, value.index);
       if (name !== 'apply') return;
       const { index } = value;
-      const before = applied.get(node) ?? 0;
-      if (index !== before + 1) {
+      const previousIndex = appliedIndexes.get(node) ?? 0;
+      if (index !== previousIndex + 1) {
         context.fail({
           kind: 'safety',
           ruleId: 'in-order',
           rule: 'A replica applies each index once, in order, without gaps (contract, apply)',
-          evidence: `${node} applied index ${index} at ${formatSeconds(context.nowMs)}, after ${isFirst ? 'it had booted and reported no restore' : `index ${before}`}`,
+          evidence: `${node} applied index ${index} at ${formatSeconds(context.nowMs)}, after ${isFirst ? 'it had booted and reported no restore' : `index ${previousIndex}`}`,
           lookAt: isFirst
             ? 'which values does this life begin with, and who was told of them? (contract, restore)'
             : 'what does a follower compare before it appends?',
         });
       }
-      applied.set(node, index);
+      appliedIndexes.set(node, index);
     },
   };
 }
 
 /** A committed entry is never replaced. In mode `async` this holds only within an epoch. */
 function agreement(): Invariant<ReplicatedKvContract> {
-  const committed = new Map<string, { entry: Entry; node: NodeId; atMs: number }>();
+  const committedEntries = new Map<string, { entry: Entry; node: NodeId; atMs: number }>();
   let isAsync = false;
-  const check = (node: NodeId, entry: Entry, context: InvariantContext) => {
+  const checkApply = (node: NodeId, entry: Entry, context: InvariantContext) => {
     const slot = isAsync ? `${entry.index} ${entry.epoch}` : `${entry.index}`;
-    const first = committed.get(slot);
+    const first = committedEntries.get(slot);
     if (first === undefined) {
-      committed.set(slot, { entry, node, atMs: context.nowMs });
+      committedEntries.set(slot, { entry, node, atMs: context.nowMs });
       return;
     }
     if (formatEntry(first.entry) === formatEntry(entry)) return;
@@ -68,16 +68,16 @@ function agreement(): Invariant<ReplicatedKvContract> {
       evidence: `index ${entry.index}: ${first.node} applied ${formatEntry(first.entry)} at ${formatSeconds(first.atMs)}, ${node} applied ${formatEntry(entry)} at ${formatSeconds(context.nowMs)}`,
     });
   };
-  const created = new Map<string, string>();
+  const putsByPosition = new Map<string, string>();
   /**
    * Index and epoch identify an entry, whoever sends it and whether or not it is ever committed.
    */
-  const checkSent = (from: NodeId, { epoch, entries }: AppendArgs, context: InvariantContext) => {
+  const checkAppend = (from: NodeId, { epoch, entries }: AppendArgs, context: InvariantContext) => {
     for (const entry of entries) {
       const slot = `${entry.index} ${entry.epoch}`;
       const put = `${entry.key}=${entry.value}`;
-      const first = created.get(slot);
-      if (first === undefined) created.set(slot, put);
+      const first = putsByPosition.get(slot);
+      if (first === undefined) putsByPosition.set(slot, put);
       if (entry.epoch <= epoch && (first === undefined || first === put)) continue;
       context.fail({
         kind: 'safety',
@@ -95,13 +95,13 @@ function agreement(): Invariant<ReplicatedKvContract> {
     name: 'agreement',
     onEmit(node, name, value, context) {
       if (name === 'view') isAsync = value.mode === 'async';
-      if (name === 'apply') check(node, value, context);
+      if (name === 'apply') checkApply(node, value, context);
     },
     onSend({ kind, method, from, body, args }, context) {
-      if (kind === 'request' && method === 'append') checkSent(from, body, context);
+      if (kind === 'request' && method === 'append') checkAppend(from, body, context);
       if (kind !== 'reply' || method !== 'put' || isAsync) return;
       const reply = body;
-      const entry = reply.ok && committed.get(`${reply.version}`)?.entry;
+      const entry = reply.ok && committedEntries.get(`${reply.version}`)?.entry;
       if (!entry) return;
       const { key, value } = args;
       if (entry.key === key && entry.value === value) return;
@@ -121,10 +121,10 @@ export const invariants = (): Invariant<ReplicatedKvContract>[] => [
   recordCalls('read'),
   wellFormed(),
   trackAcknowledgements(),
-  inOrder(),
+  appliedInOrder(),
   agreement(),
   promisesKept(),
-  mostDataPromoted(),
+  mostUpToDatePromoted(),
   replicationSafety(),
   snapshotsMatchLog(),
   fsyncBeforeAck(),

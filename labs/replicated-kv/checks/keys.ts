@@ -10,10 +10,10 @@ const EDGE_CASE_KEYS = new Map([
   ['inherited', 'toString'],
 ]);
 
-export type Pair = readonly [placeholder: string, value: string];
+export type KeyValuePair = readonly [placeholder: string, value: string];
 
 /** Puts that a truthiness test, a separator or a count of characters gets wrong. */
-export const EDGE_CASE_PAIRS: readonly Pair[] = [
+export const EDGE_CASE_PAIRS: readonly KeyValuePair[] = [
   ['empty', 'null'],
   ['separators', '\0\r\n|€🙂\u2028 '],
   ['number', '0'],
@@ -21,13 +21,13 @@ export const EDGE_CASE_PAIRS: readonly Pair[] = [
 ];
 
 /** A message cannot have a field `__proto__`, so only a store gets that key. */
-export const EDGE_CASE_STORE_PAIRS: readonly Pair[] = [
+export const EDGE_CASE_STORE_PAIRS: readonly KeyValuePair[] = [
   ...EDGE_CASE_PAIRS,
   ['prototype', '{"a":1}'],
 ];
 
 /** The length of the longest value, which does not fit into 16 bits. */
-export const LONGEST_VALUE = 70_000;
+export const VALUE_LENGTH_MAX = 70_000;
 
 export const keyOf = (cluster: Pick<Cluster, 'seed' | 'state'>, placeholder: string): string =>
   EDGE_CASE_KEYS.get(placeholder) ?? randomName(cluster, placeholder);

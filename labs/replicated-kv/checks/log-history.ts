@@ -22,7 +22,7 @@ const idOf = ({ index, epoch }: LogPosition) => epoch * 2 ** 20 + index;
 export class LogHistory {
   readonly #links = new Map<number, LinkedEntry>();
   readonly #linksByIndex = new Map<LogIndex, LinkedEntry[]>();
-  #cached: { readonly id: number; readonly values: ReadonlyMap<string, string> } | undefined;
+  #valuesCache: { readonly id: number; readonly values: ReadonlyMap<string, string> } | undefined;
 
   add(entry: Entry, previous: LogPosition | undefined): void {
     let link = this.#links.get(idOf(entry));
@@ -50,16 +50,16 @@ export class LogHistory {
 
   /** The values after the entry at a position, unless a part of its log was never seen. */
   valuesAt(position: LogPosition): ReadonlyMap<string, string> | undefined {
-    if (this.#cached?.id === idOf(position)) return this.#cached.values;
+    if (this.#valuesCache?.id === idOf(position)) return this.#valuesCache.values;
     const values = new Map<string, string>();
-    for (let at: LogPosition | undefined = position; at?.index !== 0; ) {
-      const link: LinkedEntry | undefined = at && this.#links.get(idOf(at));
+    for (let cursor: LogPosition | undefined = position; cursor?.index !== 0; ) {
+      const link: LinkedEntry | undefined = cursor && this.#links.get(idOf(cursor));
       if (link === undefined) return undefined;
       const { key, value, index }: Entry = link.entry;
       if (key !== null && !values.has(key)) values.set(key, value);
-      at = index === 1 ? { index: 0, epoch: 0 } : link.previous;
+      cursor = index === 1 ? { index: 0, epoch: 0 } : link.previous;
     }
-    this.#cached = { id: idOf(position), values };
+    this.#valuesCache = { id: idOf(position), values };
     return values;
   }
 }
@@ -73,7 +73,7 @@ export function describeDifference(
   expected: ReadonlyMap<string, string>,
 ): string | undefined {
   const keys = [...expected.keys(), ...Object.keys(actual)];
-  const key = keys.find((each) => actual[each] !== expected.get(each));
+  const key = keys.find((candidate) => actual[candidate] !== expected.get(candidate));
   if (key === undefined) return undefined;
   return `${formatPair(key, actual[key])}, where the log has ${formatPair(key, expected.get(key))}`;
 }
@@ -82,9 +82,9 @@ function checkSnapshot(from: NodeId, snapshot: Snapshot, context: InvariantConte
   const history = logHistory(context);
   const { index, epoch, values } = snapshot;
   const expected = history.valuesAt(snapshot);
-  const other = history.has(snapshot) ? undefined : history.entriesAt(index).at(-1);
-  const problem = other
-    ? `the epoch ${epoch}, where the entry has ${other.epoch}`
+  const conflictingEntry = history.has(snapshot) ? undefined : history.entriesAt(index).at(-1);
+  const problem = conflictingEntry
+    ? `the epoch ${epoch}, where the entry has ${conflictingEntry.epoch}`
     : expected && describeDifference(values, expected);
   if (problem === undefined) return;
   context.fail({

@@ -8,12 +8,12 @@ import type { Invariant } from 'faultlab';
  * Returns undefined for a valid value. Otherwise it describes the problem in a phrase that is
  * appended to the value's name, such as `.entries[3] is undefined, not an object`.
  */
-type Check = (value: unknown) => string | undefined;
+type Validator = (value: unknown) => string | undefined;
 
 const mustBe =
-  (what: string, isValid: (value: unknown) => boolean): Check =>
+  (expectation: string, isValid: (value: unknown) => boolean): Validator =>
   (value) =>
-    isValid(value) ? undefined : ` is ${JSON.stringify(value)}, not ${what}`;
+    isValid(value) ? undefined : ` is ${JSON.stringify(value)}, not ${expectation}`;
 
 const isObject = (value: unknown) => typeof value === 'object' && value !== null;
 const object = mustBe('an object', isObject);
@@ -26,7 +26,7 @@ const wholeNumber = mustBe(
 );
 
 const objectWith =
-  (fields: Readonly<Record<string, Check>>): Check =>
+  (fields: Readonly<Record<string, Validator>>): Validator =>
   (value) => {
     const problem = object(value);
     if (problem !== undefined) return problem;
@@ -38,7 +38,7 @@ const objectWith =
   };
 
 const listOf =
-  (check: Check): Check =>
+  (check: Validator): Validator =>
   (value) => {
     const problem = list(value);
     if (problem !== undefined) return problem;
@@ -50,21 +50,25 @@ const listOf =
   };
 
 /** Checks a reply with an `ok` field, and the fields that it must have if `ok` is true. */
-const replyWith = (ifOk: Readonly<Record<string, Check>> = {}): Check => {
-  const [flag, success] = [objectWith({ ok: boolean }), objectWith(ifOk)];
-  return (value) => flag(value) ?? ((value as { ok: boolean }).ok ? success(value) : undefined);
+const replyWith = (successFields: Readonly<Record<string, Validator>> = {}): Validator => {
+  const [checkOkField, checkSuccessFields] = [
+    objectWith({ ok: boolean }),
+    objectWith(successFields),
+  ];
+  return (value) =>
+    checkOkField(value) ?? ((value as { ok: boolean }).ok ? checkSuccessFields(value) : undefined);
 };
 
 const position = objectWith({ index: wholeNumber, epoch: wholeNumber });
-const entry: Check = (value) => {
-  const isEmpty = isObject(value) && (value as { key?: unknown }).key === null;
+const entry: Validator = (value) => {
+  const isNoOp = isObject(value) && (value as { key?: unknown }).key === null;
   return (
-    position(value) ?? (isEmpty ? undefined : objectWith({ key: string, value: string })(value))
+    position(value) ?? (isNoOp ? undefined : objectWith({ key: string, value: string })(value))
   );
 };
-const snapshot: Check = (value) => position(value) ?? objectWith({ values: object })(value);
+const snapshot: Validator = (value) => position(value) ?? objectWith({ values: object })(value);
 
-const SHAPES: Readonly<Record<string, Check>> = {
+const SHAPES: Readonly<Record<string, Validator>> = {
   'request of view': objectWith({ epoch: wholeNumber }),
   'request of append': objectWith({
     epoch: wholeNumber,
@@ -84,7 +88,7 @@ const SHAPES: Readonly<Record<string, Check>> = {
 };
 
 export function wellFormed(): Invariant {
-  const check = (what: string, value: unknown) => SHAPES[what]?.(value);
+  const check = (shapeName: string, value: unknown) => SHAPES[shapeName]?.(value);
   const finding = (evidence: string) => ({
     kind: 'contract' as const,
     ruleId: 'well-formed',

@@ -8,8 +8,8 @@ import type { Epoch, LogIndex, LogPosition, PutArgs } from '../contract.ts';
 import { logHistory } from './log-history.ts';
 import {
   type EmitArguments,
-  endOf,
   type LogMethod,
+  lastPositionOf,
   type Message,
   type ReplicatedKvContract,
   type ReplyOf,
@@ -21,7 +21,7 @@ interface EpochPromise {
   /** Describes how the promise was made, as in `promised itself to epoch 2`. */
   readonly description: string;
   /** The highest log index that the replica has reported in this epoch. */
-  readonly upTo: LogIndex;
+  readonly lastIndex: LogIndex;
 }
 
 /** What a replica has said about the end of its log, in which epoch and when. */
@@ -31,21 +31,21 @@ interface ReportedLogEnd {
   readonly atMs: number;
 }
 
-const NO_PROMISE: EpochPromise = { epoch: 0, description: '', upTo: 0 };
+const NO_PROMISE: EpochPromise = { epoch: 0, description: '', lastIndex: 0 };
 
 const putId = ({ key, value }: PutArgs) => `${key}=${value}`;
 
 class PromiseInvariant implements Invariant<ReplicatedKvContract> {
   readonly name = 'promises';
   readonly #primaries = new Map<Epoch, NodeId>();
-  readonly #promised = new Map<NodeId, EpochPromise>();
+  readonly #promises = new Map<NodeId, EpochPromise>();
   /**
    * The receiver's promise when each request was delivered. The key is the request's arguments
    * object, which its reply shares.
    */
   readonly #promiseAtDelivery = new WeakMap<object, EpochPromise>();
   /** The first replica that each put reached, and its promise at that time. */
-  readonly #putArrivals = new Map<string, { node: NodeId; promised: EpochPromise }>();
+  readonly #putArrivals = new Map<string, { node: NodeId; epochPromise: EpochPromise }>();
   /** Each replica's highest acknowledgement in its latest epoch. */
   readonly #latestAcks = new Map<NodeId, ReportedLogEnd>();
   readonly #latestFences = new Map<NodeId, ReportedLogEnd>();
@@ -56,9 +56,11 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
     if (name !== 'view') return;
     const { epoch, primary, replicas } = value;
     if (!this.#primaries.has(epoch) && epoch > 1) {
-      const promisers = replicas.filter((replica) => this.#promised.get(replica)?.epoch === epoch);
+      const fencedReplicas = replicas.filter(
+        (replica) => this.#promises.get(replica)?.epoch === epoch,
+      );
       context.note(
-        `v1 names ${primary} for epoch ${epoch}; ${sortNodes(promisers).join(' and ')} have promised`,
+        `v1 names ${primary} for epoch ${epoch}; ${sortNodes(fencedReplicas).join(' and ')} have promised`,
       );
     }
     this.#primaries.set(epoch, primary);
@@ -68,12 +70,12 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
     if (kind === 'request' && method === 'put' && !this.#putArrivals.has(putId(body)))
       this.#putArrivals.set(putId(body), {
         node: to,
-        promised: this.#promised.get(to) ?? NO_PROMISE,
+        epochPromise: this.#promises.get(to) ?? NO_PROMISE,
       });
     if (kind !== 'request' || (method !== 'append' && method !== 'install')) return;
     this.#highestEpochs.set(to, Math.max(body.epoch, this.#highestEpochs.get(to) ?? 0));
     if (!this.#promiseAtDelivery.has(body))
-      this.#promiseAtDelivery.set(body, this.#promised.get(to) ?? NO_PROMISE);
+      this.#promiseAtDelivery.set(body, this.#promises.get(to) ?? NO_PROMISE);
   }
 
   onSend(message: Message, context: InvariantContext): void {
@@ -89,12 +91,12 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
     const entry = body.ok ? logHistory(context).entryOf(args, body.version) : undefined;
     if (!entry || this.#primaries.get(entry.epoch) !== from) return;
     const arrival = this.#putArrivals.get(putId(args));
-    if (arrival?.node === from && arrival.promised.epoch > entry.epoch)
+    if (arrival?.node === from && arrival.epochPromise.epoch > entry.epoch)
       context.fail({
         kind: 'safety',
         ruleId: 'taken-after-promise',
         rule: 'A promise to a new epoch: nothing from an earlier one is taken any more (contract, FenceReply)',
-        evidence: `${from} had ${arrival.promised.description}; then it took a put of ${args.key} as primary of epoch ${entry.epoch}, and acknowledged it at ${formatSeconds(context.nowMs)}`,
+        evidence: `${from} had ${arrival.epochPromise.description}; then it took a put of ${args.key} as primary of epoch ${entry.epoch}, and acknowledged it at ${formatSeconds(context.nowMs)}`,
         lookAt: 'what does a fence do to a replica that is primary, or is just becoming primary?',
       });
     this.#recordAck(from, { epoch: entry.epoch, index: entry.index, atMs: context.nowMs });
@@ -103,8 +105,8 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
   #onLogReply(message: ReplyOf<LogMethod>, context: InvariantContext): void {
     const { method, from, args, body } = message;
     const { epoch } = args;
-    const end = endOf(message);
-    const violation = this.#describeViolation(message, end);
+    const logEnd = lastPositionOf(message);
+    const violation = this.#describeViolation(message, logEnd);
     if (violation !== undefined)
       context.fail({
         kind: 'safety',
@@ -114,11 +116,11 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
         lookAt: 'where is the promise, and who looks at it before anything is taken?',
       });
     if (!body.ok) return;
-    if (epoch > (this.#promised.get(from)?.epoch ?? 0)) {
+    if (epoch > (this.#promises.get(from)?.epoch ?? 0)) {
       const description = `said ok to an ${method} of epoch ${epoch} at ${formatSeconds(context.nowMs)}`;
-      this.#promised.set(from, { epoch, description, upTo: end.index });
-    } else this.#extendPromise(from, epoch, end.index);
-    this.#recordAck(from, { epoch, index: end.index, atMs: context.nowMs });
+      this.#promises.set(from, { epoch, description, lastIndex: logEnd.index });
+    } else this.#extendPromise(from, epoch, logEnd.index);
+    this.#recordAck(from, { epoch, index: logEnd.index, atMs: context.nowMs });
   }
 
   #recordAck(node: NodeId, ack: ReportedLogEnd): void {
@@ -127,18 +129,18 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
       this.#latestAcks.set(node, ack);
   }
 
-  #describeViolation({ method, from, args, body }: ReplyOf<LogMethod>, end: LogPosition) {
-    const promised = this.#promiseAtDelivery.get(args) ?? NO_PROMISE;
-    if (args.epoch < promised.epoch) {
+  #describeViolation({ method, from, args, body }: ReplyOf<LogMethod>, logEnd: LogPosition) {
+    const epochPromise = this.#promiseAtDelivery.get(args) ?? NO_PROMISE;
+    if (args.epoch < epochPromise.epoch) {
       // A replica may say ok to entries of an old epoch that it already has, provided that the
       // reply carries the newer epoch.
-      const isNew = end.index > (this.#promised.get(from)?.upTo ?? 0);
-      if (!(body.ok && isNew) && body.epoch >= promised.epoch) return undefined;
+      const isNew = logEnd.index > (this.#promises.get(from)?.lastIndex ?? 0);
+      if (!(body.ok && isNew) && body.epoch >= epochPromise.epoch) return undefined;
       const request = `an ${method} of epoch ${args.epoch}`;
       const response = body.ok
         ? `said ok to ${request}`
         : `refused ${request}, and named ${body.epoch} as the highest epoch that it had promised`;
-      return { promise: promised.description, response };
+      return { promise: epochPromise.description, response };
     }
     if (body.ok && args.epoch > Math.max(1, body.epoch))
       return {
@@ -147,29 +149,29 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
       };
     // The fence has overtaken this request, and the sender will count a copy that it did not report.
     const fence = this.#latestFences.get(from);
-    if (!body.ok || !fence || fence.epoch <= body.epoch || end.index <= fence.index)
+    if (!body.ok || !fence || fence.epoch <= body.epoch || logEnd.index <= fence.index)
       return undefined;
     if (args.epoch >= fence.epoch) return undefined;
     return {
       promise: `answered the fence of epoch ${fence.epoch} at ${formatSeconds(fence.atMs)} that its log ended at index ${fence.index}`,
-      response: `said ok to index ${end.index}, which had come before the fence, in epoch ${args.epoch}`,
+      response: `said ok to index ${logEnd.index}, which had come before the fence, in epoch ${args.epoch}`,
     };
   }
 
-  #extendPromise(node: NodeId, epoch: Epoch, upTo: LogIndex): void {
-    const promised = this.#promised.get(node);
-    if (promised?.epoch === epoch && upTo > promised.upTo)
-      this.#promised.set(node, { ...promised, upTo });
+  #extendPromise(node: NodeId, epoch: Epoch, lastIndex: LogIndex): void {
+    const epochPromise = this.#promises.get(node);
+    if (epochPromise?.epoch === epoch && lastIndex > epochPromise.lastIndex)
+      this.#promises.set(node, { ...epochPromise, lastIndex });
   }
 
   #onFence({ from, args, body }: ReplyOf<'fence'>, context: InvariantContext): void {
     const { epoch } = args;
     const { ok, last } = body;
     if (!ok) return;
-    const at = formatSeconds(context.nowMs);
-    if (epoch > (this.#promised.get(from)?.epoch ?? 0)) {
-      const description = `promised itself to epoch ${epoch} at ${at}`;
-      this.#promised.set(from, { epoch, description, upTo: last.index });
+    const timeText = formatSeconds(context.nowMs);
+    if (epoch > (this.#promises.get(from)?.epoch ?? 0)) {
+      const description = `promised itself to epoch ${epoch} at ${timeText}`;
+      this.#promises.set(from, { epoch, description, lastIndex: last.index });
       this.#latestFences.set(from, { epoch, index: last.index, atMs: context.nowMs });
     } else this.#extendPromise(from, epoch, last.index);
     const rule =
@@ -180,7 +182,7 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
         kind: 'safety',
         ruleId: 'fence-too-low',
         rule,
-        evidence: `at ${formatSeconds(ack.atMs)} ${from} said that it had everything up to index ${ack.index}; at ${at} it answered the fence of epoch ${epoch} that its log ended at index ${last.index}`,
+        evidence: `at ${formatSeconds(ack.atMs)} ${from} said that it had everything up to index ${ack.index}; at ${timeText} it answered the fence of epoch ${epoch} that its log ended at index ${last.index}`,
         lookAt: 'an entry that is on this disk and not known to be committed: who may count on it?',
       });
     // A primary's own entries may never have left it.
@@ -189,7 +191,7 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
         kind: 'safety',
         ruleId: 'fence-no-entry',
         rule,
-        evidence: `at ${at} ${from} answered the fence of epoch ${epoch} that its log ended at index ${last.index} of epoch ${last.epoch}; no primary has sent such an entry`,
+        evidence: `at ${timeText} ${from} answered the fence of epoch ${epoch} that its log ended at index ${last.index} of epoch ${last.epoch}; no primary has sent such an entry`,
         lookAt: 'which epoch belongs to the end of a log, also when that is the end of a snapshot?',
       });
   }

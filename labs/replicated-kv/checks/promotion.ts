@@ -4,15 +4,15 @@ import { formatSeconds } from '../../kit/format.ts';
 import type { Epoch, Report } from '../contract.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
-const hasMore = ({ last: a }: Report, { last: b }: Report) =>
+const isMoreUpToDate = ({ last: a }: Report, { last: b }: Report) =>
   a.epoch > b.epoch || (a.epoch === b.epoch && a.index > b.index);
 
 const formatReport = ({ replica, last }: Report) =>
   `${replica} had reported index ${last.index} of epoch ${last.epoch}`;
 
-export function mostDataPromoted(): Invariant<ReplicatedKvContract> {
+export function mostUpToDatePromoted(): Invariant<ReplicatedKvContract> {
   const reportsByEpoch = new Map<Epoch, Report[]>();
-  const announced = new Set<Epoch>();
+  const announcedEpochs = new Set<Epoch>();
   return {
     name: 'promotion',
     onDeliver({ kind, method, from, args, body }) {
@@ -24,10 +24,10 @@ export function mostDataPromoted(): Invariant<ReplicatedKvContract> {
       if (name !== 'view') return;
       const reports = reportsByEpoch.get(view.epoch);
       // A change of the mode announces the same view again, when late reports may have come.
-      if (reports === undefined || announced.has(view.epoch)) return;
-      announced.add(view.epoch);
-      const chosen = reports.find(({ replica }) => replica === view.primary);
-      if (chosen && !reports.some((other) => hasMore(other, chosen))) return;
+      if (reports === undefined || announcedEpochs.has(view.epoch)) return;
+      announcedEpochs.add(view.epoch);
+      const primaryReport = reports.find(({ replica }) => replica === view.primary);
+      if (primaryReport && !reports.some((other) => isMoreUpToDate(other, primaryReport))) return;
       context.fail({
         kind: 'safety',
         ruleId: 'wrong-primary',

@@ -7,7 +7,7 @@ import { copiesNeeded, rebootAllIsolated } from './steps.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
 /** A follower that is connected to its primary writes and applies an entry within this time. */
-export const LAG_MS = 300;
+export const REPLICATION_LAG_MS = 300;
 /** A change of view that began before the faults ended is over within this time. */
 const VIEW_CHANGE_MS = 500;
 
@@ -21,20 +21,22 @@ export function expectProgress(
 ): void {
   const workload = replicaWorkload(cluster);
   const { replicas, view } = workload;
-  const heard = replicas.filter((node) => running.includes(node) && reaches(node, VIEW_SERVICE));
-  const needed = Math.max(
+  const liveReplicas = replicas.filter(
+    (node) => running.includes(node) && reaches(node, VIEW_SERVICE),
+  );
+  const quorumSize = Math.max(
     copiesNeeded('quorum', replicas.length),
     copiesNeeded(view?.mode ?? 'sync', replicas.length),
   );
-  const group = [...heard, VIEW_SERVICE];
+  const group = [...liveReplicas, VIEW_SERVICE];
   const reachesAll = (a: NodeId) => group.every((b) => a === b || areConnected(a, b));
   const client = cluster.clients.find(reachesAll);
-  if (heard.length < needed || !group.every(reachesAll) || client === undefined) return;
+  if (liveReplicas.length < quorumSize || !group.every(reachesAll) || client === undefined) return;
   const situation = `${sortNodes([...group, client]).join(', ')} are connected`;
   workload.expectPut(client, 'k1', situation, RECOVERY_WITHIN_MS);
   workload.expectGet(client, 'k1', situation);
   // In mode async that put may have gone to a primary that is cut off.
-  if (view?.mode !== 'async') workload.expectConverged(heard);
+  if (view?.mode !== 'async') workload.expectConverged(liveReplicas);
 }
 
 /**
@@ -48,23 +50,23 @@ export function expectRecovered(cluster: Cluster<ReplicatedKvContract>): Put {
   workload.expectPut(c1, 'first', situation, RECOVERY_WITHIN_MS);
   workload.awaitPendingCalls();
   cluster.run(VIEW_CHANGE_MS);
-  const last = workload.expectPut(c2, 'last', situation, RECOVERY_WITHIN_MS);
+  const lastPut = workload.expectPut(c2, 'last', situation, RECOVERY_WITHIN_MS);
   workload.expectConverged();
   for (const key of workload.firstKeys) workload.get(c2, key);
   workload.awaitPendingCalls();
   if (!workload.mayHaveLostPuts) workload.expectLinearizable();
-  expectValuesOfLog(cluster, last, situation);
-  return last;
+  expectValuesOfLog(cluster, lastPut, situation);
+  return lastPut;
 }
 
-/** Checks that each replica finds on its own disk all that the log has up to `last`. */
-export function expectOnAllDisks(cluster: Cluster<ReplicatedKvContract>, last: Put): void {
-  cluster.run(LAG_MS);
+/** Checks that each replica finds on its own disk all that the log has up to `lastPut`. */
+export function expectOnAllDisks(cluster: Cluster<ReplicatedKvContract>, lastPut: Put): void {
+  cluster.run(REPLICATION_LAG_MS);
   rebootAllIsolated(cluster);
-  expectValuesOfLog(cluster, last, 'all replicas held the same, and have lost power since');
+  expectValuesOfLog(cluster, lastPut, 'all replicas held the same, and have lost power since');
 }
 
-/** Replicas that agree may all be wrong, so each is compared with the log that ends with `last`. */
+/** Replicas that agree may all be wrong, so each is compared with the log up to this put. */
 function expectValuesOfLog(
   cluster: Cluster<ReplicatedKvContract>,
   { key, value, result }: Put,

@@ -66,10 +66,10 @@ function prepare(cluster: Cluster<ReplicatedKvContract>, modes = MODES): void {
  * The node groups that faults target: the primary with clients or a follower that still treat it as
  * primary, and all followers together.
  */
-function groupsOf(cluster: Cluster<ReplicatedKvContract>): NodeId[][] {
+function faultGroupsOf(cluster: Cluster<ReplicatedKvContract>): NodeId[][] {
   const workload = replicaWorkload(cluster);
   const { primary } = workload;
-  const followers = workload.others(primary);
+  const followers = workload.replicasExcept(primary);
   const { c1, c2 } = cluster.ids;
   return [[primary, c1], [primary, c1, c2], [primary, ...followers.slice(-1), c1], followers];
 }
@@ -82,13 +82,13 @@ const OPTIONS = {
 };
 
 /** A swarm whose faults prefer the primary. */
-export const swarmOver = (envelope: Envelope<Input>, modes = MODES) =>
+export const replicaSwarm = (envelope: Envelope<Input>, modes = MODES) =>
   swarm<ReplicatedKvContract, Input>({
     ...OPTIONS,
     prepare: (cluster) => prepare(cluster, modes),
     envelope,
     targets: (cluster) => [replicaWorkload(cluster).primary],
-    groups: groupsOf,
+    groups: faultGroupsOf,
   });
 
 /** Until part D a client cannot read from a replica. */
@@ -100,7 +100,7 @@ export const withoutReads = (envelope: Envelope<Input>): Envelope<Input> => ({
   },
 });
 
-const REPLICATION = {
+const REPLICATION_MESSAGES = {
   text: 'appends, installs and their replies',
   matches: ({ method }: { method: string }) => method === 'append' || method === 'install',
 };
@@ -114,22 +114,24 @@ export function followerSwarm() {
       ...shortFaultEnvelope,
       faults: {
         ...faults,
-        partition: { of: ['n'] },
-        oneWayCut: { of: ['n'] },
-        loss: { only: REPLICATION },
-        delay: { ...faults.delay, only: REPLICATION },
+        partition: { nodeKinds: ['n'] },
+        oneWayCut: { nodeKinds: ['n'] },
+        loss: { only: REPLICATION_MESSAGES },
+        delay: { ...faults.delay, only: REPLICATION_MESSAGES },
       },
     }),
   });
   const plan: typeof scenario.plan = (draw, ids, seed) =>
-    (scenario.plan(draw, ids, seed) as SwarmStep[]).map((step) => redirect(step, ids.n1, ids.n2));
+    (scenario.plan(draw, ids, seed) as SwarmStep[]).map((step) =>
+      redirectToFollower(step, ids.n1, ids.n2),
+    );
   return { ...scenario, plan };
 }
 
 const VIEW_CHANGING_FAULTS = ['crash', 'powerFailure', 'pause', 'partition', 'oneWayCut'];
 
 /** Lets a fault that could end the primary's view hit a follower instead. */
-function redirect(step: SwarmStep, primary: NodeId, follower: NodeId) {
+function redirectToFollower(step: SwarmStep, primary: NodeId, follower: NodeId) {
   if (step.do !== 'inject' || !VIEW_CHANGING_FAULTS.includes(step.fault)) return { ...step };
   const { target: _target, nodes, ...rest } = step;
   return {

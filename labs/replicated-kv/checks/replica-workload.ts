@@ -58,7 +58,7 @@ export interface Put {
   readonly client: NodeId;
   result: PutResult | undefined;
   /** The time of the reply, or 0 while the put is pending. */
-  answeredAtMs: number;
+  completedAtMs: number;
 }
 
 export class ReplicaWorkload {
@@ -68,7 +68,7 @@ export class ReplicaWorkload {
   readonly puts: Put[] = [];
   view: View | undefined;
   /** The reads that have not ended. They are no part of the history, as they may be stale. */
-  readonly #openReads = new Set<PendingRead>();
+  readonly #pendingReads = new Set<PendingRead>();
   #callCount = 0;
   #valueCount = 0;
 
@@ -100,7 +100,7 @@ export class ReplicaWorkload {
     return [...new Set(this.puts.map(({ keyPlaceholder }) => keyPlaceholder))].slice(0, 8);
   }
 
-  others(...excluded: readonly NodeId[]): NodeId[] {
+  replicasExcept(...excluded: readonly NodeId[]): NodeId[] {
     return this.replicas.filter((node) => !excluded.includes(node));
   }
 
@@ -109,7 +109,7 @@ export class ReplicaWorkload {
     this.#cluster.run(150);
   }
 
-  put(client: NodeId, name: string, then?: (put: Put) => void, value = this.newValue()): Put {
+  put(client: NodeId, name: string, onResult?: (put: Put) => void, value = this.newValue()): Put {
     const key = keyOf(this.#cluster, name);
     const put: Put = {
       keyPlaceholder: name,
@@ -117,7 +117,7 @@ export class ReplicaWorkload {
       value,
       client,
       result: undefined,
-      answeredAtMs: 0,
+      completedAtMs: 0,
     };
     this.puts.push(put);
     this.#invoke(
@@ -126,8 +126,8 @@ export class ReplicaWorkload {
       [key, value],
       (result) => {
         put.result = result as PutResult;
-        put.answeredAtMs = this.#cluster.nowMs;
-        if (then) this.#cluster.after(0, () => then(put));
+        put.completedAtMs = this.#cluster.nowMs;
+        if (onResult) this.#cluster.after(0, () => onResult(put));
       },
     );
     return put;
@@ -138,20 +138,20 @@ export class ReplicaWorkload {
     return randomName(this.#cluster, `v${++this.#valueCount}`).padEnd(length, '.');
   }
 
-  get(client: NodeId, name: string, then?: (result: ReadResult) => void): void {
+  get(client: NodeId, name: string, onResult?: (result: ReadResult) => void): void {
     const key = keyOf(this.#cluster, name);
     this.#invoke(client, { kind: 'get', key }, [key], (result) => {
-      if (then) this.#cluster.after(0, () => then(result as ReadResult));
+      if (onResult) this.#cluster.after(0, () => onResult(result as ReadResult));
     });
   }
 
-  read(client: NodeId, key: string, replica: NodeId, then: (result: ReadResult) => void): void {
+  read(client: NodeId, key: string, replica: NodeId, onResult: (result: ReadResult) => void): void {
     const call = { client, input: { kind: 'read', key }, callAt: this.#cluster.nowMs } as const;
-    this.#openReads.add(call);
+    this.#pendingReads.add(call);
     this.#cluster.request(client, 'read', [key, replica], (outcome) => {
-      this.#openReads.delete(call);
+      this.#pendingReads.delete(call);
       this.#expectValidResult(client, 'read', outcome.ok ? outcome.value : outcome);
-      if (outcome.ok) then(outcome.value);
+      if (outcome.ok) onResult(outcome.value);
     });
   }
 
@@ -159,7 +159,7 @@ export class ReplicaWorkload {
     client: NodeId,
     input: Input,
     args: readonly unknown[],
-    then: (result: Result) => void,
+    onResult: (result: Result) => void,
   ): void {
     // The method is chosen at run time, and its result is validated below.
     const cluster: Cluster = this.#cluster;
@@ -177,21 +177,21 @@ export class ReplicaWorkload {
       else if (input.kind === 'get') this.#history.discard(call);
       else if (result.error === 'unavailable') this.#history.complete(call, output, 'fail');
       else this.#history.completeIndeterminate(call, output);
-      then(result);
+      onResult(result);
     });
   }
 
-  #expectValidResult(client: NodeId, what: 'put' | 'get' | 'read', result: unknown): void {
-    const completed = result as Result | undefined;
-    const errors = what === 'put' ? ['maybe', 'unavailable'] : ['behind', 'unavailable'];
-    const isValid = completed?.ok
-      ? Number.isInteger(completed.version) && (what === 'put' || 'value' in completed)
-      : errors.includes(completed?.error ?? '');
+  #expectValidResult(client: NodeId, method: 'put' | 'get' | 'read', result: unknown): void {
+    const typedResult = result as Result | undefined;
+    const errors = method === 'put' ? ['maybe', 'unavailable'] : ['behind', 'unavailable'];
+    const isValid = typedResult?.ok
+      ? Number.isInteger(typedResult.version) && (method === 'put' || 'value' in typedResult)
+      : errors.includes(typedResult?.error ?? '');
     this.#cluster.expect(isValid, {
       kind: 'contract',
       ruleId: 'unknown-result',
       rule: 'A call of a client resolves to what the contract allows (contract, ClientLike)',
-      evidence: `a ${what} of ${client} ended with ${JSON.stringify(result)}`,
+      evidence: `a ${method} of ${client} ended with ${JSON.stringify(result)}`,
     });
   }
 
@@ -212,7 +212,7 @@ export class ReplicaWorkload {
       kind: 'liveness',
       ruleId: 'no-put',
       rule: 'With enough replicas in reach a put is acknowledged (contract, Mode)',
-      evidence: `${situation}: no put of ${client} was acknowledged from ${formatSeconds(startMs)} to ${formatSeconds(this.#cluster.nowMs)}; the last: ${JSON.stringify(put.result) ?? 'open'}; ${this.describe()}`,
+      evidence: `${situation}: no put of ${client} was acknowledged from ${formatSeconds(startMs)} to ${formatSeconds(this.#cluster.nowMs)}; the last: ${JSON.stringify(put.result) ?? 'open'}; ${this.describeCluster()}`,
       lookAt: 'who is primary, what has it sent, and whose durable copies has it counted?',
     });
   }
@@ -220,21 +220,21 @@ export class ReplicaWorkload {
   /** Retries a get until it is answered. A new primary may need a put first, which `writer` makes. */
   expectGet(client: NodeId, name: string, situation: string, writer = client): void {
     const startMs = this.#cluster.nowMs;
-    let last: ReadResult | undefined;
+    let lastResult: ReadResult | undefined;
     const retry = () =>
       this.get(client, name, (result) => {
-        last = result;
+        lastResult = result;
         if (result.ok) return;
         this.put(writer, 'nudge');
         this.#cluster.after(20, retry);
       });
     retry();
-    if (this.#cluster.runUntil(() => last?.ok === true, FAILOVER_WITHIN_MS)) return;
+    if (this.#cluster.runUntil(() => lastResult?.ok === true, FAILOVER_WITHIN_MS)) return;
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-get',
       rule: 'While puts are acknowledged, gets are answered (handout, The contract)',
-      evidence: `${situation}: no get of ${client} was answered from ${formatSeconds(startMs)} to ${formatSeconds(this.#cluster.nowMs)}; the last: ${JSON.stringify(last) ?? 'open'}; ${this.describe()}`,
+      evidence: `${situation}: no get of ${client} was answered from ${formatSeconds(startMs)} to ${formatSeconds(this.#cluster.nowMs)}; the last: ${JSON.stringify(lastResult) ?? 'open'}; ${this.describeCluster()}`,
       lookAt: 'whom does the client ask, and what does that replica wait for before it answers?',
     });
   }
@@ -277,11 +277,12 @@ export class ReplicaWorkload {
   /** Checks that these replicas converge within `withinMs`. */
   expectConverged(nodes: readonly NodeId[] = this.replicas, withinMs = CONVERGE_WITHIN_MS): void {
     const startMs = this.#cluster.nowMs;
-    const text = (node: NodeId) => {
+    const serializeContents = (node: NodeId) => {
       const contents = this.contents(node);
       return JSON.stringify(Object.entries(contents).sort());
     };
-    const findDivergent = () => nodes.find((node) => text(node) !== text(nodes[0] as NodeId));
+    const findDivergent = () =>
+      nodes.find((node) => serializeContents(node) !== serializeContents(nodes[0] as NodeId));
     while (findDivergent() !== undefined && this.#cluster.nowMs < startMs + withinMs) {
       this.#cluster.run(50);
     }
@@ -291,12 +292,12 @@ export class ReplicaWorkload {
       kind: 'liveness',
       ruleId: 'not-caught-up',
       rule: 'All replicas in reach of the primary come to hold the same (handout, The contract)',
-      evidence: `after ${formatSeconds(withinMs)} in reach of the primary, ${this.#describeDifference(other, nodes[0] as NodeId)}; ${this.describe()}`,
+      evidence: `after ${formatSeconds(withinMs)} in reach of the primary, ${this.#describeDifference(other, nodes[0] as NodeId)}; ${this.describeCluster()}`,
       lookAt: 'what does the primary send to a follower whose log is not what it expected?',
     });
   }
 
-  describe(): string {
+  describeCluster(): string {
     const { epoch, primary } = this.view ?? {};
     const states = sortNodes(this.replicas).map((node) => {
       const state = this.#cluster.inspect(node);
@@ -310,17 +311,17 @@ export class ReplicaWorkload {
   /** Waits until all calls have ended. */
   awaitPendingCalls(): void {
     const { nowMs } = this.#cluster;
-    const openCount = () => this.#history.pending.size + this.#openReads.size;
-    if (this.#cluster.runUntil(() => openCount() === 0, CALL_WITHIN_MS)) {
+    const pendingCount = () => this.#history.pending.size + this.#pendingReads.size;
+    if (this.#cluster.runUntil(() => pendingCount() === 0, CALL_WITHIN_MS)) {
       this.#cluster.run(1);
       return;
     }
-    const [first] = [...this.#history.pending, ...this.#openReads];
+    const [first] = [...this.#history.pending, ...this.#pendingReads];
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every call of a client ends within 5 s (handout, The contract)',
-      evidence: `${openCount()} calls are open at ${formatSeconds(nowMs + CALL_WITHIN_MS)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${formatSeconds(first?.callAt ?? 0)}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client.split('.')[0] as NodeId) : ''}`,
+      evidence: `${pendingCount()} calls are open at ${formatSeconds(nowMs + CALL_WITHIN_MS)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${formatSeconds(first?.callAt ?? 0)}; ${this.describeCluster()}${first ? this.#cluster.describeSilence(first.client.split('.')[0] as NodeId) : ''}`,
       lookAt: 'what does this call wait for, and what ends the wait if that never comes?',
     });
   }
@@ -333,9 +334,9 @@ export class ReplicaWorkload {
       const next = () => {
         if (this.#cluster.nowMs >= endMs) return;
         const key = `k${draw.int(1, keys)}`;
-        const again = () => this.#cluster.after(draw.int(0, thinkTimeMs), next);
-        if (draw.chance(0.5)) this.get(client, key, again);
-        else this.put(client, key, again);
+        const scheduleNext = () => this.#cluster.after(draw.int(0, thinkTimeMs), next);
+        if (draw.chance(0.5)) this.get(client, key, scheduleNext);
+        else this.put(client, key, scheduleNext);
       };
       this.#cluster.after(draw.int(0, 20), next);
     }

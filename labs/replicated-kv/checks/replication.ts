@@ -9,8 +9,8 @@ import type { Entry, Epoch, LogIndex, Mode } from '../contract.ts';
 import { logHistory } from './log-history.ts';
 import {
   type EmitArguments,
-  endOf,
   type LogMethod,
+  lastPositionOf,
   type Message,
   type ReplicatedKvContract,
   type ReplyOf,
@@ -26,7 +26,7 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
   /** The highest index that each replica has acknowledged in each epoch. */
   readonly #acks = new Map<string, LogIndex>();
   /** No entry above this index can be known to be committed. */
-  #committable = 0;
+  #committableIndex = 0;
 
   onEmit(...[node, name, value, context]: EmitArguments): void {
     if (name === 'apply' || name === 'restore') this.#checkApply(node, value.index, context);
@@ -35,7 +35,7 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
     this.#modes.set(epoch, (this.#modes.get(epoch) ?? new Set<Mode>()).add(mode));
     this.#primaries.set(epoch, primary);
     this.#replicas = replicas;
-    if (mode === 'async') this.#committable = Number.POSITIVE_INFINITY;
+    if (mode === 'async') this.#committableIndex = Number.POSITIVE_INFINITY;
   }
 
   onSend(message: Message, context: InvariantContext): void {
@@ -57,36 +57,37 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
   #onAcknowledgement(message: ReplyOf<LogMethod>): void {
     const { from, args, body } = message;
     const { epoch } = args;
-    const { index } = endOf(message);
+    const { index } = lastPositionOf(message);
     if (!body.ok || index <= (this.#acks.get(`${from} ${epoch}`) ?? -1)) return;
     this.#acks.set(`${from} ${epoch}`, index);
-    const ends = this.#replicas.map((node) => this.#acks.get(`${node} ${epoch}`) ?? 0);
-    const replicatedIndex = ends.sort((a, b) => b - a)[this.#followersNeeded(epoch) - 1] ?? 0;
-    this.#committable = Math.max(this.#committable, replicatedIndex);
+    const matchIndexes = this.#replicas.map((node) => this.#acks.get(`${node} ${epoch}`) ?? 0);
+    const replicatedIndex =
+      matchIndexes.sort((a, b) => b - a)[this.#followersNeeded(epoch) - 1] ?? 0;
+    this.#committableIndex = Math.max(this.#committableIndex, replicatedIndex);
   }
 
   #checkApply(node: NodeId, index: LogIndex, context: InvariantContext): void {
-    if (index <= this.#committable || this.#modes.size === 0) return;
+    if (index <= this.#committableIndex || this.#modes.size === 0) return;
     const epoch = Math.max(...this.#modes.keys());
     context.fail({
       kind: 'safety',
       ruleId: 'commit-too-early',
       rule: 'What is applied has as many copies as the mode demands (contract, apply and Mode)',
-      evidence: `${node} had applied everything up to index ${index} at ${formatSeconds(context.nowMs)}; in epoch ${epoch} ${this.#describeCopies(epoch, this.#primaries.get(epoch))}`,
+      evidence: `${node} had applied everything up to index ${index} at ${formatSeconds(context.nowMs)}; in epoch ${epoch} ${this.#describeAcks(epoch, this.#primaries.get(epoch))}`,
       lookAt: 'what told this replica that the entry is committed, and whose copies were counted?',
     });
   }
 
   #checkCommit({ method, from, body }: RequestOf<LogMethod>, context: InvariantContext): void {
     const { epoch } = body;
-    if (this.#followersNeeded(epoch) === 0) this.#committable = Number.POSITIVE_INFINITY;
+    if (this.#followersNeeded(epoch) === 0) this.#committableIndex = Number.POSITIVE_INFINITY;
     const commit = method === 'append' ? body.commit : body.snapshot.index;
-    if (commit <= this.#committable) return;
+    if (commit <= this.#committableIndex) return;
     context.fail({
       kind: 'safety',
       ruleId: 'commit-too-early',
       rule: 'What is called committed has as many copies as the mode demands (contract, AppendArgs and Mode)',
-      evidence: `${from}, primary of epoch ${epoch}, called everything up to index ${commit} committed at ${formatSeconds(context.nowMs)}; ${this.#describeCopies(epoch, from)}`,
+      evidence: `${from}, primary of epoch ${epoch}, called everything up to index ${commit} committed at ${formatSeconds(context.nowMs)}; ${this.#describeAcks(epoch, from)}`,
       lookAt:
         'which replies say that an entry is on another disk, and how far does each of them go?',
     });
@@ -97,16 +98,16 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
     const entry = body.ok ? logHistory(context).entryOf(args, body.version) : undefined;
     if (entry === undefined) return; // reported by the rule `acknowledged`
     const primary = this.#primaries.get(entry.epoch);
-    const holders = this.#replicas.filter(
+    const followersWithEntry = this.#replicas.filter(
       (node) => node !== primary && this.#hasEntry(node, entry),
     );
-    if (holders.length >= this.#followersNeeded(entry.epoch)) return;
+    if (followersWithEntry.length >= this.#followersNeeded(entry.epoch)) return;
     const mode = [...(this.#modes.get(entry.epoch) ?? [])].join(' or ');
     context.fail({
       kind: 'safety',
       ruleId: 'too-few-copies',
       rule: `In mode ${mode} a put waits for ${mode === 'sync' ? 'all' : 'more than half of the'} replicas to have it (contract, Mode)`,
-      evidence: `${from} acknowledged ${key}=${value} (index ${entry.index}, epoch ${entry.epoch}) at ${formatSeconds(context.nowMs)}; ${this.#describeCopies(entry.epoch, primary)}`,
+      evidence: `${from} acknowledged ${key}=${value} (index ${entry.index}, epoch ${entry.epoch}) at ${formatSeconds(context.nowMs)}; ${this.#describeAcks(entry.epoch, primary)}`,
       lookAt:
         'which replies say that an entry is on another disk, and how far does each of them go?',
     });
@@ -117,16 +118,16 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
    * follower by acknowledging it.
    */
   #hasEntry(node: NodeId, { epoch, index }: Entry): boolean {
-    return [...this.#modes.keys()].some((later) => {
-      if (later < epoch) return false;
-      const witnesses = this.#primaries.get(later) === node ? this.#replicas : [node];
-      return witnesses.some((witness) => (this.#acks.get(`${witness} ${later}`) ?? 0) >= index);
+    return [...this.#modes.keys()].some((laterEpoch) => {
+      if (laterEpoch < epoch) return false;
+      const ackSenders = this.#primaries.get(laterEpoch) === node ? this.#replicas : [node];
+      return ackSenders.some((sender) => (this.#acks.get(`${sender} ${laterEpoch}`) ?? 0) >= index);
     });
   }
 
-  #describeCopies(epoch: Epoch, primary: NodeId | undefined): string {
-    const others = this.#replicas.filter((node) => node !== primary);
-    const descriptions = sortNodes(others).map((node) => {
+  #describeAcks(epoch: Epoch, primary: NodeId | undefined): string {
+    const followers = this.#replicas.filter((node) => node !== primary);
+    const descriptions = sortNodes(followers).map((node) => {
       const ack = this.#acks.get(`${node} ${epoch}`);
       return `${node} had confirmed ${ack === undefined ? 'nothing' : `up to index ${ack}`}`;
     });

@@ -1,23 +1,23 @@
 /** How many seeds a scenario runs with, in `lab test` and in grading. */
 
 /** Scenarios that script their faults. */
-export const SCRIPTED = { test: 3, grade: 20 };
+export const SCRIPTED_SEEDS = { test: 3, grade: 20 };
 /** Torn writes, bit rot and a full disk. */
-export const DISK_DAMAGE = { test: 4, grade: 30 };
+export const DISK_DAMAGE_SEEDS = { test: 4, grade: 30 };
 /** Crashes and failed fsyncs at random times. */
-export const DISK_RACES = { test: 6, grade: 60 };
+export const DISK_RACE_SEEDS = { test: 6, grade: 60 };
 /** Scenarios with a random plan, by part. */
-export const RANDOM_A = { test: 5, grade: 100 };
-export const RANDOM_B = { test: 8, grade: 60 };
-export const RANDOM_C = { test: 6, grade: 100 };
-export const RANDOM_D = { test: 4, grade: 80 };
+export const RANDOM_SEEDS_A = { test: 5, grade: 100 };
+export const RANDOM_SEEDS_B = { test: 8, grade: 60 };
+export const RANDOM_SEEDS_C = { test: 6, grade: 100 };
+export const RANDOM_SEEDS_D = { test: 4, grade: 80 };
 /** Swarms, by part. */
-export const SWARM_A = { test: 40, grade: 200 };
-export const SWARM_B = { test: 10, grade: 60 };
-export const SWARM_C = { test: 30, grade: 150 };
-export const SWARM_D = { test: 12, grade: 80 };
+export const SWARM_SEEDS_A = { test: 40, grade: 200 };
+export const SWARM_SEEDS_B = { test: 10, grade: 60 };
+export const SWARM_SEEDS_C = { test: 30, grade: 150 };
+export const SWARM_SEEDS_D = { test: 12, grade: 80 };
 /** Sweeps, which run each seed once for every crash point. */
-export const STORE_SWEEP = { test: 2, grade: 12 };
-export const REPLICA_SWEEP = { test: 2, grade: 6 };
+export const STORE_SWEEP_SEEDS = { test: 2, grade: 12 };
+export const REPLICA_SWEEP_SEEDS = { test: 2, grade: 6 };
 /** The comparison of the three modes. */
-export const MEASUREMENT = { test: 2, grade: 10 };
+export const MEASUREMENT_SEEDS = { test: 2, grade: 10 };

@@ -23,17 +23,17 @@ export class SessionWorkload {
   readonly #cluster: Cluster<ReplicatedKvContract>;
   readonly #log = new Map<number, Entry>();
   /** The index of each put, by `key=value`. */
-  readonly #indexes = new Map<string, number>();
-  readonly #observed = new Map<NodeId, Observation>();
+  readonly #putIndexes = new Map<string, number>();
+  readonly #observations = new Map<NodeId, Observation>();
   #hasRead = false;
-  answered = 0;
+  successfulReadCount = 0;
 
   constructor(cluster: Cluster<ReplicatedKvContract>) {
     this.#cluster = cluster;
     cluster.onEmit((_node, name, value) => {
       if (name !== 'apply') return;
       this.#log.set(value.index, value);
-      this.#indexes.set(`${value.key}=${value.value}`, value.index);
+      this.#putIndexes.set(`${value.key}=${value.value}`, value.index);
     });
   }
 
@@ -47,15 +47,15 @@ export class SessionWorkload {
 
   #observe(version: number, source: string, operation: DescribedOperation): void {
     const client = operation.client;
-    if (version > (this.#observed.get(client)?.version ?? 0))
-      this.#observed.set(client, { version, source, operation });
+    if (version > (this.#observations.get(client)?.version ?? 0))
+      this.#observations.set(client, { version, source, operation });
   }
 
   #describeOperation(client: NodeId, callAtMs: number, text: string): DescribedOperation {
     return { client, callAtMs, returnAtMs: this.#cluster.nowMs, text };
   }
 
-  put(client: NodeId, name: string, then?: (put: Put) => void, value?: string): Put {
+  put(client: NodeId, name: string, onResult?: (put: Put) => void, value?: string): Put {
     const { nowMs } = this.#cluster;
     return replicaWorkload(this.#cluster).put(
       client,
@@ -70,13 +70,13 @@ export class SessionWorkload {
             this.#describeOperation(client, nowMs, text),
           );
         }
-        then?.(put);
+        onResult?.(put);
       },
       value,
     );
   }
 
-  get(client: NodeId, name: string, then?: () => void): void {
+  get(client: NodeId, name: string, onResult?: () => void): void {
     const { nowMs } = this.#cluster;
     const key = keyOf(this.#cluster, name);
     replicaWorkload(this.#cluster).get(client, name, (result) => {
@@ -84,19 +84,24 @@ export class SessionWorkload {
         const text = `get ${key} → ${JSON.stringify(result.value)}, version ${result.version}`;
         // The value shows how far the primary was, whatever version it names.
         this.#observe(
-          Math.max(result.version, this.#indexes.get(`${key}=${result.value}`) ?? 0),
+          Math.max(result.version, this.#putIndexes.get(`${key}=${result.value}`) ?? 0),
           `its get of ${key}`,
           this.#describeOperation(client, nowMs, text),
         );
       }
-      then?.();
+      onResult?.();
     });
   }
 
-  read(client: NodeId, name: string, replica: NodeId, then?: (result: ReadResult) => void): void {
+  read(
+    client: NodeId,
+    name: string,
+    replica: NodeId,
+    onResult?: (result: ReadResult) => void,
+  ): void {
     const cluster = this.#cluster;
     const key = keyOf(cluster, name);
-    const observed = this.#observed.get(client);
+    const observation = this.#observations.get(client);
     const { nowMs } = cluster;
     const workload = replicaWorkload(cluster);
     this.#hasRead = true;
@@ -104,28 +109,34 @@ export class SessionWorkload {
       if (result.ok && !workload.mayHaveLostPuts) {
         const { value, version } = result;
         const text = `read ${formatText(key)} from ${replica} → ${JSON.stringify(value)}, version ${version}`;
-        this.#check(key, replica, observed, result, this.#describeOperation(client, nowMs, text));
+        this.#checkRead(
+          key,
+          replica,
+          observation,
+          result,
+          this.#describeOperation(client, nowMs, text),
+        );
       }
-      if (then) cluster.after(0, () => then(result));
+      if (onResult) cluster.after(0, () => onResult(result));
     });
   }
 
-  #check(
+  #checkRead(
     key: string,
     replica: NodeId,
-    observed: Observation | undefined,
+    observation: Observation | undefined,
     { version, value }: ReadResult & { readonly ok: true },
     operation: DescribedOperation,
   ): void {
     const { client } = operation;
-    const at = formatSeconds(this.#cluster.nowMs);
-    if (observed !== undefined && !(version >= observed.version))
+    const timeText = formatSeconds(this.#cluster.nowMs);
+    if (observation !== undefined && !(version >= observation.version))
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'session',
         rule: 'A session reads its own writes, and never goes back (contract, ClientLike.read)',
-        evidence: `${client} knew of version ${observed.version} from ${observed.source}; ${replica} answered its read of ${formatText(key)} with ${JSON.stringify(value)} of version ${version} at ${at}`,
-        core: [observed.operation, { ...operation, isCulprit: true }],
+        evidence: `${client} knew of version ${observation.version} from ${observation.source}; ${replica} answered its read of ${formatText(key)} with ${JSON.stringify(value)} of version ${version} at ${timeText}`,
+        core: [observation.operation, { ...operation, isCulprit: true }],
         lookAt: 'what does the client remember, and what does the replica do with it?',
         picture: lastCallsOf(this.#cluster, client),
       });
@@ -134,20 +145,20 @@ export class SessionWorkload {
       kind: 'safety',
       ruleId: 'wrong-version',
       rule: 'A replica answers a read with what is committed up to its version (contract, ReadReply)',
-      evidence: `${replica} answered ${client}'s read of ${formatText(key)} with ${JSON.stringify(value)} of version ${version} at ${at}; at that version it is ${JSON.stringify(expected)}`,
+      evidence: `${replica} answered ${client}'s read of ${formatText(key)} with ${JSON.stringify(value)} of version ${version} at ${timeText}; at that version it is ${JSON.stringify(expected)}`,
       lookAt: 'which entries may a replica show, and which not yet?',
     });
-    this.answered++;
+    this.successfulReadCount++;
     this.#observe(version, `a read of ${formatText(key)} from ${replica}`, operation);
   }
 
-  /** If the run has reads, checks that each replica comes to serve `last`, and the keys before it. */
-  readAgain(last: Put): void {
+  /** If the run has reads, checks that each replica eventually serves `lastPut` and earlier keys. */
+  expectFinalReads(lastPut: Put): void {
     if (!this.#hasRead) return;
     const workload = replicaWorkload(this.#cluster);
     for (const replica of workload.replicas) {
-      this.expectRead(last.client, last, replica, 'all replicas hold the same');
-      for (const key of workload.firstKeys) this.read(last.client, key, replica);
+      this.expectRead(lastPut.client, lastPut, replica, 'all replicas hold the same');
+      for (const key of workload.firstKeys) this.read(lastPut.client, key, replica);
     }
     workload.awaitPendingCalls();
   }
@@ -155,11 +166,11 @@ export class SessionWorkload {
   /** Retries a read until it returns the value of `put`, and fails the run after a second. */
   expectRead(client: NodeId, put: Put, replica: NodeId, situation: string): void {
     const startMs = this.#cluster.nowMs;
-    let last: ReadResult | undefined;
-    const hasReadValue = () => last?.ok === true && last.value === put.value;
+    let lastResult: ReadResult | undefined;
+    const hasReadValue = () => lastResult?.ok === true && lastResult.value === put.value;
     const retry = () => {
       this.read(client, put.keyPlaceholder, replica, (result) => {
-        last = result;
+        lastResult = result;
         if (!hasReadValue() && this.#cluster.nowMs < startMs + 1000) this.#cluster.after(10, retry);
       });
     };
@@ -169,7 +180,7 @@ export class SessionWorkload {
       kind: 'liveness',
       ruleId: 'no-read',
       rule: 'A replica that is up to date answers reads (contract, ClientLike.read)',
-      evidence: `${situation}: ${client} read ${put.key} from ${replica} for ${formatSeconds(this.#cluster.nowMs - startMs)}, expected ${put.value}, and got ${JSON.stringify(last)}`,
+      evidence: `${situation}: ${client} read ${put.key} from ${replica} for ${formatSeconds(this.#cluster.nowMs - startMs)}, expected ${put.value}, and got ${JSON.stringify(lastResult)}`,
       lookAt: 'what does a follower wait for, and who tells it?',
     });
   }

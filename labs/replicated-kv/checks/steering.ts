@@ -1,8 +1,15 @@
 /** What `lab steer replicated-kv` offers. */
 import type { Steering } from 'faultlab';
 
-const single = (kind: string) => ({ of: ['c'], input: { kinds: [kind], count: 1, valueBytes: 0 } });
+const singleOperation = (kind: string) => ({
+  nodeKinds: ['c'],
+  input: { kinds: [kind], count: 1, valueBytes: 0 },
+});
 
 export const steering: Steering = {
-  operations: { put: single('put'), get: single('get'), read: { ...single('read'), parts: ['D'] } },
+  operations: {
+    put: singleOperation('put'),
+    get: singleOperation('get'),
+    read: { ...singleOperation('read'), parts: ['D'] },
+  },
 };

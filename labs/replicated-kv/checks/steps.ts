@@ -3,13 +3,13 @@
 import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Mode } from '../contract.ts';
-import { expectSmallDisk, PUTS_PER_COMPACTION_MAX, repeatUntilCompacted } from './costs.ts';
+import { expectBoundedDiskUsage, PUTS_PER_COMPACTION_MAX, repeatUntilCompacted } from './costs.ts';
 import { FAILOVER_WITHIN_MS, type Put, replicaWorkload } from './replica-workload.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
 /** Longer than the usual time between two heartbeats. */
 const SLOW_BOOT_MS = 100;
-const USUAL_WRITE_MS = 0.1;
+const DEFAULT_WRITE_MS = 0.1;
 const PUTS_PER_ROUND = 10;
 /** A primary may keep this many entries in memory after a compaction, for followers that lag. */
 const RETAINED_ENTRIES = 110;
@@ -47,14 +47,14 @@ export function powerCycle(cluster: Cluster<ReplicatedKvContract>, node: NodeId)
 /** Makes the disk operations that a node begins now slow, until the returned function is called. */
 export function slowDownBoot(cluster: Cluster, node: NodeId, readMs = SLOW_BOOT_MS): () => void {
   cluster.disk(node, { writeMs: readMs });
-  return () => cluster.disk(node, { writeMs: USUAL_WRITE_MS });
+  return () => cluster.disk(node, { writeMs: DEFAULT_WRITE_MS });
 }
 
 /** Restarts a node so that requests arrive while it still reads its log. */
 export function restartSlowly(cluster: Cluster, node: NodeId, readMs?: number): void {
-  const restore = slowDownBoot(cluster, node, readMs);
+  const restoreDiskSpeed = slowDownBoot(cluster, node, readMs);
   cluster.restart(node);
-  restore();
+  restoreDiskSpeed();
 }
 
 /** Power-cycles all replicas and isolates every node, so that each has only what is on its disk. */
@@ -85,13 +85,13 @@ export function powerCycleReplicas(cluster: Cluster<ReplicatedKvContract>): void
 /** Waits for the view after `epoch`. */
 export function awaitNextView(cluster: Cluster<ReplicatedKvContract>, epoch: number): NodeId {
   const workload = replicaWorkload(cluster);
-  const isNew = () => (workload.view?.epoch ?? 0) > epoch;
-  if (cluster.runUntil(isNew, FAILOVER_WITHIN_MS)) return workload.primary;
+  const hasNewView = () => (workload.view?.epoch ?? 0) > epoch;
+  if (cluster.runUntil(hasNewView, FAILOVER_WITHIN_MS)) return workload.primary;
   return cluster.fail({
     kind: 'liveness',
     ruleId: 'no-failover',
     rule: 'More than half of the replicas answer the fence of the view service (contract, FenceReply)',
-    evidence: `no view after epoch ${epoch} within ${formatSeconds(FAILOVER_WITHIN_MS)}: ${workload.describe()}`,
+    evidence: `no view after epoch ${epoch} within ${formatSeconds(FAILOVER_WITHIN_MS)}: ${workload.describeCluster()}`,
     lookAt: 'which replica can promise itself to the new epoch, and does it say so?',
   });
 }
@@ -99,14 +99,14 @@ export function awaitNextView(cluster: Cluster<ReplicatedKvContract>, epoch: num
 /** Checks that the primary has every acknowledged put to a key that was put once. */
 export function expectNothingLost(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
-  const isOnly = (put: Put) =>
+  const isOnlyPutOfKey = (put: Put) =>
     workload.puts.every((other) => other === put || other.key !== put.key);
-  const [lost] = workload.missingPuts(workload.primary, workload.puts.filter(isOnly));
-  cluster.expect(lost === undefined, {
+  const [lostPut] = workload.missingPuts(workload.primary, workload.puts.filter(isOnlyPutOfKey));
+  cluster.expect(lostPut === undefined, {
     kind: 'safety',
     ruleId: 'lost-in-failover',
     rule: 'Failover loses nothing that a quorum has acknowledged (contract, Mode)',
-    evidence: `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.answeredAtMs ?? 0)}; ${workload.primary} was promoted, and does not have it`,
+    evidence: `${lostPut?.key}=${lostPut?.value} was acknowledged at ${formatSeconds(lostPut?.completedAtMs ?? 0)}; ${workload.primary} was promoted, and does not have it`,
     lookAt: 'which of the reported logs has everything?',
   });
 }
@@ -127,6 +127,10 @@ export function putUntilCompacted(
   const roundsMax = PUTS_PER_COMPACTION_MAX / PUTS_PER_ROUND;
   const rounds = repeatUntilCompacted(cluster, { node, roundsMax, round });
   if (rounds === undefined)
-    expectSmallDisk(cluster, node, `after ${PUTS_PER_COMPACTION_MAX} puts without a compaction`);
+    expectBoundedDiskUsage(
+      cluster,
+      node,
+      `after ${PUTS_PER_COMPACTION_MAX} puts without a compaction`,
+    );
   for (let i = rounds ?? roundsMax; i < RETAINED_ENTRIES / PUTS_PER_ROUND; i++) round();
 }

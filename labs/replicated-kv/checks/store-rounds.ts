@@ -1,6 +1,6 @@
 /** Drives a store in rounds of puts that are the same for every store, so that all compact alike. */
 import type { Cluster, NodeId } from 'faultlab';
-import { expectSmallDisk, PUTS_PER_COMPACTION_MAX, repeatUntilCompacted } from './costs.ts';
+import { expectBoundedDiskUsage, PUTS_PER_COMPACTION_MAX, repeatUntilCompacted } from './costs.ts';
 import { EDGE_CASE_STORE_PAIRS } from './keys.ts';
 import { storeWorkload } from './store-workload.ts';
 
@@ -47,7 +47,11 @@ export class StoreRounds {
     };
     const rounds = repeatUntilCompacted(cluster, { node, roundsMax: ROUNDS_MAX, round });
     if (rounds === undefined)
-      expectSmallDisk(cluster, node, `after ${PUTS_PER_COMPACTION_MAX} puts without a compaction`);
+      expectBoundedDiskUsage(
+        cluster,
+        node,
+        `after ${PUTS_PER_COMPACTION_MAX} puts without a compaction`,
+      );
     return rounds;
   }
 }

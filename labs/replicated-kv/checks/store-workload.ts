@@ -15,7 +15,7 @@ export const RETRY_AFTER_MS = 100;
 /** A store takes puts again this long after its disk has recovered from anything else. */
 export const DISK_RECOVERY_MS = 4000;
 /** How long a store that crashed stays down. */
-const DOWN_MS = 5;
+const DOWNTIME_MS = 5;
 
 type Input =
   | { readonly kind: 'get'; readonly key: string }
@@ -25,7 +25,7 @@ interface PendingCall {
   readonly client: string;
   readonly input: Input;
   readonly callAt: number;
-  readonly then: (reply: StorePut | StoreGet | undefined) => void;
+  readonly onReply: (reply: StorePut | StoreGet | undefined) => void;
 }
 
 interface AcknowledgedPut {
@@ -39,7 +39,7 @@ type CompletedOperation = Operation<Input, { readonly value?: string }>;
 export class StoreWorkload {
   readonly #cluster: Cluster;
   /** The pending calls of each store. A crash ends them without a result. */
-  readonly #pending = new Map<NodeId, Set<PendingCall>>();
+  readonly #pendingCalls = new Map<NodeId, Set<PendingCall>>();
   readonly #history: CompletedOperation[] = [];
   /** The acknowledged puts by store, key and value, and for each key the one that began last. */
   readonly #acknowledgedPuts = new Map<string, AcknowledgedPut>();
@@ -47,21 +47,21 @@ export class StoreWorkload {
   /** The placeholders of the keys that were put, by store. */
   readonly #placeholders = new Map<NodeId, Set<string>>();
   /** When an fsync was last made to fail, by store. */
-  readonly #failedAt = new Map<NodeId, number>();
+  readonly #fsyncFailureTimesMs = new Map<NodeId, number>();
   /** The question to ask about lost data, if it differs from the scenario's own. */
-  #lookAt: string | undefined;
+  #dataLossHint: string | undefined;
   #valueCount = 0;
   /** Identifies the current schedule of fsync failures. Incrementing it cancels that schedule. */
-  #failurePlan = 0;
+  #failureScheduleId = 0;
   #callCount = 0;
   /** Puts that were answered with ok. */
-  acknowledged = 0;
+  ackedPutCount = 0;
   /** Puts that were answered with `disk`. */
-  refused = 0;
+  failedPutCount = 0;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    for (const node of cluster.nodes) this.#pending.set(node, new Set());
+    for (const node of cluster.nodes) this.#pendingCalls.set(node, new Set());
     cluster.onBoot((node) => this.#abandonPendingCalls(node));
   }
 
@@ -70,51 +70,57 @@ export class StoreWorkload {
     return `${randomName(this.#cluster, `v${++this.#valueCount}`)}·`.padEnd(length, '~');
   }
 
-  put(store: NodeId, name: string, then?: PendingCall['then'], value = this.newValue()): void {
+  put(
+    store: NodeId,
+    name: string,
+    onReply?: PendingCall['onReply'],
+    value = this.newValue(),
+  ): void {
     const key = keyOf(this.#cluster, name);
     this.#placeholders.set(store, (this.#placeholders.get(store) ?? new Set<string>()).add(name));
-    this.#invoke(store, { kind: 'put', key, value }, [key, value], then);
+    this.#invoke(store, { kind: 'put', key, value }, [key, value], onReply);
   }
 
-  get(store: NodeId, name: string, then?: PendingCall['then']): void {
+  get(store: NodeId, name: string, onReply?: PendingCall['onReply']): void {
     const key = keyOf(this.#cluster, name);
-    this.#invoke(store, { kind: 'get', key }, [key], then);
+    this.#invoke(store, { kind: 'get', key }, [key], onReply);
   }
 
-  /** `then` gets undefined when the store crashed before it answered. */
+  /** `onReply` gets undefined when the store crashed before it answered. */
   #invoke(
     store: NodeId,
     input: Input,
     args: readonly unknown[],
-    then: PendingCall['then'] = () => {},
+    onReply: PendingCall['onReply'] = () => {},
   ): void {
     const cluster = this.#cluster;
     const pending: PendingCall = {
       client: `${++this.#callCount}`,
       input,
       callAt: cluster.nowMs,
-      then,
+      onReply,
     };
-    this.#pending.get(store)?.add(pending);
+    this.#pendingCalls.get(store)?.add(pending);
     cluster.request(store, input.kind, args, (outcome) => {
-      this.#pending.get(store)?.delete(pending);
+      this.#pendingCalls.get(store)?.delete(pending);
       const reply = (outcome.ok ? outcome.value : outcome.error) as StorePut | StoreGet;
-      const what = input.kind === 'put' ? `put ${input.key}=${input.value}` : `get ${input.key}`;
+      const operationText =
+        input.kind === 'put' ? `put ${input.key}=${input.value}` : `get ${input.key}`;
       cluster.expect(isValidReply(input, outcome.ok, reply), {
         kind: 'contract',
         ruleId: 'unknown-result',
         rule: 'A put and a get resolve to what the contract allows (contract, StorePut, StoreGet)',
-        evidence: `${what} on ${store} ended with ${JSON.stringify(reply)}${outcome.ok ? '' : outcome.where}`,
+        evidence: `${operationText} on ${store} ended with ${JSON.stringify(reply)}${outcome.ok ? '' : outcome.where}`,
         lookAt: 'who catches the DiskError?',
       });
       this.#recordReply(store, pending, reply);
-      cluster.after(0, () => then(reply));
+      cluster.after(0, () => onReply(reply));
     });
   }
 
   #recordReply(store: NodeId, pending: PendingCall, reply: StorePut | StoreGet): void {
     if (!reply.ok && reply.error === 'corrupt') {
-      const hasFailed = this.#failedAt.has(store);
+      const hasFailed = this.#fsyncFailureTimesMs.has(store);
       this.#cluster.expect(this.#cluster.faultCount('rot') > 0, {
         kind: 'safety',
         ruleId: 'not-corrupt',
@@ -127,8 +133,8 @@ export class StoreWorkload {
       return;
     }
     if (pending.input.kind === 'put') {
-      if (reply.ok) this.acknowledged++;
-      else this.refused++;
+      if (reply.ok) this.ackedPutCount++;
+      else this.failedPutCount++;
     }
     const value = reply.ok && 'value' in reply ? { value: toModelValue(reply.value) } : {};
     const { client, callAt, input } = pending;
@@ -148,28 +154,29 @@ export class StoreWorkload {
   #recordAcknowledged(store: NodeId, key: string, value: string, callAt: number): void {
     const put = { value, callAt, returnAt: this.#cluster.nowMs };
     this.#acknowledgedPuts.set(`${store} ${key} ${value}`, put);
-    const latest = this.#latestPuts.get(`${store} ${key}`);
-    if (latest === undefined || latest.callAt < callAt)
+    const latestPut = this.#latestPuts.get(`${store} ${key}`);
+    if (latestPut === undefined || latestPut.callAt < callAt)
       this.#latestPuts.set(`${store} ${key}`, put);
   }
 
   /** Reports simple cases of lost data clearly. The linearizability checker finds the rest. */
   #expectDurable(store: NodeId, key: string, callAt: number, value: string | null): void {
-    const latest = this.#latestPuts.get(`${store} ${key}`);
-    if (latest === undefined || latest.returnAt >= callAt) return;
-    const found = this.#acknowledgedPuts.get(`${store} ${key} ${value}`);
-    const isLost = value === null || (found !== undefined && found.returnAt < latest.callAt);
+    const latestPut = this.#latestPuts.get(`${store} ${key}`);
+    if (latestPut === undefined || latestPut.returnAt >= callAt) return;
+    const observedPut = this.#acknowledgedPuts.get(`${store} ${key} ${value}`);
+    const isLost =
+      value === null || (observedPut !== undefined && observedPut.returnAt < latestPut.callAt);
     this.#cluster.expect(!isLost, {
       kind: 'safety',
       ruleId: 'durability',
       rule: 'Durability: what was acknowledged is found by every later get (contract, StoreLike.put)',
-      evidence: `${store} acknowledged ${formatPair(key, latest.value)} at ${formatSeconds(latest.returnAt)}; a get at ${formatSeconds(callAt)} found ${value === null ? 'nothing' : `${value}, an older value`}${this.#describeFsyncFailure(store)}`,
-      ...(this.#lookAt ? { lookAt: this.#lookAt } : {}),
+      evidence: `${store} acknowledged ${formatPair(key, latestPut.value)} at ${formatSeconds(latestPut.returnAt)}; a get at ${formatSeconds(callAt)} found ${value === null ? 'nothing' : `${value}, an older value`}${this.#describeFsyncFailure(store)}`,
+      ...(this.#dataLossHint ? { lookAt: this.#dataLossHint } : {}),
     });
   }
 
   #describeFsyncFailure(store: NodeId): string {
-    const atMs = this.#failedAt.get(store);
+    const atMs = this.#fsyncFailureTimesMs.get(store);
     return atMs === undefined
       ? ''
       : `; the first fsync after ${formatSeconds(atMs)} was made to fail`;
@@ -177,26 +184,26 @@ export class StoreWorkload {
 
   /** The next fsync of this store fails. */
   failFsync(store: NodeId): void {
-    this.#failedAt.set(store, this.#cluster.nowMs);
+    this.#fsyncFailureTimesMs.set(store, this.#cluster.nowMs);
     this.#cluster.failNextFsync(store);
   }
 
   failAllFsyncs(store: NodeId, forMs: number): void {
-    this.#failedAt.set(store, this.#cluster.nowMs);
+    this.#fsyncFailureTimesMs.set(store, this.#cluster.nowMs);
     this.#cluster.failFsyncs(store, forMs);
   }
 
   /** Fails some of the store's next fsyncs: `[1, 3]` fails the first and the third. */
   failFsyncs(store: NodeId, ordinals: readonly number[]): void {
-    const before = this.#cluster.boundaryCount(store, 'fsync');
-    const last = Math.max(...ordinals);
-    const plan = ++this.#failurePlan;
-    let armed = 0;
+    const fsyncsBefore = this.#cluster.boundaryCount(store, 'fsync');
+    const lastOrdinal = Math.max(...ordinals);
+    const scheduleId = ++this.#failureScheduleId;
+    let armedOrdinal = 0;
     const poll = () => {
-      const next = this.#cluster.boundaryCount(store, 'fsync') - before + 1;
-      if (next > last || plan !== this.#failurePlan) return;
-      if (next > armed && ordinals.includes(next)) {
-        armed = next;
+      const nextOrdinal = this.#cluster.boundaryCount(store, 'fsync') - fsyncsBefore + 1;
+      if (nextOrdinal > lastOrdinal || scheduleId !== this.#failureScheduleId) return;
+      if (nextOrdinal > armedOrdinal && ordinals.includes(nextOrdinal)) {
+        armedOrdinal = nextOrdinal;
         this.failFsync(store);
       }
       this.#cluster.after(0.1, poll);
@@ -206,23 +213,23 @@ export class StoreWorkload {
 
   /** Cancels all pending fsync failures and other armed faults of this store. */
   repairDisk(store: NodeId): void {
-    this.#failurePlan++;
+    this.#failureScheduleId++;
     this.#cluster.disarm(store);
   }
 
   #abandonPendingCalls(store: NodeId): void {
-    const pending = [...(this.#pending.get(store) ?? [])];
-    this.#pending.set(store, new Set());
-    for (const { client, callAt, input, then } of pending) {
+    const pending = [...(this.#pendingCalls.get(store) ?? [])];
+    this.#pendingCalls.set(store, new Set());
+    for (const { client, callAt, input, onReply } of pending) {
       const storeInput = toModelInput(store, input);
       const returnAt = Number.POSITIVE_INFINITY;
       this.#history.push({ client, callAt, input: storeInput, outcome: 'unknown', returnAt });
-      this.#cluster.after(0, () => then(undefined));
+      this.#cluster.after(0, () => onReply(undefined));
     }
   }
 
   /**
-   * Runs `callers` closed loops until they have made `puts` puts, with a share `reads` of gets. If
+   * Runs `callers` closed loops until they have made `puts` puts, and gets with `readChance`. If
    * the store crashes, it is restarted and all keys are read.
    */
   runClients(
@@ -231,14 +238,14 @@ export class StoreWorkload {
       callers: number;
       puts: number;
       keys: number;
-      reads?: number;
+      readChance?: number;
       /** The probability that a put repeats the last value of its key. */
-      repeats?: number;
+      repeatChance?: number;
       valueBytes?: number;
     },
   ): void {
-    const { callers, puts, keys, reads = 0, repeats = 0, valueBytes = 0 } = options;
-    const last = new Map<string, string>();
+    const { callers, puts, keys, readChance = 0, repeatChance = 0, valueBytes = 0 } = options;
+    const lastValues = new Map<string, string>();
     const cluster = this.#cluster;
     let putsLeft = puts;
     let activeCallers = callers;
@@ -248,37 +255,40 @@ export class StoreWorkload {
         return;
       }
       const key = `k${cluster.draw.int(1, keys)}`;
-      if (reads > 0 && cluster.draw.chance(reads)) {
+      if (readChance > 0 && cluster.draw.chance(readChance)) {
         this.get(store, key, () => cluster.after(1, next));
         return;
       }
       putsLeft--;
-      const isRepeated = repeats > 0 && cluster.draw.chance(repeats);
-      const value = (isRepeated && last.get(key)) || this.newValue(valueBytes);
-      last.set(key, value);
+      const isRepeated = repeatChance > 0 && cluster.draw.chance(repeatChance);
+      const value = (isRepeated && lastValues.get(key)) || this.newValue(valueBytes);
+      lastValues.set(key, value);
       this.put(store, key, next, value);
     };
     cluster.run(0.001);
     for (let i = 0; i < callers; i++) cluster.after(0.1 * i, next);
     while (activeCallers > 0) {
-      const { acknowledged, refused } = this;
+      const { ackedPutCount, failedPutCount } = this;
       const sinceMs = cluster.nowMs;
       const isDoneOrCrashed = () => activeCallers === 0 || !cluster.isUp(store);
       cluster.runUntil(isDoneOrCrashed, ANSWER_WITHIN_MS);
       if (!cluster.isUp(store)) {
         cluster.disarm(store);
-        cluster.run(DOWN_MS);
+        cluster.run(DOWNTIME_MS);
         cluster.restart(store);
         // Later puts would hide what is lost.
         for (const key of numberedKeys(keys)) this.get(store, key);
-      } else if (activeCallers > 0 && this.acknowledged + this.refused === acknowledged + refused) {
+      } else if (
+        activeCallers > 0 &&
+        this.ackedPutCount + this.failedPutCount === ackedPutCount + failedPutCount
+      ) {
         this.failStuck(store, sinceMs);
       }
     }
   }
 
   failStuck(store: NodeId, sinceMs: number): never {
-    const [first] = this.#pending.get(store) ?? [];
+    const [first] = this.#pendingCalls.get(store) ?? [];
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-answer',
@@ -291,25 +301,25 @@ export class StoreWorkload {
   /** Waits until the store has answered all pending calls, or has crashed. */
   awaitPendingCalls(store: NodeId): void {
     const sinceMs = this.#cluster.nowMs;
-    const isIdle = () => !this.#pending.get(store)?.size || !this.#cluster.isUp(store);
+    const isIdle = () => !this.#pendingCalls.get(store)?.size || !this.#cluster.isUp(store);
     if (!this.#cluster.runUntil(isIdle, ANSWER_WITHIN_MS)) this.failStuck(store, sinceMs);
     this.#cluster.run(0.01);
   }
 
   /** Switches the power off and on again. */
-  powerCycle(store: NodeId, unsynced: 'seeded' | 'lose' | 'keep' | 'torn' = 'lose'): void {
-    this.#cluster.onCrash(store, unsynced);
+  powerCycle(store: NodeId, crashMode: 'seeded' | 'lose' | 'keep' | 'torn' = 'lose'): void {
+    this.#cluster.onCrash(store, crashMode);
     this.#cluster.crash(store);
-    this.#cluster.run(DOWN_MS);
+    this.#cluster.run(DOWNTIME_MS);
     this.#cluster.restart(store);
   }
 
   /** Reads the first `keys` keys of the store, and checks the whole history. */
   readAndCheckKeys(store: NodeId, keys: number, lookAt?: string): void {
-    this.#lookAt = lookAt;
+    this.#dataLossHint = lookAt;
     for (const key of numberedKeys(keys)) this.get(store, key);
     this.awaitPendingCalls(store);
-    this.#lookAt = undefined;
+    this.#dataLossHint = undefined;
     this.expectLinearizable();
   }
 

@@ -14,7 +14,7 @@ import {
 } from './replica-workload.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
-const CALLS = 40;
+const LATENCY_SAMPLES = 40;
 /** Long enough for the majority to replace the primary and then serve some puts. */
 const PARTITION_MS = FAILOVER_WITHIN_MS + 1000;
 const PUT_EVERY_MS = 50;
@@ -25,10 +25,10 @@ export interface ModeMetrics {
   readonly putMs: number;
   readonly getMs: number;
   /** Puts acknowledged during the partition, on the old primary's side and on the other side. */
-  readonly minority: number;
-  readonly majority: number;
+  readonly minorityAcks: number;
+  readonly majorityAcks: number;
   /** Puts that were acknowledged, but are missing after the partition has healed. */
-  readonly lost: number;
+  readonly lostPutCount: number;
 }
 
 const median = (values: number[]) => values.sort((a, b) => a - b)[values.length >> 1] ?? 0;
@@ -37,45 +37,45 @@ export function measureMode(cluster: Cluster<ReplicatedKvContract>, mode: Mode):
   const workload = replicaWorkload(cluster);
   const { c1, c2 } = cluster.ids;
   changeMode(cluster, mode);
-  const [puts, gets]: [number[], number[]] = [[], []];
-  for (let i = 0; i < CALLS; i++) {
+  const [putLatenciesMs, getLatenciesMs]: [number[], number[]] = [[], []];
+  for (let i = 0; i < LATENCY_SAMPLES; i++) {
     let startMs = cluster.nowMs;
     const put = workload.expectPut(c1, `${mode}-calm-${i}`, `mode ${mode}, calm`);
-    puts.push(put.answeredAtMs - startMs);
+    putLatenciesMs.push(put.completedAtMs - startMs);
     startMs = cluster.nowMs;
     let isDone = false;
     workload.get(c1, put.keyPlaceholder, () => {
       isDone = true;
     });
     cluster.runUntil(() => isDone, 1000);
-    gets.push(cluster.nowMs - startMs);
+    getLatenciesMs.push(cluster.nowMs - startMs);
   }
   const { primary } = workload;
-  cluster.partition([primary, c1], [...workload.others(primary), VIEW_SERVICE, c2]);
+  cluster.partition([primary, c1], [...workload.replicasExcept(primary), VIEW_SERVICE, c2]);
   const endMs = cluster.nowMs + PARTITION_MS;
-  const attempted: Put[] = [];
+  const attemptedPuts: Put[] = [];
   for (let i = 0; cluster.nowMs < endMs; i++) {
     for (const client of cluster.clients) {
-      attempted.push(workload.put(client, `${mode}-${client}-${i}`));
+      attemptedPuts.push(workload.put(client, `${mode}-${client}-${i}`));
     }
     cluster.run(PUT_EVERY_MS);
   }
-  const acknowledged = attempted.filter(
-    ({ result, answeredAtMs }) => result?.ok && answeredAtMs <= endMs,
+  const ackedPuts = attemptedPuts.filter(
+    ({ result, completedAtMs: answeredAtMs }) => result?.ok && answeredAtMs <= endMs,
   );
   cluster.heal();
   workload.awaitPendingCalls();
   workload.expectPut(c2, `${mode}-end`, `mode ${mode}, mended`, RECOVERY_WITHIN_MS);
   workload.expectConverged();
   const countAcknowledged = (client: NodeId) =>
-    acknowledged.filter((put) => put.client === client).length;
+    ackedPuts.filter((put) => put.client === client).length;
   return {
     mode,
-    putMs: median(puts),
-    getMs: median(gets),
-    minority: countAcknowledged(c1),
-    majority: countAcknowledged(c2),
-    lost: workload.missingPuts(workload.primary, acknowledged).length,
+    putMs: median(putLatenciesMs),
+    getMs: median(getLatenciesMs),
+    minorityAcks: countAcknowledged(c1),
+    majorityAcks: countAcknowledged(c2),
+    lostPutCount: workload.missingPuts(workload.primary, ackedPuts).length,
   };
 }
 
@@ -96,13 +96,20 @@ function changeMode(cluster: Cluster<ReplicatedKvContract>, mode: Mode): void {
 
 /** Formats the metrics as the lines of a plain-text table. */
 export function formatTable(metrics: readonly ModeMetrics[]): string[] {
-  const line = (cells: readonly string[]) =>
+  const formatRow = (cells: readonly string[]) =>
     cells.map((cell, i) => (i === 0 ? cell.padEnd(8) : cell.padStart(13))).join('');
   return [
-    line(['mode', 'put', 'get', 'acked by', 'by the', 'of these']),
-    line(['', 'calm', 'calm', 'the cut-off', 'others', 'lost']),
-    ...metrics.map(({ mode, putMs, getMs, minority, majority, lost }) =>
-      line([mode, formatMs(putMs), formatMs(getMs), `${minority}`, `${majority}`, `${lost}`]),
+    formatRow(['mode', 'put', 'get', 'acked by', 'by the', 'of these']),
+    formatRow(['', 'calm', 'calm', 'the cut-off', 'others', 'lost']),
+    ...metrics.map(({ mode, putMs, getMs, minorityAcks, majorityAcks, lostPutCount }) =>
+      formatRow([
+        mode,
+        formatMs(putMs),
+        formatMs(getMs),
+        `${minorityAcks}`,
+        `${majorityAcks}`,
+        `${lostPutCount}`,
+      ]),
     ),
   ];
 }

@@ -20,11 +20,11 @@ class Traffic {
     steps: Steps<Kind>,
   ): void {
     const thinkTimeMs = draw.pick([0, 0, 2, 30]);
-    const step = (left: number) => {
-      if (left === 0 || this.#isStopped) return;
-      steps[draw.pick(kinds)](() => this.#cluster.after(thinkTimeMs, () => step(left - 1)));
+    const runStep = (stepsLeft: number) => {
+      if (stepsLeft === 0 || this.#isStopped) return;
+      steps[draw.pick(kinds)](() => this.#cluster.after(thinkTimeMs, () => runStep(stepsLeft - 1)));
     };
-    step(count);
+    runStep(count);
   }
 
   /** The placeholder of a key that was never put. */

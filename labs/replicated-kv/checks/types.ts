@@ -28,7 +28,7 @@ export type ReplyOf<Method> = Extract<Message, { kind: 'reply'; method: Method }
 export type LogMethod = 'append' | 'install';
 
 /** The position up to which an append or install reaches. */
-export const endOf = ({ method, args }: ReplyOf<LogMethod>): LogPosition =>
+export const lastPositionOf = ({ method, args }: ReplyOf<LogMethod>): LogPosition =>
   method === 'install' ? args.snapshot : (args.entries.at(-1) ?? args.prev);
 
 /** The parameters of `onEmit`, for invariants that are classes. */

@@ -1,6 +1,6 @@
 /** What a put costs on three replicas, in the mode `quorum`. */
 import { type Benchmark, beginCall } from 'faultlab';
-import { abandonBenchmark } from '../../kit/benchmarks.ts';
+import { abortBenchmark } from '../../kit/benchmarks.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 import { VIEW_SERVICE } from '../contract.ts';
 
@@ -15,7 +15,7 @@ export const benchmark: Benchmark<ReplicatedKvContract> = {
       if (beginCall(cluster, cluster.ids.c1, 'put', 'key', `${i}.${attempt}`).result().ok) return;
       cluster.run(10);
     }
-    abandonBenchmark(cluster, `a put failed ${ATTEMPTS_MAX} times`);
+    abortBenchmark(cluster, `a put failed ${ATTEMPTS_MAX} times`);
   },
   fault: { text: 'the primary crashes', inject: (cluster) => cluster.crash(cluster.ids.n1) },
   reference: { messages: 10.6, fsyncs: 3, latencyMs: 9.8, recoveryMs: 824 },

@@ -60,12 +60,12 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
 function diagnoseReplication(trace: Trace, node: NodeId | undefined): Diagnosis {
   // Include requests sent in the last instant, because one of them may have failed the run.
   const endMs = trace.at(-1)?.atMs;
-  const arrived = (...methods: string[]) =>
+  const deliveredExchanges = (...methods: string[]) =>
     exchangesOf(trace, (method) => methods.includes(method))
       .filter(({ arrivedMs, atMs }) => arrivedMs !== undefined || (atMs === endMs && node))
       .sort((a, b) => (a.arrivedMs ?? a.atMs) - (b.arrivedMs ?? b.atMs));
-  const fences = arrived('fence').slice(-3);
-  const replicationRequests = arrived('append', 'install').filter(
+  const fences = deliveredExchanges('fence').slice(-3);
+  const replicationRequests = deliveredExchanges('append', 'install').filter(
     ({ from, to }) => node === undefined || from === node || to === node,
   );
   return {
@@ -76,21 +76,21 @@ function diagnoseReplication(trace: Trace, node: NodeId | undefined): Diagnosis 
 
 /** Finds an append that a follower accepted although its log ended before `prev`. */
 function diagnoseGap(trace: Trace, node: NodeId | undefined): Diagnosis | undefined {
-  const accepted = exchangesOf(
+  const acceptedExchanges = exchangesOf(
     trace,
     (method) => method === 'append' || method === 'install',
   ).filter(({ to, reply }) => to === node && (reply?.body as AppendReply | undefined)?.ok);
-  let end = 0;
-  for (const [i, { method, args }] of accepted.entries()) {
+  let lastIndex = 0;
+  for (const [i, { method, args }] of acceptedExchanges.entries()) {
     const { prev, entries } = args as AppendArgs;
-    if (method === 'append' && prev.index > end)
+    if (method === 'append' && prev.index > lastIndex)
       return {
         title: `What ${node} had taken`,
-        moments: accepted.slice(Math.max(0, i - 1), i + 1).map(messageEntry),
-        lookAt: `${node} said ok to what follows index ${prev.index}, having taken only up to ${end}: what does the handler of append check about prev?`,
+        moments: acceptedExchanges.slice(Math.max(0, i - 1), i + 1).map(messageEntry),
+        lookAt: `${node} said ok to what follows index ${prev.index}, having taken only up to ${lastIndex}: what does the handler of append check about prev?`,
       };
-    end = Math.max(
-      end,
+    lastIndex = Math.max(
+      lastIndex,
       method === 'append' ? prev.index + entries.length : (args as InstallArgs).snapshot.index,
     );
   }
@@ -98,9 +98,9 @@ function diagnoseGap(trace: Trace, node: NodeId | undefined): Diagnosis | undefi
 }
 
 /** Shows the replies that a replica received while it was answering a get. */
-function diagnoseGet(trace: Trace, isDuring: ReturnType<typeof between>): Diagnosis | undefined {
+function diagnoseGet(trace: Trace, isDuringGet: ReturnType<typeof between>): Diagnosis | undefined {
   const get = exchangesOf(trace, (method) => method === 'get').findLast(
-    (exchange) => isDuring(exchange) && exchange.reply && isDuring(exchange.reply),
+    (exchange) => isDuringGet(exchange) && exchange.reply && isDuringGet(exchange.reply),
   );
   if (get?.reply === undefined) return undefined;
   const replies = trace

@@ -17,19 +17,21 @@ const reportedLogEndOf = ({ reply }: Exchange) =>
 export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
   const [first, second] = firstDisagreement(trace) ?? [];
   if (first === undefined || second === undefined) return undefined;
-  const arrived = exchangesOf(trace, () => true).filter(({ arrivedMs }) => arrivedMs !== undefined);
+  const deliveredExchanges = exchangesOf(trace, () => true).filter(
+    ({ arrivedMs }) => arrivedMs !== undefined,
+  );
   const views = trace.flatMap(({ atMs, details: { emitted } }) =>
     emitted?.name === 'view' ? { atMs, ...(emitted.value as View) } : [],
   );
   const viewAt = ({ atMs }: Event) => views.findLast((view) => view.atMs <= atMs);
   const view = viewAt(second);
-  const fences = arrived.filter(
+  const fences = deliveredExchanges.filter(
     ({ method, args, reply }) =>
       method === 'fence' && reply && (args as FenceArgs).epoch === view?.epoch,
   );
   /** The append that a follower acted on; for a primary, the last one that it sent. */
   const appendAt = ({ node, atMs }: Event) =>
-    arrived.findLast(
+    deliveredExchanges.findLast(
       (exchange) =>
         exchange.method === 'append' &&
         (exchange.arrivedMs ?? 0) <= atMs &&
@@ -77,30 +79,30 @@ function explainWrongPrimary(
   const primaryFence = fences.find(({ to }) => to === primary);
   if (primaryFence === undefined) return undefined;
   const primaryLogEnd = reportedLogEndOf(primaryFence);
-  const better = fences.find(
+  const moreUpToDateFence = fences.find(
     (fence) =>
       (reportedLogEndOf(fence).epoch - primaryLogEnd.epoch ||
         reportedLogEndOf(fence).index - primaryLogEnd.index) > 0,
   );
   return (
-    better &&
-    `${primary} was named with a log up to ${formatPosition(primaryLogEnd)}, and ${better.to} had reported ${formatPosition(reportedLogEndOf(better))}: how is the next primary chosen?`
+    moreUpToDateFence &&
+    `${primary} was named with a log up to ${formatPosition(primaryLogEnd)}, and ${moreUpToDateFence.to} had reported ${formatPosition(reportedLogEndOf(moreUpToDateFence))}: how is the next primary chosen?`
   );
 }
 
 function explainFollowerDivergence(
-  applied: Event,
+  applyEvent: Event,
   append: Exchange | undefined,
 ): string | undefined {
-  if (append === undefined || append.to !== applied.node) return undefined;
+  if (append === undefined || append.to !== applyEvent.node) return undefined;
   const { prev, entries } = append.args as AppendArgs;
-  const entry = entryOf(applied) as Entry;
+  const entry = entryOf(applyEvent) as Entry;
   const { index } = entry;
-  const end = prev.index + entries.length;
-  if (index > end)
-    return `${append.to} applied index ${index}, and this append shows its log to be right only up to ${end}: how far may a follower commit?`;
-  const sent = entries.find((entry) => entry.index === index);
-  return sent && !isSameEntry(sent, entry)
+  const lastMatchedIndex = prev.index + entries.length;
+  if (index > lastMatchedIndex)
+    return `${append.to} applied index ${index}, and this append shows its log to be right only up to ${lastMatchedIndex}: how far may a follower commit?`;
+  const sentEntry = entries.find((entry) => entry.index === index);
+  return sentEntry && !isSameEntry(sentEntry, entry)
     ? `${append.to} was sent another entry for index ${index} than it applied: what does the handler of append do with an entry that differs from its own?`
     : undefined;
 }

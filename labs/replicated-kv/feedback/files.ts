@@ -2,7 +2,7 @@
 import type { Diagnosis, NodeId } from 'faultlab';
 import { formatTimestamp } from '../../kit/calls.ts';
 import { eventEntry, type Trace } from '../../kit/exchanges.ts';
-import { unsafeReplacement } from '../../kit/files.ts';
+import { explainUnsafeReplacement } from '../../kit/files.ts';
 
 type Event = Trace[number];
 
@@ -20,55 +20,57 @@ export function diagnoseFiles(trace: Trace, node: NodeId | undefined): Diagnosis
       ? event.details.fault?.node === node
       : event.node === node && ['disk', 'crash', 'restart'].includes(event.kind),
   );
-  const around = (i: number, before: number, after: number) =>
-    i < 0 ? [] : nodeEvents.slice(Math.max(0, i - before), i + after + 1);
-  const error = nodeEvents.findLastIndex(({ details }) => details.error);
-  const torn = nodeEvents.findLastIndex(({ details }) => details.lostOperations);
-  const included = new Set([
-    ...(error < 0 ? around(torn, 1, 3) : around(error, 2, 3)),
-    ...around(nodeEvents.findLastIndex(isCrash), error < 0 ? 4 : 1, 4),
-    ...around(nodeEvents.findLastIndex(isDiskRequest('rename')), 2, 1),
+  const eventsAround = (i: number, countBefore: number, countAfter: number) =>
+    i < 0 ? [] : nodeEvents.slice(Math.max(0, i - countBefore), i + countAfter + 1);
+  const errorIndex = nodeEvents.findLastIndex(({ details }) => details.error);
+  const tornWriteIndex = nodeEvents.findLastIndex(({ details }) => details.lostOperations);
+  const shownEvents = new Set([
+    ...(errorIndex < 0 ? eventsAround(tornWriteIndex, 1, 3) : eventsAround(errorIndex, 2, 3)),
+    ...eventsAround(nodeEvents.findLastIndex(isCrash), errorIndex < 0 ? 4 : 1, 4),
+    ...eventsAround(nodeEvents.findLastIndex(isDiskRequest('rename')), 2, 1),
   ]);
-  if (included.size === 0) return undefined;
-  const failed = nodeEvents[error];
-  const answer =
-    failed &&
+  if (shownEvents.size === 0) return undefined;
+  const errorEvent = nodeEvents[errorIndex];
+  const putReturn =
+    errorEvent &&
     trace
-      .slice(trace.indexOf(failed))
+      .slice(trace.indexOf(errorEvent))
       .find((event) => event.node === node && event.details.answered?.method === 'put');
   return {
     title: `What ${node} did to its files (only around errors, renames and crashes)`,
-    moments: trace.filter((event) => included.has(event) || event === answer).map(eventEntry),
+    moments: trace.filter((event) => shownEvents.has(event) || event === putReturn).map(eventEntry),
     lookAt:
-      explainBitRot(nodeEvents) ?? explainDiskError(nodeEvents, answer) ?? explainCrash(nodeEvents),
+      explainBitRot(nodeEvents) ??
+      explainDiskError(nodeEvents, putReturn) ??
+      explainCrash(nodeEvents),
   };
 }
 
 function explainBitRot(nodeEvents: Trace): string | undefined {
   const bitFlip = nodeEvents.find(isBitFlip);
   if (bitFlip === undefined) return undefined;
-  const written = nodeEvents
+  const writes = nodeEvents
     .slice(0, nodeEvents.indexOf(bitFlip))
     .filter(isDiskRequest('append', 'write'));
   let offset = Number(bitFlip.details.fault?.atByte);
-  const damagedWrite = written.find(({ details }) => {
+  const damagedWrite = writes.find(({ details }) => {
     const size = details.request?.data.length ?? 0;
     if (offset < size) return true;
     offset -= size;
     return false;
   });
-  if (damagedWrite === undefined || written.some(isDiskRequest('write'))) return undefined;
+  if (damagedWrite === undefined || writes.some(isDiskRequest('write'))) return undefined;
   const data = damagedWrite.details.request?.data ?? '';
-  const where = `what has rotted is byte ${offset} of ${JSON.stringify(`${data.slice(0, 28)}…`)}`;
-  const afterwards = nodeEvents.slice(nodeEvents.indexOf(bitFlip));
-  if (afterwards.some(isDiskRequest('remove', 'rename')))
-    return `${where}, and a boot has removed or renamed a file since: what does the next boot find?`;
-  return afterwards.some(isDiskRequest('truncate'))
-    ? `${where}, and the boot cut the file there: does a checksum cover that byte, and how does the reader tell rot from a torn end?`
-    : `${where}: does the reader compare it with a checksum, and what does the store do when that fails?`;
+  const locationText = `what has rotted is byte ${offset} of ${JSON.stringify(`${data.slice(0, 28)}…`)}`;
+  const laterEvents = nodeEvents.slice(nodeEvents.indexOf(bitFlip));
+  if (laterEvents.some(isDiskRequest('remove', 'rename')))
+    return `${locationText}, and a boot has removed or renamed a file since: what does the next boot find?`;
+  return laterEvents.some(isDiskRequest('truncate'))
+    ? `${locationText}, and the boot cut the file there: does a checksum cover that byte, and how does the reader tell rot from a torn end?`
+    : `${locationText}: does the reader compare it with a checksum, and what does the store do when that fails?`;
 }
 
-function explainDiskError(nodeEvents: Trace, answer: Event | undefined): string | undefined {
+function explainDiskError(nodeEvents: Trace, putReturn: Event | undefined): string | undefined {
   const i = nodeEvents.findLastIndex(({ details }) => details.error);
   const { kind, file } = nodeEvents[i]?.details.request ?? {};
   if (kind === undefined) return undefined;
@@ -79,7 +81,7 @@ function explainDiskError(nodeEvents: Trace, answer: Event | undefined): string 
     next.details.request.file === file
   )
     return 'the fsync that failed was repeated: what has become of the data that the first one did not save?';
-  if ((answer?.details.answered?.value as { ok?: boolean } | undefined)?.ok)
+  if ((putReturn?.details.answered?.value as { ok?: boolean } | undefined)?.ok)
     return `a put got ok after this ${kind} had failed: where does its error go?`;
   return kind === 'fsync' &&
     next &&
@@ -90,32 +92,38 @@ function explainDiskError(nodeEvents: Trace, answer: Event | undefined): string 
 }
 
 function explainCrash(nodeEvents: Trace): string | undefined {
-  const last = nodeEvents.findLastIndex(isCrash);
-  const crash = nodeEvents[last];
+  const crashIndex = nodeEvents.findLastIndex(isCrash);
+  const crash = nodeEvents[crashIndex];
   if (crash === undefined || nodeEvents.some(({ details }) => details.error)) return undefined;
-  const before = nodeEvents.slice(0, last);
-  const requests = before.flatMap(({ details }) => details.request ?? []);
-  const unsafe = unsafeReplacement(requests, crash.details.undoneNames ?? []);
-  if (unsafe !== undefined) return unsafe;
-  if (!before.some(isDiskRequest('fsync')))
+  const eventsBeforeCrash = nodeEvents.slice(0, crashIndex);
+  const requests = eventsBeforeCrash.flatMap(({ details }) => details.request ?? []);
+  const replacementHint = explainUnsafeReplacement(requests, crash.details.undoneNames ?? []);
+  if (replacementHint !== undefined) return replacementHint;
+  if (!eventsBeforeCrash.some(isDiskRequest('fsync')))
     return 'nothing was ever synced: what must a put wait for?';
-  const torn = before.findLastIndex(({ details }) => details.lostOperations);
-  const next = before.slice(torn + 1).find(isDiskRequest('append', 'write', 'truncate'));
-  if (torn >= 0 && next && isDiskRequest('append')(next))
-    return `the next life appended after the crash at ${formatTimestamp(before[torn]?.atMs ?? 0)}: what did its boot do with a torn end?`;
-  const read = nodeEvents.slice(last).findLast(isDiskRequest('read'))?.details.request?.file;
-  const appended = before.findLast(isDiskRequest('append'))?.details.request?.file;
+  const tornWriteIndex = eventsBeforeCrash.findLastIndex(({ details }) => details.lostOperations);
+  const next = eventsBeforeCrash
+    .slice(tornWriteIndex + 1)
+    .find(isDiskRequest('append', 'write', 'truncate'));
+  if (tornWriteIndex >= 0 && next && isDiskRequest('append')(next))
+    return `the next life appended after the crash at ${formatTimestamp(eventsBeforeCrash[tornWriteIndex]?.atMs ?? 0)}: what did its boot do with a torn end?`;
+  const lastReadFile = nodeEvents.slice(crashIndex).findLast(isDiskRequest('read'))?.details
+    .request?.file;
+  const lastAppendedFile = eventsBeforeCrash.findLast(isDiskRequest('append'))?.details.request
+    ?.file;
   if (
-    read !== undefined &&
-    appended !== undefined &&
-    read !== appended &&
+    lastReadFile !== undefined &&
+    lastAppendedFile !== undefined &&
+    lastReadFile !== lastAppendedFile &&
     nodeEvents
-      .slice(last)
-      .every((event) => !isDiskRequest('read')(event) || event.details.request?.file === read)
+      .slice(crashIndex)
+      .every(
+        (event) => !isDiskRequest('read')(event) || event.details.request?.file === lastReadFile,
+      )
   )
-    return `the boot read ${read}, and the last records went to ${appended}: which file does it believe?`;
+    return `the boot read ${lastReadFile}, and the last records went to ${lastAppendedFile}: which file does it believe?`;
   if (crash.details.lostOperations || crash.details.undoneNames?.length) return undefined;
-  return before.some(isDiskRequest('rename'))
+  return eventsBeforeCrash.some(isDiskRequest('rename'))
     ? 'this crash lost nothing, and the log had been rewritten: is all in the new one that was durable, or promised, when it was made?'
     : 'this crash lost nothing: was it written at all, and does the boot read it as it was written?';
 }

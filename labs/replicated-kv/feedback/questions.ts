@@ -8,14 +8,14 @@ import {
   type Explain,
   growsUpTo,
   type Measurement,
-  predict,
+  predictMetric,
   question,
   type RunEvent,
   type RunRecord,
   seconds,
-  whatAnswerIfLost,
   whatHappenedBefore,
   whatIfCrashed,
+  whatResultIfLost,
 } from 'faultlab';
 import type { AppendArgs, AppendReply, Entry, PutResult, View } from '../contract.ts';
 
@@ -32,9 +32,9 @@ const groupCommitQuestion = question('group', (run) => {
       .filter((event) => isPut(event, run) && run.causeOf(event) === fsync);
     return { fsync, puts };
   });
-  const shared = groups.filter(({ puts }) => puts.length > 1);
-  if (shared.length === 0) return undefined;
-  const { fsync, puts } = run.draw('group').pick(shared);
+  const groupCommits = groups.filter(({ puts }) => puts.length > 1);
+  if (groupCommits.length === 0) return undefined;
+  const { fsync, puts } = run.draw('group').pick(groupCommits);
   const put = run.draw('put').pick(puts);
   const call = callOf(run, put);
   return {
@@ -48,39 +48,39 @@ const groupCommitQuestion = question('group', (run) => {
 /** Counts the fsyncs between the first and the last reply to the twenty concurrent callers. */
 function fsyncCounts(run: RunRecord): Measurement[] {
   const puts = run.all('return').filter((answer) => isPut(answer, run));
-  const [first, last] = [puts[1], puts[PUTS]];
+  const [first, last] = [puts[1], puts[PUT_COUNT]];
   if (first === undefined || last === undefined) return [];
-  const between = run.events.filter(
+  const fsyncs = run.events.filter(
     (event) => isFsync(event) && event.number > first.number && event.number < last.number,
   );
-  return [{ value: between.length, about: [first, last] }];
+  return [{ value: fsyncs.length, about: [first, last] }];
 }
 
 /** How many puts the scenario makes with all callers. */
-const PUTS = 400;
+const PUT_COUNT = 400;
 
 interface Overwrite {
   readonly event: RunEvent;
-  readonly before: Entry;
-  readonly after: Entry;
+  readonly oldEntry: Entry;
+  readonly newEntry: Entry;
 }
 
 /** Finds where a node acknowledges an entry that overwrites one that it had sent as primary. */
 function overwritesIn(run: RunRecord): Overwrite[] {
-  const sent = new Map<string, Entry>();
+  const sentEntries = new Map<string, Entry>();
   return run.all('send').flatMap((event) => {
     const { wire } = event.details;
     if (wire?.method !== 'append') return [];
     const { entries } = (wire.kind === 'request' ? wire.body : wire.args) as AppendArgs;
     if (wire.kind === 'request') {
-      for (const entry of entries) sent.set(`${wire.from} ${entry.index}`, entry);
+      for (const entry of entries) sentEntries.set(`${wire.from} ${entry.index}`, entry);
       return [];
     }
     if ((wire.body as AppendReply).ok !== true) return [];
-    return entries.flatMap((after) => {
-      const before = sent.get(`${wire.from} ${after.index}`);
-      const isOverwritten = before !== undefined && before.epoch !== after.epoch;
-      return isOverwritten ? [{ event, before, after }] : [];
+    return entries.flatMap((newEntry) => {
+      const oldEntry = sentEntries.get(`${wire.from} ${newEntry.index}`);
+      const isOverwritten = oldEntry !== undefined && oldEntry.epoch !== newEntry.epoch;
+      return isOverwritten ? [{ event, oldEntry, newEntry }] : [];
     });
   });
 }
@@ -90,35 +90,38 @@ const describeEntry = ({ key, value, epoch }: Entry) =>
 
 /** Asks what a client knew about a put whose entry on a partitioned primary was overwritten. */
 const overwrittenEntryQuestion = question('replaced', (run) => {
-  const found = overwritesIn(run).find(({ before }) => before.key !== null);
-  if (found === undefined) return undefined;
-  const { event, before, after } = found;
+  const overwrite = overwritesIn(run).find(({ oldEntry }) => oldEntry.key !== null);
+  if (overwrite === undefined) return undefined;
+  const { event, oldEntry, newEntry } = overwrite;
   const put = run
     .all('call')
     .find(
-      ({ details }) => details.called?.method === 'put' && details.called.args[1] === before.value,
+      ({ details }) =>
+        details.called?.method === 'put' && details.called.args[1] === oldEntry.value,
     );
   const answer =
     put && run.all('return', put.node).find((event) => callOf(run, event)?.number === put.number);
-  const isOpen = answer === undefined || answer.number > event.number;
-  const answered = (what: string) => `${put?.node} had been told ${what}`;
+  const isPending = answer === undefined || answer.number > event.number;
+  const describeReply = (replyText: string) => `${put?.node} had been told ${replyText}`;
   const formatResult = (event: RunEvent | undefined) =>
     formatAnswer(event?.details.answered?.value);
-  const open = `nothing: the put of ${put?.node} was still open, because it was on too few disks`;
+  const pendingChoice = `nothing: the put of ${put?.node} was still open, because it was on too few disks`;
   if (put === undefined) return undefined;
   return {
-    text: `${citeEvent(event)}: ${event.node} confirms ${describeEntry(after)} at index ${before.index}, where as primary it had ${describeEntry(before)}. What did the client of that put know by then?`,
-    fact: isOpen
+    text: `${citeEvent(event)}: ${event.node} confirms ${describeEntry(newEntry)} at index ${oldEntry.index}, where as primary it had ${describeEntry(oldEntry)}. What did the client of that put know by then?`,
+    fact: isPending
       ? `${citeEvent(put)} was ${answer === undefined ? 'not answered in this run' : `answered at ${seconds(answer.atMs)} with ${formatResult(answer)}`}: nothing that was promised is lost.`
       : `${citeEvent(put)} was answered at ${seconds(answer.atMs)} with ${formatResult(answer)}.`,
     about: [put, event],
     answer: {
-      choice: isOpen ? open : answered(formatResult(answer)),
+      choice: isPending ? pendingChoice : describeReply(formatResult(answer)),
       wrong: [
-        open,
-        answered('ok, and the promise was withdrawn when the next epoch began'),
-        answered('ok, and the put is found again at a higher index: the new primary has copied it'),
-        answered('that it had failed, and would never happen'),
+        pendingChoice,
+        describeReply('ok, and the promise was withdrawn when the next epoch began'),
+        describeReply(
+          'ok, and the put is found again at a higher index: the new primary has copied it',
+        ),
+        describeReply('that it had failed, and would never happen'),
       ],
     },
   };
@@ -147,7 +150,7 @@ const deposedPrimaryQuestion = question('deposed', (run) => {
 });
 
 /** The latency of each successful put. */
-function puts(run: RunRecord): Measurement[] {
+function putLatencies(run: RunRecord): Measurement[] {
   return run.all('return').flatMap((answer) => {
     const call = callOf(run, answer);
     const result = answer.details.answered?.value as PutResult | undefined;
@@ -166,15 +169,17 @@ export const explain: readonly Explain[] = [
     scenario: 'A5',
     questions: [
       groupCommitQuestion,
-      predict({
+      predictMetric({
         id: 'slow-disk',
-        of: fsyncCounts,
-        is: (count) => `Twenty callers made ${PUTS} puts, which took ${count} fsyncs.`,
+        measure: fsyncCounts,
+        describeBaseline: (count) =>
+          `Twenty callers made ${PUT_COUNT} puts, which took ${count} fsyncs.`,
         change: { diskFactor: 3 },
-        asks: 'How many fsyncs would these puts take if every disk operation took three times as long?',
+        prompt:
+          'How many fsyncs would these puts take if every disk operation took three times as long?',
         unit: 'fsyncs',
-        holds: (before, after) => Math.abs(after - before) <= 3,
-        because:
+        isExpectedChange: (before, after) => Math.abs(after - before) <= 3,
+        explanation:
           'Each caller waits for its answer before it puts again, so what gathers behind an fsync is one put from each caller, however long it takes: the time triples, the number does not.',
       }),
     ],
@@ -186,22 +191,23 @@ export const explain: readonly Explain[] = [
       deposedPrimaryQuestion,
       whatHappenedBefore({ pick: ({ details }) => details.emitted?.name === 'view' }),
       whatIfCrashed({ pick: isPut }),
-      whatAnswerIfLost({
+      whatResultIfLost({
         id: 'reply-lost',
-        lose: 'reply',
+        messageToDrop: 'reply',
         pick: isPut,
-        plausible: ['ok, the next version', 'unavailable', 'maybe'],
-        answerWords: formatAnswer,
+        distractors: ['ok, the next version', 'unavailable', 'maybe'],
+        formatResult: formatAnswer,
       }),
-      predict({
+      predictMetric({
         id: 'latency',
-        of: puts,
-        holds: growsUpTo(5),
-        is: (ms, [call]) => `${call ? citeEvent(call) : ''}; it is answered after ${ms} ms.`,
+        measure: putLatencies,
+        isExpectedChange: growsUpTo(5),
+        describeBaseline: (ms, [call]) =>
+          `${call ? citeEvent(call) : ''}; it is answered after ${ms} ms.`,
         change: { latencyFactor: 5 },
-        asks: 'How many would it be if every message took five times as long?',
+        prompt: 'How many would it be if every message took five times as long?',
         unit: 'ms',
-        because:
+        explanation:
           'Every message on its way counts five times: to the primary, to a follower and back, to the client; for the first put of a client also to the view service and back. The time that the disks take stays the same.',
       }),
     ],

@@ -16,23 +16,29 @@ const BOUNDARIES_MAX = 10;
 
 /** What a crash keeps, how many fsyncs fail in a row, and what follows the faulty rounds. */
 const CASES = [
-  { unsynced: 'lose', failures: 1, laterRounds: 0, reboots: true },
-  { unsynced: 'torn', failures: 1, laterRounds: 1, reboots: false },
-  { unsynced: 'keep', failures: 2, laterRounds: 1, reboots: true },
+  { crashMode: 'lose', failures: 1, laterRounds: 0, reboots: true },
+  { crashMode: 'torn', failures: 1, laterRounds: 1, reboots: false },
+  { crashMode: 'keep', failures: 2, laterRounds: 1, reboots: true },
 ] as const;
 
 /** Finds the rounds in which a store first compacts, and counts their disk operations. */
-function probe(cluster: Cluster, store: NodeId) {
+function probeCompaction(cluster: Cluster, store: NodeId) {
   const driver = new StoreRounds(cluster, store);
-  const countNow = () => ({
+  const countDiskOperations = () => ({
     write: cluster.boundaryCount(store, 'write'),
     fsync: cluster.boundaryCount(store, 'fsync'),
   });
-  const counts = [countNow()];
-  const rounds = driver.putUntilCompacted(() => counts.push(countNow()));
-  const [before, after] = [counts.at(-1 - FAULTY_ROUNDS) ?? counts[0], countNow()];
+  const counts = [countDiskOperations()];
+  const rounds = driver.putUntilCompacted(() => counts.push(countDiskOperations()));
+  const [countsBefore, countsAfter] = [
+    counts.at(-1 - FAULTY_ROUNDS) ?? counts[0],
+    countDiskOperations(),
+  ];
   const ordinalsOf = (boundary: 'write' | 'fsync') => {
-    const length = Math.min(BOUNDARIES_MAX, after[boundary] - (before?.[boundary] ?? 0));
+    const length = Math.min(
+      BOUNDARIES_MAX,
+      countsAfter[boundary] - (countsBefore?.[boundary] ?? 0),
+    );
     return Array.from({ length }, (_, i) => i + 1);
   };
   return {
@@ -51,13 +57,13 @@ export const compactionFaults: Scenario<ReplicatedKvContract> = {
   seeds: seedsFor(CASES),
   lookAt: 'the shortening of the log stops halfway: which files are left, and who uses them next?',
   run(cluster) {
-    const { unsynced, failures, laterRounds, reboots } = caseOf(cluster, CASES);
+    const { crashMode, failures, laterRounds, reboots } = caseOf(cluster, CASES);
     const workload = storeWorkload(cluster);
     const { s1 } = cluster.ids;
     cluster.run(1);
     workload.expectPut(s1, 'on a disk without any fault');
-    const [, first = s1, ...stores] = cluster.nodes;
-    const { compacts, faultFreeRounds, writes, fsyncs } = probe(cluster, first);
+    const [, probeStore = s1, ...stores] = cluster.nodes;
+    const { compacts, faultFreeRounds, writes, fsyncs } = probeCompaction(cluster, probeStore);
     const freeBytes = (FAULTY_ROUNDS + 0.5) * ROUND_BYTES;
     const fillDisk = (store: NodeId) =>
       cluster.limitDisk(store, cluster.diskBytes(store) + freeBytes);
@@ -70,7 +76,7 @@ export const compactionFaults: Scenario<ReplicatedKvContract> = {
     for (const [i, store] of stores.slice(0, faults.length).entries()) {
       const driver = new StoreRounds(cluster, store);
       driver.putRounds(faultFreeRounds);
-      cluster.onCrash(store, unsynced);
+      cluster.onCrash(store, crashMode);
       faults[i]?.(store);
       driver.putRounds(FAULTY_ROUNDS + laterRounds);
       workload.repairDisk(store);

@@ -2,16 +2,16 @@
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf } from '../../kit/cases.ts';
 import { numberedKeys } from '../checks/keys.ts';
-import { DISK_DAMAGE } from '../checks/seeds.ts';
+import { DISK_DAMAGE_SEEDS } from '../checks/seeds.ts';
 import { StoreRounds } from '../checks/store-rounds.ts';
 import { storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 import type { StoreGet, StorePut } from '../contract.ts';
 
 /** The first of the offsets from the end of a record at which each seed tears a batch. */
-const TEAR_OFFSETS = [-4, 5, 14, 23];
+const TORN_WRITE_OFFSETS = [-4, 5, 14, 23];
 const OFFSETS_PER_SEED = 9;
-const RANDOM_TEARS = 25;
+const RANDOM_TORN_WRITES = 25;
 
 /** Crashes a store at one of its next writes, and checks that it can be written and booted again. */
 function injectTornWrite(
@@ -63,13 +63,13 @@ function expectAllOrNothing(cluster: Cluster, store: NodeId): boolean {
   return corruptCount > 0;
 }
 
-export const damage: readonly Scenario<ReplicatedKvContract>[] = [
+export const corruptionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'A3',
     title: 'an unfinished record is removed, and records after it are found again',
     points: 4,
     nodes: { s: 1 },
-    seeds: DISK_DAMAGE,
+    seeds: DISK_DAMAGE_SEEDS,
     lookAt: 'where does the next record begin, when only a part of the one before it is there?',
     run(cluster) {
       const { s1 } = cluster.ids;
@@ -87,9 +87,9 @@ export const damage: readonly Scenario<ReplicatedKvContract>[] = [
       // lengths move its middle across the end of one record and the header of the next.
       for (let i = 0; i < OFFSETS_PER_SEED; i++) {
         cluster.onCrash(s1, 'torn');
-        injectTornWrite(cluster, 2, [20, 30, 30 + 2 * (caseOf(cluster, TEAR_OFFSETS) + i)]);
+        injectTornWrite(cluster, 2, [20, 30, 30 + 2 * (caseOf(cluster, TORN_WRITE_OFFSETS) + i)]);
       }
-      for (let i = 0; i < RANDOM_TEARS; i++) {
+      for (let i = 0; i < RANDOM_TORN_WRITES; i++) {
         cluster.onCrash(s1, 'seeded');
         injectTornWrite(cluster, 1, [0]);
       }
@@ -102,7 +102,7 @@ export const damage: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a flipped bit is noticed, wherever it is, and never served',
     points: 5,
     nodes: { s: 24 },
-    seeds: DISK_DAMAGE,
+    seeds: DISK_DAMAGE_SEEDS,
     lookAt: 'which bytes does the reader believe without a checksum?',
     run(cluster) {
       const { s1 } = cluster.ids;
@@ -117,7 +117,7 @@ export const damage: readonly Scenario<ReplicatedKvContract>[] = [
       if (isCompacted)
         for (const store of cluster.nodes) new StoreRounds(cluster, store).putUntilCompacted();
       cluster.run(50);
-      let noticed = 0;
+      let detectedCount = 0;
       for (const [i, store] of cluster.nodes.entries()) {
         cluster.onCrash(store, 'lose');
         cluster.crash(store);
@@ -126,14 +126,14 @@ export const damage: readonly Scenario<ReplicatedKvContract>[] = [
         // The first store is the control: its disk stays intact.
         if (i > 0) cluster.flipBit(store, atByte, cluster.draw.int(0, 7));
         cluster.restart(store);
-        if (expectAllOrNothing(cluster, store)) noticed++;
+        if (expectAllOrNothing(cluster, store)) detectedCount++;
         // A boot that has found rot must not have destroyed the evidence.
         workload.powerCycle(store, 'keep');
         expectAllOrNothing(cluster, store);
       }
       workload.expectLinearizable();
       cluster.reportMetric(
-        `${noticed} of ${cluster.nodes.length - 1} rotten bits noticed, 0 served`,
+        `${detectedCount} of ${cluster.nodes.length - 1} rotten bits noticed, 0 served`,
       );
     },
   },

@@ -1,7 +1,12 @@
 /** Part A: disk errors, and random mixes of faults. */
 
 import { type Actions, planned, type Scenario } from 'faultlab';
-import { DISK_DAMAGE, DISK_RACES, RANDOM_A, SWARM_A } from '../checks/seeds.ts';
+import {
+  DISK_DAMAGE_SEEDS,
+  DISK_RACE_SEEDS,
+  RANDOM_SEEDS_A,
+  SWARM_SEEDS_A,
+} from '../checks/seeds.ts';
 import { storeSwarm } from '../checks/store-swarm.ts';
 import { RETRY_AFTER_MS, storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
@@ -39,13 +44,13 @@ const faults = {
   },
 } satisfies Actions;
 
-export const diskFaults: readonly Scenario<ReplicatedKvContract>[] = [
+export const diskFaultScenarios: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'A7',
     title: 'neither a failed fsync nor the next one is taken as proof that data is safe',
     points: 4,
     nodes: { s: 1 },
-    seeds: DISK_RACES,
+    seeds: DISK_RACE_SEEDS,
     lookAt: 'what does the kernel do with the pages of a failed fsync? (handout, part A)',
     run(cluster) {
       const { s1 } = cluster.ids;
@@ -57,7 +62,13 @@ export const diskFaults: readonly Scenario<ReplicatedKvContract>[] = [
         // directory.
         const ordinals = FAILING_FSYNCS[round % FAILING_FSYNCS.length] ?? [1];
         cluster.after(cluster.draw.real(0, 30), () => workload.failFsyncs(s1, ordinals));
-        workload.runClients(s1, { callers: 4, puts: 40, keys: 3, reads: 0.2, valueBytes: 100 });
+        workload.runClients(s1, {
+          callers: 4,
+          puts: 40,
+          keys: 3,
+          readChance: 0.2,
+          valueBytes: 100,
+        });
         cluster.run(40);
         workload.readAndCheckKeys(s1, 3);
         workload.repairDisk(s1);
@@ -81,7 +92,7 @@ export const diskFaults: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a full disk takes no puts and loses none, and the store works again once there is room',
     points: 2,
     nodes: { s: 1 },
-    seeds: DISK_DAMAGE,
+    seeds: DISK_DAMAGE_SEEDS,
     lookAt: 'what is in the file after an append that failed?',
     run(cluster) {
       const { s1 } = cluster.ids;
@@ -89,7 +100,7 @@ export const diskFaults: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(1);
       workload.runClients(s1, { callers: 2, puts: 20, keys: 3, valueBytes: 100 });
       cluster.limitDisk(s1, cluster.diskBytes(s1) + 400);
-      const { acknowledged } = workload;
+      const { ackedPutCount: ackedBefore } = workload;
       workload.runClients(s1, { callers: 2, puts: 60, keys: 3, valueBytes: 100 });
       workload.readAndCheckKeys(s1, 3);
       workload.powerCycle(s1);
@@ -99,7 +110,7 @@ export const diskFaults: readonly Scenario<ReplicatedKvContract>[] = [
       workload.powerCycle(s1);
       workload.readAndCheckKeys(s1, 3);
       cluster.note(
-        `${workload.acknowledged - acknowledged} puts fitted, ${workload.refused} did not`,
+        `${workload.ackedPutCount - ackedBefore} puts fitted, ${workload.failedPutCount} did not`,
       );
     },
   },
@@ -108,14 +119,14 @@ export const diskFaults: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'through crashes, failing fsyncs and a full disk no promise is broken',
     points: 2,
     nodes: { s: 1 },
-    seeds: RANDOM_A,
+    seeds: RANDOM_SEEDS_A,
     lookAt: 'what does the store know of its file at this moment?',
     ...planned(faults, (draw) =>
       Array.from({ length: 12 }, (_, i) => {
-        const what = draw.pick(['crash', 'crash', 'fail', 'fail', 'full', 'slow'] as const);
+        const faultKind = draw.pick(['crash', 'crash', 'fail', 'fail', 'full', 'slow'] as const);
         return {
           atMs: 2 + i * 0.001,
-          do: what,
+          do: faultKind,
           inMs: draw.real(5, 900),
           unsynced: draw.pick(CRASH_MODES),
         };
@@ -124,7 +135,7 @@ export const diskFaults: readonly Scenario<ReplicatedKvContract>[] = [
     run(cluster) {
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
-      workload.runClients(s1, { callers: 4, puts: 800, keys: 3, reads: 0.3, valueBytes: 300 });
+      workload.runClients(s1, { callers: 4, puts: 800, keys: 3, readChance: 0.3, valueBytes: 300 });
       cluster.run(1000);
       cluster.restart(s1);
       cluster.disarm(s1);
@@ -138,7 +149,7 @@ export const diskFaults: readonly Scenario<ReplicatedKvContract>[] = [
     id: 'A12',
     title: 'any mix of crashes and disk faults, also during a boot, breaks no promise',
     points: 1,
-    seeds: SWARM_A,
+    seeds: SWARM_SEEDS_A,
     lookAt: 'which fault met which operation, and what did the store believe of its files then?',
     ...storeSwarm(),
   },

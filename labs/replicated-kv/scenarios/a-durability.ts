@@ -3,22 +3,22 @@
 import type { Scenario } from 'faultlab';
 import { caseOf } from '../../kit/cases.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { expectSmallDisk } from '../checks/costs.ts';
-import { EDGE_CASE_STORE_PAIRS, LONGEST_VALUE } from '../checks/keys.ts';
-import { DISK_RACES, SCRIPTED, STORE_SWEEP } from '../checks/seeds.ts';
+import { expectBoundedDiskUsage } from '../checks/costs.ts';
+import { EDGE_CASE_STORE_PAIRS, VALUE_LENGTH_MAX } from '../checks/keys.ts';
+import { DISK_RACE_SEEDS, SCRIPTED_SEEDS, STORE_SWEEP_SEEDS } from '../checks/seeds.ts';
 import { storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 
 /** The crash mode of each seed of a sweep. The two extremes find most bugs, so they come first. */
 const SWEEP_CRASH_MODES = ['torn', 'lose', 'seeded'] as const;
 
-export const durability: readonly Scenario<ReplicatedKvContract>[] = [
+export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'A1',
     title: 'a get returns what was put, even after a power cut',
     points: 3,
     nodes: { s: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'where is a value when put resolves, and who reads it from there after a boot?',
     run(cluster) {
       const { s1 } = cluster.ids;
@@ -34,7 +34,7 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
       }
       workload.get(s1, 'inherited');
       for (const [key, value] of EDGE_CASE_STORE_PAIRS) workload.put(s1, key, undefined, value);
-      workload.put(s1, 'long', undefined, workload.newValue(LONGEST_VALUE));
+      workload.put(s1, 'long', undefined, workload.newValue(VALUE_LENGTH_MAX));
       for (let i = 0; i < 4; i++) workload.put(s1, 'k2');
       workload.awaitPendingCalls(s1);
       workload.readAllKeys(s1);
@@ -52,7 +52,7 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'no acknowledged put is lost, and no read shows one that is',
     points: 5,
     nodes: { s: 1 },
-    seeds: DISK_RACES,
+    seeds: DISK_RACE_SEEDS,
     lookAt: 'what may a crash still take back when put resolves, or when get does?',
     run(cluster) {
       const { s1 } = cluster.ids;
@@ -60,11 +60,11 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.disk(s1, { fsyncMs: 5, writeMs: 1 });
       cluster.run(1);
       // On even seeds, some puts write the value that the key already has or is about to have.
-      const repeats = cluster.seed % 2 === 0 ? 0.3 : 0;
+      const repeatChance = cluster.seed % 2 === 0 ? 0.3 : 0;
       for (let round = 0; round < 6; round++) {
         cluster.onCrash(s1, 'lose');
         cluster.after(cluster.draw.real(1, 60), () => cluster.crash(s1));
-        workload.runClients(s1, { callers: 6, puts: 40, keys: 2, reads: 0.6, repeats });
+        workload.runClients(s1, { callers: 6, puts: 40, keys: 2, readChance: 0.6, repeatChance });
         cluster.run(80);
         cluster.restart(s1);
         workload.readAndCheckKeys(s1, 2);
@@ -78,7 +78,7 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'twenty callers share an fsync, and nobody waits for long',
     points: 4,
     nodes: { s: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'ten puts arrive while an fsync is under way: how many fsyncs do they need?',
     run(cluster) {
       const { s1 } = cluster.ids;
@@ -86,36 +86,36 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.disk(s1, { fsyncMs: 10, writeMs: 0.05 });
       cluster.run(100);
       workload.expectPut(s1, 'with an fsync of 10 ms');
-      const [before, startMs] = [cluster.boundaryCount(s1, 'fsync'), cluster.nowMs];
+      const [initialFsyncs, startMs] = [cluster.boundaryCount(s1, 'fsync'), cluster.nowMs];
       workload.runClients(s1, { callers: 20, puts: 400, keys: 10 });
-      const [fsyncs, tookMs] = [
-        cluster.boundaryCount(s1, 'fsync') - before,
+      const [fsyncs, elapsedMs] = [
+        cluster.boundaryCount(s1, 'fsync') - initialFsyncs,
         cluster.nowMs - startMs,
       ];
       cluster.reportMetric(
-        `400 puts by 20 callers: ${fsyncs} fsyncs of 10 ms, ${formatSeconds(tookMs)}`,
+        `400 puts by 20 callers: ${fsyncs} fsyncs of 10 ms, ${formatSeconds(elapsedMs)}`,
       );
       const rule = '400 puts by 20 callers cost at most 100 fsyncs (handout, The contract)';
       cluster.expect(fsyncs <= 100, {
         kind: 'contract',
         ruleId: 'no-group-commit',
         rule,
-        evidence: `${fsyncs} fsyncs, in ${formatSeconds(tookMs)}`,
+        evidence: `${fsyncs} fsyncs, in ${formatSeconds(elapsedMs)}`,
       });
-      cluster.expect(tookMs <= 1200, {
+      cluster.expect(elapsedMs <= 1200, {
         kind: 'liveness',
         ruleId: 'slow-commit',
         rule: '400 puts by 20 callers, with an fsync of 10 ms, take at most 1.2 s (handout, The contract)',
-        evidence: `they took ${formatSeconds(tookMs)}, with ${fsyncs} fsyncs`,
+        evidence: `they took ${formatSeconds(elapsedMs)}, with ${fsyncs} fsyncs`,
       });
       const fsyncsBefore = cluster.boundaryCount(s1, 'fsync');
       workload.runClients(s1, { callers: 1, puts: 50, keys: 10 });
-      const cost = cluster.boundaryCount(s1, 'fsync') - fsyncsBefore;
-      cluster.expect(cost <= 75, {
+      const fsyncCount = cluster.boundaryCount(s1, 'fsync') - fsyncsBefore;
+      cluster.expect(fsyncCount <= 75, {
         kind: 'contract',
         ruleId: 'needless-fsyncs',
         rule: '50 puts, one after another, cost at most 75 fsyncs (handout, The contract)',
-        evidence: `50 puts cost ${cost} fsyncs`,
+        evidence: `50 puts cost ${fsyncCount} fsyncs`,
       });
       workload.powerCycle(s1);
       workload.readAndCheckKeys(s1, 10, 'which file has its record, and is its name durable, too?');
@@ -126,7 +126,7 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'the log does not grow forever, and nothing is lost when it is shortened',
     points: 4,
     nodes: { s: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which records does nobody need any more, and since when?',
     run(cluster) {
       const { s1 } = cluster.ids;
@@ -141,33 +141,33 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
           if (putsPerBoot < 300) workload.powerCycle(s1);
           workload.runClients(s1, { callers: 10, puts: putsPerBoot, keys: 10, valueBytes: 20 });
         }
-        expectSmallDisk(cluster, s1, `after ${300 * round} puts`);
+        expectBoundedDiskUsage(cluster, s1, `after ${300 * round} puts`);
         if (round % 3 !== 0) continue;
         workload.powerCycle(s1, round === 6 ? 'torn' : 'lose');
         workload.readAndCheckKeys(s1, 10);
       }
-      cluster.expect(workload.refused === 0, {
+      cluster.expect(workload.failedPutCount === 0, {
         kind: 'liveness',
         ruleId: 'no-puts',
         rule: 'A store whose disk works takes puts (contract, StoreLike.put)',
-        evidence: `no disk operation was made to fail, and ${s1} answered ${workload.refused} of its puts with disk`,
+        evidence: `no disk operation was made to fail, and ${s1} answered ${workload.failedPutCount} of its puts with disk`,
         lookAt: 'what happens to a put that comes while the log is being rewritten?',
       });
       const { draw } = cluster;
       // The log must not be rewritten all the time, even if the values alone make it long.
       const isLarge = cluster.seed % 3 === 2;
       if (isLarge) {
-        workload.put(s1, 'long', undefined, workload.newValue(LONGEST_VALUE));
+        workload.put(s1, 'long', undefined, workload.newValue(VALUE_LENGTH_MAX));
         workload.awaitPendingCalls(s1);
       }
-      const before = cluster.boundaryCount(s1, 'fsync');
+      const initialFsyncs = cluster.boundaryCount(s1, 'fsync');
       workload.runClients(s1, { callers: 1, puts: 200, keys: draw.int(5, 10), valueBytes: 20 });
-      const cost = cluster.boundaryCount(s1, 'fsync') - before;
-      cluster.expect(cost <= 300, {
+      const fsyncCount = cluster.boundaryCount(s1, 'fsync') - initialFsyncs;
+      cluster.expect(fsyncCount <= 300, {
         kind: 'contract',
         ruleId: 'needless-fsyncs',
         rule: '200 puts, one after another, cost at most 300 fsyncs (handout, The contract)',
-        evidence: `200 puts cost ${cost} fsyncs${isLarge ? `, while another key held ${LONGEST_VALUE} characters` : ''}`,
+        evidence: `200 puts cost ${fsyncCount} fsyncs${isLarge ? `, while another key held ${VALUE_LENGTH_MAX} characters` : ''}`,
         lookAt: 'what makes a rewrite of the log due, and is that still so right after one?',
       });
     },
@@ -177,7 +177,7 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a crash at any single disk operation, through 50 puts, breaks nothing',
     points: 4,
     nodes: { s: 1 },
-    seeds: STORE_SWEEP,
+    seeds: STORE_SWEEP_SEEDS,
     sweep: ['fsync', 'write'],
     lookAt: 'which operation was the last before the crash, and what does it leave?',
     run(cluster) {
@@ -185,7 +185,7 @@ export const durability: readonly Scenario<ReplicatedKvContract>[] = [
       const workload = storeWorkload(cluster);
       const mode = SWEEP_CRASH_MODES[(cluster.seed - 1) % SWEEP_CRASH_MODES.length] ?? 'torn';
       cluster.onCrash(s1, mode);
-      workload.runClients(s1, { callers: 2, puts: 50, keys: 8, valueBytes: 850, reads: 0.1 });
+      workload.runClients(s1, { callers: 2, puts: 50, keys: 8, valueBytes: 850, readChance: 0.1 });
       cluster.disarm(s1);
       workload.powerCycle(s1, mode);
       workload.readAndCheckKeys(s1, 8);

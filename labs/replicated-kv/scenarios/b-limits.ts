@@ -2,11 +2,11 @@
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { MESSAGE_DELAY_MAX_MS, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
-import { EDGE_CASE_PAIRS, LONGEST_VALUE } from '../checks/keys.ts';
-import { expectOnAllDisks, expectRecovered, LAG_MS } from '../checks/recovery.ts';
+import { EDGE_CASE_PAIRS, VALUE_LENGTH_MAX } from '../checks/keys.ts';
+import { expectOnAllDisks, expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
 import { followerSwarm } from '../checks/replica-swarm.ts';
 import { RECOVERY_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
-import { SWARM_B } from '../checks/seeds.ts';
+import { SWARM_SEEDS_B } from '../checks/seeds.ts';
 import {
   copiesNeeded,
   powerCycle,
@@ -18,18 +18,18 @@ import type { ReplicatedKvContract } from '../checks/types.ts';
 
 const MODES = ['quorum', 'quorum', 'sync', 'sync'] as const;
 /** The times between puts while too many followers are away. A primary must never give up. */
-const ABSENCE_MS = [1000, 5000, 24_000];
+const PUT_INTERVALS_MS = [1000, 5000, 24_000];
 
 type Fault = (cluster: Cluster<ReplicatedKvContract>, follower: NodeId) => void;
 
 const crashAt =
-  (boundary: 'write' | 'fsync', after: number): Fault =>
+  (boundary: 'write' | 'fsync', ordinal: number): Fault =>
   (cluster, follower) => {
-    cluster.onCrash(follower, after % 2 ? 'torn' : 'lose');
-    cluster.crashAt(follower, boundary, after);
+    cluster.onCrash(follower, ordinal % 2 ? 'torn' : 'lose');
+    cluster.crashAt(follower, boundary, ordinal);
   };
 
-const loseFirstInstall =
+const dropFirstInstall =
   (kind: 'request' | 'reply'): Fault =>
   (cluster) => {
     let isLost = false;
@@ -60,8 +60,8 @@ const crashAfterReply: Fault = (cluster, follower) =>
 
 /** The faults injected as a follower rejoins, one for each absence. */
 const INSTALL_FAULTS: readonly (readonly Fault[])[] = [
-  [crashAt('write', 1), crashAt('fsync', 2), loseFirstInstall('request'), failFsyncs, slowBoot],
-  [crashAt('fsync', 1), crashAt('write', 2), loseFirstInstall('reply'), slowDisk, crashAfterReply],
+  [crashAt('write', 1), crashAt('fsync', 2), dropFirstInstall('request'), failFsyncs, slowBoot],
+  [crashAt('fsync', 1), crashAt('write', 2), dropFirstInstall('reply'), slowDisk, crashAfterReply],
   [crashAt('write', 3), crashAt('fsync', 3), crashAt('write', 4)],
 ];
 
@@ -85,17 +85,17 @@ function deliverInstallLate(cluster: Cluster<ReplicatedKvContract>, follower: No
   workload.expectPut(c1, 'late', `${follower} has caught up`);
   putUntilCompacted(cluster, c1, follower);
   workload.expectConverged();
-  cluster.run(LAG_MS);
+  cluster.run(REPLICATION_LAG_MS);
   // A cut would also lose the late snapshot.
   cluster.filter(({ to }) => (to === follower ? 'drop' : undefined));
-  cluster.run(Math.max(0, (arrivalMs ?? 0) - cluster.nowMs) + LAG_MS);
+  cluster.run(Math.max(0, (arrivalMs ?? 0) - cluster.nowMs) + REPLICATION_LAG_MS);
   powerCycle(cluster, follower);
   workload.expectConverged(workload.replicas, 0);
   cluster.filter(undefined);
 }
 
 /** A copy of an append arrives when the follower has compacted its entries. */
-function repeatAppendLate(cluster: Cluster<ReplicatedKvContract>, follower: NodeId): void {
+function duplicateAppendLate(cluster: Cluster<ReplicatedKvContract>, follower: NodeId): void {
   const { c1 } = cluster.ids;
   cluster.filter(({ kind, method, to }) =>
     kind === 'request' && method === 'append' && to === follower
@@ -103,14 +103,14 @@ function repeatAppendLate(cluster: Cluster<ReplicatedKvContract>, follower: Node
       : undefined,
   );
   replicaWorkload(cluster).expectPut(c1, 'hot1', `${follower} has caught up`);
-  cluster.run(LAG_MS);
+  cluster.run(REPLICATION_LAG_MS);
   cluster.filter(undefined);
   putUntilCompacted(cluster, c1, follower);
   cluster.run(MESSAGE_DELAY_MAX_MS);
 }
 
 /** A snapshot arrives during the slow fsync of earlier entries, which then fails. */
-function overtakeFailingWrite(cluster: Cluster<ReplicatedKvContract>, follower: NodeId): void {
+function installDuringFailingFsync(cluster: Cluster<ReplicatedKvContract>, follower: NodeId): void {
   cluster.disk(follower, { fsyncMs: SLOWEST_FSYNC_MS });
   cluster.failNextFsync(follower);
   putUntilCompacted(cluster, cluster.ids.c1);
@@ -120,9 +120,13 @@ function overtakeFailingWrite(cluster: Cluster<ReplicatedKvContract>, follower: 
 }
 
 /** The ways in which a snapshot and entries pass each other. */
-const REORDERINGS: readonly Fault[] = [repeatAppendLate, overtakeFailingWrite, deliverInstallLate];
+const REORDERINGS: readonly Fault[] = [
+  duplicateAppendLate,
+  installDuringFailingFsync,
+  deliverInstallLate,
+];
 
-export const replicationLimits: readonly Scenario<ReplicatedKvContract>[] = [
+export const replicationLimitScenarios: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'B10',
     title: 'four or five replicas: a put waits for as many as the mode demands, however long',
@@ -139,26 +143,26 @@ export const replicationLimits: readonly Scenario<ReplicatedKvContract>[] = [
       const mode = caseOf(cluster, MODES);
       const workload = startInMode(cluster, mode);
       workload.expectPut(c1, 'k1', 'all replicas are well');
-      const followers = cluster.draw.shuffle(workload.others(n1));
+      const followers = cluster.draw.shuffle(workload.replicasExcept(n1));
       const spareCount = workload.replicas.length - copiesNeeded(mode, workload.replicas.length);
-      const [needed = '', ...spare] = followers.slice(0, spareCount + 1);
-      for (const node of spare) cluster.crash(node);
+      const [requiredFollower = '', ...spareFollowers] = followers.slice(0, spareCount + 1);
+      for (const node of spareFollowers) cluster.crash(node);
       workload.expectPut(
         c1,
         'k2',
-        `mode ${mode} can do without ${spare.join(' and ') || 'nobody'}`,
+        `mode ${mode} can do without ${spareFollowers.join(' and ') || 'nobody'}`,
       );
-      cluster.isolate(needed);
+      cluster.isolate(requiredFollower);
       // The invariants fail the run if one of these puts is acknowledged.
-      for (const ms of ABSENCE_MS) {
+      for (const ms of PUT_INTERVALS_MS) {
         for (const key of ['k1', 'k2', 'k3']) workload.put(c1, key);
         cluster.run(ms);
       }
       cluster.heal();
-      for (const node of spare) cluster.restart(node);
+      for (const node of spareFollowers) cluster.restart(node);
       workload.expectConverged();
-      const situation = `a value has ${LONGEST_VALUE} characters`;
-      workload.put(c1, 'long', undefined, workload.newValue(LONGEST_VALUE));
+      const situation = `a value has ${VALUE_LENGTH_MAX} characters`;
+      workload.put(c1, 'long', undefined, workload.newValue(VALUE_LENGTH_MAX));
       workload.awaitPendingCalls();
       workload.expectPut(c1, 'k1', situation);
       expectOnAllDisks(cluster, expectRecovered(cluster));
@@ -188,7 +192,7 @@ export const replicationLimits: readonly Scenario<ReplicatedKvContract>[] = [
         cluster.disarm(n3);
         cluster.restart(n3);
         workload.expectConverged();
-        cluster.run(LAG_MS);
+        cluster.run(REPLICATION_LAG_MS);
         cluster.isolate(n3);
         powerCycle(cluster, n3);
         workload.expectConverged(workload.replicas, 0);
@@ -207,7 +211,7 @@ export const replicationLimits: readonly Scenario<ReplicatedKvContract>[] = [
     id: 'B12',
     title: 'any mix of faults of followers, disks and appends breaks no promise, in any mode',
     points: 1,
-    seeds: SWARM_B,
+    seeds: SWARM_SEEDS_B,
     lookAt:
       'what had this follower confirmed, what was on its disk, and what did the primary count?',
     ...followerSwarm(),

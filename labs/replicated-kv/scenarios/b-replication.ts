@@ -4,15 +4,15 @@ import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 
 import { caseOf } from '../../kit/cases.ts';
 import { timedFault } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { expectQuiet, expectSmallDisk } from '../checks/costs.ts';
-import { LAG_MS } from '../checks/recovery.ts';
+import { expectBoundedDiskUsage, expectLowIdleTraffic } from '../checks/costs.ts';
+import { REPLICATION_LAG_MS } from '../checks/recovery.ts';
 import {
   CONVERGE_WITHIN_MS,
   type Put,
   RECOVERY_WITHIN_MS,
   replicaWorkload,
 } from '../checks/replica-workload.ts';
-import { RANDOM_B, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS_B, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   awaitPut,
   cutLink,
@@ -28,27 +28,27 @@ import type { AppendArgs } from '../contract.ts';
 
 function expectDurable(
   cluster: Cluster<ReplicatedKvContract>,
-  holds: boolean,
+  isDurable: boolean,
   guarantee: string,
   evidence: string,
   lookAt: string,
 ) {
   const rule = `Durability: ${guarantee} (contract, Mode)`;
-  cluster.expect(holds, { kind: 'safety', ruleId: 'durability', rule, evidence, lookAt });
+  cluster.expect(isDurable, { kind: 'safety', ruleId: 'durability', rule, evidence, lookAt });
 }
 
 /** Checks that each acknowledged put is present or overwritten, since empty replicas also agree. */
 function expectAcknowledgedPuts(cluster: Cluster<ReplicatedKvContract>, node: NodeId): void {
   const { puts } = replicaWorkload(cluster);
-  const found = replicaWorkload(cluster).contents(node);
+  const contents = replicaWorkload(cluster).contents(node);
   const isPresent = ({ key }: Put) =>
-    puts.some((put) => put.key === key && put.value === found[key]);
-  const lost = puts.find((put) => put.result?.ok && !isPresent(put));
+    puts.some((put) => put.key === key && put.value === contents[key]);
+  const lostPut = puts.find((put) => put.result?.ok && !isPresent(put));
   expectDurable(
     cluster,
-    lost === undefined,
+    lostPut === undefined,
     'in mode quorum what was acknowledged comes to be on every replica in reach',
-    `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.answeredAtMs ?? 0)}; ${node} has ${found[lost?.key ?? ''] ?? 'nothing'} there`,
+    `${lostPut?.key}=${lostPut?.value} was acknowledged at ${formatSeconds(lostPut?.completedAtMs ?? 0)}; ${node} has ${contents[lostPut?.key ?? ''] ?? 'nothing'} there`,
     'who has confirmed that this put is in a log?',
   );
 }
@@ -75,19 +75,20 @@ const faults = {
   ),
   cutOff: timedFault(
     (cluster, { node }: FaultArgs) => {
-      for (const other of replicaWorkload(cluster).others(node)) cutLink(cluster, node, other);
+      for (const other of replicaWorkload(cluster).replicasExcept(node))
+        cutLink(cluster, node, other);
     },
     (cluster) => cluster.heal(),
   ),
 } satisfies Actions;
 
-export const replication: readonly Scenario<ReplicatedKvContract>[] = [
+export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'B1',
     title: 'sync: what was acknowledged is on every disk, and any one of them is enough',
     points: 2,
     nodes: { n: 3, v: 1, c: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'whose disks have the entry when the put is acknowledged?',
     run(cluster) {
       const { c1, c2, n2, n3 } = cluster.ids;
@@ -96,16 +97,16 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       workload.configureMode('sync');
       for (let i = 1; i <= 8; i++) workload.expectPut(c1, `a${i}`, 'all replicas are well');
       for (let i = 1; i <= 6; i++) workload.put(i % 2 ? c1 : c2, `b${i}`);
-      const last = workload.puts.at(-1) as Put;
-      awaitPut(cluster, last, 1000);
+      const lastPut = workload.puts.at(-1) as Put;
+      awaitPut(cluster, lastPut, 1000);
       rebootAllIsolated(cluster);
       for (const node of workload.replicas) {
-        const lost = workload.missingPuts(node);
+        const lostPuts = workload.missingPuts(node);
         expectDurable(
           cluster,
-          lost.length === 0,
+          lostPuts.length === 0,
           'in mode sync every replica has all that was acknowledged',
-          `power was lost at ${formatSeconds(cluster.nowMs)}; ${node} came back without ${formatPuts(lost)}, which were acknowledged`,
+          `power was lost at ${formatSeconds(cluster.nowMs)}; ${node} came back without ${formatPuts(lostPuts)}, which were acknowledged`,
           'what does a follower do before it replies, and how many replies does the primary count?',
         );
       }
@@ -117,7 +118,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       'sync: without one of the replicas nothing is acknowledged; once it is back, everything is',
     points: 2,
     nodes: { n: 3, v: 1, c: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how many are "all"?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
@@ -130,7 +131,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'safety',
         ruleId: 'too-few-copies',
         rule: 'In mode sync a put waits for every replica (contract, Mode)',
-        evidence: `${n3} was cut off, and ${put.key} was acknowledged at ${formatSeconds(put.answeredAtMs)}`,
+        evidence: `${n3} was cut off, and ${put.key} was acknowledged at ${formatSeconds(put.completedAtMs)}`,
       });
       cluster.heal();
       workload.expectPut(c1, 'a3', `${n3} is back`, RECOVERY_WITHIN_MS);
@@ -142,7 +143,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'quorum: one replica may be away; what was acknowledged is on two disks, always',
     points: 2,
     nodes: { n: 3, v: 1, c: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which copies count, and when is one a copy?',
     run(cluster) {
       const { c1, n1, n2, n3 } = cluster.ids;
@@ -158,18 +159,18 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'safety',
         ruleId: 'too-few-copies',
         rule: 'In mode quorum a put waits for more than half of the replicas (contract, Mode)',
-        evidence: `${n2} and ${n3} were cut off, and a put was acknowledged at ${formatSeconds(unreplicatedPut.answeredAtMs)}`,
+        evidence: `${n2} and ${n3} were cut off, and a put was acknowledged at ${formatSeconds(unreplicatedPut.completedAtMs)}`,
       });
       rebootAllIsolated(cluster);
       for (const put of workload.puts.filter(({ result }) => result?.ok)) {
-        const holders = workload.replicas.filter(
+        const replicasWithPut = workload.replicas.filter(
           (node) => workload.missingPuts(node, [put]).length === 0,
         );
         expectDurable(
           cluster,
-          holders.length >= 2,
+          replicasWithPut.length >= 2,
           'in mode quorum more than half of the replicas have what was acknowledged',
-          `${put.key}=${put.value} was acknowledged at ${formatSeconds(put.answeredAtMs)}; after a power loss it is only on ${holders.join(', ') || 'no replica'}`,
+          `${put.key}=${put.value} was acknowledged at ${formatSeconds(put.completedAtMs)}; after a power loss it is only on ${replicasWithPut.join(', ') || 'no replica'}`,
           'is the copy on the disk of the follower when it replies?',
         );
       }
@@ -180,7 +181,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'async: puts wait for no follower; a follower may lack only the end of the log',
     points: 2,
     nodes: { n: 3, v: 1, c: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which puts may be missing on a follower, and which may not?',
     run(cluster) {
       const { c1, n1, n2, n3 } = cluster.ids;
@@ -198,24 +199,24 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       workload.awaitPendingCalls();
       workload.expectPut(c1, 'alone', 'nobody is waited for', 500);
       rebootAllIsolated(cluster);
-      const acknowledged = workload.puts.filter(({ result }) => result?.ok);
-      const lost = workload.missingPuts(n1);
+      const ackedPuts = workload.puts.filter(({ result }) => result?.ok);
+      const lostPuts = workload.missingPuts(n1);
       expectDurable(
         cluster,
-        lost.length === 0,
+        lostPuts.length === 0,
         'in mode async the primary has all that was acknowledged',
-        `after a power loss ${n1} came back without ${formatPuts(lost)}`,
+        `after a power loss ${n1} came back without ${formatPuts(lostPuts)}`,
         'where is the entry when the put is acknowledged?',
       );
       for (const node of [n2, n3]) {
-        const missing = workload.missingPuts(node, acknowledged);
-        const suffix = acknowledged.slice(acknowledged.length - missing.length);
-        const [first] = missing;
+        const missingPuts = workload.missingPuts(node, ackedPuts);
+        const suffix = ackedPuts.slice(ackedPuts.length - missingPuts.length);
+        const [first] = missingPuts;
         expectDurable(
           cluster,
-          missing.every((put) => suffix.includes(put)),
+          missingPuts.every((put) => suffix.includes(put)),
           'in mode async a follower lacks nothing but the end of what was acknowledged',
-          `${node} lacks ${missing.length} of ${acknowledged.length} puts, the first of them ${first?.key}, and has later ones`,
+          `${node} lacks ${missingPuts.length} of ${ackedPuts.length} puts, the first of them ${first?.key}, and has later ones`,
           'in what order does a follower append?',
         );
       }
@@ -226,32 +227,34 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'followers stay close behind, and learn of commits soon',
     points: 2,
     nodes: { n: 3, v: 1, c: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how does a follower learn that an entry is committed, when no put follows it?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
       const workload = startInMode(cluster, caseOf(cluster, ['async', 'quorum', 'sync'] as const));
-      const applied = new Map<NodeId, number>();
-      cluster.onBoot((node) => applied.delete(node));
+      const appliedIndexes = new Map<NodeId, number>();
+      cluster.onBoot((node) => appliedIndexes.delete(node));
       cluster.onEmit((node, name, value) => {
-        if (name !== 'view') applied.set(node, value.index);
+        if (name !== 'view') appliedIndexes.set(node, value.index);
       });
       for (let i = 1; i <= 20; i++) workload.expectPut(c1, `a${i}`, 'all replicas are well');
       cluster.run(300);
       const { result } = workload.expectPut(c1, 'last', 'all replicas are well');
       const version = result?.ok ? result.version : 0;
-      const expectApplied = (withinMs: number, since: string) => {
+      const expectApplied = (withinMs: number, startEvent: string) => {
         cluster.run(withinMs);
-        const behind = workload.replicas.find((node) => (applied.get(node) ?? 0) < version);
-        cluster.expect(behind === undefined, {
+        const laggingReplica = workload.replicas.find(
+          (node) => (appliedIndexes.get(node) ?? 0) < version,
+        );
+        cluster.expect(laggingReplica === undefined, {
           ruleId: 'lags',
-          rule: `On a calm network a follower applies an entry within ${LAG_MS} ms (handout, The contract)`,
-          evidence: `${withinMs} ms after ${since}, ${behind} has applied only up to index ${applied.get(behind ?? '') ?? 0} of ${version}`,
+          rule: `On a calm network a follower applies an entry within ${REPLICATION_LAG_MS} ms (handout, The contract)`,
+          evidence: `${withinMs} ms after ${startEvent}, ${laggingReplica} has applied only up to index ${appliedIndexes.get(laggingReplica ?? '') ?? 0} of ${version}`,
         });
       };
-      expectApplied(LAG_MS, 'the last put was acknowledged');
+      expectApplied(REPLICATION_LAG_MS, 'the last put was acknowledged');
       workload.expectConverged(workload.replicas, 0);
-      expectQuiet(cluster, 'with nothing to replicate');
+      expectLowIdleTraffic(cluster, 'with nothing to replicate');
       powerCycle(cluster, n3);
       expectApplied(CONVERGE_WITHIN_MS, `${n3} restarted`);
     },
@@ -261,7 +264,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a follower that was away gets what it lacks, and no more',
     points: 2,
     nodes: { n: 3, v: 1, c: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how does the primary learn where the log of the follower ends?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
@@ -271,22 +274,22 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       cluster[fault](n3);
       for (let i = 1; i <= 10; i++) workload.expectPut(c1, `b${i}`, `only ${n3} is away`);
       // Collect the entries that are sent to n3 while it catches up.
-      const sent: AppendArgs['entries'][number][] = [];
+      const sentEntries: AppendArgs['entries'][number][] = [];
       cluster.filter((message) => {
         const isAppend =
           message.kind === 'request' && message.method === 'append' && message.to === n3;
-        if (isAppend) sent.push(...(message.body.entries ?? []));
+        if (isAppend) sentEntries.push(...(message.body.entries ?? []));
         return undefined;
       });
       cluster.heal();
       restartSlowly(cluster, n3);
       workload.expectConverged();
       expectAcknowledgedPuts(cluster, n3);
-      cluster.expect(sent.length <= 150, {
+      cluster.expect(sentEntries.length <= 150, {
         kind: 'contract',
         ruleId: 'sent-again',
         rule: 'A follower that lacks 10 of 40 entries is sent at most 150 entries (handout, The contract)',
-        evidence: `it was sent ${sent.length} entries`,
+        evidence: `it was sent ${sentEntries.length} entries`,
       });
       workload.expectPut(c1, 'c1', 'all replicas are well again');
     },
@@ -296,15 +299,15 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a follower that was away for too long gets a snapshot; the logs stay short',
     points: 2,
     nodes: { n: 3, v: 1, c: 8 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does the primary do when it has thrown away what a follower lacks?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
-      const putNext = (client: NodeId, left: number) => {
-        if (left === 0) return;
+      const putNext = (client: NodeId, putsLeft: number) => {
+        if (putsLeft === 0) return;
         const key = `k${cluster.draw.int(1, 6)}`;
-        workload.put(client, key, () => putNext(client, left - 1), workload.newValue(60));
+        workload.put(client, key, () => putNext(client, putsLeft - 1), workload.newValue(60));
       };
       const runPutRound = (puts: number) => {
         for (const client of cluster.clients) putNext(client, puts);
@@ -339,7 +342,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.heal();
       runPutRound(10);
       for (const node of workload.replicas)
-        expectSmallDisk(cluster, node, `after ${workload.puts.length} puts`);
+        expectBoundedDiskUsage(cluster, node, `after ${workload.puts.length} puts`);
       cluster.run(300);
       rebootAllIsolated(cluster);
       workload.expectConverged(workload.replicas, 0);
@@ -351,7 +354,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'through loss, delays, copies and crashes of followers everything is applied in order',
     points: 1,
     nodes: { n: 3, v: 1, c: 3 },
-    seeds: RANDOM_B,
+    seeds: RANDOM_SEEDS_B,
     lookAt: 'an append comes late, or twice: what does it find, and what does it do?',
     ...planned(faults, (draw, { n2, n3 }) => [
       {
@@ -397,7 +400,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a disk that is slow, or refuses its fsyncs, delays an answer but makes none wrong',
     points: 2,
     nodes: { n: 3, v: 1, c: 1 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'an fsync of a replica has failed: what of its log is on the disk, and who may know?',
     run(cluster) {
       const { c1, n1, n2, n3 } = cluster.ids;
@@ -406,34 +409,34 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.isolate(n3);
       // The fsync is so slow that the primary retries before the reply arrives.
       cluster.disk(n2, { fsyncMs: 400 });
-      const slow = workload.put(c1, 'slow');
-      awaitPut(cluster, slow, 2000);
+      const slowPut = workload.put(c1, 'slow');
+      awaitPut(cluster, slowPut, 2000);
       const expectSurvivesCrash = (node: NodeId, puts: readonly Put[], reason: string) => {
         cluster.onCrash(node, 'lose');
         cluster.crash(node);
         cluster.disk(node, { fsyncMs: 1 });
         cluster.isolate(node);
         cluster.restart(node);
-        const lost = workload.missingPuts(node, puts);
+        const lostPuts = workload.missingPuts(node, puts);
         expectDurable(
           cluster,
-          lost.length === 0,
+          lostPuts.length === 0,
           'in mode quorum more than half of the replicas have what was acknowledged',
-          `${n3} was away; ${formatPuts(lost)} was acknowledged at ${formatSeconds(lost[0]?.answeredAtMs ?? 0)}; ${node}, ${reason}, came back from a power loss without it`,
+          `${n3} was away; ${formatPuts(lostPuts)} was acknowledged at ${formatSeconds(lostPuts[0]?.completedAtMs ?? 0)}; ${node}, ${reason}, came back from a power loss without it`,
           'which fsync says that this entry is on the disk?',
         );
       };
-      expectSurvivesCrash(n2, [slow], 'whose disk was slow');
+      expectSurvivesCrash(n2, [slowPut], 'whose disk was slow');
       healLink(cluster, n1, n2);
       workload.expectPut(c1, 'a2', `${n2} is back`, RECOVERY_WITHIN_MS);
       cluster.failFsyncs(n2, 40);
-      const failed = workload.expectPut(
+      const putDuringFailure = workload.expectPut(
         c1,
         'a3',
         `the fsyncs of ${n2} failed for 40 ms`,
         RECOVERY_WITHIN_MS,
       );
-      expectSurvivesCrash(n2, [failed], 'which had refused its fsyncs');
+      expectSurvivesCrash(n2, [putDuringFailure], 'which had refused its fsyncs');
       healLink(cluster, n1, n2);
       workload.expectPut(c1, 'a4', `${n2} is back`, RECOVERY_WITHIN_MS);
       cluster.failFsyncs(n1, 40);

@@ -5,7 +5,7 @@ import { caseOf } from '../../kit/cases.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { expectRecovered } from '../checks/recovery.ts';
 import { FAILOVER_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
-import { SCRIPTED } from '../checks/seeds.ts';
+import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   awaitNextView,
   awaitPut,
@@ -31,26 +31,26 @@ const LATE_FENCE_MS = 2500;
  */
 function deliverFenceLate(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
-  const { primary: first, view } = workload;
-  const [follower] = workload.others(first);
+  const { primary: firstPrimary, view } = workload;
+  const [follower] = workload.replicasExcept(firstPrimary);
   cluster.filter(({ method, from, to }) => {
     if (method === 'fence' && to === follower) return LATE_FENCE_MS;
-    return method === 'view' && from === first ? 'drop' : undefined;
+    return method === 'view' && from === firstPrimary ? 'drop' : undefined;
   });
-  const second = awaitNextView(cluster, view?.epoch ?? 0);
+  const secondPrimary = awaitNextView(cluster, view?.epoch ?? 0);
   const arrivalMs = cluster.nowMs + LATE_FENCE_MS;
   cluster.filter(undefined);
-  workload.expectPut(cluster.ids.c1, 'k1', `${second} is primary`, FAILOVER_WITHIN_MS);
+  workload.expectPut(cluster.ids.c1, 'k1', `${secondPrimary} is primary`, FAILOVER_WITHIN_MS);
   // A cut would also lose the late fence, so the filter drops what is sent from now on.
-  const silence = (...nodes: readonly (NodeId | undefined)[]) =>
+  const dropMessagesOf = (...nodes: readonly (NodeId | undefined)[]) =>
     cluster.filter(({ from, to }) =>
       nodes.includes(from) || nodes.includes(to) ? 'drop' : undefined,
     );
-  silence(second);
+  dropMessagesOf(secondPrimary);
   awaitNextView(cluster, workload.view?.epoch ?? 0);
-  silence(second, follower);
+  dropMessagesOf(secondPrimary, follower);
   cluster.run(Math.max(0, arrivalMs - cluster.nowMs));
-  silence(VIEW_SERVICE, ...workload.others(second, follower ?? ''));
+  dropMessagesOf(VIEW_SERVICE, ...workload.replicasExcept(secondPrimary, follower ?? ''));
   cluster.run(500);
 }
 
@@ -63,29 +63,29 @@ const FENCE_DELAY_MS = 80;
  */
 function fenceDuringTakeover(cluster: Cluster<ReplicatedKvContract>, viewLagMs: number): void {
   const workload = replicaWorkload(cluster);
-  const { primary: first, view } = workload;
-  cluster.isolate(first);
-  const second = awaitNextView(cluster, view?.epoch ?? 0);
-  const [third = ''] = workload.others(first, second);
+  const { primary: firstPrimary, view } = workload;
+  cluster.isolate(firstPrimary);
+  const secondPrimary = awaitNextView(cluster, view?.epoch ?? 0);
+  const [thirdReplica = ''] = workload.replicasExcept(firstPrimary, secondPrimary);
   cluster.heal();
-  for (const node of [second, third]) cutLink(cluster, first, node);
-  cutLink(cluster, third, VIEW_SERVICE);
-  cluster.disk(second, { fsyncMs: 20 });
+  for (const node of [secondPrimary, thirdReplica]) cutLink(cluster, firstPrimary, node);
+  cutLink(cluster, thirdReplica, VIEW_SERVICE);
+  cluster.disk(secondPrimary, { fsyncMs: 20 });
   let arrivalMs = 0;
   cluster.filter(({ method, from, to }) => {
-    if (from !== VIEW_SERVICE || to !== second) return undefined;
+    if (from !== VIEW_SERVICE || to !== secondPrimary) return undefined;
     if (method === 'fence') arrivalMs ||= cluster.nowMs + FENCE_DELAY_MS;
     const delayMs = arrivalMs + (method === 'view' ? viewLagMs : 0) - cluster.nowMs;
     return delayMs > 0 ? delayMs : 'drop';
   });
   cluster.runUntil(() => arrivalMs > 0, FAILOVER_WITHIN_MS);
-  cluster.note(`${second} hears that it is primary just as the next fence reaches it`);
+  cluster.note(`${secondPrimary} hears that it is primary just as the next fence reaches it`);
   for (let i = 1; i <= 10; i++) {
     workload.put(cluster.ids.c2, `a${i}`);
     cluster.run(30);
   }
   cluster.filter(undefined);
-  cluster.disk(second, { fsyncMs: 1 });
+  cluster.disk(secondPrimary, { fsyncMs: 1 });
   cluster.heal();
   expectRecovered(cluster);
   expectNothingLost(cluster);
@@ -95,7 +95,7 @@ function fenceDuringTakeover(cluster: Cluster<ReplicatedKvContract>, viewLagMs: 
 function fenceDuringBoot(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
   const { primary } = workload;
-  const [follower = ''] = workload.others(primary);
+  const [follower = ''] = workload.replicasExcept(primary);
   cluster.crash(follower);
   cluster.isolate(primary);
   let isFenceSent = false;
@@ -113,7 +113,7 @@ function fenceDuringBoot(cluster: Cluster<ReplicatedKvContract>): void {
 }
 
 /** The primary is promoted again, and only then gets the refusals of its earlier appends. */
-function deliverRefusalsLate(cluster: Cluster<ReplicatedKvContract>): void {
+function deliverRejectionsLate(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
   const { primary, view } = workload;
   cluster.filter(({ kind, method, from, to, args, body }) => {
@@ -144,13 +144,13 @@ function deposeByAppend(cluster: Cluster<ReplicatedKvContract>): void {
   expectRecovered(cluster);
 }
 
-export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
+export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C11',
     title: 'entries of an older epoch are not committed merely because they are on enough disks',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt:
       'an old entry is on two disks, and a third replica has a later epoch: who is promoted next?',
     run(cluster) {
@@ -163,25 +163,25 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(100);
       healLink(cluster, n3, VIEW_SERVICE);
       // The next primary has an entry of epoch 2 that nobody else has.
-      const second = awaitNextView(cluster, 1);
-      const [third = ''] = workload.others(n1, second);
-      healLink(cluster, second, c2);
+      const secondPrimary = awaitNextView(cluster, 1);
+      const [thirdReplica = ''] = workload.replicasExcept(n1, secondPrimary);
+      healLink(cluster, secondPrimary, c2);
       workload.put(c2, 'k2');
       cluster.run(200);
-      cluster.onCrash(second, 'keep');
-      cluster.crash(second);
+      cluster.onCrash(secondPrimary, 'keep');
+      cluster.crash(secondPrimary);
       // n1 is promoted again. Its old entries reach the third replica, and its new ones do not.
       let isOldEntryAcked = false;
       cluster.filter(({ kind, method, from, args, body }) => {
         if (method !== 'append') return undefined;
         if (kind === 'request') return isOldEntryAcked && from === n1 ? 'drop' : undefined;
         const { entries, epoch } = args;
-        const last = entries.at(-1);
-        const isOld = last !== undefined && last.epoch < epoch && body.ok;
-        if (isOld && from === third) isOldEntryAcked = true;
+        const lastEntry = entries.at(-1);
+        const isOld = lastEntry !== undefined && lastEntry.epoch < epoch && body.ok;
+        if (isOld && from === thirdReplica) isOldEntryAcked = true;
         return undefined;
       });
-      cluster.partition([n1, third, VIEW_SERVICE, c1, c2]);
+      cluster.partition([n1, thirdReplica, VIEW_SERVICE, c1, c2]);
       awaitNextView(cluster, 2);
       cluster.runUntil(() => isOldEntryAcked, 500);
       cluster.run(100);
@@ -189,9 +189,9 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.crash(n1);
       cluster.filter(undefined);
       cluster.heal();
-      cluster.restart(second);
+      cluster.restart(secondPrimary);
       awaitNextView(cluster, workload.view?.epoch ?? 0);
-      workload.expectPut(c2, 'k3', `${n1} is lost, ${second} is back`, FAILOVER_WITHIN_MS);
+      workload.expectPut(c2, 'k3', `${n1} is lost, ${secondPrimary} is back`, FAILOVER_WITHIN_MS);
       cluster.restart(n1);
       workload.awaitPendingCalls();
       for (const key of ['k1', 'k2', 'tail1']) workload.get(c2, key);
@@ -204,7 +204,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a primary that has promised itself to a later epoch takes nothing more',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a primary do, at once, when it answers a fence?',
     run(cluster) {
       const { c1, c2, n1, n2 } = cluster.ids;
@@ -220,9 +220,9 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectPut(c2, 'k1', 'all is well again', FAILOVER_WITHIN_MS);
       workload.expectConverged();
       // That primary and n1 are fenced. The third replica hears neither the view service nor n1.
-      const [third = ''] = workload.others(n1, oldPrimary);
-      for (const node of [oldPrimary, third] as NodeId[]) cutLink(cluster, n1, node);
-      cutLink(cluster, third, VIEW_SERVICE);
+      const [thirdReplica = ''] = workload.replicasExcept(n1, oldPrimary);
+      for (const node of [oldPrimary, thirdReplica] as NodeId[]) cutLink(cluster, n1, node);
+      cutLink(cluster, thirdReplica, VIEW_SERVICE);
       cluster.filter(({ from, method }) =>
         from === oldPrimary && method === 'view' ? 'drop' : undefined,
       );
@@ -233,7 +233,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'safety',
         ruleId: 'taken-after-promise',
         rule: 'A promise to a new epoch: nothing from an earlier one is taken any more (contract, FenceReply)',
-        evidence: `${oldPrimary} promised itself to epoch ${workload.view?.epoch}; then ${put.key}=${put.value} was put and acknowledged, at ${formatSeconds(put.answeredAtMs)}, and ${workload.primary}, the new primary, has not heard of it`,
+        evidence: `${oldPrimary} promised itself to epoch ${workload.view?.epoch}; then ${put.key}=${put.value} was put and acknowledged, at ${formatSeconds(put.completedAtMs)}, and ${workload.primary}, the new primary, has not heard of it`,
       });
       cluster.filter(undefined);
       cluster.heal();
@@ -252,7 +252,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a put whose primary was replaced meanwhile may be done, but not twice',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'the entry is in some logs: what can a replaced primary say of it?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
@@ -264,8 +264,8 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.clockRate(c1, 0.2);
       workload.put(c1, 'k1');
       cluster.run(50);
-      const second = awaitNextView(cluster, 1);
-      workload.expectPut(c2, 'k2', `${second} has replaced ${n1}`, FAILOVER_WITHIN_MS);
+      const secondPrimary = awaitNextView(cluster, 1);
+      workload.expectPut(c2, 'k2', `${secondPrimary} has replaced ${n1}`, FAILOVER_WITHIN_MS);
       cluster.heal();
       workload.awaitPendingCalls();
       cluster.clockRate(c1, 1);
@@ -274,7 +274,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       workload.awaitPendingCalls();
       expectConsistent(cluster);
       // The first change of view promotes the replica that `choose` prefers among equals.
-      for (let i = 0; i < 3; i++) deliverRefusalsLate(cluster);
+      for (let i = 0; i < 3; i++) deliverRejectionsLate(cluster);
       deposeByAppend(cluster);
     },
   },
@@ -283,7 +283,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a replica that has followed a new primary does not go back to an old one after a crash',
     points: 1,
     nodes: { n: 5, v: 1, c: 2 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'a replica learns of a new epoch from an append: where does it keep that?',
     run(cluster) {
       const { c1, c2, n1, n2, n3, n4, n5 } = cluster.ids;
@@ -293,36 +293,46 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.partition([n1, c1], [n2, n3, n4, n5, VIEW_SERVICE, c2]);
       cutLink(cluster, n5, VIEW_SERVICE);
       workload.put(c1, 'alone');
-      const second = awaitNextView(cluster, 1);
-      const [third = '', unreachable = ''] = workload.others(n1, n5, second);
+      const secondPrimary = awaitNextView(cluster, 1);
+      const [thirdReplica = '', unreachableReplica = ''] = workload.replicasExcept(
+        n1,
+        n5,
+        secondPrimary,
+      );
       // In these runs a snapshot is the first that n5 hears of the new epoch.
-      if (cluster.seed % 3 === 2) cutLink(cluster, second, n5);
-      workload.expectPut(c2, 'k2', `${second} has replaced ${n1}`, FAILOVER_WITHIN_MS);
+      if (cluster.seed % 3 === 2) cutLink(cluster, secondPrimary, n5);
+      workload.expectPut(c2, 'k2', `${secondPrimary} has replaced ${n1}`, FAILOVER_WITHIN_MS);
       if (cluster.seed % 3 !== 1) {
         // The snapshot that n5 gets must not replace its promise.
-        cutLink(cluster, second, n5);
+        cutLink(cluster, secondPrimary, n5);
         putUntilCompacted(cluster, c2);
-        healLink(cluster, second, n5);
-        workload.expectConverged([second, n5]);
+        healLink(cluster, secondPrimary, n5);
+        workload.expectConverged([secondPrimary, n5]);
       }
-      for (const node of [second, third, n5]) cutLink(cluster, unreachable, node);
+      for (const node of [secondPrimary, thirdReplica, n5])
+        cutLink(cluster, unreachableReplica, node);
       for (const key of ['k3', 'k4']) {
-        workload.expectPut(c2, key, `${second}, ${third} and ${n5} hear each other`);
+        workload.expectPut(c2, key, `${secondPrimary}, ${thirdReplica} and ${n5} hear each other`);
       }
       // After a crash n5 hears nobody but n1, which does not know that it was replaced.
-      for (const node of [second, third]) cutLink(cluster, n5, node);
+      for (const node of [secondPrimary, thirdReplica]) cutLink(cluster, n5, node);
       cluster.onCrash(n5, 'lose');
       cluster.crash(n5);
       healLink(cluster, n1, n5);
       restartSlowly(cluster, n5, 300);
       cluster.run(600);
       const { epoch = 0 } = workload.view ?? {};
-      for (const node of [second, third]) cluster.crash(node);
+      for (const node of [secondPrimary, thirdReplica]) cluster.crash(node);
       cluster.heal();
       awaitNextView(cluster, epoch);
-      workload.expectPut(c2, 'k5', `${second} and ${third} are lost`, FAILOVER_WITHIN_MS);
+      workload.expectPut(
+        c2,
+        'k5',
+        `${secondPrimary} and ${thirdReplica} are lost`,
+        FAILOVER_WITHIN_MS,
+      );
       expectNothingLost(cluster);
-      for (const node of [second, third]) cluster.restart(node);
+      for (const node of [secondPrimary, thirdReplica]) cluster.restart(node);
       workload.awaitPendingCalls();
       expectConsistent(cluster);
     },
@@ -332,7 +342,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a message of an old primary is refused after a promise to a later epoch',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt:
       'an append or a snapshot comes late: which epoch is it of, and what was promised since?',
     run(cluster) {
@@ -364,7 +374,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.note(`the last that ${n1} has sent to ${n3} is still under way`);
       awaitNextView(cluster, 1);
       // n3 is cut off from the other replica until the delayed message arrives.
-      for (const other of workload.others(n1, n3)) cutLink(cluster, n3, other);
+      for (const other of workload.replicasExcept(n1, n3)) cutLink(cluster, n3, other);
       cluster.run(1500);
       cluster.filter(undefined);
       cluster.heal();
@@ -382,7 +392,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a new primary answers no get before it knows what was acknowledged',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'the last primary knew which entries are committed: since when does this one?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
@@ -392,7 +402,7 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
       const isLagging = cluster.seed % 3 === 0;
       if (isLagging) for (const node of [n1, n2]) cutLink(cluster, node, n3);
       // The others get this entry, and never hear from n1 that it is committed.
-      const last = workload.newValue();
+      const lastValue = workload.newValue();
       let index = Number.POSITIVE_INFINITY;
       let hasPrimaryCrashed = false;
       cluster.filter(({ kind, method, body }) => {
@@ -400,10 +410,10 @@ export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
         // After the crash, delay replies so that the new primary cannot commit at once.
         if (kind === 'reply') return hasPrimaryCrashed ? 120 : undefined;
         const { entries, commit } = body;
-        index = entries.find(({ value }) => value === last)?.index ?? index;
+        index = entries.find(({ value }) => value === lastValue)?.index ?? index;
         return !hasPrimaryCrashed && commit >= index ? 'drop' : undefined;
       });
-      const put = workload.put(c1, 'k1', undefined, last);
+      const put = workload.put(c1, 'k1', undefined, lastValue);
       awaitPut(cluster, put, 1000);
       cluster.crash(n1);
       hasPrimaryCrashed = true;

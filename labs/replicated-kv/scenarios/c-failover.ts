@@ -4,13 +4,13 @@ import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
-import { expectRecovered, LAG_MS } from '../checks/recovery.ts';
+import { expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
 import {
   FAILOVER_WITHIN_MS,
   RECOVERY_WITHIN_MS,
   replicaWorkload,
 } from '../checks/replica-workload.ts';
-import { RANDOM_C, REPLICA_SWEEP, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS_C, REPLICA_SWEEP_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   awaitNextView,
   cutLink,
@@ -86,8 +86,8 @@ const delayedFault =
     cluster.after(inMs, () => {
       const node = who === 'primary' ? replicaWorkload(cluster).primary || cluster.ids.n1 : who;
       cluster.onCrash(node, unsynced);
-      const end = begin(cluster, node);
-      if (end !== undefined) cluster.after(forMs, end);
+      const endFault = begin(cluster, node);
+      if (endFault !== undefined) cluster.after(forMs, endFault);
     });
 
 const faults = {
@@ -96,7 +96,7 @@ const faults = {
     return () => cluster.restart(node);
   }),
   isolateFor: delayedFault((cluster, node) => {
-    for (const other of [...replicaWorkload(cluster).others(node), VIEW_SERVICE])
+    for (const other of [...replicaWorkload(cluster).replicasExcept(node), VIEW_SERVICE])
       cutLink(cluster, node, other);
     return () => cluster.heal();
   }),
@@ -130,7 +130,7 @@ const FAULTS = [
 ] as const;
 
 /** For a while `node` hears how far the log is committed, but gets none of the entries. */
-function loseEntriesTo(cluster: Cluster<ReplicatedKvContract>, node: NodeId): void {
+function dropEntriesTo(cluster: Cluster<ReplicatedKvContract>, node: NodeId): void {
   cluster.note(`the appends to ${node} that have entries are lost for a while`);
   cluster.filter(({ kind, method, to, body }) =>
     kind === 'request' && method === 'append' && to === node && body.entries.length > 0
@@ -145,24 +145,24 @@ function loseEntriesTo(cluster: Cluster<ReplicatedKvContract>, node: NodeId): vo
 function rebootDuringTakeover(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
   cluster.crash(workload.primary);
-  const next = awaitNextView(cluster, workload.view?.epoch ?? 0);
+  const nextPrimary = awaitNextView(cluster, workload.view?.epoch ?? 0);
   restartAll(cluster, workload.replicas);
   for (const fsyncMs of [SLOWEST_FSYNC_MS, 1]) {
-    cluster.disk(next, { fsyncMs });
-    powerCycle(cluster, next);
+    cluster.disk(nextPrimary, { fsyncMs });
+    powerCycle(cluster, nextPrimary);
     workload.put(cluster.ids.c1, 'k1');
     cluster.run(200);
   }
   expectRecovered(cluster);
 }
 
-export const failover: readonly Scenario<ReplicatedKvContract>[] = [
+export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C1',
     title: 'the primary is lost; another one takes its place, and nothing acknowledged is gone',
     points: 2,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a replica do when the view names it as primary?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -191,7 +191,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'the replica with the most data is promoted',
     points: 2,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'a long log of an early epoch, or a short one of a late epoch: which has more?',
     run(cluster) {
       const { c1, c2, n1, n2 } = cluster.ids;
@@ -207,21 +207,24 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.restart(n1);
       workload.expectConverged();
       // Now the primary gets a long tail that nobody has acknowledged …
-      const first = workload.primary;
+      const firstPrimary = workload.primary;
       const { epoch = 0 } = workload.view ?? {};
       workload.get(c1, 'a1');
       workload.awaitPendingCalls();
-      cluster.partition([first, c1], [...workload.others(first), VIEW_SERVICE, c2]);
+      cluster.partition(
+        [firstPrimary, c1],
+        [...workload.replicasExcept(firstPrimary), VIEW_SERVICE, c2],
+      );
       for (let i = 1; i <= 9; i++) workload.put(c1, `tail${i}`);
       // … and the next primary gets a short tail that is acknowledged.
-      const second = awaitNextView(cluster, epoch);
-      workload.expectPut(c2, 'b1', `${first} is cut off`, FAILOVER_WITHIN_MS);
-      cluster.crash(second);
+      const secondPrimary = awaitNextView(cluster, epoch);
+      workload.expectPut(c2, 'b1', `${firstPrimary} is cut off`, FAILOVER_WITHIN_MS);
+      cluster.crash(secondPrimary);
       cluster.heal();
       awaitNextView(cluster, workload.view?.epoch ?? 0);
-      workload.expectPut(c2, 'b2', `${second} is lost`, FAILOVER_WITHIN_MS);
+      workload.expectPut(c2, 'b2', `${secondPrimary} is lost`, FAILOVER_WITHIN_MS);
       expectNothingLost(cluster);
-      cluster.restart(second);
+      cluster.restart(secondPrimary);
       workload.awaitPendingCalls();
       workload.expectConverged();
       expectSurvivesPowerLoss(cluster);
@@ -232,7 +235,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a primary that only the view service cannot reach is fenced, and acknowledges nothing',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a follower do with an append of an epoch that is over?',
     run(cluster) {
       const { c1, c2, n1 } = cluster.ids;
@@ -262,7 +265,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a paused primary that continues alone answers no get with old data',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'how does a primary know, when it answers a get, that it still is one?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
@@ -291,7 +294,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a promise to a new epoch survives a crash',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'where is the promise when the reply to fence leaves?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
@@ -320,7 +323,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'safety',
         ruleId: 'promise-forgotten',
         rule: 'A promise to a new epoch is durable before it is announced (contract, FenceReply)',
-        evidence: `${n2} promised itself to epoch ${workload.view?.epoch} and crashed; then it took ${put.key}=${put.value} of epoch 1, which ${n1} acknowledged at ${formatSeconds(put.answeredAtMs)}`,
+        evidence: `${n2} promised itself to epoch ${workload.view?.epoch} and crashed; then it took ${put.key}=${put.value} of epoch 1, which ${n1} acknowledged at ${formatSeconds(put.completedAtMs)}`,
       });
       cluster.heal();
       workload.awaitPendingCalls();
@@ -330,10 +333,13 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       expectConsistent(cluster);
       cluster.sometimes(`${n3} was promoted`, workload.view?.epoch !== 1);
       // Repeat with a promise so old that the log has been compacted since.
-      const { primary: first, view } = workload;
-      cluster.partition([first, c1], [...workload.others(first), VIEW_SERVICE, c2]);
-      const second = awaitNextView(cluster, view?.epoch ?? 0);
-      const [third = ''] = workload.others(first, second);
+      const { primary: firstPrimary, view } = workload;
+      cluster.partition(
+        [firstPrimary, c1],
+        [...workload.replicasExcept(firstPrimary), VIEW_SERVICE, c2],
+      );
+      const secondPrimary = awaitNextView(cluster, view?.epoch ?? 0);
+      const [thirdReplica = ''] = workload.replicasExcept(firstPrimary, secondPrimary);
       let putsLeft = 700;
       const putNext = (): void => {
         if (putsLeft-- > 0)
@@ -342,15 +348,15 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       for (let i = 0; i < 10; i++) putNext();
       cluster.runUntil(() => putsLeft <= 0, 8000);
       workload.awaitPendingCalls();
-      cluster.crash(second);
-      cluster.onCrash(third, 'lose');
-      cluster.crash(third);
-      cluster.partition([first, third, c1], [VIEW_SERVICE, c2]);
-      cluster.restart(third);
+      cluster.crash(secondPrimary);
+      cluster.onCrash(thirdReplica, 'lose');
+      cluster.crash(thirdReplica);
+      cluster.partition([firstPrimary, thirdReplica, c1], [VIEW_SERVICE, c2]);
+      cluster.restart(thirdReplica);
       workload.put(c1, 'k1');
       cluster.run(1200);
       cluster.heal();
-      cluster.restart(second);
+      cluster.restart(secondPrimary);
       workload.awaitPendingCalls();
       workload.expectPut(c2, 'k1', 'all is well again', FAILOVER_WITHIN_MS);
       workload.expectConverged();
@@ -361,41 +367,46 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'unacknowledged entries of a lost primary are replaced when it comes back',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'an entry with the same index and another epoch: whose is right?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(c1, 'k1', 'all is well');
-      const isLong = cluster.seed % 2 === 0;
-      if (isLong) expectNoDirtyRead(cluster);
+      const hasLongTail = cluster.seed % 2 === 0;
+      if (hasLongTail) expectNoDirtyRead(cluster);
       cluster.partition([n1, c1], [n2, n3, VIEW_SERVICE, c2]);
       // On even seeds, n1's log is the longer one, and the others have compacted what it lacks.
-      for (let i = 1; i <= (isLong ? 80 : 5); i++) workload.put(c1, `k${1 + ((i - 1) % 5)}`);
+      for (let i = 1; i <= (hasLongTail ? 80 : 5); i++) workload.put(c1, `k${1 + ((i - 1) % 5)}`);
       awaitNextView(cluster, 1);
       for (let i = 1; i <= 3; i++) {
         workload.expectPut(c2, `k${i}`, `${n1} is cut off`, FAILOVER_WITHIN_MS);
       }
-      for (let i = 0; isLong && i < 50; i++) {
+      for (let i = 0; hasLongTail && i < 50; i++) {
         workload.put(c2, `k${1 + (i % 5)}`, undefined, workload.newValue(600));
       }
       cluster.onCrash(n1, 'keep');
       if (cluster.draw.chance(0.6)) cluster.crash(n1);
       cluster.restart(n1);
       cluster.heal();
-      if (cluster.seed % 3 === 0) loseEntriesTo(cluster, n1);
+      if (cluster.seed % 3 === 0) dropEntriesTo(cluster, n1);
       // The quorum now needs n1, whose log has diverged.
-      const [third = ''] = workload.others(n1, workload.primary);
-      cluster.isolate(third);
+      const [thirdReplica = ''] = workload.replicasExcept(n1, workload.primary);
+      cluster.isolate(thirdReplica);
       workload.awaitPendingCalls();
-      workload.expectPut(c2, 'k6', `${n1} is back, and ${third} is away`, FAILOVER_WITHIN_MS);
+      workload.expectPut(
+        c2,
+        'k6',
+        `${n1} is back, and ${thirdReplica} is away`,
+        FAILOVER_WITHIN_MS,
+      );
       cluster.heal();
       workload.expectConverged();
       // After a reboot, the log on its disk must be the corrected one.
       cluster.run(300);
       powerCycle(cluster, n1);
       workload.expectConverged();
-      for (let i = isLong ? 0 : 1; i <= 5; i++) workload.get(c2, `k${i}`);
+      for (let i = hasLongTail ? 0 : 1; i <= 5; i++) workload.get(c2, `k${i}`);
       workload.awaitPendingCalls();
       workload.expectLinearizable();
     },
@@ -405,7 +416,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'async: a failover loses the end of what was acknowledged, and nothing else',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which replica has most of what was acknowledged?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
@@ -419,26 +430,26 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(200);
       cutLink(cluster, n1, n2);
       cluster.run(500);
-      const cutMs = cluster.nowMs;
+      const partitionedAtMs = cluster.nowMs;
       cutLink(cluster, n1, n3);
       cluster.run(60);
       cluster.onCrash(n1, 'lose');
       cluster.crash(n1);
       awaitNextView(cluster, 1);
       workload.expectPut(c2, 'b1', `${n1} is lost`, FAILOVER_WITHIN_MS);
-      const acknowledged = workload.puts.filter(
+      const ackedPuts = workload.puts.filter(
         ({ keyPlaceholder, result }) => result?.ok && keyPlaceholder !== 'b1',
       );
-      const missing = workload.missingPuts(workload.primary, acknowledged);
-      const end = acknowledged.slice(acknowledged.length - missing.length);
-      const wronglyLost = missing.find(
-        (put) => !end.includes(put) || put.answeredAtMs < cutMs - LAG_MS,
+      const missingPuts = workload.missingPuts(workload.primary, ackedPuts);
+      const suffix = ackedPuts.slice(ackedPuts.length - missingPuts.length);
+      const wronglyLostPut = missingPuts.find(
+        (put) => !suffix.includes(put) || put.completedAtMs < partitionedAtMs - REPLICATION_LAG_MS,
       );
-      cluster.expect(wronglyLost === undefined, {
+      cluster.expect(wronglyLostPut === undefined, {
         kind: 'safety',
         ruleId: 'lost-too-much',
         rule: 'In mode async a failover loses only the end that no replica had (contract, Mode)',
-        evidence: `${n3} was in touch until ${formatSeconds(cutMs)}; ${wronglyLost?.key}, acknowledged at ${formatSeconds(wronglyLost?.answeredAtMs ?? 0)}, is not on ${workload.primary}, which was promoted`,
+        evidence: `${n3} was in touch until ${formatSeconds(partitionedAtMs)}; ${wronglyLostPut?.key}, acknowledged at ${formatSeconds(wronglyLostPut?.completedAtMs ?? 0)}, is not on ${workload.primary}, which was promoted`,
       });
       cluster.heal();
       cluster.restart(n1);
@@ -446,9 +457,9 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectPut(c2, 'b2', `${n1} is back`, FAILOVER_WITHIN_MS);
       workload.expectConverged();
       cluster.reportMetric(
-        `lost in the failover: ${missing.length} of ${acknowledged.length} puts`,
+        `lost in the failover: ${missingPuts.length} of ${ackedPuts.length} puts`,
       );
-      cluster.sometimes('something was lost', missing.length > 0);
+      cluster.sometimes('something was lost', missingPuts.length > 0);
     },
   },
   {
@@ -456,7 +467,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'through crashes, cuts, pauses and failing disks there is one history',
     points: 1,
     nodes: { n: 3, v: 1, c: 3 },
-    seeds: RANDOM_C,
+    seeds: RANDOM_SEEDS_C,
     lookAt: 'what had this replica promised, what was on its disk, and what did it say?',
     ...planned(faults, (draw, { n1, n2, n3 }) => [
       {
@@ -498,7 +509,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a crash of any replica at any single disk operation breaks nothing',
     points: 1,
     nodes: { n: 3, v: 1, c: 1 },
-    seeds: REPLICA_SWEEP,
+    seeds: REPLICA_SWEEP_SEEDS,
     sweep: ['fsync', 'write'],
     lookAt: 'which operation was the last before the crash, and what does it leave?',
     run(cluster) {
@@ -528,7 +539,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a primary that crashes and is back at once does not continue as primary',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what may a primary have sent that is not on its own disk?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;

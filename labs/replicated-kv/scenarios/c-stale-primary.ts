@@ -14,13 +14,13 @@ const FENCE_TIMEOUT_MS = 200;
 /** The followers get the fence this late, which just leaves them the time to promise. */
 const FENCE_DELAY_MS = 188;
 /** Replies to what the old primary sends this long after the fence are held back. */
-const HOLD_FROM_MS = 170;
+const ACK_DELAY_START_MS = 170;
 
 /**
  * Replaces n1 within a fraction of an RPC timeout. The last answers that confirm n1 are held back,
- * and arrive `lateMs` after the new view: after a put to the new primary, and after gets to n1.
+ * and arrive `delayMs` after the new view: after a put to the new primary, and after gets to n1.
  */
-function holdBackConfirmations(cluster: Cluster<ReplicatedKvContract>, lateMs: number): void {
+function delayAcksPastFailover(cluster: Cluster<ReplicatedKvContract>, delayMs: number): void {
   const workload = replicaWorkload(cluster);
   const { c1, c2, n1 } = cluster.ids;
   let fencedAtMs: number | undefined;
@@ -31,20 +31,20 @@ function holdBackConfirmations(cluster: Cluster<ReplicatedKvContract>, lateMs: n
       return to === n1 ? 'drop' : FENCE_DELAY_MS;
     }
     if (fencedAtMs === undefined) return method === 'view' && from === n1 ? 'drop' : undefined;
-    const sinceMs = cluster.nowMs - fencedAtMs;
+    const sinceFenceMs = cluster.nowMs - fencedAtMs;
     if (to === n1 && kind === 'request' && from !== c1) return 'drop';
-    if (to === n1 && kind === 'reply' && sinceMs >= HOLD_FROM_MS) {
+    if (to === n1 && kind === 'reply' && sinceFenceMs >= ACK_DELAY_START_MS) {
       const isOfOldEpoch = 'epoch' in message.body && message.body.epoch === 1;
-      return isOfOldEpoch ? Math.max(1, FENCE_TIMEOUT_MS + lateMs - sinceMs) : 'drop';
+      return isOfOldEpoch ? Math.max(1, FENCE_TIMEOUT_MS + delayMs - sinceFenceMs) : 'drop';
     }
     // The followers' last polls wait for the new view, so that its primary begins at once.
     const isPoll = method === 'view' && kind === 'request' && from !== n1;
-    const untilViewMs = FENCE_TIMEOUT_MS + 1 - sinceMs;
+    const untilViewMs = FENCE_TIMEOUT_MS + 1 - sinceFenceMs;
     return isPoll && untilViewMs > 1 && untilViewMs < 70 ? untilViewMs : 1;
   });
   cluster.runUntil(() => fencedAtMs !== undefined, 1000);
-  cluster.run(HOLD_FROM_MS);
-  for (let ms = HOLD_FROM_MS; ms < FENCE_TIMEOUT_MS + lateMs + 20; ms += 4) {
+  cluster.run(ACK_DELAY_START_MS);
+  for (let ms = ACK_DELAY_START_MS; ms < FENCE_TIMEOUT_MS + delayMs + 20; ms += 4) {
     workload.get(c1, 'k1');
     if (ms > FENCE_TIMEOUT_MS) workload.put(c2, 'k1');
     cluster.run(4);
@@ -64,7 +64,7 @@ function pauseBeforeReply(cluster: Cluster<ReplicatedKvContract>, rpc: 'append' 
   cluster.runUntil(() => isSent, 300);
   cluster.pause(n1);
   cluster.run(30);
-  for (const other of [...workload.others(n1), VIEW_SERVICE]) cutLink(cluster, n1, other);
+  for (const other of [...workload.replicasExcept(n1), VIEW_SERVICE]) cutLink(cluster, n1, other);
   awaitNextView(cluster, 1);
   workload.expectPut(c2, 'k1', `${n1} has stopped`, FAILOVER_WITHIN_MS);
   cluster.run(1);
@@ -75,32 +75,32 @@ function pauseBeforeReply(cluster: Cluster<ReplicatedKvContract>, rpc: 'append' 
   cluster.heal();
 }
 
-const OLD_CONFIRMATIONS: readonly ((cluster: Cluster<ReplicatedKvContract>) => void)[] = [
-  (cluster) => holdBackConfirmations(cluster, 30),
+const STALE_ACK_CASES: readonly ((cluster: Cluster<ReplicatedKvContract>) => void)[] = [
+  (cluster) => delayAcksPastFailover(cluster, 30),
   (cluster) => pauseBeforeReply(cluster, 'append'),
   (cluster) => pauseBeforeReply(cluster, 'view'),
-  (cluster) => holdBackConfirmations(cluster, 60),
+  (cluster) => delayAcksPastFailover(cluster, 60),
 ];
 
 /** The uncommitted entries of the minority. The long tails make it compact before they are replaced. */
-const TAILS = [
+const UNCOMMITTED_TAILS = [
   { count: 20, valueBytes: 0, reboots: false },
   { count: 20, valueBytes: 2500, reboots: true },
   { count: 250, valueBytes: 60, reboots: true },
   { count: 0, valueBytes: 0, reboots: false },
 ];
 
-export const stalePrimary: readonly Scenario<ReplicatedKvContract>[] = [
+export const stalePrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C17',
     title: 'two of five replicas are no majority, whatever others have confirmed in earlier epochs',
     points: 1,
     nodes: { n: 5, v: 1, c: 3 },
-    seeds: seedsFor(TAILS),
+    seeds: seedsFor(UNCOMMITTED_TAILS),
     lookAt: 'whose answers does this primary count, how often, and from which epoch?',
     run(cluster) {
       const { c1, c2, c3, n1, n2, n3, n4, n5 } = cluster.ids;
-      const { count, valueBytes, reboots } = caseOf(cluster, TAILS);
+      const { count, valueBytes, reboots } = caseOf(cluster, UNCOMMITTED_TAILS);
       // Without a tail, n1 never hears n5, and its very first get waits until it is given up.
       const isFirstGet = count === 0;
       if (isFirstGet) cutLink(cluster, n1, n5);
@@ -113,7 +113,7 @@ export const stalePrimary: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.partition([n1, n2, c1, c3], [n3, n4, n5, VIEW_SERVICE, c2]);
       for (let i = 1; i <= count; i++)
         workload.put(c1, `tail${i}`, undefined, workload.newValue(valueBytes));
-      const second = awaitNextView(cluster, 1);
+      const secondPrimary = awaitNextView(cluster, 1);
       workload.expectPut(c2, 'k1', `${n1} and ${n2} are cut off`, FAILOVER_WITHIN_MS);
       cluster.run(1);
       for (let i = 0; i < 3; i++) workload.get(c3, 'k1');
@@ -125,21 +125,21 @@ export const stalePrimary: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectConverged();
       workload.expectLinearizable();
       // n1 gets the longest log and is promoted again. Then only one follower hears it.
-      const [third] = workload.others(n1, n2, second);
+      const [thirdReplica] = workload.replicasExcept(n1, n2, secondPrimary);
       cluster.filter(({ kind, method, from, to }) => {
         if (kind !== 'request' || (method !== 'append' && method !== 'install')) return undefined;
-        return to === (from === second ? n1 : third) ? undefined : 'drop';
+        return to === (from === secondPrimary ? n1 : thirdReplica) ? undefined : 'drop';
       });
       const { epoch = 0 } = workload.view ?? {};
       workload.put(c2, 'k3');
       cluster.run(150);
-      cluster.crash(second);
+      cluster.crash(secondPrimary);
       awaitNextView(cluster, epoch);
       cluster.run(150);
       for (const client of cluster.clients) workload.put(client, 'k1');
       cluster.run(600);
       cluster.filter(undefined);
-      cluster.restart(second);
+      cluster.restart(secondPrimary);
       expectRecovered(cluster);
     },
   },
@@ -148,12 +148,12 @@ export const stalePrimary: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a get is not confirmed by an answer that was given before the get came',
     points: 1,
     nodes: { n: 3, v: 1, c: 2 },
-    seeds: seedsFor(OLD_CONFIRMATIONS),
+    seeds: seedsFor(STALE_ACK_CASES),
     lookAt: 'the answer that let the old primary go ahead: when was the question sent?',
     run(cluster) {
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(cluster.ids.c1, 'k1', 'all is well');
-      caseOf(cluster, OLD_CONFIRMATIONS)(cluster);
+      caseOf(cluster, STALE_ACK_CASES)(cluster);
       expectRecovered(cluster);
     },
   },

@@ -2,16 +2,16 @@
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, dropFirst } from '../../kit/faults.ts';
-import { expectQuiet } from '../checks/costs.ts';
+import { expectLowIdleTraffic } from '../checks/costs.ts';
 import { MESSAGE_DELAY_MAX_MS, shortFaultEnvelope } from '../checks/envelope.ts';
-import { expectOnAllDisks, expectRecovered, LAG_MS } from '../checks/recovery.ts';
-import { swarmOver, withoutReads } from '../checks/replica-swarm.ts';
+import { expectOnAllDisks, expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
+import { replicaSwarm, withoutReads } from '../checks/replica-swarm.ts';
 import {
   FAILOVER_WITHIN_MS,
   RECOVERY_WITHIN_MS,
   replicaWorkload,
 } from '../checks/replica-workload.ts';
-import { SCRIPTED, SWARM_C } from '../checks/seeds.ts';
+import { SCRIPTED_SEEDS, SWARM_SEEDS_C } from '../checks/seeds.ts';
 import {
   awaitNextView,
   expectNothingLost,
@@ -27,9 +27,9 @@ const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
 
 /** Whose disks are slow, and who never hears of the next epoch and so helps the old primary. */
 const RACES = [
-  { slow: ['n2', 'n3'], unfenced: 'n1' },
-  { slow: ['n1'], unfenced: 'n3' },
-  { slow: ['n1', 'n2', 'n3'], unfenced: 'n3' },
+  { slowNodes: ['n2', 'n3'], unfencedNode: 'n1' },
+  { slowNodes: ['n1'], unfencedNode: 'n3' },
+  { slowNodes: ['n1', 'n2', 'n3'], unfencedNode: 'n3' },
 ] as const;
 
 /** The faults injected just as a replica is named primary. */
@@ -44,13 +44,13 @@ const TAKEOVER_FAULTS: readonly ((cluster: Cluster, primary: NodeId) => void)[] 
   (cluster, primary) => cluster.disk(primary, { fsyncMs: 400 }),
 ];
 
-/** How many puts are lost at least, and which side of a partition puts so much that it compacts. */
+/** The minimum number of lost puts, and which sides of the partition compact their logs. */
 const DIVERGENCES = [
-  { lostCount: 5, isOldLong: false, isNewLong: false },
-  { lostCount: 5, isOldLong: true, isNewLong: false },
-  { lostCount: 5, isOldLong: false, isNewLong: true },
-  { lostCount: 5, isOldLong: true, isNewLong: true },
-  { lostCount: 1, isOldLong: false, isNewLong: false },
+  { lostCount: 5, oldPrimaryCompacts: false, newPrimaryCompacts: false },
+  { lostCount: 5, oldPrimaryCompacts: true, newPrimaryCompacts: false },
+  { lostCount: 5, oldPrimaryCompacts: false, newPrimaryCompacts: true },
+  { lostCount: 5, oldPrimaryCompacts: true, newPrimaryCompacts: true },
+  { lostCount: 1, oldPrimaryCompacts: false, newPrimaryCompacts: false },
 ];
 
 const OUTAGE_MS = 20_000;
@@ -63,19 +63,19 @@ function replacePrimary(cluster: Cluster<ReplicatedKvContract>): NodeId {
   cluster.filter(({ method, from }) =>
     method === 'view' && from === primary ? 'drop' : undefined,
   );
-  const next = awaitNextView(cluster, view?.epoch ?? 0);
+  const nextPrimary = awaitNextView(cluster, view?.epoch ?? 0);
   cluster.filter(undefined);
   cluster.heal();
-  return next;
+  return nextPrimary;
 }
 
 /** The first snapshot for each diverged replica arrives when it has long caught up and compacted. */
 function deliverRollbacksLate(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
   const { c2, n1, n2 } = cluster.ids;
-  const remaining = new Set([n1, n2]);
+  const undelayedReplicas = new Set([n1, n2]);
   cluster.filter(({ kind, method, to }) =>
-    kind === 'request' && method === 'install' && remaining.delete(to)
+    kind === 'request' && method === 'install' && undelayedReplicas.delete(to)
       ? MESSAGE_DELAY_MAX_MS
       : undefined,
   );
@@ -83,7 +83,7 @@ function deliverRollbacksLate(cluster: Cluster<ReplicatedKvContract>): void {
   cluster.filter(undefined);
   putUntilCompacted(cluster, c2, n2);
   workload.expectConverged();
-  cluster.run(LAG_MS);
+  cluster.run(REPLICATION_LAG_MS);
   // A cut would also lose the late snapshots.
   cluster.filter(({ to }) => (to === n1 || to === n2 ? 'drop' : undefined));
   cluster.run(MESSAGE_DELAY_MAX_MS);
@@ -91,7 +91,7 @@ function deliverRollbacksLate(cluster: Cluster<ReplicatedKvContract>): void {
   cluster.filter(undefined);
 }
 
-export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
+export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C19',
     title:
@@ -102,13 +102,15 @@ export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
     lookAt: 'a fence comes during the fsync of an entry: what do the two answers say?',
     run(cluster) {
       const { ids } = cluster;
-      const { slow, unfenced } = caseOf(cluster, RACES);
+      const { slowNodes, unfencedNode } = caseOf(cluster, RACES);
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(ids.c1, 'k1', 'all is well');
-      for (const node of slow) cluster.disk(ids[node], { fsyncMs: 30 });
+      for (const node of slowNodes) cluster.disk(ids[node], { fsyncMs: 30 });
       cluster.filter(({ method, from, to }) => {
-        const isSilenced = method === 'view' && (from === ids.n1 || from === ids[unfenced]);
-        return isSilenced || (method === 'fence' && to === ids[unfenced]) ? 'drop' : undefined;
+        const isBlockedPoll = method === 'view' && (from === ids.n1 || from === ids[unfencedNode]);
+        return isBlockedPoll || (method === 'fence' && to === ids[unfencedNode])
+          ? 'drop'
+          : undefined;
       });
       cluster.run(250);
       for (let i = 1; i <= 30; i++) {
@@ -117,7 +119,7 @@ export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
       }
       cluster.run(200);
       cluster.filter(undefined);
-      for (const node of slow) cluster.disk(ids[node], { fsyncMs: 1 });
+      for (const node of slowNodes) cluster.disk(ids[node], { fsyncMs: 1 });
       expectRecovered(cluster);
       expectNothingLost(cluster);
     },
@@ -127,7 +129,7 @@ export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a replica whose disk fails, or that crashes, as it becomes primary blocks nobody',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'a replica is named primary, and cannot begin: what does it tell the view service?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -136,22 +138,24 @@ export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectPut(c1, 'k1', 'all is well');
       // One follower misses each of these epochs, so that `choose` must compare them.
       for (let i = 1; i <= CLEAN_FAILOVERS; i++) {
-        const [behind] = cluster.draw.shuffle(workload.others(replacePrimary(cluster)));
-        if (mode === 'quorum') cluster.cut(workload.primary, behind ?? []);
+        const [laggingFollower] = cluster.draw.shuffle(
+          workload.replicasExcept(replacePrimary(cluster)),
+        );
+        if (mode === 'quorum') cluster.cut(workload.primary, laggingFollower ?? []);
         workload.expectPut(c2, `k${i + 1}`, 'the primary was replaced', FAILOVER_WITHIN_MS);
       }
       cluster.heal();
       workload.expectConverged();
-      expectQuiet(cluster, `after ${CLEAN_FAILOVERS} failovers`);
+      expectLowIdleTraffic(cluster, `after ${CLEAN_FAILOVERS} failovers`);
       for (const [i, fault] of cluster.draw.shuffle(TAKEOVER_FAULTS).entries()) {
-        const next = replacePrimary(cluster);
-        fault(cluster, next);
+        const nextPrimary = replacePrimary(cluster);
+        fault(cluster, nextPrimary);
         workload.put(c2, `a${i}`);
-        cluster.runUntil(() => !cluster.isUp(next), 500);
-        cluster.disarm(next);
-        cluster.disk(next, { fsyncMs: 1 });
-        cluster.restart(next);
-        workload.expectPut(c1, `b${i}`, `${next} is well again`, RECOVERY_WITHIN_MS);
+        cluster.runUntil(() => !cluster.isUp(nextPrimary), 500);
+        cluster.disarm(nextPrimary);
+        cluster.disk(nextPrimary, { fsyncMs: 1 });
+        cluster.restart(nextPrimary);
+        workload.expectPut(c1, `b${i}`, `${nextPrimary} is well again`, RECOVERY_WITHIN_MS);
       }
       expectRecovered(cluster);
       expectNothingLost(cluster);
@@ -167,20 +171,20 @@ export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
       'a follower has applied entries that the new primary lacks: how does it get rid of them?',
     run(cluster) {
       const { c1, c2, n1, n2, n3, n4, n5 } = cluster.ids;
-      const { lostCount, isOldLong, isNewLong } = caseOf(cluster, DIVERGENCES);
+      const { lostCount, oldPrimaryCompacts, newPrimaryCompacts } = caseOf(cluster, DIVERGENCES);
       const workload = startInMode(cluster, 'async');
       for (const key of ['k1', 'kept']) workload.expectPut(c1, key, 'all is well');
       workload.expectConverged();
       cluster.partition([n1, n2, c1], [n3, n4, n5, VIEW_SERVICE, c2]);
       for (let i = 0; i < lostCount; i++) workload.put(c1, i === 0 ? 'kept' : `lost${i}`);
       workload.awaitPendingCalls();
-      if (isOldLong) putUntilCompacted(cluster, c1, n1);
+      if (oldPrimaryCompacts) putUntilCompacted(cluster, c1, n1);
       awaitNextView(cluster, 1);
       workload.expectPut(c2, 'k1', `${n1} and ${n2} are cut off`, FAILOVER_WITHIN_MS);
-      if (isNewLong) putUntilCompacted(cluster, c2);
+      if (newPrimaryCompacts) putUntilCompacted(cluster, c2);
       powerCycle(cluster, cluster.draw.pick([n1, n2]));
       cluster.heal();
-      if (isOldLong && !isNewLong) deliverRollbacksLate(cluster);
+      if (oldPrimaryCompacts && !newPrimaryCompacts) deliverRollbacksLate(cluster);
       expectOnAllDisks(cluster, expectRecovered(cluster));
     },
   },
@@ -189,17 +193,17 @@ export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'through lost answers and long outages every call ends, and no put is done twice',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does a caller wait for, for how long, and what does it know when it gives up?',
     run(cluster) {
       const { c1, c2, n1 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(c1, 'k1', 'all is well');
-      for (const lost of ['reply', 'request']) {
-        dropFirst(cluster, 1, ({ kind, method }) => method === 'put' && kind === lost);
+      for (const droppedKind of ['reply', 'request']) {
+        dropFirst(cluster, 1, ({ kind, method }) => method === 'put' && kind === droppedKind);
         workload.put(c1, 'k1');
         workload.awaitPendingCalls();
-        workload.expectGet(c2, 'k1', `the ${lost} of a put was lost`, c1);
+        workload.expectGet(c2, 'k1', `the ${droppedKind} of a put was lost`, c1);
       }
       // c1 still asks n1. If that passes puts on to the new primary, it hears no answer.
       workload.expectPut(c1, 'k1', 'nothing is lost any more');
@@ -215,21 +219,25 @@ export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
       workload.put(c1, 'k1');
       workload.awaitPendingCalls();
       cluster.filter(undefined);
-      const callAll = () => {
+      const putAndGet = () => {
         workload.put(c1, 'k1');
         workload.get(c2, 'k1');
         workload.awaitPendingCalls();
       };
       const { primary, replicas } = workload;
-      const followers = workload.others(primary);
-      const down = caseOf(cluster, [[primary, ...followers.slice(1)], followers, replicas]);
-      crashAll(cluster, down);
-      callAll();
+      const followers = workload.replicasExcept(primary);
+      const crashedReplicas = caseOf(cluster, [
+        [primary, ...followers.slice(1)],
+        followers,
+        replicas,
+      ]);
+      crashAll(cluster, crashedReplicas);
+      putAndGet();
       for (const client of cluster.clients) cluster.isolate(client);
-      callAll();
+      putAndGet();
       cluster.run(OUTAGE_MS);
       cluster.heal();
-      for (const node of down) restartSlowly(cluster, node, 300);
+      for (const node of crashedReplicas) restartSlowly(cluster, node, 300);
       workload.expectPut(c1, 'k2', 'all replicas are back', RECOVERY_WITHIN_MS);
       workload.expectGet(c2, 'k1', 'puts are acknowledged again', c1);
       expectRecovered(cluster);
@@ -239,8 +247,8 @@ export const takeover: readonly Scenario<ReplicatedKvContract>[] = [
     id: 'C23',
     title: 'any mix of faults breaks no promise, in any mode and with three to five replicas',
     points: 1,
-    seeds: SWARM_C,
+    seeds: SWARM_SEEDS_C,
     lookAt: 'which replica was primary of which epoch, and what had the others promised by then?',
-    ...swarmOver(withoutReads(shortFaultEnvelope)),
+    ...replicaSwarm(withoutReads(shortFaultEnvelope)),
   },
 ];

@@ -3,13 +3,18 @@
 import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { timedFault } from '../../kit/faults.ts';
 import { shortFaultEnvelope } from '../checks/envelope.ts';
-import { swarmOver } from '../checks/replica-swarm.ts';
+import { replicaSwarm } from '../checks/replica-swarm.ts';
 import {
   FAILOVER_WITHIN_MS,
   RECOVERY_WITHIN_MS,
   replicaWorkload,
 } from '../checks/replica-workload.ts';
-import { MEASUREMENT, RANDOM_D, SCRIPTED, SWARM_D } from '../checks/seeds.ts';
+import {
+  MEASUREMENT_SEEDS,
+  RANDOM_SEEDS_D,
+  SCRIPTED_SEEDS,
+  SWARM_SEEDS_D,
+} from '../checks/seeds.ts';
 import { sessionWorkload } from '../checks/session-workload.ts';
 import { awaitNextView, awaitPut, startInMode } from '../checks/steps.ts';
 import { formatTable, measureMode } from '../checks/tradeoff.ts';
@@ -18,7 +23,7 @@ import { type Mode, VIEW_SERVICE } from '../contract.ts';
 
 const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
 
-const READ_HEAVY = {
+const READ_HEAVY_ENVELOPE = {
   ...shortFaultEnvelope,
   inputs: {
     ...shortFaultEnvelope.inputs,
@@ -50,25 +55,25 @@ const faults = {
   ),
   starveFor: timedFault(
     (cluster, { node }: FaultArgs) => {
-      for (const other of replicaWorkload(cluster).others(node)) cluster.cut(other, node);
+      for (const other of replicaWorkload(cluster).replicasExcept(node)) cluster.cut(other, node);
     },
     (cluster) => cluster.heal(),
   ),
 } satisfies Actions;
 
-export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
+export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'D1',
     title: 'a client reads its own writes, even from a follower that is behind',
     points: 3,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'what does the client know that the follower does not?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const { sessions, workload } = startSessions(cluster);
-      const first = workload.expectPut(c1, 'k1', 'all is well');
-      sessions.expectRead(c1, first, n3, 'all is well');
+      const firstPut = workload.expectPut(c1, 'k1', 'all is well');
+      sessions.expectRead(c1, firstPut, n3, 'all is well');
       cutFromPrimary(cluster, n3);
       const put = sessions.put(c1, 'k1');
       awaitPut(cluster, put, 1000);
@@ -96,8 +101,8 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
       for (const replica of [n3, n2]) sessions.read(c1, 'k1', replica);
       workload.awaitPendingCalls();
       cluster.filter(undefined);
-      const last = workload.expectPut(c2, 'k2', `${n1} is lost`, FAILOVER_WITHIN_MS);
-      sessions.expectRead(c1, last, n3, `${n3} has caught up`);
+      const lastPut = workload.expectPut(c2, 'k2', `${n1} is lost`, FAILOVER_WITHIN_MS);
+      sessions.expectRead(c1, lastPut, n3, `${n3} has caught up`);
     },
   },
   {
@@ -105,7 +110,7 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a client never reads older data than before, whichever replica it asks',
     points: 3,
     nodes: { n: 3, v: 1, c: 3 },
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'which answers tell a client how far the others are?',
     run(cluster) {
       const { c1, c2, c3, n2, n3 } = cluster.ids;
@@ -131,8 +136,8 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
       sessions.read(c3, 'k1', n3);
       cluster.run(600);
       cluster.heal();
-      const last = workload.expectPut(c1, 'k2', 'all is well again');
-      sessions.expectRead(c2, last, n3, `${n3} has caught up`);
+      const lastPut = workload.expectPut(c1, 'k2', 'all is well again');
+      sessions.expectRead(c2, lastPut, n3, `${n3} has caught up`);
       // A put is committed while a get waits for the followers, and n3 lacks only that put.
       cutFromPrimary(cluster, n3);
       cluster.filter(({ kind, method }) =>
@@ -149,7 +154,7 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a follower that is up to date answers alone, with one request',
     points: 2,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'whom must a follower ask before it answers?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
@@ -158,9 +163,9 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
       sessions.expectRead(c1, put, n3, 'all is well');
       cluster.run(100);
       cluster.partition([n1, n2, VIEW_SERVICE], [n3, c1, c2]);
-      const before = cluster.count('requests', 'read');
+      const requestsBefore = cluster.count('requests', 'read');
       sessions.expectRead(c1, put, n3, `${n3} has everything, and is cut off`);
-      const requests = cluster.count('requests', 'read') - before;
+      const requests = cluster.count('requests', 'read') - requestsBefore;
       cluster.expect(requests === 1, {
         kind: 'contract',
         ruleId: 'needless-requests',
@@ -174,13 +179,13 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a follower does not show what is not committed',
     points: 3,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED,
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'the follower has the entry on its disk: what is it not sure of?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const { sessions, workload } = startSessions(cluster, 'sync');
-      const first = workload.expectPut(c1, 'k1', 'all is well');
-      sessions.expectRead(c2, first, n2, 'all is well');
+      const firstPut = workload.expectPut(c1, 'k1', 'all is well');
+      sessions.expectRead(c2, firstPut, n2, 'all is well');
       cluster.isolate(n3);
       const put = workload.put(c1, 'k1');
       cluster.run(200);
@@ -196,8 +201,8 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
       }
       cluster.run(400);
       cluster.heal();
-      const last = workload.expectPut(c1, 'k2', 'all is well again', RECOVERY_WITHIN_MS);
-      sessions.expectRead(c2, last, n2, 'all is well again');
+      const lastPut = workload.expectPut(c1, 'k2', 'all is well again', RECOVERY_WITHIN_MS);
+      sessions.expectRead(c2, lastPut, n2, 'all is well again');
     },
   },
   {
@@ -205,7 +210,7 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'through crashes and failovers every session keeps its order',
     points: 1,
     nodes: { n: 3, v: 1, c: 3 },
-    seeds: RANDOM_D,
+    seeds: RANDOM_SEEDS_D,
     lookAt: 'how far along is a replica when it has just restarted?',
     ...planned(faults, (draw, { n1, n2, n3 }) =>
       Array.from({ length: 5 }, (_, i) => {
@@ -228,9 +233,9 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
           if (cluster.nowMs >= endMs) return;
           const key = `k${draw.int(1, 2)}`;
           const scheduleNext = () => cluster.after(draw.int(0, 20), next);
-          const roll = draw.real(0, 1);
-          if (roll < 0.3) sessions.put(client, key, scheduleNext);
-          else if (roll < 0.4) sessions.get(client, key, scheduleNext);
+          const sample = draw.real(0, 1);
+          if (sample < 0.3) sessions.put(client, key, scheduleNext);
+          else if (sample < 0.4) sessions.get(client, key, scheduleNext);
           else sessions.read(client, key, draw.pick(workload.replicas), scheduleNext);
         };
         next();
@@ -241,7 +246,7 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
       workload.awaitPendingCalls();
       const put = workload.expectPut(c1, 'k1', 'all is well again', RECOVERY_WITHIN_MS);
       for (const node of workload.replicas) sessions.expectRead(c1, put, node, 'all is well again');
-      cluster.sometimes('reads were answered', sessions.answered > 20);
+      cluster.sometimes('reads were answered', sessions.successfulReadCount > 20);
     },
   },
   {
@@ -249,7 +254,7 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'what each mode costs, and what it loses: your own figures',
     points: 2,
     nodes: THREE_REPLICAS,
-    seeds: MEASUREMENT,
+    seeds: MEASUREMENT_SEEDS,
     lookAt: 'which wait does a mode save, and with which loss does it pay for that?',
     run(cluster) {
       const metrics = (['sync', 'quorum', 'async'] as const).map((mode) =>
@@ -258,12 +263,12 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
       for (const row of formatTable(metrics)) cluster.reportMetric(row);
       const [sync, quorum, asynchronous] = metrics;
       if (!sync || !quorum || !asynchronous) return;
-      for (const { mode, lost } of [sync, quorum]) {
-        cluster.expect(lost === 0, {
+      for (const { mode, lostPutCount } of [sync, quorum]) {
+        cluster.expect(lostPutCount === 0, {
           kind: 'safety',
           ruleId: 'durability',
           rule: 'Only mode async may lose what was acknowledged (contract, Mode)',
-          evidence: `in mode ${mode} ${lost} acknowledged puts were gone after a partition`,
+          evidence: `in mode ${mode} ${lostPutCount} acknowledged puts were gone after a partition`,
         });
       }
       const fastestOtherMs = Math.min(sync.putMs, quorum.putMs);
@@ -273,11 +278,11 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
         rule: 'In mode async a put does not wait for the network between replicas (contract, Mode)',
         evidence: `the median put took ${asynchronous.putMs.toFixed(1)} ms, in the other modes ${fastestOtherMs.toFixed(1)} ms`,
       });
-      cluster.expect(quorum.majority > 0 && asynchronous.minority > 0, {
+      cluster.expect(quorum.majorityAcks > 0 && asynchronous.minorityAcks > 0, {
         kind: 'liveness',
         ruleId: 'not-available',
         rule: 'In a partition the larger side continues in mode quorum, and both sides in mode async (contract, Mode)',
-        evidence: `acknowledged: ${quorum.majority} puts by the larger side in mode quorum, ${asynchronous.minority} by the side of the old primary in mode async`,
+        evidence: `acknowledged: ${quorum.majorityAcks} puts by the larger side in mode quorum, ${asynchronous.minorityAcks} by the side of the old primary in mode async`,
       });
     },
   },
@@ -285,10 +290,10 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
     id: 'D7',
     title: 'under any mix of faults, overlapping calls of a session keep its order',
     points: 1,
-    seeds: SWARM_D,
+    seeds: SWARM_SEEDS_D,
     lookAt:
       'which calls of this client had ended before the read began, and what did they teach it?',
     // After a failover in mode async, nothing is promised to a session.
-    ...swarmOver(READ_HEAVY, ['quorum', 'quorum', 'sync']),
+    ...replicaSwarm(READ_HEAVY_ENVELOPE, ['quorum', 'quorum', 'sync']),
   },
 ];

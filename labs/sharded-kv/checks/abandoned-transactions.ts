@@ -7,7 +7,7 @@ import { without } from '../../kit/nodes.ts';
 import { MAX_OFFSET_MS } from '../contract.ts';
 import { keysOfRound } from './interrupted-transactions.ts';
 import { endPartition, partitionAt } from './interruptions.ts';
-import { LATE_MS } from './late-requests.ts';
+import { SAFE_DELAY_MS } from './late-requests.ts';
 import { isBetweenGroups } from './nemesis.ts';
 import { groupOf, nodesOf, observedState } from './observed-state.ts';
 import { transactionWorkload } from './transaction-workload.ts';
@@ -57,13 +57,13 @@ export function prepareAfterAbort(cluster: Cluster<ShardedKvContract>, round: nu
   cluster.run(30);
   txns.invokePlain(c2, txns.append(p.lower));
   cluster.run(200);
-  let isCopied = false;
+  let isDuplicated = false;
   cluster.filter((message) => {
-    if (isCopied) return message.from === c1 ? 'drop' : undefined;
-    isCopied = isBetweenGroups(message);
-    return isCopied ? { duplicateAfterMs: LATE_MS - 100 } : undefined;
+    if (isDuplicated) return message.from === c1 ? 'drop' : undefined;
+    isDuplicated = isBetweenGroups(message);
+    return isDuplicated ? { duplicateAfterMs: SAFE_DELAY_MS - 100 } : undefined;
   });
-  cluster.runUntil(() => isCopied, RESOLUTION_MS);
+  cluster.runUntil(() => isDuplicated, RESOLUTION_MS);
   cluster.note(`a request between groups will arrive again, and those of ${c1} are lost`);
   cluster.run(RESOLUTION_MS);
   cluster.filter(undefined);

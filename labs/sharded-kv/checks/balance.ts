@@ -20,10 +20,10 @@ function movesNeeded(before: Config, after: Config): number {
   const counts = [...shardCounts(after).keys()]
     .map((id) => before.shards.filter((owner) => owner === id).length)
     .sort((a, b) => b - a);
-  const kept = counts.map((count, i) =>
+  const keptCounts = counts.map((count, i) =>
     Math.min(count, Math.floor(shardCount / groups) + (i < shardCount % groups ? 1 : 0)),
   );
-  return shardCount - kept.reduce((a, b) => a + b, 0);
+  return shardCount - keptCounts.reduce((a, b) => a + b, 0);
 }
 
 /** Checks that an assignment is balanced and complete, and moved as few shards as possible. */
@@ -45,13 +45,13 @@ export function expectBalanced(
     evidence,
     lookAt: 'how many shards must each group have, when they do not divide evenly?',
   });
-  const moved = after.shards.filter((owner, shard) => owner !== before.shards[shard]).length;
-  const needed = movesNeeded(before, after);
-  cluster.expect(moved <= needed, {
+  const moveCount = after.shards.filter((owner, shard) => owner !== before.shards[shard]).length;
+  const minMoveCount = movesNeeded(before, after);
+  cluster.expect(moveCount <= minMoveCount, {
     kind: 'contract',
     ruleId: 'moves-too-much',
     rule: 'A join or a leave moves no shard that could have stayed (handout, Part A)',
-    evidence: `${evidence}: ${moved} shards changed their owner, ${needed} had to`,
+    evidence: `${evidence}: ${moveCount} shards changed their owner, ${minMoveCount} had to`,
     lookAt: 'which shards may stay where they are?',
   });
 }

@@ -1,15 +1,19 @@
 /** The contract of the lab. The handout lists these sentences. */
 import type { SimulatedClause } from 'faultlab';
-import { expectOneHistory } from './configs.ts';
-import { expectQuiet, IDLE_MESSAGES_PER_SECOND_MAX, REQUESTS_PER_SECOND_MAX } from './costs.ts';
+import { expectConsistentConfigs } from './configs.ts';
+import {
+  expectLowIdleTraffic,
+  IDLE_MESSAGES_PER_SECOND_MAX,
+  REQUESTS_PER_SECOND_MAX,
+} from './costs.ts';
 import { DELETED_WITHIN_MS, expectDeleted } from './garbage.ts';
 import { observedState } from './observed-state.ts';
 import {
-  expectAllEnd,
+  checkPlainHistory,
+  checkTimestampHistory,
+  checkTransactionHistory,
+  expectAllComplete,
   expectMajoritiesServe,
-  finishPlainKeys,
-  finishTimedKeys,
-  finishTransactedKeys,
 } from './swarm-checks.ts';
 import type { ShardedKvContract } from './types.ts';
 import {
@@ -21,15 +25,15 @@ import {
 
 type ShardClause = SimulatedClause<ShardedKvContract>;
 
-const withPrecondition = (when: string, clauses: readonly ShardClause[]) =>
-  clauses.map((clause) => ({ ...clause, when }));
+const withPrecondition = (precondition: string, clauses: readonly ShardClause[]) =>
+  clauses.map((clause) => ({ ...clause, when: precondition }));
 
-const ALWAYS: readonly ShardClause[] = [
+const UNCONDITIONAL_CLAUSES: readonly ShardClause[] = [
   {
     id: 'linearizability',
     text: 'Histories of gets, puts, appends and compare-and-sets are **linearizable**, whatever moves meanwhile. So an operation takes effect **once**.',
     rules: ['linearizability', 'one-client'],
-    afterRecovery: finishPlainKeys,
+    afterRecovery: checkPlainHistory,
   },
   {
     id: 'resolves',
@@ -58,7 +62,7 @@ const ALWAYS: readonly ShardClause[] = [
     id: 'changes',
     text: 'A change makes one configuration, and an impossible change makes none. A query for the latest gets it.',
     rules: ['wrong-config', 'not-once', 'move-ignored', 'config-stale'],
-    afterRecovery: expectOneHistory,
+    afterRecovery: expectConsistentConfigs,
   },
   {
     id: 'balance',
@@ -78,13 +82,13 @@ const ALWAYS: readonly ShardClause[] = [
   },
 ];
 
-const PROGRESS: readonly ShardClause[] = [
+const PROGRESS_CLAUSES: readonly ShardClause[] = [
   {
     id: 'progress',
     text: `A group has a leader within ${ELECTION_WITHIN_MS / 1000} s, and an operation ends within ${ANSWER_WITHIN_MS / 1000} s, however long it has waited before.`,
     rules: ['no-leader', 'no-answer'],
     whileFaulty: expectMajoritiesServe,
-    afterRecovery: expectAllEnd,
+    afterRecovery: expectAllComplete,
   },
   {
     id: 'not-settled',
@@ -107,7 +111,7 @@ const PROGRESS: readonly ShardClause[] = [
   },
 ];
 
-const WITHOUT_LOSS: readonly ShardClause[] = [
+const LOSS_FREE_CLAUSES: readonly ShardClause[] = [
   {
     id: 'one-request',
     text: 'While leaders and shards stay, a get, put, append or cas takes one request (1.2 on average), and none to a controller.',
@@ -119,17 +123,17 @@ const WITHOUT_LOSS: readonly ShardClause[] = [
     text: `At rest there are at most ${IDLE_MESSAGES_PER_SECOND_MAX.all} messages a second, ${IDLE_MESSAGES_PER_SECOND_MAX.betweenGroups} of them between groups. Those within a group or among the controllers do not count.`,
     afterRecovery(cluster) {
       cluster.run(DELETED_WITHIN_MS); // lets the last moves and transactions end
-      expectQuiet(cluster, 1);
+      expectLowIdleTraffic(cluster, 1);
     },
   },
 ];
 
-const TIMES: readonly ShardClause[] = [
+const TIMESTAMP_CLAUSES: readonly ShardClause[] = [
   {
     id: 'snapshots',
     text: 'Every version of a key has a **time**. A snapshot at a given time shows, for every key in every shard, the last version up to that time. It shows the same forever, or is refused once the time is `HISTORY_MS` old.',
     rules: ['snapshot-inconsistent', 'from-the-future', 'unknown-value', 'not-repeatable'],
-    afterRecovery: finishTimedKeys,
+    afterRecovery: checkTimestampHistory,
   },
   {
     id: 'snapshot-stale',
@@ -147,12 +151,12 @@ const TIMES: readonly ShardClause[] = [
   },
 ];
 
-const TRANSACTIONS: readonly ShardClause[] = [
+const TRANSACTION_CLAUSES: readonly ShardClause[] = [
   {
     id: 'serializability',
     text: 'Transactions are **serializable**, and the transactions of one client keep their order. A get, put, append or cas counts as a transaction of one step.',
     rules: ['not-serializable', 'transaction-lost'],
-    afterRecovery: finishTransactedKeys,
+    afterRecovery: checkTransactionHistory,
   },
   {
     id: 'half-a-transaction',
@@ -164,7 +168,7 @@ const TRANSACTIONS: readonly ShardClause[] = [
   },
 ];
 
-const SPLITS: readonly ShardClause[] = [
+const SPLIT_CLAUSES: readonly ShardClause[] = [
   {
     id: 'splits',
     text: 'A split adds a shard with the same owner, and what was split stays split.',
@@ -181,13 +185,13 @@ const SPLITS: readonly ShardClause[] = [
 ];
 
 export const clauses: readonly ShardClause[] = [
-  ...ALWAYS,
+  ...UNCONDITIONAL_CLAUSES,
   ...withPrecondition(
     'Once majorities of the controllers and groups in question can be reached',
-    PROGRESS,
+    PROGRESS_CLAUSES,
   ),
-  ...withPrecondition('When no message is lost', WITHOUT_LOSS),
-  ...withPrecondition('From part E on', TIMES),
-  ...withPrecondition('From part F on', TRANSACTIONS),
-  ...withPrecondition('In part G', SPLITS),
+  ...withPrecondition('When no message is lost', LOSS_FREE_CLAUSES),
+  ...withPrecondition('From part E on', TIMESTAMP_CLAUSES),
+  ...withPrecondition('From part F on', TRANSACTION_CLAUSES),
+  ...withPrecondition('In part G', SPLIT_CLAUSES),
 ];

@@ -20,28 +20,28 @@ export const formatWithGroups = (config: Config) =>
  * Checks that every configuration that a client received is the one in the log with that number,
  * and that no later request returned an older one.
  */
-export function expectOneHistory(cluster: Cluster<ShardedKvContract>): void {
+export function expectConsistentConfigs(cluster: Cluster<ShardedKvContract>): void {
   const { controlResults, observed } = shardWorkload(cluster);
   for (const { client, input, config, returnAt } of controlResults) {
-    const logged = observed.configs[config.num];
-    cluster.expect(logged !== undefined && isSameConfig(logged, config), {
+    const committedConfig = observed.configs[config.num];
+    cluster.expect(committedConfig !== undefined && isSameConfig(committedConfig, config), {
       kind: 'safety',
       ruleId: 'config-differs',
       rule: 'A configuration that exists never changes (contract, Config)',
-      evidence: `${client}: ${describeOperation(input)} gave ${formatWithGroups(config)} at ${formatSeconds(returnAt)}; the log made ${logged ? formatWithGroups(logged) : 'none with that number'}`,
+      evidence: `${client}: ${describeOperation(input)} gave ${formatWithGroups(config)} at ${formatSeconds(returnAt)}; the log made ${committedConfig ? formatWithGroups(committedConfig) : 'none with that number'}`,
       lookAt: 'from which state is the answer taken, and is it committed?',
     });
   }
   // A query that returns a number other than the one requested counts as a query for the latest.
-  const inOrder = controlResults.filter(
+  const latestConfigResults = controlResults.filter(
     ({ input, config }) => input.kind !== 'query' || input.num !== config.num,
   );
-  for (const { client, input, config, callAt } of inOrder) {
+  for (const { client, input, config, callAt } of latestConfigResults) {
     if (input.kind !== 'query' || input.num < 0 || config.num < input.num) continue;
-    const existed = controlResults.some(
+    const didConfigExist = controlResults.some(
       (earlier) => earlier.returnAt < callAt && earlier.config.num >= input.num,
     );
-    cluster.expect(!existed, {
+    cluster.expect(!didConfigExist, {
       kind: 'safety',
       ruleId: 'config-differs',
       rule: 'A query for a number that exists gets that configuration (contract, Query)',
@@ -50,8 +50,8 @@ export function expectOneHistory(cluster: Cluster<ShardedKvContract>): void {
         'when does a controller decide that it has no such number, and what has it applied by then?',
     });
   }
-  for (const later of inOrder)
-    for (const earlier of inOrder) {
+  for (const later of latestConfigResults)
+    for (const earlier of latestConfigResults) {
       if (earlier.returnAt >= later.callAt || earlier.config.num <= later.config.num) continue;
       cluster.fail({
         kind: 'safety',
@@ -82,8 +82,10 @@ export function expectChangeApplied(
     ...before.groups,
     ...(change.kind === 'join' && change.groups),
   });
-  const staying = members.filter(([id]) => change.kind !== 'leave' || !change.groups.includes(id));
-  const [actual, expected] = [after.groups, Object.fromEntries(staying)].map(formatGroups);
+  const remainingGroups = members.filter(
+    ([id]) => change.kind !== 'leave' || !change.groups.includes(id),
+  );
+  const [actual, expected] = [after.groups, Object.fromEntries(remainingGroups)].map(formatGroups);
   cluster.expect(actual === expected, {
     kind: 'safety',
     ruleId: 'wrong-config',

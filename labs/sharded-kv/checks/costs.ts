@@ -32,22 +32,25 @@ export function expectNoFlood(
 }
 
 /** Checks for `seconds` that a cluster at rest sends little. It takes over the filter. */
-export function expectQuiet(cluster: Cluster<ShardedKvContract>, seconds: number): void {
-  const sent = { all: 0, betweenGroups: 0 };
+export function expectLowIdleTraffic(cluster: Cluster<ShardedKvContract>, seconds: number): void {
+  const messageCounts = { all: 0, betweenGroups: 0 };
   cluster.filter((message) => {
-    if (!isWithinGroup(message)) sent.all++;
-    if (isBetweenGroups(message)) sent.betweenGroups++;
+    if (!isWithinGroup(message)) messageCounts.all++;
+    if (isBetweenGroups(message)) messageCounts.betweenGroups++;
     return undefined;
   });
   cluster.run(1000 * seconds);
   cluster.filter(undefined);
-  const [all, between] = [sent.all / seconds, sent.betweenGroups / seconds];
-  const allowed = IDLE_MESSAGES_PER_SECOND_MAX;
-  cluster.expect(all <= allowed.all && between <= allowed.betweenGroups, {
+  const [totalRate, crossGroupRate] = [
+    messageCounts.all / seconds,
+    messageCounts.betweenGroups / seconds,
+  ];
+  const limits = IDLE_MESSAGES_PER_SECOND_MAX;
+  cluster.expect(totalRate <= limits.all && crossGroupRate <= limits.betweenGroups, {
     kind: 'contract',
     ruleId: 'not-quiet',
-    rule: `When nothing moves and nobody asks, at most ${allowed.all} messages a second leave a group, a client or the controllers, at most ${allowed.betweenGroups} of them between groups (handout, The contract)`,
-    evidence: `in ${seconds} s of rest there were ${all.toFixed(0)} a second, ${between.toFixed(0)} of them between groups`,
+    rule: `When nothing moves and nobody asks, at most ${limits.all} messages a second leave a group, a client or the controllers, at most ${limits.betweenGroups} of them between groups (handout, The contract)`,
+    evidence: `in ${seconds} s of rest there were ${totalRate.toFixed(0)} a second, ${crossGroupRate.toFixed(0)} of them between groups`,
     lookAt:
       'which messages are sent although nothing has changed, and what should have ended them?',
   });

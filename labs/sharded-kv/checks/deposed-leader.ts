@@ -60,13 +60,13 @@ export function readWithDelayedAcks(
   if (leader === successor) return;
 
   const delay = delayMessagesTo(cluster, leader);
-  const confirmedMs = cluster.nowMs + ACK_DELAY_MS;
+  const ackArrivalMs = cluster.nowMs + ACK_DELAY_MS;
   workload.invoke(c1, get);
   cluster.run(30);
   cluster.note(`${leader} is no longer heard; confirmations are still on their way to it`);
-  const silenced = without(nodesOf(cluster, group), successor);
+  const mutedNodes = without(nodesOf(cluster, group), successor);
   cluster.filter((message) =>
-    isWithinGroup(message) && message.kind === 'request' && silenced.includes(message.from)
+    isWithinGroup(message) && message.kind === 'request' && mutedNodes.includes(message.from)
       ? 'drop'
       : delay(message),
   );
@@ -75,7 +75,7 @@ export function readWithDelayedAcks(
   workload.append(c2, key);
   cluster.runUntil(() => !workload.isBusy(c2), ACK_DELAY_MS);
   // An earlier get would time out, and be sent to the successor.
-  cluster.run(Math.max(1, confirmedMs - 50 - cluster.nowMs));
+  cluster.run(Math.max(1, ackArrivalMs - 50 - cluster.nowMs));
   workload.invoke(c3, get);
   cluster.run(300);
   cluster.filter(undefined);

@@ -2,7 +2,7 @@
 
 import type { Cluster } from 'faultlab';
 import { type GroupId, shardIn } from '../contract.ts';
-import { observedState, ownedBy } from './observed-state.ts';
+import { observedState, shardsOwnedBy } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
 
 /** How soon its old owner deletes a moved shard, once all can hear each other. */
@@ -12,13 +12,13 @@ const POLL_MS = 20;
 
 /** The keys that a group still stores for shards that it does not own. */
 function leftoverKeys(cluster: Cluster<ShardedKvContract>, group: GroupId): string[] {
-  const owned = ownedBy(cluster, group);
+  const ownedShards = shardsOwnedBy(cluster, group);
   return observedState(cluster)
     .nodesOf(group)
     .flatMap((node) => {
       const keys = Object.keys(cluster.invoke(node, 'dump') ?? {});
       return keys
-        .filter((key) => !owned.includes(shardIn(observedState(cluster).latestConfig, key)))
+        .filter((key) => !ownedShards.includes(shardIn(observedState(cluster).latestConfig, key)))
         .map((key) => `${key} on ${node}`);
     });
 }

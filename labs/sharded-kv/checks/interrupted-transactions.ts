@@ -27,17 +27,17 @@ export const CLIENT_COUNT = 9;
 /** With the usual protocol, both shards have prepared and `q` has not heard the decision. */
 export const DECIDED_STEP = 3;
 
-/** How long rivals have to get past a lock. A client may first have to find a new leader. */
+/** How long contenders have to get past a lock. A client may first have to find a new leader. */
 const CONTENTION_MS = 500;
 /** Longer than a coordinator is likely to wait for a vote. */
 const SHORT_OUTAGE_MS = 4000;
-const HOME_SHARDS = { p: 0, q: 8 };
+const SHARD_BY_PARTICIPANT = { p: 0, q: 8 };
 
-export type Participant = keyof typeof HOME_SHARDS;
+export type Participant = keyof typeof SHARD_BY_PARTICIPANT;
 export type Interruption =
   | { readonly kind: 'deposed leader' | 'power failure' | 'outage' }
   /** The shard of this group moves to `r`. After a split, only its upper half does. */
-  | { readonly kind: 'move' | 'split'; readonly of: Participant };
+  | { readonly kind: 'move' | 'split'; readonly group: Participant };
 
 /**
  * New keys for a round, which `p` and `q` own. All lie between `start` and `end`.
@@ -45,7 +45,7 @@ export type Interruption =
 export function keysOfRound(cluster: Cluster<ShardedKvContract>, round: number) {
   const workload = shardWorkload(cluster);
   const keysOf = (side: Participant) => {
-    const key = (suffix: string) => keyIn(cluster, HOME_SHARDS[side], `${round}${suffix}`);
+    const key = (suffix: string) => keyIn(cluster, SHARD_BY_PARTICIPANT[side], `${round}${suffix}`);
     workload.ensureOwner(key('1'), side);
     const [start, lower, upper, end] = [key('0'), key('1'), key('6'), key('z')];
     return { start, end, lower, upper, read: key('7'), put: key('8'), cas: key('9') };
@@ -68,22 +68,22 @@ export function interruptTransaction(
   const txns = transactionWorkload(cluster);
   const keys = keysOfRound(cluster, step);
   const { p, q } = keys;
-  const appended = [p.lower, p.upper, q.lower, q.upper];
-  const steps = [...[...appended, q.put, q.cas].map((key) => txns.append(key)), get(q.read)];
+  const appendedKeys = [p.lower, p.upper, q.lower, q.upper];
+  const steps = [...[...appendedKeys, q.put, q.cas].map((key) => txns.append(key)), get(q.read)];
   const begin = () => txns.transact(c1, steps);
   if (interruption.kind === 'deposed leader') deposeAt(cluster, step, begin);
   else {
     // The group whose shard moves still reaches `r`.
-    const group = 'of' in interruption && interruption.of === 'p' ? 'q' : 'p';
+    const group = 'group' in interruption && interruption.group === 'p' ? 'q' : 'p';
     partitionAt(cluster, { step, group }, begin);
     if (interruption.kind === 'power failure') restartFromSnapshots(cluster);
     if (interruption.kind === 'outage') beginOutage(cluster, step, q.read);
     if (interruption.kind === 'split' && step === DECIDED_STEP) {
       // Each of these splits leaves one half without a key of the transaction.
-      const { start, end } = keys[interruption.of];
-      for (const at of [start, end]) splitAt(cluster, at);
+      const { start, end } = keys[interruption.group];
+      for (const splitKey of [start, end]) splitAt(cluster, splitKey);
     }
-    if ('of' in interruption) moveToR(cluster, interruption.kind, keys[interruption.of]);
+    if ('group' in interruption) moveToGroupR(cluster, interruption.kind, keys[interruption.group]);
   }
   startReaders(cluster, keys);
   // Before the first prepare, a write would only make the transaction retry.
@@ -100,7 +100,7 @@ export function interruptTransaction(
   shardWorkload(cluster).settle();
   expectOverwritten?.();
   restartAll(cluster);
-  return [...appended, q.read];
+  return [...appendedKeys, q.read];
 }
 
 function beginOutage(cluster: Cluster<ShardedKvContract>, step: number, readKey: string): void {
@@ -115,7 +115,7 @@ function beginOutage(cluster: Cluster<ShardedKvContract>, step: number, readKey:
   cluster.run(SHORT_OUTAGE_MS);
 }
 
-function moveToR(
+function moveToGroupR(
   cluster: Cluster<ShardedKvContract>,
   kind: 'move' | 'split',
   { upper }: RoundKeys[Participant],
@@ -126,9 +126,9 @@ function moveToR(
   cluster.runUntil(hasArrived, 1500);
 }
 
-function splitAt(cluster: Cluster<ShardedKvContract>, at: string): void {
-  const shard = shardIn(observedState(cluster).latestConfig, at);
-  shardWorkload(cluster).changeAndWait(cluster.ids.c2, { kind: 'split', shard, at });
+function splitAt(cluster: Cluster<ShardedKvContract>, splitKey: string): void {
+  const shard = shardIn(observedState(cluster).latestConfig, splitKey);
+  shardWorkload(cluster).changeAndWait(cluster.ids.c2, { kind: 'split', shard, at: splitKey });
 }
 
 function moveKey(cluster: Cluster<ShardedKvContract>, key: string, group: GroupId) {
@@ -151,21 +151,25 @@ function startWriters(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys):
   const txns = transactionWorkload(cluster);
   txns.invokePlain(c4, txns.append(q.read), () => txns.invokePlain(c4, get(p.lower)));
   const value = workload.newValue();
-  const written: KeyOperation[] = [];
+  const successfulWrites: KeyOperation[] = [];
   for (const [client, operation] of [
     [c5, { kind: 'put', key: q.put, value }],
     [c6, { kind: 'cas', key: q.cas, from: '', to: value }],
   ] as const)
-    workload.invoke(client, operation, ({ done }) => done === false || written.push(operation));
+    workload.invoke(
+      client,
+      operation,
+      ({ done }) => done === false || successfulWrites.push(operation),
+    );
   return () => {
-    for (const { kind, key } of written) {
-      const held = workload.callAndWait(c2, { kind: 'get', key }).value ?? '';
-      cluster.expect(held.startsWith(value), {
+    for (const { kind, key } of successfulWrites) {
+      const finalValue = workload.callAndWait(c2, { kind: 'get', key }).value ?? '';
+      cluster.expect(finalValue.startsWith(value), {
         kind: 'safety',
         ruleId: 'not-serializable',
         about: { keys: [key] },
         rule: 'Transactions take effect in some serial order that keeps each client’s own in order (handout, Part F)',
-        evidence: `a ${kind} wrote "${value}" to ${key}, and a transaction appended to that key; in either order it would begin with "${value}", but it holds "${held}"`,
+        evidence: `a ${kind} wrote "${value}" to ${key}, and a transaction appended to that key; in either order it would begin with "${value}", but it holds "${finalValue}"`,
         lookAt: `a ${kind} meets the lock of a transaction: what is it told, and is the lock still there?`,
       });
     }
@@ -189,16 +193,16 @@ export function overwriteMovedRead(
   const txns = transactionWorkload(cluster);
   const other = side === 'p' ? 'q' : 'p';
   const keys = keysOfRound(cluster, round);
-  const [{ read, lower }, { lower: written }] = [keys[side], keys[other]];
-  const steps = [get(read), txns.append(lower), txns.append(written)];
+  const [{ read, lower }, { lower: writtenKey }] = [keys[side], keys[other]];
+  const steps = [get(read), txns.append(lower), txns.append(writtenKey)];
   partitionAt(cluster, { step: 1, group: other }, () => txns.transact(c1, steps));
   cluster.run(30); // lets the first shard log its prepare
-  moveToR(cluster, kind, keys[side]);
-  txns.invokePlain(c3, txns.append(read), () => txns.invokePlain(c3, get(written)));
+  moveToGroupR(cluster, kind, keys[side]);
+  txns.invokePlain(c3, txns.append(read), () => txns.invokePlain(c3, get(writtenKey)));
   cluster.run(CONTENTION_MS);
   endPartition(cluster);
   txns.settle();
-  return [read, lower, written];
+  return [read, lower, writtenKey];
 }
 
 export type ConcurrentChange = 'nothing' | 'moves' | 'split';
@@ -207,9 +211,9 @@ export type ConcurrentChange = 'nothing' | 'moves' | 'split';
  * The messages of two transactions arrive again, while a third one of their client holds one of their
  * keys. Another key was only read, so a late request to lock it finds it unchanged.
  */
-export function repeatOldMessages(
+export function redeliverOldMessages(
   cluster: Cluster<ShardedKvContract>,
-  meanwhile: ConcurrentChange,
+  concurrentChange: ConcurrentChange,
   round: number,
 ): string[] {
   const { c1, c3 } = cluster.ids;
@@ -222,16 +226,17 @@ export function repeatOldMessages(
   txns.transactAndWait(c1, appendToBoth());
   txns.transactAndWait(c3, [get(p.lower), get(q.upper)]);
   // A request that is much later may be refused as clock skew, but moves take their time.
-  const arrivalMs = cluster.nowMs + (meanwhile === 'nothing' ? 480 : 2000);
+  const arrivalMs = cluster.nowMs + (concurrentChange === 'nothing' ? 480 : 2000);
   // A copy of a decision would remind a shard of what it may have lost in a move or a split.
-  const copiesMax = meanwhile === 'nothing' ? Infinity : 1;
-  withLateDuplicates(cluster, { arrivalMs, copiesMax }, () => {
+  const duplicatesMax = concurrentChange === 'nothing' ? Infinity : 1;
+  withLateDuplicates(cluster, { arrivalMs, duplicatesMax }, () => {
     txns.transactAndWait(c1, [txns.append(p.lower), get(q.read)]);
     txns.transactAndWait(c1, appendToBoth());
     cluster.run(60); // the client may be answered before the participants hear the decision
   });
-  if (meanwhile === 'split') splitAt(cluster, q.upper);
-  if (meanwhile === 'moves') for (const group of ['p', 'q']) moveKey(cluster, q.upper, group);
+  if (concurrentChange === 'split') splitAt(cluster, q.upper);
+  if (concurrentChange === 'moves')
+    for (const group of ['p', 'q']) moveKey(cluster, q.upper, group);
   workload.expectSettled();
   store.snapshot(c3, [p.lower, q.upper]);
   store.wait(c3);
@@ -251,23 +256,23 @@ export function repeatOldMessages(
  */
 export function snapshotAfterCommit(
   cluster: Cluster<ShardedKvContract>,
-  { ahead, behind }: { readonly ahead: string; readonly behind: string },
+  { fastClockKey, slowClockKey }: { readonly fastClockKey: string; readonly slowClockKey: string },
 ): void {
   const { c1, c2, c3, c4 } = cluster.ids;
   const store = timestampWorkload(cluster);
   const txns = transactionWorkload(cluster);
-  const appendToBoth = () => [txns.append(behind), txns.append(ahead)];
+  const appendToBoth = () => [txns.append(slowClockKey), txns.append(fastClockKey)];
   // An undisturbed transaction first, after which everybody knows the leaders.
   txns.transactAndWait(c1, appendToBoth());
   cluster.run(MAX_OFFSET_MS);
-  txns.invokePlainAndWait(c2, txns.append(`${ahead}2`));
+  txns.invokePlainAndWait(c2, txns.append(`${fastClockKey}2`));
   partitionAt(cluster, { step: DECIDED_STEP, group: 'q' }, () => txns.transact(c1, appendToBoth()));
   cluster.run(30);
-  store.snapshot(c3, [ahead]);
-  store.snapshot(c4, [behind]);
+  store.snapshot(c3, [fastClockKey]);
+  store.snapshot(c4, [slowClockKey]);
   cluster.run(150);
   const read = store.reads.find(({ client }) => client === c4);
-  if (read !== undefined) store.snapshotAt(c4, read.at, [ahead]);
+  if (read !== undefined) store.snapshotAt(c4, read.at, [fastClockKey]);
   cluster.run(100);
   endPartition(cluster);
   txns.settle();

@@ -20,8 +20,8 @@ export const OUTAGE_MS = 35_000;
 /** A protocol with fewer steps is over by then. */
 const STEP_WITHIN_MS = 1000;
 /** Enough for a leader to act on a message, and too little for its followers to elect another. */
-const DEPOSED_MS = 120;
-const FILL_WITHIN_MS = 1500;
+const CRASH_DELAY_MS = 120;
+const FILL_LOG_WITHIN_MS = 1500;
 
 /** Counts steps, and tells when one is reached. Requests to followers and refusals do not count. */
 function stepCounter(cluster: Cluster<ShardedKvContract>, step: number) {
@@ -47,8 +47,8 @@ export function partitionAt(
   let isPartitioned = false;
   cluster.filter((message) => {
     isPartitioned ||= isAtStep(message);
-    const isOfGroup = [message.from, message.to].some((node) => groupOf(node) === group);
-    return isPartitioned && isOfGroup && isBetweenGroups(message) ? 'drop' : undefined;
+    const involvesGroup = [message.from, message.to].some((node) => groupOf(node) === group);
+    return isPartitioned && involvesGroup && isBetweenGroups(message) ? 'drop' : undefined;
   });
   begin();
   cluster.runUntil(() => isPartitioned, STEP_WITHIN_MS);
@@ -71,19 +71,19 @@ export function deposeAt(
   begin: () => void,
 ): void {
   const isAtStep = stepCounter(cluster, step);
-  let deposed: NodeId | undefined;
+  let deposedLeader: NodeId | undefined;
   cluster.filter((message) => {
-    if (isAtStep(message)) deposed = message.to;
-    return message.from === deposed && isWithinGroup(message) ? 'drop' : undefined;
+    if (isAtStep(message)) deposedLeader = message.to;
+    return message.from === deposedLeader && isWithinGroup(message) ? 'drop' : undefined;
   });
   begin();
-  cluster.runUntil(() => deposed !== undefined, STEP_WITHIN_MS);
-  if (deposed !== undefined) {
+  cluster.runUntil(() => deposedLeader !== undefined, STEP_WITHIN_MS);
+  if (deposedLeader !== undefined) {
     cluster.note(
-      `${deposed} gets message ${step} between the groups, and its own no longer hears it`,
+      `${deposedLeader} gets message ${step} between the groups, and its own no longer hears it`,
     );
-    cluster.run(DEPOSED_MS);
-    cluster.crash(deposed);
+    cluster.run(CRASH_DELAY_MS);
+    cluster.crash(deposedLeader);
   }
   cluster.filter(undefined);
 }
@@ -95,25 +95,25 @@ export function deposeAt(
 export function restartFromSnapshots(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);
   const observed = observedState(cluster);
-  const snapshotsOf = (group: GroupId) =>
+  const snapshotCountOf = (group: GroupId) =>
     Math.floor((observed.groups.get(group)?.index ?? 0) / SNAPSHOT_EVERY);
-  const unfilled = new Set(['p', 'q']);
-  for (const [i, group] of [...unfilled].entries()) {
+  const groupsWithoutSnapshot = new Set(['p', 'q']);
+  for (const [i, group] of [...groupsWithoutSnapshot].entries()) {
     const client = cluster.clients.at(-1 - i) ?? '';
-    const served = observed.groups.get(group)?.serving ?? [];
-    const shard = served.findLast((id) => observed.latestConfig.shards[id] === group) ?? 0;
-    const before = snapshotsOf(group);
-    const fill = () => {
-      if (snapshotsOf(group) > before) unfilled.delete(group);
-      if (!unfilled.has(group)) return;
+    const servedShards = observed.groups.get(group)?.serving ?? [];
+    const shard = servedShards.findLast((id) => observed.latestConfig.shards[id] === group) ?? 0;
+    const countBefore = snapshotCountOf(group);
+    const fillLog = () => {
+      if (snapshotCountOf(group) > countBefore) groupsWithoutSnapshot.delete(group);
+      if (!groupsWithoutSnapshot.has(group)) return;
       const key = keyIn(cluster, shard, 'log');
       const put = { kind: 'put', key, value: workload.newValue() } as const;
-      workload.invoke(client, put, () => cluster.after(1, fill));
+      workload.invoke(client, put, () => cluster.after(1, fillLog));
     };
-    fill();
+    fillLog();
   }
-  cluster.runUntil(() => unfilled.size === 0, FILL_WITHIN_MS);
-  unfilled.clear();
+  cluster.runUntil(() => groupsWithoutSnapshot.size === 0, FILL_LOG_WITHIN_MS);
+  groupsWithoutSnapshot.clear();
   cluster.run(50); // lets the snapshots reach the disks
   cluster.note('p and q have filled their logs, and the power fails');
   powerFailure(cluster);
@@ -126,14 +126,17 @@ export function restartFromSnapshots(cluster: Cluster<ShardedKvContract>): void 
  */
 export function withLateDuplicates(
   cluster: Cluster<ShardedKvContract>,
-  { arrivalMs, copiesMax = Infinity }: { readonly arrivalMs: number; readonly copiesMax?: number },
+  {
+    arrivalMs,
+    duplicatesMax = Infinity,
+  }: { readonly arrivalMs: number; readonly duplicatesMax?: number },
   action: () => void,
 ): void {
-  let copies = 0;
+  let duplicateCount = 0;
   cluster.filter((message) => {
-    if (!isBetweenGroups(message) || message.kind !== 'request' || copies >= copiesMax)
+    if (!isBetweenGroups(message) || message.kind !== 'request' || duplicateCount >= duplicatesMax)
       return undefined;
-    return { duplicateAfterMs: Math.max(1, arrivalMs - 10 * ++copies - cluster.nowMs) };
+    return { duplicateAfterMs: Math.max(1, arrivalMs - 10 * ++duplicateCount - cluster.nowMs) };
   });
   cluster.note('requests between groups are copied, and the copies held back');
   action();

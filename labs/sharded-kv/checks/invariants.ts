@@ -8,7 +8,7 @@ import { formatSeconds } from '../../kit/format.ts';
 import { monotonicApply } from '../../kit/state-machines.ts';
 import type { GroupId, Shard, Split } from '../contract.ts';
 import { formatShards } from '../feedback/format.ts';
-import { type Applied, type GroupState, groupOf } from './observed-state.ts';
+import { type AppliedOutput, type GroupState, groupOf } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
 
 /** Describes the first field in which two reports differ: `num is 0, not 1`. */
@@ -35,35 +35,35 @@ function sameStatePerIndex(): Invariant<ShardedKvContract> {
   const firstReports = new Map<GroupId, Report[]>();
   const lastApplied = new Map<NodeId, number>();
   /** The index of the last snapshot that each node restored in this incarnation. */
-  const restored = new Map<NodeId, number>();
+  const restoredIndexes = new Map<NodeId, number>();
   return {
     name: 'one-state',
     onBoot(node) {
       lastApplied.delete(node);
-      restored.delete(node);
+      restoredIndexes.delete(node);
     },
     onEmit(node, name, value, context) {
       const { index } = value;
-      if (index > (lastApplied.get(node) ?? 0) + 1) restored.set(node, index);
+      if (index > (lastApplied.get(node) ?? 0) + 1) restoredIndexes.set(node, index);
       lastApplied.set(node, index);
       const digest = name === 'applied' ? value.digest : JSON.stringify(value);
       const reports = firstReports.get(groupOf(node)) ?? [];
       firstReports.set(groupOf(node), reports);
-      const earlier = reports[index];
+      const firstReport = reports[index];
       reports[index] ??= { node, digest, atMs: context.nowMs, value };
-      if (earlier === undefined || earlier.digest === digest) return;
-      const restoredNode = [node, earlier.node].find(
-        (replica) => (restored.get(replica) ?? Number.POSITIVE_INFINITY) <= index,
+      if (firstReport === undefined || firstReport.digest === digest) return;
+      const restoredNode = [node, firstReport.node].find(
+        (replica) => (restoredIndexes.get(replica) ?? Number.POSITIVE_INFINITY) <= index,
       );
-      const since =
+      const restoreNote =
         restoredNode === undefined
           ? ''
-          : `; ${restoredNode} had restored the snapshot of index ${restored.get(restoredNode)}`;
+          : `; ${restoredNode} had restored the snapshot of index ${restoredIndexes.get(restoredNode)}`;
       context.fail({
         kind: 'safety',
         ruleId: 'one-state',
         rule: 'State machines that have applied the same log are in the same state (Raft §2)',
-        evidence: `after index ${index}, ${node} has another state at ${formatSeconds(context.nowMs)} than ${earlier.node} had at ${formatSeconds(earlier.atMs)}: ${describeDifference(value, earlier.value)}${since}`,
+        evidence: `after index ${index}, ${node} has another state at ${formatSeconds(context.nowMs)} than ${firstReport.node} had at ${formatSeconds(firstReport.atMs)}: ${describeDifference(value, firstReport.value)}${restoreNote}`,
         lookAt:
           restoredNode === undefined
             ? 'what does apply use that is not in the log, and what changes the state outside of apply?'
@@ -94,43 +94,44 @@ function singleOwner(): Invariant<ShardedKvContract> {
         if (reportedSplits.length > splits.length) splits = reportedSplits;
         return;
       }
-      const applied = value;
+      const report = value;
       const group = groupOf(node);
-      if (applied.index <= (lastIndexes.get(group) ?? 0)) return;
-      lastIndexes.set(group, applied.index);
-      const before = states.get(group);
-      if (applied.num === before?.num && String(applied.serving) === String(before.serving)) return;
-      states.set(group, { ...applied, node, atMs: context.nowMs });
-      const num = before?.num ?? 0;
-      if (applied.num !== num && applied.num !== num + 1) {
+      if (report.index <= (lastIndexes.get(group) ?? 0)) return;
+      lastIndexes.set(group, report.index);
+      const previous = states.get(group);
+      if (report.num === previous?.num && String(report.serving) === String(previous.serving))
+        return;
+      states.set(group, { ...report, node, atMs: context.nowMs });
+      const num = previous?.num ?? 0;
+      if (report.num !== num && report.num !== num + 1) {
         context.fail({
           kind: 'safety',
           ruleId: 'config-skipped',
           rule: 'A group goes through all configurations, one after the other (handout, Part C)',
-          evidence: `group ${group} went from config ${num} to ${applied.num} at ${formatSeconds(context.nowMs)} (index ${applied.index}, first on ${node})`,
+          evidence: `group ${group} went from config ${num} to ${report.num} at ${formatSeconds(context.nowMs)} (index ${report.index}, first on ${node})`,
           lookAt:
-            applied.num < num
+            report.num < num
               ? 'what does apply do with a configuration that is in the log twice?'
               : 'what becomes of a shard that came and went in a configuration that is skipped?',
         });
       }
-      const owners = configs.get(applied.num);
-      const unowned = applied.serving.filter((shard) => owners?.[shard] !== group);
-      if (applied.num > 0 && owners !== undefined && unowned.length > 0) {
+      const owners = configs.get(report.num);
+      const unownedShards = report.serving.filter((shard) => owners?.[shard] !== group);
+      if (report.num > 0 && owners !== undefined && unownedShards.length > 0) {
         context.fail({
           kind: 'safety',
           ruleId: 'not-owner',
           rule: 'A group serves only what its configuration gives to it (handout, The contract)',
-          evidence: `at ${formatSeconds(context.nowMs)} group ${group} is at config ${applied.num} and serves ${formatShards(unowned)}, which that config gives to ${unowned.map((shard) => owners[shard]).join(', ')}`,
+          evidence: `at ${formatSeconds(context.nowMs)} group ${group} is at config ${report.num} and serves ${formatShards(unownedShards)}, which that config gives to ${unownedShards.map((shard) => owners[shard]).join(', ')}`,
           lookAt: 'at which entry does a group stop serving a shard?',
         });
       }
       const halfServedSplits = splits.filter(
         ({ of, shard }) =>
-          before?.serving.includes(of) &&
-          !hasShard(shard, configs.get(before.num)) &&
+          previous?.serving.includes(of) &&
+          !hasShard(shard, configs.get(previous.num)) &&
           hasShard(shard, owners) &&
-          !(applied.serving.includes(of) && applied.serving.includes(shard)),
+          !(report.serving.includes(of) && report.serving.includes(shard)),
       );
       if (halfServedSplits[0] !== undefined) {
         const { of, shard } = halfServedSplits[0];
@@ -138,11 +139,11 @@ function singleOwner(): Invariant<ShardedKvContract> {
           kind: 'safety',
           ruleId: 'half-a-shard',
           rule: 'A group that serves a shard when it is split serves both halves from the same entry on (handout, Part G)',
-          evidence: `at ${formatSeconds(context.nowMs)} group ${group} comes to config ${applied.num}, in which ${formatShards([shard])} is made of ${formatShards([of])}, and serves ${formatShards(applied.serving)}`,
+          evidence: `at ${formatSeconds(context.nowMs)} group ${group} comes to config ${report.num}, in which ${formatShards([shard])} is made of ${formatShards([of])}, and serves ${formatShards(report.serving)}`,
           lookAt: 'who has to be asked for what was in the same log all along?',
         });
       }
-      const groupShards = servedShards(applied, splits, configs);
+      const groupShards = servedShards(report, splits, configs);
       for (const [other, state] of states) {
         if (other === group) continue;
         const otherShards = servedShards(state, splits, configs);
@@ -152,7 +153,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
           kind: 'safety',
           ruleId: 'two-owners',
           rule: 'At no time do two groups serve one shard (handout, The contract)',
-          evidence: `at ${formatSeconds(context.nowMs)} group ${group} (config ${applied.num}) serves ${formatShards(overlap)}, and so does ${other} (config ${state.num}, since ${formatSeconds(state.atMs)})`,
+          evidence: `at ${formatSeconds(context.nowMs)} group ${group} (config ${report.num}) serves ${formatShards(overlap)}, and so does ${other} (config ${state.num}, since ${formatSeconds(state.atMs)})`,
           lookAt: 'what must the old owner have done before the new one may serve?',
         });
       }
@@ -168,14 +169,14 @@ const hasShard = (shard: Shard, owners = '0123456789') => shard < owners.length;
  * counts as all of its parts.
  */
 function servedShards(
-  { num, serving }: Applied,
+  { num, serving }: AppliedOutput,
   splits: readonly Split[],
   configs: ReadonlyMap<number, string>,
 ): Shard[] {
-  const all = new Set(serving);
+  const shards = new Set(serving);
   for (const { of, shard } of splits)
-    if (!hasShard(shard, configs.get(num)) && all.has(of)) all.add(shard);
-  return [...all];
+    if (!hasShard(shard, configs.get(num)) && shards.has(of)) shards.add(shard);
+  return [...shards];
 }
 
 /** Creates the invariants of one run. */

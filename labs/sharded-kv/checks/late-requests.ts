@@ -12,7 +12,7 @@ import type { ShardedKvContract } from './types.ts';
 import { ANSWER_WITHIN_MS, type ClientOperation, shardWorkload } from './workload.ts';
 
 /** A request that is delayed longer than this may be refused as clock skew. */
-export const LATE_MS = MAX_OFFSET_MS - 10;
+export const SAFE_DELAY_MS = MAX_OFFSET_MS - 10;
 /** Longer than any time after which a program is likely to forget a client. */
 const CLIENT_SILENCE_MS = 65_000;
 /**
@@ -42,7 +42,7 @@ export function redeliverAfterNextRequest(
   const workload = shardWorkload(cluster);
   const leader = workload.leader(group);
   const followers = without(nodesOf(cluster, group), leader);
-  const arrivalMs = answerAndCutOff(cluster, pair, leader);
+  const arrivalMs = completeAndIsolateLeader(cluster, pair, leader);
   cluster.filter(undefined);
   cluster.run(1);
   workload.invoke(secondClient, second);
@@ -62,14 +62,14 @@ export function redeliverAfterNextRequest(
 }
 
 /** Performs the first operation. Returns when its copies will arrive at the followers. */
-function answerAndCutOff(
+function completeAndIsolateLeader(
   cluster: Cluster<ShardedKvContract>,
   { group, client, first }: RequestPair,
   leader: NodeId,
 ): number {
   const workload = shardWorkload(cluster);
   const followers = without(nodesOf(cluster, group), leader);
-  const lackingCopy = new Set(followers);
+  const followersToReach = new Set(followers);
   const dropUntilMs = cluster.nowMs + LEADER_UNREACHABLE_MS_MAX;
   let arrivalMs: number | undefined;
   let isAnswered = false;
@@ -77,9 +77,9 @@ function answerAndCutOff(
     isAnswered ||= isSuccessReply(message) && message.from === leader && message.to === client;
     if (message.from !== client || groupOf(message.to) !== group) return undefined;
     // The client asks the followers only if the leader is silent.
-    if (!lackingCopy.delete(message.to))
-      return lackingCopy.size > 0 && cluster.nowMs < dropUntilMs ? 'drop' : undefined;
-    arrivalMs ??= cluster.nowMs + LATE_MS - 10;
+    if (!followersToReach.delete(message.to))
+      return followersToReach.size > 0 && cluster.nowMs < dropUntilMs ? 'drop' : undefined;
+    arrivalMs ??= cluster.nowMs + SAFE_DELAY_MS - 10;
     return { duplicateAfterMs: Math.max(1, arrivalMs - cluster.nowMs) };
   });
   cluster.run(1);
@@ -101,7 +101,7 @@ function answerAndCutOff(
  * Lets a client hear nothing for a minute after its operation is done. `runOtherClients` runs at the
  * beginning and at the end of that time, when the client cannot even repeat its request.
  */
-export function withholdReplyForAMinute(
+export function dropRepliesForAMinute(
   cluster: Cluster<ShardedKvContract>,
   { client, operation }: { readonly client: NodeId; readonly operation: ClientOperation },
   runOtherClients: () => void,

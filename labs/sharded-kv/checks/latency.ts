@@ -37,7 +37,7 @@ function startProbe(
   const workload = shardWorkload(cluster);
   const progress = { total: 2 * clients.length * shards.length, completed: 0 };
   for (const client of clients) {
-    const todo = cluster.draw.shuffle(shards).flatMap((shard): KeyOperation[] => {
+    const operations = cluster.draw.shuffle(shards).flatMap((shard): KeyOperation[] => {
       const key = keyIn(cluster, shard);
       return [
         { kind: 'get', key },
@@ -47,7 +47,7 @@ function startProbe(
     const next = () => {
       // The client may still have an operation pending from before the fault.
       if (workload.isBusy(client)) return cluster.after(10, next);
-      const operation = todo.shift();
+      const operation = operations.shift();
       if (operation === undefined) return;
       workload.invoke(client, operation, () => {
         progress.completed++;

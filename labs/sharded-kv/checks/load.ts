@@ -10,9 +10,9 @@ import { CONTROLLERS, groupOf } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
 import { shardWorkload } from './workload.ts';
 
-const SERVICE_MS = 8;
+const SERVICE_TIME_MS = 8;
 /** How long a measurement takes. */
-const LOAD_MS = 1200;
+const MEASUREMENT_MS = 1200;
 const CHART_EVERY_MS = 200;
 
 export interface Load {
@@ -42,7 +42,7 @@ export class LoadMeter {
       )
         return undefined;
       this.#requests.set(groupOf(message.to), this.#count(groupOf(message.to)) + 1);
-      const endMs = Math.max(cluster.nowMs, freeAtMs.get(message.to) ?? 0) + SERVICE_MS;
+      const endMs = Math.max(cluster.nowMs, freeAtMs.get(message.to) ?? 0) + SERVICE_TIME_MS;
       freeAtMs.set(message.to, endMs);
       return endMs - cluster.nowMs;
     });
@@ -61,45 +61,48 @@ export class LoadMeter {
    * One client reads another key of `p` while all others read the hot keys in a closed loop. There
    * are no writes, because their latency may depend on clocks instead of load.
    */
-  measure({ hot, other }: { hot: readonly string[]; other: string }): Load {
+  measure({ hotKeys, coldKey }: { hotKeys: readonly string[]; coldKey: string }): Load {
     const workload = shardWorkload(this.#cluster);
     const startMs = this.#cluster.nowMs;
-    const before = { p: this.#count('p'), q: this.#count('q') };
-    const [, neighbour = '', ...hotClients] = this.#cluster.clients;
-    workload.startRandomClients(LOAD_MS, {
-      clients: [neighbour],
-      keys: [other],
+    const requestsBefore = { p: this.#count('p'), q: this.#count('q') };
+    const [, coldKeyClient = '', ...hotClients] = this.#cluster.clients;
+    workload.startRandomClients(MEASUREMENT_MS, {
+      clients: [coldKeyClient],
+      keys: [coldKey],
       readShare: 1,
       pauseMs: 20,
     });
-    workload.runRandomClients(LOAD_MS, {
+    workload.runRandomClients(MEASUREMENT_MS, {
       clients: hotClients,
-      keys: hot,
+      keys: hotKeys,
       readShare: 1,
       pauseMs: 2,
     });
     const completed = workload.completedSince(startMs);
-    const others = completed.filter(({ input }) => input.key === other);
-    const [p, q] = [this.#count('p') - before.p, this.#count('q') - before.q];
+    const coldKeyOperations = completed.filter(({ input }) => input.key === coldKey);
+    const [p, q] = [this.#count('p') - requestsBefore.p, this.#count('q') - requestsBefore.q];
     workload.settle();
-    const totalLatencyMs = others.reduce((sum, { callAt, returnAt }) => sum + returnAt - callAt, 0);
+    const totalLatencyMs = coldKeyOperations.reduce(
+      (sum, { callAt, returnAt }) => sum + returnAt - callAt,
+      0,
+    );
     return {
-      hotPerSecond: ((completed.length - others.length) * 1000) / LOAD_MS,
+      hotPerSecond: ((completed.length - coldKeyOperations.length) * 1000) / MEASUREMENT_MS,
       percentToP: (100 * p) / Math.max(1, p + q),
-      otherKeyLatencyMs: totalLatencyMs / Math.max(1, others.length),
+      otherKeyLatencyMs: totalLatencyMs / Math.max(1, coldKeyOperations.length),
     };
   }
 }
 
 export const describeLoad = ({
   hotPerSecond,
-  percentToP: shareOfP,
-  otherKeyLatencyMs: othersMs,
+  percentToP: percent,
+  otherKeyLatencyMs: latencyMs,
 }: Load): string =>
-  `p gets ${shareOfP.toFixed(0)} % of the requests, ${hotPerSecond.toFixed(0)} operations a second on hot keys end, and one on another key of p takes ${othersMs.toFixed(0)} ms`;
+  `p gets ${percent.toFixed(0)} % of the requests, ${hotPerSecond.toFixed(0)} operations a second on hot keys end, and one on another key of p takes ${latencyMs.toFixed(0)} ms`;
 
-export const formatComparison = (before: Load, after: Load): readonly string[] => [
-  `requests that p gets     ${before.percentToP.toFixed(0)} % → ${after.percentToP.toFixed(0)} %`,
-  `operations on hot keys   ${before.hotPerSecond.toFixed(0)} /s → ${after.hotPerSecond.toFixed(0)} /s`,
-  `one on another key of p  ${before.otherKeyLatencyMs.toFixed(0)} ms → ${after.otherKeyLatencyMs.toFixed(0)} ms`,
+export const formatComparison = (requestsBefore: Load, after: Load): readonly string[] => [
+  `requests that p gets     ${requestsBefore.percentToP.toFixed(0)} % → ${after.percentToP.toFixed(0)} %`,
+  `operations on hot keys   ${requestsBefore.hotPerSecond.toFixed(0)} /s → ${after.hotPerSecond.toFixed(0)} /s`,
+  `one on another key of p  ${requestsBefore.otherKeyLatencyMs.toFixed(0)} ms → ${after.otherKeyLatencyMs.toFixed(0)} ms`,
 ];

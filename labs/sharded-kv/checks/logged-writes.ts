@@ -23,13 +23,13 @@ export const newCall = (cluster: Cluster<ShardedKvContract>, client: NodeId): Lo
 export function expectLogged(
   cluster: Cluster<ShardedKvContract>,
   { client, callAt, appliedAtCall }: LoggedCall,
-  what: string,
+  description: string,
 ): void {
   cluster.expect(observedState(cluster).appliedCount > appliedAtCall, {
     kind: 'safety',
     ruleId: 'not-logged',
     rule: 'A write is answered once the owner of its shard has applied its entry (handout, The contract)',
-    evidence: `${client} was told at ${formatSeconds(cluster.nowMs)} that its ${what} is done, and since it asked, at ${formatSeconds(callAt)}, no group has applied anything`,
+    evidence: `${client} was told at ${formatSeconds(cluster.nowMs)} that its ${description} is done, and since it asked, at ${formatSeconds(callAt)}, no group has applied anything`,
     lookAt: 'who decided that it was done, and what had become of its entry by then?',
   });
 }

@@ -15,11 +15,11 @@ import {
 import { formatShards } from '../feedback/format.ts';
 import type { ShardedKvContract } from './types.ts';
 
-export type Applied = ShardOutputs['applied'];
-export type Configured = ShardOutputs['configured'];
+export type AppliedOutput = ShardOutputs['applied'];
+export type ConfiguredOutput = ShardOutputs['configured'];
 
 /** The state of a group, as applied by its most advanced replica. */
-export interface GroupState extends Applied {
+export interface GroupState extends AppliedOutput {
   readonly node: NodeId;
   readonly atMs: number;
 }
@@ -47,7 +47,7 @@ export class ObservedState {
     });
   }
 
-  #onConfigured({ num, owners, groups, splits }: Configured): void {
+  #onConfigured({ num, owners, groups, splits }: ConfiguredOutput): void {
     if (this.configs[num] !== undefined) return;
     const ids = groups.split(',').filter((id) => id !== '');
     this.configs[num] = {
@@ -58,7 +58,7 @@ export class ObservedState {
     };
   }
 
-  #onApplied(node: NodeId, { index, num, serving, digest }: Applied): void {
+  #onApplied(node: NodeId, { index, num, serving, digest }: AppliedOutput): void {
     const group = groupOf(node);
     if (index <= (this.groups.get(group)?.index ?? 0)) return;
     this.groups.set(group, { index, num, serving, digest, node, atMs: this.#cluster.nowMs });
@@ -82,8 +82,8 @@ export class ObservedState {
     return this.#cluster.nodes.filter((node) => groupOf(node) === group);
   }
 
-  leaderOf(group: GroupId, among = this.nodesOf(group)): NodeId | undefined {
-    return leaderAmong(this.#cluster, among);
+  leaderOf(group: GroupId, candidates = this.nodesOf(group)): NodeId | undefined {
+    return leaderAmong(this.#cluster, candidates);
   }
 
   /** Whether a group has reached the latest configuration and serves all of its shards. */
@@ -92,18 +92,18 @@ export class ObservedState {
     const state = this.groups.get(group);
     if (!owners.includes(group)) return state === undefined || state.serving.length === 0;
     if (state?.num !== num) return false;
-    const owned = owners.flatMap((owner, shard) => (owner === group ? [shard] : []));
-    return state.serving.join() === owned.join();
+    const ownedShards = owners.flatMap((owner, shard) => (owner === group ? [shard] : []));
+    return state.serving.join() === ownedShards.join();
   }
 
   describeGroup(group: GroupId): string {
     const leader = this.leaderOf(group);
     const state = this.groups.get(group);
-    const where =
+    const stateText =
       state === undefined
         ? 'no configuration'
         : `config ${state.num}, ${formatShards(state.serving)}`;
-    return `${group} (${leader === undefined ? 'no leader' : `leader ${leader}`}) ${where}`;
+    return `${group} (${leader === undefined ? 'no leader' : `leader ${leader}`}) ${stateText}`;
   }
 
   describe(): string {
@@ -119,7 +119,7 @@ export function observedState(cluster: Cluster<ShardedKvContract>): ObservedStat
 }
 
 /** The shards that the latest configuration gives to a group. */
-export const ownedBy = (cluster: Cluster<ShardedKvContract>, group: GroupId): Shard[] =>
+export const shardsOwnedBy = (cluster: Cluster<ShardedKvContract>, group: GroupId): Shard[] =>
   observedState(cluster).latestConfig.shards.flatMap((owner, shard) =>
     owner === group ? [shard] : [],
   );

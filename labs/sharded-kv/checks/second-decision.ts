@@ -25,7 +25,7 @@ const NOTIFY_MS = 60;
 const STEP_WITHIN_MS = 1000;
 
 /** The RPC of a message, and its `kind` where one RPC serves several purposes. */
-function purposeOf({ method, args }: WireMessage): string {
+function messageTypeOf({ method, args }: WireMessage): string {
   const content = requestIn(args)?.operation ?? args;
   const hasKind = typeof content === 'object' && content !== null && 'kind' in content;
   return hasKind ? `${method} ${content.kind}` : method;
@@ -46,7 +46,7 @@ export function decideTwice(cluster: Cluster<ShardedKvContract>, keys: readonly 
   );
   if (vote !== undefined) {
     const group = groupOf(vote.to);
-    const isVote = (message: WireMessage) => purposeOf(message) === purposeOf(vote);
+    const isVote = (message: WireMessage) => messageTypeOf(message) === messageTypeOf(vote);
     cutBetween(cluster, [c1], nodesOf(cluster, group));
     crashAtNextEntry(cluster, vote.to);
     let areVotesLost = true;
@@ -87,12 +87,12 @@ function awaitFirstVote(cluster: Cluster<ShardedKvContract>, begin: () => void) 
 
 function crashAtNextEntry(cluster: Cluster<ShardedKvContract>, leader: NodeId): void {
   const appliedIndex = () => observedState(cluster).groups.get(groupOf(leader))?.index;
-  const before = appliedIndex();
-  cluster.runUntil(() => appliedIndex() !== before, STEP_WITHIN_MS);
+  const indexBefore = appliedIndex();
+  cluster.runUntil(() => appliedIndex() !== indexBefore, STEP_WITHIN_MS);
   // What it has sent since it applied the entry would tell its followers of the commit.
   const notifiesOthers = caseOf(cluster, [false, true]);
-  const unaware = notifiesOthers ? nodesOf(cluster, groupOf(leader)) : cluster.nodes;
-  cutBetween(cluster, [leader], without(unaware, leader));
+  const cutOffNodes = notifiesOthers ? nodesOf(cluster, groupOf(leader)) : cluster.nodes;
+  cutBetween(cluster, [leader], without(cutOffNodes, leader));
   if (notifiesOthers) {
     cluster.filter(undefined);
     cluster.run(NOTIFY_MS);

@@ -1,10 +1,10 @@
 /** What the swarm checks while faults persist, and after they are over. */
 import type { Cluster, Connectivity, NodeId } from 'faultlab';
 import { CONTROLLERS, observedState } from './observed-state.ts';
-import { finishTimestamps } from './timestamp-steps.ts';
+import { runTimestampChecks } from './timestamp-steps.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import { swarmKeys, trafficOf } from './traffic.ts';
-import { finishTransactions } from './transaction-checks.ts';
+import { runTransactionChecks } from './transaction-checks.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
 import { shardWorkload } from './workload.ts';
@@ -19,14 +19,16 @@ function reachesMajorities(
   client: NodeId,
 ): boolean {
   const observed = observedState(cluster);
-  const core = cluster.nodes.filter((node) => areConnected(client, node));
-  const rest = cluster.nodes.filter((node) => running.includes(node) && !core.includes(node));
+  const connectedNodes = cluster.nodes.filter((node) => areConnected(client, node));
+  const otherNodes = cluster.nodes.filter(
+    (node) => running.includes(node) && !connectedNodes.includes(node),
+  );
   const hasMajority = (nodes: readonly NodeId[]) =>
-    nodes.filter((node) => core.includes(node)).length > nodes.length / 2;
+    nodes.filter((node) => connectedNodes.includes(node)).length > nodes.length / 2;
   return (
     [CONTROLLERS, ...observed.groupIds].every((group) => hasMajority(observed.nodesOf(group))) &&
-    core.every((a) => core.every((b) => a === b || areConnected(a, b))) &&
-    rest.every((a) => core.every((b) => !reaches(a, b) && !reaches(b, a)))
+    connectedNodes.every((a) => connectedNodes.every((b) => a === b || areConnected(a, b))) &&
+    otherNodes.every((a) => connectedNodes.every((b) => !reaches(a, b) && !reaches(b, a)))
   );
 }
 
@@ -52,7 +54,7 @@ export function expectMajoritiesServe(
 }
 
 /** Checks that all operations end. From then on no request is late, so none may be refused. */
-export function expectAllEnd(cluster: Cluster<ShardedKvContract>): void {
+export function expectAllComplete(cluster: Cluster<ShardedKvContract>): void {
   trafficOf(cluster).stop();
   shardWorkload(cluster).settle();
   timestampWorkload(cluster).settle();
@@ -60,20 +62,20 @@ export function expectAllEnd(cluster: Cluster<ShardedKvContract>): void {
   trafficOf(cluster).tolerateRefusals(false);
 }
 
-export function finishPlainKeys(cluster: Cluster<ShardedKvContract>): void {
+export function checkPlainHistory(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);
   if (
     workload.completedSince(0).some(({ input }) => swarmKeys(cluster, 'plain').includes(input.key))
   )
-    workload.finish();
+    workload.runFinalChecks();
 }
 
-export function finishTimedKeys(cluster: Cluster<ShardedKvContract>): void {
+export function checkTimestampHistory(cluster: Cluster<ShardedKvContract>): void {
   if (timestampWorkload(cluster).writes.length === 0) return;
-  finishTimestamps(cluster, swarmKeys(cluster, 'timed'), shardWorkload(cluster).reader);
+  runTimestampChecks(cluster, swarmKeys(cluster, 'timed'), shardWorkload(cluster).reader);
 }
 
-export function finishTransactedKeys(cluster: Cluster<ShardedKvContract>): void {
+export function checkTransactionHistory(cluster: Cluster<ShardedKvContract>): void {
   if (transactionWorkload(cluster).isUsed)
-    finishTransactions(cluster, swarmKeys(cluster, 'transacted'));
+    runTransactionChecks(cluster, swarmKeys(cluster, 'transacted'));
 }

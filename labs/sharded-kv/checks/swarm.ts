@@ -6,12 +6,12 @@ import { CONTROLLERS, observedState } from './observed-state.ts';
 import { trafficOf } from './traffic.ts';
 import type { ShardedKvContract } from './types.ts';
 
-const PROGRESS = ['progress', 'not-settled'];
-const CLEANUP = ['garbage', 'not-quiet'];
+const PROGRESS_CLAUSE_IDS = ['progress', 'not-settled'];
+const CLEANUP_CLAUSE_IDS = ['garbage', 'not-quiet'];
 /** These checks end with a power failure, which would revive a group that is stuck. So they are last. */
-const HISTORIES = ['changes', 'linearizability', 'snapshots', 'serializability'];
+const HISTORY_CLAUSE_IDS = ['changes', 'linearizability', 'snapshots', 'serializability'];
 
-interface SwarmScope {
+interface SwarmOptions {
   readonly kinds: Envelope<ShardInput>['inputs']['kinds'];
   /** Whether garbage and traffic at rest are checked, which needs part D. */
   readonly checksCleanup?: boolean;
@@ -39,11 +39,15 @@ export function shardSwarm({
   kinds,
   checksCleanup = false,
   envelope = shortFaultEnvelope,
-}: SwarmScope) {
-  const checked = [...PROGRESS, ...(checksCleanup ? CLEANUP : []), ...HISTORIES];
+}: SwarmOptions) {
+  const clauseIds = [
+    ...PROGRESS_CLAUSE_IDS,
+    ...(checksCleanup ? CLEANUP_CLAUSE_IDS : []),
+    ...HISTORY_CLAUSE_IDS,
+  ];
   return swarm<ShardedKvContract, ShardInput>({
     envelope: { ...envelope, inputs: { ...envelope.inputs, kinds } },
-    clauses: checked.flatMap((id) => clauses.filter((clause) => clause.id === id)),
+    clauses: clauseIds.flatMap((id) => clauses.filter((clause) => clause.id === id)),
     prepare: (cluster) => cluster.after(1, () => trafficOf(cluster).start()),
     operate: (cluster, input, draw) => trafficOf(cluster).beginSeries(input, draw),
     targets: leaders,

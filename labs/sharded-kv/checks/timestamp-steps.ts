@@ -11,7 +11,7 @@ import { fourKeys, shardWorkload } from './workload.ts';
  * The largest clock offset, as a share of MAX_OFFSET_MS, at which no request may be refused. The
  * rest of the bound is a margin for late messages.
  */
-export const SAFE_OFFSET = 0.8;
+export const SAFE_OFFSET_RATIO = 0.8;
 
 const allNodes = (cluster: Cluster<ShardedKvContract>): readonly NodeId[] => [
   ...cluster.nodes,
@@ -21,7 +21,7 @@ const allNodes = (cluster: Cluster<ShardedKvContract>): readonly NodeId[] => [
 /** Skews all clocks to near the limit: some ahead by up to half the bound, and some behind. */
 export function skewClocks(cluster: Cluster<ShardedKvContract>): void {
   for (const node of allNodes(cluster)) {
-    const magnitude = cluster.draw.chance(0.7) ? SAFE_OFFSET / 2 : SAFE_OFFSET / 3;
+    const magnitude = cluster.draw.chance(0.7) ? SAFE_OFFSET_RATIO / 2 : SAFE_OFFSET_RATIO / 3;
     cluster.jumpClock(
       node,
       Math.round((cluster.draw.chance(0.5) ? magnitude : -magnitude) * MAX_OFFSET_MS),
@@ -29,15 +29,15 @@ export function skewClocks(cluster: Cluster<ShardedKvContract>): void {
   }
 }
 
-/** Offsets the clocks of a group from all others by `share` of the bound. */
+/** Offsets the clocks of a group from all others by `ratio` of the bound. */
 export function offsetGroupClocks(
   cluster: Cluster<ShardedKvContract>,
   group: GroupId,
-  share: number,
+  ratio: number,
 ): void {
   const members = new Set(observedState(cluster).nodesOf(group));
   for (const node of allNodes(cluster))
-    cluster.jumpClock(node, Math.round((members.has(node) ? 0.5 : -0.5) * share * MAX_OFFSET_MS));
+    cluster.jumpClock(node, Math.round((members.has(node) ? 0.5 : -0.5) * ratio * MAX_OFFSET_MS));
 }
 
 /**
@@ -46,12 +46,12 @@ export function offsetGroupClocks(
  */
 export function setGroupPClocksAhead(cluster: Cluster<ShardedKvContract>): void {
   const { c2 } = cluster.ids;
-  offsetGroupClocks(cluster, 'p', SAFE_OFFSET);
-  cluster.jumpClock(c2, SAFE_OFFSET * MAX_OFFSET_MS);
+  offsetGroupClocks(cluster, 'p', SAFE_OFFSET_RATIO);
+  cluster.jumpClock(c2, SAFE_OFFSET_RATIO * MAX_OFFSET_MS);
 }
 
 /** Ends every scenario with timestamps: reads must be consistent, also after a power failure. */
-export function finishTimestamps(
+export function runTimestampChecks(
   cluster: Cluster<ShardedKvContract>,
   keys: readonly string[] = fourKeys(cluster),
   reader: NodeId = cluster.ids.c1,

@@ -8,7 +8,7 @@ import { runClosedLoop } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { HISTORY_MS, MAX_OFFSET_MS, type Snapshot, TICKS, type Timestamp } from '../contract.ts';
 import { formatHlc } from '../feedback/format.ts';
-import { aboutOperations } from '../feedback/suspects.ts';
+import { findingSubject } from '../feedback/suspects.ts';
 import { expectLogged, newCall } from './logged-writes.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
@@ -73,13 +73,13 @@ export class TimestampWorkload {
     return this.#pending.has(client);
   }
 
-  write(client: NodeId, key: string, then?: () => void): Write {
+  write(client: NodeId, key: string, onComplete?: () => void): Write {
     const value = `${++this.#lastValue}.`;
     const call = newCall(this.#cluster, client);
     const { callAt } = call;
     const write: Write = { client, key, value, callAt, returnAt: Number.POSITIVE_INFINITY };
     this.writes.push(write);
-    this.#invoke(client, 'putAt', [key, value], then, (at) => {
+    this.#invoke(client, 'putAt', [key, value], onComplete, (at) => {
       this.#expectTimestamp(client, `putAt ${key}`, at);
       expectLogged(this.#cluster, call, `putAt ${key} "${value}"`);
       this.#expectNotFarFuture(client, key, at);
@@ -89,9 +89,9 @@ export class TimestampWorkload {
     return write;
   }
 
-  snapshot(client: NodeId, keys: readonly string[], then?: () => void): void {
+  snapshot(client: NodeId, keys: readonly string[], onComplete?: () => void): void {
     const callAt = this.#cluster.nowMs;
-    this.#invoke(client, 'snapshot', [keys], then, (value) => {
+    this.#invoke(client, 'snapshot', [keys], onComplete, (value) => {
       const { at, values } = (value ?? {}) as Partial<Snapshot>;
       this.#expectTimestamp(client, 'snapshot', at);
       this.#expectValues(client, keys, values);
@@ -100,9 +100,14 @@ export class TimestampWorkload {
     });
   }
 
-  snapshotAt(client: NodeId, at: Timestamp, keys: readonly string[], then?: () => void): void {
+  snapshotAt(
+    client: NodeId,
+    at: Timestamp,
+    keys: readonly string[],
+    onComplete?: () => void,
+  ): void {
     const callAt = this.#cluster.nowMs;
-    this.#invoke(client, 'snapshotAt', [at, keys], then, (values) => {
+    this.#invoke(client, 'snapshotAt', [at, keys], onComplete, (values) => {
       this.#expectValues(client, keys, values);
       const returnAt = this.#cluster.nowMs;
       this.reads.push({ client, keys, callAt, mustBeCurrent: false, returnAt, at, values });
@@ -113,37 +118,37 @@ export class TimestampWorkload {
     client: NodeId,
     method: string,
     args: readonly unknown[],
-    then: (() => void) | undefined,
-    done: (value: unknown) => void,
+    onComplete: (() => void) | undefined,
+    onSuccess: (value: unknown) => void,
   ): void {
     this.#pending.add(client);
     this.#cluster.request(client, method, args, (outcome) => {
       this.#pending.delete(client);
-      if (outcome.ok) done(outcome.value);
+      if (outcome.ok) onSuccess(outcome.value);
       else this.#recordRefusal(client, method, args, `${outcome.error}${outcome.where}`);
-      if (then) this.#cluster.after(0, then);
+      if (onComplete) this.#cluster.after(0, onComplete);
     });
   }
 
   #recordRefusal(client: NodeId, method: string, args: readonly unknown[], error: string): void {
     this.refusedCount++;
     const [at] = args;
-    const what =
+    const description =
       method === 'snapshotAt' ? `${method} ${formatHlc(this.#cluster, at as Timestamp)}` : method;
     this.#cluster.expect(this.mayRefuse, {
       kind: 'contract',
       ruleId: 'refused',
-      evidence: `${client}: ${what} was rejected at ${formatSeconds(this.#cluster.nowMs)} with ${error}`,
+      evidence: `${client}: ${description} was rejected at ${formatSeconds(this.#cluster.nowMs)} with ${error}`,
       ...(method === 'putAt' ? WRITE_REFUSED : READ_REFUSED),
     });
   }
 
-  #expectTimestamp(client: NodeId, what: string, at: unknown): asserts at is Timestamp {
+  #expectTimestamp(client: NodeId, description: string, at: unknown): asserts at is Timestamp {
     this.#cluster.expect(Number.isSafeInteger(at), {
       kind: 'contract',
       ruleId: 'no-time',
       rule: 'A write and a snapshot give their time (contract, TimedKv)',
-      evidence: `${client}: ${what} gave ${JSON.stringify(at)}, which is not a time`,
+      evidence: `${client}: ${description} gave ${JSON.stringify(at)}, which is not a time`,
       lookAt: 'who decides the time of a write, and how does the client learn it?',
     });
   }
@@ -242,7 +247,7 @@ export class TimestampWorkload {
   /** Checks that a read returned the latest version of the key at or before its timestamp. */
   #expectLatestVersion(read: Read, key: string, value: string): void {
     const keyWrites = this.writes.filter((write) => write.key === key);
-    const returned = keyWrites.find((write) => write.value === value);
+    const observedWrite = keyWrites.find((write) => write.value === value);
     const readDescription = `${read.client} read ${read.keys.join(', ')} at ${formatHlc(this.#cluster, read.at)} (asked ${formatSeconds(read.callAt)}, told ${formatSeconds(read.returnAt)}), ${key} was ${formatReadValue(value)}`;
     const fail = (ruleId: string, rule: string, evidence: string, lookAt: string, other?: Write) =>
       this.#cluster.fail({
@@ -250,50 +255,54 @@ export class TimestampWorkload {
         ruleId,
         rule,
         evidence: `${readDescription}; ${evidence}`,
-        about: aboutOperations([key], read, ...[returned ?? [], other ?? []].flat()),
+        about: findingSubject([key], read, ...[observedWrite ?? [], other ?? []].flat()),
         lookAt,
       });
-    if (value !== '' && returned === undefined)
+    if (value !== '' && observedWrite === undefined)
       fail(
         'unknown-value',
         'A read shows what somebody has written (contract, TimedKv)',
         'nobody has written that',
         'where does this value come from?',
       );
-    const returnedAt = returned === undefined ? 0 : returned.at;
-    if (returnedAt !== undefined && returnedAt > read.at)
+    const observedTimestamp = observedWrite === undefined ? 0 : observedWrite.at;
+    if (observedTimestamp !== undefined && observedTimestamp > read.at)
       fail(
         'from-the-future',
         'A snapshot at a time shows nothing that came later (handout, Part E)',
-        `but that was written at ${formatHlc(this.#cluster, returnedAt)}`,
+        `but that was written at ${formatHlc(this.#cluster, observedTimestamp)}`,
         'which version does a read at a time take, and can one still be added before it?',
       );
-    const missed = keyWrites.find(
-      ({ at }) => at !== undefined && returnedAt !== undefined && at > returnedAt && at <= read.at,
+    const missedWrite = keyWrites.find(
+      ({ at }) =>
+        at !== undefined &&
+        observedTimestamp !== undefined &&
+        at > observedTimestamp &&
+        at <= read.at,
     );
-    if (missed?.at !== undefined)
+    if (missedWrite?.at !== undefined)
       fail(
         'snapshot-inconsistent',
         'A snapshot at a time shows everything up to then, in all shards (handout, Part E)',
-        `but ${missed.client} had written "${missed.value}" at ${formatHlc(this.#cluster, missed.at)} (asked ${formatSeconds(missed.callAt)}, told ${formatSeconds(missed.returnAt)})`,
-        returned !== undefined && missed.returnAt < returned.callAt
+        `but ${missedWrite.client} had written "${missedWrite.value}" at ${formatHlc(this.#cluster, missedWrite.at)} (asked ${formatSeconds(missedWrite.callAt)}, told ${formatSeconds(missedWrite.returnAt)})`,
+        observedWrite !== undefined && missedWrite.returnAt < observedWrite.callAt
           ? 'the later write got the earlier time: what does a shard go by when it gives a time, and does that survive a move or a split?'
-          : missed.returnAt < read.callAt
+          : missedWrite.returnAt < read.callAt
             ? 'this write was over before the read began: what has become of its version, and which one does a read take?'
             : 'did this shard know of the read at that time when it gave the write an earlier one: also under another leader, or another owner?',
-        missed,
+        missedWrite,
       );
     if (!read.mustBeCurrent) return;
-    const unseen = keyWrites.find(
+    const unseenWrite = keyWrites.find(
       ({ at, returnAt }) => at !== undefined && returnAt < read.callAt && at > read.at,
     );
-    if (unseen?.at !== undefined)
+    if (unseenWrite?.at !== undefined)
       fail(
         'snapshot-stale',
         'A snapshot shows every write that was acknowledged before it was asked for (contract, TimedKv)',
-        `"${unseen.value}" had been acknowledged to ${unseen.client} at ${formatSeconds(unseen.returnAt)}, with the time ${formatHlc(this.#cluster, unseen.at)}`,
+        `"${unseenWrite.value}" had been acknowledged to ${unseenWrite.client} at ${formatSeconds(unseenWrite.returnAt)}, with the time ${formatHlc(this.#cluster, unseenWrite.at)}`,
         'how far may the clock of the writer be ahead of that of the reader?',
-        unseen,
+        unseenWrite,
       );
   }
 
@@ -303,16 +312,16 @@ export class TimestampWorkload {
     for (const read of this.reads)
       for (const [i, key] of read.keys.entries()) {
         const name = `${key} ${read.at}`;
-        const before = firstReads.get(name);
-        if (before === undefined) firstReads.set(name, read);
-        const value = before?.values[before.keys.indexOf(key)];
-        if (before === undefined || value === read.values[i]) continue;
+        const previous = firstReads.get(name);
+        if (previous === undefined) firstReads.set(name, read);
+        const value = previous?.values[previous.keys.indexOf(key)];
+        if (previous === undefined || value === read.values[i]) continue;
         this.#cluster.fail({
           kind: 'safety',
           ruleId: 'not-repeatable',
-          about: aboutOperations([key], before, read),
+          about: findingSubject([key], previous, read),
           rule: 'What was read at a time stays as it was: nothing is added to a time that somebody has read (handout, Part E)',
-          evidence: `${key} at ${formatHlc(this.#cluster, read.at)} was ${formatReadValue(value as string)} when ${before.client} was told at ${formatSeconds(before.returnAt)}, and ${formatReadValue(read.values[i] as string)} when ${read.client} was told at ${formatSeconds(read.returnAt)}`,
+          evidence: `${key} at ${formatHlc(this.#cluster, read.at)} was ${formatReadValue(value as string)} when ${previous.client} was told at ${formatSeconds(previous.returnAt)}, and ${formatReadValue(read.values[i] as string)} when ${read.client} was told at ${formatSeconds(read.returnAt)}`,
           lookAt:
             'who knows that somebody has read at this time, once another node leads or another group owns the shard?',
         });
@@ -322,22 +331,22 @@ export class TimestampWorkload {
   /** Checks that a client's write is later than every timestamp that it has seen. */
   #expectSessionOrder(): void {
     const events = [...this.writes, ...this.reads].sort((a, b) => a.callAt - b.callAt);
-    const last = new Map<NodeId, { at: Timestamp; returnAt: number }>();
+    const latestSeen = new Map<NodeId, { at: Timestamp; returnAt: number }>();
     for (const event of events) {
       const { client, at, returnAt, callAt } = event;
       if (at === undefined) continue;
-      const before = last.get(client);
-      if ('value' in event && before !== undefined && at <= before.at) {
+      const previous = latestSeen.get(client);
+      if ('value' in event && previous !== undefined && at <= previous.at) {
         this.#cluster.fail({
           kind: 'safety',
           ruleId: 'time-backwards',
-          about: aboutOperations([event.key], event),
+          about: findingSubject([event.key], event),
           rule: 'What a client writes has a time after all that it has seen (contract, TimedKv)',
-          evidence: `${client} wrote ${event.key} "${event.value}" at ${formatHlc(this.#cluster, at)} (asked ${formatSeconds(callAt)}); it had been told of ${formatHlc(this.#cluster, before.at)} at ${formatSeconds(before.returnAt)}`,
+          evidence: `${client} wrote ${event.key} "${event.value}" at ${formatHlc(this.#cluster, at)} (asked ${formatSeconds(callAt)}); it had been told of ${formatHlc(this.#cluster, previous.at)} at ${formatSeconds(previous.returnAt)}`,
           lookAt: 'how does a server learn which times its client has seen?',
         });
       }
-      if (before === undefined || at > before.at) last.set(client, { at, returnAt });
+      if (previous === undefined || at > previous.at) latestSeen.set(client, { at, returnAt });
     }
   }
 
@@ -352,7 +361,7 @@ export class TimestampWorkload {
         this.#cluster.fail({
           kind: 'safety',
           ruleId: 'versions-backwards',
-          about: aboutOperations([later.key], earlier, later),
+          about: findingSubject([later.key], earlier, later),
           rule: 'The versions of a key have increasing times (handout, Part E)',
           evidence: `${earlier.key}: "${earlier.value}" was acknowledged at ${formatSeconds(earlier.returnAt)} with the time ${formatHlc(this.#cluster, earlier.at)}; "${later.value}", asked at ${formatSeconds(later.callAt)}, got ${formatHlc(this.#cluster, later.at)}`,
           lookAt: 'what must be known about a shard to give the next version a time?',

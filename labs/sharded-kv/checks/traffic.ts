@@ -6,7 +6,7 @@ import type { Cluster, Draw, NodeId } from 'faultlab';
 import { type Change, MAX_OFFSET_MS, type Step, shardIn } from '../contract.ts';
 import type { OperationKind, ShardInput } from './envelope.ts';
 import { observedState } from './observed-state.ts';
-import { SAFE_OFFSET } from './timestamp-steps.ts';
+import { SAFE_OFFSET_RATIO } from './timestamp-steps.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
@@ -23,7 +23,7 @@ const KEY_POSITIONS = [
 ] as const;
 const SPLIT_POINTS = ['3', '5', '6'];
 /** No change is begun while a group is this far behind, so that it can catch up in time. */
-const BACKLOG_MAX = 4;
+const CONFIG_LAG_MAX = 4;
 
 type KeyFamily = 'plain' | 'timed' | 'transacted';
 
@@ -35,7 +35,7 @@ interface OperationContext {
   readonly client: NodeId;
   readonly keyCount: number;
   readonly draw: Draw;
-  readonly then: () => void;
+  readonly onComplete: () => void;
 }
 
 class Traffic {
@@ -77,8 +77,8 @@ class Traffic {
     if (client === undefined) return undefined;
     const perform = (remaining: number) => {
       if (remaining === 0 || this.#isStopped) return void this.#clientsInSeries.delete(client);
-      const then = () => cluster.after(1, () => perform(remaining - 1));
-      this.#perform(draw.pick(kinds), { client, keyCount, draw, then });
+      const onComplete = () => cluster.after(1, () => perform(remaining - 1));
+      this.#perform(draw.pick(kinds), { client, keyCount, draw, onComplete });
     };
     this.#clientsInSeries.add(client);
     perform(count);
@@ -86,7 +86,7 @@ class Traffic {
   }
 
   #perform(kind: OperationKind, context: OperationContext): void {
-    const { client, draw, then } = context;
+    const { client, draw, onComplete } = context;
     const store = timestampWorkload(this.#cluster);
     const txns = transactionWorkload(this.#cluster);
     const keysOf = (family: KeyFamily) =>
@@ -97,39 +97,43 @@ class Traffic {
       case 'put':
       case 'append':
       case 'cas':
-        this.#onKey(kind, keyOf('plain'), context);
+        this.#invokeKeyOperation(kind, keyOf('plain'), context);
         break;
       case 'move':
       case 'join or leave':
       case 'split':
-        this.#change(this.#drawChange(kind, context), context);
+        this.#invokeChange(this.#drawChange(kind, context), context);
         break;
       case 'putAt':
-        store.write(client, keyOf('timed'), then);
+        store.write(client, keyOf('timed'), onComplete);
         break;
       case 'snapshot':
-        store.snapshot(client, keysOf('timed'), then);
+        store.snapshot(client, keysOf('timed'), onComplete);
         break;
       case 'snapshotAt': {
         const at = draw.pick([store.writes, store.reads]).at(-draw.int(1, 5))?.at;
-        if (at === undefined) then();
-        else store.snapshotAt(client, at, keysOf('timed'), then);
+        if (at === undefined) onComplete();
+        else store.snapshotAt(client, at, keysOf('timed'), onComplete);
         break;
       }
       case 'transact': {
         const stepOn = (key: string): Step =>
           draw.chance(0.4) ? { kind: 'get', key } : txns.append(key);
-        txns.transact(client, keysOf('transacted').slice(0, draw.int(2, 3)).map(stepOn), then);
+        txns.transact(
+          client,
+          keysOf('transacted').slice(0, draw.int(2, 3)).map(stepOn),
+          onComplete,
+        );
         break;
       }
       case 'get beside transactions':
-        txns.invokePlain(client, { kind: 'get', key: keyOf('transacted') }, then);
+        txns.invokePlain(client, { kind: 'get', key: keyOf('transacted') }, onComplete);
         break;
       case 'append beside transactions':
-        txns.invokePlain(client, txns.append(keyOf('transacted')), then);
+        txns.invokePlain(client, txns.append(keyOf('transacted')), onComplete);
         break;
       case 'snapshot beside transactions':
-        store.snapshot(client, keysOf('transacted'), then);
+        store.snapshot(client, keysOf('transacted'), onComplete);
         break;
       case 'jump':
         this.#jumpClocks(context);
@@ -137,7 +141,11 @@ class Traffic {
     }
   }
 
-  #onKey(kind: KeyOperation['kind'], key: string, { client, then }: OperationContext): void {
+  #invokeKeyOperation(
+    kind: KeyOperation['kind'],
+    key: string,
+    { client, onComplete }: OperationContext,
+  ): void {
     const workload = shardWorkload(this.#cluster);
     const [from, value] = [this.#lastSeen.get(key) ?? '', workload.newValue()];
     const operations = {
@@ -150,7 +158,7 @@ class Traffic {
       if (kind === 'get') this.#lastSeen.set(key, result.value ?? '');
       else if (result.done !== false)
         this.#lastSeen.set(key, kind === 'append' ? from + value : value);
-      then();
+      onComplete();
     });
   }
 
@@ -159,10 +167,10 @@ class Traffic {
     { keyCount, draw }: OperationContext,
   ): Change {
     const { latestConfig, groupIds } = observedState(this.#cluster);
-    const [first, suffix] = draw.pick(KEY_POSITIONS.slice(0, keyCount));
+    const [initialShard, suffix] = draw.pick(KEY_POSITIONS.slice(0, keyCount));
     const key = keyIn(
       this.#cluster,
-      first,
+      initialShard,
       kind === 'split' ? draw.pick(SPLIT_POINTS) : `${suffix}z`,
     );
     const shard = shardIn(latestConfig, key);
@@ -175,31 +183,31 @@ class Traffic {
     return kind === 'move' ? { kind, shard, group } : { kind: 'leave', groups: [group] };
   }
 
-  #change(change: Change, { client, then }: OperationContext): void {
+  #invokeChange(change: Change, { client, onComplete }: OperationContext): void {
     const { latestConfig, groupIds, groups } = observedState(this.#cluster);
-    const slowestNum = Math.min(...groupIds.map((id) => groups.get(id)?.num ?? 0));
-    if (latestConfig.num + this.#pendingChanges - slowestNum >= BACKLOG_MAX) {
-      then();
+    const minConfigNum = Math.min(...groupIds.map((id) => groups.get(id)?.num ?? 0));
+    if (latestConfig.num + this.#pendingChanges - minConfigNum >= CONFIG_LAG_MAX) {
+      onComplete();
       return;
     }
     this.#pendingChanges++;
     shardWorkload(this.#cluster).invoke(client, change, () => {
       this.#pendingChanges--;
-      then();
+      onComplete();
     });
   }
 
   /** Sets the clock of the client, of a replica or of a group to either end of what is allowed. */
-  #jumpClocks({ client, draw, then }: OperationContext): void {
+  #jumpClocks({ client, draw, onComplete }: OperationContext): void {
     const observed = observedState(this.#cluster);
     const group = observed.nodesOf(draw.pick(observed.groupIds));
-    const offsetMs = (draw.pick([-1, 1]) * SAFE_OFFSET * MAX_OFFSET_MS) / 2;
+    const offsetMs = (draw.pick([-1, 1]) * SAFE_OFFSET_RATIO * MAX_OFFSET_MS) / 2;
     for (const node of draw.pick([[client], [draw.pick(group)], group, group])) {
       const jumpMs = offsetMs - (this.#clockOffsetsMs.get(node) ?? 0);
       if (jumpMs !== 0) this.#cluster.jumpClock(node, jumpMs);
       this.#clockOffsetsMs.set(node, offsetMs);
     }
-    then();
+    onComplete();
   }
 }
 

@@ -2,9 +2,9 @@
 
 import type { Cluster } from 'faultlab';
 import { formatHlc } from '../feedback/format.ts';
-import { aboutOperations } from '../feedback/suspects.ts';
+import { findingSubject } from '../feedback/suspects.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
-import { expectTimesOfTransactions } from './transaction-times.ts';
+import { expectTransactionTimestamps } from './transaction-times.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
 import { fourKeys, shardWorkload } from './workload.ts';
@@ -26,7 +26,7 @@ function expectAtomicSnapshots(cluster: Cluster<ShardedKvContract>): void {
       cluster.fail({
         kind: 'safety',
         ruleId: 'half-a-transaction',
-        about: aboutOperations([visible.step.key, invisible.step.key], transaction, read),
+        about: findingSubject([visible.step.key, invisible.step.key], transaction, read),
         rule: 'A snapshot shows all writes of a transaction, or none (handout, Part F)',
         evidence: `${read.client} read ${read.keys.join(', ')} at ${formatHlc(cluster, read.at)} and saw that ${transaction.client} had appended "${visible.step.kind === 'append' && visible.step.value}" to ${visible.step.key}, and not yet "${invisible.step.kind === 'append' && invisible.step.value}" to ${invisible.step.key}`,
         lookAt:
@@ -36,7 +36,7 @@ function expectAtomicSnapshots(cluster: Cluster<ShardedKvContract>): void {
 }
 
 /** Ends every scenario with transactions: checks them before and after a power failure. */
-export function finishTransactions(
+export function runTransactionChecks(
   cluster: Cluster<ShardedKvContract>,
   keys: readonly string[] = fourKeys(cluster),
 ): void {
@@ -48,7 +48,7 @@ export function finishTransactions(
   const { reader } = shardWorkload(cluster);
   txns.finish(reader, keys);
   expectAtomicSnapshots(cluster);
-  expectTimesOfTransactions(cluster);
+  expectTransactionTimestamps(cluster);
   timestampWorkload(cluster).expectRepeatable();
   shardWorkload(cluster).failOverAllGroups(reader);
   txns.expectAllVisible(reader, keys);

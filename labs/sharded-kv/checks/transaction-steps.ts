@@ -16,12 +16,12 @@ import type { ShardedKvContract } from './types.ts';
 import { ANSWER_WITHIN_MS, fourKeys, keyIn, shardWorkload } from './workload.ts';
 
 /** The largest clock offset that still leaves a margin for late messages. */
-const AHEAD_MS = 0.8 * MAX_OFFSET_MS;
+const CLOCK_AHEAD_MS = 0.8 * MAX_OFFSET_MS;
 
 export const get = (key: string): Step => ({ kind: 'get', key });
 
 /** Gives shard 0 to `p` and shard 8 to `q`, and waits until all earlier work has finished. */
-export function settleOwners(cluster: Cluster<ShardedKvContract>): void {
+export function assignTestShards(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);
   const [keyP, , keyQ] = fourKeys(cluster);
   workload.ensureOwner(keyP, 'p');
@@ -35,41 +35,41 @@ export function settleOwners(cluster: Cluster<ShardedKvContract>): void {
  * soon as its client is told. Then the first shard, which holds the record, moves to `r`. Since `r`
  * reaches everybody, it must finish the transaction, whichever shard coordinates.
  *
- * With `when` set to `twice`, the previous owner reaches the other shard again and `r` does not.
+ * With `phase` set to `twice`, the previous owner reaches the other shard again and `r` does not.
  * The previous owner has all votes but no longer the record, so its decision must not count.
  */
 export function moveDuringTransaction(
   cluster: Cluster<ShardedKvContract>,
-  when: 'open' | 'decided' | 'twice',
+  phase: 'open' | 'decided' | 'twice',
 ): void {
   const { c1, c2, c3 } = cluster.ids;
   const txns = transactionWorkload(cluster);
   const workload = shardWorkload(cluster);
   const [keyP, , keyQ] = fourKeys(cluster);
   const [first, second] = cluster.draw.chance(0.5) ? [keyP, keyQ] : [keyQ, keyP];
-  const [oldOwner, other] = first === keyP ? ['p', 'q'] : ['q', 'p'];
+  const [oldOwner, otherGroup] = first === keyP ? ['p', 'q'] : ['q', 'p'];
   const nodesOf = (group: GroupId) => observedState(cluster).nodesOf(group);
-  settleOwners(cluster);
+  assignTestShards(cluster);
   const cut = () => {
     cutBetween(cluster, nodesOf('p'), nodesOf('q'));
-    const state = when === 'decided' ? when : 'open';
+    const state = phase === 'decided' ? phase : 'open';
     cluster.note(`p and q cannot hear each other; the transaction of ${c1} is ${state}`);
   };
   const steps = [txns.append(first), txns.append(second)];
-  if (when !== 'decided') cut();
-  txns.transact(c1, steps, when === 'decided' ? cut : undefined);
-  if (when !== 'decided') cluster.run(300);
+  if (phase !== 'decided') cut();
+  txns.transact(c1, steps, phase === 'decided' ? cut : undefined);
+  if (phase !== 'decided') cluster.run(300);
   else txns.settle();
-  if (when === 'twice') cutBetween(cluster, nodesOf('r'), nodesOf(other));
+  if (phase === 'twice') cutBetween(cluster, nodesOf('r'), nodesOf(otherGroup));
   workload.controlAndWait(c2, { kind: 'move', shard: shardOf(first), group: 'r' });
-  if (when === 'twice') {
+  if (phase === 'twice') {
     cluster.runUntil(
       () => observedState(cluster).groups.get('r')?.serving.includes(shardOf(first)) ?? false,
       2000,
     );
     cluster.healLink(nodesOf('p'), nodesOf('q'));
     cluster.healLink(nodesOf('q'), nodesOf('p'));
-    cluster.note(`r has the record, and ${oldOwner}, which had it, can hear ${other} again`);
+    cluster.note(`r has the record, and ${oldOwner}, which had it, can hear ${otherGroup} again`);
     cluster.run(1200);
     cluster.heal();
   }
@@ -100,7 +100,7 @@ export function readUndecidedShard(
   };
   txns.transact(
     c1,
-    keys.map((written) => txns.append(written)),
+    keys.map((writtenKey) => txns.append(writtenKey)),
     startOperations,
   );
   cluster.runUntil(() => !txns.isBusy(c1), ANSWER_WITHIN_MS);
@@ -120,14 +120,14 @@ export function overwriteReadKey(
 ): void {
   const { c1, c2 } = cluster.ids;
   const txns = transactionWorkload(cluster);
-  const [read, written] = keys;
+  const [readKey, writtenKey] = keys;
   cluster.filter((message) =>
     isBetweenGroups(message) && message.kind === 'request' ? 80 : undefined,
   );
-  const writes = [txns.append(`${read}2`), txns.append(written)];
-  txns.transact(c1, [get(read), ...cluster.draw.shuffle(writes)]);
+  const writes = [txns.append(`${readKey}2`), txns.append(writtenKey)];
+  txns.transact(c1, [get(readKey), ...cluster.draw.shuffle(writes)]);
   cluster.run(cluster.draw.int(30, 60));
-  txns.invokePlain(c2, txns.append(read), () => txns.invokePlain(c2, get(written)));
+  txns.invokePlain(c2, txns.append(readKey), () => txns.invokePlain(c2, get(writtenKey)));
   txns.settle();
   cluster.filter(undefined);
 }
@@ -161,8 +161,8 @@ export function readAfterGet(cluster: Cluster<ShardedKvContract>, key: string): 
   const txns = transactionWorkload(cluster);
   const workload = shardWorkload(cluster);
   txns.expectSerializable();
-  for (const node of observedState(cluster).nodesOf('p')) cluster.jumpClock(node, AHEAD_MS);
-  cluster.note(`the clocks of p are ${AHEAD_MS} ms ahead`);
+  for (const node of observedState(cluster).nodesOf('p')) cluster.jumpClock(node, CLOCK_AHEAD_MS);
+  cluster.note(`the clocks of p are ${CLOCK_AHEAD_MS} ms ahead`);
   for (const reader of [c2, c3]) {
     txns.transactAndWait(c1, [txns.append(key)]);
     if (reader === c3) {
@@ -189,18 +189,20 @@ export function writeAfterCommit(cluster: Cluster<ShardedKvContract>): void {
   const { shards } = workload.join('r');
   workload.expectSettled();
   cluster.run(2 * MAX_OFFSET_MS);
-  const [ahead = '', key = ''] = ['p', 'q'].map((id) => keyIn(cluster, shards.indexOf(id), 'x'));
-  const { at = 0 } = txns.transactAndWait(c1, [txns.append(ahead), txns.append(key)]);
+  const [fastClockKey = '', key = ''] = ['p', 'q'].map((id) =>
+    keyIn(cluster, shards.indexOf(id), 'x'),
+  );
+  const { at = 0 } = txns.transactAndWait(c1, [txns.append(fastClockKey), txns.append(key)]);
   txns.invokePlain(c1, get(key));
   txns.settle();
   workload.move(shardOf(key), 'r');
   workload.expectSettled();
-  const next = timestampWorkload(cluster).writeAndWait(c2, key);
-  cluster.expect(next > at, {
+  const nextTimestamp = timestampWorkload(cluster).writeAndWait(c2, key);
+  cluster.expect(nextTimestamp > at, {
     kind: 'safety',
     ruleId: 'versions-backwards',
     rule: 'The versions of a key have increasing times (handout, Part E)',
-    evidence: `a transaction of ${c1} wrote ${key} at ${formatHlc(cluster, at)}; then its shard moved from q to r, and a putAt of ${c2} got ${formatHlc(cluster, next)}`,
+    evidence: `a transaction of ${c1} wrote ${key} at ${formatHlc(cluster, at)}; then its shard moved from q to r, and a putAt of ${c2} got ${formatHlc(cluster, nextTimestamp)}`,
     lookAt: 'the time of a commit may come from another shard: what does this one remember of it?',
   });
 }

@@ -4,9 +4,13 @@ import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Timestamp } from '../contract.ts';
 import { formatHlc } from '../feedback/format.ts';
-import { aboutOperations } from '../feedback/suspects.ts';
+import { findingSubject } from '../feedback/suspects.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
-import { type CompletedTransaction, listOf, transactionWorkload } from './transaction-workload.ts';
+import {
+  type CompletedTransaction,
+  parseList,
+  transactionWorkload,
+} from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
 
 interface Append {
@@ -15,7 +19,7 @@ interface Append {
   readonly value: string;
 }
 
-export function expectTimesOfTransactions(cluster: Cluster<ShardedKvContract>): void {
+export function expectTransactionTimestamps(cluster: Cluster<ShardedKvContract>): void {
   const appends = transactionWorkload(cluster).completed.flatMap((transaction) =>
     transaction.steps.flatMap((step) => (step.kind === 'append' ? { transaction, ...step } : [])),
   );
@@ -28,31 +32,31 @@ export function expectTimesOfTransactions(cluster: Cluster<ShardedKvContract>): 
 function expectSnapshotsAgree(cluster: Cluster<ShardedKvContract>, appends: readonly Append[]) {
   for (const read of timestampWorkload(cluster).reads)
     for (const { transaction, key, value } of appends) {
-      const held = read.values[read.keys.indexOf(key)];
-      if (held === undefined) continue;
+      const readValue = read.values[read.keys.indexOf(key)];
+      if (readValue === undefined) continue;
       const { client, at, returnAt } = transaction;
-      const isShown = listOf(held).includes(Number.parseInt(value, 10));
-      const isStale = !isShown && read.mustBeCurrent && returnAt < read.callAt;
-      const isMisplaced = at !== undefined && isShown !== at <= read.at;
-      if (!isStale && !isMisplaced) continue;
+      const isVisible = parseList(readValue).includes(Number.parseInt(value, 10));
+      const isStale = !isVisible && read.mustBeCurrent && returnAt < read.callAt;
+      const isInconsistent = at !== undefined && isVisible !== at <= read.at;
+      if (!isStale && !isInconsistent) continue;
       const time = at === undefined ? '' : `, with the time ${formatHlc(cluster, at)}`;
       cluster.fail({
         kind: 'safety',
-        about: aboutOperations([key], transaction, read),
-        evidence: `${read.client} read ${key} at ${formatHlc(cluster, read.at)} (asked ${formatSeconds(read.callAt)}), and it ${isShown ? 'had' : 'lacked'} "${value}"; ${client} was told at ${formatSeconds(returnAt)} that it had appended that${time}`,
-        ...(isMisplaced ? MISPLACED : STALE),
+        about: findingSubject([key], transaction, read),
+        evidence: `${read.client} read ${key} at ${formatHlc(cluster, read.at)} (asked ${formatSeconds(read.callAt)}), and it ${isVisible ? 'had' : 'lacked'} "${value}"; ${client} was told at ${formatSeconds(returnAt)} that it had appended that${time}`,
+        ...(isInconsistent ? INCONSISTENT_SNAPSHOT : STALE_SNAPSHOT),
       });
     }
 }
 
-const MISPLACED = {
+const INCONSISTENT_SNAPSHOT = {
   ruleId: 'snapshot-inconsistent',
   rule: 'A snapshot at a time shows the transactions up to then, and no others (contract, Committed)',
   lookAt:
     'at which time did each shard promise, at which did it write, and what was the client told?',
 };
 
-const STALE = {
+const STALE_SNAPSHOT = {
   ruleId: 'snapshot-stale',
   rule: 'A snapshot shows every write that was acknowledged before it was asked for (contract, TimedKv)',
   lookAt:
@@ -64,22 +68,24 @@ function expectVersionOrder(cluster: Cluster<ShardedKvContract>, appends: readon
   const { steps = [], values = [] } = transactionWorkload(cluster).completed.at(-1) ?? {};
   const byNumber = new Map(appends.map((append) => [Number.parseInt(append.value, 10), append]));
   for (const [i, { key }] of steps.entries()) {
-    let before: (Append & { readonly at: Timestamp }) | undefined;
-    for (const append of listOf(values[i] ?? '').flatMap((number) => byNumber.get(number) ?? [])) {
+    let previous: (Append & { readonly at: Timestamp }) | undefined;
+    for (const append of parseList(values[i] ?? '').flatMap(
+      (number) => byNumber.get(number) ?? [],
+    )) {
       const { transaction, value } = append;
       const { at } = transaction;
       if (at === undefined) continue;
-      if (before !== undefined && before.transaction !== transaction && at <= before.at)
+      if (previous !== undefined && previous.transaction !== transaction && at <= previous.at)
         cluster.fail({
           kind: 'safety',
           ruleId: 'versions-backwards',
-          about: aboutOperations([key], before.transaction, transaction),
+          about: findingSubject([key], previous.transaction, transaction),
           rule: 'The versions of a key have increasing times (handout, Part E)',
-          evidence: `${key}: "${before.value}" was appended with the time ${formatHlc(cluster, before.at)}, and then "${value}" with ${formatHlc(cluster, at)}`,
+          evidence: `${key}: "${previous.value}" was appended with the time ${formatHlc(cluster, previous.at)}, and then "${value}" with ${formatHlc(cluster, at)}`,
           lookAt:
             'which time does a part promise, and which of the promised times does the commit get?',
         });
-      before = { ...append, at };
+      previous = { ...append, at };
     }
   }
 }
@@ -88,28 +94,28 @@ function expectVersionOrder(cluster: Cluster<ShardedKvContract>, appends: readon
 function expectSessionOrder(cluster: Cluster<ShardedKvContract>): void {
   const { reads, writes } = timestampWorkload(cluster);
   const calls = [
-    ...reads.map((read) => ({ ...read, written: undefined })),
-    ...writes.map((write) => ({ ...write, written: write.key })),
+    ...reads.map((read) => ({ ...read, writtenKey: undefined })),
+    ...writes.map((write) => ({ ...write, writtenKey: write.key })),
     ...transactionWorkload(cluster).completed.map((transaction) => {
-      const written = transaction.steps.find(({ kind }) => kind === 'append')?.key;
-      return { ...transaction, written };
+      const writtenKey = transaction.steps.find(({ kind }) => kind === 'append')?.key;
+      return { ...transaction, writtenKey };
     }),
   ].sort((a, b) => a.callAt - b.callAt);
   const latestSeen = new Map<NodeId, Timestamp>();
   for (const call of calls) {
-    const { client, at, written, callAt } = call;
+    const { client, at, writtenKey, callAt } = call;
     if (at === undefined) continue;
-    const seen = latestSeen.get(client) ?? 0;
-    if (written !== undefined && at <= seen)
+    const seenTimestamp = latestSeen.get(client) ?? 0;
+    if (writtenKey !== undefined && at <= seenTimestamp)
       cluster.fail({
         kind: 'safety',
         ruleId: 'time-backwards',
-        about: aboutOperations([written], call),
+        about: findingSubject([writtenKey], call),
         rule: 'What a client writes has a time after all that it has seen (contract, TimedKv)',
-        evidence: `${client} wrote ${written} at ${formatHlc(cluster, at)} (asked ${formatSeconds(callAt)}); it had been told of ${formatHlc(cluster, seen)} before`,
+        evidence: `${client} wrote ${writtenKey} at ${formatHlc(cluster, at)} (asked ${formatSeconds(callAt)}); it had been told of ${formatHlc(cluster, seenTimestamp)} before`,
         lookAt:
           'how does the time of a commit depend on what its client has seen, and the reverse?',
       });
-    latestSeen.set(client, Math.max(seen, at));
+    latestSeen.set(client, Math.max(seenTimestamp, at));
   }
 }

@@ -5,12 +5,12 @@
  * transaction of one step.
  */
 
-import { type Cluster, judgeHistory, type NodeId, type TransactionHistory } from 'faultlab';
+import { type Cluster, type NodeId, type TransactionHistory, verifyHistory } from 'faultlab';
 import { runClosedLoop } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { type Committed, MAX_OFFSET_MS, type Step, type Timestamp } from '../contract.ts';
 import { formatSteps } from '../feedback/format.ts';
-import { aboutOperations, describeSuspects } from '../feedback/suspects.ts';
+import { describeSuspects, findingSubject } from '../feedback/suspects.ts';
 import { expectLogged, type LoggedCall, newCall } from './logged-writes.ts';
 import { observedState } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
@@ -39,11 +39,11 @@ interface Call {
   readonly method: 'transact' | Step['kind'];
   readonly args: readonly unknown[];
   readonly steps: readonly Step[];
-  readonly then?: (() => void) | undefined;
+  readonly onComplete?: (() => void) | undefined;
 }
 
 /** `3.12.` → [3, 12]. */
-export const listOf = (value: string): readonly number[] =>
+export const parseList = (value: string): readonly number[] =>
   value.split('.').flatMap((token) => (token === '' ? [] : [Number(token)]));
 
 const inputOf = (step: Step): MicroOp =>
@@ -86,18 +86,18 @@ export class TransactionWorkload {
     return { kind: 'append', key, value: `${++this.#lastValue}.` };
   }
 
-  transact(client: NodeId, steps: readonly Step[], then?: () => void): void {
-    this.#invoke({ client, method: 'transact', args: [steps], steps, then }, (value) => {
+  transact(client: NodeId, steps: readonly Step[], onComplete?: () => void): void {
+    this.#invoke({ client, method: 'transact', args: [steps], steps, onComplete }, (value) => {
       const { at, values } = (value ?? {}) as Partial<Committed>;
       return Number.isSafeInteger(at) ? values : undefined;
     });
   }
 
   /** A get or append outside a transaction. It must still fit into the serial order. */
-  invokePlain(client: NodeId, step: Step, then?: () => void): void {
+  invokePlain(client: NodeId, step: Step, onComplete?: () => void): void {
     const args = step.kind === 'get' ? [step.key] : [step.key, step.value];
     const valuesOf = (value: unknown) => [step.kind === 'get' ? (value as string) : null];
-    this.#invoke({ client, method: step.kind, args, steps: [step], then }, valuesOf);
+    this.#invoke({ client, method: step.kind, args, steps: [step], onComplete }, valuesOf);
   }
 
   invokePlainAndWait(client: NodeId, step: Step): void {
@@ -106,7 +106,7 @@ export class TransactionWorkload {
   }
 
   #invoke(
-    { client, method, args, steps, then }: Call,
+    { client, method, args, steps, onComplete }: Call,
     valuesOf: (value: unknown) => CompletedTransaction['values'] | undefined,
   ): void {
     const pending: PendingTransaction = { ...newCall(this.#cluster, client), steps };
@@ -115,7 +115,7 @@ export class TransactionWorkload {
     this.#cluster.request(client, method, args, (outcome) => {
       this.#pending.delete(client);
       const isTransaction = method === 'transact';
-      if (then) this.#cluster.after(0, then);
+      if (onComplete) this.#cluster.after(0, onComplete);
       if (!outcome.ok && isTransaction && this.mayRefuse) return void this.#rejected.push(pending);
       const values = outcome.ok ? valuesOf(outcome.value) : undefined;
       const isValid =
@@ -215,30 +215,30 @@ export class TransactionWorkload {
 
   /** Reads all keys now, and checks serializability and that no completed append is missing. */
   expectAllVisible(reader: NodeId, keys: readonly string[]): void {
-    const last = this.transactAndWait(
+    const finalRead = this.transactAndWait(
       reader,
       keys.map((key): Step => ({ kind: 'get', key })),
     );
     this.expectSerializable();
     for (const [i, key] of keys.entries())
-      this.#expectNoLostAppend(key, last.values[i] as string, last);
+      this.#expectNoLostAppend(key, finalRead.values[i] as string, finalRead);
   }
 
   #expectNoLostAppend(key: string, value: string, { client, callAt }: CompletedTransaction): void {
-    const present = new Set(listOf(value));
-    for (const { steps, ...done } of this.completed)
+    const elements = new Set(parseList(value));
+    for (const { steps, ...transaction } of this.completed)
       for (const step of steps) {
         const isMissing =
           step.kind === 'append' &&
           step.key === key &&
-          !present.has(Number.parseInt(step.value, 10));
+          !elements.has(Number.parseInt(step.value, 10));
         if (!isMissing) continue;
         this.#cluster.fail({
           kind: 'safety',
           ruleId: 'transaction-lost',
-          about: aboutOperations([key], done),
+          about: findingSubject([key], transaction),
           rule: 'What a transaction has written stays, and others see it within a second (contract, TransactionalKv)',
-          evidence: `${done.client} was told at ${formatSeconds(done.returnAt)} that this has taken effect: ${formatSteps(steps)}; ${client} read ${key} at ${formatSeconds(callAt)}, and that append was not in it`,
+          evidence: `${transaction.client} was told at ${formatSeconds(transaction.returnAt)} that this has taken effect: ${formatSteps(steps)}; ${client} read ${key} at ${formatSeconds(callAt)}, and that append was not in it`,
           lookAt:
             'in which log is the decision, and who has told it to this shard, whoever owns it now?',
         });
@@ -253,15 +253,15 @@ export class TransactionWorkload {
       const returnAt = Number.POSITIVE_INFINITY;
       return { client, input, callAt, returnAt, outcome: 'unknown' as const };
     });
-    const done = this.completed.map(({ client, steps, values, callAt, returnAt }) => {
+    const completedOps = this.completed.map(({ client, steps, values, callAt, returnAt }) => {
       const input = steps.map(inputOf);
       const output = input.map((microOp, i): MicroOp => {
-        return microOp[0] === 'r' ? ['r', microOp[1], listOf(values[i] as string)] : microOp;
+        return microOp[0] === 'r' ? ['r', microOp[1], parseList(values[i] as string)] : microOp;
       });
       return { client, input, output, callAt, returnAt, outcome: 'ok' as const };
     });
-    const history: TransactionHistory = [...done, ...pending];
-    const { verdict, summary, lines, grounds } = judgeHistory(history, {
+    const history: TransactionHistory = [...completedOps, ...pending];
+    const { verdict, summary, lines, evidence } = verifyHistory(history, {
       model: 'list-append',
       consistency: 'strong-session-serializable',
       width: 78,
@@ -269,7 +269,7 @@ export class TransactionWorkload {
     });
     this.#cluster.sometimes('a verdict on the transactions', verdict !== 'undecided');
     if (verdict !== 'violated') return;
-    const cycle = grounds.type === 'isolation' ? grounds.result.anomalies[0]?.transactions : [];
+    const cycle = evidence.type === 'isolation' ? evidence.result.anomalies[0]?.transactions : [];
     this.#cluster.fail({
       kind: 'safety',
       ruleId: 'not-serializable',

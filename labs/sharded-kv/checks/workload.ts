@@ -172,31 +172,31 @@ export class ShardWorkload {
     return Object.fromEntries(ids.map((id) => [id, this.observed.nodesOf(id)]));
   }
 
-  invoke(client: NodeId, input: ClientOperation, then?: (result: Result) => void): void {
+  invoke(client: NodeId, input: ClientOperation, onComplete?: (result: Result) => void): void {
     const call: PendingCall = { ...newCall(this.#cluster, client), input };
-    const knownNum = this.observed.latestConfig.num;
+    const configNumAtCall = this.observed.latestConfig.num;
     this.#pending.set(client, call);
     if (isKeyCall(call)) this.#history.invoke(call);
     this.#cluster.request(client, input.kind, argsOf(input), (outcome) => {
-      const what = `${client}: ${describeOperation(input)}`;
-      const value = expectResolved(this.#cluster, outcome, what);
+      const description = `${client}: ${describeOperation(input)}`;
+      const value = expectResolved(this.#cluster, outcome, description);
       this.#pending.delete(client);
       const returnAt = this.#cluster.nowMs;
       if (isControl(input)) {
         const config = this.#configOf(call, value);
         this.controlResults.push({ client, input, config, callAt: call.callAt, returnAt });
         // Annotate configuration changes, so that the story of a key shows the moves of its shard.
-        const isNew = input.kind !== 'query' && config.num > knownNum;
+        const isNew = input.kind !== 'query' && config.num > configNumAtCall;
         if (isNew && this.observed.groupIds.length > 0)
           this.#cluster.note(`config ${config.num} is made: ${describeOperation(input)}`);
-        if (then) this.#cluster.after(0, () => then({}));
+        if (onComplete) this.#cluster.after(0, () => onComplete({}));
         return;
       }
-      const output = resultOf(this.#cluster, input.kind, value, what);
+      const output = resultOf(this.#cluster, input.kind, value, description);
       if (hasWritten(input.kind, output))
         expectLogged(this.#cluster, call, describeOperation(input));
       if (isKeyCall(call)) this.#history.complete(call, output);
-      if (then) this.#cluster.after(0, () => then(output));
+      if (onComplete) this.#cluster.after(0, () => onComplete(output));
     });
   }
 
@@ -223,7 +223,7 @@ export class ShardWorkload {
 
   /** Invokes one operation and waits for its result, while other clients keep running. */
   callAndWait(client: NodeId, input: KeyOperation, withinMs = ANSWER_WITHIN_MS): Result {
-    const start = (then: (result: Result) => void) => this.invoke(client, input, then);
+    const start = (onComplete: (result: Result) => void) => this.invoke(client, input, onComplete);
     return awaitResult(this.#cluster, withinMs, start) ?? this.failUnanswered(withinMs);
   }
 
@@ -289,7 +289,10 @@ export class ShardWorkload {
   }
 
   /** Appends a value to one key of each shard, sequentially. */
-  fill(shards: readonly Shard[] = ALL_SHARDS, client: NodeId = this.#cluster.ids.c1): void {
+  appendToShards(
+    shards: readonly Shard[] = ALL_SHARDS,
+    client: NodeId = this.#cluster.ids.c1,
+  ): void {
     for (const shard of shards) this.appendAndWait(client, keyIn(this.#cluster, shard));
   }
 
@@ -305,16 +308,16 @@ export class ShardWorkload {
   /** Fails the run, naming the oldest pending operation and what it is waiting for. */
   failUnanswered(withinMs: number): never {
     const [first] = this.#pending.values();
-    const since = first
+    const oldestCallText = first
       ? `${first.client}: ${describeOperation(first.input)}, since ${formatSeconds(first.callAt)}`
       : '';
-    const [stage, lookAt, unserved] = first ? this.#explainPending(first.input) : [];
+    const [stage, lookAt, unservedKey] = first ? this.#explainPending(first.input) : [];
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-answer',
-      about: { keys: unserved === undefined ? [] : [unserved] },
+      about: { keys: unservedKey === undefined ? [] : [unservedKey] },
       rule: 'Every operation ends while majorities of the controllers and of the groups that it needs can be reached (contract, Kv)',
-      evidence: `${this.#pending.size} open for ${withinMs} ms, the first is ${since}; ${stage}; ${this.observed.describe()}`,
+      evidence: `${this.#pending.size} open for ${withinMs} ms, the first is ${oldestCallText}; ${stage}; ${this.observed.describe()}`,
       lookAt: lookAt ?? 'who waits for whom: the client for a reply, or the group for a shard?',
     });
   }
@@ -333,9 +336,9 @@ export class ShardWorkload {
     const owner = this.observed.latestConfig.shards[shard] ?? null;
     if (owner === null)
       return [`shard ${shard} is nobody's`, 'which change should have given it to a group?'];
-    const serves = this.observed.groups.get(owner)?.serving.includes(shard) ?? false;
+    const isServing = this.observed.groups.get(owner)?.serving.includes(shard) ?? false;
     if (this.observed.leaderOf(owner) === undefined) return [`its owner ${owner} has no leader`];
-    return serves
+    return isServing
       ? [
           `its owner ${owner} serves shard ${shard}, but the client has no answer`,
           'whom does the client ask, and when does it look for another leader, or a newer configuration?',
@@ -376,11 +379,11 @@ export class ShardWorkload {
   }
 
   awaitLeaders(...groups: readonly GroupId[]): void {
-    const wanted = groups.length > 0 ? groups : [CONTROLLERS, ...this.observed.groupIds];
+    const targetGroups = groups.length > 0 ? groups : [CONTROLLERS, ...this.observed.groupIds];
     const hasLeader = (group: GroupId) => this.observed.leaderOf(group) !== undefined;
-    if (this.#cluster.runUntil(() => wanted.every(hasLeader), ELECTION_WITHIN_MS)) return;
-    const missing = wanted.filter((group) => !hasLeader(group));
-    const evidence = `no leader in ${missing.join(', ')} for ${ELECTION_WITHIN_MS} ms`;
+    if (this.#cluster.runUntil(() => targetGroups.every(hasLeader), ELECTION_WITHIN_MS)) return;
+    const leaderlessGroups = targetGroups.filter((group) => !hasLeader(group));
+    const evidence = `no leader in ${leaderlessGroups.join(', ')} for ${ELECTION_WITHIN_MS} ms`;
     failWithoutLeader(this.#cluster, evidence);
   }
 
@@ -399,15 +402,15 @@ export class ShardWorkload {
       () => groups.every((group) => this.observed.hasSettled(group)),
       withinMs,
     );
-    const group = groups.find((each) => !this.observed.hasSettled(each));
+    const group = groups.find((id) => !this.observed.hasSettled(id));
     if (group === undefined) return;
     const { num, shards: owners } = this.observed.latestConfig;
-    const owned = owners.flatMap((owner, shard) => (owner === group ? [shard] : []));
+    const ownedShards = owners.flatMap((owner, shard) => (owner === group ? [shard] : []));
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'not-settled',
       rule: 'Once faults are over, every shard is served by its owner in the latest configuration within 6 s (handout, The contract)',
-      evidence: `${withinMs} ms were not enough: config ${num} gives ${group} the shards ${owned.join(', ') || '(none)'}; ${this.observed.describe()}`,
+      evidence: `${withinMs} ms were not enough: config ${num} gives ${group} the shards ${ownedShards.join(', ') || '(none)'}; ${this.observed.describe()}`,
       lookAt: 'which step of which move is missing, and whose task is it when its leader is gone?',
     });
   }
@@ -417,21 +420,21 @@ export class ShardWorkload {
    * owners, and the history is linearizable, including a final get of each key. The reader has done
    * little else, so it cannot answer from a cache, and it must read the same after a power failure.
    */
-  finish(): void {
+  runFinalChecks(): void {
     this.settle();
     this.expectSettled();
     const { reader } = this;
     const keys = [...new Set(this.#history.completed.map(({ input }) => input.key))];
     const read = () => keys.map((key) => this.callAndWait(reader, { kind: 'get', key }).value);
-    const before = read();
+    const valuesBefore = read();
     this.expectLinearizable();
     this.failOverAllGroups(reader);
     for (const [i, value] of read().entries())
-      this.#cluster.expect(value === before[i], {
+      this.#cluster.expect(value === valuesBefore[i], {
         kind: 'safety',
         ruleId: 'not-kept',
         rule: 'What was answered is on the disks of a majority, and outlives a power failure (Raft §5.1, §5.3)',
-        evidence: `${keys[i]} was "${before[i]}" before the power of all nodes failed, and is "${value}" after it`,
+        evidence: `${keys[i]} was "${valuesBefore[i]}" before the power of all nodes failed, and is "${value}" after it`,
         lookAt: 'on how many disks was the entry when its client was answered?',
       });
   }

@@ -103,7 +103,7 @@ export function explainTimestampMismatch(
  * Explains why a call's append to a key was lost. `moves` are the entries that moved or split its
  * shard.
  */
-export function explainLoss(
+export function explainLostAppend(
   store: StoreTrace,
   { call, key, moves }: { call: ClientCall; key: string; moves: readonly AppliedStep[] },
 ): string | undefined {
@@ -111,10 +111,10 @@ export function explainLoss(
   const isWrite = (kind: string, target: unknown) => kind === 'append' && target === key;
   if (!isWrite(call.method, call.args[0]) && !steps.some((step) => isWrite(step.kind, step.key)))
     return undefined;
-  const begin = store
+  const beginRequest = store
     .requestsOf(call)
     .findLast((request) => operationIn(request.args).id && isOk(request));
-  const { id } = operationIn(begin?.args);
+  const { id } = operationIn(beginRequest?.args);
   const isOperationOnKey = (kind: string, value: unknown) =>
     operationIn(value).kind === kind && mentions(value, key);
   if (id === undefined) {
@@ -128,7 +128,7 @@ export function explainLoss(
       ? `a transaction held ${key} when this ${call.method} was applied: where does a plain write look at locks?`
       : undefined;
   }
-  if (resultOf(begin)?.done === false)
+  if (resultOf(beginRequest)?.done === false)
     return `${call.client} was told that attempt ${id} is not done: what does the client make of that answer?`;
   const answers = store.exchanges.filter(
     (exchange) => operationIn(exchange.args).id === id && isOk(exchange),
@@ -143,35 +143,35 @@ export function explainLoss(
     store.entries.filter(
       ({ command }) => isOperationOnKey(kind, command) && operationIn(command).id === id,
     );
-  const [prepared] = attemptEntries('prepare');
-  const [decided] = attemptEntries('decide');
-  if (prepared === undefined || decided === undefined) return undefined;
-  if (operationIn(decided.command).at === null) return explainAbort(store, id, decided);
-  if (!hasEffect(decided)) {
-    const move = moves.find(between(prepared.atMs, decided.atMs));
+  const [prepareEntry] = attemptEntries('prepare');
+  const [decideEntry] = attemptEntries('decide');
+  if (prepareEntry === undefined || decideEntry === undefined) return undefined;
+  if (operationIn(decideEntry.command).at === null) return explainAbort(store, id, decideEntry);
+  if (!hasEffect(decideEntry)) {
+    const move = moves.find(between(prepareEntry.atMs, decideEntry.atMs));
     return (
       move &&
       `the commit of ${id} changes nothing, after entry ${move.index} of ${groupOf(move.node)}: where does a promise about ${key} go when its shard is split, or moves?`
     );
   }
-  const committed = new Set(
+  const committedIds = new Set(
     store.entries
       .filter((entry) => isOperationOnKey('decide', entry.command) && hasEffect(entry))
       .map(({ command }) => operationIn(command).id),
   );
-  const conflicting = store.entries.find(
+  const conflictingPrepare = store.entries.find(
     ({ command, atMs }) =>
       isOperationOnKey('prepare', command) &&
       operationIn(command).id !== id &&
-      atMs >= prepared.atMs - RECENT_MS &&
-      committed.has(operationIn(command).id) &&
+      atMs >= prepareEntry.atMs - RECENT_MS &&
+      committedIds.has(operationIn(command).id) &&
       operationIn(command).part?.writes.some(([name]) => name === key) &&
-      versionRead(command, key) === versionRead(prepared.command, key),
+      versionRead(command, key) === versionRead(prepareEntry.command, key),
   );
-  if (conflicting === undefined) return undefined;
-  return conflicting.atMs < decided.atMs
-    ? `entries ${prepared.index} and ${conflicting.index} both promise ${key}, with no decision between them: what does prepare lock, and look at?`
-    : `entry ${conflicting.index} promises ${key} though what it had read was overwritten: what does prepare compare with the versions that were read?`;
+  if (conflictingPrepare === undefined) return undefined;
+  return conflictingPrepare.atMs < decideEntry.atMs
+    ? `entries ${prepareEntry.index} and ${conflictingPrepare.index} both promise ${key}, with no decision between them: what does prepare lock, and look at?`
+    : `entry ${conflictingPrepare.index} promises ${key} though what it had read was overwritten: what does prepare compare with the versions that were read?`;
 }
 
 const versionRead = (command: unknown, key: string) =>
@@ -181,23 +181,23 @@ const versionRead = (command: unknown, key: string) =>
 function explainAbort(store: StoreTrace, id: string, abort: AppliedStep): string {
   const isInquiry = (value: unknown) =>
     operationIn(value).kind === 'inquire' && operationIn(value).id === id;
-  const what = `${groupOf(abort.node)} aborted ${id} at entry ${abort.index}`;
+  const abortText = `${groupOf(abort.node)} aborted ${id} at entry ${abort.index}`;
   const inquiry = store.entries
     .filter(between(0, abort.atMs))
     .findLast((entry) => isInquiry(entry.command));
   if (inquiry === undefined)
-    return `${what}, without asking its anchor: who may decide a transaction?`;
+    return `${abortText}, without asking its anchor: who may decide a transaction?`;
   const answer = store.exchanges.findLast(
     (exchange) => isInquiry(exchange.args) && isAccepted(exchange) && exchange.atMs <= abort.atMs,
   );
   if (resultOf(answer)?.done !== false)
-    return `${what}, while its anchor had not decided: what does a part make of an inquire without an outcome?`;
+    return `${abortText}, while its anchor had not decided: what does a part make of an inquire without an outcome?`;
   const endEntry = store.entries
     .filter(between(0, inquiry.atMs))
     .filter(({ command }) => !requestIn(command) && mentions(command, id))
     .slice(1)
     .at(0);
   return endEntry
-    ? `${what}, as the anchor no longer knew it after entry ${endEntry.index}: when may a record go?`
-    : `${what}, as ${groupOf(inquiry.node)} did not know its record: does that move with the shard of the anchor?`;
+    ? `${abortText}, as the anchor no longer knew it after entry ${endEntry.index}: when may a record go?`
+    : `${abortText}, as ${groupOf(inquiry.node)} did not know its record: does that move with the shard of the anchor?`;
 }

@@ -9,7 +9,7 @@ import {
   diagnoseAnomaly,
   diagnoseStore,
   lastRequests,
-  suspectsOf,
+  suspectCallsOf,
   timelineOf,
 } from '../../kit/store-diagnosis.ts';
 import { isAccepted, requestIn, tryParseJson } from '../../kit/store-requests.ts';
@@ -17,7 +17,7 @@ import { type AppliedStep, type ClientCall, StoreTrace } from '../../kit/store-t
 import { groupOf } from '../checks/observed-state.ts';
 import { type Config, type MoveArgs, NO_CONFIG, shardIn, TICKS } from '../contract.ts';
 import {
-  explainLoss,
+  explainLostAppend,
   explainMissingShard,
   explainTimestampMismatch,
   explainUndeletedShard,
@@ -35,7 +35,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   if (calls.length > 0) return diagnoseOperations(run, store, calls);
   switch (finding.ruleId) {
     case 'linearizability': {
-      const suspects = suspectsOf(run, store);
+      const suspects = suspectCallsOf(run, store);
       const steps = migrationEntries(store, [String(suspects[0]?.args[0])]);
       const diagnosis = diagnoseAnomaly(store, suspects, steps);
       return { ...diagnosis, lookAt: diagnosis.lookAt ?? explainMissingAfterMove(suspects, steps) };
@@ -66,12 +66,12 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
       );
     }
     case 'config-skipped': {
-      const own = store.applied.filter(
+      const internalEntries = store.applied.filter(
         ({ node, command }) => node === about.nodes[0] && command && !requestIn(command),
       );
       return {
         title: 'Its last entries that are no requests',
-        moments: store.timeline([], own.slice(-4)),
+        moments: store.timeline([], internalEntries.slice(-4)),
       };
     }
     case 'transaction-hangs':
@@ -89,7 +89,8 @@ function summarize(run: FailedRun, value: unknown): unknown {
   const { ruleId } = run.finding;
   if (typeof value === 'number')
     return Math.abs(value / TICKS - run.epochMs) < DAY_MS ? formatHlc(run, value) : value;
-  if (typeof value === 'string' && value.startsWith('{')) return outline(run, tryParseJson(value));
+  if (typeof value === 'string' && value.startsWith('{'))
+    return summarizeShard(run, tryParseJson(value));
   if (typeof value === 'string') return value.replace(/(?:\d+\.){2,}?((?:\d+\.){2})(?!\d)/g, '…$1');
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((member) => summarize(run, member));
@@ -113,7 +114,7 @@ function summarize(run: FailedRun, value: unknown): unknown {
 }
 
 /** Outlines a serialised shard by the size of each of its fields. */
-function outline(run: FailedRun, state: unknown): unknown {
+function summarizeShard(run: FailedRun, state: unknown): unknown {
   if (typeof state !== 'object' || state === null) return state;
   return Object.fromEntries(
     Object.entries(state).map(([field, member]) => [
@@ -130,15 +131,15 @@ const configIn = (command: unknown): Config | undefined =>
  * Entries that bring one of the keys into a group, or that change which of their shards it serves.
  */
 function migrationEntries(store: StoreTrace, keys: readonly string[]): AppliedStep[] {
-  const own = store.entries.filter(
+  const internalEntries = store.entries.filter(
     ({ node, command }) => !node.startsWith('k') && !requestIn(command),
   );
 
   const placements = new Map<string | undefined, string>();
-  return own.filter(({ node, command }) => {
+  return internalEntries.filter(({ node, command }) => {
     const config = configIn(command);
     if (config === undefined) return keys.some((key) => mentions(command, key));
-    const before = placements.get(node[0]);
+    const previous = placements.get(node[0]);
     const placement = keys
       .map((key) => shardIn(config, key))
       .map((shard) =>
@@ -149,7 +150,7 @@ function migrationEntries(store: StoreTrace, keys: readonly string[]): AppliedSt
       .join();
 
     placements.set(node[0], placement);
-    return before !== undefined && placement !== before;
+    return previous !== undefined && placement !== previous;
   });
 }
 
@@ -165,10 +166,10 @@ function explainMissingAfterMove(
   const get = calls.findLast(({ method }) => method === 'get');
   const step = write && get && steps.findLast(between(write.returnAtMs, get.atMs));
   if (step === undefined) return undefined;
-  const what = `entry ${step.index} of ${groupOf(step.node)} came between the write and the get`;
+  const entryText = `entry ${step.index} of ${groupOf(step.node)} came between the write and the get`;
   return configIn(step.command)
-    ? `${what}: which keys does apply put into which shard when a configuration splits or moves one?`
-    : `${what}: is this shard awaited when it is installed, and does it have all that was written?`;
+    ? `${entryText}: which keys does apply put into which shard when a configuration splits or moves one?`
+    : `${entryText}: is this shard awaited when it is installed, and does it have all that was written?`;
 }
 
 /** The attempts of a transaction, if its requests name them as the contract proposes. */
@@ -196,24 +197,26 @@ function diagnoseOperations(
     if (kind === 'begin' || !attempts.some((id) => mentions(value, id))) return false;
     return mentionsKeys(value) || (kind !== 'prepare' && kind !== 'decide');
   };
-  const own = calls.flatMap((call) => {
-    const accepted = store
+  const clientRequests = calls.flatMap((call) => {
+    const acceptedRequests = store
       .requestsOf(call)
       .filter((request) => isAccepted(request) && mentionsKeys(request.args));
-    return accepted.slice(attemptsOf(store, call).length === 0 ? -2 : -1);
+    return acceptedRequests.slice(attemptsOf(store, call).length === 0 ? -2 : -1);
   });
   const isInquiry = (value: unknown) => requestIn(value)?.operation.kind === 'inquire';
-  const all = store.exchanges.filter(
+  const exchanges = store.exchanges.filter(
     (exchange) => isAccepted(exchange) && belongsToAttempts(exchange.args),
   );
-  const lastInquiry = all.findLast(({ args }) => isInquiry(args));
-  const others = all.filter((exchange) => exchange === lastInquiry || !isInquiry(exchange.args));
+  const lastInquiry = exchanges.findLast(({ args }) => isInquiry(args));
+  const attemptRequests = exchanges.filter(
+    (exchange) => exchange === lastInquiry || !isInquiry(exchange.args),
+  );
   const isDuringCalls = between(
     Math.min(...calls.map((call) => call.atMs)),
-    Math.max(atMs, ...others.map((other) => other.atMs)),
+    Math.max(atMs, ...attemptRequests.map((other) => other.atMs)),
   );
   const restores = store.applied.filter(
-    ({ isRestored, node }) => isRestored && own.some(({ to }) => to === node),
+    ({ isRestored, node }) => isRestored && clientRequests.some(({ to }) => to === node),
   );
   const entries = [
     ...store.entries.filter(({ command }) => belongsToAttempts(command) && !isInquiry(command)),
@@ -225,13 +228,13 @@ function diagnoseOperations(
   const causes = calls.flatMap((call) =>
     keys.map((key) =>
       finding.ruleId === 'not-serializable'
-        ? explainLoss(store, { call, key, moves: migrationEntries(store, [key]) })
+        ? explainLostAppend(store, { call, key, moves: migrationEntries(store, [key]) })
         : explainTimestampMismatch(store, call, key),
     ),
   );
   return {
     title: `What these operations did to ${keys.join(', ')}`,
-    moments: mergeRepeats(store.timeline([...own, ...others], entries)),
+    moments: mergeRepeats(store.timeline([...clientRequests, ...attemptRequests], entries)),
     lookAt: causes.find(Boolean),
   };
 }
@@ -239,23 +242,26 @@ function diagnoseOperations(
 /** Shows the last migration steps of the finding's shard, or else of the shard requested last. */
 function diagnoseMove({ finding, about }: FailedRun, store: StoreTrace): Diagnosis {
   const [key] = about.keys;
-  const all = store.exchanges.filter(
+  const exchanges = store.exchanges.filter(
     ({ from, to }) => !from.startsWith('c') && !to.startsWith('k'),
   );
   const shardOfMove = (value: unknown) => (value as Partial<MoveArgs> | undefined)?.shard;
-  const own = store.entries.filter(
+  const internalEntries = store.entries.filter(
     ({ node, command }) => !node.startsWith('k') && command && !requestIn(command),
   );
-  const config = own.map(({ command }) => configIn(command)).findLast(Boolean) ?? NO_CONFIG;
-  const shard = key === undefined ? shardOfMove(all.at(-1)?.args) : shardIn(config, key);
-  const configs = own.filter((entry) => configIn(entry.command) && entry.state !== entry.before);
+  const config =
+    internalEntries.map(({ command }) => configIn(command)).findLast(Boolean) ?? NO_CONFIG;
+  const shard = key === undefined ? shardOfMove(exchanges.at(-1)?.args) : shardIn(config, key);
+  const configs = internalEntries.filter(
+    (entry) => configIn(entry.command) && entry.state !== entry.before,
+  );
   const lastOfEachGroup = (steps: readonly AppliedStep[]) =>
     new Map(steps.map((step) => [step.node[0], step])).values();
   // Refusals from several replicas of a group share one row.
-  const requests = all
+  const requests = exchanges
     .filter(({ args }) => shardOfMove(args) === shard)
     .map((request) => (isAccepted(request) ? request : { ...request, to: groupOf(request.to) }));
-  const entries = own.filter(
+  const entries = internalEntries.filter(
     ({ command }) => shard !== undefined && shardOfMove(command) === shard,
   );
   const move = { requests, entries, nowMs: finding.atMs };
@@ -322,12 +328,12 @@ function diagnoseHang({ about: { nodes, keys, atMs } }: FailedRun, store: StoreT
         : [];
     }),
   );
-  const undecided = [...lastEntries.values()].filter(
+  const undecidedPrepares = [...lastEntries.values()].filter(
     ({ command, atMs: appliedMs }) =>
       requestIn(command)?.operation.kind === 'prepare' && appliedMs < atMs - 1000,
   );
-  if (undecided.length > 0) {
-    const attempt = JSON.stringify(requestIn(undecided[0]?.command)?.operation.attempt);
+  if (undecidedPrepares.length > 0) {
+    const attempt = JSON.stringify(requestIn(undecidedPrepares[0]?.command)?.operation.attempt);
     const attemptEntries = store.entries.filter(({ command }) =>
       JSON.stringify(command)?.includes(attempt),
     );

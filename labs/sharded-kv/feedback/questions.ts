@@ -10,7 +10,7 @@ import {
   growsUpTo,
   type Measurement,
   type NodeId,
-  predict,
+  predictMetric,
   question,
   type RunEvent,
   type RunRecord,
@@ -20,7 +20,7 @@ import {
   whatIfLost,
 } from 'faultlab';
 import { isBetweenGroups } from '../checks/nemesis.ts';
-import { type Applied, type Configured, groupOf } from '../checks/observed-state.ts';
+import { type AppliedOutput, type ConfiguredOutput, groupOf } from '../checks/observed-state.ts';
 import {
   type Committed,
   type GroupId,
@@ -50,7 +50,7 @@ function firstApplications(
     const { emitted } = event.details;
     const group = groupOf(event.node as NodeId);
     if (emitted?.name !== 'applied') return [];
-    const { index, serving } = emitted.value as Applied;
+    const { index, serving } = emitted.value as AppliedOutput;
     if (index <= (lastApplied.get(group) ?? 0)) return [];
     lastApplied.set(group, index);
     return [{ event, group, serving: [...serving] }];
@@ -59,31 +59,31 @@ function firstApplications(
 
 /** Asks for the time between the entry that gives up a shard and the entry that installs it. */
 const unservedGap = question('nobody', (run) => {
-  const all = firstApplications(run);
-  const gaps = all.flatMap(({ event: released, group, serving }, i) => {
-    const before = all.slice(0, i).findLast((candidate) => candidate.group === group);
-    return (before?.serving ?? [])
+  const applications = firstApplications(run);
+  const gaps = applications.flatMap(({ event: releaseEvent, group, serving }, i) => {
+    const previous = applications.slice(0, i).findLast((candidate) => candidate.group === group);
+    return (previous?.serving ?? [])
       .filter((shard) => !serving.includes(shard))
       .flatMap((shard) => {
-        const next = all
+        const next = applications
           .slice(i)
           .find((candidate) => candidate.group !== group && candidate.serving.includes(shard));
-        return next === undefined ? [] : [{ shard, ends: released, from: group, next }];
+        return next === undefined ? [] : [{ shard, releaseEvent, from: group, next }];
       });
   });
   if (gaps.length === 0) return undefined;
-  const { shard, ends, from, next } = run.draw('nobody').pick(gaps);
-  const gapMs = next.event.atMs - ends.atMs;
+  const { shard, releaseEvent, from, next } = run.draw('nobody').pick(gaps);
+  const gapMs = next.event.atMs - releaseEvent.atMs;
   return {
     text: `Shard ${shard} goes from group ${from} to group ${next.group}. For how many milliseconds did nobody serve it, going by the first replica of each group to apply the change?`,
-    fact: `${citeEvent(ends)}: the first replica of ${from} without shard ${shard}. ${citeEvent(next.event)}: the first of ${next.group} with it.`,
-    about: [ends, next.event],
+    fact: `${citeEvent(releaseEvent)}: the first replica of ${from} without shard ${shard}. ${citeEvent(next.event)}: the first of ${next.group} with it.`,
+    about: [releaseEvent, next.event],
     answer: { number: Math.round(gapMs), tolerance: 2, unit: 'ms' },
   };
 });
 
 /** Asks about an append whose first reply was lost and that was retried at the next owner. */
-const answeredBy = question('answered-by', (run) => {
+const firstAckQuestion = question('answered-by', (run) => {
   const isSuccessReply = (
     { details: { wire } }: RunEvent,
     client: NodeId | undefined,
@@ -91,8 +91,8 @@ const answeredBy = question('answered-by', (run) => {
   ) => {
     const { operation } = (wire?.args ?? {}) as Partial<RequestArgs>;
     const isOk = (wire?.body as { ok?: boolean } | null)?.ok === true;
-    const isSame = operation?.kind === 'append' && operation.value === value;
-    return wire?.kind === 'reply' && wire.to === client && isOk && isSame;
+    const isSameAppend = operation?.kind === 'append' && operation.value === value;
+    return wire?.kind === 'reply' && wire.to === client && isOk && isSameAppend;
   };
   const candidates = run.all('return').flatMap((answer) => {
     const call = callOf(run, answer);
@@ -107,10 +107,10 @@ const answeredBy = question('answered-by', (run) => {
   const { call, answer, key, replies } = candidate;
   const first = replies[0] as RunEvent;
   const last = replies.at(-1) as RunEvent;
-  const [before, after] = [groupOf(first.node ?? ''), groupOf(last.node ?? '')];
+  const [oldOwner, newOwner] = [groupOf(first.node ?? ''), groupOf(last.node ?? '')];
   return {
-    text: `${citeEvent(call)}; it resolves at ${seconds(answer.atMs)}, when ${last.node} of group ${after} has said that it is done. Which event is the first message that says so, heard or not? From then on no crash may lose the append, and nobody may do it again.`,
-    fact: `${citeEvent(first)}. It was lost. Group ${before} had the append in its log, and what it had answered ${call.node} went to group ${after} with the shard of "${key}": so ${last.node} answered without appending.`,
+    text: `${citeEvent(call)}; it resolves at ${seconds(answer.atMs)}, when ${last.node} of group ${newOwner} has said that it is done. Which event is the first message that says so, heard or not? From then on no crash may lose the append, and nobody may do it again.`,
+    fact: `${citeEvent(first)}. It was lost. Group ${oldOwner} had the append in its log, and what it had answered ${call.node} went to group ${newOwner} with the shard of "${key}": so ${last.node} answered without appending.`,
     about: [call, answer],
     answer: { event: first },
   };
@@ -122,16 +122,16 @@ const snapshotTimestamp = question('which-time', (run) => {
     const value = answered?.value as number | Partial<Snapshot> | null | undefined;
     return typeof value === 'number' ? value : value?.at;
   };
-  const answers = run.all('return');
-  const candidates = answers.flatMap((read) => {
+  const returns = run.all('return');
+  const candidates = returns.flatMap((read) => {
     const call = callOf(run, read);
     if (call === undefined || !isSnapshot(read, run)) return [];
-    const same = answers.filter(
+    const sameTimeReturns = returns.filter(
       (event) => event.number < read.number && timeOf(event) === timeOf(read),
     );
-    const [write] = same;
+    const [write] = sameTimeReturns;
     if (write === undefined || !isPutAt(write, run) || write.number > call.number) return [];
-    return same.some(({ node }) => node === read.node) ? [] : [{ call, read, write }];
+    return sameTimeReturns.some(({ node }) => node === read.node) ? [] : [{ call, read, write }];
   });
   if (candidates.length === 0) return undefined;
   const { call, read, write } = run.draw('which-time').pick(candidates);
@@ -141,63 +141,63 @@ const snapshotTimestamp = question('which-time', (run) => {
     const { at, uncertain } = ((wire?.body as { result?: Result } | null)?.result ?? {}) as Result;
     return (kind === 'send' || kind === 'deliver') && [at, uncertain].includes(timeOf(read));
   };
-  const carriers = run.events.filter(
+  const timestampMessages = run.events.filter(
     (event) => event.number < read.number && carriesTimestamp(event),
   );
   return {
     text: `${citeEvent(call)}; at ${seconds(read.atMs)} it resolves to a snapshot at the time ${timeOf(read)}, of which ${read.node} had not been told before. Which event is the reason for exactly this time?`,
     fact: `${citeEvent(write)}: a version with this very time. By its own clock ${read.node} could not know whether it was written before the snapshot was asked for, so everything was read once more, at this time.`,
     about: [writeCall, read],
-    answer: { event: write, orAlso: [writeCall, ...carriers] },
+    answer: { event: write, orAlso: [writeCall, ...timestampMessages] },
   };
 });
 
 /**
  * Asks about a request that arrived before a split and was executed after it: log order decides.
  */
-const whichShard = question('which-shard', (run) => {
-  const applied = (event: RunEvent) => event.details.emitted?.value as Applied;
+const splitOrderQuestion = question('which-shard', (run) => {
+  const appliedOutputOf = (event: RunEvent) => event.details.emitted?.value as AppliedOutput;
   const splits = run.all('emit').flatMap(({ details: { emitted } }) => {
-    return emitted?.name === 'configured' ? (emitted.value as Configured).splits : [];
+    return emitted?.name === 'configured' ? (emitted.value as ConfiguredOutput).splits : [];
   });
   const arrivals = run.all('deliver').filter(({ details: { wire } }) => wire?.kind === 'request');
-  const candidates = run.all('send').flatMap((done) => {
-    const { wire } = done.details;
+  const candidates = run.all('send').flatMap((reply) => {
+    const { wire } = reply.details;
     const { client, seq, operation } = (wire?.args ?? {}) as Partial<RequestArgs>;
     const isOk = (wire?.body as { ok?: boolean } | null)?.ok === true;
     if (wire?.kind !== 'reply' || !isOk || operation?.kind !== 'append') return [];
     const arrival = arrivals.find(({ node, number, details }) => {
       const args = details.wire?.args as Partial<RequestArgs>;
       return (
-        node === done.node && number < done.number && args.client === client && args.seq === seq
+        node === reply.node && number < reply.number && args.client === client && args.seq === seq
       );
     });
     if (arrival === undefined) return [];
     const outputs = run
-      .all('emit', done.node)
+      .all('emit', reply.node)
       .filter((event) => event.details.emitted?.name === 'applied');
-    const before = outputs.findLast(({ number }) => number < arrival.number);
-    const between = outputs.filter(
-      (event) => event.number > arrival.number && event.number < done.number,
+    const outputAtArrival = outputs.findLast(({ number }) => number < arrival.number);
+    const outputsDuringRequest = outputs.filter(
+      (event) => event.number > arrival.number && event.number < reply.number,
     );
-    const last = between.at(-1);
-    if (before === undefined || last === undefined || last.atMs < done.atMs) return [];
-    const shards = (event: RunEvent) => applied(event).serving.join();
-    const split = between.find((event) => shards(event) !== shards(before));
+    const last = outputsDuringRequest.at(-1);
+    if (outputAtArrival === undefined || last === undefined || last.atMs < reply.atMs) return [];
+    const shards = (event: RunEvent) => appliedOutputOf(event).serving.join();
+    const split = outputsDuringRequest.find((event) => shards(event) !== shards(outputAtArrival));
     if (split === undefined || split.atMs === last.atMs) return [];
-    const newShard = applied(split).serving.find(
-      (candidate) => !applied(before).serving.includes(candidate),
+    const newShard = appliedOutputOf(split).serving.find(
+      (candidate) => !appliedOutputOf(outputAtArrival).serving.includes(candidate),
     );
     const { key } = operation;
     const isInUpperHalf = splits.some(({ shard, at: from }) => shard === newShard && key >= from);
-    return isInUpperHalf ? [{ client, key, arrival, done, split, newShard }] : [];
+    return isInUpperHalf ? [{ client, key, arrival, reply, split, newShard }] : [];
   });
   if (candidates.length === 0) return undefined;
-  const { client, key, arrival, done, split, newShard } = run.draw('which-shard').pick(candidates);
+  const { client, key, arrival, reply, split, newShard } = run.draw('which-shard').pick(candidates);
   return {
-    text: `${citeEvent(arrival)}: an append to "${key}", which for ${arrival.node} is in shard ${shardOf(key)} at that moment. At ${seconds(done.atMs)} ${client} is told that it is done, and it was done in shard ${newShard}. Which event on ${arrival.node} is the reason?`,
+    text: `${citeEvent(arrival)}: an append to "${key}", which for ${arrival.node} is in shard ${shardOf(key)} at that moment. At ${seconds(reply.atMs)} ${client} is told that it is done, and it was done in shard ${newShard}. Which event on ${arrival.node} is the reason?`,
     fact: `${citeEvent(split)}: the entry that splits the shard stands in the log before the append. When the message came, and what the leader knew then, decides nothing: so it is the same on all replicas.`,
-    about: [arrival, done],
+    about: [arrival, reply],
     answer: { event: split },
   };
 });
@@ -218,40 +218,42 @@ const transactionsOf = (run: RunRecord): Transaction[] =>
     return [{ call, answer, steps, values }];
   });
 
-const listOf = (value: string) => value.split('.').filter((token) => token !== '');
+const parseList = (value: string) => value.split('.').filter((token) => token !== '');
 
 /**
  * Asks for the serial order: a transaction follows the writes it read and precedes those it missed.
  */
 const serialOrder = question('comes-before', (run) => {
-  const all = transactionsOf(run);
-  const final = new Map<string, string[]>();
-  for (const { steps, values } of all)
+  const transactions = transactionsOf(run);
+  const finalLists = new Map<string, string[]>();
+  for (const { steps, values } of transactions)
     for (const [i, { key }] of steps.entries()) {
-      const seen = listOf(values[i] ?? '');
-      if (seen.length > (final.get(key)?.length ?? 0)) final.set(key, seen);
+      const seen = parseList(values[i] ?? '');
+      if (seen.length > (finalLists.get(key)?.length ?? 0)) finalLists.set(key, seen);
     }
-  const writer = (key: string, token: string) =>
-    all.find(({ steps }) =>
+  const writerOf = (key: string, token: string) =>
+    transactions.find(({ steps }) =>
       steps.some(
         (step) => step.kind === 'append' && step.key === key && step.value === `${token}.`,
       ),
     );
-  const candidates = all.flatMap((candidate) => {
+  const candidates = transactions.flatMap((candidate) => {
     const reads = candidate.steps.flatMap(({ kind, key }, i) => {
-      const seen = listOf(candidate.values[i] ?? '');
-      return kind === 'get' ? [{ key, seen, later: final.get(key)?.slice(seen.length) ?? [] }] : [];
+      const seen = parseList(candidate.values[i] ?? '');
+      return kind === 'get'
+        ? [{ key, seen, later: finalLists.get(key)?.slice(seen.length) ?? [] }]
+        : [];
     });
-    const others = (tokens: 'seen' | 'later') =>
+    const otherWriters = (tokens: 'seen' | 'later') =>
       reads
-        .flatMap(({ key, ...read }) => read[tokens].map((token) => writer(key, token)))
+        .flatMap(({ key, ...read }) => read[tokens].map((token) => writerOf(key, token)))
         .filter((other) => other !== undefined && other !== candidate) as Transaction[];
     // Use concurrent transactions, whose order does not follow from their start and end times.
     const isConcurrent = (other: Transaction) =>
       other.call.number < candidate.answer.number && candidate.call.number < other.answer.number;
-    const before = others('seen').findLast(isConcurrent);
+    const before = otherWriters('seen').findLast(isConcurrent);
     // Exclude the same client's transactions, which come later anyway.
-    const later = others('later').filter((other) => other.call.node !== candidate.call.node);
+    const later = otherWriters('later').filter((other) => other.call.node !== candidate.call.node);
     const after = [...new Set([...later.filter(isConcurrent), ...later])].slice(0, 3);
     return before === undefined || after.length < 2 ? [] : [{ candidate, before, after }];
   });
@@ -289,7 +291,7 @@ export const explain: readonly Explain[] = [
     scenario: 'C1',
     questions: [unservedGap],
   },
-  { scenario: 'C4', questions: [answeredBy, whatHappenedBefore({ pick: isAppend })] },
+  { scenario: 'C4', questions: [firstAckQuestion, whatHappenedBefore({ pick: isAppend })] },
   {
     scenario: 'C6',
     questions: [
@@ -304,20 +306,21 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'F1',
     questions: [
-      predict({
+      predictMetric({
         id: 'latency',
-        of: commitLatencies,
-        holds: growsUpTo(3),
-        is: (ms, [call]) => `${call ? citeEvent(call) : ''}; it is answered after ${ms} ms.`,
+        measure: commitLatencies,
+        isExpectedChange: growsUpTo(3),
+        describeBaseline: (ms, [call]) =>
+          `${call ? citeEvent(call) : ''}; it is answered after ${ms} ms.`,
         change: { latencyFactor: 3 },
-        asks: 'How many would it be if every message took three times as long?',
+        prompt: 'How many would it be if every message took three times as long?',
         unit: 'ms',
-        within: 0.2,
-        because:
+        relativeTolerance: 0.2,
+        explanation:
           'The reads, the record, the promises and the decision come one after the other, and for each of them messages go to a leader and among its replicas: those take three times as long. What the disks take stays as it is.',
       }),
     ],
   },
   { scenario: 'F3', questions: [serialOrder] },
-  { scenario: 'G1', questions: [whichShard] },
+  { scenario: 'G1', questions: [splitOrderQuestion] },
 ];

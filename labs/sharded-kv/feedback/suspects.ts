@@ -18,7 +18,7 @@ interface Transaction extends CompletedCall {
 }
 
 /** The `about` of a finding that concerns these operations on these keys. */
-export const aboutOperations = (
+export const findingSubject = (
   keys: readonly string[],
   ...operations: readonly CompletedCall[]
 ): Failure['about'] => ({
@@ -61,7 +61,7 @@ export function describeSuspects(
       return {
         evidence: `${transaction.client} was told at ${formatSeconds(transaction.returnAt)} that it has appended "${value}" to ${key}; in what ${reader.client} read at ${formatSeconds(reader.callAt)}, that is ${occurrences === 0 ? 'lost' : `there ${occurrences} times`}`,
         picture: undefined,
-        about: aboutOperations(
+        about: findingSubject(
           [key],
           transaction,
           ...concurrentWriters.slice(0, occurrences === 0 ? 1 : 0),
@@ -74,8 +74,8 @@ export function describeSuspects(
     }
   if (cycle.length === 0) return {};
   const keys = [...new Set(cycle.flatMap(({ steps }) => steps.map(({ key }) => key)))];
-  const shared = keys.filter(
+  const sharedKeys = keys.filter(
     (key) => cycle.filter((transaction) => touches(transaction, key)).length > 1,
   );
-  return { about: aboutOperations(shared.length > 0 ? shared : keys, ...cycle) };
+  return { about: findingSubject(sharedKeys.length > 0 ? sharedKeys : keys, ...cycle) };
 }

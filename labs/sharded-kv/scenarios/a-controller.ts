@@ -7,13 +7,13 @@ import { without } from '../../kit/nodes.ts';
 import { expectBalanced } from '../checks/balance.ts';
 import {
   expectChangeApplied,
-  expectOneHistory,
+  expectConsistentConfigs,
   formatWithGroups,
   isSameConfig,
 } from '../checks/configs.ts';
 import { expectNoFlood } from '../checks/costs.ts';
 import { writeToDeposedLeader } from '../checks/deposed-leader.ts';
-import { redeliverAfterNextRequest, withholdReplyForAMinute } from '../checks/late-requests.ts';
+import { dropRepliesForAMinute, redeliverAfterNextRequest } from '../checks/late-requests.ts';
 import {
   actions,
   delayNextRequest,
@@ -38,19 +38,19 @@ const join = (...ids: readonly GroupId[]): Change => ({ kind: 'join', groups: gr
 const leave = (...groups: readonly GroupId[]): Change => ({ kind: 'leave', groups });
 
 /** Ends every scenario of this part: all configurations must survive a power failure. */
-function finish(cluster: Cluster<ShardedKvContract>): void {
-  expectOneHistory(cluster);
+function runFinalChecks(cluster: Cluster<ShardedKvContract>): void {
+  expectConsistentConfigs(cluster);
   const { num: latest } = observedState(cluster).latestConfig;
   shardWorkload(cluster).failOverAllGroups(cluster.ids.c1);
   for (const num of [1, latest, -1])
     shardWorkload(cluster).controlAndWait(shardWorkload(cluster).reader, { kind: 'query', num });
-  expectOneHistory(cluster);
+  expectConsistentConfigs(cluster);
 }
 
 /**
  * Checks that each change created exactly one configuration. All changes must have been possible.
  */
-function expectEachOnce(cluster: Cluster<ShardedKvContract>): void {
+function expectOneConfigPerChange(cluster: Cluster<ShardedKvContract>): void {
   const { controlResults, observed } = shardWorkload(cluster);
   const changes = controlResults.filter(({ input }) => input.kind !== 'query');
   const { num } = observed.latestConfig;
@@ -73,16 +73,16 @@ function toggleMembership(
   const workload = shardWorkload(cluster);
   for (const [i, client] of clients.entries()) {
     const group = 'defghij'[i] as string;
-    let isIn = false;
+    let isMember = false;
     const next = () => {
       if (cluster.nowMs >= untilMs || workload.isBusy(client)) return;
-      const again = () => cluster.after(cluster.draw.int(5, 150), next);
+      const scheduleNext = () => cluster.after(cluster.draw.int(5, 150), next);
       if (cluster.draw.chance(0.3)) {
-        workload.invoke(client, { kind: 'query', num: -1 }, again);
+        workload.invoke(client, { kind: 'query', num: -1 }, scheduleNext);
         return;
       }
-      workload.invoke(client, isIn ? leave(group) : join(group), again);
-      isIn = !isIn;
+      workload.invoke(client, isMember ? leave(group) : join(group), scheduleNext);
+      isMember = !isMember;
     };
     cluster.after(cluster.draw.int(0, 50), next);
   }
@@ -95,13 +95,17 @@ const nonOwnerOf = (cluster: Cluster<ShardedKvContract>, shard: number): GroupId
 };
 
 /** Checks that no change has made a configuration since that with the number `num`. */
-function expectNoNewConfig(cluster: Cluster<ShardedKvContract>, num: number, what: string): void {
+function expectNoNewConfig(
+  cluster: Cluster<ShardedKvContract>,
+  num: number,
+  situation: string,
+): void {
   const latest = observedState(cluster).latestConfig;
   cluster.expect(latest.num === num, {
     kind: 'safety',
     ruleId: 'not-once',
     rule: 'Each change makes one configuration, however often it is asked for (contract, RequestId)',
-    evidence: `${what}; then the latest was ${formatWithGroups(latest)}, not config ${num}`,
+    evidence: `${situation}; then the latest was ${formatWithGroups(latest)}, not config ${num}`,
   });
 }
 
@@ -156,18 +160,20 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       applyChange(leave('q'));
       applyChange(join('s'));
       applyChange({ kind: 'join', groups: { q: ['q4', 'q5', 'q6', 'q7', 'q8'] } });
-      const unknown = [-1, -2, configs.length, 1000].map((num) => [num, configs.at(-1)] as const);
-      for (const [num, config] of [...configs.entries(), ...unknown]) {
-        const returned = workload.controlAndWait(c1, { kind: 'query', num });
-        cluster.expect(returned.num === config?.num && isSameConfig(returned, config), {
+      const outOfRangeQueries = [-1, -2, configs.length, 1000].map(
+        (num) => [num, configs.at(-1)] as const,
+      );
+      for (const [num, config] of [...configs.entries(), ...outOfRangeQueries]) {
+        const actual = workload.controlAndWait(c1, { kind: 'query', num });
+        cluster.expect(actual.num === config?.num && isSameConfig(actual, config), {
           kind: 'safety',
           ruleId: 'config-differs',
           rule: 'A configuration that exists never changes (contract, Config)',
-          evidence: `query ${num} gave ${formatWithGroups(returned)}, but it was ${config && formatWithGroups(config)}`,
+          evidence: `query ${num} gave ${formatWithGroups(actual)}, but it was ${config && formatWithGroups(config)}`,
           lookAt: 'does a change make a new configuration, or change the old one?',
         });
       }
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -181,13 +187,13 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       const { c1 } = cluster.ids;
       const workload = shardWorkload(cluster);
       const { draw } = cluster;
-      const all = draw.shuffle([...'abdefghijlmnopqrstuvwxyz']).slice(0, 13);
+      const groupIds = draw.shuffle([...'abdefghijlmnopqrstuvwxyz']).slice(0, 13);
       let config = NO_CONFIG;
       for (let i = 0; i < 30; i++) {
         const members = Object.keys(config.groups);
-        const nonMembers = all.filter((id) => !members.includes(id));
-        const pickSome = (from: readonly GroupId[], countMax: number) =>
-          draw.shuffle(from).slice(0, draw.int(1, countMax));
+        const nonMembers = groupIds.filter((id) => !members.includes(id));
+        const pickSome = (candidates: readonly GroupId[], countMax: number) =>
+          draw.shuffle(candidates).slice(0, draw.int(1, countMax));
         if (members.length > 1 && draw.chance(0.3)) {
           // A manual move, which the next join or leave must rebalance.
           const move = {
@@ -206,7 +212,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
         expectChangeApplied(cluster, config, change, after);
         config = after;
       }
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -243,7 +249,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       cluster.heal();
       workload.settle();
       cluster.run(300);
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -273,8 +279,8 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       workload.changeAndWait(c1, join('r'));
       workload.changeAndWait(c1, leave('r'));
       cluster.run(1200);
-      expectEachOnce(cluster);
-      finish(cluster);
+      expectOneConfigPerChange(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -308,8 +314,8 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       workload.controlAndWait(c1, leave('p'));
       writeToDeposedLeader(cluster, { group: CONTROLLERS, client: c1, write: join('p') });
       queryDuringRecovery(cluster);
-      expectEachOnce(cluster);
-      finish(cluster);
+      expectOneConfigPerChange(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -336,8 +342,8 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       cluster.filter(undefined);
       workload.settle();
       for (const num of [1, 20, 62, -1]) workload.controlAndWait(c1, { kind: 'query', num });
-      expectEachOnce(cluster);
-      finish(cluster);
+      expectOneConfigPerChange(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -377,8 +383,8 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       cluster.run(Math.max(0, CHURN_MS - cluster.nowMs));
       workload.settle();
       workload.controlAndWait(c1, { kind: 'query', num: -1 });
-      expectEachOnce(cluster);
-      finish(cluster);
+      expectOneConfigPerChange(cluster);
+      runFinalChecks(cluster);
     },
   },
   {
@@ -423,13 +429,13 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
           `${c1} was told that q cannot leave, and its request came again`,
         );
       } else {
-        withholdReplyForAMinute(cluster, { client: c1, operation: join('q') }, () => {
+        dropRepliesForAMinute(cluster, { client: c1, operation: join('q') }, () => {
           for (const client of without(cluster.clients, c1))
             for (const change of [join('r'), leave('r')]) workload.changeAndWait(client, change);
         });
-        expectEachOnce(cluster);
+        expectOneConfigPerChange(cluster);
       }
-      finish(cluster);
+      runFinalChecks(cluster);
     },
   },
 ];

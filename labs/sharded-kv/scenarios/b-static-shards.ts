@@ -8,9 +8,9 @@ import { without } from '../../kit/nodes.ts';
 import { expectNoFlood } from '../checks/costs.ts';
 import { readWithDelayedAcks, writeToDeposedLeader } from '../checks/deposed-leader.ts';
 import {
-  LATE_MS,
+  dropRepliesForAMinute,
   redeliverAfterNextRequest,
-  withholdReplyForAMinute,
+  SAFE_DELAY_MS,
 } from '../checks/late-requests.ts';
 import { expectLatency, measureLatency } from '../checks/latency.ts';
 import {
@@ -60,16 +60,16 @@ function expectResult(
 function sendLateDuplicates(cluster: Cluster<ShardedKvContract>, key: string): void {
   const { c1, c2 } = cluster.ids;
   const workload = shardWorkload(cluster);
-  delayNextRequest(cluster, c1, LATE_MS);
+  delayNextRequest(cluster, c1, SAFE_DELAY_MS);
   workload.appendAndWait(c1, key);
   workload.appendAndWait(c1, key);
-  cluster.run(LATE_MS);
+  cluster.run(SAFE_DELAY_MS);
   workload.callAndWait(c2, { kind: 'get', key });
   const from = workload.newValue();
-  delayNextRequest(cluster, c1, LATE_MS);
+  delayNextRequest(cluster, c1, SAFE_DELAY_MS);
   workload.callAndWait(c1, { kind: 'cas', key, from, to: workload.newValue() });
   workload.callAndWait(c2, { kind: 'put', key, value: from });
-  cluster.run(LATE_MS);
+  cluster.run(SAFE_DELAY_MS);
 }
 
 export const staticShards: readonly Scenario<ShardedKvContract>[] = [
@@ -86,19 +86,19 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       workload.join('p', 'q');
       const expect = (input: KeyOperation, result: Result) => expectResult(cluster, input, result);
       const value = () => workload.newValue();
-      const written = new Map<string, string>();
+      const expectedValues = new Map<string, string>();
       for (const shard of ALL_SHARDS) {
-        const [key, other] = [keyIn(cluster, shard), anyKeyIn(cluster, shard)];
+        const [key, casKey] = [keyIn(cluster, shard), anyKeyIn(cluster, shard)];
         const [a, b, c] = [value(), value(), value()];
         expect({ kind: 'get', key }, { value: '' });
         expect({ kind: 'put', key, value: a }, {});
         expect({ kind: 'append', key, value: b }, {});
-        expect({ kind: 'cas', key: other, from: a, to: b }, { done: false });
-        expect({ kind: 'cas', key: other, from: '', to: c }, { done: true });
-        written.set(key, `${a}${b}`).set(other, c);
+        expect({ kind: 'cas', key: casKey, from: a, to: b }, { done: false });
+        expect({ kind: 'cas', key: casKey, from: '', to: c }, { done: true });
+        expectedValues.set(key, `${a}${b}`).set(casKey, c);
       }
-      for (const [key, value] of written) expect({ kind: 'get', key }, { value });
-      workload.finish();
+      for (const [key, value] of expectedValues) expect({ kind: 'get', key }, { value });
+      workload.runFinalChecks();
     },
   },
   {
@@ -134,7 +134,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       workload.append(c2, keyIn(cluster, 0));
       expectNoFlood(cluster, [c2], 'no group could elect a leader');
       cluster.heal();
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -148,7 +148,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       workload.runRandomClients(1800, { shards: [0, 1, 8, 9] });
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -162,14 +162,14 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
-      workload.fill([0, 1, 2, 3]);
+      workload.appendToShards([0, 1, 2, 3]);
       for (const shard of [0, 3, 1, 2, 0]) {
         dropFirst(cluster, 2, isSuccessReply);
         workload.appendAndWait(c1, keyIn(cluster, shard));
         workload.appendAndWait(c2, keyIn(cluster, shard));
       }
       sendLateDuplicates(cluster, keyIn(cluster, 4));
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -182,38 +182,38 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
-      for (const client of cluster.clients) workload.fill(ALL_SHARDS, client);
+      for (const client of cluster.clients) workload.appendToShards(ALL_SHARDS, client);
       const startMs = cluster.nowMs;
-      const before = workload.completedCount;
+      const completedBefore = workload.completedCount;
       // The groups keep polling for the next configuration, but clients have no reason to.
-      const asked = new Set<string>();
+      const controllerCallers = new Set<string>();
       let requests = 0;
       cluster.filter((message) => {
         if (message.kind !== 'request' || !isClient(message.from)) return undefined;
-        if (groupOf(message.to) === CONTROLLERS) asked.add(message.from);
+        if (groupOf(message.to) === CONTROLLERS) controllerCallers.add(message.from);
         else requests++;
         return undefined;
       });
       workload.runRandomClients(1200);
       workload.settle();
       cluster.filter(undefined);
-      const requestsPerOperation = requests / (workload.completedCount - before);
+      const requestsPerOperation = requests / (workload.completedCount - completedBefore);
       const rule =
         'While leaders and shards stay where they are, an operation takes one request (handout, The contract)';
       cluster.expect(requestsPerOperation <= 1.2, {
         kind: 'contract',
         ruleId: 'leader-forgotten',
         rule,
-        evidence: `${workload.completedCount - before} operations since ${formatSeconds(startMs)} took ${requestsPerOperation.toFixed(2)} requests each`,
+        evidence: `${workload.completedCount - completedBefore} operations since ${formatSeconds(startMs)} took ${requestsPerOperation.toFixed(2)} requests each`,
       });
-      cluster.expect(asked.size === 0, {
+      cluster.expect(controllerCallers.size === 0, {
         kind: 'contract',
         ruleId: 'config-forgotten',
         rule,
-        evidence: `since ${formatSeconds(startMs)} nothing has moved, and ${[...asked].join(', ')} asked the controllers`,
+        evidence: `since ${formatSeconds(startMs)} nothing has moved, and ${[...controllerCallers].join(', ')} asked the controllers`,
         lookAt: 'when is what a client knows about the shards out of date, and how does it notice?',
       });
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -227,27 +227,27 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2, c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
-      workload.fill();
-      const owned = (group: string) =>
+      workload.appendToShards();
+      const shardsOf = (group: string) =>
         observedState(cluster).latestConfig.shards.flatMap((owner, shard) =>
           owner === group ? [shard] : [],
         );
-      const probe = { clients: [c1, c2], shards: owned('q') };
+      const probe = { clients: [c1, c2], shards: shardsOf('q') };
       const baselineMs = measureLatency(cluster, probe);
       const leader = workload.leader('p');
-      const crashed = observedState(cluster)
+      const crashedNodes = observedState(cluster)
         .nodesOf('p')
         .filter((node) => node !== leader);
-      crashAll(cluster, crashed);
+      crashAll(cluster, crashedNodes);
       workload.invoke(c3, {
         kind: 'append',
-        key: keyIn(cluster, owned('p')[0] as number),
+        key: keyIn(cluster, shardsOf('p')[0] as number),
         value: 'p.',
       });
       expectLatency(cluster, probe, {
         ruleId: 'others-stuck',
         rule: 'A group that is intact answers, whatever becomes of another (handout, The contract)',
-        faultDescription: `${crashed.join(' and ')} are down`,
+        faultDescription: `${crashedNodes.join(' and ')} are down`,
         baselineMs,
       });
       cluster.run(ISOLATION_MS);
@@ -258,8 +258,8 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         evidence: `${leader} alone answered the append of ${c3}`,
         lookAt: 'may a replica answer when it has proposed, or only when the entry is applied?',
       });
-      restartAll(cluster, crashed);
-      workload.finish();
+      restartAll(cluster, crashedNodes);
+      workload.runFinalChecks();
     },
   },
   {
@@ -273,7 +273,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
-      workload.fill();
+      workload.appendToShards();
       workload.writeEdgeCaseStrings(c1);
       cluster.filter((message) =>
         message.to === c2 && isSuccessReply(message) ? 'drop' : undefined,
@@ -289,7 +289,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       cluster.run(20);
       restartAll(cluster);
       cluster.filter(undefined);
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -310,7 +310,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     ),
     run(cluster) {
       healAllFaults(cluster);
-      shardWorkload(cluster).finish();
+      shardWorkload(cluster).runFinalChecks();
     },
   },
   {
@@ -326,7 +326,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       const workload = shardWorkload(cluster);
       const key = keyIn(cluster, 0);
       workload.join('p');
-      for (const client of [c2, c1]) workload.fill([0], client);
+      for (const client of [c2, c1]) workload.appendToShards([0], client);
       const get = { kind: 'get', key } as const;
       const write = (kind: 'put' | 'append') => ({ kind, key, value: workload.newValue() });
       for (const [first, second, secondClient] of [
@@ -340,7 +340,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       readWithDelayedAcks(cluster, { group: 'p', key });
       workload.callAndWait(c1, get);
       writeToDeposedLeader(cluster, { group: 'p', client: c1, write: write('append') });
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -358,11 +358,11 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       workload.callAndWait(c2, { kind: 'get', key });
       const operation = { kind: 'cas', key, from: '', to: workload.newValue() } as const;
       // A shard that forgets idle clients may do so only as it applies entries, or at a snapshot.
-      withholdReplyForAMinute(cluster, { client: c2, operation }, () => {
+      dropRepliesForAMinute(cluster, { client: c2, operation }, () => {
         for (let round = 0; round < 3; round++)
           for (const client of without(cluster.clients, c2)) workload.appendAndWait(client, key);
       });
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
 ];

@@ -24,9 +24,9 @@ import type { Shard } from '../contract.ts';
 
 const INTERRUPTIONS = ['deposed leader', 'power failure', 'deposed leader', 'outage'] as const;
 /** Time for three moves. */
-const COPIES_LATE_MS = 3000;
+const DUPLICATE_DELAY_MS = 3000;
 
-function moveToOther(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
+function moveToOtherGroup(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
   const owner = observedState(cluster).latestConfig.shards[shard];
   shardWorkload(cluster).move(shard, owner === 'p' ? 'q' : 'p');
 }
@@ -48,50 +48,54 @@ function dropCasReply(cluster: Cluster<ShardedKvContract>, key: string): void {
 
 function moveAndWrite(cluster: Cluster<ShardedKvContract>, shard: Shard, times: number): void {
   for (let i = 0; i < times; i++) {
-    moveToOther(cluster, shard);
+    moveToOtherGroup(cluster, shard);
     shardWorkload(cluster).expectSettled();
     shardWorkload(cluster).appendAndWait(cluster.ids.c2, keyIn(cluster, shard));
     cluster.run(250); // lets the last messages of the move end
   }
 }
 
-function repeatDuringThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
-  const arrivalMs = cluster.nowMs + COPIES_LATE_MS;
+function redeliverDuringThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
+  const arrivalMs = cluster.nowMs + DUPLICATE_DELAY_MS;
   withLateDuplicates(cluster, { arrivalMs }, () => moveAndWrite(cluster, shard, 2));
-  partitionAt(cluster, { step: 1, group: 'p' }, () => moveToOther(cluster, shard));
+  partitionAt(cluster, { step: 1, group: 'p' }, () => moveToOtherGroup(cluster, shard));
   awaitLateDuplicates(cluster, arrivalMs);
   endPartition(cluster);
 }
 
-function repeatAfterThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
-  const arrivalMs = cluster.nowMs + COPIES_LATE_MS;
+function redeliverAfterThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
+  const arrivalMs = cluster.nowMs + DUPLICATE_DELAY_MS;
   withLateDuplicates(cluster, { arrivalMs }, () => moveAndWrite(cluster, shard, 3));
   awaitLateDuplicates(cluster, arrivalMs);
 }
 
 /** `p` hears that its first move is over only when it has given the shard away a second time. */
 function confirmDuringThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
-  const serves = (group: string) =>
+  const isServing = (group: string) =>
     observedState(cluster).groups.get(group)?.serving.includes(shard) ?? false;
   let hasArrived = false;
   cluster.filter((message) => {
-    hasArrived ||= serves('q');
+    hasArrived ||= isServing('q');
     const isReplyOfQ = message.kind === 'reply' && groupOf(message.from) === 'q';
     return hasArrived && isReplyOfQ && isBetweenGroups(message) ? 'drop' : undefined;
   });
   moveAndWrite(cluster, shard, 1);
   cluster.note('since q has the shard, its replies to p are lost');
-  moveToOther(cluster, shard);
-  cluster.runUntil(() => serves('p'), 1000);
+  moveToOtherGroup(cluster, shard);
+  cluster.runUntil(() => isServing('p'), 1000);
   cutBetween(cluster, nodesOf(cluster, 'q'), nodesOf(cluster, 'k'));
-  moveToOther(cluster, shard);
+  moveToOtherGroup(cluster, shard);
   cluster.run(300);
   endPartition(cluster);
   cluster.run(1500);
   cluster.heal();
 }
 
-const THIRD_MOVES = [repeatDuringThirdMove, repeatAfterThirdMove, confirmDuringThirdMove];
+const LATE_MESSAGE_CASES = [
+  redeliverDuringThirdMove,
+  redeliverAfterThirdMove,
+  confirmDuringThirdMove,
+];
 
 export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
   {
@@ -110,7 +114,7 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
       workload.join('p', 'q');
       for (const step of interruption === 'outage' ? [1] : STEPS) {
         dropCasReply(cluster, key);
-        const begin = () => moveToOther(cluster, shard);
+        const begin = () => moveToOtherGroup(cluster, shard);
         if (interruption === 'deposed leader') deposeAt(cluster, step, begin);
         else {
           partitionAt(cluster, { step, group: 'p' }, begin);
@@ -125,7 +129,7 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
         restartAll(cluster);
         cluster.run(300); // lets the last messages of the move end
       }
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -133,17 +137,17 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
     title: 'the messages of two earlier moves of a shard do not disturb its third',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: seedsFor(THIRD_MOVES),
+    seeds: seedsFor(LATE_MESSAGE_CASES),
     lookAt: 'how does a group know which move a message belongs to, and that the move is over?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       const shard = cluster.draw.int(0, 9);
       workload.join('p', 'q');
       workload.ensureOwner(keyIn(cluster, shard), 'p');
-      workload.fill([shard]);
+      workload.appendToShards([shard]);
       cluster.run(250); // lets the last messages of a move end
-      caseOf(cluster, THIRD_MOVES)(cluster, shard);
-      workload.finish();
+      caseOf(cluster, LATE_MESSAGE_CASES)(cluster, shard);
+      workload.runFinalChecks();
     },
   },
   {

@@ -11,7 +11,7 @@ import {
   isSuccessReply,
   randomPlan,
 } from '../checks/nemesis.ts';
-import { groupOf, nodesOf, observedState, ownedBy } from '../checks/observed-state.ts';
+import { groupOf, nodesOf, observedState, shardsOwnedBy } from '../checks/observed-state.ts';
 import {
   RACE_LARGEST,
   RACE_MEDIUM,
@@ -25,10 +25,10 @@ import { type GroupId, type Shard, SNAPSHOT_EVERY } from '../contract.ts';
 import { interruptedMoves } from './c-interrupted-moves.ts';
 
 /** Joins `p` and `q`, and writes a key in every shard. */
-function joinAndFill(cluster: Cluster<ShardedKvContract>): void {
+function joinAndPopulate(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);
   workload.join('p', 'q');
-  workload.fill();
+  workload.appendToShards();
 }
 
 /** Waits until the log of a group has reached a configuration. */
@@ -47,13 +47,13 @@ function runUntilConfig(
 function installTwice(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
   const { c2 } = cluster.ids;
   const workload = shardWorkload(cluster);
-  const serves = () => observedState(cluster).groups.get('q')?.serving.includes(shard) ?? false;
+  const isServing = () => observedState(cluster).groups.get('q')?.serving.includes(shard) ?? false;
   workload.expectSettled();
-  if (serves()) workload.move(shard, 'p');
+  if (isServing()) workload.move(shard, 'p');
   workload.expectSettled();
   for (const node of nodesOf(cluster, 'q')) cluster.disk(node, { fsyncMs: 40 });
   workload.move(shard, 'q');
-  cluster.runUntil(serves, 2000);
+  cluster.runUntil(isServing, 2000);
   const leader = workload.leader('q');
   cluster.crash(leader);
   cluster.note(`${leader} has the shard in its log, and crashes before the others know`);
@@ -79,14 +79,14 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       const { c1 } = cluster.ids;
       const workload = shardWorkload(cluster);
       workload.join('p');
-      for (let round = 0; round < 3; round++) workload.fill();
+      for (let round = 0; round < 3; round++) workload.appendToShards();
       workload.join('q');
       for (const shard of ALL_SHARDS) {
         const key = keyIn(cluster, shard);
         workload.callAndWait(c1, { kind: 'get', key });
         workload.appendAndWait(c1, key);
       }
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -101,19 +101,19 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       const workload = shardWorkload(cluster);
       workload.join('p', 'q', 'r');
       // This client is not the operator, so only the silence of a group tells it of a change.
-      workload.fill(ALL_SHARDS, c2);
+      workload.appendToShards(ALL_SHARDS, c2);
       workload.writeEdgeCaseStrings(c2);
-      for (const leaving of ['q', 'p']) {
-        const given = ownedBy(cluster, leaving);
-        workload.leave(leaving);
+      for (const leavingGroup of ['q', 'p']) {
+        const releasedShards = shardsOwnedBy(cluster, leavingGroup);
+        workload.leave(leavingGroup);
         workload.expectSettled();
-        crashAll(cluster, nodesOf(cluster, leaving));
-        workload.fill([...given, ...ALL_SHARDS], c2);
+        crashAll(cluster, nodesOf(cluster, leavingGroup));
+        workload.appendToShards([...releasedShards, ...ALL_SHARDS], c2);
       }
       cluster.run(500);
       restartAll(cluster);
       workload.join('q');
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -126,7 +126,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      joinAndFill(cluster);
+      joinAndPopulate(cluster);
       const { draw } = cluster;
       const others = without(cluster.clients, c1);
       const endMs = cluster.nowMs + 2500;
@@ -141,7 +141,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       };
       move();
       workload.runRandomClients(2500, { clients: others, shards: [0, 1], readShare: 0.3 });
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -154,10 +154,10 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      joinAndFill(cluster);
+      joinAndPopulate(cluster);
       for (let round = 0; round < 4; round++) {
         const shard = cluster.draw.int(0, 9);
-        const [from, to] = ownedBy(cluster, 'p').includes(shard) ? ['p', 'q'] : ['q', 'p'];
+        const [from, to] = shardsOwnedBy(cluster, 'p').includes(shard) ? ['p', 'q'] : ['q', 'p'];
         // The old owner executes the append but its replies are lost, so c2 retries at the new
         // owner.
         cluster.filter((message) =>
@@ -177,7 +177,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         workload.settle();
         workload.appendAndWait(c1, key);
       }
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -191,10 +191,10 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
       workload.join('p', 'q', 'r');
-      workload.fill();
+      workload.appendToShards();
       const downGroup = cluster.draw.pick(['p', 'q']);
       const other = downGroup === 'p' ? 'q' : 'p';
-      const [shard = 0] = ownedBy(cluster, downGroup);
+      const [shard = 0] = shardsOwnedBy(cluster, downGroup);
       crashAll(cluster, nodesOf(cluster, downGroup));
       // The shard visits each group twice while one of them is down.
       const path = cluster.draw.shuffle([other, 'r', downGroup, other, 'r', downGroup]);
@@ -202,7 +202,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       workload.append(c2, keyIn(cluster, shard));
       cluster.run(400);
       restartAll(cluster, nodesOf(cluster, downGroup));
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -215,9 +215,9 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      joinAndFill(cluster);
+      joinAndPopulate(cluster);
       for (let round = 0; round < 4; round++) {
-        const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
+        const shard = cluster.draw.pick(shardsOwnedBy(cluster, 'p'));
         workload.move(shard, 'q');
         const victim = cluster.draw.pick(['p', 'q', 'q']);
         if (victim === 'q') runUntilConfig(cluster, 'q');
@@ -230,7 +230,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         workload.move(shard, 'p');
         workload.expectSettled();
       }
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -243,8 +243,8 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      joinAndFill(cluster);
-      const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
+      joinAndPopulate(cluster);
+      const shard = cluster.draw.pick(shardsOwnedBy(cluster, 'p'));
       const value = 'v'.repeat(300);
       workload.callAndWait(c2, { kind: 'put', key: keyIn(cluster, shard), value });
       // Power fails in q soon after the shard arrives: before it is written, when it is on one
@@ -256,13 +256,14 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
           remainingBytes -= message.sizeBytes;
         return undefined;
       });
-      const serves = () => observedState(cluster).groups.get('q')?.serving.includes(shard) ?? false;
+      const isServing = () =>
+        observedState(cluster).groups.get('q')?.serving.includes(shard) ?? false;
       for (const node of nodesOf(cluster, 'q')) {
         cluster.onCrash(node, 'lose');
         cluster.disk(node, { fsyncMs: 10 });
       }
       workload.move(shard, 'q');
-      cluster.runUntil(() => remainingBytes <= 0 || serves(), SETTLE_WITHIN_MS);
+      cluster.runUntil(() => remainingBytes <= 0 || isServing(), SETTLE_WITHIN_MS);
       cluster.run(delayMs);
       cluster.note('the power of q fails, in the middle of the move');
       crashAll(cluster, nodesOf(cluster, 'q'));
@@ -274,7 +275,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       restartAll(cluster, nodesOf(cluster, 'q'));
       cluster.filter(undefined);
       workload.callAndWait(c2, { kind: 'get', key: keyIn(cluster, shard) });
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -287,11 +288,13 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      joinAndFill(cluster);
-      const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
+      joinAndPopulate(cluster);
+      const shard = cluster.draw.pick(shardsOwnedBy(cluster, 'p'));
       workload.expectSettled();
       const [p, q] = [nodesOf(cluster, 'p'), nodesOf(cluster, 'q')];
-      const keptShard = ownedBy(cluster, 'p').find((candidate) => candidate !== shard) as Shard;
+      const keptShard = shardsOwnedBy(cluster, 'p').find(
+        (candidate) => candidate !== shard,
+      ) as Shard;
       // This replica learns of the move from a snapshot, and keeps the shard in memory until then.
       const laggingNode = cluster.draw.pick(without(p, workload.leader('p')));
       cluster.isolate(laggingNode);
@@ -306,7 +309,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       restartAll(cluster, others);
       cluster.heal();
       workload.appendAndWait(c2, keyIn(cluster, shard));
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -319,16 +322,16 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c2, c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      joinAndFill(cluster);
+      joinAndPopulate(cluster);
       const { draw } = cluster;
-      const shard = draw.pick(ownedBy(cluster, 'p'));
+      const shard = draw.pick(shardsOwnedBy(cluster, 'p'));
       for (let round = 0; round < 8; round++) {
         // One of the messages of this move arrives when the next ones are under way.
-        let skip = draw.int(0, 5);
+        let requestsToSkip = draw.int(0, 5);
         const delayMs = draw.int(60, 700);
         cluster.filter((message) => {
           if (!isBetweenGroups(message)) return undefined;
-          if (message.kind === 'request' && skip-- === 0) return delayMs;
+          if (message.kind === 'request' && requestsToSkip-- === 0) return delayMs;
           return draw.chance(0.5) ? 'duplicate' : undefined;
         });
         workload.move(shard, round % 2 === 0 ? 'q' : 'p');
@@ -337,7 +340,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       cluster.filter(undefined);
       cluster.run(800);
       installTwice(cluster, shard);
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -350,9 +353,9 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      joinAndFill(cluster);
+      joinAndPopulate(cluster);
       cutBetween(cluster, nodesOf(cluster, 'p'), nodesOf(cluster, 'q'));
-      const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
+      const shard = cluster.draw.pick(shardsOwnedBy(cluster, 'p'));
       workload.move(shard, 'q');
       runUntilConfig(cluster, 'q');
       workload.invoke(c2, { kind: 'get', key: keyIn(cluster, shard) });
@@ -364,7 +367,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         evidence: `p and q are cut off from each other, shard ${shard} is on its way from p to q, and the get of ${c2} was answered; ${observedState(cluster).describe()}`,
       });
       cluster.heal();
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -377,9 +380,9 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c2, c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      joinAndFill(cluster);
+      joinAndPopulate(cluster);
       for (let round = 0; round < 3; round++) {
-        const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
+        const shard = cluster.draw.pick(shardsOwnedBy(cluster, 'p'));
         const key = keyIn(cluster, shard);
         const [from, to] = cluster.draw.pick([
           ['p', 'q'],
@@ -388,8 +391,8 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         // Isolate the leaders of one group and of the controllers, with c2 on their side.
         workload.callAndWait(c2, { kind: 'get', key });
         const oldLeaders = [workload.leader(from), workload.leader('k')];
-        const rest = without([...cluster.nodes, ...cluster.clients], ...oldLeaders, c2);
-        cluster.partition([...oldLeaders, c2], rest);
+        const otherNodes = without([...cluster.nodes, ...cluster.clients], ...oldLeaders, c2);
+        cluster.partition([...oldLeaders, c2], otherNodes);
         let read = () => {
           if (!workload.isBusy(c2))
             workload.invoke(c2, { kind: 'get', key }, () => cluster.after(10, () => read()));
@@ -412,7 +415,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         workload.settle();
         workload.appendAndWait(c2, key);
       }
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -433,7 +436,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     ),
     run(cluster) {
       healAllFaults(cluster);
-      shardWorkload(cluster).finish();
+      shardWorkload(cluster).runFinalChecks();
     },
   },
   ...interruptedMoves,

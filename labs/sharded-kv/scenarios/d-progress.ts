@@ -4,12 +4,12 @@ import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { expectQuiet } from '../checks/costs.ts';
+import { expectLowIdleTraffic } from '../checks/costs.ts';
 import { MIGRATION_MIXES } from '../checks/envelope.ts';
 import { DELETED_WITHIN_MS, expectDeleted } from '../checks/garbage.ts';
 import { expectLatency, type LatencyProbe, measureLatency } from '../checks/latency.ts';
 import { isBetweenGroups } from '../checks/nemesis.ts';
-import { groupOf, observedState, ownedBy } from '../checks/observed-state.ts';
+import { groupOf, observedState, shardsOwnedBy } from '../checks/observed-state.ts';
 import { LONG_RUN, MEASUREMENT, RACE_MEDIUM, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
@@ -26,7 +26,7 @@ import { type Shard, SNAPSHOT_EVERY } from '../contract.ts';
 const DISK_BYTES_MAX = 60_000;
 
 /** In D2, one of two source groups is down, or one of two destination groups. */
-const JOINS = [
+const JOIN_CASES = [
   { members: ['p', 'q'], joining: ['r'], crashedGroup: 'p' },
   { members: ['p', 'q'], joining: ['r'], crashedGroup: 'q' },
   { members: ['p'], joining: ['q', 'r'], crashedGroup: 'q' },
@@ -63,15 +63,15 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
-      for (const client of cluster.clients) workload.fill(undefined, client);
-      const unmovedShards = ownedBy(cluster, 'q');
+      for (const client of cluster.clients) workload.appendToShards(undefined, client);
+      const unmovedShards = shardsOwnedBy(cluster, 'q');
       const baselineMs = measureLatency(cluster, probeOf(cluster, unmovedShards));
       crashAll(cluster, observedState(cluster).nodesOf('p'));
-      workload.move(ownedBy(cluster, 'p')[0] as Shard, 'q');
+      workload.move(shardsOwnedBy(cluster, 'p')[0] as Shard, 'q');
       cluster.run(200);
       expectServed(cluster, unmovedShards, baselineMs, 'p is down');
       restartAll(cluster);
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -79,32 +79,32 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: 'a shard that has arrived is served, though another one has not',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 4 },
-    seeds: seedsFor(JOINS),
+    seeds: seedsFor(JOIN_CASES),
     lookAt: 'does a group wait for a shard, or for a configuration?',
     run(cluster) {
       const workload = shardWorkload(cluster);
-      const { members, joining, crashedGroup } = caseOf(cluster, JOINS);
+      const { members, joining, crashedGroup } = caseOf(cluster, JOIN_CASES);
       workload.join(...members);
-      workload.fill();
-      const before = observedState(cluster).latestConfig;
+      workload.appendToShards();
+      const oldConfig = observedState(cluster).latestConfig;
       const baselineMs = measureLatency(cluster, probeOf(cluster, ALL_SHARDS));
       crashAll(cluster, observedState(cluster).nodesOf(crashedGroup));
       workload.join(...joining);
       const receiver = crashedGroup === 'r' ? 'q' : 'r';
-      const arriving = ownedBy(cluster, receiver).filter(
-        (shard) => before.shards[shard] !== crashedGroup,
+      const incomingShards = shardsOwnedBy(cluster, receiver).filter(
+        (shard) => oldConfig.shards[shard] !== crashedGroup,
       );
-      const serves = (shard: Shard) =>
+      const isServing = (shard: Shard) =>
         observedState(cluster).groups.get(receiver)?.serving.includes(shard);
-      cluster.runUntil(() => arriving.every(serves), SETTLE_WITHIN_MS);
+      cluster.runUntil(() => incomingShards.every(isServing), SETTLE_WITHIN_MS);
       expectServed(
         cluster,
-        arriving,
+        incomingShards,
         baselineMs,
         `${joining.join(' and ')} got shards of ${members.join(' and ')}; ${crashedGroup} is down`,
       );
       restartAll(cluster);
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -117,18 +117,18 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
-      workload.fill();
-      const [first = 0] = ownedBy(cluster, 'p');
-      const [other = 0] = ownedBy(cluster, 'q');
+      workload.appendToShards();
+      const [shardOfP = 0] = shardsOwnedBy(cluster, 'p');
+      const [shardOfQ = 0] = shardsOwnedBy(cluster, 'q');
       // The moves are made while neither group can fetch, so both then go through them together.
       cutBetween(cluster, observedState(cluster).nodesOf('p'), observedState(cluster).nodesOf('q'));
       for (let round = 0; round < 4; round++) {
-        workload.move(first, round % 2 === 0 ? 'q' : 'p');
-        workload.move(other, round % 2 === 0 ? 'p' : 'q');
+        workload.move(shardOfP, round % 2 === 0 ? 'q' : 'p');
+        workload.move(shardOfQ, round % 2 === 0 ? 'p' : 'q');
       }
       cluster.run(300);
       cluster.heal();
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -141,7 +141,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
-      for (const client of cluster.clients) workload.fill(undefined, client);
+      for (const client of cluster.clients) workload.appendToShards(undefined, client);
       const baselineMs = measureLatency(cluster, probeOf(cluster, ALL_SHARDS));
       crashAll(cluster, observedState(cluster).nodesOf('k'));
       const leader = workload.leader('p');
@@ -149,13 +149,13 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       expectServed(cluster, ALL_SHARDS, baselineMs, faultDescription);
       // For a while p has no majority: long enough that every client has asked each of its
       // replicas.
-      const other = without(observedState(cluster).nodesOf('p'), leader)[0] as NodeId;
+      const follower = without(observedState(cluster).nodesOf('p'), leader)[0] as NodeId;
       cluster.crash(leader);
-      cluster.pause(other);
-      const shardsOfP = ownedBy(cluster, 'p');
+      cluster.pause(follower);
+      const shardsOfP = shardsOwnedBy(cluster, 'p');
       workload.startRandomClients(800, { clients: cluster.clients.slice(1), shards: shardsOfP });
       cluster.run(800);
-      cluster.resume(other);
+      cluster.resume(follower);
       workload.awaitLeaders('p');
       cluster.runUntil(() => cluster.clients.every((c) => !workload.isBusy(c)), ANSWER_WITHIN_MS);
       expectServed(
@@ -165,7 +165,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         `${faultDescription}, and p has had to elect another leader`,
       );
       restartAll(cluster);
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -179,37 +179,41 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
       workload.join('p');
-      workload.fill();
+      workload.appendToShards();
       workload.join('q');
       workload.expectSettled();
       expectDeleted(cluster, ['p', 'q']);
       // Once the shard has arrived, the new owner cannot reach the old one, and changes its leader.
       for (const to of ['p', 'q'] as const) {
         const from = to === 'p' ? 'q' : 'p';
-        const shard = cluster.draw.pick(ownedBy(cluster, from));
-        const serves = () =>
+        const shard = cluster.draw.pick(shardsOwnedBy(cluster, from));
+        const isServing = () =>
           observedState(cluster).groups.get(to)?.serving.includes(shard) ?? false;
         cluster.filter((message) =>
-          isBetweenGroups(message) && groupOf(message.from) === to && serves() ? 'drop' : undefined,
+          isBetweenGroups(message) && groupOf(message.from) === to && isServing()
+            ? 'drop'
+            : undefined,
         );
         workload.move(shard, to);
-        cluster.runUntil(serves, 2000);
+        cluster.runUntil(isServing, 2000);
         cluster.run(cluster.draw.int(0, 60));
         // In the second round a snapshot is taken meanwhile, so the log no longer has the move.
         const isCompacted = to === 'q';
         const append = { kind: 'append', key: keyIn(cluster, shard) } as const;
         for (let i = 0; isCompacted && i <= SNAPSHOT_EVERY; i++)
           workload.callAndWait(c2, { ...append, value: workload.newValue() });
-        const crashed = isCompacted ? observedState(cluster).nodesOf(to) : [workload.leader(to)];
-        crashAll(cluster, crashed);
-        if (isCompacted) restartAll(cluster, crashed);
+        const crashedNodes = isCompacted
+          ? observedState(cluster).nodesOf(to)
+          : [workload.leader(to)];
+        crashAll(cluster, crashedNodes);
+        if (isCompacted) restartAll(cluster, crashedNodes);
         cluster.filter(undefined);
         workload.awaitLeaders(to);
         workload.expectSettled();
         expectDeleted(cluster, ['p', 'q']);
-        if (!isCompacted) restartAll(cluster, crashed);
+        if (!isCompacted) restartAll(cluster, crashedNodes);
       }
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -241,7 +245,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       cluster.run(DELETED_WITHIN_MS);
       // Each group takes two more snapshots, so that its log no longer has the moves.
       for (const group of ['p', 'q']) {
-        const key = keyIn(cluster, ownedBy(cluster, group)[0] ?? 0);
+        const key = keyIn(cluster, shardsOwnedBy(cluster, group)[0] ?? 0);
         for (let i = 0; i < 2 * SNAPSHOT_EVERY; i++)
           workload.callAndWait(c1, { kind: 'put', key, value: workload.newValue() });
       }
@@ -255,7 +259,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
           evidence: `after 30 moves of four shards of 4.5 kB, the files of ${node} hold ${sizeBytes} bytes; at most ${DISK_BYTES_MAX} are needed`,
         });
       }
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -269,7 +273,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       const { c1 } = cluster.ids;
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
-      const [shard = 0] = ownedBy(cluster, 'p');
+      const [shard = 0] = shardsOwnedBy(cluster, 'p');
       const valueBytes = 60_000;
       workload.callAndWait(c1, {
         kind: 'put',
@@ -285,7 +289,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
             cluster.network(profile, { from: q, to: p });
           }
       };
-      expectQuiet(cluster, 3);
+      expectLowIdleTraffic(cluster, 3);
       setLatency({ minMs: 50, typicalMs: 60 });
       let sentBytes = 0;
       cluster.filter((message) => {
@@ -303,8 +307,8 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         lookAt: 'is a shard asked for again while the first answer is under way?',
       });
       setLatency({ minMs: 1, typicalMs: 3 });
-      expectQuiet(cluster, 3);
-      workload.finish();
+      expectLowIdleTraffic(cluster, 3);
+      workload.runFinalChecks();
     },
   },
   {

@@ -5,7 +5,7 @@ import { TIMESTAMP_MIXES } from '../checks/envelope.ts';
 import { observedState } from '../checks/observed-state.ts';
 import { LONG_RUN, SWARM } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
-import { finishTimestamps } from '../checks/timestamp-steps.ts';
+import { runTimestampChecks } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { fourKeys, shardWorkload } from '../checks/workload.ts';
@@ -14,7 +14,7 @@ import { HISTORY_MS, shardOf, type Timestamp } from '../contract.ts';
 /** More versions than a count-based retention limit is likely to keep. */
 const VERSION_COUNT = 110;
 /** A store whose writes wait for clocks gets fewer versions. */
-const WRITING_MS = 2000;
+const WRITE_PHASE_MS = 2000;
 
 /** Reads at each time, moves the shard of the first key, and reads again. */
 function readAroundMove(
@@ -48,34 +48,34 @@ export const timestampLimits: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const store = timestampWorkload(cluster);
-      const [hot, cold, other, unwritten] = fourKeys(cluster);
+      const [hotKey, coldKey, otherKey, unwrittenKey] = fourKeys(cluster);
       // A key may be asked for twice.
-      const keys = [hot, other, cold, unwritten, hot] as const;
+      const keys = [hotKey, otherKey, coldKey, unwrittenKey, hotKey] as const;
       shardWorkload(cluster).join('p', 'q');
-      const times = [cold, hot, other].map((key) => store.writeAndWait(c1, key));
+      const times = [coldKey, hotKey, otherKey].map((key) => store.writeAndWait(c1, key));
       const startMs = store.writes[0]?.callAt ?? 0;
       const runUntilAge = (ms: number) => cluster.run(Math.max(0, startMs + ms - cluster.nowMs));
-      for (let i = 0; i < VERSION_COUNT && cluster.nowMs < startMs + WRITING_MS; i++) {
+      for (let i = 0; i < VERSION_COUNT && cluster.nowMs < startMs + WRITE_PHASE_MS; i++) {
         // Each write may make this snapshot restart.
-        if (!store.isBusy(c2)) store.snapshot(c2, [hot]);
-        store.writeAndWait(c1, hot);
+        if (!store.isBusy(c2)) store.snapshot(c2, [hotKey]);
+        store.writeAndWait(c1, hotKey);
       }
       store.wait(c2);
       readAroundMove(cluster, times, keys);
       runUntilAge(0.94 * HISTORY_MS);
-      store.write(c1, hot);
+      store.write(c1, hotKey);
       runUntilAge(0.95 * HISTORY_MS);
       store.snapshotAt(c2, times[2] ?? 0, keys);
       store.settle();
       runUntilAge(1.4 * HISTORY_MS);
-      for (const key of [hot, other]) store.writeAndWait(c1, key);
+      for (const key of [hotKey, otherKey]) store.writeAndWait(c1, key);
       cluster.note('times are read whose versions may be gone');
       store.mayRefuse = true;
       readAroundMove(cluster, times, keys);
       store.mayRefuse = false;
       // All times that this client has seen are too old by now.
       store.snapshot(c2, keys);
-      finishTimestamps(cluster);
+      runTimestampChecks(cluster);
     },
   },
   {

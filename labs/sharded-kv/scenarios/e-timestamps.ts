@@ -4,12 +4,12 @@ import { type Cluster, clientsOf, type NodeId, planned, type Scenario } from 'fa
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { actions, backgroundFaults, healAllFaults, isClient } from '../checks/nemesis.ts';
-import { observedState, ownedBy } from '../checks/observed-state.ts';
+import { observedState, shardsOwnedBy } from '../checks/observed-state.ts';
 import { RANDOM, RANDOM_COSTLY, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
 import {
-  finishTimestamps,
   offsetGroupClocks,
-  SAFE_OFFSET,
+  runTimestampChecks,
+  SAFE_OFFSET_RATIO,
   setGroupPClocksAhead,
   skewClocks,
 } from '../checks/timestamp-steps.ts';
@@ -30,42 +30,42 @@ const DURATION_MS = 3500;
 /** The highest latency of a message without an injected delay. */
 const SLOWEST_MESSAGE_MS = 70;
 
-/** Whose clock is wrong in E6, and by how many times the bound. Four is the least that must be noticed. */
-const WRONG_CLOCKS = [
-  { of: 'p', bounds: 4 },
-  { of: 'client', bounds: -4 },
-  { of: 'q', bounds: -4 },
-  { of: 'client', bounds: 4 },
-  { of: 'q', bounds: 40 },
-  { of: 'client', bounds: -40 },
+/** The skewed clock in E6, in multiples of the bound. A factor of 4 or more must be detected. */
+const CLOCK_SKEW_CASES = [
+  { target: 'p', skewFactor: 4 },
+  { target: 'client', skewFactor: -4 },
+  { target: 'q', skewFactor: -4 },
+  { target: 'client', skewFactor: 4 },
+  { target: 'q', skewFactor: 40 },
+  { target: 'client', skewFactor: -40 },
 ] as const;
 
 /** Returns keys in two of the shards that each group currently owns. */
-function keysByGroup(cluster: Cluster<ShardedKvContract>): { ofP: string[]; ofQ: string[] } {
+function keysByGroup(cluster: Cluster<ShardedKvContract>): { keysP: string[]; keysQ: string[] } {
   const keys = (shards: readonly Shard[]) => shards.map((shard) => keyIn(cluster, shard));
   return {
-    ofP: keys(ownedBy(cluster, 'p').slice(0, 2)),
-    ofQ: keys(ownedBy(cluster, 'q').slice(-2)),
+    keysP: keys(shardsOwnedBy(cluster, 'p').slice(0, 2)),
+    keysQ: keys(shardsOwnedBy(cluster, 'q').slice(-2)),
   };
 }
 
 /**
- * Appends to a key of p that is not `excluded`, until `isEnough` accepts the number of entries left
- * before the next snapshot.
+ * Appends to a key of p outside `excludedKeys`, until `shouldStop` accepts the number of entries
+ * left before the next snapshot.
  */
 function fillLog(
   cluster: Cluster<ShardedKvContract>,
-  excluded: readonly string[],
-  isEnough: (untilSnapshot: number) => boolean,
+  excludedKeys: readonly string[],
+  shouldStop: (entriesLeft: number) => boolean,
 ): void {
   const { c1 } = cluster.ids;
   const workload = shardWorkload(cluster);
-  const key = ownedBy(cluster, 'p')
+  const key = shardsOwnedBy(cluster, 'p')
     .map((shard) => keyIn(cluster, shard))
-    .find((candidate) => !excluded.includes(candidate)) as string;
+    .find((candidate) => !excludedKeys.includes(candidate)) as string;
   for (let i = 0; i < 2 * SNAPSHOT_EVERY; i++) {
     const { index = 0 } = observedState(cluster).groups.get('p') ?? {};
-    if (isEnough(SNAPSHOT_EVERY - (index % SNAPSHOT_EVERY))) return;
+    if (shouldStop(SNAPSHOT_EVERY - (index % SNAPSHOT_EVERY))) return;
     workload.appendAndWait(c1, key);
   }
 }
@@ -139,7 +139,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       store.writeAndWait(c2, keys[0]);
       // This step is mostly idle time, and has no race for further seeds to find.
       if (caseOf(cluster, [true, false, false])) readOldVersions(cluster, keys);
-      finishTimestamps(cluster);
+      runTimestampChecks(cluster);
     },
   },
   {
@@ -154,30 +154,30 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       const store = timestampWorkload(cluster);
       shardWorkload(cluster).join('p', 'q');
       // What p writes is in the future of q, whose clock is behind, but within the bound.
-      offsetGroupClocks(cluster, 'p', SAFE_OFFSET);
-      const { ofP, ofQ } = keysByGroup(cluster);
-      const [inP = '', inQ = ''] = [ofP[0], ofQ[0]];
+      offsetGroupClocks(cluster, 'p', SAFE_OFFSET_RATIO);
+      const { keysP, keysQ } = keysByGroup(cluster);
+      const [keyP = '', keyQ = ''] = [keysP[0], keysQ[0]];
       for (let round = 0; round < 4; round++) {
-        store.writeAndWait(c1, inP);
-        const at = store.writeAndWait(c1, inQ);
-        store.snapshotAt(c2, at, [...ofP, ...ofQ]);
+        store.writeAndWait(c1, keyP);
+        const at = store.writeAndWait(c1, keyQ);
+        store.snapshotAt(c2, at, [...keysP, ...keysQ]);
         store.wait(c2);
-        store.writeAndWait(c2, inQ);
+        store.writeAndWait(c2, keyQ);
       }
       // These reads go to one shard of p, so only the client can tell q of their times.
-      const oneShard = [inP, `${inP}2`];
+      const sameShardKeys = [keyP, `${keyP}2`];
       for (const method of ['snapshot', 'snapshotAt']) {
-        const at = store.writeAndWait(c1, inP);
-        if (method === 'snapshot') store.snapshot(c2, oneShard);
-        else store.snapshotAt(c2, at, oneShard);
+        const at = store.writeAndWait(c1, keyP);
+        if (method === 'snapshot') store.snapshot(c2, sameShardKeys);
+        else store.snapshotAt(c2, at, sameShardKeys);
         store.wait(c2);
-        store.writeAndWait(c2, inQ);
+        store.writeAndWait(c2, keyQ);
       }
       cluster.note(`requests of clients take ${SLOWEST_MESSAGE_MS} ms`);
       cluster.filter(({ from }) => (isClient(from) ? SLOWEST_MESSAGE_MS : undefined));
-      for (const key of [inP, inQ]) store.writeAndWait(c1, key);
+      for (const key of [keyP, keyQ]) store.writeAndWait(c1, key);
       cluster.filter(undefined);
-      finishTimestamps(cluster, [...ofP, ...ofQ]);
+      runTimestampChecks(cluster, [...keysP, ...keysQ]);
     },
   },
   {
@@ -200,7 +200,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         store.wait(reader);
       }
       store.runRandomClients(500, keys);
-      finishTimestamps(cluster);
+      runTimestampChecks(cluster);
     },
   },
   {
@@ -215,17 +215,17 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       const store = timestampWorkload(cluster);
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
-      const { ofP } = keysByGroup(cluster);
+      const { keysP } = keysByGroup(cluster);
       // c2 reads in the future of all other nodes, and later writes must get later timestamps.
-      cluster.jumpClock(c2, SAFE_OFFSET * MAX_OFFSET_MS);
+      cluster.jumpClock(c2, SAFE_OFFSET_RATIO * MAX_OFFSET_MS);
       for (const [round, writer] of [c3, c4, c5].entries()) {
-        store.writeAndWait(c1, ofP[1] as string);
-        store.snapshot(c2, ofP);
+        store.writeAndWait(c1, keysP[1] as string);
+        store.snapshot(c2, keysP);
         store.wait(c2);
         const leader = workload.leader('p');
         cluster.crash(leader);
         workload.awaitLeaders('p');
-        for (const key of ofP) store.writeAndWait(writer, key);
+        for (const key of keysP) store.writeAndWait(writer, key);
         store.repeatReads(c2, 2);
         cluster.restart(leader);
         if (round !== 1) continue;
@@ -235,17 +235,17 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       // A snapshot is taken soon after the read and p loses power, so only the snapshot records the
       // read.
       for (const writer of [c3, c4, c5]) {
-        fillLog(cluster, ofP, (untilSnapshot) => untilSnapshot === 4 || untilSnapshot === 5);
-        store.snapshot(c2, ofP);
+        fillLog(cluster, keysP, (entriesLeft) => entriesLeft === 4 || entriesLeft === 5);
+        store.snapshot(c2, keysP);
         store.wait(c2);
-        fillLog(cluster, ofP, (untilSnapshot) => untilSnapshot > 5);
+        fillLog(cluster, keysP, (entriesLeft) => entriesLeft > 5);
         crashAll(cluster, observedState(cluster).nodesOf('p'));
         restartAll(cluster, observedState(cluster).nodesOf('p'));
         workload.awaitLeaders('p');
-        for (const key of ofP) store.writeAndWait(writer, key);
+        for (const key of keysP) store.writeAndWait(writer, key);
         store.repeatReads(c2, 2);
       }
-      finishTimestamps(cluster, ofP);
+      runTimestampChecks(cluster, keysP);
     },
   },
   {
@@ -261,13 +261,13 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       setGroupPClocksAhead(cluster);
-      const { ofP, ofQ } = keysByGroup(cluster);
-      for (const key of ofQ) store.writeAndWait(c1, key);
+      const { keysP, keysQ } = keysByGroup(cluster);
+      for (const key of keysQ) store.writeAndWait(c1, key);
       for (const writer of [c3, c4, c5]) {
-        for (const key of ofP) store.writeAndWait(c1, key);
-        store.snapshot(c2, ofP);
+        for (const key of keysP) store.writeAndWait(c1, key);
+        store.snapshot(c2, keysP);
         store.wait(c2);
-        const [key = ''] = ofP;
+        const [key = ''] = keysP;
         const shard = shardOf(key);
         workload.move(shard, 'q');
         store.writeAndWait(writer, key);
@@ -275,7 +275,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         workload.move(shard, 'p');
         workload.expectSettled();
       }
-      finishTimestamps(cluster, [...ofP, ...ofQ]);
+      runTimestampChecks(cluster, [...keysP, ...keysQ]);
     },
   },
   {
@@ -283,7 +283,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     title: 'a node whose clock is out of bounds is refused',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: seedsFor(WRONG_CLOCKS),
+    seeds: seedsFor(CLOCK_SKEW_CASES),
     lookAt: 'who could notice that a clock is wrong, before anything is written by it?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
@@ -295,9 +295,9 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       store.snapshot(c2, keys);
       store.wait(c2);
       store.mayRefuse = true;
-      const { of, bounds } = caseOf(cluster, WRONG_CLOCKS);
-      const skewedNode = of === 'client' ? c1 : workload.leader(of);
-      const offsetMs = bounds * MAX_OFFSET_MS;
+      const { target, skewFactor } = caseOf(cluster, CLOCK_SKEW_CASES);
+      const skewedNode = target === 'client' ? c1 : workload.leader(target);
+      const offsetMs = skewFactor * MAX_OFFSET_MS;
       cluster.jumpClock(skewedNode, offsetMs);
       for (let round = 0; round < 4; round++)
         for (const client of [c1, c2, c3]) {
@@ -313,8 +313,8 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       });
       // A plain write has no way to reject, so it waits. It must not bring a wrong time into its shard.
       const plainKeys = keysByGroup(cluster);
-      const [inP = '', inQ = ''] = [plainKeys.ofP[0], plainKeys.ofQ[0]];
-      const [key, value] = [`${of === 'q' ? inQ : inP}2`, workload.newValue()];
+      const [keyP = '', keyQ = ''] = [plainKeys.keysP[0], plainKeys.keysQ[0]];
+      const [key, value] = [`${target === 'q' ? keyQ : keyP}2`, workload.newValue()];
       workload.invoke(
         c1,
         caseOf<KeyOperation>(cluster, [
@@ -326,12 +326,12 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       cluster.run(500);
       cluster.jumpClock(skewedNode, -offsetMs);
       workload.settle();
-      for (const timedKey of [inP, inQ]) store.writeAndWait(c2, timedKey);
+      for (const timedKey of [keyP, keyQ]) store.writeAndWait(c2, timedKey);
       readAtFutureTimestamp(cluster, keys);
       cluster.run(500);
       store.mayRefuse = false;
       for (const client of cluster.clients) store.writeAndWait(client, cluster.draw.pick(keys));
-      finishTimestamps(cluster);
+      runTimestampChecks(cluster);
     },
   },
   {
@@ -363,7 +363,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       cluster.run(Math.max(0, DURATION_MS - cluster.nowMs));
       healAllFaults(cluster);
-      finishTimestamps(cluster);
+      runTimestampChecks(cluster);
     },
   },
   ...timestampLimits,

@@ -14,16 +14,16 @@ import {
   type Interruption,
   interruptTransaction,
   overwriteMovedRead,
-  repeatOldMessages,
+  redeliverOldMessages,
   snapshotAfterCommit,
 } from '../checks/interrupted-transactions.ts';
 import { STEPS } from '../checks/interruptions.ts';
 import { groupOf } from '../checks/observed-state.ts';
 import { LONG_RUN, SWARM } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
-import { offsetGroupClocks, SAFE_OFFSET } from '../checks/timestamp-steps.ts';
-import { finishTransactions } from '../checks/transaction-checks.ts';
-import { commitAfterRead, get, settleOwners } from '../checks/transaction-steps.ts';
+import { offsetGroupClocks, SAFE_OFFSET_RATIO } from '../checks/timestamp-steps.ts';
+import { runTransactionChecks } from '../checks/transaction-checks.ts';
+import { assignTestShards, commitAfterRead, get } from '../checks/transaction-steps.ts';
 import { transactionWorkload } from '../checks/transaction-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { fourKeys, shardWorkload } from '../checks/workload.ts';
@@ -31,13 +31,13 @@ import { fourKeys, shardWorkload } from '../checks/workload.ts';
 const INTERRUPTIONS: readonly Interruption[] = [
   { kind: 'deposed leader' },
   { kind: 'power failure' },
-  { kind: 'move', of: 'q' },
-  { kind: 'move', of: 'p' },
+  { kind: 'move', group: 'q' },
+  { kind: 'move', group: 'p' },
   { kind: 'outage' },
 ];
 
 /** How a client reads one key and writes another, so that the write comes before the read's end. */
-const WRITERS = ['transaction', 'append and get'] as const;
+const WRITE_MODES = ['transaction', 'append and get'] as const;
 
 export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
   {
@@ -51,15 +51,15 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const interruption = caseOf(cluster, INTERRUPTIONS);
       shardWorkload(cluster).join('p', 'q', 'r');
-      offsetGroupClocks(cluster, cluster.draw.pick(['p', 'q']), SAFE_OFFSET);
+      offsetGroupClocks(cluster, cluster.draw.pick(['p', 'q']), SAFE_OFFSET_RATIO);
       const steps = interruption.kind === 'outage' ? [1, DECIDED_STEP] : STEPS;
       const keys = steps.flatMap((step) => interruptTransaction(cluster, interruption, step));
       if (interruption.kind === 'deposed leader') keys.push(...isolateClientAndLeaders(cluster, 0));
       if (interruption.kind === 'move')
         keys.push(
-          ...overwriteMovedRead(cluster, { kind: 'move', side: interruption.of, round: 0 }),
+          ...overwriteMovedRead(cluster, { kind: 'move', side: interruption.group, round: 0 }),
         );
-      finishTransactions(cluster, keys);
+      runTransactionChecks(cluster, keys);
     },
   },
   {
@@ -71,11 +71,11 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'how does a shard know which attempt a message belongs to, and that this one is over?',
     run(cluster) {
       shardWorkload(cluster).join('p', 'q');
-      const keys = (['nothing', 'moves'] as const).flatMap((meanwhile, round) =>
-        repeatOldMessages(cluster, meanwhile, round),
+      const keys = (['nothing', 'moves'] as const).flatMap((concurrentChange, round) =>
+        redeliverOldMessages(cluster, concurrentChange, round),
       );
       keys.push(...prepareAfterAbort(cluster, 2), ...appendAfterRejection(cluster, 3));
-      finishTransactions(cluster, keys);
+      runTransactionChecks(cluster, keys);
     },
   },
   {
@@ -84,31 +84,34 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
       'a reader misses nothing that came before what it sees, or was acknowledged before it began',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: seedsFor(WRITERS),
+    seeds: seedsFor(WRITE_MODES),
     lookAt: 'a key was read at a late time, and then written: how does that write get a later one?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const txns = transactionWorkload(cluster);
-      const [ahead, , behind] = fourKeys(cluster);
+      const [fastClockKey, , slowClockKey] = fourKeys(cluster);
       shardWorkload(cluster).join('p', 'q');
-      settleOwners(cluster);
-      offsetGroupClocks(cluster, 'p', SAFE_OFFSET);
-      for (const client of cluster.clients) txns.transactAndWait(client, [get(ahead), get(behind)]);
-      // The read of `ahead` is early, and that of `behind` comes after both writes.
+      assignTestShards(cluster);
+      offsetGroupClocks(cluster, 'p', SAFE_OFFSET_RATIO);
+      for (const client of cluster.clients)
+        txns.transactAndWait(client, [get(fastClockKey), get(slowClockKey)]);
+      // `fastClockKey` is read before both writes, and `slowClockKey` after them.
       cluster.filter(({ from, to }) => (from === c3 && groupOf(to) === 'q' ? 'drop' : undefined));
       cluster.note(`the clocks of p are ahead, and what ${c3} sends to q is lost for a while`);
-      txns.transact(c3, [get(ahead), get(behind)]);
+      txns.transact(c3, [get(fastClockKey), get(slowClockKey)]);
       cluster.run(20);
-      if (caseOf(cluster, WRITERS) === 'transaction')
-        txns.transactAndWait(c1, [txns.append(ahead), get(behind)]);
-      else for (const step of [txns.append(ahead), get(behind)]) txns.invokePlainAndWait(c1, step);
-      txns.invokePlainAndWait(c2, txns.append(behind));
+      if (caseOf(cluster, WRITE_MODES) === 'transaction')
+        txns.transactAndWait(c1, [txns.append(fastClockKey), get(slowClockKey)]);
+      else
+        for (const step of [txns.append(fastClockKey), get(slowClockKey)])
+          txns.invokePlainAndWait(c1, step);
+      txns.invokePlainAndWait(c2, txns.append(slowClockKey));
       cluster.filter(undefined);
       txns.settle();
       txns.expectSerializable();
-      snapshotAfterCommit(cluster, { ahead, behind });
-      commitAfterRead(cluster, ahead);
-      finishTransactions(cluster);
+      snapshotAfterCommit(cluster, { fastClockKey, slowClockKey });
+      commitAfterRead(cluster, fastClockKey);
+      runTransactionChecks(cluster);
     },
   },
   {

@@ -26,15 +26,15 @@ import {
   SCRIPTED_TIMESTAMPS,
 } from '../checks/seeds.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
-import { finishTransactions } from '../checks/transaction-checks.ts';
+import { runTransactionChecks } from '../checks/transaction-checks.ts';
 import {
+  assignTestShards,
   get,
   isolateClientDuringTransaction,
   moveDuringTransaction,
   overwriteReadKey,
   readAfterGet,
   readUndecidedShard,
-  settleOwners,
   writeAfterCommit,
 } from '../checks/transaction-steps.ts';
 import { transactionWorkload } from '../checks/transaction-workload.ts';
@@ -81,14 +81,14 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       };
       expect([get(keyP1), get(keyQ1)], ['', '']);
       const [a, b, c] = [txns.append(keyP1), txns.append(keyQ1), txns.append(keyP1)];
-      const both = `${a.value}${c.value}`;
+      const concatenation = `${a.value}${c.value}`;
       expect(
         [a, b, get(keyP1), get(keyQ1), c, get(keyP1)],
-        [null, null, a.value, b.value, null, both],
+        [null, null, a.value, b.value, null, concatenation],
       );
-      expect([get(keyQ1), get(keyP1), get(keyP2)], [b.value, both, '']);
+      expect([get(keyQ1), get(keyP1), get(keyP2)], [b.value, concatenation, '']);
       expect([get(keyQ1), txns.append(keyQ2)], [b.value, null]);
-      finishTransactions(cluster);
+      runTransactionChecks(cluster);
     },
   },
   {
@@ -116,7 +116,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
         if (round % 2 === 1) txns.transact(c4, [get(keyQ2), get(keyP1), txns.append(keyQ1)]);
         txns.settle();
       }
-      finishTransactions(cluster);
+      runTransactionChecks(cluster);
     },
   },
   {
@@ -132,7 +132,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const keys = fourKeys(cluster);
       shardWorkload(cluster).join('p', 'q');
       txns.runRandomClients(1000, keys, [c1, c2, c3, c4]);
-      finishTransactions(cluster);
+      runTransactionChecks(cluster);
     },
   },
   {
@@ -178,7 +178,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       }
       cluster.run(600);
       cluster.filter(undefined);
-      finishTransactions(cluster);
+      runTransactionChecks(cluster);
     },
   },
   {
@@ -214,7 +214,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       }
       for (let round = 0; round < 3; round++)
         isolateClientDuringTransaction(cluster, [keyP1, keyQ1]);
-      finishTransactions(cluster);
+      runTransactionChecks(cluster);
     },
   },
   {
@@ -231,11 +231,11 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       shardWorkload(cluster).join('p', 'q');
       txns.transactAndWait(c1, [txns.append(keyP1), txns.append(keyQ1)]);
       for (let round = 0; round < 6; round++) {
-        let skip = cluster.draw.int(0, 6);
+        let requestsToSkip = cluster.draw.int(0, 6);
         const delayMs = cluster.draw.int(60, 600);
         cluster.filter((message) => {
           if (!isTransactionMessage(message) || message.kind !== 'request') return undefined;
-          if (skip-- === 0) return delayMs;
+          if (requestsToSkip-- === 0) return delayMs;
           return cluster.draw.chance(0.5) ? 'duplicate' : undefined;
         });
         txns.transact(c1, [txns.append(keyP1), txns.append(keyQ1)]);
@@ -245,7 +245,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       }
       cluster.filter(undefined);
       cluster.run(700);
-      finishTransactions(cluster);
+      runTransactionChecks(cluster);
     },
   },
   {
@@ -258,9 +258,9 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c2, c3, c4 } = cluster.ids;
       const txns = transactionWorkload(cluster);
-      const store = shardWorkload(cluster);
+      const workload = shardWorkload(cluster);
       const keys = fourKeys(cluster);
-      store.join('p', 'q', 'r');
+      workload.join('p', 'q', 'r');
       const endMs = cluster.nowMs + 1200;
       txns.startRandomClients(1200, keys, [c2, c3, c4]);
       const { draw } = cluster;
@@ -269,15 +269,15 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
         const shard = shardOf(draw.pick(keys));
         const { shards } = observedState(cluster).latestConfig;
         const others: GroupId[] = ['p', 'q', 'r'].filter((id) => id !== shards[shard]);
-        store.move(shard, draw.pick(others));
+        workload.move(shard, draw.pick(others));
       }
       cluster.run(Math.max(200, endMs - cluster.nowMs));
       txns.settle();
-      store.expectSettled();
+      workload.expectSettled();
       moveDuringTransaction(cluster, 'open');
       moveDuringTransaction(cluster, 'decided');
       moveDuringTransaction(cluster, 'twice');
-      finishTransactions(cluster);
+      runTransactionChecks(cluster);
     },
   },
   {
@@ -291,7 +291,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const txns = transactionWorkload(cluster);
       const [keyP1, , keyQ1] = fourKeys(cluster);
       shardWorkload(cluster).join('p', 'q');
-      settleOwners(cluster);
+      assignTestShards(cluster);
       for (let round = 0; round < 4; round++) {
         readUndecidedShard(cluster, [keyP1, keyQ1]);
         overwriteReadKey(cluster, round % 2 === 0 ? [keyP1, keyQ1] : [keyQ1, keyP1]);
@@ -299,7 +299,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       for (const client of cluster.clients) txns.transactAndWait(client, [get(keyP1), get(keyQ1)]);
       readAfterGet(cluster, keyP1);
       writeAfterCommit(cluster);
-      finishTransactions(cluster);
+      runTransactionChecks(cluster);
     },
   },
   {
@@ -327,7 +327,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       cluster.run(Math.max(0, DURATION_MS - cluster.nowMs));
       healAllFaults(cluster);
-      finishTransactions(cluster);
+      runTransactionChecks(cluster);
     },
   },
   {
@@ -350,7 +350,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
         cluster.run(500);
         decideTwice(cluster, keys);
       }
-      finishTransactions(cluster);
+      runTransactionChecks(cluster);
     },
   },
   ...interruptedTransactions,

@@ -3,25 +3,25 @@
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
-import { expectQuiet } from '../checks/costs.ts';
+import { expectLowIdleTraffic } from '../checks/costs.ts';
 import { SPLIT_MIXES } from '../checks/envelope.ts';
 import { DELETED_WITHIN_MS, expectDeleted } from '../checks/garbage.ts';
 import {
   CLIENT_COUNT,
   interruptTransaction,
   overwriteMovedRead,
-  repeatOldMessages,
+  redeliverOldMessages,
 } from '../checks/interrupted-transactions.ts';
 import { STEPS } from '../checks/interruptions.ts';
 import { nodesOf, observedState } from '../checks/observed-state.ts';
 import { LONG_RUN, SWARM } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
-import { finishTransactions } from '../checks/transaction-checks.ts';
+import { runTransactionChecks } from '../checks/transaction-checks.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { shardWorkload } from '../checks/workload.ts';
 import { shardIn } from '../contract.ts';
 
-const SIDES = ['q', 'p'] as const;
+const GROUPS = ['q', 'p'] as const;
 
 /** Keys of shard 0. A locale, or an order that reads numbers, would sort them differently. */
 const SORTED_KEYS = ['2', 'Z', 'd10', 'd5', 'd50', 'dZ', 'd_', 'da', 'dz', 'dé', 'n', 'x'];
@@ -33,18 +33,18 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
       'a split at any step of a commit leaves each lock with its key, and the record in one half',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: CLIENT_COUNT },
-    seeds: seedsFor(SIDES),
+    seeds: seedsFor(GROUPS),
     lookAt: 'a promise was given about keys of both halves: who holds it now, and who tells them?',
     run(cluster) {
-      const split = { kind: 'split', of: caseOf(cluster, SIDES) } as const;
+      const split = { kind: 'split', group: caseOf(cluster, GROUPS) } as const;
       shardWorkload(cluster).join('p', 'q', 'r');
       const keys = STEPS.flatMap((step) => interruptTransaction(cluster, split, step));
-      keys.push(...overwriteMovedRead(cluster, { kind: 'split', side: split.of, round: 0 }));
-      keys.push(...repeatOldMessages(cluster, 'split', STEPS.length + 1));
+      keys.push(...overwriteMovedRead(cluster, { kind: 'split', side: split.group, round: 0 }));
+      keys.push(...redeliverOldMessages(cluster, 'split', STEPS.length + 1));
       expectDeleted(cluster, ['p', 'q', 'r']);
       cluster.run(DELETED_WITHIN_MS); // lets the last moves and transactions end
-      expectQuiet(cluster, 1);
-      finishTransactions(cluster, keys);
+      expectLowIdleTraffic(cluster, 1);
+      runTransactionChecks(cluster, keys);
     },
   },
   {
@@ -57,29 +57,29 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      const splitAt = (at: string) =>
-        workload.split(shardIn(observedState(cluster).latestConfig, at), at);
-      const fill = () => {
+      const splitAt = (splitKey: string) =>
+        workload.split(shardIn(observedState(cluster).latestConfig, splitKey), splitKey);
+      const appendToAllKeys = () => {
         for (const key of SORTED_KEYS) workload.appendAndWait(c2, key);
       };
       splitAt('n');
       workload.join('p', 'q');
       workload.ensureOwner('da', 'p');
-      fill();
+      appendToAllKeys();
       // When this group comes back, it finds a move and two splits, of which the second is in a half.
-      const down = nodesOf(cluster, caseOf(cluster, SIDES));
-      crashAll(cluster, down);
+      const crashedNodes = nodesOf(cluster, caseOf(cluster, GROUPS));
+      crashAll(cluster, crashedNodes);
       workload.move(0, 'q');
       splitAt('d5');
       splitAt('da');
       cluster.run(300);
-      restartAll(cluster, down);
+      restartAll(cluster, crashedNodes);
       workload.expectSettled();
-      fill();
+      appendToAllKeys();
       workload.ensureOwner('da', 'p');
       workload.expectSettled();
       expectDeleted(cluster, ['p', 'q']);
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {

@@ -13,11 +13,11 @@ import {
   isConfigUpdate,
   isSuccessReply,
 } from '../checks/nemesis.ts';
-import { nodesOf, observedState, ownedBy, splitsKey } from '../checks/observed-state.ts';
+import { nodesOf, observedState, shardsOwnedBy, splitsKey } from '../checks/observed-state.ts';
 import { MEASUREMENT, RACE_LARGE, RACE_SMALL, RANDOM_COSTLY, SCRIPTED } from '../checks/seeds.ts';
-import { finishTimestamps, setGroupPClocksAhead } from '../checks/timestamp-steps.ts';
+import { runTimestampChecks, setGroupPClocksAhead } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
-import { finishTransactions } from '../checks/transaction-checks.ts';
+import { runTransactionChecks } from '../checks/transaction-checks.ts';
 import { transactionWorkload } from '../checks/transaction-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { keyIn, shardWorkload } from '../checks/workload.ts';
@@ -46,7 +46,7 @@ const currentShard = (cluster: Cluster<ShardedKvContract>, key: string): Shard =
   shardIn(observedState(cluster).latestConfig, key);
 
 /** Appends a value to each key, sequentially. */
-function fill(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): void {
+function appendToKeys(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): void {
   const { c1 } = cluster.ids;
   const workload = shardWorkload(cluster);
   for (const key of keys) workload.appendAndWait(c1, key);
@@ -55,17 +55,17 @@ function fill(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): voi
 /** Splits the shard that contains `at`, and checks that one group owns both halves. */
 function split(cluster: Cluster<ShardedKvContract>, at: string): Config {
   const before = observedState(cluster).latestConfig;
-  const of = shardIn(before, at);
-  const after = shardWorkload(cluster).split(of, at);
-  const newSplit: Split = { of, at, shard: before.shards.length };
+  const parentShard = shardIn(before, at);
+  const after = shardWorkload(cluster).split(parentShard, at);
+  const newSplit: Split = { of: parentShard, at, shard: before.shards.length };
   const expectedSplits = splitsKey({ ...before, splits: [...(before.splits ?? []), newSplit] });
-  const owners = [...before.shards, before.shards[of] ?? null];
+  const owners = [...before.shards, before.shards[parentShard] ?? null];
   const isExpected = `${after.shards}` === `${owners}` && splitsKey(after) === expectedSplits;
   cluster.expect(isExpected, {
     kind: 'safety',
     ruleId: 'wrong-split',
     rule: 'A split adds a shard with the next number and the same owner, and changes nothing else (contract, Change)',
-    evidence: `split shard ${of} at ${at} made ${formatConfig(after)} from ${formatConfig(before)}`,
+    evidence: `split shard ${parentShard} at ${at} made ${formatConfig(after)} from ${formatConfig(before)}`,
     lookAt: 'what must a configuration hold for a key to be found?',
   });
   return after;
@@ -107,7 +107,7 @@ const splitActions = {
       ...['1', '4', '7'].map((suffix) => hotKey(cluster, suffix)),
       keyIn(cluster, 1, '7'),
     ];
-    transactionWorkload(cluster).startRandomClients(ms, transactedKeys(cluster), [c2, c3]);
+    transactionWorkload(cluster).startRandomClients(ms, transactionKeys(cluster), [c2, c3]);
     shardWorkload(cluster).startRandomClients(ms, { clients: [c4, c5], keys });
   },
   splitAt(cluster, { key }: { key: string }) {
@@ -135,10 +135,10 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      const hot = hotKeys(cluster);
+      const hotShardKeys = hotKeys(cluster);
       workload.join('p', 'q');
-      const keys = [...hot, keyIn(cluster, 1), keyIn(cluster, 9)];
-      fill(cluster, keys);
+      const keys = [...hotShardKeys, keyIn(cluster, 1), keyIn(cluster, 9)];
+      appendToKeys(cluster, keys);
       const expectImpossible = (shard: Shard, at: string) =>
         workload.changeAndWait(c1, { kind: 'split', shard, at }, { newConfigs: 0 });
       workload.startRandomClients(700, { clients: [c2, c3, c4], keys });
@@ -160,12 +160,12 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       workload.settle();
       // All shards move to p, and then half of them move back.
       rebalance(cluster, 'leave', 'q');
-      fill(cluster, keys);
+      appendToKeys(cluster, keys);
       rebalance(cluster, 'join', 'q');
-      fill(cluster, keys);
+      appendToKeys(cluster, keys);
       workload.expectSettled();
       expectDeleted(cluster, ['p', 'q']);
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -178,10 +178,10 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      const hot = hotKeys(cluster);
-      const [first, lower, upper, last] = hot;
+      const hotShardKeys = hotKeys(cluster);
+      const [first, lower, upper, last] = hotShardKeys;
       workload.join('p', 'q');
-      fill(cluster, hot);
+      appendToKeys(cluster, hotShardKeys);
       for (const [key, at] of cluster.draw.shuffle([
         [lower, hotKey(cluster, '5')],
         [last, hotKey(cluster, '8')],
@@ -222,14 +222,14 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       cluster.runUntil(() => observedState(cluster).latestConfig.num > num, 1000);
       workload.controlAndWait(c3, { kind: 'split', shard: 1, at: keyIn(cluster, 1, '5') });
       workload.settle();
-      const made = observedState(cluster).latestConfig.num - num;
-      cluster.expect(made === 2, {
+      const newConfigCount = observedState(cluster).latestConfig.num - num;
+      cluster.expect(newConfigCount === 2, {
         kind: 'safety',
         ruleId: 'not-once',
         rule: 'Each change makes one configuration, however often it is asked for (contract, RequestId)',
-        evidence: `two operators split a shard each, and that made ${made} configurations`,
+        evidence: `two operators split a shard each, and that made ${newConfigCount} configurations`,
       });
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -242,12 +242,12 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      const hot = hotKeys(cluster);
-      const [first, lower, upper, last] = hot;
+      const hotShardKeys = hotKeys(cluster);
+      const [first, lower, upper, last] = hotShardKeys;
       const { draw } = cluster;
       workload.join('p', 'q');
       workload.ensureOwner(first, 'p');
-      fill(cluster, hot);
+      appendToKeys(cluster, hotShardKeys);
       for (const at of draw.shuffle([
         hotKey(cluster, '2'),
         hotKey(cluster, '5'),
@@ -272,21 +272,21 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         workload.settle();
         cluster.filter(undefined);
         workload.expectSettled();
-        fill(cluster, [first, upper]);
+        appendToKeys(cluster, [first, upper]);
       }
       // Fill the logs, so that after the crash the splits exist only in snapshots.
       for (let i = 0; i < SNAPSHOT_EVERY + 10; i++) {
-        fill(cluster, [draw.pick(hot)]);
+        appendToKeys(cluster, [draw.pick(hotShardKeys)]);
         workload.changeAndWait(c1, { kind: 'split', shard: 1, at: last }, { newConfigs: 0 });
       }
-      const all = [...nodesOf(cluster, 'k'), ...nodesOf(cluster, 'p')];
-      crashAll(cluster, all);
+      const crashedNodes = [...nodesOf(cluster, 'k'), ...nodesOf(cluster, 'p')];
+      crashAll(cluster, crashedNodes);
       cluster.run(20);
-      restartAll(cluster, all);
-      fill(cluster, hot);
+      restartAll(cluster, crashedNodes);
+      appendToKeys(cluster, hotShardKeys);
       workload.move(currentShard(cluster, last), 'q');
-      fill(cluster, hot);
-      workload.finish();
+      appendToKeys(cluster, hotShardKeys);
+      workload.runFinalChecks();
     },
   },
   {
@@ -302,19 +302,19 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       shardWorkload(cluster).join('p', 'q', 'r');
       const keys: string[] = [];
       const rounds = draw.shuffle(['open', 'decided', 'decided', 'unheard'] as const);
-      for (const [round, when] of rounds.entries()) {
+      for (const [round, phase] of rounds.entries()) {
         // Each round splits another shard. The third participant of each transaction is q.
         const [lower, upper, at] = ['3', '6', '5'].map((suffix) =>
           keyIn(cluster, round, suffix),
         ) as SplitKeys;
         const remoteKey = keyIn(cluster, 8 - round, '1');
         keys.push(lower, upper, remoteKey);
-        splitDuringTransaction(cluster, { lower, upper, at, remoteKey, when });
+        splitDuringTransaction(cluster, { lower, upper, at, remoteKey, phase });
       }
       cluster.run(1000);
       timestampWorkload(cluster).snapshot(c4, keys);
       timestampWorkload(cluster).wait(c4);
-      finishTransactions(cluster, keys);
+      runTransactionChecks(cluster, keys);
     },
   },
   {
@@ -330,26 +330,26 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       setGroupPClocksAhead(cluster);
-      const used: string[] = [];
+      const usedKeys: string[] = [];
       for (const [round, writer] of [c3, c4, c5].entries()) {
-        const shard = ownedBy(cluster, 'p')[round] as Shard;
+        const shard = shardsOwnedBy(cluster, 'p')[round] as Shard;
         const [lower = '', upper = '', at = ''] = ['3', '6', '5'].map((suffix) =>
           keyIn(cluster, shard, suffix),
         );
-        used.push(lower, upper);
+        usedKeys.push(lower, upper);
         for (const key of [lower, upper, upper]) store.writeAndWait(c1, key);
-        const before = store.writeAndWait(c1, lower);
+        const preSplitTimestamp = store.writeAndWait(c1, lower);
         store.snapshot(c2, [lower, upper]);
         store.wait(c2);
         split(cluster, at);
         if (round > 0) workload.move(currentShard(cluster, upper), 'q');
         store.writeAndWait(writer, upper);
-        store.snapshotAt(c1, before, [lower, upper]);
+        store.snapshotAt(c1, preSplitTimestamp, [lower, upper]);
         store.wait(c1);
         store.repeatReads(c2, 3);
         workload.expectSettled();
       }
-      finishTimestamps(cluster, used);
+      runTimestampChecks(cluster, usedKeys);
     },
   },
   {
@@ -361,21 +361,24 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'whom does a client ask first about a key of the half that has moved?',
     run(cluster) {
       const workload = shardWorkload(cluster);
-      const hot = hotKeys(cluster);
-      const [first, , , last] = hot;
+      const hotShardKeys = hotKeys(cluster);
+      const [first, , , last] = hotShardKeys;
       workload.join('p', 'q');
       workload.ensureOwner(first, 'p');
-      const other = keyIn(cluster, ownedBy(cluster, 'p').find((shard) => shard !== 0) as Shard);
-      fill(cluster, [...hot, other]);
+      const coldKey = keyIn(
+        cluster,
+        shardsOwnedBy(cluster, 'p').find((shard) => shard !== 0) as Shard,
+      );
+      appendToKeys(cluster, [...hotShardKeys, coldKey]);
       const meter = new LoadMeter(cluster);
-      const before = meter.measure({ hot, other });
+      const before = meter.measure({ hotKeys: hotShardKeys, coldKey });
       split(cluster, hotKey(cluster, '5'));
       workload.move(currentShard(cluster, last), 'q');
       cluster.markChart(`the half from ${hotKey(cluster, '5')} on goes to q`);
       workload.expectSettled();
       for (const client of cluster.clients)
-        for (const key of hot) workload.callAndWait(client, { kind: 'get', key });
-      const after = meter.measure({ hot, other });
+        for (const key of hotShardKeys) workload.callAndWait(client, { kind: 'get', key });
+      const after = meter.measure({ hotKeys: hotShardKeys, coldKey });
       cluster.filter(undefined);
       for (const line of formatComparison(before, after)) cluster.reportMetric(line);
       const isFaster =
@@ -388,7 +391,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         rule: 'Once half of a hot shard has moved to another group, it is no longer a burden to the first (handout, Part G)',
         evidence: `before the split ${describeLoad(before)}; after half of it went to q, at ${formatSeconds(cluster.nowMs)}, ${describeLoad(after)}`,
       });
-      workload.finish();
+      workload.runFinalChecks();
     },
   },
   {
@@ -414,8 +417,8 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       cluster.run(Math.max(0, DURATION_MS - cluster.nowMs));
       healAllFaults(cluster);
-      finishTransactions(cluster, transactedKeys(cluster));
-      shardWorkload(cluster).finish();
+      runTransactionChecks(cluster, transactionKeys(cluster));
+      shardWorkload(cluster).runFinalChecks();
     },
   },
   ...interruptedSplits,
@@ -426,7 +429,7 @@ const resolveKey = (cluster: Cluster<ShardedKvContract>, name: string) =>
   keyIn(cluster, shardOf(name), name.slice(1));
 
 /** The keys that G7 uses in transactions. Plain operations use other keys. */
-const transactedKeys = (cluster: Cluster<ShardedKvContract>) => [
+const transactionKeys = (cluster: Cluster<ShardedKvContract>) => [
   ...['3', '6', '9'].map((suffix) => hotKey(cluster, suffix)),
   keyIn(cluster, 1, '6'),
   keyIn(cluster, 8, '6'),
@@ -444,7 +447,7 @@ interface SplitCase {
    * The state of the transaction at the split. With `unheard`, it begins before p learns of the
    * split.
    */
-  readonly when: 'open' | 'decided' | 'unheard';
+  readonly phase: 'open' | 'decided' | 'unheard';
 }
 
 /**
@@ -453,13 +456,13 @@ interface SplitCase {
  */
 function splitDuringTransaction(cluster: Cluster<ShardedKvContract>, splitCase: SplitCase): void {
   const { c3 } = cluster.ids;
-  const { lower, upper, remoteKey, when } = splitCase;
+  const { lower, upper, remoteKey, phase } = splitCase;
   const txns = transactionWorkload(cluster);
   shardWorkload(cluster).ensureOwner(lower, 'p');
   shardWorkload(cluster).ensureOwner(remoteKey, 'q');
   shardWorkload(cluster).expectSettled();
   cluster.run(800); // lets all earlier work finish
-  if (when === 'unheard') splitBeforeGroupLearns(cluster, splitCase);
+  if (phase === 'unheard') splitBeforeGroupLearns(cluster, splitCase);
   else splitWhilePartitioned(cluster, splitCase);
   cluster.run(400);
   cluster.heal();
@@ -470,7 +473,7 @@ function splitDuringTransaction(cluster: Cluster<ShardedKvContract>, splitCase: 
   );
 }
 
-const appends = (cluster: Cluster<ShardedKvContract>, ...keys: string[]) =>
+const appendSteps = (cluster: Cluster<ShardedKvContract>, ...keys: string[]) =>
   keys.map((key) => transactionWorkload(cluster).append(key));
 
 /**
@@ -479,21 +482,21 @@ const appends = (cluster: Cluster<ShardedKvContract>, ...keys: string[]) =>
  */
 function splitWhilePartitioned(
   cluster: Cluster<ShardedKvContract>,
-  { lower, upper, at, remoteKey, when }: SplitCase,
+  { lower, upper, at, remoteKey, phase }: SplitCase,
 ): void {
   const { c1, c2 } = cluster.ids;
   const txns = transactionWorkload(cluster);
   const workload = shardWorkload(cluster);
   const cut = () => {
     cutBetween(cluster, nodesOf(cluster, 'p'), nodesOf(cluster, 'q'));
-    cluster.note(`p and q cannot hear each other; the transaction of ${c1} is ${when}`);
+    cluster.note(`p and q cannot hear each other; the transaction of ${c1} is ${phase}`);
   };
   // The first key's shard holds the record. For an open transaction that is the lower half, which
   // still needs q's vote. For a decided one it is q, which must still tell both halves.
-  const order = when === 'open' ? [lower, upper, remoteKey] : [remoteKey, lower, upper];
-  if (when === 'open') cut();
-  txns.transact(c1, appends(cluster, ...order), when === 'decided' ? cut : undefined);
-  if (when === 'open') cluster.run(300);
+  const order = phase === 'open' ? [lower, upper, remoteKey] : [remoteKey, lower, upper];
+  if (phase === 'open') cut();
+  txns.transact(c1, appendSteps(cluster, ...order), phase === 'decided' ? cut : undefined);
+  if (phase === 'open') cluster.run(300);
   else txns.settle();
   workload.controlAndWait(c2, { kind: 'split', shard: currentShard(cluster, at), at });
   if (cluster.draw.chance(0.7))
@@ -511,12 +514,12 @@ function splitBeforeGroupLearns(
   cluster.note('p cannot hear the controllers');
   workload.controlAndWait(c2, { kind: 'split', shard: currentShard(cluster, at), at });
   // Move a shard away from q, which forces c1 to fetch the new configuration.
-  const others = ownedBy(cluster, 'q').filter(
+  const others = shardsOwnedBy(cluster, 'q').filter(
     (shard) => shard !== currentShard(cluster, remoteKey),
   );
-  const moved = keyIn(cluster, others[0] as Shard);
-  workload.ensureOwner(moved, 'r');
+  const movedKey = keyIn(cluster, others[0] as Shard);
+  workload.ensureOwner(movedKey, 'r');
   cluster.run(500);
-  workload.callAndWait(c1, { kind: 'get', key: moved });
-  transactionWorkload(cluster).transact(c1, appends(cluster, remoteKey, lower, upper));
+  workload.callAndWait(c1, { kind: 'get', key: movedKey });
+  transactionWorkload(cluster).transact(c1, appendSteps(cluster, remoteKey, lower, upper));
 }

@@ -42,7 +42,7 @@ export const hunts: readonly Hunt<ShardedKvContract>[] = [
     ),
     run(cluster) {
       healAllFaults(cluster);
-      shardWorkload(cluster).finish();
+      shardWorkload(cluster).runFinalChecks();
     },
   },
   {

@@ -35,7 +35,7 @@ class Program<Machine extends StateMachine> {
 
   constructor(
     node: ShardContext,
-    make: (replica: Replica) => Machine,
+    createMachine: (replica: Replica) => Machine,
     report: (index: number, machine: Machine) => void,
   ) {
     const outputs = {
@@ -59,7 +59,7 @@ class Program<Machine extends StateMachine> {
     };
     this.#raft = new RaftNode(context as never);
     this.#replica = new Replica(this.#raft, () => this.machine);
-    this.machine = make(this.#replica);
+    this.machine = createMachine(this.#replica);
   }
 
   start(): Promise<void> {
@@ -78,10 +78,10 @@ class ControllerProgram extends Program<Controller> {
       node,
       (replica) => new Controller(node, replica),
       (index, machine) => {
-        const { num, shards, groups: all, splits: made = [] } = machine.latest();
+        const { num, shards, groups: members, splits: allSplits = [] } = machine.latest();
         const owners = shards.map((owner) => owner ?? '-').join('');
-        const groups = Object.keys(all).sort().join();
-        const splits = made.map(({ of, at, shard }) => ({ of, at, shard }));
+        const groups = Object.keys(members).sort().join();
+        const splits = allSplits.map(({ of, at, shard }) => ({ of, at, shard }));
         node.emit('configured', { index, num, owners, groups, splits });
       },
     );
@@ -98,7 +98,7 @@ class ServerProgram extends Program<Server> {
       (index, machine) => {
         const { num, serving } = machine.status();
         const status = { num: `${num}`, serving: serving.join() };
-        const sum = digest.of(machine.dump()) + digest.of(status);
+        const sum = digest.compute(machine.dump()) + digest.compute(status);
         node.emit('applied', { index, num, serving, digest: sum >>> 0 });
       },
     );
@@ -111,18 +111,18 @@ class ServerProgram extends Program<Server> {
 
 /** The sum of FNV-1a of each key with its value: from one state to the next, few have changed. */
 class Digest {
-  readonly #known = new Map<string, { readonly value: string; readonly hash: number }>();
+  readonly #cache = new Map<string, { readonly value: string; readonly hash: number }>();
 
-  of(state: Readonly<Record<string, string>>): number {
+  compute(state: Readonly<Record<string, string>>): number {
     let sum = 0;
     for (const key in state) {
       const value = state[key] ?? '';
-      let known = this.#known.get(key);
-      if (known === undefined || known.value !== value) {
-        known = { value, hash: hashOf(`${key}=${value}`) };
-        this.#known.set(key, known);
+      let cached = this.#cache.get(key);
+      if (cached === undefined || cached.value !== value) {
+        cached = { value, hash: hashOf(`${key}=${value}`) };
+        this.#cache.set(key, cached);
       }
-      sum = (sum + known.hash) | 0;
+      sum = (sum + cached.hash) | 0;
     }
     return sum >>> 0;
   }

@@ -23,7 +23,7 @@ interface Raft {
   inspect(): { readonly role: string };
 }
 
-interface Waiting {
+interface Waiter {
   readonly term: number;
   readonly done: (result: unknown) => void;
 }
@@ -32,8 +32,8 @@ export class Replica implements Replicated {
   readonly #raft: Raft;
   readonly #machine: () => StateMachine;
   #applied = 0;
-  #snapshotAt = 0;
-  readonly #waiting = new Map<number, Waiting>();
+  #snapshotIndex = 0;
+  readonly #waiters = new Map<number, Waiter>();
   #readers: { readonly index: number; readonly done: () => void }[] = [];
 
   constructor(raft: Raft, machine: () => StateMachine) {
@@ -54,8 +54,8 @@ export class Replica implements Replicated {
     if (!isLeader) return Promise.resolve(null);
     return new Promise((done) => {
       // An entry of an earlier term at this place is gone: Raft has put this one there.
-      this.#waiting.get(index)?.done(null);
-      this.#waiting.set(index, { term, done });
+      this.#waiters.get(index)?.done(null);
+      this.#waiters.set(index, { term, done });
     });
   }
 
@@ -72,28 +72,28 @@ export class Replica implements Replicated {
 
   apply({ index, term, command }: Entry): void {
     const result = command === null ? null : this.#machine().apply(JSON.parse(command));
-    this.#reach(index);
-    const waiting = this.#waiting.get(index);
-    this.#waiting.delete(index);
+    this.#advanceTo(index);
+    const waiter = this.#waiters.get(index);
+    this.#waiters.delete(index);
     // Another term: somebody else's entry has taken the place of the one that is waited for.
-    waiting?.done(waiting.term === term ? result : null);
-    if (index - this.#snapshotAt < SNAPSHOT_EVERY) return;
-    this.#snapshotAt = index;
+    waiter?.done(waiter.term === term ? result : null);
+    if (index - this.#snapshotIndex < SNAPSHOT_EVERY) return;
+    this.#snapshotIndex = index;
     this.#raft.snapshot(index, this.#machine().save());
   }
 
   restore({ index, data }: { readonly index: number; readonly data: string }): void {
     this.#machine().restore(data);
-    this.#snapshotAt = index;
-    this.#reach(index);
-    for (const [at, { done }] of this.#waiting) {
-      if (at > index) continue;
-      this.#waiting.delete(at);
+    this.#snapshotIndex = index;
+    this.#advanceTo(index);
+    for (const [waiterIndex, { done }] of this.#waiters) {
+      if (waiterIndex > index) continue;
+      this.#waiters.delete(waiterIndex);
       done(null); // The snapshot does not say what became of it.
     }
   }
 
-  #reach(index: number): void {
+  #advanceTo(index: number): void {
     this.#applied = index;
     const ready = this.#readers.filter((reader) => reader.index <= index);
     if (ready.length === 0) return;

@@ -3,9 +3,9 @@ import type { Clause } from 'faultlab';
 
 const PARTICIPANT = 'For a participant';
 const COORDINATOR = 'For the coordinator';
-const MORTAL = 'If `Mortal`';
+const IF_COORDINATOR_CAN_CRASH = 'If `Mortal`';
 const BACKUP = 'For the backup, which exists only if `Backup` is `TRUE`';
-const CLAIMS = 'Your claims, which `Commit.cfg` names, in protocols of the grader (`Lab….tla`)';
+const PROPERTIES = 'Your claims, which `Commit.cfg` names, in protocols of the grader (`Lab….tla`)';
 
 export const clauses: readonly Clause[] = [
   {
@@ -70,18 +70,18 @@ export const clauses: readonly Clause[] = [
   },
   {
     id: 'can-die',
-    when: MORTAL,
+    when: IF_COORDINATOR_CAN_CRASH,
     text: 'The coordinator can die at any time.',
     rules: ['dies-undecided', 'dies-with-secret', 'always-dies'],
   },
   {
     id: 'death-keeps-all',
-    when: MORTAL,
+    when: IF_COORDINATOR_CAN_CRASH,
     text: 'That changes only `alive`.',
   },
   {
     id: 'dead-is-silent',
-    when: MORTAL,
+    when: IF_COORDINATOR_CAN_CRASH,
     text: 'It stays dead, and decides and tells nothing.',
   },
   {
@@ -117,28 +117,28 @@ export const clauses: readonly Clause[] = [
   },
   {
     id: 'finds-two-outcomes',
-    when: CLAIMS,
+    when: PROPERTIES,
     text: 'They find two outcomes.',
     rules: ['finds-two-outcomes', 'finds-guess'],
   },
   {
     id: 'finds-hasty-commit',
-    when: CLAIMS,
+    when: PROPERTIES,
     text: 'They find a commit while somebody has not prepared.',
   },
   {
     id: 'finds-second-decision',
-    when: CLAIMS,
+    when: PROPERTIES,
     text: 'They find a decision that changes.',
   },
   {
     id: 'finds-blocking',
-    when: CLAIMS,
+    when: PROPERTIES,
     text: 'They find a prepared participant that waits for ever.',
   },
   {
     id: 'accepts-right',
-    when: CLAIMS,
+    when: PROPERTIES,
     text: 'They hold where none of this happens. In one such protocol, a dead coordinator is started again.',
     rules: ['accepts-right', 'accepts-waiting', 'accepts-backup'],
   },

@@ -33,17 +33,17 @@ const findsPrematureCommit = (participants: readonly string[]): ModelCheck => ({
   evidence: `they accept a coordinator that commits with ${participants.length - 1} of ${participants.length} votes`,
 });
 
-const findsSecondDecision = (first: 'committed' | 'aborted'): ModelCheck => ({
+const findsSecondDecision = (firstDecision: 'committed' | 'aborted'): ModelCheck => ({
   protocol: 'LabChangesDecision',
-  constants: { First: `"${first}"` },
+  constants: { First: `"${firstDecision}"` },
   shownBy: 'DecidesOnce',
   expect: 'break',
   ruleId: 'finds-second-decision',
   rule: 'Your claims find a decision that changes (contract)',
-  evidence: `they accept a coordinator that takes back "${first}"`,
+  evidence: `they accept a coordinator that takes back "${firstDecision}"`,
 });
 
-export const claims: Part<SpecificationScenario> = {
+export const properties: Part<SpecificationScenario> = {
   id: 'B',
   title: 'Say what it promises',
   needs: ['A'],

@@ -97,13 +97,13 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
           evidence: 'they accept a coordinator that dies and is not replaced',
         },
         ...Object.entries(BLOCKING_CASES).map(
-          ([decision, what]): ModelCheck => ({
+          ([decision, bug]): ModelCheck => ({
             protocol: 'LabLeavesOne',
             constants: { Stuck: `"${decision}"` },
             expect: 'break',
             ruleId: 'finds-blocking',
             rule: 'Your claims find a prepared participant that never reaches an outcome (contract)',
-            evidence: `they accept a coordinator that ${what}`,
+            evidence: `they accept a coordinator that ${bug}`,
             lookAt: 'does your claim speak of every participant, whatever the decision is?',
           }),
         ),

@@ -83,7 +83,7 @@ const lateWriteAnywhere: SpecificationScenario = {
   ],
 };
 
-export const claims: Part<SpecificationScenario> = {
+export const invariants: Part<SpecificationScenario> = {
   id: 'B',
   title: 'Say what must hold',
   needs: ['A'],

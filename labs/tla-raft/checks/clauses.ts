@@ -4,7 +4,7 @@ import type { Clause } from 'faultlab';
 const ELECTIONS = 'In elections';
 const LOG = 'In the log';
 const COMMITMENT = 'In commitment';
-const MISTAKES = 'For the mistakes of part D';
+const INJECTED_BUGS = 'For the mistakes of part D';
 const INVARIANTS =
   'Your invariants, which `Raft.cfg` names, in protocols of the grader (`Lab….tla`)';
 
@@ -78,12 +78,12 @@ export const clauses: readonly Clause[] = [
   },
   {
     id: 'mistake-does-harm',
-    when: MISTAKES,
+    when: INJECTED_BUGS,
     text: 'Each can happen if `Mistake` names it.',
   },
   {
     id: 'one-mistake-only',
-    when: MISTAKES,
+    when: INJECTED_BUGS,
     text: 'It breaks no other rule than its own.',
   },
   {

@@ -4,13 +4,13 @@
  */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 
-const countsAnyTerm = { OwnTermOnly: 'FALSE' };
+const commitsAnyTerm = { OwnTermOnly: 'FALSE' };
 /** The smallest model that has Figure 8. */
 const fourTerms = { MaxTerm: '4', MaxLog: '1' };
 
 const commitsByMajority: ModelCheck = {
   claims: ['CommitsByMajority'],
-  constants: countsAnyTerm,
+  constants: commitsAnyTerm,
   expect: 'hold',
   ruleId: 'commits-by-majority',
   rule: 'A leader raises commit to an entry that a majority in its term has. Only a restart lowers it (contract)',
@@ -30,17 +30,17 @@ export const commitment: Part<SpecificationScenario> = {
       checks: [
         {
           claims: ['NeverCommits'],
-          constants: countsAnyTerm,
+          constants: commitsAnyTerm,
           expect: 'break',
           ruleId: 'can-commit',
           rule: 'A leader can commit an entry that two nodes of three have (contract)',
           evidence: 'yours never does',
         },
         commitsByMajority,
-        { ...commitsByMajority, constants: { ...countsAnyTerm, MaxTerm: '3', MaxLog: '1' } },
+        { ...commitsByMajority, constants: { ...commitsAnyTerm, MaxTerm: '3', MaxLog: '1' } },
         {
           claims: ['LeaderCompleteness'],
-          constants: { ...fourTerms, ...countsAnyTerm },
+          constants: { ...fourTerms, ...commitsAnyTerm },
           expect: 'break',
           ruleId: 'counts-any-term',
           rule: 'Without OwnTermOnly, a leader copies and counts entries of any term (contract)',
@@ -49,7 +49,7 @@ export const commitment: Part<SpecificationScenario> = {
         },
         {
           claims: ['CanCommit'],
-          constants: countsAnyTerm,
+          constants: commitsAnyTerm,
           expect: 'allow',
           ruleId: 'always-commits',
           rule: 'A leader can commit an entry that a majority in its term has (contract)',
@@ -65,7 +65,7 @@ export const commitment: Part<SpecificationScenario> = {
       checks: [
         {
           protocol: 'LabRaft',
-          constants: { ...fourTerms, ...countsAnyTerm },
+          constants: { ...fourTerms, ...commitsAnyTerm },
           expect: 'break',
           ruleId: 'finds-lost-entry',
           rule: 'Your invariants find a later leader that lacks a committed entry (contract)',

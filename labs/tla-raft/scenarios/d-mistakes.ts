@@ -43,7 +43,7 @@ function checksFor(
   ];
 }
 
-export const mistakes: Part<SpecificationScenario> = {
+export const injectedBugs: Part<SpecificationScenario> = {
   id: 'D',
   title: 'Mistakes as actions',
   needs: ['C'],

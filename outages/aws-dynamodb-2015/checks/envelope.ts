@@ -9,17 +9,20 @@ const LARGER_MEMBERSHIP_SETTINGS = {
   answerMs: 2 * DEFAULT_SETTINGS.answerMs,
 };
 
-export const USUAL = { nodes: { s: 100, m: 1 }, settings: DEFAULT_SETTINGS };
+export const DEFAULT_REGION = { nodes: { s: 100, m: 1 }, settings: DEFAULT_SETTINGS };
 export const MORE_SERVERS = { nodes: { s: 200, m: 1 }, settings: LARGER_REGION_SETTINGS };
-export const LARGER_MEMBERSHIPS = { nodes: USUAL.nodes, settings: LARGER_MEMBERSHIP_SETTINGS };
+export const LARGER_MEMBERSHIPS = {
+  nodes: DEFAULT_REGION.nodes,
+  settings: LARGER_MEMBERSHIP_SETTINGS,
+};
 /**
  * Answering all of its servers once takes 24 s of the minute. That leaves so little headroom that
  * it is tested with only one brief cut, and is not in the envelope.
  */
-export const LARGEST = { nodes: MORE_SERVERS.nodes, settings: LARGER_MEMBERSHIP_SETTINGS };
+export const LARGEST_REGION = { nodes: MORE_SERVERS.nodes, settings: LARGER_MEMBERSHIP_SETTINGS };
 
 /** The regions of the envelope, in the order of its sizes. */
-export const REGIONS = [USUAL, MORE_SERVERS, LARGER_MEMBERSHIPS] as const;
+export const REGIONS = [DEFAULT_REGION, MORE_SERVERS, LARGER_MEMBERSHIPS] as const;
 
 export const LONGEST_CUT_MS = 600_000;
 
@@ -30,7 +33,7 @@ export type Cut = {
 };
 
 export const ENVELOPE: Envelope<Cut> = {
-  sizes: [USUAL.nodes, MORE_SERVERS.nodes, LARGER_MEMBERSHIPS.nodes],
+  sizes: [DEFAULT_REGION.nodes, MORE_SERVERS.nodes, LARGER_MEMBERSHIPS.nodes],
   roles: { s: 'storage server', m: 'metadata service' },
   // Servers are told when their network is back, so a cut is an operation.
   faults: {},

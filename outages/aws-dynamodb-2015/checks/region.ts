@@ -13,21 +13,21 @@ export const DEFAULT_SETTINGS: Settings = { renewEveryMs: 30_000, answerMs: 120,
 export const CPUS = 2;
 
 /** Chart marks that the questions of part E search for. */
-export const MARKS = { back: 'the network is back' };
+export const MARKS = { networkRestored: 'the network is back' };
 
 export class Region {
   readonly servers: readonly string[];
   readonly #cluster: Cluster<RetryStormContract>;
   /** For each server that is out of service, the time at which it left. */
-  readonly #outSinceMs = new Map<string, number>();
+  readonly #outOfServiceSinceMs = new Map<string, number>();
   readonly #confirmedAtMs = new Map<string, number>();
   readonly #cuts = new Set<ReadonlySet<string>>();
-  readonly #everCutOff = new Set<string>();
+  readonly #serversEverCutOff = new Set<string>();
   readonly #departedServers: string[] = [];
   #networkBackAtMs = 0;
   #settings: Settings;
   #cpus = CPUS;
-  #confirmed = 0;
+  #repliesInTime = 0;
   #otherCause: string | undefined;
   readonly #latenciesMs: number[] = [];
 
@@ -45,7 +45,7 @@ export class Region {
         unit: '/s',
         of: 'count',
         scaledAs: 'answers',
-        read: () => this.confirmed,
+        read: () => this.repliesInTime,
       },
     ]);
     cluster.cpu(METADATA, { workers: CPUS });
@@ -56,12 +56,12 @@ export class Region {
   /** The share of the storage servers that take requests, 0 … 1. */
   get inServiceShare(): number {
     // This is not computed as 1 - share, because in floating point 1 - 95/100 exceeds 5/100.
-    return (this.servers.length - this.#outSinceMs.size) / this.servers.length;
+    return (this.servers.length - this.#outOfServiceSinceMs.size) / this.servers.length;
   }
 
   /** The server that has been out of service for longest, and since when. */
   get longestOutOfService(): readonly [server: string, sinceMs: number] | undefined {
-    const [first] = this.#outSinceMs;
+    const [first] = this.#outOfServiceSinceMs;
     return first;
   }
 
@@ -86,12 +86,12 @@ export class Region {
   }
 
   /** Replies that arrived while the server was still waiting. */
-  get confirmed(): number {
-    return this.#confirmed;
+  get repliesInTime(): number {
+    return this.#repliesInTime;
   }
 
   /** CPU time that the metadata service has spent. */
-  get workedMs(): number {
+  get cpuTimeMs(): number {
     return this.#cluster.cpu(METADATA).workedMs;
   }
 
@@ -118,8 +118,8 @@ export class Region {
   }
 
   /** The servers that have lost their network at some time. */
-  get everCutOff(): ReadonlySet<string> {
-    return this.#everCutOff;
+  get serversEverCutOff(): ReadonlySet<string> {
+    return this.#serversEverCutOff;
   }
 
   /** For how long every server has had its network: 0 during a cut. */
@@ -128,7 +128,7 @@ export class Region {
   }
 
   isInService(server: string): boolean {
-    return !this.#outSinceMs.has(server);
+    return !this.#outOfServiceSinceMs.has(server);
   }
 
   /** Before its first confirmation, a server's membership counts from the start of the run. */
@@ -158,9 +158,9 @@ export class Region {
       case 'grow-memberships': {
         cluster.markChart(`memberships are ${event.times} × as large for ${seconds}`);
         this.#otherCause = `memberships were ${event.times} × as large for ${seconds}`;
-        const before = this.#settings;
-        this.#configure({ ...before, answerMs: before.answerMs * event.times });
-        cluster.after(event.forMs, () => this.#configure(before));
+        const previousSettings = this.#settings;
+        this.#configure({ ...previousSettings, answerMs: previousSettings.answerMs * event.times });
+        cluster.after(event.forMs, () => this.#configure(previousSettings));
         break;
       }
     }
@@ -169,15 +169,15 @@ export class Region {
   /** Cuts servers off. Each notices when the last of its cuts is over. */
   cutOff(servers: readonly string[], forMs: number): void {
     const cluster = this.#cluster;
-    const who =
+    const subject =
       servers.length === 1
         ? `${servers[0]} loses`
         : `${servers.length} of ${this.servers.length} servers lose`;
-    cluster.markChart(`${who} the network for ${forMs / 1000} s`);
+    cluster.markChart(`${subject} the network for ${forMs / 1000} s`);
     cluster.cut(servers, METADATA);
     cluster.cut(METADATA, servers);
     this.#networkBackAtMs = Math.max(this.#networkBackAtMs, cluster.nowMs + forMs);
-    for (const server of servers) this.#everCutOff.add(server);
+    for (const server of servers) this.#serversEverCutOff.add(server);
     const cut = new Set(servers);
     this.#cuts.add(cut);
     cluster.after(forMs, () => this.#endCut(cut));
@@ -205,13 +205,19 @@ export class Region {
   #endCut(cut: ReadonlySet<string>): void {
     const cluster = this.#cluster;
     this.#cuts.delete(cut);
-    const others = [...this.#cuts];
-    const freed = [...cut].filter((server) => !others.some((other) => other.has(server)));
-    if (freed.length === 0) return;
-    cluster.healLink(freed, METADATA);
-    cluster.healLink(METADATA, freed);
-    cluster.markChart(others.length === 0 ? MARKS.back : `${MARKS.back} for ${freed.length}`);
-    for (const server of freed) cluster.invoke(server, 'networkIsBack');
+    const otherCuts = [...this.#cuts];
+    const reconnectedServers = [...cut].filter(
+      (server) => !otherCuts.some((other) => other.has(server)),
+    );
+    if (reconnectedServers.length === 0) return;
+    cluster.healLink(reconnectedServers, METADATA);
+    cluster.healLink(METADATA, reconnectedServers);
+    cluster.markChart(
+      otherCuts.length === 0
+        ? MARKS.networkRestored
+        : `${MARKS.networkRestored} for ${reconnectedServers.length}`,
+    );
+    for (const server of reconnectedServers) cluster.invoke(server, 'networkIsBack');
   }
 
   #bootMetadata(): void {
@@ -230,12 +236,12 @@ export class Region {
 
   #onEmit(...[node, name, value]: Emitted<RetryStormContract>): void {
     if (name === 'left') {
-      this.#outSinceMs.set(node, this.#cluster.nowMs);
+      this.#outOfServiceSinceMs.set(node, this.#cluster.nowMs);
       this.#departedServers.push(node);
     }
     if (name !== 'confirmed') return;
-    this.#outSinceMs.delete(node);
-    this.#confirmed++;
+    this.#outOfServiceSinceMs.delete(node);
+    this.#repliesInTime++;
     const { tookMs } = value;
     this.#confirmedAtMs.set(node, this.#cluster.nowMs - tookMs);
     this.#latenciesMs.push(tookMs);

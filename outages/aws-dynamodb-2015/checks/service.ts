@@ -25,7 +25,7 @@ const ROUNDING_MS = 2;
 type RegionCluster = Cluster<RetryStormContract>;
 
 /** The region of this run. The first call sets it up, and begins to watch it. */
-export function watchedRegion(
+export function monitoredRegion(
   cluster: RegionCluster,
   settings: Settings = DEFAULT_SETTINGS,
 ): Region {
@@ -40,7 +40,7 @@ export function watchedRegion(
 /** Looks at each server just after its membership expires. */
 function watchExpiry(cluster: RegionCluster, region: Region): void {
   const ageMaxMs = 2 * region.renewEveryMs;
-  const check = (server: string) => {
+  const checkExpiry = (server: string) => {
     const ageMs = region.membershipAgeMs(server);
     if (!region.isInService(server) || ageMs <= ageMaxMs + ROUNDING_MS) return;
     cluster.fail({
@@ -52,13 +52,13 @@ function watchExpiry(cluster: RegionCluster, region: Region): void {
       picture: lastCallsOf(cluster, server),
     });
   };
-  const schedule = (server: string) => {
-    const restMs = Math.max(0, ageMaxMs - region.membershipAgeMs(server));
-    cluster.after(restMs + ROUNDING_MS + 1, () => check(server));
+  const scheduleCheck = (server: string) => {
+    const remainingMs = Math.max(0, ageMaxMs - region.membershipAgeMs(server));
+    cluster.after(remainingMs + ROUNDING_MS + 1, () => checkExpiry(server));
   };
-  for (const server of region.servers) schedule(server);
+  for (const server of region.servers) scheduleCheck(server);
   cluster.onEmit((...[server, name]) => {
-    if (name === 'confirmed') schedule(server);
+    if (name === 'confirmed') scheduleCheck(server);
   });
 }
 
@@ -66,9 +66,9 @@ function watchRecovery(cluster: RegionCluster, region: Region): void {
   const load = new RecentLoad(region);
   const sample = () => {
     load.sample(cluster.nowMs);
-    if (region.everCutOff.size > 0 && region.networkBackForMs >= RECOVERY_MS) {
+    if (region.serversEverCutOff.size > 0 && region.networkBackForMs >= RECOVERY_MS) {
       expectHealthy(cluster, region, load);
-      expectLoneServerBack(cluster, region);
+      expectIsolatedServerRecovered(cluster, region);
     }
     cluster.after(SAMPLE_MS, sample);
   };
@@ -91,9 +91,9 @@ function expectHealthy(cluster: RegionCluster, region: Region, load: RecentLoad)
   });
 }
 
-function expectLoneServerBack(cluster: RegionCluster, region: Region): void {
-  const [server, another] = region.everCutOff;
-  if (server === undefined || another !== undefined || region.isInService(server)) return;
+function expectIsolatedServerRecovered(cluster: RegionCluster, region: Region): void {
+  const [server, secondServer] = region.serversEverCutOff;
+  if (server === undefined || secondServer !== undefined || region.isInService(server)) return;
   cluster.fail({
     kind: 'liveness',
     ruleId: 'gives-up',
@@ -105,8 +105,8 @@ function expectLoneServerBack(cluster: RegionCluster, region: Region): void {
 }
 
 /** Runs until the network has been back for `ms`. */
-export function runUntilBackFor(cluster: RegionCluster, ms: number): void {
-  const region = watchedRegion(cluster);
+export function runUntilHealedFor(cluster: RegionCluster, ms: number): void {
+  const region = monitoredRegion(cluster);
   while (region.networkBackForMs < ms) cluster.run(SAMPLE_MS);
 }
 
@@ -115,7 +115,7 @@ export function runUntilBackFor(cluster: RegionCluster, ms: number): void {
  * long it took to recover.
  */
 export function awaitRecovery(cluster: RegionCluster): number {
-  const region = watchedRegion(cluster);
+  const region = monitoredRegion(cluster);
   let recoveredAfterMs: number | undefined;
   while (region.networkBackForMs < RECOVERY_MS + STAYS_HEALTHY_MS) {
     cluster.run(SAMPLE_MS);

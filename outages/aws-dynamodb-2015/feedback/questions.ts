@@ -5,11 +5,11 @@
  */
 import {
   type Cluster,
+  fractionAnswer,
   question,
   type RunEvent,
   type RunRecord,
   seconds,
-  shareAnswer,
 } from 'faultlab';
 import { MARKS } from '../checks/region.ts';
 
@@ -28,7 +28,9 @@ interface KeyEvents {
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
   const departures = run.all('emit').filter(({ details }) => details.emitted?.name === 'left');
-  const networkRestored = run.all('note').findLast(({ details }) => details.words === MARKS.back);
+  const networkRestored = run
+    .all('note')
+    .findLast(({ details }) => details.words === MARKS.networkRestored);
   const firstDeparture = departures.find(
     ({ number }) => number > (networkRestored?.number ?? Number.POSITIVE_INFINITY),
   );
@@ -45,7 +47,7 @@ const eventsInWindow = (events: readonly RunEvent[], fromMs: number, ms: number)
  * How many servers are in service at the end: those that have not left since their last
  * confirmation.
  */
-function inServiceAtEnd(run: RunRecord): number {
+function countInServiceAtEnd(run: RunRecord): number {
   const outOfService = new Set<string>();
   for (const { node = '', details } of run.all('emit')) {
     if (details.emitted?.name === 'left') outOfService.add(node);
@@ -58,14 +60,14 @@ const departuresAfterRecovery = question('left-later', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const departures = run.all('emit').filter(({ details }) => details.emitted?.name === 'left');
-  const names = new Set(
+  const departedServers = new Set(
     eventsInWindow(departures, keyEvents.networkRestored.atMs, WINDOW_MS).map(({ node }) => node),
   );
   return {
     text: `At ${seconds(keyEvents.networkRestored.atMs)} the network was back. How many servers left the service in the ten seconds after that?`,
-    fact: `${names.size}: nothing was broken any more, yet these got no answer within a second.`,
+    fact: `${departedServers.size}: nothing was broken any more, yet these got no answer within a second.`,
     about: [keyEvents.networkRestored, keyEvents.firstDeparture],
-    answer: { number: names.size, tolerance: 1, unit: '' },
+    answer: { number: departedServers.size, tolerance: 1, unit: '' },
   };
 });
 
@@ -94,12 +96,13 @@ const requestsInWindow = question('asked', (run) => {
   if (keyEvents === undefined) return undefined;
   const fromMs = windowStartMs(keyEvents);
   const count = eventsInWindow(requestsOf(run), fromMs, WINDOW_MS).length;
-  const before = requestsOf(run).filter(({ atMs }) => atMs >= 30_000 && atMs < 60_000).length / 3;
+  const baselineCount =
+    requestsOf(run).filter(({ atMs }) => atMs >= 30_000 && atMs < 60_000).length / 3;
   const [first] = eventsInWindow(requestsOf(run), fromMs, WINDOW_MS);
   if (first === undefined) return undefined;
   return {
     text: `From ${seconds(fromMs)} to ${seconds(fromMs + WINDOW_MS)} nothing was broken. How many questions did all servers together ask in these ten seconds?`,
-    fact: `${count}. Before the disturbance it was ${before.toFixed(0)} in ten seconds, and ${METADATA} can answer 167.`,
+    fact: `${count}. Before the disturbance it was ${baselineCount.toFixed(0)} in ten seconds, and ${METADATA} can answer 167.`,
     about: [first],
     answer: { number: count, tolerance: 10, unit: '' },
   };
@@ -109,19 +112,19 @@ const usefulAnswers = question('answers', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const fromMs = windowStartMs(keyEvents);
-  const sent = eventsInWindow(run.all('send', METADATA), fromMs, WINDOW_MS);
-  const inTime = eventsInWindow(
+  const replies = eventsInWindow(run.all('send', METADATA), fromMs, WINDOW_MS);
+  const confirmations = eventsInWindow(
     run.all('emit').filter(({ details }) => details.emitted?.name === 'confirmed'),
     fromMs,
     WINDOW_MS,
   );
-  const [first] = sent;
+  const [first] = replies;
   if (first === undefined) return undefined;
   return {
-    text: `From ${seconds(fromMs)} to ${seconds(fromMs + WINDOW_MS)} ${METADATA} sent ${sent.length} answers. How many servers did those answers confirm?`,
-    fact: `${inTime.length}. The service was as busy as it can be: an answer costs the same when nobody is waiting for it.`,
+    text: `From ${seconds(fromMs)} to ${seconds(fromMs + WINDOW_MS)} ${METADATA} sent ${replies.length} answers. How many servers did those answers confirm?`,
+    fact: `${confirmations.length}. The service was as busy as it can be: an answer costs the same when nobody is waiting for it.`,
     about: [first],
-    answer: { number: inTime.length, tolerance: 0, unit: '' },
+    answer: { number: confirmations.length, tolerance: 0, unit: '' },
   };
 });
 
@@ -129,7 +132,7 @@ const usefulAnswers = question('answers', (run) => {
  * Makes a question that reruns with an intervention during the outage, and asks how the region ends
  * up.
  */
-function whatIf(
+function interventionQuestion(
   name: string,
   describeChange: (atMs: number) => string,
   explanation: string,
@@ -141,19 +144,19 @@ function whatIf(
     const atMs = windowStartMs(keyEvents);
     const rerun = await run.rerun({ before: (cluster) => intervene(cluster, atMs) });
     const servers = run.nodes.filter((node) => node.startsWith('s')).length;
-    const inService = inServiceAtEnd(rerun);
+    const inService = countInServiceAtEnd(rerun);
     return {
       text: `${describeChange(atMs)} roughly how many of the ${servers} servers would have been in service at the end?`,
       fact: `Run again that way: ${inService}. ${explanation}`,
       about: [keyEvents.networkRestored],
-      answer: shareAnswer(inService / servers),
+      answer: fractionAnswer(inService / servers),
     };
   });
 }
 
 type Intervention = (cluster: Cluster, atMs: number) => void;
 
-const moreCpus = whatIf(
+const moreCpus = interventionQuestion(
   'more-cpus',
   (atMs) =>
     `If ${METADATA} had had six CPUs instead of two from ${seconds(atMs)} on, and nothing else had changed:`,
@@ -161,11 +164,11 @@ const moreCpus = whatIf(
   (cluster, atMs) =>
     cluster.after(atMs, () => {
       cluster.cpu(METADATA, { workers: 6 });
-      for (let more = 0; more < 4; more++) cluster.invoke(METADATA, 'work');
+      for (let i = 0; i < 4; i++) cluster.invoke(METADATA, 'work');
     }),
 );
 
-const pausedRequests = whatIf(
+const pausedRequests = interventionQuestion(
   'pause',
   (atMs) =>
     `If all questions had been lost from ${seconds(atMs)} on for a minute, and nothing else had changed:`,

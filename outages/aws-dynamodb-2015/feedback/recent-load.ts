@@ -5,7 +5,7 @@ import type { Region } from '../checks/region.ts';
 
 const SAMPLES_MAX = 11;
 
-interface Sample extends Pick<Region, 'requests' | 'replies' | 'confirmed'> {
+interface Sample extends Pick<Region, 'requests' | 'replies' | 'repliesInTime'> {
   readonly atMs: number;
 }
 
@@ -18,19 +18,19 @@ export class RecentLoad {
   }
 
   sample(atMs: number): void {
-    const { requests, replies, confirmed } = this.#region;
-    if (this.#samples.push({ atMs, requests, replies, confirmed }) > SAMPLES_MAX)
+    const { requests, replies, repliesInTime } = this.#region;
+    if (this.#samples.push({ atMs, requests, replies, repliesInTime }) > SAMPLES_MAX)
       this.#samples.shift();
   }
 
   describe(): string {
     const format = (counter: keyof Sample) => this.#perSecond(counter).toFixed(1);
-    return `${format('requests')} questions, ${format('replies')} answers, ${format('confirmed')} of them in time`;
+    return `${format('requests')} questions, ${format('replies')} answers, ${format('repliesInTime')} of them in time`;
   }
 
   chooseHint(): string {
     const replies = this.#perSecond('replies');
-    if (this.#perSecond('confirmed') < 0.5 * replies)
+    if (this.#perSecond('repliesInTime') < 0.5 * replies)
       return 'which of the answers being worked on is somebody still waiting for?';
     if (replies < 0.8 * this.#perSecond('requests'))
       return 'there are more questions than answers: do the servers ask in one burst, or does the service refuse too many?';

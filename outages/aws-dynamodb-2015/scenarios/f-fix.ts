@@ -6,9 +6,19 @@ import type { Cluster } from 'faultlab';
 import { lastCallsOf } from '../../../labs/kit/calls.ts';
 import { caseOf } from '../../../labs/kit/cases.ts';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import { LARGER_MEMBERSHIPS, LONGEST_CUT_MS, MORE_SERVERS, USUAL } from '../checks/envelope.ts';
+import {
+  DEFAULT_REGION,
+  LARGER_MEMBERSHIPS,
+  LONGEST_CUT_MS,
+  MORE_SERVERS,
+} from '../checks/envelope.ts';
 import { expectNormalAgain, expectNormalOperation } from '../checks/normal-operation.ts';
-import { awaitRecovery, RECOVERY_MS, runUntilBackFor, watchedRegion } from '../checks/service.ts';
+import {
+  awaitRecovery,
+  monitoredRegion,
+  RECOVERY_MS,
+  runUntilHealedFor,
+} from '../checks/service.ts';
 import type { RetryStormContract } from '../checks/types.ts';
 import type { Settings } from '../contract.ts';
 
@@ -29,20 +39,20 @@ interface CutOptions {
 /** Most of part F: servers that are cut off together are back in service within a minute. */
 export function recoversFromCut({ settings, forMs = SHORT_CUT_MS }: CutOptions = {}) {
   return (cluster: RegionCluster): void => {
-    const region = watchedRegion(cluster, settings);
+    const region = monitoredRegion(cluster, settings);
     cluster.run(CUT_AT_MS);
     const { requests } = region;
-    const recoveredAfterMs = survivesCut(cluster, forMs);
-    const perServer = (region.requests - requests) / region.servers.length;
+    const recoveredAfterMs = cutAllAndAwaitRecovery(cluster, forMs);
+    const requestsPerServer = (region.requests - requests) / region.servers.length;
     cluster.reportMetric(
-      `well ${formatRoundedSeconds(recoveredAfterMs)} after the cut; ${perServer.toFixed(1)} questions per server since it began`,
+      `well ${formatRoundedSeconds(recoveredAfterMs)} after the cut; ${requestsPerServer.toFixed(1)} questions per server since it began`,
     );
   };
 }
 
 /** Cuts off all servers together. Returns how long the region took to recover afterwards. */
-function survivesCut(cluster: RegionCluster, forMs: number): number {
-  const region = watchedRegion(cluster);
+function cutAllAndAwaitRecovery(cluster: RegionCluster, forMs: number): number {
+  const region = monitoredRegion(cluster);
   region.cutOff(region.servers, forMs);
   return awaitRecovery(cluster);
 }
@@ -50,7 +60,7 @@ function survivesCut(cluster: RegionCluster, forMs: number): number {
 /** The scenario ends with a cut, because otherwise the unrepaired system would pass it too. */
 export function normalOperation(cluster: RegionCluster): void {
   expectNormalOperation(cluster, 240_000);
-  survivesCut(cluster, SHORT_CUT_MS);
+  cutAllAndAwaitRecovery(cluster, SHORT_CUT_MS);
 }
 
 /**
@@ -58,32 +68,34 @@ export function normalOperation(cluster: RegionCluster): void {
  * leaves, and returns when it can.
  */
 export function oneServerCutOff(cluster: RegionCluster): void {
-  const region = watchedRegion(cluster);
-  const isolated = cluster.draw.pick(region.servers);
+  const region = monitoredRegion(cluster);
+  const isolatedServer = cluster.draw.pick(region.servers);
   cluster.run(CUT_AT_MS);
   const { departures } = region;
-  region.cutOff([isolated], 150_000);
-  runUntilBackFor(cluster, RECOVERY_MS + 1000);
-  const others = region.departedServers.slice(departures).filter((server) => server !== isolated);
-  if (others.length > 0)
+  region.cutOff([isolatedServer], 150_000);
+  runUntilHealedFor(cluster, RECOVERY_MS + 1000);
+  const otherDepartures = region.departedServers
+    .slice(departures)
+    .filter((server) => server !== isolatedServer);
+  if (otherDepartures.length > 0)
     cluster.fail({
       kind: 'liveness',
       ruleId: 'others-suffer',
       rule: 'A server that is cut off alone takes nobody else out of service (handout, The contract)',
-      evidence: `only ${isolated} was cut off, and others left the service ${others.length} ×, first ${others[0]}`,
+      evidence: `only ${isolatedServer} was cut off, and others left the service ${otherDepartures.length} ×, first ${otherDepartures[0]}`,
       lookAt: 'why did that server leave, and has it anything to do with the one that was cut off?',
-      picture: lastCallsOf(cluster, others[0]),
+      picture: lastCallsOf(cluster, otherDepartures[0]),
     });
-  survivesCut(cluster, SHORT_CUT_MS);
+  cutAllAndAwaitRecovery(cluster, SHORT_CUT_MS);
 }
 
 /** Finds what a repair uses up, arms only once, or leaves running. */
-export function outageAfterOutage(cluster: RegionCluster): void {
-  const region = watchedRegion(cluster);
+export function repeatedOutages(cluster: RegionCluster): void {
+  const region = monitoredRegion(cluster);
   cluster.run(CUT_AT_MS);
   for (const forMs of [SHORT_CUT_MS, EXPIRING_CUT_MS, 30_000, EXPIRING_CUT_MS, SHORT_CUT_MS]) {
     region.cutOff(region.servers, forMs);
-    runUntilBackFor(cluster, RECOVERY_MS + 1000);
+    runUntilHealedFor(cluster, RECOVERY_MS + 1000);
   }
   awaitRecovery(cluster);
   expectNormalAgain(cluster);
@@ -94,25 +106,25 @@ export const FLAP_GAPS_MS = [50, 1500, 8000];
 
 /** The network comes and goes, and then stays away while memberships of every age expire. */
 export function flappingNetwork(cluster: RegionCluster): void {
-  const region = watchedRegion(cluster);
+  const region = monitoredRegion(cluster);
   const gapMs = caseOf(cluster, FLAP_GAPS_MS);
   cluster.run(CUT_AT_MS);
   for (let flap = 0; flap < 8; flap++) {
     region.cutOff(region.servers, SHORT_CUT_MS);
     cluster.run(SHORT_CUT_MS + gapMs);
   }
-  survivesCut(cluster, EXPIRING_CUT_MS);
+  cutAllAndAwaitRecovery(cluster, EXPIRING_CUT_MS);
   expectNormalAgain(cluster);
 }
 
 /** Cuts that end just before the last membership expires, just after it, and at the limit. */
 export const LONG_CUTS = [
-  { ...USUAL, forMs: LONGEST_CUT_MS },
+  { ...DEFAULT_REGION, forMs: LONGEST_CUT_MS },
   { ...MORE_SERVERS, forMs: 130_000 },
   { ...LARGER_MEMBERSHIPS, forMs: LONGEST_CUT_MS },
-  { ...USUAL, forMs: 50_000 },
+  { ...DEFAULT_REGION, forMs: 50_000 },
   { ...LARGER_MEMBERSHIPS, forMs: 100_000 },
-  { ...USUAL, forMs: EXPIRING_CUT_MS },
+  { ...DEFAULT_REGION, forMs: EXPIRING_CUT_MS },
 ];
 
 export function longCut(cluster: RegionCluster): void {

@@ -4,26 +4,26 @@ import { caseOf } from '../../../labs/kit/cases.ts';
 import { eventSwarm } from '../../../labs/kit/event-swarm.ts';
 import { CLAUSES } from '../checks/clauses.ts';
 import { type Cut, ENVELOPE, REGIONS } from '../checks/envelope.ts';
-import { runUntilBackFor, watchedRegion } from '../checks/service.ts';
+import { monitoredRegion, runUntilHealedFor } from '../checks/service.ts';
 import type { RetryStormContract } from '../checks/types.ts';
 import { CUT_AT_MS } from './f-fix.ts';
 
-export const anyCuts = {
+export const randomCuts = {
   lookAt: 'what does a server, or the service, remember from one cut when the next one comes?',
   ...eventSwarm<RetryStormContract, Cut>({
     envelope: ENVELOPE,
     clauses: CLAUSES,
     scale: { startMs: [CUT_AT_MS], busyMs: [20_000, 150_000, 600_000], operations: [1, 2, 4, 8] },
-    prepare: (cluster) => void watchedRegion(cluster, caseOf(cluster, REGIONS).settings),
+    prepare: (cluster) => void monitoredRegion(cluster, caseOf(cluster, REGIONS).settings),
     operate(cluster, { servers, seconds }, draw) {
-      const region = watchedRegion(cluster);
+      const region = monitoredRegion(cluster);
       region.cutOff(draw.shuffle(region.servers).slice(0, servers), 1000 * seconds);
       return undefined;
     },
-    awaitEnd: (cluster) => runUntilBackFor(cluster, 1),
+    awaitEnd: (cluster) => runUntilHealedFor(cluster, 1),
   }),
 };
 
 export const hunts: readonly Hunt<RetryStormContract>[] = [
-  { id: 'H1', title: 'the contract holds under any cuts', needs: ['F'], ...anyCuts },
+  { id: 'H1', title: 'the contract holds under any cuts', needs: ['F'], ...randomCuts },
 ];

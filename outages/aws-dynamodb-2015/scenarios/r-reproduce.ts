@@ -33,19 +33,19 @@ function runTrigger(cluster: Cluster<RetryStormContract>): {
   );
   const [first] = events;
   cluster.run(first.atMs - 1);
-  const usualRequestsPerS = region.requests / (cluster.nowMs / 1000);
+  const baselineRequestsPerS = region.requests / (cluster.nowMs / 1000);
   cluster.sometimes('the region is well before the trigger', region.inServiceShare >= 0.99);
   // Servers that have just been confirmed must fail too, which takes a period plus the wait for a
   // reply.
   cluster.run(triggerEndMs(events) + 60_000 - cluster.nowMs);
   expectDown(cluster, region, 'collapse', 'the trigger takes the region down');
-  return { region, baselineRequestsPerS: usualRequestsPerS };
+  return { region, baselineRequestsPerS };
 }
 
 function expectDown(
   cluster: Cluster<RetryStormContract>,
   region: Region,
-  ruleId: keyof typeof LOOK_AT,
+  ruleId: keyof typeof HINT_BY_RULE,
   rule: string,
 ): void {
   const inService = Math.round(region.inServiceShare * region.servers.length);
@@ -53,11 +53,11 @@ function expectDown(
     ruleId,
     rule: `The goal: ${rule}: at most ${percent(DOWN_SHARE)} of the servers in service (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${inService} of ${region.servers.length} servers are in service`,
-    lookAt: LOOK_AT[ruleId],
+    lookAt: HINT_BY_RULE[ruleId],
   });
 }
 
-const LOOK_AT = {
+const HINT_BY_RULE = {
   collapse: 'how many servers must ask at the same moment before the answers come too late?',
   persistence:
     'the servers came back: from how many more questions would the line not have recovered?',
@@ -67,20 +67,23 @@ const LOOK_AT = {
 
 export function staysDown(cluster: Cluster<RetryStormContract>): void {
   const { region, baselineRequestsPerS } = runTrigger(cluster);
-  const before = { atMs: cluster.nowMs, ...countersOf(region) };
+  const startCounters = { atMs: cluster.nowMs, ...countersOf(region) };
   for (let second = 0; second < 180; second++) {
     cluster.run(1000);
     const rule = 'with nothing broken any more, the region stays down for three minutes';
     expectDown(cluster, region, 'persistence', rule);
   }
-  const seconds = (cluster.nowMs - before.atMs) / 1000;
-  const now = countersOf(region);
-  const utilisation = (now.workedMs - before.workedMs) / (region.cpus * seconds * 1000);
-  const answers = now.replies - before.replies;
-  const inTime = (now.confirmed - before.confirmed) / Math.max(1, answers);
-  const amplification = (now.requests - before.requests) / seconds / baselineRequestsPerS;
+  const seconds = (cluster.nowMs - startCounters.atMs) / 1000;
+  const endCounters = countersOf(region);
+  const utilisation =
+    (endCounters.cpuTimeMs - startCounters.cpuTimeMs) / (region.cpus * seconds * 1000);
+  const answers = endCounters.replies - startCounters.replies;
+  const inTimeShare =
+    (endCounters.repliesInTime - startCounters.repliesInTime) / Math.max(1, answers);
+  const amplification =
+    (endCounters.requests - startCounters.requests) / seconds / baselineRequestsPerS;
   cluster.reportMetric(
-    `from ${formatRoundedSeconds(before.atMs)} on: CPUs ${percent(utilisation)} busy, ${percent(inTime)} of the answers in time, ${amplification.toFixed(0)} × the questions`,
+    `from ${formatRoundedSeconds(startCounters.atMs)} on: CPUs ${percent(utilisation)} busy, ${percent(inTimeShare)} of the answers in time, ${amplification.toFixed(0)} × the questions`,
   );
   cluster.expect(region.otherCause === undefined, {
     ruleId: 'other-cause',
@@ -91,19 +94,19 @@ export function staysDown(cluster: Cluster<RetryStormContract>): void {
   expectGoodputCollapse(
     cluster,
     'metadata service',
-    { utilisation, answers, inTime },
+    { utilisation, answers, inTime: inTimeShare },
     'what does an answer cost, and what is it worth after a second?',
   );
   cluster.expect(amplification >= 10, {
     ruleId: 'amplification',
     rule: 'The goal: questions are asked at ten times the usual rate or more (handout, The contract)',
-    evidence: `${((now.requests - before.requests) / seconds).toFixed(1)} questions a second, usually ${baselineRequestsPerS.toFixed(1)}`,
+    evidence: `${((endCounters.requests - startCounters.requests) / seconds).toFixed(1)} questions a second, usually ${baselineRequestsPerS.toFixed(1)}`,
     lookAt: 'how often does one server ask while nobody answers?',
   });
 }
 
-const countersOf = ({ requests, replies, confirmed, workedMs }: Region) => {
-  return { requests, replies, confirmed, workedMs };
+const countersOf = ({ requests, replies, repliesInTime, cpuTimeMs }: Region) => {
+  return { requests, replies, repliesInTime, cpuTimeMs };
 };
 
 export function capacityAloneFails(cluster: Cluster<RetryStormContract>): void {

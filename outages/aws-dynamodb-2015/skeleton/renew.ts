@@ -5,8 +5,8 @@
 import { sleep } from 'faultlab/node';
 import type { Reason, Server } from './contract.ts';
 
-const WAIT_MS = 1000;
-const PAUSE_MS = 100;
+const TIMEOUT_MS = 1000;
+const RETRY_DELAY_MS = 100;
 
 export class Renewal {
   readonly #server: Server;
@@ -22,12 +22,12 @@ export class Renewal {
   async confirm(_reason: Reason): Promise<void> {
     for (;;) {
       try {
-        await this.#server.ask(WAIT_MS);
+        await this.#server.renew(TIMEOUT_MS);
         return;
       } catch {
         // Without a confirmed membership a server must not serve: its partitions may have moved.
         this.#server.leave();
-        await sleep(PAUSE_MS);
+        await sleep(RETRY_DELAY_MS);
       }
     }
   }

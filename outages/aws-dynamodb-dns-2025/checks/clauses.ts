@@ -3,7 +3,7 @@ import type { Clause } from 'faultlab';
 import { IN_PART_F, IN_PART_R } from '../../../labs/kit/outages.ts';
 import { PLANS_MAX, REQUESTS_PER_S_MAX, STALE_MAX_MS } from './records.ts';
 
-const LIMIT = `${STALE_MAX_MS / 1000} s`;
+const STALENESS_LIMIT = `${STALE_MAX_MS / 1000} s`;
 
 export const clauses: readonly Clause[] = [
   {
@@ -27,13 +27,13 @@ export const clauses: readonly Clause[] = [
   {
     id: 'repair',
     when: IN_PART_F,
-    text: `After somebody has deleted its plan by hand, an endpoint has addresses again within ${LIMIT}.`,
+    text: `After somebody has deleted its plan by hand, an endpoint has addresses again within ${STALENESS_LIMIT}.`,
     rules: ['not-mended'],
   },
   {
     id: 'freshness',
     when: IN_PART_F,
-    text: `No endpoint has a plan that has been outdated for over ${LIMIT}, even for a moment. That also holds while enactors stall or are gone.`,
+    text: `No endpoint has a plan that has been outdated for over ${STALENESS_LIMIT}, even for a moment. That also holds while enactors stall or are gone.`,
     rules: ['stale-record'],
   },
   { id: 'plans-kept', when: IN_PART_F, text: `At most ${PLANS_MAX} plans are kept.` },

@@ -27,23 +27,23 @@ interface RecordChange {
   readonly plan: Plan;
   /** The plan that the endpoint had before this change. */
   readonly previousPlan: Plan;
-  readonly by: string;
+  readonly writer: string;
   readonly atMs: number;
   /** The newest plan at that time. */
-  readonly newest: Plan;
+  readonly newestPlan: Plan;
 }
 
 export interface OutdatedRecord extends RecordChange {
-  readonly forMs: number;
+  readonly staleForMs: number;
 }
 
 const INITIAL_RECORD: RecordChange = {
   endpoint: '',
   plan: 1,
   previousPlan: 1,
-  by: '',
+  writer: '',
   atMs: 0,
-  newest: 1,
+  newestPlan: 1,
 };
 
 export const controlPlaneOf = (cluster: DnsCluster) =>
@@ -70,14 +70,19 @@ export class ControlPlane {
     // Every endpoint starts with a record, so that one which no enactor ever writes is checked too.
     for (let i = 1; i <= ENDPOINTS; i++) {
       const endpoint = `endpoint-${i}`;
-      this.#records.set(endpoint, { ...INITIAL_RECORD, endpoint, by: 'console' });
+      this.#records.set(endpoint, { ...INITIAL_RECORD, endpoint, writer: 'console' });
     }
     // A round trip takes 50–150 ms.
     cluster.network({ minMs: 25, typicalMs: 50, tailChance: 0 });
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
       { name: 'with addresses', unit: '%', of: 'level', read: () => 100 * this.resolvableShare },
-      { name: 'oldest plan', unit: 's', of: 'level', read: () => this.stalestRecord.forMs / 1000 },
+      {
+        name: 'oldest plan',
+        unit: 's',
+        of: 'level',
+        read: () => this.stalestRecord.staleForMs / 1000,
+      },
       { name: 'plans kept', unit: '', of: 'level', read: () => this.planCount },
       { name: 'refused', unit: '/s', of: 'count', read: () => this.#inconsistentRefusals },
     ]);
@@ -95,15 +100,17 @@ export class ControlPlane {
 
   /** The endpoint that has gone longest without the plan that it should have. */
   get stalestRecord(): OutdatedRecord {
-    const all = [...this.#records.keys()].map((endpoint) => this.recordOf(endpoint));
-    return all.reduce((stalest, record) => (record.forMs > stalest.forMs ? record : stalest));
+    const records = [...this.#records.keys()].map((endpoint) => this.recordOf(endpoint));
+    return records.reduce((stalest, record) =>
+      record.staleForMs > stalest.staleForMs ? record : stalest,
+    );
   }
 
   /** The last change of an endpoint, and for how long its plan has been outdated. */
   recordOf(endpoint: string): OutdatedRecord {
     const { nowMs } = this.#cluster;
     const record = this.#records.get(endpoint) ?? INITIAL_RECORD;
-    return { ...record, forMs: nowMs - (this.#publishedAtMs.get(record.plan + 1) ?? nowMs) };
+    return { ...record, staleForMs: nowMs - (this.#publishedAtMs.get(record.plan + 1) ?? nowMs) };
   }
 
   /** How many plans the service keeps. */
@@ -170,12 +177,12 @@ export class ControlPlane {
 
   /** Crashes the first enactor that gives an endpoint this plan, right after it has done so. */
   killFirstToEnact(plan: Plan): void {
-    this.#onChange = ({ plan: appliedPlan, by, endpoint }) => {
+    this.#onChange = ({ plan: appliedPlan, writer, endpoint }) => {
       if (appliedPlan !== plan) return;
       this.#onChange = undefined;
       this.#cluster.after(0, () => {
-        this.#cluster.markChart(`${by} has given ${endpoint} plan ${plan}, and is killed`);
-        this.#cluster.crash(by);
+        this.#cluster.markChart(`${writer} has given ${endpoint} plan ${plan}, and is killed`);
+        this.#cluster.crash(writer);
       });
     };
   }
@@ -218,12 +225,12 @@ export class ControlPlane {
   beforeReply(
     enactor: string,
     n: number,
-    match: (message: WireMessage) => boolean,
+    matches: (message: WireMessage) => boolean,
     stall: () => void,
   ): void {
     let remaining = n;
     this.#cluster.filter((message) => {
-      const isMatch = message.kind === 'reply' && message.to === enactor && match(message);
+      const isMatch = message.kind === 'reply' && message.to === enactor && matches(message);
       if (isMatch && remaining-- === 1) this.#cluster.after(0, stall);
       return undefined;
     });
@@ -237,7 +244,7 @@ export class ControlPlane {
     let plan: Plan = 0;
     let changes = 0;
     this.#onChange = (change) => {
-      if (change.by !== enactor) return;
+      if (change.writer !== enactor) return;
       changes = change.plan === plan ? changes + 1 : 1;
       plan = change.plan;
       if (changes !== count) return;
@@ -258,9 +265,9 @@ export class ControlPlane {
     this.#cluster.filter(({ kind, method, body: change }) => {
       if (kind !== 'request' || method !== 'change') return undefined;
       if (change.endpoint !== endpoint || change.plan !== newPlan) return undefined;
-      const behind = [...this.#records.values()].filter(({ plan }) => plan < newPlan).length;
+      const laggingCount = [...this.#records.values()].filter(({ plan }) => plan < newPlan).length;
       const wouldInterfere =
-        ++requests > 1 && behind <= FEW_ENDPOINTS_LEFT && this.#plans.has(oldPlan);
+        ++requests > 1 && laggingCount <= FEW_ENDPOINTS_LEFT && this.#plans.has(oldPlan);
       return wouldInterfere ? CHANGE_DELAY_MS : undefined;
     });
   }
@@ -273,13 +280,20 @@ export class ControlPlane {
       this.#plans.add(plan);
       this.#publishedAtMs.set(plan, nowMs);
     } else if (name === 'removed') {
-      const { plan, by } = value;
+      const { plan, by: writer } = value;
       this.#plans.delete(plan);
-      this.#removedBy.set(plan, by);
+      this.#removedBy.set(plan, writer);
     } else if (name === 'changed') {
-      const { plan, endpoint, by } = value;
+      const { plan, endpoint, by: writer } = value;
       const previousPlan = this.#records.get(endpoint)?.plan ?? 1;
-      const change = { endpoint, plan, previousPlan, by, atMs: nowMs, newest: this.#newestPlan };
+      const change = {
+        endpoint,
+        plan,
+        previousPlan,
+        writer,
+        atMs: nowMs,
+        newestPlan: this.#newestPlan,
+      };
       this.#records.set(endpoint, change);
       this.#onChange?.(change);
     } else if (name === 'refused' && value.outcome === 'inconsistent') this.#inconsistentRefusals++;

@@ -10,14 +10,14 @@ export const PLANS_MAX = 50;
 export const REQUESTS_PER_S_MAX = 40;
 const CHECK_EVERY_MS = 1000;
 
-const ROLLBACK_QUESTION =
+const ROLLBACK_HINT =
   'this change has set the endpoint back: what would have made the service refuse it?';
 
-const graceOf = (cluster: DnsCluster) => cluster.state('grace', () => ({ untilMs: 0 }));
+const gracePeriodOf = (cluster: DnsCluster) => cluster.state('grace', () => ({ untilMs: 0 }));
 
 /** Lets the enactors be behind for `forMs`, and gives them the contract's time to catch up. */
-export function allowCatchingUp(cluster: DnsCluster, forMs = 0): void {
-  const grace = graceOf(cluster);
+export function extendGracePeriod(cluster: DnsCluster, forMs = 0): void {
+  const grace = gracePeriodOf(cluster);
   grace.untilMs = Math.max(grace.untilMs, cluster.nowMs + forMs + STALE_MAX_MS);
 }
 
@@ -26,87 +26,91 @@ export function allowCatchingUp(cluster: DnsCluster, forMs = 0): void {
  * enactor may undo it at once. Deadlines are checked every second.
  */
 export function watchRecords(cluster: DnsCluster): ControlPlane {
-  const control = controlPlaneOf(cluster);
+  const controlPlane = controlPlaneOf(cluster);
   cluster.onEmit((_node, name, value) => {
-    if (name === 'removed') cluster.after(0, () => expectAddresses(cluster, control));
+    if (name === 'removed') cluster.after(0, () => expectAddresses(cluster, controlPlane));
     if (name !== 'changed') return;
-    const record = control.recordOf(value.endpoint);
+    const record = controlPlane.recordOf(value.endpoint);
     if (record.plan < record.previousPlan)
-      cluster.after(0, () => expectFresh(cluster, control, record));
+      cluster.after(0, () => expectFresh(cluster, controlPlane, record));
   });
   const check = () => {
-    if (cluster.nowMs >= graceOf(cluster).untilMs) expectCaughtUp(cluster, control);
+    if (cluster.nowMs >= gracePeriodOf(cluster).untilMs) expectCaughtUp(cluster, controlPlane);
     cluster.after(CHECK_EVERY_MS, check);
   };
   cluster.after(CHECK_EVERY_MS, check);
-  return control;
+  return controlPlane;
 }
 
 /** Runs without a fault for `forMs`, and returns the requests a second. */
 export function expectFewRequests(cluster: DnsCluster, forMs: number): number {
-  const before = cluster.count('requests');
+  const requestsBefore = cluster.count('requests');
   cluster.run(forMs);
-  const perS = (1000 * (cluster.count('requests') - before)) / forMs;
-  cluster.expect(perS <= REQUESTS_PER_S_MAX, {
+  const requestsPerS = (1000 * (cluster.count('requests') - requestsBefore)) / forMs;
+  cluster.expect(requestsPerS <= REQUESTS_PER_S_MAX, {
     ruleId: 'too-many-requests',
     rule: `In normal operation there are at most ${REQUESTS_PER_S_MAX} requests a second (handout, The contract)`,
-    evidence: `${perS.toFixed(1)} requests a second`,
+    evidence: `${requestsPerS.toFixed(1)} requests a second`,
     lookAt: 'what does an enactor ask for when nothing has changed?',
   });
-  return perS;
+  return requestsPerS;
 }
 
-function expectCaughtUp(cluster: DnsCluster, control: ControlPlane): void {
-  expectAddresses(cluster, control);
-  const [empty, ...more] = control.emptyRecords;
-  if (empty !== undefined)
+function expectCaughtUp(cluster: DnsCluster, controlPlane: ControlPlane): void {
+  expectAddresses(cluster, controlPlane);
+  const [emptyRecord, ...otherEmptyRecords] = controlPlane.emptyRecords;
+  if (emptyRecord !== undefined)
     cluster.fail({
       kind: 'liveness',
       ruleId: 'not-mended',
       rule: `An endpoint without addresses has some again within ${formatRoundedSeconds(STALE_MAX_MS)} (handout, The contract)`,
-      evidence: `${formatRoundedSeconds(cluster.nowMs - control.deletedAtMs)} after plan ${empty.plan} was deleted, ${more.length + 1} endpoints still have it, ${empty.endpoint} among them; ${control.inconsistentRefusals} changes were refused`,
+      evidence: `${formatRoundedSeconds(cluster.nowMs - controlPlane.deletedAtMs)} after plan ${emptyRecord.plan} was deleted, ${otherEmptyRecords.length + 1} endpoints still have it, ${emptyRecord.endpoint} among them; ${controlPlane.inconsistentRefusals} changes were refused`,
       lookAt: 'what does an enactor do when its change is refused as inconsistent?',
     });
-  expectFresh(cluster, control, control.stalestRecord);
-  if (control.planCount <= PLANS_MAX) return;
+  expectFresh(cluster, controlPlane, controlPlane.stalestRecord);
+  if (controlPlane.planCount <= PLANS_MAX) return;
   cluster.fail({
     kind: 'liveness',
     ruleId: 'plans-kept',
     rule: `At most ${PLANS_MAX} plans are kept (handout, The contract)`,
-    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} there are ${control.planCount} plans`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} there are ${controlPlane.planCount} plans`,
     lookAt: 'who removes the plans that nobody needs?',
   });
 }
 
-function expectFresh(cluster: DnsCluster, control: ControlPlane, record: OutdatedRecord): void {
-  const { endpoint, plan, previousPlan, by, atMs, forMs } = record;
-  if (forMs <= STALE_MAX_MS) return;
+function expectFresh(
+  cluster: DnsCluster,
+  controlPlane: ControlPlane,
+  record: OutdatedRecord,
+): void {
+  const { endpoint, plan, previousPlan, writer, atMs, staleForMs } = record;
+  if (staleForMs <= STALE_MAX_MS) return;
   cluster.fail({
     kind: 'liveness',
     ruleId: 'stale-record',
     about: { keys: [endpoint] },
     rule: `An endpoint is never outdated for longer than ${formatRoundedSeconds(STALE_MAX_MS)} (handout, The contract)`,
-    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${endpoint} has plan ${plan}, given by ${by} at ${formatRoundedSeconds(atMs)} in place of ${previousPlan}; the next one was published ${formatRoundedSeconds(forMs)} earlier, the newest is ${control.newestPlan}`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${endpoint} has plan ${plan}, given by ${writer} at ${formatRoundedSeconds(atMs)} in place of ${previousPlan}; the next one was published ${formatRoundedSeconds(staleForMs)} earlier, the newest is ${controlPlane.newestPlan}`,
     lookAt:
       plan < previousPlan
-        ? ROLLBACK_QUESTION
+        ? ROLLBACK_HINT
         : 'what keeps the enactors that run from giving it the newest plan?',
   });
 }
 
-function expectAddresses(cluster: DnsCluster, control: ControlPlane): void {
-  const empty = control.emptyRecords.find(({ plan }) => control.removedBy(plan) !== 'console');
-  if (empty === undefined) return;
-  const { endpoint, plan, previousPlan, by, atMs, newest } = empty;
+function expectAddresses(cluster: DnsCluster, controlPlane: ControlPlane): void {
+  const emptyRecord = controlPlane.emptyRecords.find(
+    ({ plan }) => controlPlane.removedBy(plan) !== 'console',
+  );
+  if (emptyRecord === undefined) return;
+  const { endpoint, plan, previousPlan, writer, atMs, newestPlan } = emptyRecord;
   cluster.fail({
     kind: 'safety',
     ruleId: 'empty-record',
     about: { keys: [endpoint] },
     rule: 'An endpoint always has addresses (handout, The contract)',
-    evidence: `${endpoint} was given plan ${plan} by ${by} at ${formatRoundedSeconds(atMs)}, when ${newest} was the newest; at ${formatRoundedSeconds(cluster.nowMs)} that plan is gone, removed by ${control.removedBy(plan)}`,
+    evidence: `${endpoint} was given plan ${plan} by ${writer} at ${formatRoundedSeconds(atMs)}, when ${newestPlan} was the newest; at ${formatRoundedSeconds(cluster.nowMs)} that plan is gone, removed by ${controlPlane.removedBy(plan)}`,
     lookAt:
-      plan < previousPlan
-        ? ROLLBACK_QUESTION
-        : 'how does clean-up know that no endpoint has a plan?',
+      plan < previousPlan ? ROLLBACK_HINT : 'how does clean-up know that no endpoint has a plan?',
   });
 }

@@ -30,34 +30,41 @@ const argsOf = ({ args }: Exchange) => args as Partial<Change>;
 
 export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   const calls = exchangesOf(trace, (method) => method !== 'publish').filter(({ reply }) => reply);
-  const callsTo = (method: string, among = calls) => among.filter((call) => call.method === method);
+  const callsTo = (method: string, candidates = calls) =>
+    candidates.filter((call) => call.method === method);
   /** The last calls of an enactor up to `last`, with the plans and the lease that it relied on. */
-  const callsUpTo = (last: Exchange | undefined, count: number) => {
-    const own = calls.filter(({ from, atMs }) => from === last?.from && atMs <= last.atMs);
+  const callsUpTo = (lastCall: Exchange | undefined, count: number) => {
+    const enactorCalls = calls.filter(
+      ({ from, atMs }) => from === lastCall?.from && atMs <= lastCall.atMs,
+    );
     return [
-      ...callsTo('plans', own).slice(-1),
-      ...callsTo('lease', own).slice(-1),
-      ...own.slice(-count),
+      ...callsTo('plans', enactorCalls).slice(-1),
+      ...callsTo('lease', enactorCalls).slice(-1),
+      ...enactorCalls.slice(-count),
     ];
   };
   switch (finding.ruleId) {
     case 'stale-record':
     case 'empty-record': {
       const endpointCalls = calls.filter((call) => argsOf(call).endpoint === about.keys[0]);
-      const [change, before] = callsTo('change', endpointCalls)
+      const [change, previousChange] = callsTo('change', endpointCalls)
         .filter(({ reply }) => reply?.body === 'done')
         .sort((a, b) => Number(b.arrivedMs) - Number(a.arrivedMs));
-      if (change && before && Number(argsOf(change).plan) < Number(argsOf(before).plan))
+      if (
+        change &&
+        previousChange &&
+        Number(argsOf(change).plan) < Number(argsOf(previousChange).plan)
+      )
         return diagnosisOf(`The calls of ${change.from} up to that change`, callsUpTo(change, 4));
       if (finding.ruleId === 'empty-record')
         return diagnosisOf('That change, and the calls up to the removal', [
           ...callsUpTo(change, 1),
           ...callsUpTo(callsTo('remove').at(-1), 4),
         ]);
-      const last = calls.at(-1);
+      const lastCall = calls.at(-1);
       return diagnosisOf(
-        `The last calls about ${about.keys[0]}, and those of ${last?.from ?? 'enactors'}`,
-        [...endpointCalls.slice(-2), ...callsUpTo(last, 6)],
+        `The last calls about ${about.keys[0]}, and those of ${lastCall?.from ?? 'enactors'}`,
+        [...endpointCalls.slice(-2), ...callsUpTo(lastCall, 6)],
       );
     }
     case 'plans-kept':
@@ -66,18 +73,18 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
     case 'too-many-requests':
       return diagnosisOf('The last calls of one enactor', callsUpTo(callsTo('change').at(-1), 8));
     case 'no-empty-record': {
-      const resumed = trace.findLast(
+      const resumeEvent = trace.findLast(
         ({ kind, node }) => kind === 'resume' && node?.startsWith('e'),
       );
-      if (resumed === undefined) return undefined;
-      const since = calls.filter(between(resumed.atMs));
+      if (resumeEvent === undefined) return undefined;
+      const callsSinceResume = calls.filter(between(resumeEvent.atMs));
       return diagnosisOf(
-        `The first changes of ${resumed.node} after its stall, and the next removal`,
+        `The first changes of ${resumeEvent.node} after its stall, and the next removal`,
         [
-          ...callsTo('change', since)
-            .filter(({ from }) => from === resumed.node)
+          ...callsTo('change', callsSinceResume)
+            .filter(({ from }) => from === resumeEvent.node)
             .slice(0, 2),
-          ...callsTo('remove', since).slice(0, 1),
+          ...callsTo('remove', callsSinceResume).slice(0, 1),
         ],
       );
     }

@@ -31,10 +31,13 @@ function keyEventsOf(run: RunRecord): KeyEvents | undefined {
   const changes = outputs<DnsOutputs['changed']>(run, 'changed');
   for (const { event: removal, value } of outputs<DnsOutputs['removed']>(run, 'removed')) {
     const { plan, by: remover } = value;
-    const last = new Map<string, Output<DnsOutputs['changed']>>();
+    const lastChangeByEndpoint = new Map<string, Output<DnsOutputs['changed']>>();
     for (const change of changes)
-      if (change.event.number < removal.number) last.set(change.value.endpoint, change);
-    const change = [...last.values()].find((candidate) => candidate.value.plan === plan);
+      if (change.event.number < removal.number)
+        lastChangeByEndpoint.set(change.value.endpoint, change);
+    const change = [...lastChangeByEndpoint.values()].find(
+      (candidate) => candidate.value.plan === plan,
+    );
     if (change === undefined) continue;
     const { endpoint, by: lateEnactor } = change.value;
     return { write: change.event, endpoint, plan, lateEnactor, removal, remover };
@@ -43,13 +46,13 @@ function keyEventsOf(run: RunRecord): KeyEvents | undefined {
 }
 
 /** How many endpoints have no addresses when the run ends. */
-function emptyAtEnd(run: RunRecord): number {
+function countEmptyAtEnd(run: RunRecord): number {
   const [addresses] = run.result.chart?.rows ?? [];
   return Math.round(ENDPOINTS * (1 - (addresses?.values.at(-1) ?? 100) / 100));
 }
 
-const countPublished = (run: RunRecord, before: RunEvent) =>
-  outputs(run, 'published').filter(({ event }) => event.number < before.number).length;
+const countPublished = (run: RunRecord, cutoff: RunEvent) =>
+  outputs(run, 'published').filter(({ event }) => event.number < cutoff.number).length;
 
 const addressesLost = question('took-away', (run) => {
   const keyEvents = keyEventsOf(run);
@@ -67,12 +70,12 @@ const generationsBehind = question('generations', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const { write, endpoint, plan, lateEnactor } = keyEvents;
-  const newest = 1 + countPublished(run, write);
+  const newestPlan = 1 + countPublished(run, write);
   return {
     text: `When ${lateEnactor} gave ${endpoint} the plan that was soon to be removed, how many generations newer was the newest plan?`,
-    fact: `It wrote plan ${plan} at ${seconds(write.atMs)}; the newest was ${newest}.`,
+    fact: `It wrote plan ${plan} at ${seconds(write.atMs)}; the newest was ${newestPlan}.`,
     about: [write],
-    answer: { number: newest - plan, tolerance: 0, unit: '' },
+    answer: { number: newestPlan - plan, tolerance: 0, unit: '' },
   };
 });
 
@@ -112,19 +115,20 @@ const withoutRemoval = question('without-removal', async (run) => {
   const keyEvents = keyEventsOf(run);
   const send = keyEvents && run.all('send', keyEvents.remover).findLast(isRemoval(keyEvents));
   if (keyEvents === undefined || send === undefined) return undefined;
-  const other = await run.rerun({ drop: [send.details.message ?? 0] });
-  const [actual, rerun] = [emptyAtEnd(run), emptyAtEnd(other)];
+  const counterfactual = await run.rerun({ drop: [send.details.message ?? 0] });
+  const [actualCount, rerunCount] = [countEmptyAtEnd(run), countEmptyAtEnd(counterfactual)];
   return {
-    text: `#${send.number} asks for the removal of plan ${keyEvents.plan}. Had the network lost it, how many endpoints would be without addresses at the end of the run, instead of ${actual}?`,
-    fact: `Run again without #${send.number}: ${rerun}. ${describeRerun(keyEventsOf(other))}`,
+    text: `#${send.number} asks for the removal of plan ${keyEvents.plan}. Had the network lost it, how many endpoints would be without addresses at the end of the run, instead of ${actualCount}?`,
+    fact: `Run again without #${send.number}: ${rerunCount}. ${describeRerun(keyEventsOf(counterfactual))}`,
     about: [send, keyEvents.removal],
-    answer: { number: rerun, tolerance: 0, unit: '' },
+    answer: { number: rerunCount, tolerance: 0, unit: '' },
   };
 });
 
-function describeRerun(other: KeyEvents | undefined): string {
-  if (other === undefined) return 'Other enactors found records that they could bring forward.';
-  const { plan, remover, removal } = other;
+function describeRerun(counterfactual: KeyEvents | undefined): string {
+  if (counterfactual === undefined)
+    return 'Other enactors found records that they could bring forward.';
+  const { plan, remover, removal } = counterfactual;
   return `Plan ${plan} was removed all the same, for ${remover} at ${seconds(removal.atMs)}: nobody asks whether it is in use.`;
 }
 
@@ -138,14 +142,14 @@ const withoutPlans = question('without-plans', async (run) => {
   const atMs = 80_000;
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined || keyEvents.write.atMs < atMs) return undefined;
-  const before = (cluster: Cluster) => cluster.after(atMs, () => cluster.pause('p1'));
-  const rerun = emptyAtEnd(await run.rerun({ before }));
-  const others = [0, 2, 3, 6, 12].filter((n) => n !== rerun);
+  const stopPlanner = (cluster: Cluster) => cluster.after(atMs, () => cluster.pause('p1'));
+  const rerunCount = countEmptyAtEnd(await run.rerun({ before: stopPlanner }));
+  const wrongCounts = [0, 2, 3, 6, 12].filter((n) => n !== rerunCount);
   return {
     text: `If the planner had stopped for good at ${atMs / 1000} s, how many of the 12 endpoints would be without addresses at the end?`,
-    fact: `Run again that way: ${rerun}. Without newer plans no clean-up removes an old one, and ${keyEvents.lateEnactor} goes on waiting.`,
+    fact: `Run again that way: ${rerunCount}. Without newer plans no clean-up removes an old one, and ${keyEvents.lateEnactor} goes on waiting.`,
     about: [keyEvents.write],
-    answer: { choice: String(rerun), wrong: others.map(String), inOrder: true },
+    answer: { choice: String(rerunCount), wrong: wrongCounts.map(String), inOrder: true },
   };
 });
 

@@ -7,8 +7,8 @@ import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import type { ControlPlane } from '../checks/control-plane.ts';
 import { ENVELOPE } from '../checks/envelope.ts';
 import {
-  allowCatchingUp,
   expectFewRequests,
+  extendGracePeriod,
   STALE_MAX_MS,
   watchRecords,
 } from '../checks/records.ts';
@@ -16,9 +16,9 @@ import type { DnsCluster } from '../checks/types.ts';
 import { awaitCall, stallDuringHandovers } from './f-handovers.ts';
 
 const WARM_UP_MS = 60_000;
-const QUIET_MS = 300_000;
+const STEADY_STATE_MS = 300_000;
 /** How long calls are dropped: long enough to publish more plans than may be kept. */
-const LOST_MS = 260_000;
+const LOSS_DURATION_MS = 260_000;
 const OBSERVE_AFTER_MS = 30_000;
 /** A stall begins within two rounds or so, and lasts eleven generations. */
 const STALL_MS = 90_000;
@@ -34,7 +34,7 @@ const REMOVAL_DELAY_MS = 400;
 const READ_METHODS = new Set(['plans', 'record', 'lease']);
 export const isRead = ({ method }: WireMessage) => READ_METHODS.has(method);
 export const isChange = ({ method }: WireMessage) => method === 'change';
-const isAny = () => true;
+const matchAny = () => true;
 
 type MessagePredicate = (message: WireMessage) => boolean;
 
@@ -44,9 +44,9 @@ type MessagePredicate = (message: WireMessage) => boolean;
  */
 export function survivesStalls(matches: MessagePredicate) {
   return (cluster: DnsCluster): void => {
-    const control = watchRecords(cluster);
+    const controlPlane = watchRecords(cluster);
     cluster.run(WARM_UP_MS);
-    stallManyTimes(cluster, control, matches);
+    stallManyTimes(cluster, controlPlane, matches);
   };
 }
 
@@ -56,20 +56,20 @@ export function survivesStalls(matches: MessagePredicate) {
  */
 function stallManyTimes(
   cluster: DnsCluster,
-  control: ControlPlane,
+  controlPlane: ControlPlane,
   matches: MessagePredicate = isChange,
 ): void {
   const { draw } = cluster;
-  const running = control.enactors.filter((enactor) => cluster.isUp(enactor));
+  const runningEnactors = controlPlane.enactors.filter((enactor) => cluster.isUp(enactor));
   for (let i = 0; i < STALLS; i++) {
-    const enactor = running[i % running.length] as string;
-    const [n, generations, extraMs] = [
+    const enactor = runningEnactors[i % runningEnactors.length] as string;
+    const [replyNumber, generations, extraMs] = [
       draw.int(1, REPLIES_MAX),
       draw.int(10, 11),
       draw.real(0, 300),
     ];
-    control.beforeReply(enactor, n, matches, () => {
-      control.stallUntil(enactor, control.newestPlan, generations, extraMs);
+    controlPlane.beforeReply(enactor, replyNumber, matches, () => {
+      controlPlane.stallUntil(enactor, controlPlane.newestPlan, generations, extraMs);
     });
     cluster.run(STALL_MS);
   }
@@ -77,67 +77,67 @@ function stallManyTimes(
 
 /** One enactor pauses for a long time, at a random point. */
 export function survivesLongStall(cluster: DnsCluster): void {
-  const control = watchRecords(cluster);
+  const controlPlane = watchRecords(cluster);
   cluster.run(WARM_UP_MS);
   const forMs = cluster.draw.real(30_000, 600_000);
-  const stall = () => control.stall('e1', forMs);
-  control.beforeReply('e1', cluster.draw.int(1, REPLIES_MAX), isAny, stall);
+  const stall = () => controlPlane.stall('e1', forMs);
+  controlPlane.beforeReply('e1', cluster.draw.int(1, REPLIES_MAX), matchAny, stall);
   cluster.run(forMs + OBSERVE_AFTER_MS + 30_000);
-  stallUntilRemoval(cluster, control);
-  stallManyTimes(cluster, control);
+  stallUntilRemoval(cluster, controlPlane);
+  stallManyTimes(cluster, controlPlane);
 }
 
 /**
  * An enactor reads the plans, and resumes just before the newest of them is removed, however few
  * plans the submission keeps. The delay of the removal simulates a short pause of its sender.
  */
-function stallUntilRemoval(cluster: DnsCluster, control: ControlPlane): void {
-  const late = awaitCall(cluster, 'plans', { isLost: false });
-  if (late === undefined) return;
-  const plan = control.newestPlan;
-  cluster.markChart(`${late} stalls`);
-  cluster.pause(late);
+function stallUntilRemoval(cluster: DnsCluster, controlPlane: ControlPlane): void {
+  const stalledEnactor = awaitCall(cluster, 'plans', { isLost: false });
+  if (stalledEnactor === undefined) return;
+  const plan = controlPlane.newestPlan;
+  cluster.markChart(`${stalledEnactor} stalls`);
+  cluster.pause(stalledEnactor);
   let isRemoving = false;
   cluster.filter(({ kind, method, args }) => {
     if (kind !== 'request' || method !== 'remove' || Object(args).plan !== plan) return undefined;
     isRemoving = true;
     return REMOVAL_DELAY_MS;
   });
-  cluster.runUntil(() => isRemoving, LOST_MS);
-  cluster.markChart(`${late} goes on`);
-  cluster.resume(late);
+  cluster.runUntil(() => isRemoving, LOSS_DURATION_MS);
+  cluster.markChart(`${stalledEnactor} goes on`);
+  cluster.resume(stalledEnactor);
   cluster.run(NEXT_PLAN_MS);
 }
 
 /** Two enactors pause, at different points and for different times. */
 export function survivesTwoStalls(cluster: DnsCluster): void {
-  const control = watchRecords(cluster);
+  const controlPlane = watchRecords(cluster);
   cluster.run(WARM_UP_MS);
-  cluster.after(cluster.draw.real(0, 5000), () => control.stall('e1', 90_000));
-  cluster.after(cluster.draw.real(0, 5000), () => control.stall('e2', 70_000));
+  cluster.after(cluster.draw.real(0, 5000), () => controlPlane.stall('e1', 90_000));
+  cluster.after(cluster.draw.real(0, 5000), () => controlPlane.stall('e2', 70_000));
   cluster.run(90_000 + OBSERVE_AFTER_MS);
-  stallDuringHandovers(cluster, control);
-  stallManyTimes(cluster, control);
+  stallDuringHandovers(cluster, controlPlane);
+  stallManyTimes(cluster, controlPlane);
 }
 
 /** One enactor crashes permanently with its availability zone, and the other two continue. */
 export function survivesLostEnactor(cluster: DnsCluster): void {
-  const control = watchRecords(cluster);
+  const controlPlane = watchRecords(cluster);
   cluster.run(WARM_UP_MS);
-  const lost = cluster.draw.pick(control.enactors);
-  cluster.markChart(`${lost} is gone for good`);
-  cluster.crash(lost);
+  const crashedEnactor = cluster.draw.pick(controlPlane.enactors);
+  cluster.markChart(`${crashedEnactor} is gone for good`);
+  cluster.crash(crashedEnactor);
   cluster.run(OBSERVE_AFTER_MS);
-  stallManyTimes(cluster, control);
+  stallManyTimes(cluster, controlPlane);
 }
 
 /** A record that has lost its addresses must be repaired, whatever the cause. */
 export function repairsRecords(cluster: DnsCluster): void {
-  const control = watchRecords(cluster);
+  const controlPlane = watchRecords(cluster);
   cluster.run(WARM_UP_MS);
-  deleteAndAwaitRepair(cluster, control);
+  deleteAndAwaitRepair(cluster, controlPlane);
   cluster.run(OBSERVE_AFTER_MS);
-  stallManyTimes(cluster, control);
+  stallManyTimes(cluster, controlPlane);
 }
 
 /**
@@ -145,22 +145,22 @@ export function repairsRecords(cluster: DnsCluster): void {
  * record.
  */
 export function survivesStalledRepair(cluster: DnsCluster): void {
-  const control = watchRecords(cluster);
+  const controlPlane = watchRecords(cluster);
   cluster.run(OBSERVE_AFTER_MS);
   const isRefused: MessagePredicate = ({ body }) => body === 'inconsistent';
   const readsRecord: MessagePredicate = ({ method }) => method === 'record';
   for (const matches of [isRefused, readsRecord, isRefused, isRefused]) {
     let hasStalled = false;
-    control.deletePlanInUse();
-    allowCatchingUp(cluster);
+    controlPlane.deletePlanInUse();
+    extendGracePeriod(cluster);
     cluster.filter((message) => {
       if (hasStalled || message.kind !== 'reply' || !matches(message)) return undefined;
       hasStalled = true;
-      cluster.after(0, () => control.stall(message.to, OUTDATED_AFTER_MS));
+      cluster.after(0, () => controlPlane.stall(message.to, OUTDATED_AFTER_MS));
       return undefined;
     });
     cluster.runUntil(() => hasStalled, NEXT_PLAN_MS);
-    allowCatchingUp(cluster);
+    extendGracePeriod(cluster);
     cluster.run(OUTDATED_AFTER_MS + NEXT_PLAN_MS);
   }
 }
@@ -195,36 +195,36 @@ export function survivesLateChanges(cluster: DnsCluster): void {
  * it is killed.
  */
 export function survivesWithoutPlanner(cluster: DnsCluster): void {
-  const control = watchRecords(cluster);
+  const controlPlane = watchRecords(cluster);
   cluster.run(OBSERVE_AFTER_MS);
-  stopPlannerAfterNextPlan(cluster, control, QUIET_MS);
-  control.killFirstToEnact(control.newestPlan);
-  cluster.run(QUIET_MS + OBSERVE_AFTER_MS);
-  deleteAndAwaitRepair(cluster, control);
+  stopPlannerAfterNextPlan(cluster, controlPlane, STEADY_STATE_MS);
+  controlPlane.killFirstToEnact(controlPlane.newestPlan);
+  cluster.run(STEADY_STATE_MS + OBSERVE_AFTER_MS);
+  deleteAndAwaitRepair(cluster, controlPlane);
 }
 
 /** All enactors are down, so the plan in use is one of the oldest when they start again. */
 export function catchesUp(cluster: DnsCluster): void {
-  const control = watchRecords(cluster);
+  const controlPlane = watchRecords(cluster);
   cluster.run(OBSERVE_AFTER_MS);
-  runWithoutEnactors(cluster, control);
+  runWithoutEnactors(cluster, controlPlane);
   cluster.markChart('all enactors start again');
-  for (const enactor of control.enactors) cluster.restart(enactor);
+  for (const enactor of controlPlane.enactors) cluster.restart(enactor);
   cluster.run(STALE_MAX_MS + OBSERVE_AFTER_MS);
-  deleteAndAwaitRepair(cluster, control);
-  deleteWhileCatchingUp(cluster, control);
+  deleteAndAwaitRepair(cluster, controlPlane);
+  deleteWhileCatchingUp(cluster, controlPlane);
 }
 
-function runWithoutEnactors(cluster: DnsCluster, control: ControlPlane): void {
+function runWithoutEnactors(cluster: DnsCluster, controlPlane: ControlPlane): void {
   cluster.markChart('all enactors are killed');
-  for (const enactor of control.enactors) cluster.crash(enactor);
-  allowCatchingUp(cluster, QUIET_MS);
-  cluster.run(QUIET_MS);
+  for (const enactor of controlPlane.enactors) cluster.crash(enactor);
+  extendGracePeriod(cluster, STEADY_STATE_MS);
+  cluster.run(STEADY_STATE_MS);
 }
 
 /** The new plan is deleted once one endpoint has it, so the others keep a very old one. */
-function deleteWhileCatchingUp(cluster: DnsCluster, control: ControlPlane): void {
-  runWithoutEnactors(cluster, control);
+function deleteWhileCatchingUp(cluster: DnsCluster, controlPlane: ControlPlane): void {
+  runWithoutEnactors(cluster, controlPlane);
   cluster.markChart('e1 starts again');
   cluster.restart('e1');
   let hasChanged = false;
@@ -232,18 +232,18 @@ function deleteWhileCatchingUp(cluster: DnsCluster, control: ControlPlane): void
     hasChanged ||= name === 'changed';
   });
   cluster.runUntil(() => hasChanged, STALE_MAX_MS);
-  control.deletePlanInUse();
+  controlPlane.deletePlanInUse();
   // A second enactor could update the endpoints by chance, so the others restart after this round.
-  allowCatchingUp(cluster, NEXT_PLAN_MS);
+  extendGracePeriod(cluster, NEXT_PLAN_MS);
   cluster.run(NEXT_PLAN_MS);
   cluster.markChart('the other enactors start again');
-  for (const enactor of control.enactors) if (!cluster.isUp(enactor)) cluster.restart(enactor);
+  for (const enactor of controlPlane.enactors) if (!cluster.isUp(enactor)) cluster.restart(enactor);
   cluster.run(STALE_MAX_MS + 1000);
 }
 
-function deleteAndAwaitRepair(cluster: DnsCluster, control: ControlPlane): void {
-  control.deletePlanInUse();
-  allowCatchingUp(cluster);
+function deleteAndAwaitRepair(cluster: DnsCluster, controlPlane: ControlPlane): void {
+  controlPlane.deletePlanInUse();
+  extendGracePeriod(cluster);
   cluster.run(STALE_MAX_MS + 1000);
 }
 
@@ -252,40 +252,48 @@ function deleteAndAwaitRepair(cluster: DnsCluster, control: ControlPlane): void 
  * with the planner stopped, so that no later plan can hide a missed update.
  */
 export function survivesLostCalls(cluster: DnsCluster): void {
-  const control = watchRecords(cluster);
+  const controlPlane = watchRecords(cluster);
   cluster.run(OBSERVE_AFTER_MS);
-  const lose = (what: string, forMs: number, matches: MessagePredicate) => {
-    cluster.markChart(`${what} are lost for ${formatRoundedSeconds(forMs)}`);
+  const dropMessages = (description: string, forMs: number, matches: MessagePredicate) => {
+    cluster.markChart(`${description} are lost for ${formatRoundedSeconds(forMs)}`);
     cluster.filter((message) => (matches(message) ? 'drop' : undefined));
-    allowCatchingUp(cluster, forMs);
+    extendGracePeriod(cluster, forMs);
     cluster.run(forMs);
     cluster.filter(undefined);
     cluster.run(STALE_MAX_MS + NEXT_PLAN_MS);
   };
   const endpoint = `endpoint-${cluster.draw.int(1, 12)}`;
-  const isAbout = ({ args }: WireMessage) => Object(args).endpoint === endpoint;
-  const isLostChange = (message: WireMessage) => isChange(message) && isAbout(message);
-  lose(`changes of ${endpoint}`, LOST_MS, isLostChange);
-  lose(`all calls about ${endpoint}`, LOST_MS, isAbout);
+  const targetsEndpoint = ({ args }: WireMessage) => Object(args).endpoint === endpoint;
+  const isLostChange = (message: WireMessage) => isChange(message) && targetsEndpoint(message);
+  dropMessages(`changes of ${endpoint}`, LOSS_DURATION_MS, isLostChange);
+  dropMessages(`all calls about ${endpoint}`, LOSS_DURATION_MS, targetsEndpoint);
   for (const method of ['plans', 'remove', 'lease'])
-    lose(`calls of ${method}`, STALE_MAX_MS, (message) => message.method === method);
-  lose('answers to changes', STALE_MAX_MS, (m) => isChange(m) && m.kind === 'reply');
+    dropMessages(`calls of ${method}`, STALE_MAX_MS, (message) => message.method === method);
+  dropMessages('answers to changes', STALE_MAX_MS, (m) => isChange(m) && m.kind === 'reply');
   // Several lengths keep a long backoff from ending just in time by chance.
-  for (const forMs of [ENVELOPE.longestFaultMs, STALL_MS, cluster.draw.int(STALL_MS, LOST_MS)])
-    lose('all calls of the enactors', forMs, ({ method }) => method !== 'publish');
+  for (const forMs of [
+    ENVELOPE.longestFaultMs,
+    STALL_MS,
+    cluster.draw.int(STALL_MS, LOSS_DURATION_MS),
+  ])
+    dropMessages('all calls of the enactors', forMs, ({ method }) => method !== 'publish');
   expectFewRequests(cluster, WARM_UP_MS);
-  stopPlannerAfterNextPlan(cluster, control, STALL_MS);
-  lose(`changes of ${endpoint}`, STALE_MAX_MS, isLostChange);
+  stopPlannerAfterNextPlan(cluster, controlPlane, STALL_MS);
+  dropMessages(`changes of ${endpoint}`, STALE_MAX_MS, isLostChange);
   cluster.run(STALE_MAX_MS);
-  deleteAndAwaitRepair(cluster, control);
-  control.deletePlanInUse();
-  lose('repairs', NEXT_PLAN_MS, ({ args }) => Object(args).repair === true);
+  deleteAndAwaitRepair(cluster, controlPlane);
+  controlPlane.deletePlanInUse();
+  dropMessages('repairs', NEXT_PLAN_MS, ({ args }) => Object(args).repair === true);
 }
 
-function stopPlannerAfterNextPlan(cluster: DnsCluster, control: ControlPlane, forMs: number): void {
-  const last = control.newestPlan + 1;
-  cluster.runUntil(() => control.newestPlan === last, NEXT_PLAN_MS);
-  control.injectFault({ do: 'stop-planner', atMs: cluster.nowMs, forMs });
+function stopPlannerAfterNextPlan(
+  cluster: DnsCluster,
+  controlPlane: ControlPlane,
+  forMs: number,
+): void {
+  const finalPlan = controlPlane.newestPlan + 1;
+  cluster.runUntil(() => controlPlane.newestPlan === finalPlan, NEXT_PLAN_MS);
+  controlPlane.injectFault({ do: 'stop-planner', atMs: cluster.nowMs, forMs });
 }
 
 /**
@@ -293,11 +301,11 @@ function stopPlannerAfterNextPlan(cluster: DnsCluster, control: ControlPlane, fo
  * scenario then injects stalls.
  */
 export function normalOperation(cluster: DnsCluster): void {
-  const control = watchRecords(cluster);
-  const perS = expectFewRequests(cluster, QUIET_MS);
-  const { newestPlan } = control;
+  const controlPlane = watchRecords(cluster);
+  const requestsPerS = expectFewRequests(cluster, STEADY_STATE_MS);
+  const { newestPlan } = controlPlane;
   cluster.reportMetric(
-    `${perS.toFixed(1)} requests a second, ${control.planCount} of ${newestPlan} plans kept`,
+    `${requestsPerS.toFixed(1)} requests a second, ${controlPlane.planCount} of ${newestPlan} plans kept`,
   );
-  stallManyTimes(cluster, control);
+  stallManyTimes(cluster, controlPlane);
 }

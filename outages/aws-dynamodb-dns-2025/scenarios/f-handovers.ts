@@ -4,7 +4,7 @@
  */
 import { caseOf, seedsFor } from '../../../labs/kit/cases.ts';
 import type { ControlPlane } from '../checks/control-plane.ts';
-import { allowCatchingUp, STALE_MAX_MS } from '../checks/records.ts';
+import { extendGracePeriod, STALE_MAX_MS } from '../checks/records.ts';
 import type { DnsCluster } from '../checks/types.ts';
 
 const METHODS = ['plans', 'change', 'record', 'lease', 'remove'];
@@ -16,16 +16,18 @@ const AWAIT_CALL_MS = 10_000;
 const STALL_MIN_MS = 38_000;
 
 /** Seeds cycle through the methods. The call is answered once, and lost once. */
-export function stallDuringHandovers(cluster: DnsCluster, control: ControlPlane): void {
+export function stallDuringHandovers(cluster: DnsCluster, controlPlane: ControlPlane): void {
   for (const isLost of [false, true]) {
-    const late = awaitCall(cluster, caseOf(cluster, METHODS), { isLost });
-    if (late === undefined) return;
-    if (isLost) allowCatchingUp(cluster);
-    cluster.markChart(isLost ? `a request of ${late} is lost, and it stalls` : `${late} stalls`);
-    cluster.pause(late);
-    letLeaseExpire(cluster, control, late);
-    cluster.markChart(`${late} goes on`);
-    cluster.resume(late);
+    const stalledEnactor = awaitCall(cluster, caseOf(cluster, METHODS), { isLost });
+    if (stalledEnactor === undefined) return;
+    if (isLost) extendGracePeriod(cluster);
+    cluster.markChart(
+      isLost ? `a request of ${stalledEnactor} is lost, and it stalls` : `${stalledEnactor} stalls`,
+    );
+    cluster.pause(stalledEnactor);
+    letLeaseExpire(cluster, controlPlane, stalledEnactor);
+    cluster.markChart(`${stalledEnactor} goes on`);
+    cluster.resume(stalledEnactor);
     cluster.run(STALE_MAX_MS);
   }
 }
@@ -48,21 +50,26 @@ export function awaitCall(cluster: DnsCluster, method: string, { isLost }: { isL
  * Runs for the length of a stall. A successor that holds a lease is then stalled until the lease
  * expires.
  */
-function letLeaseExpire(cluster: DnsCluster, control: ControlPlane, late: string): void {
+function letLeaseExpire(
+  cluster: DnsCluster,
+  controlPlane: ControlPlane,
+  stalledEnactor: string,
+): void {
   const notBeforeMs = cluster.nowMs + STALL_MIN_MS;
   const lease = { holder: '', untilMs: 0 };
   cluster.filter(({ kind, method, to, args, body }) => {
     if (method !== 'lease') return undefined;
-    if (kind === 'reply' && body !== null && to !== late)
+    if (kind === 'reply' && body !== null && to !== stalledEnactor)
       Object.assign(lease, { holder: to, untilMs: cluster.nowMs + Object(args).forMs });
     return undefined;
   });
   // The successor first catches up, so that endpoints wait for one lease, and not for two.
-  const isDue = () => lease.untilMs >= notBeforeMs && control.stalestRecord.forMs === 0;
-  const hasSuccessor = cluster.runUntil(isDue, STALL_MIN_MS);
+  const isSuccessorReady = () =>
+    lease.untilMs >= notBeforeMs && controlPlane.stalestRecord.staleForMs === 0;
+  const hasSuccessor = cluster.runUntil(isSuccessorReady, STALL_MIN_MS);
   cluster.filter(undefined);
   if (!hasSuccessor) return;
-  const leftMs = Math.min(Math.ceil(lease.untilMs - cluster.nowMs), STALE_MAX_MS);
-  control.stall(lease.holder, leftMs + AWAIT_CALL_MS);
-  cluster.run(leftMs);
+  const leaseRemainingMs = Math.min(Math.ceil(lease.untilMs - cluster.nowMs), STALE_MAX_MS);
+  controlPlane.stall(lease.holder, leaseRemainingMs + AWAIT_CALL_MS);
+  cluster.run(leaseRemainingMs);
 }

@@ -3,19 +3,19 @@ import type { Hunt, WireMessage } from 'faultlab';
 import { episodes } from '../../../labs/kit/episodes.ts';
 import { controlPlaneOf, PLANNER } from '../checks/control-plane.ts';
 import { ENVELOPE, type Episode } from '../checks/envelope.ts';
-import { allowCatchingUp, STALE_MAX_MS, watchRecords } from '../checks/records.ts';
+import { extendGracePeriod, STALE_MAX_MS, watchRecords } from '../checks/records.ts';
 import type { DnsCluster, DnsRaceContract } from '../checks/types.ts';
 
 /** How long to wait for the call that triggers a fault. A submission may never make it. */
 const AWAIT_CALL_MS = 8000;
 /** Faults are skipped while an endpoint is this far behind: a lease needs time to change hands. */
-const BEHIND_MS = 12_000;
+const LAG_MAX_MS = 12_000;
 /** The time after the last episode: long enough for any harmful stall to end. */
-const LAST_MS = 60_000;
+const FINAL_SETTLE_MS = 60_000;
 
 const REFUSALS: readonly unknown[] = ['inconsistent', 'changed', 'fenced', 'no-such-plan'];
 
-export const anyFaults = episodes<DnsRaceContract, Episode>({
+export const randomFaults = episodes<DnsRaceContract, Episode>({
   envelope: ENVELOPE,
   counts: [6, 12, 24],
   begin(cluster) {
@@ -23,10 +23,10 @@ export const anyFaults = episodes<DnsRaceContract, Episode>({
     cluster.run(10_000);
   },
   play(cluster, episode) {
-    if (controlPlaneOf(cluster).stalestRecord.forMs <= BEHIND_MS) inject(cluster, episode);
+    if (controlPlaneOf(cluster).stalestRecord.staleForMs <= LAG_MAX_MS) inject(cluster, episode);
     cluster.run(1000 * episode.thenS);
   },
-  end: (cluster) => cluster.run(LAST_MS),
+  end: (cluster) => cluster.run(FINAL_SETTLE_MS),
 });
 
 export const hunts: readonly Hunt<DnsRaceContract>[] = [
@@ -35,68 +35,74 @@ export const hunts: readonly Hunt<DnsRaceContract>[] = [
     title: 'under all faults of the contract, endpoints have addresses and a recent plan',
     needs: ['F'],
     lookAt: 'which of the faults in the story does your code not expect?',
-    ...anyFaults,
+    ...randomFaults,
   },
 ];
 
 function inject(cluster: DnsCluster, episode: Episode): void {
-  const control = controlPlaneOf(cluster);
+  const controlPlane = controlPlaneOf(cluster);
   const forMs = 1000 * episode.forS;
   // A submission may act only on a new plan, so the planner must be running after a deletion.
-  const isJustDeleted = cluster.nowMs - control.deletedAtMs < STALE_MAX_MS;
-  const mayHitPlans = !cluster.isPaused(PLANNER) && !isJustDeleted;
+  const isJustDeleted = cluster.nowMs - controlPlane.deletedAtMs < STALE_MAX_MS;
+  const canInjectPlanFault = !cluster.isPaused(PLANNER) && !isJustDeleted;
   switch (episode.fault) {
     case 'the planner stops':
-      if (mayHitPlans) control.injectFault({ do: 'stop-planner', atMs: cluster.nowMs, forMs });
+      if (canInjectPlanFault)
+        controlPlane.injectFault({ do: 'stop-planner', atMs: cluster.nowMs, forMs });
       return;
     case 'somebody deletes a plan in use':
-      if (!mayHitPlans) return;
-      control.deletePlanInUse();
-      allowCatchingUp(cluster);
+      if (!canInjectPlanFault) return;
+      controlPlane.deletePlanInUse();
+      extendGracePeriod(cluster);
       return;
     case 'a change arrives much later':
-      atCall(cluster, { ...episode, at: 'change' }, 'request', ({ from }) => {
+      interceptCall(cluster, { ...episode, at: 'change' }, 'request', ({ from }) => {
         cluster.markChart(`a change of ${from} will arrive ${episode.forS} s late`);
         return forMs;
       });
       return;
     case 'a call gets no answer':
-      atCall(cluster, episode, cluster.draw.pick(['request', 'reply'] as const), (message) => {
-        cluster.markChart(`a ${message.kind} of ${message.method} to ${message.to} is lost`);
-        return 'drop';
-      });
+      interceptCall(
+        cluster,
+        episode,
+        cluster.draw.pick(['request', 'reply'] as const),
+        (message) => {
+          cluster.markChart(`a ${message.kind} of ${message.method} to ${message.to} is lost`);
+          return 'drop';
+        },
+      );
       return;
     case 'its enactor also stalls':
-      atCall(cluster, episode, 'request', ({ from, method }) => {
+      interceptCall(cluster, episode, 'request', ({ from, method }) => {
         cluster.markChart(`a request of ${method} from ${from} is lost`);
         cluster.after(0, () => stopEnactor(cluster, from, episode));
         return 'drop';
       });
       return;
     default:
-      atCall(cluster, episode, 'reply', ({ to }) => {
+      interceptCall(cluster, episode, 'reply', ({ to }) => {
         cluster.after(0, () => stopEnactor(cluster, to, episode));
         return undefined;
       });
   }
 }
 
-/** Runs until the call that the episode names. `hit` decides whether to drop or delay it. */
-function atCall(
+/** Runs until the call that the episode names. `onMatch` may drop or delay it. */
+function interceptCall(
   cluster: DnsCluster,
-  { at, nth }: Episode,
+  { at: callKind, nth }: Episode,
   kind: WireMessage['kind'],
-  hit: (message: WireMessage) => 'drop' | number | undefined,
+  onMatch: (message: WireMessage) => 'drop' | number | undefined,
 ): void {
   const matches = ({ method, body }: WireMessage) => {
-    if (at === 'refusal') return REFUSALS.includes(body);
-    return at === 'any' ? method !== 'publish' : method === at;
+    if (callKind === 'refusal') return REFUSALS.includes(body);
+    return callKind === 'any' ? method !== 'publish' : method === callKind;
   };
   let remaining = nth;
   cluster.filter((message) => {
     if (message.kind !== kind || !matches(message) || --remaining !== 0) return undefined;
-    allowCatchingUp(cluster);
-    return hit(message);
+    extendGracePeriod(cluster);
+    return onMatch(message);
   });
   cluster.runUntil(() => remaining <= 0, AWAIT_CALL_MS);
   cluster.filter(undefined);
@@ -105,11 +111,13 @@ function atCall(
 
 /** Stalls or kills an enactor, unless it is the last that runs. */
 function stopEnactor(cluster: DnsCluster, enactor: string, { fault, forS }: Episode): void {
-  const control = controlPlaneOf(cluster);
-  const running = control.enactors.filter((each) => cluster.isUp(each) && !cluster.isPaused(each));
-  if (running.length < 2 || !running.includes(enactor)) return;
+  const controlPlane = controlPlaneOf(cluster);
+  const runningEnactors = controlPlane.enactors.filter(
+    (node) => cluster.isUp(node) && !cluster.isPaused(node),
+  );
+  if (runningEnactors.length < 2 || !runningEnactors.includes(enactor)) return;
   if (fault !== 'an enactor is killed') {
-    control.stall(enactor, 1000 * forS);
+    controlPlane.stall(enactor, 1000 * forS);
     return;
   }
   cluster.markChart(`${enactor} is killed, and off for ${forS} s`);

@@ -9,15 +9,20 @@ import { ControlPlane, GENERATIONS_KEPT } from '../checks/control-plane.ts';
 import type { DnsCluster } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
-const TIMES = { atMs: [60_000, 90_000] } as const;
+const TIME_RANGES = { atMs: [60_000, 90_000] } as const;
 
 export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: {
-    'stall-enactor': { enactor: [1, 3], afterChanges: [1, 12], generations: [1, 20], ...TIMES },
-    'crash-enactor': { enactor: [1, 3], ...TIMES, forMs: [0, 120_000] },
-    'stop-planner': { ...TIMES, forMs: [0, 120_000] },
-    'delete-plan': TIMES,
+    'stall-enactor': {
+      enactor: [1, 3],
+      afterChanges: [1, 12],
+      generations: [1, 20],
+      ...TIME_RANGES,
+    },
+    'crash-enactor': { enactor: [1, 3], ...TIME_RANGES, forMs: [0, 120_000] },
+    'stop-planner': { ...TIME_RANGES, forMs: [0, 120_000] },
+    'delete-plan': TIME_RANGES,
   },
 };
 
@@ -26,77 +31,80 @@ const TRIGGER_OVER_AT_MS = 220_000;
 
 /** Runs until the trigger is over, and checks that endpoints have lost their addresses. */
 function runTrigger(cluster: DnsCluster): ControlPlane {
-  const control = new ControlPlane(cluster);
-  scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => control.injectFault(event));
+  const controlPlane = new ControlPlane(cluster);
+  scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => controlPlane.injectFault(event));
   cluster.run(60_000 - 1);
-  cluster.sometimes('all is well before the trigger', control.stalestRecord.forMs < 15_000);
+  cluster.sometimes(
+    'all is well before the trigger',
+    controlPlane.stalestRecord.staleForMs < 15_000,
+  );
   cluster.run(TRIGGER_OVER_AT_MS - cluster.nowMs);
-  const { plan, forMs } = control.stalestRecord;
-  cluster.expect(control.emptyRecords.length > 0, {
+  const { plan, staleForMs } = controlPlane.stalestRecord;
+  cluster.expect(controlPlane.emptyRecords.length > 0, {
     ruleId: 'no-empty-record',
     rule: 'The goal: endpoints are left without addresses (handout, The contract)',
-    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all 12 endpoints have addresses; the oldest plan in use is ${plan}, the newest ${control.newestPlan}, outdated for ${formatRoundedSeconds(forMs)}`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all 12 endpoints have addresses; the oldest plan in use is ${plan}, the newest ${controlPlane.newestPlan}, outdated for ${formatRoundedSeconds(staleForMs)}`,
     lookAt: 'how old must a plan that is still being written be before somebody removes it?',
   });
-  return control;
+  return controlPlane;
 }
 
 export function staysEmpty(cluster: DnsCluster): void {
-  const control = runTrigger(cluster);
-  const { inconsistentRefusals } = control;
-  const before = control.emptyRecords;
+  const controlPlane = runTrigger(cluster);
+  const { inconsistentRefusals } = controlPlane;
+  const initialEmptyRecords = controlPlane.emptyRecords;
   for (let second = 0; second < 180; second++) {
     cluster.run(1000);
-    cluster.expect(control.emptyRecords.length > 0, {
+    cluster.expect(controlPlane.emptyRecords.length > 0, {
       ruleId: 'heals',
       rule: 'The goal: with every process running, endpoints stay without addresses for three minutes (handout, The contract)',
-      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all have addresses again; ${before.length} were without`,
+      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all have addresses again; ${initialEmptyRecords.length} were without`,
       lookAt: 'what does the next round of an enactor do to an endpoint whose plan is gone?',
     });
   }
-  cluster.expect(control.otherCause === undefined, {
+  cluster.expect(controlPlane.otherCause === undefined, {
     ruleId: 'other-cause',
     rule: 'The goal: every process ran, and nobody deleted a plan by hand (handout, The contract)',
-    evidence: `endpoints have no addresses, but ${control.otherCause}`,
+    evidence: `endpoints have no addresses, but ${controlPlane.otherCause}`,
     lookAt: 'which of the processes was only late?',
   });
-  const [empty] = control.emptyRecords;
-  if (empty === undefined) return;
-  const { endpoint, plan, by, atMs, newest } = empty;
-  const remover = control.removedBy(plan) ?? 'nobody';
+  const [emptyRecord] = controlPlane.emptyRecords;
+  if (emptyRecord === undefined) return;
+  const { endpoint, plan, writer, atMs, newestPlan } = emptyRecord;
+  const remover = controlPlane.removedBy(plan) ?? 'nobody';
   cluster.reportMetric(
-    `${control.emptyRecords.length} endpoints: ${by} wrote plan ${plan} when ${newest} was the newest, ${remover} removed it; ${control.inconsistentRefusals - inconsistentRefusals} changes refused since`,
+    `${controlPlane.emptyRecords.length} endpoints: ${writer} wrote plan ${plan} when ${newestPlan} was the newest, ${remover} removed it; ${controlPlane.inconsistentRefusals - inconsistentRefusals} changes refused since`,
   );
-  cluster.expect(newest - plan > GENERATIONS_KEPT, {
+  cluster.expect(newestPlan - plan > GENERATIONS_KEPT, {
     ruleId: 'no-old-plan',
     rule: 'The goal: the plan that was written last is more than ten generations old (handout, The contract)',
-    evidence: `${endpoint} was given plan ${plan} by ${by} at ${formatRoundedSeconds(atMs)}, when ${newest} was the newest`,
+    evidence: `${endpoint} was given plan ${plan} by ${writer} at ${formatRoundedSeconds(atMs)}, when ${newestPlan} was the newest`,
     lookAt: 'how many plans come while an enactor stalls?',
   });
-  cluster.expect(remover !== by && remover.startsWith('e'), {
+  cluster.expect(remover !== writer && remover.startsWith('e'), {
     ruleId: 'no-clean-up',
     rule: 'The goal: another enactor has removed the plan, as its clean-up is meant to (handout, The contract)',
-    evidence: `plan ${plan} of ${endpoint} was written by ${by} and removed by ${remover}`,
+    evidence: `plan ${plan} of ${endpoint} was written by ${writer} and removed by ${remover}`,
     lookAt: 'who removes old plans, and when?',
   });
-  cluster.expect(control.inconsistentRefusals - inconsistentRefusals >= 10, {
+  cluster.expect(controlPlane.inconsistentRefusals - inconsistentRefusals >= 10, {
     ruleId: 'not-stuck',
     rule: 'The goal: the enactors try again and again, and are refused (handout, The contract)',
-    evidence: `${control.inconsistentRefusals - inconsistentRefusals} changes were refused in three minutes`,
+    evidence: `${controlPlane.inconsistentRefusals - inconsistentRefusals} changes were refused in three minutes`,
     lookAt: 'what does a change need to know about the previous plan?',
   });
 }
 
 export function repairedByHand(cluster: DnsCluster): void {
-  const control = runTrigger(cluster);
-  control.repairByHand();
+  const controlPlane = runTrigger(cluster);
+  controlPlane.repairByHand();
   for (let second = 0; second < 120; second++) {
     cluster.run(1000);
-    const { endpoint, forMs } = control.stalestRecord;
-    cluster.expect(control.emptyRecords.length === 0 && forMs < 30_000, {
+    const { endpoint, staleForMs } = controlPlane.stalestRecord;
+    cluster.expect(controlPlane.emptyRecords.length === 0 && staleForMs < 30_000, {
       ruleId: 'breaks-again',
       rule: 'The goal: once the records are repaired by hand, everything works again (handout, The contract)',
-      evidence: `${second + 1} s later ${control.emptyRecords.length} endpoints have no addresses, and ${endpoint} has been outdated for ${formatRoundedSeconds(forMs)}`,
+      evidence: `${second + 1} s later ${controlPlane.emptyRecords.length} endpoints have no addresses, and ${endpoint} has been outdated for ${formatRoundedSeconds(staleForMs)}`,
       lookAt: 'is your trigger over by then?',
     });
   }

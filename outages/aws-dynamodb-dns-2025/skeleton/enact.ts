@@ -9,7 +9,7 @@ const GENERATIONS_KEPT = 10;
 
 export class Enactor {
   readonly #dns: Dns;
-  #applied: Plan = 0;
+  #appliedPlan: Plan = 0;
 
   constructor(dns: Dns) {
     this.#dns = dns;
@@ -17,19 +17,19 @@ export class Enactor {
 
   /** Called again and again, a second or more after the last round has ended. */
   async round(): Promise<void> {
-    const newest = (await this.#dns.plans()).at(-1) ?? 0;
+    const newestPlan = (await this.#dns.plans()).at(-1) ?? 0;
     // Nothing to do unless there is a newer plan than the one that was applied last.
-    if (newest <= this.#applied) return;
+    if (newestPlan <= this.#appliedPlan) return;
     for (const endpoint of this.#dns.endpoints) {
-      await this.#dns.change({ endpoint, plan: newest });
+      await this.#dns.change({ endpoint, plan: newestPlan });
     }
-    this.#applied = newest;
-    await this.#cleanUp(newest);
+    this.#appliedPlan = newestPlan;
+    await this.#cleanUp(newestPlan);
   }
 
-  async #cleanUp(applied: Plan): Promise<void> {
+  async #cleanUp(appliedPlan: Plan): Promise<void> {
     for (const plan of await this.#dns.plans()) {
-      if (plan < applied - GENERATIONS_KEPT) await this.#dns.remove(plan);
+      if (plan < appliedPlan - GENERATIONS_KEPT) await this.#dns.remove(plan);
     }
   }
 }

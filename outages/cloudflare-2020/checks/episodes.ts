@@ -74,14 +74,14 @@ export function replaceLeader(cluster: StoreCluster, { how }: { readonly how: Lo
 /** Heals the links once the leader is replaced, then leaves only the old leader a majority. */
 export function reelectOldLeader(cluster: StoreCluster, { how }: { readonly how: LossOfMajority }) {
   const store = storeOf(cluster);
-  const [former] = membersLeaderFirst(cluster, store);
+  const [formerLeader] = membersLeaderFirst(cluster, store);
   const cutAtMs = cluster.nowMs;
   applyTopology(cluster, TOPOLOGIES_WITHOUT_MAJORITY[how], NEW_LEADER_MS);
   cluster.runUntil(() => store.electionsSince(cutAtMs).length > 0, NEW_LEADER_MS);
   store.heal();
   // The timer that ends the first cut must not heal links of the second.
   cluster.run(Math.max(AFTER_HEAL_MS, cutAtMs + NEW_LEADER_MS + 1 - cluster.nowMs));
-  expectHubLeads(cluster, store, former);
+  expectHubLeads(cluster, store, formerLeader);
   cluster.run(AFTER_HEAL_MS);
 }
 

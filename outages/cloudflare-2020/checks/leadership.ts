@@ -31,8 +31,8 @@ export function membersLeaderFirst(
   store: Store,
 ): readonly [number, number, number, number, number] {
   const leader = Number(store.leader.slice(1));
-  const others = cluster.draw.shuffle([1, 2, 3, 4, 5]).filter((n) => n !== leader);
-  return [leader, ...others] as [number, number, number, number, number];
+  const followers = cluster.draw.shuffle([1, 2, 3, 4, 5]).filter((n) => n !== leader);
+  return [leader, ...followers] as [number, number, number, number, number];
 }
 
 /** The store of this run. The first call sets it up. */
@@ -86,13 +86,13 @@ export function expectRecoveryAfterHeal(
   fromMs: number,
 ): void {
   cluster.run(AFTER_HEAL_MS);
-  const after = store.writtenPercent(cluster.nowMs - AFTER_HEAL_MS);
-  cluster.expect(after >= AFTER_HEAL_PERCENT, {
+  const writtenPercent = store.writtenPercent(cluster.nowMs - AFTER_HEAL_MS);
+  cluster.expect(writtenPercent >= AFTER_HEAL_PERCENT, {
     kind: 'liveness',
     ruleId: 'bad-return',
     about: { sinceMs: cluster.nowMs - AFTER_HEAL_MS },
     rule: `In the ${formatRoundedSeconds(AFTER_HEAL_MS)} after the switch has recovered, ${formatPercent(AFTER_HEAL_PERCENT)} of the reports or more are written (handout, The contract)`,
-    evidence: `from ${formatRoundedSeconds(cluster.nowMs - AFTER_HEAL_MS)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(after)}; ${describeElections(store, fromMs)}`,
+    evidence: `from ${formatRoundedSeconds(cluster.nowMs - AFTER_HEAL_MS)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(writtenPercent)}; ${describeElections(store, fromMs)}`,
     lookAt:
       'what did the members that were cut off do meanwhile, and what do the others make of it now?',
   });
@@ -115,28 +115,31 @@ export function expectNewLeader(
   store: Store,
   situation: string,
 ): void {
-  const before = store.leader;
+  const previousLeader = store.leader;
   cluster.run(NEW_LEADER_MS);
   const fromMs = cluster.nowMs;
   cluster.run(STABLE_LEADER_MS);
-  const written = store.writtenPercent(fromMs);
-  const writes = store.hasReports
-    ? `${formatPercent(written)} of the reports were written`
+  const writtenPercent = store.writtenPercent(fromMs);
+  const writeSummary = store.hasReports
+    ? `${formatPercent(writtenPercent)} of the reports were written`
     : 'there was nothing to write';
-  cluster.expect(store.hasReports ? written >= HEALTHY_PERCENT : store.leader !== before, {
-    kind: 'liveness',
-    ruleId: 'idle-leader',
-    about: { sinceMs: fromMs - NEW_LEADER_MS },
-    rule: NEW_LEADER_RULE,
-    evidence: `${situation}; ${before} led before. From ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} ${writes}; ${describeElections(store, fromMs - NEW_LEADER_MS)}`,
-    lookAt: hintForNoSuccessor(store, before, fromMs - NEW_LEADER_MS),
-  });
+  cluster.expect(
+    store.hasReports ? writtenPercent >= HEALTHY_PERCENT : store.leader !== previousLeader,
+    {
+      kind: 'liveness',
+      ruleId: 'idle-leader',
+      about: { sinceMs: fromMs - NEW_LEADER_MS },
+      rule: NEW_LEADER_RULE,
+      evidence: `${situation}; ${previousLeader} led before. From ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} ${writeSummary}; ${describeElections(store, fromMs - NEW_LEADER_MS)}`,
+      lookAt: hintForNoSuccessor(store, previousLeader, fromMs - NEW_LEADER_MS),
+    },
+  );
   expectNoElection(cluster, store, fromMs);
 }
 
 /** Crashes the leader, and then its successor. The databases must be reporting. */
 export function expectFailovers(cluster: Cluster<PartialPartitionContract>, store: Store): void {
-  for (let death = 1; death <= 2; death++) {
+  for (let crashCount = 1; crashCount <= 2; crashCount++) {
     const fromMs = cluster.nowMs;
     store.crash(store.leader);
     cluster.run(2 * FAILOVER_MS);
@@ -146,7 +149,7 @@ export function expectFailovers(cluster: Cluster<PartialPartitionContract>, stor
       ruleId: 'slow-failover',
       about: { sinceMs: fromMs },
       rule: `${formatRoundedSeconds(FAILOVER_MS)} after a leader has died, another one leads, as long as a majority is left (handout, The contract)`,
-      evidence: `after ${formatRoundedSeconds(fromMs)} no report was written for ${formatRoundedSeconds(gapMs)}; ${5 - death} of 5 members are left; ${describeElections(store, fromMs)}`,
+      evidence: `after ${formatRoundedSeconds(fromMs)} no report was written for ${formatRoundedSeconds(gapMs)}; ${5 - crashCount} of 5 members are left; ${describeElections(store, fromMs)}`,
       lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
     });
   }
@@ -157,13 +160,13 @@ export function expectWritten(
   store: Store,
   fromMs: number,
 ): void {
-  const written = store.writtenPercent(fromMs);
-  cluster.expect(written >= HEALTHY_PERCENT, {
+  const writtenPercent = store.writtenPercent(fromMs);
+  cluster.expect(writtenPercent >= HEALTHY_PERCENT, {
     kind: 'liveness',
     ruleId: 'dead-links',
     about: { sinceMs: fromMs },
     rule: `While a majority hears the leader, ${formatPercent(HEALTHY_PERCENT)} of the reports are written (handout, The contract)`,
-    evidence: `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(written)}; ${describeElections(store, fromMs)}`,
+    evidence: `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(writtenPercent)}; ${describeElections(store, fromMs)}`,
     lookAt: hintForDeposedLeader(store, fromMs),
   });
 }
@@ -173,17 +176,17 @@ export function expectNoElection(
   store: Store,
   fromMs: number,
 ): void {
-  const [first] = store.electionsSince(fromMs);
-  const span = `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)}`;
-  cluster.expect(first === undefined && store.isStillLeader(store.leader, fromMs), {
+  const [firstElection] = store.electionsSince(fromMs);
+  const timeRange = `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)}`;
+  cluster.expect(firstElection === undefined && store.isStillLeader(store.leader, fromMs), {
     kind: 'liveness',
     ruleId: 'needless-election',
     about: { sinceMs: fromMs },
     rule: 'While a majority hears the leader, it leads (handout, The contract)',
     evidence:
-      first === undefined
-        ? `${span} ${store.leader} stopped leading, and nobody was elected`
-        : `${span} ${describeElections(store, fromMs)}; the first of them was ${first.name} at ${formatRoundedSeconds(first.atMs)}, in term ${first.term}`,
+      firstElection === undefined
+        ? `${timeRange} ${store.leader} stopped leading, and nobody was elected`
+        : `${timeRange} ${describeElections(store, fromMs)}; the first of them was ${firstElection.name} at ${formatRoundedSeconds(firstElection.atMs)}, in term ${firstElection.term}`,
     lookAt: hintForDeposedLeader(store, fromMs),
   });
 }

@@ -10,18 +10,18 @@ const PROPOSE_EVERY_MS = 200;
 const COMMITTED_PERCENT = 80;
 const formatSeconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
 
-export class OwnRaft {
+export class StudentRaft {
   readonly #cluster: Cluster<PartialPartitionContract>;
   readonly #nodes: readonly string[];
   readonly #proposedAtMs: number[] = [];
-  readonly #applied = new Set<number>();
+  readonly #appliedIds = new Set<number>();
 
   constructor(cluster: Cluster<PartialPartitionContract>) {
     this.#cluster = cluster;
     this.#nodes = nodesOfKind(cluster, 'r');
     cluster.onEmit((node, name, value) => {
       if (name === 'apply' && this.#nodes.includes(node))
-        this.#applied.add(Number(value.command ?? -1));
+        this.#appliedIds.add(Number(value.command ?? -1));
     });
     this.#propose();
   }
@@ -50,8 +50,8 @@ export class OwnRaft {
   expectCommits(ms: number, condition: string): void {
     const fromMs = this.#cluster.nowMs - ms;
     const commandIds = this.#proposedAtMs.flatMap((atMs, n) => (atMs >= fromMs ? [n] : []));
-    const applied = commandIds.filter((n) => this.#applied.has(n)).length;
-    const percent = (100 * applied) / commandIds.length;
+    const appliedCount = commandIds.filter((n) => this.#appliedIds.has(n)).length;
+    const percent = (100 * appliedCount) / commandIds.length;
     const states = this.#nodes.map((node) => {
       const state = this.#cluster.inspect(node);
       return `${node} ${state?.role ?? 'down'} t${state?.term ?? '?'}`;
@@ -84,9 +84,9 @@ export class OwnRaft {
    */
   #propose(): void {
     this.#cluster.after(PROPOSE_EVERY_MS, () => {
-      const number = this.#proposedAtMs.push(this.#cluster.nowMs) - 1;
+      const commandId = this.#proposedAtMs.push(this.#cluster.nowMs) - 1;
       const leader = this.#leader();
-      if (leader !== undefined) this.#cluster.invoke(leader, 'propose', String(number));
+      if (leader !== undefined) this.#cluster.invoke(leader, 'propose', String(commandId));
       this.#propose();
     });
   }

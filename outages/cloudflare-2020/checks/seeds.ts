@@ -7,4 +7,4 @@ export const SEEDS = { test: 2, grade: 5 };
 export const LONG_RUN_SEEDS = { test: 1, grade: 5 };
 
 /** The seed counts for scenarios in which a bug shows only if a certain member times out first. */
-export const CHANCE_SEEDS = { test: 5, grade: 5 };
+export const TIMING_SENSITIVE_SEEDS = { test: 5, grade: 5 };

@@ -83,9 +83,10 @@ export class Store {
 
   /** The percentage of the reports that were written, of those that completed from `fromMs` on. */
   writtenPercent(fromMs: number): number {
-    const since = (times: readonly number[]) => times.filter((atMs) => atMs >= fromMs).length;
-    const written = since(this.#writtenAtMs);
-    return (100 * written) / Math.max(1, written + since(this.#failedAtMs));
+    const countInWindow = (times: readonly number[]) =>
+      times.filter((atMs) => atMs >= fromMs).length;
+    const writtenCount = countInWindow(this.#writtenAtMs);
+    return (100 * writtenCount) / Math.max(1, writtenCount + countInWindow(this.#failedAtMs));
   }
 
   electionsSince(fromMs: number): readonly Election[] {
@@ -107,8 +108,8 @@ export class Store {
   /** The longest time without any report written, from `fromMs` on. */
   longestWriteGapMs(fromMs: number): number {
     const times = this.#writtenAtMs.filter((atMs) => atMs >= fromMs);
-    const all = [fromMs, ...times, this.#cluster.nowMs];
-    return Math.max(...all.map((atMs, i) => atMs - (all[i - 1] ?? fromMs)));
+    const boundariesMs = [fromMs, ...times, this.#cluster.nowMs];
+    return Math.max(...boundariesMs.map((atMs, i) => atMs - (boundariesMs[i - 1] ?? fromMs)));
   }
 
   /** Injects the fault of a trigger event, until `forMs` later or until {@link endFault}. */
@@ -129,7 +130,7 @@ export class Store {
       case 'isolate':
         this.#otherCause ??= `n${event.a} could speak to nobody for ${seconds}`;
         cluster.markChart(`all links of n${event.a} are dead`);
-        this.#cutBothWays(`n${event.a}`, this.#others(`n${event.a}`));
+        this.#cutBothWays(`n${event.a}`, this.#peersOf(`n${event.a}`));
         break;
       case 'hang':
         this.#otherCause ??= `n${event.a} hung for ${seconds}`;
@@ -148,7 +149,7 @@ export class Store {
 
   endFault(event: FaultEvent): void {
     if (event.do === 'cut') this.#healBothWays(`n${event.a}`, `n${event.b}`);
-    if (event.do === 'isolate') this.#healBothWays(`n${event.a}`, this.#others(`n${event.a}`));
+    if (event.do === 'isolate') this.#healBothWays(`n${event.a}`, this.#peersOf(`n${event.a}`));
     if (event.do === 'hang') this.#cluster.resume(`n${event.a}`);
     if (event.do === 'slow') this.#cluster.filter(undefined);
   }
@@ -174,19 +175,19 @@ export class Store {
 
   /** Makes all links between members slow and lossy for `forMs`. */
   loseMessages(forMs: number): void {
-    const setAll = (profile: typeof GOOD_LINK) => {
+    const setAllLinks = (profile: typeof GOOD_LINK) => {
       for (const from of this.members)
-        for (const to of this.#others(from)) this.#cluster.network(profile, { from, to });
+        for (const to of this.#peersOf(from)) this.#cluster.network(profile, { from, to });
     };
     this.#cluster.markChart('one in five messages between members is lost');
-    setAll(LOSSY_LINK);
-    this.#cluster.after(forMs, () => setAll(GOOD_LINK));
+    setAllLinks(LOSSY_LINK);
+    this.#cluster.after(forMs, () => setAllLinks(GOOD_LINK));
   }
 
   /** Drops all messages from other members to this one. Its own messages still arrive. */
   cutInbound(name: string): void {
     this.#cluster.markChart(`${name} hears no member any more`);
-    this.#cluster.cut(this.#others(name), name);
+    this.#cluster.cut(this.#peersOf(name), name);
   }
 
   heal(): void {
@@ -199,18 +200,18 @@ export class Store {
     this.#cluster.crash(name);
   }
 
-  #others(name: string): readonly string[] {
+  #peersOf(name: string): readonly string[] {
     return this.members.filter((other) => other !== name);
   }
 
-  #cutBothWays(name: string, others: string | readonly string[]): void {
-    this.#cluster.cut(name, others);
-    this.#cluster.cut(others, name);
+  #cutBothWays(name: string, peers: string | readonly string[]): void {
+    this.#cluster.cut(name, peers);
+    this.#cluster.cut(peers, name);
   }
 
-  #healBothWays(name: string, others: string | readonly string[]): void {
-    this.#cluster.healLink(name, others);
-    this.#cluster.healLink(others, name);
+  #healBothWays(name: string, peers: string | readonly string[]): void {
+    this.#cluster.healLink(name, peers);
+    this.#cluster.healLink(peers, name);
   }
 
   #onEmit(...[name, output, value]: Emitted<PartialPartitionContract>): void {

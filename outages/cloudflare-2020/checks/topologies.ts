@@ -20,17 +20,17 @@ const ALL_LINKS = ROLES.flatMap((a) => ROLES.filter((b) => a < b).map((b): Link 
 
 /** Whether the leader exchanges messages with two others. */
 function leavesLeaderMajority({ dead, oneWay = [] }: Topology): boolean {
-  const ofLeader = [...dead, ...oneWay].filter((link) => link.includes(LEADER));
-  return FOLLOWERS.filter((role) => !ofLeader.some((link) => link.includes(role))).length >= 2;
+  const leaderLinks = [...dead, ...oneWay].filter((link) => link.includes(LEADER));
+  return FOLLOWERS.filter((role) => !leaderLinks.some((link) => link.includes(role))).length >= 2;
 }
 
 /** Draws a topology that leaves the leader a majority. Each link is intact, dead, or one-way. */
 export function drawTopology(draw: Draw): Topology {
   for (;;) {
-    const chance = draw.pick([0.3, 0.6]);
-    const hit = ALL_LINKS.filter(() => draw.chance(chance));
-    const dead = hit.filter(() => draw.chance(0.6));
-    const oneWay = hit
+    const faultProbability = draw.pick([0.3, 0.6]);
+    const faultyLinks = ALL_LINKS.filter(() => draw.chance(faultProbability));
+    const dead = faultyLinks.filter(() => draw.chance(0.6));
+    const oneWay = faultyLinks
       .filter((link) => !dead.includes(link))
       .map(([a, b]): Link => (draw.chance(0.5) ? [a, b] : [b, a]));
     if (leavesLeaderMajority({ dead, oneWay })) return { dead, oneWay };
@@ -46,7 +46,7 @@ function permutationsOf(roles: readonly number[]): number[][] {
 
 /** Every non-empty set of dead links, up to symmetry among the followers. */
 function distinctTopologies(): Topology[] {
-  const renamings = permutationsOf(FOLLOWERS).map((followers) => [LEADER, ...followers]);
+  const permutations = permutationsOf(FOLLOWERS).map((followers) => [LEADER, ...followers]);
   const bitOf = (a = 0, b = 0) =>
     1 << ALL_LINKS.findIndex((link) => link.includes(a) && link.includes(b));
   const seen = new Set<number>();
@@ -55,8 +55,10 @@ function distinctTopologies(): Topology[] {
     if (seen.has(bits)) continue;
     const dead = ALL_LINKS.filter((_, i) => bits & (1 << i));
     topologies.push({ dead });
-    for (const names of renamings)
-      seen.add(dead.reduce((sum, [a, b]) => sum + bitOf(names[a - 1], names[b - 1]), 0));
+    for (const permutation of permutations)
+      seen.add(
+        dead.reduce((sum, [a, b]) => sum + bitOf(permutation[a - 1], permutation[b - 1]), 0),
+      );
   }
   return topologies;
 }
@@ -64,7 +66,7 @@ function distinctTopologies(): Topology[] {
 /** All topologies without one-way links in which the leader must stay. */
 export const TOPOLOGIES_WITH_MAJORITY = distinctTopologies().filter(leavesLeaderMajority);
 
-const between = (senders: readonly number[], receivers: readonly number[]) =>
+const linksBetween = (senders: readonly number[], receivers: readonly number[]) =>
   senders.flatMap((a) => receivers.map((b): Link => [a, b]));
 
 /**
@@ -72,13 +74,13 @@ const between = (senders: readonly number[], receivers: readonly number[]) =>
  * other, whether anybody can win depends on the logs, and how soon on chance.
  */
 export const TOPOLOGIES_WITHOUT_MAJORITY = {
-  'reaches nobody': { dead: between([LEADER], FOLLOWERS) },
-  'reaches one member': { dead: between([LEADER], [3, 4, 5]) },
-  'is cut off with one': { dead: between([LEADER, 2], [3, 4, 5]) },
-  'hears nobody': { dead: [], oneWay: between(FOLLOWERS, [LEADER]) },
-  'hears one': { dead: [], oneWay: between([3, 4, 5], [LEADER]) },
-  'is heard by nobody': { dead: [], oneWay: between([LEADER], FOLLOWERS) },
-  'is heard by one': { dead: [], oneWay: between([LEADER], [3, 4, 5]) },
+  'reaches nobody': { dead: linksBetween([LEADER], FOLLOWERS) },
+  'reaches one member': { dead: linksBetween([LEADER], [3, 4, 5]) },
+  'is cut off with one': { dead: linksBetween([LEADER, 2], [3, 4, 5]) },
+  'hears nobody': { dead: [], oneWay: linksBetween(FOLLOWERS, [LEADER]) },
+  'hears one': { dead: [], oneWay: linksBetween([3, 4, 5], [LEADER]) },
+  'is heard by nobody': { dead: [], oneWay: linksBetween([LEADER], FOLLOWERS) },
+  'is heard by one': { dead: [], oneWay: linksBetween([LEADER], [3, 4, 5]) },
 } satisfies Record<string, Topology>;
 
 export type LossOfMajority = keyof typeof TOPOLOGIES_WITHOUT_MAJORITY;

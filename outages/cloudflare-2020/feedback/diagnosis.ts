@@ -21,11 +21,11 @@ function roundsOf(trace: Trace): (TimelineEntry & { node: NodeId })[] {
     const answer = describeOutcome(exchange, (body) =>
       formatValue((body as { answer: unknown }).answer),
     );
-    const earlier = rounds.get(`${node} ${atMs}`);
-    const start = earlier
-      ? `${earlier.text},`
+    const existingRound = rounds.get(`${node} ${atMs}`);
+    const prefix = existingRound
+      ? `${existingRound.text},`
       : `${node} asks ${formatValue((args as { question: unknown }).question)} ⇒`;
-    rounds.set(`${node} ${atMs}`, { atMs, node, text: `${start} ${to} ${answer}` });
+    rounds.set(`${node} ${atMs}`, { atMs, node, text: `${prefix} ${to} ${answer}` });
   }
   return [...rounds.values()];
 }
@@ -35,15 +35,15 @@ function roundsOf(trace: Trace): (TimelineEntry & { node: NodeId })[] {
  * `n1 at 6.930, n4 at 5.100`.
  */
 function describeLastHeard(trace: Trace, kind: 'request' | 'reply'): string {
-  const heardMs = new Map<NodeId, number>();
+  const lastContactMs = new Map<NodeId, number>();
   for (const { atMs, details } of trace)
     if (
       details.kind === 'deliver' &&
       details.method === 'appendEntries' &&
       details.wire.kind === kind
     )
-      heardMs.set(kind === 'request' ? details.wire.to : details.wire.from, atMs);
-  return [...heardMs]
+      lastContactMs.set(kind === 'request' ? details.wire.to : details.wire.from, atMs);
+  return [...lastContactMs]
     .map(([node, atMs]) => `${node} at ${formatTimestamp(atMs)}`)
     .sort()
     .join(', ');
@@ -56,35 +56,37 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
   const roleChanges = trace.filter(({ details }) =>
     ['campaigns', 'leads', 'deposed'].includes(details.emitted?.name ?? ''),
   );
-  const first = roleChanges.find(isInWindow);
+  const firstRoleChange = roleChanges.find(isInWindow);
   if (
-    first === undefined ||
+    firstRoleChange === undefined ||
     ['idle-leader', 'slow-failover', 'no-leader'].includes(finding.ruleId)
   ) {
     const members = [...new Set(trace.flatMap(({ node }) => (node?.startsWith('n') ? node : [])))];
-    const silent = members
+    const silentMemberEntries = members
       .filter((member) => !trace.some(({ node, kind }) => node === member && kind === 'crash'))
       .flatMap((member) => {
-        const own = rounds.filter(({ node }) => node === member);
-        const last = own.slice(-4).map(({ atMs }) => formatTimestamp(atMs));
-        const text = `${member} has ${own.length === 0 ? 'never asked' : `not asked since then; before, at ${last.join(', ')}`}`;
-        return own.some(isInWindow) ? [] : { atMs: finding.atMs, text };
+        const memberRounds = rounds.filter(({ node }) => node === member);
+        const lastTimestamps = memberRounds.slice(-4).map(({ atMs }) => formatTimestamp(atMs));
+        const text = `${member} has ${memberRounds.length === 0 ? 'never asked' : `not asked since then; before, at ${lastTimestamps.join(', ')}`}`;
+        return memberRounds.some(isInWindow) ? [] : { atMs: finding.atMs, text };
       });
     return {
       title: `Questions and campaigns since ${formatTimestamp(about.sinceMs)} s`,
       moments: [
         ...mergeRepeats(rounds.filter(isInWindow)).slice(0, 6),
         ...roleChanges.filter(isInWindow).slice(0, 5).map(eventEntry),
-        ...silent,
+        ...silentMemberEntries,
       ],
     };
   }
-  const { atMs, node } = first;
-  const before = trace.filter(between(0, atMs));
-  if (first.details.emitted?.name === 'deposed')
+  const { atMs, node } = firstRoleChange;
+  const earlierTrace = trace.filter(between(0, atMs));
+  if (firstRoleChange.details.emitted?.name === 'deposed')
     return {
       title: `When ${node} stepped down`,
-      moments: [{ atMs, text: `it was last answered by ${describeLastHeard(before, 'reply')}` }],
+      moments: [
+        { atMs, text: `it was last answered by ${describeLastHeard(earlierTrace, 'reply')}` },
+      ],
     };
   const lastRounds = rounds.filter((round) => round.node === node && round.atMs <= atMs).slice(-3);
   return {
@@ -95,7 +97,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
         .filter((change) => change.node === node && change.atMs <= atMs)
         .slice(-3)
         .map(eventEntry),
-      { atMs, text: `a leader was last heard by ${describeLastHeard(before, 'request')}` },
+      { atMs, text: `a leader was last heard by ${describeLastHeard(earlierTrace, 'request')}` },
     ],
   };
 }

@@ -7,11 +7,11 @@ import type { Store } from '../checks/store.ts';
  * campaigned.
  */
 export function hintForDeposedLeader(store: Store, fromMs: number): string {
-  const first = store.firstDisruption(fromMs);
-  if (first === undefined) return 'who should have been leading by then?';
-  return first.output === 'campaigns'
-    ? `${first.name} campaigned at ${formatRoundedSeconds(first.atMs)}: whose consent did it count, and who of these heard the leader?`
-    : `${first.name} stepped down at ${formatRoundedSeconds(first.atMs)}, before anybody campaigned: whom does a leader count, and for how long?`;
+  const disruption = store.firstDisruption(fromMs);
+  if (disruption === undefined) return 'who should have been leading by then?';
+  return disruption.output === 'campaigns'
+    ? `${disruption.name} campaigned at ${formatRoundedSeconds(disruption.atMs)}: whose consent did it count, and who of these heard the leader?`
+    : `${disruption.name} stepped down at ${formatRoundedSeconds(disruption.atMs)}, before anybody campaigned: whom does a leader count, and for how long?`;
 }
 
 export function describeElections(store: Store, fromMs: number): string {

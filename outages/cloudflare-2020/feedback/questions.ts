@@ -22,22 +22,22 @@ interface KeyEvents {
   readonly leader: TermEvent;
   /** The first election that another member started against that leader. */
   readonly firstCampaign: TermEvent;
-  readonly deposed: TermEvent;
+  readonly stepDown: TermEvent;
   readonly nextLeader: TermEvent;
 }
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
-  const [deposed] = termEvents(run, 'deposed');
-  if (deposed === undefined) return undefined;
-  const before = ({ event }: TermEvent) => event.number < deposed.event.number;
-  const leader = termEvents(run, 'leads').findLast(before);
+  const [stepDown] = termEvents(run, 'deposed');
+  if (stepDown === undefined) return undefined;
+  const isBeforeStepDown = ({ event }: TermEvent) => event.number < stepDown.event.number;
+  const leader = termEvents(run, 'leads').findLast(isBeforeStepDown);
   const firstCampaign = termEvents(run, 'campaigns').find(({ term }) => term > (leader?.term ?? 0));
   const nextLeader = termEvents(run, 'leads').find(
-    ({ event }) => event.number > deposed.event.number,
+    ({ event }) => event.number > stepDown.event.number,
   );
   if (leader === undefined || firstCampaign === undefined || nextLeader === undefined)
     return undefined;
-  return { leader, firstCampaign, deposed, nextLeader };
+  return { leader, firstCampaign, stepDown, nextLeader };
 }
 
 const MEMBERS = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -64,14 +64,14 @@ const firstCandidate = question('began', (run) => {
  */
 function deposingMessageOf(
   run: RunRecord,
-  { deposed }: KeyEvents,
+  { stepDown }: KeyEvents,
 ): { send: RunEvent; arrival: RunEvent } | undefined {
   const sends = run
     .all('send')
-    .filter((send) => send.number < deposed.event.number && termOf(send) === deposed.term);
+    .filter((send) => send.number < stepDown.event.number && termOf(send) === stepDown.term);
   const arrivals = sends.flatMap((send) => {
     const arrival = run.arrival(send);
-    const hasArrived = arrival?.node === deposed.name && arrival.number < deposed.event.number;
+    const hasArrived = arrival?.node === stepDown.name && arrival.number < stepDown.event.number;
     return hasArrived ? [{ send, arrival }] : [];
   });
   return arrivals.sort((a, b) => b.arrival.number - a.arrival.number)[0];
@@ -82,14 +82,14 @@ const termOf = (send: RunEvent) =>
 
 const deposingMessage = question('teller', (run) => {
   const keyEvents = keyEventsOf(run);
-  const found = keyEvents && deposingMessageOf(run, keyEvents);
-  if (keyEvents === undefined || found === undefined) return undefined;
-  const { send, arrival } = found;
-  const { deposed, firstCampaign } = keyEvents;
+  const message = keyEvents && deposingMessageOf(run, keyEvents);
+  if (keyEvents === undefined || message === undefined) return undefined;
+  const { send, arrival } = message;
+  const { stepDown, firstCampaign } = keyEvents;
   return {
-    text: `${deposed.name} stopped leading at ${seconds(deposed.event.atMs)}, because it had learnt of term ${deposed.term}. Which message told it?`,
+    text: `${stepDown.name} stopped leading at ${seconds(stepDown.event.atMs)}, because it had learnt of term ${stepDown.term}. Which message told it?`,
     fact: `#${send.number}, from ${send.node}${send.node === firstCampaign.name ? '' : `, which had it from ${firstCampaign.name}`}: whoever sees a higher term adopts it and passes it on, whether it votes or not.`,
-    about: [arrival, deposed.event],
+    about: [arrival, stepDown.event],
     answer: { event: send, orAlso: [arrival] },
   };
 });
@@ -97,11 +97,11 @@ const deposingMessage = question('teller', (run) => {
 const leaderlessGap = question('gap', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const ms = Math.round(keyEvents.nextLeader.event.atMs - keyEvents.deposed.event.atMs);
+  const ms = Math.round(keyEvents.nextLeader.event.atMs - keyEvents.stepDown.event.atMs);
   return {
-    text: `${keyEvents.deposed.name} stopped leading at ${seconds(keyEvents.deposed.event.atMs)}. For how many ms did nobody lead?`,
-    fact: `${ms} ms, until ${keyEvents.nextLeader.name} led in term ${keyEvents.nextLeader.term}. Everybody waited that long, as though ${keyEvents.deposed.name} had died; it had not.`,
-    about: [keyEvents.deposed.event, keyEvents.nextLeader.event],
+    text: `${keyEvents.stepDown.name} stopped leading at ${seconds(keyEvents.stepDown.event.atMs)}. For how many ms did nobody lead?`,
+    fact: `${ms} ms, until ${keyEvents.nextLeader.name} led in term ${keyEvents.nextLeader.term}. Everybody waited that long, as though ${keyEvents.stepDown.name} had died; it had not.`,
+    about: [keyEvents.stepDown.event, keyEvents.nextLeader.event],
     answer: { number: ms, tolerance: 5, unit: 'ms' },
   };
 });
@@ -112,14 +112,14 @@ const leaderlessTerms = question('in-vain', (run) => {
   if (keyEvents === undefined) return undefined;
   const { firstCampaign } = keyEvents;
   const terms = [...new Set(termEvents(run, 'campaigns').map(({ term }) => term))];
-  const since = terms.filter((term) => term >= firstCampaign.term);
+  const laterTerms = terms.filter((term) => term >= firstCampaign.term);
   const termsWithLeader = new Set(termEvents(run, 'leads').map(({ term }) => term));
-  const leaderless = since.filter((term) => !termsWithLeader.has(term)).length;
+  const leaderlessCount = laterTerms.filter((term) => !termsWithLeader.has(term)).length;
   return {
-    text: `From #${firstCampaign.event.number} on, members campaigned in ${since.length} different terms. In how many of these did nobody lead?`,
-    fact: `${leaderless}. A member that hears nobody has nothing new in its log either, and does not win. It raises the term all the same.`,
+    text: `From #${firstCampaign.event.number} on, members campaigned in ${laterTerms.length} different terms. In how many of these did nobody lead?`,
+    fact: `${leaderlessCount}. A member that hears nobody has nothing new in its log either, and does not win. It raises the term all the same.`,
     about: [firstCampaign.event],
-    answer: { number: leaderless, tolerance: 0, unit: '' },
+    answer: { number: leaderlessCount, tolerance: 0, unit: '' },
   };
 });
 
@@ -127,36 +127,38 @@ const leaderlessTerms = question('in-vain', (run) => {
 const campaignLost = question('campaign-lost', async (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { firstCampaign, deposed } = keyEvents;
+  const { firstCampaign, stepDown } = keyEvents;
   const sends = run
     .all('send', firstCampaign.name)
     .filter(({ details }) => details.method === 'requestVote' && details.wire?.kind === 'request')
     .filter((send) => termOf(send) === firstCampaign.term);
   if (sends.length === 0) return undefined;
   const rerun = await run.rerun({ drop: sends.map(({ details }) => details.message ?? 0) });
-  const other = keyEventsOf(rerun);
-  const laterMs = Math.round((other?.deposed.event.atMs ?? 0) - deposed.event.atMs);
-  if (other === undefined || laterMs <= 0) return undefined;
-  const next = termEvents(rerun, 'campaigns').find(({ term }) => term === other.deposed.term);
+  const counterfactual = keyEventsOf(rerun);
+  const delayMs = Math.round((counterfactual?.stepDown.event.atMs ?? 0) - stepDown.event.atMs);
+  if (counterfactual === undefined || delayMs <= 0) return undefined;
+  const nextCampaign = termEvents(rerun, 'campaigns').find(
+    ({ term }) => term === counterfactual.stepDown.term,
+  );
   return {
-    text: `If the network had lost all that ${firstCampaign.name} sent in its first campaign, in term ${firstCampaign.term}, how many ms longer would ${deposed.name} have led?`,
-    fact: `Run again that way: ${laterMs} ms. Then the campaign of ${next?.name ?? firstCampaign.name} deposes it; a lost message is a delay, not a cure.`,
-    about: [sends[0] as RunEvent, deposed.event],
-    answer: { number: laterMs, tolerance: 50, unit: 'ms' },
+    text: `If the network had lost all that ${firstCampaign.name} sent in its first campaign, in term ${firstCampaign.term}, how many ms longer would ${stepDown.name} have led?`,
+    fact: `Run again that way: ${delayMs} ms. Then the campaign of ${nextCampaign?.name ?? firstCampaign.name} deposes it; a lost message is a delay, not a cure.`,
+    about: [sends[0] as RunEvent, stepDown.event],
+    answer: { number: delayMs, tolerance: 50, unit: 'ms' },
   };
 });
 
 /** Reruns with the members' clocks three times as slow, which triples every timeout. */
 const slowerClocks = question('slower-clocks', async (run) => {
-  const before = (cluster: Cluster) => {
+  const intervene = (cluster: Cluster) => {
     for (const name of MEMBERS) cluster.clockRate(name, 1 / 3);
   };
-  const other = await run.rerun({ before });
+  const counterfactual = await run.rerun({ before: intervene });
   const writtenPercent = (record: RunRecord) => {
     const [ok, failed] = [outputs(record, 'reported').length, outputs(record, 'failed').length];
     return Math.round((100 * ok) / Math.max(1, ok + failed));
   };
-  const [actual, rerun] = [writtenPercent(run), writtenPercent(other)];
+  const [actual, rerun] = [writtenPercent(run), writtenPercent(counterfactual)];
   const answer =
     rerun >= 95
       ? 'nearly all'
@@ -185,22 +187,27 @@ const linkIntact = question('link-whole', async (run) => {
   if (keyEvents === undefined) return undefined;
   const { leader, firstCampaign } = keyEvents;
   const pair = [leader.name, firstCampaign.name];
-  const before = (cluster: Cluster) => {
+  const intervene = (cluster: Cluster) => {
     const { cut } = cluster;
     cluster.cut = (from, to) => {
       if (![from, to].flat().every((name) => pair.includes(name))) cut.call(cluster, from, to);
     };
   };
-  const laterLeaders = (record: RunRecord) =>
+  const countLaterLeaders = (record: RunRecord) =>
     termEvents(record, 'leads').filter(({ term }) => term > leader.term).length;
-  const [actual, rerun] = [laterLeaders(run), laterLeaders(await run.rerun({ before }))];
+  const [actual, rerun] = [
+    countLaterLeaders(run),
+    countLaterLeaders(await run.rerun({ before: intervene })),
+  ];
   if (rerun === actual) return undefined;
-  const wrong = [...new Set([actual, Math.ceil(actual / 2), 0, 1, 2])].filter((n) => n !== rerun);
+  const wrongCounts = [...new Set([actual, Math.ceil(actual / 2), 0, 1, 2])].filter(
+    (n) => n !== rerun,
+  );
   return {
     text: `${actual} leaders were elected after ${leader.name}. If the link between ${pair.join(' and ')} had stayed whole, how many would have been?`,
     fact: `Run again that way: ${rerun}. Then there is a member that all others hear, and elections go on only until it wins one.`,
     about: [firstCampaign.event],
-    answer: { choice: String(rerun), wrong: wrong.slice(0, 3).map(String), inOrder: true },
+    answer: { choice: String(rerun), wrong: wrongCounts.slice(0, 3).map(String), inOrder: true },
   };
 });
 

@@ -24,12 +24,12 @@ import {
   startStore,
   WARM_UP_MS,
 } from '../checks/leadership.ts';
-import { OwnRaft } from '../checks/own-raft.ts';
+import { StudentRaft } from '../checks/own-raft.ts';
 import type { Link } from '../checks/store.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
 
 /** The student's Raft has shorter timeouts, and gets half as long. */
-const OWN_RAFT_CUT_MS = 14_000;
+const STUDENT_RAFT_CUT_MS = 14_000;
 
 /** Draws three links, so that every member is an endpoint of one or two of them. */
 function drawThreeLinks(cluster: Cluster<PartialPartitionContract>): readonly Link[] {
@@ -112,16 +112,16 @@ export function noWrites(cluster: Cluster<PartialPartitionContract>): void {
 }
 
 /** F8: the student's own Raft runs beside the members, and the same links are cut in both. */
-export function ownRaft(cluster: Cluster<PartialPartitionContract>): void {
-  const raft = new OwnRaft(cluster);
+export function studentRaft(cluster: Cluster<PartialPartitionContract>): void {
+  const raft = new StudentRaft(cluster);
   const store = startStore(cluster);
   const links = drawThreeLinks(cluster);
   raft.cut(links, CUT_MS / 2 + AFTER_HEAL_MS);
   expectLeaderSurvives(cluster, store, links, CUT_MS / 2);
   raft.expectCommits(CUT_MS / 2 + AFTER_HEAL_MS, 'with three dead links');
-  raft.cutToStar(OWN_RAFT_CUT_MS);
-  cluster.run(OWN_RAFT_CUT_MS);
-  raft.expectCommits(OWN_RAFT_CUT_MS / 2, 'when only one of its members hears all');
+  raft.cutToStar(STUDENT_RAFT_CUT_MS);
+  cluster.run(STUDENT_RAFT_CUT_MS);
+  raft.expectCommits(STUDENT_RAFT_CUT_MS / 2, 'when only one of its members hears all');
 }
 
 /**
@@ -129,12 +129,12 @@ export function ownRaft(cluster: Cluster<PartialPartitionContract>): void {
  */
 export function bareMajority(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster, { reports: false });
-  const [leader, neighbour, far, ...cutOffPair] = membersLeaderFirst(cluster, store);
+  const [leader, neighbour, otherFollower, ...cutOffPair] = membersLeaderFirst(cluster, store);
   const fromMs = cluster.nowMs;
   store.cut(
     cutOffPair.flatMap((member): Link[] => [
       [member, leader],
-      [member, far],
+      [member, otherFollower],
     ]),
     1000 * LONGEST_FAULT_S,
   );
@@ -152,17 +152,17 @@ export function bareMajority(cluster: Cluster<PartialPartitionContract>): void {
  */
 export function formerLeaderNeeded(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
-  const [first] = membersLeaderFirst(cluster, store);
+  const [formerLeader] = membersLeaderFirst(cluster, store);
   store.cutInbound(store.leader);
-  expectNewLeader(cluster, store, `n${first} hears nobody, and is heard`);
+  expectNewLeader(cluster, store, `n${formerLeader} hears nobody, and is heard`);
   store.heal();
   cluster.run(WARM_UP_MS);
   // Cut the former leader off again, this time without a change of term.
-  store.cutInbound(`n${first}`);
+  store.cutInbound(`n${formerLeader}`);
   cluster.run(CUT_MS + AFTER_HEAL_MS);
   store.heal();
   cluster.run(AFTER_HEAL_MS);
-  expectHubLeads(cluster, store, first);
+  expectHubLeads(cluster, store, formerLeader);
 }
 
 /**
@@ -197,10 +197,10 @@ export function longestLogIsOld(cluster: Cluster<PartialPartitionContract>): voi
 export function failedCandidate(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster, { reports: false });
   const oldLeader = store.leader;
-  const diedMs = cluster.nowMs;
+  const crashedAtMs = cluster.nowMs;
   store.crash(oldLeader);
-  cluster.runUntil(() => store.firstDisruption(diedMs) !== undefined, NEW_LEADER_MS);
-  const candidate = store.firstDisruption(diedMs)?.name ?? oldLeader;
+  cluster.runUntil(() => store.firstDisruption(crashedAtMs) !== undefined, NEW_LEADER_MS);
+  const candidate = store.firstDisruption(crashedAtMs)?.name ?? oldLeader;
   cluster.markChart(`all links of ${candidate} are dead`);
   cluster.isolate(candidate);
   cluster.run(NEW_LEADER_MS);
@@ -208,8 +208,8 @@ export function failedCandidate(cluster: Cluster<PartialPartitionContract>): voi
     kind: 'liveness',
     ruleId: 'idle-leader',
     rule: NEW_LEADER_RULE,
-    about: { sinceMs: diedMs },
-    evidence: `${oldLeader} died at ${formatRoundedSeconds(diedMs)}; three members hear each other, and nobody was elected`,
+    about: { sinceMs: crashedAtMs },
+    evidence: `${oldLeader} died at ${formatRoundedSeconds(crashedAtMs)}; three members hear each other, and nobody was elected`,
     lookAt: 'who could win an election now, does it ask, and who refuses it?',
   });
   const [follower = ''] = without(store.members, oldLeader, candidate, store.leader);

@@ -23,7 +23,7 @@ type StoreCluster = Cluster<PartialPartitionContract>;
 
 const GROUPS = 10;
 /** Several election timeouts pass in this time, for any repair that replaces a leader within 5 s. */
-const TOPOLOGY_S = 10;
+const TOPOLOGY_DURATION_S = 10;
 
 /**
  * Each topology is in two groups: one with reports, and one without, in which all logs stay equal.
@@ -48,8 +48,8 @@ export function everyTopology(cluster: StoreCluster): void {
   const { reports, topologies } = caseOf(cluster, TOPOLOGY_GROUPS);
   startStore(cluster, { reports });
   for (const topology of [...topologies, ONE_WAY_PARTITION])
-    keepLeader(cluster, { ...topology, seconds: TOPOLOGY_S });
-  for (const seconds of [1, 3, TOPOLOGY_S])
+    keepLeader(cluster, { ...topology, seconds: TOPOLOGY_DURATION_S });
+  for (const seconds of [1, 3, TOPOLOGY_DURATION_S])
     keepLeader(cluster, { ...drawTopology(cluster.draw), seconds });
 }
 
@@ -57,7 +57,7 @@ export function everyTopology(cluster: StoreCluster): void {
  * A leader whose heartbeats still arrive is replaced only if it steps down. That is needed six
  * times, so one of the five members must do it twice.
  */
-const LOSSES: readonly LossOfMajority[] = [
+const MAJORITY_LOSSES: readonly LossOfMajority[] = [
   ...ENVELOPE.inputs.how,
   'hears nobody',
   'hears one',
@@ -67,9 +67,11 @@ const LOSSES: readonly LossOfMajority[] = [
 
 export function everyLossOfMajority(cluster: StoreCluster): void {
   const store = startStore(cluster, { reports: caseOf(cluster, [true, false]) });
-  for (const how of cluster.draw.shuffle(LOSSES)) replaceLeader(cluster, { how });
-  keepLeader(cluster, { ...ONE_WAY_PARTITION, seconds: TOPOLOGY_S });
-  for (const how of ['hears nobody', 'reaches nobody'] as const) reelectOldLeader(cluster, { how });
+  for (const majorityLoss of cluster.draw.shuffle(MAJORITY_LOSSES))
+    replaceLeader(cluster, { how: majorityLoss });
+  keepLeader(cluster, { ...ONE_WAY_PARTITION, seconds: TOPOLOGY_DURATION_S });
+  for (const majorityLoss of ['hears nobody', 'reaches nobody'] as const)
+    reelectOldLeader(cluster, { how: majorityLoss });
   if (store.hasReports) expectFailovers(cluster, store);
 }
 
@@ -80,19 +82,21 @@ export function everyLossOfMajority(cluster: StoreCluster): void {
 function longPartialPartition(cluster: StoreCluster): void {
   const store = startStore(cluster);
   loseMessages(cluster, { seconds: 120 });
-  const [leader, , a, b, outsider] = membersLeaderFirst(cluster, store);
-  const links = [leader, a, b].map((member) => [outsider, member] as const);
+  const [leader, , a, b, partitionedMember] = membersLeaderFirst(cluster, store);
+  const links = [leader, a, b].map((member) => [partitionedMember, member] as const);
   expectLeaderSurvives(cluster, store, links, 1000 * LONGEST_FAULT_S);
   cluster.run(AFTER_HEAL_MS);
-  expectHubLeads(cluster, store, outsider);
+  expectHubLeads(cluster, store, partitionedMember);
 }
 
 /** Two members get no answer at all. Soon afterwards one of them must lead, and then leaders die. */
 function longIsolation(cluster: StoreCluster): void {
   const store = startStore(cluster);
-  const [leader, a, b, hub, other] = membersLeaderFirst(cluster, store);
-  const links = [hub, other].flatMap((lone) => [leader, a, b].map((peer) => [lone, peer] as const));
-  expectLeaderSurvives(cluster, store, [...links, [hub, other]], 1000 * LONGEST_FAULT_S);
+  const [leader, a, b, hub, otherIsolated] = membersLeaderFirst(cluster, store);
+  const links = [hub, otherIsolated].flatMap((isolatedMember) =>
+    [leader, a, b].map((peer) => [isolatedMember, peer] as const),
+  );
+  expectLeaderSurvives(cluster, store, [...links, [hub, otherIsolated]], 1000 * LONGEST_FAULT_S);
   expectHubLeads(cluster, store, hub);
   cluster.run(AFTER_HEAL_MS);
   expectFailovers(cluster, store);

@@ -9,27 +9,27 @@ import { Store } from '../checks/store.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
 import type { FaultEvent, Trigger } from '../contract.ts';
 
-const TIMES = { atMs: [10_000, 20_000], forMs: [0, 60_000] } as const;
+const TIME_RANGES = { atMs: [10_000, 20_000], forMs: [0, 60_000] } as const;
 const MEMBER_RANGE = [1, 5] as const;
 
 export const BUDGET: TriggerBudget = {
   eventsMax: 4,
   kinds: {
-    cut: { a: MEMBER_RANGE, b: MEMBER_RANGE, ...TIMES },
-    isolate: { a: MEMBER_RANGE, ...TIMES },
-    hang: { a: MEMBER_RANGE, ...TIMES },
-    slow: { byMs: [0, 3000], ...TIMES },
+    cut: { a: MEMBER_RANGE, b: MEMBER_RANGE, ...TIME_RANGES },
+    isolate: { a: MEMBER_RANGE, ...TIME_RANGES },
+    hang: { a: MEMBER_RANGE, ...TIME_RANGES },
+    slow: { byMs: [0, 3000], ...TIME_RANGES },
   },
 };
 
 const OUTAGE_MIN_MS = 30_000;
-const REFUSED_PERCENT = 30;
+const FAILED_PERCENT_MIN = 30;
 const ELECTIONS_MIN = 5;
 const HEALTHY_PERCENT = 95;
 const RECOVERY_MS = 8000;
 const formatPercent = (value: number) => `${value.toFixed(0)} %`;
 
-interface Churn {
+interface TriggerResult {
   readonly store: Store;
   readonly events: Trigger;
   /** The start and the end of the time in which all events of the trigger are active. */
@@ -39,7 +39,7 @@ interface Churn {
 }
 
 /** Runs until the first event of the trigger ends, and checks that many reports failed. */
-function runTrigger(cluster: Cluster<PartialPartitionContract>): Churn {
+function runTrigger(cluster: Cluster<PartialPartitionContract>): TriggerResult {
   const store = new Store(cluster);
   const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
     store.injectFault(event),
@@ -50,14 +50,14 @@ function runTrigger(cluster: Cluster<PartialPartitionContract>): Churn {
   cluster.run(Math.min(...events.map(({ atMs }) => atMs)) - 1);
   cluster.sometimes('all is written before', store.writtenPercent(5000) >= HEALTHY_PERCENT);
   cluster.run(Math.max(fromMs, untilMs) - cluster.nowMs);
-  const refused = 100 - store.writtenPercent(fromMs);
+  const failedPercent = 100 - store.writtenPercent(fromMs);
   const leaders = store.electionsSince(fromMs).length;
-  const isLong = untilMs - fromMs >= OUTAGE_MIN_MS;
-  cluster.expect(isLong && refused >= REFUSED_PERCENT, {
+  const isLongEnough = untilMs - fromMs >= OUTAGE_MIN_MS;
+  cluster.expect(isLongEnough && failedPercent >= FAILED_PERCENT_MIN, {
     ruleId: 'not-read-only',
-    rule: `The goal: for ${formatRoundedSeconds(OUTAGE_MIN_MS)} or longer, while all of the trigger holds, ${formatPercent(REFUSED_PERCENT)} of the reports or more are not written (handout, The contract)`,
-    evidence: isLong
-      ? `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(untilMs)} it was ${formatPercent(refused)}; ${describeElections(store, fromMs)}`
+    rule: `The goal: for ${formatRoundedSeconds(OUTAGE_MIN_MS)} or longer, while all of the trigger holds, ${formatPercent(FAILED_PERCENT_MIN)} of the reports or more are not written (handout, The contract)`,
+    evidence: isLongEnough
+      ? `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(untilMs)} it was ${formatPercent(failedPercent)}; ${describeElections(store, fromMs)}`
       : `all of it holds for ${formatRoundedSeconds(Math.max(0, untilMs - fromMs))} only`,
     lookAt: 'who does not hear the leader, and is the next one any better off?',
   });
@@ -65,27 +65,27 @@ function runTrigger(cluster: Cluster<PartialPartitionContract>): Churn {
 }
 
 function describeElections(store: Store, fromMs: number): string {
-  const elected = store.electionsSince(fromMs);
-  if (elected.length === 0) return `${store.leader} led all the time`;
-  const { length } = elected;
-  return `${length} leader${length === 1 ? ' was' : 's were'} elected, the last one ${store.leader} at ${formatRoundedSeconds(elected.at(-1)?.atMs ?? 0)}`;
+  const elections = store.electionsSince(fromMs);
+  if (elections.length === 0) return `${store.leader} led all the time`;
+  const { length } = elections;
+  return `${length} leader${length === 1 ? ' was' : 's were'} elected, the last one ${store.leader} at ${formatRoundedSeconds(elections.at(-1)?.atMs ?? 0)}`;
 }
 
 /** The budget gives the ranges; it cannot say that members are whole numbers. */
 function expectWholeNumbers(cluster: Cluster<PartialPartitionContract>, events: Trigger): void {
   const hasValidMembers = (event: FaultEvent) =>
     event.do === 'slow' || (Number.isInteger(event.a) && (event.do !== 'cut' || isLink(event)));
-  const bad = events.find((event) => !hasValidMembers(event));
-  cluster.expect(bad === undefined, {
+  const invalidEvent = events.find((event) => !hasValidMembers(event));
+  cluster.expect(invalidEvent === undefined, {
     kind: 'contract',
     ruleId: 'trigger-budget',
     rule: 'A trigger keeps to its budget (handout, Part R)',
-    evidence: `${JSON.stringify(bad)}: a and b are the numbers of members, 1 … 5, and a link has two ends`,
+    evidence: `${JSON.stringify(invalidEvent)}: a and b are the numbers of members, 1 … 5, and a link has two ends`,
     lookAt: 'between which two members is the link?',
   });
 }
 
-const touches = (event: FaultEvent, member: number) =>
+const cutsLinkOf = (event: FaultEvent, member: number) =>
   event.do === 'cut' && (event.a === member || event.b === member);
 
 const isLink = ({ a, b }: { readonly a: number; readonly b: number }) =>
@@ -94,10 +94,10 @@ const isLink = ({ a, b }: { readonly a: number; readonly b: number }) =>
 /** R1: leaders come and go, and the databases that depend on the store fail over needlessly. */
 export function leaderChurn(cluster: Cluster<PartialPartitionContract>): void {
   const { store, events, fromMs, untilMs, leaders } = runTrigger(cluster);
-  const refused = 100 - store.writtenPercent(fromMs);
-  const lastLeaders = store.electionsSince(untilMs - OUTAGE_MIN_MS).length;
+  const failedPercent = 100 - store.writtenPercent(fromMs);
+  const recentElectionCount = store.electionsSince(untilMs - OUTAGE_MIN_MS).length;
   cluster.reportMetric(
-    `${formatPercent(refused)} of the reports not written; ${leaders} leaders in ${formatRoundedSeconds(untilMs - fromMs)}; term ${store.term}`,
+    `${formatPercent(failedPercent)} of the reports not written; ${leaders} leaders in ${formatRoundedSeconds(untilMs - fromMs)}; term ${store.term}`,
   );
   cluster.expect(store.otherCause === undefined, {
     ruleId: 'other-cause',
@@ -105,17 +105,17 @@ export function leaderChurn(cluster: Cluster<PartialPartitionContract>): void {
     evidence: `reports are not written, but ${store.otherCause}`,
     lookAt: 'what did the switch do, and what did it not do?',
   });
-  const hub = [1, 2, 3, 4, 5].find((n) => events.every((event) => !touches(event, n)));
+  const hub = [1, 2, 3, 4, 5].find((n) => events.every((event) => !cutsLinkOf(event, n)));
   cluster.expect(hub === undefined, {
     ruleId: 'somebody-reaches-all',
     rule: 'The goal: each member fails to reach at least one other (handout, The contract)',
     evidence: `n${hub} reaches all of them: chance has not elected it for ${formatRoundedSeconds(untilMs - fromMs)}, and once it does, it leads for good`,
     lookAt: 'whom would everybody hear?',
   });
-  cluster.expect(lastLeaders >= ELECTIONS_MIN, {
+  cluster.expect(recentElectionCount >= ELECTIONS_MIN, {
     ruleId: 'leaders-stay',
     rule: `The goal: in ${formatRoundedSeconds(OUTAGE_MIN_MS)} ${ELECTIONS_MIN} leaders or more are elected (handout, The contract)`,
-    evidence: `in the last ${formatRoundedSeconds(OUTAGE_MIN_MS)} before ${formatRoundedSeconds(untilMs)} there were ${lastLeaders}`,
+    evidence: `in the last ${formatRoundedSeconds(OUTAGE_MIN_MS)} before ${formatRoundedSeconds(untilMs)} there were ${recentElectionCount}`,
     lookAt: 'whom does the leader not reach, and what does that member do?',
   });
   cluster.expect(store.promotions.length === 2, {
@@ -125,11 +125,11 @@ export function leaderChurn(cluster: Cluster<PartialPartitionContract>): void {
     lookAt: 'how long must the store be of little use for that?',
   });
   cluster.run(triggerEndMs(events) + RECOVERY_MS - cluster.nowMs);
-  const written = store.writtenPercent(cluster.nowMs - RECOVERY_MS / 2);
-  cluster.expect(written >= HEALTHY_PERCENT, {
+  const writtenPercent = store.writtenPercent(cluster.nowMs - RECOVERY_MS / 2);
+  cluster.expect(writtenPercent >= HEALTHY_PERCENT, {
     ruleId: 'not-over',
     rule: `The goal: ${formatRoundedSeconds(RECOVERY_MS)} after the switch has recovered, all reports are written again (handout, The contract)`,
-    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} it is ${formatPercent(written)}`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} it is ${formatPercent(writtenPercent)}`,
     lookAt: 'what is still dead?',
   });
 }
@@ -146,18 +146,18 @@ const PAUSE_MS = 5000;
 export function triggerIsMinimal(cluster: Cluster<PartialPartitionContract>): void {
   const { store, events } = runTrigger(cluster);
   cluster.run(triggerEndMs(events) + PAUSE_MS - cluster.nowMs);
-  for (const omitted of events) {
+  for (const omittedEvent of events) {
     const fromMs = cluster.nowMs;
-    const others = events.filter((event) => event !== omitted);
-    for (const event of others) store.beginFault(event);
-    const settles = settlesWithin(cluster, store, SETTLE_WITHIN_MS);
-    cluster.expect(settles, {
+    const remainingEvents = events.filter((event) => event !== omittedEvent);
+    for (const event of remainingEvents) store.beginFault(event);
+    const hasSettled = settlesWithin(cluster, store, SETTLE_WITHIN_MS);
+    cluster.expect(hasSettled, {
       ruleId: 'superfluous',
       rule: `The goal: with any one of its events left out, the trigger does no lasting harm: soon somebody leads whom all hear, and stays for ${formatRoundedSeconds(STABLE_LEADER_MS)} (handout, The contract)`,
-      evidence: `without ${describeFault(omitted)}, ${describeElections(store, fromMs)}, and none has led for ${formatRoundedSeconds(STABLE_LEADER_MS)} by ${formatRoundedSeconds(cluster.nowMs)}`,
+      evidence: `without ${describeFault(omittedEvent)}, ${describeElections(store, fromMs)}, and none has led for ${formatRoundedSeconds(STABLE_LEADER_MS)} by ${formatRoundedSeconds(cluster.nowMs)}`,
       lookAt: 'which of your dead links does nobody miss?',
     });
-    for (const event of others) store.endFault(event);
+    for (const event of remainingEvents) store.endFault(event);
     cluster.run(PAUSE_MS);
   }
 }
@@ -171,8 +171,8 @@ function settlesWithin(
   cluster.run(STABLE_LEADER_MS);
   for (;;) {
     const sinceMs = cluster.nowMs - STABLE_LEADER_MS;
-    const stays = store.electionsSince(sinceMs).length === 0;
-    if (stays && store.writtenPercent(sinceMs) >= HEALTHY_PERCENT) return true;
+    const isLeaderStable = store.electionsSince(sinceMs).length === 0;
+    if (isLeaderStable && store.writtenPercent(sinceMs) >= HEALTHY_PERCENT) return true;
     if (cluster.nowMs >= untilMs) return false;
     cluster.run(1000);
   }

@@ -16,13 +16,13 @@ export class Election implements Rules {
     this.#self.campaign();
   }
 
-  considers(_args: RequestVoteArgs, _from: string): boolean {
+  shouldHandleVoteRequest(_args: RequestVoteArgs, _from: string): boolean {
     return true;
   }
 
   onHeartbeat(): void {}
 
-  answer(_question: unknown, _from: string): unknown {
+  answer(_request: unknown, _from: string): unknown {
     return null;
   }
 }

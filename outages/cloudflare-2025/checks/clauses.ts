@@ -2,7 +2,7 @@
 import type { Clause } from 'faultlab';
 import { percent } from '../../../labs/kit/format.ts';
 import { IN_PART_F, IN_PART_R } from '../../../labs/kit/outages.ts';
-import { CORRECT_SHARE_MIN, DETECTED_WITHIN_MS, EDGE_WRONG_MAX_MS } from './visitors.ts';
+import { CORRECT_SHARE_MIN, DETECTED_WITHIN_MS, EDGE_UNHEALTHY_MAX_MS } from './visitors.ts';
 
 export const clauses: readonly Clause[] = [
   {
@@ -32,7 +32,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'every-edge',
     when: IN_PART_F,
-    text: `No single edge that runs fails or misjudges a fifth of its visitors for ${EDGE_WRONG_MAX_MS / 1000} s on end.`,
+    text: `No single edge that runs fails or misjudges a fifth of its visitors for ${EDGE_UNHEALTHY_MAX_MS / 1000} s on end.`,
     rules: ['edge-left-behind'],
   },
 ];

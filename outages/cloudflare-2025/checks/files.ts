@@ -3,8 +3,8 @@ import type { Feature } from '../contract.ts';
 
 export type FeatureTransform = (features: readonly Feature[]) => readonly Feature[];
 
-const scaleWeights = (features: readonly Feature[], times: number) =>
-  features.map(({ name, weight }) => ({ name, weight: times * weight }));
+const scaleWeights = (features: readonly Feature[], factor: number) =>
+  features.map(({ name, weight }) => ({ name, weight: factor * weight }));
 
 const withWeight =
   (index: number, weight: number): FeatureTransform =>
@@ -16,12 +16,12 @@ export const withRareFeatures =
   (count: number, weight: number): FeatureTransform =>
   (features) => {
     const length = count - features.length;
-    const rare = Array.from({ length }, (_, i) => ({
+    const rareFeatures = Array.from({ length }, (_, i) => ({
       name: `rare-${i + 1}`,
       weight: weight / length,
     }));
     // The rare ones come first, so that a file which is cut short loses those that matter.
-    return [...rare, ...scaleWeights(features, 1 - weight / 100)];
+    return [...rareFeatures, ...scaleWeights(features, 1 - weight / 100)];
   };
 
 /**

@@ -14,7 +14,7 @@ const COPIES = 2;
 export const FILE_EVERY_MS = 20_000;
 const FEATURES = 12;
 /** These are uneven, so that canaries which are spread evenly are not all lost. */
-const LOST_OFFSETS = [0, 19, 41];
+const CRASHED_EDGE_OFFSETS = [0, 19, 41];
 
 /** Counts of visitors by outcome. A visitor is misjudged if a bot passes or a person is blocked. */
 export interface VisitorCounts {
@@ -33,8 +33,8 @@ export const networkOf = (cluster: EdgeCluster) =>
 export class Network {
   readonly edges: readonly string[];
   readonly #cluster: EdgeCluster;
-  #served: VisitorCounts = NO_VISITORS;
-  readonly #servedByEdge = new Map<string, VisitorCounts>();
+  #visitorCounts: VisitorCounts = NO_VISITORS;
+  readonly #countsByEdge = new Map<string, VisitorCounts>();
   /** The number of the oldest feature that bots show. */
   #oldestFeature = 1;
   #featureFactor = 1;
@@ -57,22 +57,22 @@ export class Network {
         this.#sentVersions.set(to, body.file?.version ?? 0);
       return undefined;
     });
-    let before = this.#served;
+    let previousCounts = this.#visitorCounts;
     cluster.chart(5000, [
       {
         name: 'answered',
         unit: '%',
         of: 'level',
-        read: () => 100 * shareOf(subtractCounts(this.#served, before), 'answered'),
+        read: () => 100 * shareOf(subtractCounts(this.#visitorCounts, previousCounts), 'answered'),
       },
       {
         name: 'judged rightly',
         unit: '%',
         of: 'level',
         read: () => {
-          const now = subtractCounts(this.#served, before);
-          before = this.#served;
-          return 100 * shareOf(now, 'rightly');
+          const intervalCounts = subtractCounts(this.#visitorCounts, previousCounts);
+          previousCounts = this.#visitorCounts;
+          return 100 * shareOf(intervalCounts, 'rightly');
         },
       },
       { name: 'features', unit: '', of: 'level', read: () => this.#lastFile.features },
@@ -88,15 +88,15 @@ export class Network {
     this.#scheduleBotChange();
   }
 
-  get served(): VisitorCounts {
-    return this.#served;
+  get visitorCounts(): VisitorCounts {
+    return this.#visitorCounts;
   }
 
   /** The visitor counts of each edge since the last call. */
-  takeServedByEdge(): ReadonlyMap<string, VisitorCounts> {
-    const served = new Map(this.#servedByEdge);
-    this.#servedByEdge.clear();
-    return served;
+  takeCountsByEdge(): ReadonlyMap<string, VisitorCounts> {
+    const visitorCounts = new Map(this.#countsByEdge);
+    this.#countsByEdge.clear();
+    return visitorCounts;
   }
 
   /** The version of the file that an edge was sent last. */
@@ -109,11 +109,12 @@ export class Network {
   }
 
   /** The version of the newest file, and how many edges are three or more versions behind it. */
-  get rolloutProgress(): { readonly newest: number; readonly behind: number } {
-    const newest = this.#lastFile.version;
+  get rolloutProgress(): { readonly newestVersion: number; readonly laggingEdges: number } {
+    const newestVersion = this.#lastFile.version;
     return {
-      newest,
-      behind: this.edges.filter((edge) => this.sentVersionOf(edge) <= newest - 3).length,
+      newestVersion,
+      laggingEdges: this.edges.filter((edge) => this.sentVersionOf(edge) <= newestVersion - 3)
+        .length,
     };
   }
 
@@ -199,7 +200,7 @@ export class Network {
   }
 
   /** Restarts a quarter of the edges, one after another, within the time of one file. */
-  restartAQuarter(): void {
+  restartQuarterOfEdges(): void {
     const { draw } = this.#cluster;
     this.#cluster.markChart('a quarter of the edges are restarted, one after another');
     for (const edge of draw.shuffle(this.edges).slice(0, this.edges.length / 4))
@@ -212,16 +213,16 @@ export class Network {
   }
 
   /** Permanently crashes the edges at these indexes. */
-  loseEdges(indexes: readonly number[]): void {
-    const lost = indexes.flatMap((index) => this.edges.at(index) ?? []);
-    this.#cluster.markChart(`${lost.join(', ')} are gone for good`);
-    for (const edge of lost) this.#cluster.crash(edge);
+  crashEdges(indexes: readonly number[]): void {
+    const crashedEdges = indexes.flatMap((index) => this.edges.at(index) ?? []);
+    this.#cluster.markChart(`${crashedEdges.join(', ')} are gone for good`);
+    for (const edge of crashedEdges) this.#cluster.crash(edge);
   }
 
   /** Permanently crashes a canary of the newest file, and two edges far from it in the list. */
-  loseCanary(): void {
+  crashCanary(): void {
     const index = this.edges.indexOf(this.#canary);
-    this.loseEdges(LOST_OFFSETS.map((offset) => (index + offset) % this.edges.length));
+    this.crashEdges(CRASHED_EDGE_OFFSETS.map((offset) => (index + offset) % this.edges.length));
   }
 
   /** The operators' remedy: stop generating files, and load an old one everywhere. */
@@ -243,8 +244,8 @@ export class Network {
     });
   }
 
-  #setFeatureFactor(times: number): void {
-    this.#featureFactor = times;
+  #setFeatureFactor(factor: number): void {
+    this.#featureFactor = factor;
     this.#publishFeatures();
   }
 
@@ -267,8 +268,8 @@ export class Network {
     if (name === 'made') this.#lastFile = value;
     if (name === 'down') this.#crashes++;
     if (name !== 'served') return;
-    this.#served = addCounts(this.#served, value);
-    this.#servedByEdge.set(node, addCounts(this.#servedByEdge.get(node) ?? NO_VISITORS, value));
+    this.#visitorCounts = addCounts(this.#visitorCounts, value);
+    this.#countsByEdge.set(node, addCounts(this.#countsByEdge.get(node) ?? NO_VISITORS, value));
   }
 }
 
@@ -287,8 +288,8 @@ export const subtractCounts = (a: VisitorCounts, b: VisitorCounts): VisitorCount
 });
 
 /** The share of the visitors who were answered, or answered rightly, 0 … 1. */
-export function shareOf(served: VisitorCounts, outcome: 'answered' | 'rightly'): number {
-  const { rightly, botsPassed, peopleBlocked, failed } = served;
-  const answered = rightly + botsPassed + peopleBlocked;
-  return (outcome === 'rightly' ? rightly : answered) / Math.max(1, answered + failed);
+export function shareOf(visitorCounts: VisitorCounts, outcome: 'answered' | 'rightly'): number {
+  const { rightly, botsPassed, peopleBlocked, failed } = visitorCounts;
+  const answeredCount = rightly + botsPassed + peopleBlocked;
+  return (outcome === 'rightly' ? rightly : answeredCount) / Math.max(1, answeredCount + failed);
 }

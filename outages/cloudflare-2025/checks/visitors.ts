@@ -17,7 +17,7 @@ export const CORRECT_SHARE_MIN = 0.95;
 /** New bots must be detected within this time. */
 export const DETECTED_WITHIN_MS = 60_000;
 /** Twice the longest time for which a canary may be given bad files. */
-export const EDGE_WRONG_MAX_MS = 120_000;
+export const EDGE_UNHEALTHY_MAX_MS = 120_000;
 const EDGE_CORRECT_SHARE_MIN = 0.8;
 
 /** Starts a network in which every shard already has the new permissions. */
@@ -33,20 +33,20 @@ export function startWithNewPermissions(cluster: EdgeCluster): Network {
 export function runChecked(cluster: EdgeCluster, ms: number): void {
   const untilMs = cluster.nowMs + ms;
   while (cluster.nowMs < untilMs) {
-    runOneFile(cluster, networkOf(cluster));
-    expectNoEdgeLeftBehind(cluster, networkOf(cluster));
+    runOnePeriod(cluster, networkOf(cluster));
+    expectEveryEdgeHealthy(cluster, networkOf(cluster));
   }
 }
 
-function runOneFile(cluster: EdgeCluster, network: Network): void {
-  const { served: before, crashes } = network;
+function runOnePeriod(cluster: EdgeCluster, network: Network): void {
+  const { visitorCounts: previousCounts, crashes } = network;
   cluster.run(FILE_EVERY_MS);
-  const served = subtractCounts(network.served, before);
-  const [answered, rightly] = [shareOf(served, 'answered'), shareOf(served, 'rightly')];
-  const isDown = answered < CORRECT_SHARE_MIN;
-  const { newest, behind } = network.rolloutProgress;
+  const counts = subtractCounts(network.visitorCounts, previousCounts);
+  const [answeredShare, correctShare] = [shareOf(counts, 'answered'), shareOf(counts, 'rightly')];
+  const isDown = answeredShare < CORRECT_SHARE_MIN;
+  const { newestVersion, laggingEdges } = network.rolloutProgress;
   const seconds = FILE_EVERY_MS / 1000;
-  if (rightly < CORRECT_SHARE_MIN)
+  if (correctShare < CORRECT_SHARE_MIN)
     cluster.fail({
       kind: 'liveness',
       ruleId: isDown ? 'not-answered' : 'wrongly-judged',
@@ -54,31 +54,33 @@ function runOneFile(cluster: EdgeCluster, network: Network): void {
         ? `In each ${seconds} s, ${percent(CORRECT_SHARE_MIN)} of the visitors are answered (handout, The contract)`
         : `In each ${seconds} s, ${percent(CORRECT_SHARE_MIN)} of the visitors are judged rightly (handout, The contract)`,
       evidence: isDown
-        ? `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answered)} were answered; edges went down ${network.crashes - crashes} ×`
-        : `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(rightly)} were; ${served.botsPassed} bots passed, and ${served.peopleBlocked} people were blocked; the newest file is ${newest}, and ${behind} edges have one that is three or more older`,
+        ? `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answeredShare)} were answered; edges went down ${network.crashes - crashes} ×`
+        : `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(correctShare)} were; ${counts.botsPassed} bots passed, and ${counts.peopleBlocked} people were blocked; the newest file is ${newestVersion}, and ${laggingEdges} edges have one that is three or more older`,
       lookAt: isDown
         ? 'what may be wrong with a file, and what does an edge do then?'
-        : hintForMisclassification(network, served, CORRECT_SHARE_MIN),
+        : hintForMisclassification(network, counts, CORRECT_SHARE_MIN),
       picture: lastCalls(cluster, { title: 'of the rollout', pick: () => true, summarize }),
     });
 }
 
-function expectNoEdgeLeftBehind(cluster: EdgeCluster, network: Network): void {
-  const wrongForMs = cluster.state('wrong edges', () => new Map<string, number>());
-  for (const [edge, served] of network.takeServedByEdge()) {
-    const rightly = shareOf(served, 'rightly');
+function expectEveryEdgeHealthy(cluster: EdgeCluster, network: Network): void {
+  const unhealthyMsByEdge = cluster.state('wrong edges', () => new Map<string, number>());
+  for (const [edge, counts] of network.takeCountsByEdge()) {
+    const correctShare = shareOf(counts, 'rightly');
     const forMs =
-      rightly < EDGE_CORRECT_SHARE_MIN ? (wrongForMs.get(edge) ?? 0) + FILE_EVERY_MS : 0;
-    wrongForMs.set(edge, forMs);
-    if (forMs < EDGE_WRONG_MAX_MS) continue;
-    const [sent, { newest }] = [network.sentVersionOf(edge), network.rolloutProgress];
+      correctShare < EDGE_CORRECT_SHARE_MIN
+        ? (unhealthyMsByEdge.get(edge) ?? 0) + FILE_EVERY_MS
+        : 0;
+    unhealthyMsByEdge.set(edge, forMs);
+    if (forMs < EDGE_UNHEALTHY_MAX_MS) continue;
+    const [sentVersion, { newestVersion }] = [network.sentVersionOf(edge), network.rolloutProgress];
     cluster.fail({
       kind: 'liveness',
       ruleId: 'edge-left-behind',
-      rule: `No edge fails or misjudges a fifth of its visitors for ${formatRoundedSeconds(EDGE_WRONG_MAX_MS)} on end (handout, The contract)`,
-      evidence: `${edge} has done so since ${formatRoundedSeconds(cluster.nowMs - forMs)}, and now judges ${percent(rightly)} rightly; it was last sent ${sent === 0 ? 'no file' : `file ${sent}`}, and the newest is ${newest}`,
+      rule: `No edge fails or misjudges a fifth of its visitors for ${formatRoundedSeconds(EDGE_UNHEALTHY_MAX_MS)} on end (handout, The contract)`,
+      evidence: `${edge} has done so since ${formatRoundedSeconds(cluster.nowMs - forMs)}, and now judges ${percent(correctShare)} rightly; it was last sent ${sentVersion === 0 ? 'no file' : `file ${sentVersion}`}, and the newest is ${newestVersion}`,
       lookAt:
-        sent < newest - 1
+        sentVersion < newestVersion - 1
           ? 'why does your rollout leave this edge out?'
           : 'this edge gets new files: what keeps it from using them?',
       picture: lastCalls(cluster, {

@@ -9,7 +9,7 @@ import { FEATURES_MAX, type FeatureFile, type Health } from '../contract.ts';
 
 /** A first wave of more edges than this is not a canary. */
 const CANARIES_MAX = 15;
-const MOST_EDGES = 60;
+const FULL_ROLLOUT_EDGES_MIN = 60;
 
 /** A summary of the rollout of one file. */
 interface FileRollout {
@@ -26,17 +26,17 @@ interface FileRollout {
   readonly healthReports: readonly (Health | undefined)[];
 }
 
-const fileIn = ({ args }: Exchange) => (args as { file?: FeatureFile }).file;
+const fileOf = ({ args }: Exchange) => (args as { file?: FeatureFile }).file;
 const isUnhealthy = (health: Health | undefined) =>
   health !== undefined && (health.failed > 0 || health.passed === 0 || health.blocked === 0);
 
 export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
   if (ruleId !== 'wrongly-judged') return undefined;
   const exchanges = exchangesOf(trace, (method) => method === 'load' || method === 'health');
-  const versions = [...new Set(exchanges.map((item) => fileIn(item)?.version ?? 0))];
+  const versions = [...new Set(exchanges.map((item) => fileOf(item)?.version ?? 0))];
   const rollouts = versions.filter(Boolean).map((version) => rolloutOf(trace, exchanges, version));
-  const last = rollouts.at(-1);
-  if (last === undefined) return undefined;
+  const lastRollout = rollouts.at(-1);
+  if (lastRollout === undefined) return undefined;
   const isRestarted = trace
     .filter(between(atMs - FILE_EVERY_MS))
     .some(
@@ -50,7 +50,7 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
       .map((rollout) => ({ atMs: rollout.atMs, text: describeFile(rollout) })),
     lookAt:
       hintForStalledRollout(rollouts, atMs) ??
-      (last.flaw ? hintForBadFile(last, isRestarted) : hintForGoodFile(last)),
+      (lastRollout.flaw ? hintForBadFile(lastRollout, isRestarted) : hintForGoodFile(lastRollout)),
   };
 }
 
@@ -61,30 +61,31 @@ function hintForStalledRollout(
   const { atMs, file } = rollouts.at(-1) as FileRollout;
   if (atMs < nowMs - 2 * FILE_EVERY_MS)
     return `no file since ${file.version} was given to any edge: what keeps the rollout from trying the next one?`;
-  const slow = rollouts.findLast(({ canaryMs }) => canaryMs > 2 * FILE_EVERY_MS);
+  const slowRollout = rollouts.findLast(({ canaryMs }) => canaryMs > 2 * FILE_EVERY_MS);
   return (
-    slow &&
-    `file ${slow.file.version} went on only after ${Math.round(slow.canaryMs / 1000)} s: how long does the rollout watch its first edges?`
+    slowRollout &&
+    `file ${slowRollout.file.version} went on only after ${Math.round(slowRollout.canaryMs / 1000)} s: how long does the rollout watch its first edges?`
   );
 }
 
 function rolloutOf(trace: Trace, exchanges: readonly Exchange[], version: number): FileRollout {
-  const loads = exchanges.filter((item) => fileIn(item)?.version === version);
-  const first = loads[0] as Exchange;
-  const file = fileIn(first) as FeatureFile;
-  const firstWave = loads.filter(between(first.atMs, first.atMs + 1)).map(({ to }) => to);
+  const loads = exchanges.filter((item) => fileOf(item)?.version === version);
+  const firstLoad = loads[0] as Exchange;
+  const file = fileOf(firstLoad) as FeatureFile;
+  const firstWave = loads.filter(between(firstLoad.atMs, firstLoad.atMs + 1)).map(({ to }) => to);
   const healthReports = exchanges
-    .filter(between(first.atMs, first.atMs + FILE_EVERY_MS - 1000))
+    .filter(between(firstLoad.atMs, firstLoad.atMs + FILE_EVERY_MS - 1000))
     .filter(({ method, to }) => method === 'health' && firstWave.includes(to))
     .map(({ reply }) => reply?.body as Health | undefined);
   const botFeatures = trace
-    .filter(between(0, first.atMs))
+    .filter(between(0, firstLoad.atMs))
     .findLast(({ details }) => details.called?.method === 'bots')?.details.called?.args[0];
   const edges = [...new Set(loads.map(({ to }) => to))];
-  const canaryMs = (loads.find(({ to }) => to === edges[CANARIES_MAX]) ?? first).atMs - first.atMs;
-  const flaw = flawOf(file, (botFeatures ?? []) as string[]);
+  const canaryMs =
+    (loads.find(({ to }) => to === edges[CANARIES_MAX]) ?? firstLoad).atMs - firstLoad.atMs;
+  const flaw = describeFlaw(file, (botFeatures ?? []) as string[]);
   return {
-    atMs: first.atMs,
+    atMs: firstLoad.atMs,
     file,
     flaw,
     firstWaveSize: firstWave.length,
@@ -95,7 +96,7 @@ function rolloutOf(trace: Trace, exchanges: readonly Exchange[], version: number
 }
 
 /** Why a file is unusable, given the features that bots show, or '' if it is good. */
-function flawOf({ features }: FeatureFile, botFeatures: readonly string[]): string {
+function describeFlaw({ features }: FeatureFile, botFeatures: readonly string[]): string {
   if (features.length === 0) return 'it is empty';
   if (!features.some(({ name }) => botFeatures.includes(name))) return 'no bot shows these';
   const weights = new Map(features.map(({ name, weight }) => [name, weight]));
@@ -105,8 +106,8 @@ function flawOf({ features }: FeatureFile, botFeatures: readonly string[]): stri
 }
 
 function describeFile({ file: { version, features }, flaw }: FileRollout): string {
-  const distinct = new Set(features.map(({ name }) => name)).size;
-  return `file ${version} has ${features.length} features, ${distinct} different ones; ${flaw ? `it is bad: ${flaw}` : 'once each, they tell bots from people'}`;
+  const distinctCount = new Set(features.map(({ name }) => name)).size;
+  return `file ${version} has ${features.length} features, ${distinctCount} different ones; ${flaw ? `it is bad: ${flaw}` : 'once each, they tell bots from people'}`;
 }
 
 function hintForBadFile(
@@ -136,7 +137,7 @@ function hintForGoodFile({
   const name = `file ${file.version}`;
   if (healthReports.some(isUnhealthy) || firstWaveSize > CANARIES_MAX)
     return `edges judge badly by ${name}, which is good: what does \`load\` make of its features?`;
-  if (edgesReached >= MOST_EDGES)
+  if (edgesReached >= FULL_ROLLOUT_EDGES_MIN)
     return `${name} is good, and has reached the edges: why does \`load\` not put it to use?`;
   if (edgesReached > CANARIES_MAX)
     return `${name} is good, and has reached only ${edgesReached} edges: what ends its rollout?`;

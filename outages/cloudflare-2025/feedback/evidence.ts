@@ -9,7 +9,7 @@ export function hintForMisclassification(
 ): string {
   if (peopleBlocked > botsPassed)
     return 'scores are too high: what counts too much, and how did that file get to so many edges?';
-  if (network.rolloutProgress.behind > (1 - correctShareMin) * network.edges.length)
+  if (network.rolloutProgress.laggingEdges > (1 - correctShareMin) * network.edges.length)
     return 'new files do not get to the edges: what does your rollout wait for, or why do its first edges do badly?';
   return 'new files get to the edges: is a bad one in use on too many, or does `load` refuse good ones?';
 }

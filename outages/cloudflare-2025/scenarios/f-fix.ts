@@ -11,7 +11,7 @@ import { FILE_EVERY_MS, networkOf, SHARDS } from '../checks/network.ts';
 import type { EdgeCluster } from '../checks/types.ts';
 import {
   DETECTED_WITHIN_MS,
-  EDGE_WRONG_MAX_MS,
+  EDGE_UNHEALTHY_MAX_MS,
   runChecked,
   startWithNewPermissions,
   WARM_UP_MS,
@@ -73,12 +73,12 @@ export function survivesRestarts(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
   beginBadFiles(cluster, caseOf<BadFile>(cluster, ['no features', 'weights that are all 0']));
   runChecked(cluster, FILE_EVERY_MS);
-  network.restartAQuarter();
+  network.restartQuarterOfEdges();
   runChecked(cluster, 2 * FILE_EVERY_MS);
   network.setFeatureTransform('the database is right again', undefined);
   runChecked(cluster, GOOD_FILES_BETWEEN * FILE_EVERY_MS);
   cluster.after(MID_CANARY_MS, () => network.restartCanary());
-  runChecked(cluster, OBSERVE_AFTER_MS + EDGE_WRONG_MAX_MS);
+  runChecked(cluster, OBSERVE_AFTER_MS + EDGE_UNHEALTHY_MAX_MS);
 }
 
 /** The purpose of files: new bots are soon detected on every edge. */
@@ -108,9 +108,9 @@ export function expectNewBotsDetected(cluster: EdgeCluster, afterMs: number): vo
 export function survivesLostEdges(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
   if (caseOf(cluster, ['by place', 'canary']) === 'canary') {
-    cluster.after(MID_CANARY_MS, () => network.loseCanary());
+    cluster.after(MID_CANARY_MS, () => network.crashCanary());
     survivesBadFilesInARow(cluster, 'features of another product', 1);
-  } else network.loseEdges([0, network.edges.length / 2, -1]);
+  } else network.crashEdges([0, network.edges.length / 2, -1]);
   runChecked(cluster, OBSERVE_AFTER_MS);
   expectNewBotsDetected(cluster, 0);
 }
@@ -133,10 +133,10 @@ export function distinguishesBadFiles(cluster: EdgeCluster): void {
 /** Every kind of bad file arrives while edges are down, which runs up any failure counter. */
 export function survivesEveryBadFile(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
-  network.loseEdges([0, network.edges.length / 2, -1]);
+  network.crashEdges([0, network.edges.length / 2, -1]);
   network.setCopies(4);
-  const plausible = new Array<BadFile>(3).fill('features of another product');
-  for (const badFile of cluster.draw.shuffle([...ENVELOPE.inputs.badFile, ...plausible]))
+  const plausibleBadFiles = new Array<BadFile>(3).fill('features of another product');
+  for (const badFile of cluster.draw.shuffle([...ENVELOPE.inputs.badFile, ...plausibleBadFiles]))
     survivesBadFilesInARow(cluster, badFile, 1);
   network.setFeatureTransform(
     `good files have ${FEATURES_MAX} features`,

@@ -16,11 +16,11 @@ import {
 /** A file that is this many versions old lets bots pass. */
 const STALE_AFTER_FILES = 6;
 
-export const anyFaults = episodes<FeatureFileContract, Episode>({
+export const randomFaults = episodes<FeatureFileContract, Episode>({
   envelope: ENVELOPE,
   counts: [2, 4, 7],
   begin: startWithNewPermissions,
-  play,
+  play: runEpisode,
   end: (cluster) => runChecked(cluster, STALE_AFTER_FILES * FILE_EVERY_MS),
 });
 
@@ -30,19 +30,19 @@ export const hunts: readonly Hunt<FeatureFileContract>[] = [
     title: 'whatever files come, and in any order, visitors are judged rightly',
     needs: ['F'],
     lookAt: 'which of the faults in the story does your code not expect?',
-    ...anyFaults,
+    ...randomFaults,
   },
 ];
 
-function play(cluster: EdgeCluster, episode: Episode): void {
+function runEpisode(cluster: EdgeCluster, episode: Episode): void {
   const { draw } = cluster;
   const network = networkOf(cluster);
-  const areEdgesGone = !network.edges.every((edge) => cluster.isUp(edge));
+  const hasCrashedEdges = !network.edges.every((edge) => cluster.isUp(edge));
   network.setCopies(episode.copies);
   switch (episode.event) {
     case 'files are bad':
       // With fewer edges to try it on, a good file is more often refused by chance.
-      survivesBadFilesInARow(cluster, episode.badFile, areEdgesGone ? 1 : episode.badInARow);
+      survivesBadFilesInARow(cluster, episode.badFile, hasCrashedEdges ? 1 : episode.badInARow);
       return;
     case 'good files have up to 20 features':
       network.setFeatureTransform(
@@ -56,10 +56,11 @@ function play(cluster: EdgeCluster, episode: Episode): void {
       expectNewBotsDetected(cluster, draw.int(0, FILE_EVERY_MS));
       return;
     case 'a quarter of the edges restart':
-      network.restartAQuarter();
+      network.restartQuarterOfEdges();
       runChecked(cluster, 4 * FILE_EVERY_MS);
       return;
     case 'three edges are gone for good':
-      if (!areEdgesGone) network.loseEdges([draw.int(0, 2), draw.int(30, 40), draw.int(-3, -1)]);
+      if (!hasCrashedEdges)
+        network.crashEdges([draw.int(0, 2), draw.int(30, 40), draw.int(-3, -1)]);
   }
 }

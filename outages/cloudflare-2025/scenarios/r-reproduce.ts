@@ -9,15 +9,15 @@ import { FILE_EVERY_MS, Network, shareOf, subtractCounts } from '../checks/netwo
 import type { EdgeCluster } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
-const TIMES = { atMs: [60_000, 90_000] } as const;
+const TIME_RANGES = { atMs: [60_000, 90_000] } as const;
 
 export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: {
-    'change-permissions': { shards: [0, 10], ...TIMES, everyMs: [0, 120_000] },
-    'double-features': { ...TIMES, forMs: [0, 3_600_000] },
-    'restart-edges': { share: [0, 1], ...TIMES },
-    'stop-generator': { ...TIMES, forMs: [0, 600_000] },
+    'change-permissions': { shards: [0, 10], ...TIME_RANGES, everyMs: [0, 120_000] },
+    'double-features': { ...TIME_RANGES, forMs: [0, 3_600_000] },
+    'restart-edges': { share: [0, 1], ...TIME_RANGES },
+    'stop-generator': { ...TIME_RANGES, forMs: [0, 600_000] },
   },
 };
 
@@ -32,11 +32,11 @@ const DOWN_MS = 300_000;
 /**
  * Runs until the next file is made; returns the share of visitors that were answered from then on.
  */
-function runOneFile(cluster: EdgeCluster, network: Network): number {
+function runOnePeriod(cluster: EdgeCluster, network: Network): number {
   cluster.run(SETTLE_MS);
-  const before = network.served;
+  const previousCounts = network.visitorCounts;
   cluster.run(FILE_EVERY_MS - SETTLE_MS);
-  return shareOf(subtractCounts(network.served, before), 'answered');
+  return shareOf(subtractCounts(network.visitorCounts, previousCounts), 'answered');
 }
 
 /** Runs until the trigger is over, and counts how often the network recovered by itself. */
@@ -49,10 +49,10 @@ function runTrigger(cluster: EdgeCluster): {
   let recoveries = 0;
   let isDown = false;
   while (cluster.nowMs < TRIGGER_OVER_AT_MS) {
-    const answered = runOneFile(cluster, network);
-    if (cluster.nowMs <= 60_000) cluster.sometimes('all is well before', answered === 1);
-    if (answered <= DOWN_SHARE) isDown = true;
-    if (answered < UP_SHARE || !isDown) continue;
+    const answeredShare = runOnePeriod(cluster, network);
+    if (cluster.nowMs <= 60_000) cluster.sometimes('all is well before', answeredShare === 1);
+    if (answeredShare <= DOWN_SHARE) isDown = true;
+    if (answeredShare < UP_SHARE || !isDown) continue;
     recoveries++;
     isDown = false;
   }
@@ -63,11 +63,11 @@ export function flapsThenStaysDown(cluster: EdgeCluster): void {
   const { network, recoveries } = runTrigger(cluster);
   const untilMs = cluster.nowMs + DOWN_MS;
   while (cluster.nowMs < untilMs) {
-    const answered = runOneFile(cluster, network);
-    cluster.expect(answered <= DOWN_SHARE, {
+    const answeredShare = runOnePeriod(cluster, network);
+    cluster.expect(answeredShare <= DOWN_SHARE, {
       ruleId: 'not-down',
       rule: `The goal: in the end, for five minutes, at most ${percent(DOWN_SHARE)} of the visitors are answered (handout, The contract)`,
-      evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answered)} were answered; ${network.changedShards} of 10 shards have new permissions`,
+      evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answeredShare)} were answered; ${network.changedShards} of 10 shards have new permissions`,
       lookAt: 'which shards may the generator ask, and how many features does it find there?',
     });
   }
@@ -91,20 +91,20 @@ export function flapsThenStaysDown(cluster: EdgeCluster): void {
 
 export function rollbackRecovers(cluster: EdgeCluster): void {
   const { network } = runTrigger(cluster);
-  const down = runOneFile(cluster, network);
-  cluster.expect(down <= DOWN_SHARE, {
+  const shareBeforeRollback = runOnePeriod(cluster, network);
+  cluster.expect(shareBeforeRollback <= DOWN_SHARE, {
     ruleId: 'not-down',
     rule: 'The goal: the trigger takes the network down (handout, The contract)',
-    evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(down)} of the visitors were answered`,
+    evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(shareBeforeRollback)} of the visitors were answered`,
     lookAt: 'does R1 pass?',
   });
   network.rollBackManually();
   for (let i = 0; i < 6; i++) {
-    const answered = runOneFile(cluster, network);
-    cluster.expect(answered >= UP_SHARE, {
+    const answeredShare = runOnePeriod(cluster, network);
+    cluster.expect(answeredShare >= UP_SHARE, {
       ruleId: 'no-way-back',
       rule: 'The goal: without new files, and with an old one, visitors are answered again (handout, The contract)',
-      evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answered)} were answered`,
+      evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answeredShare)} were answered`,
       lookAt: 'what takes edges down when they have a file that fits?',
     });
   }

@@ -11,12 +11,12 @@ import {
 } from './contract.ts';
 
 export class Bots {
-  readonly kept: EdgeDisk;
+  readonly disk: EdgeDisk;
   readonly #weights = new Map<string, number>();
 
-  /** A new one is made whenever the edge starts; `kept` is what was left on its disk. */
-  constructor(kept: EdgeDisk) {
-    this.kept = kept;
+  /** A new one is made whenever the edge starts; `disk` survives restarts. */
+  constructor(disk: EdgeDisk) {
+    this.disk = disk;
   }
 
   /**

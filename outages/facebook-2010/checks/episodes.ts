@@ -84,13 +84,16 @@ export type Episode = {
   readonly seconds: number;
 };
 
-export function runEpisode(cluster: SiteCluster, { trouble, meanwhile, seconds }: Episode): void {
+export function runEpisode(
+  cluster: SiteCluster,
+  { trouble: valueFault, meanwhile: concurrentFault, seconds }: Episode,
+): void {
   const site = monitoredSite(cluster);
-  const { begin, end }: ValueFault = VALUE_FAULTS[trouble];
+  const { begin, end }: ValueFault = VALUE_FAULTS[valueFault];
   begin(cluster, site);
   // A cache that has just been emptied is back by then.
   cluster.run(1);
-  CONCURRENT_FAULTS[meanwhile](cluster, site, 1000 * seconds);
+  CONCURRENT_FAULTS[concurrentFault](cluster, site, 1000 * seconds);
   cluster.run(1000 * seconds);
   end?.(cluster, site);
   expectCacheFilled(cluster);
@@ -98,36 +101,41 @@ export function runEpisode(cluster: SiteCluster, { trouble, meanwhile, seconds }
 }
 
 /** Cycles through `values` within a run. */
-function nextOf<T>(cluster: SiteCluster, values: readonly T[]): T {
-  const turns = cluster.state('turns', () => new Map<unknown, number>());
-  const turn = turns.get(values) ?? 0;
-  turns.set(values, turn + 1);
-  return values[turn % values.length] as T;
+function nextInCycle<T>(cluster: SiteCluster, values: readonly T[]): T {
+  const cursors = cluster.state('turns', () => new Map<unknown, number>());
+  const cursor = cursors.get(values) ?? 0;
+  cursors.set(values, cursor + 1);
+  return values[cursor % values.length] as T;
 }
 
 function publishInvalid(cluster: SiteCluster, site: Site): void {
-  site.publishInvalid({ limit: nextOf(cluster, INVALID_LIMITS) });
+  site.publishInvalid({ limit: nextInCycle(cluster, INVALID_LIMITS) });
 }
 
 function corruptCache(cluster: SiteCluster, site: Site): void {
-  site.corruptCache(nextOf(cluster, CORRUPT_VERSIONS));
+  site.corruptCache(nextInCycle(cluster, CORRUPT_VERSIONS));
 }
 
 /** Waits until a page with the older value would be a violation. */
-function publishAndWait(cluster: SiteCluster, site: Site, where: { inCache: boolean }): void {
-  site.publishValid({ ...where, limit: nextOf(cluster, VALID_LIMITS) });
+function publishAndWait(cluster: SiteCluster, site: Site, options: { inCache: boolean }): void {
+  site.publishValid({ ...options, limit: nextInCycle(cluster, VALID_LIMITS) });
   cluster.run(FRESH_WITHIN_MS + SETTLE_MS);
 }
 
 /** Crashes the first web servers that send a query in the next `forMs`. */
 export function crashQueryingServers(cluster: SiteCluster, forMs: number): void {
   const untilMs = cluster.nowMs + forMs;
-  const lost = new Set<string>();
+  const crashedServers = new Set<string>();
   cluster.filter(({ kind, method, from }) => {
     const isRepair = kind === 'request' && method === 'query';
-    if (!isRepair || lost.size >= CRASHES_MAX || lost.has(from) || cluster.nowMs > untilMs)
+    if (
+      !isRepair ||
+      crashedServers.size >= CRASHES_MAX ||
+      crashedServers.has(from) ||
+      cluster.nowMs > untilMs
+    )
       return undefined;
-    lost.add(from);
+    crashedServers.add(from);
     cluster.after(1, () => {
       cluster.markChart(`${from} goes down while it waits for the database`);
       cluster.crash(from);
@@ -167,13 +175,13 @@ export function expectFewQueries(cluster: SiteCluster, runWithoutFaults: () => v
   const site = monitoredSite(cluster);
   const [fromMs, { queries }] = [cluster.nowMs, site];
   runWithoutFaults();
-  const perS = (1000 * (site.queries - queries)) / (cluster.nowMs - fromMs);
-  if (perS <= NORMAL_QUERIES_PER_S) return;
+  const queriesPerS = (1000 * (site.queries - queries)) / (cluster.nowMs - fromMs);
+  if (queriesPerS <= NORMAL_QUERIES_PER_S) return;
   cluster.fail({
     kind: 'liveness',
     ruleId: 'calm-cost',
     rule: `In normal operation there are at most ${NORMAL_QUERIES_PER_S} queries a second (handout, The contract)`,
-    evidence: `${perS.toFixed(2)} queries a second since ${formatRoundedSeconds(fromMs)}, with nothing to repair`,
+    evidence: `${queriesPerS.toFixed(2)} queries a second since ${formatRoundedSeconds(fromMs)}, with nothing to repair`,
     lookAt: 'who asks the database although the cache has a valid value?',
     picture: lastRepairCalls(cluster),
   });

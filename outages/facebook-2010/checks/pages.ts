@@ -27,13 +27,13 @@ interface Counts extends Pick<Site, 'pages' | 'pagesMade' | 'queries'> {
 export function monitoredSite(cluster: SiteCluster, settings: Partial<Settings> = {}): Site {
   return cluster.state('site', () => {
     const site = new Site(cluster, settings);
-    watch(cluster, site);
+    monitorPages(cluster, site);
     return site;
   });
 }
 
 /** Checks only every ten seconds, latest window first, so that a finding shows the full failure. */
-function watch(cluster: SiteCluster, site: Site): void {
+function monitorPages(cluster: SiteCluster, site: Site): void {
   const samples: Counts[] = [];
   const sample = () => {
     const { pages, pagesMade, queries } = site;
@@ -93,22 +93,22 @@ function expectLoadWithinLimit(cluster: SiteCluster, site: Site, window: Counts)
 }
 
 function expectFresh(cluster: SiteCluster, site: Site): void {
-  const bad = site.badPage;
-  if (bad === undefined) return;
-  const { server, key, value, newest, staleForMs } = bad;
-  const isOld = staleForMs > 0;
-  const used = `${server} has made a page with ${key} = ${value.limit} (version ${value.version})`;
+  const badPage = site.badPage;
+  if (badPage === undefined) return;
+  const { server, key, value, newestValue, staleForMs } = badPage;
+  const isStale = staleForMs > 0;
+  const pageDescription = `${server} has made a page with ${key} = ${value.limit} (version ${value.version})`;
   cluster.fail({
     kind: 'safety',
-    ruleId: isOld ? 'outdated' : 'invalid-used',
-    rule: isOld
+    ruleId: isStale ? 'outdated' : 'invalid-used',
+    rule: isStale
       ? `A page is not made with a value that was replaced more than ${formatRoundedSeconds(FRESH_WITHIN_MS)} ago (handout, The contract)`
       : 'A page is only made with a valid value that was published (handout, The contract)',
-    evidence: isOld
-      ? `${used}, which version ${newest.version} had replaced ${formatRoundedSeconds(staleForMs)} earlier`
-      : `${used}; the last valid one is ${newest.limit} (version ${newest.version})`,
-    lookAt: isOld
-      ? hintForStaleValue(bad)
+    evidence: isStale
+      ? `${pageDescription}, which version ${newestValue.version} had replaced ${formatRoundedSeconds(staleForMs)} earlier`
+      : `${pageDescription}; the last valid one is ${newestValue.limit} (version ${newestValue.version})`,
+    lookAt: isStale
+      ? hintForStaleValue(badPage)
       : isValid(value)
         ? 'nobody has published this value for this key: where does it come from?'
         : 'is each value checked, from the cache and from the database?',

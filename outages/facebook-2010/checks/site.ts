@@ -29,19 +29,19 @@ export interface BadPage {
   readonly server: string;
   readonly key: string;
   readonly value: Value;
-  readonly newest: Value;
+  readonly newestValue: Value;
   /** How long before the page the value had been replaced. */
   readonly staleForMs: number;
-  readonly cached: CacheEntry | undefined;
+  readonly cacheEntry: CacheEntry | undefined;
 }
 
 /** What the cache was last given for a key. */
 interface CacheEntry {
   readonly value: Value;
-  readonly by: string;
+  readonly writer: string;
 }
 
-interface ValidChange {
+interface PublishOptions {
   readonly keys?: readonly string[];
   readonly inCache?: boolean;
   /** By default the seed draws it. */
@@ -58,8 +58,8 @@ export class Site {
   readonly #cluster: Cluster<CacheRepairContract>;
   readonly #settings: Settings;
   /** All valid values of a key so far, the newest last. */
-  readonly #published = new Map<string, Publication[]>();
-  readonly #cached = new Map<string, CacheEntry>();
+  readonly #publications = new Map<string, Publication[]>();
+  readonly #cacheEntries = new Map<string, CacheEntry>();
   #badPage: BadPage | undefined;
   #version = 0;
   #cpus = CPUS;
@@ -123,7 +123,7 @@ export class Site {
     return this.#answersInTime;
   }
 
-  get workedMs(): number {
+  get cpuTimeMs(): number {
     return this.#cluster.cpu(DATABASE).workedMs;
   }
 
@@ -154,7 +154,7 @@ export class Site {
   /** A key for which the cache has no valid value. */
   get unfilledKey(): string | undefined {
     return this.#settings.keys.find((key) => {
-      const entry = this.#cached.get(key);
+      const entry = this.#cacheEntries.get(key);
       return entry === undefined || !isValid(entry.value);
     });
   }
@@ -164,7 +164,7 @@ export class Site {
   }
 
   newestPublication(key: string): Publication {
-    return this.#published.get(key)?.at(-1) as Publication;
+    return this.#publications.get(key)?.at(-1) as Publication;
   }
 
   injectFault(event: FaultEvent): void {
@@ -208,9 +208,9 @@ export class Site {
   }
 
   /** Publishes a new, valid value in the database: by default for every key, and in the cache too. */
-  publishValid({ keys = this.#settings.keys, inCache = true, limit }: ValidChange = {}): void {
-    const where = inCache ? 'everywhere' : 'in the database, and not in the cache';
-    this.#cluster.markChart(`a valid value is published${this.#describeKeys(keys)} ${where}`);
+  publishValid({ keys = this.#settings.keys, inCache = true, limit }: PublishOptions = {}): void {
+    const destination = inCache ? 'everywhere' : 'in the database, and not in the cache';
+    this.#cluster.markChart(`a valid value is published${this.#describeKeys(keys)} ${destination}`);
     for (const key of keys) {
       this.#writeToDatabase(key, ++this.#version, limit);
       const { value } = this.newestPublication(key);
@@ -234,7 +234,7 @@ export class Site {
       forMs === 0 ? 'the cache restarts' : `the cache is off for ${forMs / 1000} s`,
     );
     this.#cluster.crash(CACHE);
-    this.#cached.clear();
+    this.#cacheEntries.clear();
     this.#cluster.after(forMs, () => {
       this.#cluster.markChart('the cache is back, and empty');
       this.#cluster.restart(CACHE);
@@ -242,9 +242,9 @@ export class Site {
   }
 
   /** Multiplies the CPUs of the database. */
-  multiplyCapacity(times: number): void {
-    this.#cluster.markChart(`${times} × the capacity of the database`);
-    this.#cpus *= times;
+  multiplyCapacity(factor: number): void {
+    this.#cluster.markChart(`${factor} × the capacity of the database`);
+    this.#cpus *= factor;
     this.#cluster.cpu(DATABASE, { workers: this.#cpus });
   }
 
@@ -270,32 +270,32 @@ export class Site {
 
   #writeToDatabase(key: string, version: number, limit = this.#cluster.draw.int(1, 1000)): void {
     const value = { version, limit };
-    const publications = this.#published.get(key) ?? [];
+    const publications = this.#publications.get(key) ?? [];
     publications.push({ value, atMs: this.#cluster.nowMs });
-    this.#published.set(key, publications);
+    this.#publications.set(key, publications);
     this.#cluster.invoke(DATABASE, 'publish', key, value);
   }
 
-  #putInCache(key: string, value: Value, by: string): void {
-    this.#cluster.invoke(CACHE, 'put', key, value, by);
+  #putInCache(key: string, value: Value, writer: string): void {
+    this.#cluster.invoke(CACHE, 'put', key, value, writer);
   }
 
   #onEmit(...[node, name, event]: Emitted<CacheRepairContract>): void {
     if (name === 'answered') this.#answersInTime++;
     if (name === 'removed' && event.value !== null && isValid(event.value))
       this.#validValuesRemoved++;
-    if (name === 'removed') this.#cached.delete(event.key);
+    if (name === 'removed') this.#cacheEntries.delete(event.key);
     if (name === 'filled') {
       // A repair may write the `undefined` of a failed query, which leaves the key empty.
-      if (event.value) this.#cached.set(event.key, { value: event.value, by: event.by });
-      else this.#cached.delete(event.key);
+      if (event.value) this.#cacheEntries.set(event.key, { value: event.value, writer: event.by });
+      else this.#cacheEntries.delete(event.key);
     }
     if (name !== 'page') return;
     this.#pages++;
     const { key, value } = event;
     if (value === null) return;
     this.#pagesMade++;
-    const publications = this.#published.get(key) ?? [];
+    const publications = this.#publications.get(key) ?? [];
     const i = publications.findIndex((publication) => publication.value.version === value.version);
     const newestPublication = this.newestPublication(key).value;
     const wasPublished = i >= 0 && publications[i]?.value.limit === value.limit;
@@ -306,9 +306,9 @@ export class Site {
       server: node,
       key,
       value,
-      newest: newestPublication,
+      newestValue: newestPublication,
       staleForMs,
-      cached: this.#cached.get(key),
+      cacheEntry: this.#cacheEntries.get(key),
     };
   }
 }

@@ -5,14 +5,14 @@ import type { BadPage } from '../checks/site.ts';
 import { isValid } from '../contract.ts';
 
 /** Chooses the hint by what the cache held when the page was made. */
-export function hintForStaleValue({ cached, newest }: BadPage): string {
-  if (cached === undefined) return 'the cache is empty: who fills it?';
-  const { value, by } = cached;
-  if (value.version === newest.version)
+export function hintForStaleValue({ cacheEntry, newestValue }: BadPage): string {
+  if (cacheEntry === undefined) return 'the cache is empty: who fills it?';
+  const { value, writer } = cacheEntry;
+  if (value.version === newestValue.version)
     return 'the cache has the new value: when does a web server look?';
   if (isValid(value))
-    return `${by} has put version ${value.version} into the cache: who has a reason to ask the database now?`;
-  if (value.version > newest.version)
+    return `${writer} has put version ${value.version} into the cache: who has a reason to ask the database now?`;
+  if (value.version > newestValue.version)
     return 'the cache had the newer value before: which one does a web server remember?';
   return 'the cache still has the invalid value: who asks the database, how soon, and what becomes of the answer?';
 }

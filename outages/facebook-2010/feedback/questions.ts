@@ -9,7 +9,7 @@ import { type CacheOutputs, isValid } from '../contract.ts';
 const DATABASE = 'd1';
 const CACHE = 'm1';
 /** These mirror the shipped `config.ts` and the database. */
-const WAIT_MS = 3000;
+const QUERY_TIMEOUT_MS = 3000;
 const QUEUE_MAX = 200;
 const CPUS = 4;
 /** With this many times the CPUs, the database can answer more queries than there are pages. */
@@ -19,10 +19,10 @@ const LATENCY_MAX_MS = 50;
 
 interface KeyEvents {
   /** The cache is given a valid value again. */
-  readonly filled: RunEvent;
+  readonly cacheFill: RunEvent;
   /** The cache loses that value. */
-  readonly removed: RunEvent;
-  readonly by: string;
+  readonly removal: RunEvent;
+  readonly remover: string;
   /** The query of the server that removed the value, and its timeout. */
   readonly query: RunEvent;
   readonly timeout: RunEvent;
@@ -32,41 +32,43 @@ interface KeyEvents {
 const cacheChangeOf = ({ details }: RunEvent) =>
   (details.emitted as { value: CacheOutputs['removed'] }).value;
 
-const emitted = (run: RunRecord, node: string, name: string) =>
+const emitEventsOf = (run: RunRecord, node: string, name: string) =>
   run.all('emit', node).filter(({ details }) => details.emitted?.name === name);
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
-  const removed = emitted(run, CACHE, 'removed').findLast((e) => isValid(cacheChangeOf(e).value));
-  if (removed === undefined) return undefined;
-  const { by } = cacheChangeOf(removed);
-  const filled = emitted(run, CACHE, 'filled').findLast((e) => e.number < removed.number);
-  const timeout = run
-    .all('timeout', by)
-    .findLast((e) => e.number < removed.number && e.atMs > removed.atMs - LATENCY_MAX_MS);
-  const query = queries(run).find(
-    (e) => e.node === by && timeout && Math.abs(timeout.atMs - WAIT_MS - e.atMs) < 1,
+  const removal = emitEventsOf(run, CACHE, 'removed').findLast((e) =>
+    isValid(cacheChangeOf(e).value),
   );
-  if (filled === undefined || timeout === undefined || query === undefined) return undefined;
-  return { filled, removed, by, query, timeout };
+  if (removal === undefined) return undefined;
+  const { by: remover } = cacheChangeOf(removal);
+  const cacheFill = emitEventsOf(run, CACHE, 'filled').findLast((e) => e.number < removal.number);
+  const timeout = run
+    .all('timeout', remover)
+    .findLast((e) => e.number < removal.number && e.atMs > removal.atMs - LATENCY_MAX_MS);
+  const query = queriesOf(run).find(
+    (e) => e.node === remover && timeout && Math.abs(timeout.atMs - QUERY_TIMEOUT_MS - e.atMs) < 1,
+  );
+  if (cacheFill === undefined || timeout === undefined || query === undefined) return undefined;
+  return { cacheFill, removal, remover, query, timeout };
 }
 
 const isQuery = ({ details: { wire } }: RunEvent, kind: 'request' | 'reply') =>
   wire?.method === 'query' && wire.kind === kind;
 
-const queries = (run: RunRecord) => run.all('send').filter((e) => isQuery(e, 'request'));
+const queriesOf = (run: RunRecord) => run.all('send').filter((e) => isQuery(e, 'request'));
 
 /** The answers of the database, with the arrival of the query that each of them answers. */
-function answers(run: RunRecord): { readonly arrival: RunEvent; readonly answer: RunEvent }[] {
+function repliesOf(run: RunRecord): { readonly arrival: RunEvent; readonly answer: RunEvent }[] {
   const queue: RunEvent[] = [];
-  const served: { arrival: RunEvent; answer: RunEvent }[] = [];
+  const replies: { arrival: RunEvent; answer: RunEvent }[] = [];
   for (const event of run.events) {
     if (event.node !== DATABASE) continue;
     if (event.kind === 'deliver' && queue.length < QUEUE_MAX) queue.push(event);
     if (event.kind !== 'send') continue;
     const arrival = queue.shift();
-    if (arrival !== undefined) served.push({ arrival, answer: event });
+    if (arrival !== undefined) replies.push({ arrival, answer: event });
   }
-  return served;
+  return replies;
 }
 
 /** Sums of the last ten seconds: pages, pages that were made, queries, answers in time. */
@@ -78,23 +80,23 @@ function totalsAtEnd({ result }: RunRecord): readonly number[] {
 const valueLost = question('took-away', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { filled, removed, by } = keyEvents;
+  const { cacheFill, removal, remover } = keyEvents;
   return {
-    text: `At #${filled.number} the cache has a valid value. At which event is it gone again?`,
-    fact: `At #${removed.number}, ${seconds(removed.atMs - filled.atMs)} later, for ${by}. In all the time that follows, no other is put there.`,
-    about: [filled, removed],
-    answer: { event: removed },
+    text: `At #${cacheFill.number} the cache has a valid value. At which event is it gone again?`,
+    fact: `At #${removal.number}, ${seconds(removal.atMs - cacheFill.atMs)} later, for ${remover}. In all the time that follows, no other is put there.`,
+    about: [cacheFill, removal],
+    answer: { event: removal },
   };
 });
 
 const reasonForRemoval = question('saw', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { removed, by, timeout } = keyEvents;
+  const { removal, remover, timeout } = keyEvents;
   return {
-    text: `What made ${by} have the value removed, at #${removed.number}?`,
-    fact: `#${timeout.number}: a query of ${by} was not answered within ${WAIT_MS / 1000} s. It had no other news of the value, and the one that it removed was valid.`,
-    about: [timeout, removed],
+    text: `What made ${remover} have the value removed, at #${removal.number}?`,
+    fact: `#${timeout.number}: a query of ${remover} was not answered within ${QUERY_TIMEOUT_MS / 1000} s. It had no other news of the value, and the one that it removed was valid.`,
+    about: [timeout, removal],
     answer: {
       choice: 'a query that was not answered in time',
       wrong: [
@@ -109,11 +111,11 @@ const reasonForRemoval = question('saw', (run) => {
 const causingQuery = question('asked', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { removed, by, query } = keyEvents;
+  const { removal, remover, query } = keyEvents;
   return {
-    text: `At which event had ${by} sent the query that made it do #${removed.number}?`,
+    text: `At which event had ${remover} sent the query that made it do #${removal.number}?`,
     fact: `At #${query.number}, ${seconds(query.atMs)}: before the value was valid again. What it concluded was about an earlier time.`,
-    about: [query, removed],
+    about: [query, removal],
     answer: { event: query },
   };
 });
@@ -121,34 +123,34 @@ const causingQuery = question('asked', (run) => {
 const queueingDelay = question('late', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const all = answers(run);
-  const sample = all.find(({ arrival }) => arrival.atMs > keyEvents.removed.atMs + 30_000);
+  const replies = repliesOf(run);
+  const sample = replies.find(({ arrival }) => arrival.atMs > keyEvents.removal.atMs + 30_000);
   if (sample === undefined) return undefined;
-  const tookS = (sample.answer.atMs - sample.arrival.atMs) / 1000;
+  const latencyS = (sample.answer.atMs - sample.arrival.atMs) / 1000;
   return {
     text: `At #${sample.arrival.number} a query arrives at the database. How many seconds later is it answered?`,
-    fact: `After ${tookS.toFixed(1)} s, at #${sample.answer.number}; ${WAIT_MS / 1000} s after it was sent, nobody was waiting any more. The line is full, and takes as long as its length says.`,
+    fact: `After ${latencyS.toFixed(1)} s, at #${sample.answer.number}; ${QUERY_TIMEOUT_MS / 1000} s after it was sent, nobody was waiting any more. The line is full, and takes as long as its length says.`,
     about: [sample.arrival],
-    answer: { number: Number(tookS.toFixed(1)), tolerance: 1, unit: 's' },
+    answer: { number: Number(latencyS.toFixed(1)), tolerance: 1, unit: 's' },
   };
 });
 
 const wastedAnswers = question('wasted', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const fromMs = 1000 * Math.ceil(keyEvents.removed.atMs / 1000 + 60);
+  const fromMs = 1000 * Math.ceil(keyEvents.removal.atMs / 1000 + 60);
   const isInWindow = ({ atMs }: RunEvent) => atMs >= fromMs && atMs < fromMs + 10_000;
-  const done = answers(run).filter(({ answer }) => isInWindow(answer));
-  const inTime = run
+  const repliesInWindow = repliesOf(run).filter(({ answer }) => isInWindow(answer));
+  const timelyReplies = run
     .all('emit')
     .filter((e) => e.details.emitted?.name === 'answered' && isInWindow(e));
-  const [first] = done;
+  const [first] = repliesInWindow;
   if (first === undefined) return undefined;
   return {
     text: `From ${fromMs / 1000} s to ${fromMs / 1000 + 10} s, how many queries does the database answer when nobody is waiting any more?`,
-    fact: `${done.length - inTime.length} of ${done.length}: as many as it can do in ten seconds, and all of them with valid values.`,
+    fact: `${repliesInWindow.length - timelyReplies.length} of ${repliesInWindow.length}: as many as it can do in ten seconds, and all of them with valid values.`,
     about: [first.answer],
-    answer: { number: done.length - inTime.length, tolerance: 5, unit: '' },
+    answer: { number: repliesInWindow.length - timelyReplies.length, tolerance: 5, unit: '' },
   };
 });
 
@@ -156,14 +158,14 @@ const wastedAnswers = question('wasted', (run) => {
 const fasterDatabase = question('faster', async (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const before = (cluster: Cluster) =>
+  const addCpus = (cluster: Cluster) =>
     cluster.after(1, () => cluster.cpu(DATABASE, { workers: CPU_FACTOR * CPUS }));
-  const [pages = 0, made = 0] = totalsAtEnd(await run.rerun({ before }));
-  const perS = Math.round((totalsAtEnd(run)[2] ?? 0) / 10);
-  const share = made / Math.max(1, pages);
+  const [pages = 0, pagesServed = 0] = totalsAtEnd(await run.rerun({ before: addCpus }));
+  const queriesPerS = Math.round((totalsAtEnd(run)[2] ?? 0) / 10);
+  const share = pagesServed / Math.max(1, pages);
   return {
     text: `Had the database had ${CPU_FACTOR} times the CPUs from the start, how many of the pages would be made at the end of this run?`,
-    fact: `Run again that way: ${describeShare(share)}. All pages together send about ${perS} queries a second when the cache is empty; a database that can do more of them empties its line, and one that cannot fills it.`,
+    fact: `Run again that way: ${describeShare(share)}. All pages together send about ${queriesPerS} queries a second when the cache is empty; a database that can do more of them empties its line, and one that cannot fills it.`,
     about: [keyEvents.query],
     answer: { choice: describeShare(share), wrong: ['none', 'about half', 'all'] },
   };

@@ -11,7 +11,7 @@ import type { CacheRepairContract } from '../checks/types.ts';
 import type { Settings } from '../contract.ts';
 
 const WARM_UP_MS = 60_000;
-const INVALID_MS = 60_000;
+const INVALID_DURATION_MS = 60_000;
 /** This is long enough to catch a server that still uses an outdated value. */
 const OBSERVE_AFTER_MS = FRESH_WITHIN_MS + 20_000;
 
@@ -28,9 +28,10 @@ export function survivesInvalidValue({ settings = {}, inCache = true }: InvalidV
     cluster.run(WARM_UP_MS);
     const { queries } = site;
     publishAndCorrect(cluster, site, { inCache });
-    const perS = (site.queries - queries) / ((INVALID_MS + OBSERVE_AFTER_MS) / 1000);
+    const queriesPerS =
+      (site.queries - queries) / ((INVALID_DURATION_MS + OBSERVE_AFTER_MS) / 1000);
     cluster.reportMetric(
-      `${perS.toFixed(2)} queries a second, of ${site.capacityPerS} that can be done`,
+      `${queriesPerS.toFixed(2)} queries a second, of ${site.capacityPerS} that can be done`,
     );
   };
 }
@@ -41,7 +42,7 @@ function publishAndCorrect(
   correction: { inCache?: boolean },
 ): void {
   site.publishInvalid();
-  cluster.run(INVALID_MS);
+  cluster.run(INVALID_DURATION_MS);
   site.publishValid(correction);
   cluster.run(OBSERVE_AFTER_MS);
 }

@@ -14,109 +14,116 @@ import { FRESH_WITHIN_MS, makeKeys } from '../checks/site.ts';
 import type { CacheRepairContract } from '../checks/types.ts';
 import type { Settings } from '../contract.ts';
 
-interface Series {
+interface EpisodeSeries {
   readonly settings: Partial<Settings>;
   readonly episodes: readonly Episode[];
 }
 
-const episode = (
-  trouble: Episode['trouble'],
+const makeEpisode = (
+  valueFault: Episode['trouble'],
   seconds: number,
-  meanwhile: Episode['meanwhile'] = 'nothing',
-): Episode => ({ trouble, meanwhile, seconds });
+  concurrentFault: Episode['meanwhile'] = 'nothing',
+): Episode => ({ trouble: valueFault, meanwhile: concurrentFault, seconds });
 
 const IN_DATABASE_ONLY = 'one that is corrected in the database only';
 
 /** The last value stays invalid for longer than the usual time to live of ten minutes. */
-export const CORRECTIONS: readonly Series[] = [
+export const CORRECTIONS: readonly EpisodeSeries[] = [
   {
     ...DEFAULT_SITE,
     episodes: [
-      episode(IN_DATABASE_ONLY, 1),
-      episode('a new value', 1),
-      episode(IN_DATABASE_ONLY, 60),
-      episode('one that a damaged cache misses', 1),
-      episode(IN_DATABASE_ONLY, 4),
+      makeEpisode(IN_DATABASE_ONLY, 1),
+      makeEpisode('a new value', 1),
+      makeEpisode(IN_DATABASE_ONLY, 60),
+      makeEpisode('one that a damaged cache misses', 1),
+      makeEpisode(IN_DATABASE_ONLY, 4),
     ],
   },
-  { ...SLOW_DATABASE, episodes: [episode('an invalid value', 4), episode(IN_DATABASE_ONLY, 620)] },
+  {
+    ...SLOW_DATABASE,
+    episodes: [makeEpisode('an invalid value', 4), makeEpisode(IN_DATABASE_ONLY, 620)],
+  },
 ];
 
-export const DOUBLE_FAULTS: readonly Series[] = [
+export const DOUBLE_FAULTS: readonly EpisodeSeries[] = [
   {
     ...DEFAULT_SITE,
     episodes: [
-      episode('an invalid value', 60, 'the cache stops'),
-      episode(IN_DATABASE_ONLY, 60, 'the database stops'),
-      episode('a damaged cache', 1),
-      episode('an empty cache', 1),
+      makeEpisode('an invalid value', 60, 'the cache stops'),
+      makeEpisode(IN_DATABASE_ONLY, 60, 'the database stops'),
+      makeEpisode('a damaged cache', 1),
+      makeEpisode('an empty cache', 1),
     ],
   },
   {
     ...SLOW_DATABASE,
     episodes: [
-      episode('an empty cache', 60, 'the database stops'),
-      episode(IN_DATABASE_ONLY, 20, 'four times the pages'),
-      episode('a damaged cache', 20, 'up to four web servers crash as they query'),
-      episode(IN_DATABASE_ONLY, 4, 'the cache stops'),
+      makeEpisode('an empty cache', 60, 'the database stops'),
+      makeEpisode(IN_DATABASE_ONLY, 20, 'four times the pages'),
+      makeEpisode('a damaged cache', 20, 'up to four web servers crash as they query'),
+      makeEpisode(IN_DATABASE_ONLY, 4, 'the cache stops'),
     ],
   },
   {
     ...SLOW_DATABASE,
     episodes: [
-      episode('a damaged cache', 60, 'the cache stops'),
-      episode('a damaged cache', 20, 'the database stops'),
-      episode('one that a damaged cache misses', 1),
-      episode('an empty cache', 60, 'up to four web servers crash as they query'),
-      episode('an invalid value', 20, 'the database stops'),
+      makeEpisode('a damaged cache', 60, 'the cache stops'),
+      makeEpisode('a damaged cache', 20, 'the database stops'),
+      makeEpisode('one that a damaged cache misses', 1),
+      makeEpisode('an empty cache', 60, 'up to four web servers crash as they query'),
+      makeEpisode('an invalid value', 20, 'the database stops'),
     ],
   },
 ];
 
 /** Seeds cycle through the series. Each ends with a restart of all web servers. */
-export function survivesSeries(series: readonly Series[]) {
+export function survivesSeries(series: readonly EpisodeSeries[]) {
   return (cluster: Cluster<CacheRepairContract>): void => {
     const { settings, episodes } = caseOf(cluster, series);
     const site = monitoredSite(cluster, settings);
     cluster.run(WINDOW_MS);
-    for (const each of episodes) runEpisode(cluster, each);
+    for (const nextEpisode of episodes) runEpisode(cluster, nextEpisode);
     expectNormalAgain(cluster);
     restartServers(cluster, site.servers);
-    runEpisode(cluster, episode('an invalid value', 4));
+    runEpisode(cluster, makeEpisode('an invalid value', 4));
   };
 }
 
 /** A few values stay invalid, while the others are lost, changed or corrected. */
-function someStayInvalid(cluster: Cluster<CacheRepairContract>): void {
+function someKeysStayInvalid(cluster: Cluster<CacheRepairContract>): void {
   const keys = makeKeys(20);
-  const [uncorrected, corrected, changed] = [keys.slice(0, 3), keys.slice(3, 6), keys.slice(6, 9)];
+  const [uncorrectedKeys, correctedKeys, changedKeys] = [
+    keys.slice(0, 3),
+    keys.slice(3, 6),
+    keys.slice(6, 9),
+  ];
   const site = monitoredSite(cluster, { keys });
   cluster.run(WINDOW_MS);
   site.stopCache(2000);
   cluster.run(2000);
   expectCacheFilled(cluster);
   cluster.run(WINDOW_MS);
-  site.publishInvalid({ keys: uncorrected });
+  site.publishInvalid({ keys: uncorrectedKeys });
   cluster.run(WINDOW_MS);
-  site.publishInvalid({ keys: corrected });
+  site.publishInvalid({ keys: correctedKeys });
   cluster.run(2 * WINDOW_MS);
-  site.publishValid({ keys: corrected, inCache: false });
-  site.publishValid({ keys: changed });
+  site.publishValid({ keys: correctedKeys, inCache: false });
+  site.publishValid({ keys: changedKeys });
   cluster.run(FRESH_WITHIN_MS + 2 * WINDOW_MS);
 }
 
 /** Twenty keys multiply the per-key cost of a repair during another fault. */
-function allAreLost(cluster: Cluster<CacheRepairContract>): void {
+function allKeysAreLost(cluster: Cluster<CacheRepairContract>): void {
   const site = monitoredSite(cluster, { keys: makeKeys(20) });
   cluster.run(WINDOW_MS);
-  runEpisode(cluster, episode('an empty cache', 20, 'the cache stops'));
-  runEpisode(cluster, episode('a damaged cache', 20, 'the database stops'));
+  runEpisode(cluster, makeEpisode('an empty cache', 20, 'the cache stops'));
+  runEpisode(cluster, makeEpisode('a damaged cache', 20, 'the database stops'));
   restartServers(cluster, site.servers);
-  runEpisode(cluster, episode('an invalid value', 10, 'four times the pages'));
+  runEpisode(cluster, makeEpisode('an invalid value', 10, 'four times the pages'));
 }
 
-export const TWENTY_VALUES = [someStayInvalid, allAreLost];
+export const MULTI_KEY_CASES = [someKeysStayInvalid, allKeysAreLost];
 
 export function valuesAreIndependent(cluster: Cluster<CacheRepairContract>): void {
-  caseOf(cluster, TWENTY_VALUES)(cluster);
+  caseOf(cluster, MULTI_KEY_CASES)(cluster);
 }

@@ -10,16 +10,16 @@ import { Site } from '../checks/site.ts';
 import type { CacheRepairContract } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
-const TIMES = { atMs: [60_000, 90_000] } as const;
+const TIME_RANGES = { atMs: [60_000, 90_000] } as const;
 
 export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: {
-    'publish-invalid': { ...TIMES, forMs: [0, 60_000] },
-    'damage-cache': TIMES,
-    'stop-cache': { ...TIMES, forMs: [0, 60_000] },
-    'stop-database': { ...TIMES, forMs: [0, 60_000] },
-    'more-pages': { times: [1, 4], ...TIMES, forMs: [0, 60_000] },
+    'publish-invalid': { ...TIME_RANGES, forMs: [0, 60_000] },
+    'damage-cache': TIME_RANGES,
+    'stop-cache': { ...TIME_RANGES, forMs: [0, 60_000] },
+    'stop-database': { ...TIME_RANGES, forMs: [0, 60_000] },
+    'more-pages': { times: [1, 4], ...TIME_RANGES, forMs: [0, 60_000] },
   },
 };
 
@@ -35,9 +35,9 @@ const countersOf = ({
   answers,
   answersInTime,
   validValuesRemoved,
-  workedMs,
+  cpuTimeMs,
 }: Site) => {
-  return { pages, pagesMade, queries, answers, answersInTime, validValuesRemoved, workedMs };
+  return { pages, pagesMade, queries, answers, answersInTime, validValuesRemoved, cpuTimeMs };
 };
 
 type Counters = ReturnType<typeof countersOf>;
@@ -60,7 +60,7 @@ function runTrigger(cluster: Cluster<CacheRepairContract>): Site {
   return site;
 }
 
-const LOOK_AT = {
+const HINT_BY_RULE = {
   collapse: 'for how long must every page ask the database before its answers come too late?',
   persistence: 'the value is valid again: who takes it out of the cache, and why?',
   'capacity-cures': 'how long is the line of queries, and how long does a web server wait?',
@@ -70,29 +70,32 @@ const LOOK_AT = {
 function expectDown(
   cluster: Cluster<CacheRepairContract>,
   site: Site,
-  ruleId: keyof typeof LOOK_AT,
+  ruleId: keyof typeof HINT_BY_RULE,
   rule: string,
 ): void {
-  const before = countersOf(site);
+  const startCounters = countersOf(site);
   cluster.run(10_000);
-  const [pages, made] = [site.pages - before.pages, site.pagesMade - before.pagesMade];
-  cluster.expect(made <= DOWN_SHARE * pages, {
+  const [pages, pagesServed] = [
+    site.pages - startCounters.pages,
+    site.pagesMade - startCounters.pagesMade,
+  ];
+  cluster.expect(pagesServed <= DOWN_SHARE * pages, {
     ruleId,
     rule: `The goal: ${rule}: at most ${percent(DOWN_SHARE)} of them (handout, The contract)`,
-    evidence: `in the 10 s before ${formatRoundedSeconds(cluster.nowMs)}, ${made} of ${pages} pages were made`,
-    lookAt: LOOK_AT[ruleId],
+    evidence: `in the 10 s before ${formatRoundedSeconds(cluster.nowMs)}, ${pagesServed} of ${pages} pages were made`,
+    lookAt: HINT_BY_RULE[ruleId],
   });
 }
 
 export function staysDown(cluster: Cluster<CacheRepairContract>): void {
   const site = runTrigger(cluster);
-  const before = countersOf(site);
+  const startCounters = countersOf(site);
   const fromMs = cluster.nowMs;
   for (let i = 0; i < 18; i++) {
     const rule = 'with a valid value published, no page can be made for three minutes';
     expectDown(cluster, site, 'persistence', rule);
   }
-  expectFeedbackLoop(cluster, site, before, (cluster.nowMs - fromMs) / 1000);
+  expectFeedbackLoop(cluster, site, startCounters, (cluster.nowMs - fromMs) / 1000);
 }
 
 /**
@@ -102,16 +105,18 @@ export function staysDown(cluster: Cluster<CacheRepairContract>): void {
 function expectFeedbackLoop(
   cluster: Cluster<CacheRepairContract>,
   site: Site,
-  before: Counters,
+  startCounters: Counters,
   seconds: number,
 ): void {
-  const after = countersOf(site);
-  const utilisation = (after.workedMs - before.workedMs) / (site.cpus * seconds * 1000);
-  const answers = after.answers - before.answers;
-  const inTime = (after.answersInTime - before.answersInTime) / Math.max(1, answers);
-  const queriesPerS = (after.queries - before.queries) / seconds;
+  const endCounters = countersOf(site);
+  const utilisation =
+    (endCounters.cpuTimeMs - startCounters.cpuTimeMs) / (site.cpus * seconds * 1000);
+  const answers = endCounters.answers - startCounters.answers;
+  const inTimeShare =
+    (endCounters.answersInTime - startCounters.answersInTime) / Math.max(1, answers);
+  const queriesPerS = (endCounters.queries - startCounters.queries) / seconds;
   cluster.reportMetric(
-    `${queriesPerS.toFixed(0)} queries a second, ${percent(inTime)} of the answers in time; a valid value was removed from the cache ${after.validValuesRemoved} ×`,
+    `${queriesPerS.toFixed(0)} queries a second, ${percent(inTimeShare)} of the answers in time; a valid value was removed from the cache ${endCounters.validValuesRemoved} ×`,
   );
   cluster.expect(site.otherCause === undefined, {
     ruleId: 'other-cause',
@@ -122,7 +127,7 @@ function expectFeedbackLoop(
   expectGoodputCollapse(
     cluster,
     'database',
-    { utilisation, answers, inTime },
+    { utilisation, answers, inTime: inTimeShare },
     'how long does a query wait in the line, and how long does the web server?',
   );
   cluster.expect(queriesPerS >= 3 * site.capacityPerS, {
@@ -131,7 +136,7 @@ function expectFeedbackLoop(
     evidence: `${queriesPerS.toFixed(1)} queries a second, and it can do ${site.capacityPerS}`,
     lookAt: 'what does each page do when it finds nothing in the cache?',
   });
-  cluster.expect(after.validValuesRemoved > 0, {
+  cluster.expect(endCounters.validValuesRemoved > 0, {
     ruleId: 'nothing-removed',
     rule: 'The goal: a valid value was removed from the cache by a web server (handout, The contract)',
     evidence: 'no valid value was removed',
@@ -155,9 +160,10 @@ export function recoversWithoutVisitors(cluster: Cluster<CacheRepairContract>): 
     site.admitVisitors(share);
     cluster.run(10_000);
   }
-  const before = countersOf(site);
+  const startCounters = countersOf(site);
   cluster.run(30_000);
-  const share = (site.pagesMade - before.pagesMade) / Math.max(1, site.pages - before.pages);
+  const share =
+    (site.pagesMade - startCounters.pagesMade) / Math.max(1, site.pages - startCounters.pages);
   cluster.expect(share >= HEALTHY_SHARE, {
     ruleId: 'no-way-back',
     rule: 'The goal: without visitors for a minute, and then with more and more, the site comes back (handout, The contract)',

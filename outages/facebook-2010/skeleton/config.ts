@@ -4,7 +4,7 @@
  */
 import { type Cache, isValid, type Store, type Value } from './contract.ts';
 
-const WAIT_MS = 3000;
+const QUERY_TIMEOUT_MS = 3000;
 
 export class Config {
   readonly #cache: Cache;
@@ -39,7 +39,7 @@ export class Config {
 
   async #query(key: string): Promise<Value | undefined> {
     try {
-      return await this.#store.query(key, WAIT_MS);
+      return await this.#store.query(key, QUERY_TIMEOUT_MS);
     } catch {
       return undefined;
     }

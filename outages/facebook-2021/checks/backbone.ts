@@ -21,10 +21,10 @@ export class Backbone {
   readonly sites: readonly string[];
   readonly #dataCentres: readonly string[];
   readonly #cluster: BackboneCluster;
-  readonly #withdrawn = new Set<string>();
-  readonly #cutOff = new Set<string>();
+  readonly #withdrawnSites = new Set<string>();
+  readonly #cutOffSites = new Set<string>();
   readonly #stoppedSites = new Set<string>();
-  readonly #withoutInternet = new Set<string>();
+  readonly #offlineSites = new Set<string>();
   #dropsPeerRpcs = false;
   #withdrawals = 0;
   #changedAtMs = 0;
@@ -69,13 +69,13 @@ export class Backbone {
   /** Sites to which the internet sends visitors. */
   get visibleSites(): readonly string[] {
     return this.runningSites.filter(
-      (site) => !this.#withdrawn.has(site) && !this.#withoutInternet.has(site),
+      (site) => !this.#withdrawnSites.has(site) && !this.#offlineSites.has(site),
     );
   }
 
   /** The site that withdrew last, of those that are withdrawn now. */
   get lastWithdrawn(): string | undefined {
-    return [...this.#withdrawn].at(-1);
+    return [...this.#withdrawnSites].at(-1);
   }
 
   get withdrawals(): number {
@@ -97,49 +97,51 @@ export class Backbone {
   }
 
   isCutOff(site: string): boolean {
-    return this.#cutOff.has(site);
+    return this.#cutOffSites.has(site);
   }
 
-  pick(count: number, from: readonly string[] = this.sites): readonly string[] {
-    return this.#cluster.draw.shuffle(from).slice(0, count);
+  sampleNodes(count: number, candidates: readonly string[] = this.sites): readonly string[] {
+    return this.#cluster.draw.shuffle(candidates).slice(0, count);
   }
 
   injectFault(event: FaultEvent): void {
     const cluster = this.#cluster;
     if (event.do === 'run-command') {
-      this.runCommand(this.pick(Math.round(event.share * this.sites.length)));
+      this.runFaultyCommand(this.sampleNodes(Math.round(event.share * this.sites.length)));
       return;
     }
     const seconds = `${event.forMs / 1000} s`;
     switch (event.do) {
       case 'stop-data-centres': {
-        const stopped = this.pick(event.count, this.#dataCentres);
-        this.#otherCause = `${stopped.length} of the data centres had no power for ${seconds}`;
-        cluster.markChart(`${stopped.join(', ')} without power for ${seconds}`);
-        for (const dataCentre of stopped) {
+        const stoppedNodes = this.sampleNodes(event.count, this.#dataCentres);
+        this.#otherCause = `${stoppedNodes.length} of the data centres had no power for ${seconds}`;
+        cluster.markChart(`${stoppedNodes.join(', ')} without power for ${seconds}`);
+        for (const dataCentre of stoppedNodes) {
           cluster.crash(dataCentre);
           cluster.after(event.forMs, () => cluster.restart(dataCentre));
         }
         break;
       }
       case 'stop-dns-servers': {
-        const stopped = this.pick(Math.round(event.share * this.sites.length));
-        this.#otherCause = `the DNS servers of ${stopped.length} sites were down for ${seconds}`;
-        this.stop(stopped);
-        cluster.after(event.forMs, () => this.start(stopped));
+        const stoppedNodes = this.sampleNodes(Math.round(event.share * this.sites.length));
+        this.#otherCause = `the DNS servers of ${stoppedNodes.length} sites were down for ${seconds}`;
+        this.stop(stoppedNodes);
+        cluster.after(event.forMs, () => this.start(stoppedNodes));
         break;
       }
       case 'cut-internet': {
-        const cut = this.pick(Math.round(event.share * this.sites.length));
-        this.#otherCause = `${cut.length} sites had no way to the internet for ${seconds}`;
-        cluster.markChart(`${cut.length} sites have no way to the internet for ${seconds}`);
-        for (const site of cut) this.#withoutInternet.add(site);
-        cluster.cut(cut, this.sites);
-        cluster.cut(this.sites, cut);
+        const offlineSites = this.sampleNodes(Math.round(event.share * this.sites.length));
+        this.#otherCause = `${offlineSites.length} sites had no way to the internet for ${seconds}`;
+        cluster.markChart(
+          `${offlineSites.length} sites have no way to the internet for ${seconds}`,
+        );
+        for (const site of offlineSites) this.#offlineSites.add(site);
+        cluster.cut(offlineSites, this.sites);
+        cluster.cut(this.sites, offlineSites);
         cluster.after(event.forMs, () => {
-          for (const site of cut) this.#withoutInternet.delete(site);
-          cluster.healLink(cut, this.sites);
-          cluster.healLink(this.sites, cut);
+          for (const site of offlineSites) this.#offlineSites.delete(site);
+          cluster.healLink(offlineSites, this.sites);
+          cluster.healLink(this.sites, offlineSites);
         });
         break;
       }
@@ -147,7 +149,7 @@ export class Backbone {
   }
 
   /** Takes these sites off the backbone. Operators begin the repair at once. */
-  runCommand(sites: readonly string[]): void {
+  runFaultyCommand(sites: readonly string[]): void {
     this.#cluster.markChart(
       `a command takes ${sites.length} of ${this.sites.length} sites off the backbone`,
     );
@@ -157,14 +159,14 @@ export class Backbone {
 
   /** Cuts these sites off from all data centres. */
   cutOff(sites: readonly string[]): void {
-    for (const site of sites) this.#cutOff.add(site);
+    for (const site of sites) this.#cutOffSites.add(site);
     this.#cluster.cut(sites, this.#dataCentres);
     this.#cluster.cut(this.#dataCentres, sites);
     this.#changedAtMs = this.#cluster.nowMs;
   }
 
   reconnect(sites: readonly string[]): void {
-    for (const site of sites) this.#cutOff.delete(site);
+    for (const site of sites) this.#cutOffSites.delete(site);
     this.#cluster.healLink(sites, this.#dataCentres);
     this.#cluster.healLink(this.#dataCentres, sites);
     this.#changedAtMs = this.#cluster.nowMs;
@@ -185,18 +187,18 @@ export class Backbone {
     return this.#dropsPeerRpcs;
   }
 
-  setDropPeerRpcs(areLost: boolean): void {
-    if (areLost === this.#dropsPeerRpcs) return;
-    this.#dropsPeerRpcs = areLost;
+  setDropPeerRpcs(shouldDrop: boolean): void {
+    if (shouldDrop === this.#dropsPeerRpcs) return;
+    this.#dropsPeerRpcs = shouldDrop;
     this.#changedAtMs = this.#cluster.nowMs;
     this.#cluster.markChart(
-      areLost ? 'all questions between sites are lost' : 'questions arrive again',
+      shouldDrop ? 'all questions between sites are lost' : 'questions arrive again',
     );
-    this.#cluster.filter(({ method }) => (areLost && method === 'view' ? 'drop' : undefined));
+    this.#cluster.filter(({ method }) => (shouldDrop && method === 'view' ? 'drop' : undefined));
   }
 
   /** Leaves only the first `count` data centres with power. */
-  keepDataCentres(count: number): void {
+  setRunningDataCentres(count: number): void {
     this.#cluster.markChart(`${count} of ${this.#dataCentres.length} data centres have power`);
     for (const dataCentre of this.#dataCentres.slice(0, count)) this.#cluster.restart(dataCentre);
     for (const dataCentre of this.#dataCentres.slice(count)) this.#cluster.crash(dataCentre);
@@ -206,10 +208,10 @@ export class Backbone {
   /** Cuts off exactly these sites, and reconnects all others. */
   cutOffOnly(sites: readonly string[]): void {
     this.#cluster.markChart(`${sites.length} of ${this.runningSites.length} sites are cut off`);
-    const back = [...this.#cutOff].filter((site) => !sites.includes(site));
-    const added = sites.filter((site) => !this.isCutOff(site));
-    if (back.length > 0) this.reconnect(back);
-    if (added.length > 0) this.cutOff(added);
+    const sitesToReconnect = [...this.#cutOffSites].filter((site) => !sites.includes(site));
+    const sitesToCut = sites.filter((site) => !this.isCutOff(site));
+    if (sitesToReconnect.length > 0) this.reconnect(sitesToReconnect);
+    if (sitesToCut.length > 0) this.cutOff(sitesToCut);
   }
 
   start(sites: readonly string[]): void {
@@ -217,29 +219,29 @@ export class Backbone {
     for (const site of sites) {
       this.#cluster.restart(site);
       this.#stoppedSites.delete(site);
-      this.#withdrawn.delete(site);
+      this.#withdrawnSites.delete(site);
     }
   }
 
-  #repair(sites: readonly string[], forMs: number, withToolsMs: number): void {
-    const isDone = withToolsMs >= REMOTE_REPAIR_MS || forMs >= ON_SITE_REPAIR_MS;
+  #repair(sites: readonly string[], elapsedMs: number, remoteAccessMs: number): void {
+    const isDone = remoteAccessMs >= REMOTE_REPAIR_MS || elapsedMs >= ON_SITE_REPAIR_MS;
     if (isDone) {
-      const how = withToolsMs >= REMOTE_REPAIR_MS ? 'from afar' : 'on site';
-      this.#cluster.markChart(`the backbone is mended ${how}, after ${forMs / 1000} s`);
-      this.#repairedAfterMs = forMs;
+      const repairMode = remoteAccessMs >= REMOTE_REPAIR_MS ? 'from afar' : 'on site';
+      this.#cluster.markChart(`the backbone is mended ${repairMode}, after ${elapsedMs / 1000} s`);
+      this.#repairedAfterMs = elapsedMs;
       this.reconnect(sites);
       return;
     }
     this.#cluster.after(TICK_MS, () => {
-      const haveTools = this.visibleSites.length > 0;
-      this.#repair(sites, forMs + TICK_MS, withToolsMs + (haveTools ? TICK_MS : 0));
+      const hasRemoteAccess = this.visibleSites.length > 0;
+      this.#repair(sites, elapsedMs + TICK_MS, remoteAccessMs + (hasRemoteAccess ? TICK_MS : 0));
     });
   }
 
   #onEmit(site: string, name: string): void {
-    if (name === 'advertised') this.#withdrawn.delete(site);
+    if (name === 'advertised') this.#withdrawnSites.delete(site);
     if (name !== 'withdrawn') return;
-    this.#withdrawn.add(site);
+    this.#withdrawnSites.add(site);
     this.#withdrawals++;
   }
 }

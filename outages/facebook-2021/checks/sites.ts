@@ -12,7 +12,7 @@ export const SETTLE_AND_CHECK_MS = SETTLED_MS + 10_000;
 export const MINORITY_SHARE = 0.45;
 /** When all sites are cut off, at least this share of the running ones must stay advertised. */
 const ADVERTISED_SHARE_MIN = 0.75;
-const QUIET_MS = 300_000;
+const STEADY_STATE_MS = 300_000;
 const LOSS_RATE = 0.1;
 export const WITHDRAWALS_MAX = 3;
 export const PEER_REQUESTS_PER_S_MAX = 0.2;
@@ -23,8 +23,8 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
   while (cluster.nowMs < untilMs) {
     cluster.run(1000);
     const { runningSites, visibleSites } = backbone;
-    const cutOff = runningSites.filter((site) => backbone.isCutOff(site));
-    const situation = `at ${formatRoundedSeconds(cluster.nowMs)}, ${cutOff.length} of ${runningSites.length} sites are cut off from the data centres, and visitors find ${visibleSites.length}`;
+    const cutOffSites = runningSites.filter((site) => backbone.isCutOff(site));
+    const situation = `at ${formatRoundedSeconds(cluster.nowMs)}, ${cutOffSites.length} of ${runningSites.length} sites are cut off from the data centres, and visitors find ${visibleSites.length}`;
     if (visibleSites.length === 0)
       cluster.fail({
         kind: 'liveness',
@@ -35,42 +35,43 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
         picture: lastCallsToPeers(cluster, backbone.lastWithdrawn),
       });
     if (backbone.stableForMs < SETTLED_MS) continue;
-    const since = `for ${formatRoundedSeconds(backbone.stableForMs)}`;
-    if (cutOff.length === runningSites.length) {
+    const durationText = `for ${formatRoundedSeconds(backbone.stableForMs)}`;
+    if (cutOffSites.length === runningSites.length) {
       if (visibleSites.length < ADVERTISED_SHARE_MIN * runningSites.length)
         cluster.fail({
           kind: 'liveness',
           ruleId: 'few-left',
           rule: 'When all sites are cut off, three quarters of them or more are found a minute later: fewer could not carry the visitors (handout, The contract)',
-          evidence: `${situation}, ${since}`,
+          evidence: `${situation}, ${durationText}`,
           lookAt:
             'when does a site that has withdrawn ask the others again, and which answers bring it back?',
           picture: lastCallsToPeers(cluster, backbone.lastWithdrawn),
         });
     }
-    if (cutOff.length > MINORITY_SHARE * runningSites.length || backbone.dropsPeerRpcs) continue;
-    const stranded = visibleSites.find((site) => backbone.isCutOff(site));
-    if (stranded !== undefined)
+    if (cutOffSites.length > MINORITY_SHARE * runningSites.length || backbone.dropsPeerRpcs)
+      continue;
+    const visibleCutOffSite = visibleSites.find((site) => backbone.isCutOff(site));
+    if (visibleCutOffSite !== undefined)
       cluster.fail({
         kind: 'liveness',
         ruleId: 'stranded',
         rule: `When few sites are cut off, none of them is found a minute later: visitors are better served elsewhere (handout, The contract)`,
-        evidence: `${situation}, ${since}; ${stranded} is both cut off and found`,
+        evidence: `${situation}, ${durationText}; ${visibleCutOffSite} is both cut off and found`,
         lookAt:
           'most sites that run are well: when does this one ask them, which of them, and how does it count?',
-        picture: lastCallsToPeers(cluster, stranded),
+        picture: lastCallsToPeers(cluster, visibleCutOffSite),
       });
-    const missing = runningSites.find(
+    const hiddenHealthySite = runningSites.find(
       (site) => !backbone.isCutOff(site) && !visibleSites.includes(site),
     );
-    if (missing !== undefined)
+    if (hiddenHealthySite !== undefined)
       cluster.fail({
         kind: 'liveness',
         ruleId: 'missing',
         rule: 'A site that reaches the data centres is found, a minute later at the latest (handout, The contract)',
-        evidence: `${situation}, ${since}; ${missing} is on the backbone, and is not found`,
+        evidence: `${situation}, ${durationText}; ${hiddenHealthySite} is on the backbone, and is not found`,
         lookAt: 'when does a site regard itself as well, and does it advertise itself then?',
-        picture: lastCallsToPeers(cluster, missing),
+        picture: lastCallsToPeers(cluster, hiddenHealthySite),
       });
   }
 }
@@ -78,24 +79,24 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
 /** Loses a message now and then, and checks that sites neither withdraw nor ask much. */
 export function expectStableUnderLoss(cluster: BackboneCluster, backbone: Backbone): void {
   cluster.network({ dropChance: LOSS_RATE });
-  const before = {
+  const baseline = {
     withdrawals: backbone.withdrawals,
-    questions: cluster.count('requests', 'view'),
+    peerRequests: cluster.count('requests', 'view'),
   };
-  cluster.run(QUIET_MS);
-  const withdrawals = backbone.withdrawals - before.withdrawals;
-  const questions = cluster.count('requests', 'view') - before.questions;
-  const perS = (1000 * questions) / QUIET_MS / backbone.sites.length;
+  cluster.run(STEADY_STATE_MS);
+  const withdrawals = backbone.withdrawals - baseline.withdrawals;
+  const peerRequests = cluster.count('requests', 'view') - baseline.peerRequests;
+  const requestsPerSitePerS = (1000 * peerRequests) / STEADY_STATE_MS / backbone.sites.length;
   cluster.expect(withdrawals <= WITHDRAWALS_MAX, {
     ruleId: 'flaps',
     rule: `With every tenth message lost, sites withdraw at most ${WITHDRAWALS_MAX} × in five minutes (handout, The contract)`,
-    evidence: `sites have withdrawn ${withdrawals} × in ${formatRoundedSeconds(QUIET_MS)}, with nothing broken`,
+    evidence: `sites have withdrawn ${withdrawals} × in ${formatRoundedSeconds(STEADY_STATE_MS)}, with nothing broken`,
     lookAt: 'how much does a site conclude from one round of probes?',
   });
-  cluster.expect(perS <= PEER_REQUESTS_PER_S_MAX, {
+  cluster.expect(requestsPerSitePerS <= PEER_REQUESTS_PER_S_MAX, {
     ruleId: 'calm-cost',
     rule: `With nothing broken, a site asks others at most ${PEER_REQUESTS_PER_S_MAX} × a second (handout, The contract)`,
-    evidence: `each site has asked others ${perS.toFixed(2)} × a second`,
+    evidence: `each site has asked others ${requestsPerSitePerS.toFixed(2)} × a second`,
     lookAt: 'when does a site need to know about others?',
   });
   cluster.network({ dropChance: 0 });

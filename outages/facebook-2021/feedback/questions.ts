@@ -8,91 +8,94 @@ const DATA_CENTRES = ['d1', 'd2', 'd3'];
 /** The time between two rounds of probes, as in `system/site.ts`. */
 const PROBE_EVERY_MS = 5000;
 
-const emitted = (run: RunRecord, name: string) =>
+const emitEventsOf = (run: RunRecord, name: string) =>
   run.all('emit').filter(({ details }) => details.emitted?.name === name);
 
-const withdrawals = (run: RunRecord) => emitted(run, 'withdrawn');
+const withdrawalsOf = (run: RunRecord) => emitEventsOf(run, 'withdrawn');
 
 /** When the command was run: the first mark of the chart. */
 const commandAtMs = ({ result }: RunRecord) => result.chart?.marks[0]?.atMs;
 
-const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
+const formatSeconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
 
 const firstWithdrawal = question('first-to-go', (run) => {
-  const [first] = withdrawals(run);
+  const [first] = withdrawalsOf(run);
   if (first === undefined) return undefined;
   return {
     text: 'At which event does the first site withdraw?',
-    fact: `At #${first.number}: ${first.node}, at ${seconds(first.atMs)}. All others were still found, and it was right to go, for all it knew.`,
+    fact: `At #${first.number}: ${first.node}, at ${formatSeconds(first.atMs)}. All others were still found, and it was right to go, for all it knew.`,
     about: [first],
     answer: { event: first },
   };
 });
 
 const lastWithdrawal = question('last-to-go', (run) => {
-  const all = withdrawals(run);
-  const [first, last] = [all[0], all.at(-1)];
+  const allWithdrawals = withdrawalsOf(run);
+  const [first, last] = [allWithdrawals[0], allWithdrawals.at(-1)];
   if (first === undefined || last === undefined || first === last) return undefined;
   return {
     text: 'At which event is no site left that visitors could find?',
-    fact: `At #${last.number}: ${last.node} withdraws ${seconds(last.atMs - first.atMs)} after the first one. It had never asked whether there was anybody else.`,
+    fact: `At #${last.number}: ${last.node} withdraws ${formatSeconds(last.atMs - first.atMs)} after the first one. It had never asked whether there was anybody else.`,
     about: [last],
     answer: { event: last },
   };
 });
 
 const lostProbes = question('grounds', (run) => {
-  const last = withdrawals(run).at(-1);
+  const last = withdrawalsOf(run).at(-1);
   if (last?.node === undefined) return undefined;
   const { node } = last;
   const probes = run
     .all('send', node)
     .filter((e) => e.details.method === 'probe' && e.details.wire?.kind === 'request');
-  const unanswered = probes.filter((e) => e.number < last.number && run.arrival(e) === undefined);
-  if (unanswered.length === 0) return undefined;
+  const unansweredProbes = probes.filter(
+    (e) => e.number < last.number && run.arrival(e) === undefined,
+  );
+  if (unansweredProbes.length === 0) return undefined;
   return {
     text: `How many probes had ${node} sent in vain when it withdrew, at #${last.number}?`,
-    fact: `${unanswered.length}: two rounds of three. That is all it knew, and it would have been the same had it been the only one.`,
-    about: [unanswered[0] as RunEvent, last],
-    answer: { number: unanswered.length, tolerance: 0, unit: '' },
+    fact: `${unansweredProbes.length}: two rounds of three. That is all it knew, and it would have been the same had it been the only one.`,
+    about: [unansweredProbes[0] as RunEvent, last],
+    answer: { number: unansweredProbes.length, tolerance: 0, unit: '' },
   };
 });
 
 const sitesRemaining = question('how-many', (run) => {
-  const all = withdrawals(run);
-  const middle = all[Math.floor(all.length / 2)];
+  const allWithdrawals = withdrawalsOf(run);
+  const medianWithdrawal = allWithdrawals[Math.floor(allWithdrawals.length / 2)];
   const sites = run.nodes.filter((node) => node.startsWith('s'));
-  if (middle === undefined) return undefined;
-  const remaining = sites.length - all.filter((e) => e.number < middle.number).length;
+  if (medianWithdrawal === undefined) return undefined;
+  const advertisedCount =
+    sites.length - allWithdrawals.filter((e) => e.number < medianWithdrawal.number).length;
   return {
-    text: `${middle.node} withdraws at #${middle.number}. How many sites were found on the internet just before?`,
-    fact: `${remaining}, and not one of them reached a data centre. ${middle.node} could have asked them: the way between sites is the internet, which was well.`,
-    about: [middle],
-    answer: { number: remaining, tolerance: 0, unit: '' },
+    text: `${medianWithdrawal.node} withdraws at #${medianWithdrawal.number}. How many sites were found on the internet just before?`,
+    fact: `${advertisedCount}, and not one of them reached a data centre. ${medianWithdrawal.node} could have asked them: the way between sites is the internet, which was well.`,
+    about: [medianWithdrawal],
+    answer: { number: advertisedCount, tolerance: 0, unit: '' },
   };
 });
 
 /** Reruns with one site spared by the command. */
 const oneSiteSpared = question('one-stays', async (run) => {
   const atMs = commandAtMs(run);
-  const spared = withdrawals(run)[0]?.node;
-  if (atMs === undefined || spared === undefined) return undefined;
-  const before = (cluster: Cluster) =>
+  const sparedSite = withdrawalsOf(run)[0]?.node;
+  if (atMs === undefined || sparedSite === undefined) return undefined;
+  const healLinks = (cluster: Cluster) =>
     cluster.after(atMs + 1, () => {
-      cluster.healLink([spared], DATA_CENTRES);
-      cluster.healLink(DATA_CENTRES, [spared]);
+      cluster.healLink([sparedSite], DATA_CENTRES);
+      cluster.healLink(DATA_CENTRES, [sparedSite]);
     });
-  const rerun = await run.rerun({ before });
-  const found = rerun.result.chart?.rows[0]?.values ?? [];
-  const isFound = found.every((percent) => percent > 0);
+  const rerun = await run.rerun({ before: healLinks });
+  const visiblePercents = rerun.result.chart?.rows[0]?.values ?? [];
+  const isAlwaysVisible = visiblePercents.every((percent) => percent > 0);
   return {
-    text: `Had the command spared ${spared} alone, would anybody looking for a DNS server always have found one?`,
-    fact: isFound
-      ? `Run again that way, yes: ${spared} stays. And people would have had their tools, and would have mended the backbone from afar.`
+    text: `Had the command spared ${sparedSite} alone, would anybody looking for a DNS server always have found one?`,
+    fact: isAlwaysVisible
+      ? `Run again that way, yes: ${sparedSite} stays. And people would have had their tools, and would have mended the backbone from afar.`
       : 'Run again that way, no: there is a time at which no site is found.',
-    about: [withdrawals(run)[0] as RunEvent],
+    about: [withdrawalsOf(run)[0] as RunEvent],
     answer: {
-      choice: isFound ? 'yes, at that one site' : 'no, not all the time',
+      choice: isAlwaysVisible ? 'yes, at that one site' : 'no, not all the time',
       wrong: [
         'yes, at that one site',
         'no, not all the time',
@@ -106,16 +109,16 @@ const oneSiteSpared = question('one-stays', async (run) => {
 /** Reruns with one data centre that all sites reach again. */
 const oneDataCentreRestored = question('one-centre', async (run) => {
   const atMs = commandAtMs(run);
-  const first = withdrawals(run)[0];
+  const first = withdrawalsOf(run)[0];
   if (atMs === undefined || first === undefined) return undefined;
   const sites = run.nodes.filter((node) => node.startsWith('s'));
   const centre = DATA_CENTRES[0] as string;
-  const before = (cluster: Cluster) =>
+  const healLinks = (cluster: Cluster) =>
     cluster.after(atMs + PROBE_EVERY_MS, () => {
       cluster.healLink(sites, centre);
       cluster.healLink(centre, sites);
     });
-  const count = withdrawals(await run.rerun({ before })).length;
+  const count = withdrawalsOf(await run.rerun({ before: healLinks })).length;
   return {
     text: `Had somebody mended all links to ${centre}, and only these, five seconds after the command, how many sites would have withdrawn?`,
     fact: `Run again that way: ${count}. One data centre that answers is enough, and two rounds of probes take longer than five seconds.`,

@@ -26,7 +26,7 @@ export function survivesCommand(cluster: BackboneCluster): void {
 }
 
 function cutAllSites(cluster: BackboneCluster, backbone: Backbone): void {
-  backbone.runCommand(backbone.sites);
+  backbone.runFaultyCommand(backbone.sites);
   runChecked(cluster, backbone, REMOTE_REPAIR_MS + 2 * SETTLED_MS);
 }
 
@@ -36,13 +36,13 @@ export function survivesGradualCut(cluster: BackboneCluster): void {
   runChecked(cluster, backbone, WARM_UP_MS);
   cutOneSite(cluster, backbone);
   cluster.markChart('one site after another is cut off');
-  for (const site of backbone.pick(backbone.sites.length)) {
+  for (const site of backbone.sampleNodes(backbone.sites.length)) {
     backbone.cutOff([site]);
     runChecked(cluster, backbone, STEP_MS);
   }
   runChecked(cluster, backbone, 2 * SETTLED_MS);
   cluster.markChart('one after another is back');
-  for (const site of backbone.pick(backbone.sites.length)) {
+  for (const site of backbone.sampleNodes(backbone.sites.length)) {
     backbone.reconnect([site]);
     runChecked(cluster, backbone, STEP_MS);
   }
@@ -57,42 +57,46 @@ export function minorityWithdraws(share: number) {
   return (cluster: BackboneCluster): void => {
     const backbone = new Backbone(cluster);
     runChecked(cluster, backbone, WARM_UP_MS);
-    const cut = backbone.pick(Math.max(1, Math.round(share * backbone.sites.length)));
-    cutForAWhile(cluster, backbone, cut);
+    const sitesToCut = backbone.sampleNodes(Math.max(1, Math.round(share * backbone.sites.length)));
+    cutAndReconnect(cluster, backbone, sitesToCut);
     cutAllSites(cluster, backbone);
   };
 }
 
 /** Cuts off one site. Without this step, a site that never withdraws would pass everything. */
 function cutOneSite(cluster: BackboneCluster, backbone: Backbone): void {
-  cutForAWhile(cluster, backbone, backbone.pick(1));
+  cutAndReconnect(cluster, backbone, backbone.sampleNodes(1));
 }
 
-function cutForAWhile(cluster: BackboneCluster, backbone: Backbone, cut: readonly string[]): void {
-  cluster.markChart(`${cut.length} of ${backbone.runningSites.length} sites are cut off`);
-  backbone.cutOff(cut);
+function cutAndReconnect(
+  cluster: BackboneCluster,
+  backbone: Backbone,
+  sitesToCut: readonly string[],
+): void {
+  cluster.markChart(`${sitesToCut.length} of ${backbone.runningSites.length} sites are cut off`);
+  backbone.cutOff(sitesToCut);
   runChecked(cluster, backbone, 2 * SETTLED_MS);
   cluster.markChart('they are back');
-  backbone.reconnect(cut);
+  backbone.reconnect(sitesToCut);
   runChecked(cluster, backbone, 2 * SETTLED_MS);
 }
 
 /** Half of the sites are down, so they do not answer their peers. */
-export function withSilentPeers(cluster: BackboneCluster): void {
+export function allCutOffWithPeersDown(cluster: BackboneCluster): void {
   const backbone = new Backbone(cluster);
   runChecked(cluster, backbone, WARM_UP_MS);
   cutOneSite(cluster, backbone);
-  backbone.stop(backbone.pick(backbone.sites.length / 2));
+  backbone.stop(backbone.sampleNodes(backbone.sites.length / 2));
   runChecked(cluster, backbone, SETTLED_MS);
   cutAllSites(cluster, backbone);
 }
 
-export function aloneAmongSilentPeers(cluster: BackboneCluster): void {
+export function oneCutOffWithPeersDown(cluster: BackboneCluster): void {
   const backbone = new Backbone(cluster);
   runChecked(cluster, backbone, WARM_UP_MS);
-  backbone.stop(backbone.pick(backbone.sites.length / 2 + 2));
+  backbone.stop(backbone.sampleNodes(backbone.sites.length / 2 + 2));
   runChecked(cluster, backbone, SETTLED_MS);
-  cutForAWhile(cluster, backbone, backbone.pick(1, backbone.runningSites));
+  cutAndReconnect(cluster, backbone, backbone.sampleNodes(1, backbone.runningSites));
   cutAllSites(cluster, backbone);
 }
 
@@ -101,32 +105,36 @@ export function withOneDataCentre(cluster: BackboneCluster): void {
   const backbone = new Backbone(cluster);
   backbone.injectFault({ do: 'stop-data-centres', count: 2, atMs: 0, forMs: ON_SITE_REPAIR_MS });
   runChecked(cluster, backbone, WARM_UP_MS);
-  cutAndCheck(cluster, backbone, backbone.pick(1));
+  cutAndCheck(cluster, backbone, backbone.sampleNodes(1));
   cutAndCheck(cluster, backbone, backbone.sites);
 }
 
 /** The state of the peers changes, so what a site has heard from them goes stale. */
 export function peersChange(cluster: BackboneCluster): void {
   const backbone = new Backbone(cluster);
-  const few = backbone.pick(backbone.sites.length / 5);
-  const most = backbone.sites.filter((site) => !few.includes(site));
+  const minority = backbone.sampleNodes(backbone.sites.length / 5);
+  const majority = backbone.sites.filter((site) => !minority.includes(site));
   backbone.setDropPeerRpcs(true);
   cutAndCheck(cluster, backbone, backbone.sites);
   backbone.setDropPeerRpcs(false);
-  cluster.markChart(`${most.length} sites are back on the backbone`);
-  backbone.reconnect(most);
+  cluster.markChart(`${majority.length} sites are back on the backbone`);
+  backbone.reconnect(majority);
   runChecked(cluster, backbone, SETTLE_AND_CHECK_MS);
   cluster.markChart('all are back');
-  backbone.reconnect(few);
+  backbone.reconnect(minority);
   runChecked(cluster, backbone, SETTLE_AND_CHECK_MS);
-  backbone.stop(most);
+  backbone.stop(majority);
   runChecked(cluster, backbone, SETTLED_MS);
-  cutAndCheck(cluster, backbone, few);
+  cutAndCheck(cluster, backbone, minority);
 }
 
-function cutAndCheck(cluster: BackboneCluster, backbone: Backbone, cut: readonly string[]): void {
-  cluster.markChart(`${cut.length} of ${backbone.runningSites.length} sites are cut off`);
-  backbone.cutOff(cut);
+function cutAndCheck(
+  cluster: BackboneCluster,
+  backbone: Backbone,
+  sitesToCut: readonly string[],
+): void {
+  cluster.markChart(`${sitesToCut.length} of ${backbone.runningSites.length} sites are cut off`);
+  backbone.cutOff(sitesToCut);
   runChecked(cluster, backbone, SETTLE_AND_CHECK_MS);
 }
 
@@ -143,27 +151,27 @@ export function normalOperation(cluster: BackboneCluster): void {
  * Cuts off `MINORITY_SHARE` of the sites at a time, until each has been hit. Sites that withdrew long
  * ago must advertise again even if no peer answers, and then all must stabilise.
  */
-export function atTheLimits(cluster: BackboneCluster): void {
+export function boundaryCases(cluster: BackboneCluster): void {
   const backbone = new Backbone(cluster);
   const { sites } = backbone;
-  const few = Math.floor(MINORITY_SHARE * sites.length);
-  const cutFor = (cut: readonly string[], forMs: number) => {
-    backbone.cutOffOnly(cut);
+  const minoritySize = Math.floor(MINORITY_SHARE * sites.length);
+  const cutFor = (sitesToCut: readonly string[], forMs: number) => {
+    backbone.cutOffOnly(sitesToCut);
     runChecked(cluster, backbone, forMs);
   };
-  cutFor(sites.slice(0, few), SETTLE_AND_CHECK_MS);
-  cutFor(sites.slice(-few), SETTLE_AND_CHECK_MS);
-  cutFor(sites.slice(-2 * few, -few), LONG_CUT_MS);
+  cutFor(sites.slice(0, minoritySize), SETTLE_AND_CHECK_MS);
+  cutFor(sites.slice(-minoritySize), SETTLE_AND_CHECK_MS);
+  cutFor(sites.slice(-2 * minoritySize, -minoritySize), LONG_CUT_MS);
   backbone.setDropPeerRpcs(true);
   cutFor(sites, SETTLE_AND_CHECK_MS);
   backbone.setDropPeerRpcs(false);
   cutFor([], 2 * SETTLED_MS);
   expectStableUnderLoss(cluster, backbone);
   // What counts as few is a share of the sites that run, not a number.
-  for (const running of [20, 8]) {
-    backbone.stop(backbone.runningSites.slice(0, -running));
+  for (const runningCount of [20, 8]) {
+    backbone.stop(backbone.runningSites.slice(0, -runningCount));
     cutFor(
-      backbone.runningSites.slice(0, Math.floor(MINORITY_SHARE * running)),
+      backbone.runningSites.slice(0, Math.floor(MINORITY_SHARE * runningCount)),
       SETTLE_AND_CHECK_MS,
     );
   }

@@ -10,16 +10,16 @@ import { Backbone, ON_SITE_REPAIR_MS } from '../checks/backbone.ts';
 import type { BackboneCluster } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
-const TIMES = { atMs: [60_000, 90_000] } as const;
-const TIMES_WITH_DURATION = { ...TIMES, forMs: [0, 3_600_000] } as const;
+const TIME_RANGES = { atMs: [60_000, 90_000] } as const;
+const TIME_AND_DURATION_RANGES = { ...TIME_RANGES, forMs: [0, 3_600_000] } as const;
 
 export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: {
-    'run-command': { share: [0, 1], ...TIMES },
-    'stop-data-centres': { count: [1, 3], ...TIMES_WITH_DURATION },
-    'stop-dns-servers': { share: [0, 1], ...TIMES_WITH_DURATION },
-    'cut-internet': { share: [0, 1], ...TIMES_WITH_DURATION },
+    'run-command': { share: [0, 1], ...TIME_RANGES },
+    'stop-data-centres': { count: [1, 3], ...TIME_AND_DURATION_RANGES },
+    'stop-dns-servers': { share: [0, 1], ...TIME_AND_DURATION_RANGES },
+    'cut-internet': { share: [0, 1], ...TIME_AND_DURATION_RANGES },
   },
 };
 

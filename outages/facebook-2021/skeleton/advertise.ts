@@ -5,11 +5,11 @@
 import type { Site } from './contract.ts';
 
 /** One round of probes may be lost in the network. */
-const FAILED_MAX = 2;
+const FAILED_ROUNDS_MAX = 2;
 
 export class Advertising {
   readonly #site: Site;
-  #failed = 0;
+  #failedRounds = 0;
 
   constructor(site: Site) {
     this.#site = site;
@@ -18,12 +18,12 @@ export class Advertising {
   /** Called when all data centres have been probed. The next probes begin 5 s after it has ended. */
   async check(): Promise<void> {
     if (this.#site.reached > 0) {
-      this.#failed = 0;
+      this.#failedRounds = 0;
       this.#site.advertise();
       return;
     }
-    this.#failed++;
+    this.#failedRounds++;
     // Without a data centre this site is useless to visitors. Other sites are not.
-    if (this.#failed >= FAILED_MAX) this.#site.withdraw();
+    if (this.#failedRounds >= FAILED_ROUNDS_MAX) this.#site.withdraw();
   }
 }

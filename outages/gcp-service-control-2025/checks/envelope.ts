@@ -1,6 +1,6 @@
 /** The regions, the policies and the crashes that a repair must withstand. */
 import type { Envelope } from 'faultlab';
-import type { RecoveryFault, Write } from './episodes.ts';
+import type { PolicyWrite, RecoveryFault } from './episodes.ts';
 import { PROBES, QUOTA } from './policies.ts';
 import { RECOVERY_MS } from './recovery.ts';
 import { DEFAULT_SETTINGS } from './region.ts';
@@ -9,7 +9,7 @@ import { DEFAULT_SETTINGS } from './region.ts';
 export const DEFAULT_REGION = {
   nodes: { t: 100, d: 1 },
   settings: DEFAULT_SETTINGS,
-  withinMs: RECOVERY_MS.ofAll,
+  withinMs: RECOVERY_MS.allTasks,
 };
 export const LARGE_REGION = { ...DEFAULT_REGION, nodes: { t: 250, d: 1 }, withinMs: 320_000 };
 export const SLOW_REGION = {
@@ -29,7 +29,7 @@ export const REGIONS = [
 
 export const ALL_TASKS = LARGE_REGION.nodes.t;
 
-type Inputs = Write & {
+type Inputs = PolicyWrite & {
   readonly tasks: number;
   readonly disturbance: RecoveryFault;
   readonly afterMs: number;

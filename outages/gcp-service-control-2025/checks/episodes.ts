@@ -19,29 +19,32 @@ const FEW_TASKS = 10;
 
 type RegionCluster = Cluster<ServiceControlContract>;
 
-export type Write = { readonly row: number; readonly quota: number | 'blank' };
+export type PolicyWrite = { readonly row: number; readonly quota: number | 'blank' };
 
-function beginWrite(cluster: RegionCluster, { row, quota }: Write): void {
+function beginWrite(cluster: RegionCluster, { row, quota }: PolicyWrite): void {
   const region = monitoredRegion(cluster);
   if (quota === 'blank') region.setBlank(row);
   else region.setQuota(row, quota);
 }
 
-export function write(cluster: RegionCluster, policy: Write): void {
+export function writePolicy(cluster: RegionCluster, policy: PolicyWrite): void {
   beginWrite(cluster, policy);
   cluster.run(APPLIED_WITHIN_MS + PROBED_WITHIN_MS);
 }
 
-export type Correction = Write & { readonly to: number; readonly afterMs: number };
+export type PolicyCorrection = PolicyWrite & { readonly to: number; readonly afterMs: number };
 
 /**
  * Writes a policy twice in quick succession. The second write has a quota, as a blank could hide
  * the first from a task that has not read it yet.
  */
-export function correct(cluster: RegionCluster, { to, afterMs, ...first }: Correction): void {
+export function correctPolicy(
+  cluster: RegionCluster,
+  { to, afterMs, ...first }: PolicyCorrection,
+): void {
   beginWrite(cluster, first);
   cluster.run(afterMs);
-  write(cluster, { row: first.row, quota: to });
+  writePolicy(cluster, { row: first.row, quota: to });
 }
 
 const pauseDatastore = (forMs: number) => (region: Region, cluster: RegionCluster) => {
@@ -50,8 +53,8 @@ const pauseDatastore = (forMs: number) => (region: Region, cluster: RegionCluste
 };
 
 const RECOVERY_FAULTS = {
-  'tasks are lost while they start': (region) => region.crashTasksThat('start'),
-  'or while they wait': (region) => region.crashTasksThat('wait'),
+  'tasks are lost while they start': (region) => region.crashTasksInPhase('start'),
+  'or while they wait': (region) => region.crashTasksInPhase('wait'),
   'those that are back or starting crash again': (region) => region.restart(region.activeTasks),
   'the datastore is silent for 20 s': pauseDatastore(20_000),
   'or for 300 s': pauseDatastore(LONGEST_PAUSE_MS),
@@ -59,7 +62,7 @@ const RECOVERY_FAULTS = {
 
 export type RecoveryFault = keyof typeof RECOVERY_FAULTS;
 
-export type Crash = {
+export type CrashEpisode = {
   /** How many tasks crash, capped at the size of the region. */
   readonly tasks: number;
   /** The recovery deadline if more than ten tasks crash and no other fault follows. */
@@ -67,7 +70,10 @@ export type Crash = {
   readonly disturbance?: { readonly what: RecoveryFault; readonly afterMs: number };
 };
 
-export function crash(cluster: RegionCluster, { tasks, withinMs, disturbance }: Crash): void {
+export function crashTasks(
+  cluster: RegionCluster,
+  { tasks, withinMs, disturbance }: CrashEpisode,
+): void {
   const region = monitoredRegion(cluster);
   cluster.run(COOLDOWN_MS);
   const victims = cluster.draw.shuffle(region.activeTasks).slice(0, tasks);
@@ -76,14 +82,14 @@ export function crash(cluster: RegionCluster, { tasks, withinMs, disturbance }: 
     region.restart(victims);
     cluster.run(disturbance.afterMs);
     RECOVERY_FAULTS[disturbance.what](region, cluster);
-    const untilMs = cluster.nowMs + RECOVERY_MS.disturbed;
-    expectRecovery(cluster, RECOVERY_MS.disturbed);
+    const untilMs = cluster.nowMs + RECOVERY_MS.afterSecondFault;
+    expectRecovery(cluster, RECOVERY_MS.afterSecondFault);
     // A repair may take all of this time to notice that a task is lost.
     cluster.run(Math.max(0, untilMs - COOLDOWN_MS - cluster.nowMs));
   } else if (first !== undefined && second === undefined) crashOneTask(cluster, first);
   else {
     region.restart(victims);
-    expectRecovery(cluster, tasks <= FEW_TASKS ? RECOVERY_MS.ofTen : withinMs);
+    expectRecovery(cluster, tasks <= FEW_TASKS ? RECOVERY_MS.tenTasks : withinMs);
   }
   // The limits leave out the last few tasks, whose starts would disturb the next episode.
   cluster.runUntil(() => region.servingShare === 1, COOLDOWN_MS);

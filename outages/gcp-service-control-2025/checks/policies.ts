@@ -15,7 +15,7 @@ export interface IntendedPolicy {
   /** When that quota was written; undefined for the one that the run began with. */
   readonly changedAtMs?: number;
   /** Tasks that were starting at the last write. They may have read the row before, and are not told. */
-  readonly missedBy: Set<string>;
+  readonly unnotifiedTasks: Set<string>;
 }
 
 /** A probe request that was allowed or denied contrary to the intended policy. */
@@ -24,26 +24,26 @@ export interface WrongDecision {
   readonly row: number;
   readonly policy: IntendedPolicy;
   readonly usedThisMinute: number;
-  readonly hasPassed: boolean;
+  readonly wasAllowed: boolean;
 }
 
 /** At most one for each row. A policy that the task cannot know yet is left out. */
 export function wrongDecisionsOf(
   task: string,
-  judged: TaskOutputs['judged'],
+  decisions: TaskOutputs['judged'],
   policies: readonly IntendedPolicy[],
   nowMs: number,
 ): WrongDecision[] {
-  const found: WrongDecision[] = [];
+  const wrongDecisions: WrongDecision[] = [];
   for (const [row, policy] of policies.entries()) {
-    const isRight = (probe: keyof typeof PROBES) =>
-      judged[probe][row] === PROBES[probe] < policy.quota;
-    const probe = !isRight('within') ? 'within' : !isRight('beyond') ? 'beyond' : undefined;
-    if (probe === undefined || policy.missedBy.has(task)) continue;
+    const isCorrect = (probe: keyof typeof PROBES) =>
+      decisions[probe][row] === PROBES[probe] < policy.quota;
+    const probe = !isCorrect('within') ? 'within' : !isCorrect('beyond') ? 'beyond' : undefined;
+    if (probe === undefined || policy.unnotifiedTasks.has(task)) continue;
     if (policy.changedAtMs !== undefined && nowMs < policy.changedAtMs + APPLIED_WITHIN_MS)
       continue;
-    const hasPassed = Boolean(judged[probe][row]);
-    found.push({ task, row, policy, usedThisMinute: PROBES[probe], hasPassed });
+    const wasAllowed = Boolean(decisions[probe][row]);
+    wrongDecisions.push({ task, row, policy, usedThisMinute: PROBES[probe], wasAllowed });
   }
-  return found;
+  return wrongDecisions;
 }

@@ -34,8 +34,14 @@ export function monitoredRegion(
   });
 }
 
-function describe({ task, row, policy, usedThisMinute, hasPassed }: WrongDecision): string {
-  const verdict = hasPassed ? 'lets pass' : 'blocks';
+function describeDecision({
+  task,
+  row,
+  policy,
+  usedThisMinute,
+  wasAllowed,
+}: WrongDecision): string {
+  const verdict = wasAllowed ? 'lets pass' : 'blocks';
   const state = policy.isBlank ? 'is blank, and was meant to have' : 'has';
   return `${task} ${verdict} a request with usedThisMinute ${usedThisMinute} under policy-${row}, which ${state} a quota of ${policy.quota}`;
 }
@@ -43,12 +49,12 @@ function describe({ task, row, policy, usedThisMinute, hasPassed }: WrongDecisio
 function expectNoCrash(cluster: RegionCluster, region: Region): void {
   const crash = region.firstUnexpectedCrash;
   if (crash === undefined) return;
-  const blanks = region.blankRows.map((row) => `policy-${row}`).join(', ') || 'no policy';
+  const blankPolicies = region.blankRows.map((row) => `policy-${row}`).join(', ') || 'no policy';
   cluster.fail({
     kind: 'safety',
     ruleId: 'crash',
     rule: 'No policy crashes a task (handout, The contract)',
-    evidence: `\`Check\` threw on ${crash.task} at ${formatRoundedSeconds(crash.atMs)}; without a quota: ${blanks}`,
+    evidence: `\`Check\` threw on ${crash.task} at ${formatRoundedSeconds(crash.atMs)}; without a quota: ${blankPolicies}`,
     lookAt: crash.hasJustStarted
       ? 'the task had just started: who checks the policies that it reads then?'
       : 'which field does the code rely on, and who has promised that it is there?',
@@ -63,17 +69,17 @@ function expectMostDecisionsCorrect(
 ): void {
   if (wrongDecisions.length === 0) return;
   const [firstBlank] = region.blankRows;
-  const counted = wrongDecisions.filter(({ row, policy }) =>
+  const countedErrors = wrongDecisions.filter(({ row, policy }) =>
     policy.isBlank ? row === firstBlank : policy.changedAtMs === undefined,
   );
-  const share = 1 - counted.length / region.decisionCount;
-  const example = counted.find(({ policy }) => !policy.isBlank);
-  if (share >= CORRECT_SHARE_MIN || example === undefined) return;
+  const correctShare = 1 - countedErrors.length / region.decisionCount;
+  const example = countedErrors.find(({ policy }) => !policy.isBlank);
+  if (correctShare >= CORRECT_SHARE_MIN || example === undefined) return;
   cluster.fail({
     kind: 'safety',
     ruleId: 'wrong-judgements',
     rule: `Even while a policy is blank, ${percent(CORRECT_SHARE_MIN)} of the judgements are right (handout, The contract)`,
-    evidence: `${percent(share)} of the judgements of the tasks that serve follow the policies as they were meant; ${describe(example)}`,
+    evidence: `${percent(correctShare)} of the judgements of the tasks that serve follow the policies as they were meant; ${describeDecision(example)}`,
     lookAt:
       firstBlank === undefined
         ? 'no policy is blank now: what does `allows` compare?'
@@ -82,16 +88,16 @@ function expectMostDecisionsCorrect(
 }
 
 function expectChangesApplied(cluster: RegionCluster, wrongDecisions: readonly WrongDecision[]) {
-  const wrong = wrongDecisions.find(
+  const staleDecision = wrongDecisions.find(
     ({ policy }) => !policy.isBlank && policy.changedAtMs !== undefined,
   );
-  if (wrong === undefined) return;
-  const { policy, usedThisMinute } = wrong;
+  if (staleDecision === undefined) return;
+  const { policy, usedThisMinute } = staleDecision;
   cluster.fail({
     kind: 'liveness',
     ruleId: 'old-policy',
     rule: `A policy that is changed is followed within ${formatRoundedSeconds(APPLIED_WITHIN_MS)} (handout, The contract)`,
-    evidence: `${describe(wrong)} since ${formatRoundedSeconds(policy.changedAtMs ?? 0)}`,
+    evidence: `${describeDecision(staleDecision)} since ${formatRoundedSeconds(policy.changedAtMs ?? 0)}`,
     lookAt:
       Math.abs(usedThisMinute - policy.quota) <= 1
         ? 'did `update` take this quota, and is the request the last one within it, or the first beyond?'
@@ -108,7 +114,7 @@ function expectNoLockout(cluster: RegionCluster, wrongDecisions: readonly WrongD
     kind: 'safety',
     ruleId: 'locked-out',
     rule: 'A request far within its quota passes, on every task that serves (handout, The contract)',
-    evidence: describe(lockout),
+    evidence: describeDecision(lockout),
     lookAt: 'what does a task know of a policy that is blank, and whom does its guess harm?',
   });
 }

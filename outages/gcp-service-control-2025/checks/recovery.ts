@@ -8,7 +8,12 @@ import type { ServiceControlContract } from './types.ts';
 const RECOVERED_SHARE = 0.95;
 
 /** How soon tasks must be back in the usual region. */
-export const RECOVERY_MS = { alone: 30_000, ofTen: 140_000, ofAll: 180_000, disturbed: 220_000 };
+export const RECOVERY_MS = {
+  oneTask: 30_000,
+  tenTasks: 140_000,
+  allTasks: 180_000,
+  afterSecondFault: 220_000,
+};
 
 export function expectRecovery(cluster: Cluster<ServiceControlContract>, withinMs: number): void {
   const region = monitoredRegion(cluster);
@@ -38,7 +43,7 @@ export function crashOneTask(cluster: Cluster<ServiceControlContract>, task: str
   const region = monitoredRegion(cluster);
   const killedAtMs = cluster.nowMs;
   region.restart([task]);
-  if (cluster.runUntil(() => region.isServing(task), RECOVERY_MS.alone)) return;
+  if (cluster.runUntil(() => region.isServing(task), RECOVERY_MS.oneTask)) return;
   cluster.fail({
     kind: 'liveness',
     ruleId: 'slow-start',

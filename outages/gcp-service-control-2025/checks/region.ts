@@ -22,9 +22,9 @@ export const DEFAULT_SETTINGS: Settings = { rows: 20, readMs: 200, startWithinMs
 const describeBlank = (row: number) => `policy-${row} is written with blank fields`;
 
 /** Chart marks that the questions of part E search for. */
-export const MARKS = {
-  written: describeBlank(BLANK_ROW),
-  back: 'it is taken back',
+export const CHART_MARKS = {
+  blankWritten: describeBlank(BLANK_ROW),
+  blankReverted: 'it is taken back',
 };
 
 interface UnexpectedCrash {
@@ -37,9 +37,9 @@ interface UnexpectedCrash {
 export class Region {
   readonly tasks: readonly string[];
   readonly #cluster: Cluster<ServiceControlContract>;
-  readonly #down = new Set<string>();
-  readonly #starting = new Set<string>();
-  readonly #lost = new Set<string>();
+  readonly #downTasks = new Set<string>();
+  readonly #startingTasks = new Set<string>();
+  readonly #lostTasks = new Set<string>();
   readonly #wrongDecisions = new Map<string, readonly WrongDecision[]>();
   readonly #policies: IntendedPolicy[];
   #firstUnexpectedCrash: UnexpectedCrash | undefined;
@@ -55,14 +55,14 @@ export class Region {
     this.#policies = Array.from({ length: settings.rows }, () => ({
       quota: QUOTA,
       isBlank: false,
-      missedBy: new Set(),
+      unnotifiedTasks: new Set(),
     }));
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
       { name: 'tasks up', unit: '%', of: 'level', read: () => 100 * this.servingShare },
       { name: 'started', unit: '/s', of: 'count', read: () => this.#successfulStarts },
       { name: 'too slow', unit: '/s', of: 'count', read: () => this.#timedOutStarts },
-      { name: 'starting', unit: '', of: 'level', read: () => this.#starting.size },
+      { name: 'starting', unit: '', of: 'level', read: () => this.#startingTasks.size },
     ]);
     cluster.cpu(STORE, { workers: CPUS });
     cluster.invoke(STORE, 'configure', settings);
@@ -74,8 +74,8 @@ export class Region {
 
   /** The share of the tasks that are serving, 0 … 1. */
   get servingShare(): number {
-    const live = this.tasks.length - this.#lost.size;
-    return (live - this.#down.size) / live;
+    const liveCount = this.tasks.length - this.#lostTasks.size;
+    return (liveCount - this.#downTasks.size) / liveCount;
   }
 
   get crashes(): number {
@@ -105,13 +105,13 @@ export class Region {
   }
 
   isServing(task: string): boolean {
-    return !this.#down.has(task);
+    return !this.#downTasks.has(task);
   }
 
   /** The tasks that serve or are starting. */
   get activeTasks(): readonly string[] {
-    const isActive = (task: string) => this.isServing(task) || this.#starting.has(task);
-    return this.tasks.filter((task) => !this.#lost.has(task) && isActive(task));
+    const isActive = (task: string) => this.isServing(task) || this.#startingTasks.has(task);
+    return this.tasks.filter((task) => !this.#lostTasks.has(task) && isActive(task));
   }
 
   /** The first crash that the grader did not cause. */
@@ -125,9 +125,10 @@ export class Region {
 
   /** The wrong ones among the latest decisions of the serving tasks. */
   get wrongDecisions(): readonly WrongDecision[] {
-    const all: WrongDecision[] = [];
-    for (const ofTask of this.#wrongDecisions.values()) if (ofTask.length > 0) all.push(...ofTask);
-    return all;
+    const decisions: WrongDecision[] = [];
+    for (const taskDecisions of this.#wrongDecisions.values())
+      if (taskDecisions.length > 0) decisions.push(...taskDecisions);
+    return decisions;
   }
 
   /** The number of latest decisions: one for each task and policy. */
@@ -141,7 +142,7 @@ export class Region {
       case 'blank-policy':
         this.setBlank(BLANK_ROW);
         cluster.after(event.forMs, () => {
-          cluster.markChart(MARKS.back);
+          cluster.markChart(CHART_MARKS.blankReverted);
           this.#write(BLANK_ROW, QUOTA);
         });
         break;
@@ -169,17 +170,21 @@ export class Region {
   }
 
   /** Permanently crashes the tasks that are starting, or ten that are waiting to start. */
-  crashTasksThat(phase: 'start' | 'wait'): void {
-    const waiting = [...this.#down].filter((task) => !this.#starting.has(task));
-    const exposed = phase === 'start' ? [...this.#starting] : waiting.slice(0, LOST_WAITING_MAX);
-    const lost = exposed.slice(0, LOST_SHARE_MAX * (this.tasks.length - this.#lost.size));
-    this.#cluster.markChart(`${lost.length} tasks are lost for good while they ${phase}`);
-    for (const task of lost) {
+  crashTasksInPhase(phase: 'start' | 'wait'): void {
+    const waitingTasks = [...this.#downTasks].filter((task) => !this.#startingTasks.has(task));
+    const candidates =
+      phase === 'start' ? [...this.#startingTasks] : waitingTasks.slice(0, LOST_WAITING_MAX);
+    const victims = candidates.slice(
+      0,
+      LOST_SHARE_MAX * (this.tasks.length - this.#lostTasks.size),
+    );
+    this.#cluster.markChart(`${victims.length} tasks are lost for good while they ${phase}`);
+    for (const task of victims) {
       this.#cluster.crash(task);
-      this.#lost.add(task);
-      this.#down.delete(task);
+      this.#lostTasks.add(task);
+      this.#downTasks.delete(task);
     }
-    for (const task of lost) this.#starting.delete(task);
+    for (const task of victims) this.#startingTasks.delete(task);
   }
 
   /** Writes a valid new quota to a policy. */
@@ -198,26 +203,31 @@ export class Region {
   throttle(groupSize: number, everyMs: number): void {
     const cluster = this.#cluster;
     cluster.markChart('all tasks that are down are held back');
-    const held = this.tasks.filter((task) => this.#down.has(task));
-    for (const task of held) cluster.pause(task);
-    for (let i = 0; i < held.length; i += groupSize) {
+    const pausedTasks = this.tasks.filter((task) => this.#downTasks.has(task));
+    for (const task of pausedTasks) cluster.pause(task);
+    for (let i = 0; i < pausedTasks.length; i += groupSize) {
       cluster.after(60_000 + (i / groupSize) * everyMs, () => {
         if (i === 0) cluster.markChart(`… and let go, ${groupSize} every ${everyMs / 1000} s`);
-        for (const task of held.slice(i, i + groupSize)) cluster.resume(task);
+        for (const task of pausedTasks.slice(i, i + groupSize)) cluster.resume(task);
       });
     }
   }
 
   #write(row: number, quota: number | undefined): void {
     const cluster = this.#cluster;
-    const before = this.#policies[row] ?? { quota: QUOTA };
+    const previousPolicy = this.#policies[row] ?? { quota: QUOTA };
     const change = quota === undefined ? {} : { quota, changedAtMs: cluster.nowMs };
-    const missedBy = new Set(this.#starting);
-    this.#policies[row] = { ...before, ...change, isBlank: quota === undefined, missedBy };
+    const unnotifiedTasks = new Set(this.#startingTasks);
+    this.#policies[row] = {
+      ...previousPolicy,
+      ...change,
+      isBlank: quota === undefined,
+      unnotifiedTasks,
+    };
     cluster.invoke(STORE, 'write', row, ...(quota === undefined ? [] : [quota]));
     for (const task of this.tasks) {
       cluster.after(cluster.draw.real(0, PROPAGATION_MS), () => {
-        if (!this.#down.has(task)) cluster.invoke(task, 'policyChanged', row);
+        if (!this.#downTasks.has(task)) cluster.invoke(task, 'policyChanged', row);
       });
     }
   }
@@ -226,21 +236,21 @@ export class Region {
     const atMs = this.#cluster.nowMs;
     if (name === 'judged')
       this.#wrongDecisions.set(node, wrongDecisionsOf(node, value, this.#policies, atMs));
-    else if (name === 'starting') this.#starting.add(node);
+    else if (name === 'starting') this.#startingTasks.add(node);
     else if (name === 'up') {
-      this.#down.delete(node);
-      this.#starting.delete(node);
+      this.#downTasks.delete(node);
+      this.#startingTasks.delete(node);
       this.#successfulStarts++;
     } else if (name === 'down') {
-      this.#down.add(node);
-      this.#starting.delete(node);
-      const hasJudged = this.#wrongDecisions.delete(node);
-      for (const { missedBy } of this.#policies) missedBy.delete(node);
+      this.#downTasks.add(node);
+      this.#startingTasks.delete(node);
+      const hasServed = this.#wrongDecisions.delete(node);
+      for (const { unnotifiedTasks } of this.#policies) unnotifiedTasks.delete(node);
       if (value.reason === 'crashed' && !this.#isKilling)
         this.#firstUnexpectedCrash ??= {
           task: node,
           atMs,
-          hasJustStarted: !hasJudged && this.#successfulStarts > 0,
+          hasJustStarted: !hasServed && this.#successfulStarts > 0,
         };
       if (value.reason === 'crashed') this.#crashes++;
       else this.#timedOutStarts++;

@@ -13,9 +13,9 @@ const REFUSALS_MIN = 100;
 interface StartStats {
   /** The most tasks that were starting at the same time. */
   readonly concurrentMax: number;
-  readonly begun: number;
-  readonly killed: number;
-  readonly unadmitted: number;
+  readonly startCount: number;
+  readonly killedCount: number;
+  readonly unadmittedCount: number;
   /** The longest time from being admitted to starting. */
   readonly idleMs: number;
 }
@@ -23,64 +23,64 @@ interface StartStats {
 export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
   if (ruleId !== 'herd') return undefined;
   const isRecent = between(atMs - WINDOW_MS);
-  const answers = trace
+  const replies = trace
     .filter(isRecent)
     .flatMap(({ kind, details: { wire } }) =>
       kind === 'send' && wire?.method === 'mayStart' && wire.kind === 'reply' ? wire : [],
     );
-  const granted = answers.filter(({ body }) => body === true).length;
-  const requesters = new Set(answers.map(({ to }) => to)).size;
+  const grantCount = replies.filter(({ body }) => body === true).length;
+  const requesterCount = new Set(replies.map(({ to }) => to)).size;
   const starts = startStatsOf(trace, isRecent);
   const lines = [
-    `${requesters} tasks asked for a place: ${granted} × yes, ${answers.length - granted} × no`,
-    `${starts.begun} starts began, ${starts.unadmitted} of them without a yes; at most ${starts.concurrentMax} read at the same time`,
+    `${requesterCount} tasks asked for a place: ${grantCount} × yes, ${replies.length - grantCount} × no`,
+    `${starts.startCount} starts began, ${starts.unadmittedCount} of them without a yes; at most ${starts.concurrentMax} read at the same time`,
   ];
   return {
     title: `In the last ${WINDOW_MS / 1000} s`,
     moments: lines.map((text) => ({ atMs, text })),
-    lookAt: chooseHint(starts, answers.length, granted),
+    lookAt: chooseHint(starts, replies.length, grantCount),
   };
 }
 
 function startStatsOf(trace: Trace, isRecent: ReturnType<typeof between>): StartStats {
-  const starts = { concurrentMax: 0, begun: 0, killed: 0, unadmitted: 0, idleMs: 0 };
-  const starting = new Set<NodeId>();
-  const grantedMs = new Map<NodeId, number>();
+  const starts = { concurrentMax: 0, startCount: 0, killedCount: 0, unadmittedCount: 0, idleMs: 0 };
+  const startingTasks = new Set<NodeId>();
+  const grantedAtMs = new Map<NodeId, number>();
   for (const record of trace) {
     const { atMs, node = '', kind, details } = record;
     const { wire, emitted } = details;
     if (kind === 'deliver' && wire?.method === 'mayStart' && wire.body === true)
-      grantedMs.set(node, atMs);
+      grantedAtMs.set(node, atMs);
     if (kind === 'crash' || emitted?.name === 'up' || emitted?.name === 'down')
-      starting.delete(node);
-    if (emitted?.name === 'starting') starting.add(node);
-    if (isRecent(record)) starts.concurrentMax = Math.max(starts.concurrentMax, starting.size);
+      startingTasks.delete(node);
+    if (emitted?.name === 'starting') startingTasks.add(node);
+    if (isRecent(record)) starts.concurrentMax = Math.max(starts.concurrentMax, startingTasks.size);
     if (
       isRecent(record) &&
       (emitted?.value as { reason?: string } | undefined)?.reason === 'too-slow'
     )
-      starts.killed++;
+      starts.killedCount++;
     if (emitted?.name !== 'starting') continue;
-    const sinceMs = grantedMs.get(node);
-    grantedMs.delete(node);
+    const sinceMs = grantedAtMs.get(node);
+    grantedAtMs.delete(node);
     if (!isRecent(record)) continue;
-    starts.begun++;
-    if (sinceMs === undefined) starts.unadmitted++;
+    starts.startCount++;
+    if (sinceMs === undefined) starts.unadmittedCount++;
     else starts.idleMs = Math.max(starts.idleMs, atMs - sinceMs);
   }
   return starts;
 }
 
-function chooseHint(starts: StartStats, answers: number, granted: number): string {
-  const { concurrentMax, killed, unadmitted, idleMs } = starts;
-  if (unadmitted > 0 && answers === 0)
+function chooseHint(starts: StartStats, replyCount: number, grantCount: number): string {
+  const { concurrentMax, killedCount, unadmittedCount, idleMs } = starts;
+  if (unadmittedCount > 0 && replyCount === 0)
     return 'tasks start without asking: how far do their pauses spread them, and who else could say when it is their turn?';
-  if (unadmitted > 0) return 'some tasks start without a yes: what ends their wait for one?';
-  if (killed > 0)
+  if (unadmittedCount > 0) return 'some tasks start without a yes: what ends their wait for one?';
+  if (killedCount > 0)
     return `the datastore lets in more than can be ready in time: how many places does it give, to whom, and when does it take one for free?`;
   if (idleMs > IDLE_MAX_MS)
     return `a task has held its place for ${Math.round(idleMs / 1000)} s before it used it: what does it wait for after the yes?`;
-  if (answers - granted < REFUSALS_MIN)
+  if (replyCount - grantCount < REFUSALS_MIN)
     return 'the tasks that wait hardly ask: when does a task ask again after a no, or after no answer?';
   return `tasks ask and are refused, while at most ${concurrentMax} read: how many places has the datastore, whom does it count, and what frees one?`;
 }

@@ -8,13 +8,13 @@ import type { Region } from '../checks/region.ts';
  * down.
  */
 export function lastAdmissions(cluster: Cluster, region: Region): string[] {
-  const waiting = region.tasks.find((task) => cluster.isUp(task) && !region.isServing(task));
-  const granted = lastCalls(cluster, {
+  const waitingTask = region.tasks.find((task) => cluster.isUp(task) && !region.isServing(task));
+  const slotCalls = lastCalls(cluster, {
     title: 'that took a place or gave it back',
     pick: ({ method, reply }) => method === 'started' || reply?.body === true,
     rowsMax: 4,
   });
-  return [...granted, ...lastCallsOfTask(cluster, waiting)];
+  return [...slotCalls, ...lastCallsOfTask(cluster, waitingTask)];
 }
 
 export const lastCallsOfTask = (cluster: Cluster, node: string | undefined) =>

@@ -6,13 +6,13 @@
 import {
   type Cluster,
   citeEvent,
+  fractionAnswer,
   question,
   type RunEvent,
   type RunRecord,
   seconds,
-  shareAnswer,
 } from 'faultlab';
-import { MARKS } from '../checks/region.ts';
+import { CHART_MARKS } from '../checks/region.ts';
 
 const STORE = 'd1';
 const WINDOW_MS = 10_000;
@@ -21,15 +21,17 @@ const MINUTE_MS = 60_000;
 interface KeyEvents {
   readonly blankWritten: RunEvent;
   /** The blank policy is replaced by a valid one. */
-  readonly reverted: RunEvent;
+  readonly blankReverted: RunEvent;
 }
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
-  const blankWritten = run.events.find(({ details }) => details.words === MARKS.written);
-  const reverted = run.events.find(({ details }) => details.words === MARKS.back);
-  return blankWritten === undefined || reverted === undefined
+  const blankWritten = run.events.find(({ details }) => details.words === CHART_MARKS.blankWritten);
+  const blankReverted = run.events.find(
+    ({ details }) => details.words === CHART_MARKS.blankReverted,
+  );
+  return blankWritten === undefined || blankReverted === undefined
     ? undefined
-    : { blankWritten, reverted };
+    : { blankWritten, blankReverted };
 }
 
 const tasksOf = (run: RunRecord) => run.nodes.filter((node) => node.startsWith('t'));
@@ -38,7 +40,7 @@ const outputEvents = (run: RunRecord, name: string, task?: string) =>
   run.all('emit', task).filter(({ details }) => details.emitted?.name === name);
 const reasonOf = ({ details }: RunEvent) =>
   (details.emitted?.value as { readonly reason?: string } | undefined)?.reason;
-const between = (events: readonly RunEvent[], fromMs: number, toMs: number) =>
+const eventsBetween = (events: readonly RunEvent[], fromMs: number, toMs: number) =>
   events.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
 
 /** Whether an event sends or delivers the reply to a read. */
@@ -46,23 +48,23 @@ const isReadReply = ({ details: { wire } }: RunEvent) =>
   wire?.kind === 'reply' && wire.method === 'read';
 
 /** The start of a window in the middle of the outage. All counts use the same one. */
-const windowStartMs = ({ reverted }: KeyEvents) =>
-  Math.ceil((reverted.atMs + MINUTE_MS) / 1000) * 1000;
+const windowStartMs = ({ blankReverted }: KeyEvents) =>
+  Math.ceil((blankReverted.atMs + MINUTE_MS) / 1000) * 1000;
 
 /** One attempt of a task to start: from its first read to its end, good or bad. */
 interface StartAttempt {
   readonly task: string;
-  readonly began: RunEvent;
-  readonly ended: RunEvent;
+  readonly startEvent: RunEvent;
+  readonly endEvent: RunEvent;
 }
 
 function startsOf(run: RunRecord): StartAttempt[] {
   return tasksOf(run).flatMap((task) => {
     const ends = [...outputEvents(run, 'down', task), ...outputEvents(run, 'up', task)];
-    return outputEvents(run, 'starting', task).flatMap((began) => {
-      const laterEnds = ends.filter(({ number }) => number > began.number);
-      const [ended] = laterEnds.sort((a, b) => a.number - b.number);
-      return ended === undefined ? [] : [{ task, began, ended }];
+    return outputEvents(run, 'starting', task).flatMap((startEvent): StartAttempt[] => {
+      const laterEnds = ends.filter(({ number }) => number > startEvent.number);
+      const [endEvent] = laterEnds.sort((a, b) => a.number - b.number);
+      return endEvent === undefined ? [] : [{ task, startEvent, endEvent }];
     });
   });
 }
@@ -70,14 +72,18 @@ function startsOf(run: RunRecord): StartAttempt[] {
 const crashesWhileBlank = question('while-blank', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { blankWritten, reverted } = keyEvents;
-  const downs = between(outputEvents(run, 'down'), blankWritten.atMs, reverted.atMs);
-  const crashes = downs.filter((down) => reasonOf(down) === 'crashed').length;
+  const { blankWritten, blankReverted } = keyEvents;
+  const downEvents = eventsBetween(
+    outputEvents(run, 'down'),
+    blankWritten.atMs,
+    blankReverted.atMs,
+  );
+  const crashes = downEvents.filter((down) => reasonOf(down) === 'crashed').length;
   const tasks = tasksOf(run).length;
   return {
-    text: `From ${seconds(blankWritten.atMs)} to ${seconds(reverted.atMs)} one policy was blank. How many crashes were there in that time, of all ${tasks} tasks together?`,
-    fact: `${crashes}; another ${downs.length - crashes} starts were killed after 30 s. A task that has crashed must read all rows before it can crash again, and ${crashes > tasks ? 'few' : 'none'} got that far: the herd was there before the data was good.`,
-    about: [blankWritten, reverted],
+    text: `From ${seconds(blankWritten.atMs)} to ${seconds(blankReverted.atMs)} one policy was blank. How many crashes were there in that time, of all ${tasks} tasks together?`,
+    fact: `${crashes}; another ${downEvents.length - crashes} starts were killed after 30 s. A task that has crashed must read all rows before it can crash again, and ${crashes > tasks ? 'few' : 'none'} got that far: the herd was there before the data was good.`,
+    about: [blankWritten, blankReverted],
     answer: { number: crashes, tolerance: Math.ceil(tasks / 10), unit: '' },
   };
 });
@@ -86,16 +92,20 @@ const rowsBeforeKill = question('rows-of-one', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const fromMs = windowStartMs(keyEvents);
-  const killed = startsOf(run).filter(
-    ({ began, ended }) => began.atMs > fromMs && reasonOf(ended) === 'too-slow',
+  const killedStarts = startsOf(run).filter(
+    ({ startEvent, endEvent }) => startEvent.atMs > fromMs && reasonOf(endEvent) === 'too-slow',
   );
-  if (killed.length === 0) return undefined;
-  const { task, began, ended } = run.draw('rows-of-one').pick(killed);
-  const rows = between(run.all('deliver', task).filter(isReadReply), began.atMs, ended.atMs).length;
+  if (killedStarts.length === 0) return undefined;
+  const { task, startEvent, endEvent } = run.draw('rows-of-one').pick(killedStarts);
+  const rows = eventsBetween(
+    run.all('deliver', task).filter(isReadReply),
+    startEvent.atMs,
+    endEvent.atMs,
+  ).length;
   return {
-    text: `${citeEvent(began)}; it is killed at ${seconds(ended.atMs)}. How many of the 20 rows had it been given by then?`,
+    text: `${citeEvent(startEvent)}; it is killed at ${seconds(endEvent.atMs)}. How many of the 20 rows had it been given by then?`,
     fact: `${rows}: each answer took as long as one read for every other task that was waiting. What it had read was thrown away with it.`,
-    about: [began, ended],
+    about: [startEvent, endEvent],
     answer: { number: rows, tolerance: 1, unit: 'rows' },
   };
 });
@@ -103,8 +113,8 @@ const rowsBeforeKill = question('rows-of-one', (run) => {
 const rowsServed = question('answered', (run) => {
   const keyEvents = keyEventsOf(run);
   const fromMs = keyEvents && windowStartMs(keyEvents);
-  const sent = run.all('send', STORE).filter(isReadReply);
-  const rows = fromMs === undefined ? [] : between(sent, fromMs, fromMs + WINDOW_MS);
+  const readReplies = run.all('send', STORE).filter(isReadReply);
+  const rows = fromMs === undefined ? [] : eventsBetween(readReplies, fromMs, fromMs + WINDOW_MS);
   const [first] = rows;
   if (keyEvents === undefined || fromMs === undefined || first === undefined) return undefined;
   return {
@@ -119,11 +129,11 @@ const successfulStarts = question('ended', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const fromMs = windowStartMs(keyEvents);
-  const count = between(outputEvents(run, 'up'), fromMs, fromMs + MINUTE_MS).length;
+  const count = eventsBetween(outputEvents(run, 'up'), fromMs, fromMs + MINUTE_MS).length;
   return {
     text: `In the minute from ${seconds(fromMs)} on, the datastore could have read all rows for 75 tasks. How many starts ended well in it?`,
     fact: `${count}. Its work went to all of them in turn, and none was ready before it was killed.`,
-    about: [keyEvents.reverted],
+    about: [keyEvents.blankReverted],
     answer: { number: count, tolerance: 0, unit: '' },
   };
 });
@@ -132,16 +142,16 @@ type RerunOptions = Parameters<RunRecord['rerun']>[0];
 
 /** How many tasks serve at the end: those that never went down, or have come up since. */
 function servingAtEnd(run: RunRecord): number {
-  const down = new Set<string>();
+  const downTasks = new Set<string>();
   for (const { node = '', details } of run.all('emit')) {
-    if (details.emitted?.name === 'down') down.add(node);
-    if (details.emitted?.name === 'up') down.delete(node);
+    if (details.emitted?.name === 'down') downTasks.add(node);
+    if (details.emitted?.name === 'up') downTasks.delete(node);
   }
-  return tasksOf(run).length - down.size;
+  return tasksOf(run).length - downTasks.size;
 }
 
 /** Makes a question that reruns with one thing changed, and asks how the region ends up. */
-function whatIf(
+function whatIfQuestion(
   name: string,
   describeChange: (fromMs: number) => string,
   explanation: string,
@@ -156,8 +166,8 @@ function whatIf(
     return {
       text: `${describeChange(fromMs)} roughly how many of the ${tasksOf(rerun).length} tasks would have served at the end?`,
       fact: `Run again that way: ${servingCount}. ${explanation}`,
-      about: [keyEvents.reverted],
-      answer: shareAnswer(servingCount / tasksOf(rerun).length),
+      about: [keyEvents.blankReverted],
+      answer: fractionAnswer(servingCount / tasksOf(rerun).length),
     };
   });
 }
@@ -166,7 +176,7 @@ const interveneAt = (fromMs: number, intervene: (cluster: Cluster) => void): Rer
   return { before: (cluster) => cluster.after(fromMs, () => intervene(cluster)) };
 };
 
-const twiceAsFast = whatIf(
+const doubledCapacity = whatIfQuestion(
   'twice-as-fast',
   (fromMs) =>
     `If ${STORE} had had ten CPUs instead of five from ${seconds(fromMs)} on, and nothing else had changed:`,
@@ -174,7 +184,7 @@ const twiceAsFast = whatIf(
   (fromMs) => interveneAt(fromMs, (cluster) => cluster.cpu(STORE, { workers: 10 })),
 );
 
-const smallRegion = whatIf(
+const smallRegion = whatIfQuestion(
   'small-region',
   () => 'If the same had been done to a region of 25 tasks with the same datastore:',
   'It has 25 × 20 rows to read, which takes twenty seconds: less than a task has. Small regions came back without help.',
@@ -186,6 +196,6 @@ export const questions = [
   rowsBeforeKill,
   rowsServed,
   successfulStarts,
-  twiceAsFast,
+  doubledCapacity,
   smallRegion,
 ];

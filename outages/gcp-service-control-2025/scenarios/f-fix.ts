@@ -5,7 +5,7 @@
 import type { Cluster } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
 import { DEFAULT_REGION } from '../checks/envelope.ts';
-import { write } from '../checks/episodes.ts';
+import { writePolicy } from '../checks/episodes.ts';
 import { monitoredRegion } from '../checks/quota-decisions.ts';
 import { crashOneTask, expectRecovery, RECOVERY_MS } from '../checks/recovery.ts';
 import { BLANK_ROW } from '../checks/region.ts';
@@ -31,8 +31,8 @@ export function losesStartingTasks(cluster: RegionCluster): void {
   cluster.run(WARM_UP_MS);
   region.restart(region.tasks);
   cluster.run(20_000);
-  region.crashTasksThat('start');
-  expectRecovery(cluster, RECOVERY_MS.disturbed);
+  region.crashTasksInPhase('start');
+  expectRecovery(cluster, RECOVERY_MS.afterSecondFault);
 }
 
 /** A policy is blank for a while; then another is changed correctly. */
@@ -44,11 +44,11 @@ export function blankPolicy(cluster: RegionCluster): void {
   // Tasks that restart now have never seen a valid version of the policy.
   region.restart(region.tasks.slice(0, 10));
   const restartedAtMs = cluster.nowMs;
-  expectRecovery(cluster, RECOVERY_MS.ofTen);
+  expectRecovery(cluster, RECOVERY_MS.tenTasks);
   cluster.run(Math.max(0, restartedAtMs + 90_000 - cluster.nowMs));
-  write(cluster, { row: 3, quota: 5 });
+  writePolicy(cluster, { row: 3, quota: 5 });
   region.restart(region.tasks);
-  expectRecovery(cluster, RECOVERY_MS.ofAll);
+  expectRecovery(cluster, RECOVERY_MS.allTasks);
 }
 
 /**
@@ -61,8 +61,8 @@ export function blankIsCorrected(cluster: RegionCluster): void {
   cluster.run(15_000);
   region.restart(region.tasks.slice(0, 20));
   cluster.run(90_000);
-  write(cluster, { row: BLANK_ROW, quota: 5000 });
-  write(cluster, { row: BLANK_ROW, quota: 0 });
+  writePolicy(cluster, { row: BLANK_ROW, quota: 5000 });
+  writePolicy(cluster, { row: BLANK_ROW, quota: 0 });
 }
 
 /**
@@ -74,16 +74,16 @@ export function recoversTwice(cluster: RegionCluster): void {
   region.injectFault({ do: 'stop-datastore', atMs: 0, forMs: 20_000 });
   region.restart(region.tasks);
   cluster.run(20_000);
-  expectRecovery(cluster, RECOVERY_MS.disturbed);
+  expectRecovery(cluster, RECOVERY_MS.afterSecondFault);
   cluster.run(90_000);
   region.restart(region.tasks);
   cluster.run(10_000);
-  region.crashTasksThat('wait');
-  expectRecovery(cluster, RECOVERY_MS.disturbed);
+  region.crashTasksInPhase('wait');
+  expectRecovery(cluster, RECOVERY_MS.afterSecondFault);
 }
 
 /** A task forgets its failures after a minute of service, so only the quick crashes add up. */
-const LONE_CRASHES = [
+const SINGLE_CRASH_CASES = [
   { times: 3, afterMs: 90_000 },
   { times: 12, afterMs: 10_000 },
 ];
@@ -92,11 +92,11 @@ const LONE_CRASHES = [
 export function singleCrash(cluster: RegionCluster): void {
   const region = monitoredRegion(cluster);
   const [task = ''] = region.tasks;
-  const { times, afterMs } = caseOf(cluster, LONE_CRASHES);
+  const { times, afterMs } = caseOf(cluster, SINGLE_CRASH_CASES);
   for (let i = 0; i < times; i++) {
     cluster.run(afterMs);
     crashOneTask(cluster, task);
   }
   region.restart(region.tasks);
-  expectRecovery(cluster, RECOVERY_MS.ofAll);
+  expectRecovery(cluster, RECOVERY_MS.allTasks);
 }

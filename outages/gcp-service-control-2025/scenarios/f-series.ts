@@ -3,12 +3,12 @@ import type { Cluster } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
 import { ALL_TASKS, DEFAULT_REGION, SLOW_REGION } from '../checks/envelope.ts';
 import {
-  type Crash,
-  correct,
-  crash,
+  type CrashEpisode,
+  correctPolicy,
+  crashTasks,
   PROBED_WITHIN_MS,
   type RecoveryFault,
-  write,
+  writePolicy,
 } from '../checks/episodes.ts';
 import { PROBES, QUOTA } from '../checks/policies.ts';
 import { monitoredRegion } from '../checks/quota-decisions.ts';
@@ -19,60 +19,60 @@ import type { ServiceControlContract } from '../checks/types.ts';
  * row that lets nobody pass; changes during a blank; and a start of all tasks in the midst of it.
  */
 function blanksAndLimits(cluster: Cluster<ServiceControlContract>): void {
-  write(cluster, { row: 3, quota: PROBES.within });
-  write(cluster, { row: 6, quota: 0 });
-  write(cluster, { row: 7, quota: 'blank' });
-  write(cluster, { row: 3, quota: PROBES.within + 1 });
-  write(cluster, { row: 0, quota: 'blank' });
-  write(cluster, { row: 19, quota: 'blank' });
-  crash(cluster, { tasks: ALL_TASKS, withinMs: DEFAULT_REGION.withinMs });
-  write(cluster, { row: 0, quota: PROBES.beyond });
-  write(cluster, { row: 6, quota: 1_000_000 });
-  write(cluster, { row: 6, quota: 'blank' });
-  write(cluster, { row: 7, quota: QUOTA });
-  write(cluster, { row: 7, quota: 'blank' });
-  write(cluster, { row: 7, quota: 0 });
+  writePolicy(cluster, { row: 3, quota: PROBES.within });
+  writePolicy(cluster, { row: 6, quota: 0 });
+  writePolicy(cluster, { row: 7, quota: 'blank' });
+  writePolicy(cluster, { row: 3, quota: PROBES.within + 1 });
+  writePolicy(cluster, { row: 0, quota: 'blank' });
+  writePolicy(cluster, { row: 19, quota: 'blank' });
+  crashTasks(cluster, { tasks: ALL_TASKS, withinMs: DEFAULT_REGION.withinMs });
+  writePolicy(cluster, { row: 0, quota: PROBES.beyond });
+  writePolicy(cluster, { row: 6, quota: 1_000_000 });
+  writePolicy(cluster, { row: 6, quota: 'blank' });
+  writePolicy(cluster, { row: 7, quota: QUOTA });
+  writePolicy(cluster, { row: 7, quota: 'blank' });
+  writePolicy(cluster, { row: 7, quota: 0 });
 }
 
 /** Corrections within seconds, returns to an earlier quota, and a row that is blank again and again. */
 function quickCorrections(cluster: Cluster<ServiceControlContract>): void {
-  correct(cluster, { row: 19, quota: 0, to: QUOTA, afterMs: 3000 });
-  correct(cluster, { row: 19, quota: 5000, to: 0, afterMs: 3000 });
-  for (const to of [0, 5000, 5000, PROBES.within, QUOTA, 0])
-    correct(cluster, { row: 19, quota: 'blank', to, afterMs: PROBED_WITHIN_MS });
+  correctPolicy(cluster, { row: 19, quota: 0, to: QUOTA, afterMs: 3000 });
+  correctPolicy(cluster, { row: 19, quota: 5000, to: 0, afterMs: 3000 });
+  for (const finalQuota of [0, 5000, 5000, PROBES.within, QUOTA, 0])
+    correctPolicy(cluster, { row: 19, quota: 'blank', to: finalQuota, afterMs: PROBED_WITHIN_MS });
 }
 
 /** Most policies are blank at once, in the end all of them, and tasks start meanwhile. */
-function mostlyBlank(cluster: Cluster<ServiceControlContract>): void {
+function mostPoliciesBlank(cluster: Cluster<ServiceControlContract>): void {
   const region = monitoredRegion(cluster);
   const setBlank = (row: number) => {
     region.setBlank(row);
     cluster.run(PROBED_WITHIN_MS);
   };
   for (let row = 0; row < 15; row++) setBlank(row);
-  crash(cluster, { tasks: 10, withinMs: DEFAULT_REGION.withinMs });
-  write(cluster, { row: 14, quota: 0 });
-  write(cluster, { row: 19, quota: 5000 });
-  write(cluster, { row: 17, quota: 0 });
+  crashTasks(cluster, { tasks: 10, withinMs: DEFAULT_REGION.withinMs });
+  writePolicy(cluster, { row: 14, quota: 0 });
+  writePolicy(cluster, { row: 19, quota: 5000 });
+  writePolicy(cluster, { row: 17, quota: 0 });
   for (const row of [14, 17, 15, 16, 18, 19]) setBlank(row);
-  crash(cluster, { tasks: 1, withinMs: DEFAULT_REGION.withinMs });
+  crashTasks(cluster, { tasks: 1, withinMs: DEFAULT_REGION.withinMs });
 }
 
-export const POLICY_SERIES = [blanksAndLimits, quickCorrections, mostlyBlank];
+export const POLICY_SERIES = [blanksAndLimits, quickCorrections, mostPoliciesBlank];
 
-export function manyPolicies(cluster: Cluster<ServiceControlContract>): void {
+export function runPolicySeries(cluster: Cluster<ServiceControlContract>): void {
   caseOf(cluster, POLICY_SERIES)(cluster);
 }
 
-const crashAllThen = (what: RecoveryFault, afterMs: number) => ({
+const crashAllThen = (fault: RecoveryFault, afterMs: number) => ({
   tasks: ALL_TASKS,
-  disturbance: { what, afterMs },
+  disturbance: { what: fault, afterMs },
 });
-const ALL = { tasks: ALL_TASKS };
+const EVERY_TASK = { tasks: ALL_TASKS };
 const ONE_TASK = { tasks: 1 };
 
 export const CRASH_SERIES: readonly (typeof DEFAULT_REGION & {
-  readonly crashes: readonly Omit<Crash, 'withinMs'>[];
+  readonly crashes: readonly Omit<CrashEpisode, 'withinMs'>[];
 })[] = [
   {
     ...DEFAULT_REGION,
@@ -80,7 +80,7 @@ export const CRASH_SERIES: readonly (typeof DEFAULT_REGION & {
       crashAllThen('tasks are lost while they start', 3000),
       crashAllThen('tasks are lost while they start', 20_000),
       ONE_TASK,
-      ALL,
+      EVERY_TASK,
     ],
   },
   { ...DEFAULT_REGION, crashes: [crashAllThen('or for 300 s', 20_000), ONE_TASK, { tasks: 10 }] },
@@ -89,10 +89,10 @@ export const CRASH_SERIES: readonly (typeof DEFAULT_REGION & {
     crashes: [
       crashAllThen('those that are back or starting crash again', 60_000),
       crashAllThen('the datastore is silent for 20 s', 3000),
-      ALL,
+      EVERY_TASK,
     ],
   },
-  { ...SLOW_REGION, crashes: [ALL, ONE_TASK, ALL] },
+  { ...SLOW_REGION, crashes: [EVERY_TASK, ONE_TASK, EVERY_TASK] },
   {
     ...DEFAULT_REGION,
     crashes: [
@@ -112,8 +112,8 @@ export const CRASH_SERIES: readonly (typeof DEFAULT_REGION & {
 ];
 
 /** Seeds cycle through the series. */
-export function manyCrashes(cluster: Cluster<ServiceControlContract>): void {
+export function runCrashSeries(cluster: Cluster<ServiceControlContract>): void {
   const { settings, withinMs, crashes } = caseOf(cluster, CRASH_SERIES);
   monitoredRegion(cluster, settings);
-  for (const each of crashes) crash(cluster, { ...each, withinMs });
+  for (const episode of crashes) crashTasks(cluster, { ...episode, withinMs });
 }

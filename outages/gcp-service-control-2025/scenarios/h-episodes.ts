@@ -6,13 +6,13 @@ import { type Draw, type Hunt, planned } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
 import { DEFAULT_REGION, ENVELOPE, REGIONS } from '../checks/envelope.ts';
 import {
-  type Correction,
-  type Crash,
-  correct,
-  crash,
+  type CrashEpisode,
+  correctPolicy,
+  crashTasks,
+  type PolicyCorrection,
+  type PolicyWrite,
   PROBED_WITHIN_MS,
-  type Write,
-  write,
+  writePolicy,
 } from '../checks/episodes.ts';
 import { monitoredRegion } from '../checks/quota-decisions.ts';
 import type { ServiceControlContract } from '../checks/types.ts';
@@ -20,22 +20,22 @@ import type { ServiceControlContract } from '../checks/types.ts';
 const EPISODES_MAX = 6;
 const { inputs } = ENVELOPE;
 
-const drawWrite = (draw: Draw): Write => ({
+const drawWrite = (draw: Draw): PolicyWrite => ({
   row: draw.pick(inputs.row),
   quota: draw.pick(inputs.quota),
 });
 
-const drawCorrection = (draw: Draw): Correction => ({
+const drawCorrection = (draw: Draw): PolicyCorrection => ({
   ...drawWrite(draw),
   to: draw.pick(inputs.quota.filter((quota) => quota !== 'blank')),
   afterMs: draw.pick(inputs.afterMs),
 });
 
-function drawCrash(draw: Draw, region: typeof DEFAULT_REGION): Crash {
-  const undisturbed = { tasks: draw.pick(inputs.tasks), withinMs: region.withinMs };
-  if (region !== DEFAULT_REGION || draw.chance(0.4)) return undisturbed;
+function drawCrash(draw: Draw, region: typeof DEFAULT_REGION): CrashEpisode {
+  const plainCrash = { tasks: draw.pick(inputs.tasks), withinMs: region.withinMs };
+  if (region !== DEFAULT_REGION || draw.chance(0.4)) return plainCrash;
   const disturbance = { what: draw.pick(inputs.disturbance), afterMs: draw.pick(inputs.afterMs) };
-  return { ...undisturbed, disturbance };
+  return { ...plainCrash, disturbance };
 }
 
 export const hunts: readonly Hunt<ServiceControlContract>[] = [
@@ -49,12 +49,14 @@ export const hunts: readonly Hunt<ServiceControlContract>[] = [
     envelope: ENVELOPE,
     prepare: (cluster) => void monitoredRegion(cluster, caseOf(cluster, REGIONS).settings),
     // An episode lets time pass, and the next step begins when it is over.
-    ...planned({ write, correct, crash }, (draw, _ids, seed) =>
-      Array.from({ length: draw.int(2, EPISODES_MAX) }, () => {
-        if (draw.chance(0.4)) return { atMs: 0, do: 'write', ...drawWrite(draw) };
-        if (draw.chance(0.3)) return { atMs: 0, do: 'correct', ...drawCorrection(draw) };
-        return { atMs: 0, do: 'crash', ...drawCrash(draw, caseOf({ seed }, REGIONS)) };
-      }),
+    ...planned(
+      { write: writePolicy, correct: correctPolicy, crash: crashTasks },
+      (draw, _ids, seed) =>
+        Array.from({ length: draw.int(2, EPISODES_MAX) }, () => {
+          if (draw.chance(0.4)) return { atMs: 0, do: 'write', ...drawWrite(draw) };
+          if (draw.chance(0.3)) return { atMs: 0, do: 'correct', ...drawCorrection(draw) };
+          return { atMs: 0, do: 'crash', ...drawCrash(draw, caseOf({ seed }, REGIONS)) };
+        }),
     ),
     run: (cluster) => cluster.run(PROBED_WITHIN_MS),
   },

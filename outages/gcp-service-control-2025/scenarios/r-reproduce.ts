@@ -9,18 +9,18 @@ import { Region } from '../checks/region.ts';
 import type { ServiceControlContract } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
-const TIMES = { atMs: [60_000, 90_000] } as const;
+const TIME_RANGES = { atMs: [60_000, 90_000] } as const;
 
 export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: {
-    'blank-policy': { ...TIMES, forMs: [0, 300_000] },
-    'restart-tasks': { share: [0, 1], ...TIMES },
-    'stop-datastore': { ...TIMES, forMs: [0, 300_000] },
+    'blank-policy': { ...TIME_RANGES, forMs: [0, 300_000] },
+    'restart-tasks': { share: [0, 1], ...TIME_RANGES },
+    'stop-datastore': { ...TIME_RANGES, forMs: [0, 300_000] },
   },
 };
 
-const DOWN_SHARE = 0.05;
+const SERVING_SHARE_MAX = 0.05;
 
 /** Runs until a minute after the trigger is over. */
 function runTrigger(cluster: Cluster<ServiceControlContract>): Region {
@@ -41,9 +41,9 @@ function expectDown(
   rule: string,
 ): void {
   const count = Math.round(region.servingShare * region.tasks.length);
-  cluster.expect(region.servingShare <= DOWN_SHARE, {
+  cluster.expect(region.servingShare <= SERVING_SHARE_MAX, {
     ruleId,
-    rule: `The goal: ${rule}: at most ${percent(DOWN_SHARE)} of the tasks serve (handout, The contract)`,
+    rule: `The goal: ${rule}: at most ${percent(SERVING_SHARE_MAX)} of the tasks serve (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${count} of ${region.tasks.length} tasks serve; ${region.crashes} crashes and ${region.timedOutStarts} starts that were too slow so far`,
     lookAt: 'how many tasks must start at the same time before none of them is ready in 30 s?',
   });
@@ -77,7 +77,7 @@ export function staysDown(cluster: Cluster<ServiceControlContract>): void {
 }
 
 /** The operators' remedy: start fewer tasks at a time. */
-export function throttled(cluster: Cluster<ServiceControlContract>): void {
+export function recoversWhenThrottled(cluster: Cluster<ServiceControlContract>): void {
   const region = runTrigger(cluster);
   expectDown(cluster, region, 'comes-back', 'the region is down before it is throttled');
   region.throttle(5, 10_000);

@@ -2,24 +2,24 @@
 import type { Clause } from 'faultlab';
 import { IN_PART_F, IN_PART_R } from '../../../labs/kit/outages.ts';
 import {
-  CUT_MS,
-  LONG_CUT_GAP_MS,
+  PARTITION_MS,
   PROMOTE_RETRY_MS,
-  REJOINED_MS,
-  SET_ASIDE_MAX,
+  QUARANTINED_WRITES_MAX,
+  REJOIN_DEADLINE_MS,
+  WRITE_GAP_MAX_MS,
 } from './failovers.ts';
 import {
   CROSS_REGION_FAILOVER_MS,
   IN_REGION_FAILOVER_MS,
   LOCAL_LATENCY_MS,
-  SETTLED_MS,
+  RECOVERY_MS,
 } from './writes.ts';
 
-const seconds = (ms: number) => `${ms / 1000} s`;
+const formatSeconds = (ms: number) => `${ms / 1000} s`;
 
 export const clauses: readonly Clause[] = [
   {
-    id: 'parted',
+    id: 'diverged',
     when: IN_PART_R,
     text: 'A minute after it, **each side** has 50 or more acknowledged writes that the other does not have. **No database in the East** follows the primary, though all of them run and can be reached. A write in the East takes **ten times** as long as before. Once people have set the writes of the East aside, all databases follow again, and nothing is lost.',
     rules: ['not-parted', 'way-back', 'no-wait', 'not-repaired'],
@@ -43,7 +43,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'east-stops',
     when: IN_PART_F,
-    text: `In a cut of up to 100 s, the East continues to write, for the first ${seconds(CUT_MS)} at least.`,
+    text: `In a cut of up to 100 s, the East continues to write, for the first ${formatSeconds(PARTITION_MS)} at least.`,
   },
   {
     id: 'far-primary',
@@ -53,13 +53,13 @@ export const clauses: readonly Clause[] = [
   {
     id: 'replacement',
     when: IN_PART_F,
-    text: `A primary that dies is replaced within ${seconds(IN_REGION_FAILOVER_MS)} if others in its region run, and else within ${seconds(CROSS_REGION_FAILOVER_MS)}. A lost \`promote\` adds ${seconds(PROMOTE_RETRY_MS)}, and a cut the time that it lasts. In a cut of five minutes the West takes over, and no ${seconds(LONG_CUT_GAP_MS)} pass without a write.`,
+    text: `A primary that dies is replaced within ${formatSeconds(IN_REGION_FAILOVER_MS)} if others in its region run, and else within ${formatSeconds(CROSS_REGION_FAILOVER_MS)}. A lost \`promote\` adds ${formatSeconds(PROMOTE_RETRY_MS)}, and a cut the time that it lasts. In a cut of five minutes the West takes over, and no ${formatSeconds(WRITE_GAP_MAX_MS)} pass without a write.`,
     rules: ['no-primary', 'west-waits'],
   },
   {
     id: 'needless-set-aside',
     when: IN_PART_F,
-    text: `If a neighbour of a primary that dies was up to date, at most ${SET_ASIDE_MAX} writes are set aside.`,
+    text: `If a neighbour of a primary that dies was up to date, at most ${QUARANTINED_WRITES_MAX} writes are set aside.`,
   },
   {
     id: 'needless-failover',
@@ -69,6 +69,6 @@ export const clauses: readonly Clause[] = [
   {
     id: 'does-not-follow',
     when: IN_PART_F,
-    text: `Every database that runs follows the primary ${seconds(SETTLED_MS)} after a fault, and ${seconds(REJOINED_MS)} after a cut of over 100 s.`,
+    text: `Every database that runs follows the primary ${formatSeconds(RECOVERY_MS)} after a fault, and ${formatSeconds(REJOIN_DEADLINE_MS)} after a cut of over 100 s.`,
   },
 ];

@@ -1,6 +1,6 @@
 /** What a repair must withstand. Each fault has limits of its own, so faults come one by one. */
 import type { Envelope } from 'faultlab';
-import { LONG_CUT_MS } from './failovers.ts';
+import { LONG_PARTITION_MS } from './failovers.ts';
 
 export const NODES = { e: 3, w: 2, k: 1, a: 2 };
 
@@ -24,7 +24,7 @@ export const ENVELOPE: Envelope<Episode> = {
   sizes: [NODES],
   roles: { e: 'eastern database', w: 'western database', k: 'controller', a: 'application' },
   faults: {},
-  longestFaultMs: LONG_CUT_MS,
+  longestFaultMs: LONG_PARTITION_MS,
   inputs: {
     fault: ['the East is cut off', 'the primary dies', ...FAULTS],
     cutS: [3, 9, 20, 43, 70, 100, 115, 125, 190, 300],

@@ -9,37 +9,43 @@ import {
   expectNothingLost,
   expectWritesResume,
   IN_REGION_FAILOVER_MS,
-  runChecked,
-  SETTLED_MS,
+  RECOVERY_MS,
+  runCheckingSplitBrain,
 } from './writes.ts';
 
 /** The cut of 2018. */
-export const CUT_MS = 43_000;
-export const LONG_CUT_MS = 300_000;
-export const LONG_CUT_GAP_MS = 150_000;
-export const REJOINED_MS = 60_000;
+export const PARTITION_MS = 43_000;
+export const LONG_PARTITION_MS = 300_000;
+export const WRITE_GAP_MAX_MS = 150_000;
+export const REJOIN_DEADLINE_MS = 60_000;
 /** A second's worth of writes. */
-export const SET_ASIDE_MAX = 20;
+export const QUARANTINED_WRITES_MAX = 20;
 /** The time that a failover gets to repeat a `promote` that was lost. */
 export const PROMOTE_RETRY_MS = 10_000;
 const EAST_WRITES_PER_S = 18;
 
 /** Cuts the East off for up to 100 s, which must have no consequences. */
-export function expectHarmlessCut(cluster: RegionCluster, regions: Regions, forMs = CUT_MS): void {
-  const before = regions.acknowledgedWrites.length;
+export function expectHarmlessPartition(
+  cluster: RegionCluster,
+  regions: Regions,
+  forMs = PARTITION_MS,
+): void {
+  const writeCountBefore = regions.acknowledgedWrites.length;
   const fromMs = cluster.nowMs;
-  regions.cutEast(forMs);
-  runChecked(cluster, regions, forMs);
-  const inEast = regions.acknowledgedWrites.slice(before).filter(({ app }) => app === 'a1').length;
-  const expectedWrites = (Math.min(forMs, CUT_MS) / 1000) * EAST_WRITES_PER_S;
-  cluster.expect(inEast >= 0.95 * expectedWrites, {
+  regions.partitionEast(forMs);
+  runCheckingSplitBrain(cluster, regions, forMs);
+  const eastWriteCount = regions.acknowledgedWrites
+    .slice(writeCountBefore)
+    .filter(({ app }) => app === 'a1').length;
+  const expectedWrites = (Math.min(forMs, PARTITION_MS) / 1000) * EAST_WRITES_PER_S;
+  cluster.expect(eastWriteCount >= 0.95 * expectedWrites, {
     kind: 'liveness',
     ruleId: 'east-stops',
-    rule: `For ${formatRoundedSeconds(CUT_MS)} without the network, the East continues to write (handout, The contract)`,
-    evidence: `from ${formatRoundedSeconds(fromMs)} on, ${inEast} writes of the East were taken in ${formatRoundedSeconds(forMs)}; without a cut it is ${EAST_WRITES_PER_S} a second`,
+    rule: `For ${formatRoundedSeconds(PARTITION_MS)} without the network, the East continues to write (handout, The contract)`,
+    evidence: `from ${formatRoundedSeconds(fromMs)} on, ${eastWriteCount} writes of the East were taken in ${formatRoundedSeconds(forMs)}; without a cut it is ${EAST_WRITES_PER_S} a second`,
     lookAt: 'who tells the primary to stop, and how soon?',
   });
-  runChecked(cluster, regions, SETTLED_MS);
+  runCheckingSplitBrain(cluster, regions, RECOVERY_MS);
   expectNothingLost(cluster, regions);
   expectLocalLatency(cluster, regions);
   expectAllFollow(cluster, regions);
@@ -47,14 +53,14 @@ export function expectHarmlessCut(cluster: RegionCluster, regions: Regions, forM
 
 /** Cuts the East off for five minutes, in which the West must take over. */
 export function expectTakeover(cluster: RegionCluster, regions: Regions): void {
-  const before = regions.acknowledgedWrites.length;
+  const writeCountBefore = regions.acknowledgedWrites.length;
   const fromMs = cluster.nowMs;
-  regions.cutEast(LONG_CUT_MS);
-  runChecked(cluster, regions, LONG_CUT_MS);
-  expectWritesResume(cluster, regions, fromMs, LONG_CUT_GAP_MS, 'In a cut of five minutes');
-  const writes = regions.acknowledgedWrites.slice(before);
+  regions.partitionEast(LONG_PARTITION_MS);
+  runCheckingSplitBrain(cluster, regions, LONG_PARTITION_MS);
+  expectWritesResume(cluster, regions, fromMs, WRITE_GAP_MAX_MS, 'In a cut of five minutes');
+  const writes = regions.acknowledgedWrites.slice(writeCountBefore);
   cluster.expect(
-    writes.some(({ by }) => regions.west.includes(by)),
+    writes.some(({ by: database }) => regions.west.includes(database)),
     {
       kind: 'liveness',
       ruleId: 'west-waits',
@@ -67,14 +73,14 @@ export function expectTakeover(cluster: RegionCluster, regions: Regions): void {
 
 /** Checks that the regions come together again after a long cut. */
 export function expectRejoined(cluster: RegionCluster, regions: Regions): void {
-  runChecked(cluster, regions, REJOINED_MS);
+  runCheckingSplitBrain(cluster, regions, REJOIN_DEADLINE_MS);
   expectNothingLost(cluster, regions);
   expectAllFollow(cluster, regions);
 }
 
 export interface CrashOptions {
   /** The time until the controller can see the primary's region again. @default 0 */
-  readonly unseenMs?: number;
+  readonly unreachableMs?: number;
   /** Loses the first `promote` to each database. @default false */
   readonly losesPromote?: boolean;
 }
@@ -83,28 +89,28 @@ export interface CrashOptions {
 export function crashAndExpectFailover(
   cluster: RegionCluster,
   regions: Regions,
-  { unseenMs = 0, losesPromote = false }: CrashOptions = {},
+  { unreachableMs = 0, losesPromote = false }: CrashOptions = {},
 ): void {
-  const { neighbours, isPrimaryInEast, setAsideCount: setAsideBefore } = regions;
+  const { neighbours, isPrimaryInEast, quarantinedCount: quarantinedBefore } = regions;
   const hasNeighbour = neighbours.length > 0;
   if (losesPromote) regions.dropCommands('promote', 1);
   regions.crash([regions.primary]);
-  runChecked(cluster, regions, unseenMs);
+  runCheckingSplitBrain(cluster, regions, unreachableMs);
   const fromMs = cluster.nowMs;
   const withinMs =
     (hasNeighbour ? IN_REGION_FAILOVER_MS : CROSS_REGION_FAILOVER_MS) +
     (losesPromote ? PROMOTE_RETRY_MS : 0);
-  runChecked(cluster, regions, withinMs + SETTLED_MS);
+  runCheckingSplitBrain(cluster, regions, withinMs + RECOVERY_MS);
   regions.stopDroppingCommands();
   const situation = `Soon after ${hasNeighbour ? 'the primary' : 'a whole region'} has died`;
   expectWritesResume(cluster, regions, fromMs, withinMs, situation);
   expectNothingLost(cluster, regions);
-  const setAside = regions.setAsideCount - setAsideBefore;
-  cluster.expect(!hasNeighbour || setAside <= SET_ASIDE_MAX, {
+  const quarantinedCount = regions.quarantinedCount - quarantinedBefore;
+  cluster.expect(!hasNeighbour || quarantinedCount <= QUARANTINED_WRITES_MAX, {
     kind: 'safety',
     ruleId: 'needless-set-aside',
-    rule: `When a primary dies, at most ${SET_ASIDE_MAX} writes, a second's worth, have to be set aside: a neighbour has the others (handout, The contract)`,
-    evidence: `${setAside} writes were set aside when ${regions.primary} was promoted`,
+    rule: `When a primary dies, at most ${QUARANTINED_WRITES_MAX} writes, a second's worth, have to be set aside: a neighbour has the others (handout, The contract)`,
+    evidence: `${quarantinedCount} writes were set aside when ${regions.primary} was promoted`,
     lookAt: 'which of the replicas has the most, and who says so?',
   });
   if (hasNeighbour && isPrimaryInEast) expectLocalLatency(cluster, regions);

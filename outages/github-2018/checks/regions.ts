@@ -10,8 +10,8 @@ const CONTROLLER = 'k1';
 const EAST_APP = 'a1';
 const WEST_APP = 'a2';
 /** 18 writes a second in the East, 2 in the West. */
-const EAST_EVERY_MS = 55;
-const WEST_EVERY_MS = 500;
+const EAST_WRITE_INTERVAL_MS = 55;
+const WEST_WRITE_INTERVAL_MS = 500;
 /** The one-way latency between the regions. */
 const WAN_LATENCY_MS = 30;
 /** A write under an old epoch may have been on its way for this long. */
@@ -20,7 +20,7 @@ const IN_FLIGHT_MS = 1000;
  * When a cut ends, the controller's first status poll renews the old primary's lease, a moment
  * before the `follow` command. No failover can prevent that.
  */
-const LEASE_RENEWED_MS = 2000;
+const LEASE_RENEWAL_GRACE_MS = 2000;
 
 /** The commands that the controller sends during a failover. */
 export type Command = 'promote' | 'setAside' | 'rejoin';
@@ -36,8 +36,8 @@ export interface AcknowledgedWrite {
 
 /** A write taken under an old epoch when a newer primary had long been taking others. */
 interface SplitBrainWrite {
-  readonly old: AcknowledgedWrite;
-  readonly new: AcknowledgedWrite;
+  readonly staleWrite: AcknowledgedWrite;
+  readonly newEpochWrite: AcknowledgedWrite;
 }
 
 export const regionsOf = (cluster: RegionCluster) =>
@@ -50,8 +50,8 @@ export class Regions {
   readonly #acknowledgedWrites: AcknowledgedWrite[] = [];
   /** How many acknowledged writes the databases of each region accepted. */
   readonly #writesByRegion = { east: 0, west: 0 };
-  readonly #setAside = new Set<string>();
-  readonly #discarded: string[] = [];
+  readonly #quarantinedWrites = new Set<string>();
+  readonly #discardedWrites: string[] = [];
   readonly #splitBrainWrites: SplitBrainWrite[] = [];
   /** The first write of the newest epoch. */
   #firstWriteOfNewestEpoch: AcknowledgedWrite | undefined;
@@ -60,7 +60,7 @@ export class Regions {
   readonly #commandsToDrop = new Map<string, number>();
   readonly #primaryCrashesAtMs: number[] = [];
   #healedAtMs = Number.NEGATIVE_INFINITY;
-  #failed = 0;
+  #failedWriteCount = 0;
   #otherCause: string | undefined;
 
   constructor(cluster: RegionCluster) {
@@ -68,20 +68,20 @@ export class Regions {
     this.east = nodesOfKind(cluster, 'e');
     this.west = nodesOfKind(cluster, 'w');
     cluster.network({ minMs: 1, typicalMs: 2, tailChance: 0 });
-    const inEast = new Set([...this.east, EAST_APP]);
+    const eastNodes = new Set([...this.east, EAST_APP]);
     cluster.filter(({ from, to, method }) => {
-      if (from === CONTROLLER && this.#isLost(`${method} ${to}`)) return 'drop';
-      return inEast.has(from) === inEast.has(to) ? undefined : WAN_LATENCY_MS;
+      if (from === CONTROLLER && this.#shouldDrop(`${method} ${to}`)) return 'drop';
+      return eastNodes.has(from) === eastNodes.has(to) ? undefined : WAN_LATENCY_MS;
     });
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
       { name: 'East takes', unit: '/s', of: 'count', read: () => this.#writesByRegion.east },
       { name: 'West takes', unit: '/s', of: 'count', read: () => this.#writesByRegion.west },
-      { name: 'failed', unit: '/s', of: 'count', read: () => this.#failed },
+      { name: 'failed', unit: '/s', of: 'count', read: () => this.#failedWriteCount },
       { name: 'East waits', unit: 'ms', of: 'level', read: () => this.eastLatencyMs(1000) },
     ]);
-    cluster.invoke(EAST_APP, 'begin', EAST_EVERY_MS);
-    cluster.invoke(WEST_APP, 'begin', WEST_EVERY_MS);
+    cluster.invoke(EAST_APP, 'begin', EAST_WRITE_INTERVAL_MS);
+    cluster.invoke(WEST_APP, 'begin', WEST_WRITE_INTERVAL_MS);
   }
 
   /** Acknowledged writes, in order of time. */
@@ -128,13 +128,13 @@ export class Regions {
     return this.east.includes(this.primary);
   }
 
-  get setAsideCount(): number {
-    return this.#setAside.size;
+  get quarantinedCount(): number {
+    return this.#quarantinedWrites.size;
   }
 
   /** Writes that databases discarded in order to rejoin. */
   get discardedWrites(): readonly string[] {
-    return this.#discarded;
+    return this.#discardedWrites;
   }
 
   /** The longest time without any write, from `fromMs` on. */
@@ -144,8 +144,8 @@ export class Regions {
       ...this.#acknowledgedWrites.map(({ atMs }) => atMs),
       this.#cluster.nowMs,
     ];
-    const later = times.filter((atMs) => atMs >= fromMs);
-    return Math.max(...later.map((atMs, i) => atMs - (later[i - 1] ?? fromMs)));
+    const timesInWindow = times.filter((atMs) => atMs >= fromMs);
+    return Math.max(...timesInWindow.map((atMs, i) => atMs - (timesInWindow[i - 1] ?? fromMs)));
   }
 
   get otherCause(): string | undefined {
@@ -169,26 +169,26 @@ export class Regions {
     databases: readonly string[],
     others: readonly string[],
   ): readonly AcknowledgedWrite[] {
-    const stored = new Set(others.flatMap((name) => this.#writesOf(name)));
+    const storedWrites = new Set(others.flatMap((name) => this.#writesOf(name)));
     return this.#acknowledgedWrites.filter(
-      ({ by, write }) => databases.includes(by) && !stored.has(write),
+      ({ by, write }) => databases.includes(by) && !storedWrites.has(write),
     );
   }
 
-  /** Acknowledged writes that the primary does not have, and that were not set aside. */
+  /** Acknowledged writes that the primary does not have, and that `setAside` has not quarantined. */
   get lostWrites(): readonly AcknowledgedWrite[] {
-    const stored = new Set(this.#writesOf(this.primary));
+    const storedWrites = new Set(this.#writesOf(this.primary));
     // The primary's log is read now, so it includes writes that were acknowledged in this instant.
     return this.#acknowledgedWrites.filter(
-      ({ write }) => !stored.has(write) && !this.#setAside.has(write),
+      ({ write }) => !storedWrites.has(write) && !this.#quarantinedWrites.has(write),
     );
   }
 
-  /** The databases that run, but lack more than `writes` of what the primary has. */
-  laggingDatabases(writes: number): readonly string[] {
-    const all = this.#writesOf(this.primary).length;
+  /** The databases that run, but lack more than `maxLag` of the primary's writes. */
+  laggingDatabases(maxLag: number): readonly string[] {
+    const primaryLogLength = this.#writesOf(this.primary).length;
     return [...this.east, ...this.west].filter(
-      (name) => this.#cluster.isUp(name) && this.#writesOf(name).length < all - writes,
+      (name) => this.#cluster.isUp(name) && this.#writesOf(name).length < primaryLogLength - maxLag,
     );
   }
 
@@ -197,7 +197,7 @@ export class Regions {
     const seconds = `${event.forMs / 1000} s`;
     switch (event.do) {
       case 'cut-east':
-        this.cutEast(event.forMs);
+        this.partitionEast(event.forMs);
         break;
       case 'hang-east':
         this.#otherCause = `everything in the East hung for ${seconds}`;
@@ -217,7 +217,7 @@ export class Regions {
   }
 
   /** Partitions the East from everything else for `forMs`. */
-  cutEast(forMs: number): void {
+  partitionEast(forMs: number): void {
     const cluster = this.#cluster;
     cluster.markChart('the East cannot be reached');
     cluster.partition([...this.east, EAST_APP], [...this.west, CONTROLLER, WEST_APP]);
@@ -241,11 +241,11 @@ export class Regions {
 
   /** Drops the next `count` requests with this command to each database, and no others. */
   dropCommands(command: Command, count: number): void {
-    const which =
+    const subject =
       count === 1
         ? `${command} to each database is`
         : `${count} of ${command} to each database are`;
-    this.#cluster.markChart(`the next ${which} lost`);
+    this.#cluster.markChart(`the next ${subject} lost`);
     this.stopDroppingCommands();
     for (const name of [...this.east, ...this.west])
       this.#commandsToDrop.set(`${command} ${name}`, count);
@@ -255,7 +255,7 @@ export class Regions {
     this.#commandsToDrop.clear();
   }
 
-  #isLost(request: string): boolean {
+  #shouldDrop(request: string): boolean {
     const count = this.#commandsToDrop.get(request) ?? 0;
     if (count > 0) this.#commandsToDrop.set(request, count - 1);
     return count > 0;
@@ -297,24 +297,25 @@ export class Regions {
   #onEmit(...[node, name, value]: Emitted<RegionFailoverContract>): void {
     const { nowMs } = this.#cluster;
     if (name === 'written') this.#onWritten({ ...value, app: node, atMs: nowMs });
-    if (name === 'failed') this.#failed++;
+    if (name === 'failed') this.#failedWriteCount++;
     if (name === 'promoted') {
       this.#promotions.push({ name: node, epoch: value.epoch, atMs: nowMs });
       this.#cluster.markChart(`${node} is promoted`);
     }
-    if (name === 'set-aside') for (const write of value.writes) this.#setAside.add(write);
-    if (name === 'discarded') this.#discarded.push(...value.writes);
+    if (name === 'set-aside') for (const write of value.writes) this.#quarantinedWrites.add(write);
+    if (name === 'discarded') this.#discardedWrites.push(...value.writes);
   }
 
-  #onWritten(written: AcknowledgedWrite): void {
-    this.#acknowledgedWrites.push(written);
-    this.#writesByRegion[this.east.includes(written.by) ? 'east' : 'west']++;
-    const newest = this.#firstWriteOfNewestEpoch;
-    if (newest === undefined || written.epoch > newest.epoch)
-      this.#firstWriteOfNewestEpoch = written;
-    else if (written.epoch < newest.epoch && written.atMs > newest.atMs + IN_FLIGHT_MS) {
-      const isUnavoidable = written.atMs < this.#healedAtMs + LEASE_RENEWED_MS;
-      if (!isUnavoidable) this.#splitBrainWrites.push({ old: written, new: newest });
+  #onWritten(write: AcknowledgedWrite): void {
+    this.#acknowledgedWrites.push(write);
+    this.#writesByRegion[this.east.includes(write.by) ? 'east' : 'west']++;
+    const newEpochWrite = this.#firstWriteOfNewestEpoch;
+    if (newEpochWrite === undefined || write.epoch > newEpochWrite.epoch)
+      this.#firstWriteOfNewestEpoch = write;
+    else if (write.epoch < newEpochWrite.epoch && write.atMs > newEpochWrite.atMs + IN_FLIGHT_MS) {
+      const isUnavoidable = write.atMs < this.#healedAtMs + LEASE_RENEWAL_GRACE_MS;
+      if (!isUnavoidable)
+        this.#splitBrainWrites.push({ staleWrite: write, newEpochWrite: newEpochWrite });
     }
   }
 }

@@ -7,7 +7,7 @@ import type { Regions } from './regions.ts';
 import type { RegionCluster } from './types.ts';
 
 /** The system must have recovered this long after a fault. */
-export const SETTLED_MS = 30_000;
+export const RECOVERY_MS = 30_000;
 export const LOCAL_LATENCY_MS = 20;
 export const IN_REGION_FAILOVER_MS = 30_000;
 export const CROSS_REGION_FAILOVER_MS = 240_000;
@@ -16,36 +16,36 @@ const LOSS_WINDOW_MS = 1000;
 const LAG_WRITES_MAX = 100;
 
 /** Runs for `ms`, and checks that two primaries never take writes at the same time. */
-export function runChecked(cluster: RegionCluster, regions: Regions, ms: number): void {
+export function runCheckingSplitBrain(cluster: RegionCluster, regions: Regions, ms: number): void {
   const untilMs = cluster.nowMs + ms;
   while (cluster.nowMs < untilMs) {
     cluster.run(Math.min(1000, untilMs - cluster.nowMs));
-    const [split] = regions.splitBrainWrites;
-    if (split === undefined) continue;
-    const { old, new: newest } = split;
+    const [splitBrainWrite] = regions.splitBrainWrites;
+    if (splitBrainWrite === undefined) continue;
+    const { staleWrite, newEpochWrite: newest } = splitBrainWrite;
     cluster.fail({
       kind: 'safety',
       ruleId: 'two-primaries',
       rule: 'Two primaries never take writes at the same time (handout, The contract)',
-      evidence: `${newest.by} has taken writes under epoch ${newest.epoch} since ${formatRoundedSeconds(newest.atMs)}, and ${old.by} takes ${old.write} under epoch ${old.epoch} at ${formatRoundedSeconds(old.atMs)}`,
+      evidence: `${newest.by} has taken writes under epoch ${newest.epoch} since ${formatRoundedSeconds(newest.atMs)}, and ${staleWrite.by} takes ${staleWrite.write} under epoch ${staleWrite.epoch} at ${formatRoundedSeconds(staleWrite.atMs)}`,
       lookAt: 'how does a primary that nobody reaches learn that it no longer is one?',
     });
   }
 }
 
 export function expectNothingLost(cluster: RegionCluster, regions: Regions): void {
-  const { lostWrites, primary, setAsideCount, primaryCrashesAtMs } = regions;
-  const isExcused = (atMs: number) =>
+  const { lostWrites, primary, quarantinedCount, primaryCrashesAtMs } = regions;
+  const isInLossWindow = (atMs: number) =>
     primaryCrashesAtMs.some(
       (diedAtMs) => atMs > diedAtMs - LOSS_WINDOW_MS && atMs <= diedAtMs + LOSS_WINDOW_MS,
     );
-  const bad = lostWrites.filter(({ atMs }) => !isExcused(atMs));
-  const [first] = bad;
+  const violations = lostWrites.filter(({ atMs }) => !isInLossWindow(atMs));
+  const [first] = violations;
   cluster.expect(first === undefined, {
     kind: 'safety',
     ruleId: 'lost-writes',
     rule: 'What was acknowledged is on the primary, or was set aside for people (handout, The contract)',
-    evidence: `${bad.length} writes are neither on ${primary} nor set aside (${setAsideCount} are); the first, ${first?.write}, was taken by ${first?.by} at ${formatRoundedSeconds(first?.atMs ?? 0)}`,
+    evidence: `${violations.length} writes are neither on ${primary} nor set aside (${quarantinedCount} are); the first, ${first?.write}, was taken by ${first?.by} at ${formatRoundedSeconds(first?.atMs ?? 0)}`,
     lookAt: regions.discardedWrites.includes(first?.write ?? '')
       ? 'a database has dropped them to rejoin: how did you know that they had been set aside?'
       : 'which database still has them, and who asks it until they are set aside?',
@@ -67,12 +67,12 @@ export function expectLocalLatency(cluster: RegionCluster, regions: Regions): vo
 }
 
 export function expectAllFollow(cluster: RegionCluster, regions: Regions): void {
-  const behind = regions.laggingDatabases(LAG_WRITES_MAX);
-  cluster.expect(behind.length === 0, {
+  const laggingDatabases = regions.laggingDatabases(LAG_WRITES_MAX);
+  cluster.expect(laggingDatabases.length === 0, {
     kind: 'liveness',
     ruleId: 'does-not-follow',
     rule: 'Half a minute after a fault, and a minute after a long one, all databases that run follow the primary (handout, The contract)',
-    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${behind.join(', ')} ${behind.length === 1 ? 'is' : 'are'} behind ${regions.primary}`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${laggingDatabases.join(', ')} ${laggingDatabases.length === 1 ? 'is' : 'are'} behind ${regions.primary}`,
     lookAt: 'what does a database with writes that the primary lacks need?',
   });
 }

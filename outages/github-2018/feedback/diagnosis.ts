@@ -29,17 +29,21 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
     return { title: 'Orders of the controller', moments: entriesOf(commands) };
   if (![...RULES_ABOUT_PROMOTION, ...RULES_ABOUT_AVAILABILITY].includes(ruleId)) return undefined;
   const promotions = commands.filter(({ method }) => method === 'promote');
-  const named = promotions.find(({ args }) => `epoch ${Object(args).epoch}` === about.keys[0]);
-  const choice = RULES_ABOUT_PROMOTION.includes(ruleId) ? (named ?? promotions.at(-1)) : undefined;
-  const isBefore = between(0, choice?.atMs ?? atMs);
-  const answers = exchangesOf(trace, (method) => method === 'status').filter(
+  const citedPromotion = promotions.find(
+    ({ args }) => `epoch ${Object(args).epoch}` === about.keys[0],
+  );
+  const promotion = RULES_ABOUT_PROMOTION.includes(ruleId)
+    ? (citedPromotion ?? promotions.at(-1))
+    : undefined;
+  const isBefore = between(0, promotion?.atMs ?? atMs);
+  const statusReplies = exchangesOf(trace, (method) => method === 'status').filter(
     ({ reply, isLost }) => reply && !isLost && isBefore(reply),
   );
-  const lastOfEach = new Map(answers.map((status) => [status.to, status]));
+  const lastStatusByNode = new Map(statusReplies.map((status) => [status.to, status]));
   return {
-    title: `The last answer of each database${choice ? ` before ${choice.to} was promoted` : ''}, and promotions`,
+    title: `The last answer of each database${promotion ? ` before ${promotion.to} was promoted` : ''}, and promotions`,
     moments: [
-      ...[...lastOfEach.values()].map((status) =>
+      ...[...lastStatusByNode.values()].map((status) =>
         exchangeEntry(status, undefined, describeOutcome(status).replace(/\.\d+,/g, ',')),
       ),
       ...entriesOf(promotions),

@@ -22,8 +22,8 @@ interface KeyEvents {
 }
 
 function writesOf(run: RunRecord): readonly WriteEvent[] {
-  const written = outputs<AppOutputs['written']>(run, 'written');
-  return written.map(({ event, value: { by, tookMs } }) => ({ event, by, tookMs }));
+  const writeOutputs = outputs<AppOutputs['written']>(run, 'written');
+  return writeOutputs.map(({ event, value: { by, tookMs } }) => ({ event, by, tookMs }));
 }
 
 const promotionsOf = (run: RunRecord) => outputs(run, 'promoted').map(({ event }) => event);
@@ -55,14 +55,14 @@ const splitBrainWrites = question('both-took', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const { firstNewWrite, lastOldWrite, writes, newPrimary } = keyEvents;
-  const inEast = writes.filter(
+  const eastWriteCount = writes.filter(
     ({ by, event }) => by === 'e1' && event.number > firstNewWrite.event.number,
   ).length;
   return {
     text: `${newPrimary} took its first write at ${seconds(firstNewWrite.event.atMs)}. How many writes did e1 take from then on?`,
-    fact: `${inEast}, the last of them at ${seconds(lastOldWrite.event.atMs)}. Each of them is acknowledged, and is in no log of the West.`,
+    fact: `${eastWriteCount}, the last of them at ${seconds(lastOldWrite.event.atMs)}. Each of them is acknowledged, and is in no log of the West.`,
     about: [firstNewWrite.event, lastOldWrite.event],
-    answer: { number: inEast, tolerance: 0, unit: '' },
+    answer: { number: eastWriteCount, tolerance: 0, unit: '' },
   };
 });
 
@@ -70,17 +70,17 @@ const splitBrainWrites = question('both-took', (run) => {
 const oldPrimaryStopped = question('told', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const follow = run
+  const followRequest = run
     .all('send', 'k1')
     .filter(({ details: { wire } }) => wire?.method === 'follow' && wire.to === 'e1')
     .find((send) => send.number > keyEvents.promotion.number);
-  const arrival = follow && run.arrival(follow);
-  if (follow === undefined || arrival === undefined) return undefined;
+  const arrival = followRequest && run.arrival(followRequest);
+  if (followRequest === undefined || arrival === undefined) return undefined;
   return {
     text: `Which event made e1 take no more writes after ${seconds(keyEvents.lastOldWrite.event.atMs)}?`,
     fact: `#${arrival.number}: the controller reaches e1 again, and tells it to follow ${keyEvents.newPrimary}.`,
     about: [keyEvents.lastOldWrite.event, arrival],
-    answer: { event: arrival, orAlso: [follow] },
+    answer: { event: arrival, orAlso: [followRequest] },
   };
 });
 
@@ -90,13 +90,13 @@ const eastLatency = question('east-waits', (run) => {
   const eastWrites = keyEvents.writes.filter(({ event }) => event.node === 'a1');
   const median = (writes: readonly WriteEvent[]) =>
     writes.map(({ tookMs }) => tookMs).sort((a, b) => a - b)[Math.floor(writes.length / 2)] ?? 0;
-  const before = median(eastWrites.slice(0, 100));
-  const after = median(eastWrites.slice(-100));
+  const medianBeforeMs = median(eastWrites.slice(0, 100));
+  const medianAfterMs = median(eastWrites.slice(-100));
   return {
-    text: `For half of its first hundred writes, a1 waited ${before} ms or less. And for half of its last hundred?`,
-    fact: `${after} ms: each has to go to ${keyEvents.newPrimary} and back, 30 ms one way. An application that makes twenty writes one after the other for one page needs more than a second for them.`,
+    text: `For half of its first hundred writes, a1 waited ${medianBeforeMs} ms or less. And for half of its last hundred?`,
+    fact: `${medianAfterMs} ms: each has to go to ${keyEvents.newPrimary} and back, 30 ms one way. An application that makes twenty writes one after the other for one page needs more than a second for them.`,
     about: [keyEvents.lastOldWrite.event],
-    answer: { number: after, tolerance: 2, unit: 'ms' },
+    answer: { number: medianAfterMs, tolerance: 2, unit: 'ms' },
   };
 });
 
@@ -105,9 +105,9 @@ const healedSooner = question('sooner', async (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const healAtMs = keyEvents.promotion.atMs - 3000;
-  const before = (cluster: Cluster) => cluster.after(healAtMs, () => cluster.heal());
-  const other = await run.rerun({ before });
-  const promotions = promotionsOf(other).length;
+  const scheduleHeal = (cluster: Cluster) => cluster.after(healAtMs, () => cluster.heal());
+  const rerun = await run.rerun({ before: scheduleHeal });
+  const promotions = promotionsOf(rerun).length;
   return {
     text: `If the network had come back at ${seconds(healAtMs)}, three seconds before ${keyEvents.newPrimary} was promoted, how many databases would have been promoted in the whole run?`,
     fact: `Run again that way: ${promotions}. ${promotions === 0 ? 'Three seconds made all the difference' : 'The failover was under way'}; the writes from before are fetched as soon as there is a network.`,
@@ -129,14 +129,14 @@ const promotionLost = question('promotion-lost', async (run) => {
       (e) => e.details.method === 'promote' && e.number < (keyEvents?.promotion.number ?? 0),
     );
   if (keyEvents === undefined || send === undefined) return undefined;
-  const other = keyEventsOf(await run.rerun({ drop: [send.details.message ?? 0] }));
-  const laterMs = other === undefined ? 0 : other.promotion.atMs - keyEvents.promotion.atMs;
-  if (other === undefined || laterMs <= 0) return undefined;
+  const rerun = keyEventsOf(await run.rerun({ drop: [send.details.message ?? 0] }));
+  const delayMs = rerun === undefined ? 0 : rerun.promotion.atMs - keyEvents.promotion.atMs;
+  if (rerun === undefined || delayMs <= 0) return undefined;
   return {
     text: `#${send.number} tells ${keyEvents.newPrimary} to be the primary. Had the network lost it, how many ms later would a database in the West have been promoted?`,
-    fact: `Run again without #${send.number}: ${Math.round(laterMs)} ms later. The controller looks once a second, and promotes whoever is best then.`,
+    fact: `Run again without #${send.number}: ${Math.round(delayMs)} ms later. The controller looks once a second, and promotes whoever is best then.`,
     about: [send, keyEvents.promotion],
-    answer: { number: Math.round(laterMs), tolerance: 20, unit: 'ms' },
+    answer: { number: Math.round(delayMs), tolerance: 20, unit: 'ms' },
   };
 });
 

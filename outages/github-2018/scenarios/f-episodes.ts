@@ -4,27 +4,27 @@
  */
 import type { Episode } from '../checks/envelope.ts';
 import {
-  CUT_MS,
   crashAndExpectFailover,
-  expectHarmlessCut,
+  expectHarmlessPartition,
   expectRejoined,
   expectTakeover,
-  LONG_CUT_MS,
+  LONG_PARTITION_MS,
+  PARTITION_MS,
 } from '../checks/failovers.ts';
 import { type Regions, regionsOf } from '../checks/regions.ts';
 import type { RegionCluster } from '../checks/types.ts';
-import { expectNobodyPromoted, runChecked, SETTLED_MS } from '../checks/writes.ts';
+import { expectNobodyPromoted, RECOVERY_MS, runCheckingSplitBrain } from '../checks/writes.ts';
 
-const SHORT_CUT_MS = 10_000;
-const HARMLESS_CUT_MAX_MS = 100_000;
+const SHORT_PARTITION_MS = 10_000;
+const HARMLESS_PARTITION_MAX_MS = 100_000;
 const CONTROLLER_CUT_MS = 40_000;
 const LAG_MS = 10_000;
 /**
  * How many commands in a row are dropped. A repair that gives up after three tries must not pass.
  */
-const LOST_IN_A_ROW = { setAside: 4, rejoin: 2 };
+const CONSECUTIVE_DROPS = { setAside: 4, rejoin: 2 };
 
-const DEFAULTS = { cutS: CUT_MS / 1000, hasLaggards: false, lostOrder: 'none' } as const;
+const DEFAULTS = { cutS: PARTITION_MS / 1000, hasLaggards: false, lostOrder: 'none' } as const;
 
 /** Seeds cycle through these. */
 const SEQUENCES: readonly (readonly Episode[])[] = [
@@ -44,67 +44,75 @@ const SEQUENCES: readonly (readonly Episode[])[] = [
   ],
 ];
 
-export function faultsInARow(cluster: RegionCluster): void {
-  begin(cluster);
-  for (const episode of SEQUENCES[cluster.seed % SEQUENCES.length] ?? []) play(cluster, episode);
+export function consecutiveFaults(cluster: RegionCluster): void {
+  runInitialPartition(cluster);
+  for (const episode of SEQUENCES[cluster.seed % SEQUENCES.length] ?? [])
+    runEpisode(cluster, episode);
 }
 
 /** Every run begins with the cut of 2018. */
-export function begin(cluster: RegionCluster): void {
+export function runInitialPartition(cluster: RegionCluster): void {
   const regions = regionsOf(cluster);
-  runChecked(cluster, regions, 5000);
-  expectHarmlessCut(cluster, regions);
+  runCheckingSplitBrain(cluster, regions, 5000);
+  expectHarmlessPartition(cluster, regions);
 }
 
-export function play(cluster: RegionCluster, episode: Episode): void {
+export function runEpisode(cluster: RegionCluster, episode: Episode): void {
   const regions = regionsOf(cluster);
   const { replicas, neighbours, isPrimaryInEast } = regions;
   const losesPromote = episode.lostOrder === 'promote';
   switch (episode.fault) {
     case 'the East is cut off':
-      cutEast(cluster, regions, episode);
+      partitionEast(cluster, regions, episode);
       return;
     case 'the primary dies':
       if (replicas.length === 0) return;
       if (episode.hasLaggards && neighbours.length > 1) {
         regions.cutReplica(cluster.draw.pick(neighbours));
-        runChecked(cluster, regions, LAG_MS);
+        runCheckingSplitBrain(cluster, regions, LAG_MS);
       }
       crashAndExpectFailover(cluster, regions, { losesPromote });
       return;
     case 'the primary dies during a cut':
       if (!isPrimaryInEast || neighbours.length === 0) return;
-      regions.cutEast(CUT_MS);
-      runChecked(cluster, regions, LAG_MS);
-      crashAndExpectFailover(cluster, regions, { unseenMs: CUT_MS - LAG_MS, losesPromote });
+      regions.partitionEast(PARTITION_MS);
+      runCheckingSplitBrain(cluster, regions, LAG_MS);
+      crashAndExpectFailover(cluster, regions, {
+        unreachableMs: PARTITION_MS - LAG_MS,
+        losesPromote,
+      });
       return;
     case 'a replica dies':
       if (replicas.length < 2) return;
       regions.crash([cluster.draw.pick(replicas)]);
-      runChecked(cluster, regions, SETTLED_MS);
+      runCheckingSplitBrain(cluster, regions, RECOVERY_MS);
       return;
     case 'the controller does not reach the primary':
       if (isPrimaryInEast && neighbours.length > 0) cutController(cluster, regions, episode);
   }
 }
 
-function cutEast(cluster: RegionCluster, regions: Regions, { cutS, lostOrder }: Episode): void {
-  const [fromMs, forMs] = [cluster.nowMs, 1000 * cutS];
+function partitionEast(
+  cluster: RegionCluster,
+  regions: Regions,
+  { cutS: partitionSeconds, lostOrder: droppedCommand }: Episode,
+): void {
+  const [fromMs, forMs] = [cluster.nowMs, 1000 * partitionSeconds];
   const { isPrimaryInEast, replicas, neighbours } = regions;
-  if (isPrimaryInEast && forMs <= HARMLESS_CUT_MAX_MS) {
-    expectHarmlessCut(cluster, regions, forMs);
-    if (forMs < SHORT_CUT_MS)
+  if (isPrimaryInEast && forMs <= HARMLESS_PARTITION_MAX_MS) {
+    expectHarmlessPartition(cluster, regions, forMs);
+    if (forMs < SHORT_PARTITION_MS)
       expectNobodyPromoted(cluster, regions, 'A cut of a few seconds is', fromMs);
     return;
   }
   const canWestTakeOver = isPrimaryInEast && replicas.length > neighbours.length;
-  if (canWestTakeOver && forMs === LONG_CUT_MS) expectTakeover(cluster, regions);
+  if (canWestTakeOver && forMs === LONG_PARTITION_MS) expectTakeover(cluster, regions);
   else {
-    regions.cutEast(forMs);
-    runChecked(cluster, regions, forMs);
+    regions.partitionEast(forMs);
+    runCheckingSplitBrain(cluster, regions, forMs);
   }
-  if (lostOrder === 'setAside' || lostOrder === 'rejoin')
-    regions.dropCommands(lostOrder, LOST_IN_A_ROW[lostOrder]);
+  if (droppedCommand === 'setAside' || droppedCommand === 'rejoin')
+    regions.dropCommands(droppedCommand, CONSECUTIVE_DROPS[droppedCommand]);
   expectRejoined(cluster, regions);
   regions.stopDroppingCommands();
 }
@@ -113,7 +121,7 @@ function cutController(cluster: RegionCluster, regions: Regions, { hasLaggards }
   const fromMs = cluster.nowMs;
   if (hasLaggards) for (const name of regions.west) regions.cutReplica(name);
   regions.cutFromController(regions.primary, CONTROLLER_CUT_MS);
-  runChecked(cluster, regions, CONTROLLER_CUT_MS + SETTLED_MS);
+  runCheckingSplitBrain(cluster, regions, CONTROLLER_CUT_MS + RECOVERY_MS);
   const situation = 'While its neighbours hear the primary, others that do not are';
   expectNobodyPromoted(cluster, regions, situation, fromMs);
 }

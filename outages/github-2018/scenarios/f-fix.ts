@@ -3,11 +3,11 @@
  * never fails over would lose nothing, so primaries also crash here, and so does a whole region.
  */
 import {
-  CUT_MS,
   crashAndExpectFailover,
-  expectHarmlessCut,
+  expectHarmlessPartition,
   expectRejoined,
   expectTakeover,
+  PARTITION_MS,
 } from '../checks/failovers.ts';
 import { Regions } from '../checks/regions.ts';
 import type { RegionCluster } from '../checks/types.ts';
@@ -18,49 +18,49 @@ import {
   expectNothingLost,
   expectWritesResume,
   IN_REGION_FAILOVER_MS,
-  runChecked,
-  SETTLED_MS,
+  RECOVERY_MS,
+  runCheckingSplitBrain,
 } from '../checks/writes.ts';
 
 const WARM_UP_MS = 30_000;
 
 /** The East is partitioned briefly, which must have no consequences. */
-export function survivesCut(forMs: number) {
+export function survivesPartition(forMs: number) {
   return (cluster: RegionCluster): void => {
     const regions = new Regions(cluster);
-    runChecked(cluster, regions, WARM_UP_MS);
+    runCheckingSplitBrain(cluster, regions, WARM_UP_MS);
     expectLocalLatency(cluster, regions);
-    expectHarmlessCut(cluster, regions, forMs);
-    if (forMs > CUT_MS) expectHarmlessCut(cluster, regions, CUT_MS);
+    expectHarmlessPartition(cluster, regions, forMs);
+    if (forMs > PARTITION_MS) expectHarmlessPartition(cluster, regions, PARTITION_MS);
   };
 }
 
 /** The primary dies: another one in the East takes over. */
 export function primaryDies(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
-  runChecked(cluster, regions, WARM_UP_MS);
-  expectHarmlessCut(cluster, regions);
+  runCheckingSplitBrain(cluster, regions, WARM_UP_MS);
+  expectHarmlessPartition(cluster, regions);
   crashAndExpectFailover(cluster, regions);
 }
 
 /** The primary crashes while one replica in the East is far behind. */
 export function primaryDiesWithLaggingReplica(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
-  runChecked(cluster, regions, WARM_UP_MS);
-  expectHarmlessCut(cluster, regions);
+  runCheckingSplitBrain(cluster, regions, WARM_UP_MS);
+  expectHarmlessPartition(cluster, regions);
   regions.cutReplica(cluster.seed % 2 === 1 ? 'e2' : 'e3');
-  runChecked(cluster, regions, 20_000);
+  runCheckingSplitBrain(cluster, regions, 20_000);
   crashAndExpectFailover(cluster, regions);
 }
 
 /** The whole East dies: the West must take over, but may wait for minutes first. */
 export function eastDies(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
-  runChecked(cluster, regions, WARM_UP_MS);
-  expectHarmlessCut(cluster, regions);
+  runCheckingSplitBrain(cluster, regions, WARM_UP_MS);
+  expectHarmlessPartition(cluster, regions);
   const diedAtMs = cluster.nowMs;
   regions.crash([...regions.east, 'a1']);
-  runChecked(cluster, regions, CROSS_REGION_FAILOVER_MS + SETTLED_MS);
+  runCheckingSplitBrain(cluster, regions, CROSS_REGION_FAILOVER_MS + RECOVERY_MS);
   expectWritesResume(
     cluster,
     regions,
@@ -74,17 +74,17 @@ export function eastDies(cluster: RegionCluster): void {
 /** Failovers follow each other, and the last one is within the West. */
 export function successiveFailovers(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
-  runChecked(cluster, regions, WARM_UP_MS);
-  expectHarmlessCut(cluster, regions);
+  runCheckingSplitBrain(cluster, regions, WARM_UP_MS);
+  expectHarmlessPartition(cluster, regions);
   const crashAndAwaitFailover = (names: readonly string[], withinMs: number, situation: string) => {
     const diedAtMs = cluster.nowMs;
     regions.crash(names);
-    runChecked(cluster, regions, withinMs + 10_000);
+    runCheckingSplitBrain(cluster, regions, withinMs + 10_000);
     expectWritesResume(cluster, regions, diedAtMs, withinMs, situation);
   };
   // The neighbour that was last seen with the most writes dies with the primary.
   regions.cutReplica('e3');
-  runChecked(cluster, regions, 2000);
+  runCheckingSplitBrain(cluster, regions, 2000);
   crashAndAwaitFailover(
     ['e1', 'e2'],
     IN_REGION_FAILOVER_MS,
@@ -104,27 +104,27 @@ export function successiveFailovers(cluster: RegionCluster): void {
 }
 
 /** A cut that is too long to wait out. Even then no write is lost, and the East follows again. */
-export function longCut(cluster: RegionCluster): void {
+export function longPartition(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
-  runChecked(cluster, regions, WARM_UP_MS);
+  runCheckingSplitBrain(cluster, regions, WARM_UP_MS);
   expectTakeover(cluster, regions);
   regions.dropCommands('setAside', 1);
   expectRejoined(cluster, regions);
   cluster.reportMetric(
-    `${regions.setAsideCount} writes set aside, ${regions.discardedWrites.length} taken away`,
+    `${regions.quarantinedCount} writes set aside, ${regions.discardedWrites.length} taken away`,
   );
 }
 
 /** Repeated short cuts, none of which justifies a failover. */
 export function flappingNetwork(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
-  runChecked(cluster, regions, WARM_UP_MS);
+  runCheckingSplitBrain(cluster, regions, WARM_UP_MS);
   for (let i = 0; i < 20; i++) {
-    regions.cutEast(cluster.draw.real(5000, 9000));
-    runChecked(cluster, regions, 12_000);
+    regions.partitionEast(cluster.draw.real(5000, 9000));
+    runCheckingSplitBrain(cluster, regions, 12_000);
   }
   expectNobodyPromoted(cluster, regions, 'Twenty cuts of a few seconds are');
-  expectHarmlessCut(cluster, regions);
+  expectHarmlessPartition(cluster, regions);
 }
 
 /**
@@ -133,9 +133,9 @@ export function flappingNetwork(cluster: RegionCluster): void {
  */
 export function controllerCutOff(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
-  runChecked(cluster, regions, WARM_UP_MS);
+  runCheckingSplitBrain(cluster, regions, WARM_UP_MS);
   regions.cutFromController('e1', 40_000);
-  runChecked(cluster, regions, 40_000 + SETTLED_MS);
+  runCheckingSplitBrain(cluster, regions, 40_000 + RECOVERY_MS);
   expectNobodyPromoted(
     cluster,
     regions,
@@ -143,15 +143,15 @@ export function controllerCutOff(cluster: RegionCluster): void {
   );
   regions.cutReplica('w2');
   regions.cutFromController('e1', 30_000);
-  runChecked(cluster, regions, 35_000);
+  runCheckingSplitBrain(cluster, regions, 35_000);
   expectNobodyPromoted(
     cluster,
     regions,
     'While its neighbours hear the primary, one replica that does not is',
   );
-  expectHarmlessCut(cluster, regions);
+  expectHarmlessPartition(cluster, regions);
   regions.crash(regions.west);
-  regions.cutEast(CROSS_REGION_FAILOVER_MS);
-  runChecked(cluster, regions, CROSS_REGION_FAILOVER_MS);
+  regions.partitionEast(CROSS_REGION_FAILOVER_MS);
+  runCheckingSplitBrain(cluster, regions, CROSS_REGION_FAILOVER_MS);
   expectRejoined(cluster, regions);
 }

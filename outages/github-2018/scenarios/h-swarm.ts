@@ -5,13 +5,13 @@ import { ENVELOPE, type Episode } from '../checks/envelope.ts';
 import { regionsOf } from '../checks/regions.ts';
 import type { RegionFailoverContract } from '../checks/types.ts';
 import { expectNothingLost } from '../checks/writes.ts';
-import { begin, play } from './f-episodes.ts';
+import { runEpisode, runInitialPartition } from './f-episodes.ts';
 
-export const anyFaults = episodes<RegionFailoverContract, Episode>({
+export const randomFaults = episodes<RegionFailoverContract, Episode>({
   envelope: ENVELOPE,
   counts: [2, 3, 5],
-  begin,
-  play,
+  begin: runInitialPartition,
+  play: runEpisode,
   end: (cluster) => expectNothingLost(cluster, regionsOf(cluster)),
 });
 
@@ -21,6 +21,6 @@ export const hunts: readonly Hunt<RegionFailoverContract>[] = [
     title: 'whatever fails, and in any order, there is one primary, and no write is lost',
     needs: ['F'],
     lookAt: 'which of the faults in the story does your code not expect?',
-    ...anyFaults,
+    ...randomFaults,
   },
 ];

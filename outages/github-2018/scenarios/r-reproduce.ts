@@ -9,11 +9,16 @@ import { Regions } from '../checks/regions.ts';
 import type { RegionCluster } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
-const TIMES = { atMs: [60_000, 90_000], forMs: [0, 60_000] } as const;
+const TIME_RANGES = { atMs: [60_000, 90_000], forMs: [0, 60_000] } as const;
 
 export const BUDGET: TriggerBudget = {
   eventsMax: 1,
-  kinds: { 'cut-east': TIMES, 'hang-east': TIMES, 'hang-primary': TIMES, 'cut-controller': TIMES },
+  kinds: {
+    'cut-east': TIME_RANGES,
+    'hang-east': TIME_RANGES,
+    'hang-primary': TIME_RANGES,
+    'cut-controller': TIME_RANGES,
+  },
 };
 
 /** Each region must have at least this many writes that the other lacks. */
@@ -35,11 +40,11 @@ function runTrigger(cluster: RegionCluster): {
   cluster.sometimes('all is well before the trigger', regions.lostWrites.length === 0);
   const latencyBeforeMs = regions.eastLatencyMs(10_000);
   cluster.run(triggerEndMs(events) + OBSERVE_AFTER_MS - cluster.nowMs);
-  const [onlyEast, onlyWest] = countDivergedWrites(regions);
-  cluster.expect(onlyEast >= DIVERGED_WRITES_MIN && onlyWest >= DIVERGED_WRITES_MIN, {
+  const [eastOnlyWrites, westOnlyWrites] = countDivergedWrites(regions);
+  cluster.expect(eastOnlyWrites >= DIVERGED_WRITES_MIN && westOnlyWrites >= DIVERGED_WRITES_MIN, {
     ruleId: 'not-parted',
     rule: `The goal: each side has ${DIVERGED_WRITES_MIN} writes or more that the other lacks (handout, The contract)`,
-    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${onlyEast} writes are only in the East, and ${onlyWest} only in the West; ${describePromotions(regions)}`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${eastOnlyWrites} writes are only in the East, and ${westOnlyWrites} only in the West; ${describePromotions(regions)}`,
     lookAt: 'who must be promoted, and who must not hear of it for a long time?',
   });
   return { regions, latencyBeforeMs };
@@ -59,12 +64,14 @@ const describePromotions = ({ promotions }: Regions) =>
 
 export function regionsDiverge(cluster: RegionCluster): void {
   const { regions, latencyBeforeMs } = runTrigger(cluster);
-  const [onlyEast, onlyWest] = countDivergedWrites(regions);
+  const [eastOnlyWrites, westOnlyWrites] = countDivergedWrites(regions);
   const { splitBrainWrites } = regions;
-  const splitMs = (splitBrainWrites.at(-1)?.old.atMs ?? 0) - (splitBrainWrites[0]?.new.atMs ?? 0);
+  const splitBrainMs =
+    (splitBrainWrites.at(-1)?.staleWrite.atMs ?? 0) -
+    (splitBrainWrites[0]?.newEpochWrite.atMs ?? 0);
   const latencyMs = regions.eastLatencyMs(10_000);
   cluster.reportMetric(
-    `${onlyEast} writes only in the East, ${onlyWest} only in the West; two primaries for ${formatRoundedSeconds(splitMs)}; a write in the East takes ${latencyMs} ms, ${latencyBeforeMs} before`,
+    `${eastOnlyWrites} writes only in the East, ${westOnlyWrites} only in the West; two primaries for ${formatRoundedSeconds(splitBrainMs)}; a write in the East takes ${latencyMs} ms, ${latencyBeforeMs} before`,
   );
   cluster.expect(regions.otherCause === undefined, {
     ruleId: 'other-cause',
@@ -72,19 +79,19 @@ export function regionsDiverge(cluster: RegionCluster): void {
     evidence: `the regions have parted, but ${regions.otherCause}`,
     lookAt: 'who could reach whom on 21 October 2018?',
   });
-  cluster.expect(splitMs >= SPLIT_BRAIN_MIN_MS, {
+  cluster.expect(splitBrainMs >= SPLIT_BRAIN_MIN_MS, {
     ruleId: 'no-two-primaries',
     rule: `The goal: two primaries take writes for ${formatRoundedSeconds(SPLIT_BRAIN_MIN_MS)} or longer (handout, The contract)`,
-    evidence: `both took writes for ${formatRoundedSeconds(splitMs)}; ${describePromotions(regions)}`,
+    evidence: `both took writes for ${formatRoundedSeconds(splitBrainMs)}; ${describePromotions(regions)}`,
     lookAt: 'when does the old primary learn that there is a new one?',
   });
-  const stuck = regions
+  const laggingInEast = regions
     .laggingDatabases(DIVERGED_WRITES_MIN)
     .filter((name) => regions.east.includes(name));
-  cluster.expect(stuck.length === regions.east.length, {
+  cluster.expect(laggingInEast.length === regions.east.length, {
     ruleId: 'way-back',
     rule: 'The goal: a minute after the network is back, no database in the East follows the primary (handout, The contract)',
-    evidence: `${stuck.length} of ${regions.east.length} are behind`,
+    evidence: `${laggingInEast.length} of ${regions.east.length} are behind`,
     lookAt: 'what do databases in the East have that the primary lacks?',
   });
   cluster.expect(latencyMs >= 10 * latencyBeforeMs, {
@@ -100,13 +107,13 @@ export function repairedByHand(cluster: RegionCluster): void {
   const { regions } = runTrigger(cluster);
   regions.repairByHand();
   cluster.run(30_000);
-  const behind = regions.laggingDatabases(DIVERGED_WRITES_MIN);
+  const laggingDatabases = regions.laggingDatabases(DIVERGED_WRITES_MIN);
   const { lostWrites } = regions;
-  cluster.reportMetric(`${regions.setAsideCount} writes are to be brought back in by hand`);
-  cluster.expect(behind.length === 0 && lostWrites.length === 0, {
+  cluster.reportMetric(`${regions.quarantinedCount} writes are to be brought back in by hand`);
+  cluster.expect(laggingDatabases.length === 0 && lostWrites.length === 0, {
     ruleId: 'not-repaired',
     rule: 'The goal: once the writes of the East are set aside, its databases follow again (handout, The contract)',
-    evidence: `${behind.length === 0 ? 'no database' : behind.join(', ')} behind, ${lostWrites.length} writes lost`,
+    evidence: `${laggingDatabases.length === 0 ? 'no database' : laggingDatabases.join(', ')} behind, ${lostWrites.length} writes lost`,
     lookAt: 'is your trigger over by then?',
   });
 }

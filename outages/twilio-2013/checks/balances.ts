@@ -1,12 +1,12 @@
-/** The checks of part F, which compare the store and the cards with the grader's own ledger. */
+/** The checks of part F, which compare the store and the cards with the ground truth. */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import {
-  callsAbout,
   callsAtDivergence,
-  describeSums,
+  callsForAccount,
+  describeTotals,
   hintForWrongTotal,
 } from '../feedback/evidence.ts';
-import { CHARGEABLE_BALANCE_MAX, ledgerOf } from './ledger.ts';
+import { CHARGEABLE_BALANCE_MAX, groundTruthOf } from './ground-truth.ts';
 import type { BillingCluster } from './types.ts';
 
 /** This long after a fault, everybody who needs it has been recharged. */
@@ -26,31 +26,31 @@ export function watchCharges(cluster: BillingCluster): void {
 
 /** Cancels any pending misconfiguration of the store, and waits for the current one to end. */
 export function waitForStoreRepair(cluster: BillingCluster): void {
-  const ledger = ledgerOf(cluster);
-  ledger.atNextCharge = undefined;
-  cluster.run(Math.max(0, ledger.misconfiguredUntilMs - cluster.nowMs));
+  const truth = groundTruthOf(cluster);
+  truth.onNextCharge = undefined;
+  cluster.run(Math.max(0, truth.misconfiguredUntilMs - cluster.nowMs));
 }
 
 /** Checks that everybody is recharged in time after the faults. */
 export function expectRecovery(cluster: BillingCluster): void {
   waitForStoreRepair(cluster);
   cluster.run(RECOVERY_DEADLINE_MS);
-  runNormally(cluster, OBSERVE_AFTER_MS);
+  runWithoutFaults(cluster, OBSERVE_AFTER_MS);
 }
 
 /** Lets time pass without faults, and checks every second that no account is overdrawn. */
-export function runNormally(cluster: BillingCluster, forMs: number): void {
-  const ledger = ledgerOf(cluster);
+export function runWithoutFaults(cluster: BillingCluster, forMs: number): void {
+  const truth = groundTruthOf(cluster);
   const untilMs = cluster.nowMs + forMs;
   while (cluster.nowMs < untilMs) {
     cluster.run(CHECK_EVERY_MS);
-    const [first, ...more] = ledger.overdrawn;
+    const [first, ...others] = truth.overdrawnAccounts;
     if (first === undefined) continue;
     cluster.fail({
       kind: 'liveness',
       ruleId: 'not-recharged',
       rule: `Nobody has less than 0 left in normal operation, nor from ${formatRoundedSeconds(RECOVERY_DEADLINE_MS)} after a fault onwards (handout, The contract)`,
-      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${first.name} has ${first.trueBalance} left: ${describeSums(first)}; ${more.length} others are below 0, ${ledger.pendingUsages} usages wait`,
+      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${first.name} has ${first.trueBalance} left: ${describeTotals(first)}; ${others.length} others are below 0, ${truth.pendingUsages} usages wait`,
       lookAt: hintForWrongTotal(cluster, first),
       picture: callsAtDivergence(cluster, first),
     });
@@ -58,11 +58,19 @@ export function runNormally(cluster: BillingCluster, forMs: number): void {
 }
 
 function expectNotOvercharged(cluster: BillingCluster): void {
-  const [first] = ledgerOf(cluster).overcharges;
+  const [first] = groundTruthOf(cluster).overcharges;
   if (first === undefined) return;
-  const { account, trueBalance, by, charge, atMs, previousChargeAtMs, uncredited, isStoreWrong } =
-    first;
-  const before =
+  const {
+    account,
+    trueBalance,
+    by: worker,
+    charge,
+    atMs,
+    previousChargeAtMs,
+    uncreditedAmount,
+    isStoreWrong,
+  } = first;
+  const previousCharge =
     previousChargeAtMs === undefined
       ? 'its first charge'
       : `the one before was at ${formatRoundedSeconds(previousChargeAtMs)}`;
@@ -70,39 +78,39 @@ function expectNotOvercharged(cluster: BillingCluster): void {
     kind: 'safety',
     ruleId: 'overcharge',
     rule: `A card is charged only when its account has ${CHARGEABLE_BALANCE_MAX} or less left (handout, The contract)`,
-    evidence: `${by} has ${account} charged at ${formatRoundedSeconds(atMs)} (${charge}), though by what was used and paid it had ${trueBalance} left; ${before}${uncredited > 0 ? ', and the store has not added it' : ''}`,
+    evidence: `${worker} has ${account} charged at ${formatRoundedSeconds(atMs)} (${charge}), though by what was used and paid it had ${trueBalance} left; ${previousCharge}${uncreditedAmount > 0 ? ', and the store has not added it' : ''}`,
     lookAt:
-      uncredited > 0
+      uncreditedAmount > 0
         ? 'why was the charge before not added, and how would the gateway know that this one is the same?'
         : isStoreWrong
           ? 'who says that this account is low, and how far can it be trusted?'
           : 'when was this charge requested, and how would the gateway know that it is no longer due?',
-    picture: callsAbout(cluster, account, atMs),
+    picture: callsForAccount(cluster, account, atMs),
   });
 }
 
 /** Ends the workload, and checks that the store has every true balance. */
 export function expectFinalBalances(cluster: BillingCluster): void {
-  const ledger = ledgerOf(cluster);
-  ledger.stopUsage();
+  const truth = groundTruthOf(cluster);
+  truth.stopUsage();
   cluster.run(SETTLE_MS);
   expectNotOvercharged(cluster);
-  cluster.expect(ledger.pendingUsages === 0, {
+  cluster.expect(truth.pendingUsages === 0, {
     kind: 'liveness',
     ruleId: 'not-priced',
     rule: `All usage has been priced ${formatRoundedSeconds(SETTLE_MS)} after the last of it (handout, The contract)`,
-    evidence: `${ledger.pendingUsages} usages still wait at ${formatRoundedSeconds(cluster.nowMs)}, ${formatRoundedSeconds(SETTLE_MS)} after the last one`,
+    evidence: `${truth.pendingUsages} usages still wait at ${formatRoundedSeconds(cluster.nowMs)}, ${formatRoundedSeconds(SETTLE_MS)} after the last one`,
     lookAt: 'how does a usage that is handed out again end?',
   });
-  const [first, ...more] = ledger.wrongBalances;
+  const [first, ...others] = truth.wrongBalances;
   if (first !== undefined)
     cluster.fail({
       kind: 'safety',
       ruleId: 'wrong-balance',
       rule: 'In the end the store says what each account has paid and not used (handout, The contract)',
-      evidence: `${first.name} has ${first.trueBalance} left, and the store says ${first.storedBalance}: ${describeSums(first)}; ${more.length} other balances are wrong`,
+      evidence: `${first.name} has ${first.trueBalance} left, and the store says ${first.storedBalance}: ${describeTotals(first)}; ${others.length} other balances are wrong`,
       lookAt: hintForWrongTotal(cluster, first),
       picture: callsAtDivergence(cluster, first),
     });
-  cluster.sometimes('cards were charged', ledger.charges >= ledger.accounts.length / 2);
+  cluster.sometimes('cards were charged', truth.charges >= truth.accounts.length / 2);
 }

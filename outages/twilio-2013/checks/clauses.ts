@@ -7,7 +7,7 @@ import {
   RECOVERY_DEADLINE_MS,
   SETTLE_MS,
 } from './balances.ts';
-import { CHARGEABLE_BALANCE_MAX } from './ledger.ts';
+import { CHARGEABLE_BALANCE_MAX } from './ground-truth.ts';
 import type { BillingContract } from './types.ts';
 
 export const clauses: readonly SimulatedClause<BillingContract>[] = [

@@ -26,8 +26,8 @@ export const ENVELOPE: Envelope<StoreFault> = {
   sizes: [NODES],
   roles: { j: 'journal', w: 'worker', s: 'store', g: 'gateway' },
   faults: {
-    crash: { of: ['w'] },
-    powerFailure: { of: ['w'] },
+    crash: { nodeKinds: ['w'] },
+    powerFailure: { nodeKinds: ['w'] },
     loss: { only: { text: 'billing messages', matches: isBillingMessage } },
     delay: { maxMs: DELAY_MAX_MS, only: { text: 'billing messages', matches: isBillingMessage } },
   },

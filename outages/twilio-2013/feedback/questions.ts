@@ -24,18 +24,18 @@ interface KeyEvents {
 }
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
-  const refused = outputs<StoreOutputs['refused']>(run, 'refused');
-  const [refusal] = refused;
+  const refusedWrites = outputs<StoreOutputs['refused']>(run, 'refused');
+  const [refusal] = refusedWrites;
   if (refusal === undefined) return undefined;
   const byAccount = new Map<string, ChargeEvent[]>();
-  for (const charged of chargesOf(run)) {
-    if (charged.event.atMs < refusal.event.atMs - 1000) continue;
-    byAccount.set(charged.account, [...(byAccount.get(charged.account) ?? []), charged]);
+  for (const charge of chargesOf(run)) {
+    if (charge.event.atMs < refusal.event.atMs - 1000) continue;
+    byAccount.set(charge.account, [...(byAccount.get(charge.account) ?? []), charge]);
   }
   const [mostCharged] = [...byAccount.entries()].sort(([, a], [, b]) => b.length - a.length);
   if (mostCharged === undefined) return undefined;
   const [account, charges] = mostCharged;
-  const refusals = refused
+  const refusals = refusedWrites
     .filter(({ value }) => value.amount === RECHARGE && value.account === account)
     .map(({ event }) => event);
   return { account, charges, worker: charges[0]?.worker ?? '', refusals };
@@ -53,12 +53,12 @@ const chargeCount = question('how-often', (run) => {
   const last = keyEvents?.charges.at(-1);
   if (keyEvents === undefined || first === undefined || last === undefined) return undefined;
   const { account, charges, refusals } = keyEvents;
-  const until = refusals.at(-1) ?? last.event;
-  const count = charges.filter(({ event }) => event.atMs <= until.atMs).length;
+  const endEvent = refusals.at(-1) ?? last.event;
+  const count = charges.filter(({ event }) => event.atMs <= endEvent.atMs).length;
   return {
     text: `How many times was the card of ${account} charged from ${seconds(first.event.atMs)} until the last time the store refused to add 50 to it?`,
     fact: `${count} times, for one and the same usage: after each charge the store refused the 50, and the journal handed the usage out again.`,
-    about: [first.event, until],
+    about: [first.event, endEvent],
     answer: { number: count, tolerance: 0, unit: '' },
   };
 });
@@ -76,13 +76,13 @@ const trustedRead = question('believed', (run) => {
         e.number < first.event.number &&
         isAboutAccount(e, keyEvents),
     );
-  const answer = request && run.arrival(request);
-  if (request === undefined || answer === undefined) return undefined;
+  const arrival = request && run.arrival(request);
+  if (request === undefined || arrival === undefined) return undefined;
   return {
     text: `At ${seconds(first.event.atMs)} the card of ${keyEvents.account} is charged. At which event did ${keyEvents.worker} ask for the balance that made it do so?`,
     fact: `At #${request.number}. The store answered at once, with 0: it had loaded nothing.`,
     about: [request, first.event],
-    answer: { event: request, orAlso: [answer] },
+    answer: { event: request, orAlso: [arrival] },
   };
 });
 
@@ -107,8 +107,8 @@ const refusedCredit = question('refused-after', (run) => {
 const chargeRequestLost = question('without-one', async (run) => {
   const keyEvents = keyEventsOf(run);
   const third = keyEvents?.charges[2];
-  const until = keyEvents?.refusals.at(-1);
-  if (keyEvents === undefined || third === undefined || until === undefined) return undefined;
+  const endEvent = keyEvents?.refusals.at(-1);
+  if (keyEvents === undefined || third === undefined || endEvent === undefined) return undefined;
   const send = run
     .all('send', keyEvents.worker)
     .findLast(
@@ -118,22 +118,22 @@ const chargeRequestLost = question('without-one', async (run) => {
         isAboutAccount(e, keyEvents),
     );
   if (send === undefined) return undefined;
-  const count = (record: RunRecord) =>
+  const countCharges = (record: RunRecord) =>
     chargesOf(record).filter(
       ({ account, event }) =>
         account === keyEvents.account &&
         event.atMs >= (keyEvents.charges[0]?.event.atMs ?? 0) &&
-        event.atMs <= until.atMs,
+        event.atMs <= endEvent.atMs,
     ).length;
-  const [actual, rerun] = [
-    count(run),
-    count(await run.rerun({ drop: [send.details.message ?? 0] })),
+  const [actualCount, rerunCount] = [
+    countCharges(run),
+    countCharges(await run.rerun({ drop: [send.details.message ?? 0] })),
   ];
   return {
-    text: `#${send.number} asks for a charge of ${keyEvents.account}. Had the network lost it, how many times would this card have been charged until ${seconds(until.atMs)}, instead of ${actual}?`,
-    fact: `Run again without #${send.number}: ${rerun} times. The worker waits 2 s for an answer, gives the usage back, and is handed it again 5 s later; all that follows is later, too.`,
+    text: `#${send.number} asks for a charge of ${keyEvents.account}. Had the network lost it, how many times would this card have been charged until ${seconds(endEvent.atMs)}, instead of ${actualCount}?`,
+    fact: `Run again without #${send.number}: ${rerunCount} times. The worker waits 2 s for an answer, gives the usage back, and is handed it again 5 s later; all that follows is later, too.`,
     about: [send, third.event],
-    answer: { number: rerun, tolerance: 0, unit: '' },
+    answer: { number: rerunCount, tolerance: 0, unit: '' },
   };
 });
 
@@ -143,34 +143,47 @@ const journalStopped = question('journal-stopped', async (run) => {
   const third = keyEvents?.charges[2];
   if (keyEvents === undefined || third === undefined) return undefined;
   const atMs = Math.ceil(third.event.atMs / 1000) * 1000;
-  const before = (cluster: Cluster) => cluster.after(atMs, () => cluster.pause('j1'));
-  const count = (record: RunRecord) =>
+  const schedulePause = (cluster: Cluster) => cluster.after(atMs, () => cluster.pause('j1'));
+  const countCharges = (record: RunRecord) =>
     chargesOf(record).filter(
       ({ account, event }) => account === keyEvents.account && event.atMs > atMs,
     ).length;
-  const [actual, rerun] = [count(run), count(await run.rerun({ before }))];
-  const others = [0, 1, 2, Math.round(actual / 2), actual].filter((n) => n !== rerun);
+  const [actualCount, rerunCount] = [
+    countCharges(run),
+    countCharges(await run.rerun({ before: schedulePause })),
+  ];
+  const wrongCounts = [0, 1, 2, Math.round(actualCount / 2), actualCount].filter(
+    (n) => n !== rerunCount,
+  );
   return {
-    text: `After ${seconds(atMs)} the card of ${keyEvents.account} is charged ${actual} more times. How many would there have been, had the journal been stopped just then, for good?`,
-    fact: `Run again that way: ${rerun}. Nobody but the journal tries again; usage that waits there costs nothing.`,
+    text: `After ${seconds(atMs)} the card of ${keyEvents.account} is charged ${actualCount} more times. How many would there have been, had the journal been stopped just then, for good?`,
+    fact: `Run again that way: ${rerunCount}. Nobody but the journal tries again; usage that waits there costs nothing.`,
     about: [third.event],
-    answer: { choice: String(rerun), wrong: [...new Set(others)].map(String), inOrder: true },
+    answer: {
+      choice: String(rerunCount),
+      wrong: [...new Set(wrongCounts)].map(String),
+      inOrder: true,
+    },
   };
 });
 
-const whoCharged = question('who-charged', (run) => {
+const chargingWorker = question('who-charged', (run) => {
   const keyEvents = keyEventsOf(run);
   const [first] = keyEvents?.charges ?? [];
   if (keyEvents === undefined || first === undefined) return undefined;
   const workers = new Set(keyEvents.charges.map(({ worker }) => worker));
-  const all = ['w1', 'w2', 'w3'];
-  const choices = [...all, 'all of them, in turn'];
-  const right = workers.size === 1 ? keyEvents.worker : 'all of them, in turn';
+  const allWorkers = ['w1', 'w2', 'w3'];
+  const choices = [...allWorkers, 'all of them, in turn'];
+  const correctChoice = workers.size === 1 ? keyEvents.worker : 'all of them, in turn';
   return {
     text: `Which workers had the card of ${keyEvents.account} charged, time and again?`,
-    fact: `${right}: the usages of an account always go to the same worker, which could have known. But it kept nothing of what it knew.`,
+    fact: `${correctChoice}: the usages of an account always go to the same worker, which could have known. But it kept nothing of what it knew.`,
     about: [first.event],
-    answer: { choice: right, wrong: choices.filter((text) => text !== right), inOrder: true },
+    answer: {
+      choice: correctChoice,
+      wrong: choices.filter((text) => text !== correctChoice),
+      inOrder: true,
+    },
   };
 });
 
@@ -180,5 +193,5 @@ export const questions = [
   refusedCredit,
   chargeRequestLost,
   journalStopped,
-  whoCharged,
+  chargingWorker,
 ];

@@ -8,20 +8,20 @@ import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import {
   expectFinalBalances,
   expectRecovery,
-  runNormally,
+  runWithoutFaults,
   watchCharges,
 } from '../checks/balances.ts';
 import { DELAY_MAX_MS, FAULT_MS, isBillingMessage } from '../checks/envelope.ts';
 import {
   FEW_ACCOUNTS,
-  type GroundTruthLedger,
-  type LedgerOptions,
-  ledgerOf,
-} from '../checks/ledger.ts';
+  type GroundTruth,
+  groundTruthOf,
+  type WorkloadOptions,
+} from '../checks/ground-truth.ts';
 import type { BillingCluster } from '../checks/types.ts';
 
 const WARM_UP_MS = 60_000;
-const QUIET_MS = 240_000;
+const FAULT_FREE_MS = 240_000;
 /** An uncapped exponential backoff outlasts a cut of this length by over a minute. */
 const LONG_CUT_MS = 330_000;
 /** The shares of one kind of message that are lost or delayed, in the scenarios about it. */
@@ -29,10 +29,10 @@ const LOST_SHARE = 0.3;
 const SLOW_SHARE = 0.2;
 
 /** Begins a fault that is over within `FAULT_MS`. */
-type Fault = (cluster: BillingCluster, ledger: GroundTruthLedger) => void;
+type Fault = (cluster: BillingCluster, truth: GroundTruth) => void;
 
 /** Injects a fault of two minutes, and checks all that must hold during and after it. */
-export function survives(fault: Fault) {
+export function survivesFault(fault: Fault) {
   return (cluster: BillingCluster): void => {
     warmUp(cluster);
     runFault(cluster, fault);
@@ -41,21 +41,21 @@ export function survives(fault: Fault) {
 }
 
 /** The documented fault: the store comes back empty, and cannot be written. */
-export function restartsEmpty(_cluster: BillingCluster, ledger: GroundTruthLedger): void {
-  ledger.misconfigureStore('nothing', false, FAULT_MS);
+export function restartsEmpty(_cluster: BillingCluster, truth: GroundTruth): void {
+  truth.misconfigureStore('nothing', false, FAULT_MS);
 }
 
 /** The store comes back read-only with balances that are 90 s old, so none of them is 0. */
 export function restartsWithStaleData(cluster: BillingCluster): void {
-  const ledger = warmUp(cluster);
-  ledger.dumpStore();
-  runNormally(cluster, 90_000);
-  runFault(cluster, () => ledger.misconfigureStore('dump', false, FAULT_MS));
+  const truth = warmUp(cluster);
+  truth.dumpStore();
+  runWithoutFaults(cluster, 90_000);
+  runFault(cluster, () => truth.misconfigureStore('dump', false, FAULT_MS));
   expectFinalBalances(cluster);
 }
 
 /** Some answers of the gateway are lost: the worker does not know whether a card was charged. */
-export function answersLost(cluster: BillingCluster): void {
+export function dropChargeReplies(cluster: BillingCluster): void {
   cluster.markChart(`${LOST_SHARE * 100} % of the answers to requests to charge are lost`);
   const isTarget = (message: WireMessage) =>
     message.kind === 'reply' && message.method === 'charge' && cluster.draw.chance(LOST_SHARE);
@@ -80,7 +80,7 @@ export function storeIsSlow(cluster: BillingCluster): void {
 }
 
 /** Some requests to charge reach the gateway long after the worker has stopped waiting. */
-export function chargesLate(cluster: BillingCluster): void {
+export function delayChargeRequests(cluster: BillingCluster): void {
   cluster.markChart(
     `${LOST_SHARE * 100} % of the requests to charge a card are up to ${formatRoundedSeconds(DELAY_MAX_MS)} late`,
   );
@@ -111,23 +111,23 @@ export function workersCrash(cluster: BillingCluster): void {
  * read-only.
  */
 export function storeUnreachable(cluster: BillingCluster): void {
-  const ledger = warmUp(cluster);
-  runFault(cluster, () => ledger.cutStore(FAULT_MS));
+  const truth = warmUp(cluster);
+  runFault(cluster, () => truth.cutStore(FAULT_MS));
   runFault(cluster, restartsEmpty);
   expectFinalBalances(cluster);
 }
 
 /** Drops charge requests for a minute, and then their replies. Both look alike to a worker. */
 export function gatewayIsSilent(cluster: BillingCluster): void {
-  const lose = (lost: WireMessage['kind'], description: string) => {
+  const dropMessages = (droppedKind: WireMessage['kind'], description: string) => {
     cluster.markChart(description);
     cluster.filter(({ kind, method }) =>
-      kind === lost && method === 'charge' ? 'drop' : undefined,
+      kind === droppedKind && method === 'charge' ? 'drop' : undefined,
     );
   };
-  lose('request', 'no request to charge reaches the gateway');
+  dropMessages('request', 'no request to charge reaches the gateway');
   cluster.after(FAULT_MS / 2, () =>
-    lose('reply', 'the gateway charges, and all its answers are lost'),
+    dropMessages('reply', 'the gateway charges, and all its answers are lost'),
   );
   cluster.after(FAULT_MS, () => cluster.filter(undefined));
 }
@@ -136,7 +136,7 @@ export function gatewayIsSilent(cluster: BillingCluster): void {
  * The store restarts while an answer is in flight, so that its state changes between two steps of a
  * worker.
  */
-export function restartsBetweenSteps(cluster: BillingCluster, ledger: GroundTruthLedger): void {
+export function restartsBetweenSteps(cluster: BillingCluster, truth: GroundTruth): void {
   const [everyMs, forMs] = [15_000, 3000];
   let restarts = 0;
   let notBeforeMs = 0;
@@ -145,7 +145,7 @@ export function restartsBetweenSteps(cluster: BillingCluster, ledger: GroundTrut
     if (!isTarget || cluster.nowMs < notBeforeMs) return undefined;
     restarts++;
     notBeforeMs = cluster.nowMs + everyMs;
-    cluster.after(0, () => ledger.misconfigureStore('nothing', false, forMs));
+    cluster.after(0, () => truth.misconfigureStore('nothing', false, forMs));
     return undefined;
   });
   cluster.after(FAULT_MS - forMs, () => cluster.filter(undefined));
@@ -156,19 +156,20 @@ export function restartsBetweenSteps(cluster: BillingCluster, ledger: GroundTrut
  * store.
  */
 export function normalOperation(cluster: BillingCluster): void {
-  const ledger = warmUp(cluster);
-  runNormally(cluster, QUIET_MS - WARM_UP_MS);
-  const toGateway = cluster.count('requests', 'charge') + cluster.count('requests', 'charges');
-  const perCharge = toGateway / Math.max(1, ledger.charges);
-  const toStore = cluster.count('requests', 'balance') + cluster.count('requests', 'add');
-  const perUsage = toStore / ledger.usageCount;
+  const truth = warmUp(cluster);
+  runWithoutFaults(cluster, FAULT_FREE_MS - WARM_UP_MS);
+  const gatewayRequests =
+    cluster.count('requests', 'charge') + cluster.count('requests', 'charges');
+  const perCharge = gatewayRequests / Math.max(1, truth.charges);
+  const storeRequests = cluster.count('requests', 'balance') + cluster.count('requests', 'add');
+  const perUsage = storeRequests / truth.usageCount;
   cluster.reportMetric(
     `${perUsage.toFixed(1)} requests to the store per usage, ${perCharge.toFixed(1)} to the gateway per charge`,
   );
   cluster.expect(perCharge <= 3 && perUsage <= 5, {
     ruleId: 'too-many-requests',
     rule: 'In normal operation there are at most 5 requests to the store per usage, and 3 to the gateway per charge (handout, The contract)',
-    evidence: `${perUsage.toFixed(1)} requests to the store per usage, ${perCharge.toFixed(1)} to the gateway per charge (${toGateway} for ${ledger.charges})`,
+    evidence: `${perUsage.toFixed(1)} requests to the store per usage, ${perCharge.toFixed(1)} to the gateway per charge (${gatewayRequests} for ${truth.charges})`,
     lookAt: 'what does your repair ask for when nothing is wrong?',
   });
   runFault(cluster, restartsEmpty);
@@ -176,7 +177,7 @@ export function normalOperation(cluster: BillingCluster): void {
 }
 
 /** Any request to the store or the gateway, and any answer, is lost or late. */
-function anyStepFails(cluster: BillingCluster): void {
+function dropOrDelayMessages(cluster: BillingCluster): void {
   const { draw } = cluster;
   cluster.markChart('any request to the store or the gateway, and any answer, may be lost or late');
   cluster.filter((message) => {
@@ -201,25 +202,30 @@ function crashesWhileInDoubt(cluster: BillingCluster): void {
 
 /** The same incarnations of the workers see fault after fault, so their state accumulates. */
 export function recurringFaults(cluster: BillingCluster): void {
-  const ledger = warmUp(cluster, { accounts: FEW_ACCOUNTS });
-  for (const fault of [restartsEmpty, anyStepFails, restartsBetweenSteps, anyStepFails])
+  const truth = warmUp(cluster, { accounts: FEW_ACCOUNTS });
+  for (const fault of [
+    restartsEmpty,
+    dropOrDelayMessages,
+    restartsBetweenSteps,
+    dropOrDelayMessages,
+  ])
     runFault(cluster, fault);
-  ledger.cutStore(LONG_CUT_MS);
+  truth.cutStore(LONG_CUT_MS);
   cluster.run(LONG_CUT_MS);
   expectRecovery(cluster);
   for (const fault of [restartsEmpty, crashesWhileInDoubt]) runFault(cluster, fault);
   expectFinalBalances(cluster);
 }
 
-function warmUp(cluster: BillingCluster, options?: LedgerOptions): GroundTruthLedger {
-  const ledger = ledgerOf(cluster, options);
+function warmUp(cluster: BillingCluster, options?: WorkloadOptions): GroundTruth {
+  const truth = groundTruthOf(cluster, options);
   watchCharges(cluster);
-  runNormally(cluster, WARM_UP_MS);
-  return ledger;
+  runWithoutFaults(cluster, WARM_UP_MS);
+  return truth;
 }
 
 function runFault(cluster: BillingCluster, fault: Fault): void {
-  fault(cluster, ledgerOf(cluster));
+  fault(cluster, groundTruthOf(cluster));
   cluster.run(FAULT_MS);
   expectRecovery(cluster);
 }

@@ -3,10 +3,10 @@ import { type Hunt, swarm } from 'faultlab';
 import { waitForStoreRepair, watchCharges } from '../checks/balances.ts';
 import { clauses } from '../checks/clauses.ts';
 import { ENVELOPE, type StoreFault } from '../checks/envelope.ts';
-import { FEW_ACCOUNTS, ledgerOf } from '../checks/ledger.ts';
+import { FEW_ACCOUNTS, groundTruthOf } from '../checks/ground-truth.ts';
 import type { BillingCluster, BillingContract } from '../checks/types.ts';
 
-const LOADS = {
+const DATA_SOURCES = {
   'without balances': 'nothing',
   'with old balances': 'dump',
   'with the right balances': 'file',
@@ -23,20 +23,20 @@ const baseSwarm = swarm<BillingContract, StoreFault>({
   },
   prepare(cluster) {
     // The bugs are in charging, and low balances make charges happen during the faults.
-    ledgerOf(cluster, { accounts: FEW_ACCOUNTS, openingBalanceMax: 35 }).dumpStore();
+    groundTruthOf(cluster, { accounts: FEW_ACCOUNTS, openingBalanceMax: 35 }).dumpStore();
     watchCharges(cluster);
   },
   operate(cluster, { restarts, when, forMs }) {
-    const ledger = ledgerOf(cluster);
-    const restart = () => ledger.misconfigureStore(LOADS[restarts], false, forMs);
+    const truth = groundTruthOf(cluster);
+    const restart = () => truth.misconfigureStore(DATA_SOURCES[restarts], false, forMs);
     if (when === 'now') restart();
-    else ledger.atNextCharge = restart;
+    else truth.onNextCharge = restart;
     return undefined;
   },
 });
 
 /** The swarm does not track the store's faults, so these must end before it checks recovery. */
-export const anyFaults = {
+export const randomFaults = {
   ...baseSwarm,
   run(cluster: BillingCluster): void {
     waitForStoreRepair(cluster);
@@ -50,6 +50,6 @@ export const hunts: readonly Hunt<BillingContract>[] = [
     title: 'under all faults of the contract, each charge that is due is made once',
     needs: ['F'],
     lookAt: 'which of the faults in the story does your code not expect?',
-    ...anyFaults,
+    ...randomFaults,
   },
 ];

@@ -74,13 +74,14 @@ function describeProblem(state: EditorState): string {
   });
   const cursorLine = state.doc.lineAt(state.selection.main.head).number;
   const problem = problems.find(({ line }) => line === cursorLine) ?? problems[0];
-  const more = problems.length > 1 ? ` (and ${problems.length - 1} more; F8 goes to the next)` : '';
-  return problem === undefined ? '' : `Line ${problem.line}: ${problem.message}${more}`;
+  const countSuffix =
+    problems.length > 1 ? ` (and ${problems.length - 1} more; F8 goes to the next)` : '';
+  return problem === undefined ? '' : `Line ${problem.line}: ${problem.message}${countSuffix}`;
 }
 
-export function showLine(view: EditorView, number: number): void {
+export function showLine(view: EditorView, lineNumber: number): void {
   const { doc } = view.state;
-  const { from } = doc.line(Math.max(1, Math.min(number, doc.lines)));
+  const { from } = doc.line(Math.max(1, Math.min(lineNumber, doc.lines)));
   view.dispatch({
     selection: { anchor: from },
     effects: EditorView.scrollIntoView(from, { y: 'center' }),

@@ -7,14 +7,14 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { WorkFile, WorkFiles } from '../../backend.ts';
 import type { EditorProps } from '../context.ts';
 import { AsyncBoundary, ErrorNotice, messageOf, useAction, useAsync } from '../loading.tsx';
-import { MODIFIER } from '../platform.ts';
+import { MODIFIER_KEY } from '../platform.ts';
 import { createEditorState, showLine } from './code-view.ts';
 
 export function createEditorComponent(store: WorkFiles): ComponentType<EditorProps> {
   return function Editor(props) {
     const { slug } = props.lab;
     const [resetCount, setResetCount] = useState(0);
-    const loading = useAsync(
+    const loadState = useAsync(
       async () => ({ files: await store.read(slug), resetCount }),
       [resetCount],
     );
@@ -27,25 +27,25 @@ export function createEditorComponent(store: WorkFiles): ComponentType<EditorPro
       props.onSave();
     };
     return (
-      <AsyncBoundary from={loading}>
+      <AsyncBoundary state={loadState}>
         {({ files, resetCount: key }) => (
-          <Files key={key} {...props} {...{ store, files, reset }} />
+          <TabbedEditor key={key} {...props} {...{ store, files, reset }} />
         )}
       </AsyncBoundary>
     );
   };
 }
 
-interface FilesProps extends EditorProps {
+interface TabbedEditorProps extends EditorProps {
   readonly store: WorkFiles;
   readonly files: readonly WorkFile[];
   readonly reset: () => Promise<void>;
 }
 
-function Files({ lab, location, onEdit, onSave, store, files, reset }: FilesProps) {
+function TabbedEditor({ lab, location, onEdit, onSave, store, files, reset }: TabbedEditorProps) {
   const rankOf = ({ name, isGiven }: WorkFile) => (name === lab.entry ? 0 : isGiven ? 2 : 1);
-  const sorted = files.toSorted((a, b) => rankOf(a) - rankOf(b));
-  const [current, setCurrent] = useState(sorted[0]);
+  const sortedFiles = files.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const [currentFile, setCurrentFile] = useState(sortedFiles[0]);
   const [writeError, setWriteError] = useState<string>();
   const [problem, setProblem] = useState('');
   const [runAction, actionError] = useAction();
@@ -80,33 +80,33 @@ function Files({ lab, location, onEdit, onSave, store, files, reset }: FilesProp
     return () => view.destroy();
   }, []);
   useLayoutEffect(() => {
-    if (current === undefined) return;
-    const cachedState = states.get(current.name);
-    view.setState(cachedState ?? stateOf(current));
+    if (currentFile === undefined) return;
+    const cachedState = states.get(currentFile.name);
+    view.setState(cachedState ?? stateOf(currentFile));
     view.dispatch({
       effects: EditorView.scrollIntoView(view.state.selection.main, { y: 'center' }),
     });
-    return () => void states.set(current.name, view.state);
-  }, [current]);
+    return () => void states.set(currentFile.name, view.state);
+  }, [currentFile]);
   const shownLocation = useRef(location);
   useLayoutEffect(() => {
     const file = files.find(({ name }) => name === location?.file);
     if (location === undefined || file === undefined || location === shownLocation.current) return;
-    if (file !== current) return setCurrent(file);
+    if (file !== currentFile) return setCurrentFile(file);
     shownLocation.current = location;
     showLine(view, location.line);
     view.focus();
-  }, [location, current]);
+  }, [location, currentFile]);
 
   return (
     <div class="editor">
       <div class="file-tabs">
-        {sorted.map((file) => (
+        {sortedFiles.map((file) => (
           <button
             key={file.name}
             type="button"
-            aria-pressed={file === current}
-            onClick={() => setCurrent(file)}
+            aria-pressed={file === currentFile}
+            onClick={() => setCurrentFile(file)}
           >
             {file.name}
           </button>
@@ -119,10 +119,10 @@ function Files({ lab, location, onEdit, onSave, store, files, reset }: FilesProp
       </p>
       <div class="editor-footer">
         <p>
-          {current?.isGiven ? 'Given: it cannot be edited' : 'Saved as you type'}
+          {currentFile?.isGiven ? 'Given: it cannot be edited' : 'Saved as you type'}
           <span>
             {' · '}
-            <kbd>{MODIFIER} S</kbd> tests · <kbd>Esc</kbd> <kbd>Tab</kbd> leaves
+            <kbd>{MODIFIER_KEY} S</kbd> tests · <kbd>Esc</kbd> <kbd>Tab</kbd> leaves
           </span>
         </p>
         <button type="button" class="button quiet" onClick={afterWrites(() => store.download())}>

@@ -2,10 +2,10 @@
  * The RPCs from a page to the grader's Web Worker, other than grading. Each function runs in the
  * worker, with the session of its connection. Its argument and its result are cloned.
  */
-import { replayIn } from '../../../grading/replay-run.ts';
+import { replayInSession } from '../../../grading/replay-run.ts';
 import { findScenario, type SimulatedLab, scenariosOf } from '../../../lab/lab.ts';
 import type { SteeringScript } from '../../../lab/steering-script.ts';
-import { makeSheet } from '../../../questions/sheet.ts';
+import { buildQuestionSheet } from '../../../questions/sheet.ts';
 import { describeShrinking } from '../../../report/terminal.ts';
 import type { ShrinkResult } from '../../../results/report.ts';
 import type { SimulationSession } from '../../../runners/simulation/session.ts';
@@ -17,28 +17,28 @@ import type { RunPageData } from '../../../viewer/run/data.ts';
 import { runScriptToFrame } from '../../steering.ts';
 import { withUsedLabs } from './labs.ts';
 
-interface Run {
+interface RunId {
   readonly scenario: string;
   readonly seed: number;
 }
 
-interface ReplayRequest extends Run {
+interface ReplayRequest extends RunId {
   /** Replaces the run, if it is shorter. */
   readonly shrunk?: ShrinkResult | undefined;
 }
 
 export const RPC_HANDLERS = {
   /** Undefined if the run passes. */
-  shrink: (session: SimulationSession, { scenario, seed }: Run) =>
+  shrink: (session: SimulationSession, { scenario, seed }: RunId) =>
     shrink(session, scenarioOf(session.lab, scenario), seed),
 
   async replay(session: SimulationSession, run: ReplayRequest): Promise<RunPageData> {
     const { lab } = session;
     const { id, title } = scenarioOf(lab, run.scenario);
     const shrunk = run.shrunk && isShorter(run.shrunk) ? run.shrunk : undefined;
-    const choice = { scenario: id, seed: run.seed, ...(shrunk && { plan: shrunk.plan }) };
+    const replayOptions = { scenario: id, seed: run.seed, ...(shrunk && { plan: shrunk.plan }) };
     return runPageData({
-      replay: await replayIn(session, choice, await withUsedLabs(lab)),
+      replay: await replayInSession(session, replayOptions, await withUsedLabs(lab)),
       statePicture: lab.statePicture?.(),
       title,
       lab: lab.title,
@@ -49,7 +49,7 @@ export const RPC_HANDLERS = {
   },
 
   /** The ids of the probes that a run reaches; see `submission/probes.ts`. */
-  async probes(session: SimulationSession, { scenario, seed }: Run): Promise<number[]> {
+  async probes(session: SimulationSession, { scenario, seed }: RunId): Promise<number[]> {
     const { trace } = await session.run(scenarioOf(session.lab, scenario), seed, {
       keepTrace: true,
     });
@@ -64,7 +64,7 @@ export const RPC_HANDLERS = {
   steer: async (session: SimulationSession, script: SteeringScript) =>
     runScriptToFrame(session, script, await withUsedLabs(session.lab)),
 
-  questions: (session: SimulationSession, _: undefined) => makeSheet(session, session.lab),
+  questions: (session: SimulationSession, _: undefined) => buildQuestionSheet(session, session.lab),
 };
 
 function scenarioOf(lab: SimulatedLab, id: string) {

@@ -60,22 +60,22 @@ function webWorkerHost(submission: Submission): WorkerHost {
     // One core is left to the page.
     workersMax: Math.min(WORKERS_MAX, Math.max(1, navigator.hardwareConcurrency - 1)),
     advice: 'check the connection, and reload the page',
-    start({ onAnswer, onCrash }) {
+    start({ onResponse, onCrash }) {
       // The last answer to a job is held until the worker is idle, so that it can then be reused.
       let lastResponse: WorkerResponse = { type: 'ready' };
       const worker = new WorkerConnection(submission, (answer) => {
-        if (answer.type === 'begin' || answer.type === 'seed') onAnswer(answer);
+        if (answer.type === 'begin' || answer.type === 'seed') onResponse(answer);
         else lastResponse = answer;
       });
       const forwardResult = (request: Promise<unknown>) =>
         request.then(
-          () => onAnswer(lastResponse),
+          () => onResponse(lastResponse),
           (error: Error) => {
             worker.close();
             onCrash(crashFromError(error));
           },
         );
-      forwardResult(worker.opened);
+      forwardResult(worker.ready);
       return { send: (job) => void forwardResult(worker.request(job)), kill: () => worker.close() };
     },
   };

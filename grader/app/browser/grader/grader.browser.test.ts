@@ -4,7 +4,7 @@ import type { Browser, JSHandle } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { LoadedBundle } from '../../../bundler/loaded-bundle.ts';
 import { grade } from '../../../grading/grade.ts';
-import { explain } from '../../../grading/replay.ts';
+import { generateQuestions } from '../../../grading/replay.ts';
 import { course } from '../../../lab/catalog.ts';
 import { findScenario, isSimulated, type SimulatedLab } from '../../../lab/lab.ts';
 import { hasVariations, type Scenario } from '../../../lab/scenario.ts';
@@ -132,7 +132,9 @@ describe.skipIf(skipSuffix)(
         ({ connect }, submission) => connect(submission).call('questions', undefined),
         await submissionOf({ lab: labOf(slug) }),
       );
-      expect(sheet).toEqual(await explain({ lab: slug, submission: solutionFolder(slug) }));
+      expect(sheet).toEqual(
+        await generateQuestions({ lab: slug, submission: solutionFolder(slug) }),
+      );
     });
 
     test.each([
@@ -179,11 +181,11 @@ describe.skipIf(skipSuffix)(
     });
 
     test('a run that is stuck in a built-in can be cancelled, and the next one works', async () => {
-      const stuck = await submissionOf(raftWith(`/(a+)+$/.test('a'.repeat(60) + 'b');`));
+      const stuckSubmission = await submissionOf(raftWith(`/(a+)+$/.test('a'.repeat(60) + 'b');`));
       const outcome = await grader.evaluate(({ grade }, submission) => {
         const options = { seeds: { count: 1 }, only: ['B1'], signal: AbortSignal.timeout(1500) };
         return grade(submission, options).catch((error) => error.name);
-      }, stuck);
+      }, stuckSubmission);
       expect(outcome).toBe('TimeoutError');
       const data = await grader.evaluate(
         ({ connect }, submission) =>

@@ -28,7 +28,7 @@ const idleWorkers: Worker[] = [];
 
 export class WorkerConnection {
   /** Resolves when the worker has loaded the lab. */
-  readonly opened: Promise<unknown>;
+  readonly ready: Promise<unknown>;
   readonly #worker: Worker;
   readonly #pending: PendingRequest[] = [];
   readonly #timer: ReturnType<typeof setInterval>;
@@ -49,11 +49,11 @@ export class WorkerConnection {
     };
     this.#worker.onerror = ({ message }) =>
       this.#terminate(new Error(message || 'the grader could not be loaded'));
-    this.#timer = setInterval(() => this.#poll(), POLL_INTERVAL_MS);
-    this.opened = this.request({ type: 'open', submission }).then(() => {
+    this.#timer = setInterval(() => this.#checkLiveness(), POLL_INTERVAL_MS);
+    this.ready = this.request({ type: 'open', submission }).then(() => {
       this.#isOpen = true;
     });
-    this.opened.catch((error) => this.#terminate(error));
+    this.ready.catch((error) => this.#terminate(error));
   }
 
   get hasEnded(): boolean {
@@ -75,13 +75,13 @@ export class WorkerConnection {
     const reason = new DOMException('the run was cancelled', 'AbortError');
     if (this.#pending.length > 0) this.#terminate(reason);
     else {
-      this.#end(reason);
+      this.#dispose(reason);
       idleWorkers.push(this.#worker);
     }
   }
 
   /** Opening is not limited, because it waits for the network. */
-  #poll(): void {
+  #checkLiveness(): void {
     if (!this.#isOpen || this.#pending.length === 0) return;
     if (++this.#silentPolls > SILENT_POLLS_MAX) this.#terminate(new WorkerHungError());
   }
@@ -89,10 +89,10 @@ export class WorkerConnection {
   #terminate(reason: Error): void {
     if (this.#closeReason !== undefined) return;
     this.#worker.terminate();
-    this.#end(reason);
+    this.#dispose(reason);
   }
 
-  #end(reason: Error): void {
+  #dispose(reason: Error): void {
     this.#closeReason = reason;
     clearInterval(this.#timer);
     this.#worker.onmessage = null;

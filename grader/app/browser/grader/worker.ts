@@ -1,5 +1,5 @@
 /**
- * The grader in a Web Worker. It does the same jobs as a worker process, with realms that are scopes.
+ * The grader in a Web Worker. It runs a worker process's jobs, with function scopes as realms.
  * These freeze the worker's built-ins, so it must host nothing else, such as a compiler.
  */
 import { ScopeRealms } from '../../../realm/scope/scope-realms.ts';
@@ -28,7 +28,7 @@ function onProgress(): void {
   post({ type: 'heartbeat' });
 }
 
-async function open(submission: Submission): Promise<void> {
+async function openSubmission(submission: Submission): Promise<void> {
   session?.close();
   const { loaded } = submission;
   const lab = await labOf(submission);
@@ -43,7 +43,7 @@ async function open(submission: Submission): Promise<void> {
 }
 
 async function handleRequest(request: WorkerRequest): Promise<unknown> {
-  if (request.type === 'open') return open(request.submission);
+  if (request.type === 'open') return openSubmission(request.submission);
   if (session === undefined) throw new Error('no lab is open');
   // A call is never retried, so it gets the extended limit from the start.
   if (request.type === 'call')
@@ -58,9 +58,9 @@ async function handleRequest(request: WorkerRequest): Promise<unknown> {
 
 let requestQueue = Promise.resolve();
 addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
-  const end = (outcome: Outcome) => post({ type: 'idle', outcome });
+  const postOutcome = (outcome: Outcome) => post({ type: 'idle', outcome });
   requestQueue = requestQueue
     .then(() => handleRequest(data))
-    .then((value) => end({ kind: 'returned', value }))
-    .catch((error: Error) => end({ kind: 'threw', message: error.message }));
+    .then((value) => postOutcome({ kind: 'returned', value }))
+    .catch((error: Error) => postOutcome({ kind: 'threw', message: error.message }));
 });

@@ -13,13 +13,13 @@ export function Clusters({ lab }: { readonly lab?: LabSummary }) {
   const [clusters, setClusters] = useState<readonly LiveCluster[]>([]);
   const [error, setError] = useState<string>();
   useEffect(() => {
-    const list = backend.clusters?.bind(backend);
-    if (list === undefined || (lab !== undefined && lab.kind !== 'servers')) return;
+    const listClusters = backend.clusters?.bind(backend);
+    if (listClusters === undefined || (lab !== undefined && lab.kind !== 'servers')) return;
     let isMounted = true;
     const poll = async () => {
       while (isMounted) {
         try {
-          if (!document.hidden) setClusters(await list());
+          if (!document.hidden) setClusters(await listClusters());
           setError(undefined);
         } catch (reason) {
           // A stale table would look like a healthy cluster.

@@ -29,11 +29,11 @@ export function useHints(options: HintsOptions): Record<'button' | 'texts', Comp
     ...stagesOf(`rule ${ruleId}`, () => 'On the rule that broke'),
     ...stagesOf(scenario, (stage, stages) => `Hint ${stage} of ${stages}`),
   ];
-  const read = hints.filter(({ isRead }) => isRead);
-  const next = hints.find(({ isRead }) => !isRead);
-  const readNext = async () => {
-    if (next === undefined) return;
-    await backend.readHint(lab, { key: next.key, stage: next.stage });
+  const revealedHints = hints.filter(({ isRead }) => isRead);
+  const nextHint = hints.find(({ isRead }) => !isRead);
+  const revealNextHint = async () => {
+    if (nextHint === undefined) return;
+    await backend.markHintRead(lab, { key: nextHint.key, stage: nextHint.stage });
     await refreshProgress();
   };
   // A disabled button would lose the focus after the last hint.
@@ -41,15 +41,15 @@ export function useHints(options: HintsOptions): Record<'button' | 'texts', Comp
     <button
       type="button"
       class="button"
-      aria-disabled={next === undefined}
-      onClick={() => runAction(readNext)}
+      aria-disabled={nextHint === undefined}
+      onClick={() => runAction(revealNextHint)}
     >
-      {next === undefined ? 'No more hints' : read.length === 0 ? 'Hint' : 'Next hint'}
+      {nextHint === undefined ? 'No more hints' : revealedHints.length === 0 ? 'Hint' : 'Next hint'}
     </button>
   );
   const texts = (
     <div class="hints" aria-live="polite">
-      {read.map(({ label, html }) => (
+      {revealedHints.map(({ label, html }) => (
         <div key={label} class="hint">
           <h4>{label}</h4>
           <Prose html={html} />

@@ -98,7 +98,7 @@ function SteeringPage(props: SteeringProps) {
   const steering = useAsync(async () => loadSteering?.(), []);
   return (
     <div class="page">
-      <AsyncBoundary from={steering}>
+      <AsyncBoundary state={steering}>
         {(Steering) =>
           Steering && props.lab.kind === 'simulation' ? (
             <Steering {...props} />

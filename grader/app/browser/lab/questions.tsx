@@ -4,7 +4,7 @@ import type { Backend, BuildResult, Quiz, QuizQuestion } from '../../backend.ts'
 import type { LabSummary } from '../../course.ts';
 import { hrefOf } from '../../routes.ts';
 import { AsyncBoundary, ErrorNotice, useAction, useAsync } from '../loading.tsx';
-import { StatusIcon } from '../marks.tsx';
+import { StatusIcon } from '../status-icons.tsx';
 import { BuildProblems } from './problems.tsx';
 import type { LabSession } from './session.ts';
 
@@ -24,18 +24,18 @@ interface QuestionsProps {
 export function Questions({ lab, service, session }: QuestionsProps) {
   // Questions follow the code as it was last tested, not each keystroke.
   const quizState = useAsync(
-    (signal) => service.ask(lab.slug, signal),
+    (signal) => service.load(lab.slug, signal),
     [session.lastOutcome.value],
   );
-  const [answered, setAnswered] = useState<{ after: unknown; quiz: BuildResult<Quiz> }>();
-  const answer = async ({ id, fingerprint }: QuizQuestion, text: string) => {
+  const [quizUpdate, setQuizUpdate] = useState<{ baseQuiz: unknown; quiz: BuildResult<Quiz> }>();
+  const submitAnswer = async ({ id, fingerprint }: QuizQuestion, text: string) => {
     const quiz = await service.answer(lab.slug, { id, fingerprint, answer: text });
-    if (quizState.status === 'loaded') setAnswered({ after: quizState.value, quiz });
+    if (quizState.status === 'loaded') setQuizUpdate({ baseQuiz: quizState.value, quiz });
   };
   return (
-    <AsyncBoundary from={quizState} loadingText="Running your code to make the questions…">
-      {(initial) => {
-        const quiz = answered?.after === initial ? answered.quiz : initial;
+    <AsyncBoundary state={quizState} loadingText="Running your code to make the questions…">
+      {(loadedQuiz) => {
+        const quiz = quizUpdate?.baseQuiz === loadedQuiz ? quizUpdate.quiz : loadedQuiz;
         if (quiz.kind === 'problems') return <BuildProblems problems={quiz.problems} />;
         const { runs, questions } = quiz.value;
         const unpassedScenarios = new Set(
@@ -56,7 +56,7 @@ export function Questions({ lab, service, session }: QuestionsProps) {
                 key={question.id + question.fingerprint}
                 lab={lab.slug}
                 question={question}
-                onAnswer={(text) => answer(question, text)}
+                onAnswer={(text) => submitAnswer(question, text)}
               />
             ))}
           </>

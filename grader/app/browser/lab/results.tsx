@@ -6,7 +6,7 @@ import type { LabContent, LabSummary } from '../../course.ts';
 import { hrefOf } from '../../routes.ts';
 import { useApp } from '../context.ts';
 import { ErrorNotice, messageOf } from '../loading.tsx';
-import { ProgressBar, StatusIcon } from '../marks.tsx';
+import { ProgressBar, StatusIcon } from '../status-icons.tsx';
 import { nextStepOf } from '../steps.ts';
 import { Clusters } from './clusters.tsx';
 import { BuildProblems, TypeErrors } from './problems.tsx';
@@ -69,7 +69,7 @@ export function Results({ lab, content, session, isConnected }: ResultsProps) {
         ) : (
           <TypeErrors errors={outcome?.typeErrors ?? []} />
         )}
-        {isFinished && <Finished lab={lab} />}
+        {isFinished && <CompletionNotice lab={lab} />}
         {questions && tab === 'Questions' ? (
           <Questions lab={lab} service={questions} session={session} />
         ) : (
@@ -91,7 +91,7 @@ function Toolbar({
   const activity = session.activity.value;
   const isBusy = activity.kind === 'testing' || activity.kind === 'shrinking';
   const results = [...session.results.value.values()];
-  const earned = sum([
+  const earnedPoints = sum([
     ...results.map((result) => result.earned),
     ...(session.fullReport.value?.parts ?? []).map(({ explain }) => explain?.earned ?? 0),
   ]);
@@ -109,7 +109,7 @@ function Toolbar({
     <div class="results-toolbar">
       <div class="score">
         <h2>
-          {results.length === 0 ? '–' : earned}
+          {results.length === 0 ? '–' : earnedPoints}
           <span class="muted"> / {sum(lab.parts.map(({ points }) => points))} points</span>
         </h2>
         <p class="muted" title={backend.watch && `each save in work/${lab.slug}/ is tested`}>
@@ -143,16 +143,16 @@ function describeActivity(activity: Activity): string | undefined {
   return undefined;
 }
 
-function Finished({ lab }: Pick<ResultsProps, 'lab'>) {
+function CompletionNotice({ lab }: Pick<ResultsProps, 'lab'>) {
   const { course, progress } = useApp();
-  const next = nextStepOf(course, progress.value, lab.slug)?.lab;
+  const nextLab = nextStepOf(course, progress.value, lab.slug)?.lab;
   return (
     <p class="notice success">
       <StatusIcon kind="passed" /> All scenarios pass.{' '}
-      {next === lab && 'The remaining points are for the questions.'}
-      {next && next !== lab && (
+      {nextLab === lab && 'The remaining points are for the questions.'}
+      {nextLab && nextLab !== lab && (
         <>
-          Next: <a href={hrefOf({ page: 'lab', lab: next.slug })}>{next.title}</a>
+          Next: <a href={hrefOf({ page: 'lab', lab: nextLab.slug })}>{nextLab.title}</a>
         </>
       )}
     </p>

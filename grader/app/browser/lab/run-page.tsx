@@ -17,7 +17,7 @@ interface RunPageProps {
 export function RunPage({ route, session, isSteerable }: RunPageProps) {
   const { lab, run } = route;
   const { backend, loadSteering } = useApp();
-  const loading = useAsync(
+  const loadState = useAsync(
     (signal) => Promise.all([import('../viewer.tsx'), backend.replay(lab, run, signal)]),
     [session.revision.value],
   );
@@ -25,7 +25,7 @@ export function RunPage({ route, session, isSteerable }: RunPageProps) {
   return (
     <div class="page run-page">
       <AsyncBoundary
-        from={loading}
+        state={loadState}
         loadingText={`Replaying ${run.scenario} with seed ${run.seed}…`}
       >
         {([{ RunView }, replay]) => {
@@ -36,14 +36,14 @@ export function RunPage({ route, session, isSteerable }: RunPageProps) {
               </div>
             );
           const data = replay.value;
-          const first = firstEventOf(data, route);
-          const selected = selection?.data === data ? selection.event : first;
+          const firstEvent = firstEventOf(data, route);
+          const selectedEvent = selection?.data === data ? selection.event : firstEvent;
           return (
             <>
               <div class="run-frame">
                 <RunView
                   data={data}
-                  selected={first}
+                  selectedEvent={firstEvent}
                   onSelect={(event) => setSelection({ data, event })}
                 />
               </div>
@@ -52,7 +52,9 @@ export function RunPage({ route, session, isSteerable }: RunPageProps) {
                   ← Back to the lab
                 </a>
                 <span class="muted" role="status">
-                  {loading.status === 'loaded' && loading.isStale && 'Replaying on your new code…'}
+                  {loadState.status === 'loaded' &&
+                    loadState.isStale &&
+                    'Replaying on your new code…'}
                 </span>
                 {data.shrunk !== undefined && (
                   <a class="button" href={hrefOf({ ...route, run: { ...run, isShrunk: false } })}>
@@ -62,7 +64,12 @@ export function RunPage({ route, session, isSteerable }: RunPageProps) {
                 {loadSteering && isSteerable && (
                   <a
                     class="button"
-                    href={hrefOf({ page: 'steer', lab, run, event: traceLengthAt(data, selected) })}
+                    href={hrefOf({
+                      page: 'steer',
+                      lab,
+                      run,
+                      event: traceLengthAt(data, selectedEvent),
+                    })}
                   >
                     Steer from this event
                   </a>
@@ -78,8 +85,8 @@ export function RunPage({ route, session, isSteerable }: RunPageProps) {
 
 function firstEventOf({ events, start }: RunPageData, { eventNumber, atMs }: RunRoute): number {
   if (eventNumber !== undefined) return eventWithNumber(events, eventNumber) ?? start;
-  const first = atMs === undefined ? -1 : events.findIndex((event) => event.atMs >= atMs);
-  return first < 0 ? start : first;
+  const firstEvent = atMs === undefined ? -1 : events.findIndex((event) => event.atMs >= atMs);
+  return firstEvent < 0 ? start : firstEvent;
 }
 
 /**

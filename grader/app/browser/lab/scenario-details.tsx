@@ -6,11 +6,11 @@ import { explainNotation } from '../../../results/legend.ts';
 import type { Chart, Finding, ScenarioResult } from '../../../results/report.ts';
 import { formatBareSeconds, plural } from '../../../results/text.ts';
 import { renderChart } from '../../../viewer/run/browser/chart.ts';
-import { blocksOf } from '../../../viewer/run/picture-blocks.ts';
+import { splitIntoBlocks } from '../../../viewer/run/diagram-blocks.ts';
 import type { LabContent, LabSummary } from '../../course.ts';
 import { hrefOf } from '../../routes.ts';
 import { useApp } from '../context.ts';
-import { Embedded } from '../embedded.tsx';
+import { DomElement } from '../dom-element.tsx';
 import { useHints } from './hints.tsx';
 import type { LabSession } from './session.ts';
 import { TextWithSourceLinks } from './source-links.tsx';
@@ -30,12 +30,12 @@ export function ScenarioDetails({ lab, content, session, id, result }: DetailsPr
   const hints = useHints({ lab: lab.slug, content, scenario: id, ruleId: finding?.ruleId });
   const stubs = session.lastOutcome.value?.stubs;
   const run = { scenario: id, seed: firstBad?.seed ?? 1, isShrunk: shrunk !== undefined };
-  const [name, ...ruleText] = (finding?.rule ?? withheld?.rule ?? '').split(': ');
+  const [ruleName, ...ruleText] = (finding?.rule ?? withheld?.rule ?? '').split(': ');
   return (
     <div class="scenario-details">
-      {name && (
+      {ruleName && (
         <p class="broken-rule">
-          <strong>{name}</strong> {ruleText.join(': ')}
+          <strong>{ruleName}</strong> {ruleText.join(': ')}
         </p>
       )}
       {finding && (
@@ -72,12 +72,12 @@ export function ScenarioDetails({ lab, content, session, id, result }: DetailsPr
       {finding && <Explanation finding={finding} legend={content.legend} />}
       {notes.length > 0 && <TextDiagram text={notes.join('\n')} />}
       {firstBad?.onServers && (
-        <Labelled label={firstBad.onServers.byHand ? 'Repair it by hand' : 'Look around'}>
+        <LabelledSection label={firstBad.onServers.byHand ? 'Repair it by hand' : 'Look around'}>
           <code>{`${backend.command} up ${lab.slug} ${id} --seed ${firstBad.seed}`}</code>
           {firstBad.onServers.record && (
             <p class="muted">The record of this run is in {firstBad.onServers.record}.</p>
           )}
-        </Labelled>
+        </LabelledSection>
       )}
     </div>
   );
@@ -102,7 +102,7 @@ function Explanation({
   const entries = story.map(({ atMs, text }) => ({ time: formatBareSeconds(atMs), text }));
   return (
     <>
-      {blocksOf(picture).map((block) =>
+      {splitIntoBlocks(picture).map((block) =>
         block.kind === 'drawing' ? <TextDiagram text={block.text} /> : <Timeline {...block} />,
       )}
       {entries.length > 0 && <Timeline title="Story" entries={entries} />}
@@ -118,7 +118,7 @@ interface TimelineProps {
 
 function Timeline({ title, entries }: TimelineProps) {
   return (
-    <Labelled label={title}>
+    <LabelledSection label={title}>
       <ol class="timeline">
         {entries.map(({ time, text }) => (
           <li>
@@ -126,7 +126,7 @@ function Timeline({ title, entries }: TimelineProps) {
           </li>
         ))}
       </ol>
-    </Labelled>
+    </LabelledSection>
   );
 }
 
@@ -140,10 +140,10 @@ function TextDiagram({ text }: { readonly text: string }) {
 }
 
 function Measurements({ chart }: { readonly chart: Chart }) {
-  return <Embedded element={useMemo(() => renderChart(chart), [chart])} />;
+  return <DomElement element={useMemo(() => renderChart(chart), [chart])} />;
 }
 
-function Labelled({
+function LabelledSection({
   label,
   children,
 }: {

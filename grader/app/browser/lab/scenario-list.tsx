@@ -1,8 +1,8 @@
 /** The parts of a lab with their scenarios. The selected scenario is expanded. */
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { type PartResult, worstOf } from '../../../results/report.ts';
+import { type PartResult, worstVerdict } from '../../../results/report.ts';
 import type { LabContent, LabSummary, PartOutline, ScenarioOutline } from '../../course.ts';
-import { StatusIcon, type StatusIconKind } from '../marks.tsx';
+import { StatusIcon, type StatusIconKind } from '../status-icons.tsx';
 import { ScenarioDetails } from './scenario-details.tsx';
 import type { LabSession } from './session.ts';
 
@@ -17,18 +17,18 @@ interface ListProps {
 
 export function ScenarioList(props: ListProps) {
   const { parts } = props.content;
-  const reported = props.session.fullReport.value?.parts ?? [];
+  const partResults = props.session.fullReport.value?.parts ?? [];
   // The student's own scenarios are a part that only a report knows of.
-  const ownParts = reported.filter(({ id }) => !parts.some((part) => part.id === id));
+  const studentParts = partResults.filter(({ id }) => !parts.some((part) => part.id === id));
   const isShort = parts.flatMap((part) => part.scenarios).length <= EXPANDED_SCENARIOS_MAX;
   return (
     <>
-      {[...parts, ...ownParts].map((part) => (
+      {[...parts, ...studentParts].map((part) => (
         <Part
           key={part.id}
           {...props}
           part={part}
-          reported={reported.find(({ id }) => id === part.id)}
+          partResult={partResults.find(({ id }) => id === part.id)}
           startsExpanded={isShort}
         />
       ))}
@@ -38,31 +38,32 @@ export function ScenarioList(props: ListProps) {
 
 interface PartProps extends ListProps {
   readonly part: PartOutline;
-  readonly reported: PartResult | undefined;
+  readonly partResult: PartResult | undefined;
   readonly startsExpanded: boolean;
 }
 
-function Part({ part, reported, startsExpanded, ...props }: PartProps) {
+function Part({ part, partResult, startsExpanded, ...props }: PartProps) {
   const { results, selected } = props.session;
   const hasSelected = part.scenarios.some(({ id }) => id === selected.value);
   const [isExpanded, setExpanded] = useState(startsExpanded || hasSelected);
   useEffect(() => {
     if (hasSelected) setExpanded(true);
   }, [hasSelected, selected.value]);
-  const tested = part.scenarios.flatMap(({ id }) => results.value.get(id) ?? []);
-  const earned = tested.reduce(
+  const scenarioResults = part.scenarios.flatMap(({ id }) => results.value.get(id) ?? []);
+  const earnedPoints = scenarioResults.reduce(
     (sum, result) => sum + result.earned,
-    reported?.explain?.earned ?? 0,
+    partResult?.explain?.earned ?? 0,
   );
-  const worst = worstOf(tested.map(({ verdict }) => verdict));
-  const isBlocked = reported?.verdict === 'blocked' && tested.length === 0;
-  const isComplete = tested.length === part.scenarios.length && earned === part.points;
-  const partial: StatusIconKind = isBlocked
+  const partVerdict = worstVerdict(scenarioResults.map(({ verdict }) => verdict));
+  const isBlocked = partResult?.verdict === 'blocked' && scenarioResults.length === 0;
+  const isComplete =
+    scenarioResults.length === part.scenarios.length && earnedPoints === part.points;
+  const incompleteStatus: StatusIconKind = isBlocked
     ? 'blocked'
-    : tested.length > 0
+    : scenarioResults.length > 0
       ? 'started'
       : 'untested';
-  const mark = worst !== 'passed' || isComplete ? worst : partial;
+  const status = partVerdict !== 'passed' || isComplete ? partVerdict : incompleteStatus;
   return (
     <section class="part">
       <h3>
@@ -72,17 +73,17 @@ function Part({ part, reported, startsExpanded, ...props }: PartProps) {
           aria-expanded={isExpanded}
           onClick={() => setExpanded(!isExpanded)}
         >
-          <StatusIcon kind={mark} />
+          <StatusIcon kind={status} />
           <span class="row-id">{part.id}</span>
           <span>{part.title}</span>
           <Points
-            earned={tested.length > 0 || reported ? earned : undefined}
+            earned={scenarioResults.length > 0 || partResult ? earnedPoints : undefined}
             points={part.points}
           />
         </button>
       </h3>
       {isExpanded && isBlocked && (
-        <p class="part-note">This part runs once part {reported.blockedBy} has a point.</p>
+        <p class="part-note">This part runs once part {partResult.blockedBy} has a point.</p>
       )}
       {isExpanded && part.scenarios.length === 0 && (
         <p class="part-note">The points of this part are for questions about your runs.</p>
@@ -108,11 +109,11 @@ function Scenario({ scenario, ...props }: ListProps & { readonly scenario: Scena
   const toggle = () => {
     session.selected.value = isSelected ? undefined : id;
   };
-  const mark = result?.verdict ?? 'untested';
+  const status = result?.verdict ?? 'untested';
   return (
     <div ref={element} class="scenario" data-scenario={id} data-outdated={isOutdated || undefined}>
       <button type="button" class="list-row" aria-expanded={isSelected} onClick={toggle}>
-        <StatusIcon kind={mark} label={isOutdated ? `${mark} before the last edit` : mark} />
+        <StatusIcon kind={status} label={isOutdated ? `${status} before the last edit` : status} />
         <span class="row-id">{id}</span>
         <span>{title}</span>
         <Points earned={result?.earned} points={points} />

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import type { ScenarioResult, Verdict } from '../../../results/report.ts';
-import { worstOf } from '../../../results/report.ts';
+import { worstVerdict } from '../../../results/report.ts';
 import type { TestOptions, TestOutcome } from '../../backend.ts';
 import { LabSession } from './session.ts';
 
@@ -9,7 +9,7 @@ function outcomeOf(verdicts: Readonly<Record<string, Verdict>>): TestOutcome {
   const scenarios = Object.entries(verdicts).map(
     ([id, verdict]): ScenarioResult => ({ id, title: id, verdict, ...counts }),
   );
-  const total = { points: 1, earned: 0, verdict: worstOf(Object.values(verdicts)) };
+  const total = { points: 1, earned: 0, verdict: worstVerdict(Object.values(verdicts)) };
   const parts = [{ id: 'A', title: '', scenarios, ...total }];
   return {
     report: { version: 1, lab: '', labTitle: '', submission: '', problems: [], parts, ...total },
@@ -52,10 +52,10 @@ test('a test that was overtaken changes nothing, even if it still ends', async (
       }),
     )
     .mockResolvedValueOnce(outcomeOf({ A1: 'passed' }));
-  const superseded = session.test();
+  const supersededTest = session.test();
   await session.test();
   finish(outcomeOf({ A1: 'failed' }));
-  await superseded;
+  await supersededTest;
   expect(test.mock.calls[0]?.[1].signal.aborted).toBe(true);
   expect(session.results.value.get('A1')?.verdict).toBe('passed');
   expect(session.activity.value).toEqual({ kind: 'idle' });

@@ -46,12 +46,12 @@ export class LabSession {
   /** The scenario whose details are shown. */
   readonly selected = signal<string | undefined>(undefined);
   readonly #options: SessionOptions;
-  #running: AbortController | undefined;
+  #abortController: AbortController | undefined;
   /** The last test that was asked for, until it has ended. */
-  #pending: Task | undefined;
+  #pendingTask: Task | undefined;
   #isSuspended = false;
   /** The last automatic selection. Any other selection was made by the student, and is kept. */
-  #autoSelected: string | undefined;
+  #autoSelectedId: string | undefined;
 
   constructor(options: SessionOptions) {
     this.#options = options;
@@ -79,27 +79,27 @@ export class LabSession {
   /** While the session is suspended no test runs. The last requested one starts on resume. */
   setSuspended(isSuspended: boolean): void {
     this.#isSuspended = isSuspended;
-    if (this.#pending !== undefined) void this.#start(this.#pending);
+    if (this.#pendingTask !== undefined) void this.#start(this.#pendingTask);
   }
 
   stop(): void {
-    this.#pending = undefined;
-    this.#running?.abort();
+    this.#pendingTask = undefined;
+    this.#abortController?.abort();
     this.activity.value = { kind: 'idle' };
   }
 
   async #start(task: Task): Promise<void> {
-    this.#running?.abort();
-    this.#pending = task;
+    this.#abortController?.abort();
+    this.#pendingTask = task;
     if (this.#isSuspended) return;
-    this.#running = new AbortController();
-    const { signal } = this.#running;
+    this.#abortController = new AbortController();
+    const { signal } = this.#abortController;
     const outcome = await task(signal).then(
       (): Activity => ({ kind: 'idle' }),
       (error): Activity => ({ kind: 'error', error }),
     );
     if (signal.aborted) return;
-    this.#pending = undefined;
+    this.#pendingTask = undefined;
     this.activity.value = outcome;
   }
 
@@ -108,7 +108,7 @@ export class LabSession {
     const { lab, backend, onTested } = this.#options;
     const revision = this.revision.peek();
     this.activity.value = { kind: 'testing', only, done: 0, total: 0 };
-    this.#autoSelected = this.selected.peek();
+    this.#autoSelectedId = this.selected.peek();
     const onProgress = (progress: GradingProgress) => {
       if (signal.aborted) return;
       if (progress.type === 'scenario') {
@@ -121,15 +121,15 @@ export class LabSession {
       else if (progress.type === 'shrinking')
         this.activity.value = { kind: 'shrinking', scenario: progress.scenario };
     };
-    const chosen = only === undefined ? undefined : [only];
-    const outcome = await backend.test(lab, { only: chosen, signal, onProgress });
+    const scenarioIds = only === undefined ? undefined : [only];
+    const outcome = await backend.test(lab, { only: scenarioIds, signal, onProgress });
     signal.throwIfAborted();
-    batch(() => this.#record(outcome, { isFullRun: only === undefined, revision }));
+    batch(() => this.#recordOutcome(outcome, { isFullRun: only === undefined, revision }));
     await onTested();
     return outcome.report;
   }
 
-  #record(
+  #recordOutcome(
     outcome: TestOutcome,
     { isFullRun, revision }: { isFullRun: boolean; revision: number },
   ): void {
@@ -141,8 +141,9 @@ export class LabSession {
       // A blocked part was not run, so its earlier results must go.
       this.results.value = new Map();
       this.fullReport.value = report;
-      const first = (wanted: string) => results.find(({ verdict }) => verdict === wanted);
-      this.#autoSelect((first('failed') ?? first('undecided'))?.id);
+      const findByVerdict = (targetVerdict: string) =>
+        results.find(({ verdict }) => verdict === targetVerdict);
+      this.#autoSelect((findByVerdict('failed') ?? findByVerdict('undecided'))?.id);
     }
     this.#cacheResults(results, revision);
   }
@@ -152,14 +153,14 @@ export class LabSession {
   }
 
   #autoSelect(scenario: string | undefined): void {
-    if (this.selected.peek() !== this.#autoSelected) return;
-    this.#autoSelected = scenario;
+    if (this.selected.peek() !== this.#autoSelectedId) return;
+    this.#autoSelectedId = scenario;
     this.selected.value = scenario;
   }
 
   #cacheResults(results: readonly ScenarioResult[], revision: number): void {
-    const cached = new Map(this.results.peek());
-    for (const result of results) cached.set(result.id, { ...result, revision });
-    this.results.value = cached;
+    const cache = new Map(this.results.peek());
+    for (const result of results) cache.set(result.id, { ...result, revision });
+    this.results.value = cache;
   }
 }

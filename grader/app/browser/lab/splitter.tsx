@@ -19,7 +19,8 @@ interface SplitterProps {
 }
 
 export function Splitter({ label, orientation, percent, onMove }: SplitterProps) {
-  const moveTo = (to: number) => onMove(Math.min(PERCENT_MAX, Math.max(PERCENT_MIN, to)));
+  const moveTo = (targetPercent: number) =>
+    onMove(Math.min(PERCENT_MAX, Math.max(PERCENT_MIN, targetPercent)));
   return (
     <hr
       class="splitter"

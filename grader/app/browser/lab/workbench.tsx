@@ -96,7 +96,7 @@ export function Workbench(props: WorkbenchProps) {
           </button>
         )}
         <NoTerminalNotice lab={lab} />
-        <AsyncBoundary from={content}>
+        <AsyncBoundary state={content}>
           {({ handout }) => <Prose html={handout.html} scrollTarget={route} />}
         </AsyncBoundary>
       </ScrollPane>
@@ -115,7 +115,7 @@ export function Workbench(props: WorkbenchProps) {
             </GoToSourceContext.Provider>
           )}
           {!isStarted &&
-            (hasEditor ? <ErrorNotice message={props.startError} /> : <Start lab={lab} />)}
+            (hasEditor ? <ErrorNotice message={props.startError} /> : <StartLabPanel lab={lab} />)}
         </section>
       )}
       {isRunnable && (
@@ -142,7 +142,7 @@ function Editor(props: EditorProps) {
   const { loadEditor } = useApp();
   return (
     <AsyncBoundary
-      from={useAsync(async () => loadEditor?.(), [])}
+      state={useAsync(async () => loadEditor?.(), [])}
       loadingText="Loading the editor…"
     >
       {(Component) => Component && <Component {...props} />}
@@ -175,7 +175,7 @@ function NoTerminalNotice({ lab: { kind } }: { readonly lab: LabSummary }) {
   );
 }
 
-function Start({ lab }: { readonly lab: LabSummary }) {
+function StartLabPanel({ lab }: { readonly lab: LabSummary }) {
   const { backend, course, refreshProgress } = useApp();
   const [runAction, error] = useAction();
   const prerequisites = course.labs.filter(({ slug }) => lab.buildsOn.includes(slug));

@@ -29,18 +29,18 @@ export async function connectToServer(): Promise<Backend> {
     followTrack: (name) => call('track', { name }),
     start: (lab) => call(`labs/${lab}/start`, {}),
     test,
-    readHint: (lab, hint) => call(`labs/${lab}/hints`, hint),
+    markHintRead: (lab, hint) => call(`labs/${lab}/hints`, hint),
     replay: (lab, run, signal) => call(`labs/${lab}/replay`, run, signal),
     questions: {
-      ask: (lab, signal) => call(`labs/${lab}/questions`, {}, signal),
+      load: (lab, signal) => call(`labs/${lab}/questions`, {}, signal),
       answer: (lab, attempt) => call(`labs/${lab}/answers`, attempt),
     },
     watch(lab, listener) {
-      const saves = new EventSource(`api/labs/${lab}/saves`);
-      saves.addEventListener('open', () => listener('connected'));
-      saves.addEventListener('message', () => listener('saved'));
-      saves.addEventListener('error', () => listener('disconnected'));
-      return () => saves.close();
+      const saveEvents = new EventSource(`api/labs/${lab}/saves`);
+      saveEvents.addEventListener('open', () => listener('connected'));
+      saveEvents.addEventListener('message', () => listener('saved'));
+      saveEvents.addEventListener('error', () => listener('disconnected'));
+      return () => saveEvents.close();
     },
     clusters: () => call('clusters'),
   };
@@ -50,10 +50,10 @@ async function test(lab: string, { only, signal, onProgress }: TestOptions): Pro
   const { body } = await request(`labs/${lab}/test`, { only }, signal);
   const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
   const read = () => reader?.read().catch(() => undefined);
-  let rest = '';
+  let partialLine = '';
   for (let chunk = await read(); chunk?.value !== undefined; chunk = await read()) {
-    const lines = (rest + chunk.value).split('\n');
-    rest = lines.pop() ?? '';
+    const lines = (partialLine + chunk.value).split('\n');
+    partialLine = lines.pop() ?? '';
     for (const line of lines) {
       const message: TestMessage = JSON.parse(line);
       if (message.type === 'outcome') return message.outcome;

@@ -1,5 +1,5 @@
 /** The backend of a static site: the grader in Web Workers, and the browser's storage. */
-import { raiseBestPoints } from '../../../results/best-points.ts';
+import { updateBestPoints } from '../../../results/best-points.ts';
 import type { Backend } from '../../backend.ts';
 import { createQuestions } from './questions.ts';
 import type { SiteServices } from './services.ts';
@@ -28,12 +28,12 @@ export function createBackend({ storage, programs, runs }: SiteServices): Backen
       const outcome = await runs.test(lab, options, scenarios);
       storage.updateProgress((progress) => {
         progress.last = lab;
-        raiseBestPoints(getOrCreateLabProgress(progress, lab).best, outcome.report);
+        updateBestPoints(getOrCreateLabProgress(progress, lab).best, outcome.report);
       });
       return outcome;
     },
 
-    async readHint(lab, { key, stage }) {
+    async markHintRead(lab, { key, stage }) {
       storage.updateProgress((progress) => {
         const { hints } = getOrCreateLabProgress(progress, lab);
         hints[key] = Math.max(hints[key] ?? 0, stage);

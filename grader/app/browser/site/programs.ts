@@ -18,7 +18,7 @@ export class ProgramBuilder {
     path: SITE_PATHS.compilerWorker,
     name: 'The compiler',
   });
-  #cachedBuild: { readonly key: string; readonly built: BuildResult<Submission> } | undefined;
+  #cachedBuild: { readonly key: string; readonly buildResult: BuildResult<Submission> } | undefined;
 
   constructor(storage: SiteStorage) {
     this.#storage = storage;
@@ -36,13 +36,13 @@ export class ProgramBuilder {
   }
 
   /** The stored work on a lab. The result is the same object for as long as its code is the same. */
-  async current(slug: string): Promise<BuildResult<Submission>> {
+  async buildCurrent(slug: string): Promise<BuildResult<Submission>> {
     const sources = await this.sourcesOf(slug);
     const key = JSON.stringify([slug, [sources, ...sources.used].map(codeOf)]);
-    if (this.#cachedBuild?.key === key) return this.#cachedBuild.built;
-    const built = await this.build(sources);
-    this.#cachedBuild = { key, built };
-    return built;
+    if (this.#cachedBuild?.key === key) return this.#cachedBuild.buildResult;
+    const buildResult = await this.build(sources);
+    this.#cachedBuild = { key, buildResult };
+    return buildResult;
   }
 
   async build(sources: Sources): Promise<BuildResult<Submission>> {
@@ -63,9 +63,13 @@ export class ProgramBuilder {
 
   async #compile(sources: Sources): Promise<CompileOutcome> {
     const { lab, used, files } = sources;
-    const unimplemented = used.filter(isSkeleton);
-    if (unimplemented.length > 0)
-      return { problems: unimplemented.map((other) => unimplementedLabProblem(lab, other.lab)) };
+    const unimplementedLabs = used.filter(isSkeleton);
+    if (unimplementedLabs.length > 0)
+      return {
+        problems: unimplementedLabs.map((dependency) =>
+          unimplementedLabProblem(lab, dependency.lab),
+        ),
+      };
     const isPrebuilt = used.length === 0 && isSkeleton(sources) && !files[OWN_SCENARIOS_FILE];
     return isPrebuilt ? fetchContent(SITE_PATHS.skeleton(lab.slug)) : this.#compiler.run(sources);
   }
@@ -73,16 +77,16 @@ export class ProgramBuilder {
 
 /** Opens a build in a worker for the duration of `use`, or until `signal` aborts. */
 export async function runInWorker<Value>(
-  built: BuildResult<Submission>,
-  use: (worker: Connection) => Promise<Value>,
+  buildResult: BuildResult<Submission>,
+  action: (worker: Connection) => Promise<Value>,
   signal?: AbortSignal,
 ): Promise<BuildResult<Value>> {
-  if (built.kind === 'problems') return built;
+  if (buildResult.kind === 'problems') return buildResult;
   const { connect } = await loadGrader();
   signal?.throwIfAborted();
-  const worker = connect(built.value);
+  const worker = connect(buildResult.value);
   signal?.addEventListener('abort', worker.close);
-  return { kind: 'built', value: await use(worker).finally(worker.close) };
+  return { kind: 'built', value: await action(worker).finally(worker.close) };
 }
 
 const codeOf = ({ files }: LabWork) =>
@@ -91,8 +95,8 @@ const codeOf = ({ files }: LabWork) =>
 export const isSkeleton = ({ lab, files }: LabWork) =>
   Object.entries(lab.skeleton).every(([name, text]) => files[name] === text);
 
-const unimplementedLabProblem = (lab: SiteLab, other: SiteLab): BuildProblem => ({
-  where: `../${other.slug}/${other.layout.entry}`,
-  text: `${lab.slug} is built on your ${other.slug}, which is still the skeleton`,
+const unimplementedLabProblem = (lab: SiteLab, dependency: SiteLab): BuildProblem => ({
+  where: `../${dependency.slug}/${dependency.layout.entry}`,
+  text: `${lab.slug} is built on your ${dependency.slug}, which is still the skeleton`,
   advice: 'Do that lab first.',
 });

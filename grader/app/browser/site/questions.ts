@@ -20,8 +20,12 @@ export function createQuestions(
   const sheets = new Map<string, BuildResult<QuestionSheet>>();
 
   async function makeSheet(lab: string, signal?: AbortSignal): Promise<BuildResult<QuestionSheet>> {
-    const built = await programs.current(lab);
-    const sheet = await runInWorker(built, (worker) => worker.call('questions', undefined), signal);
+    const buildResult = await programs.buildCurrent(lab);
+    const sheet = await runInWorker(
+      buildResult,
+      (worker) => worker.call('questions', undefined),
+      signal,
+    );
     sheets.set(lab, sheet);
     return sheet;
   }
@@ -32,7 +36,7 @@ export function createQuestions(
   }
 
   return {
-    async ask(lab, signal) {
+    async load(lab, signal) {
       const sheet = await makeSheet(lab, signal);
       if (sheet.kind === 'problems') return sheet;
       return { kind: 'built', value: quizOf(sheet.value, loadAnswers(lab)) };

@@ -1,5 +1,5 @@
 /** Tests and replays a student's work in Web Workers, as `lab test` and `lab view` do. */
-import { isCutOff, type Report, type ShrinkResult } from '../../../results/report.ts';
+import { isRunaway, type Report, type ShrinkResult } from '../../../results/report.ts';
 import type { RunPageData } from '../../../viewer/run/data.ts';
 import type { BuildResult, RunSelector, TestOptions, TestOutcome } from '../../backend.ts';
 import type { Sources, TextFiles } from '../../site/data.ts';
@@ -25,16 +25,16 @@ export class SiteRunner {
     options: TestOptions,
     earnedByScenario: Readonly<Record<string, number>>,
   ): Promise<TestOutcome> {
-    const [sources, built, grader] = await Promise.all([
+    const [sources, buildResult, grader] = await Promise.all([
       this.#programs.sourcesOf(lab),
-      this.#programs.current(lab),
+      this.#programs.buildCurrent(lab),
       loadGrader(),
     ]);
-    if (built.kind === 'problems')
-      return { report: await grader.reportProblems(lab, built.problems) };
-    const failures = this.#shrinkCache.get(built.value) ?? new Map<string, ShrinkResult>();
-    this.#shrinkCache.set(built.value, failures);
-    const report = await grader.grade(built.value, {
+    if (buildResult.kind === 'problems')
+      return { report: await grader.reportProblems(lab, buildResult.problems) };
+    const failures = this.#shrinkCache.get(buildResult.value) ?? new Map<string, ShrinkResult>();
+    this.#shrinkCache.set(buildResult.value, failures);
+    const report = await grader.grade(buildResult.value, {
       ...options,
       seeds: { mode: 'test' },
       files: sources.files,
@@ -52,48 +52,57 @@ export class SiteRunner {
     run: RunSelector,
     signal: AbortSignal,
   ): Promise<BuildResult<RunPageData>> {
-    const built = await this.#programs.current(lab);
-    const shrunk = await this.getShrinkResult(built, run, signal);
-    return runInWorker(built, (worker) => worker.call('replay', { ...run, shrunk }), signal);
+    const buildResult = await this.#programs.buildCurrent(lab);
+    const shrunk = await this.getShrinkResult(buildResult, run, signal);
+    return runInWorker(buildResult, (worker) => worker.call('replay', { ...run, shrunk }), signal);
   }
 
   /** Undefined if the whole run is asked for, or if it passes. */
   async getShrinkResult(
-    built: BuildResult<Submission>,
+    buildResult: BuildResult<Submission>,
     run: RunSelector,
     signal?: AbortSignal,
   ): Promise<ShrinkResult | undefined> {
-    if (!run.isShrunk || built.kind === 'problems') return undefined;
-    const cached = this.#shrinkCache.get(built.value)?.get(`${run.scenario} ${run.seed}`);
+    if (!run.isShrunk || buildResult.kind === 'problems') return undefined;
+    const cached = this.#shrinkCache.get(buildResult.value)?.get(`${run.scenario} ${run.seed}`);
     if (cached !== undefined) return cached;
-    const found = await runInWorker(built, (worker) => worker.call('shrink', run), signal);
-    return found.kind === 'built' ? found.value : undefined;
+    const shrinkResult = await runInWorker(
+      buildResult,
+      (worker) => worker.call('shrink', run),
+      signal,
+    );
+    return shrinkResult.kind === 'built' ? shrinkResult.value : undefined;
   }
 
   /** In a bare skeleton everything is a stub, and saying so is not worth loading the compiler. */
   async #findReachedStubs(
     report: Report,
     sources: Sources,
-    earnedBefore: Readonly<Record<string, number>>,
+    previousPoints: Readonly<Record<string, number>>,
   ): Promise<TestOutcome['stubs']> {
     const results = report.parts.flatMap((part) => part.scenarios);
     const { id: scenario = '', firstBad } =
       results.find(({ verdict }) => verdict === 'failed') ?? {};
-    if (firstBad === undefined || isCutOff(firstBad) || isSkeleton(sources)) return undefined;
+    if (firstBad === undefined || isRunaway(firstBad) || isSkeleton(sources)) return undefined;
     const { describeNeededStubs } = await import('../../../submission/needed-stubs.ts');
     const { lab, files } = sources;
-    const passed = results.filter(({ earned }) => earned > 0).map(({ id, earned }) => [id, earned]);
+    const pointEntries = results
+      .filter(({ earned }) => earned > 0)
+      .map(({ id, earned }) => [id, earned]);
     const text = await describeNeededStubs({
       scenario,
       scenarioIds: lab.scenarioIds,
-      earnedByScenario: { ...earnedBefore, ...Object.fromEntries(passed) },
+      earnedByScenario: { ...previousPoints, ...Object.fromEntries(pointEntries) },
       files: Object.entries(lab.skeleton)
         .filter(([file]) => file.endsWith('.ts') && !lab.layout.given.includes(file))
         .map(([file, skeleton]) => ({ file, skeleton, source: files[file] ?? skeleton })),
       runProbed: async (texts: TextFiles) => {
-        const built = await this.#programs.build({ ...sources, files: { ...files, ...texts } });
+        const buildResult = await this.#programs.build({
+          ...sources,
+          files: { ...files, ...texts },
+        });
         const run = { scenario, seed: firstBad.seed };
-        const probes = await runInWorker(built, (worker) => worker.call('probes', run));
+        const probes = await runInWorker(buildResult, (worker) => worker.call('probes', run));
         return probes.kind === 'built' ? probes.value : [];
       },
     });

@@ -15,15 +15,18 @@ let activeSession: { readonly submission: Submission; readonly worker: Connectio
 export function createSteering({ storage, programs, runs }: SiteServices): SteeringBackend {
   async function withWorker<Value>(
     lab: string,
-    use: (worker: Connection) => Promise<Value>,
+    action: (worker: Connection) => Promise<Value>,
   ): Promise<BuildResult<Value>> {
-    const [built, { connect }] = await Promise.all([programs.current(lab), loadGrader()]);
-    if (built.kind === 'problems') return built;
-    if (activeSession?.submission !== built.value || activeSession.worker.hasEnded()) {
+    const [buildResult, { connect }] = await Promise.all([
+      programs.buildCurrent(lab),
+      loadGrader(),
+    ]);
+    if (buildResult.kind === 'problems') return buildResult;
+    if (activeSession?.submission !== buildResult.value || activeSession.worker.hasEnded()) {
       activeSession?.worker.close();
-      activeSession = { submission: built.value, worker: connect(built.value) };
+      activeSession = { submission: buildResult.value, worker: connect(buildResult.value) };
     }
-    return { kind: 'built', value: await use(activeSession.worker) };
+    return { kind: 'built', value: await action(activeSession.worker) };
   }
 
   async function requestOf(lab: string, options: SteeringStartOptions): Promise<StartRequest> {
@@ -32,7 +35,7 @@ export function createSteering({ storage, programs, runs }: SiteServices): Steer
       const partsReached = partsWithPoints(storage.progress().labs[lab]?.best.parts);
       return { part, nodes, seed, partsReached };
     }
-    const shrunk = await runs.getShrinkResult(await programs.current(lab), run);
+    const shrunk = await runs.getShrinkResult(await programs.buildCurrent(lab), run);
     const plan = shrunk && isShorter(shrunk) ? shrunk.plan : undefined;
     return { scenario: run.scenario, seed: run.seed, plan, event, atMs };
   }
@@ -42,7 +45,7 @@ export function createSteering({ storage, programs, runs }: SiteServices): Steer
       const request = await requestOf(lab, options);
       return withWorker(lab, async (worker) => {
         const start = await worker.call('startSteering', request);
-        if ('what' in start) throw new Error(start.what);
+        if ('problem' in start) throw new Error(start.problem);
         return start;
       });
     },

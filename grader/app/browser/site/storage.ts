@@ -24,7 +24,7 @@ const labOfKey = (key: string) => key.slice(WORK_PREFIX.length).replace(/\/.*/, 
 
 export class SiteStorage {
   /** Values that the browser has refused to store. They last until the tab is closed. */
-  readonly #unsaved = new Map<string, string>();
+  readonly #unsavedValues = new Map<string, string>();
   readonly #revisions = signal<Readonly<Record<string, number>>>({});
 
   constructor() {
@@ -32,7 +32,8 @@ export class SiteStorage {
       if (key?.startsWith(WORK_PREFIX)) this.markChanged(labOfKey(key));
     });
     addEventListener('beforeunload', (event) => {
-      if ([...this.#unsaved.keys()].some((key) => key !== PROGRESS_KEY)) event.preventDefault();
+      if ([...this.#unsavedValues.keys()].some((key) => key !== PROGRESS_KEY))
+        event.preventDefault();
     });
   }
 
@@ -77,32 +78,32 @@ export class SiteStorage {
     }
   }
 
-  updateProgress(change: (progress: StoredProgress) => void): void {
+  updateProgress(update: (progress: StoredProgress) => void): void {
     const progress = this.progress();
-    change(progress);
+    update(progress);
     this.#set(PROGRESS_KEY, JSON.stringify(progress));
   }
 
   #keysWithPrefix(prefix: string): string[] {
-    const stored = tryRead(() => Object.keys(localStorage)) ?? [];
-    const keys = new Set([...stored, ...this.#unsaved.keys()]);
+    const storedKeys = tryRead(() => Object.keys(localStorage)) ?? [];
+    const keys = new Set([...storedKeys, ...this.#unsavedValues.keys()]);
     return [...keys].filter((key) => key.startsWith(prefix)).sort();
   }
 
   #get(key: string): string | undefined {
-    return this.#unsaved.get(key) ?? tryRead(() => localStorage.getItem(key)) ?? undefined;
+    return this.#unsavedValues.get(key) ?? tryRead(() => localStorage.getItem(key)) ?? undefined;
   }
 
   /** Returns whether the value will outlast the tab. */
   #set(key: string, value: string | undefined): boolean {
-    this.#unsaved.delete(key);
+    this.#unsavedValues.delete(key);
     try {
       if (value === undefined) localStorage.removeItem(key);
       else localStorage.setItem(key, value);
     } catch {
-      if (value !== undefined) this.#unsaved.set(key, value);
+      if (value !== undefined) this.#unsavedValues.set(key, value);
     }
-    return !this.#unsaved.has(key);
+    return !this.#unsavedValues.has(key);
   }
 }
 

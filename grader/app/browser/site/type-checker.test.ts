@@ -6,7 +6,7 @@ import { readText } from '../../../os/files.ts';
 import { givenFile, isGraderFixture, labFolder, solutionFolder } from '../../../os/paths.ts';
 import { filesBelow } from '../../../testing/static-host.ts';
 import type { LabWork } from '../../site/data.ts';
-import { declarations } from '../../site/tools.ts';
+import { readDeclarations } from '../../site/tools.ts';
 
 function workOf(lab: SimulatedLab, folder: string): LabWork {
   const { slug, given, uses = [] } = lab;
@@ -19,7 +19,7 @@ function workOf(lab: SimulatedLab, folder: string): LabWork {
 
 test('finds no error in correct code, and marks a wrong argument', { tags: ['long'] }, async () => {
   const { createTypeChecker } = await import('./type-checker.ts');
-  const check = createTypeChecker(declarations());
+  const check = createTypeChecker(readDeclarations());
   const labs = (await Promise.all(course.map(({ load }) => load()))).filter(isSimulated);
   const problems = labs.flatMap((lab) =>
     [solutionFolder(lab.slug), `${labFolder(lab.slug)}/skeleton`].flatMap((folder) => {

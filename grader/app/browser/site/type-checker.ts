@@ -6,13 +6,13 @@ import ts from 'typescript-6';
 import type { TypeDiagnostic } from '../../backend.ts';
 import { NODE_API_FILE, type Sources, type TextFiles } from '../../site/data.ts';
 
-export interface TypeCheck {
+export interface TypeCheckRequest {
   readonly sources: Sources;
   /** The file of the lab to report on. */
   readonly name: string;
 }
 
-/** The simulated globals of `realm/globals.ts`. Node's own types would promise far more. */
+/** The simulated globals of `realm/globals.ts`. Node's own types declare many that are missing. */
 const GLOBALS = `
 declare module 'faultlab';
 interface SymbolConstructor { readonly dispose: unique symbol }
@@ -57,12 +57,14 @@ const OPTIONS: ts.CompilerOptions = {
   noEmit: true,
 };
 
-export function createTypeChecker(declarations: TextFiles): (check: TypeCheck) => TypeDiagnostic[] {
+export function createTypeChecker(
+  declarations: TextFiles,
+): (check: TypeCheckRequest) => TypeDiagnostic[] {
   const texts = new Map<string, string>([['/globals.d.ts', GLOBALS]]);
-  const put = (folder: string, files: TextFiles) => {
+  const addFiles = (folder: string, files: TextFiles) => {
     for (const [name, text] of Object.entries(files)) texts.set(`${folder}/${name}`, text);
   };
-  put('', declarations);
+  addFiles('', declarations);
   let checkedPath = '';
   const service = ts.createLanguageService({
     getCompilationSettings: () => OPTIONS,
@@ -77,12 +79,12 @@ export function createTypeChecker(declarations: TextFiles): (check: TypeCheck) =
     readFile: (path) => texts.get(path),
   });
   return ({ sources, name }) => {
-    for (const { lab, files } of [sources, ...sources.used]) put(`/work/${lab.slug}`, files);
+    for (const { lab, files } of [sources, ...sources.used]) addFiles(`/work/${lab.slug}`, files);
     checkedPath = `/work/${sources.lab.slug}/${name}`;
-    const syntactic = service.getSyntacticDiagnostics(checkedPath);
+    const syntaxErrors = service.getSyntacticDiagnostics(checkedPath);
     // After a syntax error, most type errors are cascading errors.
     const diagnostics =
-      syntactic.length > 0 ? syntactic : service.getSemanticDiagnostics(checkedPath);
+      syntaxErrors.length > 0 ? syntaxErrors : service.getSemanticDiagnostics(checkedPath);
     return diagnostics.map(({ start = 0, length = 0, messageText }) => ({
       from: start,
       to: start + length,

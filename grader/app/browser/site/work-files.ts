@@ -5,12 +5,12 @@ import { SITE_PATHS } from '../../site/data.ts';
 import { isSkeleton } from './programs.ts';
 import type { SiteServices } from './services.ts';
 import { ToolWorker } from './tool-worker.ts';
-import type { TypeCheck } from './type-checker.ts';
+import type { TypeCheckRequest } from './type-checker.ts';
 
 const ARCHIVE_NAME = 'faultlab-work.zip';
 
 export function createWorkFiles({ storage, programs }: SiteServices): WorkFiles {
-  const typeChecker = new ToolWorker<TypeCheck, TypeDiagnostic[]>({
+  const typeChecker = new ToolWorker<TypeCheckRequest, TypeDiagnostic[]>({
     path: SITE_PATHS.typesWorker,
     name: 'The type checker',
   });
@@ -41,10 +41,12 @@ export function createWorkFiles({ storage, programs }: SiteServices): WorkFiles 
     async download() {
       const { strToU8, zipSync } = await import('fflate');
       // Opening a lab starts it. Its bare skeleton must not overwrite work where the zip is unpacked.
-      const { last } = storage.progress();
-      const edited = storage.editedLabs();
+      const { last: lastLab } = storage.progress();
+      const editedLabs = storage.editedLabs();
       const entries: Record<string, Uint8Array> = {};
-      for (const slug of edited.length === 0 && last !== undefined ? [last] : edited) {
+      for (const slug of editedLabs.length === 0 && lastLab !== undefined
+        ? [lastLab]
+        : editedLabs) {
         for (const [name, text] of Object.entries(await filesOf(slug)))
           entries[`work/${slug}/${name}`] = strToU8(text);
       }

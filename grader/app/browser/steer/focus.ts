@@ -9,12 +9,12 @@ import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 export function useFocusRestore(root: RefObject<HTMLElement | null>, state: unknown): void {
   const section = useRef<HTMLElement | null>(null);
   useEffect(() => {
-    const remember = ({ target }: Event) => {
+    const trackFocus = ({ target }: Event) => {
       if (target instanceof Element) section.current = target.closest('section');
     };
     const element = root.current;
-    element?.addEventListener('focusin', remember);
-    return () => element?.removeEventListener('focusin', remember);
+    element?.addEventListener('focusin', trackFocus);
+    return () => element?.removeEventListener('focusin', trackFocus);
   }, []);
   useLayoutEffect(() => {
     if (section.current === null || document.activeElement !== document.body) return;

@@ -8,8 +8,10 @@ const ROWS_MAX = 60;
 export function MessageList(props: StepControlProps) {
   const { messages, nodes } = props.view;
   const [node, setNode] = useState('');
-  const matching = messages.filter(({ address }) => ['', address.from, address.to].includes(node));
-  const omitted = matching.length - ROWS_MAX;
+  const filteredMessages = messages.filter(({ address }) =>
+    ['', address.from, address.to].includes(node),
+  );
+  const omittedCount = filteredMessages.length - ROWS_MAX;
   return (
     <section aria-labelledby="steer-messages" tabIndex={-1}>
       <div class="steer-heading">
@@ -29,13 +31,15 @@ export function MessageList(props: StepControlProps) {
           ))}
         </select>
       </div>
-      {matching.length === 0 && <p class="muted">None. Let time pass, or begin an operation.</p>}
+      {filteredMessages.length === 0 && (
+        <p class="muted">None. Let time pass, or begin an operation.</p>
+      )}
       <ul class="steer-rows">
         {/* Rows are keyed by position, so that the focus passes to the next message. */}
-        {matching
+        {filteredMessages
           .slice(-ROWS_MAX)
           .reverse()
-          .map(({ address, name, summary, isCopy, actions, whyUndeliverable }, i) => (
+          .map(({ address, name, summary, isCopy, actions, undeliverableReason }, i) => (
             <li key={i}>
               <strong class="steer-route">
                 {address.from} → {address.to}
@@ -43,7 +47,7 @@ export function MessageList(props: StepControlProps) {
               <span class="steer-state">
                 {name} <code class="muted">{summary}</code>
                 {isCopy && <span class="steer-tag">copy</span>}
-                {whyUndeliverable && <span class="steer-tag">{whyUndeliverable}</span>}
+                {undeliverableReason && <span class="steer-tag">{undeliverableReason}</span>}
               </span>
               <span class="steer-actions">
                 {actions.map((action) => (
@@ -58,7 +62,7 @@ export function MessageList(props: StepControlProps) {
             </li>
           ))}
       </ul>
-      {omitted > 0 && <p class="muted">{omitted} older ones are not shown.</p>}
+      {omittedCount > 0 && <p class="muted">{omittedCount} older ones are not shown.</p>}
     </section>
   );
 }

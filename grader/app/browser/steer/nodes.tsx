@@ -19,7 +19,11 @@ export function NodeList(props: StepControlProps) {
   );
 }
 
-function NodeState({ node: { status, state, cutFrom, nextTimerMs } }: { readonly node: NodeView }) {
+function NodeState({
+  node: { status, state, unreachablePeers: cutFrom, nextTimerMs },
+}: {
+  readonly node: NodeView;
+}) {
   return (
     <span class="steer-state">
       {(status !== 'up' || state.length === 0) && <span class="steer-tag">{status}</span>}

@@ -12,8 +12,8 @@ interface ResultProps {
 }
 
 export function Result({ view, refusal }: ResultProps) {
-  const { script, stepsBegun, effects, nowMs, outcome } = view;
-  const step = script.steps[stepsBegun - 1];
+  const { script, startedStepCount, effects, nowMs, outcome } = view;
+  const step = script.steps[startedStepCount - 1];
   const summary = step
     ? effects.join(' · ') || 'No output, and no change of role.'
     : 'The nodes stand still. Choose what happens next.';
@@ -21,7 +21,9 @@ export function Result({ view, refusal }: ResultProps) {
     <div class="steer-result" role="status">
       {refusal === undefined ? (
         <p class="notice" title={summary}>
-          <strong>{step ? `${stepsBegun}. ${describeStepIn(view, step)}` : 'The beginning'}</strong>{' '}
+          <strong>
+            {step ? `${startedStepCount}. ${describeStepIn(view, step)}` : 'The beginning'}
+          </strong>{' '}
           <span class="muted">at {seconds(nowMs)}</span>
           <br />
           {summary}

@@ -6,12 +6,17 @@ import { hrefOf, type SteeringOptions } from '../../routes.ts';
 import type { SteeringProps } from '../context.ts';
 
 interface SetupBarProps extends Omit<SteeringProps, 'revision'> {
-  readonly initial: SteeringStart;
+  readonly initialSetup: SteeringStart;
 }
 
-export function SetupBar({ lab, run, start = {}, initial: { script, setups } }: SetupBarProps) {
+export function SetupBar({
+  lab,
+  run,
+  start = {},
+  initialSetup: { script, setups },
+}: SetupBarProps) {
   const { solution, mutant } = start;
-  const emptyCluster = (options: SteeringOptions) =>
+  const emptyClusterHref = (options: SteeringOptions) =>
     hrefOf({ page: 'steer', lab: lab.slug, start: { solution, mutant, ...options } });
   const setup = setups.find(({ id }) => id === script.basedOn);
   const program = mutant ? `the planted bug ${mutant}` : solution ? 'the reference' : 'your nodes';
@@ -35,7 +40,7 @@ export function SetupBar({ lab, run, start = {}, initial: { script, setups } }: 
               Choose another event
             </a>
           )}
-          <a href={emptyCluster({})}>Begin with an empty cluster</a>
+          <a href={emptyClusterHref({})}>Begin with an empty cluster</a>
         </>
       ) : (
         <>
@@ -44,7 +49,7 @@ export function SetupBar({ lab, run, start = {}, initial: { script, setups } }: 
             <select
               value={setup.id}
               onChange={({ currentTarget }) =>
-                location.assign(emptyCluster({ part: currentTarget.value }))
+                location.assign(emptyClusterHref({ part: currentTarget.value }))
               }
             >
               {setups.map(({ id, part, title }) => (
@@ -59,7 +64,7 @@ export function SetupBar({ lab, run, start = {}, initial: { script, setups } }: 
             <select
               value={formatSize(script.nodes ?? 0)}
               onChange={({ currentTarget }) =>
-                location.assign(emptyCluster({ part: setup.id, nodes: currentTarget.value }))
+                location.assign(emptyClusterHref({ part: setup.id, nodes: currentTarget.value }))
               }
             >
               {setup.sizes.toSorted().map((size) => (

@@ -1,4 +1,4 @@
-/** The page of `lab steer`: the steps so far, the choices, and the run as a picture and a diagram. */
+/** The page of `lab steer`: the steps so far, the controls, and the diagrams of the run. */
 import './steering.css';
 import type { ComponentType } from 'preact';
 import { useRef } from 'preact/hooks';
@@ -7,7 +7,7 @@ import type { SteeredProgram, SteeringBackend } from '../../steering.ts';
 import type { SteeringProps } from '../context.ts';
 import { BuildProblems } from '../lab/problems.tsx';
 import { AsyncBoundary, ErrorNotice, useAsync } from '../loading.tsx';
-import { ClusterControls } from './choices.tsx';
+import { ClusterControls } from './cluster-controls.tsx';
 import { useFocusRestore } from './focus.ts';
 import { MessageList } from './messages.tsx';
 import { NodeList } from './nodes.tsx';
@@ -23,12 +23,12 @@ export function createSteeringPage(backend: SteeringBackend): ComponentType<Stee
     const program = { lab: lab.slug, solution, mutant };
     // `event` counts the events up to the selected one, which is the one to choose anew.
     const index = event === undefined ? undefined : Math.max(0, event - 1);
-    const loading = useAsync(() => backend.start(program, { ...options, run, event: index }), []);
+    const loadState = useAsync(() => backend.start(program, { ...options, run, event: index }), []);
     return (
-      <AsyncBoundary from={loading} loadingText="Booting the nodes…">
+      <AsyncBoundary state={loadState} loadingText="Booting the nodes…">
         {(start) =>
           start.kind === 'built' ? (
-            <Session {...props} {...{ backend, program }} initial={start.value} />
+            <Session {...props} {...{ backend, program }} initialSetup={start.value} />
           ) : (
             <div class="placeholder">
               <BuildProblems problems={start.problems} />
@@ -46,13 +46,13 @@ export function createSteeringPage(backend: SteeringBackend): ComponentType<Stee
 interface SessionProps extends SteeringProps {
   readonly backend: SteeringBackend;
   readonly program: SteeredProgram;
-  readonly initial: SteeringStart;
+  readonly initialSetup: SteeringStart;
 }
 
-function Session({ backend, program, initial, revision, ...route }: SessionProps) {
-  const { script } = initial;
+function Session({ backend, program, initialSetup, revision, ...route }: SessionProps) {
+  const { script } = initialSetup;
   const steering = useSteering({ backend, program, script, revision });
-  const { state, problems, error, take } = steering;
+  const { state, problems, error, applyStep } = steering;
   const root = useRef<HTMLDivElement>(null);
   useFocusRestore(root, state);
   const view = state?.frame.view;
@@ -64,7 +64,7 @@ function Session({ backend, program, initial, revision, ...route }: SessionProps
   );
   return (
     <div class="steer" ref={root} aria-busy={steering.isBusy}>
-      <SetupBar {...route} initial={initial} />
+      <SetupBar {...route} initialSetup={initialSetup} />
       {steering.isBusy && (
         <p class="notice warning steer-busy" role="status">
           Your code is still running. An endless loop will be ended and reported.
@@ -81,9 +81,9 @@ function Session({ backend, program, initial, revision, ...route }: SessionProps
             {errors}
             <Result view={view} refusal={state.refusal} />
             <div class="steer-controls">
-              <NodeList view={view} onStep={take} />
-              {view.outcome.kind === 'open' && <ClusterControls view={view} onStep={take} />}
-              {view.outcome.kind === 'open' && <MessageList view={view} onStep={take} />}
+              <NodeList view={view} onStep={applyStep} />
+              {view.outcome.kind === 'open' && <ClusterControls view={view} onStep={applyStep} />}
+              {view.outcome.kind === 'open' && <MessageList view={view} onStep={applyStep} />}
             </div>
           </div>
           <RunPane data={state.frame.data} />

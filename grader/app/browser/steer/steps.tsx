@@ -6,14 +6,14 @@ import { describeStepIn } from '../../../steering/format.ts';
 import {
   appliedStepsOf,
   branchOf,
-  moveTo,
+  moveToPosition,
   type SteeringHistory,
-  switchTo,
+  switchToBranch,
 } from '../../../steering/history.ts';
 import { ErrorNotice, useAction } from '../loading.tsx';
 import type { PageState } from './use-steering.ts';
 
-type Save = (
+type SaveScenario = (
   title: string,
   steps: readonly SteeringStep[],
 ) => Promise<{ id: string; file: string }>;
@@ -21,7 +21,7 @@ type Save = (
 interface StepListProps {
   readonly state: PageState;
   readonly onMove: (history: SteeringHistory) => void;
-  readonly onSave: Save;
+  readonly onSave: SaveScenario;
 }
 
 export function StepList({ state: { history, frame }, onMove, onSave }: StepListProps) {
@@ -32,16 +32,18 @@ export function StepList({ state: { history, frame }, onMove, onSave }: StepList
   ];
   const list = useRef<HTMLOListElement>(null);
   useEffect(() => {
-    const current = list.current?.children[position];
-    if (list.current && current instanceof HTMLElement)
-      list.current.scrollTop = current.offsetTop - list.current.clientHeight / 2;
+    const currentItem = list.current?.children[position];
+    if (list.current && currentItem instanceof HTMLElement)
+      list.current.scrollTop = currentItem.offsetTop - list.current.clientHeight / 2;
   }, [position, branch]);
-  const moveButton = (label: string, to: number) => (
+  const moveButton = (label: string, targetPosition: number) => (
     <button
       type="button"
       class="button"
-      aria-disabled={texts[to] === undefined}
-      onClick={() => texts[to] !== undefined && onMove(moveTo(history, to))}
+      aria-disabled={texts[targetPosition] === undefined}
+      onClick={() =>
+        texts[targetPosition] !== undefined && onMove(moveToPosition(history, targetPosition))
+      }
     >
       {label}
     </button>
@@ -57,7 +59,9 @@ export function StepList({ state: { history, frame }, onMove, onSave }: StepList
         <select
           aria-label="Branch"
           value={branch}
-          onChange={({ currentTarget }) => onMove(switchTo(history, Number(currentTarget.value)))}
+          onChange={({ currentTarget }) =>
+            onMove(switchToBranch(history, Number(currentTarget.value)))
+          }
         >
           {branches.map((steps, i) => (
             <option key={i} value={i}>
@@ -74,7 +78,7 @@ export function StepList({ state: { history, frame }, onMove, onSave }: StepList
               type="button"
               tabIndex={i === position ? 0 : -1}
               aria-current={i === position && 'step'}
-              onClick={() => onMove(moveTo(history, i))}
+              onClick={() => onMove(moveToPosition(history, i))}
             >
               <span class="muted">{i || ''}</span> {text}
             </button>
@@ -91,19 +95,19 @@ function SaveForm({
   onSave,
 }: {
   readonly steps: readonly SteeringStep[];
-  readonly onSave: Save;
+  readonly onSave: SaveScenario;
 }) {
   const [title, setTitle] = useState('');
-  const [saved, setSaved] = useState<string>();
+  const [savedNotice, setSavedNotice] = useState<string>();
   const [runAction, error] = useAction();
   const hasMessageSteps = steps.some((step) => 'message' in step);
   const submit = (event: Event) => {
     event.preventDefault();
-    setSaved(undefined);
+    setSavedNotice(undefined);
     runAction(async () => {
       const { id, file } = await onSave(title.trim(), steps);
       setTitle('');
-      setSaved(`Saved as ${id} in ${file}. It is now tested with the lab.`);
+      setSavedNotice(`Saved as ${id} in ${file}. It is now tested with the lab.`);
     });
   };
   return (
@@ -127,7 +131,7 @@ function SaveForm({
           Steps that name a single message may not outlive a change of your protocol.
         </p>
       )}
-      <div role="status">{saved && <p class="notice success">{saved}</p>}</div>
+      <div role="status">{savedNotice && <p class="notice success">{savedNotice}</p>}</div>
       <ErrorNotice message={error} />
     </form>
   );

@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { SteeringScript, SteeringStep } from '../../../lab/steering-script.ts';
 import type { BuildProblem } from '../../../results/report.ts';
 import { historyOf, type SteeringHistory, withStep } from '../../../steering/history.ts';
-import { goTo, type SteeringState, takeStep } from '../../../steering/navigation.ts';
+import { replayToPosition, type SteeringState, takeStep } from '../../../steering/navigation.ts';
 import type { SteeredProgram, SteeringBackend, SteeringFrame } from '../../steering.ts';
 import { messageOf } from '../loading.tsx';
 
@@ -31,23 +31,23 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
   const [failure, setFailure] = useState<unknown>();
   const [isBusy, setBusy] = useState(false);
   /** The move that is being played. An edit meanwhile plays its target again, so it is not lost. */
-  const pending = useRef<{ readonly target: SteeringHistory } | undefined>(undefined);
+  const pendingMove = useRef<{ readonly target: SteeringHistory } | undefined>(undefined);
   const key = `faultlab steering ${JSON.stringify([program.lab, script])}`;
 
   async function play(nextScript: SteeringScript): Promise<SteeringFrame> {
-    const played = await backend.play(program, nextScript);
-    if (played.kind === 'problems') throw new BuildError(played.problems);
-    return played.value;
+    const result = await backend.play(program, nextScript);
+    if (result.kind === 'problems') throw new BuildError(result.problems);
+    return result.value;
   }
 
   /** If moves overlap, the one that began last counts. */
-  async function apply(target: SteeringHistory, move: Promise<PageState>): Promise<void> {
+  async function applyMove(target: SteeringHistory, move: Promise<PageState>): Promise<void> {
     const thisMove = { target };
-    pending.current = thisMove;
+    pendingMove.current = thisMove;
     setBusy(true);
     const [result] = await Promise.allSettled([move]);
-    if (pending.current !== thisMove) return;
-    pending.current = undefined;
+    if (pendingMove.current !== thisMove) return;
+    pendingMove.current = undefined;
     setBusy(false);
     setFailure(result.status === 'rejected' ? result.reason : undefined);
     if (result.status === 'rejected') return;
@@ -55,10 +55,11 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
     storeHistory(key, result.value.history);
   }
 
-  const move = (history: SteeringHistory) => void apply(history, goTo(play, script, history));
+  const move = (history: SteeringHistory) =>
+    void applyMove(history, replayToPosition(play, script, history));
   useEffect(() => {
-    const current = pending.current?.target ?? state?.history;
-    move(current ?? loadHistory(key) ?? historyOf(script.steps));
+    const currentHistory = pendingMove.current?.target ?? state?.history;
+    move(currentHistory ?? loadHistory(key) ?? historyOf(script.steps));
   }, [revision]);
 
   return {
@@ -68,9 +69,9 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
     error: failure === undefined || failure instanceof BuildError ? undefined : messageOf(failure),
     move,
     /** A choice during a move is ignored, because it was made on a state that is about to change. */
-    take(step: SteeringStep): void {
+    applyStep(step: SteeringStep): void {
       if (state !== undefined && !isBusy)
-        void apply(withStep(state.history, step), takeStep(play, state, step));
+        void applyMove(withStep(state.history, step), takeStep(play, state, step));
     },
   };
 }

@@ -22,11 +22,11 @@ export function drawCycle(
   { operations }: Timeline,
   onSelect: (operation: number) => void,
 ): HTMLElement {
-  const lines = Math.min(STEPS_MAX, Math.max(...nodes.map(({ steps }) => steps.length)));
-  const size = { x: NODE_WIDTH_PX, y: (lines + 1) * LINE_PX + 2 * PADDING_PX };
-  const perRow = Math.max(2, Math.ceil(nodes.length / 2));
+  const lineCount = Math.min(STEPS_MAX, Math.max(...nodes.map(({ steps }) => steps.length)));
+  const size = { x: NODE_WIDTH_PX, y: (lineCount + 1) * LINE_PX + 2 * PADDING_PX };
+  const nodesPerRow = Math.max(2, Math.ceil(nodes.length / 2));
   const centres = nodes.map((_, i): Point => {
-    const [column, row] = i < perRow ? [i, 0] : [2 * perRow - 1 - i, 1];
+    const [column, row] = i < nodesPerRow ? [i, 0] : [2 * nodesPerRow - 1 - i, 1];
     return {
       x: MARGIN_PX + column * (size.x + GAP_PX.x) + size.x / 2,
       y: MARGIN_PX + row * (size.y + GAP_PX.y) + size.y / 2,
@@ -58,8 +58,8 @@ export function drawCycle(
     const [x, y] = [centres[i]!.x - size.x / 2, centres[i]!.y - size.y / 2];
     const node = appendSvg(svg, 'g', { class: 'node' });
     appendSvg(node, 'rect', { x, y, width: size.x, height: size.y, rx: 6 });
-    const shown = steps.length > lines ? [...steps.slice(0, lines - 1), '…'] : steps;
-    for (const [row, text] of [`${name}  ${client}, ${location}`, ...shown].entries()) {
+    const visibleSteps = steps.length > lineCount ? [...steps.slice(0, lineCount - 1), '…'] : steps;
+    for (const [row, text] of [`${name}  ${client}, ${location}`, ...visibleSteps].entries()) {
       const position = { x: x + PADDING_PX, y: y + PADDING_PX + (row + 0.5) * LINE_PX };
       appendSvg(node, 'text', position, shortenInMiddle(text));
     }

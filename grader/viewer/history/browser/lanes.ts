@@ -6,8 +6,8 @@ import type { PageOrder, Timeline } from '../data.ts';
 import {
   BOX_PX,
   CHAR_PX,
+  computeLayout,
   type Layout,
-  layOut,
   linearizationPoints,
   PADDING_PX,
   ROW_PX,
@@ -18,28 +18,28 @@ const topOf = (row: number) => row * ROW_PX + (ROW_PX - BOX_PX) / 2;
 export interface Lanes {
   readonly element: HTMLElement;
   /** Highlights an operation and scrolls to it. */
-  show(operation: number): void;
+  highlight(operation: number): void;
 }
 
 export function drawLanes(timeline: Timeline, onSelect: (operation: number) => void): Lanes {
-  const layout = layOut(timeline);
+  const layout = computeLayout(timeline);
   const height = layout.rows * ROW_PX + PADDING_PX;
-  const names = createElement('div', 'clients');
-  const element = createElement('div', 'lanes', names);
+  const clientLabels = createElement('div', 'clients');
+  const element = createElement('div', 'lanes', clientLabels);
   const svg = appendSvg(element, 'svg', { width: layout.width, height, 'aria-hidden': 'true' });
   for (const [i, { client, row, rows }] of layout.lanes.entries()) {
     const name = createElement('div', 'client', client);
     name.title = client;
     name.style.cssText = `height: ${rows * ROW_PX}px; margin-top: ${i === 0 ? row * ROW_PX : 0}px`;
-    names.append(name);
+    clientLabels.append(name);
     const band = { class: 'band', y: row * ROW_PX, width: '100%', height: rows * ROW_PX };
     if (i % 2 === 0) appendSvg(svg, 'rect', band);
   }
   drawAnnotations(svg, timeline, layout, height);
-  const ordered = new Set(timeline.order?.steps.map(({ operation }) => operation));
+  const orderedOperations = new Set(timeline.order?.steps.map(({ operation }) => operation));
   const boxes = timeline.operations.map(({ outcome, role = '', text }, i) => {
     const { left, right, row, label } = layout.boxes[i]!;
-    const isOutsideOrder = timeline.order?.type === 'longest' && !ordered.has(i);
+    const isOutsideOrder = timeline.order?.type === 'longest' && !orderedOperations.has(i);
     const box = appendSvg(svg, 'g', {
       class: `operation ${outcome} ${role} ${isOutsideOrder ? 'beyond' : ''}`,
     });
@@ -53,12 +53,12 @@ export function drawLanes(timeline: Timeline, onSelect: (operation: number) => v
     drawOrder(svg, timeline, timeline.order, layout);
   return {
     element,
-    show(operation) {
+    highlight(operation) {
       svg.querySelector('.chosen')?.classList.remove('chosen');
       boxes[operation]?.classList.add('chosen');
       const { left, right, row } = layout.boxes[operation]!;
       const { scrollLeft, scrollTop, clientHeight } = element;
-      const visibleWidth = element.clientWidth - names.offsetWidth;
+      const visibleWidth = element.clientWidth - clientLabels.offsetWidth;
       // What led to an operation lies to its left, so it goes to the right of the middle.
       if (left < scrollLeft || right > scrollLeft + visibleWidth)
         element.scrollLeft = Math.min(left - PADDING_PX, right - 0.85 * visibleWidth);

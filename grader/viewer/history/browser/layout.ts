@@ -43,54 +43,55 @@ const labelOf = ({ name, text }: PageOperation) =>
 
 const widthOf = (operation: PageOperation) => labelOf(operation).length * CHAR_PX + 2 * PADDING_PX;
 
-export function layOut(timeline: Timeline): Layout {
+export function computeLayout(timeline: Timeline): Layout {
   const { operations, annotations } = timeline;
-  const columns = placeColumns(timeline);
+  const columns = computeColumnOffsets(timeline);
   const boxes: Box[] = [];
   const lanes: Layout['lanes'][number][] = [];
   let rows = annotations.length > 0 ? 1 : 0;
   const clients = [...new Set(operations.map(({ client }) => client))];
   for (const client of clients.sort(new Intl.Collator('en', { numeric: true }).compare)) {
     /** For each row of the lane, where its last box ends. */
-    const ends: number[] = [];
+    const rowEndsPx: number[] = [];
     for (const [i, operation] of operations.entries()) {
       if (operation.client !== client) continue;
       const left = columns[operation.startColumn]!;
       const right = columns[operation.endColumn ?? -1] ?? left + widthOf(operation);
-      const free = ends.findIndex((end) => end <= left);
-      const row = free === -1 ? ends.length : free;
-      ends[row] = right;
+      const freeRow = rowEndsPx.findIndex((end) => end <= left);
+      const row = freeRow === -1 ? rowEndsPx.length : freeRow;
+      rowEndsPx[row] = right;
       boxes[i] = { left, right, row: rows + row, label: labelOf(operation) };
     }
-    lanes.push({ client, row: rows, rows: ends.length });
-    rows += ends.length;
+    lanes.push({ client, row: rows, rows: rowEndsPx.length });
+    rows += rowEndsPx.length;
   }
   const width = boxes.reduce((widest, { right }) => Math.max(widest, right), 0) + MARGIN_PX;
   return { boxes, lanes, columns, rows, width };
 }
 
-function placeColumns({ operations, annotations }: Timeline): number[] {
+function computeColumnOffsets({ operations, annotations }: Timeline): number[] {
   /** column → the operations whose boxes must have ended by then */
-  const endingAt: PageOperation[][] = [];
-  const lastUnknown = new Map<string, PageOperation>();
-  for (const { column } of annotations) endingAt[column] ??= [];
+  const operationsByEndColumn: PageOperation[][] = [];
+  const lastIndeterminate = new Map<string, PageOperation>();
+  for (const { column } of annotations) operationsByEndColumn[column] ??= [];
   for (const operation of operations) {
     const { client, startColumn, endColumn } = operation;
-    endingAt[startColumn] ??= [];
-    const before = lastUnknown.get(client);
-    if (before !== undefined && before.startColumn < startColumn)
-      endingAt[startColumn].push(before);
-    lastUnknown.delete(client);
-    if (endColumn === undefined) lastUnknown.set(client, operation);
-    else endingAt[endColumn] = [...(endingAt[endColumn] ?? []), operation];
+    operationsByEndColumn[startColumn] ??= [];
+    const previous = lastIndeterminate.get(client);
+    if (previous !== undefined && previous.startColumn < startColumn)
+      operationsByEndColumn[startColumn].push(previous);
+    lastIndeterminate.delete(client);
+    if (endColumn === undefined) lastIndeterminate.set(client, operation);
+    else
+      operationsByEndColumn[endColumn] = [...(operationsByEndColumn[endColumn] ?? []), operation];
   }
   const columns: number[] = [];
   let x = MARGIN_PX - EVENT_GAP_PX;
   // The array is sparse, and `forEach` skips the columns that nothing uses.
-  endingAt.forEach((ending, column) => {
+  operationsByEndColumn.forEach((endingOperations, column) => {
     x = Math.max(
       x + EVENT_GAP_PX,
-      ...ending.map((ended) => columns[ended.startColumn]! + widthOf(ended)),
+      ...endingOperations.map((operation) => columns[operation.startColumn]! + widthOf(operation)),
     );
     columns[column] = x;
   });

@@ -10,32 +10,32 @@ import { renderFinding, renderHelp, renderOperationDetails } from './panel.ts';
 const data = await readEmbedded<HistoryPageData>('data');
 const main = createElement('main', 'history');
 const panel = createElement('aside', 'panel');
-const count = createElement('span', 'count');
+const countLabel = createElement('span', 'count');
 
 function showTimeline(timeline: Timeline): void {
   const { operations, operationCount } = timeline;
   const details = createElement('section', 'event');
   details.tabIndex = 0;
   details.ariaLive = 'polite';
-  let selected = 0;
+  let selectedIndex = 0;
   const select = (operation: number) => {
     if (operations[operation] === undefined) return;
-    selected = operation;
-    lanes.show(operation);
+    selectedIndex = operation;
+    lanes.highlight(operation);
     details.replaceChildren(...renderOperationDetails(timeline, operation));
   };
   const lanes = drawLanes(timeline, select);
-  const marked = operations.flatMap(({ role }, i) => (role === undefined ? [] : i));
+  const highlightedIndices = operations.flatMap(({ role }, i) => (role === undefined ? [] : i));
   lanes.element.tabIndex = 0;
   lanes.element.role = 'group';
   lanes.element.ariaLabel = 'the operations of each client';
   lanes.element.addEventListener('keydown', (event) => {
     const target = {
-      ArrowLeft: selected - 1,
-      ArrowRight: selected + 1,
+      ArrowLeft: selectedIndex - 1,
+      ArrowRight: selectedIndex + 1,
       Home: 0,
       End: operations.length - 1,
-      m: marked.find((i) => i > selected) ?? marked[0],
+      m: highlightedIndices.find((i) => i > selectedIndex) ?? highlightedIndices[0],
     }[event.key];
     if (target === undefined || event.altKey || event.ctrlKey || event.metaKey) return;
     event.preventDefault();
@@ -46,10 +46,10 @@ function showTimeline(timeline: Timeline): void {
     lanes.element,
   );
   panel.replaceChildren(renderFinding(data, timeline, select), details, renderHelp(timeline));
-  const part = marked.length > 0 ? 'around the proof' : 'from the start';
-  count.textContent =
+  const rangeLabel = highlightedIndices.length > 0 ? 'around the proof' : 'from the start';
+  countLabel.textContent =
     operations.length < operationCount
-      ? `${operations.length} of ${operationCount} operations, ${part}`
+      ? `${operations.length} of ${operationCount} operations, ${rangeLabel}`
       : plural(operationCount, 'operation');
   select(
     Math.max(
@@ -65,9 +65,9 @@ function createKeySelector(): (HTMLElement | string)[] {
   const options = timelines.map(({ key }) => createElement('option', '', key));
   const select = createElement('select', '', ...options);
   select.addEventListener('change', () => showTimeline(timelines[select.selectedIndex]!));
-  const omitted =
+  const truncationNote =
     timelines.length < keyCount ? `${timelines.length} of ${keyCount} keys drawn` : '';
-  return [createElement('label', '', 'Key ', select), omitted];
+  return [createElement('label', '', 'Key ', select), truncationNote];
 }
 
 document.body.classList.add('viewer', 'history-view');
@@ -76,7 +76,7 @@ document.body.append(
     'header',
     data.verdict === 'ok' ? 'passed' : data.verdict,
     createElement('h1', '', createElement('span', 'verdict', data.verdict), data.title),
-    count,
+    countLabel,
   ),
   createElement('nav', 'bar', ...createKeySelector()),
   main,

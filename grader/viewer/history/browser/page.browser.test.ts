@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { requestOfFile } from '../../../checkers/check-request.ts';
-import type { Claim } from '../../../checkers/claim.ts';
 import { HistoryReader } from '../../../checkers/formats/read.ts';
-import { judgeRequest } from '../../../checkers/judge.ts';
+import type { CheckSpec } from '../../../checkers/spec.ts';
+import { runChecker } from '../../../checkers/verify.ts';
 import { accessibilityProblemsIn } from '../../../testing/accessibility.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../../testing/chromium.ts';
 import { kvStore, runStore } from '../../../testing/histories/stores.ts';
 import { buildHistoryPage } from '../page.ts';
 
-const skipped = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
+const skipSuffix = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
 const MARKUP = '<img src=x onerror=alert(1)></script>';
 
 const STALE_READ = `0 :invoke :write 1
@@ -30,7 +30,7 @@ const LONG_FORK = ['[:append x 1]', '[:append y 1]', '[:r x [1]] [:r y []]', '[:
   .join('\n');
 
 describe.skipIf(CHROMIUM === undefined)(
-  `the page of a history${skipped}`,
+  `the page of a history${skipSuffix}`,
   { tags: ['long'] },
   () => {
     const folder = mkdtempSync(join(tmpdir(), 'faultlab-page-'));
@@ -52,12 +52,12 @@ describe.skipIf(CHROMIUM === undefined)(
       expect(problems).toEqual([]);
     });
 
-    async function open(text: string, claim: Claim): Promise<void> {
+    async function open(text: string, spec: CheckSpec): Promise<void> {
       const reader = new HistoryReader();
       reader.push(text);
       const { operations, annotations, showTime } = reader.end();
-      const request = requestOfFile(operations, { ...claim, showTime }, reader);
-      const judgement = judgeRequest(request);
+      const request = requestOfFile(operations, { ...spec, showTime }, reader);
+      const judgement = runChecker(request);
       const file = join(folder, 'page.html');
       writeFileSync(
         file,

@@ -80,13 +80,13 @@ export function renderOperationDetails(
   { operations, order }: Timeline,
   index: number,
 ): HTMLElement[] {
-  const { name, client, text, outcome, location, called, returned } = operations[index]!;
+  const { name, client, text, outcome, location, callTime, returnTime } = operations[index]!;
   const step = order?.steps.find(({ operation }) => operation === index);
   const rows = {
     client,
     outcome: OUTCOMES[outcome],
-    called,
-    returned,
+    called: callTime,
+    returned: returnTime,
     'in the order': order && (step ? `${step.position} of ${order.length}` : 'not in it'),
     'state before': step?.stateBefore,
     'state after': step?.stateAfter,

@@ -14,32 +14,32 @@ type Row = Chart['rows'][number];
 /** Returns a figure with a legend of its marks below it. */
 export function renderChart(chart: Chart): HTMLElement {
   const { rows, everyMs, marks } = chart;
-  const untilMs = Math.max(1, (rows[0]?.values.length ?? 0) * everyMs);
+  const durationMs = Math.max(1, (rows[0]?.values.length ?? 0) * everyMs);
   const renderAxis = (labels: readonly { atMs: number; text: string }[]) => {
     const views = labels.map(({ atMs, text }) => {
       const view = createElement('span', '', text);
-      view.style.left = `${100 * Math.min(1, atMs / untilMs)}%`;
+      view.style.left = `${100 * Math.min(1, atMs / durationMs)}%`;
       return view;
     });
     return createElement('div', 'measured-axis', ...views);
   };
   const legend = marks.map(({ atMs, text }, i) => {
     const time = createElement('span', '', `${(atMs / 1000).toFixed(1)} s`);
-    return createElement('li', '', createElement('b', '', letter(i)), time, text);
+    return createElement('li', '', createElement('b', '', letterAt(i)), time, text);
   });
-  const letters = renderAxis(markLabelsOf(marks, untilMs));
+  const letters = renderAxis(markLabelsOf(marks, durationMs));
   letters.classList.add('measured-marks');
   return createElement(
     'figure',
     'measured',
-    ...rows.flatMap((row) => curveView(row, chart, untilMs)),
+    ...rows.flatMap((row) => renderCurve(row, chart, durationMs)),
     ...(marks.length > 0 ? [letters] : []),
-    renderAxis(ticksOf(untilMs)),
+    renderAxis(ticksOf(durationMs)),
     createElement('ul', '', ...legend),
   );
 }
 
-function curveView(row: Row, { rows, everyMs, marks }: Chart, untilMs: number): HTMLElement[] {
+function renderCurve(row: Row, { rows, everyMs, marks }: Chart, durationMs: number): HTMLElement[] {
   const max = axisMaxOf(rows, row);
   const scale = createElement('span', '', `0 – ${formatValue(max)} ${row.unit}`);
   const plot = createElement('div');
@@ -49,7 +49,7 @@ function curveView(row: Row, { rows, everyMs, marks }: Chart, untilMs: number): 
     role: 'img',
     'aria-label': `${row.name} over time, ending at ${formatValue(row.values.at(-1) ?? 0)} ${row.unit}`,
   });
-  const x = (ms: number) => (100 * Math.min(1, ms / untilMs)).toFixed(2);
+  const x = (ms: number) => (100 * Math.min(1, ms / durationMs)).toFixed(2);
   const points = row.values
     .map(
       (value, i) => `${x((i + 1) * everyMs)},${(100 * (1 - Math.min(1, value / max))).toFixed(1)}`,
@@ -63,36 +63,36 @@ function curveView(row: Row, { rows, everyMs, marks }: Chart, untilMs: number): 
 }
 
 /** The letters of the marks, with those that stand close together as one range: `b–d`. */
-function markLabelsOf(marks: Chart['marks'], untilMs: number) {
+function markLabelsOf(marks: Chart['marks'], durationMs: number) {
   const labels: { atMs: number; first: number; last: number }[] = [];
   for (const [i, { atMs }] of marks.entries()) {
     const previous = labels.at(-1);
-    const shownMs = Math.min(atMs, untilMs);
-    if (previous && shownMs - previous.atMs < LABEL_GAP_FRACTION * untilMs) previous.last = i;
-    else labels.push({ atMs: shownMs, first: i, last: i });
+    const clampedMs = Math.min(atMs, durationMs);
+    if (previous && clampedMs - previous.atMs < LABEL_GAP_FRACTION * durationMs) previous.last = i;
+    else labels.push({ atMs: clampedMs, first: i, last: i });
   }
   return labels.map(({ atMs, first, last }) => ({
     atMs,
-    text: first === last ? letter(first) : `${letter(first)}–${letter(last)}`,
+    text: first === last ? letterAt(first) : `${letterAt(first)}–${letterAt(last)}`,
   }));
 }
 
 /** Round times: multiples of 1, 2 or 5 times a power of ten. */
-function ticksOf(untilMs: number) {
-  const power = 10 ** Math.floor(Math.log10(untilMs / TICKS_MAX));
+function ticksOf(durationMs: number) {
+  const power = 10 ** Math.floor(Math.log10(durationMs / TICKS_MAX));
   const stepMs =
-    power * ([1, 2, 5].find((factor) => untilMs / (factor * power) <= TICKS_MAX) ?? 10);
-  return Array.from({ length: Math.floor(untilMs / stepMs) + 1 }, (_, i) => ({
+    power * ([1, 2, 5].find((factor) => durationMs / (factor * power) <= TICKS_MAX) ?? 10);
+  return Array.from({ length: Math.floor(durationMs / stepMs) + 1 }, (_, i) => ({
     atMs: i * stepMs,
     text: `${(i * stepMs) / 1000} s`,
   }));
 }
 
-const letter = (i: number) => String.fromCharCode('a'.charCodeAt(0) + (i % 26));
+const letterAt = (i: number) => String.fromCharCode('a'.charCodeAt(0) + (i % 26));
 
 function axisMaxOf(rows: readonly Row[], row: Row): number {
-  const other = rows.find(({ name }) => name === row.scaledAs);
-  if (other !== undefined) return axisMaxOf(rows, other);
+  const scaleRow = rows.find(({ name }) => name === row.scaledAs);
+  if (scaleRow !== undefined) return axisMaxOf(rows, scaleRow);
   return row.unit === '%' ? 100 : Math.max(...row.values, Number.MIN_VALUE);
 }
 

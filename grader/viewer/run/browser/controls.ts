@@ -12,29 +12,27 @@ export interface ControlOptions {
 }
 
 /** The name above each lane, which also shows or hides it. */
-export function laneHeaders({ run, filters, onChange }: ControlOptions): HTMLElement[] {
+export function createLaneHeaders({ run, filters, onChange }: ControlOptions): HTMLElement[] {
   return run.data.nodes.map((node, lane) => {
-    const head = setMembershipChip(node, `node-${node}`, {
+    const header = createSetToggle(node, `node-${node}`, {
       set: filters.nodes,
       item: lane,
       onChange,
     });
-    head.title = `show or hide the events of ${node}`;
-    return head;
+    header.title = `show or hide the events of ${node}`;
+    return header;
   });
 }
 
-export function groupChips({ run, filters, onChange }: ControlOptions): HTMLElement {
+export function createGroupToggles({ run, filters, onChange }: ControlOptions): HTMLElement {
   const kinds = new Set(run.events.map(({ kind }) => kind));
-  const chips = (Object.keys(GROUPS) as Group[])
+  const toggles = (Object.keys(GROUPS) as Group[])
     .filter((group) => GROUPS[group].some((kind) => kinds.has(kind)))
-    .map((item) =>
-      setMembershipChip(item, `show-${item}`, { set: filters.groups, item, onChange }),
-    );
-  return createElement('div', 'chips', ...chips);
+    .map((item) => createSetToggle(item, `show-${item}`, { set: filters.groups, item, onChange }));
+  return createElement('div', 'chips', ...toggles);
 }
 
-export function methodSelect({ run, filters, onChange }: ControlOptions): HTMLElement {
+export function createMethodSelect({ run, filters, onChange }: ControlOptions): HTMLElement {
   const select = createElement('select');
   select.id = 'method';
   select.setAttribute('aria-label', 'kind of message');
@@ -47,7 +45,7 @@ export function methodSelect({ run, filters, onChange }: ControlOptions): HTMLEl
   return select;
 }
 
-export function searchField({ filters, onChange }: ControlOptions): HTMLElement {
+export function createSearchField({ filters, onChange }: ControlOptions): HTMLElement {
   const field = createElement('input');
   field.type = 'search';
   field.placeholder = 'search  /';
@@ -59,36 +57,36 @@ export function searchField({ filters, onChange }: ControlOptions): HTMLElement 
   return field;
 }
 
-export function focusChips({ filters, onChange }: ControlOptions): HTMLElement[] {
-  const matchesOnlyChip = chip('only found', 'only', filters.showsOnlyMatches, (isOn) => {
+export function createFocusToggles({ filters, onChange }: ControlOptions): HTMLElement[] {
+  const matchesOnlyToggle = createToggle('only found', 'only', filters.showsOnlyMatches, (isOn) => {
     filters.showsOnlyMatches = isOn;
     onChange();
   });
-  const causalPastChip = chip('what led here', 'past', filters.dimsUnrelated, (isOn) => {
+  const causalPastToggle = createToggle('what led here', 'past', filters.dimsUnrelated, (isOn) => {
     filters.dimsUnrelated = isOn;
     onChange();
   });
-  causalPastChip.title = 'dims every event that cannot have had a part in the chosen one';
-  return [matchesOnlyChip, causalPastChip];
+  causalPastToggle.title = 'dims every event that cannot have had a part in the chosen one';
+  return [matchesOnlyToggle, causalPastToggle];
 }
 
-function setMembershipChip<Item>(
+function createSetToggle<Item>(
   label: string,
   id: string,
   { set, item, onChange }: { set: Set<Item>; item: Item; onChange: () => void },
 ): HTMLElement {
-  return chip(label, id, set.has(item), (isOn) => {
+  return createToggle(label, id, set.has(item), (isOn) => {
     if (isOn) set.add(item);
     else set.delete(item);
     onChange();
   });
 }
 
-function chip(label: string, id: string, isOn: boolean, change: (isOn: boolean) => void) {
-  const box = createElement('input');
-  box.type = 'checkbox';
-  box.id = id;
-  box.checked = isOn;
-  box.addEventListener('change', () => change(box.checked));
-  return createElement('label', 'chip', box, createElement('span', '', label));
+function createToggle(label: string, id: string, isOn: boolean, onToggle: (isOn: boolean) => void) {
+  const checkbox = createElement('input');
+  checkbox.type = 'checkbox';
+  checkbox.id = id;
+  checkbox.checked = isOn;
+  checkbox.addEventListener('change', () => onToggle(checkbox.checked));
+  return createElement('label', 'chip', checkbox, createElement('span', '', label));
 }

@@ -1,6 +1,6 @@
 /** The diagram of a run without the rest of its view, for a page that brings its own controls. */
 import type { RunPageData } from '../data.ts';
-import { laneHeaders } from './controls.ts';
+import { createLaneHeaders } from './controls.ts';
 import { Diagram } from './diagram.ts';
 import { initialFilters, layoutOf } from './filters.ts';
 import { RunModel } from './run.ts';
@@ -8,8 +8,8 @@ import { RunModel } from './run.ts';
 const KEY_DIRECTIONS: Readonly<Record<string, 1 | -1>> = { ArrowDown: 1, ArrowUp: -1 };
 
 /**
- * Fills `element` with the diagram, and returns a function that selects an event. `onSelect` is told
- * what the reader clicks on or steps to, and decides whether to select it.
+ * Fills `element` with the diagram, and returns a function that selects an event. `onSelect` gets
+ * the event that the user clicks on or steps to, and decides whether to select it.
  */
 export function showDiagram(
   element: HTMLElement,
@@ -25,11 +25,13 @@ export function showDiagram(
     layout = layoutOf(run, filters);
     select(selected);
   };
-  const diagram = new Diagram(run, laneHeaders({ run, filters, onChange }), { select: onSelect });
+  const diagram = new Diagram(run, createLaneHeaders({ run, filters, onChange }), {
+    select: onSelect,
+  });
   const select = (event: number) => {
     selected = event;
     diagram.show({ ...layout, causalPast: undefined, selected });
-    diagram.reveal(selected, 0.7);
+    diagram.scrollIntoView(selected, 0.7);
   };
   diagram.element.addEventListener('keydown', (event) => {
     const direction = KEY_DIRECTIONS[event.key];

@@ -84,9 +84,9 @@ export class Diagram {
   /**
    * Scrolls the row of an event to `fraction` of the viewport height, unless it is clearly visible.
    */
-  reveal(event: number, fraction = 0.5): void {
+  scrollIntoView(event: number, fraction = 0.5): void {
     if (this.#state === undefined) return;
-    const y = HEADER_HEIGHT_PX + this.#state.rows.at(event) * ROW_PX;
+    const y = HEADER_HEIGHT_PX + this.#state.rows.rowOf(event) * ROW_PX;
     const { scrollTop, clientHeight } = this.element;
     if (y < scrollTop + 4 * ROW_PX || y > scrollTop + clientHeight - 4 * ROW_PX)
       this.element.scrollTop = y - clientHeight * fraction;
@@ -109,7 +109,7 @@ export class Diagram {
   }
 
   /** Computes the x position of each lane. */
-  #placeLanes(): void {
+  #layOutLanes(): void {
     let left = TIME_COLUMN_PX + 6;
     this.#laneCentresPx = this.#run.data.nodes.map((_, lane) => {
       const width = this.#state?.nodes.has(lane) ? this.#lanePx() : COLLAPSED_LANE_PX;
@@ -117,13 +117,13 @@ export class Diagram {
       return left - width / 2;
     });
     this.#rightPx = left;
-    for (const [lane, head] of this.#laneHeaders.entries()) {
-      head.style.left = `${this.#x(lane)}px`;
-      head.classList.toggle('narrow', !this.#state?.nodes.has(lane));
+    for (const [lane, header] of this.#laneHeaders.entries()) {
+      header.style.left = `${this.#laneX(lane)}px`;
+      header.classList.toggle('narrow', !this.#state?.nodes.has(lane));
     }
   }
 
-  #x(lane: number): number {
+  #laneX(lane: number): number {
     return this.#laneCentresPx[lane] ?? 0;
   }
 
@@ -132,36 +132,39 @@ export class Diagram {
     const { rows, bands, arrows, operations } = this.#state;
     const { nodes } = this.#run.data;
     const { scrollTop, clientHeight, clientWidth } = this.element;
-    this.#placeLanes();
+    this.#layOutLanes();
     const textX = this.#rightPx + 14;
     const width = Math.max(clientWidth - 2, textX + 160);
     this.#spacer.style.height = `${(rows.length + 2) * ROW_PX}px`;
     this.#spacer.style.width = `${width}px`;
-    const first = Math.max(0, Math.floor((scrollTop - HEADER_HEIGHT_PX) / ROW_PX) - OVERSCAN_ROWS);
-    const last = Math.min(
+    const firstRow = Math.max(
+      0,
+      Math.floor((scrollTop - HEADER_HEIGHT_PX) / ROW_PX) - OVERSCAN_ROWS,
+    );
+    const lastRow = Math.min(
       rows.length,
       Math.ceil((scrollTop + clientHeight) / ROW_PX) + OVERSCAN_ROWS,
     );
-    const height = (last - first + 1) * ROW_PX;
-    const viewportTop = scrollTop - first * ROW_PX + 12;
+    const height = (lastRow - firstRow + 1) * ROW_PX;
+    const viewportTop = scrollTop - firstRow * ROW_PX + 12;
     this.#svg.replaceChildren();
     this.#svg.setAttribute('width', String(width));
     this.#svg.setAttribute('height', String(height));
-    this.#svg.style.top = `${HEADER_HEIGHT_PX + first * ROW_PX}px`;
+    this.#svg.style.top = `${HEADER_HEIGHT_PX + firstRow * ROW_PX}px`;
     definePatterns(this.#svg);
-    const y = (row: number) => (row - first + 0.5) * ROW_PX;
+    const y = (row: number) => (row - firstRow + 0.5) * ROW_PX;
     const isNearViewport = ({ from, to }: { from: number; to: number }) =>
-      from <= last && to >= first;
+      from <= lastRow && to >= firstRow;
 
     for (const lane of nodes.keys()) {
-      const x = this.#x(lane);
+      const x = this.#laneX(lane);
       appendSvg(this.#svg, 'line', { class: 'lane', x1: x, x2: x, y1: 0, y2: height });
     }
     const nearbyBands = bands.filter(isNearViewport);
     for (const band of nearbyBands) this.#drawBand(band, y);
     for (const operation of operations)
       if (isNearViewport(operation)) this.#drawOperation(operation, y);
-    for (let row = first; row < last; row++) this.#drawRow(row, y(row), { textX, width });
+    for (let row = firstRow; row < lastRow; row++) this.#drawRow(row, y(row), { textX, width });
     for (const arrow of arrows) if (isNearViewport(arrow)) this.#drawArrow(arrow, y);
     const nextLabelYByLane = new Map<number, number>();
     for (const band of nearbyBands.toSorted((a, b) => a.from - b.from))
@@ -169,7 +172,7 @@ export class Diagram {
   }
 
   #drawBand({ lane, from, to, kind, term = 0 }: Band, y: (row: number) => number): void {
-    const x = this.#x(lane);
+    const x = this.#laneX(lane);
     const top = y(from) - (kind === 'leader' || kind === 'candidate' ? 0 : ROW_PX / 2);
     const height = Math.max(ROW_PX / 3, y(to) - y(from) - ROW_PX / 4);
     const colour = `term${term % TERM_COLOURS}`;
@@ -177,8 +180,14 @@ export class Diagram {
     if (kind === 'term')
       appendSvg(this.#svg, 'rect', { class: `age ${colour}`, x: x - 1.5, width: 3, ...box });
     else if (SIDE_BANDS.has(kind)) {
-      const side = kind !== 'clock' ? x - BAND_PX / 2 - 6 : x - BAND_PX / 2 - 12;
-      appendSvg(this.#svg, 'line', { class: kind, x1: side, x2: side, y1: top, y2: top + height });
+      const sideX = kind !== 'clock' ? x - BAND_PX / 2 - 6 : x - BAND_PX / 2 - 12;
+      appendSvg(this.#svg, 'line', {
+        class: kind,
+        x1: sideX,
+        x2: sideX,
+        y1: top,
+        y2: top + height,
+      });
     } else {
       const geometry = { x: x - BAND_PX / 2, width: BAND_PX, rx: 5, ...box };
       appendSvg(this.#svg, 'rect', { class: `band ${kind} ${colour}`, ...geometry });
@@ -199,15 +208,15 @@ export class Diagram {
   ): void {
     const { lane, from, to, kind, label } = band;
     if (label === '' || !this.#state?.nodes.has(lane)) return;
-    const begin = y(from) - (SIDE_BANDS.has(kind) ? 0 : ROW_PX / 2 - 2);
-    const labelY = Math.max(begin, viewportTop, nextLabelYByLane.get(lane) ?? 0);
+    const startY = y(from) - (SIDE_BANDS.has(kind) ? 0 : ROW_PX / 2 - 2);
+    const labelY = Math.max(startY, viewportTop, nextLabelYByLane.get(lane) ?? 0);
     // A band that has almost scrolled away leaves the top edge to the next one.
-    if (viewportTop > begin && labelY > y(to) - ROW_PX) return;
+    if (viewportTop > startY && labelY > y(to) - ROW_PX) return;
     nextLabelYByLane.set(lane, labelY + LABEL_PX);
     const charsLeft = Math.floor((this.#lanePx() - 6) / LABEL_CHAR_PX);
     const text = label.length > charsLeft ? shortLabel(band, charsLeft) : label;
     const group = appendSvg(this.#svg, 'g', { class: `label ${kind}` });
-    appendSvg(group, 'text', { x: this.#x(lane), y: labelY }, text);
+    appendSvg(group, 'text', { x: this.#laneX(lane), y: labelY }, text);
     appendSvg(group, 'title', {}, label);
   }
 
@@ -215,7 +224,7 @@ export class Diagram {
     { lane, from, to, isIndeterminate, slot, highlight }: ClientOperation,
     y: (row: number) => number,
   ): void {
-    const x = this.#x(lane) + BAND_PX / 2 + 2 + 6 * slot;
+    const x = this.#laneX(lane) + BAND_PX / 2 + 2 + 6 * slot;
     const height = Math.max(4, y(to) - y(from));
     const classes = ['operation', highlight, isIndeterminate ? 'open' : ''].join(' ');
     appendSvg(this.#svg, 'rect', { class: classes, x, y: y(from), width: 5, height, rx: 2.5 });
@@ -243,7 +252,7 @@ export class Diagram {
       appendSvg(group, 'line', { class: 'across', x1, x2, y1: y, y2: y });
     }
     this.#drawTime(group, row, atMs, y);
-    if (lane !== undefined) drawSymbol(group, kind, this.#x(lane), y);
+    if (lane !== undefined) drawSymbol(group, kind, this.#laneX(lane), y);
     const text = appendSvg(group, 'text', { class: 'what', x: textX, y: y + 4 });
     const isBold = FULL_WIDTH_KINDS.has(kind) || isCulprit !== undefined;
     let charsLeft = Math.max(16, Math.floor((width - textX) / (isBold ? 7 : 6.5)));
@@ -258,15 +267,16 @@ export class Diagram {
   /** Labels only the first row of each instant, and marks a long gap with a line. */
   #drawTime(group: SVGElement, row: number, atMs: number, y: number): void {
     const { rows } = this.#state as DiagramState;
-    const before = this.#run.events[rows.events[row - 1] ?? -1]?.atMs;
-    if (before !== undefined && formatBareSeconds(before) === formatBareSeconds(atMs)) return;
+    const previousMs = this.#run.events[rows.events[row - 1] ?? -1]?.atMs;
+    if (previousMs !== undefined && formatBareSeconds(previousMs) === formatBareSeconds(atMs))
+      return;
     appendSvg(
       group,
       'text',
       { class: 'time', x: TIME_COLUMN_PX - 8, y: y + 4 },
       formatBareSeconds(atMs),
     );
-    if (before === undefined || atMs - before < GAP_MS) return;
+    if (previousMs === undefined || atMs - previousMs < GAP_MS) return;
     const top = y - ROW_PX / 2;
     appendSvg(group, 'line', { class: 'gap', x1: 14, x2: TIME_COLUMN_PX - 8, y1: top, y2: top });
   }
@@ -277,9 +287,14 @@ export class Diagram {
     const isSelected = send === selected || end === selected;
     const isDim =
       causalPast !== undefined && !isSelected && (causalPast[send] !== 1 || causalPast[end] !== 1);
-    const [x1, y1, x2, y2] = [this.#x(fromLane), y(arrow.from), this.#x(toLane), y(arrow.to)];
+    const [x1, y1, x2, y2] = [
+      this.#laneX(fromLane),
+      y(arrow.from),
+      this.#laneX(toLane),
+      y(arrow.to),
+    ];
     const fraction = delivery === 'lost' ? 0.6 : 1;
-    const [xe, ye] = [x1 + (x2 - x1) * fraction, y1 + (y2 - y1) * fraction];
+    const [tipX, tipY] = [x1 + (x2 - x1) * fraction, y1 + (y2 - y1) * fraction];
     const classes = [
       delivery,
       isReply ? 'reply' : '',
@@ -287,10 +302,10 @@ export class Diagram {
       isDim ? 'dim' : '',
     ];
     const marker: Attributes = delivery === 'lost' ? {} : { 'marker-end': 'url(#head)' };
-    const line = { x1, y1, x2: xe, y2: ye, ...marker };
+    const line = { x1, y1, x2: tipX, y2: tipY, ...marker };
     appendSvg(this.#svg, 'line', { class: `arrow ${classes.join(' ')}`, ...line });
     if (delivery !== 'lost') return;
-    const d = `M${xe - 4} ${ye - 4}l8 8m0 -8l-8 8`;
+    const d = `M${tipX - 4} ${tipY - 4}l8 8m0 -8l-8 8`;
     appendSvg(this.#svg, 'path', { class: `cross ${isDim ? 'dim' : ''}`, d });
   }
 }
@@ -323,6 +338,6 @@ function definePatterns(svg: SVGElement): void {
     orient: 'auto-start-reverse',
     markerUnits: 'userSpaceOnUse',
   };
-  const head = appendSvg(defs, 'marker', { id: 'head', ...size, ...geometry });
-  appendSvg(head, 'path', { d: 'M0 0.6L8 4L0 7.4z', fill: 'context-stroke' });
+  const arrowhead = appendSvg(defs, 'marker', { id: 'head', ...size, ...geometry });
+  appendSvg(arrowhead, 'path', { d: 'M0 0.6L8 4L0 7.4z', fill: 'context-stroke' });
 }

@@ -47,24 +47,24 @@ export function initialFilters({ data }: RunModel, selected = data.start): Filte
   const { kind } = data.events[selected] ?? {};
   if (kind === 'disk' || kind === 'timer') groups.add(kind === 'disk' ? 'disk' : 'timers');
   if (data.events.every(({ messageId }) => messageId === undefined)) groups.add('disk');
-  const mentioned = data.finding?.nodes ?? [];
-  const hasTooManyLanes = data.nodes.length > NODES_MAX && mentioned.length > 0;
-  const nodes = new Set(hasTooManyLanes ? mentioned : data.nodes.keys());
+  const mentionedLanes = data.finding?.nodes ?? [];
+  const hasTooManyLanes = data.nodes.length > NODES_MAX && mentionedLanes.length > 0;
+  const nodes = new Set(hasTooManyLanes ? mentionedLanes : data.nodes.keys());
   return { groups, nodes, method: '', query: '', showsOnlyMatches: false, dimsUnrelated: false };
 }
 
 export function layoutOf(run: RunModel, filters: Filters): Layout {
   const { groups, nodes, method, query, showsOnlyMatches } = filters;
   const matches = new Set<number>();
-  const numbered = /^#\d+$/.test(query)
+  const numberMatch = /^#\d+$/.test(query)
     ? eventWithNumber(run.events, Number(query.slice(1)))
     : undefined;
-  if (numbered !== undefined) matches.add(numbered);
+  if (numberMatch !== undefined) matches.add(numberMatch);
   else if (query !== '')
     for (const [i, text] of run.texts.entries())
       if (text.toLowerCase().includes(query)) matches.add(i);
-  const only = showsOnlyMatches && query !== '' ? matches : undefined;
-  const rows = new Rows(run, { groups, nodes, method, only });
+  const allowedEvents = showsOnlyMatches && query !== '' ? matches : undefined;
+  const rows = new Rows(run, { groups, nodes, method, allowedEvents });
   return {
     rows,
     arrows: arrowsOf(run, rows),

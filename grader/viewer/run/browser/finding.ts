@@ -7,40 +7,41 @@ import { appendSvg, createElement, linkButton } from '../../shared/browser/dom.t
 import type { PageFinding, PageOperation, RunPageData } from '../data.ts';
 import { renderChart } from './chart.ts';
 
-export function findingView(data: RunPageData, goTo: (event: number) => void): HTMLElement {
+export function renderFinding(data: RunPageData, goTo: (event: number) => void): HTMLElement {
   const { finding, verdict, command, shrunk } = data;
   const card = createElement('section', `finding ${verdict}`);
   card.tabIndex = 0;
-  const entry = (label: string, ...value: (string | Node)[]) =>
+  const addEntry = (label: string, ...value: (string | Node)[]) =>
     card.append(createElement('h2', '', label), createElement('div', 'value', ...value));
   if (finding === undefined) card.append(createElement('p', '', 'No rule was broken in this run.'));
   else {
-    const { rule, evidence, lookAt, pictureBlocks, story, core } = finding;
-    card.append(createElement('p', 'rule', ...ruleView(rule)));
-    entry('Evidence', evidence);
-    if (core.length > 0) card.append(counterexampleChart(core, goTo));
+    const { rule, evidence, lookAt, diagramBlocks: pictureBlocks, story, core } = finding;
+    card.append(createElement('p', 'rule', ...renderRule(rule)));
+    addEntry('Evidence', evidence);
+    if (core.length > 0) card.append(renderCounterexample(core, goTo));
     for (const block of pictureBlocks) {
-      if (block.kind === 'drawing') card.append(drawingView(block.text));
-      else entry(block.title, timelineList(block.entries));
+      if (block.kind === 'drawing') card.append(renderTextDiagram(block.text));
+      else addEntry(block.title, renderTimeline(block.entries));
     }
-    if (story.length > 0) entry('Story', storyList(story, goTo));
+    if (story.length > 0) addEntry('Story', renderStory(story, goTo));
     if (lookAt !== undefined) card.append(createElement('p', 'question', lookAt));
   }
   if (data.chart !== undefined) card.append(renderChart(data.chart));
-  if (shrunk !== undefined) entry('Shrunk', shrunk);
-  if (command !== '') entry('Replay', createElement('code', '', command), copyButton(command));
+  if (shrunk !== undefined) addEntry('Shrunk', shrunk);
+  if (command !== '')
+    addEntry('Replay', createElement('code', '', command), createCopyButton(command));
   return card;
 }
 
 /** A drawing may scroll sideways, so the keyboard must be able to reach it. */
-function drawingView(text: string): HTMLElement {
+function renderTextDiagram(text: string): HTMLElement {
   const view = createElement('pre', 'drawing', text);
   view.tabIndex = 0;
   return view;
 }
 
 /** Renders `Name (source): what must hold` with the name in bold. */
-function ruleView(rule: string): (string | Node)[] {
+function renderRule(rule: string): (string | Node)[] {
   const colon = rule.indexOf(': ');
   if (colon < 0 || colon > 60) return [createElement('strong', '', rule)];
   return [
@@ -50,7 +51,7 @@ function ruleView(rule: string): (string | Node)[] {
   ];
 }
 
-function storyList(story: PageFinding['story'], goTo: (event: number) => void): HTMLElement {
+function renderStory(story: PageFinding['story'], goTo: (event: number) => void): HTMLElement {
   const list = createElement('ol', 'story');
   for (const { atMs, text, event } of story) {
     const label = event === undefined ? text : linkButton(text, () => goTo(event));
@@ -59,14 +60,14 @@ function storyList(story: PageFinding['story'], goTo: (event: number) => void): 
   return list;
 }
 
-function timelineList(entries: readonly { time: string; text: string }[]): HTMLElement {
+function renderTimeline(entries: readonly { time: string; text: string }[]): HTMLElement {
   const items = entries.map(({ time, text }) =>
     createElement('li', '', createElement('time', '', time), text),
   );
   return createElement('ol', 'story', ...items);
 }
 
-function copyButton(text: string): HTMLElement {
+function createCopyButton(text: string): HTMLElement {
   const button = linkButton('copy', async () => {
     await navigator.clipboard?.writeText(text).catch(() => {});
     button.textContent = 'copied';
@@ -81,15 +82,17 @@ const BAR_MIN_PX = 16;
 const OPERATIONS_MAX = 12;
 
 /** Draws the operations that cannot all be legal: one lane per client, time from left to right. */
-function counterexampleChart(
+function renderCounterexample(
   core: readonly PageOperation[],
   goTo: (event: number) => void,
 ): HTMLElement {
-  const visible = core.slice(-OPERATIONS_MAX);
-  const clients = [...new Set(visible.map(({ client }) => client))];
+  const visibleOperations = core.slice(-OPERATIONS_MAX);
+  const clients = [...new Set(visibleOperations.map(({ client }) => client))];
   const times = [
     ...new Set(
-      visible.flatMap(({ fromMs, toMs }) => (toMs === undefined ? [fromMs] : [fromMs, toMs])),
+      visibleOperations.flatMap(({ fromMs, toMs }) =>
+        toMs === undefined ? [fromMs] : [fromMs, toMs],
+      ),
     ),
   ];
   times.sort((a, b) => a - b);
@@ -111,7 +114,7 @@ function counterexampleChart(
   }
   // A bar has room for its number even if it takes no time, and may push the next one aside.
   const nextBarXByClient = new Map<string, number>();
-  for (const [number, { client, fromMs, toMs, isCulprit }] of visible.entries()) {
+  for (const [number, { client, fromMs, toMs, isCulprit }] of visibleOperations.entries()) {
     const y = clients.indexOf(client) * LANE_PX + 6;
     const left = Math.max(x(fromMs), nextBarXByClient.get(client) ?? 0);
     const width = Math.max(BAR_MIN_PX, (toMs === undefined ? WIDTH_PX - 4 : x(toMs)) - left);
@@ -126,7 +129,7 @@ function counterexampleChart(
     );
   }
   const list = createElement('ol', 'operations');
-  for (const { client, text, fromMs, toMs, isCulprit, call } of visible) {
+  for (const { client, text, fromMs, toMs, isCulprit, call } of visibleOperations) {
     const item = createElement('li', isCulprit ? 'culprit' : '');
     const label = `${client} ${text}`;
     item.append(call === undefined ? label : linkButton(label, () => goTo(call)));

@@ -10,7 +10,7 @@ export class Minimap {
   readonly #canvas = createElement('canvas');
   readonly #viewport = createElement('div', 'window');
   readonly #run: RunModel;
-  #rows = 1;
+  #rowCount = 1;
 
   constructor(run: RunModel, goTo: (row: number) => void) {
     this.#run = run;
@@ -18,7 +18,7 @@ export class Minimap {
     this.element.title = 'the whole run; click to go there';
     const scrollToPointer = (event: PointerEvent) => {
       const { top, height } = this.element.getBoundingClientRect();
-      goTo(((event.clientY - top) / height) * this.#rows);
+      goTo(((event.clientY - top) / height) * this.#rowCount);
     };
     this.element.addEventListener('pointerdown', (event) => {
       this.element.setPointerCapture(event.pointerId);
@@ -30,7 +30,7 @@ export class Minimap {
   }
 
   draw(rows: Rows, bands: readonly Band[], matches: ReadonlySet<number>): void {
-    this.#rows = Math.max(1, rows.length);
+    this.#rowCount = Math.max(1, rows.length);
     const height = this.element.clientHeight;
     const scale = window.devicePixelRatio;
     this.#canvas.width = WIDTH_PX * scale;
@@ -40,7 +40,7 @@ export class Minimap {
     context.scale(scale, scale);
     const style = getComputedStyle(document.documentElement);
     const colour = (name: string) => style.getPropertyValue(`--${name}`).trim();
-    const y = (row: number) => (row / this.#rows) * height;
+    const y = (row: number) => (row / this.#rowCount) * height;
     const lanePx = (WIDTH_PX - 8) / this.#run.data.nodes.length;
     const fill = (name: string, x: number, top: number, width: number, bottom: number) => {
       context.fillStyle = colour(name);
@@ -61,8 +61,8 @@ export class Minimap {
 
   /** Outlines the visible rows. */
   showViewport([first, last]: readonly [number, number]): void {
-    this.#viewport.hidden = first <= 0 && last >= this.#rows;
-    this.#viewport.style.top = `${(100 * first) / this.#rows}%`;
-    this.#viewport.style.height = `${(100 * Math.min(last - first, this.#rows)) / this.#rows}%`;
+    this.#viewport.hidden = first <= 0 && last >= this.#rowCount;
+    this.#viewport.style.top = `${(100 * first) / this.#rowCount}%`;
+    this.#viewport.style.height = `${(100 * Math.min(last - first, this.#rowCount)) / this.#rowCount}%`;
   }
 }

@@ -16,7 +16,7 @@ export const GROUPS = {
 } as const;
 export type Group = keyof typeof GROUPS;
 
-const GROUP_OF = new Map<string, Group>(
+const GROUP_BY_KIND = new Map<string, Group>(
   (Object.keys(GROUPS) as Group[]).flatMap((group) => GROUPS[group].map((kind) => [kind, group])),
 );
 
@@ -26,7 +26,7 @@ export interface RowFilter {
   /** The RPC method to show; '' shows all. */
   readonly method: string;
   /** If set, only these events are shown: the matches of a search. */
-  readonly only?: ReadonlySet<number>;
+  readonly allowedEvents?: ReadonlySet<number>;
 }
 
 /** The rows of a view: each shows one event. */
@@ -34,14 +34,14 @@ export class Rows {
   /** Index of the event, by row. */
   readonly events: readonly number[];
   /** The first row that shows this event or a later one, by event. */
-  readonly #rowOf: Int32Array;
+  readonly #rowByEvent: Int32Array;
 
   constructor(run: RunModel, filter: RowFilter) {
     this.events = run.events.flatMap((event, i) => (isShown(run, filter, event, i) ? [i] : []));
-    this.#rowOf = new Int32Array(run.events.length + 1);
+    this.#rowByEvent = new Int32Array(run.events.length + 1);
     let row = 0;
     for (let i = 0; i <= run.events.length; i++) {
-      this.#rowOf[i] = row;
+      this.#rowByEvent[i] = row;
       if (this.events[row] === i) row++;
     }
   }
@@ -51,12 +51,12 @@ export class Rows {
   }
 
   /** The row at or after an event. */
-  at(event: number): number {
-    return this.#rowOf[Math.min(event, this.#rowOf.length - 1)] as number;
+  rowOf(event: number): number {
+    return this.#rowByEvent[Math.min(event, this.#rowByEvent.length - 1)] as number;
   }
 
   has(event: number): boolean {
-    return this.events[this.at(event)] === event;
+    return this.events[this.rowOf(event)] === event;
   }
 
   /** The event of the nearest row before or after an event for which `predicate` holds. */
@@ -65,7 +65,8 @@ export class Rows {
     direction: 1 | -1,
     predicate = (_event: number) => true,
   ): number | undefined {
-    const startRow = direction === 1 && !this.has(event) ? this.at(event) - 1 : this.at(event);
+    const startRow =
+      direction === 1 && !this.has(event) ? this.rowOf(event) - 1 : this.rowOf(event);
     for (let row = startRow + direction; ; row += direction) {
       const candidate = this.events[row];
       if (candidate === undefined || predicate(candidate)) return candidate;
@@ -80,11 +81,13 @@ function isShown(
   i: number,
 ): boolean {
   if (kind === 'fail') return true;
-  if (filter.only !== undefined && !filter.only.has(i)) return false;
-  const group = GROUP_OF.get(kind);
+  if (filter.allowedEvents !== undefined && !filter.allowedEvents.has(i)) return false;
+  const group = GROUP_BY_KIND.get(kind);
   if (group !== undefined && !filter.groups.has(group)) return false;
   if (lane !== undefined && !filter.nodes.has(lane)) return false;
-  return filter.method === '' || messageId === undefined || run.wireOf(i)?.method === filter.method;
+  return (
+    filter.method === '' || messageId === undefined || run.envelopeOf(i)?.method === filter.method
+  );
 }
 
 export type ArrowKind = 'delivered' | 'late' | 'copy' | 'lost';
@@ -106,19 +109,19 @@ export interface Arrow {
 export const LATE_MS = 100;
 
 export function arrowsOf(run: RunModel, rows: Rows): Arrow[] {
-  const delivered = new Set<number>();
+  const deliveredIds = new Set<number>();
   const arrows: Arrow[] = [];
   for (const [i, { messageId, kind, lane, atMs }] of run.events.entries()) {
     const send = run.sendOf(i);
     if (messageId === undefined || kind === 'send' || send === undefined) continue;
-    const isCopy = delivered.has(messageId);
-    delivered.add(messageId);
+    const isCopy = deliveredIds.has(messageId);
+    deliveredIds.add(messageId);
     const { lane: fromLane, atMs: sentAtMs = 0, wire } = run.events[send] ?? {};
     if (!rows.has(send) || !rows.has(i) || fromLane === undefined || lane === undefined) continue;
     const delivery =
       kind === 'drop' ? 'lost' : isCopy ? 'copy' : atMs - sentAtMs > LATE_MS ? 'late' : 'delivered';
     const isReply = wire?.kind === 'reply';
-    const [from, to] = [rows.at(send), rows.at(i)];
+    const [from, to] = [rows.rowOf(send), rows.rowOf(i)];
     arrows.push({ from, to, fromLane, toLane: lane, delivery, isReply, send, end: i });
   }
   return arrows;
@@ -139,58 +142,63 @@ const LEADER_ROLES = new Set(['leader', 'primary', 'master', 'coordinator']);
 
 export function bandsOf({ events, data: { nodes } }: RunModel, rows: Rows): Band[] {
   const bands: Band[] = [];
-  const open = new Map<string, Omit<Band, 'to'>>();
+  const openBands = new Map<string, Omit<Band, 'to'>>();
   let row = 0;
-  const close = (slot: string) => {
-    const band = open.get(slot);
+  const closeBand = (slot: string) => {
+    const band = openBands.get(slot);
     if (band !== undefined && (row > band.from || row === rows.length))
       bands.push({ ...band, to: row });
-    open.delete(slot);
+    openBands.delete(slot);
   };
   /** A lane has at most one open band per slot. Setting an identical band continues it. */
-  const set = (slot: string, lane: number, band?: Pick<Band, 'kind' | 'label' | 'term'>) => {
+  const setBand = (slot: string, lane: number, band?: Pick<Band, 'kind' | 'label' | 'term'>) => {
     const key = `${lane} ${slot}`;
-    const current = open.get(key);
+    const current = openBands.get(key);
     const isSame = current?.kind === band?.kind && current?.label === band?.label;
     if (isSame && current?.term === band?.term) return;
-    close(key);
-    if (band !== undefined) open.set(key, { lane, from: row, ...band });
+    closeBand(key);
+    if (band !== undefined) openBands.set(key, { lane, from: row, ...band });
   };
   const states: Record<string, unknown>[] = nodes.map(() => ({}));
   const clocks = nodes.map(() => ({ rate: 1, jumpMs: 0 }));
   for (const [i, { kind, lane, changes, cuts, clock }] of events.entries()) {
-    row = rows.at(i);
+    row = rows.rowOf(i);
     if (cuts !== undefined)
-      for (const cutLane of nodes.keys()) set('cut', cutLane, partitionBand(nodes, cutLane, cuts));
+      for (const cutLane of nodes.keys())
+        setBand('cut', cutLane, partitionBand(nodes, cutLane, cuts));
     if (clock !== undefined) {
       const clockLane = nodes.indexOf(clock.node);
       const current = clocks[clockLane];
       if (current === undefined) continue;
       current.rate = clock.rate ?? current.rate;
       current.jumpMs += clock.jumpMs ?? 0;
-      set('clock', clockLane, clockBand(current));
+      setBand('clock', clockLane, clockBand(current));
     }
     if (lane === undefined) continue;
     if (kind === 'crash') {
-      set('down', lane, { kind: 'down', label: 'down' });
-      set('pause', lane);
+      setBand('down', lane, { kind: 'down', label: 'down' });
+      setBand('pause', lane);
       states[lane] = {};
-    } else if (kind === 'boot' || kind === 'restart') set('down', lane);
-    else if (kind === 'pause') set('pause', lane, { kind: 'paused', label: 'paused' });
-    else if (kind === 'resume') set('pause', lane);
+    } else if (kind === 'boot' || kind === 'restart') setBand('down', lane);
+    else if (kind === 'pause') setBand('pause', lane, { kind: 'paused', label: 'paused' });
+    else if (kind === 'resume') setBand('pause', lane);
     if (changes !== undefined) Object.assign(states[lane] as object, changes);
     if (changes === undefined && kind !== 'crash') continue;
     const { role, term, epoch } = states[lane] as { role?: unknown; term?: number; epoch?: number };
-    const number = term ?? epoch;
-    const termField = number === undefined ? {} : { term: number };
-    set('term', lane, number === undefined ? undefined : { kind: 'term', label: '', ...termField });
-    const name = `${role}${number === undefined ? '' : ` ${term === undefined ? 'e' : 't'}${number}`}`;
+    const termOrEpoch = term ?? epoch;
+    const termField = termOrEpoch === undefined ? {} : { term: termOrEpoch };
+    setBand(
+      'term',
+      lane,
+      termOrEpoch === undefined ? undefined : { kind: 'term', label: '', ...termField },
+    );
+    const name = `${role}${termOrEpoch === undefined ? '' : ` ${term === undefined ? 'e' : 't'}${termOrEpoch}`}`;
     const isLeader = typeof role === 'string' && LEADER_ROLES.has(role);
     const roleKind = isLeader ? 'leader' : role === 'candidate' ? 'candidate' : undefined;
-    set('role', lane, roleKind && { kind: roleKind, label: name, ...termField });
+    setBand('role', lane, roleKind && { kind: roleKind, label: name, ...termField });
   }
   row = rows.length;
-  for (const key of [...open.keys()]) close(key);
+  for (const key of [...openBands.keys()]) closeBand(key);
   return bands.sort((a, b) => a.from - b.from);
 }
 
@@ -201,22 +209,22 @@ function partitionBand(
   cuts: readonly string[],
 ): Pick<Band, 'kind' | 'label'> | undefined {
   const self = nodes[lane];
-  const others = nodes.filter((node) => node !== self);
+  const peers = nodes.filter((node) => node !== self);
   const isCut = (from: string | undefined, to: string | undefined) =>
     cuts.includes(`${from}>${to}`);
-  const connected = others.filter((node) => !isCut(self, node) && !isCut(node, self));
-  if (connected.length === others.length) return undefined;
-  const oneWay = others.filter((node) => isCut(self, node) !== isCut(node, self));
-  if (oneWay.length > 0) {
-    const labels = oneWay.map((node) => (isCut(self, node) ? `↛${node}` : `↚${node}`));
+  const connectedPeers = peers.filter((node) => !isCut(self, node) && !isCut(node, self));
+  if (connectedPeers.length === peers.length) return undefined;
+  const oneWayPeers = peers.filter((node) => isCut(self, node) !== isCut(node, self));
+  if (oneWayPeers.length > 0) {
+    const labels = oneWayPeers.map((node) => (isCut(self, node) ? `↛${node}` : `↚${node}`));
     return { kind: 'cut', label: labels.join(' ') };
   }
-  if (connected.length === 0) return { kind: 'cut', label: 'cut off' };
+  if (connectedPeers.length === 0) return { kind: 'cut', label: 'cut off' };
   const isServer = (node: string) => !node.startsWith('c');
-  const servers = connected.filter(isServer);
+  const servers = connectedPeers.filter(isServer);
   // Only the minority is drawn as cut off.
   const isMajority = 2 * (servers.length + 1) > nodes.filter(isServer).length;
-  const label = `with ${(servers.length > 0 ? servers : connected).join(' ')}`;
+  const label = `with ${(servers.length > 0 ? servers : connectedPeers).join(' ')}`;
   return { kind: isMajority ? 'side' : 'cut', label };
 }
 
@@ -244,15 +252,15 @@ export interface ClientOperation {
 
 export function operationsOf(run: RunModel, rows: Rows): ClientOperation[] {
   const operations: ClientOperation[] = [];
-  const open = new Map<number, number>();
+  const pendingCalls = new Map<number, number>();
   const slots = new Map<number, number>();
-  const finish = (call: number, end: number | undefined) => {
+  const addOperation = (call: number, end: number | undefined) => {
     const slot = slots.get(call) ?? 0;
     const lane = run.events[call]?.lane as number;
     const isCulprit = run.isCulpritByEvent.get(call);
     const highlight = isCulprit === undefined ? 'none' : isCulprit ? 'culprit' : 'core';
-    const from = rows.at(call);
-    const to = end === undefined ? rows.length - 1 : rows.at(end);
+    const from = rows.rowOf(call);
+    const to = end === undefined ? rows.length - 1 : rows.rowOf(end);
     if (rows.has(call))
       operations.push({
         lane,
@@ -267,18 +275,20 @@ export function operationsOf(run: RunModel, rows: Rows): ClientOperation[] {
   for (const [i, { kind, lane, operationId }] of run.events.entries()) {
     if (lane === undefined) continue;
     if (kind === 'call' && operationId !== undefined) {
-      const others = [...open.values()].filter((call) => run.events[call]?.lane === lane);
-      const taken = new Set(others.map((call) => slots.get(call)));
-      const free = [0, 1, 2, 3].find((slot) => !taken.has(slot)) ?? 3;
-      slots.set(i, free);
-      open.set(operationId, i);
+      const concurrentCalls = [...pendingCalls.values()].filter(
+        (call) => run.events[call]?.lane === lane,
+      );
+      const usedSlots = new Set(concurrentCalls.map((call) => slots.get(call)));
+      const freeSlot = [0, 1, 2, 3].find((slot) => !usedSlots.has(slot)) ?? 3;
+      slots.set(i, freeSlot);
+      pendingCalls.set(operationId, i);
     }
     if (kind !== 'return' || operationId === undefined) continue;
-    const call = open.get(operationId);
-    open.delete(operationId);
-    if (call !== undefined) finish(call, i);
+    const call = pendingCalls.get(operationId);
+    pendingCalls.delete(operationId);
+    if (call !== undefined) addOperation(call, i);
   }
-  for (const call of open.values()) finish(call, undefined);
+  for (const call of pendingCalls.values()) addOperation(call, undefined);
   return operations.sort((a, b) => a.from - b.from);
 }
 

@@ -9,7 +9,7 @@ import { LATE_MS } from './model.ts';
 import { prettifyJson, type RunModel } from './run.ts';
 import { drawSymbol } from './symbols.ts';
 
-const KEYS = [
+const SHORTCUTS = [
   ['↓ ↑', 'next, previous event'],
   ['] [', 'of the same node'],
   ['c', 'the other end of a message or a call'],
@@ -39,7 +39,7 @@ const KIND_LABELS: Readonly<Record<string, string>> = {
   calm: 'shrunk',
 };
 
-export function eventView(
+export function renderEvent(
   run: RunModel,
   selected: number,
   goTo: (event: number) => void,
@@ -63,22 +63,22 @@ export function eventView(
     );
     // The violation is not repeated here, because the finding above shows it in full.
     if (kind !== 'fail') parts.push(createElement('pre', '', run.texts[selected] ?? ''));
-    for (const other of run.related(selected)) {
-      const { kind, atMs: otherAtMs } = run.events[other] ?? { kind: '', atMs: 0 };
+    for (const relatedEvent of run.relatedEvents(selected)) {
+      const { kind, atMs: otherAtMs } = run.events[relatedEvent] ?? { kind: '', atMs: 0 };
       const label = `${RELATED_LABELS[kind] ?? kind} at ${seconds(otherAtMs)}`;
       parts.push(
         createElement(
           'p',
           'related',
-          linkButton(label, () => goTo(other)),
+          linkButton(label, () => goTo(relatedEvent)),
           ` ${formatDelay(otherAtMs - atMs)}`,
         ),
       );
     }
     parts.push(
       ...(lane === undefined
-        ? clusterStateView(run, selected)
-        : nodeStateView(run, lane, selected)),
+        ? renderClusterState(run, selected)
+        : renderNodeState(run, lane, selected)),
     );
   }
   return parts;
@@ -97,7 +97,7 @@ function formatDelay(ms: number): string {
   return Math.abs(ms) > LATE_MS ? `${label}, late` : label;
 }
 
-function nodeStateView(run: RunModel, node: number, selected: number): HTMLElement[] {
+function renderNodeState(run: RunModel, node: number, selected: number): HTMLElement[] {
   const fields = run.stateAt(node, selected);
   if (fields.length === 0) return [];
   const table = createElement('table');
@@ -114,7 +114,7 @@ function nodeStateView(run: RunModel, node: number, selected: number): HTMLEleme
 }
 
 /** For a cluster-wide event: the states of all nodes side by side. */
-function clusterStateView(run: RunModel, selected: number): HTMLElement[] {
+function renderClusterState(run: RunModel, selected: number): HTMLElement[] {
   const { nodes } = run.data;
   const states = nodes.map(
     (_, lane) => new Map(run.stateAt(lane, selected).map((f) => [f.name, f.value])),
@@ -133,7 +133,7 @@ function clusterStateView(run: RunModel, selected: number): HTMLElement[] {
       'tr',
       '',
       createElement('td', '', name),
-      ...lanesWithState.map((lane) => briefCell(states[lane]?.get(name))),
+      ...lanesWithState.map((lane) => renderTruncatedCell(states[lane]?.get(name))),
     ),
   );
   return [
@@ -142,7 +142,7 @@ function clusterStateView(run: RunModel, selected: number): HTMLElement[] {
   ];
 }
 
-function briefCell(value: unknown): HTMLElement {
+function renderTruncatedCell(value: unknown): HTMLElement {
   const text = typeof value === 'string' ? value : value === undefined ? '' : formatValue(value);
   const cell = createElement('td', '', truncate(text, 14));
   cell.title = text;
@@ -152,37 +152,37 @@ function briefCell(value: unknown): HTMLElement {
 const formatValue = (value: unknown) => prettifyJson(JSON.stringify(value) ?? 'nothing');
 
 /** The keyboard shortcuts and the legend, collapsed by default. */
-export function helpView(): HTMLElement {
+export function renderHelp(): HTMLElement {
   const details = createElement(
     'details',
     'help',
     createElement('summary', '', 'Keys and symbols'),
   );
   const keys = createElement('div', 'keys');
-  for (const [key, description] of KEYS) {
+  for (const [key, description] of SHORTCUTS) {
     const line = createElement('div');
     for (const name of key.split(' ')) line.append(createElement('kbd', '', name), ' ');
     line.append(description);
     keys.append(line);
   }
-  details.append(keys, legend());
+  details.append(keys, renderLegend());
   return details;
 }
 
-function legend(): HTMLElement {
+function renderLegend(): HTMLElement {
   const list = createElement('div', 'legend');
-  const addEntry = (label: string, paint: (svg: SVGElement) => void) => {
+  const addEntry = (label: string, drawIcon: (svg: SVGElement) => void) => {
     const line = createElement('div');
     const svg = appendSvg(line, 'svg', { width: 34, height: 16 });
-    paint(svg);
+    drawIcon(svg);
     line.append(label);
     list.append(line);
   };
-  const stroke = (classes: string) => (svg: SVGElement) => {
-    const to = { x1: 2, y1: 8, x2: 32, y2: 8, 'marker-end': 'url(#head)' };
-    appendSvg(svg, 'line', { class: `arrow ${classes}`, ...to });
+  const arrowIcon = (classes: string) => (svg: SVGElement) => {
+    const geometry = { x1: 2, y1: 8, x2: 32, y2: 8, 'marker-end': 'url(#head)' };
+    appendSvg(svg, 'line', { class: `arrow ${classes}`, ...geometry });
   };
-  const box = (classes: string) => (svg: SVGElement) =>
+  const bandIcon = (classes: string) => (svg: SVGElement) =>
     void appendSvg(svg, 'rect', {
       class: `band ${classes}`,
       x: 6,
@@ -191,19 +191,19 @@ function legend(): HTMLElement {
       height: 14,
       rx: 4,
     });
-  const mark = (kind: string) => (svg: SVGElement) => drawSymbol(svg, kind, 17, 8);
-  addEntry('a request', stroke('delivered'));
-  addEntry('a reply', stroke('delivered reply'));
-  addEntry(`late: more than ${LATE_MS} ms`, stroke('late'));
-  addEntry('a second copy', stroke('copy'));
+  const symbolIcon = (kind: string) => (svg: SVGElement) => drawSymbol(svg, kind, 17, 8);
+  addEntry('a request', arrowIcon('delivered'));
+  addEntry('a reply', arrowIcon('delivered reply'));
+  addEntry(`late: more than ${LATE_MS} ms`, arrowIcon('late'));
+  addEntry('a second copy', arrowIcon('copy'));
   addEntry('lost', (svg) => {
     appendSvg(svg, 'line', { class: 'arrow lost', x1: 2, y1: 8, x2: 22, y2: 8 });
     appendSvg(svg, 'path', { class: 'cross', d: 'M18 4l8 8m0 -8l-8 8' });
   });
-  addEntry('leader, in the colour of its term', box('leader term1'));
-  addEntry('candidate', box('candidate term1'));
-  addEntry('down, after a crash', box('down'));
-  addEntry('paused', box('paused'));
+  addEntry('leader, in the colour of its term', bandIcon('leader term1'));
+  addEntry('candidate', bandIcon('candidate term1'));
+  addEntry('down, after a crash', bandIcon('down'));
+  addEntry('paused', bandIcon('paused'));
   addEntry(
     'cut off from some or all others',
     (svg) => void appendSvg(svg, 'line', { class: 'cut', x1: 17, x2: 17, y1: 0, y2: 16 }),
@@ -212,9 +212,9 @@ function legend(): HTMLElement {
     'its clock is fast, slow or off',
     (svg) => void appendSvg(svg, 'line', { class: 'clock', x1: 17, x2: 17, y1: 0, y2: 16 }),
   );
-  addEntry('crash, pause', mark('crash'));
-  addEntry('start, resume', mark('boot'));
-  addEntry('a new role, an output', mark('emit'));
+  addEntry('crash, pause', symbolIcon('crash'));
+  addEntry('start, resume', symbolIcon('boot'));
+  addEntry('a new role, an output', symbolIcon('emit'));
   addEntry('a client asks, is answered', (svg) => {
     drawSymbol(svg, 'call', 9, 8);
     drawSymbol(svg, 'return', 24, 8);

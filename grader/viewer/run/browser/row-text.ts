@@ -1,5 +1,5 @@
 /** The text in the row of an event. */
-import { formatArrival, formatMethod, formatRoute } from '../../../trace/format.ts';
+import { formatDeliveryOutcome, formatMethod, formatRoute } from '../../../trace/format.ts';
 import type { PageEvent } from '../data.ts';
 import { prettifyJson, type RunModel } from './run.ts';
 
@@ -12,26 +12,26 @@ export interface RowText {
 
 export function rowTextOf(run: RunModel, i: number): RowText {
   const event = run.events[i] as PageEvent;
-  const { kind, lane, answer, short } = event;
+  const { kind, lane, resultText, short } = event;
   const text = run.texts[i] as string;
-  const wire = run.wireOf(i);
+  const wire = run.envelopeOf(i);
   if (wire !== undefined) {
     const [origin, name] = [`${formatRoute(wire)}  `, formatMethod(wire)];
     // The send of a message shows what is in it; its other events need not repeat that.
     if (kind === 'send') return { origin, name, rest: ` ${short ?? prettifyJson(event.text)}` };
-    return { origin, name: name + (formatArrival(event) || ' arrives'), rest: '' };
+    return { origin, name: name + (formatDeliveryOutcome(event) || ' arrives'), rest: '' };
   }
   const origin = lane === undefined ? '' : `${run.data.nodes[lane]}  `;
   // The source of the rule and its full text are beside the diagram.
   if (kind === 'fail') return { origin, name: `✗ ${text.split(': ')[0]}`, rest: '' };
   const isCulprit = run.isCulpritByEvent.get(i);
-  const mark = isCulprit === undefined ? '' : isCulprit ? '✗ ' : '● ';
+  const marker = isCulprit === undefined ? '' : isCulprit ? '✗ ' : '● ';
   const call = run.callOf(i);
   // A completion is shown with its invocation: `put("x", "1") → null`.
-  const isCompletion = answer !== undefined && call !== undefined;
+  const isCompletion = resultText !== undefined && call !== undefined;
   return {
     origin,
-    name: mark + (isCompletion ? `${run.texts[call]} → ${prettifyJson(answer)}` : text),
+    name: marker + (isCompletion ? `${run.texts[call]} → ${prettifyJson(resultText)}` : text),
     rest: '',
   };
 }

@@ -1,23 +1,29 @@
 /**
- * The whole view of a run: filters on top, the diagram with the state picture, and the finding
+ * The whole view of a run: filters on top, the diagram with the state diagram, and the finding
  * beside it. The page of `lab view` and the application both show it.
  */
 import { createElement } from '../../shared/browser/dom.ts';
 import type { RunPageData } from '../data.ts';
-import { focusChips, groupChips, laneHeaders, methodSelect, searchField } from './controls.ts';
+import {
+  createFocusToggles,
+  createGroupToggles,
+  createLaneHeaders,
+  createMethodSelect,
+  createSearchField,
+} from './controls.ts';
 import { Diagram } from './diagram.ts';
 import { type Filters, initialFilters, type Layout, layoutOf } from './filters.ts';
-import { findingView } from './finding.ts';
-import { pictureAt } from './frames.ts';
+import { renderFinding } from './finding.ts';
+import { diagramAt } from './frames.ts';
 import { Minimap } from './minimap.ts';
-import { eventView, helpView } from './panel.ts';
+import { renderEvent, renderHelp } from './panel.ts';
 import { Player } from './player.ts';
 import { RunModel } from './run.ts';
-import { StatePictureView } from './state-picture.ts';
+import { StateDiagramView } from './state-diagram.ts';
 
 export interface RunViewOptions {
   /** The index of the event to begin with. @default where the rule broke */
-  readonly selected?: number | undefined;
+  readonly selectedEvent?: number | undefined;
   readonly onSelect?: ((event: number) => void) | undefined;
 }
 
@@ -42,17 +48,21 @@ class RunView {
   readonly #diagram: Diagram;
   readonly #minimap: Minimap;
   readonly #search: HTMLElement;
-  readonly #picture = new StatePictureView();
+  readonly #stateDiagram = new StateDiagramView();
   readonly #player = new Player((step) => this.#advance(step));
   readonly #detail = createElement('section', 'event');
-  readonly #count = createElement('span', 'count');
-  readonly #help = helpView();
+  readonly #countLabel = createElement('span', 'count');
+  readonly #help = renderHelp();
   readonly #resizeObserver = new ResizeObserver(() => this.#drawMinimap());
   readonly #listeners = new AbortController();
   #layout: Layout;
   #selected: number;
 
-  constructor(element: HTMLElement, data: RunPageData, { selected, onSelect }: RunViewOptions) {
+  constructor(
+    element: HTMLElement,
+    data: RunPageData,
+    { selectedEvent: selected, onSelect }: RunViewOptions,
+  ) {
     this.#element = element;
     this.#run = new RunModel(data);
     this.#filters = initialFilters(this.#run, selected);
@@ -60,35 +70,35 @@ class RunView {
     this.#selected = selected ?? data.start;
     this.#onSelect = onSelect;
     const controls = { run: this.#run, filters: this.#filters, onChange: () => this.#refresh() };
-    this.#diagram = new Diagram(this.#run, laneHeaders(controls), {
+    this.#diagram = new Diagram(this.#run, createLaneHeaders(controls), {
       select: this.#select,
       scroll: () => this.#minimap.showViewport(this.#diagram.visibleRows),
     });
     this.#minimap = new Minimap(this.#run, (row) => this.#diagram.scrollTo(row));
-    this.#search = searchField(controls);
+    this.#search = createSearchField(controls);
     this.#detail.tabIndex = 0;
     this.#detail.setAttribute('aria-live', 'polite');
 
-    const tools = [groupChips(controls), methodSelect(controls), this.#search];
-    const picture = data.frames ? [this.#picture.element] : [];
+    const tools = [createGroupToggles(controls), createMethodSelect(controls), this.#search];
+    const stateElements = data.frames ? [this.#stateDiagram.element] : [];
     element.classList.add('viewer', 'run-view');
     element.replaceChildren(
-      headerView(data),
+      renderHeader(data),
       createElement(
         'div',
         'bar',
         ...tools,
-        ...focusChips(controls),
+        ...createFocusToggles(controls),
         this.#player.button,
-        this.#count,
+        this.#countLabel,
       ),
-      createElement('div', 'stage', this.#diagram.element, ...picture),
+      createElement('div', 'stage', this.#diagram.element, ...stateElements),
       this.#minimap.element,
-      createElement('div', 'panel', findingView(data, this.#select), this.#detail, this.#help),
+      createElement('div', 'panel', renderFinding(data, this.#select), this.#detail, this.#help),
     );
-    this.#listen();
+    this.#addListeners();
     this.#drawAll();
-    this.#diagram.reveal(this.#selected, 0.7);
+    this.#diagram.scrollIntoView(this.#selected, 0.7);
     this.#minimap.showViewport(this.#diagram.visibleRows);
     this.#diagram.element.focus({ preventScroll: true });
   }
@@ -100,7 +110,7 @@ class RunView {
     this.#element.replaceChildren();
   }
 
-  #listen(): void {
+  #addListeners(): void {
     const { signal } = this.#listeners;
     this.#resizeObserver.observe(this.#minimap.element);
     const scheme = matchMedia('(prefers-color-scheme: dark)');
@@ -122,7 +132,8 @@ class RunView {
 
   #keyActions(): Readonly<Record<string, () => void>> {
     const { events, data } = this.#run;
-    const press = (id: string) => this.#element.querySelector<HTMLElement>(`#${id}`)?.click();
+    const clickControl = (id: string) =>
+      this.#element.querySelector<HTMLElement>(`#${id}`)?.click();
     const isSameNode = (i: number) => events[i]?.lane === events[this.#selected]?.lane;
     return {
       ArrowDown: () => this.#step(1),
@@ -131,16 +142,16 @@ class RunView {
       k: () => this.#step(-1),
       ']': () => this.#step(1, isSameNode),
       '[': () => this.#step(-1, isSameNode),
-      c: () => this.#select(this.#run.related(this.#selected)[0] ?? this.#selected),
+      c: () => this.#select(this.#run.relatedEvents(this.#selected)[0] ?? this.#selected),
       v: () => this.#select(data.start),
       n: () => this.#selectNextMatch(this.#selected),
       N: () => this.#step(-1, (i) => this.#layout.matches.has(i)),
-      p: () => press('past'),
+      p: () => clickControl('past'),
       r: () => this.#player.toggle(),
-      o: () => press('only'),
-      m: () => press('show-messages'),
-      t: () => press('show-timers'),
-      d: () => press('show-disk'),
+      o: () => clickControl('only'),
+      m: () => clickControl('show-messages'),
+      t: () => clickControl('show-timers'),
+      d: () => clickControl('show-disk'),
       '/': () => this.#search.focus(),
       '?': () => this.#help.toggleAttribute('open'),
     };
@@ -149,18 +160,18 @@ class RunView {
   #refresh(): void {
     this.#layout = layoutOf(this.#run, this.#filters);
     this.#drawAll();
-    this.#diagram.reveal(this.#selected);
+    this.#diagram.scrollIntoView(this.#selected);
   }
 
   #drawAll(): void {
     const { rows, matches } = this.#layout;
     const { finding, events, start } = this.#run.data;
     const visibleMatches = [...matches].filter((i) => rows.has(i)).length;
-    const hits = this.#filters.query === '' ? '' : `${visibleMatches} found, `;
+    const matchSummary = this.#filters.query === '' ? '' : `${visibleMatches} found, `;
     // The violation has a row, but is not counted as an event of the run.
     const violationRowCount = finding === undefined ? 0 : 1;
     const visibleCount = rows.length - (rows.has(start) ? violationRowCount : 0);
-    this.#count.textContent = `${hits}${visibleCount} of ${events.length - violationRowCount} events`;
+    this.#countLabel.textContent = `${matchSummary}${visibleCount} of ${events.length - violationRowCount} events`;
     this.#drawMinimap();
     this.#drawSelection();
   }
@@ -173,16 +184,16 @@ class RunView {
   #drawSelection(): void {
     const [run, selected] = [this.#run, this.#selected];
     const causalPast = this.#filters.dimsUnrelated ? run.causalPastOf(selected) : undefined;
-    this.#picture.show(pictureAt(run.data.frames, run.lastChangeOf(selected)));
+    this.#stateDiagram.show(diagramAt(run.data.frames, run.lastChangeOf(selected)));
     this.#diagram.show({ ...this.#layout, causalPast, selected });
     this.#minimap.showViewport(this.#diagram.visibleRows);
-    this.#detail.replaceChildren(...eventView(run, selected, this.#select));
+    this.#detail.replaceChildren(...renderEvent(run, selected, this.#select));
   }
 
   readonly #select = (event: number): void => {
     this.#selected = event;
     this.#drawSelection();
-    this.#diagram.reveal(event);
+    this.#diagram.scrollIntoView(event);
     this.#onSelect?.(event);
   };
 
@@ -191,23 +202,23 @@ class RunView {
     if (event !== undefined) this.#select(event);
   }
 
-  #selectNextMatch(after: number): void {
+  #selectNextMatch(afterEvent: number): void {
     const { matches, rows } = this.#layout;
-    const hits = [...matches].filter((i) => rows.has(i));
-    const next = hits.find((i) => i > after) ?? hits[0] ?? [...matches][0];
+    const visibleMatches = [...matches].filter((i) => rows.has(i));
+    const next = visibleMatches.find((i) => i > afterEvent) ?? visibleMatches[0] ?? [...matches][0];
     if (next !== undefined) this.#select(next);
   }
 
-  /** Selects the next event that changes the picture, or else the next row. False at the end. */
+  /** Selects the next event that changes the diagram, or else the next row. False at the end. */
   #advance({ isFirst }: { isFirst: boolean }): boolean {
     const { start, frames } = this.#run.data;
     // Playing stops at the violation. From there or later it begins again.
     const from = isFirst && this.#selected >= start ? 0 : this.#selected + 1;
     const { rows } = this.#layout;
-    const shown = frames
+    const nextVisibleEvent = frames
       ? frames.frames.find(({ event }) => event >= from)?.event
-      : rows.events[rows.at(from)];
-    const next = Math.min(shown ?? start, start);
+      : rows.events[rows.rowOf(from)];
+    const next = Math.min(nextVisibleEvent ?? start, start);
     this.#select(next);
     return next < start;
   }
@@ -221,7 +232,7 @@ function isForOtherControl({ target, ctrlKey, metaKey, altKey }: KeyboardEvent):
 
 const VERDICT_MARKS = { passed: '✓', failed: '✗', undecided: '?' };
 
-function headerView({ verdict, scenario, title, lab, seed }: RunPageData): HTMLElement {
+function renderHeader({ verdict, scenario, title, lab, seed }: RunPageData): HTMLElement {
   const mark = createElement('span', 'verdict', `${VERDICT_MARKS[verdict]} ${verdict}`);
   return createElement(
     'header',

@@ -13,12 +13,12 @@ import {
 import { prettifyJson, RunModel } from './run.ts';
 
 const run = new RunModel(runPageData(samplePage()));
-const all: RowFilter = {
+const showAllFilter: RowFilter = {
   groups: new Set(Object.keys(GROUPS) as Group[]),
   nodes: new Set([0, 1, 2]),
   method: '',
 };
-const rows = new Rows(run, all);
+const rows = new Rows(run, showAllFilter);
 const eventAt = (kind: string, atMs: number) =>
   run.events.findIndex((event) => event.kind === kind && event.atMs === atMs);
 
@@ -53,13 +53,13 @@ test('operations of the illegal core are marked, the culprit most', () => {
 });
 
 test('rows follow the filter, and always include the violation', () => {
-  const messages = new Rows(run, { ...all, groups: new Set(['messages'] as const) });
+  const messages = new Rows(run, { ...showAllFilter, groups: new Set(['messages'] as const) });
   const kinds = new Set(messages.events.map((i) => run.events[i]?.kind));
   expect([...kinds].sort()).toEqual(['deliver', 'drop', 'fail', 'note', 'send']);
-  const appends = new Rows(run, { ...all, method: 'append' });
-  const methods = appends.events.flatMap((i) => run.wireOf(i)?.method ?? []);
+  const appends = new Rows(run, { ...showAllFilter, method: 'append' });
+  const methods = appends.events.flatMap((i) => run.envelopeOf(i)?.method ?? []);
   expect(new Set(methods)).toEqual(new Set(['append']));
-  const n2 = new Rows(run, { ...all, nodes: new Set([1]) });
+  const n2 = new Rows(run, { ...showAllFilter, nodes: new Set([1]) });
   expect(new Set(n2.events.map((i) => run.events[i]?.lane))).toEqual(new Set([1, undefined]));
 });
 
@@ -71,11 +71,15 @@ test('the state after an event marks the fields that it changed', () => {
 });
 
 test('the past of an event is all that happened before it', () => {
-  const past = run.causalPastOf(eventAt('deliver', 5));
-  const has = (kind: string, atMs: number) => past[eventAt(kind, atMs)] === 1;
-  expect([has('call', 2), has('send', 3), has('state', 1)]).toEqual([true, true, true]);
-  expect([has('send', 5), has('crash', 13)]).toEqual([false, false]);
-  expect(past[eventAt('boot', 0) + 1]).toBe(0); // n2 has sent nothing
+  const causalPast = run.causalPastOf(eventAt('deliver', 5));
+  const isInPast = (kind: string, atMs: number) => causalPast[eventAt(kind, atMs)] === 1;
+  expect([isInPast('call', 2), isInPast('send', 3), isInPast('state', 1)]).toEqual([
+    true,
+    true,
+    true,
+  ]);
+  expect([isInPast('send', 5), isInPast('crash', 13)]).toEqual([false, false]);
+  expect(causalPast[eventAt('boot', 0) + 1]).toBe(0); // n2 has sent nothing
 });
 
 test.each([

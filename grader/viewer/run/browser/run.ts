@@ -1,5 +1,5 @@
 /** The viewer's model of a run: its events, with indexes and states derived from them. */
-import { type Envelope, formatMessage } from '../../../trace/format.ts';
+import { formatMessage, type MessageHeader } from '../../../trace/format.ts';
 import type { PageEvent, RunPageData } from '../data.ts';
 
 /** What a node's `inspect` returned: field → value. */
@@ -38,10 +38,10 @@ export class RunModel {
       if (lane !== undefined && RESET_KINDS.has(kind)) states[lane] = {};
       if (kind !== 'change' || lane === undefined || changes === undefined)
         return this.#describe(event);
-      const before = states[lane] as NodeState;
-      states[lane] = { ...before, ...changes };
+      const previousState = states[lane] as NodeState;
+      states[lane] = { ...previousState, ...changes };
       return Object.entries(changes)
-        .map(([name, value]) => formatChange(name, before[name], value))
+        .map(([name, value]) => formatChange(name, previousState[name], value))
         .join(', ');
     });
     for (const { call, end, isCulprit } of data.finding?.core ?? [])
@@ -55,13 +55,13 @@ export class RunModel {
   }
 
   /** Returns the other events of the same message or client operation. */
-  related(i: number): readonly number[] {
+  relatedEvents(i: number): readonly number[] {
     const { messageId, operationId } = this.events[i] ?? {};
-    const all =
+    const indices =
       messageId === undefined
         ? this.#operations.get(operationId ?? -1)
         : this.#messages.get(messageId);
-    return (all ?? []).filter((other) => other !== i);
+    return (indices ?? []).filter((other) => other !== i);
   }
 
   /** The last of the state changes that directly follow an event, or else the event itself. */
@@ -77,7 +77,7 @@ export class RunModel {
   }
 
   /** The envelope of the message that an event is about. */
-  wireOf(i: number): Envelope | undefined {
+  envelopeOf(i: number): MessageHeader | undefined {
     return this.events[this.sendOf(i) ?? -1]?.wire;
   }
 
@@ -113,7 +113,7 @@ export class RunModel {
 
   /** The node's state after event `i`. Fields that this event changed are marked. */
   stateAt(node: number, i: number): readonly StateField[] {
-    let before: NodeState = {};
+    let previousState: NodeState = {};
     let state: NodeState = {};
     // An event's changes follow it, up to the next thing that happens on this node.
     let last = -1;
@@ -123,17 +123,22 @@ export class RunModel {
       if (index > i && kind !== 'change') break;
       if (kind !== 'change') {
         last = index;
-        before = state;
+        previousState = state;
         if (RESET_KINDS.has(kind)) state = {};
       }
       if (changes !== undefined) state = { ...state, ...changes };
       if (index > i) break;
     }
     return Object.entries(state).map(([name, value]) => {
-      const previous = before[name];
+      const previous = previousState[name];
       const isChanged =
         last >= 0 && previous !== value && JSON.stringify(previous) !== JSON.stringify(value);
-      return { name, value, isChanged, ...(isChanged && name in before ? { previous } : {}) };
+      return {
+        name,
+        value,
+        isChanged,
+        ...(isChanged && name in previousState ? { previous } : {}),
+      };
     });
   }
 }

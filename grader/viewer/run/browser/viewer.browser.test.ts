@@ -6,24 +6,24 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../../testing/chromium.ts';
 import { overlapsIn } from '../../../testing/overlaps.ts';
-import { samplePage, samplePicture } from '../../../testing/page.ts';
+import { sampleDiagram, samplePage } from '../../../testing/page.ts';
 import { TraceRecord } from '../../../trace/trace.ts';
 import { buildRunPage, type RunPageOptions } from '../page.ts';
 
-const skipped = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
+const skipSuffix = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
 
 describe.skipIf(CHROMIUM === undefined)(
-  `the page in a browser${skipped}`,
+  `the page in a browser${skipSuffix}`,
   { timeout: 60_000 },
   () => {
     let browser: Browser;
     let folder: string;
-    let sample: string;
+    let sampleHtml: string;
     const problems: string[] = [];
 
     beforeAll(async () => {
       browser = await launch();
-      sample = await buildRunPage(samplePage());
+      sampleHtml = await buildRunPage(samplePage());
       folder = mkdtempSync(join(tmpdir(), 'faultlab-page-'));
     });
     afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
@@ -35,7 +35,7 @@ describe.skipIf(CHROMIUM === undefined)(
 
     /** Opens a page, by default that of the sample run. */
     async function open(
-      text = sample,
+      text = sampleHtml,
       view: { width?: number; height?: number; colorScheme?: 'light' | 'dark' } = {},
     ): Promise<Page> {
       const { width = 1280, height = 800, colorScheme = 'light' } = view;
@@ -62,9 +62,11 @@ describe.skipIf(CHROMIUM === undefined)(
       const page = await open();
       expect(await count(page, '.lane')).toBe(3);
       const arrows = ['delivered', 'late', 'copy', 'lost'];
-      const drawn = await Promise.all(arrows.map((delivery) => count(page, `.arrow.${delivery}`)));
+      const arrowCounts = await Promise.all(
+        arrows.map((delivery) => count(page, `.arrow.${delivery}`)),
+      );
       // The legend has one of each, and a reply.
-      expect(drawn).toEqual([4, 2, 2, 2]);
+      expect(arrowCounts).toEqual([4, 2, 2, 2]);
       for (const kind of ['leader', 'down', 'paused'])
         expect(await count(page, `.diagram .band.${kind}`)).toBe(1);
       expect(await count(page, '.diagram .operation.culprit')).toBe(1);
@@ -129,11 +131,11 @@ describe.skipIf(CHROMIUM === undefined)(
       expect(await selectedText(page)).toContain('crashes');
     });
 
-    test('the state picture follows the selected event, and plays up to the violation', async () => {
+    test('the state diagram follows the selected event, and plays up to the violation', async () => {
       const page = await open(
-        await buildRunPage({ ...samplePage(), statePicture: samplePicture() }),
+        await buildRunPage({ ...samplePage(), statePicture: sampleDiagram() }),
       );
-      const cells = () => page.locator('.state-picture .cell').allTextContents();
+      const cells = () => page.locator('.state-diagram .cell').allTextContents();
       expect(await cells()).toEqual(['up', 'up', 'up']);
       await page.locator('.story button', { hasText: 'n1 crashes' }).click();
       expect(await cells()).toEqual(['<b>down</b>', 'up', 'up']);
@@ -144,7 +146,7 @@ describe.skipIf(CHROMIUM === undefined)(
     });
 
     test('no two labels of bands overlap', async () => {
-      const page = await open(sample, { width: 700 });
+      const page = await open(sampleHtml, { width: 700 });
       expect(await count(page, '.diagram .label text')).toBeGreaterThan(3);
       expect(await overlapsIn(page)).toEqual([]);
     });
@@ -155,12 +157,12 @@ describe.skipIf(CHROMIUM === undefined)(
       [1280, 'dark'],
       [1920, 'light'],
     ] as const)('fits a window of %i px, %s, and can be read', async (width, colorScheme) => {
-      const page = await open(sample, { width, colorScheme });
+      const page = await open(sampleHtml, { width, colorScheme });
       const overflow = await page.evaluate('document.documentElement.scrollWidth - innerWidth');
       expect(overflow).toBeLessThanOrEqual(0);
       const texts = ['.what', '.quiet .name', '.label text', '.time', '.fail .what'];
       for (const selector of texts)
-        expect([selector, await contrast(page, `.diagram ${selector}`)]).toEqual([
+        expect([selector, await contrastRatio(page, `.diagram ${selector}`)]).toEqual([
           selector,
           expect.toSatisfy((ratio: number) => ratio >= 4.5),
         ]);
@@ -179,7 +181,7 @@ describe.skipIf(CHROMIUM === undefined)(
 );
 
 /** The WCAG 2 contrast ratio between a text and the page background. */
-function contrast(page: Page, selector: string): Promise<number> {
+function contrastRatio(page: Page, selector: string): Promise<number> {
   return page
     .locator(selector)
     .first()
@@ -215,6 +217,6 @@ function longRun(count: number): RunPageOptions {
   });
   const { finding, ...result } = replay.result;
   const { core, story, ...summary } = finding as NonNullable<typeof finding>;
-  const small = { ...result, finding: { ...summary, atMs: count } };
-  return { ...rest, replay: { ...replay, result: small, trace } };
+  const minimalResult = { ...result, finding: { ...summary, atMs: count } };
+  return { ...rest, replay: { ...replay, result: minimalResult, trace } };
 }

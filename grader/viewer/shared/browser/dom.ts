@@ -2,7 +2,7 @@
 
 export type Attributes = Readonly<Record<string, string | number>>;
 
-const SVG = 'http://www.w3.org/2000/svg';
+const SVG_NAMESPACE = 'http://www.w3.org/2000/svg';
 
 /** Appends an SVG element. */
 export function appendSvg(
@@ -11,7 +11,7 @@ export function appendSvg(
   attributes: Attributes,
   text?: string,
 ): SVGElement {
-  const element = document.createElementNS(SVG, name);
+  const element = document.createElementNS(SVG_NAMESPACE, name);
   for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, String(value));
   if (text !== undefined) element.textContent = text;
   parent.append(element);

@@ -19,18 +19,18 @@ export function nextIndex({ steps, loopsTo, selected }: BehaviourCursor): number
 /**
  * Whether the behaviour continues with this successor. The step that closes a loop has no action.
  */
-export function isTaken(
+export function isNextStep(
   { steps, loopsTo = -1, selected }: BehaviourCursor,
   successor: PageStep,
 ): boolean {
-  const [next, first] = [steps[selected + 1], steps[loopsTo]];
-  if (next === undefined) return first !== undefined && isSameState(first, successor);
+  const [next, loopStart] = [steps[selected + 1], steps[loopsTo]];
+  if (next === undefined) return loopStart !== undefined && isSameState(loopStart, successor);
   return isSameState(next, successor) && next.action?.text === successor.action?.text;
 }
 
 /** Moves to a successor. If it is not the next state, it replaces the rest of the behaviour. */
 export function takeStep(cursor: BehaviourCursor, successor: PageStep): BehaviourCursor {
-  if (isTaken(cursor, successor)) return { ...cursor, selected: nextIndex(cursor) };
+  if (isNextStep(cursor, successor)) return { ...cursor, selected: nextIndex(cursor) };
   return {
     steps: [...cursor.steps.slice(0, cursor.selected + 1), successor],
     selected: cursor.selected + 1,

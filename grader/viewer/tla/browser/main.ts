@@ -7,7 +7,13 @@ import { readEmbedded } from '../../shared/browser/embedded.ts';
 import type { TlaPageData } from '../data.ts';
 import { type BehaviourCursor, nextIndex, takeStep } from './behaviour-cursor.ts';
 import { CheckerClient, type ReplyTo } from './checker.ts';
-import { behaviourView, sourceView, stateView, successorsView, watchesView } from './views.ts';
+import {
+  renderBehaviour,
+  renderSource,
+  renderState,
+  renderSuccessors,
+  renderWatches,
+} from './views.ts';
 
 const data = await readEmbedded<TlaPageData>('data');
 const { model } = data;
@@ -24,16 +30,16 @@ let condition = '';
 const watches = new Map<string, ReplyTo<'values'> | undefined>();
 const viewState = () => ({ model, cursor, watches });
 
-const behaviour = createElement('div');
+const behaviourList = createElement('div');
 const behaviourTitle = createElement('h2');
-const successors = createElement('div');
+const successorList = createElement('div');
 const successorsTitle = createElement('h2');
-const watched = createElement('div');
-const state = createElement('div', 'state');
-const count = createElement('span', 'count');
-const back = linkButton('← Back', () => selectState(cursor.selected - 1));
-const forward = linkButton('Forward →', () => selectState(nextIndex(cursor)));
-const reset = linkButton(
+const watchList = createElement('div');
+const statePanel = createElement('div', 'state');
+const positionLabel = createElement('span', 'count');
+const backButton = linkButton('← Back', () => selectState(cursor.selected - 1));
+const forwardButton = linkButton('Forward →', () => selectState(nextIndex(cursor)));
+const resetButton = linkButton(
   counterexample.steps.length > 0 ? 'Return to the counterexample' : 'Start again',
   () => showBehaviour(counterexample),
 );
@@ -47,57 +53,57 @@ function showBehaviour(next: BehaviourCursor): void {
   cursor = next;
   void findSuccessors();
   if (hasNewSteps) {
-    for (const expression of watches.keys()) void evaluate(expression);
+    for (const expression of watches.keys()) void evaluateWatch(expression);
     drawBehaviour();
   } else drawSelection();
-  behaviour.querySelector('[aria-current="step"]')?.scrollIntoView({ block: 'nearest' });
+  behaviourList.querySelector('[aria-current="step"]')?.scrollIntoView({ block: 'nearest' });
 }
 
 function drawBehaviour(): void {
   const isCounterexample = cursor.steps === counterexample.steps;
   behaviourTitle.textContent =
     isCounterexample && counterexample.steps.length > 0 ? 'The counterexample' : 'Your behaviour';
-  reset.hidden = isCounterexample;
-  behaviour.replaceChildren(...behaviourView(viewState(), selectState));
+  resetButton.hidden = isCounterexample;
+  behaviourList.replaceChildren(...renderBehaviour(viewState(), selectState));
   drawSelection();
 }
 
 function drawSelection(): void {
   const { selected, steps } = cursor;
-  for (const [i, card] of behaviour.querySelectorAll('.card').entries())
+  for (const [i, card] of behaviourList.querySelectorAll('.card').entries())
     card.setAttribute('aria-current', i === selected ? 'step' : 'false');
-  count.textContent = selected < 0 ? '' : `state ${selected + 1} of ${steps.length}`;
-  back.disabled = selected < 0;
-  forward.disabled = nextIndex(cursor) === selected;
-  state.replaceChildren(...stateView(viewState()));
-  const remove = (expression: string) => {
+  positionLabel.textContent = selected < 0 ? '' : `state ${selected + 1} of ${steps.length}`;
+  backButton.disabled = selected < 0;
+  forwardButton.disabled = nextIndex(cursor) === selected;
+  statePanel.replaceChildren(...renderState(viewState()));
+  const removeWatch = (expression: string) => {
     watches.delete(expression);
     drawBehaviour();
   };
-  watched.replaceChildren(...watchesView(viewState(), remove));
+  watchList.replaceChildren(...renderWatches(viewState(), removeWatch));
 }
 
 async function findSuccessors(): Promise<void> {
   const level = cursor.selected + 1;
-  const waiting = createElement('p', 'soft', '…');
+  const placeholder = createElement('p', 'soft', '…');
   successorsTitle.textContent =
     level === 0 ? 'Initial states' : `Possible steps from state ${level}`;
-  successors.replaceChildren(waiting);
+  successorList.replaceChildren(placeholder);
   const from = cursor.steps[cursor.selected]?.values;
   const reply = await checker.request(
     { kind: 'successors', from, level, condition },
-    () => waiting.isConnected,
+    () => placeholder.isConnected,
   );
   if (reply === undefined) return;
-  successors.replaceChildren(
-    ...successorsView(viewState(), reply, {
+  successorList.replaceChildren(
+    ...renderSuccessors(viewState(), reply, {
       isFiltered: condition !== '',
-      take: (successor) => showBehaviour(takeStep(cursor, successor)),
+      onSelect: (successor) => showBehaviour(takeStep(cursor, successor)),
     }),
   );
 }
 
-async function evaluate(expression: string): Promise<void> {
+async function evaluateWatch(expression: string): Promise<void> {
   const { steps, loopsTo } = cursor;
   watches.set(expression, undefined);
   const reply = await checker.request(
@@ -143,12 +149,12 @@ const expressionField = createInputField(
     // An invalid expression is shown only until the next one is entered.
     for (const [expression, reply] of watches)
       if (reply?.kind === 'problem') watches.delete(expression);
-    void evaluate(text);
+    void evaluateWatch(text);
     drawSelection();
   },
 );
 
-function findingView(): Node[] {
+function renderFinding(): Node[] {
   const { at, details, verdict } = data;
   const parts = [
     ...(at
@@ -159,7 +165,7 @@ function findingView(): Node[] {
             createElement('strong', '', 'What is violated'),
             ` · ${at.file}`,
           ),
-          sourceView(model, at),
+          renderSource(model, at),
         ]
       : []),
     ...(details.length > 0 ? [createElement('pre', '', details.join('\n'))] : []),
@@ -195,10 +201,10 @@ const VERDICT_CLASSES = {
   undecided: 'open',
   'not checked': 'open',
 };
-const key = (name: string) => createElement('kbd', '', name);
+const renderKey = (name: string) => createElement('kbd', '', name);
 
 document.title = `${model.specification.name}: ${data.verdict}`;
-watched.setAttribute('aria-live', 'polite');
+watchList.setAttribute('aria-live', 'polite');
 document.body.classList.add('viewer');
 document.body.append(
   createElement(
@@ -210,34 +216,34 @@ document.body.append(
   createElement(
     'nav',
     'bar',
-    back,
-    forward,
+    backButton,
+    forwardButton,
     linkButton('Initial states', () => selectState(-1)),
-    reset,
-    count,
+    resetButton,
+    positionLabel,
   ),
-  createElement('main', 'behaviour', behaviourTitle, behaviour),
-  createElement('section', 'successors', successorsTitle, conditionField, successors),
+  createElement('main', 'behaviour', behaviourTitle, behaviourList),
+  createElement('section', 'successors', successorsTitle, conditionField, successorList),
   createElement(
     'aside',
     'panel',
-    ...findingView(),
+    ...renderFinding(),
     createElement(
       'section',
       'event',
       createElement('h2', '', 'Evaluate'),
       expressionField,
-      watched,
-      state,
+      watchList,
+      statePanel,
     ),
     createElement(
       'div',
       'help',
-      key('←'),
+      renderKey('←'),
       ' ',
-      key('→'),
+      renderKey('→'),
       ' step · ',
-      key('/'),
+      renderKey('/'),
       ' evaluate · click a possible step to take it',
     ),
   ),

@@ -8,7 +8,7 @@ import { formatUntruncated } from '../../../tla/values/format.ts';
 import { deserializeValue } from '../../../tla/values/serialize.ts';
 import { createElement, linkButton } from '../../shared/browser/dom.ts';
 import type { Evaluation, PageModel, PageStep, SourceLine } from '../data.ts';
-import { type BehaviourCursor, isSameState, isTaken } from './behaviour-cursor.ts';
+import { type BehaviourCursor, isNextStep, isSameState } from './behaviour-cursor.ts';
 import type { ReplyTo } from './checker.ts';
 
 /**
@@ -27,26 +27,26 @@ const SOURCE_LINES_MAX = 30;
 
 const valuesOf = (step: PageStep) => step.values.map((value) => deserializeValue(value));
 const mutedText = (text: string) => createElement('p', 'soft', text);
-const errorView = (text: string) => createElement('pre', 'problem', text);
-const labelledValue = (className: string, what: string, text: string) =>
+const renderError = (text: string) => createElement('pre', 'problem', text);
+const labelledValue = (className: string, label: string, text: string) =>
   createElement(
     'span',
     `pair ${className}`,
-    createElement('span', '', what),
+    createElement('span', '', label),
     createElement('span', '', text),
   );
 
-function stepCard(
+function renderStep(
   model: PageModel,
   step: PageStep,
-  context: { before: PageStep | undefined; tags: readonly string[] },
+  context: { previous: PageStep | undefined; tags: readonly string[] },
 ): HTMLButtonElement {
   const { action, violatedProperty, failedConstraint } = step;
-  const { before, tags } = context;
+  const { previous, tags } = context;
   const head = createElement(
     'span',
     'head',
-    createElement('strong', '', action?.text ?? (before ? 'a step' : 'begins')),
+    createElement('strong', '', action?.text ?? (previous ? 'a step' : 'begins')),
   );
   if (violatedProperty !== undefined)
     head.append(createElement('span', 'tag bad', `violates ${violatedProperty}`));
@@ -55,7 +55,7 @@ function stepCard(
   head.append(...tags.map((tag) => createElement('span', 'tag', tag)));
   if (action !== undefined)
     head.append(createElement('span', 'where', `${action.at.file}:${action.at.line}`));
-  const changes = changesBetween(model.variables, before && valuesOf(before), valuesOf(step));
+  const changes = changesBetween(model.variables, previous && valuesOf(previous), valuesOf(step));
   const lines = changes.map(({ what, text }) => labelledValue('', what, text));
   return createElement(
     'button',
@@ -65,20 +65,20 @@ function stepCard(
   );
 }
 
-export function behaviourView(
+export function renderBehaviour(
   { model, cursor, watches }: ViewState,
   onSelect: (index: number) => void,
 ): Node[] {
   const { steps, loopsTo } = cursor;
   if (steps.length === 0) return [mutedText('Choose an initial state to begin.')];
   const items = steps.map((step, i) => {
-    const button = stepCard(model, step, {
-      before: steps[i - 1],
+    const button = renderStep(model, step, {
+      previous: steps[i - 1],
       tags: i === loopsTo ? ['the loop begins'] : [],
     });
     for (const [expression, reply] of watches) {
-      const [before, value] = [valueIn(reply, i - 1), valueIn(reply, i)];
-      if (value?.kind === 'value' && value.text !== before?.text)
+      const [previous, value] = [valueIn(reply, i - 1), valueIn(reply, i)];
+      if (value?.kind === 'value' && value.text !== previous?.text)
         button.append(labelledValue('watched', expression, value.text));
     }
     button.addEventListener('click', () => onSelect(i));
@@ -93,24 +93,24 @@ export function behaviourView(
   return [list, createElement('p', 'forever', end)];
 }
 
-export function successorsView(
+export function renderSuccessors(
   { model, cursor }: ViewState,
   reply: ReplyTo<'successors'>,
-  options: { readonly isFiltered: boolean; readonly take: (successor: PageStep) => void },
+  options: { readonly isFiltered: boolean; readonly onSelect: (successor: PageStep) => void },
 ): Node[] {
-  if (reply.kind === 'problem') return [errorView(reply.text)];
+  if (reply.kind === 'problem') return [renderError(reply.text)];
   const { successors, errors, disabledActions, isTruncated } = reply;
-  const parts: Node[] = errors.map(errorView);
+  const parts: Node[] = errors.map(renderError);
   for (const successor of successors) {
     const earlierIndex = cursor.steps.findIndex(
       (step, i) => i < cursor.selected && isSameState(step, successor),
     );
     const tags = [
-      ...(isTaken(cursor, successor) ? ['taken'] : []),
+      ...(isNextStep(cursor, successor) ? ['taken'] : []),
       ...(earlierIndex < 0 ? [] : [`as in state ${earlierIndex + 1}`]),
     ];
-    const button = stepCard(model, successor, { before: cursor.steps[cursor.selected], tags });
-    button.addEventListener('click', () => options.take(successor));
+    const button = renderStep(model, successor, { previous: cursor.steps[cursor.selected], tags });
+    button.addEventListener('click', () => options.onSelect(successor));
     parts.push(button);
   }
   if (parts.length === 0)
@@ -122,16 +122,16 @@ export function successorsView(
   return parts;
 }
 
-export function stateView({ model, cursor }: ViewState): Node[] {
-  const [before, step] = [cursor.steps[cursor.selected - 1], cursor.steps[cursor.selected]];
+export function renderState({ model, cursor }: ViewState): Node[] {
+  const [previous, step] = [cursor.steps[cursor.selected - 1], cursor.steps[cursor.selected]];
   if (step === undefined) return [];
-  const old = valuesOf(before ?? step).map(formatUntruncated);
+  const previousValues = valuesOf(previous ?? step).map(formatUntruncated);
   const rows = valuesOf(step)
     .map(formatUntruncated)
     .map((text, i) =>
       createElement(
         'tr',
-        text === old[i] ? '' : 'fresh',
+        text === previousValues[i] ? '' : 'fresh',
         createElement('td', '', model.variables[i] ?? ''),
         createElement('td', '', text),
       ),
@@ -141,7 +141,7 @@ export function stateView({ model, cursor }: ViewState): Node[] {
     createElement('h2', '', `State ${cursor.selected + 1}`),
     createElement('table', '', ...rows),
     ...(action
-      ? [createElement('h2', '', `Reached by ${action.text}`), sourceView(model, action.at)]
+      ? [createElement('h2', '', `Reached by ${action.text}`), renderSource(model, action.at)]
       : []),
   ];
 }
@@ -150,7 +150,7 @@ function valueIn(reply: ReplyTo<'values'> | undefined, index: number): Evaluatio
   return reply?.kind === 'values' ? reply.values[index] : reply;
 }
 
-export function watchesView(
+export function renderWatches(
   { cursor, watches }: ViewState,
   remove: (expression: string) => void,
 ): Node[] {
@@ -162,18 +162,18 @@ export function watchesView(
       createElement('code', '', expression),
       linkButton('remove', () => remove(expression)),
     );
-    const waiting = reply === undefined ? '…' : 'Choose a state.';
+    const placeholder = reply === undefined ? '…' : 'Choose a state.';
     return createElement(
       'div',
       'watch',
       head,
-      value ? createElement('pre', value.kind, value.text) : mutedText(waiting),
+      value ? createElement('pre', value.kind, value.text) : mutedText(placeholder),
     );
   });
 }
 
 /** Shows a source line, and the following lines that are indented further. */
-export function sourceView(
+export function renderSource(
   { specification, config, modules }: PageModel,
   { file, line }: SourceLine,
 ): Node {
@@ -181,12 +181,12 @@ export function sourceView(
   const [first = '', ...rest] = source?.text.split(/\r?\n/).slice(line - 1) ?? [];
   const end = rest.findIndex((text) => /\S/.test(text) && text.search(/\S/) <= first.search(/\S/));
   const lines = [first, ...(end < 0 ? rest : rest.slice(0, end))].join('\n').trimEnd().split('\n');
-  const visible = lines
+  const visibleLines = lines
     .slice(0, SOURCE_LINES_MAX)
     .map((text, i) => `${`${line + i}`.padStart(3)}  ${text}`);
   return createElement(
     'pre',
     'source',
-    [...visible, ...(lines.length > visible.length ? ['  …'] : [])].join('\n'),
+    [...visibleLines, ...(lines.length > visibleLines.length ? ['  …'] : [])].join('\n'),
   );
 }

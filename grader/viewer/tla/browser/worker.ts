@@ -12,24 +12,24 @@ import {
   type CheckerResponse,
   type Evaluation,
   type PageModel,
-  pageStep,
+  toPageStep,
 } from '../data.ts';
 
-let loaded: Explorer | undefined;
+let cachedExplorer: Explorer | undefined;
 
 addEventListener(
   'message',
   ({ data }: MessageEvent<{ model: PageModel; request: CheckerRequest }>) => {
     postMessage(
       catchProblem(() => {
-        loaded ??= load(data.model);
-        return replyTo(data.request, loaded);
+        cachedExplorer ??= createExplorer(data.model);
+        return handleRequest(data.request, cachedExplorer);
       }),
     );
   },
 );
 
-function load({ specification, config, modules, variables, seed }: PageModel): Explorer {
+function createExplorer({ specification, config, modules, variables, seed }: PageModel): Explorer {
   const read = (module: string) => modules.find(({ name }) => name === `${module}.tla`);
   const explorer = new Explorer({ specification, config, read }, { seed });
   if (variables.join() !== explorer.variables.join())
@@ -40,22 +40,22 @@ function load({ specification, config, modules, variables, seed }: PageModel): E
 const stateOf = (values: readonly SerializedValue[]) =>
   values.map((value) => deserializeValue(value));
 
-function replyTo(request: CheckerRequest, explorer: Explorer): CheckerResponse {
+function handleRequest(request: CheckerRequest, explorer: Explorer): CheckerResponse {
   if (request.kind === 'successors') {
     const { from, level, condition } = request;
-    const found = explorer.successorsOf(
+    const result = explorer.successorsOf(
       from && { values: stateOf(from), level },
       condition || undefined,
     );
     return {
-      ...found,
+      ...result,
       kind: 'successors',
-      successors: found.steps.map((successor) => ({
-        ...pageStep(successor),
+      successors: result.steps.map((successor) => ({
+        ...toPageStep(successor),
         violatedProperty: successor.violation?.name,
         failedConstraint: successor.failedConstraint,
       })),
-      errors: found.errors.map((error) => explainError(error).join('\n')),
+      errors: result.errors.map((error) => explainError(error).join('\n')),
     };
   }
   const evaluate = explorer.expression(request.expression);
@@ -72,9 +72,9 @@ function replyTo(request: CheckerRequest, explorer: Explorer): CheckerResponse {
   return { kind: 'values', values };
 }
 
-function catchProblem<Result>(attempt: () => Result): Result | CheckerProblem {
+function catchProblem<Result>(action: () => Result): Result | CheckerProblem {
   try {
-    return attempt();
+    return action();
   } catch (error) {
     return { kind: 'problem', text: explainError(asTlaError(error)).join('\n') };
   }

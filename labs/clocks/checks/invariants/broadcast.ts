@@ -9,17 +9,21 @@ import type { ClocksContract, Outputs } from '../types.ts';
 export function broadcastRules(): Invariant<ClocksContract> {
   const lastArrivalMs = new Map<NodeId, number>();
 
-  const deliver = (node: NodeId, delivery: Outputs['delivers'], context: InvariantContext) => {
+  const checkDelivery = (
+    node: NodeId,
+    delivery: Outputs['delivers'],
+    context: InvariantContext,
+  ) => {
     const log = broadcastLog(context);
-    const message = identify(node, delivery, context);
+    const message = findBroadcast(node, delivery, context);
     const { text, from } = message;
-    const missing = log.missingDependency(node, message);
-    if (missing !== undefined) {
+    const missingDependency = log.missingDependency(node, message);
+    if (missingDependency !== undefined) {
       context.fail({
         kind: 'safety',
         ruleId: 'causal-delivery',
         rule: 'Causal delivery (Birman, Schiper and Stephenson 1991): first what it depends on',
-        evidence: `${from} had delivered "${missing.text}" of ${missing.from} when it broadcast "${text}" at ${formatSeconds(message.atMs)};  ${node} delivers "${text}" at ${formatSeconds(context.nowMs)}, but not yet "${missing.text}"${lastArrivalMs.get(node) === context.nowMs ? '' : '; no message has arrived there in this instant'}`,
+        evidence: `${from} had delivered "${missingDependency.text}" of ${missingDependency.from} when it broadcast "${text}" at ${formatSeconds(message.atMs)};  ${node} delivers "${text}" at ${formatSeconds(context.nowMs)}, but not yet "${missingDependency.text}"${lastArrivalMs.get(node) === context.nowMs ? '' : '; no message has arrived there in this instant'}`,
         lookAt:
           'does the message say all that its sender had delivered, and if so, what let it through here?',
         picture: messagesCarrying(context, node, text),
@@ -35,21 +39,21 @@ export function broadcastRules(): Invariant<ClocksContract> {
     },
     onEmit(node, name, value, context) {
       if (name === 'broadcasts') broadcastLog(context).add(value, node, context.nowMs);
-      if (name === 'delivers') deliver(node, value, context);
-      if (name === 'notDelivered') failNotDeliveredHere(node, value, context);
+      if (name === 'delivers') checkDelivery(node, value, context);
+      if (name === 'notDelivered') failNoLocalDelivery(node, value, context);
     },
   };
 }
 
 /** Finds the broadcast of a delivery. Equal texts of one sender are delivered in their order. */
-function identify(
+function findBroadcast(
   node: NodeId,
   { text, from }: Outputs['delivers'],
   context: InvariantContext,
 ): Broadcast {
   const log = broadcastLog(context);
-  const [anyWithText] = log.withText(text);
-  const candidates = log.withText(text).filter((message) => message.from === from);
+  const [anyWithText] = log.findByText(text);
+  const candidates = log.findByText(text).filter((message) => message.from === from);
   if (candidates.length === 0) {
     context.fail({
       kind: 'safety',
@@ -70,7 +74,7 @@ function identify(
   );
 }
 
-function failNotDeliveredHere(node: NodeId, text: string, context: InvariantContext): never {
+function failNoLocalDelivery(node: NodeId, text: string, context: InvariantContext): never {
   return context.fail({
     kind: 'contract',
     ruleId: 'not-delivered-here',

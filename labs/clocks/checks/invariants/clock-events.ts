@@ -37,7 +37,7 @@ export function describeSign(sign: number | undefined): string {
 export class EventLog<Stamp> {
   readonly #causality: Causality;
   readonly #byId = new Map<string, ClockEvent<Stamp>>();
-  readonly #last = new Map<NodeId, ClockEvent<Stamp>>();
+  readonly #lastByNode = new Map<NodeId, ClockEvent<Stamp>>();
 
   constructor(causality: Causality) {
     this.#causality = causality;
@@ -51,26 +51,26 @@ export class EventLog<Stamp> {
 
   /** The latest event of a node. */
   last(node: NodeId): ClockEvent<Stamp> | undefined {
-    return this.#last.get(node);
+    return this.#lastByNode.get(node);
   }
 
   record(node: NodeId, event: StampedEvent<Stamp>, atMs: number, count = 1): ClockEvent<Stamp> {
     const receives = event.kind === 'receive';
     const causal = this.#causality.record(node, atMs, { receives, count });
-    const recorded = { ...event, causal };
-    this.#byId.set(event.id, recorded);
-    this.#last.set(node, recorded);
-    return recorded;
+    const clockEvent = { ...event, causal };
+    this.#byId.set(event.id, clockEvent);
+    this.#lastByNode.set(node, clockEvent);
+    return clockEvent;
   }
 
-  isBefore(a: ClockEvent<Stamp>, b: ClockEvent<Stamp>): boolean {
-    return this.#causality.isBefore(a.causal, b.causal);
+  happenedBefore(a: ClockEvent<Stamp>, b: ClockEvent<Stamp>): boolean {
+    return this.#causality.happenedBefore(a.causal, b.causal);
   }
 
   /** All events that happened before an event, and the event itself. */
   causalPastOf(event: ClockEvent<Stamp>): ClockEvent<Stamp>[] {
     return [...this.#byId.values()].filter(
-      (other) => other === event || this.isBefore(other, event),
+      (other) => other === event || this.happenedBefore(other, event),
     );
   }
 }
@@ -100,24 +100,24 @@ export function clockInvariant<Stamp>(
 ): Invariant<ClocksContract> {
   const onReportedEvent = (
     node: NodeId,
-    reported: ReportedEvent<Stamp>,
+    reportedEvent: ReportedEvent<Stamp>,
     context: InvariantContext,
   ) => {
-    if (reported.stamp === 'refused' && rules.onRefusal !== undefined) {
-      rules.onRefusal(reported as StampedEvent<'refused'>, node, context);
+    if (reportedEvent.stamp === 'refused' && rules.onRefusal !== undefined) {
+      rules.onRefusal(reportedEvent as StampedEvent<'refused'>, node, context);
       return;
     }
-    const problem = rules.validateStamp(reported.stamp, node);
+    const problem = rules.validateStamp(reportedEvent.stamp, node);
     if (problem !== '') {
       context.fail({
         kind: 'contract',
         ruleId: 'no-stamp',
         rule: `tick and receive return a stamp (contract, ${name})`,
-        evidence: `${reported.id} (${KIND_NAMES[reported.kind]} at ${formatSeconds(context.nowMs)}) has ${JSON.stringify(reported.stamp)}: ${problem}`,
+        evidence: `${reportedEvent.id} (${KIND_NAMES[reportedEvent.kind]} at ${formatSeconds(context.nowMs)}) has ${JSON.stringify(reportedEvent.stamp)}: ${problem}`,
       });
     }
     const last = events.last(node);
-    const event = events.record(node, reported as StampedEvent<Stamp>, context.nowMs);
+    const event = events.record(node, reportedEvent as StampedEvent<Stamp>, context.nowMs);
     rules.onEvent(event, last, context);
   };
   return {
@@ -138,13 +138,13 @@ function expectUnchanged<Stamp>(
   context: InvariantContext,
 ): void {
   const original = events.get(id);
-  const [now, before] = [JSON.stringify(stamp), JSON.stringify(original.stamp)];
-  if (now === before) return;
+  const [currentJson, originalJson] = [JSON.stringify(stamp), JSON.stringify(original.stamp)];
+  if (currentJson === originalJson) return;
   context.fail({
     kind: 'safety',
     ruleId: 'stamp-changed',
     rule: 'A stamp does not change once it has been given out (contract, VectorClockLike)',
-    evidence: `${describeEvent(original)} was given ${before}; at ${formatSeconds(context.nowMs)} that stamp is ${now}`,
+    evidence: `${describeEvent(original)} was given ${originalJson}; at ${formatSeconds(context.nowMs)} that stamp is ${currentJson}`,
     lookAt: 'who else holds the object that this clock works on?',
   });
 }

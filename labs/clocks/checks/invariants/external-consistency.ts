@@ -16,7 +16,7 @@ interface Commit {
   /**
    * The version with the highest timestamp that any client had observed before this commit began.
    */
-  readonly observedBefore: Observation | undefined;
+  readonly priorObservation: Observation | undefined;
   at?: number;
 }
 
@@ -36,7 +36,7 @@ interface ReadCall {
   readonly at: number | undefined;
   readonly beganMs: number;
   /** The newest version of this key that any client had observed before the read began. */
-  readonly observedBefore: Observation | undefined;
+  readonly priorObservation: Observation | undefined;
 }
 
 interface ReadResult {
@@ -53,7 +53,7 @@ function formatTimestamp(at: number): string {
 export function externalConsistency(): Invariant<ClocksContract> {
   const commits = new Map<string, Commit>();
   /** The reads that have returned the value of a commit which has not resolved yet. */
-  let earlyReads: readonly ReadResult[] = [];
+  let unconfirmedReads: readonly ReadResult[] = [];
   const reads = new Map<string, ReadCall>();
   const snapshots: { readonly read: ReadCall; readonly version: Version | null }[] = [];
   const newestByKey = new Map<string, Observation>();
@@ -62,19 +62,22 @@ export function externalConsistency(): Invariant<ClocksContract> {
   const observe = (observation: Observation) => {
     if (observation.at > (highestObserved?.at ?? Number.NEGATIVE_INFINITY))
       highestObserved = observation;
-    const known = newestByKey.get(observation.key);
-    if (observation.at > (known?.at ?? Number.NEGATIVE_INFINITY))
+    const newest = newestByKey.get(observation.key);
+    if (observation.at > (newest?.at ?? Number.NEGATIVE_INFINITY))
       newestByKey.set(observation.key, observation);
   };
 
   const onCommit = (id: string, at: number, context: InvariantContext) => {
     const commit = commits.get(id) as Commit;
     expectTimestamp(commit, at, context);
-    expectUnique(commit, at, commits.values(), context);
-    expectLater(commit, at, context);
+    expectUniqueTimestamp(commit, at, commits.values(), context);
+    expectRealTimeOrder(commit, at, context);
     commit.at = at;
-    earlyReads = earlyReads.filter((result) => !isConfirmed(result, commits.values(), context));
-    for (const { read, version } of snapshots) expectNotMissed(commit, read, version, context);
+    unconfirmedReads = unconfirmedReads.filter(
+      (result) => !isConfirmed(result, commits.values(), context),
+    );
+    for (const { read, version } of snapshots)
+      expectSnapshotIncludes(commit, read, version, context);
     const { key, value, node } = commit;
     observe({
       key,
@@ -89,11 +92,11 @@ export function externalConsistency(): Invariant<ClocksContract> {
   const onReadResult = (id: string, version: Version | null, context: InvariantContext) => {
     const read = reads.get(id) as ReadCall;
     if (version !== null && !isConfirmed({ read, version }, commits.values(), context))
-      earlyReads = [...earlyReads, { read, version }];
-    if (read.at === undefined) expectFresh(read, version, context);
+      unconfirmedReads = [...unconfirmedReads, { read, version }];
+    if (read.at === undefined) expectNoStaleRead(read, version, context);
     else {
       expectNotAfterSnapshot(read, version, context);
-      for (const commit of commits.values()) expectNotMissed(commit, read, version, context);
+      for (const commit of commits.values()) expectSnapshotIncludes(commit, read, version, context);
       snapshots.push({ read, version });
     }
     if (version === null) return;
@@ -118,13 +121,13 @@ export function externalConsistency(): Invariant<ClocksContract> {
           value: value.value,
           beganMs,
           latestMs: value.latestMs,
-          observedBefore: highestObserved,
+          priorObservation: highestObserved,
         };
         commits.set(value.id, commit);
       }
       if (name === 'reads') {
-        const observedBefore = newestByKey.get(value.key);
-        reads.set(value.id, { node, key: value.key, at: value.at, beganMs, observedBefore });
+        const priorObservation = newestByKey.get(value.key);
+        reads.set(value.id, { node, key: value.key, at: value.at, beganMs, priorObservation });
       }
       if (name === 'commits') onCommit(value.id, value.at, context);
       if (name === 'sees') {
@@ -148,13 +151,13 @@ function expectTimestamp(commit: Commit, at: unknown, context: InvariantContext)
   });
 }
 
-function expectUnique(
+function expectUniqueTimestamp(
   commit: Commit,
   at: number,
-  all: Iterable<Commit>,
+  commits: Iterable<Commit>,
   context: InvariantContext,
 ): void {
-  for (const other of all) {
+  for (const other of commits) {
     if (other === commit || other.node !== commit.node || other.at !== at) continue;
     context.fail({
       kind: 'safety',
@@ -166,26 +169,26 @@ function expectUnique(
   }
 }
 
-function expectLater(commit: Commit, at: number, context: InvariantContext): void {
-  const { observedBefore } = commit;
-  if (observedBefore === undefined || at > observedBefore.at) return;
+function expectRealTimeOrder(commit: Commit, at: number, context: InvariantContext): void {
+  const { priorObservation } = commit;
+  if (priorObservation === undefined || at > priorObservation.at) return;
   const difference =
-    at === observedBefore.at
+    at === priorObservation.at
       ? 'which is the same'
-      : `${(observedBefore.at - at).toFixed(1)} ms less`;
+      : `${(priorObservation.at - at).toFixed(1)} ms less`;
   context.fail({
     kind: 'safety',
     ruleId: 'external-consistency',
     rule: 'External consistency (Spanner §4.1.2): what begins after a commit was seen gets a later timestamp',
-    evidence: `${formatWrite(observedBefore)} has ${formatTimestamp(observedBefore.at)}, and ${observedBefore.description} at ${formatSeconds(observedBefore.atMs)};  then ${formatWrite(commit)} began on ${commit.node}, at ${formatSeconds(commit.beganMs)}, and has ${formatTimestamp(at)}: ${difference}; by its clock it could have been ${formatTimestamp(commit.latestMs)} when it began`,
+    evidence: `${formatWrite(priorObservation)} has ${formatTimestamp(priorObservation.at)}, and ${priorObservation.description} at ${formatSeconds(priorObservation.atMs)};  then ${formatWrite(commit)} began on ${commit.node}, at ${formatSeconds(commit.beganMs)}, and has ${formatTimestamp(at)}: ${difference}; by its clock it could have been ${formatTimestamp(commit.latestMs)} when it began`,
     lookAt:
-      commit.latestMs > observedBefore.at
+      commit.latestMs > priorObservation.at
         ? 'the second timestamp may be before the time at which its commit began: how is it chosen?'
-        : `the first timestamp was not past yet when ${observedBefore.method} showed it: how does ${observedBefore.method} know that it is?`,
+        : `the first timestamp was not past yet when ${priorObservation.method} showed it: how does ${priorObservation.method} know that it is?`,
   });
 }
 
-function expectNotMissed(
+function expectSnapshotIncludes(
   commit: Commit,
   read: ReadCall,
   version: Version | null,
@@ -211,10 +214,12 @@ function expectNotMissed(
  */
 function isConfirmed(
   { read, version }: ReadResult,
-  all: Iterable<Commit>,
+  commits: Iterable<Commit>,
   context: InvariantContext,
 ): boolean {
-  const writers = [...all].filter(({ key, value }) => key === read.key && value === version?.value);
+  const writers = [...commits].filter(
+    ({ key, value }) => key === read.key && value === version?.value,
+  );
   if (writers.some(({ at }) => at !== undefined && at === version.at)) return true;
   if (writers.some(({ at }) => at === undefined) && Number.isFinite(version.at)) return false;
   const explanation =
@@ -229,14 +234,19 @@ function isConfirmed(
   });
 }
 
-function expectFresh(read: ReadCall, version: Version | null, context: InvariantContext): void {
-  const { observedBefore } = read;
-  if (observedBefore === undefined || (version !== null && version.at >= observedBefore.at)) return;
+function expectNoStaleRead(
+  read: ReadCall,
+  version: Version | null,
+  context: InvariantContext,
+): void {
+  const { priorObservation } = read;
+  if (priorObservation === undefined || (version !== null && version.at >= priorObservation.at))
+    return;
   context.fail({
     kind: 'safety',
     ruleId: 'stale-read',
     rule: 'A read returns the newest version that may be seen (contract, StoreLike.read)',
-    evidence: `${formatWrite(observedBefore)} ${observedBefore.description} at ${formatSeconds(observedBefore.atMs)};  a read of ${read.key} that began at ${formatSeconds(read.beganMs)} returned ${version === null ? 'nothing' : version.value}`,
+    evidence: `${formatWrite(priorObservation)} ${priorObservation.description} at ${formatSeconds(priorObservation.atMs)};  a read of ${read.key} that began at ${formatSeconds(read.beganMs)} returned ${version === null ? 'nothing' : version.value}`,
     lookAt: 'when may a version first be seen, and when must it be?',
   });
 }

@@ -3,7 +3,7 @@
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import { type HlcTimestamp, LOGICAL_MAX } from '../../contract.ts';
-import { timeOfDay as at } from '../../feedback/format.ts';
+import { timeOfDay } from '../../feedback/format.ts';
 import type { Causality } from '../causality.ts';
 import { MAX_OFFSET_MS } from '../limits.ts';
 import type { ClocksContract, Outputs } from '../types.ts';
@@ -19,19 +19,19 @@ type Event = ClockEvent<HlcTimestamp>;
 
 const compare = (a: HlcTimestamp, b: HlcTimestamp) => a.wallMs - b.wallMs || a.logical - b.logical;
 /** `00:00:01.204+3`. */
-export const formatHlc = ({ wallMs, logical }: HlcTimestamp) => `${at(wallMs)}+${logical}`;
+export const formatHlc = ({ wallMs, logical }: HlcTimestamp) => `${timeOfDay(wallMs)}+${logical}`;
 
 export function hlcRules(causality: Causality): Invariant<ClocksContract> {
   const events = new EventLog<HlcTimestamp>(causality);
   /** The number of unreported events in each burst, keyed by the id of the burst's last event. */
   const unreportedCounts = new Map<string, number>();
 
-  const check = (event: Event, last: Event | undefined, context: InvariantContext) => {
-    expectAfter(event, last, context);
+  const checkEvent = (event: Event, last: Event | undefined, context: InvariantContext) => {
+    expectMonotonic(event, last, context);
     expectWithinOffset(event, context);
-    const past = events.causalPastOf(event);
-    expectWallPart(event, past, unreportedCounts, context);
-    expectLogicalPart(event, past, unreportedCounts, context);
+    const causalPast = events.causalPastOf(event);
+    expectWallPart(event, causalPast, unreportedCounts, context);
+    expectLogicalPart(event, causalPast, unreportedCounts, context);
   };
 
   return clockInvariant('HlcLike', events, {
@@ -42,7 +42,7 @@ export function hlcRules(causality: Causality): Invariant<ClocksContract> {
       const isLogical = Number.isInteger(logical) && logical >= 0 && logical <= LOGICAL_MAX;
       return isLogical ? '' : `logical must be a whole number from 0 to ${LOGICAL_MAX}`;
     },
-    onEvent: check,
+    onEvent: checkEvent,
     onRefusal({ id, sent, wallMs }, _node, context) {
       const sentWallMs = (sent as unknown as HlcTimestamp | undefined)?.wallMs ?? 0;
       if (sentWallMs > wallMs + MAX_OFFSET_MS) return;
@@ -50,7 +50,7 @@ export function hlcRules(causality: Causality): Invariant<ClocksContract> {
         kind: 'liveness',
         ruleId: 'refused-needlessly',
         rule: 'Only a stamp that is more than the offset ahead is refused (contract, HlcLike.receive)',
-        evidence: `${id}: a message with ${at(sentWallMs)} arrived when the wall clock said ${at(wallMs)}; it was ${Math.abs(sentWallMs - wallMs)} ms ${sentWallMs > wallMs ? 'ahead' : 'behind'}, and was refused; ${MAX_OFFSET_MS} ms ahead are allowed`,
+        evidence: `${id}: a message with ${timeOfDay(sentWallMs)} arrived when the wall clock said ${timeOfDay(wallMs)}; it was ${Math.abs(sentWallMs - wallMs)} ms ${sentWallMs > wallMs ? 'ahead' : 'behind'}, and was refused; ${MAX_OFFSET_MS} ms ahead are allowed`,
         lookAt: 'what exactly is compared with the offset?',
       });
     },
@@ -63,24 +63,24 @@ export function hlcRules(causality: Causality): Invariant<ClocksContract> {
       const id = `${node}.burst at ${formatSeconds(context.nowMs)}`;
       unreportedCounts.set(id, count - 1);
       const event = events.record(node, { id, kind: 'local', stamp, wallMs }, context.nowMs, count);
-      check(event, last, context);
+      checkEvent(event, last, context);
     },
   });
 }
 
 /** Checks Theorem 1 against the previous event on the node and, for a receipt, the send. */
-function expectAfter(event: Event, last: Event | undefined, context: InvariantContext): void {
+function expectMonotonic(event: Event, last: Event | undefined, context: InvariantContext): void {
   const { sent, stamp } = event;
   const isAfterLast = last === undefined || compare(last.stamp, stamp) < 0;
   if (isAfterLast && (sent === undefined || compare(sent, stamp) < 0)) return;
-  const before = isAfterLast
+  const predecessorText = isAfterLast
     ? `the message was sent with ${sent && formatHlc(sent)}`
     : `${last.id}, before it on this node, has ${formatHlc(last.stamp)}`;
   context.fail({
     kind: 'safety',
     ruleId: 'hlc-monotone',
     rule: 'If e happened before f, the stamp of e is smaller (Kulkarni et al. 2014, Theorem 1)',
-    evidence: `${describeEvent(event)} has ${formatHlc(stamp)};  ${before}`,
+    evidence: `${describeEvent(event)} has ${formatHlc(stamp)};  ${predecessorText}`,
     lookAt: 'what must a stamp be above, besides the wall clock?',
   });
 }
@@ -92,7 +92,7 @@ function expectWithinOffset(event: Event, context: InvariantContext): void {
     kind: 'safety',
     ruleId: 'offset',
     rule: 'A stamp that is more than the offset ahead is refused (contract, HlcLike.receive)',
-    evidence: `${describeEvent(event)}: the message has ${formatHlc(sent)}, the wall clock here says ${at(wallMs)}, so it is ${sent.wallMs - wallMs} ms ahead, with ${MAX_OFFSET_MS} allowed; it was given ${formatHlc(stamp)}`,
+    evidence: `${describeEvent(event)}: the message has ${formatHlc(sent)}, the wall clock here says ${timeOfDay(wallMs)}, so it is ${sent.wallMs - wallMs} ms ahead, with ${MAX_OFFSET_MS} allowed; it was given ${formatHlc(stamp)}`,
     lookAt: 'what would one node with a broken clock do to all others?',
   });
 }
@@ -103,12 +103,15 @@ function expectWithinOffset(event: Event, context: InvariantContext): void {
  */
 function expectWallPart(
   event: Event,
-  past: readonly Event[],
+  causalPast: readonly Event[],
   unreportedCounts: ReadonlyMap<string, number>,
   context: InvariantContext,
 ): void {
-  const highest = past.reduce((a, b) => (b.wallMs > a.wallMs ? b : a));
-  const earlierCount = past.reduce((sum, { id }) => sum + 1 + (unreportedCounts.get(id) ?? 0), -1);
+  const highest = causalPast.reduce((a, b) => (b.wallMs > a.wallMs ? b : a));
+  const earlierCount = causalPast.reduce(
+    (sum, { id }) => sum + 1 + (unreportedCounts.get(id) ?? 0),
+    -1,
+  );
   const carriesMax = Math.floor(earlierCount / (LOGICAL_MAX + 1));
   const aheadMs = event.stamp.wallMs - highest.wallMs;
   if (aheadMs >= 0 && aheadMs <= carriesMax) return;
@@ -117,7 +120,7 @@ function expectWallPart(
     kind: 'safety',
     ruleId: aheadMs < 0 ? 'hlc-behind' : 'hlc-ahead',
     rule: 'wallMs is the highest wall-clock reading known (Kulkarni et al. 2014, Theorems 2, 3)',
-    evidence: `${describeEvent(event)} has ${formatHlc(event.stamp)}; the highest it knows of is ${at(highest.wallMs)}, ${source}: ${Math.abs(aheadMs)} ms ${aheadMs < 0 ? 'more' : 'less'}`,
+    evidence: `${describeEvent(event)} has ${formatHlc(event.stamp)}; the highest it knows of is ${timeOfDay(highest.wallMs)}, ${source}: ${Math.abs(aheadMs)} ms ${aheadMs < 0 ? 'more' : 'less'}`,
     lookAt:
       aheadMs < 0
         ? 'which wall-clock readings does this node know of?'
@@ -128,12 +131,12 @@ function expectWallPart(
 /** Checks Corollary 2: `logical` is at most the number of earlier events with this `wallMs`. */
 function expectLogicalPart(
   event: Event,
-  past: readonly Event[],
+  causalPast: readonly Event[],
   unreportedCounts: ReadonlyMap<string, number>,
   context: InvariantContext,
 ): void {
   const { wallMs, logical } = event.stamp;
-  const earlierCount = past
+  const earlierCount = causalPast
     .filter((other) => other.stamp.wallMs === wallMs)
     .reduce((sum, { id }) => sum + 1 + (unreportedCounts.get(id) ?? 0), -1);
   if (logical <= earlierCount) return;
@@ -141,7 +144,7 @@ function expectLogicalPart(
     kind: 'safety',
     ruleId: 'logical-bound',
     rule: 'logical is at most the number of earlier events with this wallMs (Kulkarni, Corollary 2)',
-    evidence: `${describeEvent(event)} has ${formatHlc(event.stamp)}; ${earlierCount} ${earlierCount === 1 ? 'event' : 'events'} with ${at(wallMs)} happened before it`,
+    evidence: `${describeEvent(event)} has ${formatHlc(event.stamp)}; ${earlierCount} ${earlierCount === 1 ? 'event' : 'events'} with ${timeOfDay(wallMs)} happened before it`,
     lookAt: 'whose logical part goes on here, and when does it restart at 0?',
   });
 }

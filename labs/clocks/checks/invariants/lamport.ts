@@ -15,7 +15,8 @@ import {
 
 type Event = ClockEvent<LamportStamp>;
 
-const RULE = 'Clock condition (Lamport 1978): if a happened before b, then C(a) < C(b)';
+const CLOCK_CONDITION_RULE =
+  'Clock condition (Lamport 1978): if a happened before b, then C(a) < C(b)';
 
 export function lamportRules(causality: Causality): Invariant<ClocksContract> {
   const events = new EventLog<LamportStamp>(causality);
@@ -29,7 +30,7 @@ export function lamportRules(causality: Causality): Invariant<ClocksContract> {
       return owner === node ? '' : `node must be the one on which it happened, ${node}`;
     },
     onEvent(event, last, context) {
-      expectAfterLast(event, last, context);
+      expectAfterPreviousEvent(event, last, context);
       expectAfterSending(event, context);
     },
     onEmit(node, name, value, context) {
@@ -48,12 +49,16 @@ export function lamportRules(causality: Causality): Invariant<ClocksContract> {
   });
 }
 
-function expectAfterLast(event: Event, last: Event | undefined, context: InvariantContext): void {
+function expectAfterPreviousEvent(
+  event: Event,
+  last: Event | undefined,
+  context: InvariantContext,
+): void {
   if (last === undefined || last.stamp.time < event.stamp.time) return;
   context.fail({
     kind: 'safety',
     ruleId: 'clock-condition-node',
-    rule: RULE,
+    rule: CLOCK_CONDITION_RULE,
     evidence: `${describeEvent(last)} has time ${last.stamp.time};  after it, on the same node, ${describeEvent(event)} has time ${event.stamp.time}`,
     lookAt: 'what does the clock do between two events of one node? (IR1)',
   });
@@ -64,7 +69,7 @@ function expectAfterSending({ sent, ...event }: Event, context: InvariantContext
   context.fail({
     kind: 'safety',
     ruleId: 'clock-condition-message',
-    rule: RULE,
+    rule: CLOCK_CONDITION_RULE,
     evidence: `${sent.node} sent a message with time ${sent.time};  its arrival, ${event.id} at ${formatSeconds(event.causal.atMs)}, has time ${event.stamp.time}`,
     lookAt: 'what does a node learn from the stamp that a message carries? (IR2)',
   });
@@ -78,8 +83,8 @@ function expectStrictOrder(
 ): void {
   for (const [i, a] of ids.entries())
     for (const [j, b] of ids.slice(0, i + 1).entries()) {
-      const [sign = Number.NaN, reverse = Number.NaN] = [signs[i]?.[j], signs[j]?.[i]];
-      if (i === j ? sign === 0 : sign * reverse < 0) continue;
+      const [sign = Number.NaN, reverseSign = Number.NaN] = [signs[i]?.[j], signs[j]?.[i]];
+      if (i === j ? sign === 0 : sign * reverseSign < 0) continue;
       const [first, second] = [formatEvent(events.get(a)), formatEvent(events.get(b))];
       context.fail({
         kind: 'safety',
@@ -88,7 +93,7 @@ function expectStrictOrder(
         evidence:
           i === j
             ? `${first}, compared with a copy of itself, is ${describeSign(sign)}`
-            : `${first}, compared with ${second}, is ${describeSign(sign)}; the other way round it is ${describeSign(reverse)}`,
+            : `${first}, compared with ${second}, is ${describeSign(sign)}; the other way round it is ${describeSign(reverseSign)}`,
         lookAt: 'which line of compareLamport returns for these two stamps?',
       });
     }
@@ -101,7 +106,7 @@ function expectCausalOrder(
   context: InvariantContext,
 ): void {
   for (const [i, later] of order.entries()) {
-    const earlier = order.slice(0, i).find((event) => events.isBefore(later, event));
+    const earlier = order.slice(0, i).find((event) => events.happenedBefore(later, event));
     if (earlier === undefined) continue;
     context.fail({
       kind: 'safety',

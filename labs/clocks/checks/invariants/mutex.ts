@@ -6,10 +6,10 @@ import type { CausalEvent, Causality } from '../causality.ts';
 import type { ClocksContract } from '../types.ts';
 
 export function mutexRules(causality: Causality): Invariant<ClocksContract> {
-  const waiting = new Map<NodeId, CausalEvent>();
+  const pendingRequests = new Map<NodeId, CausalEvent>();
   let holder: { readonly node: NodeId; readonly sinceMs: number } | undefined;
 
-  const enter = (node: NodeId, context: InvariantContext) => {
+  const checkGrant = (node: NodeId, context: InvariantContext) => {
     if (holder !== undefined) {
       context.fail({
         kind: 'safety',
@@ -19,9 +19,9 @@ export function mutexRules(causality: Causality): Invariant<ClocksContract> {
         lookAt: 'which requests may exist that this node has not heard of yet?',
       });
     }
-    const ownRequest = waiting.get(node) as CausalEvent;
-    for (const [other, request] of waiting) {
-      if (!causality.isBefore(request, ownRequest)) continue;
+    const ownRequest = pendingRequests.get(node) as CausalEvent;
+    for (const [other, request] of pendingRequests) {
+      if (!causality.happenedBefore(request, ownRequest)) continue;
       context.fail({
         kind: 'safety',
         ruleId: 'request-order',
@@ -30,15 +30,15 @@ export function mutexRules(causality: Causality): Invariant<ClocksContract> {
         lookAt: 'how does a node that gets two requests know which was made first?',
       });
     }
-    waiting.delete(node);
+    pendingRequests.delete(node);
     holder = { node, sinceMs: context.nowMs };
   };
 
   return {
     name: 'mutual exclusion',
     onEmit(node, name, _value, context) {
-      if (name === 'wants') waiting.set(node, causality.record(node, context.nowMs));
-      if (name === 'enters') enter(node, context);
+      if (name === 'wants') pendingRequests.set(node, causality.record(node, context.nowMs));
+      if (name === 'enters') checkGrant(node, context);
       if (name === 'leaves') holder = undefined;
     },
   };

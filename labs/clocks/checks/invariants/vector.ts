@@ -13,11 +13,11 @@ const isCount = (count: unknown) => Number.isSafeInteger(count) && (count as num
 
 export function vectorRules(causality: Causality): Invariant<ClocksContract> {
   const events = new EventLog<VectorStamp>(causality);
-  let irregular: IrregularStamp | undefined;
+  let firstDeviation: StampDeviation | undefined;
   const trueRelation = (a: Event, b: Event): CausalRelation => {
     if (a === b) return 'same';
-    if (events.isBefore(a, b)) return 'before';
-    return events.isBefore(b, a) ? 'after' : 'concurrent';
+    if (events.happenedBefore(a, b)) return 'before';
+    return events.happenedBefore(b, a) ? 'after' : 'concurrent';
   };
 
   return clockInvariant('VectorClockLike', events, {
@@ -29,19 +29,19 @@ export function vectorRules(causality: Causality): Invariant<ClocksContract> {
         : 'it must hold whole numbers, by node';
     },
     onEvent(event, last) {
-      if (irregular === undefined && irregularEntries(event, last).length > 0)
-        irregular = { event, last };
+      if (firstDeviation === undefined && deviatingEntries(event, last).length > 0)
+        firstDeviation = { event, last };
     },
     onEmit(node, name, value, context) {
       if (name !== 'compared') return;
       const { ids, relations } = value;
-      const list = ids.map((id) => events.get(id));
-      for (const [i, a] of list.entries()) {
-        for (const [j, b] of list.entries()) {
-          const answer = relations[i]?.[j];
-          if (answer !== trueRelation(a, b))
+      const comparedEvents = ids.map((id) => events.get(id));
+      for (const [i, a] of comparedEvents.entries()) {
+        for (const [j, b] of comparedEvents.entries()) {
+          const actual = relations[i]?.[j];
+          if (actual !== trueRelation(a, b))
             failWrongComparison(
-              { a, b, answer, expected: trueRelation(a, b), irregular },
+              { a, b, actual, expected: trueRelation(a, b), firstDeviation },
               node,
               context,
             );
@@ -55,48 +55,50 @@ export function vectorRules(causality: Causality): Invariant<ClocksContract> {
  * The first stamp that deviates from Mattern's rules. Other schemes are allowed, so it only helps
  * to explain a failure.
  */
-interface IrregularStamp {
+interface StampDeviation {
   readonly event: Event;
   readonly last: Event | undefined;
 }
 
 /** The nodes whose entries do not follow from the last stamp and the message. */
-function irregularEntries({ stamp, sent = {}, causal }: Event, last: Event | undefined): NodeId[] {
-  const before = last?.stamp ?? {};
-  return Object.keys({ ...before, ...sent, ...stamp, [causal.node]: 0 }).filter((node) => {
-    const known = Math.max(before[node] ?? 0, sent[node] ?? 0);
+function deviatingEntries({ stamp, sent = {}, causal }: Event, last: Event | undefined): NodeId[] {
+  const previousStamp = last?.stamp ?? {};
+  return Object.keys({ ...previousStamp, ...sent, ...stamp, [causal.node]: 0 }).filter((node) => {
+    const mergedCount = Math.max(previousStamp[node] ?? 0, sent[node] ?? 0);
     const count = stamp[node] ?? 0;
-    return node === causal.node ? count <= known : count !== known;
+    return node === causal.node ? count <= mergedCount : count !== mergedCount;
   });
 }
 
 /** Finds out whether a stamp is wrong, or the comparison of two correct stamps. */
-function locateMistake(irregular: IrregularStamp | undefined): {
+function diagnoseMismatch(firstDeviation: StampDeviation | undefined): {
   picture?: string[];
   lookAt: string;
 } {
-  if (irregular === undefined)
+  if (firstDeviation === undefined)
     return {
       lookAt:
         'all stamps are right: how does the comparison go through the entries, and what does it take a missing one for?',
     };
-  const { event, last } = irregular;
-  const focus = irregularEntries(event, last);
+  const { event, last } = firstDeviation;
+  const relevantNodes = deviatingEntries(event, last);
   const picture = [
     `The first stamp that does not follow from those before it: ${event.id}`,
-    `  before       ${last === undefined ? 'no event' : formatVector(last.stamp, focus)}`,
-    ...(event.sent === undefined ? [] : [`  the message  ${formatVector(event.sent, focus)}`]),
-    `  afterwards   ${formatVector(event.stamp, focus)}`,
+    `  before       ${last === undefined ? 'no event' : formatVector(last.stamp, relevantNodes)}`,
+    ...(event.sent === undefined
+      ? []
+      : [`  the message  ${formatVector(event.sent, relevantNodes)}`]),
+    `  afterwards   ${formatVector(event.stamp, relevantNodes)}`,
   ];
   const method = event.sent === undefined ? 'tick' : 'receive';
   return { picture, lookAt: `what does ${method} make of each entry, and of its own?` };
 }
 
 interface WrongComparison {
-  readonly irregular: IrregularStamp | undefined;
+  readonly firstDeviation: StampDeviation | undefined;
   readonly a: Event;
   readonly b: Event;
-  readonly answer: unknown;
+  readonly actual: unknown;
   readonly expected: CausalRelation;
 }
 
@@ -109,22 +111,22 @@ const RULE_IDS: Readonly<Record<CausalRelation, { ruleId: string }>> = {
 };
 
 function failWrongComparison(
-  { a, b, answer, expected, irregular }: WrongComparison,
+  { a, b, actual, expected, firstDeviation }: WrongComparison,
   node: NodeId,
   context: InvariantContext,
 ): never {
-  const answerText = JSON.stringify(answer) ?? String(answer);
-  const focus = [a.causal.node, b.causal.node];
+  const actualText = JSON.stringify(actual) ?? String(actual);
+  const relevantNodes = [a.causal.node, b.causal.node];
   const evidence =
     expected === 'same'
-      ? `${describeEvent(a)} has ${formatVector(a.stamp, focus)}; compared with itself on ${node}, it is ${answerText}`
-      : `${describeEvent(a)} has ${formatVector(a.stamp, focus)}, ${describeEvent(b)} has ${formatVector(b.stamp, focus)}; ${node} calls the first ${answerText}, and in truth it is ${expected}`;
+      ? `${describeEvent(a)} has ${formatVector(a.stamp, relevantNodes)}; compared with itself on ${node}, it is ${actualText}`
+      : `${describeEvent(a)} has ${formatVector(a.stamp, relevantNodes)}, ${describeEvent(b)} has ${formatVector(b.stamp, relevantNodes)}; ${node} calls the first ${actualText}, and in truth it is ${expected}`;
   return context.fail({
     kind: 'safety',
     ...RULE_IDS[expected],
     ...(expected === 'same'
       ? { lookAt: 'how does a stamp compare with itself?' }
-      : locateMistake(irregular)),
+      : diagnoseMismatch(firstDeviation)),
     rule: 'Two events are compared as they happened: before, after or concurrent (Mattern 1989)',
     evidence,
   });

@@ -29,48 +29,52 @@ export const INTERRUPTIONS = (['last', 'first'] as const).flatMap((entry) =>
   RECEIVERS.map((receivers): Interruption => ({ entry, receivers })),
 );
 
-const upTo = (last: number) => Array.from({ length: last + 1 }, (_, i) => i);
-const outgoingOf = (kind: ChangeKind) => kind.outgoingFollowers + Number(kind.isLeaderOutgoing);
+const rangeInclusive = (last: number) => Array.from({ length: last + 1 }, (_, i) => i);
+const countOutgoing = (kind: ChangeKind) => kind.outgoingFollowers + Number(kind.isLeaderOutgoing);
 
-export const isSingle = (kind: ChangeKind) => kind.incoming + outgoingOf(kind) <= 1;
+export const isSingleServerChange = (kind: ChangeKind) => kind.incoming + countOutgoing(kind) <= 1;
 
 /** All changes that are possible with so many voters and learners. */
-export const kindsOf = (voters: number, learners: number): ChangeKind[] =>
-  upTo(Math.min(learners, 3))
+export const possibleChangeKinds = (voters: number, learners: number): ChangeKind[] =>
+  rangeInclusive(Math.min(learners, 3))
     .flatMap((incoming) =>
-      upTo(voters - 1).map((outgoingFollowers) => ({ incoming, outgoingFollowers })),
+      rangeInclusive(voters - 1).map((outgoingFollowers) => ({ incoming, outgoingFollowers })),
     )
     .flatMap((kind) =>
       [true, false].map((isLeaderOutgoing) => ({ ...kind, voters, isLeaderOutgoing })),
     )
-    .filter((kind) => voters + kind.incoming > outgoingOf(kind));
+    .filter((kind) => voters + kind.incoming > countOutgoing(kind));
 
-const KINDS = [2, 3, 4, 1].flatMap((voters) => kindsOf(voters, SERVER_COUNT - voters));
-export const SINGLE_KINDS = KINDS.filter(isSingle);
-export const JOINT_KINDS = KINDS.filter((kind) => !isSingle(kind));
+const KINDS = [2, 3, 4, 1].flatMap((voters) => possibleChangeKinds(voters, SERVER_COUNT - voters));
+export const SINGLE_CHANGE_KINDS = KINDS.filter(isSingleServerChange);
+export const JOINT_CHANGE_KINDS = KINDS.filter((kind) => !isSingleServerChange(kind));
 
 /** Pairs each kind with `count` of the interruptions, which take turns. */
-export const casesOf = (kinds: readonly ChangeKind[], count: number) =>
+export const interruptionCases = (kinds: readonly ChangeKind[], count: number) =>
   kinds.flatMap((kind, i) =>
-    upTo(count - 1).map((turn) => ({
+    rangeInclusive(count - 1).map((round) => ({
       kind,
       // This stride meets every interruption, and the offset keeps it out of step with the kinds.
       ...(INTERRUPTIONS[
-        (3 * turn + i + Math.floor(i / INTERRUPTIONS.length)) % INTERRUPTIONS.length
+        (3 * round + i + Math.floor(i / INTERRUPTIONS.length)) % INTERRUPTIONS.length
       ] as Interruption),
     })),
   );
 
-const OF_TWO = { voters: 2, incoming: 0, outgoingFollowers: 0, isLeaderOutgoing: false };
+const TWO_VOTER_BASE = { voters: 2, incoming: 0, outgoingFollowers: 0, isLeaderOutgoing: false };
 
-/** In these cases a quorum needs a server that some take for no voter. They are worth several runs. */
+/** Cases whose quorum needs a server that some consider a non-voter. Each runs `count` times. */
 export const criticalCases = (count: number) =>
-  upTo(count - 1).flatMap(
+  rangeInclusive(count - 1).flatMap(
     () =>
       [
-        { kind: { ...OF_TWO, isLeaderOutgoing: true }, entry: 'last', receivers: 'nobody' },
-        { kind: { ...OF_TWO, incoming: 1 }, entry: 'last', receivers: 'affected servers' },
-        { kind: { ...OF_TWO, incoming: 1 }, entry: 'last', receivers: 'unaffected servers' },
+        { kind: { ...TWO_VOTER_BASE, isLeaderOutgoing: true }, entry: 'last', receivers: 'nobody' },
+        { kind: { ...TWO_VOTER_BASE, incoming: 1 }, entry: 'last', receivers: 'affected servers' },
+        {
+          kind: { ...TWO_VOTER_BASE, incoming: 1 },
+          entry: 'last',
+          receivers: 'unaffected servers',
+        },
       ] as const,
   );
 
@@ -80,17 +84,20 @@ export function drawMembers(
   kind: ChangeKind,
   {
     leader,
-    present,
+    currentMembers,
     promotable,
-  }: { leader: NodeId; present: Members; promotable: readonly NodeId[] },
+  }: { leader: NodeId; currentMembers: Members; promotable: readonly NodeId[] },
 ): Members {
-  const outgoing = draw.shuffle(without(present.voters, leader)).slice(0, kind.outgoingFollowers);
+  const outgoing = draw
+    .shuffle(without(currentMembers.voters, leader))
+    .slice(0, kind.outgoingFollowers);
   if (kind.isLeaderOutgoing) outgoing.push(leader);
   const incoming = draw.shuffle(promotable).slice(0, kind.incoming);
-  const voters = [...without(present.voters, ...outgoing), ...incoming];
+  const voters = [...without(currentMembers.voters, ...outgoing), ...incoming];
   const others = without(nodes, ...voters);
   const learners = others.filter(() => draw.chance(0.5));
-  const isUnchanged = isSameSet(voters, present.voters) && isSameSet(learners, present.learners);
+  const isUnchanged =
+    isSameSet(voters, currentMembers.voters) && isSameSet(learners, currentMembers.learners);
   return {
     voters: draw.shuffle(voters),
     learners: isUnchanged ? without(others, ...learners) : learners,

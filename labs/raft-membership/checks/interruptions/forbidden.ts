@@ -6,7 +6,7 @@ import type { NodeId } from 'faultlab';
 import { without } from '../../../kit/nodes.ts';
 import { LAG_MAX, type Members, type RaftState } from '../../contract.ts';
 import { hasMembers, isJoint, isVoter } from '../configurations.ts';
-import { observedOf } from '../observed.ts';
+import { observationsOf } from '../observations.ts';
 import { operatorOf } from '../operator.ts';
 import type { RaftCluster } from '../types.ts';
 
@@ -22,44 +22,51 @@ function forbiddenChanges(
   { role, term, commitIndex, configuration }: RaftState,
   { hasJointConsensus }: Features,
 ): Members[] {
-  const { entries, leaderships, provenCommitIndex } = observedOf(cluster);
+  const { entries, leaderships, provenCommitIndex } = observationsOf(cluster);
   const { voters, learners } = configuration;
-  const others = without(cluster.nodes, ...voters);
-  const promoting = (...nodes: NodeId[]) => ({
+  const nonVoters = without(cluster.nodes, ...voters);
+  const membersAfterPromoting = (...nodes: NodeId[]) => ({
     voters: [...voters, ...nodes],
     learners: without(learners, ...nodes),
   });
-  const ofLearners = others.length > 0 ? [{ voters, learners: without(others, ...learners) }] : [];
+  const learnerChanges =
+    nonVoters.length > 0 ? [{ voters, learners: without(nonVoters, ...learners) }] : [];
   const leadership = leaderships.get(term);
-  if (role !== 'leader' || leadership === undefined) return ofLearners;
-  const ofVoters: Members[] = others.map((node) => promoting(node));
+  if (role !== 'leader' || leadership === undefined) return learnerChanges;
+  const voterChanges: Members[] = nonVoters.map((node) => membersAfterPromoting(node));
   if (voters.length > 1)
-    ofVoters.push(...voters.map((node) => ({ voters: without(voters, node), learners })));
-  const singleSteps = [...ofVoters];
-  const committed = entries.committed.configuration;
+    voterChanges.push(...voters.map((node) => ({ voters: without(voters, node), learners })));
+  const singleServerChanges = [...voterChanges];
+  const committed = entries.committedConfiguration.configuration;
   if (!hasMembers(configuration, committed))
-    ofVoters.push({ voters: committed.voters, learners: committed.learners });
-  if (hasJointConsensus && others.length > 0) ofVoters.push({ voters: others, learners: [] });
-  if (leadership.configurationIndex > provenCommitIndex) return [...ofLearners, ...ofVoters];
-  if (isJoint(configuration)) return ofVoters;
-  if (provenCommitIndex < leadership.firstIndex) return singleSteps;
-  const ready = learners.filter(
+    voterChanges.push({ voters: committed.voters, learners: committed.learners });
+  if (hasJointConsensus && nonVoters.length > 0)
+    voterChanges.push({ voters: nonVoters, learners: [] });
+  if (leadership.configurationIndex > provenCommitIndex)
+    return [...learnerChanges, ...voterChanges];
+  if (isJoint(configuration)) return voterChanges;
+  if (provenCommitIndex < leadership.firstIndex) return singleServerChanges;
+  const caughtUpLearners = learners.filter(
     (node) => (leadership.matchIndex.get(node) ?? -Infinity) >= commitIndex - LAG_MAX,
   );
-  return without(others, ...ready).flatMap((node) => {
-    if (!hasJointConsensus) return promoting(node);
-    const swap = { ...promoting(node), voters: [node, ...voters.slice(1)] };
-    return [promoting(node), promoting(...cluster.draw.shuffle([node, ...ready])), swap];
+  return without(nonVoters, ...caughtUpLearners).flatMap((node) => {
+    if (!hasJointConsensus) return membersAfterPromoting(node);
+    const swap = { ...membersAfterPromoting(node), voters: [node, ...voters.slice(1)] };
+    return [
+      membersAfterPromoting(node),
+      membersAfterPromoting(...cluster.draw.shuffle([node, ...caughtUpLearners])),
+      swap,
+    ];
   });
 }
 
 /** Asks each leader and one other server. The operator and the invariants judge the answers. */
-export function requestForbidden(cluster: RaftCluster, features: Features): void {
+export function sendForbiddenRequests(cluster: RaftCluster, features: Features): void {
   const operator = operatorOf(cluster);
-  const other = cluster.draw.pick(cluster.nodes);
-  for (const [node, state] of observedOf(cluster).states) {
+  const randomNode = cluster.draw.pick(cluster.nodes);
+  for (const [node, state] of observationsOf(cluster).states) {
     const isLeader = state.role === 'leader';
-    if (!isLeader && node !== other) continue;
+    if (!isLeader && node !== randomNode) continue;
     for (const members of forbiddenChanges(cluster, state, features))
       if (operator.requestChange(node, members)) return;
     if (!isLeader) operator.propose(node);

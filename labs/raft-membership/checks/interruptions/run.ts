@@ -7,8 +7,13 @@ import type { NodeId } from 'faultlab';
 import { caseOf } from '../../../kit/cases.ts';
 import { without } from '../../../kit/nodes.ts';
 import { LAG_MAX, type Members } from '../../contract.ts';
-import { differenceOf, formatConfiguration, hasMembers, isJoint } from '../configurations.ts';
-import { observedOf } from '../observed.ts';
+import {
+  formatConfiguration,
+  hasMembers,
+  isJoint,
+  symmetricDifference,
+} from '../configurations.ts';
+import { observationsOf } from '../observations.ts';
 import { operatorOf } from '../operator.ts';
 import {
   awaitDurableSnapshots,
@@ -16,113 +21,117 @@ import {
   expectStableLeader,
   expectTransfer,
 } from '../stability.ts';
-import { anyFollower, awaitConfiguration, leadersOf } from '../steps.ts';
+import { awaitConfiguration, drawFollower, leadersOf } from '../steps.ts';
 import type { RaftCluster } from '../types.ts';
 import {
   type ChangeKind,
   drawMembers,
   INTERRUPTIONS,
   type Interruption,
-  isSingle,
-  kindsOf,
+  isSingleServerChange,
+  possibleChangeKinds,
 } from './cases.ts';
 import {
   catchUpAndReboot,
-  contestElection,
-  ELECTION_MS,
+  drawSubset,
+  ELECTION_TIMEOUT_MS,
+  forceContestedElection,
   reboot,
   replicateOnlyTo,
-  someOf,
   takeSnapshots,
   timeOutNonVoters,
   withUnreliableNetwork,
 } from './faults.ts';
-import { type Features, requestForbidden } from './forbidden.ts';
+import { type Features, sendForbiddenRequests } from './forbidden.ts';
 import { drawMinimalQuorum } from './quorums.ts';
 
 const ROUNDS = 5;
 /** A server has read its disk within this time. */
 const BOOT_MS = 50;
-const WATCH_MS = 600;
+const STABILITY_WINDOW_MS = 600;
 
 /** How far a quorum gets before it is interrupted. */
-const GOALS = ['election', 'election', 'catch-up', 'commit', 'change', 'change'] as const;
+const MILESTONES = ['election', 'election', 'catch-up', 'commit', 'change', 'change'] as const;
 
 /** Makes these servers the voters, one at a time, and all others learners. */
-function setVoters(cluster: RaftCluster, wanted: readonly NodeId[]): void {
+function setVoters(cluster: RaftCluster, targetVoters: readonly NodeId[]): void {
   const operator = operatorOf(cluster);
-  const present = operator.committed.voters;
+  const currentVoters = operator.committedConfiguration.voters;
   const changeTo = (voters: readonly NodeId[]) =>
     operator.finishChange({ voters, learners: without(cluster.nodes, ...voters) });
-  changeTo(present);
-  for (const node of differenceOf(wanted, present))
-    changeTo(differenceOf(operator.committed.voters, [node]));
+  changeTo(currentVoters);
+  for (const node of symmetricDifference(targetVoters, currentVoters))
+    changeTo(symmetricDifference(operator.committedConfiguration.voters, [node]));
 }
 
-/** All servers: the leader, the other founders, and the spare ones. */
-function leaderFirst(cluster: RaftCluster): NodeId[] {
+/** All servers: the leader, the other initial voters, and the spare ones. */
+function nodesWithLeaderFirst(cluster: RaftCluster): NodeId[] {
   const operator = operatorOf(cluster);
-  return [...new Set([operator.awaitLeader(), ...operator.founders, ...operator.spares])];
+  return [...new Set([operator.awaitLeader(), ...operator.initialVoters, ...operator.spares])];
 }
 
-function proposeSome(cluster: RaftCluster, leader: NodeId): void {
+function proposeRandomBatch(cluster: RaftCluster, leader: NodeId): void {
   for (let i = cluster.draw.pick([0, 0, 1, 8]); i > 0; i--) operatorOf(cluster).propose(leader);
 }
 
 /** Asks for a change of the kind that `kindFor` picks from the possible ones. Returns the leader. */
 function beginChange(
   cluster: RaftCluster,
-  among: readonly NodeId[],
-  kindFor: (possible: ChangeKind[]) => ChangeKind,
+  connectedNodes: readonly NodeId[],
+  kindFor: (possibleKinds: ChangeKind[]) => ChangeKind,
 ): NodeId {
   const operator = operatorOf(cluster);
-  let request: { readonly present: Members; readonly members: Members } | undefined;
-  const leader = operator.beginChange((asked) => {
-    const present = cluster.inspect(asked)?.configuration ?? operator.committed;
+  let request: { readonly currentMembers: Members; readonly members: Members } | undefined;
+  const leader = operator.beginChange((currentLeader) => {
+    const currentMembers =
+      cluster.inspect(currentLeader)?.configuration ?? operator.committedConfiguration;
     // The request stays the same, unless a new leader has other members.
-    if (request === undefined || !hasMembers(present, request.present)) {
-      const promotable = present.learners.filter((node) => among.includes(node));
-      const kind = kindFor(kindsOf(present.voters.length, promotable.length));
+    if (request === undefined || !hasMembers(currentMembers, request.currentMembers)) {
+      const promotable = currentMembers.learners.filter((node) => connectedNodes.includes(node));
+      const kind = kindFor(possibleChangeKinds(currentMembers.voters.length, promotable.length));
       request = {
-        present,
-        members: drawMembers(cluster, kind, { leader: asked, present, promotable }),
+        currentMembers,
+        members: drawMembers(cluster, kind, { leader: currentLeader, currentMembers, promotable }),
       };
     }
     return request.members;
-  }, among);
+  }, connectedNodes);
   if (request) cluster.note(`${leader} accepts ${formatConfiguration(request.members)}`);
   return leader;
 }
 
 /** Keeps uncommitted commands in the leader's log, until it has finished a change or stepped down. */
-function loadDuringChange(cluster: RaftCluster, leader: NodeId): void {
+function proposeDuringChange(cluster: RaftCluster, leader: NodeId): void {
   const operator = operatorOf(cluster);
-  const before = operator.committed;
-  const load = () => {
-    const { committed } = operator;
+  const before = operator.committedConfiguration;
+  const keepProposing = () => {
+    const { committedConfiguration } = operator;
     const isFinished =
-      committed !== before && !isJoint(committed) && committed.voters.includes(leader);
+      committedConfiguration !== before &&
+      !isJoint(committedConfiguration) &&
+      committedConfiguration.voters.includes(leader);
     if (isFinished || cluster.inspect(leader)?.role !== 'leader') return cluster.filter(undefined);
     operator.propose(leader);
-    cluster.after(10, load);
+    cluster.after(10, keepProposing);
   };
   cluster.note('commands keep coming');
   cluster.filter(() => 10);
-  load();
+  keepProposing();
 }
 
 /** A change without faults ends and leaves the cluster stable, with no commands or with many. */
 export function runFaultFreeChange(cluster: RaftCluster, kind: ChangeKind): void {
   const operator = operatorOf(cluster);
-  setVoters(cluster, leaderFirst(cluster).slice(0, kind.voters));
-  const first = operator.commit();
-  const { voters } = operator.committed;
-  if (caseOf(cluster, [true, false, true])) loadDuringChange(cluster, first);
+  setVoters(cluster, nodesWithLeaderFirst(cluster).slice(0, kind.voters));
+  const firstLeader = operator.commit();
+  const { voters } = operator.committedConfiguration;
+  if (caseOf(cluster, [true, false, true])) proposeDuringChange(cluster, firstLeader);
   const leader = beginChange(cluster, cluster.nodes, () => kind);
-  const stays = operator.awaitStable() === leader && operator.committed.voters.includes(leader);
-  if (stays) expectLeaderStays(cluster, leader, WATCH_MS);
-  expectStableLeader(cluster, WATCH_MS);
-  expectFormerVoterCanLead(cluster, without(voters, ...operator.committed.voters));
+  const isLeaderRetained =
+    operator.awaitStable() === leader && operator.committedConfiguration.voters.includes(leader);
+  if (isLeaderRetained) expectLeaderStays(cluster, leader, STABILITY_WINDOW_MS);
+  expectStableLeader(cluster, STABILITY_WINDOW_MS);
+  expectFormerVoterCanLead(cluster, without(voters, ...operator.committedConfiguration.voters));
 }
 
 /** No earlier role keeps a server from leading: the first of `servers` becomes the only voter. */
@@ -139,12 +148,14 @@ export function runInterruptedChange(
   features: Features = {},
 ): void {
   const run = new InterruptedRun(cluster, features);
-  // Among founders, a server that falls back on the initial configuration would often be right.
-  const servers = cluster.draw.chance(0.35) ? leaderFirst(cluster).reverse() : leaderFirst(cluster);
+  // Keeping the initial voters would hide a wrong fallback to the initial configuration.
+  const servers = cluster.draw.chance(0.35)
+    ? nodesWithLeaderFirst(cluster).reverse()
+    : nodesWithLeaderFirst(cluster);
   setVoters(cluster, servers.slice(0, kind.voters));
   // Without a command, the followers do not know yet that the last change is committed.
   if (cluster.draw.chance(0.5)) operatorOf(cluster).commit();
-  proposeSome(cluster, operatorOf(cluster).awaitLeader());
+  proposeRandomBatch(cluster, operatorOf(cluster).awaitLeader());
   run.interrupt(
     beginChange(cluster, cluster.nodes, () => kind),
     interruption,
@@ -155,7 +166,7 @@ export function runInterruptedChange(
     run.injectFaults();
     run.expectProgress();
   }
-  run.expectRecovery({ watchesLeader: isShort });
+  run.expectRecovery({ checksStability: isShort });
 }
 
 class InterruptedRun {
@@ -173,27 +184,30 @@ class InterruptedRun {
 
   interrupt(leader: NodeId, { entry, receivers }: Interruption): void {
     const cluster = this.#cluster;
-    const { voters } = this.#operator.committed;
-    const affected = differenceOf(voters, cluster.inspect(leader)?.configuration.voters ?? voters);
+    const { voters } = this.#operator.committedConfiguration;
+    const affectedServers = symmetricDifference(
+      voters,
+      cluster.inspect(leader)?.configuration.voters ?? voters,
+    );
     if (entry === 'last') awaitConfiguration(cluster, [leader], (latest) => !isJoint(latest));
-    proposeSome(cluster, leader);
+    proposeRandomBatch(cluster, leader);
     if (cluster.draw.chance(0.3)) this.#beginTransfer(leader);
-    const all = without(cluster.nodes, leader);
-    const choices = {
+    const followers = without(cluster.nodes, leader);
+    const receiverSets = {
       nobody: [],
-      some: someOf(cluster, all),
-      'affected servers': without(affected, leader),
-      'unaffected servers': without(all, ...affected),
-      all,
+      some: drawSubset(cluster, followers),
+      'affected servers': without(affectedServers, leader),
+      'unaffected servers': without(followers, ...affectedServers),
+      all: followers,
     };
-    replicateOnlyTo(cluster, leader, choices[receivers]);
+    replicateOnlyTo(cluster, leader, receiverSets[receivers]);
   }
 
   injectFaults(): void {
     const cluster = this.#cluster;
     const { draw, nodes } = cluster;
-    requestForbidden(cluster, this.#features);
-    if (draw.chance(0.15)) draw.pick([contestElection, timeOutNonVoters])(cluster);
+    sendForbiddenRequests(cluster, this.#features);
+    if (draw.chance(0.15)) draw.pick([forceContestedElection, timeOutNonVoters])(cluster);
     cluster.partition();
     if (this.#features.hasSnapshots) {
       if (draw.chance(0.6)) takeSnapshots(cluster);
@@ -201,29 +215,31 @@ class InterruptedRun {
       else cluster.run(draw.int(0, 3));
     }
     const leaders = leadersOf(cluster);
-    reboot(cluster, draw.pick([[], leaders, leaders, someOf(cluster, nodes), nodes]));
+    reboot(cluster, draw.pick([[], leaders, leaders, drawSubset(cluster, nodes), nodes]));
     // After a timeout, the first campaign of each server has failed.
-    cluster.run(draw.chance(0.25) ? ELECTION_MS : BOOT_MS);
+    cluster.run(draw.chance(0.25) ? ELECTION_TIMEOUT_MS : BOOT_MS);
   }
 
   expectProgress(): void {
     const [cluster, operator] = [this.#cluster, this.#operator];
     const { draw } = cluster;
-    const goal = draw.pick(GOALS);
-    const learners = goal === 'change' ? someOf(cluster, operator.committed.learners) : [];
+    const milestone = draw.pick(MILESTONES);
+    const learners =
+      milestone === 'change' ? drawSubset(cluster, operator.committedConfiguration.learners) : [];
     // Without the last leader, its entries are likely to be replaced.
-    const absent = draw.chance(0.5)
-      ? [...observedOf(cluster).leaderships.values()].at(-1)?.leader
+    const excludedLeader = draw.chance(0.5)
+      ? [...observationsOf(cluster).leaderships.values()].at(-1)?.leader
       : undefined;
-    const isWanted = (nodes: readonly NodeId[]) =>
-      nodes.every((node) => node !== absent) && learners.every((node) => nodes.includes(node));
-    const quorum = drawMinimalQuorum(cluster, isWanted) ?? drawMinimalQuorum(cluster);
+    const isEligible = (nodes: readonly NodeId[]) =>
+      nodes.every((node) => node !== excludedLeader) &&
+      learners.every((node) => nodes.includes(node));
+    const quorum = drawMinimalQuorum(cluster, isEligible) ?? drawMinimalQuorum(cluster);
     if (quorum === undefined) return;
     cluster.partition(quorum);
     const leader = operator.awaitLeader(quorum);
-    if (goal === 'commit') this.#expectCommit(quorum);
-    else if (goal === 'change') this.#expectChange(quorum);
-    else if (goal === 'catch-up') this.#catchUp(quorum);
+    if (milestone === 'commit') this.#expectCommit(quorum);
+    else if (milestone === 'change') this.#expectChange(quorum);
+    else if (milestone === 'catch-up') this.#catchUp(quorum);
     else if (draw.chance(0.4)) this.interrupt(leader, { entry: 'first', receivers: 'some' });
   }
 
@@ -244,34 +260,35 @@ class InterruptedRun {
     // What the followers have just promised is checked when they answer this leader again.
     reboot(cluster, without(quorum, operator.commit(quorum)));
     const leader = operator.commitMany(cluster.draw.pick([1, 1, LAG_MAX + 1]), quorum);
-    if (this.#beginTransfer(leader) && cluster.draw.chance(0.6)) contestElection(cluster);
+    if (this.#beginTransfer(leader) && cluster.draw.chance(0.6)) forceContestedElection(cluster);
   }
 
   #expectChange(quorum: readonly NodeId[]): void {
     const cluster = this.#cluster;
     const { draw } = cluster;
-    proposeSome(cluster, this.#operator.awaitStable(quorum));
+    proposeRandomBatch(cluster, this.#operator.awaitStable(quorum));
     const mayBeJoint = this.#features.hasJointConsensus && draw.chance(0.7);
     const leader = beginChange(cluster, quorum, (kinds) =>
-      draw.pick(mayBeJoint ? kinds : kinds.filter(isSingle)),
+      draw.pick(mayBeJoint ? kinds : kinds.filter(isSingleServerChange)),
     );
-    if (draw.chance(0.3)) requestForbidden(cluster, this.#features);
+    if (draw.chance(0.3)) sendForbiddenRequests(cluster, this.#features);
     this.interrupt(leader, draw.pick(INTERRUPTIONS));
   }
 
   /** All catch up, the servers that have left come back as learners, and any voter can take over. */
-  expectRecovery({ watchesLeader }: { readonly watchesLeader: boolean }): void {
+  expectRecovery({ checksStability }: { readonly checksStability: boolean }): void {
     const [cluster, operator] = [this.#cluster, this.#operator];
     const { draw, nodes } = cluster;
     cluster.heal();
     if (draw.chance(this.#features.hasSnapshots ? 0.4 : 0.15))
-      withUnreliableNetwork(cluster, () => this.#keepBusy());
+      withUnreliableNetwork(cluster, () => this.#generateLoad());
     if (drawMinimalQuorum(cluster, ({ length }) => length === nodes.length) === undefined) return;
     operator.awaitStable();
     operator.commit();
     operator.awaitStable();
-    if (this.#transferTerms.size === 0 && watchesLeader) expectStableLeader(cluster, WATCH_MS);
-    const { voters } = operator.committed;
+    if (this.#transferTerms.size === 0 && checksStability)
+      expectStableLeader(cluster, STABILITY_WINDOW_MS);
+    const { voters } = operator.committedConfiguration;
     const leader = operator.change({ voters, learners: without(nodes, ...voters) });
     const isTransferOver = !this.#transferTerms.has(cluster.inspect(leader)?.term);
     if (
@@ -280,20 +297,20 @@ class InterruptedRun {
       voters.length > 1 &&
       voters.includes(leader)
     )
-      expectTransfer(cluster, leader, anyFollower(cluster, leader));
+      expectTransfer(cluster, leader, drawFollower(cluster, leader));
     else reboot(cluster, without(nodes, leader));
     operator.commit();
     if (draw.chance(0.15))
       expectFormerVoterCanLead(cluster, draw.shuffle(without(nodes, ...voters)));
   }
 
-  #keepBusy(): void {
+  #generateLoad(): void {
     for (let i = 0; i < 5; i++) {
       for (const leader of leadersOf(this.#cluster)) this.#operator.propose(leader);
       this.#cluster.run(80);
       if (this.#features.hasSnapshots) takeSnapshots(this.#cluster);
     }
-    requestForbidden(this.#cluster, this.#features);
+    sendForbiddenRequests(this.#cluster, this.#features);
   }
 
   #beginTransfer(leader: NodeId): boolean {

@@ -8,14 +8,14 @@ import {
   type RaftState,
 } from '../../contract.ts';
 import {
-  differenceOf,
   formatConfiguration,
   hasMembers,
   isJoint,
   isSameSet,
   isVoter,
+  symmetricDifference,
 } from '../configurations.ts';
-import { type Leadership, observedOf } from '../observed.ts';
+import { type Leadership, observationsOf } from '../observations.ts';
 
 interface Change {
   readonly before: RaftState;
@@ -28,7 +28,7 @@ type Violation = Pick<Failure, 'ruleId' | 'rule' | 'lookAt'> & { readonly reason
 function quorumsOverlap(current: Configuration, next: Configuration): boolean {
   if (isJoint(current)) return !isJoint(next) && isSameSet(next.voters, current.voters);
   if (isJoint(next)) return isSameSet(next.oldVoters, current.voters);
-  return differenceOf(current.voters, next.voters).length <= 1;
+  return symmetricDifference(current.voters, next.voters).length <= 1;
 }
 
 function orderViolation(
@@ -81,10 +81,10 @@ function promotionViolation({ matchIndex }: Leadership, { before, next }: Change
 }
 
 /** Only the operator chooses the learners, so the second step of a change keeps those of the first. */
-function learnersViolation({ before, next }: Change, requested: Members | undefined) {
+function learnersViolation({ before, next }: Change, requestedMembers: Members | undefined) {
   const { configuration: current } = before;
   if (!isJoint(current) || hasMembers(next, current)) return undefined;
-  if (requested !== undefined && hasMembers(next, requested)) return undefined;
+  if (requestedMembers !== undefined && hasMembers(next, requestedMembers)) return undefined;
   return {
     ruleId: 'change-unfinished',
     rule: 'A change ends with the members that were asked for (handout, The contract)',
@@ -99,9 +99,9 @@ export function checkChange(
   context: InvariantContext,
 ): void {
   const violation =
-    orderViolation(leadership, change, observedOf(context).provenCommitIndex) ??
+    orderViolation(leadership, change, observationsOf(context).provenCommitIndex) ??
     promotionViolation(leadership, change) ??
-    learnersViolation(change, observedOf(context).requested);
+    learnersViolation(change, observationsOf(context).requestedMembers);
   if (violation === undefined) return;
   const { reason, ...failure } = violation;
   const [next, current] = [change.next, change.before.configuration].map(formatConfiguration);

@@ -5,13 +5,13 @@
  */
 import { type InvariantContext, type NodeId, sortNodes } from 'faultlab';
 import type { Configuration, LogIndex, RaftState, Term } from '../../contract.ts';
-import { formatConfiguration, isQuorum, isSame } from '../configurations.ts';
-import { type Leadership, observedOf } from '../observed.ts';
+import { formatConfiguration, isQuorum, isSameConfiguration } from '../configurations.ts';
+import { type Leadership, observationsOf } from '../observations.ts';
 import type { RaftInvariant, RaftMessage } from '../types.ts';
 import { checkChange } from './changes.ts';
 
 /** The last index that a reply confirms, and the term of the leader that has sent it. */
-function confirmedBy(m: RaftMessage): { term: Term; index: LogIndex } | undefined {
+function acknowledgedPositionOf(m: RaftMessage): { term: Term; index: LogIndex } | undefined {
   if (m.kind !== 'reply') return undefined;
   if (m.method === 'appendEntries' && m.body.success)
     return { term: m.args.term, index: m.args.prevLogIndex + m.args.entries.length };
@@ -24,36 +24,41 @@ const holdersOf = ({ matchIndex }: Leadership, index: LogIndex) =>
   [...matchIndex].filter(([, match]) => match >= index).map(([node]) => node);
 
 /** Counting commits only an entry of the leader's own term (Raft §5.4.2). */
-function prove(leadership: Leadership, configuration: Configuration, context: InvariantContext) {
-  const observed = observedOf(context);
+function advanceProvenCommitIndex(
+  leadership: Leadership,
+  configuration: Configuration,
+  context: InvariantContext,
+) {
+  const observations = observationsOf(context);
   for (const index of leadership.matchIndex.values()) {
-    if (index <= observed.provenCommitIndex || index < leadership.firstIndex) continue;
-    if (isQuorum(configuration, holdersOf(leadership, index))) observed.provenCommitIndex = index;
+    if (index <= observations.provenCommitIndex || index < leadership.firstIndex) continue;
+    if (isQuorum(configuration, holdersOf(leadership, index)))
+      observations.provenCommitIndex = index;
   }
 }
 
-function advance(
+function updateLeadership(
   leadership: Leadership,
   { before, after }: { readonly before: RaftState; readonly after: RaftState },
   context: InvariantContext,
 ): void {
   const hasAppended =
     after.lastLogTerm === leadership.term && after.lastLogIndex > before.lastLogIndex;
-  const unsyncedIndex = observedOf(context).unsyncedIndex.get(leadership.leader) ?? Infinity;
+  const unsyncedIndex = observationsOf(context).unsyncedIndex.get(leadership.leader) ?? Infinity;
   if (after.lastLogTerm === leadership.term)
     leadership.matchIndex.set(leadership.leader, Math.min(after.lastLogIndex, unsyncedIndex - 1));
-  prove(leadership, before.configuration, context);
-  if (!hasAppended || isSame(before.configuration, after.configuration)) return;
+  advanceProvenCommitIndex(leadership, before.configuration, context);
+  if (!hasAppended || isSameConfiguration(before.configuration, after.configuration)) return;
   // A leader that has committed without a quorum is blamed for that, not for what it does next.
   const { configurationIndex } = leadership;
   if (
-    observedOf(context).provenCommitIndex < configurationIndex &&
+    observationsOf(context).provenCommitIndex < configurationIndex &&
     after.commitIndex >= configurationIndex
   )
     return;
   checkChange(leadership, { before, next: after.configuration }, context);
   leadership.configurationIndex = before.lastLogIndex + 1;
-  prove(leadership, after.configuration, context);
+  advanceProvenCommitIndex(leadership, after.configuration, context);
 }
 
 function checkCommit(
@@ -62,7 +67,7 @@ function checkCommit(
   leadership: Leadership | undefined,
   context: InvariantContext,
 ): void {
-  const { provenCommitIndex, appliedIndex } = observedOf(context);
+  const { provenCommitIndex, appliedIndex } = observationsOf(context);
   const index = Math.max(commitIndex, appliedIndex.get(node) ?? 0);
   if (index <= provenCommitIndex) return;
   const holders = leadership ? holdersOf(leadership, index) : [];
@@ -81,27 +86,26 @@ function checkCommit(
   });
 }
 
-export function commits(): RaftInvariant {
+export function commitsHaveQuorum(): RaftInvariant {
   const states = new Map<NodeId, RaftState>();
   return {
     name: 'commits',
     onCrash: (node) => void states.delete(node),
     onFsync(node, phase, context) {
-      if (phase === 'done') observedOf(context).unsyncedIndex.delete(node);
+      if (phase === 'done') observationsOf(context).unsyncedIndex.delete(node);
     },
     onSend(m, context) {
-      const confirmed = confirmedBy(m);
-      const matchIndex =
-        confirmed && observedOf(context).leaderships.get(confirmed.term)?.matchIndex;
-      matchIndex?.set(m.from, Math.max(matchIndex.get(m.from) ?? 0, confirmed?.index ?? 0));
+      const ack = acknowledgedPositionOf(m);
+      const matchIndex = ack && observationsOf(context).leaderships.get(ack.term)?.matchIndex;
+      matchIndex?.set(m.from, Math.max(matchIndex.get(m.from) ?? 0, ack?.index ?? 0));
     },
     onState(node, after, context) {
       if (after === undefined) return;
       const before = states.get(node) ?? after;
       states.set(node, after);
-      const { leaderships } = observedOf(context);
+      const { leaderships } = observationsOf(context);
       if (after.role === 'leader' && !leaderships.has(after.term)) {
-        const latest = observedOf(context).entries.latestAt(
+        const latest = observationsOf(context).entries.latestConfigurationAt(
           before.lastLogIndex,
           before.lastLogTerm,
         );
@@ -114,9 +118,9 @@ export function commits(): RaftInvariant {
         });
       }
       // A removed leader commits and steps down in one event.
-      const leading = [after, before].find(({ role }) => role === 'leader');
-      const leadership = leading && leaderships.get(leading.term);
-      if (leadership !== undefined) advance(leadership, { before, after }, context);
+      const leaderState = [after, before].find(({ role }) => role === 'leader');
+      const leadership = leaderState && leaderships.get(leaderState.term);
+      if (leadership !== undefined) updateLeadership(leadership, { before, after }, context);
       checkCommit(
         node,
         before.role === 'leader' ? { ...before, commitIndex: after.commitIndex } : after,

@@ -2,19 +2,19 @@
 import { type NodeId, sortNodes } from 'faultlab';
 import type { Configuration } from '../../contract.ts';
 import { formatConfiguration, isQuorum } from '../configurations.ts';
-import { observedOf } from '../observed.ts';
+import { observationsOf } from '../observations.ts';
 import type { RaftInvariant } from '../types.ts';
 
-export function elections(): RaftInvariant {
+export function electionsHaveQuorum(): RaftInvariant {
   /** By term and candidate. */
   const votes = new Map<string, NodeId[]>();
   /** The configuration of each server before its present event, in which a winner may change it. */
   const configurations = new Map<NodeId, Configuration>();
-  const everVoters = new Set<NodeId>();
+  const pastAndPresentVoters = new Set<NodeId>();
   return {
     name: 'elections',
     onSend({ kind, method, from }, context) {
-      if (kind !== 'request' || method !== 'requestVote' || everVoters.has(from)) return;
+      if (kind !== 'request' || method !== 'requestVote' || pastAndPresentVoters.has(from)) return;
       context.fail({
         kind: 'safety',
         ruleId: 'learner-campaigns',
@@ -32,10 +32,10 @@ export function elections(): RaftInvariant {
       if (state === undefined) return;
       const configuration = configurations.get(node) ?? state.configuration;
       configurations.set(node, state.configuration);
-      for (const voter of state.configuration.voters) everVoters.add(voter);
+      for (const voter of state.configuration.voters) pastAndPresentVoters.add(voter);
       if (state.role !== 'leader') return;
-      const earlier = observedOf(context).leaderships.get(state.term)?.leader;
-      if (earlier === node) return;
+      const existingLeader = observationsOf(context).leaderships.get(state.term)?.leader;
+      if (existingLeader === node) return;
       const voters = [...new Set([node, ...(votes.get(`${state.term} ${node}`) ?? [])])];
       if (!isQuorum(configuration, voters))
         context.fail({
@@ -45,12 +45,12 @@ export function elections(): RaftInvariant {
           evidence: `${node} leads term ${state.term} with the votes of ${sortNodes(voters)}, which are no quorum of ${formatConfiguration(configuration)}`,
           lookAt: 'whose votes count, the candidate’s own included, and in how many majorities?',
         });
-      if (earlier !== undefined)
+      if (existingLeader !== undefined)
         context.fail({
           kind: 'safety',
           ruleId: 'election-safety',
           rule: 'A term has at most one leader (Raft §5.2)',
-          evidence: `${earlier} and ${node} have both won term ${state.term}`,
+          evidence: `${existingLeader} and ${node} have both won term ${state.term}`,
           lookAt: 'who has voted twice in this term?',
         });
     },

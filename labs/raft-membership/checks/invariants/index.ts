@@ -1,8 +1,8 @@
 import type { RaftInvariant } from '../types.ts';
-import { commits } from './commits.ts';
-import { elections } from './elections.ts';
+import { commitsHaveQuorum } from './commits.ts';
+import { electionsHaveQuorum } from './elections.ts';
 import { latestConfiguration } from './latest-configuration.ts';
-import { plainRaft } from './plain-raft.ts';
+import { baseRaftInvariants } from './plain-raft.ts';
 import { stateMachines } from './state-machines.ts';
 import { wellFormed } from './well-formed.ts';
 
@@ -11,7 +11,7 @@ export const invariants = (): RaftInvariant[] => [
   wellFormed,
   stateMachines,
   latestConfiguration,
-  elections(),
-  commits(),
-  ...plainRaft(),
+  electionsHaveQuorum(),
+  commitsHaveQuorum(),
+  ...baseRaftInvariants(),
 ];

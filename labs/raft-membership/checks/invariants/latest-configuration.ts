@@ -2,32 +2,32 @@
  * §4.1: a server acts on the last configuration in its log. The invariants of elections and commits
  * count by the configuration that a server reports, and this one ties that report to the messages.
  */
-import { formatConfiguration, isSame } from '../configurations.ts';
-import { observedOf } from '../observed.ts';
+import { formatConfiguration, isSameConfiguration } from '../configurations.ts';
+import { observationsOf } from '../observations.ts';
 import type { RaftInvariant } from '../types.ts';
 
 export const latestConfiguration: RaftInvariant = {
   name: 'latest configuration',
   onSend(m, context) {
     if (m.kind !== 'request') return;
-    const { entries, lastSentToMs } = observedOf(context);
+    const { entries, lastSentToMs } = observationsOf(context);
     if (m.method === 'appendEntries') entries.addSent(m.body);
     if (m.method === 'appendEntries' || m.method === 'installSnapshot')
       lastSentToMs.set(m.to, context.nowMs);
   },
   onState(node, state, context) {
     if (state === undefined) return;
-    const { entries, states } = observedOf(context);
+    const { entries, states } = observationsOf(context);
     states.set(node, state);
     const { lastLogIndex, lastLogTerm, configuration } = state;
-    const latest = entries.latestAt(lastLogIndex, lastLogTerm);
-    if (latest === undefined || isSame(latest.configuration, configuration)) return;
-    const place = latest.index === 0 ? 'the initial one' : `at index ${latest.index}`;
+    const latest = entries.latestConfigurationAt(lastLogIndex, lastLogTerm);
+    if (latest === undefined || isSameConfiguration(latest.configuration, configuration)) return;
+    const positionText = latest.index === 0 ? 'the initial one' : `at index ${latest.index}`;
     context.fail({
       kind: 'safety',
       ruleId: 'latest-configuration',
       rule: 'A server acts on the last configuration in its log, committed or not (thesis §4.1)',
-      evidence: `${node} reports ${formatConfiguration(configuration)}; its log ends at ${lastLogIndex}/t${lastLogTerm}, and the last configuration in it is ${formatConfiguration(latest.configuration)}, ${place}`,
+      evidence: `${node} reports ${formatConfiguration(configuration)}; its log ends at ${lastLogIndex}/t${lastLogTerm}, and the last configuration in it is ${formatConfiguration(latest.configuration)}, ${positionText}`,
       lookAt: 'in which ways can the log change, and does the configuration follow each of them?',
     });
   },

@@ -30,7 +30,7 @@ const withoutTimeoutNow = (invariant: Invariant): Invariant => ({
   },
 });
 
-export const plainRaft = (): Invariant[] => [
+export const baseRaftInvariants = (): Invariant[] => [
   withoutTimeoutNow(trackReceivedState()),
   termsOnlyGrow(),
   oneVotePerTerm(),

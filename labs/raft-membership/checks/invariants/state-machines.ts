@@ -1,8 +1,8 @@
 /** The state machines: all apply the same entries in order, and restore the snapshots of those. */
 import type { InvariantContext, NodeId } from 'faultlab';
 import type { LogEntry, LogIndex, RaftOutputs } from '../../contract.ts';
-import { formatConfiguration, isSame } from '../configurations.ts';
-import { observedOf, snapshotDataAt } from '../observed.ts';
+import { formatConfiguration, isSameConfiguration } from '../configurations.ts';
+import { observationsOf, snapshotDataAt } from '../observations.ts';
 import { SNAPSHOT_LOST } from '../stability.ts';
 import type { RaftInvariant } from '../types.ts';
 
@@ -12,12 +12,12 @@ const formatEntry = ({ term, command, configuration }: LogEntry) =>
 const isSameEntry = (a: LogEntry, b: LogEntry) =>
   a.term === b.term &&
   (a.configuration && b.configuration
-    ? isSame(a.configuration, b.configuration)
+    ? isSameConfiguration(a.configuration, b.configuration)
     : formatEntry(a) === formatEntry(b));
 
 /** `index` is that of the snapshot which a server restores, or 0 if it applies the log from its start. */
 function checkRestart(node: NodeId, index: LogIndex, context: InvariantContext): void {
-  const durableIndex = observedOf(context).durableSnapshotIndex.get(node) ?? 0;
+  const durableIndex = observationsOf(context).durableSnapshotIndex.get(node) ?? 0;
   if (index >= durableIndex) return;
   context.fail({
     kind: 'safety',
@@ -26,66 +26,67 @@ function checkRestart(node: NodeId, index: LogIndex, context: InvariantContext):
   });
 }
 
-function apply(node: NodeId, applied: RaftOutputs['apply'], context: InvariantContext): void {
-  const { entries, appliedIndex } = observedOf(context);
-  const { index } = applied;
-  const before = appliedIndex.get(node) ?? 0;
-  if (index !== before + 1)
+function checkApply(node: NodeId, entry: RaftOutputs['apply'], context: InvariantContext): void {
+  const { entries, appliedIndex } = observationsOf(context);
+  const { index } = entry;
+  const lastApplied = appliedIndex.get(node) ?? 0;
+  if (index !== lastApplied + 1)
     context.fail({
       kind: 'safety',
       ruleId: 'in-order',
       rule: 'A server applies each index once, in order, those of configurations too (contract, apply)',
-      evidence: `${node} applied index ${index} after index ${before}`,
+      evidence: `${node} applied index ${index} after index ${lastApplied}`,
       lookAt: 'which entries does the state machine not get to see?',
     });
   if (index === 1) checkRestart(node, 0, context);
   appliedIndex.set(node, index);
-  const proposedIndex = observedOf(context).proposedIndex.get(applied.command) ?? index;
+  const proposedIndex = observationsOf(context).proposedIndex.get(entry.command) ?? index;
   if (proposedIndex !== index)
     context.fail({
       kind: 'contract',
       ruleId: 'wrong-answer',
       rule: 'A command is committed at the index that propose has returned (contract, Proposal)',
-      evidence: `propose returned index ${proposedIndex} for ${applied.command}, and ${node} applied it at index ${index}`,
+      evidence: `propose returned index ${proposedIndex} for ${entry.command}, and ${node} applied it at index ${index}`,
       lookAt: 'does that index count no-ops, configurations and the entries of a snapshot?',
     });
-  const first = entries.appliedAt(index);
-  if (first === undefined) entries.addApplied(applied);
-  else if (!isSameEntry(first, applied))
+  const firstAppliedEntry = entries.appliedEntryAt(index);
+  if (firstAppliedEntry === undefined) entries.addApplied(entry);
+  else if (!isSameEntry(firstAppliedEntry, entry))
     context.fail({
       kind: 'safety',
       ruleId: 'agreement',
       rule: 'No two servers apply different entries at one index (Raft §5.4.3)',
-      evidence: `at index ${index}, ${node} applied ${formatEntry(applied)}, and an earlier apply had ${formatEntry(first)}`,
+      evidence: `at index ${index}, ${node} applied ${formatEntry(entry)}, and an earlier apply had ${formatEntry(firstAppliedEntry)}`,
       lookAt: 'which two quorums had no server in common, or what has changed this entry?',
     });
 }
 
 function checkSnapshot(
-  what: string,
+  evidencePrefix: string,
   { index, term, data, configuration }: RaftOutputs['restore'],
   context: InvariantContext,
 ): void {
-  const { entries } = observedOf(context);
-  const expected = index >= 0 && index <= entries.appliedIndex && entries.committedAt(index);
-  const isTaken = expected && data === snapshotDataAt(index);
-  const entryTerm = entries.appliedAt(index)?.term;
-  if (isTaken && term !== entryTerm)
+  const { entries } = observationsOf(context);
+  const expected =
+    index >= 0 && index <= entries.appliedIndex && entries.committedConfigurationAt(index);
+  const isKnownSnapshot = expected && data === snapshotDataAt(index);
+  const entryTerm = entries.appliedEntryAt(index)?.term;
+  if (isKnownSnapshot && term !== entryTerm)
     context.fail({
       kind: 'safety',
       ruleId: 'wrong-snapshot',
       rule: 'A snapshot has the term of the last entry that it covers (Raft §7)',
-      evidence: `${what} a snapshot of index ${index} with term ${term}; that entry is of term ${entryTerm}`,
+      evidence: `${evidencePrefix} a snapshot of index ${index} with term ${term}; that entry is of term ${entryTerm}`,
       lookAt: 'where does a snapshot get its term from?',
     });
-  if (isTaken && isSame(expected.configuration, configuration)) return;
+  if (isKnownSnapshot && isSameConfiguration(expected.configuration, configuration)) return;
   context.fail({
     kind: 'safety',
     ruleId: 'wrong-snapshot',
     rule: 'A snapshot has the state and the last configuration up to its index (thesis §5.1)',
-    evidence: isTaken
-      ? `${what} a snapshot of index ${index} with ${formatConfiguration(configuration)}; up to there the last configuration is ${formatConfiguration(expected.configuration)}`
-      : `${what} a snapshot of index ${index} whose data no state machine has made for that index`,
+    evidence: isKnownSnapshot
+      ? `${evidencePrefix} a snapshot of index ${index} with ${formatConfiguration(configuration)}; up to there the last configuration is ${formatConfiguration(expected.configuration)}`
+      : `${evidencePrefix} a snapshot of index ${index} whose data no state machine has made for that index`,
     lookAt: 'is the configuration of a snapshot the latest one, or the one at its index?',
   });
 }
@@ -93,26 +94,26 @@ function checkSnapshot(
 export const stateMachines: RaftInvariant = {
   name: 'state machines',
   onBoot(node, context) {
-    observedOf(context).appliedIndex.delete(node);
-    observedOf(context).restoredIndex.delete(node);
-    observedOf(context).snapshotIndex.delete(node);
+    observationsOf(context).appliedIndex.delete(node);
+    observationsOf(context).restoredIndex.delete(node);
+    observationsOf(context).snapshotIndex.delete(node);
   },
   onEmit(node, name, value, context) {
-    if (name === 'apply') apply(node, value, context);
+    if (name === 'apply') checkApply(node, value, context);
     if (name !== 'restore') return;
     checkSnapshot(`${node} restored`, value, context);
-    const applied = observedOf(context).appliedIndex.get(node) ?? 0;
-    if (value.index < applied)
+    const lastApplied = observationsOf(context).appliedIndex.get(node) ?? 0;
+    if (value.index < lastApplied)
       context.fail({
         kind: 'safety',
         ruleId: 'in-order',
         rule: 'A server applies each index once, so a restore never goes back (contract, apply)',
-        evidence: `${node} had applied index ${applied}, and restored a snapshot of index ${value.index}`,
+        evidence: `${node} had applied index ${lastApplied}, and restored a snapshot of index ${value.index}`,
         lookAt: 'with which index is a late snapshot compared?',
       });
     checkRestart(node, value.index, context);
-    observedOf(context).appliedIndex.set(node, value.index);
-    observedOf(context).restoredIndex.set(node, value.index);
+    observationsOf(context).appliedIndex.set(node, value.index);
+    observationsOf(context).restoredIndex.set(node, value.index);
   },
   onSend(m, context) {
     if (m.kind === 'request' && m.method === 'installSnapshot')

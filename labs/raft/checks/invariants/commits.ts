@@ -8,18 +8,23 @@ import { formatSeconds } from '../../../kit/format.ts';
 import type { LogIndex, RaftOutputs, Term } from '../../contract.ts';
 import { membersOf } from '../members.ts';
 import type { MessageHistory } from '../message-history.ts';
-import { confirmedBy, formatPosition, isLeaderMessage, lastPositionOf } from '../messages.ts';
+import {
+  acknowledgedRequestOf,
+  formatPosition,
+  isLeaderMessage,
+  lastPositionOf,
+} from '../messages.ts';
 import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract } from '../types.ts';
 
-type Applied = RaftOutputs['apply'];
+type AppliedEntry = RaftOutputs['apply'];
 
 /** The replication progress of one term's leader. */
 class Replication {
   /** The first entry of its own term that it has sent. */
   firstOwnIndex: LogIndex = Number.POSITIVE_INFINITY;
   /** The highest index that has reached each follower. */
-  readonly delivered = new Map<NodeId, LogIndex>();
+  readonly deliveredIndex = new Map<NodeId, LogIndex>();
   readonly #matchIndex = new Map<NodeId, LogIndex>();
 
   recordMatch(follower: NodeId, index: LogIndex): void {
@@ -27,8 +32,10 @@ class Replication {
   }
 
   /** Whether the leader and the followers that have its log up to `index` are a majority. */
-  isOnMajority(index: LogIndex, members: number): boolean {
-    return 2 * ([...this.#matchIndex.values()].filter((end) => end >= index).length + 1) > members;
+  isOnMajority(index: LogIndex, clusterSize: number): boolean {
+    return (
+      2 * ([...this.#matchIndex.values()].filter((end) => end >= index).length + 1) > clusterSize
+    );
   }
 }
 
@@ -45,25 +52,31 @@ export function commitsAreSafe(
         const { term, prevLogIndex, entries } = m.body;
         const replication = terms.get(term) ?? new Replication();
         terms.set(term, replication);
-        const own = entries.findIndex((entry) => entry.term === term);
-        if (own >= 0)
-          replication.firstOwnIndex = Math.min(replication.firstOwnIndex, prevLogIndex + 1 + own);
+        const ownTermOffset = entries.findIndex((entry) => entry.term === term);
+        if (ownTermOffset >= 0)
+          replication.firstOwnIndex = Math.min(
+            replication.firstOwnIndex,
+            prevLogIndex + 1 + ownTermOffset,
+          );
       }
-      const args = confirmedBy(m);
+      const args = acknowledgedRequestOf(m);
       if (args !== undefined) terms.get(args.term)?.recordMatch(m.from, lastPositionOf(args).index);
     },
     onDeliver(m) {
       if (!isLeaderMessage(m) || m.method !== 'appendEntries' || m.body.entries.length === 0)
         return;
-      const delivered = terms.get(m.body.term)?.delivered;
-      delivered?.set(m.to, Math.max(delivered.get(m.to) ?? 0, lastPositionOf(m.body).index));
+      const deliveredIndex = terms.get(m.body.term)?.deliveredIndex;
+      deliveredIndex?.set(
+        m.to,
+        Math.max(deliveredIndex.get(m.to) ?? 0, lastPositionOf(m.body).index),
+      );
     },
     // A follower may take entries later, and tell its leader in a field of its own.
     onState(node, state) {
       if (state?.role !== 'follower') return;
       const replication = terms.get(state.term);
-      const delivered = replication?.delivered.get(node) ?? 0;
-      replication?.recordMatch(node, Math.min(delivered, state.lastLogIndex));
+      const deliveredIndex = replication?.deliveredIndex.get(node) ?? 0;
+      replication?.recordMatch(node, Math.min(deliveredIndex, state.lastLogIndex));
     },
     onEmit(node, name, value, context) {
       if (name !== 'apply' || value.index <= highestApplied) return;
@@ -79,57 +92,64 @@ export function commitsAreSafe(
 }
 
 /** Sole members apply before `inspect` has shown them as leaders, so `applier` counts anyway. */
-const holdersOf = (applier: NodeId, entry: Applied, context: InvariantContext) =>
+const holdersOf = (applier: NodeId, entry: AppliedEntry, context: InvariantContext) =>
   membersOf(context).filter(
-    (node) => node === applier || receivedStateOf(context).mayHave(node, entry),
+    (node) => node === applier || receivedStateOf(context).mayHaveEntry(node, entry),
   );
 
 function earlyCommitOf(
   node: NodeId,
-  entry: Applied,
+  entry: AppliedEntry,
   terms: readonly Replication[],
   context: InvariantContext,
 ) {
-  const members = membersOf(context).length;
+  const clusterSize = membersOf(context).length;
   const holders = holdersOf(node, entry, context);
   const isSafe = (term: Replication) =>
-    term.isOnMajority(Math.max(entry.index, term.firstOwnIndex), members);
+    term.isOnMajority(Math.max(entry.index, term.firstOwnIndex), clusterSize);
   // §5.4.2 allows committing an entry of any term that every node has.
-  if (holders.length === members || (2 * holders.length > members && terms.findLast(isSafe)))
+  if (
+    holders.length === clusterSize ||
+    (2 * holders.length > clusterSize && terms.findLast(isSafe))
+  )
     return undefined;
-  const applied = `${node} applied ${formatPosition(entry)} at ${formatSeconds(context.nowMs)}`;
-  const common = { kind: 'safety', about: { nodes: [node], atMs: context.nowMs } } as const;
-  if (2 * holders.length > members && terms.some((term) => term.isOnMajority(entry.index, members)))
+  const applyText = `${node} applied ${formatPosition(entry)} at ${formatSeconds(context.nowMs)}`;
+  const commonFields = { kind: 'safety', about: { nodes: [node], atMs: context.nowMs } } as const;
+  if (
+    2 * holders.length > clusterSize &&
+    terms.some((term) => term.isOnMajority(entry.index, clusterSize))
+  )
     return {
-      ...common,
+      ...commonFields,
       ruleId: 'old-term-committed',
       rule: 'A leader commits by counting only entries of its own term (Raft §5.4.2, Figure 8)',
-      evidence: `${applied}; ${sortNodes(holders)} have it, but no majority has an entry of a later leader’s own term after it`,
+      evidence: `${applyText}; ${sortNodes(holders)} have it, but no majority has an entry of a later leader’s own term after it`,
       lookAt: 'may a leader call an entry of an older term committed because a majority has it?',
     };
   return {
-    ...common,
+    ...commonFields,
     ruleId: 'committed-without-majority',
     rule: 'Only what a majority holds is committed (Raft §5.3)',
-    evidence: `${applied}; by then it had reached ${sortNodes(holders)}, and no majority of ${members} had taken it`,
+    evidence: `${applyText}; by then it had reached ${sortNodes(holders)}, and no majority of ${clusterSize} had taken it`,
     lookAt: 'what exactly does the leader count before it moves commitIndex?',
   };
 }
 
-function unsyncedCommitOf(node: NodeId, entry: Applied, context: InvariantContext) {
-  const received = receivedStateOf(context);
+function unsyncedCommitOf(node: NodeId, entry: AppliedEntry, context: InvariantContext) {
+  const receivedState = receivedStateOf(context);
   const holders = holdersOf(node, entry, context);
-  const unsynced = holders.filter(
+  const unsyncedNodes = holders.filter(
     (id) =>
-      received.isUnsynced(id, entry) || received.isProposalUnsynced(id, entry.term, entry.command),
+      receivedState.isUnsynced(id, entry) ||
+      receivedState.isProposalUnsynced(id, entry.term, entry.command),
   );
-  if (2 * (holders.length - unsynced.length) > membersOf(context).length) return undefined;
+  if (2 * (holders.length - unsyncedNodes.length) > membersOf(context).length) return undefined;
   return {
     kind: 'safety',
     ruleId: 'committed-before-durable',
     about: { nodes: [node], atMs: context.nowMs },
     rule: 'An entry is committed only when it is on the disks of a majority (Raft §5.3, thesis §10.2.1)',
-    evidence: `${node} applied ${formatPosition(entry)} at ${formatSeconds(context.nowMs)}; it had reached ${sortNodes(holders)}, and no fsync of ${sortNodes(unsynced)} had covered it yet`,
+    evidence: `${node} applied ${formatPosition(entry)} at ${formatSeconds(context.nowMs)}; it had reached ${sortNodes(holders)}, and no fsync of ${sortNodes(unsyncedNodes)} had covered it yet`,
     lookAt: 'whose copies does the leader count, and is each of them durable by then, its own too?',
   } as const;
 }

@@ -14,17 +14,17 @@ export const SILENT_WITHIN_MS = 100;
  * a reply that depends on a request needs an fsync that began after the request arrived.
  */
 export function durableBeforeReply(): Invariant<RaftContract> {
-  const fail = (node: NodeId, what: string, context: InvariantContext) => {
-    const failedMs = receivedStateOf(context).failedFsyncAtMs(node);
-    const why =
-      failedMs === undefined
+  const fail = (node: NodeId, replyText: string, context: InvariantContext) => {
+    const failedAtMs = receivedStateOf(context).failedFsyncAtMs(node);
+    const reason =
+      failedAtMs === undefined
         ? 'with no fsync done since the request arrived'
-        : `though its fsync failed at ${formatSeconds(failedMs)}, and no later one makes up for that`;
+        : `though its fsync failed at ${formatSeconds(failedAtMs)}, and no later one makes up for that`;
     context.fail({
       kind: 'safety',
       ruleId: 'durable-before-reply',
       rule: 'Durable before the reply (Raft Figure 2, persistent state): what a reply promises must survive a crash',
-      evidence: `at ${formatSeconds(context.nowMs)} ${node} ${what}, ${why}`,
+      evidence: `at ${formatSeconds(context.nowMs)} ${node} ${replyText}, ${reason}`,
       lookAt:
         'which state does this reply promise to remember, and is its fsync done when the reply leaves?',
     });
@@ -51,8 +51,8 @@ export function durableBeforeReply(): Invariant<RaftContract> {
  * crash instead, because the fsync of a directory may be repeated.
  */
 export function silentAfterFailedFsync(): Invariant<RaftContract> {
-  /** `learntMs` is missing until the node has run again, as it may be paused. */
-  const failures = new Map<NodeId, { atMs: number; learntMs?: number }>();
+  /** `detectedAtMs` is missing until the node has run again, as it may be paused. */
+  const failures = new Map<NodeId, { atMs: number; detectedAtMs?: number }>();
   return {
     name: 'silent after a failed fsync',
     onFsyncFailed: (node, context) => void failures.set(node, { atMs: context.nowMs }),
@@ -60,12 +60,12 @@ export function silentAfterFailedFsync(): Invariant<RaftContract> {
     onCrash: (node) => void failures.delete(node),
     onState(node, _state, context) {
       const failure = failures.get(node);
-      if (failure !== undefined) failure.learntMs ??= context.nowMs;
+      if (failure !== undefined) failure.detectedAtMs ??= context.nowMs;
     },
     onSend(m, context) {
       const failure = failures.get(m.from);
-      if (failure?.learntMs === undefined) return;
-      if (context.nowMs <= failure.learntMs + SILENT_WITHIN_MS) return;
+      if (failure?.detectedAtMs === undefined) return;
+      if (context.nowMs <= failure.detectedAtMs + SILENT_WITHIN_MS) return;
       context.fail({
         kind: 'contract',
         ruleId: 'not-silent',
@@ -98,13 +98,13 @@ export function termsSurviveCrashes(): Invariant<RaftContract> {
       const isPreVote = m.method === 'preVote';
       if (isCustomRpc(m) || (isPreVote && m.kind === 'request')) return;
       const { term } = m.body;
-      const before = termBeforeCrash.get(m.from) ?? 0;
-      if (term < before) {
+      const preCrashTerm = termBeforeCrash.get(m.from) ?? 0;
+      if (term < preCrashTerm) {
         context.fail({
           kind: 'safety',
           ruleId: 'term-monotonic',
           rule: 'Terms only grow (Raft §5.1): currentTerm increases monotonically, on stable storage',
-          evidence: `${m.from} had sent term ${before} before it crashed, and sends ${m.method} with term ${term} at ${formatSeconds(context.nowMs)}`,
+          evidence: `${m.from} had sent term ${preCrashTerm} before it crashed, and sends ${m.method} with term ${term} at ${formatSeconds(context.nowMs)}`,
           lookAt: 'where is currentTerm after a crash? (Figure 2, persistent state)',
         });
       }

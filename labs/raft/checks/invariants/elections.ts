@@ -17,10 +17,10 @@ export function electionSafety(): Invariant<RaftContract> {
   const recordLeader = (node: NodeId, term: number, context: InvariantContext) => {
     const previous = leaders.get(term);
     if (previous === undefined) {
-      const members = membersOf(context).length;
+      const clusterSize = membersOf(context).length;
       const voters = [...(votes.get(`${term} ${node}`) ?? [])];
-      if (2 * (voters.length + 1) <= members) {
-        const others =
+      if (2 * (voters.length + 1) <= clusterSize) {
+        const votesText =
           voters.length === 0
             ? 'no vote but its own'
             : `the votes of ${sortNodes(voters)} and its own`;
@@ -28,7 +28,7 @@ export function electionSafety(): Invariant<RaftContract> {
           kind: 'safety',
           ruleId: 'leader-without-majority',
           rule: 'A candidate wins with votes of a majority of the full cluster (Raft §5.2)',
-          evidence: `${node} leads term ${term} at ${formatSeconds(context.nowMs)} with ${others}, in a cluster of ${members}`,
+          evidence: `${node} leads term ${term} at ${formatSeconds(context.nowMs)} with ${votesText}, in a cluster of ${clusterSize}`,
           lookAt: 'how many votes make a majority, and whose are counted?',
         });
       }
@@ -88,17 +88,17 @@ export function oneVotePerTerm(): Invariant<RaftContract> {
       if (!isCandidacy && !m.body.voteGranted) return;
       const { term } = m.args;
       const candidateId = isCandidacy ? m.from : m.args.candidateId;
-      const earlier = earlierVote(m.from, term);
-      if (earlier === undefined) {
+      const previousVote = earlierVote(m.from, term);
+      if (previousVote === undefined) {
         const vote = { candidate: candidateId, atMs: context.nowMs };
         if (isCandidacy) candidacies.set(m.from, { term, atMs: context.nowMs });
         else votes.set(`${m.from} ${term}`, vote);
-      } else if (earlier.candidate !== candidateId) {
+      } else if (previousVote.candidate !== candidateId) {
         context.fail({
           kind: 'safety',
           ruleId: 'one-vote-per-term',
           rule: 'One vote per term (Raft §5.2): a server votes for at most one candidate in a term',
-          evidence: `in term ${term}, ${m.from} voted for ${earlier.candidate} at ${formatSeconds(earlier.atMs)} and for ${candidateId} at ${formatSeconds(context.nowMs)}`,
+          evidence: `in term ${term}, ${m.from} voted for ${previousVote.candidate} at ${formatSeconds(previousVote.atMs)} and for ${candidateId} at ${formatSeconds(context.nowMs)}`,
           lookAt: 'when may votedFor change, and where must it be when the vote leaves? (Figure 2)',
         });
       }
@@ -113,14 +113,14 @@ export function termsOnlyGrow(): Invariant<RaftContract> {
     name: 'terms only grow',
     onBoot: (node) => void terms.delete(node),
     onState(node, state, context) {
-      const [before = 0, term = before] = [terms.get(node), state?.term];
-      if (term > before) terms.set(node, term);
-      if (term >= before) return;
+      const [previousTerm = 0, term = previousTerm] = [terms.get(node), state?.term];
+      if (term > previousTerm) terms.set(node, term);
+      if (term >= previousTerm) return;
       context.fail({
         kind: 'safety',
         ruleId: 'stale-term',
         rule: 'Terms only grow (Raft §5.1): currentTerm increases monotonically',
-        evidence: `at ${formatSeconds(context.nowMs)} ${node} goes back from term ${before} to term ${term}`,
+        evidence: `at ${formatSeconds(context.nowMs)} ${node} goes back from term ${previousTerm} to term ${term}`,
         lookAt: 'which code sets the term to a value that it has kept from before an await?',
       });
     },
@@ -130,30 +130,31 @@ export function termsOnlyGrow(): Invariant<RaftContract> {
 /** Thesis §9.6: a node that uses pre-votes raises its term only after a majority has said yes. */
 export function preVotesComeFirst(): Invariant<RaftContract> {
   /** Who has said yes to each node since its last campaign. */
-  const supporters = new Map<NodeId, Set<NodeId>>();
+  const preVotersByNode = new Map<NodeId, Set<NodeId>>();
   const campaignTerms = new Map<NodeId, number>();
   return {
     name: 'pre-votes come first',
     onDeliver(m) {
       if (m.kind === 'reply' && m.method === 'preVote' && m.body.voteGranted)
-        supporters.get(m.to)?.add(m.from);
+        preVotersByNode.get(m.to)?.add(m.from);
     },
     onSend(m, context) {
       if (m.kind !== 'request') return;
-      if (m.method === 'preVote' && !supporters.has(m.from)) supporters.set(m.from, new Set());
-      const granted = supporters.get(m.from);
-      if (m.method !== 'requestVote' || granted === undefined) return;
+      if (m.method === 'preVote' && !preVotersByNode.has(m.from))
+        preVotersByNode.set(m.from, new Set());
+      const preVoters = preVotersByNode.get(m.from);
+      if (m.method !== 'requestVote' || preVoters === undefined) return;
       const { term } = m.body;
       if (term <= (campaignTerms.get(m.from) ?? 0)) return;
       campaignTerms.set(m.from, term);
-      supporters.set(m.from, new Set());
-      const members = membersOf(context).length;
-      if (2 * (granted.size + 1) > members) return;
+      preVotersByNode.set(m.from, new Set());
+      const clusterSize = membersOf(context).length;
+      if (2 * (preVoters.size + 1) > clusterSize) return;
       context.fail({
         kind: 'safety',
         ruleId: 'hopeless-term',
         rule: 'A node that could not win does not raise the term (pre-vote, thesis §9.6)',
-        evidence: `${m.from} asks for votes in term ${term} at ${formatSeconds(context.nowMs)}; since its last campaign ${granted.size === 0 ? 'nobody has' : `only ${sortNodes(granted)} have`} granted it a pre-vote, in a cluster of ${members}`,
+        evidence: `${m.from} asks for votes in term ${term} at ${formatSeconds(context.nowMs)}; since its last campaign ${preVoters.size === 0 ? 'nobody has' : `only ${sortNodes(preVoters)} have`} granted it a pre-vote, in a cluster of ${clusterSize}`,
         lookAt: 'does every way to a new term lead through a majority of pre-votes?',
       });
     },

@@ -16,42 +16,43 @@ export function logMatching(sentByLeaders: MessageHistory['sentEntries']): Invar
   const entries = new Table<
     number,
     number,
-    { command: string | null; before: number; from: NodeId }
+    { command: string | null; prevTerm: number; from: NodeId }
   >();
   return {
     name: 'log matching',
     onSend(m, context) {
       if (m.kind !== 'request' || m.method !== 'appendEntries') return;
       const args = m.body;
-      let before = args.prevLogTerm;
+      let prevTerm = args.prevLogTerm;
       args.entries.forEach((entry, i) => {
         const index = args.prevLogIndex + 1 + i;
         const previous = entries.get(entry.term, index);
         if (previous === undefined)
-          entries.set(entry.term, index, { command: entry.command, before, from: m.from });
-        else if (previous.command !== entry.command || previous.before !== before) {
+          entries.set(entry.term, index, { command: entry.command, prevTerm, from: m.from });
+        else if (previous.command !== entry.command || previous.prevTerm !== prevTerm) {
           context.fail({
             kind: 'safety',
             ruleId: 'log-matching',
             rule: 'Log matching (Raft §5.3): entries with the same index and term are the same, and so are all before them',
-            evidence: `index ${index}, term ${entry.term}: ${previous.from} has ${formatCommand(previous.command)} after term ${previous.before}, ${m.from} sends ${formatCommand(entry.command)} after term ${before} at ${formatSeconds(context.nowMs)}`,
+            evidence: `index ${index}, term ${entry.term}: ${previous.from} has ${formatCommand(previous.command)} after term ${previous.prevTerm}, ${m.from} sends ${formatCommand(entry.command)} after term ${prevTerm} at ${formatSeconds(context.nowMs)}`,
             lookAt:
               previous.command === entry.command
                 ? `where does ${m.from} get the term of index ${index - 1} from: an entry, a snapshot, its disk?`
                 : 'did a follower accept entries without having the one before them?',
           });
         }
-        const sent = sentByLeaders.get(args.term, index);
-        if (sent === undefined) sentByLeaders.set(args.term, index, { entry, atMs: context.nowMs });
-        else if (sent.entry.term !== entry.term) {
+        const sentEntry = sentByLeaders.get(args.term, index);
+        if (sentEntry === undefined)
+          sentByLeaders.set(args.term, index, { entry, atMs: context.nowMs });
+        else if (sentEntry.entry.term !== entry.term) {
           context.fail({
             kind: 'safety',
             ruleId: 'leader-append-only',
             rule: 'Leader append-only (Raft §5.3): a leader never overwrites or deletes entries in its log',
-            evidence: `in term ${args.term}, ${m.from} sent index ${index} as ${formatEntry(sent.entry)} at ${formatSeconds(sent.atMs)} and as ${formatEntry(entry)} at ${formatSeconds(context.nowMs)}`,
+            evidence: `in term ${args.term}, ${m.from} sent index ${index} as ${formatEntry(sentEntry.entry)} at ${formatSeconds(sentEntry.atMs)} and as ${formatEntry(entry)} at ${formatSeconds(context.nowMs)}`,
           });
         }
-        before = entry.term;
+        prevTerm = entry.term;
       });
     },
   };
@@ -59,7 +60,7 @@ export function logMatching(sentByLeaders: MessageHistory['sentEntries']): Invar
 
 /** §5.4: what was applied is in the log of every later leader, and is never applied differently. */
 export function committedEntriesPersist(history: MessageHistory): Invariant<RaftContract> {
-  const applied = new Map<number, FirstApply & { readonly command: string | null }>();
+  const firstApplies = new Map<number, FirstApply & { readonly command: string | null }>();
   const nextToApply = new Map<NodeId, number>();
   let highestTerm = 0;
   const expectCompleteness = (
@@ -68,13 +69,13 @@ export function committedEntriesPersist(history: MessageHistory): Invariant<Raft
     term: number,
     context: InvariantContext,
   ) => {
-    const previous = applied.get(index);
+    const previous = firstApplies.get(index);
     const leaderTerm = m.body.term;
     if (previous === undefined || previous.term === term || leaderTerm <= previous.leaderTerm)
       return;
     const cause =
       history.unjustifiedApply(index, [previous.node]) ??
-      history.wrongVote(m.from, leaderTerm, previous);
+      history.findInvalidVote(m.from, leaderTerm, previous);
     if (cause !== undefined) context.fail(cause);
     context.fail({
       kind: 'safety',
@@ -100,7 +101,7 @@ export function committedEntriesPersist(history: MessageHistory): Invariant<Raft
         evidence: `${node} had applied index ${lastApplied}, and at ${formatSeconds(context.nowMs)} restores a snapshot up to index ${index}`,
         lookAt: 'with which index is a snapshot compared before it replaces the state machine?',
       });
-    const entryTerm = applied.get(index)?.term ?? term;
+    const entryTerm = firstApplies.get(index)?.term ?? term;
     if (entryTerm !== term)
       context.fail({
         kind: 'safety',
@@ -150,9 +151,9 @@ export function committedEntriesPersist(history: MessageHistory): Invariant<Raft
         });
       }
       nextToApply.set(node, index + 1);
-      const previous = applied.get(index);
+      const previous = firstApplies.get(index);
       if (previous === undefined) {
-        applied.set(index, {
+        firstApplies.set(index, {
           index,
           term,
           command,

@@ -20,15 +20,15 @@ interface CheckedNode {
 /** Without `hasDisk`, a crash releases a node from its promises. */
 export function promisesAreKept({ hasDisk }: { hasDisk: boolean }): Invariant<RaftContract> {
   /** The highest index that the leader of each term has sent. */
-  const sentUpTo = new Map<Term, LogIndex>();
+  const lastSentIndex = new Map<Term, LogIndex>();
   /** Nodes that have crashed, and whose recovered state has not been checked yet. */
-  const unchecked = new Set<NodeId>();
+  const recoveringNodes = new Set<NodeId>();
   return {
     name: 'promises are kept',
     onCrash(node, context) {
       if (!hasDisk) return forgetPromises(context, node);
       promisesOf(context, node).recordCrash(context.nowMs);
-      unchecked.add(node);
+      recoveringNodes.add(node);
     },
     onDeliver(m, context) {
       if (!isLeaderMessage(m)) return;
@@ -40,37 +40,37 @@ export function promisesAreKept({ hasDisk }: { hasDisk: boolean }): Invariant<Ra
       promisesOf(context, m.from).recordSend(m, context.nowMs);
       if (!isLeaderMessage(m)) return;
       const { term } = m.body;
-      sentUpTo.set(term, Math.max(sentUpTo.get(term) ?? 0, lastPositionOf(m.body).index));
+      lastSentIndex.set(term, Math.max(lastSentIndex.get(term) ?? 0, lastPositionOf(m.body).index));
     },
     onState(node, state, context) {
       const promises = promisesOf(context, node);
       if (state === undefined || !promises.hasRecovered) return;
-      const subject = { node, state, promises };
-      if (unchecked.delete(node)) expectRecovered(subject, context);
-      expectVoteKept(subject, context);
-      expectEntryKept(subject, context);
-      expectNoStaleSuffix(subject, sentUpTo.get(state.term) ?? 0, context);
+      const checkedNode = { node, state, promises };
+      if (recoveringNodes.delete(node)) expectRecovered(checkedNode, context);
+      expectVoteKept(checkedNode, context);
+      expectEntryKept(checkedNode, context);
+      expectNoStaleSuffix(checkedNode, lastSentIndex.get(state.term) ?? 0, context);
     },
   };
 }
 
 function expectRecovered({ node, state, promises }: CheckedNode, context: InvariantContext): void {
-  const { term, heldEntry, crashedAtMs = 0 } = promises;
-  const since = `it crashed at ${formatSeconds(crashedAtMs)}, and at ${formatSeconds(context.nowMs)}`;
+  const { term, storedEntry, crashedAtMs = 0 } = promises;
+  const crashText = `it crashed at ${formatSeconds(crashedAtMs)}, and at ${formatSeconds(context.nowMs)}`;
   if (state.term < term.value)
     context.fail({
       kind: 'safety',
       ruleId: 'term-monotonic',
       rule: 'Terms only grow (Raft §5.1): currentTerm increases monotonically, on stable storage',
-      evidence: `${node} had sent term ${term.value} at ${formatSeconds(term.atMs)}; ${since} it is in term ${state.term}`,
+      evidence: `${node} had sent term ${term.value} at ${formatSeconds(term.atMs)}; ${crashText} it is in term ${state.term}`,
       lookAt: 'where is currentTerm after a crash? (Figure 2, persistent state)',
     });
-  if (heldEntry !== undefined && state.lastLogIndex < heldEntry.index)
+  if (storedEntry !== undefined && state.lastLogIndex < storedEntry.index)
     context.fail({
       kind: 'safety',
       ruleId: 'durability',
       rule: 'Durability: what a node has confirmed is there after any crash (Raft Figure 2, persistent state)',
-      evidence: `${node} confirmed ${formatPosition(heldEntry)} at ${formatSeconds(heldEntry.atMs)}; ${since} its log ends at ${state.lastLogIndex}`,
+      evidence: `${node} confirmed ${formatPosition(storedEntry)} at ${formatSeconds(storedEntry.atMs)}; ${crashText} its log ends at ${state.lastLogIndex}`,
       lookAt: 'which file held this entry when the reply left, and does start read that file?',
     });
 }
@@ -92,15 +92,15 @@ function expectVoteKept({ node, state, promises }: CheckedNode, context: Invaria
 
 /** A confirmed entry stays through restarts, and a committed one through later terms too. */
 function expectEntryKept({ node, state, promises }: CheckedNode, context: InvariantContext): void {
-  const { heldEntry, vote } = promises;
-  if (heldEntry === undefined || state.lastLogIndex >= heldEntry.index) return;
+  const { storedEntry, vote } = promises;
+  if (storedEntry === undefined || state.lastLogIndex >= storedEntry.index) return;
   // A leader may send an entry before its own log has it.
   if (vote?.candidate === node || receivedStateOf(context).hasCustomRpcs) return;
   context.fail({
     kind: 'safety',
     ruleId: 'confirmed-entry-gone',
     rule: 'A follower deletes only entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 3)',
-    evidence: `${node} confirmed ${formatPosition(heldEntry)} at ${formatSeconds(heldEntry.atMs)}, and no leader has replaced it; at ${formatSeconds(context.nowMs)} its log ends at ${state.lastLogIndex}`,
+    evidence: `${node} confirmed ${formatPosition(storedEntry)} at ${formatSeconds(storedEntry.atMs)}, and no leader has replaced it; at ${formatSeconds(context.nowMs)} its log ends at ${state.lastLogIndex}`,
     lookAt: 'what has just cut the log, and what did it conflict with?',
   });
 }
@@ -108,19 +108,19 @@ function expectEntryKept({ node, state, promises }: CheckedNode, context: Invari
 /** Terms never decrease along a log, so no old entries may follow those of the current leader. */
 function expectNoStaleSuffix(
   { node, state, promises }: CheckedNode,
-  sentUpTo: LogIndex,
+  lastSentIndex: LogIndex,
   context: InvariantContext,
 ): void {
-  if (state.lastLogIndex <= sentUpTo || state.role !== 'follower') return;
-  const { heldEntry, vote } = promises;
+  if (state.lastLogIndex <= lastSentIndex || state.role !== 'follower') return;
+  const { storedEntry, vote } = promises;
   const hasLed = vote?.term === state.term && vote.candidate === node;
-  if (heldEntry?.term !== state.term || heldEntry.index === 0 || hasLed) return;
+  if (storedEntry?.term !== state.term || storedEntry.index === 0 || hasLed) return;
   if (receivedStateOf(context).hasCustomRpcs) return;
   context.fail({
     kind: 'safety',
     ruleId: 'replaced-entries-kept',
     rule: 'An entry that conflicts is deleted with all that follow it (Raft Figure 2, AppendEntries, 3; Figure 13, 7)',
-    evidence: `${node} has confirmed an entry of term ${state.term}, whose leader has sent none beyond index ${sentUpTo}; at ${formatSeconds(context.nowMs)} its log ends at ${state.lastLogIndex}`,
+    evidence: `${node} has confirmed an entry of term ${state.term}, whose leader has sent none beyond index ${lastSentIndex}; at ${formatSeconds(context.nowMs)} its log ends at ${state.lastLogIndex}`,
     lookAt:
       'where are the entries at the end of this log from: before a snapshot, or from its files?',
   });

@@ -8,7 +8,7 @@ import type { Invariant, InvariantContext } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import type { Term } from '../../contract.ts';
 import { formatPosition, isBehind, isCustomRpc } from '../messages.ts';
-import { type HeldEntry, promisesOf } from '../promises.ts';
+import { promisesOf, type StoredEntry } from '../promises.ts';
 import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract, RaftMessage } from '../types.ts';
 
@@ -18,7 +18,7 @@ type VoteMessage = Extract<RaftMessage, { method: 'requestVote' | 'preVote' }>;
 /** The state of a receiver when the oldest unanswered copy of a request arrived. */
 interface Arrival {
   readonly term: Term;
-  readonly heldEntry: HeldEntry | undefined;
+  readonly storedEntry: StoredEntry | undefined;
   unansweredCopies: number;
 }
 
@@ -36,10 +36,10 @@ export function repliesAreJustified({
     name: 'replies are justified',
     onDeliver(m, context) {
       if (m.kind !== 'request' || isCustomRpc(m)) return;
-      const earlier = arrivals.get(m.args);
-      const { term, heldEntry } = promisesOf(context, m.to);
-      if (earlier !== undefined) earlier.unansweredCopies++;
-      else arrivals.set(m.args, { term: term.value, heldEntry, unansweredCopies: 1 });
+      const firstArrival = arrivals.get(m.args);
+      const { term, storedEntry } = promisesOf(context, m.to);
+      if (firstArrival !== undefined) firstArrival.unansweredCopies++;
+      else arrivals.set(m.args, { term: term.value, storedEntry, unansweredCopies: 1 });
     },
     onSend(m, context) {
       if (m.kind === 'request')
@@ -48,7 +48,7 @@ export function repliesAreJustified({
       if (arrival === undefined) return;
       if (--arrival.unansweredCopies === 0) arrivals.delete(m.args);
       expectCurrentTerm(m, arrival.term, context);
-      if (comparesLogs(m) && m.body.voteGranted) expectUpToDate(m, arrival.heldEntry, context);
+      if (comparesLogs(m) && m.body.voteGranted) expectUpToDate(m, arrival.storedEntry, context);
       if (hasLog) expectPreviousEntry(m, context);
     },
   };
@@ -72,25 +72,25 @@ function expectCurrentTerm(m: Reply, term: Term, context: InvariantContext): voi
 
 function expectUpToDate(
   m: VoteMessage,
-  heldOnArrival: HeldEntry | undefined,
+  entryOnArrival: StoredEntry | undefined,
   context: InvariantContext,
 ): void {
-  const { heldEntry, newestLeaderTerm, crashedAtMs = -1 } = promisesOf(context, m.from);
+  const { storedEntry, newestLeaderTerm, crashedAtMs = -1 } = promisesOf(context, m.from);
   // A vote may be repeated after its candidate has won, and has sent entries.
-  if (heldOnArrival === undefined || heldEntry === undefined || newestLeaderTerm >= m.args.term)
+  if (entryOnArrival === undefined || storedEntry === undefined || newestLeaderTerm >= m.args.term)
     return;
   const last = { index: m.args.lastLogIndex, term: m.args.lastLogTerm };
-  if (!isBehind(last, heldOnArrival) || !isBehind(last, heldEntry)) return;
-  const crash =
-    crashedAtMs >= heldEntry.atMs ? `, and crashed at ${formatSeconds(crashedAtMs)}` : '';
+  if (!isBehind(last, entryOnArrival) || !isBehind(last, storedEntry)) return;
+  const crashText =
+    crashedAtMs >= storedEntry.atMs ? `, and crashed at ${formatSeconds(crashedAtMs)}` : '';
   context.fail({
     kind: 'safety',
     ruleId: 'vote-for-older-log',
     about: { nodes: [m.from] },
     rule: 'A node votes only for a candidate whose log is at least as up to date as its own (Raft §5.4.1)',
-    evidence: `${m.from} had ${formatPosition(heldEntry)} by ${formatSeconds(heldEntry.atMs)}${crash}; at ${formatSeconds(context.nowMs)} it ${m.method === 'preVote' ? 'would vote' : 'votes'} for ${m.to}, whose log ends at ${formatPosition(last)}`,
+    evidence: `${m.from} had ${formatPosition(storedEntry)} by ${formatSeconds(storedEntry.atMs)}${crashText}; at ${formatSeconds(context.nowMs)} it ${m.method === 'preVote' ? 'would vote' : 'votes'} for ${m.to}, whose log ends at ${formatPosition(last)}`,
     lookAt:
-      crash === ''
+      crashText === ''
         ? 'which of two logs is more up to date, and is it compared before each vote?'
         : `does ${m.from} have this entry and its term after the restart, and does it compare the logs?`,
   });
@@ -99,7 +99,7 @@ function expectUpToDate(
 function expectPreviousEntry(m: Reply, context: InvariantContext): void {
   if (m.method !== 'appendEntries' || !m.body.success) return;
   const previous = { index: m.args.prevLogIndex, term: m.args.prevLogTerm };
-  if (receivedStateOf(context).mayHave(m.from, previous)) return;
+  if (receivedStateOf(context).mayHaveEntry(m.from, previous)) return;
   context.fail({
     kind: 'safety',
     ruleId: 'conflict-kept',
@@ -112,7 +112,7 @@ function expectPreviousEntry(m: Reply, context: InvariantContext): void {
 
 function expectRealLastEntry(m: VoteMessage, context: InvariantContext): void {
   const last = { index: m.args.lastLogIndex, term: m.args.lastLogTerm };
-  if (receivedStateOf(context).mayHave(m.from, last)) return;
+  if (receivedStateOf(context).mayHaveEntry(m.from, last)) return;
   context.fail({
     kind: 'safety',
     ruleId: 'wrong-last-entry',

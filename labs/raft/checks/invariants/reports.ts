@@ -7,7 +7,7 @@ import type { RaftContract, RaftMessage } from '../types.ts';
 
 /** Checks that the numeric fields of Figure 2 are present in each message, and are integers. */
 export function wellFormed(): Invariant {
-  const requests: Record<string, readonly string[]> = {
+  const fieldsByMethod: Record<string, readonly string[]> = {
     requestVote: ['term', 'lastLogIndex', 'lastLogTerm'],
     preVote: ['term', 'lastLogIndex', 'lastLogTerm'],
     appendEntries: ['term', 'prevLogIndex', 'prevLogTerm', 'leaderCommit'],
@@ -16,7 +16,7 @@ export function wellFormed(): Invariant {
   return {
     name: 'well-formed messages',
     onSend(m, context) {
-      const fields = requests[m.method];
+      const fields = fieldsByMethod[m.method];
       if (fields === undefined) return;
       const body = (m.body ?? {}) as Record<string, unknown>;
       for (const field of m.kind === 'request' ? fields : ['term']) {
@@ -39,7 +39,10 @@ export function wellFormed(): Invariant {
  * of that leader's term.
  */
 export function statesMatchMessages(): Invariant<RaftContract> {
-  const lastSent = new Map<NodeId, { term: number; end: number; to: NodeId; atMs: number }>();
+  const lastSent = new Map<
+    NodeId,
+    { term: number; ackedIndex: number; to: NodeId; atMs: number }
+  >();
   return {
     name: 'states match messages',
     onBoot(node) {
@@ -52,10 +55,10 @@ export function statesMatchMessages(): Invariant<RaftContract> {
       const { term } = m.body;
       const previous = lastSent.get(m.from);
       if (previous !== undefined && previous.term > term) return;
-      const before = previous?.term === term ? previous.end : 0;
-      const end = Math.max(confirmedIndexOf(m), before);
-      if (previous?.term === term && end === before) return;
-      lastSent.set(m.from, { term, end, to: m.to, atMs: context.nowMs });
+      const previousAckedIndex = previous?.term === term ? previous.ackedIndex : 0;
+      const ackedIndex = Math.max(confirmedIndexOf(m), previousAckedIndex);
+      if (previous?.term === term && ackedIndex === previousAckedIndex) return;
+      lastSent.set(m.from, { term, ackedIndex, to: m.to, atMs: context.nowMs });
     },
     onState(node, state, context) {
       const previous = lastSent.get(node);
@@ -71,12 +74,12 @@ export function statesMatchMessages(): Invariant<RaftContract> {
           lookAt: 'does inspect read the same fields as the code that answers other nodes?',
         });
       }
-      if (lastLogIndex >= previous.end) return;
+      if (lastLogIndex >= previous.ackedIndex) return;
       context.fail({
         kind: 'safety',
         ruleId: 'confirmed-entry-gone',
         rule: 'A follower deletes only entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 3)',
-        evidence: `${node} told ${previous.to} at ${formatSeconds(previous.atMs)} that it has the log of term ${term} up to index ${previous.end}; at ${formatSeconds(context.nowMs)}, in the same term, its log ends at ${lastLogIndex}`,
+        evidence: `${node} told ${previous.to} at ${formatSeconds(previous.atMs)} that it has the log of term ${term} up to index ${previous.ackedIndex}; at ${formatSeconds(context.nowMs)}, in the same term, its log ends at ${lastLogIndex}`,
         lookAt: 'what has just cut the log, and what did it conflict with?',
       });
     },

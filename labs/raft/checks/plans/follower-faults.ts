@@ -6,29 +6,29 @@
 import type { Actions, Draw, NodeId, StepOf } from 'faultlab';
 import { healAll } from '../../../kit/faults.ts';
 import { formatSeconds } from '../../../kit/format.ts';
-import { expectUndisturbed, usesPreVote } from '../leadership.ts';
-import { machinesOf } from '../state-machines.ts';
+import { expectStillLeader, usesPreVote } from '../leadership.ts';
+import { stateMachinesOf } from '../state-machines.ts';
 import { firstFollowerOf } from '../steps.ts';
 import type { RaftCluster, RaftMessage } from '../types.ts';
-import { ELECTION_WITHIN_MS, raft } from '../workload.ts';
+import { ELECTION_WITHIN_MS, workloadOf } from '../workload.ts';
 import { actions as scenarioActions } from './hunt-actions.ts';
 
 /** The leader and the follower, fixed at the first fault. Undefined if there was no leader. */
 function rolesOf(cluster: RaftCluster) {
   return cluster.state('raft follower', () => {
-    const leader = raft(cluster).leader();
+    const leader = workloadOf(cluster).leader();
     if (leader === undefined) return { roles: undefined };
     const follower = firstFollowerOf(cluster, leader);
-    const term = raft(cluster).termOf(leader);
+    const term = workloadOf(cluster).termOf(leader);
     return { roles: { leader, follower, term, sinceMs: cluster.nowMs } };
   }).roles;
 }
 
 const withRoles =
-  <Args>(act: (cluster: RaftCluster, follower: NodeId, leader: NodeId, args: Args) => void) =>
+  <Args>(action: (cluster: RaftCluster, follower: NodeId, leader: NodeId, args: Args) => void) =>
   (cluster: RaftCluster, args: Args) => {
     const roles = rolesOf(cluster);
-    if (roles !== undefined) act(cluster, roles.follower, roles.leader, args);
+    if (roles !== undefined) action(cluster, roles.follower, roles.leader, args);
   };
 
 const MESSAGE_KINDS = {
@@ -46,7 +46,7 @@ interface LinkFault {
   readonly lateMs: number;
 }
 
-export const followerActions = {
+const currentActions = {
   ...scenarioActions,
   isolateFollower: withRoles<object>((cluster, follower) => cluster.isolate(follower)),
   pauseFollower: withRoles<object>((cluster, follower) => cluster.pause(follower)),
@@ -56,25 +56,34 @@ export const followerActions = {
     cluster.crashAt(follower, 'send', 1, `${method}.reply`);
   }),
   /** Drops or delays messages between the leader and the follower. */
-  hinder: withRoles((cluster, follower, leader, { messages, every, lateMs }: LinkFault) => {
-    let count = 0;
-    cluster.filter((m) => {
-      const isBetween = [m.from, m.to].every((node) => node === leader || node === follower);
-      if (!isBetween || !MESSAGE_KINDS[messages](m) || count++ % every !== 0) return undefined;
-      return lateMs > 0 ? lateMs : 'drop';
-    });
-  }),
+  dropOrDelayMessages: withRoles(
+    (cluster, follower, leader, { messages, every, lateMs }: LinkFault) => {
+      let count = 0;
+      cluster.filter((m) => {
+        const isOnLink = [m.from, m.to].every((node) => node === leader || node === follower);
+        if (!isOnLink || !MESSAGE_KINDS[messages](m) || count++ % every !== 0) return undefined;
+        return lateMs > 0 ? lateMs : 'drop';
+      });
+    },
+  ),
   lossyLink: withRoles((cluster, follower, leader, { dropChance }: { dropChance: number }) => {
     cluster.network({ dropChance }, { from: leader, to: follower });
     cluster.network({ dropChance }, { from: follower, to: leader });
   }),
   snapshotOfFollower: withRoles<object>((cluster, follower) =>
-    machinesOf(cluster).takeSnapshot(follower),
+    stateMachinesOf(cluster).takeSnapshot(follower),
   ),
   setClocks: withRoles((cluster, _, __, { ms }: { ms: number }) => {
     for (const node of cluster.nodes) cluster.jumpClock(node, ms);
   }),
 } satisfies Actions;
+
+/** Saved plans may still use the deprecated names. */
+export const followerActions = {
+  ...currentActions,
+  /** @deprecated Use `dropOrDelayMessages`. */
+  hinder: currentActions.dropOrDelayMessages,
+};
 
 type FollowerStep = StepOf<typeof followerActions>;
 
@@ -88,7 +97,13 @@ export function drawFollowerFaults(draw: Draw): FollowerStep[] {
   // Some plans have no bursts, so that the follower stays up to date and could win an election.
   const burstsMax = draw.pick([0, 4, 4]);
   if (draw.chance(0.3))
-    steps.push({ atMs, do: 'hinder', messages: 'snapshots', every: 2, lateMs: draw.int(300, 900) });
+    steps.push({
+      atMs,
+      do: 'dropOrDelayMessages',
+      messages: 'snapshots',
+      every: 2,
+      lateMs: draw.int(300, 900),
+    });
   for (let faults = draw.int(2, 8); faults > 0; faults--) {
     const messages = draw.pick(Object.keys(MESSAGE_KINDS) as LinkFault['messages'][]);
     const [every, lateMs] = [draw.pick([1, 1, 2]), draw.pick([0, draw.int(100, 900)])];
@@ -99,8 +114,8 @@ export function drawFollowerFaults(draw: Draw): FollowerStep[] {
         { atMs, do: 'crashFollower', method: draw.pick(['appendEntries', 'installSnapshot']) },
         { atMs, do: 'setClocks', ms: draw.int(-60_000, 60_000) },
         { atMs, do: 'lossyLink', dropChance: draw.pick([0.3, 0.6]) },
-        { atMs, do: 'hinder', messages, every, lateMs },
-        { atMs, do: 'hinder', messages, every, lateMs },
+        { atMs, do: 'dropOrDelayMessages', messages, every, lateMs },
+        { atMs, do: 'dropOrDelayMessages', messages, every, lateMs },
       ]),
     );
     for (let bursts = draw.int(0, burstsMax); bursts > 0; bursts--) {
@@ -124,12 +139,12 @@ export function drawFollowerFaults(draw: Draw): FollowerStep[] {
 /** Ends all faults, and checks that the follower catches up and the term has not changed. */
 export function expectLeaderUnchanged(cluster: RaftCluster): void {
   const roles = rolesOf(cluster);
-  const workload = raft(cluster);
+  const workload = workloadOf(cluster);
   for (const node of cluster.nodes) cluster.disarm(node);
   followerActions.lossyLink(cluster, { dropChance: 0 });
   healAll(cluster, (node) => cluster.disk(node, { fsyncMs: 1 }));
   workload.commit({ withinMs: 6000 });
   if (roles === undefined || roles.sinceMs < ELECTION_WITHIN_MS || !usesPreVote(cluster)) return;
-  const what = `only ${roles.follower} has been in trouble since ${formatSeconds(roles.sinceMs)}`;
-  expectUndisturbed(cluster, roles, what);
+  const faultText = `only ${roles.follower} has been in trouble since ${formatSeconds(roles.sinceMs)}`;
+  expectStillLeader(cluster, roles, faultText);
 }

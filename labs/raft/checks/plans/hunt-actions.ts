@@ -4,8 +4,8 @@ import type { Actions, NodeId } from 'faultlab';
 import { restartAll } from '../../../kit/faults.ts';
 import { readOnLeaders } from '../reads.ts';
 import type { RaftCluster } from '../types.ts';
-import { raft } from '../workload.ts';
-import { actions as scenarioActions } from './steady.ts';
+import { workloadOf } from '../workload.ts';
+import { actions as scenarioActions } from './steady-load.ts';
 
 interface NodeArgs {
   readonly node: NodeId;
@@ -17,7 +17,7 @@ export function bounce(cluster: RaftCluster, { node }: NodeArgs): void {
   cluster.restart(node);
 }
 
-export const actions = {
+const currentActions = {
   ...scenarioActions,
   oneWay: (cluster, { from, to }: { from: NodeId; to: NodeId }) => cluster.cut(from, to),
   slowDisk: (cluster, { node, fsyncMs }: NodeArgs & { fsyncMs: number }) =>
@@ -25,7 +25,7 @@ export const actions = {
   bounce,
   /** Proposes several commands at once, each padded with `characters` characters. */
   burst(cluster, { commands, characters }: { commands: number; characters: number }) {
-    const workload = raft(cluster);
+    const workload = workloadOf(cluster);
     const leader = workload.leader();
     const padding = characters > 0 ? ` ${'x'.repeat(characters)}` : '';
     for (let i = 0; leader !== undefined && i < commands; i++)
@@ -35,7 +35,7 @@ export const actions = {
    * Crashes the leader and restarts another node, so that only a bare majority is up (Figure 8).
    */
   replaceLeader(cluster, { node }: NodeArgs) {
-    const leader = raft(cluster).leader();
+    const leader = workloadOf(cluster).leader();
     const runningNodes = cluster.nodes.filter((id) => cluster.isUp(id));
     const quorum = Math.floor(cluster.nodes.length / 2) + 1;
     if (leader !== undefined) cluster.crash(leader);
@@ -48,5 +48,12 @@ export const actions = {
     scenarioActions.repair(cluster);
     readOnLeaders(cluster);
   },
-  revive: (cluster) => restartAll(cluster),
+  restartCrashedNodes: (cluster) => restartAll(cluster),
 } satisfies Actions;
+
+/** Saved plans may still use the deprecated names. */
+export const actions = {
+  ...currentActions,
+  /** @deprecated Use `restartCrashedNodes`. */
+  revive: currentActions.restartCrashedNodes,
+};

@@ -8,9 +8,9 @@ import { type Actions, type Draw, type NodeId, type NodeIds, planned, type StepO
 import { restartAll } from '../../../kit/faults.ts';
 import { without } from '../../../kit/nodes.ts';
 import { expectCampaigns } from '../leadership.ts';
-import { lastIndexIn, lastIndexOf } from '../steps.ts';
+import { lastEntryIndexOf, lastEntryIndexOfMessage } from '../steps.ts';
 import type { RaftCluster } from '../types.ts';
-import { raft } from '../workload.ts';
+import { workloadOf } from '../workload.ts';
 import { bounce, actions as scenarioActions } from './hunt-actions.ts';
 
 interface LeaderChange {
@@ -25,21 +25,21 @@ interface LeaderChange {
   readonly lateMs: number;
 }
 
-const leadershipActions = {
+const currentActions = {
   ...scenarioActions,
-  reign(cluster: RaftCluster, { node, voters, reached, awayRate, lateMs }: LeaderChange) {
+  changeLeader(cluster: RaftCluster, { node, voters, reached, awayRate, lateMs }: LeaderChange) {
     const connectedNodes = [node, ...voters];
     restartAll(cluster);
     cluster.partition(connectedNodes);
     for (const id of cluster.nodes)
       cluster.clockRate(id, connectedNodes.includes(id) ? 1 : awayRate);
-    let confirmations = 0;
+    let ackCount = 0;
     cluster.filter((m) => {
       if (m.kind === 'reply') {
-        const isConfirmation = m.method === 'appendEntries' && lastIndexOf(m.args) > 0;
-        return lateMs > 0 && isConfirmation && confirmations++ % 2 === 0 ? lateMs : undefined;
+        const isAck = m.method === 'appendEntries' && lastEntryIndexOf(m.args) > 0;
+        return lateMs > 0 && isAck && ackCount++ % 2 === 0 ? lateMs : undefined;
       }
-      const hasEntries = lastIndexIn(m) > 0 || m.method === 'installSnapshot';
+      const hasEntries = lastEntryIndexOfMessage(m) > 0 || m.method === 'installSnapshot';
       return m.from !== node || (hasEntries && !reached.includes(m.to)) ? 'drop' : undefined;
     });
   },
@@ -52,6 +52,13 @@ const leadershipActions = {
     });
   },
 } satisfies Actions;
+
+/** Saved plans may still use the deprecated names. */
+const leadershipActions = {
+  ...currentActions,
+  /** @deprecated Use `changeLeader`. */
+  reign: currentActions.changeLeader,
+};
 
 type LeaderChangeStep = StepOf<typeof leadershipActions>;
 
@@ -66,16 +73,25 @@ function drawLeaderChanges(draw: Draw, ids: NodeIds): LeaderChangeStep[] {
   const [crashChance, lateChance] = [draw.pick([0, 0, 0.4, 0.8]), draw.pick([0, 0, 0.5])];
   const leaders: NodeId[] = [];
   for (let atMs = 0; leaders.length < LEADER_CHANGES; ) {
-    const [last, rival] = [leaders.at(-1), leaders.at(-2)];
-    const node = rival !== undefined && draw.chance(0.6) ? rival : draw.pick(nodes);
+    const [lastLeader, secondLastLeader] = [leaders.at(-1), leaders.at(-2)];
+    const node =
+      secondLastLeader !== undefined && draw.chance(0.6) ? secondLastLeader : draw.pick(nodes);
     const others = draw.shuffle(without(nodes, node));
     // Usually a bare majority that excludes the previous leader.
     const voters = draw.chance(0.75)
-      ? others.filter((id) => id !== last).slice(0, quorumPeers)
+      ? others.filter((id) => id !== lastLeader).slice(0, quorumPeers)
       : others.slice(0, draw.int(quorumPeers, others.length));
     const reached = voters.slice(0, draw.pick([0, 1, 1, voters.length]));
     const lateMs = draw.chance(lateChance) ? draw.int(200, 2000) : 0;
-    steps.push({ atMs, do: 'reign', node, voters, reached, awayRate: draw.pick([1, 0.2]), lateMs });
+    steps.push({
+      atMs,
+      do: 'changeLeader',
+      node,
+      voters,
+      reached,
+      awayRate: draw.pick([1, 0.2]),
+      lateMs,
+    });
     const endMs = atMs + draw.int(450, 800);
     const burstMs = endMs - draw.int(60, 200);
     steps.push({ atMs: burstMs, do: 'burst', commands: draw.pick([1, 1, 4, 12]), characters: 0 });
@@ -108,7 +124,7 @@ function drawCrash(draw: Draw, node: NodeId, startMs: number, burstMs: number): 
  * Checks that every node is ready to campaign, wherever the plan has left it. Then wall clocks jump
  * and one node always times out first, and a majority, which is returned, must recover.
  */
-function recoverSkewed(cluster: RaftCluster): readonly NodeId[] {
+function recoverWithClockSkew(cluster: RaftCluster): readonly NodeId[] {
   cluster.partition();
   cluster.filter(undefined);
   for (const node of cluster.nodes) {
@@ -124,28 +140,28 @@ function recoverSkewed(cluster: RaftCluster): readonly NodeId[] {
       cluster.nodes.filter((node) => cluster.isUp(node)),
     );
   }
-  const fastest = cluster.draw.pick(cluster.nodes);
+  const fastClockNode = cluster.draw.pick(cluster.nodes);
   for (const node of cluster.nodes) {
-    cluster.clockRate(node, node === fastest ? 2 : 1);
+    cluster.clockRate(node, node === fastClockNode ? 2 : 1);
     cluster.jumpClock(node, cluster.draw.int(-60_000, 60_000));
   }
-  return raft(cluster).recover();
+  return workloadOf(cluster).recover();
 }
 
 /** The plan and the end of a scenario or hunt of short terms. */
-export function shortTerms({
+export function leaderChurnScenario({
   hasCrashes,
   hasSnapshots,
 }: {
   hasCrashes: boolean;
   hasSnapshots: boolean;
 }) {
-  const isWanted = (step: LeaderChangeStep) =>
+  const isEnabled = (step: LeaderChangeStep) =>
     step.do === 'snapshots'
       ? hasSnapshots
-      : hasCrashes || step.do === 'reign' || step.do === 'burst';
+      : hasCrashes || step.do === 'changeLeader' || step.do === 'burst';
   return {
-    ...planned(leadershipActions, (draw, ids) => drawLeaderChanges(draw, ids).filter(isWanted)),
-    run: recoverSkewed,
+    ...planned(leadershipActions, (draw, ids) => drawLeaderChanges(draw, ids).filter(isEnabled)),
+    run: recoverWithClockSkew,
   };
 }

@@ -1,23 +1,23 @@
 /**
  * The metadata service knows which server holds which partitions. It computes an answer from its store,
- * which costs CPU time, more for a larger membership. `Admission` decides which questions it answers,
+ * which costs CPU time, more for a larger membership. `Admission` decides which requests it answers,
  * and in which order.
  */
 import { Admission } from '../admit.ts';
 import type { MetadataContext, MetadataRequest, Settings } from '../contract.ts';
 
-interface PendingQuestion extends MetadataRequest {
+interface PendingRequest extends MetadataRequest {
   /** The key to the reply. `Admission` sees only this, so no reply leaves without the work. */
   readonly ticket: object;
 }
 
 export class Metadata {
   readonly #node: MetadataContext;
-  readonly #admission: Admission<PendingQuestion> = new Admission();
+  readonly #admission: Admission<PendingRequest> = new Admission();
   readonly #replies = new WeakMap<object, () => void>();
   #settings: Settings = { renewEveryMs: 0, answerMs: 0, receiveMs: 0 };
   /** Workers that found nothing to do. */
-  #idle: (() => void)[] = [];
+  #idleWorkers: (() => void)[] = [];
 
   constructor(node: MetadataContext) {
     this.#node = node;
@@ -32,16 +32,17 @@ export class Metadata {
   /** Called by the grader: one more CPU, and a worker on it. */
   async work(): Promise<void> {
     for (;;) {
-      const question = this.#admission.next();
-      if (question === undefined) await new Promise<void>((resume) => this.#idle.push(resume));
+      const request = this.#admission.next();
+      if (request === undefined)
+        await new Promise<void>((resume) => this.#idleWorkers.push(resume));
       else {
         await this.#node.work(this.#settings.answerMs);
-        this.#replies.get(question.ticket)?.();
+        this.#replies.get(request.ticket)?.();
       }
     }
   }
 
-  /** A refused question is never answered. The server that asked will notice. */
+  /** A refused request is never answered. The server that asked will notice. */
   async #receive(from: string, waitMs: number): Promise<{ partitions: number }> {
     const arrivedAtMs = Date.now();
     await this.#node.work(this.#settings.receiveMs);
@@ -49,7 +50,7 @@ export class Metadata {
       const ticket = {};
       this.#replies.set(ticket, reply);
       this.#admission.offer({ from, arrivedAtMs, waitMs, ticket });
-      this.#idle.pop()?.();
+      this.#idleWorkers.pop()?.();
     });
     return { partitions: 40 };
   }

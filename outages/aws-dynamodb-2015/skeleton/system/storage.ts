@@ -24,10 +24,10 @@ export class StorageServer implements Server {
   /** Called by the grader: the run begins. Memberships were confirmed at different times before it. */
   begin({ renewEveryMs }: Settings): void {
     this.#renewEveryMs = renewEveryMs;
-    const firstMs = Math.random() * renewEveryMs;
-    this.#confirmedAtMs = performance.now() + firstMs - renewEveryMs;
+    const initialDelayMs = Math.random() * renewEveryMs;
+    this.#confirmedAtMs = performance.now() + initialDelayMs - renewEveryMs;
     this.#renewal = new Renewal(this);
-    setTimeout(() => this.#everyPeriod(), firstMs);
+    setTimeout(() => this.#renewPeriodically(), initialDelayMs);
   }
 
   /** Called by the grader: the network was gone, and is back. */
@@ -51,12 +51,17 @@ export class StorageServer implements Server {
     return this.#renewEveryMs;
   }
 
-  async ask(waitMs: number): Promise<void> {
-    const askedAtMs = performance.now();
+  async renew(waitMs: number): Promise<void> {
+    const sentAtMs = performance.now();
     await this.#node.call(this.#metadata, 'membership', { waitMs }, { timeoutMs: waitMs });
-    this.#confirmedAtMs = askedAtMs;
+    this.#confirmedAtMs = sentAtMs;
     this.#inService = true;
-    this.#node.emit('confirmed', { tookMs: Math.round(performance.now() - askedAtMs) });
+    this.#node.emit('confirmed', { tookMs: Math.round(performance.now() - sentAtMs) });
+  }
+
+  /** @deprecated Use `renew`. */
+  ask(waitMs: number): Promise<void> {
+    return this.renew(waitMs);
   }
 
   leave(): void {
@@ -65,9 +70,9 @@ export class StorageServer implements Server {
     this.#node.emit('left', {});
   }
 
-  #everyPeriod(): void {
+  #renewPeriodically(): void {
     this.#confirm('period');
-    setTimeout(() => this.#everyPeriod(), this.#renewEveryMs * (0.9 + 0.2 * Math.random()));
+    setTimeout(() => this.#renewPeriodically(), this.#renewEveryMs * (0.9 + 0.2 * Math.random()));
   }
 
   /** One confirmation at a time: while one is under way, no other begins. */

@@ -13,7 +13,7 @@ export class DnsService {
   readonly #node: DnsContext;
   readonly #plans = new Set<Plan>([1]);
   readonly #records = new Map<string, Plan>(ENDPOINTS.map((endpoint) => [endpoint, 1]));
-  #newest: Plan = 1;
+  #newestPlan: Plan = 1;
   #lease = { token: 0, holder: '', untilMs: 0 };
 
   constructor(node: DnsContext) {
@@ -27,53 +27,53 @@ export class DnsService {
       this.removePlan(plan, from);
       return 'done';
     });
-    node.serve('lease', ({ forMs }, from) => this.#giveLease(forMs, from));
+    node.serve('lease', ({ forMs }, from) => this.#grantLease(forMs, from));
   }
 
   /** Also called by the grader, as if somebody did it by hand. */
-  removePlan(plan: Plan, by: string): void {
-    if (this.#plans.delete(plan)) this.#node.emit('removed', { plan, by });
+  removePlan(plan: Plan, caller: string): void {
+    if (this.#plans.delete(plan)) this.#node.emit('removed', { plan, by: caller });
   }
 
   /** Called by the grader: somebody puts the newest plan in place everywhere, by hand. */
   repairByHand(): void {
     for (const endpoint of ENDPOINTS) {
-      this.#records.set(endpoint, this.#newest);
-      this.#node.emit('changed', { endpoint, plan: this.#newest, by: 'console' });
+      this.#records.set(endpoint, this.#newestPlan);
+      this.#node.emit('changed', { endpoint, plan: this.#newestPlan, by: 'console' });
     }
   }
 
   #publish(): Plan {
-    this.#plans.add(++this.#newest);
-    this.#node.emit('published', { plan: this.#newest });
-    return this.#newest;
+    this.#plans.add(++this.#newestPlan);
+    this.#node.emit('published', { plan: this.#newestPlan });
+    return this.#newestPlan;
   }
 
-  #change(change: Change, by: string): ChangeOutcome {
+  #change(change: Change, caller: string): ChangeOutcome {
     const { endpoint, plan } = change;
     const outcome = this.#outcomeOf(change);
     if (outcome !== 'done') {
-      this.#node.emit('refused', { endpoint, outcome, by });
+      this.#node.emit('refused', { endpoint, outcome, by: caller });
       return outcome;
     }
     this.#records.set(endpoint, plan);
-    this.#node.emit('changed', { endpoint, plan, by });
+    this.#node.emit('changed', { endpoint, plan, by: caller });
     return 'done';
   }
 
   #outcomeOf({ endpoint, plan, ifPlan, token, repair = false }: Change): ChangeOutcome {
-    const current = this.#records.get(endpoint) ?? 0;
+    const currentPlan = this.#records.get(endpoint) ?? 0;
     if (this.#isFenced(token)) return 'fenced';
     if (!this.#plans.has(plan)) return 'no-such-plan';
-    if (ifPlan !== undefined && ifPlan !== current) return 'changed';
-    return this.#plans.has(current) || repair ? 'done' : 'inconsistent';
+    if (ifPlan !== undefined && ifPlan !== currentPlan) return 'changed';
+    return this.#plans.has(currentPlan) || repair ? 'done' : 'inconsistent';
   }
 
   #isFenced(token: number | undefined): boolean {
     return token !== undefined && token < this.#lease.token;
   }
 
-  #giveLease(forMs: number, holder: string): number | null {
+  #grantLease(forMs: number, holder: string): number | null {
     const now = Date.now();
     const isTaken = now < this.#lease.untilMs && this.#lease.holder !== holder;
     if (isTaken) return null;

@@ -2,7 +2,7 @@
 import { RpcError } from 'faultlab/node';
 import type { DnsClientContext } from '../contract.ts';
 
-const EVERY_MS = 5000;
+const PUBLISH_INTERVAL_MS = 5000;
 
 export class Planner {
   readonly #node: DnsClientContext;
@@ -12,7 +12,7 @@ export class Planner {
   }
 
   start(): void {
-    setInterval(() => this.#publish(), EVERY_MS);
+    setInterval(() => this.#publish(), PUBLISH_INTERVAL_MS);
   }
 
   async #publish(): Promise<void> {

@@ -9,16 +9,16 @@ import type { DatabaseContext } from '../contract.ts';
 
 const TIMEOUT = { timeoutMs: 500 };
 /** This share of the reports of the last 20 s has to be written. */
-const LAST_MS = 20_000;
-const WRITTEN_MIN = 0.7;
+const WINDOW_MS = 20_000;
+const SUCCESS_RATE_MIN = 0.7;
 
 export class Database {
   readonly #node: DatabaseContext;
-  #member = 0;
-  #count = 0;
+  #targetIndex = 0;
+  #reportCount = 0;
   /** How the last reports ended, oldest first. */
   readonly #results: { readonly atMs: number; readonly ok: boolean }[] = [];
-  #begunAtMs = 0;
+  #startedAtMs = 0;
   #isPromoted = false;
 
   constructor(node: DatabaseContext) {
@@ -27,19 +27,19 @@ export class Database {
 
   /** Called by the grader: how often it reports. */
   begin(everyMs: number): void {
-    this.#begunAtMs = performance.now();
+    this.#startedAtMs = performance.now();
     setInterval(() => this.#report(), everyMs);
   }
 
   async #report(): Promise<void> {
-    const report = `${this.#node.id}-${++this.#count}`;
-    const tried = this.#member;
-    const to = this.#node.peers[tried] as string;
+    const report = `${this.#node.id}-${++this.#reportCount}`;
+    const attemptedIndex = this.#targetIndex;
+    const to = this.#node.peers[attemptedIndex] as string;
     let leader: string | null = null;
     try {
       const reply = await this.#node.call(to, 'write', { report }, TIMEOUT);
       if (reply.ok) {
-        this.#end(true);
+        this.#recordResult(true);
         this.#node.emit('reported', { report, to });
         return;
       }
@@ -48,19 +48,27 @@ export class Database {
       if (!(error instanceof RpcError)) throw error;
     }
     this.#node.emit('failed', { report });
-    this.#end(false);
-    if (tried !== this.#member) return; // Another report has found another member meanwhile.
-    const known = leader === null ? -1 : this.#node.peers.indexOf(leader);
-    this.#member = known >= 0 && known !== tried ? known : (tried + 1) % this.#node.peers.length;
+    this.#recordResult(false);
+    if (attemptedIndex !== this.#targetIndex) return; // Another report has found another member meanwhile.
+    const leaderIndex = leader === null ? -1 : this.#node.peers.indexOf(leader);
+    this.#targetIndex =
+      leaderIndex >= 0 && leaderIndex !== attemptedIndex
+        ? leaderIndex
+        : (attemptedIndex + 1) % this.#node.peers.length;
   }
 
-  #end(ok: boolean): void {
+  #recordResult(ok: boolean): void {
     const nowMs = performance.now();
     this.#results.push({ atMs: nowMs, ok });
-    while ((this.#results[0]?.atMs ?? nowMs) < nowMs - LAST_MS) this.#results.shift();
-    const written = this.#results.filter((result) => result.ok).length / this.#results.length;
-    if (this.#isPromoted || nowMs < this.#begunAtMs + LAST_MS || written >= WRITTEN_MIN) return;
+    while ((this.#results[0]?.atMs ?? nowMs) < nowMs - WINDOW_MS) this.#results.shift();
+    const successRate = this.#results.filter((result) => result.ok).length / this.#results.length;
+    if (
+      this.#isPromoted ||
+      nowMs < this.#startedAtMs + WINDOW_MS ||
+      successRate >= SUCCESS_RATE_MIN
+    )
+      return;
     this.#isPromoted = true;
-    this.#node.emit('promoted', { writtenPercent: Math.round(100 * written) });
+    this.#node.emit('promoted', { writtenPercent: Math.round(100 * successRate) });
   }
 }

@@ -13,6 +13,7 @@ import type {
   MemberHandle,
   MemberRpcs,
   RequestVoteArgs,
+  Rules,
   Term,
 } from '../contract.ts';
 import { Election } from '../election.ts';
@@ -24,35 +25,35 @@ const ENTRIES_MAX = 100;
 interface Follower {
   nextIndex: number;
   matchIndex: number;
-  answeredAtMs: number;
+  lastReplyAtMs: number;
 }
 
 interface PendingWrite {
   readonly index: number;
-  readonly done: (ok: boolean) => void;
+  readonly respond: (ok: boolean) => void;
 }
 
 export class Member {
   readonly #node: MemberContext;
   readonly #majority: number;
-  readonly #election: Election;
+  readonly #election: Rules;
   #term: Term = 0;
   #votedFor: string | null = null;
   readonly #log: Entry[] = [];
   #commitIndex = 0;
   #leader: string | null = null;
-  #heardAtMs = Number.NEGATIVE_INFINITY;
+  #leaderContactAtMs = Number.NEGATIVE_INFINITY;
   #isCandidate = false;
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #heartbeats: ReturnType<typeof setInterval> | undefined;
+  #electionTimer: ReturnType<typeof setTimeout> | undefined;
+  #heartbeatTimer: ReturnType<typeof setInterval> | undefined;
   /** The replication state of each follower; undefined unless this member is the leader. */
   #followers: Map<string, Follower> | undefined;
-  #waiting: PendingWrite[] = [];
+  #pendingWrites: PendingWrite[] = [];
 
   constructor(node: MemberContext) {
     this.#node = node;
     this.#majority = Math.floor((node.peers.length + 1) / 2) + 1;
-    this.#election = new Election(this.#self());
+    this.#election = new Election(this.#createHandle());
     node.serve('requestVote', (args, from) => this.#onRequestVote(args, from));
     node.serve('appendEntries', (args, from) => this.#onAppendEntries(args, from));
     node.serve('ask', ({ question }, from) => {
@@ -79,8 +80,10 @@ export class Member {
   }
 
   /** What the rules of the elections get to see of this member. */
-  #self(): MemberHandle {
+  #createHandle(): MemberHandle {
     const member = this;
+    const callPeer = async (peer: string, request: unknown) =>
+      (await this.#call(peer, 'ask', { question: request }))?.answer;
     return {
       id: this.#node.id,
       peers: this.#node.peers,
@@ -95,14 +98,15 @@ export class Member {
         return member.#logEnd;
       },
       get leaderSilentMs() {
-        return performance.now() - member.#heardAtMs;
+        return performance.now() - member.#leaderContactAtMs;
       },
       isUpToDate: (other) => this.#isUpToDate(other),
       answeredAgoMs: (peer) => {
-        const answeredAtMs = this.#followers?.get(peer)?.answeredAtMs;
-        return performance.now() - (answeredAtMs ?? Number.NEGATIVE_INFINITY);
+        const lastReplyAtMs = this.#followers?.get(peer)?.lastReplyAtMs;
+        return performance.now() - (lastReplyAtMs ?? Number.NEGATIVE_INFINITY);
       },
-      ask: async (peer, question) => (await this.#call(peer, 'ask', { question }))?.answer,
+      callPeer,
+      ask: callPeer, // Deprecated alias.
       campaign: () => void this.#campaign(),
       resign: () => {
         if (this.#isLeader) this.#becomeFollower(this.#term);
@@ -113,22 +117,22 @@ export class Member {
   // ── Elections (§5.2, §5.4.1) ──────────────────────────────────────────────────────────────────
 
   #resetTimer(): void {
-    clearTimeout(this.#timer);
+    clearTimeout(this.#electionTimer);
     const [min, max] = this.#election.timeoutMs;
     const onTimeout = () => {
       this.#resetTimer();
       if (!this.#isLeader) this.#election.onTimeout();
     };
-    this.#timer = setTimeout(onTimeout, min + Math.random() * (max - min));
+    this.#electionTimer = setTimeout(onTimeout, min + Math.random() * (max - min));
   }
 
   #becomeFollower(term: Term): void {
     if (this.#isLeader) {
       this.#node.emit('deposed', { term });
-      clearInterval(this.#heartbeats);
+      clearInterval(this.#heartbeatTimer);
       this.#followers = undefined;
       this.#leader = null;
-      for (const { done } of this.#waiting.splice(0)) done(false);
+      for (const { respond } of this.#pendingWrites.splice(0)) respond(false);
       this.#resetTimer();
     }
     if (term > this.#term) {
@@ -152,13 +156,16 @@ export class Member {
         if (reply === undefined) return;
         if (reply.term > this.#term) this.#becomeFollower(reply.term);
         if (reply.voteGranted) votes++;
-        if (votes === this.#majority && this.#isCandidate && this.#term === term) this.#lead();
+        if (votes === this.#majority && this.#isCandidate && this.#term === term)
+          this.#becomeLeader();
       });
     }
   }
 
   #onRequestVote(args: RequestVoteArgs, from: string) {
-    if (!this.#election.considers(args, from)) return { term: this.#term, voteGranted: false };
+    const shouldHandle = this.#election.shouldHandleVoteRequest ?? this.#election.considers;
+    if (shouldHandle && !shouldHandle.call(this.#election, args, from))
+      return { term: this.#term, voteGranted: false };
     if (args.term > this.#term) this.#becomeFollower(args.term);
     const voteGranted =
       args.term === this.#term &&
@@ -172,23 +179,23 @@ export class Member {
   }
 
   #isUpToDate({ lastLogTerm, lastLogIndex }: LogEnd): boolean {
-    const own = this.#logEnd;
-    if (lastLogTerm !== own.lastLogTerm) return lastLogTerm > own.lastLogTerm;
-    return lastLogIndex >= own.lastLogIndex;
+    const ownLogEnd = this.#logEnd;
+    if (lastLogTerm !== ownLogEnd.lastLogTerm) return lastLogTerm > ownLogEnd.lastLogTerm;
+    return lastLogIndex >= ownLogEnd.lastLogIndex;
   }
 
-  #lead(): void {
-    const first = {
+  #becomeLeader(): void {
+    const initialProgress = {
       nextIndex: this.#log.length + 1,
       matchIndex: 0,
-      answeredAtMs: performance.now(),
+      lastReplyAtMs: performance.now(),
     };
-    this.#followers = new Map(this.#node.peers.map((peer) => [peer, { ...first }]));
+    this.#followers = new Map(this.#node.peers.map((peer) => [peer, { ...initialProgress }]));
     this.#isCandidate = false;
     this.#leader = this.#node.id;
     this.#log.push({ term: this.#term, report: '' });
     this.#node.emit('leads', { term: this.#term });
-    this.#heartbeats = setInterval(() => this.#heartbeat(), HEARTBEAT_MS);
+    this.#heartbeatTimer = setInterval(() => this.#heartbeat(), HEARTBEAT_MS);
     this.#heartbeat();
   }
 
@@ -198,7 +205,7 @@ export class Member {
     if (!this.#isLeader) return Promise.resolve({ ok: false, leader: this.#leader });
     const index = this.#log.push({ term: this.#term, report });
     return new Promise((resolve) => {
-      this.#waiting.push({ index, done: (ok) => resolve({ ok, leader: this.#leader }) });
+      this.#pendingWrites.push({ index, respond: (ok) => resolve({ ok, leader: this.#leader }) });
     });
   }
 
@@ -221,7 +228,7 @@ export class Member {
     if (reply === undefined) return;
     if (reply.term > this.#term) this.#becomeFollower(reply.term);
     if (!this.#isLeader || this.#term !== term) return;
-    follower.answeredAtMs = performance.now();
+    follower.lastReplyAtMs = performance.now();
     if (reply.success) {
       follower.matchIndex = Math.max(follower.matchIndex, reply.matchIndex);
       follower.nextIndex = follower.matchIndex + 1;
@@ -233,17 +240,17 @@ export class Member {
     if (args.term < this.#term) return { term: this.#term, success: false, matchIndex: 0 };
     this.#becomeFollower(args.term);
     this.#leader = from;
-    this.#heardAtMs = performance.now();
+    this.#leaderContactAtMs = performance.now();
     this.#resetTimer();
     const { term } = args;
     const { prevLogIndex, prevLogTerm, entries } = args;
     if (prevLogIndex > this.#log.length) {
       return { term, success: false, matchIndex: this.#log.length };
     }
-    const conflict = this.#log[prevLogIndex - 1]?.term ?? 0;
-    if (conflict !== prevLogTerm) {
-      const first = this.#log.findIndex((entry) => entry.term === conflict);
-      return { term, success: false, matchIndex: first };
+    const localPrevTerm = this.#log[prevLogIndex - 1]?.term ?? 0;
+    if (localPrevTerm !== prevLogTerm) {
+      const conflictIndex = this.#log.findIndex((entry) => entry.term === localPrevTerm);
+      return { term, success: false, matchIndex: conflictIndex };
     }
     entries.forEach((entry, i) => {
       const index = prevLogIndex + i;
@@ -257,15 +264,15 @@ export class Member {
   }
 
   #commit(): void {
-    const matches = [...(this.#followers?.values() ?? [])].map(({ matchIndex }) => matchIndex);
+    const matchIndexes = [...(this.#followers?.values() ?? [])].map(({ matchIndex }) => matchIndex);
     const majorityIndex =
-      [this.#log.length, ...matches].sort((a, b) => b - a)[this.#majority - 1] ?? 0;
+      [this.#log.length, ...matchIndexes].sort((a, b) => b - a)[this.#majority - 1] ?? 0;
     if (majorityIndex <= this.#commitIndex || this.#log[majorityIndex - 1]?.term !== this.#term)
       return;
     this.#commitIndex = majorityIndex;
-    const done = this.#waiting.filter(({ index }) => index <= majorityIndex);
-    this.#waiting = this.#waiting.filter(({ index }) => index > majorityIndex);
-    for (const write of done) write.done(true);
+    const committedWrites = this.#pendingWrites.filter(({ index }) => index <= majorityIndex);
+    this.#pendingWrites = this.#pendingWrites.filter(({ index }) => index > majorityIndex);
+    for (const write of committedWrites) write.respond(true);
   }
 
   /** Resolves to undefined if no reply arrives in time. */

@@ -10,8 +10,8 @@ export class Database {
 
   constructor(node: DatabaseContext) {
     node.serve('features', ({ shard }) => {
-      const times = this.#copies.get(shard) ?? 1;
-      return Array.from({ length: times }, () => this.#features).flat();
+      const copies = this.#copies.get(shard) ?? 1;
+      return Array.from({ length: copies }, () => this.#features).flat();
     });
   }
 

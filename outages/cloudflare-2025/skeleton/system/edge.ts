@@ -12,25 +12,25 @@ import type {
   Request,
 } from '../contract.ts';
 
-const START_MS = 3000;
+const RESTART_DELAY_MS = 3000;
 const VISITORS_EVERY_MS = 2000;
-const VISITORS = 4;
+const VISITORS_PER_BATCH = 4;
 /** How many of the features by which bots are recognised a bot shows, and a person by chance. */
-const SHOWN_BY_BOTS = 10;
-const SHOWN_BY_PEOPLE = 4;
+const FEATURES_PER_BOT = 10;
+const FEATURES_PER_HUMAN = 4;
 
 export class Edge implements EdgeDisk {
   readonly #node: EdgeContext;
   /** The bot detector; undefined while the edge is down. */
-  #bots: Bots | undefined;
+  #detector: Bots | undefined;
   /** The file that arrived last. It is on disk, so it survives a crash. */
   #file: FeatureFile | undefined;
-  #kept: FeatureFile | undefined;
+  #savedFile: FeatureFile | undefined;
   #botFeatures: readonly string[] = [];
-  #atMs = 0;
-  #passed = 0;
-  #blocked = 0;
-  #failed = 0;
+  #loadedAtMs = 0;
+  #passedCount = 0;
+  #blockedCount = 0;
+  #failedCount = 0;
 
   constructor(node: EdgeContext) {
     this.#node = node;
@@ -44,7 +44,7 @@ export class Edge implements EdgeDisk {
   /** Called by the grader: the run begins. */
   begin(): void {
     this.#boot();
-    setTimeout(() => this.#visitors(), VISITORS_EVERY_MS * Math.random());
+    setTimeout(() => this.#serveBatch(), VISITORS_EVERY_MS * Math.random());
   }
 
   /** Called by the grader: what bots show from now on, whether anybody knows it or not. */
@@ -54,28 +54,38 @@ export class Edge implements EdgeDisk {
 
   /** Called by the grader: the edge loses power for a moment. */
   restart(): void {
-    this.#goDown('restarted');
+    this.#crash('restarted');
   }
 
   /** Also called by the grader, as if somebody did it by hand. */
   load(file: FeatureFile): void {
     this.#file = file;
-    [this.#atMs, this.#passed, this.#blocked, this.#failed] = [performance.now(), 0, 0, 0];
-    this.#crashOnError(() => this.#bots?.load(file));
+    [this.#loadedAtMs, this.#passedCount, this.#blockedCount, this.#failedCount] = [
+      performance.now(),
+      0,
+      0,
+      0,
+    ];
+    this.#crashOnError(() => this.#detector?.load(file));
   }
 
   get file(): FeatureFile | undefined {
-    return this.#kept;
+    return this.#savedFile;
   }
 
+  save(file: FeatureFile): void {
+    this.#savedFile = file;
+  }
+
+  /** @deprecated Use `save`. */
   keep(file: FeatureFile): void {
-    this.#kept = file;
+    this.save(file);
   }
 
   #boot(): void {
     this.#crashOnError(() => {
-      this.#bots = new Bots(this);
-      if (this.#file !== undefined) this.#bots.load(this.#file);
+      this.#detector = new Bots(this);
+      if (this.#file !== undefined) this.#detector.load(this.#file);
       this.#node.emit('up', { version: this.#file?.version ?? 0 });
     });
   }
@@ -84,52 +94,52 @@ export class Edge implements EdgeDisk {
     try {
       action();
     } catch (error) {
-      this.#goDown(error instanceof Error ? error.message : String(error));
+      this.#crash(error instanceof Error ? error.message : String(error));
     }
   }
 
-  #goDown(error: string): void {
-    if (this.#bots === undefined) return;
-    this.#bots = undefined;
+  #crash(error: string): void {
+    if (this.#detector === undefined) return;
+    this.#detector = undefined;
     this.#node.emit('down', { version: this.#file?.version ?? 0, error });
-    setTimeout(() => this.#boot(), START_MS);
+    setTimeout(() => this.#boot(), RESTART_DELAY_MS);
   }
 
   #health(): Health {
-    const forMs = performance.now() - this.#atMs;
-    const [passed, blocked, failed] = [this.#passed, this.#blocked, this.#failed];
+    const forMs = performance.now() - this.#loadedAtMs;
+    const [passed, blocked, failed] = [this.#passedCount, this.#blockedCount, this.#failedCount];
     return { version: this.#file?.version ?? 0, forMs, passed, blocked, failed };
   }
 
-  #visitors(): void {
+  #serveBatch(): void {
     const count = { rightly: 0, botsPassed: 0, peopleBlocked: 0, failed: 0 };
-    for (let i = 0; i < VISITORS; i++) count[this.#serve(Math.random() < 0.5)]++;
+    for (let i = 0; i < VISITORS_PER_BATCH; i++) count[this.#serve(Math.random() < 0.5)]++;
     this.#node.emit('served', count);
-    setTimeout(() => this.#visitors(), VISITORS_EVERY_MS);
+    setTimeout(() => this.#serveBatch(), VISITORS_EVERY_MS);
   }
 
   #serve(isBot: boolean): keyof EdgeOutputs['served'] {
-    const request = this.#requestOf(isBot);
+    const request = this.#makeRequest(isBot);
     let isBlocked: boolean | undefined;
     this.#crashOnError(() => {
-      isBlocked = this.#bots?.isBot(request);
+      isBlocked = this.#detector?.isBot(request);
     });
     if (isBlocked === undefined) {
-      this.#failed++;
+      this.#failedCount++;
       return 'failed';
     }
-    if (isBlocked) this.#blocked++;
-    else this.#passed++;
+    if (isBlocked) this.#blockedCount++;
+    else this.#passedCount++;
     if (isBlocked === isBot) return 'rightly';
     return isBot ? 'botsPassed' : 'peopleBlocked';
   }
 
-  #requestOf(isBot: boolean): Request {
-    const shown = isBot ? SHOWN_BY_BOTS : SHOWN_BY_PEOPLE;
-    const from = Math.floor(this.#botFeatures.length * Math.random());
-    const shows = new Set<string>();
-    for (let i = 0; i < shown; i++)
-      shows.add(this.#botFeatures[(from + i) % this.#botFeatures.length] as string);
-    return { shows };
+  #makeRequest(isBot: boolean): Request {
+    const featureCount = isBot ? FEATURES_PER_BOT : FEATURES_PER_HUMAN;
+    const startIndex = Math.floor(this.#botFeatures.length * Math.random());
+    const features = new Set<string>();
+    for (let i = 0; i < featureCount; i++)
+      features.add(this.#botFeatures[(startIndex + i) % this.#botFeatures.length] as string);
+    return { shows: features };
   }
 }

@@ -7,7 +7,7 @@ import type { FeatureFile, Fleet, GeneratorContext, Health } from '../contract.t
 import { Rollout } from '../rollout.ts';
 import { SHARDS } from './database.ts';
 
-const EVERY_MS = 20_000;
+const GENERATE_INTERVAL_MS = 20_000;
 const TIMEOUT = { timeoutMs: 1000 };
 
 export class Generator implements Fleet {
@@ -27,7 +27,7 @@ export class Generator implements Fleet {
   /** Called by the grader: the run begins. */
   begin(): void {
     void this.#generate();
-    setInterval(() => this.#generate(), EVERY_MS);
+    setInterval(() => this.#generate(), GENERATE_INTERVAL_MS);
   }
 
   async send(edge: NodeId, file: FeatureFile): Promise<void> {

@@ -7,7 +7,7 @@ import type { CacheContext, Value } from '../contract.ts';
 export class CacheServer {
   readonly #node: CacheContext;
   readonly #values = new Map<string, Value>();
-  readonly #claimedUntilMs = new Map<string, number>();
+  readonly #leaseExpiryMs = new Map<string, number>();
 
   constructor(node: CacheContext) {
     this.#node = node;
@@ -22,20 +22,20 @@ export class CacheServer {
       this.#values.delete(key);
       return null;
     });
-    node.serve('claim', ({ name, forMs }) => this.#claim(name, forMs));
+    node.serve('claim', ({ name, forMs }) => this.#acquireLease(name, forMs));
   }
 
   /** Also called by the grader, for what is published or damaged. */
-  put(key: string, value: Value, by: string): void {
+  put(key: string, value: Value, writer: string): void {
     this.#values.set(key, value);
-    this.#node.emit('filled', { key, value, by });
+    this.#node.emit('filled', { key, value, by: writer });
   }
 
-  /** Tests and sets the claim atomically. */
-  #claim(name: string, forMs: number): boolean {
+  /** Tests and sets the lease atomically. */
+  #acquireLease(name: string, forMs: number): boolean {
     const nowMs = performance.now();
-    if (nowMs < (this.#claimedUntilMs.get(name) ?? 0)) return false;
-    this.#claimedUntilMs.set(name, nowMs + forMs);
+    if (nowMs < (this.#leaseExpiryMs.get(name) ?? 0)) return false;
+    this.#leaseExpiryMs.set(name, nowMs + forMs);
     return true;
   }
 }

@@ -10,7 +10,7 @@ export class Database {
   readonly #node: StoreContext;
   readonly #values = new Map<string, Value>();
   #queryMs = 0;
-  #waiting = 0;
+  #pendingQueries = 0;
 
   constructor(node: StoreContext) {
     this.#node = node;
@@ -28,10 +28,10 @@ export class Database {
   }
 
   async #query(key: string): Promise<Value> {
-    if (this.#waiting >= QUEUE_MAX) await new Promise(() => {});
-    this.#waiting++;
+    if (this.#pendingQueries >= QUEUE_MAX) await new Promise(() => {});
+    this.#pendingQueries++;
     await this.#node.work(this.#queryMs);
-    this.#waiting--;
+    this.#pendingQueries--;
     return this.#values.get(key) ?? { version: 0, limit: 0 };
   }
 }

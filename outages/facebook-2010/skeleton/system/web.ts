@@ -6,8 +6,8 @@ import { RpcError, sleep } from 'faultlab/node';
 import { Config } from '../config.ts';
 import type { Settings, Value, WebContext } from '../contract.ts';
 
-const CACHE = { timeoutMs: 500 };
-const PAGE_MS = 5000;
+const CACHE_TIMEOUT = { timeoutMs: 500 };
+const PAGE_TIMEOUT_MS = 5000;
 
 export class WebServer {
   readonly #node: WebContext;
@@ -16,7 +16,7 @@ export class WebServer {
   readonly #config: Config;
   #settings: Settings = { keys: [], pageEveryMs: 0, queryMs: 0 };
   #takesVisitors = true;
-  #times = 1;
+  #loadFactor = 1;
 
   constructor(node: WebContext) {
     this.#node = node;
@@ -26,7 +26,8 @@ export class WebServer {
         get: (key) => this.#get(key),
         set: (key, value) => this.#set(key, value),
         remove: (key) => this.#remove(key),
-        claim: (name, forMs) => this.#claim(name, forMs),
+        acquireLease: (name, forMs) => this.#acquireLease(name, forMs),
+        claim: (name, forMs) => this.#acquireLease(name, forMs), // Deprecated alias.
       },
       { query: (key, waitMs) => this.#query(key, waitMs) },
     );
@@ -36,60 +37,67 @@ export class WebServer {
   begin(settings: Settings): void {
     this.#settings = settings;
     for (const key of settings.keys) void this.#config.get(key);
-    setTimeout(() => this.#nextPage(), Math.random() * settings.pageEveryMs);
+    setTimeout(() => this.#generateTraffic(), Math.random() * settings.pageEveryMs);
   }
 
   /** Called by the grader: visitors are let in or kept out, and come this many times as often. */
-  visitors(areLetIn: boolean, times: number): void {
-    this.#takesVisitors = areLetIn;
-    this.#times = times;
+  visitors(areAdmitted: boolean, loadFactor: number): void {
+    this.#takesVisitors = areAdmitted;
+    this.#loadFactor = loadFactor;
   }
 
   async #get(key: string): Promise<Value | undefined> {
-    const value = await this.#ask(this.#node.call(this.#cache, 'get', { key }, CACHE));
+    const value = await this.#ignoreRpcError(
+      this.#node.call(this.#cache, 'get', { key }, CACHE_TIMEOUT),
+    );
     return value ?? undefined;
   }
 
   async #set(key: string, value: Value): Promise<void> {
-    await this.#ask(this.#node.call(this.#cache, 'set', { key, value }, CACHE));
+    await this.#ignoreRpcError(this.#node.call(this.#cache, 'set', { key, value }, CACHE_TIMEOUT));
   }
 
   async #remove(key: string): Promise<void> {
-    await this.#ask(this.#node.call(this.#cache, 'remove', { key }, CACHE));
+    await this.#ignoreRpcError(this.#node.call(this.#cache, 'remove', { key }, CACHE_TIMEOUT));
   }
 
-  async #claim(name: string, forMs: number): Promise<boolean> {
-    const isMine = await this.#ask(this.#node.call(this.#cache, 'claim', { name, forMs }, CACHE));
-    return isMine ?? false;
+  async #acquireLease(name: string, forMs: number): Promise<boolean> {
+    const isAcquired = await this.#ignoreRpcError(
+      this.#node.call(this.#cache, 'claim', { name, forMs }, CACHE_TIMEOUT),
+    );
+    return isAcquired ?? false;
   }
 
   async #query(key: string, waitMs: number): Promise<Value> {
-    const askedAtMs = performance.now();
+    const sentAtMs = performance.now();
     const value = await this.#node.call(this.#store, 'query', { key }, { timeoutMs: waitMs });
-    this.#node.emit('answered', { key, tookMs: Math.round(performance.now() - askedAtMs) });
+    this.#node.emit('answered', { key, tookMs: Math.round(performance.now() - sentAtMs) });
     return value;
   }
 
   /** A cache that does not answer is treated as empty. */
-  async #ask<T>(answer: Promise<T>): Promise<T | undefined> {
+  async #ignoreRpcError<T>(reply: Promise<T>): Promise<T | undefined> {
     try {
-      return await answer;
+      return await reply;
     } catch (error) {
       if (error instanceof RpcError) return undefined;
       throw error;
     }
   }
 
-  #nextPage(): void {
-    if (this.#takesVisitors) void this.#page();
+  #generateTraffic(): void {
+    if (this.#takesVisitors) void this.#servePage();
     const { pageEveryMs } = this.#settings;
-    setTimeout(() => this.#nextPage(), (pageEveryMs * (0.5 + Math.random())) / this.#times);
+    setTimeout(
+      () => this.#generateTraffic(),
+      (pageEveryMs * (0.5 + Math.random())) / this.#loadFactor,
+    );
   }
 
-  async #page(): Promise<void> {
+  async #servePage(): Promise<void> {
     const { keys } = this.#settings;
     const key = keys[Math.floor(Math.random() * keys.length)] as string;
-    const value = await Promise.race([this.#config.get(key), sleep(PAGE_MS)]);
+    const value = await Promise.race([this.#config.get(key), sleep(PAGE_TIMEOUT_MS)]);
     this.#node.emit('page', { key, value: value ?? null });
   }
 }

@@ -7,44 +7,49 @@ import { type NodeId, RpcError, sleep } from 'faultlab/node';
 import { Advertising } from '../advertise.ts';
 import type { Site, SiteContext, View } from '../contract.ts';
 
-const EVERY_MS = 5000;
+const PROBE_INTERVAL_MS = 5000;
 const TIMEOUT = { timeoutMs: 1000 };
 
 export class EdgeSite implements Site {
   readonly others: readonly NodeId[];
   readonly #node: SiteContext;
   readonly #dataCentres: readonly NodeId[];
-  #reached: number;
+  #reachableCount: number;
   #isAdvertised = true;
 
   constructor(node: SiteContext) {
     this.#node = node;
     this.others = node.peers.filter((peer) => peer.startsWith('s'));
     this.#dataCentres = node.peers.filter((peer) => peer.startsWith('d'));
-    this.#reached = this.#dataCentres.length;
-    node.serve('view', () => ({ reached: this.#reached, isAdvertised: this.#isAdvertised }));
+    this.#reachableCount = this.#dataCentres.length;
+    node.serve('view', () => ({ reached: this.#reachableCount, isAdvertised: this.#isAdvertised }));
   }
 
   async start(): Promise<void> {
     const advertising = new Advertising(this);
-    await sleep(EVERY_MS * Math.random());
+    await sleep(PROBE_INTERVAL_MS * Math.random());
     for (;;) {
       await this.#probe();
       await advertising.check();
-      await sleep(EVERY_MS);
+      await sleep(PROBE_INTERVAL_MS);
     }
   }
 
   get reached(): number {
-    return this.#reached;
+    return this.#reachableCount;
   }
 
   get isAdvertised(): boolean {
     return this.#isAdvertised;
   }
 
-  ask(other: NodeId): Promise<View | undefined> {
-    return this.#orNothing(this.#node.call(other, 'view', {}, TIMEOUT));
+  getView(peer: NodeId): Promise<View | undefined> {
+    return this.#ignoreRpcError(this.#node.call(peer, 'view', {}, TIMEOUT));
+  }
+
+  /** @deprecated Use `getView`. */
+  ask(peer: NodeId): Promise<View | undefined> {
+    return this.getView(peer);
   }
 
   advertise(): void {
@@ -61,15 +66,16 @@ export class EdgeSite implements Site {
 
   async #probe(): Promise<void> {
     const probes = this.#dataCentres.map((dataCentre) =>
-      this.#orNothing(this.#node.call(dataCentre, 'probe', {}, TIMEOUT)),
+      this.#ignoreRpcError(this.#node.call(dataCentre, 'probe', {}, TIMEOUT)),
     );
     const answers = await Promise.all(probes);
-    const reached = answers.filter((answer) => answer !== undefined).length;
-    if (reached !== this.#reached) this.#node.emit('reached', { dataCentres: reached });
-    this.#reached = reached;
+    const reachableCount = answers.filter((answer) => answer !== undefined).length;
+    if (reachableCount !== this.#reachableCount)
+      this.#node.emit('reached', { dataCentres: reachableCount });
+    this.#reachableCount = reachableCount;
   }
 
-  async #orNothing<T>(answer: Promise<T>): Promise<T | undefined> {
+  async #ignoreRpcError<T>(answer: Promise<T>): Promise<T | undefined> {
     try {
       return await answer;
     } catch (error) {

@@ -3,8 +3,8 @@ import { Admission } from '../admit.ts';
 import type { Policy, Settings, StoreContext } from '../contract.ts';
 
 /** The CPU time of a `mayStart` request, which reads no row. */
-const ASK_MS = 2;
-const WAITING_MAX = 2000;
+const ADMISSION_CPU_MS = 2;
+const QUEUED_READS_MAX = 2000;
 const QUOTA = 100;
 
 export class Datastore {
@@ -12,13 +12,13 @@ export class Datastore {
   readonly #admission = new Admission();
   #readMs = 0;
   readonly #quotas = new Map<number, number | undefined>();
-  #waiting = 0;
+  #queuedReads = 0;
 
   constructor(node: StoreContext) {
     this.#node = node;
     node.serve('read', ({ row }) => this.#read(row));
     node.serve('mayStart', async (_args, from) => {
-      await node.work(ASK_MS);
+      await node.work(ADMISSION_CPU_MS);
       return this.#admission.mayStart(from);
     });
     node.serve('started', (_args, from) => {
@@ -39,10 +39,10 @@ export class Datastore {
 
   async #read(row: number): Promise<Policy> {
     // A read that does not fit into the queue is never answered.
-    if (this.#waiting >= WAITING_MAX) await new Promise(() => {});
-    this.#waiting++;
+    if (this.#queuedReads >= QUEUED_READS_MAX) await new Promise(() => {});
+    this.#queuedReads++;
     await this.#node.work(this.#readMs);
-    this.#waiting--;
+    this.#queuedReads--;
     const name = `policy-${row}`;
     const perMinute = this.#quotas.has(row) ? this.#quotas.get(row) : QUOTA;
     return perMinute === undefined ? { name } : { name, quota: { perMinute } };

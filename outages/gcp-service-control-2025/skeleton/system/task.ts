@@ -7,11 +7,11 @@ import { Check } from '../check.ts';
 import type { Policy, Settings, TaskContext } from '../contract.ts';
 import { Start } from '../start.ts';
 
-const READ = { timeoutMs: 120_000 };
-const ASK = { timeoutMs: 5000 };
+const READ_TIMEOUT = { timeoutMs: 120_000 };
+const RPC_TIMEOUT = { timeoutMs: 5000 };
 /** A task that has served for this long has not failed lately. */
 const HEALTHY_MS = 60_000;
-const JUDGE_EVERY_MS = 5000;
+const PROBE_INTERVAL_MS = 5000;
 
 export class Task {
   readonly #node: TaskContext;
@@ -26,7 +26,9 @@ export class Task {
   constructor(node: TaskContext) {
     this.#node = node;
     this.#store = node.peers[0] as string;
-    this.#start = new Start({ mayStart: () => node.call(this.#store, 'mayStart', {}, ASK) });
+    this.#start = new Start({
+      mayStart: () => node.call(this.#store, 'mayStart', {}, RPC_TIMEOUT),
+    });
   }
 
   /** Called by the grader: the run begins, with all tasks up. */
@@ -39,7 +41,7 @@ export class Task {
   async policyChanged(row: number): Promise<void> {
     const incarnation = this.#incarnation;
     try {
-      const policy = await this.#node.call(this.#store, 'read', { row }, READ);
+      const policy = await this.#node.call(this.#store, 'read', { row }, READ_TIMEOUT);
       if (incarnation === this.#incarnation) this.#check?.update(policy);
     } catch (error) {
       if (!(error instanceof RpcError)) this.#fail(incarnation, 'crashed');
@@ -71,7 +73,7 @@ export class Task {
     const policies: Policy[] = [];
     try {
       for (let row = 0; row < rows && incarnation === this.#incarnation; row++) {
-        policies.push(await this.#node.call(this.#store, 'read', { row }, READ));
+        policies.push(await this.#node.call(this.#store, 'read', { row }, READ_TIMEOUT));
       }
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
@@ -79,7 +81,7 @@ export class Task {
     }
     // A task that was killed says nothing any more.
     if (incarnation !== this.#incarnation) return;
-    this.#node.call(this.#store, 'started', {}, ASK).catch(() => {});
+    this.#node.call(this.#store, 'started', {}, RPC_TIMEOUT).catch(() => {});
     isUp = true;
     this.#node.emit('up', { afterMs: Math.round(performance.now() - beganAtMs) });
     try {
@@ -92,21 +94,21 @@ export class Task {
   async #serve(incarnation: number, check: Check): Promise<void> {
     const upAtMs = performance.now();
     this.#check = check;
-    await sleep(JUDGE_EVERY_MS * Math.random());
+    await sleep(PROBE_INTERVAL_MS * Math.random());
     while (incarnation === this.#incarnation) {
       if (performance.now() - upAtMs > HEALTHY_MS) this.#failures = 0;
       try {
-        this.#judge(check);
+        this.#probeQuotas(check);
       } catch {
         this.#fail(incarnation, 'crashed');
         return;
       }
-      await sleep(JUDGE_EVERY_MS);
+      await sleep(PROBE_INTERVAL_MS);
     }
   }
 
   /** Two requests under each policy: one far within every quota, and one beyond most. */
-  #judge(check: Check): void {
+  #probeQuotas(check: Check): void {
     const rows = Array.from({ length: this.#settings.rows }, (_, row) => `policy-${row}`);
     this.#node.emit('judged', {
       within: rows.map((policy) => check.allows({ policy, usedThisMinute: 10 })),

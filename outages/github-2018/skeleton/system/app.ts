@@ -2,7 +2,7 @@
 import { RpcError } from 'faultlab/node';
 import type { AppContext } from '../contract.ts';
 
-const ASK_EVERY_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 const TIMEOUT = { timeoutMs: 1000 };
 
 export class App {
@@ -10,7 +10,7 @@ export class App {
   readonly #controller: string;
   #primary = 'e1';
   #epoch = 1;
-  #count = 0;
+  #writeCount = 0;
 
   constructor(node: AppContext) {
     this.#node = node;
@@ -18,7 +18,7 @@ export class App {
   }
 
   start(): void {
-    setInterval(() => this.#ask(), ASK_EVERY_MS);
+    setInterval(() => this.#refreshPrimary(), POLL_INTERVAL_MS);
   }
 
   /** Called by the grader: how often it writes. */
@@ -27,13 +27,13 @@ export class App {
   }
 
   async #write(): Promise<void> {
-    const id = `${this.#node.id}-${++this.#count}`;
-    const by = this.#primary;
+    const id = `${this.#node.id}-${++this.#writeCount}`;
+    const primary = this.#primary;
     const startedMs = performance.now();
     try {
-      const { ok, epoch } = await this.#node.call(by, 'write', { id }, TIMEOUT);
+      const { ok, epoch } = await this.#node.call(primary, 'write', { id }, TIMEOUT);
       const tookMs = Math.round(performance.now() - startedMs);
-      if (ok) this.#node.emit('written', { write: id, by, epoch, tookMs });
+      if (ok) this.#node.emit('written', { write: id, by: primary, epoch, tookMs });
       else this.#node.emit('failed', { write: id });
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
@@ -41,7 +41,7 @@ export class App {
     }
   }
 
-  async #ask(): Promise<void> {
+  async #refreshPrimary(): Promise<void> {
     try {
       const { primary, epoch } = await this.#node.call(this.#controller, 'primary', {}, TIMEOUT);
       if (epoch <= this.#epoch) return;

@@ -14,7 +14,7 @@ import type {
 } from '../contract.ts';
 import { Failover } from '../failover.ts';
 
-const EVERY_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 const TIMEOUT = { timeoutMs: 800 };
 const CATCH_UP_MS = 5000;
 
@@ -35,11 +35,11 @@ export class Controller implements Fleet {
 
   async start(): Promise<void> {
     for (;;) {
-      const round = sleep(EVERY_MS);
+      const round = sleep(POLL_INTERVAL_MS);
       await Promise.all(this.#databases.map((name) => this.#poll(name)));
-      const all = this.#databases.map((name) => this.#viewOf(name));
-      const [primary] = all.filter(({ name }) => name === this.#primary);
-      const replicas = all.filter(({ name }) => name !== this.#primary);
+      const views = this.#databases.map((name) => this.#viewOf(name));
+      const [primary] = views.filter(({ name }) => name === this.#primary);
+      const replicas = views.filter(({ name }) => name !== this.#primary);
       if (primary !== undefined) await this.#failover.look({ primary, replicas });
       await round;
     }
@@ -55,34 +55,34 @@ export class Controller implements Fleet {
 
   async promote(name: string): Promise<boolean> {
     const epoch = this.#epoch + 1;
-    const follow = { source: name, epoch: this.#epoch };
-    if (await this.#ask(this.#primary, 'follow', follow)) await this.#catchUp(name);
-    if (!(await this.#ask(name, 'promote', { epoch }))) return false;
+    const followArgs = { source: name, epoch: this.#epoch };
+    if (await this.#call(this.#primary, 'follow', followArgs)) await this.#catchUp(name);
+    if (!(await this.#call(name, 'promote', { epoch }))) return false;
     this.#primary = name;
     this.#epoch = epoch;
     return true;
   }
 
   setAside(name: string): Promise<number | undefined> {
-    return this.#ask(name, 'setAside', {});
+    return this.#call(name, 'setAside', {});
   }
 
   rejoin(name: string): Promise<number | undefined> {
-    return this.#ask(name, 'rejoin', {});
+    return this.#call(name, 'rejoin', {});
   }
 
   /** Asks a database how it is, and tells it whom to follow when it does not know. */
   async #poll(name: string): Promise<void> {
     const leaseMs = this.#failover.leaseMs ?? null;
-    const status = await this.#ask(name, 'status', { leaseMs });
+    const status = await this.#call(name, 'status', { leaseMs });
     if (status === undefined) return;
     this.#statuses.set(name, { ...status, atMs: performance.now() });
     const isOutdated = status.epoch < this.#epoch || (status.isPrimary && name !== this.#primary);
-    if (isOutdated) await this.#ask(name, 'follow', { source: this.#primary, epoch: this.#epoch });
+    if (isOutdated) await this.#call(name, 'follow', { source: this.#primary, epoch: this.#epoch });
   }
 
   #viewOf(name: string): DatabaseView {
-    const { atMs, ...status } = this.#statuses.get(name) ?? { ...UNKNOWN, atMs: 0 };
+    const { atMs, ...status } = this.#statuses.get(name) ?? { ...INITIAL_STATUS, atMs: 0 };
     const region = name.startsWith('e') ? 'east' : 'west';
     return { ...status, name, region, silentMs: performance.now() - atMs };
   }
@@ -90,17 +90,17 @@ export class Controller implements Fleet {
   /** The old primary has stopped: gives the new one time to get what it has. */
   async #catchUp(name: string): Promise<void> {
     const untilMs = performance.now() + CATCH_UP_MS;
-    const old = await this.#ask(this.#primary, 'status', { leaseMs: null });
-    while (old !== undefined && performance.now() < untilMs) {
-      await this.#ask(name, 'follow', { source: this.#primary, epoch: this.#epoch });
-      const status = await this.#ask(name, 'status', { leaseMs: null });
-      if (status !== undefined && status.position >= old.position) return;
+    const oldStatus = await this.#call(this.#primary, 'status', { leaseMs: null });
+    while (oldStatus !== undefined && performance.now() < untilMs) {
+      await this.#call(name, 'follow', { source: this.#primary, epoch: this.#epoch });
+      const status = await this.#call(name, 'status', { leaseMs: null });
+      if (status !== undefined && status.position >= oldStatus.position) return;
       await sleep(200);
     }
   }
 
   /** Resolves to undefined if no reply arrives in time. */
-  async #ask<Method extends keyof DatabaseRpcs>(
+  async #call<Method extends keyof DatabaseRpcs>(
     name: string,
     method: Method,
     args: Parameters<DatabaseRpcs[Method]>[0],
@@ -114,7 +114,7 @@ export class Controller implements Fleet {
   }
 }
 
-const UNKNOWN: Status = {
+const INITIAL_STATUS: Status = {
   isPrimary: false,
   epoch: 1,
   position: 0,

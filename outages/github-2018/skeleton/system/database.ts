@@ -17,8 +17,8 @@ export class Database {
   #epoch = 1;
   #isDiverged = false;
   #isFetching = false;
-  #heardAtMs = 0;
-  #mayWriteUntilMs = Number.POSITIVE_INFINITY;
+  #lastContactMs = 0;
+  #leaseExpiryMs = Number.POSITIVE_INFINITY;
 
   constructor(node: DatabaseContext) {
     this.#node = node;
@@ -30,16 +30,16 @@ export class Database {
     node.serve('promote', ({ epoch }) => this.#promote(epoch));
     node.serve('follow', ({ source, epoch }) => this.#follow(source, epoch));
     node.serve('setAside', async () => {
-      const writes = (await this.#extra()).map(({ id }) => id);
+      const writes = (await this.#divergentEntries()).map(({ id }) => id);
       if (writes.length > 0) node.emit('set-aside', { writes });
       return writes.length;
     });
     node.serve('rejoin', async () => {
-      const extra = await this.#extra();
-      this.#log.length -= extra.length;
+      const divergent = await this.#divergentEntries();
+      this.#log.length -= divergent.length;
       this.#isDiverged = false;
-      if (extra.length > 0) node.emit('discarded', { writes: extra.map(({ id }) => id) });
-      return extra.length;
+      if (divergent.length > 0) node.emit('discarded', { writes: divergent.map(({ id }) => id) });
+      return divergent.length;
     });
   }
 
@@ -57,18 +57,18 @@ export class Database {
   }
 
   #write(id: string) {
-    const ok = this.#isPrimary && performance.now() < this.#mayWriteUntilMs;
+    const ok = this.#isPrimary && performance.now() < this.#leaseExpiryMs;
     if (ok) this.#log.push({ id, epoch: this.#epoch });
     return { ok, epoch: this.#epoch };
   }
 
   #status(leaseMs: number | null): Status {
-    this.#mayWriteUntilMs = performance.now() + (leaseMs ?? Number.POSITIVE_INFINITY);
+    this.#leaseExpiryMs = performance.now() + (leaseMs ?? Number.POSITIVE_INFINITY);
     return {
       isPrimary: this.#isPrimary,
       epoch: this.#epoch,
       position: this.#log.length,
-      sourceSilentMs: this.#isPrimary ? 0 : performance.now() - this.#heardAtMs,
+      sourceSilentMs: this.#isPrimary ? 0 : performance.now() - this.#lastContactMs,
       isDiverged: this.#isDiverged,
     };
   }
@@ -87,7 +87,7 @@ export class Database {
     this.#epoch = epoch;
     this.#source = source;
     this.#isDiverged = false;
-    this.#heardAtMs = performance.now();
+    this.#lastContactMs = performance.now();
     return true;
   }
 
@@ -97,17 +97,17 @@ export class Database {
     const source = this.#source;
     const args = { after: this.#log.length, last: this.#log.at(-1) ?? null };
     try {
-      const answer = await this.#node.call(source, 'entries', args, FETCH_TIMEOUT);
-      if (source === this.#source && args.after === this.#log.length) this.#take(answer);
+      const reply = await this.#node.call(source, 'entries', args, FETCH_TIMEOUT);
+      if (source === this.#source && args.after === this.#log.length) this.#applyReply(reply);
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
     }
     this.#isFetching = false;
   }
 
-  #take(answer: { entries: readonly Entry[] } | { diverged: true }): void {
-    this.#heardAtMs = performance.now();
-    if ('entries' in answer) this.#log.push(...answer.entries);
+  #applyReply(reply: { entries: readonly Entry[] } | { diverged: true }): void {
+    this.#lastContactMs = performance.now();
+    if ('entries' in reply) this.#log.push(...reply.entries);
     else {
       this.#isDiverged = true;
       this.#node.emit('diverged', { from: this.#source });
@@ -115,9 +115,9 @@ export class Database {
   }
 
   #entries(after: number, last: Entry | null) {
-    const before = this.#log[after - 1];
-    const isSame = last === null || (before?.id === last.id && before.epoch === last.epoch);
-    if (!isSame) return { diverged: true as const };
+    const previous = this.#log[after - 1];
+    const isMatch = last === null || (previous?.id === last.id && previous.epoch === last.epoch);
+    if (!isMatch) return { diverged: true as const };
     return { entries: this.#log.slice(after, after + ENTRIES_MAX) };
   }
 
@@ -129,14 +129,16 @@ export class Database {
   }
 
   /** The writes after the position at which the two logs diverge. */
-  async #extra(): Promise<readonly Entry[]> {
-    const theirs = await this.#node
+  async #divergentEntries(): Promise<readonly Entry[]> {
+    const sourceHistory = await this.#node
       .call(this.#source, 'history', {}, FETCH_TIMEOUT)
       // Without its source it cannot tell, and gives no answer.
       .catch(() => new Promise<never>(() => {}));
     // Their first epoch that this log lacks began where the common part of the two logs ended.
-    const ours = new Set(this.#history().epochs.map(({ epoch }) => epoch));
-    const forks = theirs.epochs.filter(({ epoch }) => !ours.has(epoch)).map(({ from }) => from);
-    return this.#log.slice(Math.min(...forks, theirs.end));
+    const ownEpochs = new Set(this.#history().epochs.map(({ epoch }) => epoch));
+    const forkIndexes = sourceHistory.epochs
+      .filter(({ epoch }) => !ownEpochs.has(epoch))
+      .map(({ from }) => from);
+    return this.#log.slice(Math.min(...forkIndexes, sourceHistory.end));
   }
 }

@@ -7,11 +7,11 @@ import { RpcError, sleep } from 'faultlab/node';
 import type { JournalContext, Usage } from '../contract.ts';
 
 const TIMEOUT = { timeoutMs: 10_000 };
-const AGAIN_AFTER_MS = 5000;
+const RETRY_DELAY_MS = 5000;
 
 export class Journal {
   readonly #node: JournalContext;
-  readonly #waiting = new Map<string, Usage[]>();
+  readonly #queues = new Map<string, Usage[]>();
 
   constructor(node: JournalContext) {
     this.#node = node;
@@ -19,28 +19,28 @@ export class Journal {
 
   /** Called by the grader: a customer has used something. */
   record(usage: Usage): void {
-    const waiting = this.#waiting.get(usage.account);
-    if (waiting !== undefined) waiting.push(usage);
+    const queue = this.#queues.get(usage.account);
+    if (queue !== undefined) queue.push(usage);
     else {
-      this.#waiting.set(usage.account, [usage]);
-      this.#handOut(usage.account);
+      this.#queues.set(usage.account, [usage]);
+      this.#drainQueue(usage.account);
     }
   }
 
-  async #handOut(account: string): Promise<void> {
-    const waiting = this.#waiting.get(account) ?? [];
+  async #drainQueue(account: string): Promise<void> {
+    const queue = this.#queues.get(account) ?? [];
     for (;;) {
-      const [usage] = waiting;
+      const [usage] = queue;
       if (usage === undefined) break;
-      if (await this.#isDone(usage)) {
-        waiting.shift();
+      if (await this.#tryDeliver(usage)) {
+        queue.shift();
         this.#node.emit('priced', { account, usage: usage.id });
-      } else await sleep(AGAIN_AFTER_MS);
+      } else await sleep(RETRY_DELAY_MS);
     }
-    this.#waiting.delete(account);
+    this.#queues.delete(account);
   }
 
-  async #isDone(usage: Usage): Promise<boolean> {
+  async #tryDeliver(usage: Usage): Promise<boolean> {
     const workers = this.#node.peers;
     const worker = workers[Number(usage.account.slice(1)) % workers.length] as string;
     try {

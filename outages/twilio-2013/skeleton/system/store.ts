@@ -5,24 +5,24 @@
  */
 import type { StoreContext } from '../contract.ts';
 
-interface Data {
+interface StoreState {
   readonly balances: Map<string, number>;
   /** The ids under which something was added. */
-  readonly ids: Set<string>;
+  readonly appliedIds: Set<string>;
 }
 
-const NOTHING: Data = { balances: new Map(), ids: new Set() };
+const EMPTY: StoreState = { balances: new Map(), appliedIds: new Set() };
 
-const copyOf = ({ balances, ids }: Data): Data => {
-  return { balances: new Map(balances), ids: new Set(ids) };
+const copyOf = ({ balances, appliedIds }: StoreState): StoreState => {
+  return { balances: new Map(balances), appliedIds: new Set(appliedIds) };
 };
 
 export class BalanceStore {
   readonly #node: StoreContext;
-  #memory: Data = copyOf(NOTHING);
-  #file: Data = copyOf(NOTHING);
-  #dump: Data = copyOf(NOTHING);
-  #writesFile = true;
+  #memory: StoreState = copyOf(EMPTY);
+  #file: StoreState = copyOf(EMPTY);
+  #dump: StoreState = copyOf(EMPTY);
+  #isPersistent = true;
   #writable = true;
 
   constructor(node: StoreContext) {
@@ -33,19 +33,19 @@ export class BalanceStore {
 
   /** Called by the grader, like everything below: what accounts have when the run begins. */
   begin(balances: Readonly<Record<string, number>>): void {
-    this.#memory = { balances: new Map(Object.entries(balances)), ids: new Set() };
+    this.#memory = { balances: new Map(Object.entries(balances)), appliedIds: new Set() };
   }
 
-  /** Sets a copy of everything aside. */
+  /** Takes a snapshot. */
   dump(): void {
     this.#dump = copyOf(this.#memory);
   }
 
-  restart(loads: 'file' | 'dump' | 'nothing', writable: boolean): void {
-    if (this.#writesFile) this.#file = copyOf(this.#memory);
-    this.#writesFile = loads === 'file';
+  restart(source: 'file' | 'dump' | 'nothing', writable: boolean): void {
+    if (this.#isPersistent) this.#file = copyOf(this.#memory);
+    this.#isPersistent = source === 'file';
     this.#writable = writable;
-    this.#memory = copyOf({ file: this.#file, dump: this.#dump, nothing: NOTHING }[loads]);
+    this.#memory = copyOf({ file: this.#file, dump: this.#dump, nothing: EMPTY }[source]);
   }
 
   balances(): Record<string, number> {
@@ -57,11 +57,11 @@ export class BalanceStore {
       this.#node.emit('refused', { account, amount });
       return { refused: 'read-only' as const };
     }
-    const { balances, ids } = this.#memory;
-    const before = balances.get(account) ?? 0;
-    if (id !== null && ids.has(id)) return { balance: before };
-    if (id !== null) ids.add(id);
-    const balance = before + amount;
+    const { balances, appliedIds } = this.#memory;
+    const oldBalance = balances.get(account) ?? 0;
+    if (id !== null && appliedIds.has(id)) return { balance: oldBalance };
+    if (id !== null) appliedIds.add(id);
+    const balance = oldBalance + amount;
     balances.set(account, balance);
     this.#node.emit('added', { account, amount, balance });
     return { balance };

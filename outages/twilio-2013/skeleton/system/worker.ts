@@ -15,12 +15,12 @@ export class Worker implements Billing {
   readonly #node: WorkerContext;
   readonly #charger: Charger;
   /** For each account, the promise of its last queued usage. */
-  readonly #underWay = new Map<string, Promise<boolean>>();
+  readonly #queueTails = new Map<string, Promise<boolean>>();
 
   constructor(node: WorkerContext) {
     this.#node = node;
     this.#charger = new Charger(this);
-    node.serve('usage', async (usage) => ({ done: await this.#inTurn(usage) }));
+    node.serve('usage', async (usage) => ({ done: await this.#enqueue(usage) }));
   }
 
   balance(account: string): Promise<number> {
@@ -42,14 +42,14 @@ export class Worker implements Billing {
     return this.#node.call(GATEWAY, 'charges', { account }, GATEWAY_TIMEOUT);
   }
 
-  #inTurn(usage: Usage): Promise<boolean> {
-    const before = this.#underWay.get(usage.account) ?? Promise.resolve(true);
-    const turn = before.then(() => this.#isDone(usage));
-    this.#underWay.set(usage.account, turn);
-    return turn;
+  #enqueue(usage: Usage): Promise<boolean> {
+    const previous = this.#queueTails.get(usage.account) ?? Promise.resolve(true);
+    const result = previous.then(() => this.#tryProcess(usage));
+    this.#queueTails.set(usage.account, result);
+    return result;
   }
 
-  async #isDone(usage: Usage): Promise<boolean> {
+  async #tryProcess(usage: Usage): Promise<boolean> {
     try {
       await this.#charger.used(usage);
       return true;

@@ -7,15 +7,15 @@ export class Admission<Q extends MetadataRequest> {
   readonly #latest = new Map<string, Q>();
   readonly #answeredAtMs = new Map<string, number>();
 
-  offer(question: Q): void {
-    this.#latest.set(question.from, question);
+  offer(request: Q): void {
+    this.#latest.set(request.from, request);
   }
 
   next(): Q | undefined {
-    const lastMs = ({ from }: Q) => this.#answeredAtMs.get(from) ?? 0;
+    const lastServedMs = ({ from }: Q) => this.#answeredAtMs.get(from) ?? 0;
     const [stalest] = [...this.#latest.values()]
       .filter(({ arrivedAtMs, waitMs }) => Date.now() < arrivedAtMs + 0.8 * waitMs)
-      .sort((a, b) => lastMs(a) - lastMs(b));
+      .sort((a, b) => lastServedMs(a) - lastServedMs(b));
     if (stalest === undefined) return undefined;
     this.#latest.delete(stalest.from);
     this.#answeredAtMs.set(stalest.from, Date.now());

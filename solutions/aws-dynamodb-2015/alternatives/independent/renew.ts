@@ -1,7 +1,7 @@
 /** A membership is a lease: a timer ends the service, and a missing answer does not. */
 import type { Reason, Server } from './contract.ts';
 
-const WAIT_MS = 6000;
+const TIMEOUT_MS = 6000;
 
 export class Renewal {
   readonly #server: Server;
@@ -18,7 +18,7 @@ export class Renewal {
     const expiry = setTimeout(() => server.leave(), this.#maxAgeMs - server.ageMs);
     let isAnswered = false;
     while (!isAnswered)
-      isAnswered = await server.ask(WAIT_MS).then(
+      isAnswered = await server.renew(TIMEOUT_MS).then(
         () => true,
         () => false,
       );

@@ -24,7 +24,7 @@ export default class Store implements StoreLike {
   /** By timestamp. A commit comes before the reads at its timestamp. */
   readonly #pending: Task[] = [];
   /** Everything below this is past. It stays so when the clock is set back. */
-  #horizon = Number.NEGATIVE_INFINITY;
+  #watermark = Number.NEGATIVE_INFINITY;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(time: IntervalClock) {
@@ -71,10 +71,10 @@ export default class Store implements StoreLike {
   /** Runs what is past, and sets the timer for the rest. */
   #advance(): void {
     clearTimeout(this.#timer);
-    this.#horizon = Math.max(this.#horizon, this.#time.now().earliestMs);
+    this.#watermark = Math.max(this.#watermark, this.#time.now().earliestMs);
     for (let [task] = this.#pending; task !== undefined; [task] = this.#pending) {
-      if (task.at >= this.#horizon) {
-        const waitMs = Math.floor(task.at - this.#horizon) + 1;
+      if (task.at >= this.#watermark) {
+        const waitMs = Math.floor(task.at - this.#watermark) + 1;
         this.#timer = setTimeout(() => this.#advance(), Math.min(waitMs, POLL_MS));
         return;
       }

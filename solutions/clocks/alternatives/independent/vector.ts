@@ -20,9 +20,9 @@ export default class VectorClock implements VectorClockLike {
 
   /** @see VectorClockLike.receive */
   receive(sent: VectorStamp): VectorStamp {
-    const news = Object.entries(sent).filter(([node, count]) => count > countOf(this.#last, node));
-    const own = countOf(this.#last, this.#node) + 1;
-    this.#last = { ...this.#last, ...Object.fromEntries(news), [this.#node]: own };
+    const newer = Object.entries(sent).filter(([node, count]) => count > countOf(this.#last, node));
+    const ownCount = countOf(this.#last, this.#node) + 1;
+    this.#last = { ...this.#last, ...Object.fromEntries(newer), [this.#node]: ownCount };
     return this.#last;
   }
 }

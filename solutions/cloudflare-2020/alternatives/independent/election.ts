@@ -1,7 +1,7 @@
 /** Members report their state instead of pre-voting. The asker works out whether it could win. */
 import type { LogEnd, MemberHandle, Rules } from './contract.ts';
 
-const ORPHANED_MS = 1200;
+const LEADERLESS_MS = 1200;
 const RESIGN_MS = 8000;
 
 interface Status extends LogEnd {
@@ -18,22 +18,22 @@ export class Election implements Rules {
 
   answer(): Status {
     const { isLeader, leaderSilentMs, logEnd } = this.#self;
-    return { ...logEnd, isOrphaned: !isLeader && leaderSilentMs > ORPHANED_MS };
+    return { ...logEnd, isOrphaned: !isLeader && leaderSilentMs > LEADERLESS_MS };
   }
 
   onTimeout(): void {
     const self = this.#self;
     const { term } = self;
-    let missing = self.majority - 1;
+    let votesNeeded = self.majority - 1;
     for (const peer of self.peers) {
-      void self.ask(peer, null).then((facts) => {
-        if (facts === undefined || !couldWin(this.answer(), facts as Status)) return;
-        if (--missing === 0 && self.term === term) self.campaign();
+      void self.callPeer(peer, null).then((reply) => {
+        if (reply === undefined || !couldWin(this.answer(), reply as Status)) return;
+        if (--votesNeeded === 0 && self.term === term) self.campaign();
       });
     }
   }
 
-  considers(): boolean {
+  shouldHandleVoteRequest(): boolean {
     return this.answer().isOrphaned;
   }
 
@@ -45,6 +45,6 @@ export class Election implements Rules {
 }
 
 function couldWin(own: Status, voter: Status): boolean {
-  const lead = own.lastLogTerm - voter.lastLogTerm || own.lastLogIndex - voter.lastLogIndex;
-  return own.isOrphaned && voter.isOrphaned && lead >= 0;
+  const logOrder = own.lastLogTerm - voter.lastLogTerm || own.lastLogIndex - voter.lastLogIndex;
+  return own.isOrphaned && voter.isOrphaned && logOrder >= 0;
 }

@@ -9,7 +9,7 @@ export class Bots {
   }
 
   isBot(request: Request): boolean {
-    const shown = this.#features.filter(({ name }) => request.shows.has(name));
-    return shown.reduce((score, { weight }) => score + weight, 0) > BOT_SCORE;
+    const matches = this.#features.filter(({ name }) => request.shows.has(name));
+    return matches.reduce((score, { weight }) => score + weight, 0) > BOT_SCORE;
   }
 }

@@ -7,7 +7,7 @@ const TRIAL_MS = 10_000;
 
 export class Rollout {
   readonly #fleet: Fleet;
-  #proven: FeatureFile | undefined;
+  #lastGood: FeatureFile | undefined;
 
   constructor(fleet: Fleet) {
     this.#fleet = fleet;
@@ -18,12 +18,13 @@ export class Rollout {
     const total = features.reduce((sum, { weight }) => sum + weight, 0);
     if (features.length > FEATURES_MAX || Math.abs(total - 100) > 1) return;
     const file = { version, features };
-    const chosen = this.#proven === undefined || (await this.#works(file)) ? file : this.#proven;
-    this.#proven = chosen;
+    const chosen =
+      this.#lastGood === undefined || (await this.#passesCanary(file)) ? file : this.#lastGood;
+    this.#lastGood = chosen;
     await Promise.allSettled(this.#fleet.edges.map((edge) => this.#fleet.send(edge, chosen)));
   }
 
-  async #works(file: FeatureFile): Promise<boolean> {
+  async #passesCanary(file: FeatureFile): Promise<boolean> {
     const untried = [...this.#fleet.edges];
     const totals = { passed: 0, blocked: 0 };
     const trial = async () => {

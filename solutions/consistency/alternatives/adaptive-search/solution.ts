@@ -20,16 +20,16 @@ import {
 /** `40 c1 n2 x y=1; …`: at 40 ms, c1 reads x and writes y on n2. */
 function script(text: string, ...faults: Fault[]): Required<Experiment> {
   const operations = text.split('; ').map((line) => {
-    const [atMs, client, node, ...words] = line.split(' ');
-    const actions = words.map((word) =>
-      word.includes('=') ? write(word[0]!, Number(word.slice(2))) : read(word),
+    const [atMs, client, node, ...tokens] = line.split(' ');
+    const actions = tokens.map((token) =>
+      token.includes('=') ? write(token[0]!, Number(token.slice(2))) : read(token),
     );
     return { atMs: Number(atMs), client, node, do: actions } as Operation;
   });
   return { operations, faults };
 }
 
-function joined(everyMs: number, ...parts: Required<Experiment>[]): Required<Experiment> {
+function concat(everyMs: number, ...parts: Required<Experiment>[]): Required<Experiment> {
   return {
     operations: parts.flatMap((part, i) =>
       part.operations.map((item) => ({ ...item, atMs: item.atMs + i * everyMs })),
@@ -91,12 +91,12 @@ export const lateFsync = script(
   crash('n2', 620, 1),
   crash('n3', 640, 1),
 );
-export const localReads = joined(
+export const localReads = concat(
   1000,
   makeN1Leader,
   script('5 c1 n2 m=1; 5 c1 n1 m', isolate('n1', 0, 400)),
 );
-export const earlyAck = joined(
+export const earlyAck = concat(
   1000,
   makeN1Leader,
   script('5 c1 n1 n=1; 5 c1 n3 z; 1600 c2 n2 n', isolate('n1', 0, 500)),
@@ -107,7 +107,7 @@ export const noWriteBack = script(
   isolate('n2', 220, 150),
   crash('n2', 600, 300),
 );
-export const blindRetry = joined(
+export const blindRetry = concat(
   1000,
   makeN1Leader,
   script('5 c1 n2 p=1; 40 c2 n1 p; 40 c2 n1 p=2; 500 c3 n2 p', {
@@ -128,7 +128,7 @@ export const staleSnapshot = script('0 c1 n3 j j=1; 0 c1 n1 j');
 
 export async function classify(run: Run<Guarantee>) {
   let broken = await run(
-    joined(1500, readYourWrites, monotonicReads, monotonicWrites, writesFollowReads),
+    concat(1500, readYourWrites, monotonicReads, monotonicWrites, writesFollowReads),
   );
   if (!broken.includes('sequential')) broken = await run(sequential);
   if (!broken.includes('linearizable')) broken = await run(linearizable);
@@ -141,7 +141,7 @@ export async function classifyIsolation(run: Run<Isolation>) {
   let [low, high] = [0, tests.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    const broken = await run(joined(600, ...tests.slice(0, middle + 1)));
+    const broken = await run(concat(600, ...tests.slice(0, middle + 1)));
     if (broken.includes(ISOLATIONS[middle]!)) high = middle;
     else low = middle + 1;
   }
@@ -150,9 +150,9 @@ export async function classifyIsolation(run: Run<Isolation>) {
 
 export async function audit(run: Run<Guarantee>) {
   const results = await Promise.all([
-    run(joined(3000, noWriteBack, localReads)),
-    run(joined(3000, wallClock, earlyAck, sloppyQuorum)),
-    run(joined(3000, lateFsync, blindRetry)),
+    run(concat(3000, noWriteBack, localReads)),
+    run(concat(3000, wallClock, earlyAck, sloppyQuorum)),
+    run(concat(3000, lateFsync, blindRetry)),
   ]);
   return results.flat().length === 0;
 }

@@ -12,19 +12,23 @@ import * as guarantees from './guarantees.ts';
 import * as isolation from './isolation.ts';
 import { chain } from './script.ts';
 
-async function survivors<Claim>(claims: readonly Claim[], run: Run<Claim>, trials: Experiment[]) {
+async function unrefutedClaims<Claim>(
+  claims: readonly Claim[],
+  run: Run<Claim>,
+  trials: Experiment[],
+) {
   const refuted = (await Promise.all(trials.map(run))).flat();
   return claims.filter((claim) => !refuted.includes(claim));
 }
 
 export const classify = (run: Run<Guarantee>) =>
-  survivors(GUARANTEES, run, [chain(1500, Object.values(guarantees))]);
+  unrefutedClaims(GUARANTEES, run, [chain(1500, Object.values(guarantees))]);
 
 export const classifyIsolation = (run: Run<Isolation>) =>
-  survivors(ISOLATIONS, run, [chain(1000, Object.values(isolation))]);
+  unrefutedClaims(ISOLATIONS, run, [chain(1000, Object.values(isolation))]);
 
 export async function audit(run: Run<Guarantee>): Promise<boolean> {
-  const kept = await survivors(GUARANTEES, run, [
+  const kept = await unrefutedClaims(GUARANTEES, run, [
     chain(2000, [faults.wallClock, faults.noWriteBack, faults.lateFsync]),
     chain(5000, [faults.blindRetry, faults.localReads, faults.earlyAck]),
   ]);

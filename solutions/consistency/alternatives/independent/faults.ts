@@ -8,10 +8,11 @@ const isolate = (node: NodeName, atMs: number, forMs: number): Fault => ({
   atMs,
   forMs,
 });
-const inTurn = (stage: (leader: NodeName, successor: NodeName, third: NodeName) => Experiment) =>
-  chain(1500, [stage('n3', 'n2', 'n1'), stage('n2', 'n1', 'n3'), stage('n1', 'n3', 'n2')]);
+const forEachLeader = (
+  stage: (leader: NodeName, successor: NodeName, third: NodeName) => Experiment,
+) => chain(1500, [stage('n3', 'n2', 'n1'), stage('n2', 'n1', 'n3'), stage('n1', 'n3', 'n2')]);
 
-export const localReads = inTurn((leader, successor) =>
+export const localReads = forEachLeader((leader, successor) =>
   script(
     `10 c1 ${successor} x=1; 400 c2 ${leader} x; 400 c3 ${successor} x`,
     isolate(leader, 0, 1000),
@@ -31,7 +32,7 @@ export const lateFsync = script(
     (node): Fault => ({ do: 'crash', node, atMs: 30, forMs: 1 }),
   ),
 );
-export const earlyAck = inTurn((leader, successor) =>
+export const earlyAck = forEachLeader((leader, successor) =>
   script(
     `10 c1 ${leader} x=1; 50 c2 ${successor} y=1; 5000 c3 ${successor} x`,
     isolate(leader, 0, 1000),
@@ -43,7 +44,7 @@ export const noWriteBack = script(
   isolate('n1', 75, 200),
   isolate('n1', 400, 100),
 );
-export const blindRetry = inTurn((leader, successor, third) =>
+export const blindRetry = forEachLeader((leader, successor, third) =>
   script(`10 c1 ${successor} x=1; 50 c2 ${third} x; 90 c2 ${third} x=2; 700 c2 ${third} x`, {
     do: 'cut',
     node: leader,

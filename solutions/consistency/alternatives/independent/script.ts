@@ -10,9 +10,9 @@ import {
 
 export function script(lines: string, ...faults: Fault[]): Experiment {
   const operations = lines.split(';').map((line) => {
-    const [atMs, client, node, ...words] = line.trim().split(' ');
-    const actions = words.map((word) => {
-      const [key = '', value] = word.split('=');
+    const [atMs, client, node, ...tokens] = line.trim().split(' ');
+    const actions = tokens.map((token) => {
+      const [key = '', value] = token.split('=');
       return value === undefined ? read(key) : write(key, Number(value));
     });
     return {

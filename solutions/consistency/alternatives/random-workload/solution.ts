@@ -21,19 +21,19 @@ const shuffled = <T>(items: readonly T[]) =>
     .sort((a, b) => a.rank - b.rank)
     .map(({ item }) => item);
 
-/** One client writes. Then it, or one that has read that, moves on to read or write. Bystanders read everything. */
+/** One client writes. Then it, or one that has read that, moves on to read or write. Observers read everything. */
 function round(number: number): Operation[] {
-  const [writer, reader, ...bystanders] = shuffled<ClientName>(['c1', 'c2', 'c3', 'c4']);
+  const [writer, reader, ...observers] = shuffled<ClientName>(['c1', 'c2', 'c3', 'c4']);
   const nodes = shuffled<NodeName>(['n1', 'n2', 'n3']);
   const [a, b] = [`a${number}`, `b${number}`];
   const all = [read(a), read(b)];
-  const mover = [writer, reader, bystanders[1]][number % 3];
+  const roamingClient = [writer, reader, observers[1]][number % 3];
   const steps = [
     { client: writer, node: nodes[0], do: [write(a, number)] },
     { client: reader, node: nodes[0], do: all },
-    { client: mover, node: nodes[1], do: number % 2 ? all : [write(b, number)] },
-    { client: bystanders[0], node: nodes[1], do: all },
-    { client: bystanders[1], node: nodes[2], do: all },
+    { client: roamingClient, node: nodes[1], do: number % 2 ? all : [write(b, number)] },
+    { client: observers[0], node: nodes[1], do: all },
+    { client: observers[1], node: nodes[2], do: all },
   ];
   return steps.map(
     (step, i) => ({ ...step, atMs: 1000 * number + 35 * i + 5 * Math.random() }) as Operation,

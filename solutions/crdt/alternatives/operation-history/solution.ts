@@ -141,7 +141,7 @@ export class GraphGossip implements GossipLike {
     this.#node = node;
     this.#deliver = deliver;
     node.serve('push', ({ vertices }) => {
-      for (const vertex of this.#take(vertices)) this.#pushToPeers(vertex, 1);
+      for (const vertex of this.#receive(vertices)) this.#pushToPeers(vertex, 1);
       return null;
     });
     node.serve('pull', ({ heads }) => this.#verticesAfter(heads));
@@ -150,7 +150,7 @@ export class GraphGossip implements GossipLike {
 
   publish(text: string): void {
     const vertex = { id: crypto.randomUUID(), text, after: this.#heads };
-    this.#take([vertex]);
+    this.#receive([vertex]);
     this.#pushToPeers(vertex, 3);
   }
 
@@ -164,14 +164,16 @@ export class GraphGossip implements GossipLike {
       await sleep(200 + 100 * Math.random());
       const pull = { heads: this.#heads };
       const pulled = this.#node.call(pick(this.#node.peers), 'pull', pull, { timeoutMs: 250 });
-      this.#take(await pulled.catch(() => []));
+      this.#receive(await pulled.catch(() => []));
     }
   }
 
   /** Buffers these vertices, delivers all that are ready, and returns those that were new. */
-  #take(vertices: readonly Vertex[]): readonly Vertex[] {
-    const news = vertices.filter(({ id }) => !this.#delivered.has(id) && !this.#waiting.has(id));
-    for (const vertex of news) this.#waiting.set(vertex.id, vertex);
+  #receive(vertices: readonly Vertex[]): readonly Vertex[] {
+    const newVertices = vertices.filter(
+      ({ id }) => !this.#delivered.has(id) && !this.#waiting.has(id),
+    );
+    for (const vertex of newVertices) this.#waiting.set(vertex.id, vertex);
     for (let next = this.#nextDeliverable(); next !== undefined; next = this.#nextDeliverable()) {
       const { id, text, after } = next;
       this.#waiting.delete(id);
@@ -179,7 +181,7 @@ export class GraphGossip implements GossipLike {
       this.#heads = [...this.#heads.filter((head) => !after.includes(head)), id];
       this.#deliver(text);
     }
-    return news;
+    return newVertices;
   }
 
   #nextDeliverable(): Vertex | undefined {
@@ -268,10 +270,10 @@ export class FugueText implements TextLike<TreeEdit> {
   }
 
   #inOrder(parent: string | null): readonly Leaf[] {
-    const below = (side: Leaf['side']) =>
+    const subtree = (side: Leaf['side']) =>
       this.#children(parent, side).flatMap((leaf) => this.#inOrder(leaf.id));
     const own = parent === null ? [] : [this.#leaves.get(parent) as Leaf];
-    return [...below('left'), ...own, ...below('right')];
+    return [...subtree('left'), ...own, ...subtree('right')];
   }
 }
 
@@ -383,7 +385,7 @@ export class DeltaSet implements SharedSetLike {
 
   async #send(peer: NodeId, last: number): Promise<void> {
     const number = this.#lastDelta;
-    const args = { life: this.#incarnation, delta: this.#since(last) };
+    const args = { life: this.#incarnation, delta: this.#deltaSince(last) };
     const life = await this.#node.call(peer, 'take', args, { timeoutMs: 140 }).catch(() => null);
     if (life === null) return;
     this.#noteIncarnation(peer, life);
@@ -398,7 +400,7 @@ export class DeltaSet implements SharedSetLike {
     this.#incarnations.set(peer, life);
   }
 
-  #since(last: number): Delta {
+  #deltaSince(last: number): Delta {
     const missing: Delta[] = [];
     for (let number = last + 1; number <= this.#lastDelta; number++) {
       const delta = this.#deltas.get(number);
@@ -436,19 +438,19 @@ const isUpTo = (upTo: Readonly<Record<string, number>>, tag: Tag) =>
 type Claims = readonly string[];
 
 export class ClaimSetNames implements NamesLike<Claims> {
-  readonly #lost: OnNameLost;
+  readonly #onNameLost: OnNameLost;
   readonly #claims = new Set<string>();
   /** The claims that this leader granted and that have not been lost yet. */
-  readonly #own = new Set<string>();
+  readonly #ownClaims = new Set<string>();
 
-  constructor(_leader: string, lost: OnNameLost) {
-    this.#lost = lost;
+  constructor(_leader: string, onNameLost: OnNameLost) {
+    this.#onNameLost = onNameLost;
   }
 
   claim(name: string, account: string): 'given' | 'taken' {
     if (this.value()[name] !== undefined) return 'taken';
     this.#claims.add(`${name} ${account}`);
-    this.#own.add(`${name} ${account}`);
+    this.#ownClaims.add(`${name} ${account}`);
     return 'given';
   }
 
@@ -464,11 +466,11 @@ export class ClaimSetNames implements NamesLike<Claims> {
   merge(claims: Claims): void {
     for (const claim of claims) this.#claims.add(claim);
     const owners = this.value();
-    for (const claim of this.#own) {
+    for (const claim of this.#ownClaims) {
       const [name, account] = claim.split(' ') as [string, string];
       if (owners[name] === account) continue;
-      this.#own.delete(claim);
-      this.#lost(name, account);
+      this.#ownClaims.delete(claim);
+      this.#onNameLost(name, account);
     }
   }
 }

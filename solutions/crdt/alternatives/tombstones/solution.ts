@@ -212,7 +212,7 @@ export class LogPushGossip implements GossipLike {
       const has = this.#received.get(life) ?? 0;
       // Ignore a slice that would leave a gap in the sender's log.
       if (from <= has) {
-        for (const item of part) this.#take(item);
+        for (const item of part) this.#receive(item);
         this.#received.set(life, Math.max(has, from + part.length));
       }
       // A new incarnation has lost all that its predecessor had.
@@ -225,10 +225,10 @@ export class LogPushGossip implements GossipLike {
   }
 
   publish(text: string): void {
-    this.#take({ id: crypto.randomUUID(), text });
+    this.#receive({ id: crypto.randomUUID(), text });
   }
 
-  #take(item: LogEntry): void {
+  #receive(item: LogEntry): void {
     if (this.#ids.has(item.id)) return;
     this.#ids.add(item.id);
     this.#log.push(item);
@@ -275,7 +275,7 @@ interface Edit {
 }
 
 export class CausalTreeText implements TextLike<Edit> {
-  readonly #causes = new Map<string, TreeNode>();
+  readonly #nodes = new Map<string, TreeNode>();
   readonly #deleted = new Set<string>();
 
   value(): string {
@@ -287,11 +287,11 @@ export class CausalTreeText implements TextLike<Edit> {
   insert(at: number, text: string): Edit {
     let behind = this.#visible()[at - 1]?.id ?? null;
     const typed = text.split('').map((letter) => {
-      const time = 1 + Math.max(0, ...[...this.#causes.values()].map((cause) => cause.time));
-      const cause = { id: crypto.randomUUID(), time, behind, text: letter };
-      this.#causes.set(cause.id, cause);
-      behind = cause.id;
-      return cause;
+      const time = 1 + Math.max(0, ...[...this.#nodes.values()].map((node) => node.time));
+      const node = { id: crypto.randomUUID(), time, behind, text: letter };
+      this.#nodes.set(node.id, node);
+      behind = node.id;
+      return node;
     });
     return { typed, deleted: [] };
   }
@@ -304,19 +304,19 @@ export class CausalTreeText implements TextLike<Edit> {
   }
 
   apply({ typed, deleted }: Edit): void {
-    for (const cause of typed) this.#causes.set(cause.id, cause);
+    for (const node of typed) this.#nodes.set(node.id, node);
     for (const id of deleted) this.#deleted.add(id);
   }
 
   #visible(): readonly TreeNode[] {
     const behind = new Map<string | null, TreeNode[]>();
-    for (const cause of this.#causes.values())
-      behind.set(cause.behind, [...(behind.get(cause.behind) ?? []), cause]);
-    const from = (id: string | null): TreeNode[] => {
+    for (const node of this.#nodes.values())
+      behind.set(node.behind, [...(behind.get(node.behind) ?? []), node]);
+    const preorder = (id: string | null): TreeNode[] => {
       const next = behind.get(id) ?? [];
       next.sort((a, b) => b.time - a.time || (a.id < b.id ? -1 : 1));
-      return next.flatMap((cause) => [cause, ...from(cause.id)]);
+      return next.flatMap((node) => [node, ...preorder(node.id)]);
     };
-    return from(null).filter(({ id }) => !this.#deleted.has(id));
+    return preorder(null).filter(({ id }) => !this.#deleted.has(id));
   }
 }

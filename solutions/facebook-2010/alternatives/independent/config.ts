@@ -1,38 +1,38 @@
-/** Pages are made from memory. A loop for each key follows the cache, and repairs it under a claim. */
+/** Serves from memory. A loop for each key polls the cache, and repairs it under a lease. */
 import { sleep } from 'faultlab/node';
 import { type Cache, isValid, type Store, type Value } from './contract.ts';
 
 const POLL_MS = 12_000;
-const CLAIM_MS = 10_000;
+const LEASE_MS = 10_000;
 
 export class Config {
-  readonly #shared: { cache: Cache; store: Store };
+  readonly #backends: { cache: Cache; store: Store };
   readonly #values = new Map<string, Value>();
   readonly #firstReads = new Map<string, Promise<void>>();
 
   constructor(cache: Cache, store: Store) {
-    this.#shared = { cache, store };
+    this.#backends = { cache, store };
   }
 
   async get(key: string): Promise<Value | undefined> {
     if (!this.#firstReads.has(key)) {
       this.#firstReads.set(key, this.#refresh(key));
-      void this.#follow(key);
+      void this.#startPolling(key);
     }
     await this.#firstReads.get(key);
     return this.#values.get(key);
   }
 
-  async #follow(key: string): Promise<void> {
+  async #startPolling(key: string): Promise<void> {
     await sleep(POLL_MS * Math.random());
     setInterval(() => this.#refresh(key), POLL_MS);
   }
 
   async #refresh(key: string): Promise<void> {
-    const { cache, store } = this.#shared;
+    const { cache, store } = this.#backends;
     if (this.#accept(key, await cache.get(key))) return;
-    if (!(await cache.claim(`who reads ${key}`, CLAIM_MS))) return;
-    const value = await store.query(key, CLAIM_MS).catch(() => undefined);
+    if (!(await cache.acquireLease(`who reads ${key}`, LEASE_MS))) return;
+    const value = await store.query(key, LEASE_MS).catch(() => undefined);
     if (this.#accept(key, value)) await cache.set(key, value);
   }
 

@@ -2,7 +2,7 @@
 import type { Site } from './contract.ts';
 
 const CUT_OFF_AFTER_MS = 35_000;
-const ASKED_AT_ONCE = 6;
+const BATCH_SIZE = 6;
 
 export class Advertising {
   readonly #site: Site;
@@ -20,10 +20,10 @@ export class Advertising {
   }
 
   async #hasHealthyPeer(): Promise<boolean> {
-    const unasked = [...this.#site.others];
-    while (unasked.length > 0) {
-      const some = unasked.splice(-ASKED_AT_ONCE);
-      const views = await Promise.all(some.map((other) => this.#site.ask(other)));
+    const remainingPeers = [...this.#site.others];
+    while (remainingPeers.length > 0) {
+      const batch = remainingPeers.splice(-BATCH_SIZE);
+      const views = await Promise.all(batch.map((other) => this.#site.getView(other)));
       if (views.some((view) => view?.isAdvertised && view.reached > 0)) return true;
     }
     return false;

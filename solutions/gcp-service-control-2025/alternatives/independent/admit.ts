@@ -7,18 +7,19 @@ const SLOT_TTL_MS = 31_000;
 
 export class Admission {
   /** When each entry of the queue expires. The first few may read. */
-  readonly #untilMs = new Map<string, number>();
+  readonly #expiries = new Map<string, number>();
 
   mayStart(task: string): boolean {
     const nowMs = Date.now();
-    for (const [other, untilMs] of this.#untilMs) if (untilMs < nowMs) this.#untilMs.delete(other);
-    this.#untilMs.set(task, nowMs + QUEUE_TTL_MS);
-    if ([...this.#untilMs.keys()].indexOf(task) >= SLOTS) return false;
-    this.#untilMs.set(task, nowMs + SLOT_TTL_MS);
+    for (const [other, untilMs] of this.#expiries)
+      if (untilMs < nowMs) this.#expiries.delete(other);
+    this.#expiries.set(task, nowMs + QUEUE_TTL_MS);
+    if ([...this.#expiries.keys()].indexOf(task) >= SLOTS) return false;
+    this.#expiries.set(task, nowMs + SLOT_TTL_MS);
     return true;
   }
 
   started(task: string): void {
-    this.#untilMs.delete(task);
+    this.#expiries.delete(task);
   }
 }

@@ -16,7 +16,7 @@ export default class Client implements Kv {
   readonly #node: KvContext;
   #seq = 0;
   /** The position in `peers` of the server that gave the last result. */
-  #preferred = 0;
+  #leaderIndex = 0;
 
   constructor(node: KvContext) {
     this.#node = node;
@@ -46,24 +46,24 @@ export default class Client implements Kv {
     const request = { client: this.#node.id, seq: ++this.#seq, operation };
     return new Promise((resolve) => {
       let done = false;
-      const askInTurn = async () => {
-        for (let turn = this.#preferred; !done; turn++) {
+      const tryServers = async () => {
+        for (let turn = this.#leaderIndex; !done; turn++) {
           const position = turn % this.#node.peers.length;
-          const attempt = this.#ask(position, request).then((result) => {
+          const attempt = this.#tryServer(position, request).then((result) => {
             if (result === undefined) return sleep(PAUSE_MS);
-            if (!done) this.#preferred = position;
+            if (!done) this.#leaderIndex = position;
             done = true;
             return resolve(result);
           });
-          await atMost(HEDGE_MS, attempt);
+          await waitAtMost(HEDGE_MS, attempt);
         }
       };
-      void askInTurn();
+      void tryServers();
     });
   }
 
   /** One attempt; undefined when the server refuses or does not answer. */
-  async #ask(position: number, request: RequestArgs): Promise<Result | undefined> {
+  async #tryServer(position: number, request: RequestArgs): Promise<Result | undefined> {
     const server = this.#node.peers[position] ?? '';
     const reply = await this.#node
       .call(server, 'request', request, { timeoutMs: TIMEOUT_MS })
@@ -73,7 +73,7 @@ export default class Client implements Kv {
 }
 
 /** Waits for `work`, but for no more than `ms`. */
-function atMost(ms: number, work: Promise<void>): Promise<void> {
+function waitAtMost(ms: number, work: Promise<void>): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(resolve, ms);
     void work.then(() => {

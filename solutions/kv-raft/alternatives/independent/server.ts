@@ -36,7 +36,7 @@ interface Waiter {
 /** A get, with the index that must be applied first, once Raft has named it. */
 interface Read {
   readonly waiter: Waiter;
-  barrier(index: LogIndex): void;
+  setReadIndex(index: LogIndex): void;
 }
 
 export default class Server implements StateMachine {
@@ -48,11 +48,11 @@ export default class Server implements StateMachine {
 
   /** Writes that have not been proposed yet, as JSON. */
   readonly #batch: { readonly json: string; readonly waiter: Waiter }[] = [];
-  #linger: ReturnType<typeof setTimeout> | undefined;
+  #lingerTimer: ReturnType<typeof setTimeout> | undefined;
 
   /** Gets that wait for the next ReadIndex round. The one in flight began before they arrived. */
   readonly #reads: Read[] = [];
-  #confirming = false;
+  #isConfirming = false;
 
   constructor(node: KvContext, raft: Raft) {
     this.#raft = raft;
@@ -90,23 +90,23 @@ export default class Server implements StateMachine {
       // A client that has gone on to a later write no longer listens to this one.
       return session.seq === request.seq ? { ok: true, result: session.result } : REFUSED;
     };
-    const known = outcome();
-    if (known !== undefined) return known;
+    const cachedReply = outcome();
+    if (cachedReply !== undefined) return cachedReply;
 
     const { waiter, reply } = this.#wait(outcome);
     this.#batch.push({ json: JSON.stringify(request), waiter });
     const chars = this.#batch.reduce((sum, { json }) => sum + json.length, 0);
-    if (this.#linger === undefined || chars >= BATCH_CHARS) this.#propose();
+    if (this.#lingerTimer === undefined || chars >= BATCH_CHARS) this.#propose();
     return reply;
   }
 
   #propose(): void {
-    clearTimeout(this.#linger);
-    this.#linger = undefined;
+    clearTimeout(this.#lingerTimer);
+    this.#lingerTimer = undefined;
     const batch = this.#batch.splice(0);
     if (batch.length === 0) return;
     const { isLeader } = this.#raft.propose(`[${batch.map(({ json }) => json).join(',')}]`);
-    if (isLeader) this.#linger = setTimeout(() => this.#propose(), LINGER_MS);
+    if (isLeader) this.#lingerTimer = setTimeout(() => this.#propose(), LINGER_MS);
     else for (const { waiter } of batch) waiter.answer(REFUSED);
   }
 
@@ -117,26 +117,26 @@ export default class Server implements StateMachine {
         ? { ok: true, result: { value: this.#store.read(key) } }
         : undefined,
     );
-    const barrier = (index: LogIndex) => {
+    const setReadIndex = (index: LogIndex) => {
       readIndex = index;
     };
-    this.#reads.push({ waiter, barrier });
-    if (!this.#confirming) void this.#confirmReads();
+    this.#reads.push({ waiter, setReadIndex });
+    if (!this.#isConfirming) void this.#confirmReads();
     return reply;
   }
 
   async #confirmReads(): Promise<void> {
-    this.#confirming = true;
+    this.#isConfirming = true;
     while (this.#reads.length > 0) {
       const round = this.#reads.splice(0);
       const index = await this.#raft.readIndex();
       for (const read of round) {
         if (index === null) read.waiter.answer(REFUSED);
-        else read.barrier(index);
+        else read.setReadIndex(index);
       }
       this.#answerWaiters();
     }
-    this.#confirming = false;
+    this.#isConfirming = false;
   }
 
   #wait(poll: Waiter['poll']): { waiter: Waiter; reply: Promise<Reply> } {
@@ -165,10 +165,10 @@ export default class Server implements StateMachine {
   }
 
   #compact(commandChars: number): void {
-    const since = this.#sinceSnapshot;
-    since.entries += 1;
-    since.chars += commandChars;
-    if (since.entries < SNAPSHOT_EVERY && since.chars < SNAPSHOT_CHARS) return;
+    const backlog = this.#sinceSnapshot;
+    backlog.entries += 1;
+    backlog.chars += commandChars;
+    if (backlog.entries < SNAPSHOT_EVERY && backlog.chars < SNAPSHOT_CHARS) return;
     this.#sinceSnapshot = { entries: 0, chars: 0 };
     this.#raft.snapshot(this.#applied, this.#store.serialize());
   }

@@ -8,7 +8,7 @@ export interface Session {
   readonly result: Result;
 }
 
-type Image = [values: [string, string][], sessions: [NodeId, Session][]];
+type Snapshot = [values: [string, string][], sessions: [NodeId, Session][]];
 
 export class Store {
   readonly #values: Map<string, string>;
@@ -16,7 +16,7 @@ export class Store {
 
   /** Creates an empty store, or restores one from the result of {@link serialize}. */
   constructor(data?: string) {
-    const [values, sessions]: Image = data === undefined ? [[], []] : JSON.parse(data);
+    const [values, sessions]: Snapshot = data === undefined ? [[], []] : JSON.parse(data);
     this.#values = new Map(values);
     this.#sessions = new Map(sessions);
   }
@@ -37,8 +37,8 @@ export class Store {
   }
 
   serialize(): string {
-    const image: Image = [[...this.#values], [...this.#sessions]];
-    return JSON.stringify(image);
+    const snapshot: Snapshot = [[...this.#values], [...this.#sessions]];
+    return JSON.stringify(snapshot);
   }
 
   dump(): Record<string, string> {

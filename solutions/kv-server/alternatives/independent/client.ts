@@ -8,14 +8,14 @@ import type { Context } from './messages.ts';
 import { uniqueName } from './messages.ts';
 
 const RESEND_MS = 250;
-const CALL = { timeoutMs: 3000 } as const;
+const CALL_OPTIONS = { timeoutMs: 3000 } as const;
 
 export default class Client implements Kv {
   readonly #node: Context;
   readonly #session: string;
   #seq = 0;
   /** The puts that have not ended. Calls may overlap. */
-  readonly #open = new Set<number>();
+  readonly #pendingSeqs = new Set<number>();
 
   constructor(node: KvContext) {
     this.#node = node;
@@ -24,18 +24,18 @@ export default class Client implements Kv {
 
   /** @see Kv.get */
   get(key: string): Promise<GetResult> {
-    return firstReply(() => this.#node.call(SERVER, 'get', { key }, CALL));
+    return firstReply(() => this.#node.call(SERVER, 'get', { key }, CALL_OPTIONS));
   }
 
   /** @see Kv.put */
   async put(key: string, value: string, version: Version): Promise<PutResult> {
     const seq = ++this.#seq;
-    this.#open.add(seq);
+    this.#pendingSeqs.add(seq);
     const reply = await firstReply(() => {
-      const id = { session: this.#session, seq, oldest: Math.min(...this.#open) };
-      return this.#node.call(SERVER, 'put', { key, value, version, id }, CALL);
+      const id = { session: this.#session, seq, oldest: Math.min(...this.#pendingSeqs) };
+      return this.#node.call(SERVER, 'put', { key, value, version, id }, CALL_OPTIONS);
     });
-    this.#open.delete(seq);
+    this.#pendingSeqs.delete(seq);
     return reply;
   }
 }

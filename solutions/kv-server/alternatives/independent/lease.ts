@@ -21,7 +21,7 @@ interface Grant {
   readonly leaseMs: number;
 }
 
-interface Stored {
+interface VersionedGrant {
   readonly grant: Grant | null;
   readonly version: Version;
 }
@@ -32,7 +32,7 @@ export default class Lease implements LeaseLike {
   readonly #owner: string;
   readonly #leaseMs: number;
   /** This client's grant, and the last version at which the key is known to have held it. */
-  #held: { readonly grant: Grant; readonly version: Version } | undefined;
+  #heldLease: { readonly grant: Grant; readonly version: Version } | undefined;
 
   constructor(
     kv: Kv,
@@ -54,9 +54,9 @@ export default class Lease implements LeaseLike {
       if (version !== seen.version) seen = { version, at: performance.now() };
 
       if (grant === null || performance.now() - seen.at >= grant.leaseMs + GRACE_MS) {
-        const mine = { claim, token: version + 1, leaseMs: this.#leaseMs };
-        const result = await this.#kv.put(this.#name, JSON.stringify(mine), version);
-        if (result.ok) return this.#hold(mine, result.version);
+        const newGrant = { claim, token: version + 1, leaseMs: this.#leaseMs };
+        const result = await this.#kv.put(this.#name, JSON.stringify(newGrant), version);
+        if (result.ok) return this.#hold(newGrant, result.version);
       }
       await sleep(POLL_MS * (1 + Math.random()));
     }
@@ -64,24 +64,24 @@ export default class Lease implements LeaseLike {
 
   /** @see LeaseLike.renew */
   renew(): Promise<boolean> {
-    return this.#overwrite(this.#held?.grant ?? null);
+    return this.#overwrite(this.#heldLease?.grant ?? null);
   }
 
   /** @see LeaseLike.release */
   async release(): Promise<void> {
     await this.#overwrite(null);
-    this.#held = undefined;
+    this.#heldLease = undefined;
   }
 
   #hold(grant: Grant, version: Version): number {
-    this.#held = { grant, version };
+    this.#heldLease = { grant, version };
     return grant.token;
   }
 
   /** Puts `next` in the place of this client's grant. False if the key no longer holds that. */
   async #overwrite(next: Grant | null): Promise<boolean> {
-    while (this.#held !== undefined) {
-      const { grant, version } = this.#held;
+    while (this.#heldLease !== undefined) {
+      const { grant, version } = this.#heldLease;
       const result = await this.#kv.put(this.#name, JSON.stringify(next), version);
       if (result.ok) {
         this.#hold(grant, result.version);
@@ -89,12 +89,12 @@ export default class Lease implements LeaseLike {
       }
       const stored = await this.#read();
       if (stored.grant?.claim === grant.claim) this.#hold(grant, stored.version);
-      else this.#held = undefined;
+      else this.#heldLease = undefined;
     }
     return false;
   }
 
-  async #read(): Promise<Stored> {
+  async #read(): Promise<VersionedGrant> {
     const result = await this.#kv.get(this.#name);
     if (!result.ok) return { grant: null, version: 0 };
     return { grant: JSON.parse(result.value) as Grant | null, version: result.version };

@@ -35,11 +35,11 @@ export default class Lock implements LockLike {
       if (holder === me) return; // an earlier put has happened after all
       if (version !== seen.version) seen = { version, at: performance.now() };
 
-      const place = queue.indexOf(me);
-      const isNext = place === 0 || queue.length === 0;
+      const position = queue.indexOf(me);
+      const isNext = position === 0 || queue.length === 0;
       if (holder === null && (isNext || performance.now() - seen.at >= RESERVATION_MS)) {
-        if (await this.#write({ holder: me, queue: queue.slice(place + 1) }, version)) return;
-      } else if (place < 0) {
+        if (await this.#write({ holder: me, queue: queue.slice(position + 1) }, version)) return;
+      } else if (position < 0) {
         await this.#write({ holder, queue: [...queue, me] }, version);
       }
       await sleep(POLL_MS * (1 + Math.random()));

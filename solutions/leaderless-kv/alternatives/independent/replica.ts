@@ -18,7 +18,7 @@ import {
 } from './contract.ts';
 import { contextOf, isSame, type KeyState, merge } from './key-state.ts';
 
-type Row = [key: string, facts: KeyState];
+type Row = [key: string, state: KeyState];
 
 interface Rpcs {
   tell(args: { row: Row }): boolean;
@@ -40,35 +40,37 @@ const isExpired = (state: KeyState) =>
 const ignore = () => {};
 
 export default class Replica implements ReplicaLike {
-  readonly #net: ReplicaNode<Rpcs>;
+  readonly #node: ReplicaNode<Rpcs>;
   readonly #placement: RingLike;
   readonly #disk: Storage;
-  readonly #owned: Table<KeyState>;
+  readonly #ownedStates: Table<KeyState>;
   readonly #outbox: Table<Row>;
-  /** Kept only in memory: each incarnation starts a new series for each key. */
-  readonly #lastPut = new Map<string, readonly [series: string, serial: number]>();
+  /** Kept only in memory: each incarnation uses a new writer id for each key. */
+  readonly #lastDots = new Map<string, readonly [writer: string, counter: number]>();
 
-  constructor(net: ReplicaNode<Rpcs>, placement: RingLike, disk: Storage) {
-    this.#net = net;
+  constructor(node: ReplicaNode<Rpcs>, placement: RingLike, disk: Storage) {
+    this.#node = node;
     this.#placement = placement;
     this.#disk = disk;
-    this.#owned = disk.table('owned');
+    this.#ownedStates = disk.table('owned');
     this.#outbox = disk.table('outbox');
-    net.serve('tell', ({ row }) => this.#store(row));
-    net.serve('ask', ({ key }) => this.#stateOf(key));
-    net.serve('agrees', ({ digest }, from) => digest === digestOf(this.#sharedWith(from)));
-    net.serve('pull', ({ digests }, from) =>
-      this.#sharedWith(from).flatMap((rows, i) => (digestOf(rows) === digests[i] ? [] : rows)),
+    node.serve('tell', ({ row }) => this.#store(row));
+    node.serve('ask', ({ key }) => this.#stateOf(key));
+    node.serve('agrees', ({ digest }, from) => digest === digestOf(this.#bucketsSharedWith(from)));
+    node.serve('pull', ({ digests }, from) =>
+      this.#bucketsSharedWith(from).flatMap((rows, i) =>
+        digestOf(rows) === digests[i] ? [] : rows,
+      ),
     );
     setInterval(() => this.#sweep(), SWEEP_EVERY_MS);
     setInterval(() => {
-      for (const peer of net.peers) this.#pull(peer).catch(ignore);
+      for (const peer of node.peers) this.#pull(peer).catch(ignore);
     }, PULL_EVERY_MS);
   }
 
   async get(key: string, level: Level): Promise<GetResult> {
     const answers = await this.#gather(key, level, async (id) =>
-      id === this.#net.id ? this.#stateOf(key) : this.#net.call(id, 'ask', { key }, CALL_OPTIONS),
+      id === this.#node.id ? this.#stateOf(key) : this.#node.call(id, 'ask', { key }, CALL_OPTIONS),
     );
     if (!answers) return { ok: false, error: 'unavailable' };
     const state = merge([...answers.values()]);
@@ -94,9 +96,9 @@ export default class Replica implements ReplicaLike {
   }
 
   #nextDot(key: string) {
-    const [series, serial] = this.#lastPut.get(key) ?? [Math.random().toString(36).slice(2), 0];
-    const name = [series, serial + 1] as const;
-    this.#lastPut.set(key, name);
+    const [writer, counter] = this.#lastDots.get(key) ?? [Math.random().toString(36).slice(2), 0];
+    const name = [writer, counter + 1] as const;
+    this.#lastDots.set(key, name);
     return name;
   }
 
@@ -110,30 +112,30 @@ export default class Replica implements ReplicaLike {
    */
   async #gather<Answer>(key: string, level: Level, request: (id: NodeId) => Promise<Answer>) {
     const answers = new Map<NodeId, Answer>();
-    const enough = () => answers.size >= REPLIES_NEEDED[level];
-    const askAll = (ids: readonly NodeId[]) =>
-      new Promise<unknown>((done) => {
+    const hasQuorum = () => answers.size >= REPLIES_NEEDED[level];
+    const requestAll = (ids: readonly NodeId[]) =>
+      new Promise<unknown>((resolve) => {
         const requests = ids.map(async (id) => {
           answers.set(id, await request(id));
-          if (enough()) done(undefined);
+          if (hasQuorum()) resolve(undefined);
         });
-        void Promise.allSettled(requests).then(done);
+        void Promise.allSettled(requests).then(resolve);
       });
-    await askAll(level === 'one' ? [this.#net.id] : this.#owners(key));
-    if (!enough() && level === 'sloppy')
-      await askAll(this.#placement.preferenceList(key).slice(OWNERS));
-    return enough() ? answers : undefined;
+    await requestAll(level === 'one' ? [this.#node.id] : this.#owners(key));
+    if (!hasQuorum() && level === 'sloppy')
+      await requestAll(this.#placement.preferenceList(key).slice(OWNERS));
+    return hasQuorum() ? answers : undefined;
   }
 
   #send(id: NodeId, row: Row): Promise<boolean> {
-    return id === this.#net.id
+    return id === this.#node.id
       ? this.#store(row)
-      : this.#net.call(id, 'tell', { row }, CALL_OPTIONS);
+      : this.#node.call(id, 'tell', { row }, CALL_OPTIONS);
   }
 
   #stateOf(key: string): KeyState {
     return (
-      this.#owned.get(key) ??
+      this.#ownedStates.get(key) ??
       merge(this.#hints().flatMap(([, row]) => (row[0] === key ? [row[1]] : [])))
     );
   }
@@ -144,22 +146,22 @@ export default class Replica implements ReplicaLike {
 
   async #store(row: Row): Promise<boolean> {
     const [key, incoming] = row;
-    if (this.#owners(key).includes(this.#net.id)) {
+    if (this.#owners(key).includes(this.#node.id)) {
       const before = this.#stateOf(key);
       const after = merge([before, incoming]);
-      if (isExpired(after)) void this.#owned.delete(key);
-      else if (!isSame(before, after)) void this.#owned.set(key, after);
+      if (isExpired(after)) void this.#ownedStates.delete(key);
+      else if (!isSame(before, after)) void this.#ownedStates.set(key, after);
     } else void this.#outbox.set(JSON.stringify(row), row);
     await this.#disk.synced();
     return true;
   }
 
   #sweep(): void {
-    for (const [key, state] of this.#owned.entries())
-      if (isExpired(state)) void this.#owned.delete(key);
-    const fresh = new Map(this.#hints());
+    for (const [key, state] of this.#ownedStates.entries())
+      if (isExpired(state)) void this.#ownedStates.delete(key);
+    const liveHints = new Map(this.#hints());
     for (const [name, row] of this.#outbox.entries()) {
-      if (fresh.has(name)) void this.#handOff(name, row);
+      if (liveHints.has(name)) void this.#handOff(name, row);
       else void this.#outbox.delete(name);
     }
   }
@@ -169,18 +171,18 @@ export default class Replica implements ReplicaLike {
       await this.#outbox.delete(name);
   }
 
-  #sharedWith(peer: NodeId): Row[][] {
+  #bucketsSharedWith(peer: NodeId): Row[][] {
     const buckets = Array.from({ length: BUCKETS }, (): Row[] => []);
-    for (const row of this.#owned.entries().sort(([a], [b]) => (a < b ? -1 : 1))) {
+    for (const row of this.#ownedStates.entries().sort(([a], [b]) => (a < b ? -1 : 1))) {
       if (this.#owners(row[0]).includes(peer)) buckets[hash(row[0]) % BUCKETS]?.push(row);
     }
     return buckets;
   }
 
   async #pull(peer: NodeId): Promise<void> {
-    const buckets = this.#sharedWith(peer);
-    if (await this.#net.call(peer, 'agrees', { digest: digestOf(buckets) }, CALL_OPTIONS)) return;
-    const rows = await this.#net.call(
+    const buckets = this.#bucketsSharedWith(peer);
+    if (await this.#node.call(peer, 'agrees', { digest: digestOf(buckets) }, CALL_OPTIONS)) return;
+    const rows = await this.#node.call(
       peer,
       'pull',
       { digests: buckets.map(digestOf) },

@@ -31,9 +31,9 @@ type Message =
 type Node = ReplicaNode<{ mail(text: string): string }>;
 
 const EMPTY: State = { values: {}, gone: [], atMs: 0 };
-const reversed = (text: string) => text.split('').reverse().join('');
-const encode = (body: unknown) => reversed(JSON.stringify(body));
-const decode = (text: string) => JSON.parse(reversed(text));
+const reverseText = (text: string) => text.split('').reverse().join('');
+const encode = (body: unknown) => reverseText(JSON.stringify(body));
+const decode = (text: string) => JSON.parse(reverseText(text));
 const fingerprintOf = ({ values, gone }: State) => `${Object.keys(values).sort()};${gone}`;
 
 function mergeRanges(ranges: Ranges): Ranges {
@@ -46,12 +46,12 @@ function mergeRanges(ranges: Ranges): Ranges {
   return result;
 }
 
-function sum(a: State, b: State): State {
+function mergeStates(a: State, b: State): State {
   const gone = mergeRanges([...a.gone, ...b.gone]);
-  const left = Object.entries({ ...a.values, ...b.values }).filter(
+  const liveValues = Object.entries({ ...a.values, ...b.values }).filter(
     ([id]) => !gone.some(([first, last]) => first <= +id && +id <= last),
   );
-  return { values: Object.fromEntries(left), gone, atMs: Math.max(a.atMs, b.atMs) };
+  return { values: Object.fromEntries(liveValues), gone, atMs: Math.max(a.atMs, b.atMs) };
 }
 
 export class Replica {
@@ -64,7 +64,7 @@ export class Replica {
     this.#node = node;
     this.#states = storage.table('states');
     this.#ring = ring;
-    node.serve('mail', async (text, from) => encode(await this.#answer(decode(text), from)));
+    node.serve('mail', async (text, from) => encode(await this.#handleMessage(decode(text), from)));
     setInterval(() => {
       this.#sweep();
       for (const peer of node.peers)
@@ -93,47 +93,48 @@ export class Replica {
     const replies = await this.#gather(key, level, { kind: 'read', key });
     if (replies === undefined) return { ok: false, error: 'unavailable' };
     const states = replies.map((reply) => reply?.[key] ?? EMPTY);
-    const state = states.reduce(sum);
+    const state = states.reduce(mergeStates);
     if (new Set(states.map(fingerprintOf)).size > 1)
       void this.#gather(key, 'all', { kind: 'write', states: { [key]: state } });
-    const returned: Ranges = Object.keys(state.values).map((id) => [+id, +id]);
+    const returnedIds: Ranges = Object.keys(state.values).map((id) => [+id, +id]);
     return {
       ok: true,
       values: Object.values(state.values),
-      context: JSON.stringify(mergeRanges([...state.gone, ...returned])),
+      context: JSON.stringify(mergeRanges([...state.gone, ...returnedIds])),
     };
   }
 
   #gather(key: string, level: Level, message: Message): Promise<(States | null)[] | undefined> {
     const nodes = this.#ring.preferenceList(key);
     const replies: (States | null)[] = [];
-    return new Promise((done) => {
-      const timers = [setTimeout(() => done(undefined), 1900)];
-      const ask = async (to: NodeId) => {
+    return new Promise((resolve) => {
+      const timers = [setTimeout(() => resolve(undefined), 1900)];
+      const requestFrom = async (to: NodeId) => {
         const reply = await this.#send(to, message).catch(() => undefined);
         if (reply === undefined || (level === 'one' && to !== this.#node.id)) return;
         if (replies.push(reply) < REPLIES_NEEDED[level]) return;
         for (const timer of timers) clearTimeout(timer);
-        done([...replies]);
+        resolve([...replies]);
       };
-      nodes.slice(0, OWNERS).forEach(ask);
-      if (level === 'sloppy') timers.push(setTimeout(() => nodes.slice(OWNERS).forEach(ask), 200));
+      nodes.slice(0, OWNERS).forEach(requestFrom);
+      if (level === 'sloppy')
+        timers.push(setTimeout(() => nodes.slice(OWNERS).forEach(requestFrom), 200));
     });
   }
 
   async #send(to: NodeId, message: Message): Promise<States | null> {
-    if (to === this.#node.id) return this.#answer(message, to);
+    if (to === this.#node.id) return this.#handleMessage(message, to);
     return decode(await this.#node.call(to, 'mail', encode(message)));
   }
 
-  async #answer(message: Message, from: NodeId): Promise<States | null> {
+  async #handleMessage(message: Message, from: NodeId): Promise<States | null> {
     // Expire first, or a node could fetch a row that it has already removed.
     if (message.kind === 'compare' || message.kind === 'hints') this.#sweep();
     switch (message.kind) {
       case 'read':
         return { [message.key]: this.#states.get(message.key) ?? EMPTY };
       case 'write':
-        await this.#add(message.states);
+        await this.#mergeAndStore(message.states);
         return null;
       case 'hints':
         return Object.fromEntries(
@@ -155,9 +156,9 @@ export class Replica {
     }
   }
 
-  #add(states: States) {
+  #mergeAndStore(states: States) {
     const writes = Object.entries(states).map(([key, incoming]) => {
-      const state = sum(this.#states.get(key) ?? EMPTY, incoming);
+      const state = mergeStates(this.#states.get(key) ?? EMPTY, incoming);
       const owners = this.#ring.preferenceList(key).slice(0, OWNERS);
       return this.#states.set(key, {
         ...state,
@@ -185,21 +186,22 @@ export class Replica {
       half,
       sum: this.#rowsInClass(peer, half).total,
     });
-    if (states !== null) return void this.#add(states);
+    if (states !== null) return void this.#mergeAndStore(states);
     for (const remainder of [half.remainder, half.remainder + half.modulus])
       await this.#compare(peer, { modulus: 2 * half.modulus, remainder });
   }
 
   async #fetchHints(peer: NodeId): Promise<void> {
     const states = (await this.#send(peer, { kind: 'hints' })) ?? {};
-    if ((await this.#add(states)).length > 0) await this.#send(peer, { kind: 'received', states });
+    if ((await this.#mergeAndStore(states)).length > 0)
+      await this.#send(peer, { kind: 'received', states });
   }
 
   #sweep(): void {
     for (const [key, { owners, values, atMs }] of this.#states.entries()) {
-      const isOwn = owners.includes(this.#node.id);
-      if (isOwn && Object.keys(values).length > 0) continue;
-      if (Date.now() - atMs > (isOwn ? 48_000 : 22_000)) void this.#states.delete(key);
+      const isOwner = owners.includes(this.#node.id);
+      if (isOwner && Object.keys(values).length > 0) continue;
+      if (Date.now() - atMs > (isOwner ? 48_000 : 22_000)) void this.#states.delete(key);
     }
   }
 }

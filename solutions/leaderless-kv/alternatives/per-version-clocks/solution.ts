@@ -47,20 +47,20 @@ const idOf = ({ by, n }: Version) => `${by}/${n}`;
 const fingerprintOf = (versions: Version[]) => versions.map(idOf).sort().join();
 const isTombstone = (versions: Version[]) => versions.every(({ value }) => value === null);
 
-function newest(all: Version[]): Version[] {
+function latestVersions(all: Version[]): Version[] {
   const distinct = [...new Map(all.map((version) => [idOf(version), version])).values()];
   return distinct.filter(({ by, n }) => !distinct.some(({ past }) => (past[by] ?? 0) >= n));
 }
 
 /** The first `count` results, or all if there are fewer. */
-async function fastest<Result>(count: number, attempts: Promise<Result | undefined>[]) {
+async function firstResults<Result>(count: number, attempts: Promise<Result | undefined>[]) {
   const results: Result[] = [];
-  const open = new Map(
+  const pending = new Map(
     attempts.map((attempt, i) => [i, attempt.then((result) => ({ i, result }))]),
   );
-  while (results.length < count && open.size > 0) {
-    const { i, result } = await Promise.race(open.values());
-    open.delete(i);
+  while (results.length < count && pending.size > 0) {
+    const { i, result } = await Promise.race(pending.values());
+    pending.delete(i);
     if (result !== undefined) results.push(result);
   }
   return results;
@@ -73,7 +73,7 @@ export class Replica {
   readonly #hints: Table<OwnerUpdate & { sinceMs: number }>;
   readonly #incarnation: string;
   /** One counter for all keys. */
-  #puts = 0;
+  #putCount = 0;
 
   constructor(node: ReplicaNode<Rpcs>, ring: RingLike, storage: Storage) {
     this.#hints = storage.table('hints');
@@ -83,25 +83,25 @@ export class Replica {
     this.#node = node;
     node.serve('look', (key) => this.#versionsOf(key));
     node.serve('keep', (update) => this.#store(update));
-    node.serve('pull', (theirs, from) => {
-      const mine = this.#buckets(from);
-      return this.#shared(from)
-        .filter(([key]) => mine[hash(key) % BUCKETS] !== theirs[hash(key) % BUCKETS])
+    node.serve('pull', (peerHashes, from) => {
+      const ownHashes = this.#bucketHashes(from);
+      return this.#rowsSharedWith(from)
+        .filter(([key]) => ownHashes[hash(key) % BUCKETS] !== peerHashes[hash(key) % BUCKETS])
         .map(([key, { versions }]) => ({ key, versions }));
     });
     void this.#runBackgroundTasks();
   }
 
-  inspect = () => ({ puts: this.#puts });
+  inspect = () => ({ puts: this.#putCount });
 
   async get(key: string, level: Level): Promise<GetResult> {
-    const responses = await this.#askOwners(key, level, async (to) =>
+    const responses = await this.#callOwners(key, level, async (to) =>
       to === this.#node.id
         ? this.#versionsOf(key)
         : this.#node.call(to, 'look', key, { timeoutMs: 200 }),
     );
     if (responses.length < REPLIES_NEEDED[level]) return { ok: false, error: 'unavailable' };
-    const versions = newest(responses.flatMap(({ reply }) => reply));
+    const versions = latestVersions(responses.flatMap(({ reply }) => reply));
     const behind = responses.filter(
       ({ to, owner, reply }) => to === owner && fingerprintOf(reply) !== fingerprintOf(versions),
     );
@@ -110,8 +110,8 @@ export class Replica {
     );
     const seen: VersionVector = {};
     for (const { by, n, past } of versions)
-      for (const [who, upTo] of Object.entries({ ...past, [by]: n }))
-        seen[who] = Math.max(seen[who] ?? 0, upTo);
+      for (const [writer, counter] of Object.entries({ ...past, [by]: n }))
+        seen[writer] = Math.max(seen[writer] ?? 0, counter);
     return {
       ok: true,
       values: versions.flatMap(({ value }) => value ?? []),
@@ -120,38 +120,38 @@ export class Replica {
   }
 
   async put(key: string, value: string | null, context: string, level: Level): Promise<PutResult> {
-    const n = ++this.#puts;
+    const n = ++this.#putCount;
     // Only an owner is certain to store its own earlier puts of this key.
     const by = this.#owners(key).includes(this.#node.id)
       ? this.#incarnation
       : `${this.#incarnation}+${n}`;
-    const versions = newest([
+    const versions = latestVersions([
       ...this.#versionsOf(key),
       { by, n, value, past: context === '' ? {} : JSON.parse(context) },
     ]);
-    const responses = await this.#askOwners(key, level, (to, owner) =>
+    const responses = await this.#callOwners(key, level, (to, owner) =>
       this.#send(to, { key, versions, owner }),
     );
     return responses.length < REPLIES_NEEDED[level] ? { ok: false, error: 'maybe' } : { ok: true };
   }
 
   /** Asks each owner. After two failed attempts, a sloppy call falls back on a spare node. */
-  async #askOwners<Reply>(
+  async #callOwners<Reply>(
     key: string,
     level: Level,
-    ask: (to: NodeId, owner: NodeId) => Promise<Reply>,
+    request: (to: NodeId, owner: NodeId) => Promise<Reply>,
   ) {
-    const spare = this.#ring.preferenceList(key).slice(OWNERS);
+    const fallbacks = this.#ring.preferenceList(key).slice(OWNERS);
     const owners = this.#owners(key);
     const responses = owners.map(async (owner) => {
       for (let attempt = 0; attempt < 4; attempt++) {
-        const to = (attempt >= 2 && level === 'sloppy' && spare.pop()) || owner;
-        const reply = await ask(to, owner).catch(() => undefined);
+        const to = (attempt >= 2 && level === 'sloppy' && fallbacks.pop()) || owner;
+        const reply = await request(to, owner).catch(() => undefined);
         if (reply !== undefined) return { to, owner, reply };
       }
       return undefined;
     });
-    return fastest(
+    return firstResults(
       REPLIES_NEEDED[level],
       responses.filter((_, i) => level !== 'one' || owners[i] === this.#node.id),
     );
@@ -175,7 +175,7 @@ export class Replica {
   }
 
   async #store({ key, versions: incoming, owner }: OwnerUpdate): Promise<boolean> {
-    const versions = newest([...this.#versionsOf(key), ...incoming]);
+    const versions = latestVersions([...this.#versionsOf(key), ...incoming]);
     const sum = hash(key + fingerprintOf(versions));
     const old = this.#data.get(key);
     const sinceMs = old?.sum === sum ? old.sinceMs : Date.now();
@@ -185,13 +185,13 @@ export class Replica {
     return true;
   }
 
-  #shared(peer: NodeId) {
+  #rowsSharedWith(peer: NodeId) {
     return this.#data.entries().filter(([, { owners }]) => owners.includes(peer));
   }
 
-  #buckets(peer: NodeId): number[] {
+  #bucketHashes(peer: NodeId): number[] {
     const buckets = new Uint32Array(BUCKETS);
-    for (const [key, { sum }] of this.#shared(peer)) buckets[hash(key) % BUCKETS]! += sum;
+    for (const [key, { sum }] of this.#rowsSharedWith(peer)) buckets[hash(key) % BUCKETS]! += sum;
     return [...buckets];
   }
 
@@ -213,7 +213,7 @@ export class Replica {
       if (this.#hints.get(name) === hint) await this.#hints.delete(name);
     }
     // A tombstone is of no use where there is nothing to delete.
-    for (const update of await this.#node.call(peer, 'pull', this.#buckets(peer)))
+    for (const update of await this.#node.call(peer, 'pull', this.#bucketHashes(peer)))
       if (this.#data.get(update.key) || !isTombstone(update.versions))
         void this.#store({ ...update, owner: this.#node.id });
   }

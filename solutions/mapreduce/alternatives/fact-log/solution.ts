@@ -50,7 +50,7 @@ interface Messages extends FileRpcs {
 
 type Context = NodeContext<Messages, Outputs>;
 
-const TIMEOUT = { timeoutMs: 300 };
+const CALL_OPTIONS = { timeoutMs: 300 };
 
 export class FactLogWorker {
   readonly #node: Context;
@@ -59,7 +59,7 @@ export class FactLogWorker {
   constructor(node: Context, functions: Functions) {
     this.#node = node;
     this.#functions = functions;
-    node.serve('part', ({ ticket, reduce }) => this.#part(ticket, reduce));
+    node.serve('part', ({ ticket, reduce }) => this.#readPartition(ticket, reduce));
     void this.#work();
   }
 
@@ -68,7 +68,7 @@ export class FactLogWorker {
     for (;;) {
       let task: Task | null;
       try {
-        task = await this.#node.call(COORDINATOR, 'next', { result }, TIMEOUT);
+        task = await this.#node.call(COORDINATOR, 'next', { result }, CALL_OPTIONS);
       } catch {
         continue; // the result is handed in again
       }
@@ -100,7 +100,7 @@ export class FactLogWorker {
     for (const file of await disk.list())
       if (!file.startsWith(`${job.id}@`)) await disk.remove(file);
     const name = job.inputs[task] as string;
-    const input = await this.#node.call(FILES, 'read', { name }, TIMEOUT);
+    const input = await this.#node.call(FILES, 'read', { name }, CALL_OPTIONS);
     if (!input.ok) throw new Error(`there is no ${name}`);
     const parts = await this.#functions.map(job, task, input.text);
     for (const [reduce, pairs] of parts.entries()) {
@@ -121,26 +121,26 @@ export class FactLogWorker {
     let at = 0;
     do {
       const piece = { name: ticket, at, text: text.slice(at, at + WRITE_CHARS_MAX) };
-      await tryThreeTimes(() => this.#node.call(FILES, 'write', piece, TIMEOUT));
+      await tryThreeTimes(() => this.#node.call(FILES, 'write', piece, CALL_OPTIONS));
       at += WRITE_CHARS_MAX;
     } while (at < text.length);
     return [];
   }
 
   #fetch(ticket: string, worker: NodeId, reduce: number): Promise<string | null> {
-    if (worker === this.#node.id) return this.#part(ticket, reduce);
-    const call = () => this.#node.call(worker, 'part', { ticket, reduce }, TIMEOUT);
+    if (worker === this.#node.id) return this.#readPartition(ticket, reduce);
+    const call = () => this.#node.call(worker, 'part', { ticket, reduce }, CALL_OPTIONS);
     return tryThreeTimes(call).catch(() => null);
   }
 
-  async #part(ticket: string, reduce: number): Promise<string | null> {
+  async #readPartition(ticket: string, reduce: number): Promise<string | null> {
     return (await this.#node.disk.read(`${ticket} ${reduce}`)) ?? null;
   }
 }
 
 const tryThreeTimes = <T>(call: () => Promise<T>): Promise<T> => call().catch(call).catch(call);
 
-interface Done {
+interface DoneRecord {
   readonly is: 'done';
   readonly phase: Phase;
   readonly task: number;
@@ -148,25 +148,25 @@ interface Done {
   readonly worker: NodeId;
 }
 
-type Fact =
+type LogRecord =
   | { readonly is: 'job'; readonly job: Job }
-  | Done
+  | DoneRecord
   /** The pairs of this ticket are gone. */
   | { readonly is: 'lost'; readonly ticket: string };
 
-interface Ticket extends Omit<Done, 'is' | 'ticket'> {
+interface Lease extends Omit<DoneRecord, 'is' | 'ticket'> {
   readonly sinceMs: number;
-  heardMs: number;
+  renewedMs: number;
 }
 
 export class FactLogCoordinator implements CoordinatorLike {
   readonly #node: Context;
   /** The facts about the current job. The first one is the job itself. */
-  #facts: Fact[] = [];
-  readonly #tickets = new Map<string, Ticket>();
+  #log: LogRecord[] = [];
+  readonly #leases = new Map<string, Lease>();
   /** The output files that have been renamed to their final names. */
   readonly #committed = new Set<string>();
-  #waiting: (() => void)[] = [];
+  #commitWaiters: (() => void)[] = [];
   readonly #recovered: Promise<void>;
 
   constructor(node: Context) {
@@ -178,8 +178,8 @@ export class FactLogCoordinator implements CoordinatorLike {
       return this.#assign(from);
     });
     node.serve('alive', ({ ticket }) => {
-      const known = this.#tickets.get(ticket);
-      if (known) known.heardMs = performance.now();
+      const lease = this.#leases.get(ticket);
+      if (lease) lease.renewedMs = performance.now();
       return null;
     });
   }
@@ -187,59 +187,59 @@ export class FactLogCoordinator implements CoordinatorLike {
   async #recover(): Promise<void> {
     for (const line of ((await this.#node.disk.read('facts')) ?? '').split('\n')) {
       try {
-        this.#apply(JSON.parse(line) as Fact);
+        this.#apply(JSON.parse(line) as LogRecord);
       } catch {
         // empty, or torn by the crash
       }
     }
-    for (const fact of this.#facts)
-      if (fact.is === 'done' && fact.phase === 'reduce') void this.#commit(fact);
+    for (const record of this.#log)
+      if (record.is === 'done' && record.phase === 'reduce') void this.#commit(record);
   }
 
-  #apply(fact: Fact): void {
-    if (fact.is === 'job') {
-      this.#facts = [];
-      this.#tickets.clear();
+  #apply(record: LogRecord): void {
+    if (record.is === 'job') {
+      this.#log = [];
+      this.#leases.clear();
       this.#committed.clear();
     }
-    this.#facts.push(fact);
+    this.#log.push(record);
   }
 
-  async #record(fact: Fact): Promise<void> {
-    this.#apply(fact);
-    await this.#node.disk.append('facts', `\n${JSON.stringify(fact)}`);
+  async #append(record: LogRecord): Promise<void> {
+    this.#apply(record);
+    await this.#node.disk.append('facts', `\n${JSON.stringify(record)}`);
     await this.#node.disk.fsync('facts');
   }
 
   get #job(): Job | undefined {
-    const [first] = this.#facts;
+    const [first] = this.#log;
     return first?.is === 'job' ? first.job : undefined;
   }
 
   /** The attempt that completed a task, unless its output has been lost. */
-  #doneBy(phase: Phase, task: number): Done | undefined {
-    const isLost = ({ ticket }: Done) =>
-      this.#facts.some((fact) => fact.is === 'lost' && fact.ticket === ticket);
-    return this.#facts
-      .filter((fact) => fact.is === 'done')
+  #completionOf(phase: Phase, task: number): DoneRecord | undefined {
+    const isLost = ({ ticket }: DoneRecord) =>
+      this.#log.some((record) => record.is === 'lost' && record.ticket === ticket);
+    return this.#log
+      .filter((record) => record.is === 'done')
       .findLast((done) => done.phase === phase && done.task === task && !isLost(done));
   }
 
-  #open(phase: Phase): number[] {
+  #openTasks(phase: Phase): number[] {
     const all = (phase === 'map' ? this.#job?.inputs : this.#job?.outputs) ?? [];
-    return [...all.keys()].filter((task) => this.#doneBy(phase, task) === undefined);
+    return [...all.keys()].filter((task) => this.#completionOf(phase, task) === undefined);
   }
 
   async run(job: Job): Promise<void> {
     await this.#recovered;
-    if (this.#job?.id !== job.id) await this.#record({ is: 'job', job });
+    if (this.#job?.id !== job.id) await this.#append({ is: 'job', job });
     while (this.#committed.size < job.outputs.length)
-      await new Promise<void>((resolve) => this.#waiting.push(resolve));
+      await new Promise<void>((resolve) => this.#commitWaiters.push(resolve));
   }
 
   inspect(): CoordinatorState {
-    const phase = this.#open('map').length > 0 ? 'map' : 'reduce';
-    const open = this.#open(phase);
+    const phase = this.#openTasks('map').length > 0 ? 'map' : 'reduce';
+    const open = this.#openTasks(phase);
     if (open.length === 0) return { job: null, phase: null, open };
     return { job: this.#job?.id ?? null, phase, open };
   }
@@ -247,46 +247,48 @@ export class FactLogCoordinator implements CoordinatorLike {
   #assign(worker: NodeId): Task | null {
     const job = this.#job;
     if (job === undefined) return null;
-    const phase = this.#open('map').length > 0 ? 'map' : 'reduce';
+    const phase = this.#openTasks('map').length > 0 ? 'map' : 'reduce';
     const nowMs = performance.now();
-    for (const [name, { heardMs }] of this.#tickets)
-      if (nowMs - heardMs > 2000) this.#tickets.delete(name);
-    const ticketsOf = (task: number) =>
-      [...this.#tickets.values()].filter((each) => each.phase === phase && each.task === task);
+    for (const [name, { renewedMs }] of this.#leases)
+      if (nowMs - renewedMs > 2000) this.#leases.delete(name);
+    const leasesOf = (task: number) =>
+      [...this.#leases.values()].filter((each) => each.phase === phase && each.task === task);
     const isStraggler = (task: number) => {
-      const [first, second] = ticketsOf(task);
+      const [first, second] = leasesOf(task);
       return first !== undefined && !second && nowMs - first.sinceMs > 700;
     };
-    const open = this.#open(phase);
-    const task = open.find((each) => ticketsOf(each).length === 0) ?? open.find(isStraggler);
+    const open = this.#openTasks(phase);
+    const task = open.find((each) => leasesOf(each).length === 0) ?? open.find(isStraggler);
     if (task === undefined) return null;
     const ticket = `${job.id}@${crypto.randomUUID()}`;
-    this.#tickets.set(ticket, { phase, task, worker, sinceMs: nowMs, heardMs: nowMs });
+    this.#leases.set(ticket, { phase, task, worker, sinceMs: nowMs, renewedMs: nowMs });
     const maps =
-      phase === 'map' ? [] : job.inputs.map((_, map) => this.#doneBy('map', map) as Done);
+      phase === 'map'
+        ? []
+        : job.inputs.map((_, map) => this.#completionOf('map', map) as DoneRecord);
     const from = maps.map((done) => [done.ticket, done.worker] as const);
     return { ticket, job, phase, task, from };
   }
 
   async #onResult(result: Result, worker: NodeId): Promise<void> {
     const { ticket, job, phase, task, missing, isDone } = result;
-    this.#tickets.delete(ticket);
+    this.#leases.delete(ticket);
     if (this.#job?.id !== job) return;
-    for (const lost of missing) await this.#record({ is: 'lost', ticket: lost });
-    if (!isDone || this.#doneBy(phase, task)) return;
+    for (const lost of missing) await this.#append({ is: 'lost', ticket: lost });
+    if (!isDone || this.#completionOf(phase, task)) return;
     const done = { is: 'done', phase, task, ticket, worker } as const;
-    await this.#record(done);
+    await this.#append(done);
     if (phase === 'reduce') void this.#commit(done);
   }
 
   /** A request without a reply may still arrive, so it is repeated until it is answered. */
-  async #commit({ task, ticket: from }: Done): Promise<void> {
+  async #commit({ task, ticket: from }: DoneRecord): Promise<void> {
     const job = this.#job;
     const to = job?.outputs[task] as string;
-    const call = () => this.#node.call(FILES, 'rename', { from, to }, TIMEOUT);
+    const call = () => this.#node.call(FILES, 'rename', { from, to }, CALL_OPTIONS);
     while (!(await call().catch(() => null)));
     // After a restart this rename may belong to the previous job, while the next one has begun.
     if (this.#job === job) this.#committed.add(to);
-    for (const resolve of this.#waiting.splice(0)) resolve();
+    for (const resolve of this.#commitWaiters.splice(0)) resolve();
   }
 }

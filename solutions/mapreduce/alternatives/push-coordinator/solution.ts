@@ -50,9 +50,9 @@ interface Rpcs extends FileRpcs {
 
 type Node = NodeContext<Rpcs, Outputs>;
 
-const HELLO_MS = 150;
+const HEARTBEAT_MS = 150;
 /** A worker that is silent for this long loses its task. Waiting is cheaper than redoing work. */
-const SILENT_MS = 2500;
+const LEASE_MS = 2500;
 /** How long an assignment may be in flight before its worker reports that it is running it. */
 const ASSIGNMENT_MS = 400;
 
@@ -60,37 +60,37 @@ export class PushWorker {
   readonly #node: Node;
   readonly #functions: Functions;
   readonly #mapOutputs = new Map<string, readonly (readonly Pair[])[]>();
-  #doing: string | null = null;
+  #currentAttempt: string | null = null;
   /** The attempt that is finished but not yet acknowledged by the coordinator. */
-  #reporting: string | null = null;
+  #unackedAttempt: string | null = null;
 
   constructor(node: Node, functions: Functions) {
     this.#node = node;
     this.#functions = functions;
     node.serve('start', (assignment) => {
-      if (this.#doing === null) void this.#runTask(assignment);
+      if (this.#currentAttempt === null) void this.#runTask(assignment);
       return null;
     });
     node.serve('pairs', ({ attempt, reduce }) => this.#mapOutputs.get(attempt)?.[reduce] ?? null);
-    this.#hello();
-    setInterval(() => this.#hello(), HELLO_MS);
+    this.#sendHeartbeat();
+    setInterval(() => this.#sendHeartbeat(), HEARTBEAT_MS);
   }
 
-  #hello(): void {
-    const doing = this.#doing ?? this.#reporting;
+  #sendHeartbeat(): void {
+    const doing = this.#currentAttempt ?? this.#unackedAttempt;
     this.#node.call(COORDINATOR, 'hello', { doing }).catch(() => {});
   }
 
   async #runTask(assignment: Assignment): Promise<void> {
     const { attempt, job, phase, task } = assignment;
-    this.#doing = attempt;
+    this.#currentAttempt = attempt;
     const result = await (phase === 'map' ? this.#map(assignment) : this.#reduce(assignment));
     const report = { attempt, job: job.id, phase, task, ...result };
     // The next assignment may come before the answer.
-    this.#doing = null;
-    this.#reporting = attempt;
-    while (!(await answered(this.#node.call(COORDINATOR, 'tell', report, { timeoutMs: 300 }))));
-    if (this.#reporting === attempt) this.#reporting = null;
+    this.#currentAttempt = null;
+    this.#unackedAttempt = attempt;
+    while (!(await tryCall(this.#node.call(COORDINATOR, 'tell', report, { timeoutMs: 300 }))));
+    if (this.#unackedAttempt === attempt) this.#unackedAttempt = null;
   }
 
   async #map({ attempt, job, task }: Assignment): Promise<Partial<Report>> {
@@ -98,7 +98,7 @@ export class PushWorker {
       if (!old.startsWith(`${job.id}/`)) this.#mapOutputs.delete(old);
     const name = job.inputs[task] as string;
     for (;;) {
-      const input = await answered(this.#node.call(FILES, 'read', { name }, { timeoutMs: 300 }));
+      const input = await tryCall(this.#node.call(FILES, 'read', { name }, { timeoutMs: 300 }));
       if (!input?.ok) continue;
       this.#mapOutputs.set(attempt, await this.#functions.map(job, task, input.text));
       return {};
@@ -109,7 +109,7 @@ export class PushWorker {
     const all: Pair[] = [];
     const missing: number[] = [];
     for (const [map, location] of places.entries()) {
-      const pairs = location && (await this.#pairs(location, task));
+      const pairs = location && (await this.#fetchPairs(location, task));
       if (pairs) all.push(...pairs);
       else missing.push(map);
     }
@@ -118,11 +118,14 @@ export class PushWorker {
       : { text: await this.#functions.reduce(job, task, all) };
   }
 
-  async #pairs({ worker, attempt }: Location, reduce: number): Promise<readonly Pair[] | null> {
+  async #fetchPairs(
+    { worker, attempt }: Location,
+    reduce: number,
+  ): Promise<readonly Pair[] | null> {
     if (worker === this.#node.id) return this.#mapOutputs.get(attempt)?.[reduce] ?? null;
     for (let tries = 0; tries < 4; tries++) {
       const call = this.#node.call(worker, 'pairs', { attempt, reduce }, { timeoutMs: 150 });
-      const reply = await answered(call.then((pairs) => ({ pairs })));
+      const reply = await tryCall(call.then((pairs) => ({ pairs })));
       if (reply) return reply.pairs;
     }
     return null;
@@ -140,7 +143,7 @@ interface DurableState {
 }
 
 interface WorkerState {
-  heardMs: number;
+  lastSeenMs: number;
   doing: string | null;
   assignedMs: number;
 }
@@ -158,23 +161,23 @@ export class PushCoordinator implements CoordinatorLike {
   readonly #workers = new Map<NodeId, WorkerState>();
   #durable: DurableState = { lives: 0, job: null, places: [], drafts: [] };
   #attempts: Attempt[] = [];
-  #tookMs: number[] = [];
-  #count = 0;
+  #durationsMs: number[] = [];
+  #nextId = 0;
   #committed = new Set<number>();
   /** Reduce tasks whose text is here, and on its way to the file service. */
   readonly #writing = new Set<number>();
   #isRecovered = false;
   /** Serialises the writes of the durable state. */
-  #saved: Promise<void> = Promise.resolve();
+  #lastSave: Promise<void> = Promise.resolve();
 
   constructor(node: Node) {
     this.#node = node;
     node.serve('hello', ({ doing }, from) => {
-      const known = this.#workers.get(from) ?? { heardMs: 0, doing, assignedMs: 0 };
-      known.heardMs = performance.now();
+      const status = this.#workers.get(from) ?? { lastSeenMs: 0, doing, assignedMs: 0 };
+      status.lastSeenMs = performance.now();
       // The worker does not yet know of an assignment that has only just been sent.
-      if (known.heardMs - known.assignedMs > ASSIGNMENT_MS) known.doing = doing;
-      this.#workers.set(from, known);
+      if (status.lastSeenMs - status.assignedMs > ASSIGNMENT_MS) status.doing = doing;
+      this.#workers.set(from, status);
       this.#assign();
       return null;
     });
@@ -193,14 +196,14 @@ export class PushCoordinator implements CoordinatorLike {
   }
 
   #save(): Promise<void> {
-    this.#saved = this.#saved.then(async () => {
+    this.#lastSave = this.#lastSave.then(async () => {
       const { disk } = this.#node;
       await disk.write('memory.new', JSON.stringify(this.#durable));
       await disk.fsync('memory.new');
       await disk.rename('memory.new', 'memory');
       await disk.fsyncDirectory();
     });
-    return this.#saved;
+    return this.#lastSave;
   }
 
   async run(job: Job): Promise<void> {
@@ -211,7 +214,7 @@ export class PushCoordinator implements CoordinatorLike {
       this.#durable.drafts = job.outputs.map(() => null);
       this.#committed = new Set();
       this.#attempts = [];
-      this.#tookMs = [];
+      this.#durationsMs = [];
       await this.#save();
     }
     this.#assign();
@@ -235,16 +238,16 @@ export class PushCoordinator implements CoordinatorLike {
     if (job === null || !this.#isRecovered) return;
     const nowMs = performance.now();
     const isAlive = ({ worker, id }: Attempt) => {
-      const known = this.#workers.get(worker);
-      return known !== undefined && nowMs - known.heardMs < SILENT_MS && known.doing === id;
+      const status = this.#workers.get(worker);
+      return status !== undefined && nowMs - status.lastSeenMs < LEASE_MS && status.doing === id;
     };
     this.#attempts = this.#attempts.filter(isAlive);
-    const longMs = Math.max(500, 1.5 * Math.max(0, ...this.#tookMs.slice(0, 3)));
+    const stragglerMs = Math.max(500, 1.5 * Math.max(0, ...this.#durationsMs.slice(0, 3)));
     /** Whether a single worker has been running the task for too long. */
-    const isLate = ([each, ...others]: readonly Attempt[]) =>
-      each !== undefined && others.length === 0 && nowMs - each.beganMs > longMs;
-    for (const [worker, known] of this.#workers) {
-      if (known.doing !== null || nowMs - known.heardMs > SILENT_MS) continue;
+    const isStraggler = ([each, ...others]: readonly Attempt[]) =>
+      each !== undefined && others.length === 0 && nowMs - each.beganMs > stragglerMs;
+    for (const [worker, status] of this.#workers) {
+      if (status.doing !== null || nowMs - status.lastSeenMs > LEASE_MS) continue;
       const phase = places.includes(null) ? 'map' : 'reduce';
       const results = phase === 'map' ? places : drafts;
       const isWritten = (task: number) => phase === 'reduce' && this.#writing.has(task);
@@ -253,12 +256,12 @@ export class PushCoordinator implements CoordinatorLike {
         this.#attempts.filter((each) => each.phase === phase && each.task === task);
       const task =
         open.find((each) => attemptsOf(each).length === 0) ??
-        open.find((each) => isLate(attemptsOf(each)));
+        open.find((each) => isStraggler(attemptsOf(each)));
       if (task === undefined) return;
-      const id = `${job.id}/${this.#durable.lives}/${this.#count++}`;
+      const id = `${job.id}/${this.#durable.lives}/${this.#nextId++}`;
       this.#attempts.push({ id, phase, task, worker, beganMs: nowMs });
-      known.doing = id;
-      known.assignedMs = nowMs;
+      status.doing = id;
+      status.assignedMs = nowMs;
       const assignment = {
         attempt: id,
         job,
@@ -275,18 +278,18 @@ export class PushCoordinator implements CoordinatorLike {
     from: NodeId,
   ): Promise<null> {
     while (!this.#isRecovered) await sleep(1);
-    const memory = this.#durable;
-    const known = this.#workers.get(from);
-    if (known?.doing === attempt) known.doing = null;
-    if (memory.job?.id !== job) return null;
-    const began = this.#attempts.find(({ id }) => id === attempt);
-    if (began && !missing) this.#tookMs.push(performance.now() - began.beganMs);
-    for (const map of missing ?? []) memory.places[map] = null;
-    if (phase === 'map' && memory.places[task] === null) {
-      memory.places[task] = { worker: from, attempt };
+    const state = this.#durable;
+    const status = this.#workers.get(from);
+    if (status?.doing === attempt) status.doing = null;
+    if (state.job?.id !== job) return null;
+    const running = this.#attempts.find(({ id }) => id === attempt);
+    if (running && !missing) this.#durationsMs.push(performance.now() - running.beganMs);
+    for (const map of missing ?? []) state.places[map] = null;
+    if (phase === 'map' && state.places[task] === null) {
+      state.places[task] = { worker: from, attempt };
       await this.#save();
     }
-    if (text !== undefined && memory.drafts[task] === null) {
+    if (text !== undefined && state.drafts[task] === null) {
       this.#writing.add(task);
       await this.#write(task, text, attempt);
       this.#writing.delete(task);
@@ -297,10 +300,10 @@ export class PushCoordinator implements CoordinatorLike {
 
   async #write(task: number, text: string, attempt: string): Promise<void> {
     const { job, drafts } = this.#durable;
-    const name = `draft of ${attempt} by ${this.#count++}`;
+    const name = `draft of ${attempt} by ${this.#nextId++}`;
     for (let at = 0; at === 0 || at < text.length; at += WRITE_CHARS_MAX) {
       const piece = { name, at, text: text.slice(at, at + WRITE_CHARS_MAX) };
-      while (!(await answered(this.#node.call(FILES, 'write', piece, { timeoutMs: 300 }))));
+      while (!(await tryCall(this.#node.call(FILES, 'write', piece, { timeoutMs: 300 }))));
     }
     // The same report may have come twice, or another attempt may have been chosen meanwhile.
     if (this.#durable.job !== job || drafts[task] !== null) return;
@@ -312,13 +315,13 @@ export class PushCoordinator implements CoordinatorLike {
   async #commit(task: number, from: string): Promise<void> {
     const { job } = this.#durable;
     const to = job?.outputs[task] as string;
-    while (!(await answered(this.#node.call(FILES, 'rename', { from, to }, { timeoutMs: 300 }))));
+    while (!(await tryCall(this.#node.call(FILES, 'rename', { from, to }, { timeoutMs: 300 }))));
     if (this.#durable.job === job) this.#committed.add(task);
   }
 }
 
 /** Resolves to the reply (true for a null reply), or to undefined after a timeout. */
-async function answered<T>(call: Promise<T>): Promise<T | undefined> {
+async function tryCall<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return (await call) ?? (true as T);
   } catch {

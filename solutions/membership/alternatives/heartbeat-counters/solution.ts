@@ -84,14 +84,14 @@ interface Rpcs {
 
 export class CountingMember implements MemberLike {
   readonly #node: MemberContext<Rpcs>;
-  readonly #others = new Map<NodeId, Count & { state: MemberState; movedMs: number }>();
+  readonly #others = new Map<NodeId, Count & { state: MemberState; updatedMs: number }>();
   #own: Count = { beats: 1, hasLeft: false };
 
   constructor(node: MemberContext<Rpcs>) {
     this.#node = node;
-    const movedMs = performance.now();
+    const updatedMs = performance.now();
     for (const peer of node.peers)
-      this.#others.set(peer, { beats: 0, hasLeft: false, state: 'alive', movedMs });
+      this.#others.set(peer, { beats: 0, hasLeft: false, state: 'alive', updatedMs });
     node.serve('counts', (counts, from) => {
       const before = this.#others.get(from)?.beats ?? 0;
       for (const [of, count] of Object.entries(counts)) if (of !== node.id) this.#merge(of, count);
@@ -108,8 +108,8 @@ export class CountingMember implements MemberLike {
       lastMs = now;
       this.#own = { ...this.#own, beats: this.#own.beats + 1 };
       for (const [of, other] of this.#others) {
-        other.movedMs += sleptMs;
-        const hasStalled = now - other.movedMs > STALL_MS;
+        other.updatedMs += sleptMs;
+        const hasStalled = now - other.updatedMs > STALL_MS;
         if (hasStalled && other.state === 'alive') this.#set(of, { ...other, state: 'dead' });
       }
       for (const member of this.#pickRandom(FANOUT, 'alive')) void this.#gossipTo(member);
@@ -141,14 +141,14 @@ export class CountingMember implements MemberLike {
     if (known !== undefined && beats <= known.beats) return;
     if (isLast) {
       // Keeping the count stops an older one from passing for news later.
-      this.#others.set(of, { hasLeft, state: 'dead', movedMs: 0, ...known, beats });
+      this.#others.set(of, { hasLeft, state: 'dead', updatedMs: 0, ...known, beats });
       return;
     }
     const state = hasLeft ? 'left' : 'alive';
-    this.#set(of, { beats, hasLeft, state, movedMs: performance.now() });
+    this.#set(of, { beats, hasLeft, state, updatedMs: performance.now() });
   }
 
-  #set(of: NodeId, other: Count & { state: MemberState; movedMs: number }): void {
+  #set(of: NodeId, other: Count & { state: MemberState; updatedMs: number }): void {
     const before = this.#others.get(of)?.state;
     this.#others.set(of, other);
     if (other.state !== before) this.#node.emit('view', { of, state: other.state });

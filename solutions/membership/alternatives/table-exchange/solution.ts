@@ -134,7 +134,7 @@ export class MergingMember implements MemberLike {
   #merge(table: Table): void {
     for (const [member, entry] of Object.entries(table)) {
       const known = this.#table.get(member);
-      if (known !== undefined && !isAbove(entry, known)) continue;
+      if (known !== undefined && !isNewer(entry, known)) continue;
       // An entry about this member itself is wrong, or from before a restart.
       if (member === this.#node.id) this.#table.set(member, [entry[0] + 1, known?.[1] ?? ALIVE]);
       else {
@@ -159,5 +159,5 @@ export class MergingMember implements MemberLike {
   }
 }
 
-const isAbove = ([version, rank]: Entry, [otherVersion, otherRank]: Entry) =>
+const isNewer = ([version, rank]: Entry, [otherVersion, otherRank]: Entry) =>
   version > otherVersion || (version === otherVersion && rank > otherRank);

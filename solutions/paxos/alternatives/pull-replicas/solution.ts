@@ -25,32 +25,32 @@ import {
   type Value,
 } from '../../contract.ts';
 
-const CALL = { timeoutMs: 400 };
+const RPC_OPTIONS = { timeoutMs: 400 };
 const PULL_MS = 200;
 const backOffMs = (failures: number) => Math.random() * Math.min(1000, 100 * 2 ** failures);
 
-interface Votes {
+interface AcceptorState {
   promised: Ballot;
   floor: Slot;
   slots: Record<Slot, Proposal>;
 }
 
 export class Acceptor {
-  constructor(node: Context, memory: StableStorage<Votes>) {
+  constructor(node: Context, memory: StableStorage<AcceptorState>) {
     const votes = memory.found ?? { promised: NO_BALLOT, floor: 0, slots: {} };
     let queue: Promise<unknown> = Promise.resolve();
-    function serialized<Reply>(step: () => Reply): Promise<Reply> {
-      const turn = queue.then(async () => {
+    function runSerially<Reply>(step: () => Reply): Promise<Reply> {
+      const result = queue.then(async () => {
         const before = JSON.stringify(votes);
         const reply = step();
         if (JSON.stringify(votes) !== before) await memory.save(votes);
         return reply;
       });
-      queue = turn;
-      return turn;
+      queue = result;
+      return result;
     }
     const vote = <Ok>(ballot: Ballot, step: () => Ok) =>
-      serialized((): Ok | Refusal => {
+      runSerially((): Ok | Refusal => {
         if (isBelow(ballot, votes.promised)) return { ok: false, promised: votes.promised };
         votes.promised = ballot;
         return step();
@@ -70,7 +70,7 @@ export class Acceptor {
       }),
     );
     node.serve('forget', ({ below }) =>
-      serialized(() => {
+      runSerially(() => {
         while (votes.floor < below) delete votes.slots[votes.floor++];
         return null;
       }),
@@ -96,8 +96,8 @@ class Phases {
 
   /** The reports, highest first; undefined without a majority. */
   async prepare(ballot: Ballot, from: Slot): Promise<Proposal[] | undefined> {
-    const promises = await this.#poll<Promised>((to) =>
-      this.#node.call(to, 'prepare', { ballot, from }, CALL),
+    const promises = await this.#collectQuorum<Promised>((to) =>
+      this.#node.call(to, 'prepare', { ballot, from }, RPC_OPTIONS),
     );
     return promises
       ?.flatMap(({ accepted }) => accepted)
@@ -105,18 +105,21 @@ class Phases {
   }
 
   async accept(proposal: Proposal): Promise<boolean> {
-    return (await this.#poll((to) => this.#node.call(to, 'accept', proposal, CALL))) !== undefined;
+    return (
+      (await this.#collectQuorum((to) => this.#node.call(to, 'accept', proposal, RPC_OPTIONS))) !==
+      undefined
+    );
   }
 
-  #poll<Ok extends { ok: true }>(
-    ask: (to: NodeId) => Promise<Ok | Refusal>,
+  #collectQuorum<Ok extends { ok: true }>(
+    request: (to: NodeId) => Promise<Ok | Refusal>,
   ): Promise<Ok[] | undefined> {
     const acceptors = acceptorsIn(this.#node.peers);
     const oks: Ok[] = [];
     let failures = 0;
     return new Promise((resolve) => {
       acceptors.forEach(async (to) => {
-        const reply = await ask(to).catch(() => undefined);
+        const reply = await request(to).catch(() => undefined);
         if (reply?.ok) oks.push(reply);
         else {
           failures++;
@@ -134,19 +137,19 @@ export class Proposer implements ProposerLike {
 
   constructor(node: Context, memory: StableStorage<number>) {
     const phases = new Phases(node, memory.found ?? 0);
-    this.decide = async (own) => {
+    this.decide = async (ownValue) => {
       for (let failures = 0; ; failures++) {
         await sleep(backOffMs(failures));
         const ballot = phases.newBallot();
         const reports = await phases.prepare(ballot, 0);
         if (!reports) continue;
-        const top = reports[0] ?? { ballot, value: own };
+        const highest = reports[0] ?? { ballot, value: ownValue };
         // What a majority reports in one ballot is chosen, and needs no phase 2.
-        const votes = reports.filter((report) => !isBelow(report.ballot, top.ballot)).length;
-        if (2 * votes > acceptorsIn(node.peers).length) return top.value;
+        const votes = reports.filter((report) => !isBelow(report.ballot, highest.ballot)).length;
+        if (2 * votes > acceptorsIn(node.peers).length) return highest.value;
         // The round must be durable only before a value is proposed in it.
         await memory.save(ballot.round);
-        if (await phases.accept({ ballot, slot: 0, value: top.value })) return top.value;
+        if (await phases.accept({ ballot, slot: 0, value: highest.value })) return highest.value;
       }
     };
   }
@@ -156,16 +159,16 @@ interface Rpcs extends AcceptorRpcs {
   pull(args: { from: Slot }): ReplicaState & { applied: number; values: Value[] };
 }
 
-interface Saved {
+interface DurableState {
   round: number;
   chosen: Record<Slot, Value>;
 }
 
 export class Replica implements ReplicaLike {
   readonly #node: NodeContext<Rpcs, Outputs>;
-  readonly #memory: StableStorage<Saved>;
+  readonly #memory: StableStorage<DurableState>;
   readonly #phases: Phases;
-  readonly #chosen: Saved['chosen'];
+  readonly #chosen: DurableState['chosen'];
   readonly #applied: Value[] = [];
   readonly #appliedBy = new Map<NodeId, number>();
   readonly #readers: ((slots: number | null) => void)[] = [];
@@ -174,10 +177,10 @@ export class Replica implements ReplicaLike {
    */
   #state: ReplicaState = { role: 'follower', ballot: NO_BALLOT };
   #heardLeader = false;
-  #inherited = 0;
-  #next = 0;
+  #noOpSlot = 0;
+  #nextSlot = 0;
 
-  constructor(node: NodeContext<Rpcs, Outputs>, memory: StableStorage<Saved>) {
+  constructor(node: NodeContext<Rpcs, Outputs>, memory: StableStorage<DurableState>) {
     this.#node = node;
     this.#memory = memory;
     this.#phases = new Phases(node, memory.found?.round ?? 0);
@@ -205,7 +208,7 @@ export class Replica implements ReplicaLike {
   propose(value: Value): boolean {
     const leadership = this.#state;
     if (leadership.role !== 'leader') return false;
-    void this.#choose(leadership, this.#next++, value);
+    void this.#choose(leadership, this.#nextSlot++, value);
     return true;
   }
 
@@ -226,14 +229,14 @@ export class Replica implements ReplicaLike {
   async #answerReaders(): Promise<void> {
     while (this.#readers.length > 0) {
       const count = this.#readers.length;
-      const slots = await this.#confirm(this.#state);
+      const slots = await this.#confirmLeadership(this.#state);
       for (const answer of this.#readers.splice(0, count)) answer(slots);
     }
   }
 
-  async #confirm(leadership: ReplicaState): Promise<number | null> {
+  async #confirmLeadership(leadership: ReplicaState): Promise<number | null> {
     if (leadership.role !== 'leader') return null;
-    while (leadership === this.#state && this.#applied.length < this.#inherited) await sleep(50);
+    while (leadership === this.#state && this.#applied.length < this.#noOpSlot) await sleep(50);
     if (await this.#phases.prepare(leadership.ballot, Number.MAX_SAFE_INTEGER))
       return leadership === this.#state ? this.#applied.length : null;
     this.#stepDown(leadership);
@@ -248,7 +251,7 @@ export class Replica implements ReplicaLike {
     for (let failures = 0; ; failures++) {
       this.#heardLeader = false;
       await sleep(3 * PULL_MS + backOffMs(failures));
-      if (this.#state.role === 'leader') void this.#choose(this.#state, this.#inherited, null);
+      if (this.#state.role === 'leader') void this.#choose(this.#state, this.#noOpSlot, null);
       if (this.#heardLeader || this.#state.role === 'leader') failures = 0;
       else await this.#campaign();
     }
@@ -261,15 +264,17 @@ export class Replica implements ReplicaLike {
     const [reports] = await Promise.all([this.#phases.prepare(ballot, 0), this.#saveAndApply()]);
     if (!reports || campaign !== this.#state) return this.#stepDown(campaign);
     this.#state = { role: 'leader', ballot };
-    this.#next = this.#applied.length;
-    this.#inherited = Math.max(this.#next, ...reports.map(({ slot }) => slot + 1));
-    while (this.#next <= this.#inherited)
-      this.propose(reports.find(({ slot }) => slot === this.#next)?.value ?? null);
+    this.#nextSlot = this.#applied.length;
+    this.#noOpSlot = Math.max(this.#nextSlot, ...reports.map(({ slot }) => slot + 1));
+    while (this.#nextSlot <= this.#noOpSlot)
+      this.propose(reports.find(({ slot }) => slot === this.#nextSlot)?.value ?? null);
   }
 
   async #pull(other: NodeId): Promise<void> {
     const from = this.#applied.length;
-    const reply = await this.#node.call(other, 'pull', { from }, CALL).catch(() => undefined);
+    const reply = await this.#node
+      .call(other, 'pull', { from }, RPC_OPTIONS)
+      .catch(() => undefined);
     if (!reply) return;
     this.#appliedBy.set(other, reply.applied);
     this.#phases.round = Math.max(this.#phases.round, reply.ballot.round);

@@ -24,16 +24,16 @@ import {
   type Value,
 } from '../../contract.ts';
 
-const CALL = { timeoutMs: 250 };
-const BEAT_MS = 100;
+const RPC_OPTIONS = { timeoutMs: 250 };
+const HEARTBEAT_MS = 100;
 /** A leader sends heartbeats for this long after a majority has last said ok to it. */
-const TRUST_MS = 1000;
+const QUORUM_TIMEOUT_MS = 1000;
 const ignore = () => undefined;
 
 export class Acceptor {
   constructor(node: Context, memory: StableStorage<{ promised: Ballot; accepted: Proposal[] }>) {
     const state = memory.found ?? { promised: NO_BALLOT, accepted: [] };
-    let floor = 0;
+    let forgottenBelow = 0;
     node.serve('prepare', async ({ ballot, from }) => {
       if (isBelow(ballot, state.promised)) return { ok: false, promised: state.promised };
       const isNew = isBelow(state.promised, ballot);
@@ -46,7 +46,7 @@ export class Acceptor {
       if (isBelow(proposal.ballot, state.promised)) return { ok: false, promised: state.promised };
       const before = JSON.stringify(state);
       state.promised = proposal.ballot;
-      if (proposal.slot >= floor)
+      if (proposal.slot >= forgottenBelow)
         state.accepted = [
           ...state.accepted.filter(({ slot }) => slot !== proposal.slot),
           proposal,
@@ -55,7 +55,7 @@ export class Acceptor {
       return { ok: true };
     });
     node.serve('forget', ({ below }) => {
-      floor = Math.max(floor, below);
+      forgottenBelow = Math.max(forgottenBelow, below);
       if (state.accepted.every(({ slot }) => slot >= below)) return null;
       state.accepted = state.accepted.filter(({ slot }) => slot >= below);
       void memory.save(state);
@@ -65,9 +65,9 @@ export class Acceptor {
 }
 
 /** Asks each acceptor again and again, until a majority has said ok or one has refused. */
-function majority<Ok extends { ok: true }>(
+function collectQuorum<Ok extends { ok: true }>(
   peers: readonly NodeId[],
-  ask: (acceptor: NodeId) => Promise<Ok | Refusal>,
+  request: (acceptor: NodeId) => Promise<Ok | Refusal>,
 ): Promise<{ ok: true; replies: Ok[] } | Refusal> {
   const acceptors = acceptorsIn(peers);
   const replies: Ok[] = [];
@@ -75,7 +75,7 @@ function majority<Ok extends { ok: true }>(
   return new Promise((resolve) => {
     acceptors.forEach(async (acceptor) => {
       let reply: Ok | Refusal | undefined;
-      while (!isDone && !reply) reply = await ask(acceptor).catch(ignore);
+      while (!isDone && !reply) reply = await request(acceptor).catch(ignore);
       if (isDone || !reply) return;
       if (reply.ok) replies.push(reply);
       isDone = !reply.ok || replies.length > acceptors.length / 2;
@@ -84,7 +84,7 @@ function majority<Ok extends { ok: true }>(
   });
 }
 
-function highest(promises: readonly Promised[]): Map<Slot, Proposal> {
+function highestProposals(promises: readonly Promised[]): Map<Slot, Proposal> {
   const best = new Map<Slot, Proposal>();
   for (const report of promises.flatMap(({ accepted }) => accepted))
     if (isBelow(best.get(report.slot)?.ballot ?? NO_BALLOT, report.ballot))
@@ -101,22 +101,22 @@ export class Proposer implements ProposerLike {
     this.#memory = memory;
   }
 
-  async decide(own: string): Promise<Value> {
+  async decide(ownValue: string): Promise<Value> {
     const node = this.#node;
     for (let round = (this.#memory.found ?? 0) + 1; ; round++) {
       await this.#memory.save(round);
       const ballot = { round, node: node.id };
-      const first = await majority<Promised>(node.peers, (to) =>
-        node.call(to, 'prepare', { ballot, from: 0 }, CALL),
+      const phase1 = await collectQuorum<Promised>(node.peers, (to) =>
+        node.call(to, 'prepare', { ballot, from: 0 }, RPC_OPTIONS),
       );
-      if (first.ok) {
-        const { value } = highest(first.replies).get(0) ?? { value: own };
-        const second = await majority(node.peers, (to) =>
-          node.call(to, 'accept', { ballot, slot: 0, value }, CALL),
+      if (phase1.ok) {
+        const { value } = highestProposals(phase1.replies).get(0) ?? { value: ownValue };
+        const phase2 = await collectQuorum(node.peers, (to) =>
+          node.call(to, 'accept', { ballot, slot: 0, value }, RPC_OPTIONS),
         );
-        if (second.ok) return value;
-        round = second.promised.round;
-      } else round = first.promised.round;
+        if (phase2.ok) return value;
+        round = phase2.promised.round;
+      } else round = phase1.promised.round;
       await sleep(500 * Math.random());
     }
   }
@@ -126,26 +126,26 @@ interface Rpcs extends AcceptorRpcs {
   beat(args: { ballot: Ballot; from: Slot; values: Value[] }): { durable: number };
 }
 
-interface Saved {
+interface DurableState {
   round: number;
   log: Value[];
 }
 
 export class Replica implements ReplicaLike {
   readonly #node: NodeContext<Rpcs, Outputs>;
-  readonly #memory: StableStorage<Saved>;
+  readonly #memory: StableStorage<DurableState>;
   readonly #log: Value[] = [];
   readonly #chosen = new Map<Slot, Value>();
   /** How many slots each replica has on its disk, this one included. */
-  readonly #durable = new Map<NodeId, number>();
+  readonly #durableLengths = new Map<NodeId, number>();
   #role: ReplicaState['role'] = 'follower';
   #ballot = NO_BALLOT;
   #highestBallot: Ballot;
-  #next = 0;
+  #nextSlot = 0;
   #confirmedMs = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(node: NodeContext<Rpcs, Outputs>, memory: StableStorage<Saved>) {
+  constructor(node: NodeContext<Rpcs, Outputs>, memory: StableStorage<DurableState>) {
     this.#node = node;
     this.#memory = memory;
     this.#highestBallot = { round: memory.found?.round ?? 0, node: '' };
@@ -156,19 +156,19 @@ export class Replica implements ReplicaLike {
       return { durable: this.#durableAt(node.id) };
     });
     this.#follow(this.#highestBallot);
-    setInterval(() => this.#beat(), BEAT_MS);
+    setInterval(() => this.#sendHeartbeats(), HEARTBEAT_MS);
   }
 
   propose(command: string): boolean {
     if (this.#role !== 'leader') return false;
-    void this.#choose(this.#next++, command);
+    void this.#choose(this.#nextSlot++, command);
     return true;
   }
 
   async read(): Promise<number | null> {
     if (this.#role !== 'leader') return null;
     const ballot = this.#ballot;
-    const slots = this.#next;
+    const slots = this.#nextSlot;
     const result = await this.#prepare(ballot, slots);
     if (!result.ok) this.#follow(result.promised);
     while (this.#hasRole('leader', ballot) && this.#log.length < slots) await sleep(20);
@@ -181,11 +181,11 @@ export class Replica implements ReplicaLike {
 
   #hasRole = (role: ReplicaState['role'], ballot: Ballot) =>
     this.#role === role && this.#ballot === ballot;
-  #durableAt = (replica: NodeId) => this.#durable.get(replica) ?? 0;
+  #durableAt = (replica: NodeId) => this.#durableLengths.get(replica) ?? 0;
 
   #prepare(ballot: Ballot, from: Slot) {
-    return majority<Promised>(this.#node.peers, (to) =>
-      this.#node.call(to, 'prepare', { ballot, from }, CALL),
+    return collectQuorum<Promised>(this.#node.peers, (to) =>
+      this.#node.call(to, 'prepare', { ballot, from }, RPC_OPTIONS),
     );
   }
 
@@ -208,25 +208,25 @@ export class Replica implements ReplicaLike {
     if (!result.ok) return this.#follow(result.promised);
     if (!this.#hasRole('candidate', ballot)) return;
     this.#role = 'leader';
-    const reports = highest(result.replies);
+    const reports = highestProposals(result.replies);
     const last = Math.max(-1, ...reports.keys());
     // Start after the log, not at `from`: acceptors may have forgotten slots learnt since then.
-    for (this.#next = this.#log.length; this.#next <= last; this.#next++)
-      void this.#choose(this.#next, reports.get(this.#next)?.value ?? null);
-    if (this.#next === 0) void this.#choose(this.#next++, null);
+    for (this.#nextSlot = this.#log.length; this.#nextSlot <= last; this.#nextSlot++)
+      void this.#choose(this.#nextSlot, reports.get(this.#nextSlot)?.value ?? null);
+    if (this.#nextSlot === 0) void this.#choose(this.#nextSlot++, null);
     this.#confirmedMs = performance.now();
-    this.#beat();
+    this.#sendHeartbeats();
     while (this.#hasRole('leader', ballot)) {
       const value = this.#log.at(-1);
       if (value !== undefined) await this.#choose(this.#log.length - 1, value);
-      await sleep(3 * BEAT_MS);
+      await sleep(3 * HEARTBEAT_MS);
     }
   }
 
   async #choose(slot: Slot, value: Value): Promise<void> {
     const proposal = { ballot: this.#ballot, slot, value };
-    const result = await majority(this.#node.peers, (to) =>
-      this.#node.call(to, 'accept', proposal, CALL),
+    const result = await collectQuorum(this.#node.peers, (to) =>
+      this.#node.call(to, 'accept', proposal, RPC_OPTIONS),
     );
     if (!result.ok) return this.#follow(result.promised);
     this.#confirmedMs = performance.now();
@@ -247,18 +247,19 @@ export class Replica implements ReplicaLike {
   async #save(): Promise<void> {
     const slots = this.#log.length;
     await this.#memory.save({ round: this.#highestBallot.round, log: this.#log });
-    this.#durable.set(this.#node.id, slots);
+    this.#durableLengths.set(this.#node.id, slots);
   }
 
-  #beat(): void {
-    if (this.#role !== 'leader' || performance.now() > this.#confirmedMs + TRUST_MS) return;
+  #sendHeartbeats(): void {
+    if (this.#role !== 'leader' || performance.now() > this.#confirmedMs + QUORUM_TIMEOUT_MS)
+      return;
     const node = this.#node;
     const others = replicasIn(node.peers);
     for (const other of others) {
       const from = this.#durableAt(other);
       node
         .call(other, 'beat', { ballot: this.#ballot, from, values: this.#log.slice(from) })
-        .then(({ durable }) => this.#durable.set(other, durable), ignore);
+        .then(({ durable }) => this.#durableLengths.set(other, durable), ignore);
     }
     const below = Math.min(...[node.id, ...others].map(this.#durableAt));
     for (const to of acceptorsIn(node.peers)) node.call(to, 'forget', { below }).catch(ignore);

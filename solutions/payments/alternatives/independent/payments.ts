@@ -17,7 +17,7 @@ interface Slot {
   busy: boolean;
 }
 
-const slotsOf = new WeakMap<Shop, Slot[]>();
+const slotsByShop = new WeakMap<Shop, Slot[]>();
 
 /** Runs on a shop. Resolves once the customer has been charged. Calls may overlap. */
 export async function pay(shop: Shop, payment: Payment): Promise<void> {
@@ -28,8 +28,8 @@ export async function pay(shop: Shop, payment: Payment): Promise<void> {
 }
 
 function takeSlot(shop: Shop): Slot {
-  const slots = slotsOf.get(shop) ?? [];
-  slotsOf.set(shop, slots);
+  const slots = slotsByShop.get(shop) ?? [];
+  slotsByShop.set(shop, slots);
   let slot = slots.find(({ busy }) => !busy);
   if (slot === undefined) {
     slot = { name: `${shop.id}/${slots.length}`, seq: 0, busy: false };
@@ -43,12 +43,12 @@ function takeSlot(shop: Shop): Slot {
 function deliver(send: () => Promise<void>): Promise<void> {
   return new Promise((resolve) => {
     let timer: ReturnType<typeof setTimeout> | undefined;
-    const answered = () => {
+    const onReply = () => {
       clearTimeout(timer);
       resolve();
     };
     const attempt = (pauseMs: number) => {
-      send().then(answered, () => {}); // after a timeout, later copies are under way
+      send().then(onReply, () => {}); // after a timeout, later copies are under way
       timer = setTimeout(() => attempt(Math.min(4 * pauseMs, LONGEST_PAUSE_MS)), pauseMs);
     };
     attempt(FIRST_PAUSE_MS);

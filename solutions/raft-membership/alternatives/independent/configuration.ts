@@ -15,9 +15,12 @@ export function membersOf(configuration: Configuration): Set<NodeId> {
 }
 
 /** The highest value that a quorum has reached. */
-export function quorumValue(configuration: Configuration, of: (id: NodeId) => number): number {
+export function quorumValue(
+  configuration: Configuration,
+  getValue: (id: NodeId) => number,
+): number {
   const majorityValue = (ids: readonly NodeId[]) =>
-    ids.map(of).sort((a, b) => b - a)[Math.floor(ids.length / 2)] ?? 0;
+    ids.map(getValue).sort((a, b) => b - a)[Math.floor(ids.length / 2)] ?? 0;
   const value = majorityValue(configuration.voters);
   return isJoint(configuration) ? Math.min(value, majorityValue(configuration.oldVoters)) : value;
 }

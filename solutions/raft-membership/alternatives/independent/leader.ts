@@ -16,7 +16,7 @@ import {
 } from './configuration.ts';
 import type { Log } from './log.ts';
 import type { Context } from './messages.ts';
-import { CALL } from './messages.ts';
+import { RPC_OPTIONS } from './messages.ts';
 import { Progress } from './progress.ts';
 
 const HEARTBEAT_MS = 50;
@@ -53,7 +53,7 @@ export class Leader {
   readonly #followers = new Map<NodeId, Progress>();
   readonly #timer: ReturnType<typeof setInterval>;
   /** How far the leader's own disk has the log. It writes while it sends (§10.2.1). */
-  #durable: LogIndex = 0;
+  #durableIndex: LogIndex = 0;
   #transfer: Transfer | undefined;
   #ended = false;
 
@@ -80,18 +80,18 @@ export class Leader {
     const stored = this.#replica.store({ ...content, term: this.#term });
     const index = this.#log.lastIndex;
     void stored.then(() => {
-      this.#durable = Math.max(this.#durable, index);
-      this.#advance();
+      this.#durableIndex = Math.max(this.#durableIndex, index);
+      this.#advanceCommit();
     });
     this.#trackMembers();
-    for (const [peer, progress] of this.#followers) this.#pump(peer, progress);
+    for (const [peer, progress] of this.#followers) this.#sendPending(peer, progress);
     return index;
   }
 
   changeMembers(wanted: Members): boolean {
     const { id, peers } = this.#replica.node;
     const present = this.#log.configuration;
-    if (this.isTransferring || isJoint(present) || !this.#isSettled()) return false;
+    if (this.isTransferring || isJoint(present) || !this.#mayReconfigure()) return false;
     if (!isValid(wanted, [id, ...peers])) return false;
     const mayVote = (voter: NodeId) => present.voters.includes(voter) || this.#isCaughtUp(voter);
     if (!wanted.voters.every(mayVote)) return false;
@@ -105,7 +105,7 @@ export class Leader {
     if (this.isTransferring || isJoint(configuration)) return false;
     if (to === this.#replica.node.id || !configuration.voters.includes(to)) return false;
     this.#transfer = { to, ticksLeft: TRANSFER_TIMEOUT_TICKS };
-    this.#handOver();
+    this.#sendTimeoutNow();
     return true;
   }
 
@@ -113,7 +113,7 @@ export class Leader {
    * Whether another configuration may follow. The last one must be committed, and so must an entry of
    * this term: until then, a configuration of an earlier leader may still win an election.
    */
-  #isSettled(): boolean {
+  #mayReconfigure(): boolean {
     return this.#replica.commitIndex() >= Math.max(this.#firstIndex, this.#log.configurationIndex);
   }
 
@@ -134,35 +134,36 @@ export class Leader {
   }
 
   /** Tells the target to campaign if it has the whole log. Each heartbeat repeats that. */
-  #handOver(): void {
+  #sendTimeoutNow(): void {
     if (this.#transfer === undefined) return;
     const { to } = this.#transfer;
     const progress = this.#followers.get(to);
     if (progress?.match !== this.#log.lastIndex) return;
     const { node } = this.#replica;
     const args = { term: this.#term, leaderId: node.id };
-    void this.#exchange(to, progress, node.call(to, 'timeoutNow', args, CALL));
+    void this.#awaitReply(to, progress, node.call(to, 'timeoutNow', args, RPC_OPTIONS));
   }
 
   #tick(): void {
     for (const progress of this.#followers.values()) progress.tick();
     // Only this server has no progress, and it always hears itself.
-    const isHeard = (id: NodeId) => (this.#followers.get(id)?.silence ?? 0) < QUORUM_TIMEOUT_TICKS;
+    const isHeard = (id: NodeId) =>
+      (this.#followers.get(id)?.silentTicks ?? 0) < QUORUM_TIMEOUT_TICKS;
     if (!isQuorum(this.#log.configuration, isHeard)) {
       this.#replica.stepDown(this.#term);
       return;
     }
     for (const [peer, progress] of this.#followers) {
       this.#heartbeat(peer, progress);
-      this.#pump(peer, progress);
+      this.#sendPending(peer, progress);
     }
     if (this.#transfer !== undefined && --this.#transfer.ticksLeft === 0)
       this.#transfer = undefined;
-    this.#handOver();
+    this.#sendTimeoutNow();
   }
 
   /** False once the leadership has ended or the follower is removed, even if it is added again. */
-  #leads(peer: NodeId, progress: Progress): boolean {
+  #isLeading(peer: NodeId, progress: Progress): boolean {
     return !this.#ended && this.#followers.get(peer) === progress;
   }
 
@@ -176,9 +177,9 @@ export class Leader {
     );
   }
 
-  #pump(peer: NodeId, progress: Progress): void {
+  #sendPending(peer: NodeId, progress: Progress): void {
     while (
-      this.#leads(peer, progress) &&
+      this.#isLeading(peer, progress) &&
       progress.maySend &&
       progress.next <= this.#log.lastIndex
     ) {
@@ -205,17 +206,17 @@ export class Leader {
       leaderCommit: this.#replica.commitIndex(),
       pipelined: withEntries && !progress.idle,
     };
-    if (withEntries) progress.sentBatch(last);
-    const call = node.call(peer, 'appendEntries', args, CALL);
-    const reply = await this.#exchange(peer, progress, call);
+    if (withEntries) progress.onBatchSent(last);
+    const call = node.call(peer, 'appendEntries', args, RPC_OPTIONS);
+    const reply = await this.#awaitReply(peer, progress, call);
     if (reply === undefined || this.#ended) return;
-    if (reply.success) progress.acknowledged(last);
+    if (reply.success) progress.onAck(last);
     else if (withEntries) {
       const { index, term } = reply.hint ?? { index: prevLogIndex - 1, term: this.#term };
-      progress.rejected(prevLogIndex, this.#log.lastPossibleMatch(index, term));
+      progress.onReject(prevLogIndex, this.#log.lastPossibleMatch(index, term));
     }
-    this.#advance();
-    this.#pump(peer, progress);
+    this.#advanceCommit();
+    this.#sendPending(peer, progress);
   }
 
   async #sendSnapshot(peer: NodeId, progress: Progress): Promise<void> {
@@ -229,41 +230,41 @@ export class Leader {
       data,
       configuration,
     };
-    progress.sentSnapshot(index);
-    const call = node.call(peer, 'installSnapshot', args, CALL);
-    const reply = await this.#exchange(peer, progress, call);
+    progress.onSnapshotSent(index);
+    const call = node.call(peer, 'installSnapshot', args, RPC_OPTIONS);
+    const reply = await this.#awaitReply(peer, progress, call);
     if (reply === undefined || this.#ended) return;
-    progress.acknowledged(index);
-    this.#advance();
-    this.#pump(peer, progress);
+    progress.onAck(index);
+    this.#advanceCommit();
+    this.#sendPending(peer, progress);
   }
 
   /** The reply to a call that has just been made, if one comes and accepts this leader. */
-  async #exchange<Reply extends { readonly term: Term }>(
+  async #awaitReply<Reply extends { readonly term: Term }>(
     peer: NodeId,
     progress: Progress,
     call: Promise<Reply>,
   ): Promise<Reply | undefined> {
     const reply = await call.catch(() => undefined);
-    if (reply === undefined || !this.#leads(peer, progress)) return undefined;
+    if (reply === undefined || !this.#isLeading(peer, progress)) return undefined;
     if (reply.term > this.#term) {
       this.#replica.stepDown(reply.term);
       return undefined;
     }
-    progress.heard();
+    progress.onReply();
     return reply;
   }
 
   /** Commits what a quorum has, and takes the step that a committed configuration calls for. */
-  #advance(): void {
+  #advanceCommit(): void {
     if (this.#ended) return;
     const { id } = this.#replica.node;
     const replicated = quorumValue(this.#log.configuration, (voter) =>
-      voter === id ? this.#durable : (this.#followers.get(voter)?.match ?? 0),
+      voter === id ? this.#durableIndex : (this.#followers.get(voter)?.match ?? 0),
     );
     if (replicated >= this.#firstIndex) this.#replica.commit(replicated);
 
-    if (!this.#isSettled()) return;
+    if (!this.#mayReconfigure()) return;
     const { configuration } = this.#log;
     if (isJoint(configuration)) {
       this.append({ command: null, configuration: { ...configuration, oldVoters: [] } });

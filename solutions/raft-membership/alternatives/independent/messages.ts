@@ -34,4 +34,4 @@ interface Rpcs extends Omit<RaftRpcs, 'appendEntries' | 'requestVote'> {
 export type Context = NodeContext<Rpcs, RaftOutputs>;
 
 /** Long, because nothing waits for a timeout: a late reply is still of use. */
-export const CALL = { timeoutMs: 2000 } as const;
+export const RPC_OPTIONS = { timeoutMs: 2000 } as const;

@@ -11,13 +11,13 @@ const WINDOW = 8;
 const BATCH_TIMEOUT_TICKS = 4;
 const SNAPSHOT_TIMEOUT_TICKS = 10;
 /** Nothing is sent again to a follower that has been silent for more heartbeats than this. */
-const RESPONSIVE = 2;
+const SILENT_TICKS_MAX = 2;
 
 export class Progress {
   match: LogIndex = 0;
   next: LogIndex;
   /** Heartbeats since its last reply. */
-  silence = 0;
+  silentTicks = 0;
   #streaming = false;
   /** The last index of each unacknowledged message. */
   #inFlight: LogIndex[] = [];
@@ -35,23 +35,23 @@ export class Progress {
     return this.#inFlight.length < (this.#streaming ? WINDOW : 1);
   }
 
-  sentBatch(last: LogIndex): void {
+  onBatchSent(last: LogIndex): void {
     if (this.idle) this.#timeoutTicks = BATCH_TIMEOUT_TICKS;
     this.#inFlight.push(last);
     if (this.#streaming) this.next = last + 1;
   }
 
-  sentSnapshot(last: LogIndex): void {
+  onSnapshotSent(last: LogIndex): void {
     this.#streaming = false;
     this.#inFlight = [last];
     this.#timeoutTicks = SNAPSHOT_TIMEOUT_TICKS;
   }
 
-  heard(): void {
-    this.silence = 0;
+  onReply(): void {
+    this.silentTicks = 0;
   }
 
-  acknowledged(index: LogIndex): void {
+  onAck(index: LogIndex): void {
     if (index <= this.match) return;
     this.match = index;
     this.#timeoutTicks = BATCH_TIMEOUT_TICKS;
@@ -64,15 +64,16 @@ export class Progress {
   }
 
   /** The follower does not have the entry at `prev`. The logs may agree at `candidate`. */
-  rejected(prev: LogIndex, candidate: LogIndex): void {
+  onReject(prev: LogIndex, candidate: LogIndex): void {
     const outdated = prev <= this.match || (!this.#streaming && prev !== this.next - 1);
     if (!outdated) this.#probe(Math.max(this.match + 1, Math.min(prev, candidate + 1)));
   }
 
   tick(): void {
-    this.silence++;
+    this.silentTicks++;
     if (this.idle || --this.#timeoutTicks > 0) return;
-    if (this.silence <= RESPONSIVE) this.#probe(this.#streaming ? this.match + 1 : this.next);
+    if (this.silentTicks <= SILENT_TICKS_MAX)
+      this.#probe(this.#streaming ? this.match + 1 : this.next);
   }
 
   #probe(next: LogIndex): void {

@@ -30,7 +30,7 @@ import { Leader } from './leader.ts';
 import type { Snapshot } from './log.ts';
 import { Log } from './log.ts';
 import type { AppendArgs, AppendReply, Context, VoteArgs } from './messages.ts';
-import { CALL } from './messages.ts';
+import { RPC_OPTIONS } from './messages.ts';
 
 /** An election timeout is between this and twice this. */
 const ELECTION_MS = 250;
@@ -65,9 +65,9 @@ export default class Raft implements RaftNode {
   /** Counts the restarts of the election timer. A pre-vote is void after the next one. */
   #timerEpoch = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #leaderHeardAt = Number.NEGATIVE_INFINITY;
+  #leaderHeardMs = Number.NEGATIVE_INFINITY;
   /** Batches that wait until the log reaches their `prevLogIndex`. */
-  readonly #early = new Set<{ readonly prev: LogIndex; readonly resume: () => void }>();
+  readonly #earlyBatches = new Set<{ readonly prev: LogIndex; readonly resume: () => void }>();
 
   #markRecovered: () => void = () => {};
   readonly #recovered = new Promise<void>((resolve) => {
@@ -118,9 +118,9 @@ export default class Raft implements RaftNode {
 
   /** @see RaftNode.inspect */
   inspect(): RaftState {
-    const otherwise = this.#isCandidate ? 'candidate' : 'follower';
+    const nonLeaderRole = this.#isCandidate ? 'candidate' : 'follower';
     return {
-      role: this.#leader === undefined ? otherwise : 'leader',
+      role: this.#leader === undefined ? nonLeaderRole : 'leader',
       term: this.#hardState.term,
       votedFor: this.#hardState.votedFor,
       commitIndex: this.#commitIndex,
@@ -246,13 +246,13 @@ export default class Raft implements RaftNode {
   }
 
   /**
-   * Asks the voters, and calls `won` once when a quorum has said yes. This node need not be a
+   * Asks the voters, and calls `onQuorum` once when a quorum has said yes. This node need not be a
    * voter.
    */
   #requestVotes(
     method: 'preVote' | 'requestVote',
     election: Pick<VoteArgs, 'term' | 'transfer'>,
-    won: () => void,
+    onQuorum: () => void,
   ): void {
     const { id } = this.#node;
     const { lastIndex, lastTerm, configuration } = this.#log;
@@ -262,11 +262,11 @@ export default class Raft implements RaftNode {
     const count = (voter: NodeId) => {
       if (hasWon()) return;
       votes.add(voter);
-      if (hasWon()) won();
+      if (hasWon()) onQuorum();
     };
     for (const peer of votersOf(configuration)) {
       if (peer === id) continue;
-      this.#node.call(peer, method, args, CALL).then(
+      this.#node.call(peer, method, args, RPC_OPTIONS).then(
         (reply) => {
           if (reply.voteGranted) count(peer);
           // A late refusal may be from a server that has been removed since.
@@ -292,7 +292,7 @@ export default class Raft implements RaftNode {
         },
         commitIndex: () => this.#commitIndex,
         commit: (index) => this.#commit(index),
-        stepDown: (seen) => this.#stepDown(seen),
+        stepDown: (newTerm) => this.#stepDown(newTerm),
       },
       term,
     );
@@ -312,8 +312,8 @@ export default class Raft implements RaftNode {
       return { term: this.#hardState.term, voteGranted: false };
     if (args.term > this.#hardState.term) this.#stepDown(args.term);
     const { term, votedFor } = this.#hardState;
-    const isFree = votedFor === null || votedFor === args.candidateId;
-    const voteGranted = args.term === term && isFree && this.#isUpToDate(args);
+    const canVote = votedFor === null || votedFor === args.candidateId;
+    const voteGranted = args.term === term && canVote && this.#isUpToDate(args);
     if (voteGranted) {
       if (votedFor === null) this.#setHardState({ term, votedFor: args.candidateId });
       this.#restartTimer();
@@ -322,7 +322,7 @@ export default class Raft implements RaftNode {
   }
 
   #hasLeader(): boolean {
-    return this.#leader !== undefined || performance.now() - this.#leaderHeardAt < LEADER_LEASE_MS;
+    return this.#leader !== undefined || performance.now() - this.#leaderHeardMs < LEADER_LEASE_MS;
   }
 
   #isUpToDate({ lastLogIndex, lastLogTerm }: RequestVoteArgs): boolean {
@@ -336,7 +336,7 @@ export default class Raft implements RaftNode {
   #follow(term: Term): boolean {
     if (term < this.#hardState.term) return false;
     this.#stepDown(term);
-    this.#leaderHeardAt = performance.now();
+    this.#leaderHeardMs = performance.now();
     this.#restartTimer();
     return true;
   }
@@ -346,12 +346,12 @@ export default class Raft implements RaftNode {
     return new Promise((resolve) => {
       const resume = () => {
         clearTimeout(timer);
-        this.#early.delete(batch);
+        this.#earlyBatches.delete(batch);
         resolve();
       };
       const timer = setTimeout(resume, REORDER_MS);
       const batch = { prev, resume };
-      this.#early.add(batch);
+      this.#earlyBatches.add(batch);
     });
   }
 
@@ -363,10 +363,12 @@ export default class Raft implements RaftNode {
       const index = log.lastPossibleMatch(prevLogIndex, prevLogTerm);
       return { term, success: false, hint: { index, term: log.termAt(index) } };
     }
-    const known = entries.findIndex((entry, i) => !log.matches(prevLogIndex + 1 + i, entry.term));
-    if (known >= 0) this.#store(prevLogIndex + 1 + known, entries.slice(known));
+    const firstNew = entries.findIndex(
+      (entry, i) => !log.matches(prevLogIndex + 1 + i, entry.term),
+    );
+    if (firstNew >= 0) this.#store(prevLogIndex + 1 + firstNew, entries.slice(firstNew));
     this.#commit(Math.min(args.leaderCommit, prevLogIndex + entries.length));
-    for (const batch of this.#early) if (batch.prev <= log.lastIndex) batch.resume();
+    for (const batch of this.#earlyBatches) if (batch.prev <= log.lastIndex) batch.resume();
     return { term, success: true };
   }
 

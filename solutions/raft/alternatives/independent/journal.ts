@@ -13,7 +13,7 @@ export interface JournalOwner<Checkpoint> {
   /** The whole state, with all changes that have been recorded. */
   checkpoint(): Checkpoint;
   /** The disk has failed. Nothing becomes durable any more, and `sync` never resolves. */
-  failed(error: DiskError): void;
+  onFailure(error: DiskError): void;
 }
 
 export class Journal<Checkpoint, Change> {
@@ -23,9 +23,9 @@ export class Journal<Checkpoint, Change> {
   #checkpointDue = false;
   readonly #lines: string[] = [];
   /** How many changes and checkpoints have been asked for, and how many of them are durable. */
-  #recorded = 0;
-  #durable = 0;
-  #waiting: { readonly upTo: number; readonly resolve: () => void }[] = [];
+  #recordedCount = 0;
+  #durableCount = 0;
+  #waiters: { readonly upTo: number; readonly resolve: () => void }[] = [];
   #flushing = false;
 
   constructor(disk: Disk, owner: JournalOwner<Checkpoint>) {
@@ -60,12 +60,12 @@ export class Journal<Checkpoint, Change> {
 
   /** Resolves when everything that was recorded before this call is durable. */
   sync(): Promise<void> {
-    if (this.#durable === this.#recorded) return Promise.resolve();
-    return new Promise((resolve) => this.#waiting.push({ upTo: this.#recorded, resolve }));
+    if (this.#durableCount === this.#recordedCount) return Promise.resolve();
+    return new Promise((resolve) => this.#waiters.push({ upTo: this.#recordedCount, resolve }));
   }
 
   #schedule(): void {
-    this.#recorded++;
+    this.#recordedCount++;
     if (this.#flushing) return;
     this.#flushing = true;
     // Deferred: the caller may have more to record, and its state must be consistent for a
@@ -74,22 +74,22 @@ export class Journal<Checkpoint, Change> {
       .then(() => this.#flush())
       .catch((error: unknown) => {
         if (!(error instanceof DiskError)) throw error;
-        this.#owner.failed(error);
+        this.#owner.onFailure(error);
       });
   }
 
   async #flush(): Promise<void> {
-    while (this.#durable < this.#recorded) {
-      const upTo = this.#recorded;
+    while (this.#durableCount < this.#recordedCount) {
+      const upTo = this.#recordedCount;
       const changes = this.#lines.splice(0).join('');
       const isCheckpoint = this.#checkpointDue;
       this.#checkpointDue = false;
       if (isCheckpoint) this.#generation++;
       await this.#appendDurably(isCheckpoint ? encode(this.#owner.checkpoint()) : changes);
 
-      this.#durable = upTo;
-      for (const waiter of this.#waiting) if (waiter.upTo <= upTo) waiter.resolve();
-      this.#waiting = this.#waiting.filter((waiter) => waiter.upTo > upTo);
+      this.#durableCount = upTo;
+      for (const waiter of this.#waiters) if (waiter.upTo <= upTo) waiter.resolve();
+      this.#waiters = this.#waiters.filter((waiter) => waiter.upTo > upTo);
       if (isCheckpoint) await this.#removeOldGenerations();
     }
     this.#flushing = false;

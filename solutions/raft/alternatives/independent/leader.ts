@@ -6,7 +6,7 @@ import type { NodeId } from 'faultlab/node';
 import type { LogIndex, Term } from '../../contract.ts';
 import type { Log } from './log.ts';
 import type { Context } from './messages.ts';
-import { CALL, quorumValue } from './messages.ts';
+import { quorumValue, RPC_OPTIONS } from './messages.ts';
 import { Progress } from './progress.ts';
 
 const HEARTBEAT_MS = 50;
@@ -39,7 +39,7 @@ export class Leader {
   readonly #followers = new Map<NodeId, Progress>();
   readonly #timer: ReturnType<typeof setInterval>;
   /** How far the leader's own disk has the log. It writes while it sends (thesis §10.2.1). */
-  #durable: LogIndex = 0;
+  #durableIndex: LogIndex = 0;
   #round = 0;
   #reads: Read[] = [];
   #ended = false;
@@ -62,32 +62,32 @@ export class Leader {
 
   /** The log has grown. */
   replicate(): void {
-    for (const [peer, progress] of this.#followers) this.#pump(peer, progress);
+    for (const [peer, progress] of this.#followers) this.#sendPending(peer, progress);
   }
 
-  persisted(index: LogIndex): void {
+  onPersisted(index: LogIndex): void {
     if (this.#ended) return;
-    this.#durable = Math.max(this.#durable, index);
-    this.#advance();
+    this.#durableIndex = Math.max(this.#durableIndex, index);
+    this.#advanceCommit();
   }
 
   readIndex(): Promise<LogIndex | null> {
     return new Promise((resolve) => {
       this.#reads.push({ round: ++this.#round, resolve });
       for (const [peer, progress] of this.#followers) this.#heartbeat(peer, progress);
-      this.#advance();
+      this.#advanceCommit();
     });
   }
 
   #tick(): void {
     for (const progress of this.#followers.values()) progress.tick();
-    if (this.#quorum(0, ({ silence }) => -silence) <= -QUORUM_TIMEOUT_TICKS) {
+    if (this.#quorum(0, ({ silentTicks }) => -silentTicks) <= -QUORUM_TIMEOUT_TICKS) {
       this.#replica.stepDown(this.#term);
       return;
     }
     for (const [peer, progress] of this.#followers) {
       this.#heartbeat(peer, progress);
-      this.#pump(peer, progress);
+      this.#sendPending(peer, progress);
     }
   }
 
@@ -101,7 +101,7 @@ export class Leader {
     );
   }
 
-  #pump(peer: NodeId, progress: Progress): void {
+  #sendPending(peer: NodeId, progress: Progress): void {
     while (!this.#ended && progress.maySend && progress.next <= this.#log.lastIndex) {
       if (progress.next <= this.#log.snapshot.index) void this.#sendSnapshot(peer, progress);
       else void this.#sendEntries(peer, progress, progress.next - 1, true);
@@ -126,16 +126,19 @@ export class Leader {
       leaderCommit: this.#replica.commitIndex(),
       pipelined: withEntries && !progress.idle,
     };
-    if (withEntries) progress.sentBatch(last);
-    const reply = await this.#exchange(progress, node.call(peer, 'appendEntries', args, CALL));
+    if (withEntries) progress.onBatchSent(last);
+    const reply = await this.#awaitReply(
+      progress,
+      node.call(peer, 'appendEntries', args, RPC_OPTIONS),
+    );
     if (reply === undefined || this.#ended) return;
-    if (reply.success) progress.acknowledged(last);
+    if (reply.success) progress.onAck(last);
     else if (withEntries) {
       const { index, term } = reply.hint ?? { index: prevLogIndex - 1, term: this.#term };
-      progress.rejected(prevLogIndex, this.#log.lastPossibleMatch(index, term));
+      progress.onReject(prevLogIndex, this.#log.lastPossibleMatch(index, term));
     }
-    this.#advance();
-    this.#pump(peer, progress);
+    this.#advanceCommit();
+    this.#sendPending(peer, progress);
   }
 
   async #sendSnapshot(peer: NodeId, progress: Progress): Promise<void> {
@@ -148,16 +151,19 @@ export class Leader {
       lastIncludedTerm: term,
       data,
     };
-    progress.sentSnapshot(index);
-    const reply = await this.#exchange(progress, node.call(peer, 'installSnapshot', args, CALL));
+    progress.onSnapshotSent(index);
+    const reply = await this.#awaitReply(
+      progress,
+      node.call(peer, 'installSnapshot', args, RPC_OPTIONS),
+    );
     if (reply === undefined || this.#ended) return;
-    progress.acknowledged(index);
-    this.#advance();
-    this.#pump(peer, progress);
+    progress.onAck(index);
+    this.#advanceCommit();
+    this.#sendPending(peer, progress);
   }
 
   /** The reply to a call that has just been made, if one comes and accepts this leader. */
-  async #exchange<Reply extends { readonly term: Term }>(
+  async #awaitReply<Reply extends { readonly term: Term }>(
     progress: Progress,
     call: Promise<Reply>,
   ): Promise<Reply | undefined> {
@@ -168,13 +174,13 @@ export class Leader {
       this.#replica.stepDown(reply.term);
       return undefined;
     }
-    progress.heard(round);
+    progress.onReply(round);
     return reply;
   }
 
   /** Commits what a majority has, and answers the reads that a majority has confirmed. */
-  #advance(): void {
-    const replicated = this.#quorum(this.#durable, ({ match }) => match);
+  #advanceCommit(): void {
+    const replicated = this.#quorum(this.#durableIndex, ({ match }) => match);
     if (replicated >= this.#firstIndex) this.#replica.commit(replicated);
 
     const commitIndex = this.#replica.commitIndex();
@@ -184,7 +190,7 @@ export class Leader {
     this.#reads = this.#reads.filter((read) => read.round > confirmed);
   }
 
-  #quorum(own: number, of: (progress: Progress) => number): number {
-    return quorumValue([own, ...[...this.#followers.values()].map(of)]);
+  #quorum(own: number, getValue: (progress: Progress) => number): number {
+    return quorumValue([own, ...[...this.#followers.values()].map(getValue)]);
   }
 }

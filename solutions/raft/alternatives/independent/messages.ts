@@ -26,7 +26,7 @@ interface Rpcs extends Omit<RaftRpcs, 'appendEntries'> {
 export type Context = NodeContext<Rpcs, RaftOutputs>;
 
 /** Long, because nothing waits for a timeout: a late reply is still of use. */
-export const CALL = { timeoutMs: 2000 } as const;
+export const RPC_OPTIONS = { timeoutMs: 2000 } as const;
 
 /** The highest value that a majority of `values` has reached. */
 export function quorumValue(values: readonly number[]): number {

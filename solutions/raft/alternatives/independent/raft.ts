@@ -25,7 +25,7 @@ import { Leader } from './leader.ts';
 import type { Snapshot } from './log.ts';
 import { Log } from './log.ts';
 import type { AppendArgs, AppendReply, Context } from './messages.ts';
-import { CALL } from './messages.ts';
+import { RPC_OPTIONS } from './messages.ts';
 
 /** An election timeout is between this and twice this. */
 const ELECTION_MS = 250;
@@ -60,9 +60,9 @@ export default class Raft implements RaftNode {
   /** Counts the restarts of the election timer. A pre-vote is void after the next one. */
   #timerEpoch = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #leaderHeardAt = Number.NEGATIVE_INFINITY;
+  #leaderHeardMs = Number.NEGATIVE_INFINITY;
   /** Batches that wait until the log reaches their `prevLogIndex`. */
-  readonly #early = new Set<{ readonly prev: LogIndex; readonly resume: () => void }>();
+  readonly #earlyBatches = new Set<{ readonly prev: LogIndex; readonly resume: () => void }>();
 
   #markRecovered: () => void = () => {};
   readonly #recovered = new Promise<void>((resolve) => {
@@ -78,7 +78,7 @@ export default class Raft implements RaftNode {
         snapshot: this.#log.snapshot,
         entries: this.#log.entries,
       }),
-      failed: (error) => this.#halt(error),
+      onFailure: (error) => this.#halt(error),
     });
     this.#node.serve('preVote', (args) =>
       this.#respond(() => this.#onPreVote(args), { voteGranted: false }),
@@ -115,14 +115,14 @@ export default class Raft implements RaftNode {
   propose(command: Command): Proposal {
     const { term } = this.#hardState;
     if (this.#leader === undefined) return { isLeader: false, term, index: 0 };
-    return { isLeader: true, term, index: this.#lead(this.#leader, command) };
+    return { isLeader: true, term, index: this.#appendAsLeader(this.#leader, command) };
   }
 
   /** @see RaftNode.inspect */
   inspect(): RaftState {
-    const otherwise = this.#isCandidate ? 'candidate' : 'follower';
+    const nonLeaderRole = this.#isCandidate ? 'candidate' : 'follower';
     return {
-      role: this.#leader === undefined ? otherwise : 'leader',
+      role: this.#leader === undefined ? nonLeaderRole : 'leader',
       term: this.#hardState.term,
       votedFor: this.#hardState.votedFor,
       commitIndex: this.#commitIndex,
@@ -233,18 +233,18 @@ export default class Raft implements RaftNode {
     });
   }
 
-  /** Asks all peers, and calls `won` once when a majority, with this node, has said yes. */
-  #requestVotes(method: 'preVote' | 'requestVote', term: Term, won: () => void): void {
+  /** Asks all peers, and calls `onQuorum` once when a majority, with this node, has said yes. */
+  #requestVotes(method: 'preVote' | 'requestVote', term: Term, onQuorum: () => void): void {
     const { id, peers } = this.#node;
     const { lastIndex, lastTerm } = this.#log;
     const args = { term, candidateId: id, lastLogIndex: lastIndex, lastLogTerm: lastTerm };
-    let missing = Math.floor((peers.length + 1) / 2);
-    if (missing === 0) won();
+    let votesNeeded = Math.floor((peers.length + 1) / 2);
+    if (votesNeeded === 0) onQuorum();
     for (const peer of peers) {
-      this.#node.call(peer, method, args, CALL).then(
+      this.#node.call(peer, method, args, RPC_OPTIONS).then(
         (reply) => {
           if (reply.term > this.#hardState.term) this.#stepDown(reply.term);
-          else if (reply.voteGranted && --missing === 0) won();
+          else if (reply.voteGranted && --votesNeeded === 0) onQuorum();
         },
         () => {}, // no reply is no vote
       );
@@ -260,11 +260,11 @@ export default class Raft implements RaftNode {
         log: this.#log,
         commitIndex: () => this.#commitIndex,
         commit: (index) => this.#commit(index),
-        stepDown: (seen) => this.#stepDown(seen),
+        stepDown: (newTerm) => this.#stepDown(newTerm),
       },
       term,
     );
-    this.#lead(this.#leader, null);
+    this.#appendAsLeader(this.#leader, null);
   }
 
   #onPreVote(args: RequestVoteArgs): RequestVoteReply {
@@ -276,8 +276,8 @@ export default class Raft implements RaftNode {
     if (this.#hasLeader()) return { term: this.#hardState.term, voteGranted: false };
     if (args.term > this.#hardState.term) this.#stepDown(args.term);
     const { term, votedFor } = this.#hardState;
-    const isFree = votedFor === null || votedFor === args.candidateId;
-    const voteGranted = args.term === term && isFree && this.#isUpToDate(args);
+    const canVote = votedFor === null || votedFor === args.candidateId;
+    const voteGranted = args.term === term && canVote && this.#isUpToDate(args);
     if (voteGranted) {
       if (votedFor === null) this.#setHardState({ term, votedFor: args.candidateId });
       this.#restartTimer();
@@ -286,7 +286,7 @@ export default class Raft implements RaftNode {
   }
 
   #hasLeader(): boolean {
-    return this.#leader !== undefined || performance.now() - this.#leaderHeardAt < LEADER_LEASE_MS;
+    return this.#leader !== undefined || performance.now() - this.#leaderHeardMs < LEADER_LEASE_MS;
   }
 
   #isUpToDate({ lastLogIndex, lastLogTerm }: RequestVoteArgs): boolean {
@@ -297,10 +297,10 @@ export default class Raft implements RaftNode {
   // ── Replication
 
   /** Appends an entry as leader, and sends it while the disk writes it. */
-  #lead(leader: Leader, command: Command | null): LogIndex {
+  #appendAsLeader(leader: Leader, command: Command | null): LogIndex {
     const index = this.#log.lastIndex + 1;
     this.#store(index, [{ term: this.#hardState.term, command }]);
-    void this.#journal.sync().then(() => leader.persisted(index));
+    void this.#journal.sync().then(() => leader.onPersisted(index));
     leader.replicate();
     return index;
   }
@@ -309,7 +309,7 @@ export default class Raft implements RaftNode {
   #follow(term: Term): boolean {
     if (term < this.#hardState.term) return false;
     this.#stepDown(term);
-    this.#leaderHeardAt = performance.now();
+    this.#leaderHeardMs = performance.now();
     this.#restartTimer();
     return true;
   }
@@ -319,12 +319,12 @@ export default class Raft implements RaftNode {
     return new Promise((resolve) => {
       const resume = () => {
         clearTimeout(timer);
-        this.#early.delete(batch);
+        this.#earlyBatches.delete(batch);
         resolve();
       };
       const timer = setTimeout(resume, REORDER_MS);
       const batch = { prev, resume };
-      this.#early.add(batch);
+      this.#earlyBatches.add(batch);
     });
   }
 
@@ -336,10 +336,12 @@ export default class Raft implements RaftNode {
       const index = log.lastPossibleMatch(prevLogIndex, prevLogTerm);
       return { term, success: false, hint: { index, term: log.termAt(index) } };
     }
-    const known = entries.findIndex((entry, i) => !log.matches(prevLogIndex + 1 + i, entry.term));
-    if (known >= 0) this.#store(prevLogIndex + 1 + known, entries.slice(known));
+    const firstNew = entries.findIndex(
+      (entry, i) => !log.matches(prevLogIndex + 1 + i, entry.term),
+    );
+    if (firstNew >= 0) this.#store(prevLogIndex + 1 + firstNew, entries.slice(firstNew));
     this.#commit(Math.min(args.leaderCommit, prevLogIndex + entries.length));
-    for (const batch of this.#early) if (batch.prev <= log.lastIndex) batch.resume();
+    for (const batch of this.#earlyBatches) if (batch.prev <= log.lastIndex) batch.resume();
     return { term, success: true };
   }
 

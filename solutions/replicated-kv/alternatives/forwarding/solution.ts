@@ -84,9 +84,9 @@ export default class Replica implements ReplicaLike {
   readonly #node: ReplicaContext;
   /** Items that must be atomic are written as one record. */
   readonly #wal: Wal<readonly Item[]>;
-  #started: () => void = () => {};
+  #resolveReady: () => void = () => {};
   readonly #ready = new Promise<void>((resolve) => {
-    this.#started = resolve;
+    this.#resolveReady = resolve;
   });
 
   /** The entries after `#base`, all of them durable here. */
@@ -128,7 +128,7 @@ export default class Replica implements ReplicaLike {
   /** @see ReplicaLike.start */
   async start(): Promise<void> {
     this.#applyDurable((await this.#wal.open()).flat());
-    this.#started();
+    this.#resolveReady();
     setInterval(() => void this.#askForView(), ASK_EVERY_MS);
   }
 
@@ -177,7 +177,7 @@ export default class Replica implements ReplicaLike {
         this.#log.push(item.entry);
       } else {
         const { index, epoch, values } = item.snapshot;
-        this.#log = this.#has(item.snapshot) ? this.#after(index) : [];
+        this.#log = this.#has(item.snapshot) ? this.#entriesAfter(index) : [];
         this.#base = { index, epoch };
         this.#applied = this.#base;
         this.#values.clear();
@@ -188,13 +188,13 @@ export default class Replica implements ReplicaLike {
     }
   }
 
-  #after(index: LogIndex): Entry[] {
+  #entriesAfter(index: LogIndex): Entry[] {
     return this.#log.slice(index - this.#base.index);
   }
 
   /** The first records of a rewritten log. The snapshot replaces all applied entries. */
   #checkpoint(): Item[] {
-    this.#log = this.#after(this.#applied.index);
+    this.#log = this.#entriesAfter(this.#applied.index);
     this.#base = this.#applied;
     return [
       { promise: this.#promised },
@@ -223,9 +223,9 @@ export default class Replica implements ReplicaLike {
    * there, or another one is, and the put has definitely not happened.
    */
   #answerPending(): void {
-    const known = this.#pending.filter(({ index }) => index <= this.#applied.index);
+    const decidedPuts = this.#pending.filter(({ index }) => index <= this.#applied.index);
     this.#pending = this.#pending.filter(({ index }) => index > this.#applied.index);
-    for (const { index, epoch, answer } of known) {
+    for (const { index, epoch, answer } of decidedPuts) {
       if (this.#has({ index, epoch })) answer({ ok: true, version: index });
       else answer({ ok: false, error: this.#positionAt(index) ? 'not-primary' : 'maybe' });
     }
@@ -244,7 +244,7 @@ export default class Replica implements ReplicaLike {
     this.#primary = view.primary;
     if (this.#primaryState && view.epoch > this.#primaryState.view.epoch) this.#stepDown();
     if (view.primary === this.#node.id && !this.#primaryState)
-      await this.#serially(() => this.#lead(view));
+      await this.#serially(() => this.#becomePrimary(view));
   }
 
   async #fetchView(): Promise<View | undefined> {
@@ -261,7 +261,7 @@ export default class Replica implements ReplicaLike {
    * Becomes primary by writing a no-op entry. No follower hears of the epoch before that entry is
    * durable, and afterwards it prevents leading the same epoch again, even after a crash.
    */
-  async #lead(view: View): Promise<void> {
+  async #becomePrimary(view: View): Promise<void> {
     const { epoch } = view;
     if (epoch < this.#promised || epoch <= this.#last().epoch) return;
     const first = this.#last().index + 1;
@@ -296,10 +296,10 @@ export default class Replica implements ReplicaLike {
   /** Sends a follower what it lacks for as long as this replica is primary of the epoch. */
   async #replicate(follower: Follower, primary: PrimaryState): Promise<void> {
     while (this.#primaryState === primary) {
-      const begunMs = performance.now();
+      const startMs = performance.now();
       await this.#sendTo(follower, primary);
       const isDone = !follower.isReachable || (follower.next ?? 0) > this.#last().index;
-      if (isDone) await sleep(Math.max(1, begunMs + HEARTBEAT_MS - performance.now()));
+      if (isDone) await sleep(Math.max(1, startMs + HEARTBEAT_MS - performance.now()));
     }
   }
 
@@ -315,7 +315,7 @@ export default class Replica implements ReplicaLike {
         upTo = snapshot.index;
         reply = await this.#node.call(follower.id, 'install', { epoch, snapshot }, options);
       } else {
-        const entries = follower.isReachable ? this.#after(prev.index) : [];
+        const entries = follower.isReachable ? this.#entriesAfter(prev.index) : [];
         upTo = prev.index + entries.length;
         const position = { index: prev.index, epoch: prev.epoch };
         const args = { epoch, prev: position, entries, commit: this.#applied.index };
@@ -351,8 +351,8 @@ export default class Replica implements ReplicaLike {
       if ('forwarded' in args || !to || to === this.#node.id)
         return { ok: false, error: 'not-primary' };
       try {
-        const more = { ...args, forwarded: true };
-        return await this.#node.call(to, 'put', more, { timeoutMs: 600 });
+        const forwardedArgs = { ...args, forwarded: true };
+        return await this.#node.call(to, 'put', forwardedArgs, { timeoutMs: 600 });
       } catch {
         return { ok: false, error: 'maybe' };
       }
@@ -402,8 +402,8 @@ export default class Replica implements ReplicaLike {
     if (primary.view.mode !== 'async') {
       const epoch = await this.#freshEpoch();
       if (this.#primaryState !== primary) return { ok: false, error: 'not-primary' };
-      const knowsAll = this.#applied.index >= primary.first;
-      if (epoch !== primary.view.epoch || !knowsAll) return { ok: false, error: 'unavailable' };
+      const canRead = this.#applied.index >= primary.first;
+      if (epoch !== primary.view.epoch || !canRead) return { ok: false, error: 'unavailable' };
     }
     return { ok: true, value: this.#values.get(key) ?? null, version: this.#applied.index };
   }
@@ -436,10 +436,10 @@ export default class Replica implements ReplicaLike {
       return this.#reply(false);
     }
     if (prev.index >= this.#base.index && !this.#has(prev)) return this.#reply(false);
-    const lacking = entries.findIndex(
+    const firstNew = entries.findIndex(
       (entry) => entry.index > this.#base.index && !this.#has(entry),
     );
-    if (lacking >= 0) await this.#save(entries.slice(lacking).map((entry) => ({ entry })));
+    if (firstNew >= 0) await this.#save(entries.slice(firstNew).map((entry) => ({ entry })));
     this.#commit(Math.min(commit, prev.index + entries.length));
     return this.#reply(true);
   }

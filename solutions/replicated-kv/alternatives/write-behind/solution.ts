@@ -77,13 +77,13 @@ interface PrimaryState {
 export default class Replica implements ReplicaLike {
   readonly #node: ReplicaContext;
   readonly #wal: Wal<Item>;
-  #opened: () => void = () => {};
+  #resolveReady: () => void = () => {};
   readonly #ready = new Promise<void>((resolve) => {
-    this.#opened = resolve;
+    this.#resolveReady = resolve;
   });
 
   #promised: Epoch = 0;
-  #served: Epoch = 0;
+  #servedEpoch: Epoch = 0;
   #base: Snapshot = { index: 0, epoch: 0, values: {} };
   /** The entries after the base. */
   #log: Entry[] = [];
@@ -123,7 +123,7 @@ export default class Replica implements ReplicaLike {
         commit = item.base.index;
       } else if ('promised' in item) {
         this.#promised = item.promised;
-        this.#served = item.served;
+        this.#servedEpoch = item.served;
       } else {
         if (item.entry.index <= this.#base.index) continue;
         this.#log.length = item.entry.index - this.#base.index - 1;
@@ -133,7 +133,7 @@ export default class Replica implements ReplicaLike {
     }
     this.#restore();
     this.#applyUpTo(commit);
-    this.#opened();
+    this.#resolveReady();
     setInterval(() => void this.#askForView(), ASK_EVERY_MS);
     void this.#askForView();
   }
@@ -221,7 +221,7 @@ export default class Replica implements ReplicaLike {
   #checkpoint(): Item[] {
     return [
       { base: this.#base },
-      { promised: this.#promised, served: this.#served },
+      { promised: this.#promised, served: this.#servedEpoch },
       ...this.#log.map((entry) => ({ entry, commit: Math.min(this.#commit, entry.index - 1) })),
     ];
   }
@@ -270,7 +270,8 @@ export default class Replica implements ReplicaLike {
     try {
       const view = await this.#node.call(VIEW_SERVICE, 'view', { epoch }, { timeoutMs: 100 });
       if (this.#primaryState && view.epoch > this.#primaryState.epoch) this.#stepDown();
-      if (view.primary === this.#node.id && view.epoch > this.#served) await this.#promote(view);
+      if (view.primary === this.#node.id && view.epoch > this.#servedEpoch)
+        await this.#promote(view);
     } catch {
       this.#node.log('the view service does not answer');
     }
@@ -284,7 +285,7 @@ export default class Replica implements ReplicaLike {
     const { epoch } = view;
     if (this.#promised > epoch) return;
     this.#promised = epoch;
-    this.#served = epoch;
+    this.#servedEpoch = epoch;
     this.#record({ promised: epoch, served: epoch });
     await this.#whenDurable();
     if (this.#promised > epoch || this.#primaryState) return;
@@ -312,7 +313,7 @@ export default class Replica implements ReplicaLike {
     this.#primaryState = primary;
     this.#node.log('primary of epoch', epoch);
     for (const follower of primary.followers) void this.#replicate(primary, follower);
-    void this.#add(primary, null, '');
+    void this.#propose(primary, null, '');
   }
 
   #stepDown(): void {
@@ -323,25 +324,25 @@ export default class Replica implements ReplicaLike {
     for (const follower of primary?.followers ?? []) follower.wake();
   }
 
-  async #add(primary: PrimaryState, key: string | null, value: string): Promise<void> {
+  async #propose(primary: PrimaryState, key: string | null, value: string): Promise<void> {
     const { index } = this.#last;
     this.#appendEntry({ index: index + 1, epoch: primary.epoch, key, value });
     for (const follower of primary.followers) follower.wake();
     await this.#whenDurable();
     primary.durable = Math.max(primary.durable, index + 1);
-    this.#advance(primary);
+    this.#advanceCommit(primary);
   }
 
-  #advance(primary: PrimaryState): void {
+  #advanceCommit(primary: PrimaryState): void {
     if (this.#primaryState !== primary) return;
-    const copies = primary.followers.map(({ matched }) => matched).sort((a, b) => b - a);
+    const matchIndexes = primary.followers.map(({ matched }) => matched).sort((a, b) => b - a);
     const { mode } = primary.view;
     let index = primary.durable;
-    if (mode === 'sync') index = Math.min(index, copies.at(-1) ?? index);
+    if (mode === 'sync') index = Math.min(index, matchIndexes.at(-1) ?? index);
     if (mode === 'quorum') {
       // Half of the replicas, rounded down, besides this one.
       const others = Math.floor(primary.view.replicas.length / 2);
-      index = Math.min(index, copies[others - 1] ?? index);
+      index = Math.min(index, matchIndexes[others - 1] ?? index);
     }
     if (index >= primary.first) this.#applyUpTo(index);
   }
@@ -357,8 +358,8 @@ export default class Replica implements ReplicaLike {
         if (reply.epoch > primary.epoch) return this.#stepDown();
         follower.isReachable = true;
         follower.confirmed = Math.max(follower.confirmed, round);
-        this.#confirm(primary);
-        this.#advance(primary);
+        this.#confirmReads(primary);
+        this.#advanceCommit(primary);
       } catch {
         follower.isReachable = false;
       }
@@ -367,10 +368,10 @@ export default class Replica implements ReplicaLike {
         follower.isReachable &&
         (follower.matched < this.#last.index || follower.confirmed < primary.round);
       if (!hasMore) {
-        const rest = HEARTBEAT_MS - (performance.now() - sentAt);
+        const idleMs = HEARTBEAT_MS - (performance.now() - sentAt);
         await new Promise<void>((resolve) => {
           follower.wake = resolve;
-          setTimeout(resolve, Math.max(0, rest));
+          setTimeout(resolve, Math.max(0, idleMs));
         });
       }
     }
@@ -407,7 +408,7 @@ export default class Replica implements ReplicaLike {
     return reply;
   }
 
-  #confirm(primary: PrimaryState): void {
+  #confirmReads(primary: PrimaryState): void {
     const rounds = primary.followers.map(({ confirmed }) => confirmed).sort((a, b) => b - a);
     const round = rounds[Math.floor(primary.view.replicas.length / 2) - 1] ?? primary.round;
     const done = primary.checks.filter((check) => check.round <= round);
@@ -422,7 +423,7 @@ export default class Replica implements ReplicaLike {
     if (!primary) return { ok: false, error: 'not-primary' };
     return new Promise((resolve) => {
       primary.waiting.set(this.#last.index + 1, resolve);
-      void this.#add(primary, key, value);
+      void this.#propose(primary, key, value);
     });
   }
 
@@ -450,7 +451,7 @@ export default class Replica implements ReplicaLike {
     if (epoch < this.#promised) return false;
     if (epoch > this.#promised) {
       this.#promised = epoch;
-      this.#record({ promised: epoch, served: this.#served });
+      this.#record({ promised: epoch, served: this.#servedEpoch });
     }
     if (this.#primaryState) this.#stepDown();
     return true;
@@ -479,9 +480,9 @@ export default class Replica implements ReplicaLike {
     const { epoch, snapshot, refuted } = args;
     const agreed = () => this.#positionAt(this.#commit) as LogPosition;
     if (!this.#acceptsEpoch(epoch)) return { ok: false, epoch: this.#promised, agreed: agreed() };
-    const isWrong = refuted !== undefined && this.#has(refuted);
+    const hasDiverged = refuted !== undefined && this.#has(refuted);
     const isBehind = snapshot.index > this.#commit && !this.#has(snapshot);
-    if (isWrong || isBehind) {
+    if (hasDiverged || isBehind) {
       this.#base = snapshot;
       this.#log = [];
       this.#record({ base: snapshot });
@@ -497,7 +498,7 @@ export default class Replica implements ReplicaLike {
     if (epoch < this.#promised) return { ok: false, last: this.#last };
     if (epoch > this.#promised) {
       this.#promised = epoch;
-      this.#record({ promised: epoch, served: this.#served });
+      this.#record({ promised: epoch, served: this.#servedEpoch });
       if (this.#primaryState) this.#stepDown();
     }
     await this.#whenDurable();

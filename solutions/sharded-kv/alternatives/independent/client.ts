@@ -28,21 +28,21 @@ import { type GiveUp, Router } from './router.ts';
  */
 const BACK_OFF_MS = 150;
 
-const never: GiveUp = () => false;
-const onBadTime: GiveUp = ({ error }) => error === 'clock-skew' || error === 'too-old';
+const neverGiveUp: GiveUp = () => false;
+const isTimeError: GiveUp = ({ error }) => error === 'clock-skew' || error === 'too-old';
 
 /** Keys as they were at a time. `newest` is the time of the last version that any of them has. */
 interface View {
   readonly at: Timestamp;
   readonly newest: Timestamp;
-  readonly found: ReadonlyMap<string, { readonly value: string; readonly version: Timestamp }>;
+  readonly byKey: ReadonlyMap<string, { readonly value: string; readonly version: Timestamp }>;
 }
 
 export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   readonly #node: Context;
   readonly #router: Router;
   /** Only times that a server has accepted: a wrong clock of this node leaves no trace here. */
-  #seen: Timestamp = 0;
+  #maxSeen: Timestamp = 0;
 
   constructor(node: Context, controllers: readonly NodeId[]) {
     this.#node = node;
@@ -51,27 +51,27 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
 
   /** @see Kv.get */
   async get(key: string): Promise<string> {
-    return (await this.#onKey({ kind: 'get', key }, never)).value ?? '';
+    return (await this.#request({ kind: 'get', key }, neverGiveUp)).value ?? '';
   }
 
   /** @see Kv.put */
   async put(key: string, value: string): Promise<void> {
-    await this.#onKey({ kind: 'put', key, value }, never);
+    await this.#request({ kind: 'put', key, value }, neverGiveUp);
   }
 
   /** @see Kv.append */
   async append(key: string, value: string): Promise<void> {
-    await this.#onKey({ kind: 'append', key, value }, never);
+    await this.#request({ kind: 'append', key, value }, neverGiveUp);
   }
 
   /** @see Kv.cas */
   async cas(key: string, from: string, to: string): Promise<boolean> {
-    return (await this.#onKey({ kind: 'cas', key, from, to }, never)).done ?? false;
+    return (await this.#request({ kind: 'cas', key, from, to }, neverGiveUp)).done ?? false;
   }
 
   /** @see TimedKv.putAt */
   async putAt(key: string, value: string): Promise<Timestamp> {
-    return (await this.#onKey({ kind: 'put', key, value }, onBadTime)).at ?? 0;
+    return (await this.#request({ kind: 'put', key, value }, isTimeError)).at ?? 0;
   }
 
   /** @see TimedKv.snapshot */
@@ -125,8 +125,10 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
     return this.#router.control({ kind: 'query', num });
   }
 
-  async #onKey(operation: Operation & { readonly key: string }, giveUp: GiveUp): Promise<Result> {
-    return this.#accept(await this.#router.askKey(operation.key, this.#sender(operation), giveUp));
+  async #request(operation: Operation & { readonly key: string }, giveUp: GiveUp): Promise<Result> {
+    return this.#unwrap(
+      await this.#router.sendByKey(operation.key, this.#sender(operation), giveUp),
+    );
   }
 
   /**
@@ -135,7 +137,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
    */
   async #readNow(keys: readonly string[]): Promise<View> {
     for (;;) {
-      let view = await this.#readAt(Math.max(this.#seen, wallTime()), keys);
+      let view = await this.#readAt(Math.max(this.#maxSeen, wallTime()), keys);
       if (view !== undefined && view.newest > view.at) view = await this.#readAt(view.newest, keys);
       if (view !== undefined) return view;
     }
@@ -144,62 +146,62 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   /** Resolves to undefined if the time is too old. */
   async #readAt(at: Timestamp, keys: readonly string[]): Promise<View | undefined> {
     const until = Number.MAX_SAFE_INTEGER;
-    const gathered = await this.#router.scatter(
+    const replies = await this.#router.scatter(
       [...new Set(keys)].map((key) => ({ key })),
       (items) => this.#sender({ kind: 'read', keys: items.map(({ key }) => key), at, until }),
-      onBadTime,
+      isTimeError,
     );
-    const found = new Map<string, { value: string; version: Timestamp }>();
+    const byKey = new Map<string, { value: string; version: Timestamp }>();
     let newest = 0;
-    for (const { items, reply } of gathered) {
+    for (const { items, reply } of replies) {
       if (!reply.ok && reply.error === 'too-old') return undefined;
-      const { values = [], versions = [], uncertain = 0 } = this.#accept(reply);
+      const { values = [], versions = [], uncertain = 0 } = this.#unwrap(reply);
       for (const [i, { key }] of items.entries()) {
-        found.set(key, { value: values[i] ?? '', version: versions[i] ?? 0 });
+        byKey.set(key, { value: values[i] ?? '', version: versions[i] ?? 0 });
       }
       newest = Math.max(newest, uncertain);
     }
-    if (gathered.length > 0) this.#seen = Math.max(this.#seen, at);
-    return { at, newest, found };
+    if (replies.length > 0) this.#maxSeen = Math.max(this.#maxSeen, at);
+    return { at, newest, byKey };
   }
 
   /** Hands one attempt to the shard of its first key, which coordinates it. */
   async #commit(accesses: readonly Access[]): Promise<Result> {
-    const sorted = this.#router.byShard(accesses);
-    const [anchor = 0] = sorted.keys();
-    const numbered = this.#router.nextNumber();
-    const attempt = { id: `${numbered.client}/${numbered.seq}`, anchor };
-    const parts = [...sorted.values()].map(partOf);
-    const send = this.#sender({ kind: 'begin', attempt, parts }, numbered);
-    return this.#accept(await this.#router.askShard(anchor, send, onBadTime));
+    const byShard = this.#router.byShard(accesses);
+    const [anchor = 0] = byShard.keys();
+    const requestId = this.#router.nextRequestId();
+    const attempt = { id: `${requestId.client}/${requestId.seq}`, anchor };
+    const parts = [...byShard.values()].map(partOf);
+    const send = this.#sender({ kind: 'begin', attempt, parts }, requestId);
+    return this.#unwrap(await this.#router.sendToShard(anchor, send, isTimeError));
   }
 
-  #sender(operation: Operation, numbered = this.#router.nextNumber()): Send {
-    const args = { ...numbered, operation, after: this.#seen };
+  #sender(operation: Operation, requestId = this.#router.nextRequestId()): Send {
+    const args = { ...requestId, operation, after: this.#maxSeen };
     return (replica) => call(this.#node, replica, 'request', { ...args, nowMs: Date.now() });
   }
 
-  #accept(reply: Reply): Result {
+  #unwrap(reply: Reply): Result {
     if (!reply.ok) throw new Error(`The store refuses (${reply.error}). Check the clocks.`);
-    this.#seen = Math.max(this.#seen, reply.result.at ?? 0);
+    this.#maxSeen = Math.max(this.#maxSeen, reply.result.at ?? 0);
     return reply.result;
   }
 }
 
-function valuesOf({ found }: View, keys: readonly string[]): string[] {
-  return keys.map((key) => found.get(key)?.value ?? '');
+function valuesOf({ byKey }: View, keys: readonly string[]): string[] {
+  return keys.map((key) => byKey.get(key)?.value ?? '');
 }
 
 /** Runs the steps on a view: what each one gives, and what the transaction does to each key. */
-function evaluate(steps: readonly Step[], { found }: View) {
+function evaluate(steps: readonly Step[], { byKey }: View) {
   const written = new Map<string, string>();
   const values = steps.map((step) => {
-    const value = written.get(step.key) ?? found.get(step.key)?.value ?? '';
+    const value = written.get(step.key) ?? byKey.get(step.key)?.value ?? '';
     if (step.kind === 'get') return value;
     written.set(step.key, value + step.value);
     return null;
   });
-  const accesses = [...found].map(([key, { version }]): Access => {
+  const accesses = [...byKey].map(([key, { version }]): Access => {
     const value = written.get(key);
     return value === undefined ? { key, version } : { key, version, value };
   });

@@ -57,8 +57,8 @@ export default class Controller implements ShardController {
     if (session !== undefined && seq <= session.seq) {
       return seq === session.seq ? this.#replyWith(session.num) : refuse('not-ready');
     }
-    const made = next(this.latest(), operation);
-    if (made !== undefined) this.#configs.push(made);
+    const config = next(this.latest(), operation);
+    if (config !== undefined) this.#configs.push(config);
     const { num } = this.latest();
     this.#sessions.set(client, { seq, num });
     return this.#replyWith(num);

@@ -14,8 +14,8 @@ import {
   type Timestamp,
 } from '../../contract.ts';
 import {
-  answer,
   type Decide,
+  okReply,
   type PeerMessage,
   type Prepare,
   type Reply,
@@ -44,7 +44,7 @@ export interface OutgoingShard extends MoveArgs {
   readonly state: string;
 }
 
-const DONE = answer({ done: true });
+const DONE = okReply({ done: true });
 
 export class GroupState {
   readonly #id: GroupId;
@@ -80,7 +80,7 @@ export class GroupState {
       case 'install':
         if (command.num > this.#config.num) return refuse('not-ready');
         if (command.num < this.#config.num || !this.#awaits(command.shard)) return DONE;
-        return command.kind === 'offer' ? answer({ done: false }) : undefined;
+        return command.kind === 'offer' ? okReply({ done: false }) : undefined;
       case 'request':
       case 'prepare':
       case 'decide': {

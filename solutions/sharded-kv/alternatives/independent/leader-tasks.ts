@@ -37,7 +37,7 @@ export class LeaderTasks {
   /** Begins every task that is due and not running. */
   startDue(): void {
     if (!this.#leader.isLeader()) return;
-    this.#router.learn(this.#state.config);
+    this.#router.updateConfig(this.#state.config);
     if (this.#state.isComplete) this.#run('configure', () => this.#configure());
     for (const outgoing of this.#state.outbox) {
       this.#run(`move ${outgoing.num}/${outgoing.shard}`, () => this.#handOver(outgoing));
@@ -68,8 +68,8 @@ export class LeaderTasks {
 
   async #handOver({ num, shard, to, replicas, state }: OutgoingShard): Promise<void> {
     const reply = await this.#router.tryGroup(to, replicas, async (replica) => {
-      const offered = await this.#leader.sender({ kind: 'offer', num, shard })(replica);
-      if (!offered.ok || offered.result.done) return offered;
+      const offerReply = await this.#leader.sender({ kind: 'offer', num, shard })(replica);
+      if (!offerReply.ok || offerReply.result.done) return offerReply;
       return this.#leader.sender({ kind: 'install', num, shard, state })(replica);
     });
     if (reply.ok) await this.#leader.propose({ kind: 'drop', num, shard });
@@ -84,13 +84,13 @@ export class LeaderTasks {
       await this.#leader.propose({ kind: 'resolve', anchor, attempt, outcome });
       return;
     }
-    const told = await this.#router.scatter(
+    const acks = await this.#router.scatter(
       accesses,
       (part) =>
         this.#leader.sender({ kind: 'decide', attempt, keys: part.map(({ key }) => key), at }),
       () => !this.#leader.isLeader(),
     );
-    if (!told.every(({ reply }) => reply.ok)) return;
+    if (!acks.every(({ reply }) => reply.ok)) return;
     await this.#leader.propose({ kind: 'end', anchor, attempt });
   }
 
@@ -102,7 +102,7 @@ export class LeaderTasks {
       (part) => this.#leader.sender({ kind: 'prepare', attempt, accesses: part }),
       () => performance.now() > deadlineMs,
     );
-    const promised = votes.map(({ reply }) => (reply.ok ? reply.result.at : undefined));
-    return promised.every((at) => at !== undefined) ? Math.max(notBefore, ...promised) : null;
+    const voteTimes = votes.map(({ reply }) => (reply.ok ? reply.result.at : undefined));
+    return voteTimes.every((at) => at !== undefined) ? Math.max(notBefore, ...voteTimes) : null;
   }
 }

@@ -13,8 +13,8 @@ import type {
   Timestamp,
 } from '../../contract.ts';
 
-export type Answer = { readonly ok: true; readonly result: Result };
-export type Reply = Answer | Refusal;
+export type OkReply = { readonly ok: true; readonly result: Result };
+export type Reply = OkReply | Refusal;
 
 /** A key of a transaction: the version that it read, and the new value if it writes one. */
 export interface Access {
@@ -57,13 +57,13 @@ interface Rpcs extends ShardRpcs {
 export type Context = NodeContext<Rpcs, ShardOutputs>;
 
 /** One try at a replica. It never rejects: no reply counts as `not-leader`. */
-export type Send<Success = Answer> = (replica: NodeId) => Promise<Success | Refusal>;
+export type Send<Success = OkReply> = (replica: NodeId) => Promise<Success | Refusal>;
 
 /** How long anybody waits for a reply, or for an entry of its own. */
 export const REPLY_MS = 400;
 
 export const refuse = (error: Refusal['error']): Refusal => ({ ok: false, error });
-export const answer = (result: Result): Reply => ({ ok: true, result });
+export const okReply = (result: Result): Reply => ({ ok: true, result });
 
 export const isSameAttempt = (a: RequestId, b: RequestId) =>
   a.client === b.client && a.seq === b.seq;

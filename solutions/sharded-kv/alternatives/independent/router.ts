@@ -14,7 +14,7 @@ import {
   type Shard,
   shardIn,
 } from '../../contract.ts';
-import { type Answer, type Context, call, type Reply, refuse, type Send } from './protocol.ts';
+import { type Context, call, type OkReply, type Reply, refuse, type Send } from './protocol.ts';
 
 /** The pause between retries. All requests share it, so that parallel ones cause no retry storm. */
 const PAUSE_MS = 30;
@@ -37,7 +37,7 @@ export class Router {
   #seq = 0;
   /** For each group, how many of its replicas have failed so far. The next one is tried. */
   readonly #failures = new Map<GroupId, number>();
-  #lastTurn = Promise.resolve();
+  #lastBackOff = Promise.resolve();
 
   constructor(node: Context, controllers: readonly NodeId[]) {
     this.#node = node;
@@ -45,60 +45,60 @@ export class Router {
   }
 
   /** The client id and sequence number for a new operation of this node. */
-  nextNumber(): RequestId {
+  nextRequestId(): RequestId {
     return { client: this.#node.id, seq: ++this.#seq };
   }
 
-  learn(config: Config): void {
+  updateConfig(config: Config): void {
     if (config.num > this.#config.num) this.#config = config;
   }
 
   /** Groups items by the shard of their key, as far as this node knows the splits. */
   byShard<Item extends { readonly key: string }>(items: readonly Item[]): Map<Shard, Item[]> {
-    const sorted = new Map<Shard, Item[]>();
+    const itemsByShard = new Map<Shard, Item[]>();
     for (const item of items) {
       const shard = shardIn(this.#config, item.key);
-      sorted.set(shard, [...(sorted.get(shard) ?? []), item]);
+      itemsByShard.set(shard, [...(itemsByShard.get(shard) ?? []), item]);
     }
-    return sorted;
+    return itemsByShard;
   }
 
   async control(operation: Change | Query): Promise<Config> {
-    const args = { ...this.nextNumber(), operation };
+    const args = { ...this.nextRequestId(), operation };
     for (;;) {
       const reply = await this.tryGroup(CONTROLLERS, this.#controllers, (controller) =>
         call(this.#node, controller, 'control', args),
       );
       if (reply.ok) {
-        this.learn(reply.config);
+        this.updateConfig(reply.config);
         return reply.config;
       }
-      await this.#turn();
+      await this.#backOff();
     }
   }
 
   /** Asks the shard of a key. Which shard that is may change between two tries. */
-  askKey(key: string, send: Send, giveUp: GiveUp): Promise<Reply> {
-    return this.#ask(() => shardIn(this.#config, key), send, giveUp);
+  sendByKey(key: string, send: Send, giveUp: GiveUp): Promise<Reply> {
+    return this.#sendWithRetry(() => shardIn(this.#config, key), send, giveUp);
   }
 
-  askShard(shard: Shard, send: Send, giveUp: GiveUp): Promise<Reply> {
-    return this.#ask(() => shard, send, giveUp);
+  sendToShard(shard: Shard, send: Send, giveUp: GiveUp): Promise<Reply> {
+    return this.#sendWithRetry(() => shard, send, giveUp);
   }
 
   /** Asks all shards of the items at once. Refused items are regrouped, in case of a split. */
   async scatter<Item extends { readonly key: string }>(
-    all: readonly Item[],
+    allItems: readonly Item[],
     sender: (items: readonly Item[]) => Send,
     giveUp: GiveUp,
   ): Promise<ShardReply<Item>[]> {
-    const asked = [...this.byShard(all)].map(async ([shard, items]) => {
+    const requests = [...this.byShard(allItems)].map(async ([shard, items]) => {
       const reply = await this.#tryOwner(shard, sender(items));
       if (reply.ok || giveUp(reply)) return [{ items, reply }];
-      await this.#turn();
+      await this.#backOff();
       return this.scatter(items, sender, giveUp);
     });
-    return (await Promise.all(asked)).flat();
+    return (await Promise.all(requests)).flat();
   }
 
   /** One try at the replica that is most likely to lead. */
@@ -118,11 +118,11 @@ export class Router {
     return reply;
   }
 
-  async #ask(shard: () => Shard, send: Send, giveUp: GiveUp): Promise<Reply> {
+  async #sendWithRetry(shard: () => Shard, send: Send, giveUp: GiveUp): Promise<Reply> {
     for (;;) {
       const reply = await this.#tryOwner(shard(), send);
       if (reply.ok || giveUp(reply)) return reply;
-      await this.#turn();
+      await this.#backOff();
     }
   }
 
@@ -131,7 +131,7 @@ export class Router {
     const reply =
       owner === null
         ? refuse('wrong-group')
-        : await this.tryGroup<Answer>(owner, this.#config.groups[owner] ?? [], send);
+        : await this.tryGroup<OkReply>(owner, this.#config.groups[owner] ?? [], send);
     // A group that is silent may have left, and may have been switched off.
     if (!reply.ok && ['wrong-group', 'not-leader'].includes(reply.error)) void this.#refresh();
     return reply;
@@ -145,8 +145,8 @@ export class Router {
     this.#isRefreshing = false;
   }
 
-  #turn(): Promise<void> {
-    this.#lastTurn = this.#lastTurn.then(() => sleep(PAUSE_MS));
-    return this.#lastTurn;
+  #backOff(): Promise<void> {
+    this.#lastBackOff = this.#lastBackOff.then(() => sleep(PAUSE_MS));
+    return this.#lastBackOff;
   }
 }

@@ -9,9 +9,9 @@ import type { NodeId } from 'faultlab/node';
 import type { Operation, RequestArgs, RequestId, Result, Timestamp } from '../../contract.ts';
 import {
   type Access,
-  answer,
   type Decide,
   isSameAttempt,
+  okReply,
   type Prepare,
   type Reply,
   refuse,
@@ -110,7 +110,7 @@ export class ShardState {
     if (operation.kind === 'read') return this.#peekRead(operation);
     const session = this.#sessions.get(client);
     if (session !== undefined && seq <= session.seq) {
-      return seq === session.seq && session.result ? answer(session.result) : refuse('not-ready');
+      return seq === session.seq && session.result ? okReply(session.result) : refuse('not-ready');
     }
     return 'key' in operation && this.#locks.has(operation.key) ? refuse('locked') : undefined;
   }
@@ -147,7 +147,7 @@ export class ShardState {
     // A write that this get misses has to come after all that its client did before.
     if (this.#clock < after) return undefined;
     const [at, value] = this.#versions.latest(key);
-    return answer({ value, at });
+    return okReply({ value, at });
   }
 
   #peekRead({ keys, at, until = at }: Read): Reply | undefined {
@@ -157,7 +157,7 @@ export class ShardState {
     const found = keys.map((key) => this.#versions.upTo(key, at));
     if (!found.every((version) => version !== undefined)) return refuse('too-old');
     const newest = Math.max(...keys.map((key) => this.#versions.upTo(key, until)?.[0] ?? 0));
-    return answer({
+    return okReply({
       values: found.map(([, value]) => value),
       versions: found.map(([version]) => version),
       ...(newest > at && { uncertain: newest }),
@@ -168,11 +168,11 @@ export class ShardState {
 
   peekPrepare({ attempt, accesses }: Prepare): Reply | undefined {
     const locks = accesses.flatMap(({ key }) => this.#locks.get(key) ?? []);
-    const own = locks.find((lock) => isSameAttempt(lock.attempt, attempt));
-    if (own !== undefined) return answer({ at: own.at });
-    const isOver = attempt.seq <= (this.#decided.get(attempt.client) ?? 0);
+    const ownLock = locks.find((lock) => isSameAttempt(lock.attempt, attempt));
+    if (ownLock !== undefined) return okReply({ at: ownLock.at });
+    const isDecided = attempt.seq <= (this.#decided.get(attempt.client) ?? 0);
     const isStale = accesses.some(({ key, version }) => this.#versions.latest(key)[0] !== version);
-    return isOver || isStale || locks.length > 0 ? answer({ done: false }) : undefined;
+    return isDecided || isStale || locks.length > 0 ? okReply({ done: false }) : undefined;
   }
 
   prepare({ attempt, accesses }: Prepare): void {

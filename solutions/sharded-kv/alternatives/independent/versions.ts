@@ -5,7 +5,7 @@ export type Version = readonly [at: Timestamp, value: string];
 
 const UNWRITTEN: Version = [0, ''];
 /** The time of a write may be ahead of other clocks, so versions stay longer than is promised. */
-const KEPT_TICKS = (HISTORY_MS + 2 * MAX_OFFSET_MS) * TICKS;
+const RETENTION_TICKS = (HISTORY_MS + 2 * MAX_OFFSET_MS) * TICKS;
 
 export class Versions {
   /** Oldest first. A list begins with UNWRITTEN until that is dropped like any other version. */
@@ -27,7 +27,7 @@ export class Versions {
   write(key: string, value: string, at: Timestamp): void {
     this.#lists.set(key, [...(this.#lists.get(key) ?? [UNWRITTEN]), [at, value]]);
     for (const list of this.#lists.values()) {
-      const oldestNeeded = list.findLastIndex(([time]) => time <= at - KEPT_TICKS);
+      const oldestNeeded = list.findLastIndex(([time]) => time <= at - RETENTION_TICKS);
       if (oldestNeeded > 0) list.splice(0, oldestNeeded);
     }
   }

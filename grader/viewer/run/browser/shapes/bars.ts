@@ -3,36 +3,38 @@
  * every text fits, and stacks the bars of a lane that overlap in time.
  */
 import { formatBareSeconds } from '../../../../results/text.ts';
-import type { Bar, Bars } from '../../../../trace/state-picture.ts';
+import type { Bar, Bars } from '../../../../trace/state-diagram.ts';
 import { createElement } from '../../../shared/browser/dom.ts';
-import { cellView } from './grid.ts';
+import { renderCell } from './grid.ts';
 
 /** Grid lines count from 1, and the first column has the names of the lanes. */
 const FIRST_LINE = 2;
 
-export function barsView({ fromMs: leftMs, rows }: Bars): HTMLElement {
+export function renderBars({ fromMs: windowStartMs, rows }: Bars): HTMLElement {
   const times = rows.flatMap(({ bars }) =>
     bars.flatMap(({ fromMs, toMs }) => [fromMs, toMs ?? fromMs]),
   );
-  const instants = [...new Set(times.map((ms) => Math.max(ms, leftMs)))].sort((a, b) => a - b);
-  const lineOf = (ms: number) => FIRST_LINE + instants.indexOf(Math.max(ms, leftMs));
+  const timestampsMs = [...new Set(times.map((ms) => Math.max(ms, windowStartMs)))].sort(
+    (a, b) => a - b,
+  );
+  const lineOf = (ms: number) => FIRST_LINE + timestampsMs.indexOf(Math.max(ms, windowStartMs));
 
-  const barView = (bar: Bar) => {
+  const renderBar = (bar: Bar) => {
     const { fromMs, toMs } = bar;
-    const view = cellView('div', bar);
+    const view = renderCell('div', bar);
     view.replaceChildren(createElement('span', '', bar.text));
     const [start, end] = [lineOf(fromMs), toMs === undefined ? -1 : lineOf(toMs)];
     view.style.gridColumn = `${start} / ${end === start ? start + 1 : end}`;
     view.classList.toggle('is-instant', fromMs === toMs);
-    view.classList.toggle('began-earlier', fromMs < leftMs);
+    view.classList.toggle('began-earlier', fromMs < windowStartMs);
     view.classList.toggle('goes-on', toMs === undefined);
-    const until = toMs === undefined ? 'on' : `to ${formatBareSeconds(toMs)}`;
-    view.title ||= `from ${formatBareSeconds(fromMs)} ${until}`;
+    const endLabel = toMs === undefined ? 'on' : `to ${formatBareSeconds(toMs)}`;
+    view.title ||= `from ${formatBareSeconds(fromMs)} ${endLabel}`;
     return view;
   };
-  const ticks = instants.map((ms, i) => {
+  const ticks = timestampsMs.map((ms, i) => {
     const text = formatBareSeconds(ms);
-    const isRepeated = i > 0 && text === formatBareSeconds(instants[i - 1] ?? 0);
+    const isRepeated = i > 0 && text === formatBareSeconds(timestampsMs[i - 1] ?? 0);
     const tick = createElement('div', 'bars-tick', isRepeated ? '' : text);
     tick.style.gridArea = `1 / ${lineOf(ms)} / span ${rows.length + 1}`;
     return tick;
@@ -42,7 +44,7 @@ export function barsView({ fromMs: leftMs, rows }: Bars): HTMLElement {
       'div',
       'bars-lane',
       createElement('strong', '', label),
-      ...bars.map(barView),
+      ...bars.map(renderBar),
     );
     lane.style.gridRow = String(i + 2);
     return lane;
@@ -54,7 +56,7 @@ export function barsView({ fromMs: leftMs, rows }: Bars): HTMLElement {
     ...ticks,
     ...lanes,
   );
-  grid.style.gridTemplateColumns = `max-content repeat(${instants.length}, auto)`;
+  grid.style.gridTemplateColumns = `max-content repeat(${timestampsMs.length}, auto)`;
   grid.style.setProperty(
     '--name-chars',
     String(Math.max(...rows.map(({ label }) => label.length))),

@@ -1,9 +1,9 @@
 /** Draws a ring beside the table of its nodes. The circle grows with their number. */
 
 import { truncate } from '../../../../text/truncate.ts';
-import type { Ring } from '../../../../trace/state-picture.ts';
+import type { Ring } from '../../../../trace/state-diagram.ts';
 import { appendSvg, createElement } from '../../../shared/browser/dom.ts';
-import { gridView } from './grid.ts';
+import { renderGrid } from './grid.ts';
 
 const NODE_RADIUS_PX = 14;
 const RADIUS_MIN_PX = 58;
@@ -11,14 +11,14 @@ const RADIUS_MIN_PX = 58;
 const NODE_CHARS_MAX = 3;
 const ORIGIN_CHARS_MAX = 11;
 
-export function ringView({ origin, ownerCount, rows }: Ring): HTMLElement {
+export function renderRing({ origin, ownerCount, rows }: Ring): HTMLElement {
   // The origin takes one slot on the circle, and each node another.
   const slotCount = rows.length + 1;
   const radius = Math.max(
     RADIUS_MIN_PX,
     (NODE_RADIUS_PX + 3) / Math.sin(Math.PI / Math.max(2, slotCount)),
   );
-  const half = radius + NODE_RADIUS_PX + 2;
+  const halfSizePx = radius + NODE_RADIUS_PX + 2;
   const pointAt = (slot: number) => {
     const angle = (2 * Math.PI * slot) / slotCount;
     return { x: radius * Math.sin(angle), y: -radius * Math.cos(angle) };
@@ -26,8 +26,8 @@ export function ringView({ origin, ownerCount, rows }: Ring): HTMLElement {
   const view = createElement('div', 'ring-shape');
   const owners = rows.slice(0, ownerCount).map(({ label }) => label);
   const svg = appendSvg(view, 'svg', {
-    viewBox: `${-half} ${-half} ${2 * half} ${2 * half}`,
-    width: 2 * half,
+    viewBox: `${-halfSizePx} ${-halfSizePx} ${2 * halfSizePx} ${2 * halfSizePx}`,
+    width: 2 * halfSizePx,
     role: 'img',
     'aria-label': `a ring on which ${owners.join(', ')} follow ${origin}`,
   });
@@ -48,6 +48,6 @@ export function ringView({ origin, ownerCount, rows }: Ring): HTMLElement {
     appendSvg(node, 'circle', { cx: x, cy: y, r: NODE_RADIUS_PX });
     appendSvg(node, 'text', { x, y: y + 4 }, truncate(label, NODE_CHARS_MAX));
   }
-  view.append(gridView({ columns: [], rows }));
+  view.append(renderGrid({ columns: [], rows }));
   return view;
 }

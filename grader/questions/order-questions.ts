@@ -1,0 +1,113 @@
+/** Questions about happened-before, and about the effect of a message on its receiver. */
+import type { QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
+import { truncate } from '../text/truncate.ts';
+import { lastPerNodeAndKind } from './code-questions.ts';
+import { citeEvent, formatBody } from './format.ts';
+import { question } from './question.ts';
+
+/** The number of wrong options, all of which are concurrent with the target. */
+const DISTRACTOR_COUNT = 3;
+
+/** The kinds of events that are offered as options. Timers and disk operations are too minor. */
+const NOTABLE_KINDS = new Set(['send', 'deliver', 'emit', 'crash', 'state', 'call', 'return']);
+
+/**
+ * Asks which of four earlier events happened before a target event, in Lamport's sense. The other
+ * three are concurrent with it. `pick` selects the targets, by default outputs and role changes.
+ */
+export function whatHappenedBefore({
+  pick = (event) => event.kind === 'emit' || event.kind === 'state',
+}: {
+  readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
+} = {}): QuestionMaker {
+  return question('before', (run) => {
+    const candidates = run.events
+      .filter((target) => target.node !== undefined && pick(target, run))
+      .flatMap((target) => {
+        const earlierEvents = run.events.filter(
+          (e) => e.number < target.number && e.node !== target.node && NOTABLE_KINDS.has(e.kind),
+        );
+        const concurrent = distinctNodesFirst(
+          lastPerNodeAndKind(earlierEvents.filter((e) => run.order(e, target) === 'concurrent')),
+        ).slice(0, DISTRACTOR_COUNT);
+        // Choose a correct answer that is older than the wrong ones, so timestamps are no help.
+        const firstConcurrentNumber = Math.min(...concurrent.map(({ number }) => number));
+        const before = earlierEvents.findLast(
+          (e) => e.number < firstConcurrentNumber && run.order(e, target) === 'before',
+        );
+        if (before === undefined || concurrent.length < DISTRACTOR_COUNT) return [];
+        return [{ target, before, concurrent, nodeCount: countNodes(concurrent) }];
+      })
+      .sort((a, b) => b.nodeCount - a.nodeCount || b.target.number - a.target.number);
+    const [bestCandidate] = candidates;
+    if (bestCandidate === undefined) return undefined;
+    const { target, before, concurrent } = bestCandidate;
+    return {
+      text: `Which of these events happened before ${citeEvent(target)}, in Lamport's sense: which could have influenced it, through messages and the order of events on each node? By the clock, all are earlier.`,
+      fact: `Only #${before.number} leads to #${target.number} by way of messages. The others are concurrent with it: nothing from any of them had reached ${target.node}.`,
+      about: [before, target],
+      answer: { choice: citeEvent(before), wrong: concurrent.map(citeEvent), inOrder: true },
+    };
+  });
+}
+
+/** Moves one event of each node to the front, so that the options cover many nodes. */
+function distinctNodesFirst(events: readonly RunEvent[]): RunEvent[] {
+  const firstPerNode = events.filter(
+    ({ node }, i) => events.findIndex((e) => e.node === node) === i,
+  );
+  return [...firstPerNode, ...events.filter((event) => !firstPerNode.includes(event))];
+}
+
+const countNodes = (events: readonly RunEvent[]) => new Set(events.map(({ node }) => node)).size;
+
+/**
+ * Asks how the arrival of a message changed the receiver's `inspect()`. `pick` selects the
+ * candidate deliveries.
+ */
+export function whatChanged({
+  pick = () => true,
+  fields,
+}: {
+  readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
+  /** The fields of `inspect()` to consider. @default all */
+  readonly fields?: readonly string[];
+} = {}): QuestionMaker {
+  return question('changed', (run) => {
+    const arrivals = run
+      .all('deliver')
+      .filter((event) => pick(event, run))
+      .map((event) => {
+        const changes = describeChanges(run, event, fields);
+        return { event, count: changes.length, description: changes.join(', ') || NO_CHANGE_TEXT };
+      });
+    const maxChangeCount = Math.max(0, ...arrivals.map(({ count }) => count));
+    if (maxChangeCount === 0) return undefined;
+    const candidates = arrivals.filter(({ count }) => count === maxChangeCount);
+    const { event, description } = run.draw('changed').pick(candidates);
+    const nearbyDescriptions = [...arrivals]
+      .sort((a, b) => distance(a.event, event) - distance(b.event, event))
+      .map((other) => other.description);
+    return {
+      text: `${citeEvent(event)}: ${formatBody(event)}. What has changed in what ${event.node} says of itself (inspect) once it is done with this?`,
+      fact: `At ${event.node}, #${event.number} changed: ${description}.`,
+      about: [event],
+      answer: { choice: description, wrong: [NO_CHANGE_TEXT, ...nearbyDescriptions].slice(0, 40) },
+    };
+  });
+}
+
+const NO_CHANGE_TEXT = 'nothing';
+const distance = (a: RunEvent, b: RunEvent) => Math.abs(a.number - b.number);
+
+function describeChanges(run: RunRecord, event: RunEvent, fields: readonly string[] | undefined) {
+  return run
+    .changesBy(event)
+    .filter(({ field }) => fields === undefined || fields.includes(field))
+    .map(({ field, before, after }) => `${field} ${formatValue(before)} → ${formatValue(after)}`);
+}
+
+const formatValue = (value: unknown) => {
+  const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? '-');
+  return truncate(text, 30);
+};

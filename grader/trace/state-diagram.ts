@@ -1,0 +1,98 @@
+/**
+ * A state diagram shows the state of a protocol at the selected event of a run's page: logs, slots,
+ * shards. A lab derives it from the trace, so it never changes a run or a verdict.
+ */
+import type { Finding } from '../results/report.ts';
+import type { TraceRecord } from './trace.ts';
+
+/** Follows one run, event by event. A submission may send anything: if this throws, it is dropped. */
+export interface StateDiagram<Content extends DiagramContent = DiagramContent> {
+  /** Called before the first event of a run that fails, so that the diagram can show what broke. */
+  focusOn?(finding: Finding): void;
+  /** Takes the next event, and returns whether the diagram may have changed. */
+  update(record: Pick<TraceRecord, 'atMs' | 'node' | 'details'>): boolean;
+  draw(): Content;
+}
+
+/** One shape, or several below each other. */
+export type DiagramContent = Shape | readonly Shape[];
+
+/** A shape has no coordinates: the viewer lays it out, so that its texts cannot overlap. */
+export type Shape = Grid | Ring | Bars;
+
+/** The shapes of a diagram that have something to show. */
+export const shapesOf = (diagram: DiagramContent | undefined): Shape[] =>
+  [diagram ?? []].flat().filter(({ rows }) => rows.length > 0);
+
+/** A table of small cells, usually with one row for each node. Without rows, nothing is shown. */
+export interface Grid {
+  readonly kind?: 'grid';
+  readonly title: string;
+  /** What the texts and styles of the cells mean. */
+  readonly caption: string;
+  readonly columns: readonly string[];
+  readonly rows: readonly GridRow[];
+}
+
+/** One row of a {@link Grid}. */
+export interface GridRow {
+  readonly label: string;
+  /** A few words beside the label: `leader, term 3`. */
+  readonly note?: string | undefined;
+  /** One for each column. `null` leaves a gap. */
+  readonly cells: readonly (GridCell | null)[];
+}
+
+/** One cell of a {@link Grid}. */
+export interface GridCell {
+  readonly text: string;
+  /** Equal numbers get the same colour, as terms do in the diagram. @default grey */
+  readonly colour?: number | undefined;
+  /** `solid` is for what is final, `outline` for what may change, `faint` for what is gone. */
+  readonly style: 'solid' | 'outline' | 'faint';
+  /** Shown when the pointer rests on the cell. */
+  readonly detail?: string | undefined;
+}
+
+/** Nodes on a circle, clockwise from a point such as a key. Beside it, each has a row of cells. */
+export interface Ring {
+  readonly kind: 'ring';
+  readonly title: string;
+  readonly caption: string;
+  /** The name of the point at the top. */
+  readonly origin: string;
+  /** How many nodes after the origin are marked as responsible for it. */
+  readonly ownerCount: number;
+  readonly rows: readonly RingRow[];
+}
+
+/** One node of a {@link Ring}. */
+export interface RingRow extends GridRow {
+  readonly isDown?: boolean | undefined;
+}
+
+/**
+ * Intervals from left to right, such as calls and fsyncs. The axis keeps the order of instants and
+ * not their distance, so that a millisecond can be seen beside a second.
+ */
+export interface Bars {
+  readonly kind: 'bars';
+  readonly title: string;
+  readonly caption: string;
+  /** The left edge. Earlier bars are cut off there. */
+  readonly fromMs: number;
+  readonly rows: readonly BarRow[];
+}
+
+/** One lane of {@link Bars}. Bars that overlap in time are put below each other. */
+export interface BarRow {
+  readonly label: string;
+  readonly bars: readonly Bar[];
+}
+
+/** One interval of a {@link BarRow}. */
+export interface Bar extends GridCell {
+  readonly fromMs: number;
+  /** Absent while it lasts. */
+  readonly toMs?: number | undefined;
+}

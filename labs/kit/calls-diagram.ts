@@ -1,0 +1,219 @@
+/**
+ * A state diagram of the last calls as bars in time: each client's operations, its requests and
+ * their outcomes, and on a server each request that it handles, its fsyncs and its crashes. It
+ * shows what a timeout hides from a client, and whether a reply left before the fsync had ended.
+ */
+import type { Bar, Bars, StateDiagram } from 'faultlab';
+import { formatValue } from './calls.ts';
+
+/** How many of the latest start and end times of bars the diagram covers. */
+const TIMESTAMPS_MAX = 12;
+const COLOURS = { call: 1, request: 0, fsync: 3, fault: 2 };
+
+type TraceRecord = Parameters<StateDiagram['update']>[0];
+type WireMessage = NonNullable<TraceRecord['details']['wire']>;
+type Call = NonNullable<TraceRecord['details']['called']>;
+
+export interface CallsDiagramOptions {
+  /** @default `method(arguments)` */
+  readonly formatCall?: (call: Call) => string;
+  /** Formats what a call resolves to, and the body of a reply. It must accept any value. */
+  readonly formatResult?: (value: unknown) => string;
+}
+
+type MutableBar = { -readonly [Field in keyof Bar]: Bar[Field] } & { readonly node: string };
+
+/** A request as its sender sees it. */
+interface Attempt {
+  readonly bar: MutableBar;
+  readonly wire: WireMessage;
+  /** Which message the network has lost, if any. */
+  lostKind?: WireMessage['kind'];
+}
+
+export const callsDiagram = (options: CallsDiagramOptions = {}): StateDiagram<Bars> =>
+  new CallsDiagram(options);
+
+class CallsDiagram implements StateDiagram<Bars> {
+  readonly #formatCall: (call: Call) => string;
+  readonly #formatResult: (value: unknown) => string;
+  /** The time of each event so far. A disk operation names only the event that caused it. */
+  readonly #timesMs: number[] = [];
+  readonly #diskIdleMs = new Map<string, number>();
+  readonly #calls = new Map<string, MutableBar>();
+  readonly #downtimes = new Map<string, MutableBar>();
+  readonly #nodes = new Set<string>();
+  #bars: MutableBar[] = [];
+  #attempts: Attempt[] = [];
+  #handlers: Pick<Attempt, 'bar' | 'wire'>[] = [];
+
+  constructor({ formatCall = formatPlainCall, formatResult = formatValue }: CallsDiagramOptions) {
+    this.#formatCall = formatCall;
+    this.#formatResult = formatResult;
+  }
+
+  update({ atMs, node, details }: TraceRecord): boolean {
+    this.#timesMs.push(atMs);
+    if (node === undefined) return false;
+    this.#nodes.add(node);
+    const openBar = (text: string, colour: number, fromMs = atMs) => {
+      const bar: MutableBar = { node, text, colour, fromMs, style: 'outline' };
+      this.#bars.push(bar);
+      return bar;
+    };
+    switch (details.kind) {
+      case 'call':
+        if (details.call === undefined) return false;
+        this.#calls.set(
+          `${node} ${details.call}`,
+          openBar(this.#formatCall(details.called), COLOURS.call),
+        );
+        return true;
+      case 'return': {
+        const { ok, value } = details.answered;
+        const outcome = ok ? this.#formatResult(value) : 'rejects';
+        closeBar(this.#calls.get(`${node} ${details.call}`), { atMs, outcome, style: 'solid' });
+        return this.#calls.delete(`${node} ${details.call}`);
+      }
+      case 'send':
+      case 'deliver': {
+        const { wire } = details;
+        if (wire.kind === 'reply') return this.#onReply(details.kind, wire, atMs);
+        if (details.kind === 'send')
+          this.#attempts.push({ wire, bar: openBar(wire.method, COLOURS.request) });
+        else
+          this.#handlers.push({
+            wire,
+            bar: openBar(`${wire.method} from ${wire.from}`, COLOURS.request),
+          });
+        return true;
+      }
+      case 'drop':
+        if (details.wire !== undefined) this.#onLoss(details.wire);
+        return false;
+      case 'timeout':
+        return this.#onTimeout(node, details.unanswered, atMs);
+      case 'disk': {
+        // A disk does one thing at a time.
+        const requestedAtMs = this.#timesMs[details.cause ?? -1] ?? atMs;
+        const fromMs = Math.max(requestedAtMs, this.#diskIdleMs.get(node) ?? 0);
+        this.#diskIdleMs.set(node, atMs);
+        if (details.request.kind !== 'fsync') return false;
+        const outcome = details.error === '' ? undefined : 'fails';
+        closeBar(openBar('fsync', COLOURS.fsync, fromMs), {
+          atMs,
+          outcome,
+          style: outcome ? 'faint' : 'solid',
+        });
+        return true;
+      }
+      case 'crash':
+        this.#onCrash(node, atMs);
+        this.#downtimes.set(node, openBar('down', COLOURS.fault));
+        return true;
+      case 'pause':
+        this.#downtimes.set(node, openBar('paused', COLOURS.fault));
+        return true;
+      case 'restart':
+      case 'resume':
+        closeBar(this.#downtimes.get(node), { atMs, style: 'outline' });
+        return true;
+      default:
+        return false;
+    }
+  }
+
+  draw(): Bars {
+    const times = this.#bars.flatMap(({ fromMs, toMs }) => [fromMs, toMs ?? fromMs]);
+    const timestampsMs = [...new Set(times)].sort((a, b) => a - b);
+    const windowStartMs = timestampsMs.slice(-TIMESTAMPS_MAX)[0] ?? 0;
+    this.#bars = this.#bars.filter(
+      ({ fromMs, toMs }) => fromMs >= windowStartMs || (toMs ?? Infinity) > windowStartMs,
+    );
+    // Kinds of nodes stay in the order in which they boot, and their ids may be random.
+    const kinds = [...this.#nodes].map((id) => id.charAt(0));
+    const rankOf = (id: string) => kinds.indexOf(id.charAt(0));
+    const nodes = [...this.#nodes].sort(
+      (a, b) => rankOf(a) - rankOf(b) || Number(a.slice(1)) - Number(b.slice(1)),
+    );
+    const rows = nodes.map((label) => ({
+      label,
+      bars: this.#bars.flatMap(({ node, ...bar }) => (node === label ? bar : [])),
+    }));
+    return {
+      kind: 'bars',
+      title: 'Calls',
+      caption: 'in order, not to scale; filled: completed; dashed: no answer',
+      fromMs: windowStartMs,
+      rows: rows.filter(({ bars }) => bars.length > 0),
+    };
+  }
+
+  /** The server has sent a reply, or it has reached the client. */
+  #onReply(kind: 'send' | 'deliver', reply: WireMessage, atMs: number): boolean {
+    const pendingRpcs = kind === 'send' ? this.#handlers : this.#attempts;
+    const bar = removeFirst(pendingRpcs, ({ wire }) => belongsToRpc(reply, wire))?.bar;
+    const outcome = kind === 'send' ? this.#formatResult(reply.body) : undefined;
+    closeBar(bar, { atMs, outcome, style: 'solid' });
+    return bar !== undefined;
+  }
+
+  #onLoss(message: WireMessage): void {
+    const attempt = this.#attempts.find(({ wire }) => belongsToRpc(message, wire));
+    if (attempt !== undefined) attempt.lostKind = message.kind;
+  }
+
+  /** The event does not say which request has timed out, so the oldest one is taken. */
+  #onTimeout(node: string, { method, to }: { method: string; to: string }, atMs: number): boolean {
+    const attempt = removeFirst(
+      this.#attempts,
+      ({ wire }) => wire.from === node && wire.to === to && wire.method === method,
+    );
+    const outcome = attempt?.lostKind ? `timeout (${attempt.lostKind} lost)` : 'timeout';
+    closeBar(attempt?.bar, { atMs, outcome, style: 'faint' });
+    return attempt !== undefined;
+  }
+
+  #onCrash(node: string, atMs: number): void {
+    for (const bar of this.#bars) if (bar.node === node) closeBar(bar, { atMs, style: 'faint' });
+    this.#attempts = this.#attempts.filter(({ bar }) => bar.node !== node);
+    this.#handlers = this.#handlers.filter(({ bar }) => bar.node !== node);
+  }
+}
+
+const formatPlainCall = ({ method, args }: Call) =>
+  `${method}(${args.map(formatValue).join(', ')})`;
+
+/** Whether a message is this request or its reply. Both have the same object as their `args`. */
+function belongsToRpc(
+  { kind, from, to, method, args }: WireMessage,
+  request: WireMessage,
+): boolean {
+  const [client, server] = kind === 'request' ? [from, to] : [to, from];
+  return (
+    args === request.args &&
+    method === request.method &&
+    client === request.from &&
+    server === request.to
+  );
+}
+
+function closeBar(
+  bar: MutableBar | undefined,
+  { atMs, outcome, style }: { atMs: number; outcome?: string | undefined; style: Bar['style'] },
+): void {
+  if (bar === undefined || bar.toMs !== undefined) return;
+  Object.assign(bar, { toMs: atMs, style, text: outcome ? `${bar.text} → ${outcome}` : bar.text });
+}
+
+/** Removes the first item that matches, and returns it. */
+function removeFirst<Item>(items: Item[], matches: (item: Item) => boolean): Item | undefined {
+  const index = items.findIndex(matches);
+  return index < 0 ? undefined : items.splice(index, 1)[0];
+}
+
+/** @deprecated Use `callsDiagram`. */
+export const callsPicture = callsDiagram;
+
+/** @deprecated Use `CallsDiagramOptions`. */
+export type CallsPictureOptions = CallsDiagramOptions;

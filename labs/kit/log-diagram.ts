@@ -1,0 +1,154 @@
+/**
+ * Draws replicated logs side by side, as the figures of the Raft paper do. A node does not show its
+ * log, so it is rebuilt from the entries that the node sends or accepts, and from its `inspect()`.
+ */
+import {
+  type Grid,
+  type GridCell,
+  type StateDiagram,
+  sortNodes,
+  type TraceRecord,
+  type WireMessage,
+} from 'faultlab';
+
+const COLUMNS_MAX = 20;
+
+interface Entry {
+  readonly term: number;
+  readonly command?: string | undefined;
+}
+
+/** A part of a log in a message: entries after `prevIndex`, or a snapshot up to it. */
+export interface LogTransfer {
+  readonly prevIndex: number;
+  readonly prevTerm: number;
+  readonly entries: readonly Entry[] | 'snapshot';
+}
+
+interface LogStatus {
+  readonly role: string;
+  readonly term: number;
+  readonly lastIndex: number;
+  readonly commitIndex: number;
+  readonly snapshotIndex?: number | undefined;
+}
+
+/** How a protocol names things. `State` is what `inspect()` returns. */
+export interface LogProtocol<State> {
+  /** `term` or `epoch`. */
+  readonly termName: string;
+  /** The role that creates entries. */
+  readonly leaderRole: string;
+  /** Returns undefined for a node without a log. */
+  statusOf(state: Partial<State>): LogStatus | undefined;
+  /** Reads the request of a message, which may itself be the reply. */
+  transferOf(message: WireMessage): LogTransfer | undefined;
+  isAccepted(reply: WireMessage): boolean;
+}
+
+class Log<State> {
+  readonly entries = new Map<number, Entry>();
+  state: Partial<State> = {};
+  status: LogStatus | undefined;
+  snapshotIndex = 0;
+  isDown = false;
+  /** The transfer that the node is handling. It has accepted it if its log changes now. */
+  pendingTransfer: LogTransfer | undefined;
+
+  applyTransfer({ prevIndex, prevTerm, entries }: LogTransfer): void {
+    if (this.entries.get(prevIndex)?.term !== prevTerm)
+      this.entries.set(prevIndex, { term: prevTerm });
+    if (entries === 'snapshot') this.snapshotIndex = Math.max(this.snapshotIndex, prevIndex);
+    else for (const [i, entry] of entries.entries()) this.entries.set(prevIndex + 1 + i, entry);
+  }
+}
+
+export class LogDiagram<State> implements StateDiagram<Grid> {
+  readonly #protocol: LogProtocol<State>;
+  readonly #logs = new Map<string, Log<State>>();
+
+  constructor(protocol: LogProtocol<State>) {
+    this.#protocol = protocol;
+  }
+
+  update({ node, details }: Pick<TraceRecord, 'node' | 'details'>): boolean {
+    if (node === undefined) return false;
+    const log = this.#logs.get(node) ?? new Log<State>();
+    this.#logs.set(node, log);
+    const { kind, wire, changes, called } = details;
+    if (changes !== undefined) return this.#applyStateChange(log, changes as Partial<State>);
+    if (kind === 'crash' || kind === 'restart') {
+      log.isDown = kind === 'crash';
+      return true;
+    }
+    if (called?.method === 'snapshot' && typeof called.args[0] === 'number') {
+      log.snapshotIndex = Math.max(log.snapshotIndex, called.args[0]);
+      return true;
+    }
+    const transfer = wire && this.#protocol.transferOf(wire);
+    if (kind === 'deliver') log.pendingTransfer = wire.kind === 'request' ? transfer : undefined;
+    if (kind !== 'send' || transfer === undefined) return false;
+    if (wire.kind === 'reply' && !this.#protocol.isAccepted(wire)) return false;
+    log.applyTransfer(transfer);
+    return transfer.entries.length > 0;
+  }
+
+  #applyStateChange(log: Log<State>, changes: Partial<State>): boolean {
+    const previousStatus = log.status;
+    log.state = { ...log.state, ...changes };
+    log.status = this.#protocol.statusOf(log.state);
+    if (log.status === undefined) return false;
+    const { role, term, lastIndex, snapshotIndex = 0 } = log.status;
+    log.snapshotIndex = Math.max(log.snapshotIndex, snapshotIndex);
+    const previousLastIndex = previousStatus?.lastIndex ?? 0;
+    if (role === this.#protocol.leaderRole) {
+      for (
+        let index = Math.max(previousLastIndex, lastIndex - 1000) + 1;
+        index <= lastIndex;
+        index++
+      )
+        log.entries.set(index, { term });
+    } else if (lastIndex !== previousLastIndex && log.pendingTransfer)
+      log.applyTransfer(log.pendingTransfer);
+    log.pendingTransfer = undefined;
+    return JSON.stringify(previousStatus) !== JSON.stringify(log.status);
+  }
+
+  draw(): Grid {
+    const { termName } = this.#protocol;
+    const logs = sortNodes(this.#logs.keys()).flatMap((node) => {
+      const log = this.#logs.get(node);
+      return log?.status ? { node, log, status: log.status } : [];
+    });
+    const highestIndex = Math.max(1, ...logs.map(({ status }) => status.lastIndex));
+    const columnCount = Math.min(highestIndex, COLUMNS_MAX);
+    const indices = Array.from(
+      { length: columnCount },
+      (_, i) => highestIndex - columnCount + 1 + i,
+    );
+    return {
+      title: 'Logs',
+      caption: `${termName}s; filled: committed there; dashed: in a snapshot; ?: no message showed it`,
+      columns: indices.map(String),
+      rows: logs.map(({ node, log, status }) => ({
+        label: node,
+        note: log.isDown ? 'down' : `${status.role}, ${termName} ${status.term}`,
+        cells: indices.map((index) =>
+          index > status.lastIndex ? null : cellOf(log, status, index),
+        ),
+      })),
+    };
+  }
+}
+
+function cellOf<State>(log: Log<State>, { commitIndex }: LogStatus, index: number): GridCell {
+  if (index <= log.snapshotIndex) return { text: '·', style: 'faint' };
+  const entry = log.entries.get(index);
+  const style = index <= commitIndex ? 'solid' : 'outline';
+  return { text: String(entry?.term ?? '?'), colour: entry?.term, style, detail: entry?.command };
+}
+
+/** @deprecated Use `LogDiagram`. */
+export const LogPicture = LogDiagram;
+/** @deprecated Use `LogDiagram`. */
+export type LogPicture<State> = LogDiagram<State>;

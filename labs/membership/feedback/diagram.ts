@@ -1,0 +1,47 @@
+/** What each member thinks of each other, for the page of a run. */
+import { type GridCell, type StateDiagram, sortNodes } from 'faultlab';
+import type { MemberOutputs, MemberState } from '../contract.ts';
+
+/** A larger group would not fit. */
+const MEMBERS_MAX = 12;
+
+const CELLS: Readonly<Record<MemberState, GridCell>> = {
+  alive: { text: 'alive', colour: 3, style: 'outline' },
+  suspect: { text: 'suspect', colour: 2, style: 'outline' },
+  dead: { text: 'dead', colour: 4, style: 'solid' },
+  left: { text: 'left', style: 'faint' },
+};
+
+export function stateDiagram(): StateDiagram {
+  /** The view of each member; undefined while it is down. */
+  const views = new Map<string, Map<string, MemberState> | undefined>();
+  return {
+    update({ node = '', details: { kind, emitted } }) {
+      if (!/^[nj]/.test(node) || views.size > MEMBERS_MAX) return false;
+      if (kind === 'boot' || kind === 'restart') views.set(node, new Map());
+      else if (kind === 'crash') views.set(node, undefined);
+      else if (emitted?.name === 'view') {
+        const { of: subject, state } = emitted.value as MemberOutputs['view'];
+        views.get(node)?.set(subject, state);
+      } else return false;
+      return true;
+    },
+    draw() {
+      const members = views.size > MEMBERS_MAX ? [] : sortNodes(views.keys());
+      return {
+        title: 'Views',
+        caption: 'what the member of each row has last reported about each other',
+        columns: members,
+        rows: members.map((label) => {
+          const view = views.get(label);
+          const cells = members.map((other) => {
+            // A member need not report that it regards an initial member as alive.
+            const state = view?.get(other) ?? (other.startsWith('n') ? 'alive' : undefined);
+            return (view && other !== label && state && CELLS[state]) || null;
+          });
+          return { label, note: view ? '' : 'down', cells };
+        }),
+      };
+    },
+  };
+}

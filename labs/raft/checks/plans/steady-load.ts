@@ -1,0 +1,123 @@
+/**
+ * The actions and faults of random plans. Most faults target the leader, which is looked up only
+ * when the step runs.
+ */
+
+import type { Actions, Draw, NodeId, NodeIds, StepOf } from 'faultlab';
+import { powerFailure } from '../../../kit/faults.ts';
+import { without } from '../../../kit/nodes.ts';
+import { drawStep, type StepGenerators } from '../../../kit/plans.ts';
+import { readOnLeaders } from '../reads.ts';
+import { stateMachinesOf } from '../state-machines.ts';
+import type { RaftCluster } from '../types.ts';
+import { workloadOf } from '../workload.ts';
+
+/** Makes an action that targets the current leader, if there is one. */
+const onLeader =
+  (inject: (cluster: RaftCluster, leader: NodeId) => void) => (cluster: RaftCluster) => {
+    const leader = workloadOf(cluster).leader();
+    if (leader !== undefined) inject(cluster, leader);
+  };
+
+const currentActions = {
+  propose: onLeader((cluster, leader) => workloadOf(cluster).propose(leader)),
+  snapshots(cluster, { every }: { every: number }) {
+    stateMachinesOf(cluster).snapshotEvery = every;
+  },
+  isolateLeader: onLeader((cluster, leader) => cluster.isolate(leader)),
+  isolateLeaderWithFollower(cluster, { friend: followerIndex }: { friend: number }) {
+    const leader = workloadOf(cluster).leader();
+    if (leader === undefined) return;
+    const others = without(cluster.nodes, leader);
+    const peer = others[followerIndex % others.length] as NodeId;
+    cluster.partition([leader, peer], without(others, peer));
+  },
+  cutLinksToLeader: onLeader((cluster, leader) => {
+    for (const node of without(cluster.nodes, leader)) cluster.cut(node, leader);
+  }),
+  crashLeader: onLeader((cluster, leader) => cluster.crash(leader)),
+  crashLeaderAtFsync(cluster, { after }: { after: number }) {
+    const leader = workloadOf(cluster).leader();
+    if (leader !== undefined) cluster.crashAt(leader, 'fsync', after);
+  },
+  pauseLeader: onLeader((cluster, leader) => cluster.pause(leader)),
+  read: readOnLeaders,
+  powerCycle: (cluster) => powerFailure(cluster),
+  repair(cluster) {
+    cluster.heal();
+    for (const node of cluster.nodes) {
+      cluster.resume(node);
+      cluster.restart(node);
+    }
+  },
+} satisfies Actions;
+
+/** Saved plans may still use the deprecated names. */
+export const actions = {
+  ...currentActions,
+  /** @deprecated Use `isolateLeaderWithFollower`. */
+  leaderWithOne: currentActions.isolateLeaderWithFollower,
+  /** @deprecated Use `cutLinksToLeader`. */
+  deafLeader: currentActions.cutLinksToLeader,
+};
+
+export type RaftStep = StepOf<typeof actions>;
+
+const noArgs = () => ({});
+export const drawNode = (draw: Draw, ids: NodeIds) => ({
+  node: draw.pick(Object.values<NodeId>(ids)),
+});
+
+export const FAULTS = {
+  isolateLeader: noArgs,
+  isolateLeaderWithFollower: (draw) => ({ friend: draw.int(0, 9) }),
+  cutLinksToLeader: noArgs,
+  pauseLeader: noArgs,
+  crashLeader: noArgs,
+  crashLeaderAtFsync: (draw) => ({ after: draw.int(1, 3) }),
+  isolate: drawNode,
+  pause: drawNode,
+  crash: drawNode,
+  powerCycle: noArgs,
+  read: noArgs,
+  jumpClock: (draw, ids) => ({ ...drawNode(draw, ids), ms: draw.int(-60_000, 60_000) }),
+} satisfies StepGenerators;
+
+export interface PlanOptions {
+  readonly durationMs: number;
+  readonly faults: readonly (keyof typeof FAULTS)[];
+  /** The number of applied entries between snapshots. If it is absent, none are taken. */
+  readonly snapshotEvery?: number;
+}
+
+/**
+ * Draws steady proposals and a fault about every half second. Most faults are repaired in time for
+ * the next.
+ */
+export function drawPlan(
+  [draw, ids]: readonly [Draw, NodeIds],
+  { durationMs, faults, snapshotEvery }: PlanOptions,
+): RaftStep[] {
+  const steps: RaftStep[] = [];
+  if (snapshotEvery !== undefined) steps.push({ atMs: 0, do: 'snapshots', every: snapshotEvery });
+  if (draw.chance(0.5)) {
+    const profile = {
+      dropChance: draw.pick([0, 0.05, 0.15]),
+      duplicateChance: draw.pick([0, 0.1]),
+      tailChance: draw.pick([0.01, 0.1, 0.3]),
+      tailMs: draw.pick([50, 300, 900]),
+    };
+    steps.push({ atMs: 1, do: 'network', profile });
+  }
+  if (draw.chance(0.4)) {
+    const { node } = drawNode(draw, ids);
+    steps.push({ atMs: 2, do: 'disk', node, profile: { fsyncMs: draw.pick([5, 20, 60]) } });
+  }
+  for (let atMs = 300; atMs < durationMs; atMs += draw.int(20, 60))
+    steps.push({ atMs, do: 'propose' });
+  for (let atMs = 600; atMs < durationMs; atMs += draw.int(250, 900)) {
+    steps.push(drawStep(FAULTS, { atMs, do: draw.pick(faults) }, [draw, ids]));
+    if (draw.chance(0.8)) steps.push({ atMs: atMs + draw.int(100, 700), do: 'repair' });
+  }
+  return steps;
+}

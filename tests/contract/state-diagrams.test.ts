@@ -1,0 +1,119 @@
+/** Tests the viewer's call timeline and hash ring against the traces of real runs. */
+import { expect, test } from 'vitest';
+import { replay } from '../../grader/grading/replay.ts';
+import { asSimulated } from '../../grader/lab/lab.ts';
+import { loadLab, loadSolutionList } from '../../grader/lab/load.ts';
+import type { Mutant } from '../../grader/lab/mutant.ts';
+import { solutionFolder } from '../../grader/os/paths.ts';
+import { type DiagramContent, shapesOf } from '../../grader/trace/state-diagram.ts';
+import { LONG } from './messages.ts';
+
+async function replayWithDiagram(slug: string, scenario: string, mutant?: string) {
+  const mutants = await loadSolutionList<Mutant>(slug, 'mutants');
+  const edits = mutants.find(({ name }) => name === mutant)?.edit;
+  const submission = solutionFolder(slug);
+  const { trace, result } = await replay({ lab: slug, submission, scenario, seed: 1, edits });
+  const diagram = asSimulated(await loadLab(slug)).statePicture?.();
+  if (diagram === undefined) throw new Error(`${slug} has no state diagram`);
+  if (result.finding) diagram.focusOn?.(result.finding);
+  return { trace, diagram };
+}
+
+const lanesOf = (diagram: DiagramContent) =>
+  shapesOf(diagram).flatMap((shape) => (shape.kind === 'bars' ? shape.rows : []));
+
+const ringOf = (diagram: DiagramContent) =>
+  shapesOf(diagram).find((shape) => shape.kind === 'ring');
+
+test(
+  'a lost reply is a timeout for the shop, and a completed charge for the bank',
+  LONG,
+  async () => {
+    const { trace, diagram } = await replayWithDiagram('payments', 'A3', 'retries-without-a-key');
+    for (const record of trace) diagram.update(record);
+    const [shop, bank] = lanesOf(diagram.draw());
+    expect(shop?.bars.map(({ text }) => text)).toEqual([
+      "pay Ada's $42",
+      'charge → timeout (reply lost)',
+      'charge',
+    ]);
+    const [charge, fsync] = bank?.bars ?? [];
+    expect([charge?.text, fsync?.text]).toEqual(['charge from s1 → done', 'fsync']);
+    expect(fsync?.fromMs).toBeGreaterThan(charge?.fromMs ?? Infinity);
+    expect(fsync?.toMs).toBe(charge?.toMs);
+  },
+);
+
+test.each([
+  ['payments', 'A5'],
+  ['kv-server', 'B1'],
+])(
+  'in %s %s, the open bars of a node are never more than what it waits for',
+  LONG,
+  async (slug, id) => {
+    const { trace, diagram } = await replayWithDiagram(slug, id);
+    const openCalls = new Map<string | undefined, number>();
+    let checkedCount = 0;
+    for (const record of trace) {
+      const delta = record.kind === 'call' ? 1 : record.kind === 'return' ? -1 : 0;
+      openCalls.set(record.node, (openCalls.get(record.node) ?? 0) + delta);
+      diagram.update(record);
+      if (record.kind !== 'return') continue;
+      // Each call of the reference has at most one request under way.
+      const bars = lanesOf(diagram.draw()).find(({ label }) => label === record.node)?.bars ?? [];
+      const openCount = bars.filter(({ toMs }) => toMs === undefined).length;
+      expect(openCount).toBeGreaterThanOrEqual(openCalls.get(record.node) ?? 0);
+      expect(openCount).toBeLessThanOrEqual(2 * (openCalls.get(record.node) ?? 0));
+      checkedCount++;
+    }
+    expect(checkedCount).toBeGreaterThan(3);
+  },
+);
+
+test(
+  'the ring has the owners that the scenario names, each with its own sibling',
+  LONG,
+  async () => {
+    const { trace, diagram } = await replayWithDiagram('leaderless-kv', 'B4', 'last-write-wins');
+    for (const record of trace) diagram.update(record);
+    const { origin, rows = [] } = ringOf(diagram.draw()) ?? {};
+    const [a, b, c] = rows.map(({ label }) => label);
+    expect(trace.map(({ text }) => text)).toContain(
+      `the owners of ${origin} are ${a}, ${b} and ${c}`,
+    );
+    expect(rows.map(({ cells }) => cells.map((cell) => cell?.text ?? '·').join(' '))).toEqual([
+      '· fig-2 ·',
+      'nut-1 · ·',
+      '· · nut-3',
+      '· · ·',
+      '· · ·',
+    ]);
+  },
+);
+
+test.each(['B4', 'B7', 'D2', 'E2'])(
+  'in %s, the ring agrees with what each owner reads of its own copy',
+  LONG,
+  async (id) => {
+    const { trace, diagram } = await replayWithDiagram('leaderless-kv', id);
+    const keys = new Map<string, unknown>();
+    let [comparedCount, putAtMs] = [0, -1];
+    for (const record of trace) {
+      diagram.update(record);
+      const { call, called, answered } = record.details;
+      const name = `${record.node} ${call}`;
+      if (called)
+        keys.set(name, called.method === 'get' && called.args[1] === 'one' && called.args[0]);
+      // A put changes the memory first, and the ring shows the disk.
+      if (called?.method === 'put') putAtMs = record.atMs;
+      if (putAtMs === record.atMs) continue;
+      const ring = answered && ringOf(diagram.draw());
+      if (ring === undefined || ring.origin !== keys.get(name)) continue;
+      const cells = ring.rows.find(({ label }) => label === record.node)?.cells ?? [];
+      const { values }: { values: string[] } = Object(answered?.value);
+      expect(cells.flatMap((cell) => cell?.text ?? []).sort()).toEqual(values.toSorted());
+      comparedCount++;
+    }
+    expect(comparedCount).toBeGreaterThan(0);
+  },
+);
