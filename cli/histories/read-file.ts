@@ -69,7 +69,7 @@ async function readChunk(descriptor: number): Promise<Buffer> {
   }
 }
 
-async function* gunzipIfNeeded(chunks: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {
+export async function* gunzipIfNeeded(chunks: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {
   const { value: first, done } = await chunks.next();
   if (done) return;
   async function* allChunks() {

@@ -3,6 +3,7 @@ import { BYTES_PER_MB } from '../../grader/os/limits.ts';
 import { serveThreadJobs } from '../../grader/os/worker-thread.ts';
 import { Explorer } from '../../grader/tla/explorer.ts';
 import { check, explainError, type Progress, TlaError } from '../../grader/tla/index.ts';
+import { formatCount } from '../../grader/tla/report.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { CheckpointFile } from './checkpoint-file.ts';
 import { dotWriterFor } from './dot-file.ts';
@@ -19,8 +20,6 @@ export interface CheckerEvent {
 export type CheckerReply = JobOutput | { readonly usageError: string };
 
 const PROGRESS_INTERVAL_MS = 5000;
-
-const formatCount = (count: number) => count.toLocaleString('en-US');
 
 function formatProgress(progress: Progress, requestedWorkers = 1): string {
   const { distinct, generated, depth, waiting, workers, seconds } = progress;

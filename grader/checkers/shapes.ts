@@ -1,6 +1,7 @@
 /**
  * Validates inputs and outputs for a model. A model takes an output of `undefined` for "no answer
- * came", so a read that returned `undefined`, as `Map.get` does for a lost write, would always pass.
+ * came", so a read that returned `undefined`, as `Map.get` does for a lost write, would always
+ * pass.
  */
 import { type History, locationOf, MalformedHistory, type Operation } from './history.ts';
 import type { Model } from './model.ts';

@@ -10,7 +10,8 @@ export interface RecorderOptions {
   /** A call that takes longer is given up, with an unknown outcome. @default no limit */
   readonly timeoutMs?: number;
   /**
-   * Whether an error proves that the call had no effect, as a rollback or a refused connection does.
+   * Whether an error proves that the call had no effect, as a rollback or a refused connection
+   * does.
    * @default no error does
    */
   readonly isDefiniteFailure?: (error: unknown) => boolean;
@@ -39,8 +40,8 @@ export class Recorder<Input = unknown, Output = unknown> {
   }
 
   /**
-   * The operations so far, in call order. Times are milliseconds since the recorder was made. A call
-   * that is still pending has an unknown outcome.
+   * The operations so far, in call order. Times are milliseconds since the recorder was made. A
+   * call that is still pending has an unknown outcome.
    */
   get history(): History<Input, Output> {
     return [...this.#operations];

@@ -12,6 +12,7 @@ it.each([
   ['<<7 % 3, -7 % 3, 7 \\div 2, (-7) \\div 2>>', '<<1, 2, 3, -4>>'],
   ['2^10', '1024'],
   ['{3, 1, 2, 1}', '{1, 2, 3}'],
+  ['{"üa", "éz", "z", "é"}', '{"z", "é", "éz", "üa"}'],
   ['{x * x : x \\in -2..2}', '{0, 1, 4}'],
   ['{<<x, y>> \\in (1..2) \\X (1..2) : x < y}', '{<<1, 2>>}'],
   ['SUBSET {1, 2}', '{{}, {1}, {2}, {1, 2}}'],
@@ -85,7 +86,7 @@ Choice(test, a, b) == IF test THEN a ELSE b
 Squares(n) == [i \\in 1..n |-> i * i]
 ====`;
 /** The naive evaluator has no order on values, which CHOOSE needs. */
-const NAIVE_MODULE = MODULE.replace(/RECURSIVE[\s\S]*?\n(?=Twice)/, 'Sum(S) == SumOf(S)\n');
+const NAIVE_MODULE = MODULE.replace(/RECURSIVE[\s\S]*?\n(?=Twice)/, 'Sum(S) == SumSet(S)\n');
 
 type Kind = 'number' | 'boolean' | 'set' | 'sequence' | 'sets';
 
@@ -125,6 +126,7 @@ function randomExpression(
       () => `${recurse('number')} - ${recurse('number')}`,
       () => `${recurse('number')} % ${recurse('number')}`,
       () => `Cardinality(${recurse('set')})`,
+      () => `Sum(${recurse('set')})`,
       () => `Len(${recurse('sequence')})`,
       () => `Head(${recurse('sequence')})`,
       () => `${recurse('sequence')}[${recurse('number')}]`,

@@ -7,7 +7,7 @@ import type { ActionInstance, Finding, Limit, Step, Trace } from './search/findi
 import { excerpt, formatLocation, type TlaLocation } from './source.ts';
 import { formatUntruncated } from './values/format.ts';
 
-const formatCount = (value: number) => value.toLocaleString('en-US');
+export const formatCount = (value: number) => value.toLocaleString('en-US');
 
 const LIMIT_DESCRIPTIONS: Readonly<Record<Limit, string>> = {
   states: 'the limit of states was reached',

@@ -2,6 +2,7 @@
  * Adds edges from a whole prefix of a session to one transaction. An edge for each pair would be
  * quadratic, so a segment tree of auxiliary nodes covers any range with a few edges.
  */
+import { countWhile } from '../lists.ts';
 import { type Edges, LINK } from '../transactions/graph.ts';
 
 /** Transactions in the order of a session, each only once. */
@@ -22,14 +23,7 @@ export class SessionOrder {
 
   /** Counts the transactions before `position`, for `firstExcept` and `addPrefixEdges`. */
   countBelow(position: number): number {
-    let low = 0;
-    let high = this.#positions.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.#positions[middle]! < position) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countWhile(this.#positions, (other) => other < position);
   }
 
   /** The first of the leading `count` transactions that is not `except`. */

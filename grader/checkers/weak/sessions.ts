@@ -1,7 +1,9 @@
 /**
  * The sessions of a history, and the writes that each visibility rule makes visible to each read.
  */
+
 import { byCall } from '../history.ts';
+import { countWhile } from '../lists.ts';
 import type { TransactionHistory } from '../transactions/columns.ts';
 import { Edges, findComponents, graphOf, SESSION, WR } from '../transactions/graph.ts';
 import type { VisibilityRule } from './models.ts';
@@ -229,12 +231,6 @@ export class Sessions {
 
 /** The greatest of the ascending `positions` that is below `limit`. */
 function lastBelow(positions: readonly number[], limit: number): number | undefined {
-  let low = 0;
-  let high = positions.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (positions[middle]! < limit) low = middle + 1;
-    else high = middle;
-  }
-  return low > 0 ? positions[low - 1] : undefined;
+  const count = countWhile(positions, (position) => position < limit);
+  return count > 0 ? positions[count - 1] : undefined;
 }

@@ -4,6 +4,7 @@
  * writer of the returned value had returned. A lost acknowledged write shows up as a stale read
  * once the writes stop.
  */
+import { countWhile } from '../lists.ts';
 import type { TransactionHistory } from '../transactions/columns.ts';
 import { INITIAL, readsFromOf } from './reads-from.ts';
 
@@ -46,12 +47,8 @@ export function stalenessOf(history: TransactionHistory, initial?: unknown): Sta
       let versions = 0;
       let firstOverwriteAt = Number.POSITIVE_INFINITY;
       const list = writers[key]!;
-      // A write that was called after `since` also returned after it, so skip the earlier ones.
-      const start = firstIndexAfter(
-        sourceReturnAt,
-        list.length,
-        (i) => history[list[i]!]!.returnAt,
-      );
+      // A write called after `sourceReturnAt` also returned after it, so skip the earlier ones.
+      const start = countWhile(list, (writer) => history[writer]!.returnAt <= sourceReturnAt);
       for (let i = start; i < list.length; i++) {
         const writer = list[i]!;
         const { callAt: writeCallAt, returnAt: writeReturnAt } = history[writer]!;
@@ -71,15 +68,4 @@ export function stalenessOf(history: TransactionHistory, initial?: unknown): Sta
     versionsMax: stale.reduce((max, { versions }) => Math.max(max, versions), 0),
     timeMax: stale.reduce((max, { time }) => Math.max(max, time), 0),
   };
-}
-
-/** The first of `count` ascending times that is greater than `time`. */
-function firstIndexAfter(time: number, count: number, timeAt: (i: number) => number): number {
-  let [low, high] = [0, count];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (timeAt(middle) > time) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

@@ -35,7 +35,7 @@ function readValueOf(write: WriteKind, versions: readonly unknown[] = []): unkno
 
 interface RunningTransaction {
   readonly index: number;
-  snapshot: Map<Scalar, unknown[]>;
+  snapshot: State;
   readonly writeSet: Map<Scalar, unknown[]>;
   readonly output: MicroOperation[];
   remainingOps: MicroOperation[];
@@ -66,7 +66,7 @@ export function randomHistory(seed: number, write: WriteKind): TransactionHistor
       return readFirst ? [['r', key, null], microOp] : [microOp];
     }).flat(),
   );
-  let store = new Map<Scalar, unknown[]>();
+  let store: State = new Map();
   const pastStores = [store];
   const running = new Map<string, RunningTransaction>();
   const history: TransactionHistory[number][] = [];
@@ -170,9 +170,9 @@ export function blindWriteHistory(seed: number): TransactionHistory {
   return history.sort((a, b) => a.callAt - b.callAt);
 }
 
-function withWrites(store: State, writeSet: State): Map<Scalar, unknown[]> {
-  const next = new Map<Scalar, unknown[]>();
-  for (const [key, versions] of store) next.set(key, [...versions]);
+/** Keys that are not written keep their arrays, so a changed array means a write conflict. */
+export function withWrites(store: State, writeSet: State): State {
+  const next = new Map(store);
   for (const [key, versions] of writeSet) next.set(key, [...(next.get(key) ?? []), ...versions]);
   return next;
 }

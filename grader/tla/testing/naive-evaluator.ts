@@ -128,6 +128,11 @@ const BUILT_IN: Readonly<Record<string, Operator>> = {
   ),
   DOMAIN: strictOperator((f) => ({ set: asFunction(f as NaiveValue).keys })),
   Cardinality: strictOperator((s) => asSet(s as NaiveValue).length),
+  SumSet: strictOperator((s) =>
+    asSet(s as NaiveValue)
+      .map(asNumber)
+      .reduce((sum, n) => sum + n, 0),
+  ),
   Len: strictOperator((s) => asFunction(s as NaiveValue).keys.length),
   Append: strictOperator((s, x) => sequence([...listOf(s as NaiveValue), x as NaiveValue])),
   '\\o': strictOperator((s, t) =>

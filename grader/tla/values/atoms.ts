@@ -4,9 +4,11 @@ import { hashString } from './hash.ts';
 /** Packs the first four characters into a number, which decides most comparisons of names. */
 function prefixOf(text: string): number {
   let prefix = 0;
+  let code = 0;
   for (let i = 0; i < 4; i++) {
-    const code = i < text.length ? text.charCodeAt(i) : 0;
-    prefix = (prefix << 7) | Math.min(code, 127);
+    // All non-ASCII characters pack as 127, so the characters after one must not decide the order.
+    if (code < 127) code = i < text.length ? Math.min(text.charCodeAt(i), 127) : 0;
+    prefix = (prefix << 7) | code;
   }
   return prefix;
 }
