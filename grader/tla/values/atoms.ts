@@ -1,14 +1,16 @@
 /** Strings and model values. Both are interned, so equal ones are the same object. */
 import { hashString } from './hash.ts';
 
-/** Packs the first four characters into a number, which decides most comparisons of names. */
+/**
+ * Packs the first four characters into a number, which decides most comparisons of names. Non-ASCII
+ * characters all pack as 127, so the order is total but not that of `<`. Checkpoints store sets in
+ * this order: changing it needs a new checkpoint format.
+ */
 function prefixOf(text: string): number {
   let prefix = 0;
-  let code = 0;
   for (let i = 0; i < 4; i++) {
-    // All non-ASCII characters pack as 127, so the characters after one must not decide the order.
-    if (code < 127) code = i < text.length ? Math.min(text.charCodeAt(i), 127) : 0;
-    prefix = (prefix << 7) | code;
+    const code = i < text.length ? text.charCodeAt(i) : 0;
+    prefix = (prefix << 7) | Math.min(code, 127);
   }
   return prefix;
 }
