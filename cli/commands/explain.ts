@@ -26,15 +26,15 @@ import {
   questionLines,
   readAnswerFile,
   readAnswers,
+  recordScore,
   saveAttempt,
 } from '../explain/answers.ts';
 import { showEvents } from '../explain/events.ts';
 import { readOrCreateWriteUp, showWriteUp } from '../explain/write-up.ts';
-import { UsageError } from '../terminal/errors.ts';
+import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
 import { referencesOf, resolveLab, resolveReferences } from '../workspace/select.ts';
-import { changeState, ensureLabState } from '../workspace/state.ts';
 import { displayPath, findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
 
 interface Quiz {
@@ -131,15 +131,12 @@ const eventsCommand = (ui: Ui, { slug }: Lab, eventFilterArgs: string) =>
 
 function rejectConflictingOptions(options: ValuesOf<typeof OPTIONS>): void {
   const { events, write, list, answer, answers } = options;
-  const conflictingFlags = [
+  rejectConflictingFlags([
     events !== undefined && '--events',
     write && '--write',
     list && '--list',
     (answer || answers) && '--answer',
-  ].filter(Boolean);
-  if (conflictingFlags.length < 2) return;
-  const problem = `${conflictingFlags.join(' and ')} do not go together`;
-  throw new UsageError({ problem, advice: 'choose one of them' });
+  ]);
 }
 
 /** Prints the runs that the questions are about, and the scenarios that must pass first. */
@@ -261,27 +258,14 @@ async function promptForAnswer(question: Question): Promise<string | undefined> 
 
 /** Prints the score, saves it with the progress, and returns the exit code. */
 function printScore(ui: Ui, { lab, root, folder, sheet }: Quiz, answers: AnswersFile): number {
-  const results = gradeAnswers(sheet, answers);
-  const correctAnswers = results.filter(({ verdict }) => verdict === 'right');
-  const firstTryAnswers = correctAnswers.filter((question) => question.tries === 1);
-  const questionCount = results.length;
-  changeState(root, (state) => {
-    ensureLabState(state, lab.slug).explain = {
-      asked: questionCount,
-      right: correctAnswers.length,
-      first: firstTryAnswers.length,
-    };
-  });
-  if (questionCount === 0) {
+  const score = recordScore(root, lab.slug, gradeAnswers(sheet, answers));
+  if (score.asked === 0) {
     ui.out('No questions yet: they are about runs that pass.');
     return 1;
   }
-  ui.out(
-    `${correctAnswers.length} of ${questionCount} right, ${firstTryAnswers.length} at the first try`,
-  );
+  ui.out(`${score.right} of ${score.asked} right, ${score.first} at the first try`);
   const isDone =
-    correctAnswers.length === questionCount &&
-    sheet.runs.every(({ verdict }) => verdict === 'passed');
+    score.right === score.asked && sheet.runs.every(({ verdict }) => verdict === 'passed');
   if (isDone) ui.out(`Saved in ${displayPath(answersFile(folder))}, for lab grade.`);
   else if (!ui.interactive) ui.out(`Answer: ${ui.command} explain ${lab.slug} --answer q1=…`);
   return isDone ? 0 : 1;

@@ -209,7 +209,8 @@ function findEligibleHunts(root: string, lab: SimulatedLab): Scenario[] {
 /** For example `1,240 seeds, 3 h 12 min of virtual time, in 42 s`. */
 function formatProgress({ seeds, virtualMs }: HuntProgress, startedMs: number): string {
   const elapsedSeconds = (performance.now() - startedMs) / 1000;
-  return `${seeds.toLocaleString('en')} seeds, ${formatDuration(virtualMs / 1000)} of virtual time, in ${formatDuration(elapsedSeconds)}`;
+  const seedsText = seeds === 1 ? '1 seed' : `${seeds.toLocaleString('en')} seeds`;
+  return `${seedsText}, ${formatDuration(virtualMs / 1000)} of virtual time, in ${formatDuration(elapsedSeconds)}`;
 }
 
 function formatDuration(seconds: number): string {

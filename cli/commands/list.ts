@@ -1,6 +1,6 @@
 /** `lab list`: shows the syllabus with your progress, and exports or imports that progress. */
 import { defineCommand } from '../command.ts';
-import { UsageError } from '../terminal/errors.ts';
+import { rejectConflictingFlags } from '../terminal/errors.ts';
 import { exportProgress, importProgress } from '../workspace/progress-file.ts';
 import { readState } from '../workspace/state.ts';
 import { formatProgressMarkdown, formatSyllabus, loadSyllabusRows } from '../workspace/syllabus.ts';
@@ -16,11 +16,7 @@ export const command = defineCommand({
     import: { type: 'text', value: 'file', help: 'add progress from another machine' },
   },
   async run(ui, options) {
-    const flags = Object.keys(options).map((name) => `--${name}`);
-    if (flags.length > 1) {
-      const problem = `${flags.join(' and ')} do not go together`;
-      throw new UsageError({ problem, advice: 'choose one of them' });
-    }
+    rejectConflictingFlags(Object.keys(options).map((name) => `--${name}`));
     const root = findWorkspace();
     if (options.export !== undefined) return exportProgress(ui, root, options.export);
     if (options.import !== undefined) return importProgress(ui, root, options.import);

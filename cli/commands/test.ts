@@ -8,7 +8,7 @@ import { runTest } from '../grading/test-run.ts';
 import type { ScenarioActions } from '../grading/watch.ts';
 import { JOBS_OPTION, JSON_OPTION, SEEDS_OPTION, WITH_REFERENCE_OPTION } from '../options.ts';
 import { loadSavedSchedule } from '../runs/schedules.ts';
-import { UsageError } from '../terminal/errors.ts';
+import { rejectConflictingFlags } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { refreshTsconfig } from '../workspace/editor.ts';
 import { PROGRAM_OPTION, programFlag, programOptions } from '../workspace/language.ts';
@@ -66,15 +66,11 @@ export const command = defineCommand({
       ...options,
       ...(selectors ? { scenario: selectors } : {}),
     });
-    const conflictingFlags = [
+    rejectConflictingFlags([
       options.watch && '--watch',
       options.inspect && '--inspect',
       options.json ? '--json' : program !== undefined && '--program',
-    ];
-    if (conflictingFlags.filter(Boolean).length > 1) {
-      const problem = `${conflictingFlags.filter(Boolean).join(' and ')} do not go together`;
-      throw new UsageError({ problem, advice: 'choose one of them' });
-    }
+    ]);
     const seeds = selectSeeds('test', options);
     const references = resolveReferences(root, lab, options.withReference);
     if (!options.json) ui.out(...formatReferenceNotice(references));

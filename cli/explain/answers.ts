@@ -12,11 +12,13 @@ import {
   withAttempt,
 } from '../../grader/questions/answers.ts';
 import { type Question, validateAnswerFormat } from '../../grader/questions/question.ts';
+import type { AnsweredQuestion } from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { backUpCorruptFile, warnOfCorruption } from '../workspace/file-warnings.ts';
 import { withFileLock } from '../workspace/lock.ts';
+import { changeState, ensureLabState } from '../workspace/state.ts';
 import { parseLenient } from '../workspace/stored-json.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
@@ -168,3 +170,21 @@ export function formatLabelledLines(label: string, text: string, ui: Ui): string
 }
 
 export const formatTries = (count: number) => (count === 1 ? 'at the first try' : `${count} tries`);
+
+/** Saves the score of a quiz with the lab's progress, and returns it. */
+export function recordScore(
+  root: string,
+  slug: string,
+  questions: readonly Pick<AnsweredQuestion, 'verdict' | 'tries'>[],
+) {
+  const correctAnswers = questions.filter(({ verdict }) => verdict === 'right');
+  const score = {
+    asked: questions.length,
+    right: correctAnswers.length,
+    first: correctAnswers.filter(({ tries }) => tries === 1).length,
+  };
+  changeState(root, (state) => {
+    ensureLabState(state, slug).explain = score;
+  });
+  return score;
+}

@@ -13,7 +13,7 @@ import {
   resultLines,
   summaryLines,
 } from '../../grader/report/terminal.ts';
-import type { Report, ScenarioResult } from '../../grader/results/report.ts';
+import { type Report, type ScenarioResult, scenariosIn } from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { SkippedFile } from '../../grader/submission/collect.ts';
 import { ProgressLine } from '../terminal/progress.ts';
@@ -82,7 +82,7 @@ export function showOutcome(
     ui.out(...problemLines(report.problems, ui.style));
     return;
   }
-  const failures = report.parts.flatMap((p) => p.scenarios).filter((s) => s.verdict !== 'passed');
+  const failures = scenariosIn(report).filter((s) => s.verdict !== 'passed');
   // If several failures break the same rule, the first one is usually enough.
   const ruleOf = (result: ScenarioResult) => result.firstBad?.finding?.ruleId ?? result.id;
   const isFirstOfRule = (result: ScenarioResult) =>

@@ -10,7 +10,12 @@ import { benchmarkLines } from '../../grader/report/benchmark.ts';
 import { explanationLines } from '../../grader/report/explanation.ts';
 import { overviewLines } from '../../grader/report/overview.ts';
 import { failureLines, problemLines } from '../../grader/report/terminal.ts';
-import { isRunaway, type Report, type ScenarioResult } from '../../grader/results/report.ts';
+import {
+  isRunaway,
+  type Report,
+  type ScenarioResult,
+  scenariosIn,
+} from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { updateSavedSchedules } from '../runs/schedules.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -71,7 +76,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
 
 /** The failed scenarios in the order of the lab, and after them the undecided ones. */
 export function failuresIn(report: Report): ScenarioResult[] {
-  const results = report.parts.flatMap((part) => part.scenarios);
+  const results = scenariosIn(report);
   return ['failed', 'undecided'].flatMap((kind) =>
     results.filter(({ verdict }) => verdict === kind),
   );

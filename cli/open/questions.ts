@@ -4,9 +4,8 @@ import { quizOf } from '../../grader/app/quiz.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { validateAnswerFormat } from '../../grader/questions/question.ts';
 import { hasQuestions, type QuestionSheet } from '../../grader/questions/sheet.ts';
-import { readAnswers, saveAttempt } from '../explain/answers.ts';
+import { readAnswers, recordScore, saveAttempt } from '../explain/answers.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { changeState, ensureLabState } from '../workspace/state.ts';
 import { requireWorkFolder } from '../workspace/workspace.ts';
 import { replayInWorker } from './replays.ts';
 
@@ -29,30 +28,22 @@ export class Quizzes {
   }
 
   /** @throws {UsageError} for a malformed answer or an outdated question; no attempt is saved */
-  submitAnswer(lab: Lab, { id, fingerprint, answer: submitAnswer }: Attempt): BuildResult<Quiz> {
+  submitAnswer(lab: Lab, { id, fingerprint, answer }: Attempt): BuildResult<Quiz> {
     const sheet = this.#sheets.get(lab.slug);
     const question = sheet?.questions.find((q) => q.id === id && q.fingerprint === fingerprint);
     if (sheet === undefined || question === undefined)
       throw new UsageError('This question has changed with your code. Reload the page.');
-    const problem = validateAnswerFormat(question, submitAnswer);
+    const problem = validateAnswerFormat(question, answer);
     if (problem !== undefined)
-      throw new UsageError(`${JSON.stringify(submitAnswer)} does not count as a try: ${problem}.`);
-    saveAttempt(requireWorkFolder(this.#root, lab), lab.slug, question, submitAnswer);
+      throw new UsageError(`${JSON.stringify(answer)} does not count as a try: ${problem}.`);
+    saveAttempt(requireWorkFolder(this.#root, lab), lab.slug, question, answer);
     return { kind: 'built', value: this.#gradeQuiz(lab, sheet) };
   }
 
   /** Also records the score, which `lab status` shows. */
   #gradeQuiz(lab: Lab, sheet: QuestionSheet): Quiz {
     const quiz = quizOf(sheet, readAnswers(requireWorkFolder(this.#root, lab), lab.slug));
-    const correctAnswers = quiz.questions.filter(({ verdict }) => verdict === 'right');
-    const firstTryCount = correctAnswers.filter(({ tries }) => tries === 1).length;
-    changeState(this.#root, (state) => {
-      ensureLabState(state, lab.slug).explain = {
-        asked: quiz.questions.length,
-        right: correctAnswers.length,
-        first: firstTryCount,
-      };
-    });
+    recordScore(this.#root, lab.slug, quiz.questions);
     return quiz;
   }
 }

@@ -9,7 +9,12 @@ import { z } from 'zod';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import { findScenario, isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { readText, writeAtomically } from '../../grader/os/files.ts';
-import type { Report, ScenarioResult, Step } from '../../grader/results/report.ts';
+import {
+  type Report,
+  type ScenarioResult,
+  type Step,
+  scenariosIn,
+} from '../../grader/results/report.ts';
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
 import { nodeIdsForSeed, nodeIdsOf } from '../../grader/sim/names.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -59,7 +64,7 @@ export function scheduleFile(root: string, lab: string, scenario: string): strin
 
 /** Saves the schedules of failed scenarios, and deletes those whose seeds now pass. */
 export function updateSavedSchedules(root: string, report: Report, seeds: SeedChoice): void {
-  for (const result of report.parts.flatMap((p) => p.scenarios)) {
+  for (const result of scenariosIn(report)) {
     const file = scheduleFile(root, report.lab, result.id);
     // A schedule from `lab hunt` may have a seed that this grading did not run.
     const hasRun = (seed: number) =>

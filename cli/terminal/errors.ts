@@ -39,6 +39,14 @@ export class UsageError extends Error {
   }
 }
 
+/** @throws {UsageError} if more than one flag was given; pass a falsy value for an absent flag */
+export function rejectConflictingFlags(flags: readonly (string | false | undefined)[]): void {
+  const givenFlags = flags.filter(Boolean);
+  if (givenFlags.length < 2) return;
+  const problem = `${givenFlags.join(' and ')} do not go together`;
+  throw new UsageError({ problem, advice: 'choose one of them' });
+}
+
 /** The names that a user may have meant, best first, at most three. */
 export function closestMatches(name: string, names: readonly string[]): string[] {
   const query = name.toLowerCase();

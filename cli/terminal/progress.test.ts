@@ -14,7 +14,7 @@ it('draws one line over and over on a terminal', () => {
   line.update({ type: 'seeds', done: 1, total: 10 });
   clock.nowMs = 100;
   line.update({ type: 'seeds', done: 5, total: 10 });
-  line.update({ type: 'shrinking', scenario: 'C2' });
+  line.update({ type: 'shrinking', scenario: 'C2', seed: 1 });
   line.clear();
   line.clear();
   expect(writes.map((text) => text.replace('\r\u001b[2K', ''))).toEqual([

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { readText, writeAtomically } from '../../grader/os/files.ts';
 import { stateFile } from '../../grader/os/workspace.ts';
 import { type BestPoints, updateBestPoints } from '../../grader/results/best-points.ts';
-import type { Report, ScenarioResult } from '../../grader/results/report.ts';
+import { type Report, type ScenarioResult, scenariosIn } from '../../grader/results/report.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { backUpCorruptFile, trySave, warnOfCorruption } from './file-warnings.ts';
 import { withFileLock } from './lock.ts';
@@ -182,7 +182,7 @@ export function recordFailures(
 export function recordReport(state: State, report: Report, countsAsScore: boolean): void {
   const lab = ensureLabState(state, report.lab);
   state.last = report.lab;
-  const scenarios = report.parts.flatMap((p) => p.scenarios);
+  const scenarios = scenariosIn(report);
   recordFailures(lab, scenarios);
   if (countsAsScore) updateBestPoints(lab.best, report);
 }

@@ -85,7 +85,8 @@ export async function formatProgressMarkdown(state: State): Promise<string[]> {
   const lines = ['# Distributed systems, built and broken', ''];
   lines.push('| Lab | Points | Parts | Explained |', '| --- | --- | --- | --- |');
   for (const entry of course) {
-    const lab = await entry.load();
+    const lab = await loadOrWarn(entry);
+    if (lab === undefined) continue;
     const progress = state.labs[lab.slug];
     if (progress === undefined) continue;
     const { best, explain } = progress;

@@ -1,6 +1,6 @@
 /**
- * Bundles the grader and some labs for a browser. The page's client, the Web Worker and each lab are
- * modules that share chunks, so the grader is downloaded once and a lab only when it is run.
+ * Bundles the grader and some labs for a browser. The page's client, the Web Worker and each lab
+ * are modules that share chunks, so the grader is downloaded once and a lab only when it is run.
  */
 import { basename, join } from 'node:path';
 import { type BuildFailure, build, type Metafile, type Plugin } from 'esbuild';

@@ -13,7 +13,9 @@ export const CONTENT_PATHS = {
   image: (path: string) => `content/images/${path}`,
 } as const;
 
-/** Markup that was rendered from the course's Markdown. Text of a submission is never of this type. */
+/**
+ * Markup that was rendered from the course's Markdown. Text of a submission is never of this type.
+ */
 export type Html = string & { readonly isHtml: true };
 
 export interface Course {

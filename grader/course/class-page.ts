@@ -203,7 +203,9 @@ function formatFailure(
   return sanitize(failureLines(lab, scenario, style).join('\n'));
 }
 
-/** Prefers double quotes, which Windows knows too, unless a shell would expand something in them. */
+/**
+ * Prefers double quotes, which Windows knows too, unless a shell would expand something in them.
+ */
 function shellQuote(text: string): string {
   if (/^[\w./:@+-]+$/.test(text)) return text;
   return /["$`!]/.test(text) ? `'${text.replaceAll("'", "'\\''")}'` : `"${text}"`;

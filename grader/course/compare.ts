@@ -1,5 +1,5 @@
 /** Compares two gradings of the same class, such as with a new grader version or new seeds. */
-import type { Report } from '../results/report.ts';
+import { type Report, scenariosIn } from '../results/report.ts';
 import type { ResultLine } from './results.ts';
 
 export interface PointsDifference {
@@ -40,6 +40,6 @@ function changedScenarios(before: Report | undefined, after: Report | undefined)
 }
 
 function verdictsOf(report: Report | undefined): Map<string, string> {
-  const scenarios = report?.parts.flatMap((part) => part.scenarios) ?? [];
+  const scenarios = report ? scenariosIn(report) : [];
   return new Map(scenarios.map(({ id, verdict }) => [id, verdict]));
 }

@@ -138,7 +138,8 @@ class RosterColumns {
 }
 
 /**
- * Placeholders for an empty cell. `normalizeCell` also drops the `.0` that programs add to integers.
+ * Placeholders for an empty cell. `normalizeCell` also drops the `.0` that programs add to
+ * integers.
  */
 const EMPTY_CELL = /^(n\/a|nan|null|[-–—]+)$/i;
 function normalizeCell(cell = ''): string {

@@ -1,6 +1,7 @@
 /**
  * Writes the results of a batch: the gradebook, `grades.csv`, one folder for each student, the page
- * of the class, and pass rates by scenario. They derive from `results.jsonl`, and can be regenerated.
+ * of the class, and pass rates by scenario. They derive from `results.jsonl`, and can be
+ * regenerated.
  */
 
 import { rmSync } from 'node:fs';

@@ -2,7 +2,7 @@
  * Computes the final mark of each student and lab. Every table, page and line that shows a mark
  * takes it from here.
  */
-import type { Report, ScenarioResult } from '../results/report.ts';
+import { type Report, scenariosIn } from '../results/report.ts';
 import { plural } from '../results/text.ts';
 import { groupBy } from './group-by.ts';
 import { applyLatePenalty, type Lateness, type LatePolicy } from './late.ts';
@@ -19,9 +19,6 @@ export interface MarkedResult {
   /** Missing if nothing was graded, or if a fault of the grader may have cost points. */
   readonly mark: Mark | undefined;
 }
-
-export const scenariosIn = (report: Report): ScenarioResult[] =>
-  report.parts.flatMap(({ scenarios }) => scenarios);
 
 /** The verdict of a report is not enough, because a failed scenario outweighs an undecided one. */
 export const hasUndecided = (report: Report) =>

@@ -66,7 +66,8 @@ export function readResults(file: string): Map<string, ResultLine> {
   if (!existsSync(file)) return new Map();
   const byStudent = new Map<string, ResultLine[]>();
   const add = (result: ResultLine) => {
-    // "Nothing to grade" is about all labs, so it replaces their results and any result replaces it.
+    // "Nothing to grade" is about all labs, so it replaces their results and any result replaces
+    // it.
     const isCurrent = ({ lab }: ResultLine) =>
       ![lab, result.lab].includes(NO_LAB) && lab !== result.lab;
     byStudent.set(result.student, [

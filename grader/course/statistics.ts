@@ -1,7 +1,7 @@
 /** Class statistics for one lab: the distribution of marks, and the common failures. */
-import type { ScenarioResult } from '../results/report.ts';
+import { type ScenarioResult, scenariosIn } from '../results/report.ts';
 import { groupBy } from './group-by.ts';
-import { type MarkedResult, scenariosIn } from './marks.ts';
+import type { MarkedResult } from './marks.ts';
 import type { Student } from './student.ts';
 
 export interface Distribution {

@@ -4,7 +4,7 @@
  *     Canvas            lovelaceada_LATE_101_9001_server-1.ts     user 101, attachment 9001
  *     Moodle            Ada Lovelace_7001_assignsubmission_file   a folder, or a prefix of files
  *     Gradescope        submission_9                              the metadata names its submitters
- *     GitHub Classroom  lab-1-ada                                 the assignment, then a login or team
+ *     GitHub Classroom  lab-1-ada                                 assignment, then login or team
  *     anybody           ada, ada.zip
  */
 import { isSource } from '../submission/collect.ts';

@@ -1,10 +1,22 @@
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { course } from '../lab/catalog.ts';
-import { huntsOf, isSimulated, runnableScenariosOf } from '../lab/lab.ts';
+import { asSimulated, huntsOf, isSimulated, runnableScenariosOf } from '../lab/lab.ts';
+import { loadLab } from '../lab/load.ts';
 import type { Scenario } from '../lab/scenario.ts';
+import { solutionFolder } from '../os/paths.ts';
 import { scenarioOf } from '../testing/run.ts';
-import { type SeedBatch, seedBatchesOf } from './hunt.ts';
+import { hunt, type SeedBatch, seedBatchesOf } from './hunt.ts';
+
+// The runner fails seed 3 only, and never finishes shrinking it.
+vi.mock('./grade.ts', () => ({
+  openRunner: async () => ({
+    runSeeds: async (_scenario: string, seeds: readonly number[]) =>
+      seeds.map((seed) => ({ seed, verdict: seed === 3 ? 'failed' : 'passed', traceHash: 'hash' })),
+    shrink: () => new Promise(() => {}),
+    close: async () => {},
+  }),
+}));
 
 function firstBatches(
   hunts: readonly Scenario[],
@@ -49,4 +61,22 @@ test.each([
   expect(batches.map(({ scenario, seeds }) => `${scenario.id}:${seeds[0]}`).join(' ')).toBe(
     'H1:7 H2:7 H1:17 H1:27 H1:37 H1:47 H1:57 H2:8',
   );
+});
+
+test('a hunt that is aborted while shrinking reports the failing seed', async () => {
+  const lab = asSimulated(await loadLab('raft'));
+  const controller = new AbortController();
+  const outcome = await hunt({
+    lab,
+    hunts: huntsOf(lab),
+    submission: solutionFolder('raft'),
+    firstSeed: 1,
+    jobs: 1,
+    isPastDeadline: () => true,
+    signal: controller.signal,
+    onProgress({ activity }) {
+      if (activity.startsWith('shrinking')) controller.abort();
+    },
+  });
+  expect(outcome).toMatchObject({ type: 'nothing', unshrunkFailure: { seed: 3 } });
 });

@@ -11,7 +11,7 @@ import type { BuildProblem, ScenarioResult } from '../results/report.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { openRunner } from './grade.ts';
 import type { GradeOptions } from './options.ts';
-import { gradeScenario } from './scenario.ts';
+import { gradeScenario, type ScenarioOptions } from './scenario.ts';
 
 export interface HuntOptions
   extends Pick<GradeOptions, 'submission' | 'uses' | 'edits' | 'jobs' | 'shrinkBudget'> {
@@ -108,12 +108,13 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
       const startedMs = performance.now();
       const onSeeds = (count: number) =>
         updateProgress({ seeds: progress.seeds + count, activity: scenario.id });
-      let isShrinking = false;
-      const scenarioOptions = {
+      let shrinkingSeed: number | undefined;
+      const scenarioOptions: ScenarioOptions = {
         seeds: { list: seeds },
         ...(shrinkBudget === undefined ? {} : { shrinkBudget }),
-        onProgress() {
-          isShrinking = true;
+        onProgress(event) {
+          if (event.type !== 'shrinking') return;
+          shrinkingSeed = event.seed;
           updateProgress({ activity: `shrinking a failure of ${scenario.id}` });
         },
       };
@@ -122,9 +123,10 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
         abortPromise,
       ]);
       if (result === undefined) {
-        const unshrunkFailure = isShrinking
-          ? { unshrunkFailure: { scenario: scenario.id, seed: seeds[0] ?? 0 } }
-          : {};
+        const unshrunkFailure =
+          shrinkingSeed === undefined
+            ? {}
+            : { unshrunkFailure: { scenario: scenario.id, seed: shrinkingSeed } };
         return {
           type: 'nothing',
           progress,

@@ -28,7 +28,9 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted' 
   readonly evenIfBlocked?: boolean;
   /** Worker processes; one per core when absent. */
   readonly jobs?: number;
-  /** The simulation events to spend on shrinking each failure; 0 only traces it. @default 1,000,000 */
+  /**
+   * The simulation events to spend on shrinking each failure; 0 only traces it. @default 1,000,000
+   */
   readonly shrinkBudget?: number;
   /** Real time that one run may take before it counts as endless. @default 10000 */
   readonly runTimeoutMs?: number;
@@ -49,5 +51,5 @@ export type RunnerGradeOptions = Pick<
 export type GradingProgress =
   | { readonly type: 'planned'; readonly scenarios: number; readonly seeds: number }
   | { readonly type: 'seeds'; readonly done: number; readonly total: number }
-  | { readonly type: 'shrinking'; readonly scenario: string }
+  | { readonly type: 'shrinking'; readonly scenario: string; readonly seed: number }
   | { readonly type: 'scenario'; readonly part: string; readonly result: ScenarioResult };

@@ -34,7 +34,7 @@ const cappedSeedCount = (
 const SEEDS_PER_JOB = 10;
 
 /** The options of a grading that affect a single scenario. */
-type ScenarioOptions = Pick<GradeOptions, 'seeds' | 'shrinkBudget' | 'onProgress'>;
+export type ScenarioOptions = Pick<GradeOptions, 'seeds' | 'shrinkBudget' | 'onProgress'>;
 
 /** `onSeeds` is called with the number of seeds that have just been done. */
 export async function gradeScenario(
@@ -97,7 +97,7 @@ async function shrinkFailure(
 ): Promise<ShrinkResult | undefined> {
   if (verdict !== 'failed' || traceHash === '') return undefined;
   if (runner.shrink === undefined) return undefined;
-  onProgress?.({ type: 'shrinking', scenario: scenario.id });
+  onProgress?.({ type: 'shrinking', scenario: scenario.id, seed });
   // Large clusters are not shrunk. A budget of 0 still produces the story.
   const isLarge = 'nodes' in scenario && isLargeCluster(scenario.nodes);
   const budget = isLarge ? 0 : shrinkBudget;

@@ -1,15 +1,15 @@
 /** The short form of a report, for `lab test`: one line for each part, and few for scenarios. */
 import type { Lab } from '../lab/lab.ts';
-import type { PartResult, Report } from '../results/report.ts';
+import { type PartResult, type Report, scenariosIn } from '../results/report.ts';
 import { chartLines } from './chart.ts';
 import { partLine, resultLines, type Style, totalLine } from './terminal.ts';
 
 /**
- * Lists the scenarios of the first part that has not passed, as that is where the student works, and
- * those that were chosen one by one.
+ * Lists the scenarios of the first part that has not passed, as that is where the student works,
+ * and those that were chosen one by one.
  */
 export function overviewLines(lab: Lab, report: Report, style: Style): string[] {
-  const results = report.parts.flatMap((part) => part.scenarios);
+  const results = scenariosIn(report);
   const [firstResult] = results;
   if (firstResult !== undefined && results.length === 1 && report.parts.length === 1) {
     // A failure repeats the line and the chart.

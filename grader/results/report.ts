@@ -271,3 +271,6 @@ export type Failure = Omit<Finding, 'atMs' | 'story'> & {
     readonly atMs?: number;
   };
 };
+
+export const scenariosIn = (report: Report): ScenarioResult[] =>
+  report.parts.flatMap(({ scenarios }) => scenarios);

@@ -29,7 +29,8 @@ export interface SubmissionCopy {
 }
 
 /**
- * Calls `callback` with a copy of the submission in `folder`, and always removes the copy afterwards.
+ * Calls `callback` with a copy of the submission in `folder`, and always removes the copy
+ * afterwards.
  *
  * @param folder a real path, as `findSubmissions` returns it; a symlink in it is rejected
  * @param references trusted folders, such as reference solutions, that stand in for labs that this

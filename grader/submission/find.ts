@@ -148,7 +148,8 @@ function findLabFolders(root: string, labs: readonly Lab[]) {
         if (isCourse && entry.name !== 'work' && !slugs.has(entry.name)) continue;
         if (entry.isDirectory()) next.push(path);
         else if (!entry.isSymbolicLink()) files.push(relativePath(root, path));
-        // Keep a symlink that is named after a lab, so that `collectFiles` rejects it with a message.
+        // Keep a symlink that is named after a lab, so that `collectFiles` rejects it with a
+        // message.
         else if (slugs.has(entry.name)) labFolders.push(path);
         else links.push(relativePath(root, path));
       }

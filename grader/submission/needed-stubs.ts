@@ -52,8 +52,8 @@ export async function describeNeededStubs(search: StubSearch): Promise<string | 
 }
 
 /**
- * The stubs with a TODO for this scenario, or for an earlier one that has never passed. The TODOs of
- * a passed scenario are done, wherever the code went.
+ * The stubs with a TODO for this scenario, or for an earlier one that has never passed. The TODOs
+ * of a passed scenario are done, wherever the code went.
  */
 function findRequiredStubs({
   scenario,

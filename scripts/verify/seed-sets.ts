@@ -51,7 +51,9 @@ async function main(): Promise<void> {
       }));
     });
     await runTasks(tasks, ({ name }, cells) => {
-      const isKilled = cells.some(({ failures }) => failures.length > 0);
+      const isKilled = cells.some(({ failures }) =>
+        failures.some(({ verdict }) => verdict === 'failed'),
+      );
       killCounts.set(name, (killCounts.get(name) ?? 0) + (isKilled ? 1 : 0));
     });
     for (const { name, killedBy } of selectedMutants) {

@@ -28,7 +28,7 @@ describe.each(labs)('$slug', (lab) => {
   if (benchmark !== undefined) {
     test('the figures to beat are those of the reference', LONG, async () => {
       const measurement = await runBenchmark(benchmark, reference);
-      expect(measurement).toEqual({ kind: 'measured', figures: benchmark.reference });
+      expect(measurement).toEqual({ kind: 'measured', metrics: benchmark.reference });
     });
   }
 

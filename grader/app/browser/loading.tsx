@@ -29,7 +29,9 @@ async function fetchJson(path: string): Promise<unknown> {
   return response.json();
 }
 
-/** Calls `load` whenever an input changes. The last value stays, as stale, until the next is there. */
+/**
+ * Calls `load` whenever an input changes. The last value stays, as stale, until the next is there.
+ */
 export function useAsync<Value>(
   load: (signal: AbortSignal) => Promise<Value>,
   inputs: readonly unknown[],

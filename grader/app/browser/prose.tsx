@@ -1,4 +1,6 @@
-/** Shows rendered Markdown. This is the only place where the application sets markup from a string. */
+/**
+ * Shows rendered Markdown. This is the only place where the application sets markup from a string.
+ */
 import './prose.css';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { Html } from '../course.ts';

@@ -1,4 +1,6 @@
-/** The parts of `viewer/` as components. They draw into their element themselves, without Preact. */
+/**
+ * The parts of `viewer/` as components. They draw into their element themselves, without Preact.
+ */
 import '../../viewer/run/browser/page.css';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import type { DiagramContent } from '../../trace/state-diagram.ts';
@@ -12,7 +14,10 @@ interface RunProps extends RunViewOptions {
   readonly data: RunPageData;
 }
 
-/** The whole view, as `lab view` shows it. It keeps its own selection, which begins at `selected`. */
+/**
+ * The whole view, as `lab view` shows it. It keeps its own selection, which begins at
+ * `selectedEvent`.
+ */
 export function RunView({ data, ...options }: RunProps) {
   const element = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
@@ -21,7 +26,9 @@ export function RunView({ data, ...options }: RunProps) {
   return <div ref={element} />;
 }
 
-/** The diagram alone. It fills the height of its parent, and without `selected` shows the end. */
+/**
+ * The diagram alone. It fills the height of its parent, and without `selectedEvent` shows the end.
+ */
 export function RunDiagram({ data, selectedEvent: selected = data.start, onSelect }: RunProps) {
   const element = useRef<HTMLDivElement>(null);
   const select = useRef<(event: number) => void>(undefined);

@@ -1,4 +1,6 @@
-/** The files that only a static site has. `build.ts` writes them, and `browser/site/` reads them. */
+/**
+ * The files that only a static site has. `build.ts` writes them, and `browser/site/` reads them.
+ */
 import type { LabLayout } from '../../submission/simulated.ts';
 
 export const SITE_PATHS = {

@@ -40,7 +40,10 @@ function findPackage(name: string): string | undefined {
     .find((folder) => existsSync(join(folder, 'package.json')));
 }
 
-/** The missing packages as arguments of `npm install`, in the versions that the course is tested with. */
+/**
+ * The missing packages as arguments of `npm install`, in the versions that the course is tested
+ * with.
+ */
 export function missingPackages(): string[] {
   const { devDependencies } = readManifest(ROOT);
   return SITE_PACKAGES.filter((name) => findPackage(name) === undefined).map(

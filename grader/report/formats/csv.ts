@@ -21,8 +21,8 @@ const escapeRows = (rows: Rows) =>
 export const formatCsv = (rows: Rows) => formatEscapedCsv(escapeRows(rows));
 
 /**
- * Formats cells as they are. Excel recognises UTF-8 only by a byte-order mark. Pure ASCII gets none,
- * which suits programs that do not expect it.
+ * Formats cells as they are. Excel recognises UTF-8 only by a byte-order mark. Pure ASCII gets
+ * none, which suits programs that do not expect it.
  */
 export function formatEscapedCsv(rows: Rows): string {
   const text = stringify([...rows]);

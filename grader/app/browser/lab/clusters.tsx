@@ -1,4 +1,6 @@
-/** The live tables of the clusters that `lab up` has started, as `lab status --follow` prints them. */
+/**
+ * The live tables of the clusters that `lab up` has started, as `lab status --follow` prints them.
+ */
 import { useEffect, useState } from 'preact/hooks';
 import type { LiveCluster } from '../../backend.ts';
 import type { LabSummary } from '../../course.ts';

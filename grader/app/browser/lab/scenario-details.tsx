@@ -1,4 +1,6 @@
-/** One scenario in full: its failure or its measurements, what can be done with it, and its hints. */
+/**
+ * One scenario in full: its failure or its measurements, what can be done with it, and its hints.
+ */
 import '../../../viewer/run/browser/chart.css';
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';

@@ -5,7 +5,7 @@
  */
 import { batch, signal } from '@preact/signals';
 import type { GradingProgress } from '../../../grading/options.ts';
-import type { Report, ScenarioResult } from '../../../results/report.ts';
+import { type Report, type ScenarioResult, scenariosIn } from '../../../results/report.ts';
 import type { Backend, TestOutcome } from '../../backend.ts';
 
 export type Activity =
@@ -136,7 +136,7 @@ export class LabSession {
     const { report } = outcome;
     this.lastOutcome.value = outcome;
     if (report.problems.length > 0) return;
-    const results = report.parts.flatMap((part) => part.scenarios);
+    const results = scenariosIn(report);
     if (isFullRun) {
       // A blocked part was not run, so its earlier results must go.
       this.results.value = new Map();

@@ -35,7 +35,9 @@ export class ProgramBuilder {
     return { ...work, used: await Promise.all(work.lab.uses.map((used) => this.#loadWork(used))) };
   }
 
-  /** The stored work on a lab. The result is the same object for as long as its code is the same. */
+  /**
+   * The stored work on a lab. The result is the same object for as long as its code is the same.
+   */
   async buildCurrent(slug: string): Promise<BuildResult<Submission>> {
     const sources = await this.sourcesOf(slug);
     const key = JSON.stringify([slug, [sources, ...sources.used].map(codeOf)]);
@@ -75,7 +77,7 @@ export class ProgramBuilder {
   }
 }
 
-/** Opens a build in a worker for the duration of `use`, or until `signal` aborts. */
+/** Opens a build in a worker for the duration of `action`, or until `signal` aborts. */
 export async function runInWorker<Value>(
   buildResult: BuildResult<Submission>,
   action: (worker: Connection) => Promise<Value>,

@@ -1,4 +1,6 @@
-/** The questions of `lab explain` in a static site. Answers are a file of the lab, as in a terminal. */
+/**
+ * The questions of `lab explain` in a static site. Answers are a file of the lab, as in a terminal.
+ */
 import {
   ANSWERS_FILE,
   type AnswersFile,

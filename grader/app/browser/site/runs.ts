@@ -1,5 +1,5 @@
 /** Tests and replays a student's work in Web Workers, as `lab test` and `lab view` do. */
-import { isRunaway, type Report, type ShrinkResult } from '../../../results/report.ts';
+import { isRunaway, type Report, type ShrinkResult, scenariosIn } from '../../../results/report.ts';
 import type { RunPageData } from '../../../viewer/run/data.ts';
 import type { BuildResult, RunSelector, TestOptions, TestOutcome } from '../../backend.ts';
 import type { Sources, TextFiles } from '../../site/data.ts';
@@ -80,7 +80,7 @@ export class SiteRunner {
     sources: Sources,
     previousPoints: Readonly<Record<string, number>>,
   ): Promise<TestOutcome['stubs']> {
-    const results = report.parts.flatMap((part) => part.scenarios);
+    const results = scenariosIn(report);
     const { id: scenario = '', firstBad } =
       results.find(({ verdict }) => verdict === 'failed') ?? {};
     if (firstBad === undefined || isRunaway(firstBad) || isSkeleton(sources)) return undefined;

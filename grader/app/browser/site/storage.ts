@@ -1,6 +1,6 @@
 /**
- * A student's files and progress in the browser's `localStorage`. Each file has a key of its own, and
- * only files that differ from the skeleton are stored.
+ * A student's files and progress in the browser's `localStorage`. Each file has a key of its own,
+ * and only files that differ from the skeleton are stored.
  */
 import { signal } from '@preact/signals';
 import type { BestPoints } from '../../../results/best-points.ts';

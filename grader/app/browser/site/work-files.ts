@@ -40,7 +40,8 @@ export function createWorkFiles({ storage, programs }: SiteServices): WorkFiles 
 
     async download() {
       const { strToU8, zipSync } = await import('fflate');
-      // Opening a lab starts it. Its bare skeleton must not overwrite work where the zip is unpacked.
+      // Opening a lab starts it. Its bare skeleton must not overwrite work where the zip is
+      // unpacked.
       const { last: lastLab } = storage.progress();
       const editedLabs = storage.editedLabs();
       const entries: Record<string, Uint8Array> = {};
@@ -57,7 +58,9 @@ export function createWorkFiles({ storage, programs }: SiteServices): WorkFiles 
     },
   };
 
-  /** If the site no longer has the lab, or cannot be reached, the student's own files still count. */
+  /**
+   * If the site no longer has the lab, or cannot be reached, the student's own files still count.
+   */
   function filesOf(slug: string) {
     return programs.sourcesOf(slug).then(
       ({ files }) => files,

@@ -1,4 +1,6 @@
-/** The button for one step. Its name is the whole step, as many buttons have the same short label. */
+/**
+ * The button for one step. Its name is the whole step, as many buttons have the same short label.
+ */
 import type { SteeringStep } from '../../../lab/steering-script.ts';
 import { describeStepIn } from '../../../steering/format.ts';
 import type { SteeringView } from '../../../steering/view.ts';

@@ -68,7 +68,9 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
     problems: failure instanceof BuildError ? failure.problems : undefined,
     error: failure === undefined || failure instanceof BuildError ? undefined : messageOf(failure),
     move,
-    /** A choice during a move is ignored, because it was made on a state that is about to change. */
+    /**
+     * A choice during a move is ignored, because it was made on a state that is about to change.
+     */
     applyStep(step: SteeringStep): void {
       if (state !== undefined && !isBusy)
         void applyMove(withStep(state.history, step), takeStep(play, state, step));

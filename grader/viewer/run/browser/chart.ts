@@ -1,6 +1,7 @@
 /**
- * Draws the measurements of a run over time: one curve each, and a vertical line for each mark. Only
- * the curves stretch with the page. Texts are HTML, so they keep their size and their own room.
+ * Draws the measurements of a run over time: one curve each, and a vertical line for each mark.
+ * Only the curves stretch with the page. Texts are HTML, so they keep their size and their own
+ * room.
  */
 import type { Chart } from '../../../results/report.ts';
 import { appendSvg, createElement } from '../../shared/browser/dom.ts';

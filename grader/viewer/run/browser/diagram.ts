@@ -196,7 +196,8 @@ export class Diagram {
 
   /**
    * The label goes at the start of the band, or at the top edge if the band starts above it, and in
-   * any case below the previous label of its lane. `nextLabelYByLane` keeps that limit for each lane.
+   * any case below the previous label of its lane. `nextLabelYByLane` keeps that limit for each
+   * lane.
    */
   #drawBandLabel(
     band: Band,

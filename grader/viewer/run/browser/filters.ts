@@ -39,8 +39,8 @@ export interface Layout {
 }
 
 /**
- * Timers and disk operations are hidden at first, unless one is selected, and a run without messages
- * shows its disk. A large cluster shows only the nodes that the finding mentions.
+ * Timers and disk operations are hidden at first, unless one is selected, and a run without
+ * messages shows its disk. A large cluster shows only the nodes that the finding mentions.
  */
 export function initialFilters({ data }: RunModel, selected = data.start): Filters {
   const groups = new Set<Group>(['messages', 'clients', 'faults', 'states', 'outputs']);

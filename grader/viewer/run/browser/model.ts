@@ -2,6 +2,8 @@
  * Computes what the diagram shows, without touching the DOM: rows, arrows, bands and client
  * operations.
  */
+
+import { isClient } from '../../../sim/names.ts';
 import type { PageEvent, RunPageData } from '../data.ts';
 import type { RunModel } from './run.ts';
 
@@ -220,7 +222,7 @@ function partitionBand(
     return { kind: 'cut', label: labels.join(' ') };
   }
   if (connectedPeers.length === 0) return { kind: 'cut', label: 'cut off' };
-  const isServer = (node: string) => !node.startsWith('c');
+  const isServer = (node: string) => !isClient(node);
   const servers = connectedPeers.filter(isServer);
   // Only the minority is drawn as cut off.
   const isMajority = 2 * (servers.length + 1) > nodes.filter(isServer).length;

@@ -43,6 +43,12 @@ test('bands show roles with their terms, crashes, pauses, cuts and clocks', () =
   ]);
 });
 
+test('a server whose name starts with c counts towards the majority', () => {
+  const nodes = run.data.nodes.map((node) => (node === 'c1' ? 'cache1' : node));
+  const bands = bandsOf(new RunModel({ ...run.data, nodes }), rows);
+  expect(bands).toContainEqual(expect.objectContaining({ kind: 'side', label: 'with cache1' }));
+});
+
 test('operations of the illegal core are marked, the culprit most', () => {
   expect(
     operationsOf(run, rows).map(({ highlight, isIndeterminate }) => [highlight, isIndeterminate]),

@@ -5,7 +5,9 @@ import type { PageEvent, RunPageData } from '../data.ts';
 /** What a node's `inspect` returned: field → value. */
 export type NodeState = Readonly<Record<string, unknown>>;
 
-/** One field of `inspect` at some event; `previous` is its old value, when that event changed it. */
+/**
+ * One field of `inspect` at some event; `previous` is its old value, when that event changed it.
+ */
 export interface StateField {
   readonly name: string;
   readonly value: unknown;

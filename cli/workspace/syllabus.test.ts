@@ -1,0 +1,13 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { course } from '../../grader/lab/catalog.ts';
+import { LabLoadError } from '../../grader/lab/load-error.ts';
+import { formatProgressMarkdown } from './syllabus.ts';
+
+test('the Markdown table skips labs that fail to load, with a warning', async () => {
+  onTestFinished(() => void vi.restoreAllMocks());
+  for (const entry of course)
+    vi.spyOn(entry, 'load').mockRejectedValue(new LabLoadError('lab.ts:1: syntax error'));
+  const writeStderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  expect(await formatProgressMarkdown({ version: 1, labs: {} })).toContain('| nothing yet | | | |');
+  expect(writeStderr).toHaveBeenCalledWith('lab: raft is left out: lab.ts:1: syntax error\n');
+});
