@@ -613,7 +613,7 @@ export default class Raft implements RaftNode {
     this.#handleReply(follower, call, true, () => this.#recordMatch(follower, index));
   }
 
-  /** What all replies from a follower have in common; `onReply` sees only those that still count. */
+  /** What all of a follower's replies share; `onReply` sees only those that still count. */
   #handleReply<Reply extends { readonly term: Term }>(
     follower: Follower,
     call: Promise<Reply>,

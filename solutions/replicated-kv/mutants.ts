@@ -256,6 +256,36 @@ export default defineMutants([
     find: 'if (error instanceof CorruptLog) return false;',
     replace: 'if (error instanceof CorruptLog) return true;',
   }),
+  {
+    name: 'read-only-after-rot',
+    bug: 'After rot, gets are served from a second copy of the log, and puts are answered with corrupt.',
+    killedBy: 'A4',
+    edit: editsOf(
+      'store.ts',
+      [
+        '  readonly #wal: Wal<Item>;',
+        '  readonly #wal: Wal<Item>;\n  readonly #mirror: Wal<Item>;',
+      ],
+      [
+        '    this.#wal = new',
+        `    this.#mirror = new Wal<Item>({
+      disk: node.disk,
+      file: 'mirror',
+      checkpoint: () => Array.from(this.#values, ([key, value]) => ({ key, value })),
+      durable: () => {},
+    });
+    this.#wal = new`,
+      ],
+      [
+        'return { ok: true };',
+        'await this.#mirror.append({ key, value });\n      return { ok: true };',
+      ],
+      [
+        "if (!(await this.#isIntact)) return { ok: false, error: 'corrupt' };\n    return",
+        'if (!(await this.#isIntact)) this.#apply(await this.#mirror.open());\n    return',
+      ],
+    ),
+  },
   wal('nothing-written', {
     bug: 'Everything is kept in memory, and the disk is never used.',
     killedBy: 'B2',

@@ -9,6 +9,7 @@ import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
 import { leaderAmong } from '../../kit/nodes.ts';
 import { failWithoutLeader } from '../../kit/state-machines.ts';
+import { argsOf } from '../../kit/store-calls.ts';
 import { hasWritten, resultOf } from '../../kit/store-results.ts';
 import type { LogIndex, Operation, Result } from '../contract.ts';
 import type { KvRaftContract, ServerState } from './types.ts';
@@ -35,8 +36,6 @@ export function describeOperation(input: Operation): string {
       return `${input.kind} ${input.key} ${JSON.stringify(input.value)}`;
   }
 }
-
-const argsOf = (input: Operation): string[] => Object.values(input).slice(1);
 
 export class KvWorkload {
   readonly #cluster: Cluster<KvRaftContract>;

@@ -19,10 +19,8 @@ import {
   whatIfCrashed,
   whatIfLost,
 } from 'faultlab';
-import type { Operation, Reply, RequestArgs } from '../contract.ts';
-
-const isReturnOf = (method: Operation['kind']) => (event: RunEvent, run: RunRecord) =>
-  event.kind === 'return' && callOf(run, event)?.details.called?.method === method;
+import { isReturnOf } from '../../kit/store-calls.ts';
+import type { Reply, RequestArgs } from '../contract.ts';
 
 const isAppend = isReturnOf('append');
 const isGet = isReturnOf('get');

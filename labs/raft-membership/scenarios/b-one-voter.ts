@@ -140,7 +140,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
         crashAll(cluster, without(operator.initialVoters, isolatedFollower));
       }
       cluster.heal();
-      // An old voter that never asks the new voters can stay a term ahead of them for many elections.
+      // An old voter that never asks the new voters can stay a term ahead for many elections.
       if (!usesPreVote(cluster))
         cluster.runUntil(() => leadersOf(cluster).length > 0, 3 * PROGRESS_WITHIN_MS);
       operator.commit();

@@ -73,15 +73,15 @@ const voteQuestion = question('voted', (run) => {
       logs.entryAt(wire.to, voterLastEntry.index)?.term === voterLastEntry.term
     )
       return [];
-    return [{ event, args, voterLast: voterLastEntry, voter: wire.from, candidate: wire.to }];
+    return [{ event, args, voterLastEntry, voter: wire.from, candidate: wire.to }];
   });
   // A vote for a log that ends in a newer term, and at most one entry further than the voter's own.
   const vote = grantedVotes.find(
-    ({ args, voterLast: voterLastEntry }) =>
+    ({ args, voterLastEntry }) =>
       args.lastLogTerm > voterLastEntry.term && args.lastLogIndex <= voterLastEntry.index + 1,
   );
   if (vote === undefined) return undefined;
-  const { event, args, voterLast: voterLastEntry, voter, candidate } = vote;
+  const { event, args, voterLastEntry, voter, candidate } = vote;
   const [index, term] = [args.lastLogIndex, args.lastLogTerm];
   return {
     text: `${citeEvent(event)}: ${voter} votes for ${candidate} in term ${args.term}. The log of ${voter} holds entries that ${candidate} lacks. Why may ${voter} vote for it all the same?`,

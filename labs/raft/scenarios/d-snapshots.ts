@@ -71,8 +71,8 @@ function deliverStaleSnapshot(cluster: RaftCluster): void {
 }
 
 /**
- * Commits an entry without `follower`, and gives the others a snapshot of it. If that is sent to the
- * follower, it arrives at `arrivesMs`, and is returned. The follower then gets only heartbeats.
+ * Commits an entry without `follower`, and gives the others a snapshot of it. If that is sent to
+ * the follower, it arrives at `arrivalMs`, and is returned. The follower then gets only heartbeats.
  */
 function delayNewSnapshot(
   cluster: RaftCluster,

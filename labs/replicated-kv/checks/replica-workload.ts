@@ -12,6 +12,7 @@ import {
   randomName,
   sortNodes,
 } from 'faultlab';
+import { runClosedLoop } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
 import {
@@ -329,17 +330,12 @@ export class ReplicaWorkload {
   /** Runs all clients in a closed loop of random puts and gets for `ms`. */
   runRandomClients(ms: number, keys: number, thinkTimeMs = 20): void {
     const { draw } = this.#cluster;
-    const endMs = this.#cluster.nowMs + ms;
-    for (const client of this.#cluster.clients) {
-      const next = () => {
-        if (this.#cluster.nowMs >= endMs) return;
-        const key = `k${draw.int(1, keys)}`;
-        const scheduleNext = () => this.#cluster.after(draw.int(0, thinkTimeMs), next);
-        if (draw.chance(0.5)) this.get(client, key, scheduleNext);
-        else this.put(client, key, scheduleNext);
-      };
-      this.#cluster.after(draw.int(0, 20), next);
-    }
+    runClosedLoop(this.#cluster, this.#cluster.clients, { ms }, (client, next) => {
+      const key = `k${draw.int(1, keys)}`;
+      const scheduleNext = () => this.#cluster.after(draw.int(0, thinkTimeMs), next);
+      if (draw.chance(0.5)) this.get(client, key, scheduleNext);
+      else this.put(client, key, scheduleNext);
+    });
     this.#cluster.run(ms);
   }
 

@@ -1,6 +1,7 @@
 /** Steps that several scenarios share. */
 
 import type { Cluster, NodeId } from 'faultlab';
+import { cutBetween } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Mode } from '../contract.ts';
 import { expectBoundedDiskUsage, PUTS_PER_COMPACTION_MAX, repeatUntilCompacted } from './costs.ts';
@@ -20,8 +21,7 @@ export const copiesNeeded = (mode: Mode, replicaCount: number): number =>
 
 /** Cuts both directions of a link. */
 export function cutLink(cluster: Cluster<ReplicatedKvContract>, a: NodeId, b: NodeId): void {
-  cluster.cut(a, b);
-  cluster.cut(b, a);
+  cutBetween(cluster, [a], [b]);
 }
 
 /** Restores both directions of a link. */

@@ -32,6 +32,9 @@ function injectTornWrite(
   workload.readAllKeys(s1);
 }
 
+const ALL_OR_NOTHING_RULE =
+  'A store whose disk has rotted serves nothing, any other serves everything (contract, StoreError)';
+
 const isCorrupt = (reply: StorePut | StoreGet | undefined) =>
   reply?.ok === false && reply.error === 'corrupt';
 
@@ -51,7 +54,7 @@ function expectAllOrNothing(cluster: Cluster, store: NodeId): boolean {
   cluster.expect(corruptCount === 0 || (corruptCount === replies.length && !isIntact), {
     kind: 'safety',
     ruleId: 'half-corrupt',
-    rule: 'A store whose disk has rotted serves nothing, any other serves everything (contract, StoreError)',
+    rule: ALL_OR_NOTHING_RULE,
     evidence: `${store} said corrupt to ${corruptCount} of ${replies.length} gets; ${isIntact ? 'its disk is sound' : 'one bit of its disk has rotted'}`,
   });
   cluster.expect(corruptCount === 0 || isCorrupt(putReply), {
@@ -59,6 +62,12 @@ function expectAllOrNothing(cluster: Cluster, store: NodeId): boolean {
     ruleId: 'corrupt-takes-puts',
     rule: 'A store whose disk has rotted serves nothing (contract, StoreError)',
     evidence: `${store} answered its gets with corrupt, and a put with ${JSON.stringify(putReply)}`,
+  });
+  cluster.expect(!isCorrupt(putReply) || corruptCount === replies.length, {
+    kind: 'safety',
+    ruleId: 'half-corrupt',
+    rule: ALL_OR_NOTHING_RULE,
+    evidence: `${store} answered a put with corrupt, and served all of its gets`,
   });
   return corruptCount > 0;
 }

@@ -1,6 +1,7 @@
 /** Part B at its limits: larger clusters, long absences, and faults while a snapshot is installed. */
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { dropFirst } from '../../kit/faults.ts';
 import { MESSAGE_DELAY_MAX_MS, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { EDGE_CASE_PAIRS, VALUE_LENGTH_MAX } from '../checks/keys.ts';
 import { expectOnAllDisks, expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
@@ -31,14 +32,8 @@ const crashAt =
 
 const dropFirstInstall =
   (kind: 'request' | 'reply'): Fault =>
-  (cluster) => {
-    let isLost = false;
-    cluster.filter((message) => {
-      if (isLost || message.method !== 'install' || message.kind !== kind) return undefined;
-      isLost = true;
-      return 'drop';
-    });
-  };
+  (cluster) =>
+    dropFirst(cluster, 1, (message) => message.method === 'install' && message.kind === kind);
 
 const failFsyncs: Fault = (cluster, follower) => cluster.failFsyncs(follower, 350);
 

@@ -10,13 +10,14 @@ import { type GroupId, MAX_OFFSET_MS, type Step, shardOf } from '../contract.ts'
 import { formatHlc } from '../feedback/format.ts';
 import { isBetweenGroups } from './nemesis.ts';
 import { observedState } from './observed-state.ts';
+import { SAFE_OFFSET_RATIO } from './timestamp-steps.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
 import { ANSWER_WITHIN_MS, fourKeys, keyIn, shardWorkload } from './workload.ts';
 
 /** The largest clock offset that still leaves a margin for late messages. */
-const CLOCK_AHEAD_MS = 0.8 * MAX_OFFSET_MS;
+const CLOCK_AHEAD_MS = SAFE_OFFSET_RATIO * MAX_OFFSET_MS;
 
 export const get = (key: string): Step => ({ kind: 'get', key });
 

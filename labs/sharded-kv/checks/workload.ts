@@ -17,6 +17,7 @@ import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
 import { without } from '../../kit/nodes.ts';
 import { failWithoutLeader } from '../../kit/state-machines.ts';
+import { argsOf } from '../../kit/store-calls.ts';
 import { hasWritten, resultOf } from '../../kit/store-results.ts';
 import {
   type Change,
@@ -111,8 +112,6 @@ export interface RandomClientOptions {
   /** How long a client waits at most before its next operation. */
   readonly pauseMs?: number;
 }
-
-const argsOf = (input: ClientOperation): unknown[] => Object.values(input).slice(1);
 
 const isControl = (input: ClientOperation): input is Change | Query =>
   input.kind === 'join' ||

@@ -1,8 +1,7 @@
 /** Shards and their groups, for the page of a run. */
 import type { GridRow, StateDiagram } from 'faultlab';
+import type { AppliedOutput } from '../checks/observed-state.ts';
 import { SHARDS, type ShardOutputs } from '../contract.ts';
-
-type AppliedOutput = ShardOutputs['applied'];
 
 const colourOf = (group: string) => group.charCodeAt(0);
 

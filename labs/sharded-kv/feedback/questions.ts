@@ -19,6 +19,7 @@ import {
   whatHappenedBefore,
   whatIfLost,
 } from 'faultlab';
+import { isReturnOf } from '../../kit/store-calls.ts';
 import { isBetweenGroups } from '../checks/nemesis.ts';
 import { type AppliedOutput, type ConfiguredOutput, groupOf } from '../checks/observed-state.ts';
 import {
@@ -32,9 +33,6 @@ import {
   shardOf,
 } from '../contract.ts';
 import { formatSteps } from './format.ts';
-
-const isReturnOf = (method: string) => (event: RunEvent, run: RunRecord) =>
-  event.kind === 'return' && callOf(run, event)?.details.called?.method === method;
 
 const isAppend = isReturnOf('append');
 const isSnapshot = isReturnOf('snapshot');
