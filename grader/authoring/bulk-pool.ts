@@ -34,7 +34,7 @@ function outcomeOfWorkerExit(cause: string): JobOutcome<never> {
 /** Runs a job of `bulk-worker.ts`. @throws {Error} when the job throws */
 export type RunJob<Job, Result> = (job: Job) => Promise<JobOutcome<Result>>;
 
-/** Calls `work` for each item, with a worker of its own for as long as that takes. */
+/** Calls `processItem` for each item, with a worker of its own for as long as that takes. */
 export async function runInPool<Item, Job extends object, Result>(
   items: readonly Item[],
   processItem: (item: Item, runJob: RunJob<Job, Result>) => Promise<void>,

@@ -21,7 +21,7 @@ import {
 } from '../lab/lab.ts';
 import type { Mutant, Variant } from '../lab/mutant.ts';
 import { readText } from '../os/files.ts';
-import { baseFolderOf, labFolder, solutionFolder } from '../os/paths.ts';
+import { baseFolderOf, labFolder, solutionFolder, solutionFoldersBySlug } from '../os/paths.ts';
 import type { Report, ScenarioResult } from '../results/report.ts';
 import { clauseProblemsOf, envelopeProblemsOf, type Kill } from './clause-coverage.ts';
 import { CONTRACT_MARKERS } from './contract-text.ts';
@@ -89,7 +89,7 @@ export async function measureTestCpuMs(lab: Lab): Promise<number | undefined> {
   const request = {
     lab: lab.slug,
     submission: solutionFolderOf(lab),
-    uses: dependencyFoldersOf(lab),
+    uses: solutionFoldersBySlug(lab.uses),
   };
   return withSession(request, async (session, { parts }) => {
     const startUsage = process.cpuUsage();
@@ -142,8 +142,6 @@ const ENVELOPE_CHECK: readonly [string, Check] = [
 const handoutPathOf = ({ slug }: Lab) => join(labFolder(slug), 'README.md');
 const solutionFolderOf = ({ slug }: Lab) => solutionFolder(slug);
 const skeletonFolderOf = ({ slug }: Lab) => join(labFolder(slug), 'skeleton');
-const dependencyFoldersOf = ({ uses = [] }: Lab) =>
-  Object.fromEntries(uses.map((slug) => [slug, solutionFolder(slug)]));
 
 function checkFiles({ lab, mutants }: LabCheckOptions): string[] {
   const requiredFiles = [
@@ -291,7 +289,7 @@ async function checkDeterminism({ lab }: LabCheckOptions): Promise<string[]> {
       submission: solutionFolderOf(lab),
       scenario: id,
       seed: 1,
-      uses: dependencyFoldersOf(lab),
+      uses: solutionFoldersBySlug(lab.uses),
     };
     const first = (await replay(request)).result.traceHash;
     const second = (await replay(request)).result.traceHash;
@@ -340,7 +338,7 @@ function gradeAllParts(
     lab: lab.slug,
     submission,
     seeds,
-    uses: dependencyFoldersOf(lab),
+    uses: solutionFoldersBySlug(lab.uses),
     shrinkBudget: 0,
     evenIfBlocked: true,
     only: scenariosOf(lab).map(({ id }) => id),

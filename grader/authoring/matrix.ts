@@ -5,7 +5,7 @@
 import { grade } from '../grading/grade.ts';
 import { isSimulated, type Lab, scenariosOf, seedCounts } from '../lab/lab.ts';
 import type { Mutant } from '../lab/mutant.ts';
-import { solutionFolder } from '../os/paths.ts';
+import { solutionFolder, solutionFoldersBySlug } from '../os/paths.ts';
 import { truncate } from '../text/truncate.ts';
 import { runTasks, type ScenarioOutcome } from './bulk-runs.ts';
 
@@ -67,12 +67,11 @@ async function firstKillingSeedsByGrading(
   { edit }: Mutant,
   mode: 'test' | 'grade',
 ): Promise<MatrixRow['firstKillingSeed']> {
-  const dependencyFolders = (lab.uses ?? []).map((slug) => [slug, solutionFolder(slug)]);
   const report = await grade({
     lab: lab.slug,
     submission: solutionFolder(lab.slug),
     edits: edit,
-    uses: Object.fromEntries(dependencyFolders),
+    uses: solutionFoldersBySlug(lab.uses),
     seeds: { mode },
     only: scenariosOf(lab).map(({ id }) => id),
     evenIfBlocked: true,

@@ -5,7 +5,7 @@ import { compileModule, importCompiled } from '../lab/compile-module.ts';
 import { type SimulatedLab, scenariosOf, seedCounts } from '../lab/lab.ts';
 import type { Mutant, NoOpPrograms } from '../lab/mutant.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { customLabFile, solutionFolder } from '../os/paths.ts';
+import { customLabFile, solutionFolder, solutionFoldersBySlug } from '../os/paths.ts';
 import type { SeedResult } from '../results/report.ts';
 import { openLoaded } from '../runners/simulation/open.ts';
 import { loadSubmission, SubmissionBuildError } from '../submission/load.ts';
@@ -17,7 +17,7 @@ export type ReferenceRuns = ReadonlyMap<
 >;
 
 async function bundleReference(lab: SimulatedLab, edits: Mutant['edit'] = []) {
-  const uses = Object.fromEntries((lab.uses ?? []).map((slug) => [slug, solutionFolder(slug)]));
+  const uses = solutionFoldersBySlug(lab.uses);
   const submission = await loadSubmission(lab, solutionFolder(lab.slug), { edits, uses });
   if ('problems' in submission) throw new SubmissionBuildError(submission.problems);
   return submission.loaded;

@@ -315,8 +315,8 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   /** Adds an annotation like {@link note}, and marks the current time in the chart. */
   markChart(text: string): void;
   /**
-   * Asserts coverage. If `wasReached` is false, the run did not exercise what the scenario is about,
-   * so it ends as undecided unless it fails.
+   * Asserts coverage. If `wasReached` is false, the run did not exercise what the scenario is
+   * about, so it ends as undecided unless it fails.
    */
   sometimes(name: string, wasReached: boolean): void;
 }

@@ -14,7 +14,7 @@ test('names what is misspelt, missing, or of another kind', () => {
   const { points, ...rest } = { ...scenario };
   const parts = [{ ...part, neds: ['A'], scenarios: [{ ...rest, lookat: '?', nodes: 'three' }] }];
   expect(
-    validateLabSchema({ ...echo, parts }).map(({ fieldPath: where, text }) => `${where} ${text}`),
+    validateLabSchema({ ...echo, parts }).map(({ fieldPath, text }) => `${fieldPath} ${text}`),
   ).toEqual([
     'parts[0].scenarios[0].points is missing',
     'parts[0].scenarios[0].nodes must be a number, or a number for each kind: { n: 3, c: 2 }',
@@ -28,5 +28,15 @@ test('names what is misspelt, missing, or of another kind', () => {
 test('a field of the wrong type is not called missing', () => {
   expect(validateLabSchema({ ...echo, title: 7 })).toEqual([
     { fieldPath: 'title', text: 'must be of type string, not number' },
+  ]);
+});
+
+test('`of` in place of `nodeKinds` is refused in an envelope and in steering', () => {
+  const faults = { crash: { of: ['n'] } };
+  const envelope = { sizes: [{ n: 2 }], faults, longestFaultMs: 100, inputs: {} };
+  const steering = { operations: { put: { of: ['c'] } } };
+  expect(validateLabSchema({ ...echo, envelope, steering })).toMatchObject([
+    { fieldPath: 'envelope.faults.crash', unknownField: 'of' },
+    { fieldPath: 'steering.operations.put', unknownField: 'of' },
   ]);
 });

@@ -41,6 +41,10 @@ export function labFolder(slug: string): string {
 /** The folder for the reference solution and its mutants. It may not exist. */
 export const solutionFolder = (slug: string): string => join(baseFolderOf(slug), 'solutions', slug);
 
+/** The folders of the reference solutions of these labs, by slug. */
+export const solutionFoldersBySlug = (slugs: readonly string[] = []): Record<string, string> =>
+  Object.fromEntries(slugs.map((slug) => [slug, solutionFolder(slug)]));
+
 /**
  * Whether a path below a solution folder is a fixture for testing the grader, or in another
  * language, and so not part of the reference solution.

@@ -109,3 +109,9 @@ it('a write-up reports its placeholders and missing claims; the rubric is not ch
     ]
   `);
 });
+
+it('a claim is skipped exactly if one of its own events is unknown', async () => {
+  const claims = await checkClaims(run, '#0, and #01 happened before #2');
+  expect(claims.map(({ kind }) => kind)).toEqual(['event', 'before']);
+  expect(await checkClaims(run, '#1 set off #999th')).toEqual([]);
+});

@@ -92,15 +92,11 @@ export async function checkClaims(run: RunRecord, text: string): Promise<WriteUp
   for (const [i, line] of withoutComments(text).split('\n').entries()) {
     const addClaim = (kind: ClaimKind, match: string, correction: string) =>
       claims.push({ line: i + 1, kind, text: sanitize(match), wrong: correction });
-    const unknownReferences = [...line.matchAll(EVENT_REFERENCE)].filter(
-      ([, number]) => !eventOf(run, number),
-    );
-    for (const [match] of unknownReferences.slice(0, CLAIMS_MAX - claims.length))
+    for (const [match] of unknownReferencesIn(run, line).slice(0, CLAIMS_MAX - claims.length))
       addClaim('event', match, `there are events #1 to #${run.events.length} in this run`);
     for (const { kind, pattern, check } of CLAIM_PATTERNS) {
       for (const [match, ...captures] of line.matchAll(pattern)) {
-        const mentions = (reference: string) => match.includes(reference);
-        if (unknownReferences.some(([reference]) => mentions(reference))) continue;
+        if (unknownReferencesIn(run, match).length > 0) continue;
         if (claims.length >= CLAIMS_MAX) return claims;
         addClaim(kind, match, await check(run, captures));
       }
@@ -125,6 +121,9 @@ export function withoutComments(text: string): string {
 }
 
 const eventOf = (run: RunRecord, number: string | undefined) => run.events[Number(number) - 1];
+
+const unknownReferencesIn = (run: RunRecord, text: string) =>
+  [...text.matchAll(EVENT_REFERENCE)].filter(([, number]) => !eventOf(run, number));
 
 function orderOf(run: RunRecord, a: string | undefined, b: string | undefined) {
   const [first, second] = [eventOf(run, a), eventOf(run, b)];

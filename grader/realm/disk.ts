@@ -16,7 +16,7 @@ type BeginOperation = (
   size: number,
 ) => void;
 
-/** Creates the disk API. `begin` must store the pending operation for {@link settleDiskOperation}. */
+/** Creates the disk API. `begin` must store the operation for {@link settleDiskOperation}. */
 export function createDisk(begin: BeginOperation) {
   function startOperation(
     kind: string,

@@ -37,7 +37,7 @@ export class DeliveryScheduler {
   #remainingDeliveries: number;
   #isScheduled = false;
 
-  /** Schedules the next `messages` deliveries: by the indexes in `picks`, and then oldest first. */
+  /** Schedules the next `messageCount` deliveries: by the indexes in `picks`, then oldest first. */
   constructor(simulation: Simulation, messageCount: number, picks: readonly number[]) {
     this.#simulation = simulation;
     this.#remainingDeliveries = messageCount;

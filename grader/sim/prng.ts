@@ -1,7 +1,7 @@
 /**
  * All randomness of a simulation, in two forms.
  *
- * `keyedRandom` is a hash. The fate of the 7th message from n1 to n2 depends only on the seed and on
+ * `keyedRandom` is a hash. The fate of the 7th message from n1 to n2 depends only on the seed and
  * that key, not on how many choices were made before. Removing one fault therefore leaves all other
  * choices unchanged, so a failing run can be shrunk, edited and replayed. `SeededRandom` is an
  * ordinary generator, for drawing a whole plan at once.

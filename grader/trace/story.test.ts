@@ -122,3 +122,8 @@ describe('the end of a fault', () => {
     expect(storyLines([record(1, 'n1', { kind: 'restart' })])).toEqual(['1 n1 restarts']);
   });
 });
+
+test('a server whose kind begins with c is not a client', () => {
+  const records = [record(1, 'cache1', timeout('get', 'n1'))];
+  expect(storyLines(records, { evidence: 'cache1 got 1' })).toEqual([]);
+});

@@ -6,7 +6,7 @@
 
 import type { Finding, StoryEvent } from '../results/report.ts';
 import { collapseRepeats } from '../results/sanitize.ts';
-import { LARGE_CLUSTER_NODES, sortNodes } from '../sim/names.ts';
+import { isClient, LARGE_CLUSTER_NODES, sortNodes } from '../sim/names.ts';
 import type { TraceEvent } from './event.ts';
 import { faultStartsOf, isFaultOrNote } from './fault-pairs.ts';
 import {
@@ -161,7 +161,7 @@ function isRelevant(
 ): boolean {
   if (kind !== 'drop' && kind !== 'timeout') return weightOf(details) > 0;
   const endpoints = details.wire === undefined ? [node] : [details.wire.from, details.wire.to];
-  return endpoints.some((endpoint) => endpoint.startsWith('c') && evidenceNodes.has(endpoint));
+  return endpoints.some((endpoint) => isClient(endpoint) && evidenceNodes.has(endpoint));
 }
 
 /** The time at which the story ends. A history is checked long after its operations completed. */

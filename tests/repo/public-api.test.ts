@@ -4,16 +4,24 @@
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineLab } from 'faultlab';
-import { expect, test } from 'vitest';
-import { withCurrentNames } from '../../grader/lab/deprecated.ts';
+import {
+  casRegister,
+  defineLab,
+  judgeHistory,
+  predict,
+  verifyHistory,
+  whatAnswerIfLost,
+} from 'faultlab';
+import { expect, onTestFinished, test } from 'vitest';
+import { withCurrentNames, withCurrentNoOpNames } from '../../grader/lab/deprecated.ts';
 import { validateLabSchema } from '../../grader/lab/schema.ts';
+import { RecordedRun } from '../../grader/questions/recorded-run.ts';
 import {
   Workload,
   type WriteStore,
   writeResult,
 } from '../../grader/servers/harness/cluster/workload.ts';
-import { nodeSource, runOnce } from '../../grader/testing/run.ts';
+import { nodeSource, openSession, runOnce, scenarioOf } from '../../grader/testing/run.ts';
 
 const FOLDER = join(import.meta.dirname, 'api-411b252');
 
@@ -89,5 +97,87 @@ test('a write of a workload has its deprecated fields', async () => {
     said: 'read-only',
     askedAtMs: write?.invokedAtMs,
     answeredAtMs: write?.completedAtMs,
+  });
+});
+
+test('the deprecated fields of a no-op program become the current ones', () => {
+  expect(withCurrentNoOpNames({ askedIn: ['A1'], earns: { A2: 'a reason' } })).toMatchObject({
+    testedBy: ['A1'],
+    expectedPasses: { A2: 'a reason' },
+  });
+});
+
+test('judgeHistory returns the evidence as grounds', () => {
+  const history = [
+    {
+      client: 'c1',
+      input: { kind: 'read' },
+      output: { value: 7 },
+      outcome: 'ok',
+      callAt: 0,
+      returnAt: 1,
+    },
+  ] as const;
+  const { verdict, evidence } = verifyHistory(history, { model: casRegister<number>(0) });
+  expect(verdict).toBe('violated');
+  expect(judgeHistory(history, { model: casRegister<number>(0) })).toMatchObject({
+    verdict,
+    grounds: evidence,
+  });
+});
+
+/** Records a run in which n1 calls n2 once. The call resolves to the number of requests served. */
+async function recordCall() {
+  const files = nodeSource(`
+    served = 0;
+    start() { this.c.serve('count', () => ++this.served); }
+    count() {
+      const call = () => this.c.call('n2', 'count', null, { timeoutMs: 500 });
+      return call().catch(call);
+    }`);
+  const session = await openSession({ files });
+  onTestFinished(() => session.close());
+  const scenario = scenarioOf({
+    run(cluster) {
+      cluster.run(100);
+      cluster.request('n1', 'count', [], () => {});
+      cluster.run(2000);
+    },
+  });
+  return RecordedRun.record(session, scenario, 1);
+}
+
+test('predict reads its deprecated options', async () => {
+  const question = predict({
+    id: 'old',
+    change: { drop: [] },
+    unit: 'ms',
+    of: () => [{ value: 100, about: [] }],
+    is: (value) => `It took ${value} ms.`,
+    asks: 'And now?',
+    within: 0.5,
+    holds: () => true,
+    because: 'Nothing changed.',
+  });
+  expect(await question.make(await recordCall())).toMatchObject({
+    text: 'It took 100 ms. And now?',
+    fact: expect.stringContaining('Nothing changed.'),
+    answer: { number: 100, tolerance: 50 },
+  });
+});
+
+test.each([
+  ['request', '1 served'],
+  ['reply', '2 served'],
+] as const)('whatAnswerIfLost reads its deprecated options: a lost %s', async (lose, choice) => {
+  const question = whatAnswerIfLost({
+    id: 'old',
+    pick: () => true,
+    lose,
+    plausible: ['3 served'],
+    answerWords: (value) => `${value} served`,
+  });
+  expect(await question.make(await recordCall())).toMatchObject({
+    answer: { choice, wrong: expect.arrayContaining(['3 served']) },
   });
 });

@@ -140,7 +140,8 @@ const offByOne: Operator = (path) => {
 
 const flipBoolean: Operator = ({ node, parent }) => {
   if (node.type !== 'Literal' || typeof node.value !== 'boolean') return [];
-  // Flipping an assigned flag usually equals dropping the assignment. `limitLoopIterations` covers loops.
+  // Flipping an assigned flag usually equals dropping the assignment.
+  // `limitLoopIterations` covers loops.
   const isCovered = /^(AssignmentExpression|(Do)?WhileStatement)$/.test(parent?.node.type ?? '');
   return isCovered ? [] : [replaceRange(node, `${!node.value}`)];
 };

@@ -5,7 +5,7 @@ import { nodeSource, openSession, scenarioOf } from '../../testing/run.ts';
 import { runTwice } from './determinism.ts';
 import { shrink } from './shrink.ts';
 
-/** Appends to a journal three times, with an fsync each. `bootLength` is the length found at boot. */
+/** Appends to a journal three times, with an fsync each. `bootLength` is its length at boot. */
 const JOURNAL_SOURCE = nodeSource(`
   async start() {
     const found = (await this.c.disk.read('journal')) ?? '';
@@ -133,7 +133,7 @@ async function arrivalOrdersOf(
   const run = await session.run(scenario, 1);
   const rerun = await session.run(scenario, 1, { plan: run.plan });
   session.close();
-  return { arrivals, run, again: rerun };
+  return { arrivals, run, rerun };
 }
 
 test('messages arrive in every order, until one breaks a rule; its plan holds that order', async () => {
@@ -146,7 +146,7 @@ test('messages arrive in every order, until one breaks a rule; its plan holds th
     notes: [expect.stringMatching(/^\d+ other orders/)],
   });
   expect(new Set(twoMessages.arrivals)).toEqual(new Set(['n2:a n2:b', 'n2:b n2:a']));
-  const { run, again: rerun } = await arrivalOrdersOf(
+  const { run, rerun } = await arrivalOrdersOf(
     ['a', 'b', 'c'].map((payload) => ['n2', payload] as const),
     100,
   );
