@@ -431,7 +431,7 @@ export default defineMutants([
       ),
       inCoordinator(
         "if (result === 'failed') return false;",
-        "if (result === 'failed' || began === undefined) return false;",
+        "if (result === 'failed' || lease === undefined) return false;",
       ),
     ],
   },

@@ -129,12 +129,10 @@ const excessWaitQuestion: QuestionMaker = question('spare', (run) => {
     const excessMs = second.at - first.at;
     // Commits whose whole wait was unnecessary are skipped, because an answer cannot come before
     // its commit began.
-    return excessMs >= 5 && excessMs <= waitMs - 5
-      ? [{ first, second, waitMs, spareMs: excessMs }]
-      : [];
+    return excessMs >= 5 && excessMs <= waitMs - 5 ? [{ first, second, waitMs, excessMs }] : [];
   });
   if (candidates.length === 0) return undefined;
-  const { first, second, waitMs, spareMs: excessMs } = run.draw('spare').pick(candidates);
+  const { first, second, waitMs, excessMs } = run.draw('spare').pick(candidates);
   return {
     text: `The commit of ${first.value} on ${first.commitEvent.node} (${citeEvent(first.beginEvent)}) was answered after ${waitMs.toFixed(0)} ms, and that of ${second.value} on ${second.commitEvent.node} began at once. With the clocks as they were, how many milliseconds earlier could the answer have come, and the timestamps still be in order?`,
     fact: `${first.value} has ${timeOfDay(first.at)} and ${second.value} ${timeOfDay(second.at)}: ${excessMs.toFixed(1)} ms apart. ${first.commitEvent.node} could not know that: it has to allow for two clocks as far apart as can be.`,

@@ -27,7 +27,7 @@ import type { CausalRelation } from '../contract.ts';
 function delayLinkToObserver(cluster: ClocksCluster) {
   const [initiator = '', responder = '', observer = ''] = cluster.draw.shuffle(cluster.nodes);
   setLinkLatency(cluster, initiator, observer, 900);
-  return { asker: initiator, responder, observer };
+  return { initiator, responder, observer };
 }
 
 const actions = {
@@ -123,7 +123,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     lookAt: 'what had the sender seen, and how does this node know?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
-      const { asker: initiator, responder } = delayLinkToObserver(cluster);
+      const { initiator, responder } = delayLinkToObserver(cluster);
       // The texts do not reveal which of them is the answer.
       const [question = '', answer = '', followUp = ''] = randomTexts(cluster, 3);
       broadcasts.answerOnDelivery(responder, question, answer);
@@ -201,7 +201,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     lookAt: 'what has this node delivered while its `deliver` is running?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
-      const { asker: initiator, responder, observer } = delayLinkToObserver(cluster);
+      const { initiator, responder, observer } = delayLinkToObserver(cluster);
       const [question = '', answer = ''] = randomTexts(cluster, 2);
       cluster.invoke(responder, 'answerAtOnce', question, answer);
       broadcasts.broadcast(initiator, question);

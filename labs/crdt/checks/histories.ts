@@ -12,7 +12,7 @@ import {
   shardForSeed,
 } from '../../kit/short-histories.ts';
 import type { TypeName } from '../contract.ts';
-import { type MethodCall, actions as stateActions, stateChecker } from './states.ts';
+import { type MethodCall, methodCall, actions as stateActions, stateChecker } from './states.ts';
 import { reboot } from './steps.ts';
 import { textChecker } from './text.ts';
 import type { CrdtCluster } from './types.ts';
@@ -44,8 +44,6 @@ interface StateHistory {
   readonly steps: ShortHistory<MethodCall>;
 }
 
-const call = (method: string, ...args: MethodCall['args']): MethodCall => ({ method, args });
-
 function stateHistories(
   type: TypeName,
   scopes: readonly HistoryScope[],
@@ -59,28 +57,28 @@ const enabledCalls = (causalPast: readonly MethodCall[], ...calls: MethodCall[])
   causalPast.length === 0 ? calls.slice(0, 1) : calls;
 
 const valueHistories = () => [
-  ...stateHistories('counter', SMALL_SCOPES, () => [call('add', 3), call('add', -3)]),
+  ...stateHistories('counter', SMALL_SCOPES, () => [methodCall('add', 3), methodCall('add', -3)]),
   ...stateHistories('set', LARGE_SCOPES, (causalPast) =>
-    enabledCalls(causalPast, call('add', 'element'), call('remove', 'element')),
+    enabledCalls(causalPast, methodCall('add', 'element'), methodCall('remove', 'element')),
   ),
   ...stateHistories('set', SMALL_SCOPES, (causalPast) =>
-    enabledCalls(causalPast, call('add', 'element'), call('clear')),
+    enabledCalls(causalPast, methodCall('add', 'element'), methodCall('clear')),
   ),
-  ...stateHistories('register', LARGE_SCOPES, (_, i) => [call('write', `value${i}`)]),
+  ...stateHistories('register', LARGE_SCOPES, (_, i) => [methodCall('write', `value${i}`)]),
   ...stateHistories('register', SMALL_SCOPES, (causalPast) =>
-    enabledCalls(causalPast, call('write', 'same'), call('write', 'other')),
+    enabledCalls(causalPast, methodCall('write', 'same'), methodCall('write', 'other')),
   ),
   ...stateHistories('map', MEDIUM_SCOPES, (causalPast, i) =>
-    enabledCalls(causalPast, call('set', 'key', `value${i}`), call('delete', 'key')),
+    enabledCalls(causalPast, methodCall('set', 'key', `value${i}`), methodCall('delete', 'key')),
   ),
   ...stateHistories('map', SMALL_SCOPES, (causalPast) =>
-    enabledCalls(causalPast, call('set', 'key', 'same'), call('delete', 'key')),
+    enabledCalls(causalPast, methodCall('set', 'key', 'same'), methodCall('delete', 'key')),
   ),
 ];
 
 const nameHistories = () =>
   stateHistories('names', [scope(4, 3, 2), scope(4, 3, 3), scope(3, 4, 2)], (_, i) => [
-    call('claim', 'name', `account${'abcdefg'.charAt(i)}`),
+    methodCall('claim', 'name', `account${'abcdefg'.charAt(i)}`),
   ]);
 
 function runStateHistory(

@@ -5,7 +5,7 @@
  */
 import { type Draw, type NodeId, type NodeIds, planned, type StepOf } from 'faultlab';
 import type { TypeName } from '../contract.ts';
-import { type MethodCall, actions as stateActions, stateChecker } from './states.ts';
+import { type MethodCall, methodCall, actions as stateActions, stateChecker } from './states.ts';
 import { drainDelayedMessages, EDGE_CASE_STRINGS } from './steps.ts';
 import { actions as textActions, textChecker } from './text.ts';
 import type { CrdtCluster } from './types.ts';
@@ -69,25 +69,24 @@ function drawCalls(draw: Draw, type: TypeName): (i: number) => MethodCall {
   const names = numberedNames('name', draw.pick([1, 3, 12]));
   const removalChance = draw.pick([0.2, 0.5]);
   const clearChance = draw.pick([0, 0.3]);
-  const call = (method: string, ...args: MethodCall['args']) => ({ method, args });
   const claims = new Set<string>();
   const generators: Record<TypeName, (i: number) => MethodCall> = {
-    counter: () => call('add', draw.pick(AMOUNTS)),
+    counter: () => methodCall('add', draw.pick(AMOUNTS)),
     set() {
-      if (!draw.chance(removalChance)) return call('add', draw.pick(keys));
-      return draw.chance(clearChance) ? call('clear') : call('remove', draw.pick(keys));
+      if (!draw.chance(removalChance)) return methodCall('add', draw.pick(keys));
+      return draw.chance(clearChance) ? methodCall('clear') : methodCall('remove', draw.pick(keys));
     },
-    register: () => call('write', draw.pick(values)),
+    register: () => methodCall('write', draw.pick(values)),
     map: () =>
       draw.chance(removalChance)
-        ? call('delete', draw.pick(keys))
-        : call('set', draw.pick(keys), draw.pick(values)),
+        ? methodCall('delete', draw.pick(keys))
+        : methodCall('set', draw.pick(keys), draw.pick(values)),
     // A few accounts ask for many names, but none asks for the same name twice.
     names(i) {
       const [name, sharedAccount] = [draw.pick(names), `account${draw.int(1, 3)}`];
       const account = claims.has(`${name} ${sharedAccount}`) ? `account${10 + i}` : sharedAccount;
       claims.add(`${name} ${account}`);
-      return call('claim', name, account);
+      return methodCall('claim', name, account);
     },
   };
   return generators[type];

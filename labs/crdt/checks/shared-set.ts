@@ -10,6 +10,7 @@ import { DEGRADED_MS, SYNC_MS } from '../contract.ts';
 import { quoteIfNeeded } from '../feedback/format.ts';
 import { describeGroup, runningNodes } from './groups.ts';
 import { type Anomaly, clocksOf, SetKnowledge } from './set-knowledge.ts';
+import { isString } from './specification.ts';
 import { randomizeString } from './steps.ts';
 import type { CrdtCluster } from './types.ts';
 
@@ -217,8 +218,6 @@ interface ConnectedPeriod {
   readonly group: readonly NodeId[];
   readonly sinceMs: number;
 }
-
-const isString = (value: unknown): value is string => typeof value === 'string';
 
 export const sharedSetChecker = (cluster: CrdtCluster): SharedSetChecker =>
   cluster.state('shared set', () => new SharedSetChecker(cluster));

@@ -7,6 +7,8 @@ import { formatSeconds } from '../../kit/format.ts';
 import type { TypeName } from '../contract.ts';
 import { describeOperation, formatValue, quoteIfNeeded } from '../feedback/format.ts';
 
+export const isString = (value: unknown): value is string => typeof value === 'string';
+
 /** An operation, with the ids of the operations that its replica knew: its causal past. */
 export interface RecordedOperation {
   readonly id: number;
@@ -107,15 +109,13 @@ function entriesOf({
   type,
   observedValue,
 }: Observation): (readonly [string, string])[] | undefined {
-  const isString = (value: unknown): value is string => typeof value === 'string';
   if (type === 'map') {
     if (typeof observedValue !== 'object' || observedValue === null || Array.isArray(observedValue))
       return undefined;
     const entries = Object.entries(observedValue);
     return entries.every(([, value]) => isString(value)) ? entries : undefined;
   }
-  const values =
-    type === 'set' ? observedValue : (observedValue as { values?: unknown } | null)?.values;
+  const values = type === 'set' ? observedValue : (observedValue as { all?: unknown } | null)?.all;
   if (!Array.isArray(values) || !values.every(isString)) return undefined;
   return values.map((value) => (type === 'set' ? [value, value] : ['', value]));
 }

@@ -17,11 +17,9 @@ import {
   type RecordedOperation,
   writesReplacedBy,
 } from './specification.ts';
-import { randomizeString, restartEmpty } from './steps.ts';
+import { MAX_LATENCY_MS, randomizeString, restartEmpty } from './steps.ts';
 import type { CrdtCluster } from './types.ts';
 
-/** On a fault-free network, every message arrives within this time. */
-const MAX_LATENCY_MS = 25;
 const STEP_GAP_MS = 10;
 
 export type Argument = string | number;
@@ -200,6 +198,11 @@ export interface MethodCall {
   readonly method: string;
   readonly args: readonly Argument[];
 }
+
+export const methodCall = (method: string, ...args: MethodCall['args']): MethodCall => ({
+  method,
+  args,
+});
 
 /** The actions of random plans. */
 export const actions = {

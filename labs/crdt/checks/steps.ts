@@ -2,6 +2,9 @@
 import { type Cluster, type NodeId, randomName } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 
+/** On a fault-free network, every message arrives within this time. */
+export const MAX_LATENCY_MS = 25;
+
 /** Waits for the messages that a random plan has delayed, and turns off further delays. */
 export function drainDelayedMessages(cluster: Cluster): void {
   cluster.run(600);

@@ -1,11 +1,10 @@
 /** Part C: types into the replicas of a text, and carries edits between them. */
 
 import type { Actions, NodeId } from 'faultlab';
-import { restartEmpty } from './steps.ts';
+import { MAX_LATENCY_MS, restartEmpty } from './steps.ts';
 import { TextSpecification } from './text-specification.ts';
 import type { CrdtCluster } from './types.ts';
 
-const MAX_LATENCY_MS = 25;
 /** The time between two keystrokes. */
 const KEYSTROKE_MS = 5;
 

@@ -9,9 +9,15 @@ import { TOMBSTONE_GC_MS } from '../contract.ts';
 import type { Get } from './history.ts';
 import { newKeys, preferenceListOf, preferenceListsOf } from './placement.ts';
 import { expectHandedOff, expectOnlyOnOwners, expectUpToDate } from './replicas.ts';
+import type { Rule } from './tables.ts';
 import { withSpecialChars } from './texts.ts';
 import type { LeaderlessCluster } from './types.ts';
 import { workloadOf } from './workload.ts';
+
+export const SLOPPY_VISIBILITY_RULE: Rule = {
+  ruleId: 'stand-in-silent',
+  rule: 'Two nodes that reach only each other see their own sloppy puts (handout, The contract)',
+};
 
 const CANDIDATE_KEYS = 200;
 
@@ -41,11 +47,7 @@ export function writeOnIsolatedPair(
     );
   const getOn = (node: NodeId) => {
     const gets = workload.expectSuccess(keys.map((key) => workload.beginGet(node, key, 'sloppy')));
-    for (const get of gets)
-      expectUpToDate(cluster, [get], {
-        ruleId: 'stand-in-silent',
-        rule: 'Two nodes that reach only each other see their own sloppy puts (handout, The contract)',
-      });
+    for (const get of gets) expectUpToDate(cluster, [get], SLOPPY_VISIBILITY_RULE);
     return gets;
   };
 

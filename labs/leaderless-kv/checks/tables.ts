@@ -27,13 +27,18 @@ interface Row {
   readonly line: string;
 }
 
+/** Parses a line that `storage.ts` has logged. `row` is undefined if the line deletes the row. */
+export function parseLogLine(line: string) {
+  const [table, name, row] = JSON.parse(line) as [string, string, unknown];
+  return { id: JSON.stringify([table, name]), table, name, row };
+}
+
 /** The rows that a node would find at its next boot, if all its writes were synced. */
 function rowsOn(cluster: Cluster, node: NodeId): Row[] {
   const rows = new Map<string, Row>();
   for (const line of (cluster.readFile(node, LOG_FILE) ?? '').split('\n').slice(0, -1)) {
-    const [table, name, ...content]: unknown[] = JSON.parse(line);
-    const id = JSON.stringify([table, name]);
-    if (content.length === 0) rows.delete(id);
+    const { id, table, name, row } = parseLogLine(line);
+    if (row === undefined) rows.delete(id);
     else rows.set(id, { table: String(table), name: String(name), line });
   }
   return [...rows.values()];

@@ -114,7 +114,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   ];
   const title = `Rows with ${key}, and the values in messages that name it`;
   const citedValues = values.filter((value) => mentions(finding.evidence, value));
-  const wrongRow = firstWrongRow(trace, { key, changes, citedValues: citedValues });
+  const wrongRow = firstWrongRow(trace, { key, changes, citedValues });
   if (wrongRow !== undefined) {
     const { change, lookAt } = wrongRow;
     const changesSoFar = changes.slice(0, changes.indexOf(change) + 1);

@@ -4,6 +4,7 @@
  * Students choose the format of rows, so values are found in them by their tags.
  */
 import type { Finding, GridCell, NodeId, Ring, StateDiagram } from 'faultlab';
+import { parseLogLine } from '../checks/tables.ts';
 import { containsTag, formatText, tagOf, tagsIn } from '../checks/texts.ts';
 import { type GetResult, OWNERS } from '../contract.ts';
 
@@ -154,15 +155,14 @@ class Tables {
   }
 
   #apply(line: string): void {
-    const [table, name, ...content]: unknown[] = JSON.parse(line);
-    const row = JSON.stringify([table, name]);
-    const tags = content.length === 0 ? [] : tagsIn(line);
+    const { id, row } = parseLogLine(line);
+    const tags = row === undefined ? [] : tagsIn(line);
     for (const tag of tags) {
       if (!this.has(tag)) this.#unsyncedTags.add(tag);
       this.#adjustRowCount(tag, 1);
     }
-    for (const tag of this.#tagsByRow.get(row) ?? []) this.#adjustRowCount(tag, -1);
-    this.#tagsByRow.set(row, tags);
+    for (const tag of this.#tagsByRow.get(id) ?? []) this.#adjustRowCount(tag, -1);
+    this.#tagsByRow.set(id, tags);
   }
 
   #adjustRowCount(tag: string, delta: number): void {

@@ -6,6 +6,7 @@
 import type { NodeId } from 'faultlab';
 import { formatTimestamp } from '../../kit/calls.ts';
 import { between, exchangesOf, mentions, type Trace } from '../../kit/exchanges.ts';
+import { parseLogLine } from '../checks/tables.ts';
 import { tagOf } from '../checks/texts.ts';
 import type { GetResult } from '../contract.ts';
 
@@ -42,7 +43,7 @@ export function changesOf(trace: Trace, key: string): RowChange[] {
       .split('\n')
       .filter((line) => mentions(line, tagOf(key)))
       .map((line) => {
-        const [table, name, row] = JSON.parse(line) as [string, string, unknown];
+        const { table, name, row } = parseLogLine(line);
         return { atMs, node, table, name, row };
       });
   });

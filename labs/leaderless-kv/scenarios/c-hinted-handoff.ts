@@ -7,6 +7,7 @@ import type { Scenario, WireMessage } from 'faultlab';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import type { Put } from '../checks/history.ts';
 import { randomScenario } from '../checks/nemesis.ts';
+import { SLOPPY_VISIBILITY_RULE } from '../checks/pairs.ts';
 import { newKey, newKeysOwnedBy } from '../checks/placement.ts';
 import {
   expectHandedOff,
@@ -130,10 +131,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
           ][round] ?? [];
         cluster.partition([writer, reader]);
         workload.put(writer, key, 'sloppy');
-        expectUpToDate(cluster, [workload.get(reader, key, 'sloppy')], {
-          ruleId: 'stand-in-silent',
-          rule: 'Two nodes that reach only each other see their own sloppy puts (handout, The contract)',
-        });
+        expectUpToDate(cluster, [workload.get(reader, key, 'sloppy')], SLOPPY_VISIBILITY_RULE);
         cluster.partition();
         workload.awaitAll([
           workload.beginPut(round % 2 === 0 ? isolatedOwner : d, key, 'sloppy'),

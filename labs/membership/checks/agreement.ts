@@ -44,8 +44,7 @@ export class Agreement {
   get limitMs(): number {
     const undetectedFailures = (observer: NodeId) =>
       this.#cluster.nodes.filter(
-        (subject) =>
-          !this.#truth.isRunning(subject) && this.#hasWrongView({ observer, subject: subject }),
+        (subject) => !this.#truth.isRunning(subject) && this.#hasWrongView({ observer, subject }),
       ).length;
     const hasManyFailures = this.#truth.running.some(
       (node) => undetectedFailures(node) > CONCURRENT_FAILURES_MAX,

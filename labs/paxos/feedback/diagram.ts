@@ -2,6 +2,7 @@
  * A grid of slots and acceptors, for the page of a run. It shows what the acceptors have replied.
  */
 import { type GridCell, type StateDiagram, sortNodes } from 'faultlab';
+import { keyOf } from '../checks/history.ts';
 import type { PaxosMessage } from '../checks/types.ts';
 import { type Ballot, isBelow, NO_BALLOT, type Proposal, type Slot } from '../contract.ts';
 import { formatBallot, formatValue } from './format.ts';
@@ -18,7 +19,6 @@ export function stateDiagram(): StateDiagram {
   const acceptors = new Map<string, Acceptor>();
   /** The acceptors of each proposal, by its slot and ballot. */
   const votes = new Map<string, Set<string>>();
-  const keyOf = ({ slot, ballot }: Proposal) => `${slot} ${formatBallot(ballot)}`;
   let lastSlot = 0;
 
   function cellOf({ accepted, forgottenBelow }: Acceptor, slot: Slot): GridCell | null {

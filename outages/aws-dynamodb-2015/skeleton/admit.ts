@@ -1,6 +1,6 @@
 /**
- * Which requests the metadata service answers, and in which order: as it was on 20 September 2015. You
- * repair it in part F. Part R always runs on this version.
+ * Which requests the metadata service answers, and in which order: as it was on 20 September 2015.
+ * You repair it in part F. Part R always runs on this version.
  */
 import type { MetadataRequest } from './contract.ts';
 

@@ -32,7 +32,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
   const calls = exchangesOf(trace, (method) => method !== 'publish').filter(({ reply }) => reply);
   const callsTo = (method: string, candidates = calls) =>
     candidates.filter((call) => call.method === method);
-  /** The last calls of an enactor up to `last`, with the plans and the lease that it relied on. */
+  /** An enactor's last calls up to `lastCall`, with the plans and the lease that it relied on. */
   const callsUpTo = (lastCall: Exchange | undefined, count: number) => {
     const enactorCalls = calls.filter(
       ({ from, atMs }) => from === lastCall?.from && atMs <= lastCall.atMs,

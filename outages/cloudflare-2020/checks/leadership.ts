@@ -3,6 +3,7 @@ import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import {
   describeElections,
+  formatPercent,
   hintForDeposedLeader,
   hintForNoSuccessor,
 } from '../feedback/evidence.ts';
@@ -23,7 +24,6 @@ const HEALTHY_PERCENT = 95;
  */
 const AFTER_HEAL_PERCENT = 60;
 export const NEW_LEADER_RULE = `${formatRoundedSeconds(NEW_LEADER_MS)} after the leader has lost its majority, somebody who has one leads (handout, The contract)`;
-const formatPercent = (value: number) => `${value.toFixed(0)} %`;
 
 /** The members by number: the leader first, the others in an order drawn by the seed. */
 export function membersLeaderFirst(

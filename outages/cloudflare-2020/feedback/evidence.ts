@@ -1,6 +1,8 @@
-/** Evidence and hints for the findings of part F. */
+/** Evidence and hints for the findings of parts R and F. */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import type { Store } from '../checks/store.ts';
+
+export const formatPercent = (value: number) => `${value.toFixed(0)} %`;
 
 /**
  * The hint depends on the rule that failed: either the leader resigned, or another member

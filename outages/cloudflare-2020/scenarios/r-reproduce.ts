@@ -8,6 +8,7 @@ import { scheduleTrigger, triggerEndMs } from '../../../labs/kit/outages.ts';
 import { Store } from '../checks/store.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
 import type { FaultEvent, Trigger } from '../contract.ts';
+import { describeElections, formatPercent } from '../feedback/evidence.ts';
 
 const TIME_RANGES = { atMs: [10_000, 20_000], forMs: [0, 60_000] } as const;
 const MEMBER_RANGE = [1, 5] as const;
@@ -27,7 +28,6 @@ const FAILED_PERCENT_MIN = 30;
 const ELECTIONS_MIN = 5;
 const HEALTHY_PERCENT = 95;
 const RECOVERY_MS = 8000;
-const formatPercent = (value: number) => `${value.toFixed(0)} %`;
 
 interface TriggerResult {
   readonly store: Store;
@@ -57,18 +57,17 @@ function runTrigger(cluster: Cluster<PartialPartitionContract>): TriggerResult {
     ruleId: 'not-read-only',
     rule: `The goal: for ${formatRoundedSeconds(OUTAGE_MIN_MS)} or longer, while all of the trigger holds, ${formatPercent(FAILED_PERCENT_MIN)} of the reports or more are not written (handout, The contract)`,
     evidence: isLongEnough
-      ? `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(untilMs)} it was ${formatPercent(failedPercent)}; ${describeElections(store, fromMs)}`
+      ? `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(untilMs)} it was ${formatPercent(failedPercent)}; ${describeLeadership(store, fromMs)}`
       : `all of it holds for ${formatRoundedSeconds(Math.max(0, untilMs - fromMs))} only`,
     lookAt: 'who does not hear the leader, and is the next one any better off?',
   });
   return { store, events, fromMs, untilMs, leaders };
 }
 
-function describeElections(store: Store, fromMs: number): string {
+function describeLeadership(store: Store, fromMs: number): string {
   const elections = store.electionsSince(fromMs);
   if (elections.length === 0) return `${store.leader} led all the time`;
-  const { length } = elections;
-  return `${length} leader${length === 1 ? ' was' : 's were'} elected, the last one ${store.leader} at ${formatRoundedSeconds(elections.at(-1)?.atMs ?? 0)}`;
+  return `${describeElections(store, fromMs)}, the last one ${store.leader} at ${formatRoundedSeconds(elections.at(-1)?.atMs ?? 0)}`;
 }
 
 /** The budget gives the ranges; it cannot say that members are whole numbers. */
@@ -154,7 +153,7 @@ export function triggerIsMinimal(cluster: Cluster<PartialPartitionContract>): vo
     cluster.expect(hasSettled, {
       ruleId: 'superfluous',
       rule: `The goal: with any one of its events left out, the trigger does no lasting harm: soon somebody leads whom all hear, and stays for ${formatRoundedSeconds(STABLE_LEADER_MS)} (handout, The contract)`,
-      evidence: `without ${describeFault(omittedEvent)}, ${describeElections(store, fromMs)}, and none has led for ${formatRoundedSeconds(STABLE_LEADER_MS)} by ${formatRoundedSeconds(cluster.nowMs)}`,
+      evidence: `without ${describeFault(omittedEvent)}, ${describeLeadership(store, fromMs)}, and none has led for ${formatRoundedSeconds(STABLE_LEADER_MS)} by ${formatRoundedSeconds(cluster.nowMs)}`,
       lookAt: 'which of your dead links does nobody miss?',
     });
     for (const event of remainingEvents) store.endFault(event);

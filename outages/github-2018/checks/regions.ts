@@ -175,7 +175,7 @@ export class Regions {
     );
   }
 
-  /** Acknowledged writes that the primary does not have, and that `setAside` has not quarantined. */
+  /** Acknowledged writes that the primary lacks, and that `setAside` has not quarantined. */
   get lostWrites(): readonly AcknowledgedWrite[] {
     const storedWrites = new Set(this.#writesOf(this.primary));
     // The primary's log is read now, so it includes writes that were acknowledged in this instant.

@@ -4,7 +4,7 @@
  */
 import type { TriggerBudget } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
-import { scheduleTrigger } from '../../../labs/kit/outages.ts';
+import { scheduleTrigger, triggerEndMs } from '../../../labs/kit/outages.ts';
 import { GroundTruth } from '../checks/ground-truth.ts';
 import type { BillingCluster } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
@@ -36,7 +36,7 @@ function runTrigger(cluster: BillingCluster): { truth: GroundTruth; baseline: Bi
   cluster.sometimes('all is well before the trigger', truth.overcharges.length === 0);
   cluster.sometimes('cards were charged before the trigger', truth.charges >= 10);
   const baseline = { ...countersOf(truth), atMs: cluster.nowMs };
-  cluster.run(Math.max(...events.map((event) => event.atMs + event.forMs)) - cluster.nowMs);
+  cluster.run(triggerEndMs(events) - cluster.nowMs);
   const overchargedAccounts = truth.overchargedAccounts(EXTRA_CHARGES_MIN);
   cluster.expect(overchargedAccounts.length === 0 || truth.otherCause === undefined, {
     ruleId: 'other-cause',

@@ -1,7 +1,7 @@
 /**
- * The metadata service knows which server holds which partitions. It computes an answer from its store,
- * which costs CPU time, more for a larger membership. `Admission` decides which requests it answers,
- * and in which order.
+ * The metadata service knows which server holds which partitions. It computes an answer from its
+ * store, which costs CPU time, more for a larger membership. `Admission` decides which requests it
+ * answers, and in which order.
  */
 import { Admission } from '../admit.ts';
 import type { MetadataContext, MetadataRequest, Settings } from '../contract.ts';
