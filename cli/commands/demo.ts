@@ -99,7 +99,7 @@ async function showBug(ui: Ui, { lab, mutant, result, run }: DemoRun & { mutant:
   const command = `${ui.command} view ${lab.slug} ${result.id} ${flags}`;
   await writePage(file, {
     replay: run,
-    statePicture: lab.statePicture?.(),
+    stateDiagram: lab.stateDiagram?.(),
     title: result.title,
     lab: lab.title,
     scenario: result.id,

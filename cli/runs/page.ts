@@ -19,7 +19,7 @@ export async function pageOptionsOf(
   const { lab, scenario, shrunk } = run;
   return {
     replay: await replayChosenRun(run),
-    statePicture: lab.statePicture?.(),
+    stateDiagram: lab.stateDiagram?.(),
     title: scenario.title,
     lab: lab.title,
     scenario: scenario.id,

@@ -53,7 +53,7 @@ export async function runScriptToFrame(
   const { view, run } = await steer(session, script, labs);
   const data = runPageData({
     replay: toReplay(run, labs),
-    statePicture: lab.statePicture?.(),
+    stateDiagram: lab.stateDiagram?.(),
     title: 'A steered run',
     lab: lab.title,
     scenario: script.basedOn,

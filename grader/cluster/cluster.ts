@@ -271,7 +271,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     const process = this.#process(node);
     process.crashPoint = undefined;
     process.disk.failNextFsync = false;
-    process.disk.failsFsyncs = false;
+    process.disk.fsyncFailureWindows.clear();
   }
 
   filter(decide: ((message: WireMessage) => FilterDecision) | undefined): void {

@@ -87,3 +87,21 @@ test('a node that is absent joins when it is switched on', async () => {
   });
   expect(outputs).toEqual({ n1: [true], n2: [true] });
 });
+
+test('fsyncs fail until the last of two overlapping windows ends', async () => {
+  const { outputs } = await outputsOf(
+    `for (const file of ['f', 'g']) {
+       await sleep(500);
+       await c.disk.write(file, 'x');
+       c.emit('out', await c.disk.fsync(file).then(() => 'ok', () => 'failed'));
+     }`,
+    {
+      run(cluster) {
+        cluster.failFsyncs('n1', 100);
+        cluster.failFsyncs('n1', 800);
+        cluster.run(2000);
+      },
+    },
+  );
+  expect(outputs.n1).toEqual(['failed', 'ok']);
+});

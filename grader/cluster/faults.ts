@@ -183,10 +183,11 @@ const FAULTS = {
   }),
   failFsyncs: fault({ node, forMs: ms }, ({ process, recordFault, simulation }, args) => {
     const { disk } = process(args.node);
-    disk.failsFsyncs = true;
+    const window = Symbol();
+    disk.fsyncFailureWindows.add(window);
     recordFault(`the fsyncs of ${args.node} fail for ${args.forMs} ms`);
     simulation.schedule(args.forMs * 1000, () => {
-      disk.failsFsyncs = false;
+      disk.fsyncFailureWindows.delete(window);
     });
   }),
   limitDisk: fault({ node, sizeBytes: number(0) }, ({ process, recordFault }, args) => {

@@ -80,8 +80,8 @@ export interface SimulatedLab<C extends Contract = AnyContract>
   readonly diagnose?: Diagnoser;
   /** Explains the abbreviations of this lab's formatters. Labs that use this one inherit it. */
   readonly legend?: readonly LegendEntry[];
-  /** Creates the picture of the protocol's state for the page of one run. */
-  readonly statePicture?: () => StateDiagram;
+  /** Creates the diagram of the protocol's state for the page of one run. */
+  readonly stateDiagram?: () => StateDiagram;
   /** The clocks, operations and goals that `lab steer` offers. */
   readonly steering?: Steering<C>;
   /** Measures what a solution costs. `lab test` runs it once the whole lab passes. */

@@ -209,7 +209,7 @@ const simulatedLabSchema = z.strictObject({
   outputFormatters: recordSchema.optional(),
   messageFormatters: recordSchema.optional(),
   diagnose: functionSchema.optional(),
-  statePicture: functionSchema.optional(),
+  stateDiagram: functionSchema.optional(),
   steering: steeringSchema.optional(),
   legend: z
     .array(

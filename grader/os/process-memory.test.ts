@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { memoryGaugeOf, TASKLIST } from './process-memory.ts';
+import { memoryGaugeOf, PS, TASKLIST } from './process-memory.ts';
 
 test.each(['812,345 K', '812.345 K', '812\u00ff345 Ko', "812'345 K"])(
   'tasklist may write kilobytes as %s',
@@ -11,6 +11,12 @@ test.each(['812,345 K', '812.345 K', '812\u00ff345 Ko', "812'345 K"])(
     ]);
   },
 );
+
+test('the listing of ps gives the parent of each process', () => {
+  expect(PS.parse('  812   77  2048 /usr/local/bin/node\n')).toEqual([
+    { pid: 812, parentPid: 77, program: 'node', bytes: 2048 * 1024 },
+  ]);
+});
 
 test('a gauge reads about what the process says of itself', async () => {
   const gauge = memoryGaugeOf(process.pid);

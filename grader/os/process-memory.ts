@@ -22,14 +22,14 @@ interface ProcessListCommand {
   readonly parse: (output: string) => ProcessInfo[];
 }
 
-const PS: ProcessListCommand = {
+export const PS: ProcessListCommand = {
   command: ['ps', '-axww', '-o', 'pid=,ppid=,rss=,comm='],
   intervalMs: 200,
   parse: (output) =>
     [...output.matchAll(/^ *(\d+) +(\d+) +(\d+) +(.*)$/gm)].map(
       ([, pid, parentPid, kilobytes, path = '']) => ({
         pid: Number(pid),
-        parent: Number(parentPid),
+        parentPid: Number(parentPid),
         program: path.slice(path.lastIndexOf('/') + 1),
         bytes: Number(kilobytes) * BYTES_PER_KB,
       }),

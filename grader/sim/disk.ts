@@ -76,8 +76,8 @@ export class SimDisk {
   limitBytes = Number.POSITIVE_INFINITY;
   /** The next fsync fails. */
   failNextFsync = false;
-  /** Every fsync fails. */
-  failsFsyncs = false;
+  /** Every fsync fails while any of these windows is open. */
+  readonly fsyncFailureWindows = new Set<symbol>();
 
   read(file: string): string | undefined {
     return this.#files.get(file)?.content;
@@ -132,7 +132,7 @@ export class SimDisk {
   fsync(file: string): 'ok' | 'ENOENT' | 'EIO' {
     const inode = this.#files.get(file);
     if (inode === undefined) return 'ENOENT';
-    if (this.failNextFsync || this.failsFsyncs) {
+    if (this.failNextFsync || this.fsyncFailureWindows.size > 0) {
       // As on Linux, the pages are marked clean: reads still see them, but a crash loses them.
       this.failNextFsync = false;
       inode.unsyncedChanges = [];
@@ -162,7 +162,7 @@ export class SimDisk {
   }
 
   syncDirectory(): 'ok' | 'EIO' {
-    if (this.failNextFsync || this.failsFsyncs) {
+    if (this.failNextFsync || this.fsyncFailureWindows.size > 0) {
       this.failNextFsync = false;
       return 'EIO';
     }

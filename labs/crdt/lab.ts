@@ -59,7 +59,7 @@ export default defineLab({
   randomize: { names: ['r', 'g', 't', 's', 'j', 'l'], clocksApartMs: 60_000 },
   hours: '14–20',
   benchmark,
-  statePicture: stateDiagram,
+  stateDiagram,
   messageFormatters,
   outputFormatters,
   explain,

@@ -35,7 +35,7 @@ export default defineLab({
   hours: '8–15',
   legend,
   benchmark,
-  statePicture: raftDiagram,
+  stateDiagram: raftDiagram,
   randomize: { names: ['n', 'c'], clocksApartMs: 60_000 },
   prepare: (cluster) => void kvWorkload(cluster),
   outputFormatters,

@@ -37,7 +37,7 @@ export default defineLab({
   benchmark,
   randomize: { names: ['c'], clocksApartMs: 60_000 },
   diagnose,
-  statePicture: stateDiagram,
+  stateDiagram,
   clauses,
   envelope,
   steering,

@@ -28,7 +28,7 @@ export default defineLab({
   methods: ['get', 'put', 'inspect', 'preferenceLists'],
   randomize: { names: ['n'], clocksApartMs: 1000 },
   diagnose,
-  statePicture: stateDiagram,
+  stateDiagram,
   hours: '18–25',
   benchmark,
   explain,

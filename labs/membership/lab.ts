@@ -33,7 +33,7 @@ export default defineLab({
   randomize: { names: ['h', 'n', 'j'], clocksApartMs: 60_000 },
   hours: '10–16',
   benchmark,
-  statePicture: stateDiagram,
+  stateDiagram,
   clauses,
   envelope,
   hunts,

@@ -37,7 +37,7 @@ export default defineLab({
   hours: '12–16',
   legend,
   benchmark,
-  statePicture: stateDiagram,
+  stateDiagram,
   clauses: CLAUSES,
   envelope: ENVELOPE,
   steering,

@@ -23,7 +23,7 @@ export default defineLab({
   steering,
   invariants: () => [],
   benchmark,
-  statePicture: stateDiagram,
+  stateDiagram,
   diagnose,
   messageFormatters,
   outputFormatters,

@@ -27,7 +27,7 @@ export default defineLab({
   diagnose,
   legend,
   messageFormatters,
-  statePicture: membershipDiagram,
+  stateDiagram: membershipDiagram,
   prepare: (cluster) => void observationsOf(cluster, cluster.nodes),
   clauses,
   envelope,

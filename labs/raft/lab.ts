@@ -34,7 +34,7 @@ export default defineLab({
   hours: '25–40',
   legend,
   benchmark,
-  statePicture: raftDiagram,
+  stateDiagram: raftDiagram,
   messageFormatters,
   prepare(cluster, scenario) {
     membersOf(cluster, cluster.nodes);

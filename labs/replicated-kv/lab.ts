@@ -78,7 +78,7 @@ export default defineLab({
   hours: '20–30',
   legend,
   benchmark,
-  statePicture: stateDiagram,
+  stateDiagram,
   randomize: { names: ['s', 'n', 'c'], clocksApartMs: 60_000 },
   messageFormatters,
   clauses,

@@ -56,7 +56,7 @@ export default defineLab({
   hours: '32–48',
   legend,
   benchmark,
-  statePicture: stateDiagram,
+  stateDiagram,
   outputFormatters,
   // Only clients get random names, because the contract fixes the rest: `k1` … are the controllers,
   // and `p1`, `p2`, `p3` are group `p`. The contract also bounds the clock offset.

@@ -89,6 +89,11 @@ const variants: readonly Variant[] = [
     what: 'Written from the handout alone: short timeouts, facts instead of consent, a late resignation.',
     edit: fromIndependent('election.ts'),
   },
+  {
+    name: 'deprecated-names',
+    what: 'Uses the deprecated names of the contract.',
+    edit: [edit('.callPeer(', '.ask('), edit('shouldHandleVoteRequest(', 'considers(')],
+  },
 ];
 
 export default variants;

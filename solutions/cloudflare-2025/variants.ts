@@ -79,6 +79,11 @@ const variants: readonly Variant[] = [
     what: 'Written from the handout alone: edges check nothing, and canaries are drawn by chance.',
     edit: fromIndependent('bots.ts', 'rollout.ts'),
   },
+  {
+    name: 'deprecated-names',
+    what: 'Uses the deprecated names of the contract.',
+    edit: [{ file: 'bots.ts', find: '#disk.save(', replace: '#disk.keep(' }],
+  },
 ];
 
 export default variants;

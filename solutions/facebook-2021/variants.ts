@@ -70,6 +70,11 @@ const variants: readonly Variant[] = [
     what: 'Written from the handout alone: one healthy witness is reason enough to withdraw.',
     edit: fromIndependent('advertise.ts'),
   },
+  {
+    name: 'deprecated-names',
+    what: 'Uses the deprecated names of the contract.',
+    edit: [{ file: 'advertise.ts', find: '.getView(', replace: '.ask(' }],
+  },
 ];
 
 export default variants;

@@ -32,12 +32,12 @@ describe.each(labs)('$slug', (lab) => {
     });
   }
 
-  if (lab.statePicture !== undefined) {
+  if (lab.stateDiagram !== undefined) {
     test('the state diagram follows the first scenario of each part', LONG, async () => {
       const rowCounts: number[] = [];
       for (const { id } of lab.parts.flatMap((part) => part.scenarios.slice(0, 1))) {
         const { trace } = await replay({ ...reference, scenario: id, seed: 1 });
-        const diagram = lab.statePicture?.();
+        const diagram = lab.stateDiagram?.();
         for (const record of trace) diagram?.update(record);
         for (const shape of shapesOf(diagram?.draw())) {
           const cells = shape.rows.map((row) => ('bars' in row ? row.bars : row.cells));
@@ -83,7 +83,7 @@ test.each(['raft', 'replicated-kv'])(
   LONG,
   async (slug) => {
     const lab = labs.find((candidate) => candidate.slug === slug);
-    if (lab?.statePicture === undefined) throw new Error(`${slug} has no state diagram`);
+    if (lab?.stateDiagram === undefined) throw new Error(`${slug} has no state diagram`);
     let [comparedCount, unknownCount] = [0, 0];
     // Part C is about crashes and changes of leaders.
     for (const { id } of scenariosOf(lab).filter(({ id }) => /^C[1-8]$/.test(id))) {
@@ -93,7 +93,7 @@ test.each(['raft', 'replicated-kv'])(
         scenario: id,
         seed: 1,
       });
-      const diagram: StateDiagram = lab.statePicture();
+      const diagram: StateDiagram = lab.stateDiagram();
       const appliedTerms = new Map<string, number | undefined>();
       for (const record of trace) {
         const { emitted } = record.details;

@@ -13,7 +13,7 @@ async function replayWithDiagram(slug: string, scenario: string, mutant?: string
   const edits = mutants.find(({ name }) => name === mutant)?.edit;
   const submission = solutionFolder(slug);
   const { trace, result } = await replay({ lab: slug, submission, scenario, seed: 1, edits });
-  const diagram = asSimulated(await loadLab(slug)).statePicture?.();
+  const diagram = asSimulated(await loadLab(slug)).stateDiagram?.();
   if (diagram === undefined) throw new Error(`${slug} has no state diagram`);
   if (result.finding) diagram.focusOn?.(result.finding);
   return { trace, diagram };

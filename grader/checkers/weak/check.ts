@@ -199,10 +199,10 @@ class Arbitration {
     const descriptions: Readonly<Record<EdgeReason['visible'], string>> = {
       'own writes': `it is client ${client}'s own`,
       'earlier reads': `client ${client} had read it before`,
-      'read in order': 'the same transaction had read from it before',
-      'read together': 'the same transaction reads from it',
+      'monotonic atomic view': 'the same transaction had read from it before',
+      'atomic visibility': 'the same transaction reads from it',
       prefix: `client ${session} wrote it before something that the same transaction reads`,
-      sources: 'its reader wrote something that the same transaction reads',
+      'read dependencies': 'its reader wrote something that the same transaction reads',
       'causal past': 'it is in the causal past of that read',
     };
     return descriptions[visible];

@@ -13,7 +13,7 @@ export type InternalAnomalyKind =
   /** The read follows a write of its own transaction, but returns another transaction's write. */
   | 'replaced'
   /** The read returns less than an earlier read of its own transaction. */
-  | 'receded'
+  | 'non-monotonic read'
   /** The read returns a version that its writer then overwrote or appended to. */
   | 'intermediate';
 
@@ -76,8 +76,8 @@ function describeAnomaly(
   const read = `${name(owner[row]!)} read ${formatValue(keys[key[row]!])} as ${formatValue(value[row] ?? null)}`;
   if (write !== undefined)
     return `${read}: ${formatValue(value[write])} is from the middle of ${name(owner[write]!)}, which then wrote more to it.`;
-  const verb = kind === 'receded' ? 'read' : 'written';
-  const earlier = kind === 'receded' ? earlierRows.reads[0] : earlierRows.writes[0];
+  const verb = kind === 'non-monotonic read' ? 'read' : 'written';
+  const earlier = kind === 'non-monotonic read' ? earlierRows.reads[0] : earlierRows.writes[0];
   return `${read}, although it had ${verb} ${formatValue(value[earlier!])} before.`;
 }
 
@@ -95,7 +95,7 @@ export function registerReadCheck(
       anomalies.push({ kind: isOlder ? 'missed' : 'replaced' });
     }
     if (readValue === initial && reads.some((read) => (value[read] ?? null) !== initial))
-      anomalies.push({ kind: 'receded' });
+      anomalies.push({ kind: 'non-monotonic read' });
     const write = source[row]!;
     if (write >= 0 && intermediate[write] === 1) anomalies.push({ kind: 'intermediate', write });
     return anomalies;
@@ -124,7 +124,8 @@ export function listReadCheck(
       anomalies.push({ kind: hasOwnWrites ? 'replaced' : 'missed' });
     }
     const earlier = listOf(value[reads[0] ?? row]).at(-1);
-    if (earlier !== undefined && !readValue.includes(earlier)) anomalies.push({ kind: 'receded' });
+    if (earlier !== undefined && !readValue.includes(earlier))
+      anomalies.push({ kind: 'non-monotonic read' });
     const lastExternalElement =
       readValue[readValue.length - 1 - (endsWithOwnWrites ? writes.length : 0)];
     const write =

@@ -18,13 +18,13 @@ export type VisibilityRule =
   /** Writes that the reader's session has read before. */
   | 'earlier reads'
   /** Writes of transactions that the reader has already read from. */
-  | 'read in order'
+  | 'monotonic atomic view'
   /** Writes of transactions that the reader reads from at any point. */
-  | 'read together'
+  | 'atomic visibility'
   /** Earlier writes in the session of a transaction that the reader reads from. */
   | 'prefix'
   /** Writes read earlier in the session of a transaction that the reader reads from. */
-  | 'sources'
+  | 'read dependencies'
   /** Writes that precede the reader in the transitive closure of session order and wr edges. */
   | 'causal past';
 
@@ -53,7 +53,7 @@ export const WEAK_MODELS = {
   'monotonic-reads': {
     sessionOrderScope: 'no',
     visible: ['earlier reads'],
-    forbids: ['receded'],
+    forbids: ['non-monotonic read'],
     guarantee: 'a session never sees less than it has seen before',
   },
   'monotonic-writes': {
@@ -64,18 +64,18 @@ export const WEAK_MODELS = {
   'writes-follow-reads': {
     sessionOrderScope: 'no',
     writesFollowReads: true,
-    visible: ['sources'],
+    visible: ['read dependencies'],
     guarantee: 'whoever sees a write also sees what its writer had read',
   },
   'monotonic-read-committed': {
     sessionOrderScope: 'all',
-    visible: ['read in order'],
+    visible: ['monotonic atomic view'],
     forbids: ATOMICITY_ANOMALIES,
     guarantee: 'a transaction reads only committed data, and never goes backwards',
   },
   'session-read-atomic': {
     sessionOrderScope: 'all',
-    visible: ['own writes', 'read together'],
+    visible: ['own writes', 'atomic visibility'],
     forbids: ATOMICITY_ANOMALIES,
     guarantee: 'a transaction sees all of another, or nothing of it',
   },

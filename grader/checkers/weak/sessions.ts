@@ -93,7 +93,7 @@ export class Sessions {
   }
 
   /** session → key → the session's writers of the key, or the writers that it read the key from */
-  #ordersByKey(kind: 'writers' | 'sources'): ReadonlyMap<number, SessionOrder>[] {
+  #ordersByKey(kind: 'writers' | 'read dependencies'): ReadonlyMap<number, SessionOrder>[] {
     const { readsByTxn, writes } = this.#reads;
     return this.#txnsBySession.map((list) => {
       const orders = new Map<number, SessionOrder>();
@@ -117,7 +117,7 @@ export class Sessions {
     rule: 'own writes' | 'earlier reads',
     { visitWriter, visitPrefix }: Visitor,
   ): void {
-    const orders = this.#ordersByKey(rule === 'own writes' ? 'writers' : 'sources');
+    const orders = this.#ordersByKey(rule === 'own writes' ? 'writers' : 'read dependencies');
     for (const [t, list] of this.#reads.readsByTxn.entries()) {
       /** key → the writer that this transaction last read it from */
       const latest = new Map<number, number>();
@@ -135,13 +135,13 @@ export class Sessions {
   /** Applies the rules that depend on the other reads of the same transaction. */
   #visitTransactionRules(rule: VisibilityRule, { visitWriter, visitPrefix }: Visitor): void {
     const { readsByTxn, writes } = this.#reads;
-    const usesOwnReadsOnly = rule === 'read in order' || rule === 'read together';
+    const usesOwnReadsOnly = rule === 'monotonic atomic view' || rule === 'atomic visibility';
     const orders = usesOwnReadsOnly
       ? []
-      : this.#ordersByKey(rule === 'prefix' ? 'writers' : 'sources');
+      : this.#ordersByKey(rule === 'prefix' ? 'writers' : 'read dependencies');
     for (const list of readsByTxn) {
       for (const [i, read] of list.entries()) {
-        const others = rule === 'read in order' ? list.slice(0, i) : list;
+        const others = rule === 'monotonic atomic view' ? list.slice(0, i) : list;
         for (const { from } of others) {
           if (from === INITIAL) continue;
           if (usesOwnReadsOnly) {
@@ -150,7 +150,7 @@ export class Sessions {
           }
           const order = orders[this.#session[from]!]?.get(read.key);
           // For `sources`, the writer's own reads count too.
-          const end = this.#positions[from]! + (rule === 'sources' ? 1 : 0);
+          const end = this.#positions[from]! + (rule === 'read dependencies' ? 1 : 0);
           if (order !== undefined) visitPrefix(order, order.countBelow(end), read);
         }
       }

@@ -80,10 +80,11 @@ function holdsByBruteForce(history: TransactionHistory, model: WeakModel): boole
       const sameTxnReads = reads.filter((r) => r.reader === reader && r.from !== undefined);
       if (rule === 'own writes') return isEarlier(w, reader);
       if (rule === 'earlier reads') return false;
-      if (rule === 'read in order') return sameTxnReads.some((r) => r.i < i && r.from === w);
-      if (rule === 'read together') return sameTxnReads.some((r) => r.from === w);
+      if (rule === 'monotonic atomic view')
+        return sameTxnReads.some((r) => r.i < i && r.from === w);
+      if (rule === 'atomic visibility') return sameTxnReads.some((r) => r.from === w);
       if (rule === 'prefix') return sameTxnReads.some((r) => isEarlier(w, r.from!));
-      if (rule === 'sources') return false;
+      if (rule === 'read dependencies') return false;
       return happensBefore.has(`${w} ${reader}`);
     });
   /** Whether the write must be visible because an earlier read of this key returned it. */
@@ -96,7 +97,7 @@ function holdsByBruteForce(history: TransactionHistory, model: WeakModel): boole
       );
       if (rule === 'earlier reads')
         return hadSeen || committedTxns.some((t) => isEarlier(t, reader) && hasReadWrite(t));
-      if (rule !== 'sources') return false;
+      if (rule !== 'read dependencies') return false;
       const sources = reads
         .filter((r) => r.reader === reader && r.from !== undefined)
         .map((r) => r.from!);

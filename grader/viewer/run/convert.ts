@@ -18,11 +18,11 @@ export interface RunPageOptions
   extends Pick<RunPageData, 'title' | 'lab' | 'scenario' | 'command'> {
   readonly replay: Replay;
   readonly shrunk?: string;
-  readonly statePicture?: StateDiagram | undefined;
+  readonly stateDiagram?: StateDiagram | undefined;
 }
 
 export function runPageData(options: RunPageOptions): RunPageData {
-  const { replay, title, lab, scenario, command, shrunk, statePicture } = options;
+  const { replay, title, lab, scenario, command, shrunk, stateDiagram } = options;
   const { trace } = replay;
   const { finding, seed, verdict, chart } = replay.result;
   const activeNodes = new Set(trace.map(({ node }) => node));
@@ -32,7 +32,7 @@ export function runPageData(options: RunPageOptions): RunPageData {
   const metadata = { title, lab, scenario, seed, verdict, command };
   const optionalFields = { shrunk, ...(chart && { chart }) };
   const buildFrames = (violation?: Violation) =>
-    statePicture && framesOf(statePicture, trace, violation);
+    stateDiagram && framesOf(stateDiagram, trace, violation);
   if (finding === undefined)
     return {
       ...metadata,

@@ -44,7 +44,7 @@ test('a timeline is unwrapped, and a drawing is left as it is', () => {
 });
 
 test('a state diagram has a frame for each change, and is dropped if it throws', () => {
-  const { frames: page, events } = runPageData({ ...options, statePicture: sampleDiagram() });
+  const { frames: page, events } = runPageData({ ...options, stateDiagram: sampleDiagram() });
   expect(page?.frames.map(({ event }) => events[event]?.kind)).toEqual([
     'boot',
     'boot',
@@ -54,8 +54,8 @@ test('a state diagram has a frame for each change, and is dropped if it throws',
   ]);
   // n1 is up again in the last frame, so that row is stored once.
   expect(page?.rows).toHaveLength(4);
-  const statePicture = { ...sampleDiagram(), draw: () => JSON.parse('') };
-  expect(runPageData({ ...options, statePicture }).frames).toBeUndefined();
+  const stateDiagram = { ...sampleDiagram(), draw: () => JSON.parse('') };
+  expect(runPageData({ ...options, stateDiagram }).frames).toBeUndefined();
 });
 
 test('a node that never booted has no lane', () => {

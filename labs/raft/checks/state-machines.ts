@@ -96,7 +96,7 @@ export class StateMachines {
           'do the index and the data of a snapshot stay together, and unchanged, on all ways?',
       });
     }
-    Object.assign(this.#machine(node), { index, restoredTo: index });
+    Object.assign(this.#machine(node), { index, restoredIndex: index });
   }
 
   appliedUpTo(node: NodeId): LogIndex {

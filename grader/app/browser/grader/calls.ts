@@ -39,7 +39,7 @@ export const RPC_HANDLERS = {
     const replayOptions = { scenario: id, seed: run.seed, ...(shrunk && { plan: shrunk.plan }) };
     return runPageData({
       replay: await replayInSession(session, replayOptions, await withUsedLabs(lab)),
-      statePicture: lab.statePicture?.(),
+      stateDiagram: lab.stateDiagram?.(),
       title,
       lab: lab.title,
       scenario: id,

@@ -133,7 +133,7 @@ describe.skipIf(CHROMIUM === undefined)(
 
     test('the state diagram follows the selected event, and plays up to the violation', async () => {
       const page = await open(
-        await buildRunPage({ ...samplePage(), statePicture: sampleDiagram() }),
+        await buildRunPage({ ...samplePage(), stateDiagram: sampleDiagram() }),
       );
       const cells = () => page.locator('.state-diagram .cell').allTextContents();
       expect(await cells()).toEqual(['up', 'up', 'up']);
