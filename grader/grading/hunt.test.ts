@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { course } from '../lab/catalog.ts';
 import { asSimulated, huntsOf, isSimulated, runnableScenariosOf } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
@@ -7,16 +7,6 @@ import type { Scenario } from '../lab/scenario.ts';
 import { solutionFolder } from '../os/paths.ts';
 import { scenarioOf } from '../testing/run.ts';
 import { hunt, type SeedBatch, seedBatchesOf } from './hunt.ts';
-
-// The runner fails seed 3 only, and never finishes shrinking it.
-vi.mock('./grade.ts', () => ({
-  openRunner: async () => ({
-    runSeeds: async (_scenario: string, seeds: readonly number[]) =>
-      seeds.map((seed) => ({ seed, verdict: seed === 3 ? 'failed' : 'passed', traceHash: 'hash' })),
-    shrink: () => new Promise(() => {}),
-    close: async () => {},
-  }),
-}));
 
 function firstBatches(
   hunts: readonly Scenario[],
@@ -64,19 +54,29 @@ test.each([
 });
 
 test('a hunt that is aborted while shrinking reports the failing seed', async () => {
-  const lab = asSimulated(await loadLab('raft'));
+  const lab = asSimulated(await loadLab('payments'));
   const controller = new AbortController();
-  const outcome = await hunt({
+  const find = 'if (!(error instanceof RpcError)) throw error;';
+  const options = {
     lab,
     hunts: huntsOf(lab),
-    submission: solutionFolder('raft'),
+    submission: solutionFolder('payments'),
+    // A rare bug, so that the first seed of the batch passes.
+    edits: [{ file: 'payments.ts', find, replace: 'if (Math.random() < 0.02) throw error;' }],
     firstSeed: 1,
     jobs: 1,
     isPastDeadline: () => true,
     signal: controller.signal,
+  };
+  const finished = await hunt(options);
+  const seed = finished.type === 'found' ? finished.result.firstBad?.seed : undefined;
+  expect(seed).toBeGreaterThan(options.firstSeed);
+
+  const aborted = await hunt({
+    ...options,
     onProgress({ activity }) {
       if (activity.startsWith('shrinking')) controller.abort();
     },
   });
-  expect(outcome).toMatchObject({ type: 'nothing', unshrunkFailure: { seed: 3 } });
+  expect(aborted).toMatchObject({ type: 'nothing', unshrunkFailure: { seed } });
 });

@@ -290,5 +290,5 @@ test('steering begins just before any event of a run, with its messages in fligh
 
 test('a lab whose messages may not be late cannot be steered', async () => {
   const start = await startSteering(await openPingerSession({ faults: { crash: {} } }), {});
-  expect(start).toMatchObject({ what: expect.stringContaining('test cannot be steered') });
+  expect(start).toMatchObject({ problem: expect.stringContaining('test cannot be steered') });
 });

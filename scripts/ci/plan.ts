@@ -111,7 +111,7 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
 function contractSuite(lab: Lab): Suite {
   const tests = [
     ...['contract', 'messages'].map((name) => `tests/contract/${name}.ts`),
-    ...['free-points', 'no-op-programs'].map((name) => `grader/authoring/${name}.ts`),
+    ...['no-op-check', 'no-op-programs'].map((name) => `grader/authoring/${name}.ts`),
   ];
   const reportingPaths = ['grader/report/terminal.ts', 'grader/results'];
   const labFiles = [contractTestOf(lab), `solutions/${lab.slug}/messages.txt`];

@@ -122,7 +122,7 @@ test('judgeHistory returns the evidence as grounds', () => {
   expect(verdict).toBe('violated');
   expect(judgeHistory(history, { model: casRegister<number>(0) })).toMatchObject({
     verdict,
-    grounds: evidence,
+    grounds: JSON.parse(JSON.stringify(evidence)),
   });
 });
 

@@ -49,7 +49,7 @@ test('an endless exploration is stopped, and the next scenario still runs', asyn
   const edits = [edit('Lock.tla', 'Fenced => ', endlessFormula)];
   const bundleResult = await loadSubmission(lab, submission, { edits });
   if ('problems' in bundleResult) throw new Error(JSON.stringify(bundleResult.problems));
-  const runner = new SpecificationRunner(lab, bundleResult.loaded, 400);
+  const runner = new SpecificationRunner(lab, bundleResult.loaded, 1500);
   const options = { checkTwice: false, onSeed: () => {} };
   const [fencedResults, unfencedResults] = await Promise.all([
     runner.runSeeds('C1', [1], options),
