@@ -62,7 +62,7 @@ test('a hunt that is aborted while shrinking reports the failing seed', async ()
     hunts: huntsOf(lab),
     submission: solutionFolder('payments'),
     // A rare bug, so that the first seed of the batch passes.
-    edits: [{ file: 'payments.ts', find, replace: 'if (Math.random() < 0.02) throw error;' }],
+    edits: [{ file: 'payments.ts', find, replace: 'if (Math.random() < 0.005) throw error;' }],
     firstSeed: 1,
     jobs: 1,
     isPastDeadline: () => true,
