@@ -133,7 +133,7 @@ function performEffect(effect: Effect, host: HostFunctions): string {
       return problem && `the reply cannot be sent: ${problem}`;
     }
     case 'emit': {
-      // The host reads the hash of the value from the copyStats.
+      // The host reads the hash of the value from `copyStats`.
       const value = copy(effect.value);
       if (copyStats.sizeBytes === -1)
         return describeNonPlain(effect.value, effect.name) ?? 'not plain data';
