@@ -1,4 +1,6 @@
-/** For diagnoses of stores on Raft: outlines the text of a snapshot, whose format students choose. */
+/**
+ * For diagnoses of stores on Raft: outlines the text of a snapshot, whose format students choose.
+ */
 import type { NodeId } from 'faultlab';
 import { formatValue } from './calls.ts';
 import type { Trace } from './exchanges.ts';

@@ -137,7 +137,9 @@ export class StoreTrace {
   /** The first application of each log entry. */
   readonly entries: readonly AppliedStep[];
   readonly #trace: Trace;
-  /** The deliveries of replies that say ok. An exchange knows only the first reply to its request. */
+  /**
+   * The deliveries of replies that say ok. An exchange knows only the first reply to its request.
+   */
   readonly #okReplies: Trace;
   readonly #summarize: (value: unknown) => unknown;
 

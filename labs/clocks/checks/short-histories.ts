@@ -1,6 +1,6 @@
 /**
- * Parts A to C: all short histories of the three clocks. Each history runs on nodes of its own, whose
- * clocks are new, and is one step of a plan, so that shrinking finds the one that fails.
+ * Parts A to C: all short histories of the three clocks. Each history runs on nodes of its own,
+ * whose clocks are new, and is one step of a plan, so that shrinking finds the one that fails.
  */
 
 import { type NodeId, type NodeIds, planned } from 'faultlab';

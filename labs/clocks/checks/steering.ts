@@ -1,4 +1,6 @@
-/** What `lab steer clocks` offers. The drift of clocks is bounded, so time passes for all at once. */
+/**
+ * What `lab steer clocks` offers. The drift of clocks is bounded, so time passes for all at once.
+ */
 import type { Steering } from 'faultlab';
 
 const CLOCK_NODE_KINDS = ['l', 'v', 'h'];

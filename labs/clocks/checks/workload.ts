@@ -36,7 +36,9 @@ export function compareAll(cluster: ClocksCluster, events: readonly StampedEvent
   cluster.invoke(cluster.nodes[0] ?? '', 'compare', events);
 }
 
-/** Up to four nodes sort the events, each from another order. The invariant compares the results. */
+/**
+ * Up to four nodes sort the events, each from another order. The invariant compares the results.
+ */
 export function sortOnNodes(cluster: ClocksCluster, events: readonly StampedEvent<unknown>[]) {
   for (const node of cluster.nodes.slice(0, 4))
     cluster.invoke(node, 'sort', cluster.draw.shuffle(events));

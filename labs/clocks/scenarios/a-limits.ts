@@ -1,4 +1,6 @@
-/** Part A, continued: all short histories of the clock, and the mutex at the limits of its contract. */
+/**
+ * Part A, continued: all short histories of the clock, and the mutex at the limits of its contract.
+ */
 
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';

@@ -1,4 +1,7 @@
-/** Part B, continued: all short histories of the clock, and the broadcast at the limits of its contract. */
+/**
+ * Part B, continued: all short histories of the clock, and the broadcast at the limits of its
+ * contract.
+ */
 
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
@@ -33,7 +36,9 @@ function sendEdgeCaseStrings(cluster: ClocksCluster): void {
     }
 }
 
-/** Nodes answer from inside `deliver`: their own messages, answers, and messages that have waited. */
+/**
+ * Nodes answer from inside `deliver`: their own messages, answers, and messages that have waited.
+ */
 function replyDuringDelivery(cluster: ClocksCluster): void {
   const { b1, b2, b3 } = cluster.ids;
   setLinkLatency(cluster, b1, b3, 300);

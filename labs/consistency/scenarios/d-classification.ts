@@ -28,7 +28,9 @@ import {
 } from '../checks/stores.ts';
 import type { ConsistencyContract } from '../checks/types.ts';
 
-/** Each lag lasts for three seeds, in which each store has all three leaders. The last is random. */
+/**
+ * Each lag lasts for three seeds, in which each store has all three leaders. The last is random.
+ */
 const LAGS_MS = [LAG_MIN_MS, LAG_MAX_MS, undefined].flatMap((lagMs) => [lagMs, lagMs, lagMs]);
 
 const classificationScenario = (

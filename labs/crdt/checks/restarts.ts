@@ -25,7 +25,9 @@ export function runWithInstantRestarts(cluster: Cluster, forMs: number): void {
 /** Restarts a node, and returns when the fault that goes with the restart is over. */
 type Race = (cluster: Cluster, node: NodeId) => void;
 
-/** The node restarts when the `ordinal`-th message from or to it leaves, and that message is late. */
+/**
+ * The node restarts when the `ordinal`-th message from or to it leaves, and that message is late.
+ */
 const withLateMessage =
   (direction: 'from' | 'to', ordinal: number, delayMs: number): Race =>
   (cluster, node) => {

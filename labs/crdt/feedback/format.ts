@@ -16,7 +16,9 @@ export function formatValue(type: TypeName, replicaValue: unknown): string {
   return type === 'set' ? formatList(replicaValue) : formatPlain(replicaValue);
 }
 
-/** A word as it is. Any other string is quoted, so that the reader sees where it begins and ends. */
+/**
+ * A word as it is. Any other string is quoted, so that the reader sees where it begins and ends.
+ */
 export const quoteIfNeeded = (text: string) =>
   /^[a-z]\w*$/i.test(text) ? text : JSON.stringify(text);
 

@@ -1,4 +1,6 @@
-/** Draws the texts of part C over time: a column per replica, and a row per run of changes on one. */
+/**
+ * Draws the texts of part C over time: a column per replica, and a row per run of changes on one.
+ */
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 

@@ -145,9 +145,9 @@ const LOADING_ERRORS = {
 };
 
 /**
- * Interceptors that refuse the first request of each of these kinds, and pass the others to `inner`.
- * A broker that has just started sometimes does that; here it always happens, so that no verdict
- * depends on luck.
+ * Interceptors that refuse the first request of each of these kinds, and pass the others to
+ * `inner`. A broker that has just started sometimes does that; here it always happens, so that no
+ * verdict depends on luck.
  */
 export function rejectFirstRequests(
   ctx: KafkaContext,

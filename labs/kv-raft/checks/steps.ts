@@ -70,7 +70,9 @@ export function startWithLeader(cluster: Cluster<KvRaftContract>) {
   return { workload, x, leader: workload.awaitLeader() };
 }
 
-/** Lets each client put a value, so that it knows the leader and has a session. Returns the leader. */
+/**
+ * Lets each client put a value, so that it knows the leader and has a session. Returns the leader.
+ */
 export function warmUpClients(cluster: Cluster<KvRaftContract>): NodeId {
   const workload = kvWorkload(cluster);
   workload.awaitLeader();
@@ -133,7 +135,10 @@ export function rejoinIsolatedLeader(
   settleSlowClients(cluster);
 }
 
-/** Makes `successor` the leader of three servers, with its memory intact: only its log can win a vote. */
+/**
+ * Makes `successor` the leader of three servers, with its memory intact: only its log can win a
+ * vote.
+ */
 export function transferLeadership(
   cluster: Cluster<KvRaftContract>,
   successor: NodeId,

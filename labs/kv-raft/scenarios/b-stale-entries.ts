@@ -35,9 +35,9 @@ const OPERATION_PAIRS = [
 ] as const;
 
 /**
- * When the copy of a request arrives, and when the next operation begins, after the first began. The
- * copy comes before or after the first entry is applied. Its own entry is applied while the next
- * operation waits.
+ * When the copy of a request arrives, and when the next operation begins, after the first began.
+ * The copy comes before or after the first entry is applied. Its own entry is applied while the
+ * next operation waits.
  */
 const DUPLICATE_TIMINGS = [
   { duplicateDelayMs: SLOWEST_FSYNC_MS - 10, nextCallMs: 0 },
@@ -108,8 +108,8 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       const isolatedClients = [c1, c2, c3];
       const others = isolateWithClients(cluster, leader, isolatedClients);
       slowClocks(cluster, [leader, ...isolatedClients]);
-      // In the new leader's log, these three meet a no-op, an equal append with an equal number from
-      // c4, and an older request of c3.
+      // In the new leader's log, these three meet a no-op, an equal append with an equal number
+      // from c4, and an older request of c3.
       const value = workload.newValue();
       for (const [client, operation] of [
         [c1, operationOf(cluster, 'cas', z)],

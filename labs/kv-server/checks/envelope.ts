@@ -25,7 +25,9 @@ export type LeaseInput = {
   readonly renewals: number;
   /** The pause before each renewal, in lengths of the lease. Beyond 1, the lease may be lost. */
   readonly pauseInLeases: number;
-  /** Whether it releases the lease: even one that it knows to be lost, or never, so that it expires. */
+  /**
+   * Whether it releases the lease: even one that it knows to be lost, or never, so that it expires.
+   */
   readonly releases: 'always' | 'ifHeld' | 'never';
 };
 

@@ -69,8 +69,8 @@ export class LeaseGrants {
   }
 
   /**
-   * Notes that a client asks for the lease, and returns the function that checks its token. A paused
-   * client may learn of its grant late, when the token is stale.
+   * Notes that a client asks for the lease, and returns the function that checks its token. A
+   * paused client may learn of its grant late, when the token is stale.
    */
   beginAcquire(client: NodeId): (token: number) => void {
     const cluster = this.#cluster;

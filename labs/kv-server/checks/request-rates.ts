@@ -3,7 +3,9 @@
 import type { NodeId } from 'faultlab';
 import type { KvServerCluster } from './types.ts';
 
-/** Runs for `ms`, and returns the client that has sent the most requests. It replaces the filter. */
+/**
+ * Runs for `ms`, and returns the client that has sent the most requests. It replaces the filter.
+ */
 export function busiestClient(
   cluster: KvServerCluster,
   ms: number,

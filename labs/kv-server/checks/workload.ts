@@ -131,7 +131,9 @@ export class KvWorkload {
     });
   }
 
-  /** Fails unless the client has sent a request since `sinceMs`. Without one, no server is to blame. */
+  /**
+   * Fails unless the client has sent a request since `sinceMs`. Without one, no server is to blame.
+   */
   expectRequest(client: NodeId, input: Input, sinceMs: number, result: Result | undefined): void {
     if ((clientLogOf(this.#cluster, client).lastRequestAtMs ?? -1) >= sinceMs) return;
     this.#cluster.fail({

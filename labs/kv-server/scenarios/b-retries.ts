@@ -14,7 +14,9 @@ import { kvWorkload } from '../checks/workload.ts';
 import { SERVER } from '../contract.ts';
 import { callSwarm } from './h-swarm.ts';
 
-/** The client puts a key of its own `count` times, one put after the other, for up to `withinMs`. */
+/**
+ * The client puts a key of its own `count` times, one put after the other, for up to `withinMs`.
+ */
 function putSeries(cluster: KvServerCluster, client: NodeId, count: number, withinMs: number) {
   const key = randomName(cluster, `own-${client}`);
   const endMs = cluster.nowMs + withinMs;

@@ -1,4 +1,6 @@
-/** Part C, continued: long waits, several locks, a fault at each message of a turn, and the swarm. */
+/**
+ * Part C, continued: long waits, several locks, a fault at each message of a turn, and the swarm.
+ */
 
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
@@ -29,7 +31,9 @@ const SINGLE_FAULTS = (['acquire', 'release'] as const).flatMap((call) =>
 
 type SingleFault = (typeof SINGLE_FAULTS)[number];
 
-/** One message of a turn is lost or late, and at this very moment a second client wants the lock. */
+/**
+ * One message of a turn is lost or late, and at this very moment a second client wants the lock.
+ */
 function raceWithOneFault(cluster: KvServerCluster, fault: SingleFault): void {
   const { c1, c2 } = cluster.ids;
   const { call, method, kind, action, reacquires } = fault;

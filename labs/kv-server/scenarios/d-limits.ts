@@ -1,4 +1,7 @@
-/** Part D, continued: leases of other lengths, lost messages of a holder, the storage alone, the swarm. */
+/**
+ * Part D, continued: leases of other lengths, lost messages of a holder, the storage alone, the
+ * swarm.
+ */
 
 import { type NodeId, randomName, type Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';

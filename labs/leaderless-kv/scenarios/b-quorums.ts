@@ -205,7 +205,8 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
-      // The stale copies are in turn: the other owner's, the reader's own, both, all, and two of three.
+      // The stale copies are in turn: the other owner's, the reader's own, both, all, and two of
+      // three.
       const rounds = [
         { writers: [a], responders: [a, b] },
         { writers: [b], responders: [a, b] },

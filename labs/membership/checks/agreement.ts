@@ -1,4 +1,6 @@
-/** Waits until the running members agree on who is alive, and fails the run if that takes too long. */
+/**
+ * Waits until the running members agree on who is alive, and fails the run if that takes too long.
+ */
 import type { Failure, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { CONVERGE_MS, CONVERGE_PARTITIONED_MS } from '../contract.ts';

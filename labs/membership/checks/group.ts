@@ -184,7 +184,9 @@ export class Group {
     this.#departures.onConverged();
   }
 
-  /** Crashes members, which all others must detect. This fails a submission that suspects nobody. */
+  /**
+   * Crashes members, which all others must detect. This fails a submission that suspects nobody.
+   */
   expectCrashDetected(...nodes: readonly NodeId[]): void {
     for (const node of nodes) this.#cluster.crash(node);
     this.expectAgreement();

@@ -22,7 +22,10 @@ export const GRADUAL_RISE = { intervalMs: 500, riseMs: 200 } as const;
 export const RECOVERY_MS = 1000;
 /** The same after a boot or a partition, when a member must first learn what others know of it. */
 export const WARM_UP_MS = 1500;
-/** A member that must detect more failures than this at once gets `CONVERGE_PARTITIONED_MS` for them. */
+/**
+ * A member that must detect more failures than this at once gets `CONVERGE_PARTITIONED_MS` for
+ * them.
+ */
 export const CONCURRENT_FAILURES_MAX = 2;
 /** A member that leaves must reach the running members even if this many have crashed. */
 export const CRASHED_AT_LEAVE_MAX = 5;

@@ -1,4 +1,6 @@
-/** Random runs that draw from the envelope: for the hunts, and for the last scenarios of B and C. */
+/**
+ * Random runs that draw from the envelope: for the hunts, and for the last scenarios of B and C.
+ */
 import { type SwarmOptions, swarm } from 'faultlab';
 import { clauses } from './clauses.ts';
 import {

@@ -237,7 +237,9 @@ export const swim: readonly Scenario<MembershipContract>[] = [
   ...limitScenarios,
 ];
 
-/** Crashes a member, and then the first that suspects it. Others must finish what that one began. */
+/**
+ * Crashes a member, and then the first that suspects it. Others must finish what that one began.
+ */
 function expectDetectedWithoutFirstSuspecter(cluster: MembershipCluster, node: NodeId): void {
   const group = groupOf(cluster);
   const findFirstSuspecter = () =>

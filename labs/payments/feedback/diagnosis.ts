@@ -1,4 +1,6 @@
-/** Tells what happened to the payment that the evidence names: its requests, charges and replies. */
+/**
+ * Tells what happened to the payment that the evidence names: its requests, charges and replies.
+ */
 import type { Diagnosis, FailedRun, TraceRecord } from 'faultlab';
 import type { Payment } from '../contract.ts';
 import { formatPayment, formatRequest } from './format.ts';

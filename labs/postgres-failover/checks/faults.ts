@@ -1,4 +1,6 @@
-/** Faults that strike at one request of a controller. None demands that the request is ever sent. */
+/**
+ * Faults that strike at one request of a controller. None demands that the request is ever sent.
+ */
 import { type NodeId, type ScenarioContext, sleep } from 'faultlab';
 import type { FailoverFixture } from './failover.ts';
 

@@ -5,7 +5,9 @@
 import { type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
 import type { ListOperation, TransactionEnd } from '../contract.ts';
 
-/** After an append to any list but 6, a transaction blocks while the grader locks the table `gate`. */
+/**
+ * After an append to any list but 6, a transaction blocks while the grader locks the table `gate`.
+ */
 const SCHEMA = `
   CREATE TABLE lists (key int PRIMARY KEY, items int[] NOT NULL);
   CREATE TABLE gate ();
@@ -82,7 +84,10 @@ async function waitForBlocked({ cluster }: ScenarioContext, count: number): Prom
   }
 }
 
-/** The read-only anomaly (Fekete et al. 2004). PostgreSQL sees it only if all three are SERIALIZABLE. */
+/**
+ * The read-only anomaly (Fekete et al. 2004). PostgreSQL sees it only if all three are
+ * SERIALIZABLE.
+ */
 async function expectNoReadOnlyAnomaly(ctx: ScenarioContext): Promise<void> {
   const gate = await closeGate(ctx);
   const slow = transact(ctx, ['r', 6, null], ['append', 7, 1]);

@@ -13,7 +13,9 @@ import { configureCluster } from '../checks/configure.ts';
 import { withHealthyEtcd } from '../checks/stalls.ts';
 import { acknowledgesCommits, expectWrites } from '../checks/writes.ts';
 
-/** In synchronous mode, Patroni cannot fail over until it has recorded the new synchronous replica. */
+/**
+ * In synchronous mode, Patroni cannot fail over until it has recorded the new synchronous replica.
+ */
 function waitForSyncReplica(ctx: PatroniContext, replica: Member): Promise<void> {
   return assume(ctx, `${replica.name} to be the synchronous replica`, async () => {
     const isSynchronousMode = Boolean((await ctx.cluster.dcs.document('sync')).leader);

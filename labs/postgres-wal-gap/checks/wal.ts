@@ -85,7 +85,9 @@ export async function expectNoGap(ctx: ScenarioContext): Promise<void> {
   }
 }
 
-/** Writes more WAL than the primary may keep while a standby is down, and checks that it does not. */
+/**
+ * Writes more WAL than the primary may keep while a standby is down, and checks that it does not.
+ */
 export async function expectWalBounded(ctx: ScenarioContext, offline: PgServer): Promise<void> {
   const { primary } = ctx.cluster;
   const megabytes = WAL_MB_MAX + 20;

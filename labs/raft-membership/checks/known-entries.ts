@@ -1,6 +1,6 @@
 /**
- * The entries that have been sent or applied. An index and a term identify an entry and all before it
- * (Raft §5.3), so the end of a log tells the grader which configuration is the last one in it.
+ * The entries that have been sent or applied. An index and a term identify an entry and all before
+ * it (Raft §5.3), so the end of a log tells the grader which configuration is the last one in it.
  */
 import type { AppendEntriesArgs, Configuration, LogEntry, LogIndex, Term } from '../contract.ts';
 
@@ -67,7 +67,10 @@ export class KnownEntries {
     }
   }
 
-  /** The last configuration of a log that ends here; undefined if it has entries that nobody has sent. */
+  /**
+   * The last configuration of a log that ends here; undefined if it has entries that nobody has
+   * sent.
+   */
   latestConfigurationAt(index: LogIndex, term: Term): ConfigurationEntry | undefined {
     const appliedEntry = this.#appliedEntries[index];
     if (appliedEntry?.entry.term === term) return appliedEntry.latestConfiguration;

@@ -16,7 +16,9 @@ export interface Leadership {
   readonly term: Term;
   /** The index of the first entry of this term. */
   readonly firstIndex: LogIndex;
-  /** The index of its latest configuration, or a lower one if it was appended with other entries. */
+  /**
+   * The index of its latest configuration, or a lower one if it was appended with other entries.
+   */
   configurationIndex: LogIndex;
   /** How far each server has confirmed this leader's log. The leader has an entry too. */
   readonly matchIndex: Map<NodeId, LogIndex>;
@@ -32,7 +34,9 @@ class Observations {
   readonly restoredIndex = new Map<NodeId, LogIndex>();
   /** The last snapshot that each server has taken in its current incarnation. */
   readonly snapshotIndex = new Map<NodeId, LogIndex>();
-  /** The snapshot that each server has had the time to write, and so must restore after any crash. */
+  /**
+   * The snapshot that each server has had the time to write, and so must restore after any crash.
+   */
   readonly durableSnapshotIndex = new Map<NodeId, LogIndex>();
   /** The first entry that each leader has taken from the operator since its last fsync. */
   readonly unsyncedIndex = new Map<NodeId, LogIndex>();

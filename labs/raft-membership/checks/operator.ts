@@ -1,7 +1,7 @@
 /**
- * The grader's side of a run: a client that proposes commands, an operator who asks for changes until
- * they are made, and the state machines, which take snapshots. `connectedNodes` are the servers
- * that must make progress.
+ * The grader's side of a run: a client that proposes commands, an operator who asks for changes
+ * until they are made, and the state machines, which take snapshots. `connectedNodes` are the
+ * servers that must make progress.
  */
 import { type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
@@ -223,7 +223,9 @@ class Operator {
     return this.awaitLeader(connectedNodes);
   }
 
-  /** Asks until a leader accepts the change, and returns that leader before any more time passes. */
+  /**
+   * Asks until a leader accepts the change, and returns that leader before any more time passes.
+   */
   beginChange(
     membersFor: (leader: NodeId) => Members,
     connectedNodes = this.#cluster.nodes,
@@ -277,7 +279,10 @@ class Operator {
     return this.awaitLeader(connectedNodes);
   }
 
-  /** Changes the members, with new voters as learners first, and commits a command. Returns the leader. */
+  /**
+   * Changes the members, with new voters as learners first, and commits a command. Returns the
+   * leader.
+   */
   change(members: Members, connectedNodes = this.#cluster.nodes): NodeId {
     this.awaitStable(connectedNodes);
     const nonMembers = without(members.voters, ...membersOf(this.committedConfiguration));

@@ -1,6 +1,7 @@
 /**
- * A table of cases: a server in each role misses each outcome of a change, and gets a snapshot. Then the
- * cluster depends on its acting in that role, before a restart and after one. It takes six servers.
+ * A table of cases: a server in each role misses each outcome of a change, and gets a snapshot.
+ * Then the cluster depends on its acting in that role, before a restart and after one. It takes six
+ * servers.
  */
 import type { NodeId } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';

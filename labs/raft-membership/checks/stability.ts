@@ -42,7 +42,8 @@ export function expectStableLeader(cluster: RaftCluster, windowMs = STABILITY_WI
   const endMs = cluster.nowMs + REMOVAL_WITHIN_MS;
   const isReplaced = cluster.runUntil(isDeposed, REMOVAL_WITHIN_MS);
   cluster.run(Math.max(0, endMs - cluster.nowMs));
-  // A command shows that all follow a new leader, but could remind the old one of what it has left undone.
+  // A command shows that all follow a new leader, but could remind the old one of what it has left
+  // undone.
   const leader = isReplaced ? operator.commit() : firstLeader;
   const { committedConfiguration } = operator;
   cluster.expect(isVoter(committedConfiguration, leader), {
@@ -91,7 +92,9 @@ export const SNAPSHOT_LOST = {
   lookAt: 'what is written when a snapshot is taken or received, and what is read at a boot?',
 };
 
-/** Needs running servers with fast disks. From now on, an invariant holds them to their snapshots. */
+/**
+ * Needs running servers with fast disks. From now on, an invariant holds them to their snapshots.
+ */
 export function awaitDurableSnapshots(cluster: RaftCluster): void {
   const { snapshotIndex, restoredIndex, durableSnapshotIndex } = observationsOf(cluster);
   const snapshots = [...snapshotIndex, ...restoredIndex];

@@ -1,4 +1,7 @@
-/** Shows where each server stood when a run failed: most causes are a difference between two of them. */
+/**
+ * Shows where each server stood when a run failed: most causes are a difference between two of
+ * them.
+ */
 import { type Diagnosis, type FailedRun, type NodeId, sortNodes } from 'faultlab';
 import { formatConfiguration } from '../checks/configurations.ts';
 import type { RaftState } from '../contract.ts';

@@ -1,4 +1,7 @@
-/** The logs of Raft, with the entries that hold a configuration marked, and the members that each server has. */
+/**
+ * The logs of Raft, with the entries that hold a configuration marked, and the members that each
+ * server has.
+ */
 import type { Grid, GridCell, NodeId, StateDiagram } from 'faultlab';
 import { raftDiagram } from '../../kit/raft-diagram.ts';
 import { formatConfiguration } from '../checks/configurations.ts';

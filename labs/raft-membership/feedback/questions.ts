@@ -1,4 +1,6 @@
-/** What `lab explain raft-membership` asks: about a change that is undone, and one that is finished. */
+/**
+ * What `lab explain raft-membership` asks: about a change that is undone, and one that is finished.
+ */
 import {
   citeEvent,
   type Explain,
@@ -61,7 +63,10 @@ const rollbackQuestion = question('undone', (run) => {
 
 const majorityOf = (voters: readonly string[]) => Math.floor(voters.length / 2) + 1;
 
-/** Asks for the smallest quorum of a joint configuration of C2, whose two sets have no voter in common. */
+/**
+ * Asks for the smallest quorum of a joint configuration of C2, whose two sets have no voter in
+ * common.
+ */
 const quorumQuestion = question('quorum', (run) => {
   const [first] = run.nodes
     .flatMap(

@@ -73,7 +73,9 @@ function sendToOldAndNewMember(cluster: RaftCluster, position: SnapshotPosition)
   restartAll(cluster);
 }
 
-/** A deposed leader's log ends in a configuration, far beyond the snapshot that replaces that log. */
+/**
+ * A deposed leader's log ends in a configuration, far beyond the snapshot that replaces that log.
+ */
 function replaceLongerLog(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const leader = operator.commit();
@@ -88,7 +90,9 @@ function replaceLongerLog(cluster: RaftCluster): void {
   operator.commit();
 }
 
-/** A follower misses one entry and gets a snapshot for it. No later entry or term makes it write. */
+/**
+ * A follower misses one entry and gets a snapshot for it. No later entry or term makes it write.
+ */
 function crashAfterReceiving(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const { appliedIndex, restoredIndex } = observationsOf(cluster);
@@ -130,7 +134,10 @@ function loseSnapshotsToLearner(cluster: RaftCluster): void {
   operator.change(votersOnly(cluster.nodes));
 }
 
-/** A follower gets a command and a configuration, both uncommitted, and then a snapshot of the first. */
+/**
+ * A follower gets a command and a configuration, both uncommitted, and then a snapshot of the
+ * first.
+ */
 function sendSnapshotOfPrefix(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const { appliedIndex } = observationsOf(cluster);

@@ -90,7 +90,9 @@ function transferAfterChange(cluster: RaftCluster): void {
   expectLeaderStays(cluster, firstLeader);
 }
 
-/** The target of a transfer begins a term, and is removed before its replies tell the leader of it. */
+/**
+ * The target of a transfer begins a term, and is removed before its replies tell the leader of it.
+ */
 function removeTarget(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const leader = operator.commit();
@@ -115,7 +117,9 @@ function removeTarget(cluster: RaftCluster): void {
   operator.commit();
 }
 
-/** A leader may accept a transfer during a change. If that transfer fails, the change still ends. */
+/**
+ * A leader may accept a transfer during a change. If that transfer fails, the change still ends.
+ */
 function transferDuringChange(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const to = drawFollower(cluster, addSparesAsLearners(cluster));
@@ -129,7 +133,9 @@ function transferDuringChange(cluster: RaftCluster): void {
   operator.commit();
 }
 
-/** A timeoutNow arrives when the transfer has been given up, and the target's log is behind again. */
+/**
+ * A timeoutNow arrives when the transfer has been given up, and the target's log is behind again.
+ */
 function delayTimeoutNow(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const leader = operator.commit();

@@ -63,7 +63,9 @@ function compactAllBut(cluster: RaftCluster, excludedNode: NodeId): void {
     stateMachinesOf(cluster).takeSnapshot(node);
 }
 
-/** Leaves an entry in the logs that the follower has confirmed, and does not know to be committed. */
+/**
+ * Leaves an entry in the logs that the follower has confirmed, and does not know to be committed.
+ */
 function addUncommittedEntry(cluster: RaftCluster, { leader, follower }: Roles): void {
   const workload = workloadOf(cluster);
   const index = workload.propose(leader)?.index ?? 0;

@@ -24,8 +24,9 @@ export const COMPACTION_CASES = [false, true].flatMap((restarts) =>
 );
 
 /**
- * Delivers all requests of the leader again, in any order, to one follower that has taken a snapshot
- * and to one that has installed it. Call it first in a run, so that those for an empty log are included.
+ * Delivers all requests of the leader again, in any order, to one follower that has taken a
+ * snapshot and to one that has installed it. Call it first in a run, so that those for an empty log
+ * are included.
  */
 export function redeliverAllRequests(
   cluster: RaftCluster,
@@ -61,7 +62,9 @@ export const OVERLAP_CASES = [false, true].flatMap((restarts) =>
   (['appendEntries', 'installSnapshot'] as const).map((firstMethod) => ({ firstMethod, restarts })),
 );
 
-/** Delivers entries that are not committed yet, and a snapshot of all but the last `lag` of them. */
+/**
+ * Delivers entries that are not committed yet, and a snapshot of all but the last `lag` of them.
+ */
 export function overlapSnapshot(
   cluster: RaftCluster,
   { firstMethod, restarts, lag }: (typeof OVERLAP_CASES)[number] & { readonly lag: number },

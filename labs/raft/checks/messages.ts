@@ -30,7 +30,9 @@ export function lastPositionOf(args: AppendEntriesArgs | InstallSnapshotArgs): P
   return { index: prevLogIndex + entries.length, term: entries.at(-1)?.term ?? prevLogTerm };
 }
 
-/** The request that a reply confirms. A field that a submission has added may turn a snapshot down. */
+/**
+ * The request that a reply confirms. A field that a submission has added may turn a snapshot down.
+ */
 export function acknowledgedRequestOf(
   m: RaftMessage,
 ): AppendEntriesArgs | InstallSnapshotArgs | undefined {

@@ -30,7 +30,9 @@ class ReceivedState {
   readonly #proposals = new Map<Command, Sequence>();
   readonly #leaders = new Map<Term, NodeId>();
   #sequence: Sequence = 0;
-  /** Entries may travel in RPCs that the submission has added, so what has not arrived is unknown. */
+  /**
+   * Entries may travel in RPCs that the submission has added, so what has not arrived is unknown.
+   */
   hasCustomRpcs = false;
   /** Set by a scenario whose failed fsync is that of a file. No later fsync makes up for that. */
   ignoresFsyncRetries = false;

@@ -1,4 +1,6 @@
-/** What `lab steer raft` offers. Safety does not depend on clocks, so each node has its own time. */
+/**
+ * What `lab steer raft` offers. Safety does not depend on clocks, so each node has its own time.
+ */
 import type { Steering } from 'faultlab';
 import { raftGoals } from '../../kit/raft-goals.ts';
 import { issueRead } from './reads.ts';

@@ -1,4 +1,6 @@
-/** The lab's swarms. Each part has one, which demands only what that part and those before it ask. */
+/**
+ * The lab's swarms. Each part has one, which demands only what that part and those before it ask.
+ */
 
 import { type Draw, type Envelope, type NodeId, swarm } from 'faultlab';
 import {

@@ -31,7 +31,9 @@ function delayVotesPastTerm(cluster: RaftCluster, leader: NodeId): void {
   workloadOf(cluster).awaitLeader(cluster.nodes, 5000);
 }
 
-/** Lets a candidate win after its timer has begun the next pre-vote, whose replies come later still. */
+/**
+ * Lets a candidate win after its timer has begun the next pre-vote, whose replies come later still.
+ */
 function delayPreVotesPastElection(cluster: RaftCluster, leader: NodeId): void {
   const candidate = firstFollowerOf(cluster, leader);
   cluster.run(200);
@@ -261,8 +263,8 @@ export const election: readonly Scenario<RaftContract>[] = [
       cluster.run(50);
       for (const node of [n1, n2, n3]) cluster.pause(node);
       cluster.run(1100);
-      // n1 is heard and wins; n2 learns of it by heartbeats. Then the request of n3 reaches n2.
-      // A node may refuse all votes while it hears a leader, so on even seeds it hears it only once.
+      // n1 is heard and wins; n2 learns of it by heartbeats. Then the request of n3 reaches n2. A
+      // node may refuse all votes while it hears a leader, so on even seeds it hears it only once.
       const deliversOneHeartbeat = cluster.seed % 2 === 0;
       let hasDeliveredHeartbeat = false;
       cluster.filter((m) => {

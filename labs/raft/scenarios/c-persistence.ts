@@ -89,7 +89,9 @@ function interruptCandidate(cluster: RaftCluster, node: NodeId): void {
   workload.commit({ withinMs: 6000 });
 }
 
-/** Each command of a burst comes during the fsync of the one before. The last must be written, too. */
+/**
+ * Each command of a burst comes during the fsync of the one before. The last must be written, too.
+ */
 function proposeDuringFsyncs(cluster: RaftCluster): void {
   const workload = workloadOf(cluster);
   const leader = workload.awaitLeader();

@@ -86,7 +86,9 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
       this.#onLogReply(message, context);
   }
 
-  /** A primary has its own copy of each put that it acknowledges, taken before any later promise. */
+  /**
+   * A primary has its own copy of each put that it acknowledges, taken before any later promise.
+   */
   #onPutReply({ from, args, body }: ReplyOf<'put'>, context: InvariantContext): void {
     const entry = body.ok ? logHistory(context).entryOf(args, body.version) : undefined;
     if (!entry || this.#primaries.get(entry.epoch) !== from) return;
@@ -147,7 +149,8 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
         promise: `received an ${method} of epoch ${args.epoch}`,
         response: `said ok, but named ${body.epoch} as the highest epoch that it had promised`,
       };
-    // The fence has overtaken this request, and the sender will count a copy that it did not report.
+    // The fence has overtaken this request, and the sender will count a copy that it did not
+    // report.
     const fence = this.#latestFences.get(from);
     if (!body.ok || !fence || fence.epoch <= body.epoch || logEnd.index <= fence.index)
       return undefined;

@@ -218,7 +218,9 @@ export class ReplicaWorkload {
     });
   }
 
-  /** Retries a get until it is answered. A new primary may need a put first, which `writer` makes. */
+  /**
+   * Retries a get until it is answered. A new primary may need a put first, which `writer` makes.
+   */
   expectGet(client: NodeId, name: string, situation: string, writer = client): void {
     const startMs = this.#cluster.nowMs;
     let lastResult: ReadResult | undefined;

@@ -111,7 +111,9 @@ export function expectNothingLost(cluster: Cluster<ReplicatedKvContract>): void 
   });
 }
 
-/** Overwrites four keys until a primary has dropped entries, so that a follower needs a snapshot. */
+/**
+ * Overwrites four keys until a primary has dropped entries, so that a follower needs a snapshot.
+ */
 export function putUntilCompacted(
   cluster: Cluster<ReplicatedKvContract>,
   client: NodeId,

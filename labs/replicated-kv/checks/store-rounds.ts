@@ -1,4 +1,6 @@
-/** Drives a store in rounds of puts that are the same for every store, so that all compact alike. */
+/**
+ * Drives a store in rounds of puts that are the same for every store, so that all compact alike.
+ */
 import type { Cluster, NodeId } from 'faultlab';
 import { expectBoundedDiskUsage, PUTS_PER_COMPACTION_MAX, repeatUntilCompacted } from './costs.ts';
 import { EDGE_CASE_STORE_PAIRS } from './keys.ts';

@@ -13,7 +13,9 @@ const TORN_WRITE_OFFSETS = [-4, 5, 14, 23];
 const OFFSETS_PER_SEED = 9;
 const RANDOM_TORN_WRITES = 25;
 
-/** Crashes a store at one of its next writes, and checks that it can be written and booted again. */
+/**
+ * Crashes a store at one of its next writes, and checks that it can be written and booted again.
+ */
 function injectTornWrite(
   cluster: Cluster,
   writeOrdinal: number,

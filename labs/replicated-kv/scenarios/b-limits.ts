@@ -1,4 +1,6 @@
-/** Part B at its limits: larger clusters, long absences, and faults while a snapshot is installed. */
+/**
+ * Part B at its limits: larger clusters, long absences, and faults while a snapshot is installed.
+ */
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { dropFirst } from '../../kit/faults.ts';
@@ -61,8 +63,9 @@ const INSTALL_FAULTS: readonly (readonly Fault[])[] = [
 ];
 
 /**
- * The first snapshot for `follower` arrives after a second one, and after entries that the follower has
- * confirmed and compacted. Nothing else reaches it by then, so its disk shows what the late one has done.
+ * The first snapshot for `follower` arrives after a second one, and after entries that the follower
+ * has confirmed and compacted. Nothing else reaches it by then, so its disk shows what the late one
+ * has done.
  */
 function deliverInstallLate(cluster: Cluster<ReplicatedKvContract>, follower: NodeId): void {
   const workload = replicaWorkload(cluster);

@@ -82,7 +82,9 @@ const STALE_ACK_CASES: readonly ((cluster: Cluster<ReplicatedKvContract>) => voi
   (cluster) => delayAcksPastFailover(cluster, 60),
 ];
 
-/** The uncommitted entries of the minority. The long tails make it compact before they are replaced. */
+/**
+ * The uncommitted entries of the minority. The long tails make it compact before they are replaced.
+ */
 const UNCOMMITTED_TAILS = [
   { count: 20, valueBytes: 0, reboots: false },
   { count: 20, valueBytes: 2500, reboots: true },

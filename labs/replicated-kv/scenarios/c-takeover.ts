@@ -69,7 +69,9 @@ function replacePrimary(cluster: Cluster<ReplicatedKvContract>): NodeId {
   return nextPrimary;
 }
 
-/** The first snapshot for each diverged replica arrives when it has long caught up and compacted. */
+/**
+ * The first snapshot for each diverged replica arrives when it has long caught up and compacted.
+ */
 function deliverRollbacksLate(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
   const { c2, n1, n2 } = cluster.ids;

@@ -1,4 +1,6 @@
-/** The hunts of `lab hunt replicated-kv`: the random scenarios of each part, and the whole envelope. */
+/**
+ * The hunts of `lab hunt replicated-kv`: the random scenarios of each part, and the whole envelope.
+ */
 import type { Hunt, Scenario } from 'faultlab';
 import { envelope } from '../checks/envelope.ts';
 import { replicaSwarm } from '../checks/replica-swarm.ts';

@@ -30,7 +30,9 @@ export type ShardInput = {
 
 type OperationMixes = readonly ShardInput['kinds'][];
 
-/** Each mix has changes of its own, as a run that draws only some mixes should still move shards. */
+/**
+ * Each mix has changes of its own, as a run that draws only some mixes should still move shards.
+ */
 export const MIGRATION_MIXES: OperationMixes = [
   ['append', 'append', 'get', 'move'],
   ['get', 'put', 'append', 'cas', 'cas', 'move', 'join or leave'],

@@ -1,6 +1,6 @@
 /**
- * One transaction between `p` and `q` is interrupted at a step of its commit, or overtaken by its own
- * old messages. Other clients then try each kind of operation on its keys.
+ * One transaction between `p` and `q` is interrupted at a step of its commit, or overtaken by its
+ * own old messages. Other clients then try each kind of operation on its keys.
  */
 import type { Cluster } from 'faultlab';
 import { cutBetween, restartAll } from '../../kit/faults.ts';
@@ -177,9 +177,9 @@ function startWriters(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys):
 }
 
 /**
- * A transaction has read a key of `side`, and its first message between the groups is lost. That shard
- * moves, or half of it does. A rival then overwrites the key and reads the one that the transaction
- * writes, which is write skew unless the read lock has moved with the shard.
+ * A transaction has read a key of `side`, and its first message between the groups is lost. That
+ * shard moves, or half of it does. A rival then overwrites the key and reads the one that the
+ * transaction writes, which is write skew unless the read lock has moved with the shard.
  */
 export function overwriteMovedRead(
   cluster: Cluster<ShardedKvContract>,
@@ -208,8 +208,8 @@ export function overwriteMovedRead(
 export type ConcurrentChange = 'nothing' | 'moves' | 'split';
 
 /**
- * The messages of two transactions arrive again, while a third one of their client holds one of their
- * keys. Another key was only read, so a late request to lock it finds it unchanged.
+ * The messages of two transactions arrive again, while a third one of their client holds one of
+ * their keys. Another key was only read, so a late request to lock it finds it unchanged.
  */
 export function redeliverOldMessages(
   cluster: Cluster<ShardedKvContract>,

@@ -62,8 +62,8 @@ export function endPartition(cluster: Cluster<ShardedKvContract>): void {
 }
 
 /**
- * Runs `begin`. The node that gets the message of `step` can no longer reach its own group, and soon
- * crashes. So what it tells others meanwhile is in no log. It stays down.
+ * Runs `begin`. The node that gets the message of `step` can no longer reach its own group, and
+ * soon crashes. So what it tells others meanwhile is in no log. It stays down.
  */
 export function deposeAt(
   cluster: Cluster<ShardedKvContract>,
@@ -89,8 +89,9 @@ export function deposeAt(
 }
 
 /**
- * Lets `p` and `q` take a snapshot, and cuts the power, so that the snapshots are all they know. The
- * last two clients fill the logs. Nothing waits for them: before part D, a move may hold them up.
+ * Lets `p` and `q` take a snapshot, and cuts the power, so that the snapshots are all they know.
+ * The last two clients fill the logs. Nothing waits for them: before part D, a move may hold them
+ * up.
  */
 export function restartFromSnapshots(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);

@@ -30,9 +30,9 @@ interface RequestPair {
 }
 
 /**
- * Gets two requests of a client into a log as first, second, first. The leader answers the first and
- * is cut off. Its successor takes the second, and then a late copy of the first, before it has applied
- * anything. So only `apply` can tell that the copy is old.
+ * Gets two requests of a client into a log as first, second, first. The leader answers the first
+ * and is cut off. Its successor takes the second, and then a late copy of the first, before it has
+ * applied anything. So only `apply` can tell that the copy is old.
  */
 export function redeliverAfterNextRequest(
   cluster: Cluster<ShardedKvContract>,
@@ -98,8 +98,8 @@ function completeAndIsolateLeader(
 }
 
 /**
- * Lets a client hear nothing for a minute after its operation is done. `runOtherClients` runs at the
- * beginning and at the end of that time, when the client cannot even repeat its request.
+ * Lets a client hear nothing for a minute after its operation is done. `runOtherClients` runs at
+ * the beginning and at the end of that time, when the client cannot even repeat its request.
  */
 export function dropRepliesForAMinute(
   cluster: Cluster<ShardedKvContract>,

@@ -1,4 +1,6 @@
-/** What `lab steer sharded-kv` offers. Clock offsets are bounded, so time passes for all at once. */
+/**
+ * What `lab steer sharded-kv` offers. Clock offsets are bounded, so time passes for all at once.
+ */
 import type { Steering } from 'faultlab';
 
 const singleOperation = (kind: string) => ({ input: { kinds: [kind], count: 1, keyCount: 2 } });

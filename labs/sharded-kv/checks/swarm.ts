@@ -8,7 +8,10 @@ import type { ShardedKvContract } from './types.ts';
 
 const PROGRESS_CLAUSE_IDS = ['progress', 'not-settled'];
 const CLEANUP_CLAUSE_IDS = ['garbage', 'not-quiet'];
-/** These checks end with a power failure, which would revive a group that is stuck. So they are last. */
+/**
+ * These checks end with a power failure, which would revive a group that is stuck. So they are
+ * last.
+ */
 const HISTORY_CLAUSE_IDS = ['changes', 'linearizability', 'snapshots', 'serializability'];
 
 interface SwarmOptions {

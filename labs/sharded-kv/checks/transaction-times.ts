@@ -90,7 +90,9 @@ function expectVersionOrder(cluster: Cluster<ShardedKvContract>, appends: readon
   }
 }
 
-/** Checks that what a client writes, in a transaction or not, is later than all that it has seen. */
+/**
+ * Checks that what a client writes, in a transaction or not, is later than all that it has seen.
+ */
 function expectSessionOrder(cluster: Cluster<ShardedKvContract>): void {
   const { reads, writes } = timestampWorkload(cluster);
   const calls = [

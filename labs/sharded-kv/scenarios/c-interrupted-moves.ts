@@ -1,4 +1,7 @@
-/** Part C, continued: a move is interrupted at each of its steps, or meets the messages of older ones. */
+/**
+ * Part C, continued: a move is interrupted at each of its steps, or meets the messages of older
+ * ones.
+ */
 
 import type { Cluster, Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';

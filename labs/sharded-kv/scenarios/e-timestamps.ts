@@ -311,7 +311,8 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         rule: 'Clocks further apart than MAX_OFFSET_MS are noticed and refused (handout, Part E)',
         evidence: `the clock of ${skewedNode} was wrong by ${offsetMs} ms, and none of 12 operations was refused`,
       });
-      // A plain write has no way to reject, so it waits. It must not bring a wrong time into its shard.
+      // A plain write has no way to reject, so it waits. It must not bring a wrong time into its
+      // shard.
       const plainKeys = keysByGroup(cluster);
       const [keyP = '', keyQ = ''] = [plainKeys.keysP[0], plainKeys.keysQ[0]];
       const [key, value] = [`${target === 'q' ? keyQ : keyP}2`, workload.newValue()];

@@ -1,4 +1,6 @@
-/** Part F, continued: a commit is interrupted at each of its steps, a reader is slow, and the swarm. */
+/**
+ * Part F, continued: a commit is interrupted at each of its steps, a reader is slow, and the swarm.
+ */
 
 import type { Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';

@@ -66,7 +66,8 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
       workload.join('p', 'q');
       workload.ensureOwner('da', 'p');
       appendToAllKeys();
-      // When this group comes back, it finds a move and two splits, of which the second is in a half.
+      // When this group comes back, it finds a move and two splits, of which the second is in a
+      // half.
       const crashedNodes = nodesOf(cluster, caseOf(cluster, GROUPS));
       crashAll(cluster, crashedNodes);
       workload.move(0, 'q');

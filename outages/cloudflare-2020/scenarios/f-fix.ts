@@ -176,8 +176,8 @@ export function longestLogIsOld(cluster: Cluster<PartialPartitionContract>): voi
   cluster.markChart(`${oldLeader} reaches no member, and is the only one to get reports`);
   cluster.partition([oldLeader, ...nodesOfKind(cluster, 'd')], others);
   cluster.runUntil(() => store.leader !== oldLeader, NEW_LEADER_MS);
-  // Wait until the new leader's first entry has reached the other members. After the longer wait the
-  // old leader has resigned, so no answer to a heartbeat tells it the new term.
+  // Wait until the new leader's first entry has reached the other members. After the longer wait
+  // the old leader has resigned, so no answer to a heartbeat tells it the new term.
   cluster.run(caseOf(cluster, [500, NEW_LEADER_MS]));
   const [follower = ''] = others.filter((name) => name !== store.leader);
   store.crash(store.leader);

@@ -22,7 +22,9 @@ import type { PartialPartitionContract } from '../checks/types.ts';
 type StoreCluster = Cluster<PartialPartitionContract>;
 
 const GROUPS = 10;
-/** Several election timeouts pass in this time, for any repair that replaces a leader within 5 s. */
+/**
+ * Several election timeouts pass in this time, for any repair that replaces a leader within 5 s.
+ */
 const TOPOLOGY_DURATION_S = 10;
 
 /**
@@ -89,7 +91,9 @@ function longPartialPartition(cluster: StoreCluster): void {
   expectHubLeads(cluster, store, partitionedMember);
 }
 
-/** Two members get no answer at all. Soon afterwards one of them must lead, and then leaders die. */
+/**
+ * Two members get no answer at all. Soon afterwards one of them must lead, and then leaders die.
+ */
 function longIsolation(cluster: StoreCluster): void {
   const store = startStore(cluster);
   const [leader, a, b, hub, otherIsolated] = membersLeaderFirst(cluster, store);

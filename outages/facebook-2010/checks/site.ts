@@ -207,7 +207,9 @@ export class Site {
     }
   }
 
-  /** Publishes a new, valid value in the database: by default for every key, and in the cache too. */
+  /**
+   * Publishes a new, valid value in the database: by default for every key, and in the cache too.
+   */
   publishValid({ keys = this.#settings.keys, inCache = true, limit }: PublishOptions = {}): void {
     const destination = inCache ? 'everywhere' : 'in the database, and not in the cache';
     this.#cluster.markChart(`a valid value is published${this.#describeKeys(keys)} ${destination}`);

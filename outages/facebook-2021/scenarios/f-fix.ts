@@ -148,8 +148,8 @@ export function normalOperation(cluster: BackboneCluster): void {
 }
 
 /**
- * Cuts off `MINORITY_SHARE` of the sites at a time, until each has been hit. Sites that withdrew long
- * ago must advertise again even if no peer answers, and then all must stabilise.
+ * Cuts off `MINORITY_SHARE` of the sites at a time, until each has been hit. Sites that withdrew
+ * long ago must advertise again even if no peer answers, and then all must stabilise.
  */
 export function boundaryCases(cluster: BackboneCluster): void {
   const backbone = new Backbone(cluster);

@@ -14,7 +14,10 @@ export interface IntendedPolicy {
   readonly isBlank: boolean;
   /** When that quota was written; undefined for the one that the run began with. */
   readonly changedAtMs?: number;
-  /** Tasks that were starting at the last write. They may have read the row before, and are not told. */
+  /**
+   * Tasks that were starting at the last write. They may have read the row before, and are not
+   * told.
+   */
   readonly unnotifiedTasks: Set<string>;
 }
 

@@ -34,7 +34,9 @@ function blanksAndLimits(cluster: Cluster<ServiceControlContract>): void {
   writePolicy(cluster, { row: 7, quota: 0 });
 }
 
-/** Corrections within seconds, returns to an earlier quota, and a row that is blank again and again. */
+/**
+ * Corrections within seconds, returns to an earlier quota, and a row that is blank again and again.
+ */
 function quickCorrections(cluster: Cluster<ServiceControlContract>): void {
   correctPolicy(cluster, { row: 19, quota: 0, to: QUOTA, afterMs: 3000 });
   correctPolicy(cluster, { row: 19, quota: 5000, to: 0, afterMs: 3000 });

@@ -58,7 +58,10 @@ export function replicateOnlyTo(
   for (const node of slowDiskNodes) cluster.disk(node, { fsyncMs: FSYNC_MS.fast });
 }
 
-/** Some servers take a snapshot: of all that they have applied, or at a configuration, or just before. */
+/**
+ * Some servers take a snapshot: of all that they have applied, or at a configuration, or just
+ * before.
+ */
 export function takeSnapshots(cluster: RaftCluster): void {
   const { draw, nodes } = cluster;
   const { index } = observationsOf(cluster).entries.committedConfiguration;
@@ -67,7 +70,10 @@ export function takeSnapshots(cluster: RaftCluster): void {
     operatorOf(cluster).snapshot(node, maxIndex);
 }
 
-/** `receivers` get the leader's log and restart. Then a heartbeat makes them show what they have kept. */
+/**
+ * `receivers` get the leader's log and restart. Then a heartbeat makes them show what they have
+ * kept.
+ */
 export function catchUpAndReboot(
   cluster: RaftCluster,
   leader: NodeId,
@@ -80,8 +86,8 @@ export function catchUpAndReboot(
 }
 
 /**
- * The leader restarts, and the first candidate's vote requests or their replies are late. Nobody hears
- * of it otherwise, so it gets a rival in its term, or its votes come when that term is over.
+ * The leader restarts, and the first candidate's vote requests or their replies are late. Nobody
+ * hears of it otherwise, so it gets a rival in its term, or its votes come when that term is over.
  */
 export function forceContestedElection(cluster: RaftCluster): void {
   const { draw } = cluster;

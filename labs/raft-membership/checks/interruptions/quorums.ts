@@ -53,7 +53,8 @@ function quorumsThatMustProgress(cluster: RaftCluster): Quorum[] {
         candidate.configuration,
         idsOf(servers.filter((voter) => isUpToDate(candidate, voter))),
       );
-    // Without pre-vote, a server that never asks the candidate can stay a term ahead of it for long.
+    // Without pre-vote, a server that never asks the candidate can stay a term ahead of it for
+    // long.
     const learnsHigherTerms = ({ id }: Server) =>
       hasPreVote || servers.every((other) => other.id === id || isVoter(other.configuration, id));
     const electable = servers.filter(mustCampaign).filter(canWin).filter(learnsHigherTerms);

@@ -1,7 +1,8 @@
 /**
  * Runs one case of the table. After the interruption come a few rounds. In each, servers restart or
- * take snapshots, and then a minimal quorum has to go on, until it is interrupted in its turn. So terms,
- * logs and configurations drift apart, at the cost of few messages. At the end all are connected.
+ * take snapshots, and then a minimal quorum has to go on, until it is interrupted in its turn. So
+ * terms, logs and configurations drift apart, at the cost of few messages. At the end all are
+ * connected.
  */
 import type { NodeId } from 'faultlab';
 import { caseOf } from '../../../kit/cases.ts';
@@ -74,7 +75,9 @@ function proposeRandomBatch(cluster: RaftCluster, leader: NodeId): void {
   for (let i = cluster.draw.pick([0, 0, 1, 8]); i > 0; i--) operatorOf(cluster).propose(leader);
 }
 
-/** Asks for a change of the kind that `kindFor` picks from the possible ones. Returns the leader. */
+/**
+ * Asks for a change of the kind that `kindFor` picks from the possible ones. Returns the leader.
+ */
 function beginChange(
   cluster: RaftCluster,
   connectedNodes: readonly NodeId[],
@@ -100,7 +103,9 @@ function beginChange(
   return leader;
 }
 
-/** Keeps uncommitted commands in the leader's log, until it has finished a change or stepped down. */
+/**
+ * Keeps uncommitted commands in the leader's log, until it has finished a change or stepped down.
+ */
 function proposeDuringChange(cluster: RaftCluster, leader: NodeId): void {
   const operator = operatorOf(cluster);
   const before = operator.committedConfiguration;
@@ -275,7 +280,9 @@ class InterruptedRun {
     this.interrupt(leader, draw.pick(INTERRUPTIONS));
   }
 
-  /** All catch up, the servers that have left come back as learners, and any voter can take over. */
+  /**
+   * All catch up, the servers that have left come back as learners, and any voter can take over.
+   */
   expectRecovery({ checksStability }: { readonly checksStability: boolean }): void {
     const [cluster, operator] = [this.#cluster, this.#operator];
     const { draw, nodes } = cluster;

@@ -80,7 +80,9 @@ function promotionViolation({ matchIndex }: Leadership, { before, next }: Change
   };
 }
 
-/** Only the operator chooses the learners, so the second step of a change keeps those of the first. */
+/**
+ * Only the operator chooses the learners, so the second step of a change keeps those of the first.
+ */
 function learnersViolation({ before, next }: Change, requestedMembers: Members | undefined) {
   const { configuration: current } = before;
   if (!isJoint(current) || hasMembers(next, current)) return undefined;

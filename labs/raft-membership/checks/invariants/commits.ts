@@ -1,7 +1,7 @@
 /**
- * Follows each leader, and proves from the replies of its followers how far it may have committed. No
- * server may be ahead of that proof. A change of the configuration is judged at the same time, as it
- * depends on what was committed before it, and decides who counts after it.
+ * Follows each leader, and proves from the replies of its followers how far it may have committed.
+ * No server may be ahead of that proof. A change of the configuration is judged at the same time,
+ * as it depends on what was committed before it, and decides who counts after it.
  */
 import { type InvariantContext, type NodeId, sortNodes } from 'faultlab';
 import type { Configuration, LogIndex, RaftState, Term } from '../../contract.ts';

@@ -15,7 +15,10 @@ const isSameEntry = (a: LogEntry, b: LogEntry) =>
     ? isSameConfiguration(a.configuration, b.configuration)
     : formatEntry(a) === formatEntry(b));
 
-/** `index` is that of the snapshot which a server restores, or 0 if it applies the log from its start. */
+/**
+ * `index` is that of the snapshot which a server restores, or 0 if it applies the log from its
+ * start.
+ */
 function checkRestart(node: NodeId, index: LogIndex, context: InvariantContext): void {
   const durableIndex = observationsOf(context).durableSnapshotIndex.get(node) ?? 0;
   if (index >= durableIndex) return;

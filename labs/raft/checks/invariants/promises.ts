@@ -1,6 +1,6 @@
 /**
- * Compares the state of each node with what it has promised. After a restart this shows at once what
- * its files have lost, long before a second fault would turn that into a lost command.
+ * Compares the state of each node with what it has promised. After a restart this shows at once
+ * what its files have lost, long before a second fault would turn that into a lost command.
  */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';

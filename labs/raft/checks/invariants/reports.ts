@@ -1,4 +1,6 @@
-/** Invariants about what a node reports: the fields of its messages, and the state that it shows. */
+/**
+ * Invariants about what a node reports: the fields of its messages, and the state that it shows.
+ */
 
 import type { Invariant, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
