@@ -33,7 +33,7 @@ export interface Settings {
 }
 
 /** A storage server, as `Renewal` in `renew.ts` sees it. */
-export interface Server {
+export interface ServerHandle {
   readonly inService: boolean;
   /** Time since the membership was last confirmed. */
   readonly ageMs: number;
@@ -95,3 +95,6 @@ export type Disturbance = FaultEvent;
 
 /** @deprecated Use {@link MetadataRequest}. */
 export type Question = MetadataRequest;
+
+/** @deprecated Use {@link ServerHandle}. */
+export type Server = Omit<ServerHandle, 'renew'>;

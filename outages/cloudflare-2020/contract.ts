@@ -147,7 +147,7 @@ export type FaultEvent =
 export type Trigger = readonly FaultEvent[];
 
 /** @deprecated Use {@link MemberHandle}. */
-export type Self = MemberHandle;
+export type Self = Omit<MemberHandle, 'callPeer'>;
 
 /** @deprecated Use {@link FaultEvent}. */
 export type Disturbance = FaultEvent;

@@ -122,7 +122,7 @@ export type FaultEvent =
 export type Trigger = readonly FaultEvent[];
 
 /** @deprecated Use {@link EdgeDisk}. */
-export type Kept = EdgeDisk;
+export type Kept = Omit<EdgeDisk, 'save'>;
 
 /** @deprecated Use {@link FaultEvent}. */
 export type Disturbance = FaultEvent;

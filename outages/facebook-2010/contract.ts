@@ -20,7 +20,7 @@ export interface CacheRpcs {
   get(args: { readonly key: string }): Value | null;
   set(args: { readonly key: string; readonly value: Value }): null;
   remove(args: { readonly key: string }): null;
-  /** The RPC behind `Cache.acquireLease`. */
+  /** The RPC behind `CacheClient.acquireLease`. */
   claim(args: { readonly name: string; readonly forMs: number }): boolean;
 }
 
@@ -61,7 +61,7 @@ export interface Settings {
  * The cache, as `Config` in `config.ts` sees it. One that does not answer for 500 ms counts as
  * empty.
  */
-export interface Cache {
+export interface CacheClient {
   get(key: string): Promise<Value | undefined>;
   set(key: string, value: Value): Promise<void>;
   remove(key: string): Promise<void>;
@@ -109,3 +109,6 @@ export type Trigger = readonly FaultEvent[];
 
 /** @deprecated Use {@link FaultEvent}. */
 export type Disturbance = FaultEvent;
+
+/** @deprecated Use {@link CacheClient}. */
+export type Cache = Omit<CacheClient, 'acquireLease'>;

@@ -34,7 +34,7 @@ export type SiteContext = NodeContext<DataCentreRpcs & SiteRpcs, SiteOutputs>;
 export type DataCentreContext = NodeContext<DataCentreRpcs, Record<string, never>>;
 
 /** A site at the edge, as `Advertising` in `advertise.ts` sees it. */
-export interface Site extends View {
+export interface SiteHandle extends View {
   /** All other sites. */
   readonly others: readonly NodeId[];
   /** Asks another site over the internet; undefined when there is no answer within a second. */
@@ -81,3 +81,6 @@ export type Trigger = readonly FaultEvent[];
 
 /** @deprecated Use {@link FaultEvent}. */
 export type Disturbance = FaultEvent;
+
+/** @deprecated Use {@link SiteHandle}. */
+export type Site = Omit<SiteHandle, 'getView'>;

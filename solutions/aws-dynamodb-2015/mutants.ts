@@ -58,7 +58,7 @@ const RENEW_CALL = 'await this.#server.renew(TIMEOUT_MS);';
 const inRenew = (find: string, replace: string) => ({ file: 'renew.ts', find, replace });
 const inAdmit = (find: string, replace: string) => ({ file: 'admit.ts', find, replace });
 const withField = (field: string) =>
-  inRenew('readonly #server: Server;', `readonly #server: Server;\n${field}`);
+  inRenew('readonly #server: ServerHandle;', `readonly #server: ServerHandle;\n${field}`);
 const UNTIL_EXPIRY_MS = 'this.#server.maxAgeMs - this.#server.ageMs';
 
 export default defineMutants([

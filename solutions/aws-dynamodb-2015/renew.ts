@@ -4,16 +4,16 @@
  * capacity of the metadata service.
  */
 import { sleep } from 'faultlab/node';
-import type { Reason, Server } from './contract.ts';
+import type { Reason, ServerHandle } from './contract.ts';
 
 const TIMEOUT_MS = 1000;
 const PAUSE_MIN_MS = 1000;
 const PAUSE_MAX_MS = 20_000;
 
 export class Renewal {
-  readonly #server: Server;
+  readonly #server: ServerHandle;
 
-  constructor(server: Server) {
+  constructor(server: ServerHandle) {
     this.#server = server;
   }
 

@@ -4,18 +4,18 @@
  * taken as evidence about the value.
  */
 import { RpcError } from 'faultlab/node';
-import { type Cache, isValid, type Store, type Value } from './contract.ts';
+import { type CacheClient, isValid, type Store, type Value } from './contract.ts';
 
 const QUERY_TIMEOUT_MS = 3000;
 /** A server that has not repaired a key by then is presumed dead. */
 const LEASE_MS = 5000;
 
 export class Config {
-  readonly #cache: Cache;
+  readonly #cache: CacheClient;
   readonly #store: Store;
   readonly #lastValid = new Map<string, Value>();
 
-  constructor(cache: Cache, store: Store) {
+  constructor(cache: CacheClient, store: Store) {
     this.#cache = cache;
     this.#store = store;
   }

@@ -2,7 +2,7 @@
  * Whether a site advertises itself. A site without a data centre should withdraw only if the others
  * still have one. So it keeps asking them, and ignores those that do not answer.
  */
-import type { Site } from './contract.ts';
+import type { SiteHandle } from './contract.ts';
 
 /** Some rounds of probes may be lost on their way. */
 const FAILED_ROUNDS_MAX = 3;
@@ -10,10 +10,10 @@ const FAILED_ROUNDS_MAX = 3;
 const PANIC_SHARE = 0.5;
 
 export class Advertising {
-  readonly #site: Site;
+  readonly #site: SiteHandle;
   #failedRounds = 0;
 
-  constructor(site: Site) {
+  constructor(site: SiteHandle) {
     this.#site = site;
   }
 

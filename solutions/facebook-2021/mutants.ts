@@ -14,7 +14,7 @@ const MINORITY_CHECK = 'return cutOff.length < PANIC_SHARE * views.length;';
 
 const HEALTHY_CHECK = 'if (this.#site.reached > 0) {';
 const RESET_FAILURES = 'this.#failedRounds = 0;\n      this.#site.advertise();';
-const FIELD_DECLARATION = 'readonly #site: Site;';
+const FIELD_DECLARATION = 'readonly #site: SiteHandle;';
 const POLL_PEERS =
   'const answers = await Promise.all(this.#site.others.map((other) => this.#site.getView(other)));';
 const CUT_OFF = 'const cutOff = views.filter(({ reached }) => reached === 0);';

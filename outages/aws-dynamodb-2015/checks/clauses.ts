@@ -24,7 +24,7 @@ export const CLAUSES: readonly SimulatedClause<RetryStormContract>[] = [
   {
     id: 'stale-membership',
     when: IN_PART_F,
-    text: 'A server whose membership is older than two periods (`Server.maxAgeMs`) is **never** in service.',
+    text: 'A server whose membership is older than two periods (`ServerHandle.maxAgeMs`) is **never** in service.',
   },
   {
     id: 'recovery',

@@ -3,15 +3,15 @@
  * part F. Part R always runs on this version.
  */
 import { sleep } from 'faultlab/node';
-import type { Reason, Server } from './contract.ts';
+import type { Reason, ServerHandle } from './contract.ts';
 
 const TIMEOUT_MS = 1000;
 const RETRY_DELAY_MS = 100;
 
 export class Renewal {
-  readonly #server: Server;
+  readonly #server: ServerHandle;
 
-  constructor(server: Server) {
+  constructor(server: ServerHandle) {
     this.#server = server;
   }
 

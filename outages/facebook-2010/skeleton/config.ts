@@ -2,15 +2,15 @@
  * How a web server gets a configuration value: as it was on 23 September 2010. You repair it in part F.
  * Part R always runs on this version.
  */
-import { type Cache, isValid, type Store, type Value } from './contract.ts';
+import { type CacheClient, isValid, type Store, type Value } from './contract.ts';
 
 const QUERY_TIMEOUT_MS = 3000;
 
 export class Config {
-  readonly #cache: Cache;
+  readonly #cache: CacheClient;
   readonly #store: Store;
 
-  constructor(cache: Cache, store: Store) {
+  constructor(cache: CacheClient, store: Store) {
     this.#cache = cache;
     this.#store = store;
   }

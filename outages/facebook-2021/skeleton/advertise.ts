@@ -2,16 +2,16 @@
  * Whether a site advertises or withdraws its routes: as it was on 4 October 2021. You repair it in
  * part F. Part R always runs on this version.
  */
-import type { Site } from './contract.ts';
+import type { SiteHandle } from './contract.ts';
 
 /** One round of probes may be lost in the network. */
 const FAILED_ROUNDS_MAX = 2;
 
 export class Advertising {
-  readonly #site: Site;
+  readonly #site: SiteHandle;
   #failedRounds = 0;
 
-  constructor(site: Site) {
+  constructor(site: SiteHandle) {
     this.#site = site;
   }
 

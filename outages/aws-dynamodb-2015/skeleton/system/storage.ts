@@ -4,10 +4,10 @@
  * as its network is back. `Renewal` decides how it asks, and what it does without an answer.
  */
 import type { NodeId } from 'faultlab/node';
-import type { Reason, Server, Settings, StorageContext } from '../contract.ts';
+import type { Reason, ServerHandle, Settings, StorageContext } from '../contract.ts';
 import { Renewal } from '../renew.ts';
 
-export class StorageServer implements Server {
+export class StorageServer implements ServerHandle {
   readonly #node: StorageContext;
   readonly #metadata: NodeId;
   #renewal: Renewal | undefined;

@@ -5,12 +5,12 @@
  */
 import { type NodeId, RpcError, sleep } from 'faultlab/node';
 import { Advertising } from '../advertise.ts';
-import type { Site, SiteContext, View } from '../contract.ts';
+import type { SiteContext, SiteHandle, View } from '../contract.ts';
 
 const PROBE_INTERVAL_MS = 5000;
 const TIMEOUT = { timeoutMs: 1000 };
 
-export class EdgeSite implements Site {
+export class EdgeSite implements SiteHandle {
   readonly others: readonly NodeId[];
   readonly #node: SiteContext;
   readonly #dataCentres: readonly NodeId[];

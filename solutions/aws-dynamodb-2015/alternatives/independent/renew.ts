@@ -1,13 +1,13 @@
 /** A membership is a lease: a timer ends the service, and a missing answer does not. */
-import type { Reason, Server } from './contract.ts';
+import type { Reason, ServerHandle } from './contract.ts';
 
 const TIMEOUT_MS = 6000;
 
 export class Renewal {
-  readonly #server: Server;
+  readonly #server: ServerHandle;
   readonly #maxAgeMs: number;
 
-  constructor(server: Server) {
+  constructor(server: ServerHandle) {
     this.#server = server;
     this.#maxAgeMs = server.maxAgeMs;
   }

@@ -1,16 +1,16 @@
 /** Serves from memory. A loop for each key polls the cache, and repairs it under a lease. */
 import { sleep } from 'faultlab/node';
-import { type Cache, isValid, type Store, type Value } from './contract.ts';
+import { type CacheClient, isValid, type Store, type Value } from './contract.ts';
 
 const POLL_MS = 12_000;
 const LEASE_MS = 10_000;
 
 export class Config {
-  readonly #backends: { cache: Cache; store: Store };
+  readonly #backends: { cache: CacheClient; store: Store };
   readonly #values = new Map<string, Value>();
   readonly #firstReads = new Map<string, Promise<void>>();
 
-  constructor(cache: Cache, store: Store) {
+  constructor(cache: CacheClient, store: Store) {
     this.#backends = { cache, store };
   }
 

@@ -1,14 +1,14 @@
 /** Needs no majority: a cut-off site withdraws as long as one healthy peer is advertised. */
-import type { Site } from './contract.ts';
+import type { SiteHandle } from './contract.ts';
 
 const CUT_OFF_AFTER_MS = 35_000;
 const BATCH_SIZE = 6;
 
 export class Advertising {
-  readonly #site: Site;
+  readonly #site: SiteHandle;
   #reachedAtMs = performance.now();
 
-  constructor(site: Site) {
+  constructor(site: SiteHandle) {
     this.#site = site;
   }
 
