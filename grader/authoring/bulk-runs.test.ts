@@ -1,14 +1,9 @@
 /** Bulk runs continue when a worker process dies, and report the task that was lost. */
 import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { beforeAll, expect, test } from 'vitest';
-import { BULK_WORKER_FILE, ROOT } from '../os/paths.ts';
+import { expect, test } from 'vitest';
+import { BULK_WORKER_FILE } from '../os/paths.ts';
 import { runTasks } from './bulk-runs.ts';
-
-beforeAll(() => {
-  execFileSync(process.execPath, [join(ROOT, 'scripts', 'build.mjs')]);
-});
 
 const task = {
   lab: 'kv-server',

@@ -2,16 +2,15 @@
  * Grades the catalog of hostile and broken submissions. Each must end as the catalog says, and do
  * no harm.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { XMLValidator } from 'fast-xml-parser';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { asSimulated } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { type Isolation, nodeOptions } from '../os/isolation.ts';
-import { ROOT } from '../os/paths.ts';
 import { formats } from '../report/formats/index.ts';
 import type { Report } from '../results/report.ts';
 import { openLoaded } from '../runners/simulation/open.ts';
@@ -28,9 +27,6 @@ const scenario = lab.parts.flatMap((part) => part.scenarios).find(({ id }) => id
 if (scenario === undefined) throw new Error(`${LAB} has no ${SCENARIO}`);
 
 const tempDir = mkdtempSync(join(tmpdir(), 'hostile-'));
-beforeAll(() => {
-  execFileSync(process.execPath, [join(ROOT, 'scripts', 'build.mjs')]);
-});
 afterAll(() => rmSync(tempDir, { recursive: true, force: true }));
 
 let folderCount = 0;

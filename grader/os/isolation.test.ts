@@ -1,14 +1,10 @@
 /** All isolation levels give the same report, and each enforces its restrictions. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { grade } from '../grading/grade.ts';
 import { ISOLATIONS, nodeOptions } from './isolation.ts';
 import { ROOT } from './paths.ts';
-
-beforeAll(() => {
-  execFileSync(process.execPath, [join(ROOT, 'scripts', 'build.mjs')]);
-});
 
 const submission = join(ROOT, 'solutions', 'kv-server');
 const request = { lab: 'kv-server', submission, only: ['A1', 'A2'], jobs: 1 };

@@ -1,12 +1,6 @@
-/**
- * Nodes in separate processes must produce exactly the same runs as nodes in one process. A
- * submission that has escaped its realm must still be contained, which is tested with programs that
- * start outside the realm.
- */
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { loadBoot } from '../bundler/loader.ts';
 import { asSimulated, type SimulatedLab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
@@ -21,10 +15,6 @@ import { RemoteRealms } from './remote-realms.ts';
 
 const bootCode = await loadBoot(BOOT_FILE);
 const CALL_MS = 1500;
-
-beforeAll(() => {
-  execFileSync(process.execPath, [join(ROOT, 'scripts', 'build.mjs')]);
-});
 
 const sessions: SimulationSession[] = [];
 afterAll(() => {

@@ -2,11 +2,11 @@
  * Runaway submissions, graded in worker processes as a user's are. Each must fail only its own
  * scenarios, with a finding that names the kind of runaway, and the grading must finish.
  */
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { grade, openRunner } from '../../grading/grade.ts';
 import type { GradeOptions } from '../../grading/options.ts';
 import { loadLab } from '../../lab/load.ts';
@@ -15,10 +15,6 @@ import { labFolder, ROOT } from '../../os/paths.ts';
 import { loadSubmission } from '../../submission/load.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-'));
-
-beforeAll(() => {
-  execFileSync(process.execPath, [join(ROOT, 'scripts', 'build.mjs')]);
-});
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
