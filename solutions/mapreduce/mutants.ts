@@ -594,4 +594,10 @@ export default defineMutants([
     replace:
       "    const files = await retry(() => this.#node.call(FILES, 'list', { prefix: '' }));\n    for (const task of this.#state?.reduces ?? []) {\n      const names = [this.#state.job.outputs[task.task], draftOf(task.result?.attempt)];\n      if (names.some((name) => files.includes(name))) void this.#commit(task.result);\n      else task.result = undefined;\n    }",
   }),
+  coordinator('incarnation-used-before-durable', {
+    bug: 'Tasks are assigned before the new incarnation number is durable, so names of attempts recur.',
+    killedBy: 'D9',
+    find: 'await this.#journal.add({ life: this.#incarnation });',
+    replace: 'void this.#journal.add({ life: this.#incarnation });',
+  }),
 ]);

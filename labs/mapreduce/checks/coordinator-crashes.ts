@@ -52,10 +52,10 @@ export class CoordinatorCrashes {
     this.crash(downMs);
   }
 
-  /** Like {@link crash}, but what the workers send meanwhile arrives before the disk is read. */
-  crashAndDelayMessages(downMs: number): void {
+  /** Like {@link crash}, but what the workers send meanwhile arrives just after the boot. */
+  crashAndDelayMessages(downMs: number, { afterBootMs = BEFORE_FIRST_READ_MS } = {}): void {
     const cluster = this.#cluster;
-    const arrivalMs = cluster.nowMs + downMs + BEFORE_FIRST_READ_MS;
+    const arrivalMs = cluster.nowMs + downMs + afterBootMs;
     cluster.filter(({ from, to }) =>
       to === COORDINATOR && isWorker(from) ? arrivalMs - cluster.nowMs : undefined,
     );

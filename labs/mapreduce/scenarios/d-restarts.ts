@@ -5,6 +5,7 @@ import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { restartAll } from '../../kit/faults.ts';
 import { endedTasks } from '../checks/attempts.ts';
 import { CoordinatorCrashes } from '../checks/coordinator-crashes.ts';
+import { runCrashLoop } from '../checks/crash-loop.ts';
 import { actions, randomPlan, setSweepCrashMode } from '../checks/faults.ts';
 import { jobClient } from '../checks/job-client.ts';
 import { type LateRenameCase, runWithLateRenames } from '../checks/late-renames.ts';
@@ -111,7 +112,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
   {
     id: 'D1',
     title: 'after a crash of the coordinator the job continues, and no finished task runs again',
-    points: 5,
+    points: 4,
     nodes: withWorkers(3),
     seeds: seedsFor(CRASHES_IN_A_JOB, 3),
     lookAt: 'what must the coordinator remember, and since when is it on its disk?',
@@ -241,5 +242,18 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     seeds: SWARM_SEEDS,
     lookAt: 'what had the coordinator done that its disk did not say?',
     ...swarmOf('D'),
+  },
+  {
+    id: 'D9',
+    title: 'a coordinator that crashes again before its first fsync does no harm',
+    points: 1,
+    nodes: withWorkers(3),
+    seeds: { test: 20, grade: 60 },
+    lookAt:
+      'what does the coordinator hand out after a boot, before its disk has recorded that boot?',
+    run(cluster) {
+      slowDownCoordinatorDisk(cluster);
+      runCrashLoop(cluster);
+    },
   },
 ];
