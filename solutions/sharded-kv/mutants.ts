@@ -1301,4 +1301,10 @@ export default defineMutants([
       ],
     ),
   },
+  {
+    name: 'dump-is-empty',
+    bug: 'dump returns no keys, which hides the shards that were not deleted.',
+    killedBy: 'B1',
+    edit: inIndependent(['shard.ts', 'return this.#versions.entries();', 'return [];']),
+  },
 ]);

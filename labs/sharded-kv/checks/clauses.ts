@@ -77,6 +77,10 @@ const UNCONDITIONAL_CLAUSES: readonly ShardClause[] = [
     rules: ['one-state', 'backwards'],
   },
   {
+    id: 'wrong-dump',
+    text: '`dump()` shows each key that a replica holds, with the value that a get returns.',
+  },
+  {
     id: 'flood',
     text: `A client that waits for one shard, or for the controllers, sends at most ${REQUESTS_PER_SECOND_MAX} requests a second.`,
   },

@@ -1,12 +1,13 @@
 /** Part B: a sharded store with a static configuration. */
 
-import { type Cluster, planned, type Scenario } from 'faultlab';
+import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { expectSequentialResult } from '../../kit/clients.ts';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectNoFlood } from '../checks/costs.ts';
 import { readWithDelayedAcks, writeToDeposedLeader } from '../checks/deposed-leader.ts';
+import { expectDumped } from '../checks/dump.ts';
 import {
   dropRepliesForAMinute,
   redeliverAfterNextRequest,
@@ -72,6 +73,13 @@ function sendLateDuplicates(cluster: Cluster<ShardedKvContract>, key: string): v
   cluster.run(SAFE_DELAY_MS);
 }
 
+/** Leaves these nodes without a leader, so that they refuse each request at once. */
+function disconnectAndRestart(cluster: Cluster<ShardedKvContract>, nodes: readonly NodeId[]): void {
+  for (const node of nodes) cluster.cut(node, without(nodes, node));
+  crashAll(cluster, nodes);
+  restartAll(cluster, nodes);
+}
+
 export const staticShards: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'B1',
@@ -97,7 +105,10 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         expect({ kind: 'cas', key: casKey, from: '', to: c }, { done: true });
         expectedValues.set(key, `${a}${b}`).set(casKey, c);
       }
-      for (const [key, value] of expectedValues) expect({ kind: 'get', key }, { value });
+      for (const [key, value] of expectedValues) {
+        expect({ kind: 'get', key }, { value });
+        expectDumped(cluster, key, value);
+      }
       workload.runFinalChecks();
     },
   },
@@ -128,11 +139,11 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       cluster.filter(undefined);
       workload.settle();
       const replicas = ['p', 'q'].flatMap((group) => nodesOf(cluster, group));
-      for (const node of replicas) cluster.cut(node, without(replicas, node));
-      crashAll(cluster, replicas);
-      restartAll(cluster, replicas);
+      disconnectAndRestart(cluster, replicas);
       workload.append(c2, keyIn(cluster, 0));
       expectNoFlood(cluster, [c2], 'no group could elect a leader');
+      disconnectAndRestart(cluster, nodesOf(cluster, CONTROLLERS));
+      expectNoFlood(cluster, [c2], 'neither the groups nor the controllers could elect a leader');
       cluster.heal();
       workload.runFinalChecks();
     },

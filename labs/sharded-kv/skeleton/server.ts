@@ -74,11 +74,13 @@ export default class Server implements ShardServer {
 
   /** @see ShardServer.status */
   status(): ReturnType<ShardServer['status']> {
+    // TODO(B): report what has been applied.
     return { num: 0, serving: [] };
   }
 
   /** @see ShardServer.dump */
   dump(): Readonly<Record<string, string>> {
+    // TODO(B): the latest value of each key. The grader sees the state of a replica through this.
     return {};
   }
 }
