@@ -142,6 +142,15 @@ export default defineMutants([
     find: CAUGHT_UP_CHECK,
     replace: 'return matchIndex > 0;',
   }),
+  {
+    name: 'lag-hidden-by-commit-index-0',
+    bug: 'A learner is promoted however far it lags, and inspect() always reports commitIndex 0.',
+    killedBy: 'B2',
+    edit: [
+      { file: 'leader.ts', find: CAUGHT_UP_CHECK, replace: 'return matchIndex > 0;' },
+      { file: 'raft.ts', find: 'commitIndex: this.#commitIndex,', replace: 'commitIndex: 0,' },
+    ],
+  },
   leaderMutant('lag-by-next-index', {
     bug: 'Whether a learner has caught up is read from nextIndex, which a new leader only guesses.',
     killedBy: 'B2',

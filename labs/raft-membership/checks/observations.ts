@@ -58,6 +58,12 @@ class Observations {
     this.entries = new KnownEntries(initialConfiguration({ id, peers }));
   }
 
+  /** A server knows that what it has applied is committed, whatever `inspect()` reports. */
+  withAppliedAsCommitted(node: NodeId, state: RaftState): RaftState {
+    const appliedIndex = this.appliedIndex.get(node) ?? 0;
+    return appliedIndex > state.commitIndex ? { ...state, commitIndex: appliedIndex } : state;
+  }
+
   /** Whether the configuration of a server may be later than the last committed one. */
   hasLaterConfiguration({ lastLogIndex, lastLogTerm, configuration }: RaftState): boolean {
     const { committedConfiguration } = this.entries;

@@ -64,7 +64,9 @@ function forbiddenChanges(
 export function sendForbiddenRequests(cluster: RaftCluster, features: Features): void {
   const operator = operatorOf(cluster);
   const randomNode = cluster.draw.pick(cluster.nodes);
-  for (const [node, state] of observationsOf(cluster).states) {
+  const observations = observationsOf(cluster);
+  for (const [node, reportedState] of observations.states) {
+    const state = observations.withAppliedAsCommitted(node, reportedState);
     const isLeader = state.role === 'leader';
     if (!isLeader && node !== randomNode) continue;
     for (const members of forbiddenChanges(cluster, state, features))

@@ -63,12 +63,11 @@ function updateLeadership(
 
 function checkCommit(
   node: NodeId,
-  { commitIndex, configuration }: RaftState,
+  { commitIndex: index, configuration }: RaftState,
   leadership: Leadership | undefined,
   context: InvariantContext,
 ): void {
-  const { provenCommitIndex, appliedIndex } = observationsOf(context);
-  const index = Math.max(commitIndex, appliedIndex.get(node) ?? 0);
+  const { provenCommitIndex } = observationsOf(context);
   if (index <= provenCommitIndex) return;
   const holders = leadership ? holdersOf(leadership, index) : [];
   let reason = `no leader has had a quorum beyond index ${provenCommitIndex}`;
@@ -99,8 +98,9 @@ export function commitsHaveQuorum(): RaftInvariant {
       const matchIndex = ack && observationsOf(context).leaderships.get(ack.term)?.matchIndex;
       matchIndex?.set(m.from, Math.max(matchIndex.get(m.from) ?? 0, ack?.index ?? 0));
     },
-    onState(node, after, context) {
-      if (after === undefined) return;
+    onState(node, reportedState, context) {
+      if (reportedState === undefined) return;
+      const after = observationsOf(context).withAppliedAsCommitted(node, reportedState);
       const before = states.get(node) ?? after;
       states.set(node, after);
       const { leaderships } = observationsOf(context);
