@@ -38,7 +38,7 @@ function openSession(
   return session;
 }
 
-describe('remote nodes give the same runs as local ones', () => {
+describe('remote nodes give the same runs as local ones', { tags: ['long'] }, () => {
   test.each([
     ['kv-server', ['A3', 'B4', 'D6']],
     ['raft', ['B4', 'C2', 'D1']],

@@ -27,7 +27,7 @@ for (const entry of course) {
   const lab = await entry.load();
   if (!hasQuestions(lab)) continue;
 
-  describe(lab.slug, () => {
+  describe(lab.slug, { tags: lab.slug === 'kv-server' ? [] : ['long'] }, () => {
     const uses = Object.fromEntries((lab.uses ?? []).map((slug) => [slug, solutionOf(slug)]));
     let pendingSheet: ReturnType<typeof generateQuestions> | undefined;
     const generateSheet = () => {

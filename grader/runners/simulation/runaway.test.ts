@@ -44,7 +44,10 @@ async function gradeWith(code: string, options: Pick<GradeOptions, 'only' | 'run
 const LOOP_LOCATION_PATTERN = /did not return, and was at raft\.ts:\d+:\d+; /;
 const SHORT_TIMEOUT_MS = 400;
 
-test('an endless loop fails each scenario, with its line', { timeout: 0 }, async () => {
+test('an endless loop fails each scenario, with its line', {
+  timeout: 0,
+  tags: ['long'],
+}, async () => {
   const options = { only: ['A1', 'A2'], runTimeoutMs: SHORT_TIMEOUT_MS };
   const finding = {
     ruleId: 'endless-loop',
