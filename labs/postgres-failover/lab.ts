@@ -18,7 +18,6 @@ export default defineLab({
   given: [],
   uses: ['kv-raft', 'raft'],
   store: 'kv-raft',
-  clustersPerCore: 2,
   hours: '10–16',
   clauses,
   parts: [
