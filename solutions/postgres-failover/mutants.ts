@@ -184,4 +184,22 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'steps-down-at-first-error',
+    bug: 'One StoreError stops the primary, though its lease has time left.',
+    killedBy: 'A1',
+    edit: [
+      {
+        file: 'controller.ts',
+        find: 'performance.now() < this.#leaseExpiresAtMs || ',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'keeps-torn-backup',
+    bug: 'After a power cut during a base backup, the old data is moved into the unfinished copy.',
+    killedBy: 'C1',
+    edit: [{ file: 'controller.ts', find: '      await node.remove();\n', replace: '' }],
+  },
 ]);

@@ -146,6 +146,14 @@ async function isPrimary(node: PgServer): Promise<boolean> {
   return row?.standby === false;
 }
 
+/** The primary cannot tell, because a base backup also streams WAL under the standby's name. */
+async function isReceiving(standby: PgServer): Promise<boolean> {
+  const rows = await standby
+    .sql("SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'")
+    .catch(() => []);
+  return rows.length > 0;
+}
+
 async function allFollowOnePrimary({ ctx }: FailoverFixture): Promise<boolean> {
   const { nodes } = ctx.cluster;
   const primaries = [];
@@ -158,7 +166,9 @@ async function allFollowOnePrimary({ ctx }: FailoverFixture): Promise<boolean> {
     )
     .catch(() => []);
   const names = new Set(rows.map(({ name }) => name));
-  return nodes.every((node) => node === primary || names.has(node.name));
+  for (const node of nodes)
+    if (node !== primary && !(names.has(node.name) && (await isReceiving(node)))) return false;
+  return true;
 }
 
 const rejoinViolation = (
@@ -174,11 +184,14 @@ const rejoinViolation = (
     'who starts a server that is down, and what must it give up before it can follow one that went another way?',
 });
 
-/** Checks that there is one primary, and that the two others stream from it. */
-export async function expectRejoined(fixture: FailoverFixture): Promise<void> {
+/** Checks that there is one primary, and that the two others stream from it. `unless` ends the wait. */
+export async function expectRejoined(
+  fixture: FailoverFixture,
+  { unless }: { readonly unless?: () => boolean } = {},
+): Promise<void> {
   const { ctx, members } = fixture;
   await ctx.eventually(
-    () => allFollowOnePrimary(fixture),
+    async () => unless?.() || allFollowOnePrimary(fixture),
     rejoinViolation(fixture, 'all follow one primary'),
     { withinMs: REJOIN_LEASES * members.leaseMs },
   );

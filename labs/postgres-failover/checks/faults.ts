@@ -2,7 +2,7 @@
  * Faults that strike at one request of a controller. None demands that the request is ever sent.
  */
 import { type NodeId, type ScenarioContext, sleep } from 'faultlab';
-import type { FailoverFixture } from './failover.ts';
+import { expectRejoined, type FailoverFixture } from './failover.ts';
 
 type Request = Parameters<NonNullable<Parameters<ScenarioContext['intercept']>[0]>>[0];
 
@@ -28,11 +28,15 @@ async function holdNext(
   return release;
 }
 
+function isStoreWriteOf(ctx: ScenarioContext, sender: NodeId, { node, op }: Request): boolean {
+  // A request to the store does not name its sender, but its line in the record does.
+  const isFromSender = ctx.record.at(-1)?.text.startsWith(`${sender},`) === true;
+  return node === 'store' && op !== 'get' && isFromSender;
+}
+
 /** Holds a controller's next write to the store, as a pause just before it would. */
 export function holdStoreWrite(fixture: FailoverFixture, sender: NodeId) {
-  // A request to the store does not name its sender, but its line in the record does.
-  const isFromSender = () => fixture.ctx.record.at(-1)?.text.startsWith(`${sender},`) === true;
-  return holdNext(fixture, ({ node, op }) => node === 'store' && op !== 'get' && isFromSender());
+  return holdNext(fixture, (request) => isStoreWriteOf(fixture.ctx, sender, request));
 }
 
 function isDetach({ op, args }: Request): boolean {
@@ -54,15 +58,61 @@ export async function healBeforeDetach(fixture: FailoverFixture, standby: NodeId
   release();
 }
 
-/** Sends the next `put`, or `cas` that creates a key, to a dead member of the store. */
-export function loseNextPut({ ctx, members }: FailoverFixture, dead: NodeId): void {
-  ctx.intercept(({ node, op, args }, perform) => {
+/** Rejects with a `StoreError`, by sending the request to a dead member of the store. */
+function timeOut({ members }: FailoverFixture, dead: NodeId, { op, args }: Request) {
+  // A short timeout keeps the fault from using up a lease, or the time for a takeover.
+  const operands = args.filter((arg) => typeof arg === 'string');
+  return members.store.member(dead).perform(op, [...operands, { withinMs: 10 }]);
+}
+
+/** Loses the next `put`, or `cas` that creates a key. */
+export function loseNextPut(fixture: FailoverFixture, dead: NodeId): void {
+  const { ctx } = fixture;
+  ctx.intercept((request, perform) => {
+    const { node, op, args } = request;
     const isPut = op === 'put' || (op === 'cas' && args[1] === '');
     if (node !== 'store' || !isPut) return perform();
     ctx.intercept(undefined);
     ctx.note(`the ${op} of ${args[0]} is lost, and fails with StoreError`);
-    // A short timeout keeps the fault from using up the time for the takeover.
-    const operands = args.filter((arg) => typeof arg === 'string');
-    return members.store.member(dead).perform(op, [...operands, { withinMs: 10 }]);
+    return timeOut(fixture, dead, request);
   });
+}
+
+/** Loses the reply to a renewal of n1 that follows a successful one, so that its lease is fresh. */
+export async function loseRenewalReply(fixture: FailoverFixture, dead: NodeId): Promise<void> {
+  const { ctx, members } = fixture;
+  let renewals = 0;
+  ctx.intercept(async (request, perform) => {
+    if (!isStoreWriteOf(ctx, 'n1', request)) return perform();
+    const reply = await perform();
+    if (++renewals !== 2) return reply;
+    ctx.note(`a ${request.op} of n1 takes effect, and fails with StoreError`);
+    return timeOut(fixture, dead, request);
+  });
+  await waitAtMost(2 * members.leaseMs, () => renewals >= 2);
+  ctx.intercept(undefined);
+}
+
+/** Boots a machine. If it takes a base backup, it loses power just before the end, and boots again. */
+export async function bootWithTornBackup(fixture: FailoverFixture, name: NodeId): Promise<void> {
+  const { ctx, members } = fixture;
+  let isCopied = false;
+  ctx.intercept(async ({ node, op }, perform) => {
+    const reply = await perform();
+    if (node === name && op === 'baseBackup') {
+      members.pauseController(name);
+      isCopied = true;
+    }
+    return reply;
+  });
+  await members.boot(name);
+  ctx.note(`the machine of ${name} is back`);
+  await expectRejoined(fixture, { unless: () => isCopied });
+  ctx.intercept(undefined);
+  if (!isCopied) return;
+  await members.crash(name);
+  // pg_control is the last file of a base backup, and standby.signal is written after it.
+  for (const file of ['global/pg_control', 'standby.signal']) await ctx.node(name).remove(file);
+  await members.boot(name);
+  ctx.note(`${name} has lost its power during a base backup, and is back with a part of it`);
 }

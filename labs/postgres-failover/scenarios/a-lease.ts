@@ -9,7 +9,7 @@ import {
   type FailoverFixture,
   runWithControllers,
 } from '../checks/failover.ts';
-import { loseNextPut } from '../checks/faults.ts';
+import { loseNextPut, loseRenewalReply } from '../checks/faults.ts';
 
 const stablePrimary: ServerScenario = {
   id: 'A1',
@@ -26,9 +26,12 @@ const stablePrimary: ServerScenario = {
       ctx.note(`the machine of ${crashed} is gone`);
       await expectPrimary(fixture, ['n1'], `with ${crashed} gone`);
       await sleep(2 * members.leaseMs);
+      await loseRenewalReply(fixture, crashed);
+      await sleep(members.leaseMs);
       await members.boot(crashed);
       ctx.note(`the machine of ${crashed} is back`);
       await expectRejoined(fixture);
+      await expectPrimary(fixture, ['n1'], `with ${crashed} back`);
       const acks = workload.with('ok');
       // A new timeline on n1 means that it was deposed, and then elected again.
       const takeover = acks.find(
@@ -38,7 +41,8 @@ const stablePrimary: ServerScenario = {
         ruleId: 'needless-takeover',
         rule: 'While the primary works it stays the primary (handout, The contract)',
         evidence: `${takeover?.node} was promoted to timeline ${takeover?.timeline} and acknowledged number ${takeover?.id}, though n1 was well throughout`,
-        lookAt: 'from what moment does a controller that has just started count the lease?',
+        lookAt:
+          'from what moment does a controller that has just started count the lease, and does one StoreError end a lease?',
       });
       await expectConverged(fixture, 'what did each commit wait for?');
     }),

@@ -1,6 +1,7 @@
 /** Part C: the second primary fails before the first one has rejoined. */
 import { type ServerScenario, sleep } from 'faultlab';
 import { CLUSTER, expectConverged, expectPrimary, runWithControllers } from '../checks/failover.ts';
+import { bootWithTornBackup } from '../checks/faults.ts';
 
 const LOOK_AT = 'of two histories, which holds what was acknowledged last: the longer one?';
 
@@ -33,8 +34,7 @@ const secondFailure: ServerScenario = {
       members.resumeController('n1');
       ctx.note(`the machine of ${second.name} is gone; n1 is back`);
       await expectPrimary(fixture, ['n1', 'n2', 'n3'], `after the death of ${second.name}`);
-      await members.boot(second.name);
-      ctx.note(`the machine of ${second.name} is back`);
+      await bootWithTornBackup(fixture, second.name);
       await expectConverged(fixture, LOOK_AT);
     }),
 };
