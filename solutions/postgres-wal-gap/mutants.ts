@@ -194,4 +194,22 @@ export default defineMutants([
     find: 'if (!nodes.includes(name)) await primary',
     replace: 'if (!nodes.includes(name)) return primary',
   }),
+  {
+    name: 'limit-is-the-whole-disk',
+    bug: 'A slot may keep all 40 MB, which leaves no room for the open segment.',
+    killedBy: 'B2',
+    edit: [{ file: 'runbook.ts', find: "'24MB'", replace: "'40MB'" }],
+  },
+  {
+    name: 'owner-by-prefix',
+    bug: 'A slot counts as owned if its name begins with that of a node.',
+    killedBy: 'B1',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: '!nodes.includes(name)',
+        replace: '!nodes.some((node) => name.startsWith(node))',
+      },
+    ],
+  },
 ]);

@@ -87,21 +87,23 @@ export async function expectNoGap(ctx: ScenarioContext): Promise<void> {
 
 /**
  * Writes more WAL than the primary may keep while a standby is down, and checks that it does not.
+ * The size is measured after every segment, because it drops once the slot is invalidated.
  */
 export async function expectWalBounded(ctx: ScenarioContext, offline: PgServer): Promise<void> {
   const { primary } = ctx.cluster;
   const megabytes = WAL_MB_MAX + 20;
   ctx.note(`${offline.name} does not come back; ${primary.name} goes on`);
-  await writeAndRecycle(ctx, megabytes);
-  // Recycling may need another checkpoint to see that the slot has been invalidated.
-  await primary.sql('CHECKPOINT');
-  const size = await roundedWalSizeMb(primary);
-  ctx.reportMetric(`pg_wal has ${size} MB after ${megabytes} MB of WAL that a standby missed`);
-  ctx.expect(size <= WAL_MB_MAX, {
+  let peakMb = 0;
+  for (let writtenMb = 0; writtenMb < megabytes; writtenMb++) {
+    await writeAndRecycle(ctx, 1);
+    peakMb = Math.max(peakMb, await roundedWalSizeMb(primary));
+  }
+  ctx.reportMetric(`pg_wal had up to ${peakMb} MB while a standby missed ${megabytes} MB of WAL`);
+  ctx.expect(peakMb <= WAL_MB_MAX, {
     ruleId: 'wal-unbounded',
     rule: `pg_wal stays within ${WAL_MB_MAX} MB, whoever is away (handout, The contract)`,
-    evidence: `with ${offline.name} away, pg_wal of ${primary.name} has grown to ${size} MB`,
-    lookAt: 'what does a slot promise, and what does that cost the primary?',
+    evidence: `with ${offline.name} away, pg_wal of ${primary.name} grew to ${peakMb} MB`,
+    lookAt: 'how much WAL may a slot keep, and what else is in pg_wal?',
   });
 }
 

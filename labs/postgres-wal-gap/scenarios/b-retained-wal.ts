@@ -15,7 +15,7 @@ import {
   writeOriginFiles,
 } from '../checks/wal.ts';
 
-const ORPHAN_SLOTS = ['n4', 'old_replica', 'backup_2019'];
+const ORPHAN_SLOTS = ['n10', 'old_replica', 'backup_2019'];
 /** How much WAL piles up before the repair. */
 const RETAINED_MB = 10;
 
