@@ -242,4 +242,28 @@ const written = new Map<string, Token>();`,
     find: 'if (answer) return',
     replace: 'if (answer?.value !== undefined) return',
   }),
+  {
+    name: 'no-tolerance',
+    bug: 'A standby that is a few kilobytes behind is given a cause.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'if (behind < LAG_TOLERANCE_BYTES) return',
+        replace: 'if (behind <= 0) return',
+      },
+    ],
+  },
+  {
+    name: 'error-goes-to-primary',
+    bug: 'After an error of one standby, a read goes to the primary instead of the other standby.',
+    killedBy: 'C2',
+    edit: [
+      {
+        file: 'router.ts',
+        find: '.catch(() => undefined)',
+        replace: '.catch(() => readAt(cluster.node(PRIMARY), key))',
+      },
+    ],
+  },
 ]);

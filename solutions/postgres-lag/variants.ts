@@ -42,7 +42,7 @@ const variants: readonly Variant[] = [
   },
   {
     name: 'repairs-without-asking',
-    what: 'Every remedy is applied without a diagnosis or a wait; the router remembers how far n3 has got.',
+    what: 'Every remedy is applied without a diagnosis or a wait; the router remembers how far each standby has got.',
     edit: [
       rewritten(
         'runbook.ts',
@@ -59,16 +59,18 @@ const variants: readonly Variant[] = [
       rewritten(
         'router.ts',
         `export async function read(cluster, key, after) {
-  const n3 = cluster.node('n3');
-  try {
-    if (known < lsnToBytes(after)) known = lsnToBytes((await n3.sql('SELECT pg_last_wal_replay_lsn() AS lsn'))[0].lsn);
-    if (known >= lsnToBytes(after)) return (await readAt(n3, key)).value;
-  } catch {
-    known = 0n;
+  for (const name of ['n3', 'n2']) {
+    const node = cluster.node(name);
+    try {
+      if (known[name] < lsnToBytes(after)) known[name] = lsnToBytes((await node.sql('SELECT pg_last_wal_replay_lsn() AS lsn'))[0].lsn);
+      if (known[name] >= lsnToBytes(after)) return (await readAt(node, key)).value;
+    } catch {
+      known[name] = 0n;
+    }
   }
   return (await readAt(cluster.node(PRIMARY), key)).value;
 }
-let known = 0n;`,
+const known = { n2: 0n, n3: 0n };`,
       ),
     ],
   },

@@ -57,6 +57,6 @@ export const clauses: readonly Clause[] = [
   {
     id: 'primary-reads',
     when: ROUTER,
-    text: '100 reads that any node could serve send at most 20 statements to `n1`.',
+    text: '100 reads that any running node could serve send at most 20 statements to `n1`. After an error of a standby, that holds again within 15 s.',
   },
 ];

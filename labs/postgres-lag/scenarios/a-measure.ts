@@ -1,5 +1,5 @@
 /** Part A: how far behind is each standby, and why? */
-import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
+import { type PgServer, type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
 import { currentWalLsn, hasReplayed, waitForStandbys } from '../../kit/postgres.ts';
 import {
   bytesBehind,
@@ -106,7 +106,7 @@ async function expectDiagnosis(
 }
 
 const LOOK_AT: Record<Cause, string> = {
-  none: 'is there anything in the WAL that this standby has not replayed?',
+  none: 'how much of the WAL has this standby not replayed, and from how much on is that lag?',
   'slow link': 'how much has been sent, and how much of that has arrived?',
   'replay paused': 'which function tells whether somebody has stopped replay?',
   'apply delay': 'which settings of the standby tell it when to replay?',
@@ -165,7 +165,7 @@ const noLag: ServerScenario = {
     const report = await beginLongReader(ctx, reader);
     ctx.note('nothing is written any more');
     // Idle for long enough to look like lag to a submission that measures by the clock.
-    await new Promise((resolve) => setTimeout(resolve, 1500));
+    await sleep(1500);
     const end = await currentWalLsn(ctx.cluster.primary);
     for (const standby of ctx.cluster.standbys) {
       await ctx.assume(`${standby.name} to be at ${end}`, () => hasReplayed(standby, end));
@@ -176,10 +176,11 @@ const noLag: ServerScenario = {
     // Real lag follows, so that a submission that always answers `none` fails.
     const [stopped, healthy] = ctx.draw.shuffle(ctx.cluster.standbys) as [PgServer, PgServer];
     await injectLag(ctx, 'replay paused', stopped);
-    // Until something is written, a pause holds nothing back.
+    // A lag within the tolerance has no cause.
+    await writeWal(ctx, 8);
     await expectDiagnosis(ctx, expectedCauses);
     await beginLongReader(ctx, stopped);
-    await writeWal(ctx, 300);
+    await writeWal(ctx, 130);
     await waitForLag(ctx, stopped);
     const later = await currentWalLsn(ctx.cluster.primary);
     await ctx.assume(`${healthy.name} to be at ${later}`, () => hasReplayed(healthy, later));

@@ -8,6 +8,12 @@ const ROUNDS = 20;
 const STATEMENTS_MAX = 3;
 /** Well above the lag of a healthy standby, so waiting any longer is pointless. */
 const READ_TIMEOUT_MS = 3000;
+/** Statements on the primary per 100 reads that a standby could serve. */
+const PRIMARY_LOAD_MAX = 20;
+const PRIMARY_READS = {
+  ruleId: 'primary-reads',
+  rule: `Standbys serve what they can: at most ${PRIMARY_LOAD_MAX} of 100 such reads touch n1 (handout, The contract)`,
+};
 
 /** Sessions that write, and then read what they wrote with the token that they were given. */
 async function expectReadYourWrites(ctx: ScenarioContext): Promise<void> {
@@ -148,6 +154,23 @@ async function measurePrimaryLoad(ctx: ScenarioContext, count: number): Promise<
   return (100 * ((ctx.requests.get('n1') ?? 0) - before)) / count;
 }
 
+/** Measures repeatedly, because a router may avoid a standby for a while after an error. */
+async function expectOtherStandbyServes(ctx: ScenarioContext, down: string): Promise<void> {
+  let load = 0;
+  await ctx.eventually(
+    async () => {
+      load = await measurePrimaryLoad(ctx, 50);
+      return load <= PRIMARY_LOAD_MAX;
+    },
+    {
+      ...PRIMARY_READS,
+      evidence: () =>
+        `with ${down} down, n1 gets ${load} statements per 100 reads that the other standby could serve`,
+      lookAt: 'whom does the router ask next when a standby does not answer?',
+    },
+  );
+}
+
 const readYourWrites: ServerScenario = {
   id: 'C1',
   title: 'a session reads its own writes, and standbys do most of the reading',
@@ -168,9 +191,8 @@ const readYourWrites: ServerScenario = {
     ctx.reportMetric(
       `${statementsPer100Reads.toFixed(0)} statements on the primary for 100 reads that any node could serve`,
     );
-    ctx.expect(statementsPer100Reads <= 20, {
-      ruleId: 'primary-reads',
-      rule: 'Standbys serve what they can: at most 20 of 100 such reads touch n1 (handout, The contract)',
+    ctx.expect(statementsPer100Reads <= PRIMARY_LOAD_MAX, {
+      ...PRIMARY_READS,
       evidence: `50 reads of what all nodes had replayed long ago sent ${statementsPer100Reads / 2} statements to n1`,
       lookAt: 'who could have answered these reads, including those of a key that does not exist?',
     });
@@ -188,19 +210,19 @@ const oneStuck: ServerScenario = {
   async run(ctx) {
     await createTables(ctx);
     await waitForStandbys(ctx);
-    const [victim] = ctx.draw.shuffle(ctx.cluster.standbys);
-    if (victim === undefined) throw new Error('a standby is needed');
+    const victim = ctx.node(ctx.seed % 3 === 1 ? 'n2' : 'n3');
     await ctx.submission();
     await catchUpDuringRead(ctx);
     await failDuringRead(ctx);
     if (ctx.seed % 2 === 1) {
       await victim.sql('SELECT pg_wal_replay_pause()');
       ctx.note(`${victim.name}: replay paused`);
-    } else {
-      await victim.crash();
-      ctx.note(`${victim.name}: down`);
+      await expectReadYourWrites(ctx);
     }
+    await victim.crash();
+    ctx.note(`${victim.name}: down`);
     await expectReadYourWrites(ctx);
+    await expectOtherStandbyServes(ctx, victim.name);
   },
 };
 
