@@ -218,4 +218,17 @@ export default defineMutants([
     find: 'suspect of names',
     replace: 'suspect of names.slice(0, -1)',
   }),
+  {
+    name: 'leader-reads-locally',
+    bug: 'A get is serializable if the member says that it is the leader.',
+    killedBy: 'A4',
+    edit: [
+      {
+        file: 'perform.ts',
+        find: 'value: (await node.get(key, REQUEST_TIMEOUT))?.value',
+        replace:
+          'value: (await node.get(key, { ...REQUEST_TIMEOUT, serializable: await node.status(REQUEST_TIMEOUT).then(({ id, leader }) => id === leader) }))?.value',
+      },
+    ],
+  },
 ]);

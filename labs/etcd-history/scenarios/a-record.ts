@@ -243,6 +243,28 @@ const lateRequest: ServerScenario<'etcd'> = {
   },
 };
 
+/**
+ * Reads at a deposed leader. It would step down about when its successor is elected, so it is
+ * paused until the successor has committed a write.
+ */
+async function readAtDeposedLeader(ctx: EtcdContext): Promise<void> {
+  const leader = await ctx.cluster.leader();
+  const recorder = new Recorder(ctx, otherNodes(ctx, leader)[0]);
+  const key = 'z';
+  await recorder.expectOk(leader, { kind: 'put', key, value: 'old' });
+  await leader.pause();
+  ctx.cluster.links.isolate(leader.name);
+  ctx.note(`the leader ${leader.name} is paused and cut off`);
+  await recorder.rivalWrites(key, 'new');
+  await leader.resume();
+  ctx.note(`${leader.name} resumes, and has not heard of its successor`);
+  await Promise.all([
+    recorder.perform(leader, { kind: 'get', key }),
+    recorder.perform(leader, { kind: 'cas', key, from: 'new', to: 'newer' }),
+  ]);
+  await recorder.expectLinearizable('how does a member find out that it is no longer the leader?');
+}
+
 const partition: ServerScenario<'etcd'> = {
   id: 'A4',
   title: 'the history of three clients is linearizable while a member is cut off',
@@ -286,6 +308,7 @@ const partition: ServerScenario<'etcd'> = {
     await runWorkload(nodes);
     await recorder.rivalReads(key);
     await recorder.expectLinearizable(partition.lookAt);
+    await readAtDeposedLeader(ctx);
   },
 };
 
