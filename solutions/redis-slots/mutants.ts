@@ -216,4 +216,29 @@ export default defineMutants([
     find: "for (const { node } of rest) await node.command('CLUSTER', 'FORGET', retired.id);",
     replace: '',
   }),
+  {
+    name: 'lost-answer-evicts-owner',
+    bug: 'After a lost answer, the client forgets who owns the slot.',
+    killedBy: 'A3',
+    edit: [
+      {
+        file: 'client.ts',
+        find: "if (code === 'no-answer') return",
+        replace:
+          "if (code === 'no-answer') owners.delete(slot);\n      if (code === 'no-answer') return",
+      },
+    ],
+  },
+  {
+    name: 'error-evicts-owner',
+    bug: 'After an invalid command, the client forgets who owns the slot.',
+    killedBy: 'A3',
+    edit: [
+      {
+        file: 'client.ts',
+        find: "  return { outcome: 'fail' };",
+        replace: "  owners.delete(slot);\n  return { outcome: 'fail' };",
+      },
+    ],
+  },
 ]);

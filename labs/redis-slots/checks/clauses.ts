@@ -26,7 +26,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'owner-first',
     when: EXECUTE,
-    text: 'Once it has found the owner of a slot, it asks that node first.',
+    text: 'Once it has found the owner of a slot, it asks that node first, also after an error or a lost answer.',
   },
   {
     id: 'served-throughout',

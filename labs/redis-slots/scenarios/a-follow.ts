@@ -53,13 +53,14 @@ async function expectNoRedirect(
   ctx: RedisClusterContext,
   slot: Slot,
   index: number,
+  lookAt = 'which redirect is about a whole slot, and which about one command?',
 ): Promise<void> {
   const errorReplies = await expectIncrement(ctx, slot, index);
   ctx.expect(errorReplies.length === 0, {
     ruleId: 'owner-first',
     rule: 'A client that has found the owner of a slot asks it first (handout, The contract)',
     evidence: `the owner of slot ${slot.number} was known and had ${slot.key(index)}, and yet INCR was answered ${errorReplies.join(', ')}`,
-    lookAt: 'which redirect is about a whole slot, and which about one command?',
+    lookAt,
   });
 }
 
@@ -132,11 +133,12 @@ async function expectSplitCommand(
   });
 }
 
-/** Checks invalid commands, and commands whose replies are lost. */
+/** Checks invalid commands, and commands whose replies are lost. Key 8 must be on the owner. */
 async function expectNoRetry(ctx: RedisClusterContext, slot: Slot, index: number): Promise<void> {
   const key = slot.key(index);
   await expectResult(ctx, ['LPOP', key], { outcome: 'fail' });
   await expectResult(ctx, ['INCRBY', key, 'many'], { outcome: 'fail' });
+  await expectNoRedirect(ctx, slot, 8, 'what does an invalid command say about the owner?');
   const commands: Command[] = [
     ['SET', key, slot.increment(key)],
     ['INCR', key],
@@ -149,6 +151,7 @@ async function expectNoRetry(ctx: RedisClusterContext, slot: Slot, index: number
       { outcome: 'unknown' },
       { dropsReply: matchFirstContaining(`${command[0]} ${key}`) },
     );
+  await expectNoRedirect(ctx, slot, 8, 'what does a lost answer say about the owner?');
   await expectIncrement(ctx, slot, index);
 }
 
