@@ -210,4 +210,12 @@ export default defineMutants([
     find: '...slots.map(',
     replace: '...slots.slice(0, 1).map(',
   }),
+  {
+    name: 'blames-lock-on-new-table',
+    bug: 'A session is named for a strong lock on any table, however new the table is.',
+    killedBy: 'F2',
+    edit: [
+      { file: 'runbook.ts', find: ' AND age(c.relfrozenxid) > ${HALF_OF_WRAPAROUND}', replace: '' },
+    ],
+  },
 ]);

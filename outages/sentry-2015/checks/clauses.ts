@@ -51,7 +51,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'wrong-holder',
     when: ALARMS,
-    text: 'That names all that holds freezing back, and nothing else: a slot with its name, a session with its pid. A session that only reads or writes rows does not keep vacuum from a table, and a snapshot that was taken today holds back nothing that is old.',
+    text: 'That names all that holds freezing back, and nothing else: a slot with its name, a session with its pid. A session that only reads or writes rows does not keep vacuum from a table, and neither a snapshot that was taken today nor a lock on a new table holds back anything old.',
   },
   { id: 'alarm-acts', when: ALARMS, text: 'It changes nothing.' },
   {

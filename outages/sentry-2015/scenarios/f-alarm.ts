@@ -78,7 +78,8 @@ async function expectAlarm(
     ruleId: 'wrong-holder',
     rule: 'An alarm names all that holds freezing back, and nothing else (contract, Holder)',
     evidence: `alarms named ${reported.join(' and ') || 'nobody'}; it was ${expected.join(' and ') || 'nobody'}`,
-    lookAt: 'how old are xmin and catalog_xmin of each slot, and which locks keep vacuum away?',
+    lookAt:
+      'how old are xmin and catalog_xmin of each slot, and which locks keep vacuum from an old table?',
   });
 }
 
@@ -108,11 +109,13 @@ const earlyAlarm: ServerScenario = {
     // because it would inherit the old catalog_xmin.
     if (!hasBlockingSlot) await createSlot(primary, 'created_today');
     await primary.sql("SELECT pg_create_physical_replication_slot('offsite', true)");
+    await primary.sql('CREATE TABLE imported_today (id int)');
     const reader = await primary.connect('short report');
     ctx.atEnd(() => reader.close());
     await reader.query('BEGIN ISOLATION LEVEL REPEATABLE READ');
     await reader.query('SELECT count(*) FROM consumers');
     await reader.query("INSERT INTO consumers VALUES ('planned', 'not yet')");
+    await reader.query('LOCK TABLE imported_today IN SHARE MODE');
     const holders = oldSlots.map((name): Holder => ({ kind: 'slot', name }));
     if (hasBlockingSession) {
       const session = await primary.connect('nightly report');
