@@ -109,7 +109,7 @@ export default defineMutants([
   runbook('blames-the-last-deploy', {
     bug: 'The last deploy is taken for the accident, whatever it did.',
     killedBy: 'A1',
-    find: " WHERE what LIKE '%cleanup%'",
+    find: " WHERE what LIKE 'cleanup%'",
     replace: '',
   }),
   runbook('forgets-the-open-segment', {
@@ -177,4 +177,16 @@ export default defineMutants([
       },
     ],
   },
+  runbook('blames-any-mention', {
+    bug: 'The last deploy that mentions a cleanup is taken for the accident.',
+    killedBy: 'A1',
+    find: "'cleanup%'",
+    replace: "'%cleanup%'",
+  }),
+  runbook('lower-xid-is-earlier', {
+    bug: 'A row with a lower transaction id is taken to have been written before the accident.',
+    killedBy: 'A1',
+    find: '::bigint = $2',
+    replace: '::bigint <= $2',
+  }),
 ]);

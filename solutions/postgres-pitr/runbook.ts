@@ -4,7 +4,7 @@ import { type PgCluster, type PgNode, until } from 'faultlab/postgres';
 export async function repair(cluster: PgCluster): Promise<void> {
   const [primary, spare] = [cluster.node('n1'), cluster.node('n2')];
   const [deploy] = await primary.sql<{ xid: number }>(
-    "SELECT xid FROM deploys WHERE what LIKE '%cleanup%' ORDER BY at DESC LIMIT 1",
+    "SELECT xid FROM deploys WHERE what LIKE 'cleanup%' ORDER BY at DESC LIMIT 1",
   );
   if (deploy === undefined) throw new Error('no deploy is to blame');
   await archiveAll(cluster, primary);

@@ -25,6 +25,31 @@ export async function updateOldestRows(
 }
 
 /**
+ * Updates rows after `accident`, in a transaction that began before it. Transaction ids are not in
+ * the order of commits.
+ */
+export async function updateInOlderTransaction(
+  ctx: ScenarioContext,
+  updates: RowUpdates,
+  accident: () => Promise<void>,
+): Promise<void> {
+  const session = await ctx.cluster.primary.connect('slow customer');
+  ctx.atEnd(() => session.close());
+  await session.query('BEGIN');
+  await session.query('SELECT pg_current_xact_id()');
+  const { rows: existing } = await session.query<{ id: number }>('SELECT id FROM writes');
+  await accident();
+  const body = 'v'.repeat(BODY_LENGTH);
+  const { rows } = await session.query<{ id: number }>(
+    'UPDATE writes SET body = $1 WHERE id = ANY ($2) RETURNING id',
+    [body, existing.map(({ id }) => id)],
+  );
+  await session.query('COMMIT');
+  for (const { id } of rows) updates.set(id, body);
+  ctx.note(`a transaction that began before the cleanup corrects ${rows.length} rows`);
+}
+
+/**
  * Updates one damaged row after each query of the runbook on the table, which makes its read stale.
  * Rows that the runbook has locked are skipped.
  */

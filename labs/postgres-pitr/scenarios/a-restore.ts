@@ -10,6 +10,7 @@ import {
 import {
   expectRestored,
   type RowUpdates,
+  updateInOlderTransaction,
   updateOldestRows,
   updateRowsDuringRepair,
 } from '../checks/rows.ts';
@@ -32,7 +33,7 @@ const deleted: ServerScenario = {
     await takeBaseBackup(ctx);
     const updates: RowUpdates = new Map();
     await updateOldestRows(ctx, updates, BEFORE_ACCIDENT);
-    await causeAccident(ctx, workload, 'delete');
+    await updateInOlderTransaction(ctx, updates, () => causeAccident(ctx, workload, 'delete'));
     await updateOldestRows(ctx, updates, AFTER_ACCIDENT);
     await expectAvailableDuring(ctx, workload, () => ctx.repair());
     await workload.stop();
