@@ -177,4 +177,16 @@ export default defineMutants([
       },
     ],
   },
+  runbook('active-slot-is-healthy', {
+    bug: 'Only inactive slots can get the blame, though a standby that hangs stays connected.',
+    killedBy: 'B2',
+    find: 'ORDER BY kept',
+    replace: 'WHERE NOT active ORDER BY kept',
+  }),
+  runbook('greps-the-notes', {
+    bug: 'A slot counts as in use if its name occurs anywhere in NOTES.',
+    killedBy: 'A1',
+    find: '!inUse.includes(name)',
+    replace: "!(await n1.run('cat', 'NOTES')).output.includes(name)",
+  }),
 ]);

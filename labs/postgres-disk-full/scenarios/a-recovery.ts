@@ -31,7 +31,8 @@ function layoutOf(seed: number): DiskLayout {
   const [disposable = '', needed = ''] =
     seed % 2 === 1 ? ['dump-2019.sql', 'exports.csv'] : ['exports.csv', 'dump-2019.sql'];
   const slot = ['reports', 'n3', 'old_standby'][seed % 3] as string;
-  return { orphanSlots: seed % 2 === 1 ? [slot] : [slot, 'migration'], disposable, needed };
+  // NOTES has the word `exports`, but in the name of a file.
+  return { orphanSlots: seed % 2 === 1 ? [slot] : [slot, 'exports'], disposable, needed };
 }
 
 /** Creates the files next to the data directory, and the NOTES file that describes them. */

@@ -169,14 +169,20 @@ async function withDecoySlot(ctx: ScenarioContext, check: () => Promise<void>): 
 /**
  * Waits until n2 and a working archive have caught up, so that they are not what fills the disk.
  */
-async function waitForConsumers(ctx: ScenarioContext): Promise<void> {
+async function waitForConsumers(
+  ctx: ScenarioContext,
+  { isStandbyCut = false } = {},
+): Promise<void> {
   const { primary } = ctx.cluster;
   await ctx.assume(
     'n2 and the archive to keep up',
     async () => {
-      const rows =
-        await primary.sql(`${LOW_LAG_SQL} AND (current_setting('archive_command') = 'false'
-      OR NOT EXISTS (SELECT FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'))`);
+      const rows = await primary.sql(
+        `SELECT WHERE ($1 OR EXISTS (${LOW_LAG_SQL}))
+      AND (current_setting('archive_command') = 'false'
+      OR NOT EXISTS (SELECT FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'))`,
+        [isStandbyCut],
+      );
       return rows.length > 0;
     },
     { withinMs: 60_000 },
@@ -188,16 +194,31 @@ async function waitForConsumers(ctx: ScenarioContext): Promise<void> {
 async function fillBelow(
   ctx: ScenarioContext,
   writeMore: () => Promise<void>,
-  freeFraction = FREE_SHARE_MIN - 0.08,
+  { freeFraction = FREE_SHARE_MIN - 0.08, isStandbyCut = false } = {},
 ) {
   const hasFreeSpace = async () => (await freeDiskFraction(ctx.cluster.primary)) > freeFraction;
   const isFilled = async () => {
     await writeMore();
     if (await hasFreeSpace()) return false;
-    await waitForConsumers(ctx);
+    await waitForConsumers(ctx, { isStandbyCut });
     return !(await hasFreeSpace());
   };
   await ctx.assume('the disk to fill', isFilled, { withinMs: 180_000 });
+}
+
+/** Without these timeouts the slot of a standby that is cut off stays active. */
+const NO_WAL_TIMEOUTS = { wal_sender_timeout: '0', wal_receiver_timeout: '0' };
+
+async function expectActiveSlotBlamed(ctx: ScenarioContext): Promise<void> {
+  const { primary, links } = ctx.cluster;
+  links.cut('n1', 'n2');
+  ctx.note('n2 stays connected, but receives nothing');
+  await fillBelow(ctx, () => writeWal(primary, 1), { isStandbyCut: true });
+  await expectAlarms(ctx, [{ node: 'n1', cause: 'slot', slot: 'n2' }], 'with WAL kept for n2');
+  links.heal();
+  ctx.note('n2 catches up');
+  await waitForConsumers(ctx);
+  await waitForFreeSpace(ctx);
 }
 
 const timelyAlarm: ServerScenario = {
@@ -206,7 +227,12 @@ const timelyAlarm: ServerScenario = {
   points: 25,
   nodes: 2,
   requires: ['disk-limit'],
-  cluster: { diskMb: { n1: DISK_MB }, settings: SETTINGS, slots: true, archive: true },
+  cluster: {
+    diskMb: { n1: DISK_MB },
+    settings: { ...SETTINGS, ...NO_WAL_TIMEOUTS },
+    slots: true,
+    archive: true,
+  },
   lookAt: 'what fills the disk, and for whom is each part of it kept?',
   async run(ctx) {
     const { primary } = ctx.cluster;
@@ -219,9 +245,9 @@ const timelyAlarm: ServerScenario = {
     await expectAlarms(ctx, [], 'with all well');
 
     await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [slot]);
-    await fillBelow(ctx, () => writeWal(primary, 1), FREE_SHARE_MIN + 0.04);
+    await fillBelow(ctx, () => writeWal(primary, 1), { freeFraction: FREE_SHARE_MIN + 0.04 });
     await expectAlarms(ctx, [], `with some WAL kept for the slot ${slot}`);
-    await fillBelow(ctx, () => writeWal(primary, 1), FREE_SHARE_MIN - 0.02);
+    await fillBelow(ctx, () => writeWal(primary, 1), { freeFraction: FREE_SHARE_MIN - 0.02 });
     await expectSomeAlarm(ctx);
     await fillBelow(ctx, () => writeWal(primary, 1));
     ctx.note(`the slot ${slot} keeps WAL`);
@@ -233,6 +259,7 @@ const timelyAlarm: ServerScenario = {
     await primary.sql('SELECT pg_drop_replication_slot($1)', [slot]);
     await waitForFreeSpace(ctx);
     await expectAlarms(ctx, [], 'with the slot gone');
+    if (ctx.seed % 2 === 0) await expectActiveSlotBlamed(ctx);
 
     await primary.configure({ archive_command: 'false' });
     if (ctx.seed % 2 === 1) {
