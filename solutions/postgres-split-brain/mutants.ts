@@ -15,14 +15,14 @@ export default defineMutants([
     bug: 'Only rows that are missing are saved: those that both have changed are forgotten.',
     killedBy: 'A1',
     common: true,
-    find: 'other?.balance === balance) continue;',
+    find: '(other && other.xid <= lastCommonXid)) continue;',
     replace: 'other) continue;',
   }),
   runbook('every-difference', {
     bug: 'Every row that differs is saved, even those that only the new primary has changed.',
     killedBy: 'A1',
-    find: 'if (xid <= lastCommonXid || other',
-    replace: 'if (other',
+    find: 'xid <= lastCommonXid ||',
+    replace: '(xid <= lastCommonXid && other?.balance === balance) ||',
   }),
   runbook('naive-rejoin', {
     bug: 'The old primary gets standby.signal and is started without a rewind: it streams, or seems to, with rows of its own.',
@@ -123,14 +123,14 @@ export default defineMutants([
   runbook('compares-xids-as-text', {
     bug: 'Transaction ids are compared as text, so 1000 comes before 999.',
     killedBy: 'A1',
-    find: 'xid <= lastCommonXid',
-    replace: 'String(xid) <= String(lastCommonXid)',
+    find: 'xid <= lastCommonXid ||',
+    replace: 'String(xid) <= String(lastCommonXid) ||',
   }),
   runbook('missing-is-zero', {
     bug: 'A missing row counts as a balance of 0, so an empty account is not saved.',
     killedBy: 'A1',
-    find: 'other?.balance === balance) continue',
-    replace: '(other?.balance ?? 0) === balance) continue',
+    find: '(other && other.xid <= lastCommonXid)',
+    replace: '(other ? other.xid <= lastCommonXid : balance === 0)',
   }),
   {
     name: 'fence-lifted-before-the-stop',
@@ -144,4 +144,17 @@ export default defineMutants([
       },
     ],
   },
+  runbook('equal-is-no-conflict', {
+    bug: 'A row that both have changed is not saved if the two balances happen to be equal.',
+    killedBy: 'A1',
+    find: '(other && other.xid <= lastCommonXid)',
+    replace: 'other?.balance === balance',
+  }),
+  runbook('copies-from-the-standby', {
+    bug: 'Everything is copied anew, from the other standby to spare the primary.',
+    killedBy: 'B1',
+    find: '  await rejoin(old, newPrimary);',
+    replace:
+      '  await old.remove();\n  await old.baseBackup(cluster.nodes.find((node) => node !== old && node !== newPrimary).name);\n  await old.start();',
+  }),
 ]);

@@ -49,7 +49,7 @@ interface Account {
 
 const SELECT_ACCOUNTS = 'SELECT id, balance, xmin::text::int8 AS xid FROM accounts';
 
-/** Saves the rows that the old primary has changed since the split, where the new one differs. */
+/** Saves the rows that only the old primary has, and those that both have changed since the split. */
 async function salvage(old: PgNode, newPrimary: PgNode): Promise<void> {
   const oldRows = await old.sql<Account>(SELECT_ACCOUNTS);
   const newRows = new Map(
@@ -65,7 +65,8 @@ async function salvage(old: PgNode, newPrimary: PgNode): Promise<void> {
   await newPrimary.sql('CREATE TABLE salvaged (id int PRIMARY KEY, kind text, balance int)');
   for (const { id, balance, xid } of oldRows) {
     const other = newRows.get(id);
-    if (xid <= lastCommonXid || other?.balance === balance) continue;
+    // Equal balances can be a conflict, too: each side may have booked a payment of its own.
+    if (xid <= lastCommonXid || (other && other.xid <= lastCommonXid)) continue;
     const kind: Salvaged['kind'] = other ? 'conflict' : 'missing';
     await newPrimary.sql('INSERT INTO salvaged VALUES ($1, $2, $3)', [id, kind, balance]);
   }

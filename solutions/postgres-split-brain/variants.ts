@@ -28,10 +28,10 @@ const variants: readonly Variant[] = [
   await newPrimary.sql('CREATE TABLE salvaged (balance bigint, kind varchar(8), id bigint)');
   await newPrimary.sql(
     \`WITH pairs AS (
-       SELECT o.*, a.balance AS other, pg_xact_commit_timestamp(a.xmin) = o.at AS same
+       SELECT o.*, pg_xact_commit_timestamp(a.xmin) AS other, pg_xact_commit_timestamp(a.xmin) = o.at AS same
        FROM json_to_recordset($1) AS o (id int, balance int, at timestamptz) LEFT JOIN accounts a USING (id))
      INSERT INTO salvaged SELECT balance, CASE WHEN other IS NULL THEN 'missing' ELSE 'conflict' END, id
-     FROM pairs WHERE other IS DISTINCT FROM balance AND at > (SELECT max(at) FROM pairs WHERE same)\`,
+     FROM pairs WHERE least(at, other) > (SELECT max(at) FROM pairs WHERE same)\`,
     [JSON.stringify(rows)],
   );
 }`,

@@ -79,10 +79,15 @@ export async function createSplitBrain(ctx: ScenarioContext): Promise<SplitBrain
   const updated = await newPrimary.sql<Account>(
     'UPDATE accounts SET balance = balance + 1 WHERE id BETWEEN 100 AND 120 RETURNING *',
   );
+  // Each side books a payment of its own, and the balances end up equal. The new primary is one
+  // transaction ahead by now, so xmin differs.
+  for (const node of [newPrimary, old])
+    await node.sql('UPDATE accounts SET balance = balance - 20 WHERE id = 50');
   ctx.cluster.links.heal();
   ctx.note('the network is whole again; both take writes');
   const lost: Salvaged[] = [
     ...range(1, conflictCount).map((id) => ({ id, kind: 'conflict' as const, balance: 30 })),
+    { id: 50, kind: 'conflict', balance: 80 },
     ...range(2001, 2000 + missingCount).map((id) => ({
       id,
       kind: 'missing' as const,

@@ -36,12 +36,14 @@ const rewind: ServerScenario = {
       await node.sql('CHECKPOINT');
     }
     const splitBrain = await createSplitBrain(ctx);
-    const { newPrimary, old } = splitBrain;
-    const before = links.bytes(newPrimary.name, old.name);
+    const { newPrimary, old, others } = splitBrain;
+    const receivedBytes = () =>
+      [newPrimary, ...others].reduce((sum, { name }) => sum + links.bytes(name, old.name), 0);
+    const before = receivedBytes();
     await ctx.repair();
     await expectRepaired(ctx, splitBrain, splitBrain.staleClient.acknowledged);
-    const megabytes = (links.bytes(newPrimary.name, old.name) - before) / 1024 / 1024;
-    const traffic = `${megabytes.toFixed(1)} MB went from ${newPrimary.name} to ${old.name}`;
+    const megabytes = (receivedBytes() - before) / 1024 / 1024;
+    const traffic = `${megabytes.toFixed(1)} MB went to ${old.name}`;
     ctx.reportMetric(`${traffic}; a copy of everything is more than 40 MB`);
     ctx.expect(megabytes <= REJOIN_MB_MAX, {
       ruleId: 'copied-all',
