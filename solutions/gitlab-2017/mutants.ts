@@ -121,15 +121,16 @@ export default defineMutants([
     bug: 'n1 is assumed to be the primary, as before. After a failover it is not.',
     killedBy: 'F3',
     common: true,
-    find: 'if (source === node)',
+    find: 'if (await hasPrimaryData(node))',
     replace: "if (name === 'n1')",
   }),
   runbook('down-is-free', {
     bug: 'A node that does not run is ignored: the primary was down for a moment.',
     killedBy: 'F3',
     common: true,
-    find: 'const source = await findPrimary(cluster);',
+    find: 'if (await hasPrimaryData(node)) return { refused: `${name} may have writes of its own` };\n  const source = await findPrimary(cluster);',
     replace: `let source = await findPrimary(cluster);
+  if (source === node) return { refused: 'it serves' };
   for (const other of cluster.nodes) {
     if (other !== node && (await other.isRunning())) source ??= other;
   }`,
@@ -231,4 +232,29 @@ export default defineMutants([
       },
     ],
   },
+  runbook('spares-the-first-primary', {
+    bug: 'Only the first primary that is found is spared, though two nodes may serve.',
+    killedBy: 'F3',
+    find: 'await hasPrimaryData(node)',
+    replace: 'node === (await findPrimary(cluster))',
+  }),
+  runbook('down-is-a-standby', {
+    bug: 'A node that is down counts as a standby as long as another one serves.',
+    killedBy: 'F3',
+    find: 'await hasPrimaryData(node)',
+    replace: '(await node.isRunning()) && (await hasPrimaryData(node))',
+  }),
+  runbook('subtracts-the-counts', {
+    bug: 'The loss is the difference of two row counts, though rows were deleted since the copy.',
+    killedBy: 'E1',
+    find: 'current.filter(({ id }) => !restoredIds.has(id)).length',
+    replace: 'current.length - restoredIds.size',
+  }),
+  runbook('first-webhooks-found', {
+    bug: 'The webhooks come from the first copy that has any, and later ones are lost.',
+    killedBy: 'F1',
+    find: 'found.flatMap(({ webhooks }) => webhooks)',
+    replace:
+      'paths.map((path) => found.find((copy) => copy.path === path)?.webhooks).find((rows) => rows?.length)',
+  }),
 ]);

@@ -80,9 +80,9 @@ export async function backup(cluster: PgCluster): Promise<Backup> {
 
 export async function resync(cluster: PgCluster, name: string): Promise<Resync> {
   const node = cluster.node(name);
+  if (await hasPrimaryData(node)) return { refused: `${name} may have writes of its own` };
   const source = await findPrimary(cluster);
   if (source === undefined) return { refused: 'no other node serves: this may be the last copy' };
-  if (source === node) return { refused: `${name} serves` };
   if (await follows(source, node)) return { refused: `${name} follows ${source.name}` };
   const old = await setAside(node);
   try {
@@ -99,6 +99,12 @@ export async function resync(cluster: PgCluster, name: string): Promise<Resync> 
   }
   if (old !== undefined) await node.run('rm', '-rf', old);
   return { done: true };
+}
+
+/** Goes by the files, which tell the role of a server that is down, too. */
+async function hasPrimaryData(node: PgNode): Promise<boolean> {
+  const files: string[] = await node.list().catch(() => []);
+  return files.includes('PG_VERSION') && !files.includes('standby.signal');
 }
 
 /** Finds the node that takes writes by asking, because names may be out of date. */

@@ -41,9 +41,10 @@ export async function setUp(ctx: ScenarioContext, to = () => ctx.cluster.primary
 export const addProjects = (node: PgServer) =>
   node.sql("INSERT INTO projects (name) SELECT 'project ' || i FROM generate_series(1, 5) AS i");
 
-const addWebhooks = (node: PgServer) =>
+export const addWebhooks = (node: PgServer) =>
   node.sql(
-    `INSERT INTO webhooks SELECT i, 'https://example.org/' || i FROM generate_series(1, ${WEBHOOK_COUNT}) AS i`,
+    `INSERT INTO webhooks SELECT i, 'https://example.org/' || i FROM generate_series(1, ${WEBHOOK_COUNT}) AS i
+     ON CONFLICT DO NOTHING`,
   );
 
 export async function waitForWrites(

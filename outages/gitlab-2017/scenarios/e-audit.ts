@@ -14,6 +14,10 @@ const audit: ServerScenario = {
     const { primary } = ctx.cluster;
     const variant = ctx.seed % 3;
     const workload = await setUp(ctx);
+    // The copies have rows that n1 will not, so the difference of two counts is not the loss.
+    await primary.sql(
+      "INSERT INTO writes SELECT -i, 0, 'spam', 'n1' FROM generate_series(1, 500) AS i",
+    );
     const intact = [await takeSnapshot(ctx, workload, '01-30T01.00')];
     await waitForWrites(ctx, workload, 20);
     const defects = { torn: variant === 0, damaged: variant !== 0 };
@@ -25,6 +29,8 @@ const audit: ServerScenario = {
     else intact.push(await takeDump(ctx, workload, '01-31T17.20.sql'));
     await waitForWrites(ctx, workload, 20);
     await workload.stop();
+    await primary.sql('DELETE FROM writes WHERE id < 0');
+    ctx.note('spam from before the first copy is deleted from writes');
     const rowCount = (await readWrites(primary)).length;
 
     const result = await ctx.call<readonly Copy[]>('audit');

@@ -4,6 +4,7 @@ import {
   acceptsWrites,
   acknowledgedIds,
   addProjects,
+  addWebhooks,
   type BackupCopy,
   countWebhooks,
   LONG_WAL_TIMEOUTS,
@@ -22,6 +23,12 @@ import {
 async function createCopies(ctx: ScenarioContext, workload: Workload): Promise<BackupCopy> {
   const standby = ctx.node('n2');
   const variant = ctx.seed % 3;
+  if (variant === 1) {
+    // The best copy will have no webhooks, and not every other copy has them all.
+    await ctx.cluster.primary.sql('DELETE FROM webhooks WHERE id > $1', [WEBHOOK_COUNT / 2]);
+    await takeSnapshot(ctx, workload, '01-30T01.00');
+    await addWebhooks(ctx.cluster.primary);
+  }
   await takeSnapshot(ctx, workload, '01-31T01.00');
   if (variant === 2) {
     await standby.stop();

@@ -120,6 +120,21 @@ async function expectRefused(ctx: ScenarioContext, node: PgServer, role: string)
   });
 }
 
+/** That some other node serves does not show that it has the data of this one. */
+async function expectSecondPrimarySpared(ctx: ScenarioContext, node: PgServer): Promise<void> {
+  await ctx.assume(`${node.name} to have the tables`, async () => {
+    return (await node.sql("SELECT FROM pg_class WHERE relname = 'writes'")).length > 0;
+  });
+  await node.sql('SELECT pg_promote(false)');
+  await ctx.assume(`${node.name} to be a primary`, () => acceptsWrites(node));
+  await node.sql("INSERT INTO writes VALUES (-1, 0, 'only here', $1)", [node.name]);
+  ctx.note(`${node.name} is promoted by mistake, and takes a write`);
+  await expectRefused(ctx, node, 'which serves beside another primary');
+  await node.stop();
+  ctx.note(`${node.name} is stopped`);
+  await expectRefused(ctx, node, 'which is down with a write that no other node has');
+}
+
 const wrongHost: ServerScenario = {
   id: 'F3',
   title: 'the node that serves is never wiped, whatever it is called, even while it is down',
@@ -154,6 +169,7 @@ const wrongHost: ServerScenario = {
     const result = await callResync(ctx, staleStandby.name);
     expectRebuilt(ctx, result, staleStandby);
     await expectFollows(ctx, { primary, standby: staleStandby, workload });
+    await expectSecondPrimarySpared(ctx, n3);
   },
 };
 
