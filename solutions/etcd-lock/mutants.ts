@@ -334,4 +334,36 @@ export default defineMutants([
       },
     ],
   },
+  holder('three-tries', {
+    bug: 'A request is given up after three tries.',
+    killedBy: 'A4',
+    find: 'for (;;) {',
+    replace: 'for (let tries = 1; ; tries++) {\n    if (tries === 3) return request();',
+  }),
+  mirror('expects-an-event', {
+    bug: 'The revision is taken from the last event of a batch, and a quiet watch gives none.',
+    killedBy: 'B3',
+    find: 'for (const event of await watch.next()) {',
+    replace: `const events = await watch.next();
+        revision = events.at(-1).revision;
+        for (const event of events) {`,
+  }),
+  {
+    name: 'stays-compacted',
+    bug: 'A compaction sets a flag that is never cleared, so every later error resets the copy.',
+    killedBy: 'B4',
+    edit: [
+      {
+        file: 'mirror.ts',
+        find: '  async function follow',
+        replace: '  let isCompacted = false;\n  async function follow',
+      },
+      {
+        file: 'mirror.ts',
+        find: RELIST,
+        replace:
+          "isCompacted ||= error.code === 'compacted';\nif (isCompacted) revision = undefined;",
+      },
+    ],
+  },
 ]);

@@ -1,5 +1,16 @@
-/** Part A: repeats a round of a scenario for each request and each reply that a call can lose. */
-import { atEachStep, type EtcdContext, pickBySeed } from '../../kit/etcd.ts';
+/** Part A: makes a call lose requests and replies, one at a time or several in a row. */
+import {
+  allowOnly,
+  atEachStep,
+  CLIENT_OPERATIONS,
+  type EtcdContext,
+  errorOf,
+  pickBySeed,
+} from '../../kit/etcd.ts';
+
+const REFUSALS_MAX = 6;
+/** Ends an outage early for a client that backs off, so that it still finishes in time. */
+const OUTAGE_MAX_MS = 3000;
 
 type WithLoss = <T>(call: () => Promise<T>) => Promise<T>;
 
@@ -22,4 +33,14 @@ export async function atEachLoss(
       }),
     );
   }
+}
+
+/** Refuses the next connections, as a member does while it restarts. */
+export function refuseNextConnections(ctx: EtcdContext): void {
+  const endMs = ctx.nowMs + OUTAGE_MAX_MS;
+  let remaining = REFUSALS_MAX;
+  allowOnly(ctx, CLIENT_OPERATIONS, ({ node }, perform) =>
+    remaining-- > 0 && ctx.nowMs < endMs ? Promise.reject(errorOf(node, 'unreachable')) : perform(),
+  );
+  ctx.note(`up to ${REFUSALS_MAX} requests in a row get no connection`);
 }

@@ -161,6 +161,13 @@ export class MirrorDriver {
     await this.#expectCaughtUp();
   }
 
+  /** Ends the watches on these members, and checks that the mirror resumes without a reset. */
+  async expectResumes(healthy: readonly EtcdServer[]): Promise<void> {
+    this.#clientFaults.breakWatches(healthy);
+    this.#ctx.note(`the watches break at revision ${this.#revision}, and keys change`);
+    await this.expectFollows();
+  }
+
   /** Makes the mirror list again when no key is left, and checks that the copy becomes empty. */
   async expectEmptyListing(healthy: readonly EtcdServer[]): Promise<void> {
     await this.#exclusively(async () => {

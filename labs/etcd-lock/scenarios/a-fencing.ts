@@ -14,7 +14,7 @@ import {
   read,
 } from '../../kit/etcd.ts';
 import { EXPIRES_WITHIN_SECONDS, LOCK_EXPIRES, LockDriver } from '../checks/lock-driver.ts';
-import { atEachLoss } from '../checks/message-loss.ts';
+import { atEachLoss, refuseNextConnections } from '../checks/message-loss.ts';
 import { LOCK_KEY, type LockHandle } from '../contract.ts';
 
 const SHORT_TTL_SECONDS = 2;
@@ -294,6 +294,26 @@ async function expectFencedDespiteLoss(
       });
     });
   }
+  await driver.expireLease(successor);
+}
+
+/** Checks that each of the four functions outlasts several errors in a row. */
+async function expectRetriesDuringOutage(ctx: EtcdContext, driver: LockDriver) {
+  const { workerNode } = driver;
+  refuseNextConnections(ctx);
+  const handle = await driver.expectAcquire(workerNode);
+  await driver.waitUntilApplied();
+  refuseNextConnections(ctx);
+  const answer = await ctx.call('renew', [workerNode.name, handle]);
+  ctx.expect(answer === true, {
+    ...RENEW_REPORTS,
+    evidence: `for the holder it gave ${JSON.stringify(answer)}`,
+    lookAt: 'what does a refused connection say about the lease?',
+  });
+  refuseNextConnections(ctx);
+  await driver.expectWrite(workerNode, handle, 'ledger', 'after the outage');
+  refuseNextConnections(ctx);
+  await driver.expectRelease(workerNode, handle);
 }
 
 const lostReply: ServerScenario<'etcd'> = {
@@ -342,6 +362,7 @@ const lostReply: ServerScenario<'etcd'> = {
     await expectKeepAliveRetried(ctx, rivalNode, handle);
     await driver.expireLease(handle);
     await expectFencedDespiteLoss(ctx, driver, handle);
+    await expectRetriesDuringOutage(ctx, driver);
   },
 };
 

@@ -1,7 +1,10 @@
 /** Part B: the four ways in which a watch misses something. */
-import type { ServerScenario } from 'faultlab';
+import { type ServerScenario, sleep } from 'faultlab';
 import { type EtcdContext, otherNodes, read } from '../../kit/etcd.ts';
 import { MirrorDriver } from '../checks/mirror-driver.ts';
+
+/** Longer than `next` waits by default, so that it returns no events. */
+const QUIET_MS = 6000;
 
 const noGap: ServerScenario<'etcd'> = {
   id: 'B1',
@@ -44,6 +47,11 @@ const partitioned: ServerScenario<'etcd'> = {
   async run(ctx) {
     const mirror = new MirrorDriver(ctx);
     await mirror.start();
+    if (ctx.seed % 2 === 0) {
+      ctx.note(`no key changes for ${QUIET_MS / 1000} s`);
+      await sleep(QUIET_MS);
+      await mirror.expectFollows();
+    }
     await mirror.injectFault('cut');
     await mirror.expectFollows();
   },
@@ -54,6 +62,7 @@ async function expectRelistAfterCrash(ctx: EtcdContext): Promise<void> {
   await mirror.start();
   const victim = await mirror.injectFault('kill and compact');
   await mirror.expectFollows();
+  await mirror.expectResumes(otherNodes(ctx, victim));
   await mirror.expectEmptyListing(otherNodes(ctx, victim));
 }
 
