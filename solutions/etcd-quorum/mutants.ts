@@ -197,4 +197,17 @@ export default defineMutants([
       },
     ],
   },
+  runbook('starts-or-replaces', {
+    bug: 'Once one disk is found empty, every member that is down is taken for lost.',
+    killedBy: 'B1',
+    find: 'for (const node of nodes) if (await hasData(node))',
+    replace: `const isPowerCut = (await Promise.all(nodes.map(hasData))).every(Boolean);
+  for (const node of nodes) if (isPowerCut || (await node.isRunning()))`,
+  }),
+  recovery('no-status-means-behind', {
+    bug: 'A survivor is passed over when one request for its status fails.',
+    killedBy: 'B3',
+    find: 'await statusOf(node)',
+    replace: 'await node.status().catch(() => ({ raftIndex: 0 }))',
+  }),
 ]);

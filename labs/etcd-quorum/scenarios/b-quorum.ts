@@ -2,6 +2,7 @@
 import type { ServerScenario, Workload } from 'faultlab';
 import { type EtcdContext, type EtcdServer, otherNodes, pickBySeed, read } from '../../kit/etcd.ts';
 import { backUp, expectRepaired, startWorkload, waitForWrites } from '../checks/cluster.ts';
+import { dropFirstReplies } from '../checks/lost-replies.ts';
 
 const namesOf = (nodes: readonly EtcdServer[]) => nodes.map(({ name }) => name).join(', ');
 
@@ -60,6 +61,10 @@ const powerLoss: ServerScenario<'etcd'> = {
     const down = otherNodes(ctx, behind);
     const workload = await writeBeforeOutage(ctx, down[0], { behind });
     await injectOutage(ctx, down, 'crash');
+    if (ctx.seed % 3 === 0) {
+      await down[1].wipe();
+      ctx.note(`${down[1].name} has lost its disk, too`);
+    }
     await ctx.repair();
     await expectRepaired(ctx, workload);
   },
@@ -98,6 +103,12 @@ const threeDisks: ServerScenario<'etcd'> = {
       otherNodes(ctx, ahead).filter((node) => node !== behind),
       'wipe',
     );
+    if (ctx.seed % 2 === 0) {
+      const loseReply = dropFirstReplies(ctx, ['status']);
+      ctx.intercept((request, perform) =>
+        request.node === ahead.name ? loseReply(request, perform) : perform(),
+      );
+    }
     await ctx.repair();
     await expectRepaired(ctx, workload);
   },
