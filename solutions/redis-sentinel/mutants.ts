@@ -7,6 +7,21 @@ const runbook = mutantsIn('runbook.ts');
 const FENCE = "await old.command('CONFIG', 'SET', MIN_REPLICAS, cluster.servers.length);";
 const CATCH_UP = 'await catchUp(successor, old);';
 
+/** Edits that look for the entry after a write without an answer. `outcome` can use its `index`. */
+const lookingUp = (outcome: string) => [
+  { file: 'ledger.ts', find: 'write(session, entry)', replace: 'write(session, entry, master)' },
+  {
+    file: 'ledger.ts',
+    find: 'RedisSession, entry: string',
+    replace: 'RedisSession, entry: string, master',
+  },
+  {
+    file: 'ledger.ts',
+    find: "? 'unknown' : 'fail'",
+    replace: `? master.command('LPOS', LEDGER, entry).then((index) => ${outcome}, () => 'unknown') : 'fail'`,
+  },
+];
+
 export default defineMutants([
   ledger('fixed-master', {
     bug: 'The client knows the master by name.',
@@ -263,4 +278,22 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'found-means-ok',
+    bug: 'A write without an answer is called ok if the master has the entry.',
+    killedBy: 'A2',
+    edit: lookingUp("index === null ? 'unknown' : 'ok'"),
+  },
+  {
+    name: 'absent-means-failed',
+    bug: 'A write without an answer is called failed if the master does not have the entry yet.',
+    killedBy: 'A3',
+    edit: lookingUp("index === null ? 'fail' : 'unknown'"),
+  },
+  runbook('lag-off-by-one', {
+    bug: 'The maximum lag is set to the first value at which writes are to be refused.',
+    killedBy: 'B1',
+    find: 'LAG_MAX_SECONDS - 1',
+    replace: 'LAG_MAX_SECONDS + 1',
+  }),
 ]);

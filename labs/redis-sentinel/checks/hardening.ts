@@ -3,13 +3,14 @@ import { fieldsOf } from 'faultlab';
 import { LAG_MAX_SECONDS } from '../contract.ts';
 import { type RedisContext, type RedisServer, withRetries } from './steps.ts';
 
-async function readHardening(server: RedisServer) {
+export async function readHardening(server: RedisServer) {
   const settings = fieldsOf(
     await withRetries(() => server.command<string[]>('CONFIG', 'GET', 'min-replicas-*')),
   );
   const replicas = Number(settings['min-replicas-to-write']);
   const lagSeconds = Number(settings['min-replicas-max-lag']);
   return {
+    lagSeconds,
     isHardened: replicas === 1 && lagSeconds > 0 && lagSeconds <= LAG_MAX_SECONDS,
     description: `min-replicas-to-write ${replicas} and min-replicas-max-lag ${lagSeconds}`,
   };

@@ -3,7 +3,7 @@
  * entry.
  */
 import type { ServerScenario } from 'faultlab';
-import { matchFirstContaining } from '../../kit/redis.ts';
+import { type InterceptedRequest, matchFirstContaining } from '../../kit/redis.ts';
 import { type AppendFaults, LedgerChecker } from '../checks/ledger.ts';
 import {
   failOver,
@@ -53,6 +53,30 @@ function afterReplication(ctx: RedisContext, entry: string): AppendFaults {
   };
 }
 
+/** A write loses its connection, and reaches the master after `append` has returned. */
+async function appendWithLateWrite(ctx: RedisContext, ledger: LedgerChecker): Promise<void> {
+  const { master } = rolesOf(ctx);
+  let delayed: InterceptedRequest | undefined;
+  let mayBeCancelled = false;
+  await ledger.append((entry) => {
+    const isWrite = matchFirstContaining(entry);
+    return {
+      async before(request) {
+        // A client can rule out a late write: it sends no EXEC, or sees that the connection is gone.
+        mayBeCancelled ||= /\b(multi|client (kill|list))\b/i.test(request.text);
+        if (!/^[lr]push /i.test(request.text) || !isWrite(request)) return;
+        delayed = request;
+        // No later command on the same connection may overtake the write.
+        await withRetries(() => master.command('CLIENT', 'KILL', 'TYPE', 'normal'));
+      },
+      dropsRequest: (request) => request === delayed,
+    };
+  });
+  if (delayed?.node !== master.name || mayBeCancelled) return;
+  await master.command(...delayed.text.split(' '));
+  ctx.note(`that request was only delayed, and reaches ${master.name} now`);
+}
+
 const findsMaster: ServerScenario<'redis'> = {
   id: 'A1',
   title: 'entries reach the new master after the old one and a Sentinel have died',
@@ -95,8 +119,11 @@ const isolatedMaster: ServerScenario<'redis'> = {
           ctx.cluster.links.cut(minorityNode.name, majorityNode.name);
       ctx.note(`${master.name} and ${stale.name} are cut from the other nodes`);
     };
-    const loss = ctx.seed % 2 === 0 ? { dropsRequest: matchFirstContaining('WAIT') } : {};
-    await ledger.append((entry) => ({ ...beforeWrite(partition)(entry), ...loss }));
+    const lossOf = (entry: string): AppendFaults => {
+      if (ctx.seed % 2 === 0) return { dropsRequest: matchFirstContaining('WAIT') };
+      return ctx.seed % 3 === 0 ? { dropsReply: matchFirstContaining(entry) } : {};
+    };
+    await ledger.append((entry) => ({ ...beforeWrite(partition)(entry), ...lossOf(entry) }));
     // Partition anyway if the client gave up before it wrote.
     if (!ctx.cluster.links.isCut(master.name, successor.name)) partition();
     await withRetries(() => master.command('CLIENT', 'KILL', 'TYPE', 'replica'));
@@ -129,6 +156,9 @@ const indeterminate: ServerScenario<'redis'> = {
     await appendAndVerify((entry) => ({ dropsReply: matchFirstContaining(entry) }));
     await appendAndVerify((entry) => ({ dropsRequest: matchFirstContaining(entry) }));
     await appendAndVerify(() => ({ dropsReply: matchFirstContaining('WAIT') }));
+    await appendWithLateWrite(ctx, ledger);
+    await ledger.verify(master);
+    await ledger.expect('ok', 'after a connection had broken');
     await appendAndVerify(
       beforeWrite(() => {
         ctx.cluster.links.isolate(master.name);

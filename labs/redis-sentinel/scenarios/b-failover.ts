@@ -2,7 +2,7 @@
 import { type RedisError, type ServerScenario, sleep, type Workload } from 'faultlab';
 import { type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
 import { expectFailoverComplete } from '../checks/failover.ts';
-import { hardenServers, snapshotHardening } from '../checks/hardening.ts';
+import { hardenServers, readHardening, snapshotHardening } from '../checks/hardening.ts';
 import { LagInjector, waitForClientWrites } from '../checks/lag.ts';
 import {
   failOver,
@@ -18,6 +18,11 @@ import { LAG_MAX_SECONDS } from '../contract.ts';
 /** Extra time, because Redis counts whole seconds and checks once a second. */
 const GRACE_SECONDS = 3;
 const WRITE_ATTEMPTS_MAX = 15;
+
+const LOSS_BOUNDED = {
+  ruleId: 'loss-bounded',
+  rule: `A master that has heard no replica for over ${LAG_MAX_SECONDS} s refuses writes (handout, The contract)`,
+};
 
 const tryWrite = (master: RedisServer) =>
   master.command('INCR', 'visits').then(
@@ -50,8 +55,7 @@ async function expectWritesRejected(ctx: RedisContext, master: RedisServer): Pro
     const lag = /lag=(\d+)/.exec((await master.info()).slave0 ?? '')?.[1];
     if (!(await tryWrite(master))) return;
     ctx.expect(Number(lag) < LAG_MAX_SECONDS + GRACE_SECONDS, {
-      ruleId: 'loss-bounded',
-      rule: `A master that has heard no replica for over ${LAG_MAX_SECONDS} s refuses writes (handout, The contract)`,
+      ...LOSS_BOUNDED,
       evidence: `${master.name} acknowledged a write ${lag ? `${lag} s after it last heard its` : 'without any'} replica`,
       lookAt: `which settings does ${master.name} have now, after its restart?`,
     });
@@ -80,6 +84,13 @@ const boundedLoss: ServerScenario<'redis'> = {
     ctx.cluster.links.isolate(next.name);
     ctx.note(`${next.name} is cut off`);
     await expectWritesRejected(ctx, next);
+    // The grace period hides a limit that is only a little too high.
+    const { lagSeconds, description } = await readHardening(next);
+    ctx.expect(lagSeconds <= LAG_MAX_SECONDS, {
+      ...LOSS_BOUNDED,
+      evidence: `${next.name} has ${description}`,
+      lookAt: 'for how long does a silent replica count as good?',
+    });
   },
 };
 
