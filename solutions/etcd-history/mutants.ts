@@ -231,4 +231,11 @@ export default defineMutants([
       },
     ],
   },
+  client('goal-reached-means-done', {
+    bug: 'After a lost race, a key that holds the intended value is taken for success.',
+    killedBy: 'A1',
+    find: 'if (succeeded) return true;',
+    replace:
+      'if (succeeded || (await node.get(key, REQUEST_TIMEOUT))?.value === value) return true;',
+  }),
 ]);

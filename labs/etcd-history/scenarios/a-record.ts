@@ -85,6 +85,26 @@ function expectAtomic(ctx: EtcdContext, rounds: Rounds, rivalWrites: 'another' |
   );
 }
 
+async function letRivalDoTheSame(
+  ctx: EtcdContext,
+  { recorder }: Rounds,
+  { held, operation }: Round,
+): Promise<void> {
+  if (!held) return;
+  ctx.note(`a rival does the same ${operation.kind} as you, and is first`);
+  await recorder.rivalPerforms(operation, 'a');
+}
+
+/** Checks that a client does not take an identical write of a rival for its own. */
+async function expectOwnEffect(ctx: EtcdContext, rounds: Rounds): Promise<void> {
+  for (const testCase of [CAS, APPEND]) {
+    const round = await rounds.begin(testCase);
+    await letRivalDoTheSame(ctx, rounds, round);
+    round.held?.pass();
+    await rounds.checkResult(round, 'the key holds your new value: who has written it?');
+  }
+}
+
 async function expectRetriesOnConflict(ctx: EtcdContext, rounds: Rounds): Promise<void> {
   for (const testCase of [APPEND, CAS]) {
     const description = `a ${testCase.operationFor('').kind} that a rival overtakes up to ${CONFLICTS_MAX} times`;
@@ -111,6 +131,7 @@ const atomic: ServerScenario<'etcd'> = {
     await expectFaultFreeOperations(rounds);
     await expectAtomic(ctx, rounds, 'another');
     await expectAtomic(ctx, rounds, 'the same');
+    await expectOwnEffect(ctx, rounds);
     await expectRetriesOnConflict(ctx, rounds);
   },
 };
@@ -232,10 +253,7 @@ const lateRequest: ServerScenario<'etcd'> = {
     );
     for (const testCase of WRITES) {
       const round = await rounds.begin(testCase);
-      if (round.held) {
-        ctx.note(`a rival does the same ${round.operation.kind} as you, and is first`);
-        await rounds.recorder.rivalPerforms(round.operation, 'a');
-      }
+      await letRivalDoTheSame(ctx, rounds, round);
       await deliverAfterTimeout(ctx, rounds, round);
     }
     await rounds.expectOk(WRITES);
