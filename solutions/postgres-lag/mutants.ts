@@ -266,4 +266,36 @@ const written = new Map<string, Token>();`,
       },
     ],
   },
+  {
+    name: 'restarts-for-the-setting',
+    bug: 'The standby is restarted after its delay is reset, which ends every session on it.',
+    killedBy: 'B1',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'await standby.configure({ recovery_min_apply_delay: null });',
+        replace:
+          'await standby.configure({ recovery_min_apply_delay: null }).then(() => standby.restart());',
+      },
+    ],
+  },
+  {
+    name: 'waits-for-the-latest-write',
+    bug: 'Every read waits for the latest write of the router, however old its own token is.',
+    killedBy: 'C3',
+    edit: [
+      { file: 'router.ts', find: 'import { type', replace: 'import { lsnToBytes, type' },
+      {
+        file: 'router.ts',
+        find: "  return row?.lsn ?? '0/0';",
+        replace: '  latest = row.lsn;\n  return latest;',
+      },
+      { file: 'router.ts', find: 'let turn = 0;', replace: "let turn = 0;\nlet latest = '0/0';" },
+      {
+        file: 'router.ts',
+        find: '  const first =',
+        replace: '  if (lsnToBytes(latest) > lsnToBytes(after)) after = latest;\n  const first =',
+      },
+    ],
+  },
 ]);

@@ -10,6 +10,11 @@ import {
   writeWal,
 } from '../checks/faults.ts';
 
+const BYSTANDER_ENDED = {
+  ruleId: 'bystander-ended',
+  rule: 'Sessions that hold nothing back are not ended (handout, The contract)',
+};
+
 /** The standby to repair, chosen by seed, and the other one. */
 function rolesOf({ cluster, seed }: ScenarioContext) {
   const [n2, n3] = cluster.standbys;
@@ -58,11 +63,21 @@ const intentionalDelay: ServerScenario = {
     await writeWal(ctx, 600);
     await waitForLag(ctx, lagging);
     await waitForLag(ctx, other);
+    const shop = await lagging.connect('shop');
+    ctx.atEnd(() => shop.close());
     const target = await currentWalLsn(ctx.cluster.primary);
     await ctx.repair();
     await expectCaughtUp(ctx, lagging, {
       target,
       lookAt: 'which of the causes holds this standby back, and is it gone?',
+    });
+    const sessions = await lagging.sql(
+      "SELECT FROM pg_stat_activity WHERE application_name = 'shop'",
+    );
+    ctx.expect(sessions.length > 0, {
+      ...BYSTANDER_ENDED,
+      evidence: `the session "shop" on ${lagging.name} was in no transaction, and is gone`,
+      lookAt: 'which of your steps ends sessions, and does this cause need it?',
     });
     const [delay] = await other.sql('SHOW recovery_min_apply_delay');
     const isDelayed = delay?.recovery_min_apply_delay === '30min';
@@ -133,8 +148,7 @@ const idleInTransaction: ServerScenario = {
       lookAt: 'which sessions hold a snapshot that is old enough to be in the way?',
     });
     ctx.expect(await sessionExists(idle?.pid), {
-      ruleId: 'bystander-ended',
-      rule: 'Sessions that hold nothing back are not ended (handout, The contract)',
+      ...BYSTANDER_ENDED,
       evidence: `the session "shop" on ${lagging.name} was idle in a transaction that held no snapshot, and is gone`,
       lookAt: 'which column of pg_stat_activity says whether a session holds a snapshot?',
     });

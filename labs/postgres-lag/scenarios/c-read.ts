@@ -155,7 +155,11 @@ async function measurePrimaryLoad(ctx: ScenarioContext, count: number): Promise<
 }
 
 /** Measures repeatedly, because a router may avoid a standby for a while after an error. */
-async function expectOtherStandbyServes(ctx: ScenarioContext, down: string): Promise<void> {
+async function expectStandbysServe(
+  ctx: ScenarioContext,
+  fault: string,
+  lookAt: string,
+): Promise<void> {
   let load = 0;
   await ctx.eventually(
     async () => {
@@ -165,8 +169,8 @@ async function expectOtherStandbyServes(ctx: ScenarioContext, down: string): Pro
     {
       ...PRIMARY_READS,
       evidence: () =>
-        `with ${down} down, n1 gets ${load} statements per 100 reads that the other standby could serve`,
-      lookAt: 'whom does the router ask next when a standby does not answer?',
+        `with ${fault}, n1 gets ${load} statements per 100 reads that any running node could serve`,
+      lookAt,
     },
   );
 }
@@ -222,7 +226,11 @@ const oneStuck: ServerScenario = {
     await victim.crash();
     ctx.note(`${victim.name}: down`);
     await expectReadYourWrites(ctx);
-    await expectOtherStandbyServes(ctx, victim.name);
+    await expectStandbysServe(
+      ctx,
+      `${victim.name} down`,
+      'whom does the router ask next when a standby does not answer?',
+    );
   },
 };
 
@@ -273,6 +281,11 @@ const allStuck: ServerScenario = {
       ctx,
       'later',
       'which of the two positions is later as a number, and which as text?',
+    );
+    await expectStandbysServe(
+      ctx,
+      'both standbys paused',
+      'how far must a standby have replayed for a read with an old token?',
     );
   },
 };
