@@ -212,4 +212,17 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'believes-an-old-log',
+    bug: 'A standby that streams is rebuilt for an error that is still in its log.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: '  if (await isStreaming(primary, standby.name)) return false;\n',
+        replace: '',
+      },
+      { file: 'runbook.ts', find: 'logTail(20)', replace: 'logTail(100)' },
+    ],
+  },
 ]);

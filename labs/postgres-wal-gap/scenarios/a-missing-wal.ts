@@ -32,6 +32,24 @@ async function createWalGap(ctx: ScenarioContext, standby: PgServer): Promise<vo
   ctx.note(`${standby.name} is up again, and what it needs is no longer on ${primary.name}`);
 }
 
+/** A decoy: the standby is healthy, and its log still has the error of an earlier gap. */
+async function createRepairedGap(ctx: ScenarioContext, standby: PgServer): Promise<void> {
+  const { primary } = ctx.cluster;
+  await createWalGap(ctx, standby);
+  // With that log, a reconnect on a busy machine would look like a new gap. The backup copies these.
+  await primary.configure({ wal_sender_timeout: '60s', wal_receiver_timeout: '60s' });
+  await standby.stop('immediate');
+  await standby.remove();
+  await standby.baseBackup(primary.name);
+  await standby.start();
+  const end = await currentWalLsn(primary);
+  await ctx.assume(
+    `${standby.name} to follow again`,
+    async () => (await hasCaughtUp(standby, end)) && isStreaming(primary, standby),
+  );
+  ctx.note(`a colleague has rebuilt ${standby.name}, and it follows again`);
+}
+
 /** The steps of both scenarios. `where` says where the missing WAL still exists. */
 async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Promise<void> {
   const { primary } = ctx.cluster;
@@ -48,6 +66,7 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
   // A base backup ends a segment and recycles it at once. The healthy standby must not lose it at
   // that moment.
   await primary.configure({ wal_keep_size: '2MB' });
+  if (where === 'nowhere' && ctx.seed % 3 === 0) await createRepairedGap(ctx, other);
   const before = { primary: await identityOf(primary), other: await identityOf(other) };
   await writeOriginFiles(ctx);
 
