@@ -218,4 +218,41 @@ export default defineMutants([
       { file: 'runbook.ts', find: ' AND age(c.relfrozenxid) > ${HALF_OF_WRAPAROUND}', replace: '' },
     ],
   },
+  {
+    name: 'forecast-for-one-database',
+    bug: 'The forecast counts from the database of the application, which is not the oldest.',
+    killedBy: 'E1',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: "(await oldestXidAge(cluster.node('n1')))",
+        replace:
+          "(await cluster.node('n1').sql('SELECT age(datfrozenxid) FROM pg_database WHERE datname = current_database()'))[0].age",
+      },
+    ],
+  },
+  {
+    name: 'names-only-idle-sessions',
+    bug: 'A session that holds a lock is overlooked while it runs a statement.',
+    killedBy: 'F2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'WHERE l.granted',
+        replace: "WHERE a.state = 'idle in transaction' AND l.granted",
+      },
+    ],
+  },
+  {
+    name: 'drops-one-slot',
+    bug: 'The repair drops one old slot, and does not look for another.',
+    killedBy: 'F1',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'of await findHolders(n1))',
+        replace: "of (await findHolders(n1)).filter(({ kind }, i) => kind !== 'slot' || i === 0))",
+      },
+    ],
+  },
 ]);

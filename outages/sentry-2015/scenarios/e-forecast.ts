@@ -25,15 +25,14 @@ const forecast: ServerScenario = {
   title: 'how many transactions are left is known before they are gone',
   points: 15,
   nodes: 1,
-  cluster: { settings: SETTINGS },
+  // Autovacuum would bring all databases to the age of the slot.
+  cluster: { settings: { ...SETTINGS, autovacuum_naptime: '1d' } },
   requires: ['pg_resetwal'],
   lookAt: 'which database is the oldest, and at which distance does the server stop?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const workload = await setUp(ctx);
     await workload.stop();
-    await createSlot(primary, FORGOTTEN_SLOT);
-    await advanceXid(ctx, primary, NEAR_LIMIT_MILLIONS);
     await primary.sql(`
       CREATE PROCEDURE burn(count int) LANGUAGE plpgsql AS $$
       BEGIN
@@ -42,11 +41,21 @@ const forecast: ServerScenario = {
           COMMIT;
         END LOOP;
       END $$`);
+    // The application's database becomes younger than the others by more than the tolerance.
+    await primary.sql(`CALL burn(${2 * TOLERANCE_XIDS})`);
+    await primary.sql('VACUUM (FREEZE)');
+    await createSlot(primary, FORGOTTEN_SLOT);
+    await advanceXid(ctx, primary, NEAR_LIMIT_MILLIONS);
     // The counter moves by whole pages, so this is how the variants come to differ.
     await primary.sql(`CALL burn(${(ctx.seed % 3) * 5000})`);
     const before = await oldestXidAge(primary);
     const prediction = await ctx.call<unknown>('left');
     ctx.note(`left says ${String(prediction)}`);
+    await ctx.assume(
+      'no vacuum to move the limit',
+      async () => (await oldestXidAge(primary)) >= before,
+      { withinMs: 0 },
+    );
     let errorCode = '';
     while (errorCode === '') {
       errorCode = await primary.sql('CALL burn(5000)').then(

@@ -83,6 +83,23 @@ async function expectAlarm(
   });
 }
 
+/** Starts a session that keeps vacuum from `events` while it runs a statement. */
+async function startActiveHolder(ctx: ScenarioContext): Promise<Holder> {
+  const { primary } = ctx.cluster;
+  const session = await primary.connect('yearly report');
+  ctx.atEnd(() => session.close());
+  await session.query('BEGIN; LOCK TABLE events IN SHARE MODE');
+  const { rows } = await session.query<{ pid: number }>('SELECT pg_backend_pid() AS pid');
+  const pid = rows[0]?.pid ?? 0;
+  // The statement fails when the scenario ends the session.
+  session.query('SELECT pg_sleep(86400)').catch(() => {});
+  await ctx.assume('the yearly report to run', async () => {
+    const [row] = await primary.sql('SELECT state FROM pg_stat_activity WHERE pid = $1', [pid]);
+    return row?.state === 'active';
+  });
+  return { kind: 'session', pid };
+}
+
 const earlyAlarm: ServerScenario = {
   id: 'F2',
   title: 'an alarm comes halfway, and names all that holds freezing back, and nothing else',
@@ -126,6 +143,7 @@ const earlyAlarm: ServerScenario = {
       const { rows } = await session.query<{ pid: number }>('SELECT pg_backend_pid() AS pid');
       holders.push({ kind: 'session', pid: rows[0]?.pid ?? 0 });
     }
+    if (!hasBlockingSlot) holders.push(await startActiveHolder(ctx));
     ctx.note(
       `${holders.map(formatHolder).join(' and ')} ${holders.length > 1 ? 'hold' : 'holds'} freezing back`,
     );

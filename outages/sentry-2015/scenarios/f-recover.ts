@@ -28,6 +28,10 @@ async function blockFreezing(ctx: ScenarioContext): Promise<void> {
     "INSERT INTO consumers VALUES ($1, 'shut down in spring'), ($2, 'a standby; its machine is moved today')",
     [FORGOTTEN_SLOT, STANDBY_SLOT],
   );
+  if (hasBlockingSlot && hasBlockingSession) {
+    await createSlot(primary, 'warehouse_export');
+    await primary.sql("INSERT INTO consumers VALUES ('warehouse_export', 'shut down in spring')");
+  }
   await advanceXid(ctx, primary, 2146);
   await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [STANDBY_SLOT]);
   if (hasBlockingSession) {
