@@ -241,4 +241,23 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'moves-to-the-owner',
+    bug: 'A node is told to import a slot that it owns already.',
+    killedBy: 'B1',
+    edit: [{ file: 'move.ts', find: '  if (source === target) return;\n', replace: '' }],
+  },
+  {
+    name: 'one-batch-comes-back',
+    bug: 'Only the first hundred stranded keys are moved back to the owner.',
+    killedBy: 'B3',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'if (stranded.length > 0) return moveSlot(cluster, slot, other.node.name);',
+        replace:
+          "for (const key of stranded) {\n      if (await owner.node.command('EXISTS', key)) {\n        const session = await other.node.connect();\n        await session.command('ASKING');\n        await session.command('DEL', key);\n      } else await other.node.command('MIGRATE', owner.node.address.host, owner.port, key, 0, 9000, 'AUTH', cluster.password);\n    }",
+      },
+    ],
+  },
 ]);

@@ -40,7 +40,7 @@ const variants: readonly Variant[] = [
       {
         file: 'runbook.ts',
         find: 'if (stranded.length > 0) return moveSlot(cluster, slot, other.node.name);',
-        replace: `for (const key of stranded) {
+        replace: `for (let keys = stranded; keys.length > 0; keys = await keysOn(other, slot)) for (const key of keys) {
       if (await owner.node.command('EXISTS', key)) {
         const session = await other.node.connect();
         await session.command('ASKING');

@@ -71,6 +71,9 @@ const move: ServerScenario<'redis-cluster'> = {
     await runUnderLoad(ctx, [slot], () => ctx.call('moveSlot', [slot.number, target.name]));
     await expectMoved(ctx, slot, target);
     await slot.waitForNewOwner(target);
+    ctx.note(`the same move is asked for again, though ${target.name} owns the slot`);
+    await runUnderLoad(ctx, [slot], () => ctx.call('moveSlot', [slot.number, target.name]));
+    await expectMoved(ctx, slot, target);
     await slot.addKeys(MANY_KEYS);
     ctx.note(`it has grown to ${slot.values.size} keys, and has to go on to ${third.name}`);
     await ctx.call('moveSlot', [slot.number, third.name]);
@@ -124,7 +127,8 @@ const stranded: ServerScenario<'redis-cluster'> = {
     const slots = [hidden];
     if (ctx.seed % 2 === 0) {
       const [larger, open] = [
-        await Slot.create(ctx, target, 120),
+        // Half of them get stranded, which is more than the usual batch of 100.
+        await Slot.create(ctx, target, 250),
         await Slot.create(ctx, third, 6),
       ];
       await abortMigrationUnsafely(ctx, larger, { source: target, target: third });
