@@ -144,14 +144,14 @@ export default defineMutants([
     bug: 'An open slot is closed by STABLE, with keys on both nodes.',
     killedBy: 'B2',
     common: true,
-    find: "if (state === 'importing') await moveSlot(cluster, slot, master.node.name);",
+    find: 'if (target) await moveSlot(cluster, slot, target.node.name);',
     replace: "await setSlot(master, slot, 'STABLE');",
   }),
   runbook('first-open-slot', {
     bug: 'The repair ends after one slot.',
     killedBy: 'B2',
-    find: "if (state === 'importing') await moveSlot(cluster, slot, master.node.name);",
-    replace: "if (state === 'importing') return moveSlot(cluster, slot, master.node.name);",
+    find: 'if (target) await moveSlot(cluster, slot, target.node.name);',
+    replace: 'if (target) return moveSlot(cluster, slot, target.node.name);',
   }),
   runbook('trusts-fix', {
     bug: 'Keys that are missing are left to redis-cli --cluster fix.',
@@ -258,6 +258,14 @@ export default defineMutants([
         replace:
           "for (const key of stranded) {\n      if (await owner.node.command('EXISTS', key)) {\n        const session = await other.node.connect();\n        await session.command('ASKING');\n        await session.command('DEL', key);\n      } else await other.node.command('MIGRATE', owner.node.address.host, owner.port, key, 0, 9000, 'AUTH', cluster.password);\n    }",
       },
+    ],
+  },
+  {
+    name: 'importing-only',
+    bug: 'A slot that only its source has opened stays open.',
+    killedBy: 'B2',
+    edit: [
+      { file: 'runbook.ts', find: 'masters.find(({ id }) => id === peer)', replace: 'undefined' },
     ],
   },
 ]);

@@ -14,9 +14,13 @@ export async function repair(cluster: RedisCluster): Promise<void> {
 }
 
 async function closeOpenSlots(cluster: RedisCluster): Promise<void> {
-  for (const master of await mastersOf(cluster)) {
-    for (const { slot, state } of master.open)
-      if (state === 'importing') await moveSlot(cluster, slot, master.node.name);
+  const masters = await mastersOf(cluster);
+  for (const master of masters) {
+    // Either end of a move may be the only one that knows of it.
+    for (const { slot, state, peer } of master.open) {
+      const target = state === 'importing' ? master : masters.find(({ id }) => id === peer);
+      if (target) await moveSlot(cluster, slot, target.node.name);
+    }
   }
 }
 

@@ -104,11 +104,15 @@ const interrupted: ServerScenario<'redis-cluster'> = {
       await elsewhere.beginMove(source, 3);
       slots.push(elsewhere);
     }
+    // Clients leave this slot alone, because no node takes a new key of it before the repair.
+    const migratingOnly = await Slot.create(ctx, third, 5);
+    await migratingOnly.setState(third, 'MIGRATING', target);
+    ctx.note(`only ${third.name} knows that slot ${migratingOnly.number} is migrating`);
     ctx.note(
       `${target.name} expects slot ${importingOnly.number} as well; then the rebalance dies`,
     );
     await runUnderLoad(ctx, slots, () => ctx.repair());
-    await expectRepaired(ctx, slots);
+    await expectRepaired(ctx, [...slots, migratingOnly]);
   },
 };
 
