@@ -382,4 +382,16 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'lag-forbids-promotion',
+    bug: 'A replica that is more than 100 writes behind is never promoted, even if no other is left.',
+    killedBy: 'F9',
+    edit: [
+      {
+        file: 'failover.ts',
+        find: 'if (best !== undefined)',
+        replace: 'if (best !== undefined && best.position >= primary.position - 100)',
+      },
+    ],
+  },
 ]);

@@ -2,6 +2,7 @@
  * Part F: the same cut, longer cuts, and the cases that failover exists for. A controller that
  * never fails over would lose nothing, so primaries also crash here, and so does a whole region.
  */
+import { caseOf } from '../../../labs/kit/cases.ts';
 import {
   crashAndExpectFailover,
   expectHarmlessPartition,
@@ -89,9 +90,10 @@ export function successiveFailovers(cluster: RegionCluster): void {
     runCheckingSplitBrain(cluster, regions, withinMs + 10_000);
     expectWritesResume(cluster, regions, diedAtMs, withinMs, situation);
   };
-  // The neighbour that was last seen with the most writes dies with the primary.
+  // The neighbour that was last seen with the most writes dies with the primary. The other one has
+  // to take over, however far it lags.
   regions.cutReplica('e3');
-  runCheckingSplitBrain(cluster, regions, 2000);
+  runCheckingSplitBrain(cluster, regions, caseOf(cluster, [2000, 60_000]));
   crashAndAwaitFailover(
     ['e1', 'e2'],
     IN_REGION_FAILOVER_MS,
