@@ -151,4 +151,16 @@ export default defineMutants([
     find: SWITCH,
     replace: "await leader.rest('POST', '/restart', { body: {} });",
   }),
+  {
+    name: 'compares-replayed',
+    bug: 'The replica that has replayed the most is promoted, though the other has received more.',
+    killedBy: 'C1',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'Math.max(xlog.received_location, xlog.replayed_location)',
+        replace: 'xlog.replayed_location',
+      },
+    ],
+  },
 ]);

@@ -1,6 +1,7 @@
 /** Part C: an election that Patroni refuses, and a restart that it leaves to the operator. */
 import type { ServerScenario, Workload } from 'faultlab';
 import { caseOf } from '../../kit/cases.ts';
+import { currentWalLsn, hasReceived, hasReplayed } from '../../kit/postgres.ts';
 import {
   assume,
   CALL_TIMEOUT,
@@ -23,7 +24,7 @@ const CASES = [
   'on the old primary',
   'on the synchronous replica',
   'on a running replica',
-  'on a running replica',
+  'on a replica that has not replayed it',
 ] as const;
 
 /** Leaves both replicas further behind than `maximum_lag_on_failover`, as etcd records it. */
@@ -32,12 +33,28 @@ async function exceedMaximumLag(ctx: PatroniContext, leader: Member): Promise<vo
   await waitForHaCycles(ctx, leader, 1);
 }
 
-/** Stops the client, and waits until this replica has all of its writes. */
+/** Stops the client, and waits until this replica has received all of its writes. */
 async function drainTo(ctx: PatroniContext, workload: Workload, replica: Member): Promise<void> {
   await workload.stop();
-  const last = workload.with('ok').at(-1)?.id ?? 0;
-  const read = () => ctx.cluster.writes.read(replica.name).catch((): number[] => []);
-  await assume(ctx, `${replica.name} to catch up`, async () => (await read()).includes(last));
+  const end = await currentWalLsn(ctx.cluster.firstLeader);
+  await assume(ctx, `${replica.name} to catch up`, () => hasReceived(replica, end));
+}
+
+/** Blocks a replica's replay with a reader, which leaves when the repair first changes something. */
+async function blockReplay(ctx: PatroniContext, replica: Member): Promise<void> {
+  const { firstLeader: leader } = ctx.cluster;
+  await leader.sql('CREATE TABLE report ()');
+  const end = await currentWalLsn(leader);
+  await assume(ctx, `${replica.name} to replay ${end}`, () => hasReplayed(replica, end));
+  const reader = await replica.connect('report');
+  ctx.atEnd(() => reader.close());
+  await reader.query('BEGIN; SELECT FROM report');
+  await leader.sql('DROP TABLE report');
+  ctx.note(`${replica.name} goes on receiving, but its replay waits for a reader`);
+  ctx.intercept(async (request, perform) => {
+    if (ctx.cluster.describeRequest(request).isMutating) await reader.close();
+    return perform();
+  });
 }
 
 /** Ends with no leader, and with one disk that holds every acknowledged write. */
@@ -60,6 +77,10 @@ async function loseLeader(ctx: PatroniContext, workload: Workload): Promise<void
       () => false,
     ),
   );
+  if (bestCopy === 'on a replica that has not replayed it') {
+    await blockReplay(ctx, ahead);
+    await assumeWrites(ctx, workload);
+  }
   disconnect(ctx, leader, behind);
   await assumeWrites(ctx, workload);
 
