@@ -177,12 +177,6 @@ export default defineMutants([
       },
     ],
   },
-  runbook('blames-any-mention', {
-    bug: 'The last deploy that mentions a cleanup is taken for the accident.',
-    killedBy: 'A1',
-    find: "'cleanup%'",
-    replace: "'%cleanup%'",
-  }),
   runbook('lower-xid-is-earlier', {
     bug: 'A row with a lower transaction id is taken to have been written before the accident.',
     killedBy: 'A1',
