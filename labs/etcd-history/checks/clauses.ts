@@ -25,7 +25,11 @@ export const clauses: readonly Clause[] = [
     when: PERFORM,
     text: 'An operation whose requests are answered is `ok`. So is a cas that finds another value, and a write that a rival has overtaken.',
   },
-  { id: 'unsent-fails', when: PERFORM, text: 'A write that was never sent is `fail`.' },
+  {
+    id: 'unsent-fails',
+    when: PERFORM,
+    text: 'A write that was never sent, because it got no connection, is `fail`.',
+  },
   {
     id: 'not-convicted',
     when: HUNT,
