@@ -928,4 +928,34 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'backs-off-too-far',
+    bug: 'The pause between rounds doubles up to 8 s.',
+    killedBy: 'A6',
+    edit: [
+      {
+        file: 'client.ts',
+        find: 'await sleep(PAUSE_MS);',
+        replace: 'await sleep(Math.min(8000, PAUSE_MS * 2 ** (attempt / peers.length)));',
+      },
+    ],
+  },
+  {
+    name: 'followers-hide-older-sessions',
+    bug: 'restore keeps the sessions that this server has, and any server answers a retry from its own.',
+    killedBy: 'C7',
+    edit: [
+      {
+        file: 'server.ts',
+        find: 'new Map(snapshot.sessions);',
+        replace: 'new Map([...snapshot.sessions, ...this.#sessions]);',
+      },
+      {
+        file: 'server.ts',
+        find: '    const { isLeader, term, index } =',
+        replace:
+          '    const known = this.#sessions.get(args.client);\n    if (known?.seq === args.seq) return Promise.resolve({ ok: true, result: known.result });\n    const { isLeader, term, index } =',
+      },
+    ],
+  },
 ]);

@@ -1,7 +1,7 @@
 /** The contract's limits on time, messages and space, and the checks that several parts share. */
 import type { Cluster, NodeId } from 'faultlab';
 import type { KvRaftContract } from './types.ts';
-import { kvWorkload } from './workload.ts';
+import { ANSWER_WITHIN_MS, kvWorkload } from './workload.ts';
 
 export const MEDIAN_LATENCY_MS = 45;
 export const REQUESTS_PER_SECOND_MAX = 80;
@@ -71,4 +71,30 @@ export function expectNoFlood(cluster: Cluster<KvRaftContract>): void {
       evidence: `while no server led, ${client} sent ${requestsPerSecond.toFixed(0)} requests a second`,
     });
   }
+}
+
+/**
+ * Runs an outage. It could end at any moment, so a client that waits for an answer must never be
+ * silent for longer than an operation may take.
+ */
+export function expectRetries(cluster: Cluster<KvRaftContract>, outageMs: number): void {
+  const startMs = cluster.nowMs;
+  const lastRequestMs = new Map<NodeId, number>();
+  const isSilent = (client: NodeId) =>
+    cluster.nowMs - (lastRequestMs.get(client) ?? startMs) > ANSWER_WITHIN_MS &&
+    kvWorkload(cluster).isBusy(client);
+  cluster.filter(({ kind, from }) => {
+    if (kind === 'request') lastRequestMs.set(from, cluster.nowMs);
+    return undefined;
+  });
+  while (cluster.nowMs < startMs + outageMs && !cluster.clients.some(isSilent)) cluster.run(250);
+  cluster.filter(undefined);
+  const silent = cluster.clients.find(isSilent);
+  cluster.expect(silent === undefined, {
+    kind: 'liveness',
+    ruleId: 'no-answer',
+    rule: `Once a majority is back an operation ends within ${ANSWER_WITHIN_MS / 1000} s, however long it has waited (handout, The contract)`,
+    evidence: `${silent} waits for an answer, and has sent nothing for over ${ANSWER_WITHIN_MS / 1000} s, in which the servers could have come back`,
+    lookAt: 'how long can the pause between two attempts grow, and does the client ever stop?',
+  });
 }

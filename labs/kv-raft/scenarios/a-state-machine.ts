@@ -4,7 +4,12 @@ import { type Cluster, type NodeId, planned, type Scenario, sortNodes } from 'fa
 import { expectSequentialResult } from '../../kit/clients.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { expectMedianLatency, expectNoFlood, expectOneRequestEach } from '../checks/costs.ts';
+import {
+  expectMedianLatency,
+  expectNoFlood,
+  expectOneRequestEach,
+  expectRetries,
+} from '../checks/costs.ts';
 import { runFinalChecks } from '../checks/final-checks.ts';
 import { drawOperations, invokeOperation } from '../checks/operations.ts';
 import { expectUnanswered } from '../checks/persistent-faults.ts';
@@ -184,9 +189,9 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       workload.invoke(c3, operationOf(cluster, 'failing cas', z));
       expectNoFlood(cluster);
       // A client must outlast refusals and silence, and still ask often enough afterwards.
-      cluster.run(LONG_OUTAGE_MS / 4);
+      expectRetries(cluster, LONG_OUTAGE_MS / 4);
       crashAll(cluster);
-      cluster.run(LONG_OUTAGE_MS);
+      expectRetries(cluster, LONG_OUTAGE_MS);
       cluster.heal();
       restartAll(cluster);
       runFinalChecks(cluster);

@@ -301,6 +301,10 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       if (cluster.seed % 2 === 0) reboot(cluster, successor);
       transferLeadership(cluster, successor, writer);
       cluster.heal();
+      // A follower may answer a retry from its own sessions, which would hide the successor's.
+      cutBetween(cluster, without(cluster.nodes, successor), [c1, c2, c3]);
+      cluster.runUntil(() => ![c1, c2, c3].some((c) => workload.isBusy(c)), ANSWER_WITHIN_MS);
+      cluster.heal();
       runFinalChecks(cluster);
     },
   },
