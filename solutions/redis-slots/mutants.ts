@@ -144,14 +144,14 @@ export default defineMutants([
     bug: 'An open slot is closed by STABLE, with keys on both nodes.',
     killedBy: 'B2',
     common: true,
-    find: 'if (target) await moveSlot(cluster, slot, target.node.name);',
+    find: 'if (importer) await moveSlot(cluster, slot, importer.node.name);',
     replace: "await setSlot(master, slot, 'STABLE');",
   }),
   runbook('first-open-slot', {
     bug: 'The repair ends after one slot.',
     killedBy: 'B2',
-    find: 'if (target) await moveSlot(cluster, slot, target.node.name);',
-    replace: 'if (target) return moveSlot(cluster, slot, target.node.name);',
+    find: 'if (importer) await moveSlot(cluster, slot, importer.node.name);',
+    replace: 'if (importer) return moveSlot(cluster, slot, importer.node.name);',
   }),
   runbook('trusts-fix', {
     bug: 'Keys that are missing are left to redis-cli --cluster fix.',

@@ -18,8 +18,8 @@ async function closeOpenSlots(cluster: RedisCluster): Promise<void> {
   for (const master of masters) {
     // Either end of a move may be the only one that knows of it.
     for (const { slot, state, peer } of master.open) {
-      const target = state === 'importing' ? master : masters.find(({ id }) => id === peer);
-      if (target) await moveSlot(cluster, slot, target.node.name);
+      const importer = state === 'importing' ? master : masters.find(({ id }) => id === peer);
+      if (importer) await moveSlot(cluster, slot, importer.node.name);
     }
   }
 }
