@@ -236,7 +236,7 @@ async function describeCommands(version) {
 }
 
 /**
- * Adds what only an installed package needs: type declarations, and the lockfile for `lab export`.
+ * Adds type declarations, and the lockfile for `lab export`. A checkout also works without them.
  */
 function equip() {
   const lock = join(root, 'package-lock.json');

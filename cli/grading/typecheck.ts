@@ -10,6 +10,7 @@ import { wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { buildTsconfig } from '../workspace/editor.ts';
 import { ROOT } from '../workspace/root.ts';
+import { hasCurrentDeclarations } from '../workspace/type-declarations.ts';
 import { listFiles } from '../workspace/workspace.ts';
 
 const TYPE_ERRORS_SHOWN = 8;
@@ -25,7 +26,8 @@ export async function typecheck(
 ): Promise<string[] | undefined> {
   const files = listFiles(folder).filter((name) => name.endsWith('.ts'));
   const isGiven = (line: string) => givenFiles.some((name) => line.startsWith(`${name}(`));
-  return (await typeErrors(folder, files, signal))?.filter((line) => !isGiven(line));
+  const options = { signal, usesDeclarations: hasCurrentDeclarations(ROOT) };
+  return (await typeErrors(folder, files, options))?.filter((line) => !isGiven(line));
 }
 
 /**
@@ -35,13 +37,13 @@ export async function typecheck(
 export function typeErrors(
   folder: string,
   files: readonly string[],
-  signal?: AbortSignal,
+  { signal, usesDeclarations }: { signal?: AbortSignal; usesDeclarations?: boolean } = {},
 ): Promise<string[] | undefined> {
   const compiler = findCompiler(folder);
   if (compiler === undefined || files.length === 0) return Promise.resolve(undefined);
   const scratch = mkdtempSync(join(tmpdir(), 'faultlab-types-'));
   const settings = {
-    ...buildTsconfig(),
+    ...buildTsconfig({ usesDeclarations }),
     files: files.map((name) => join(folder, name)),
     include: [],
   };

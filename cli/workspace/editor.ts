@@ -9,13 +9,18 @@ const isInstalled = findInstallRoot(ROOT) !== undefined;
 
 /**
  * A tsconfig for code in any folder that imports `faultlab`: the course's own settings, plus the
- * paths of that package and of Node's types.
+ * paths of that package and of Node's types. Declarations can go stale in a checkout, so there the
+ * paths lead to the sources by default.
  */
-export function buildTsconfig(): { extends: string; compilerOptions: Record<string, unknown> } {
+export function buildTsconfig({ usesDeclarations = false } = {}): {
+  extends: string;
+  compilerOptions: Record<string, unknown>;
+} {
   const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  const condition = isInstalled || usesDeclarations ? 'types' : '@faultlab/source';
   const paths = Object.entries(exports as Record<string, Record<string, string>>).map(
     ([name, conditions]) => {
-      const target = conditions[isInstalled ? 'types' : '@faultlab/source'] as string;
+      const target = conditions[condition] as string;
       return [`faultlab${name.slice(1)}`, [join(ROOT, target)]];
     },
   );
