@@ -209,4 +209,51 @@ export default defineMutants([
     find: 'answer ?? UNASSIGNED',
     replace: 'answer ?? assignment',
   }),
+  producer('existing-topic-is-an-error', {
+    bug: 'createTopic is repeated after a lost answer, and TOPIC_ALREADY_EXISTS ends the call.',
+    killedBy: 'A1',
+    find: "ignoring('TOPIC_ALREADY_EXISTS')",
+    replace: `(error) => {
+      throw error.code === 'TOPIC_ALREADY_EXISTS' ? new Error(error.message) : error;
+    }`,
+  }),
+  runbook('no-answer-means-empty', {
+    bug: 'A failed logEnd counts as an empty log.',
+    killedBy: 'B2',
+    find: 'retrying(() => node.logEnd(ORDERS))',
+    replace: 'node.logEnd(ORDERS).catch(() => 0)',
+  }),
+  runbook('configures-once', {
+    bug: 'The request that raises min.insync.replicas is not retried.',
+    killedBy: 'B1',
+    find: `retrying(() => anyBroker(cluster).configure(TOPIC, { ${MIN_ISR_SETTING} }))`,
+    replace: `anyBroker(cluster).configure(TOPIC, { ${MIN_ISR_SETTING} })`,
+  }),
+  {
+    name: 'keeps-revoked-offsets',
+    bug: 'Offsets are cached until an eviction, so that of a partition that comes back is stale.',
+    killedBy: 'C1',
+    edit: [
+      {
+        file: 'consumer.ts',
+        find: 'let assignment = UNASSIGNED;',
+        replace: 'let assignment = UNASSIGNED;\n  const offsets = new Map();',
+      },
+      {
+        file: 'consumer.ts',
+        find: 'answer ?? UNASSIGNED;',
+        replace: 'answer ?? UNASSIGNED;\n    if (!answer) offsets.clear();',
+      },
+      {
+        file: 'consumer.ts',
+        find: READ,
+        replace: 'const from = offsets.get(key) ?? (await ledger.get(key));',
+      },
+      {
+        file: 'consumer.ts',
+        find: BOOK,
+        replace: `const isBooked = ${BOOK}\n    if (isBooked) offsets.set(key, next);`,
+      },
+    ],
+  },
 ]);

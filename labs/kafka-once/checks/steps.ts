@@ -8,7 +8,7 @@ import { describePartition } from '../feedback/format.ts';
 
 export type KafkaContext = ScenarioContext<'kafka'>;
 export type Broker = ServerOf<'kafka'>;
-type Interceptor = NonNullable<Parameters<KafkaContext['intercept']>[0]>;
+export type Interceptor = NonNullable<Parameters<KafkaContext['intercept']>[0]>;
 
 /** n4 is a dedicated controller, and is exempt from faults. */
 export const THREE_BROKERS = { nodes: 4, cluster: { hasDedicatedController: true } };
@@ -24,6 +24,9 @@ export function rotateBySeed<T>({ seed }: KafkaContext, ...items: [T, T, T]): [T
 /** An error that the scenario returns instead of a broker's answer. */
 export const createKafkaError = (node: string, code: string, message: string) =>
   new KafkaError({ code, message: `${node}: ${code}: ${message}` });
+
+export const createNoAnswerError = (node: string) =>
+  createKafkaError(node, 'NO_ANSWER', 'the connection broke');
 
 /** Repeated attempts at a step. An attempt fails if it returns false or throws a `KafkaError`. */
 class Attempts<T> {

@@ -3,7 +3,9 @@ import type { KafkaError, ServerScenario } from 'faultlab';
 import {
   type Broker,
   createKafkaError,
+  createNoAnswerError,
   createTopic,
+  type Interceptor,
   type KafkaContext,
   LONG_TIMEOUT,
   readOrders,
@@ -27,9 +29,6 @@ const DURABILITY_RULE = {
   rule: 'An order is in the log when publish has returned, and stays when one broker is lost (handout, The contract)',
   lookAt: 'what did the last answer promise: for which record, and on how many disks?',
 };
-
-const createNoAnswerError = (node: string) =>
-  createKafkaError(node, 'NO_ANSWER', 'the connection broke');
 
 /** Calls the submission's `publish`, one order at a time, and checks the log. */
 class Publisher {
@@ -190,15 +189,29 @@ async function waitForNewLeader(ctx: KafkaContext, lost: Broker): Promise<void> 
  * random. Every broker is then the victim for some seed, which catches a client that always
  * contacts the same one.
  */
-function placeLeaderBySeed(ctx: KafkaContext): void {
-  ctx.intercept(({ node, op, args }, perform) => {
+function placeLeaderBySeed(ctx: KafkaContext): Interceptor {
+  return ({ node, op, args }, perform) => {
     const [topic, options = {}] = args as Parameters<Broker['client']['createTopic']>;
     if (op !== 'createTopic' || topic !== TOPIC || options.replicas) return perform();
     const { replicationFactor, partitions = 1, settings = {} } = options;
     if (replicationFactor !== 3 || partitions !== 1) return perform();
     const replicas = [rotateBySeed(ctx, 'n1', 'n2', 'n3')];
     return ctx.node(node).client.createTopic(topic, { replicas, settings });
+  };
+}
+
+/** Calls `createOrders`. With an even seed, the answer that confirms the new topic is lost. */
+async function createOrders(ctx: KafkaContext): Promise<void> {
+  const placeLeader = placeLeaderBySeed(ctx);
+  let losesAnswer = ctx.seed % 2 === 0;
+  ctx.intercept(async (request, perform) => {
+    const answer = await placeLeader(request, perform);
+    if (request.op !== 'createTopic' || !losesAnswer) return answer;
+    losesAnswer = false;
+    ctx.note('the topic is made, and the answer is lost');
+    throw createNoAnswerError(request.node);
   });
+  await ctx.call('createOrders');
 }
 
 const lostLeader: ServerScenario<'kafka'> = {
@@ -208,8 +221,7 @@ const lostLeader: ServerScenario<'kafka'> = {
   ...THREE_BROKERS,
   lookAt: 'who is "all" when the followers have fallen behind?',
   async run(ctx) {
-    placeLeaderBySeed(ctx);
-    await ctx.call('createOrders');
+    await createOrders(ctx);
     restrictToClient(ctx);
     const publisher = new Publisher(ctx);
     await publisher.verifyLog();

@@ -2,6 +2,7 @@
 import type { ServerScenario } from 'faultlab';
 import {
   type Broker,
+  createNoAnswerError,
   createTopic,
   expectEventually,
   type KafkaContext,
@@ -71,6 +72,20 @@ async function injectOutage(ctx: KafkaContext, fault: 'crash' | 'wipe') {
   return { leaderLog, followerLog };
 }
 
+/**
+ * Loses the first request of each kind. `logEnd` fails only on the broker with the longest log, so
+ * that a runbook which passes over that broker elects the wrong one.
+ */
+function dropFirstRequests(ctx: KafkaContext, longestLog: ReplicaLog): void {
+  const remaining = new Set(['partitions', 'logEnd', 'reassign', 'electUnclean', 'configure']);
+  ctx.intercept(async ({ node, op }, perform) => {
+    const isExempt = op === 'logEnd' && node !== longestLog.node.name;
+    if (isExempt || !remaining.delete(op)) return perform();
+    ctx.note(`the first ${op} request to ${node} is lost`);
+    throw createNoAnswerError(node);
+  });
+}
+
 async function expectRepaired(ctx: KafkaContext, longestLog: ReplicaLog): Promise<void> {
   const { cluster } = ctx;
   const inSyncRule = {
@@ -122,6 +137,7 @@ const leaderDown: ServerScenario<'kafka'> = {
   lookAt: 'why does Kafka elect none of the brokers that run?',
   async run(ctx) {
     const { leaderLog } = await injectOutage(ctx, 'crash');
+    if (ctx.seed % 3 === 0) dropFirstRequests(ctx, leaderLog);
     await ctx.repair(REPAIR_TIMEOUT);
     await expectRepaired(ctx, leaderLog);
   },
@@ -136,6 +152,7 @@ const leaderLost: ServerScenario<'kafka'> = {
   lookAt: 'whom would Kafka elect, and whom would you?',
   async run(ctx) {
     const { leaderLog, followerLog } = await injectOutage(ctx, 'wipe');
+    if (ctx.seed % 3 === 0) dropFirstRequests(ctx, followerLog);
     await ctx.repair(REPAIR_TIMEOUT);
     await expectRepaired(ctx, followerLog);
     const all = leaderLog.orders.length;

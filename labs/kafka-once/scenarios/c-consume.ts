@@ -2,8 +2,21 @@
  * Part C: members crash or pause while they book an order. The broker stays healthy.
  */
 import type { ServerScenario } from 'faultlab';
-import { ConsumerGroup } from '../checks/group.ts';
-import { rotateBySeed } from '../checks/steps.ts';
+import { ConsumerGroup, type Member } from '../checks/group.ts';
+import { type KafkaContext, rotateBySeed } from '../checks/steps.ts';
+
+/** A member gets partitions back, whose offsets another has advanced in the meantime. */
+async function expectTakenBack(
+  ctx: KafkaContext,
+  group: ConsumerGroup,
+  owner: Member,
+): Promise<void> {
+  const newcomer = await group.join();
+  await group.expectProgress(newcomer);
+  await group.kill(newcomer);
+  ctx.note(`${newcomer.name} dies, and leaves partitions that ${owner.name} has had before`);
+  await group.expectAllProcessed();
+}
 
 const memberCrashes: ServerScenario<'kafka'> = {
   id: 'C1',
@@ -33,6 +46,7 @@ const memberCrashes: ServerScenario<'kafka'> = {
       await group.expectAllProcessed();
       older = newer;
     }
+    if (ctx.seed % 3 === 0) await expectTakenBack(ctx, group, older);
   },
 };
 
