@@ -160,4 +160,22 @@ export default defineMutants([
       const dead = await until('it is down', async () => (await others[0].ring()).find(({ isUp }) => !isUp), { withinMs: 60_000, everyMs: 250 });
       await others[0].nodetool('removenode', dead.hostId);`,
   }),
+  client('loads-only-the-item', {
+    bug: 'load selects only the item, and gives an order without an id.',
+    killedBy: 'A1',
+    find: 'SELECT id, item',
+    replace: 'SELECT item',
+  }),
+  runbook('knows-two-tables', {
+    bug: 'Only the grace periods of carts and orders are read, though the keyspace may have other tables.',
+    killedBy: 'B2',
+    find: "'SELECT gc_grace_seconds FROM system_schema.tables WHERE keyspace_name = ?'",
+    replace: `"SELECT gc_grace_seconds FROM system_schema.tables WHERE keyspace_name = ? AND table_name IN ('carts', 'orders')"`,
+  }),
+  runbook('sorts-grace-as-text', {
+    bug: 'The grace periods are sorted as text, so 30 days look shorter than one.',
+    killedBy: 'B2',
+    find: 'Math.min(...gracePeriods)',
+    replace: 'gracePeriods.toSorted()[0]',
+  }),
 ]);

@@ -21,7 +21,8 @@ const variants: readonly Variant[] = [
       {
         file: 'runbook.ts',
         find: REPAIR,
-        replace: `for (const table of ['carts', 'orders']) await until('a read works',
+        replace: `const tables = await node.cql("SELECT table_name FROM system_schema.tables WHERE keyspace_name = 'shop'");
+        for (const { table_name: table } of tables) await until('a read works',
           () => node.cql('SELECT * FROM shop.' + table, { consistency: 'ALL' }).catch(() => false), { withinMs: 60_000 });`,
       },
       {

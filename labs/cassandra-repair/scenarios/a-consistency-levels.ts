@@ -70,6 +70,11 @@ const MAJORITY_SERVES = {
   lookAt: 'for how many replicas does this statement wait?',
 };
 
+const LAST_SAVED = {
+  ruleId: 'stale-read',
+  rule: 'A load that answers gives what was last saved (handout, The contract)',
+};
+
 async function expectSaved(
   ctx: CassandraContext,
   via: CassandraServer,
@@ -98,13 +103,17 @@ async function expectLoaded(
   ctx.expect(
     item === undefined ? answer === 'absent' : (answer as Order | undefined)?.item === item,
     {
-      ruleId: 'stale-read',
-      rule: 'A load that answers gives what was last saved (handout, The contract)',
+      ...LAST_SAVED,
       evidence,
       lookAt:
         'must the replicas that answered the read include one that confirmed the write, and which write has the newest timestamp?',
     },
   );
+  ctx.expect(answer === 'absent' || answer.id === id, {
+    ...LAST_SAVED,
+    evidence,
+    lookAt: 'which fields does an Order have, and which columns does the statement select?',
+  });
 }
 
 /**

@@ -19,9 +19,9 @@ const HINT_WINDOW_MS = 1000;
 const BEYOND_HINT_WINDOW = { forMs: HINT_WINDOW_MS + 200 };
 const SHORT_GRACE_S = 1;
 const ONE_DAY_S = 86_400;
+const ONE_HOUR_MS = 3_600_000;
 /** Longer than the default hint window, and far within every grace period of B1. */
-const FOUR_HOURS_MS = 4 * 3_600_000;
-const TWO_DAYS_MS = 2 * ONE_DAY_S * 1000;
+const FOUR_HOURS_MS = 4 * ONE_HOUR_MS;
 /** The id of a row that only the scenario uses. It is not checked. */
 const PROBE_ID = 0;
 const cluster = { yaml: { max_hint_window: `${HINT_WINDOW_MS}ms` } };
@@ -89,6 +89,25 @@ async function purgeTombstones(
   });
 }
 
+interface Absence {
+  /** The table that drops its tombstones. */
+  readonly shortGraceTable: string;
+  readonly otherGraceSeconds: Readonly<Record<string, number>>;
+  /** If not 0, the short grace becomes one day, so that only the ticket tells this from B1. */
+  readonly awayHours: number;
+}
+
+const ABSENCES: readonly Absence[] = [
+  // A table that no other scenario has. As text, 30 days in seconds sort before one day.
+  {
+    shortGraceTable: 'coupons',
+    otherGraceSeconds: { carts: TEN_DAYS_S, orders: 30 * ONE_DAY_S },
+    awayHours: 25,
+  },
+  { shortGraceTable: 'orders', otherGraceSeconds: { carts: ONE_DAY_S }, awayHours: 0 },
+  { shortGraceTable: 'carts', otherGraceSeconds: { orders: TEN_DAYS_S }, awayHours: 48 },
+];
+
 const beyondGrace: ServerScenario<'cassandra'> = {
   id: 'B2',
   title: 'a node that was away for longer than tombstones last brings no deleted row back',
@@ -101,8 +120,9 @@ const beyondGrace: ServerScenario<'cassandra'> = {
     const nodes = rolesOf(ctx);
     const [victim, via, lagging] = nodes;
     const { links } = ctx.cluster;
-    const shortGraceTable = ctx.seed % 2 ? 'orders' : 'carts';
-    const graceSeconds = { carts: ONE_DAY_S, orders: TEN_DAYS_S, [shortGraceTable]: SHORT_GRACE_S };
+    const absence = ABSENCES[ctx.seed % ABSENCES.length] as Absence;
+    const { shortGraceTable, otherGraceSeconds, awayHours } = absence;
+    const graceSeconds = { ...otherGraceSeconds, [shortGraceTable]: SHORT_GRACE_S };
     const shop = await Shop.open(ctx, via, { replicas: 3, graceSeconds });
     await shop.write(idsFrom(1, 6), { via, consistency: 'ALL', when: 'at first' });
     links.isolate(lagging.name);
@@ -112,9 +132,7 @@ const beyondGrace: ServerScenario<'cassandra'> = {
       consistency: 'QUORUM',
       when: `while ${lagging.name} was cut off`,
     });
-    // With the short grace on `carts`, only the ticket distinguishes this scenario from B1.
-    const simulatesLongAbsence = shortGraceTable === 'carts';
-    const awaySince = new Date(Date.now() - (simulatesLongAbsence ? TWO_DAYS_MS : 0)).toISOString();
+    const awaySince = new Date(Date.now() - awayHours * ONE_HOUR_MS).toISOString();
     await victim.crash();
     links.heal();
     ctx.note(`${lagging.name} was cut off for a while; then ${victim.name} has lost its power`);
@@ -129,10 +147,10 @@ const beyondGrace: ServerScenario<'cassandra'> = {
     });
     await purgeTombstones(ctx, [via, lagging], `${KEYSPACE}.${shortGraceTable}`);
     ctx.note(`rows were deleted, and ${shortGraceTable} has dropped its tombstones`);
-    if (simulatesLongAbsence) {
+    if (awayHours > 0) {
       await shop.setGcGrace(via, shortGraceTable, ONE_DAY_S);
       ctx.note(
-        `${victim.name} has been away for two days; the grace of ${shortGraceTable} is one day`,
+        `${victim.name} has been away for ${awayHours} hours; the grace of ${shortGraceTable} is one day`,
       );
     }
     await repairWithTicket(ctx, { task: 'return', node: victim.name, awaySince });
