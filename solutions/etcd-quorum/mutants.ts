@@ -6,6 +6,9 @@ const members = mutantsIn('members.ts');
 const recovery = mutantsIn('recovery.ts');
 const database = mutantsIn('database.ts');
 
+const SHRINK = 'for (const node of nodes) await shrink(node);';
+const DISARM = "await retry('the alarm is cleared', () => contact.disarm());";
+
 export default defineMutants([
   runbook('starts-it-as-it-was', {
     bug: 'The node with the empty disk is started under its old id.',
@@ -119,14 +122,14 @@ export default defineMutants([
   database('never-defragments', {
     bug: 'After the compaction the alarm is cleared, with files as large as before.',
     killedBy: 'C1',
-    find: 'for (const node of nodes) await shrink(node);',
+    find: SHRINK,
     replace: '',
   }),
   database('defragments-one', {
     bug: 'Only one member is defragmented.',
     killedBy: 'C1',
     common: true,
-    find: 'for (const node of nodes) await shrink(node);',
+    find: SHRINK,
     replace: 'await shrink(contact);',
   }),
   database('deletes-the-large-key', {
@@ -219,7 +222,25 @@ export default defineMutants([
   database('defragments-without-retry', {
     bug: 'A lost reply to a defragmentation ends the repair.',
     killedBy: 'C1',
-    find: 'for (const node of nodes) await shrink(node);',
+    find: SHRINK,
     replace: 'for (const node of nodes) await node.defragment().then(() => shrink(node));',
+  }),
+  database('disarms-first', {
+    bug: 'The alarm is cleared before the files have shrunk, so the next write raises it again.',
+    killedBy: 'C1',
+    find: `${SHRINK}\n  ${DISARM}`,
+    replace: `${DISARM}\n  ${SHRINK}`,
+  }),
+  database('retries-only-once', {
+    bug: 'A request is repeated once, and a second lost reply ends the repair.',
+    killedBy: 'C1',
+    find: DISARM,
+    replace: 'await contact.disarm().catch(() => contact.disarm());',
+  }),
+  database('compares-one-prefix', {
+    bug: 'Only the keys that begin with accounts/ are compared.',
+    killedBy: 'C2',
+    find: 'node.hash(revision)',
+    replace: "node.range('accounts/', { revision }).then(({ entries }) => JSON.stringify(entries))",
   }),
 ]);

@@ -1,11 +1,15 @@
 import { type EtcdContext, errorOf, type Interceptor } from '../../kit/etcd.ts';
 
-/** The first request of each of these operations is carried out, and its reply is lost. */
+/**
+ * The first request of each of these operations is carried out, and its reply is lost. An operation
+ * that is listed twice loses two replies.
+ */
 export function dropFirstReplies(ctx: EtcdContext, operations: readonly string[]): Interceptor {
-  const remaining = new Set(operations);
+  const remaining = [...operations];
   return async ({ node, op }, perform) => {
     const reply = await perform();
-    if (!remaining.delete(op)) return reply;
+    if (!remaining.includes(op)) return reply;
+    remaining.splice(remaining.indexOf(op), 1);
     ctx.note(`${op} is carried out, and its reply is lost`);
     throw errorOf(node, 'no-answer');
   };

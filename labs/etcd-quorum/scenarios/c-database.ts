@@ -29,6 +29,20 @@ async function expectValue(ctx: EtcdContext, key: string, value: string): Promis
   }
 }
 
+/** A client retries right after the first disarm. If a file is still full, the alarm comes back. */
+function writeAfterDisarm(ctx: EtcdContext, tryWrite: () => Promise<unknown>): void {
+  let hasWritten = false;
+  ctx.intercept(async ({ op, args }, perform) => {
+    const reply = await perform();
+    const isDisarm = op === 'disarm' || (op === 'run' && args.flat().includes('disarm'));
+    if (!isDisarm || hasWritten) return reply;
+    hasWritten = true;
+    ctx.note('the alarm is cleared, and the client tries its write again');
+    await tryWrite();
+    return reply;
+  });
+}
+
 const full: ServerScenario<'etcd'> = {
   id: 'C1',
   title: 'a full database takes writes again, and has room on every member',
@@ -44,10 +58,11 @@ const full: ServerScenario<'etcd'> = {
     await workload.stop();
     const key = pickBySeed(ctx, ['report', 'jobs/state', 'routes']);
     const value = 'needed '.repeat(20_000);
+    const tryWrite = () => writer.client.put(key, value, SHORT_TIMEOUT).catch(() => {});
     await ctx.assume(
       'the database to be full',
       async () => {
-        await writer.client.put(key, value, SHORT_TIMEOUT).catch(() => {});
+        await tryWrite();
         return (await writer.client.status()).alarms.includes('NOSPACE');
       },
       { withinMs: 60_000 },
@@ -55,23 +70,28 @@ const full: ServerScenario<'etcd'> = {
     for (const node of nodes) await read(ctx, node, 'any');
     ctx.note(`a client has written ${key} again and again: alarm NOSPACE`);
     if (ctx.seed % 2 === 0)
-      ctx.intercept(dropFirstReplies(ctx, ['compact', 'defragment', 'disarm']));
+      ctx.intercept(dropFirstReplies(ctx, ['compact', 'defragment', 'disarm', 'disarm']));
+    else writeAfterDisarm(ctx, tryWrite);
     await ctx.repair();
     await expectRepaired(ctx, workload);
     await expectValue(ctx, key, value);
     for (const { name, client } of nodes) {
-      const { dbBytes, dbBytesInUse, alarms } = await client.status();
+      const { dbBytes, dbBytesInUse } = await client.status();
       ctx.expect(dbBytes <= QUOTA_BYTES / 2, {
         ruleId: 'room',
         rule: 'The database of each member takes at most half of the quota (handout, The contract)',
         evidence: `that of ${name} has ${formatMegabytes(dbBytes)}, with ${formatMegabytes(dbBytesInUse)} in use; the quota is ${formatMegabytes(QUOTA_BYTES)}`,
         lookAt: 'which step frees pages inside the file, and which one gives them back?',
       });
+    }
+    // Alarms come last, as one full file raises the alarm on every member.
+    for (const { name, client } of nodes) {
+      const { alarms } = await client.status();
       ctx.expect(alarms.length === 0, {
         ruleId: 'no-alarm',
         rule: 'No alarm is left (handout, The contract)',
         evidence: `${name} reports ${alarms.join(' and ')}, so writes are refused`,
-        lookAt: 'does an alarm end when its cause does?',
+        lookAt: 'does an alarm end when its cause does, and was there room when it was cleared?',
       });
     }
   },
@@ -99,7 +119,8 @@ const corrupt: ServerScenario<'etcd'> = {
     const corrupted = pickBySeed(ctx, ctx.cluster.nodes);
     const [healthy] = otherNodes(ctx, corrupted);
     const expectOnlyReplaced = await recordMemberIds(ctx);
-    const key = `accounts/${ctx.draw.int(100, 999)}`;
+    const prefix = pickBySeed(ctx, ['accounts', 'accounts', 'wallets']);
+    const key = `${prefix}/${ctx.draw.int(100, 999)}`;
     const [from, to] = ['balance 1000', 'balance 9000'];
     await write(ctx, healthy, key, from);
     await read(ctx, corrupted, key);
