@@ -194,4 +194,22 @@ export default defineMutants([
       },
     ],
   },
+  runbook('low-half-of-the-lsn', {
+    bug: 'Only the part of a position after the slash is compared: 0/FFF00000 comes after 1/100.',
+    killedBy: 'A1',
+    find: 'lsnToBytes(row.lsn)',
+    replace: "BigInt('0x' + row.lsn.split('/')[1])",
+  }),
+  runbook('repoints-one-standby', {
+    bug: 'Only one other standby is told of the new primary.',
+    killedBy: 'A2',
+    find: 'node.conninfo(best.node.name) });',
+    replace: 'node.conninfo(best.node.name) });\n    break;',
+  }),
+  client('escapes-a-parameter', {
+    bug: 'Quotes are doubled in a body that is sent as a parameter, and are stored so.',
+    killedBy: 'B2',
+    find: '[id, body]',
+    replace: `[id, body.replaceAll("'", "''")]`,
+  }),
 ]);

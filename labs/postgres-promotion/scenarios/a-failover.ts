@@ -52,10 +52,27 @@ async function setUp(ctx: ScenarioContext) {
   return workload;
 }
 
-/** Advances the LSN until it gains a digit, so that comparing LSNs as text goes wrong. */
-function writeUntilLongerLsn(ctx: ScenarioContext): Promise<void> {
-  return ctx.assume('positions to get another digit', async () => {
-    const [row] = await ctx.cluster.primary.sql("SELECT pg_switch_wal() > '0/1000000' AS done");
+/** Moves the WAL to 16 MB before 1/0. Returns false on an installation without `pg_resetwal`. */
+async function skipToNearly4Gb(ctx: ScenarioContext): Promise<boolean> {
+  const { primary, standbys } = ctx.cluster;
+  if (!(await primary.run('pg_resetwal', '--version').catch(() => false))) return false;
+  for (const standby of standbys) await standby.stop('immediate');
+  await primary.stop();
+  const args = ['-l', '000000010000000000000FF0', '-D', primary.dataDir];
+  const { exitCode, output } = await primary.run('pg_resetwal', ...args);
+  await ctx.assume(`pg_resetwal (${output.trim()})`, async () => exitCode === 0, { withinMs: 0 });
+  await primary.start();
+  for (const standby of standbys) {
+    await standby.remove();
+    await standby.baseBackup(primary.name);
+    await standby.start();
+  }
+  return true;
+}
+
+function writePast(ctx: ScenarioContext, lsn: string): Promise<void> {
+  return ctx.assume(`the WAL to pass ${lsn}`, async () => {
+    const [row] = await ctx.cluster.primary.sql('SELECT pg_switch_wal() > $1 AS done', [lsn]);
     return row?.done;
   });
 }
@@ -78,12 +95,16 @@ const mostData: ServerScenario = {
   async run(ctx) {
     const { primary } = ctx.cluster;
     const { upToDate, lagging } = rolesOf(ctx, ctx.cluster.standbys);
+    const isNear4Gb = ctx.seed % 3 === 0 && (await skipToNearly4Gb(ctx));
     const workload = await setUp(ctx);
     // Received WAL is durable, whether or not it has been replayed.
     await upToDate.sql('SELECT pg_wal_replay_pause()');
     ctx.note(`${upToDate.name} receives, and has paused its replay`);
     await makeStandbyLag(ctx, upToDate, lagging);
-    if (ctx.seed % 3 === 1) await writeUntilLongerLsn(ctx);
+    // An LSN gains a digit here, so that comparing LSNs as text goes wrong.
+    if (ctx.seed % 3 === 1) await writePast(ctx, '0/1000000');
+    // The half after the slash starts again from zero here.
+    if (isNear4Gb) await writePast(ctx, '1/0');
     const acknowledgedBefore = workload.acknowledged;
     await ctx.assume('more writes', async () => workload.acknowledged > acknowledgedBefore + 30);
     await workload.stop();
@@ -107,30 +128,37 @@ const mostData: ServerScenario = {
   },
 };
 
+async function promoteByMistake(ctx: ScenarioContext, standby: PgServer): Promise<void> {
+  await standby.sql('SELECT pg_promote()');
+  await standby.sql("INSERT INTO noise SELECT repeat('y', 500) FROM generate_series(1, 4000)");
+  // An operator noticed, and made it a standby again, without a primary.
+  await standby.stop();
+  await standby.writeFile('standby.signal', '');
+  await standby.configure({ primary_conninfo: null });
+  await standby.start();
+  ctx.note(`${standby.name} was promoted by mistake, written to, and made a standby again`);
+}
+
 const timeline: ServerScenario = {
   id: 'A2',
   title: 'a standby on another timeline is not promoted, however long its log is',
   points: 20,
   nodes: 4,
+  seeds: { test: 4, grade: 4 },
   cluster: CLUSTER,
   lookAt: 'do all these positions lie on the same timeline?',
   async run(ctx) {
     const { standbys } = ctx.cluster;
-    const diverged = standbys[(ctx.seed + 1) % standbys.length];
-    if (diverged === undefined) throw new Error('three standbys are needed');
+    const third = standbys[(ctx.seed + 1) % standbys.length];
+    if (third === undefined) throw new Error('three standbys are needed');
     const { upToDate, lagging } = rolesOf(
       ctx,
-      standbys.filter((node) => node !== diverged),
+      standbys.filter((node) => node !== third),
     );
     const workload = await setUp(ctx);
-    await diverged.sql('SELECT pg_promote()');
-    await diverged.sql("INSERT INTO noise SELECT repeat('y', 500) FROM generate_series(1, 4000)");
-    // An operator noticed, and made it a standby again, without a primary.
-    await diverged.stop();
-    await diverged.writeFile('standby.signal', '');
-    await diverged.configure({ primary_conninfo: null });
-    await diverged.start();
-    ctx.note(`${diverged.name} was promoted by mistake, written to, and made a standby again`);
+    // Without the mistake, two standbys have to follow the new primary.
+    const hasDiverged = ctx.seed % 4 !== 0;
+    if (hasDiverged) await promoteByMistake(ctx, third);
     const isTie = ctx.seed % 3 === 2;
     if (!isTie) await makeStandbyLag(ctx, upToDate, lagging);
     await workload.stop();
@@ -138,15 +166,17 @@ const timeline: ServerScenario = {
       await ctx.assume(`${standby.name} to have everything`, () => hasAllWal(ctx, standby));
     await destroyPrimary(ctx, workload);
 
-    const running = [upToDate, lagging, diverged];
+    const running = [upToDate, lagging, third];
     const chosen = await expectFailover(ctx, await ctx.call('failover'), running);
     const lookAt =
-      chosen === diverged ? `on which timeline was ${diverged.name}, and on which n1?` : LOOK_AT;
+      hasDiverged && chosen === third
+        ? `on which timeline was ${third.name}, and on which n1?`
+        : LOOK_AT;
     await ctx.expectNoLostWrites(workload, chosen.name, lookAt);
     await expectFollowers(
       ctx,
       chosen,
-      [upToDate, lagging].filter((node) => node !== chosen),
+      (hasDiverged ? [upToDate, lagging] : running).filter((node) => node !== chosen),
     );
   },
 };

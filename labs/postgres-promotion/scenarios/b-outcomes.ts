@@ -11,10 +11,12 @@ interface WriteResult {
   readonly outcome: Outcome;
 }
 
+const bodyOf = (id: number) => `O'Brien's payment ${id}`;
+
 /** Calls the submission's `write`, and checks its time limit. */
 async function write(ctx: ScenarioContext, node: string, id: number): Promise<WriteResult> {
   const startMs = performance.now();
-  const outcome = await ctx.call<Outcome>('write', [node, id, `O'Brien's payment ${id}`]);
+  const outcome = await ctx.call<Outcome>('write', [node, id, bodyOf(id)]);
   const elapsedMs = performance.now() - startMs;
   ctx.expect(elapsedMs < WRITE_TIMEOUT_MS + SLACK_MS, {
     kind: 'liveness',
@@ -39,7 +41,9 @@ async function expectAccurateOutcomes(
   node: string,
   results: readonly WriteResult[],
 ): Promise<void> {
-  const rows = await ctx.node(node).sql<{ id: number }>('SELECT id FROM payments');
+  const rows = await ctx
+    .node(node)
+    .sql<{ id: number; body: string }>('SELECT id, body FROM payments');
   const storedIds = new Set(rows.map(({ id }) => id));
   const lost = results.find(({ id, outcome }) => outcome === 'ok' && !storedIds.has(id));
   ctx.expect(lost === undefined, {
@@ -48,6 +52,15 @@ async function expectAccurateOutcomes(
     evidence: `payment ${lost?.id} was said to be ok, and ${node} does not have it`,
     lookAt: 'what else did the server say, and on how many nodes was it true?',
   });
+  for (const { id, body } of rows) {
+    if (!results.some((result) => result.id === id && result.outcome === 'ok')) continue;
+    ctx.expect(body === bodyOf(id), {
+      ruleId: 'wrong-outcome',
+      rule: 'A write inserts the id and the body that it is given (handout, The contract)',
+      evidence: `payment ${id} was said to be ok, and ${node} has the body ${JSON.stringify(body)}, not ${JSON.stringify(bodyOf(id))}`,
+      lookAt: 'how does the body get into your statement?',
+    });
+  }
   const unexpected = results.find(({ id, outcome }) => outcome === 'fail' && storedIds.has(id));
   ctx.expect(unexpected === undefined, {
     ruleId: 'fail-there',
