@@ -12,7 +12,7 @@ function replacing(code: string) {
 const SYNCHRONOUS = 'synchronous_mode: true,';
 const STRICT = 'synchronous_mode_strict: true,';
 const FAILSAFE = 'failsafe_mode: true,';
-const FORCE = 'if (!canComeBack) await forceFailover(cluster, await mostAdvanced(running));';
+const FORCE = 'await forceFailover(cluster, best);';
 const SWITCH = 'await switchOver(leader);';
 
 export default defineMutants([
@@ -96,28 +96,27 @@ export default defineMutants([
     bug: 'A failover is forced while a node with more data is only switched off.',
     killedBy: 'C1',
     common: true,
-    find: 'if (!canComeBack) await',
-    replace: 'await',
+    find: 'await hasData(node)',
+    replace: 'await node.isRunning()',
   }),
   runbook('promotes-the-first', {
     bug: 'The failover goes to the first replica, whatever it has received.',
     killedBy: 'C1',
-    find: 'await mostAdvanced(running)',
-    replace: 'running[0]',
+    find: 'await mostAdvanced(copies)',
+    replace: 'copies[0]',
   }),
   runbook('promotes-the-last', {
     bug: 'The failover goes to the last replica, whatever it has received.',
     killedBy: 'C1',
-    find: 'await mostAdvanced(running)',
-    replace: 'running.at(-1)',
+    find: 'await mostAdvanced(copies)',
+    replace: 'copies.at(-1)',
   }),
   // patroni#1849
   runbook('leaves-the-limit-raised', {
     bug: '`maximum_lag_on_failover` is raised to get a leader, and stays so.',
     killedBy: 'C1',
     find: FORCE,
-    replace:
-      'if (!canComeBack) await patchConfig(running[0], { maximum_lag_on_failover: 2 ** 30 });',
+    replace: 'await patchConfig(best, { maximum_lag_on_failover: 2 ** 30 });',
   }),
   runbook('leaves-the-empty-node', {
     bug: 'The node that has lost its disk is not started again.',
@@ -176,4 +175,10 @@ export default defineMutants([
       },
     ],
   },
+  runbook('trusts-any-stopped-copy', {
+    bug: 'A stopped node with data is taken for the copy that Patroni waits for, though it lags, too.',
+    killedBy: 'C1',
+    find: 'await startAndReplay(node);',
+    replace: 'return Promise.all([node, ...empty].map((each) => each.start()));',
+  }),
 ]);

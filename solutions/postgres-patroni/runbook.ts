@@ -1,5 +1,5 @@
 /** The reference solution: Patroni is operated through its REST API. */
-import { type PatroniCluster, type PatroniNode, until } from 'faultlab/patroni';
+import { type PatroniCluster, type PatroniNode, sleep, until } from 'faultlab/patroni';
 
 const WAIT = { withinMs: 90_000, everyMs: 250 };
 const HEALTH_CHECK = { withinMs: 2000 };
@@ -33,12 +33,28 @@ async function hasData(node: PatroniNode): Promise<boolean> {
   return (await node.list().catch(() => [])).length > 0;
 }
 
-async function mostAdvanced(replicas: readonly PatroniNode[]): Promise<PatroniNode> {
-  const statuses = await Promise.all(replicas.map(statusOf));
-  const positions = statuses.map(({ xlog }) =>
-    Math.max(xlog.received_location, xlog.replayed_location),
+/** The end of a node's WAL, or `undefined` while its server starts. */
+async function positionOf(node: PatroniNode): Promise<number | undefined> {
+  const { xlog } = await statusOf(node);
+  return xlog && (xlog.location ?? Math.max(xlog.received_location, xlog.replayed_location));
+}
+
+/** A server answers before it has replayed all the WAL on its disk, so wait until replay ends. */
+async function startAndReplay(node: PatroniNode): Promise<void> {
+  await node.start();
+  const hasReplayed = async () => {
+    const before = await positionOf(node);
+    await sleep(1000);
+    return before !== undefined && before === (await positionOf(node));
+  };
+  await until(`${node.name} has replayed its WAL`, hasReplayed, WAIT);
+}
+
+async function mostAdvanced(nodes: readonly PatroniNode[]): Promise<PatroniNode> {
+  const positions = await Promise.all(
+    nodes.map((node) => until(`${node.name} has a position`, () => positionOf(node), WAIT)),
   );
-  return replicas[positions.indexOf(Math.max(...positions))] as PatroniNode;
+  return nodes[positions.indexOf(Math.max(...positions))] as PatroniNode;
 }
 
 async function forceFailover(cluster: PatroniCluster, candidate: PatroniNode): Promise<void> {
@@ -50,13 +66,14 @@ async function forceFailover(cluster: PatroniCluster, candidate: PatroniNode): P
 }
 
 export async function repair(cluster: PatroniCluster): Promise<void> {
-  const running: PatroniNode[] = [];
-  const down: PatroniNode[] = [];
-  for (const node of cluster.nodes) ((await node.isRunning()) ? running : down).push(node);
-  // Patroni waits for a better copy. Overrule it only if no such copy can come back.
-  const canComeBack = (await Promise.all(down.map(hasData))).includes(true);
-  if (!canComeBack) await forceFailover(cluster, await mostAdvanced(running));
-  await Promise.all(down.map((node) => node.start()));
+  const copies: PatroniNode[] = [];
+  const empty: PatroniNode[] = [];
+  for (const node of cluster.nodes) ((await hasData(node)) ? copies : empty).push(node);
+  // Patroni waits for a better copy. Overrule it only when every copy is back.
+  for (const node of copies) if (!(await node.isRunning())) await startAndReplay(node);
+  const best = await mostAdvanced(copies);
+  if (!(await findPrimary(cluster))) await forceFailover(cluster, best);
+  await Promise.all(empty.map((node) => node.start()));
   await until('there is a leader', () => findPrimary(cluster), WAIT);
 }
 

@@ -25,6 +25,7 @@ const CASES = [
   'on the synchronous replica',
   'on a running replica',
   'on a replica that has not replayed it',
+  'on the only running replica',
 ] as const;
 
 /** Leaves both replicas further behind than `maximum_lag_on_failover`, as etcd records it. */
@@ -102,10 +103,17 @@ async function loseLeader(ctx: PatroniContext, workload: Workload): Promise<void
     await leader.wipe();
     ctx.note(`${leader.name}, the primary, loses its disk`);
   }
+  const isBehindDown = bestCopy === 'on the only running replica';
+  if (isBehindDown) {
+    // A decoy: a stopped node with data, which Patroni will not elect either.
+    await behind.crash();
+    await dcs.expireLease(behind.name);
+    ctx.note(`${behind.name} loses its power`);
+  }
   links.heal();
   await workload.stop();
   await dcs.expireLease(leader.name);
-  await waitForHaCycles(ctx, behind, 1);
+  await waitForHaCycles(ctx, isBehindDown ? ahead : behind, 1);
   await assume(ctx, 'nobody to take the lock', async () => (await dcs.lockHolder()) === undefined);
   ctx.note('the links are whole again, and nobody takes the lock');
 }
