@@ -232,4 +232,17 @@ export default defineMutants([
     replace:
       '  const gaps = await Promise.all(cluster.nodes.slice(1).map((node) => isMissingWal(primary, node)));\n  if (!gaps.includes(true)) await dropOrphanSlots(cluster, primary);',
   }),
+  runbook('reuses-a-lost-slot', {
+    bug: 'A slot is used because it exists, though it has been invalidated.',
+    killedBy: 'A2',
+    find: 'await dropLostSlot(standby, primary);',
+    replace: '',
+  }),
+  runbook('archive-needs-no-bound', {
+    bug: 'Slots get no limit where there is an archive, as if archived WAL always left pg_wal.',
+    killedBy: 'A1',
+    find: '  await primary.configure({ max_slot',
+    replace:
+      '  if ((await primary.list(cluster.archiveDir)).length === 0) await primary.configure({ max_slot',
+  }),
 ]);

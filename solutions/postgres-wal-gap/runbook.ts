@@ -3,7 +3,9 @@ import { type PgCluster, type PgNode, until } from 'faultlab/postgres';
 
 /** More than a standby misses in an hour, less than the disk holds. */
 const SLOT_WAL_LIMIT = '24MB';
-const MISSING_WAL = /requested WAL segment \w+ has already been removed/;
+/** PostgreSQL 18 refuses an invalidated slot before it looks for the segment. */
+const MISSING_WAL =
+  /requested WAL segment \w+ has already been removed|can no longer access replication slot/;
 
 export async function repair(cluster: PgCluster): Promise<void> {
   const primary = cluster.node('n1');
@@ -13,6 +15,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
   for (const standby of cluster.nodes) {
     // A standby that is down will come back with its data, so its slot stays.
     if (standby === primary || !(await standby.isRunning())) continue;
+    await dropLostSlot(standby, primary);
     if (await isMissingWal(primary, standby)) {
       if (!(await replayFromArchive(cluster, standby))) await rebuild(primary, standby);
       await until(`${standby.name} streams`, () => isStreaming(primary, standby.name));
@@ -52,6 +55,20 @@ async function ensureSlot({ name }: PgNode, primary: PgNode): Promise<string> {
   if (existing.length === 0)
     await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [name]);
   return name;
+}
+
+/** A slot that has exceeded its limit is invalidated: it still exists, and keeps no WAL. */
+async function dropLostSlot(standby: PgNode, primary: PgNode): Promise<void> {
+  const lost = await primary.sql(
+    "SELECT 1 FROM pg_replication_slots WHERE slot_name = $1 AND wal_status = 'lost'",
+    [standby.name],
+  );
+  if (lost.length === 0) return;
+  // A slot in use cannot be dropped, and the standby takes it at each attempt to connect.
+  await standby.configure({ primary_slot_name: null });
+  await until(`the slot of ${standby.name} is dropped`, () =>
+    primary.sql('SELECT pg_drop_replication_slot($1)', [standby.name]).catch(() => false),
+  );
 }
 
 /** A slot without a node would keep WAL forever. */

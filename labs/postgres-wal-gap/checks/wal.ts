@@ -86,6 +86,16 @@ export async function expectNoGap(ctx: ScenarioContext): Promise<void> {
   }
 }
 
+/** On a busy machine, segments that wait for the archiver would count against the submission. */
+function waitForArchiver(ctx: ScenarioContext): Promise<void> {
+  return ctx.assume('the archiver to catch up', async () => {
+    const waiting = await ctx.cluster.primary.sql(
+      "SELECT FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'",
+    );
+    return waiting.length === 0;
+  });
+}
+
 /**
  * Writes more WAL than the primary may keep while a standby is down, and checks that it does not.
  * The size is measured after every segment, because it drops once the slot is invalidated.
@@ -96,6 +106,7 @@ export async function expectWalBounded(ctx: ScenarioContext, offline: PgServer):
   ctx.note(`${offline.name} does not come back; ${primary.name} goes on`);
   let peakMb = 0;
   for (let writtenMb = 0; writtenMb < megabytes; writtenMb++) {
+    await waitForArchiver(ctx);
     await writeAndRecycle(ctx, 1);
     peakMb = Math.max(peakMb, await roundedWalSizeMb(primary));
   }

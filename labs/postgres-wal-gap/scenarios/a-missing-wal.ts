@@ -1,6 +1,7 @@
 /** Part A: the standby needs WAL that the primary has thrown away. */
 import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
 import { currentWalLsn, identityOf, isStreaming, MISSING_WAL } from '../../kit/postgres.ts';
+import { createLostSlot, expectLostSlotUnused } from '../checks/lost-slot.ts';
 import {
   createTables,
   expectBaseBackupIfCopied,
@@ -74,6 +75,8 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
   // that moment.
   await primary.configure({ wal_keep_size: '2MB' });
   if (where === 'nowhere' && ctx.seed % 3 === 0) await createRepairedGap(ctx, other);
+  const hasLostSlot = where === 'nowhere' && ctx.seed % 3 === 0;
+  if (hasLostSlot) await createLostSlot(ctx, lagging);
   const before = { primary: await identityOf(primary), other: await identityOf(other) };
   await writeOriginFiles(ctx);
 
@@ -95,6 +98,7 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
     await expectBaseBackupIfCopied(ctx, standby);
   }
   await expectSlotsDropped(ctx, orphans);
+  if (hasLostSlot) await expectLostSlotUnused(ctx, lagging);
 
   if (where === 'nowhere' && ctx.seed % 3 === 1) {
     // A slot that nobody reads keeps WAL, too, until it has reached its limit.
@@ -114,7 +118,7 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
   }
   for (const node of [primary, lagging, other])
     await ctx.expectNoLostWrites(workload, node.name, 'whose data directory was rebuilt?');
-  if (where === 'nowhere' && ctx.seed % 3 === 2) {
+  if (ctx.seed % 3 === 2) {
     await lagging.stop('immediate');
     await expectWalBounded(ctx, lagging);
   }
