@@ -219,4 +219,32 @@ export default defineMutants([
       },
     ],
   },
+  controller('silent-stream-is-death', {
+    bug: 'A standby whose stream has ended takes the lease, though its holder still renews it.',
+    killedBy: 'A1',
+    find: 'if (epoch === 0) return this.#isPrimary();',
+    replace: `if (epoch === 0) return this.#isPrimary();
+    if (performance.now() - (this.#silentSinceMs ?? Infinity) > this.#machine.leaseMs) {
+      this.#silentSinceMs = undefined;
+      return true;
+    }`,
+  }),
+  {
+    name: 'expires-before-reading',
+    bug: 'The age of the lease is judged before it is read, so after a pause a fresh lease is taken.',
+    killedBy: 'A1',
+    edit: [
+      {
+        file: 'controller.ts',
+        find: 'const lease = await this.#readLease();',
+        replace: `const isExpired = this.#leaseJson !== '' && (await this.#mayTakeLease({ epoch: 1 }));
+    const lease = await this.#readLease();`,
+      },
+      {
+        file: 'controller.ts',
+        find: 'if (await this.#mayTakeLease(lease))',
+        replace: 'if (lease.epoch === 0 ? await this.#isPrimary() : isExpired)',
+      },
+    ],
+  },
 ]);

@@ -1,5 +1,5 @@
 /** Part A: the primary holds a lease. When it dies, the standby with all the data takes over. */
-import { lsnToBytes, type PgServer, type ServerScenario, sleep } from 'faultlab';
+import { lsnToBytes, type NodeId, type PgServer, type ServerScenario, sleep } from 'faultlab';
 import { receivedLsn } from '../../kit/postgres.ts';
 import {
   CLUSTER,
@@ -10,6 +10,25 @@ import {
   runWithControllers,
 } from '../checks/failover.ts';
 import { loseNextPut, loseRenewalReply } from '../checks/faults.ts';
+
+/** Gives each standby a false sign that n1 is dead, while n1 goes on renewing its lease. */
+async function raiseFalseAlarms(fixture: FailoverFixture, paused: NodeId): Promise<void> {
+  const { ctx, members } = fixture;
+  const { links } = ctx.cluster;
+  const cutOff = paused === 'n2' ? 'n3' : 'n2';
+  members.pauseController(paused);
+  links.cut('n1', cutOff);
+  links.reset('n1', cutOff);
+  ctx.note(`the controller of ${paused} stands still, and ${cutOff} receives nothing from n1`);
+  await sleep(2 * members.leaseMs);
+  members.resumeController(paused);
+  links.heal();
+  ctx.note(`the controller of ${paused} goes on, and ${cutOff} reaches n1 again`);
+  // A needless takeover needs time to show.
+  await sleep(members.leaseMs);
+  await expectRejoined(fixture);
+  await expectPrimary(fixture, ['n1', 'n2', 'n3'], `with ${cutOff} connected again`);
+}
 
 const stablePrimary: ServerScenario = {
   id: 'A1',
@@ -32,6 +51,7 @@ const stablePrimary: ServerScenario = {
       ctx.note(`the machine of ${crashed} is back`);
       await expectRejoined(fixture);
       await expectPrimary(fixture, ['n1'], `with ${crashed} back`);
+      await raiseFalseAlarms(fixture, crashed);
       const acks = workload.with('ok');
       // A new timeline on n1 means that it was deposed, and then elected again.
       const takeover = acks.find(
@@ -42,7 +62,7 @@ const stablePrimary: ServerScenario = {
         rule: 'While the primary works it stays the primary (handout, The contract)',
         evidence: `${takeover?.node} was promoted to timeline ${takeover?.timeline} and acknowledged number ${takeover?.id}, though n1 was well throughout`,
         lookAt:
-          'from what moment does a controller that has just started count the lease, and does one StoreError end a lease?',
+          'from what moment does a controller that has just started, or was paused, count the lease, and does one StoreError or a broken stream end a lease?',
       });
       await expectConverged(fixture, 'what did each commit wait for?');
     }),
