@@ -4,6 +4,7 @@
  * that elections are there for.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
+import { fromIndependent } from '../edits.ts';
 
 const TIMES = 'atMs: 10_000, forMs: 40_000 }';
 const [FIRST, SECOND, THIRD] = ['1, b: 2', '2, b: 3', '4, b: 5'].map(
@@ -491,6 +492,25 @@ export default defineMutants([
         find: VOTES,
         replace:
           'if (performance.now() < this.#notBeforeMs) return;\nthis.#pauseMs = this.#self.leaderSilentMs < 2001 ? 100 : Math.min(2 * this.#pauseMs, 30_000);\nthis.#notBeforeMs = performance.now() + this.#pauseMs;\nlet votes = 1;',
+      },
+    ],
+  },
+  {
+    name: 'failed-pre-vote-not-repeated',
+    bug: 'A member that hears no leader asks once, and not again until its term changes or it has heard a leader.',
+    killedBy: 'F14',
+    edit: [
+      ...fromIndependent('election.ts'),
+      {
+        file: 'alternatives/independent/election.ts',
+        find: '  readonly #self: MemberHandle;',
+        replace: '  readonly #self: MemberHandle;\n  #asked = { term: -1, atMs: 0 };',
+      },
+      {
+        file: 'alternatives/independent/election.ts',
+        find: '    const { term } = self;',
+        replace:
+          '    const { term } = self;\n    if (!this.answer().isOrphaned) return;\n    if (this.#asked.term === term && performance.now() - this.#asked.atMs < self.leaderSilentMs) return;\n    this.#asked = { term, atMs: performance.now() };',
       },
     ],
   },

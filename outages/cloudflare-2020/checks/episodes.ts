@@ -8,6 +8,7 @@ import { hintForNoSuccessor } from '../feedback/evidence.ts';
 import {
   AFTER_HEAL_MS,
   expectHubLeads,
+  expectNewLeader,
   expectNoElection,
   expectRecoveryAfterHeal,
   expectWritten,
@@ -18,7 +19,12 @@ import {
   storeOf,
 } from './leadership.ts';
 import type { Link } from './store.ts';
-import { type LossOfMajority, TOPOLOGIES_WITHOUT_MAJORITY, type Topology } from './topologies.ts';
+import {
+  LEADER_HOLDS_A_VOTER,
+  type LossOfMajority,
+  TOPOLOGIES_WITHOUT_MAJORITY,
+  type Topology,
+} from './topologies.ts';
 import type { PartialPartitionContract } from './types.ts';
 
 type StoreCluster = Cluster<PartialPartitionContract>;
@@ -82,6 +88,18 @@ export function reelectOldLeader(cluster: StoreCluster, { how }: { readonly how:
   // The timer that ends the first cut must not heal links of the second.
   cluster.run(Math.max(AFTER_HEAL_MS, cutAtMs + NEW_LEADER_MS + 1 - cluster.nowMs));
   expectHubLeads(cluster, store, formerLeader);
+  cluster.run(AFTER_HEAL_MS);
+}
+
+/** Needs equal logs: otherwise the member that heard the leader last would refuse its vote. */
+export function electAfterRefusal(cluster: StoreCluster): void {
+  const store = storeOf(cluster);
+  applyTopology(cluster, LEADER_HOLDS_A_VOTER, NEW_LEADER_MS + STABLE_LEADER_MS);
+  expectNewLeader(
+    cluster,
+    store,
+    `one member alone has a majority, and needs the vote of the only one that hears ${store.leader}`,
+  );
   cluster.run(AFTER_HEAL_MS);
 }
 

@@ -84,3 +84,9 @@ export const TOPOLOGIES_WITHOUT_MAJORITY = {
 } satisfies Record<string, Topology>;
 
 export type LossOfMajority = keyof typeof TOPOLOGIES_WITHOUT_MAJORITY;
+
+/** Only 3 has a majority, with 2 and 4. But 2 hears the leader, and refuses until that resigns. */
+export const LEADER_HOLDS_A_VOTER: Topology = {
+  dead: [...linksBetween([LEADER], [3, 4, 5]), ...linksBetween([2, 3, 4], [5]), [2, 4]],
+  oneWay: [[2, LEADER]],
+};

@@ -3,7 +3,13 @@ import type { Cluster } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
 import { runUntilRetry } from '../../../labs/kit/retries.ts';
 import { ENVELOPE, LONGEST_FAULT_S } from '../checks/envelope.ts';
-import { keepLeader, loseMessages, reelectOldLeader, replaceLeader } from '../checks/episodes.ts';
+import {
+  electAfterRefusal,
+  keepLeader,
+  loseMessages,
+  reelectOldLeader,
+  replaceLeader,
+} from '../checks/episodes.ts';
 import {
   AFTER_HEAL_MS,
   expectFailovers,
@@ -79,6 +85,7 @@ export function everyLossOfMajority(cluster: StoreCluster): void {
   for (const majorityLoss of ['hears nobody', 'reaches nobody'] as const)
     reelectOldLeader(cluster, { how: majorityLoss });
   if (store.hasReports) expectFailovers(cluster, store);
+  else electAfterRefusal(cluster);
 }
 
 /**
