@@ -444,4 +444,23 @@ export default defineMutants([
       ),
     ],
   },
+  {
+    name: 'first-timer-ignores-age',
+    bug: 'A timer ends the service. The first one runs for all of `maxAgeMs`, though the membership is not new at the start.',
+    killedBy: 'F11',
+    edit: [
+      {
+        file: 'renew.ts',
+        find: 'this.#server = server;\n  }',
+        replace:
+          'this.#server = server;\nthis.#expireIn(server.maxAgeMs);\n}\n#expiry;\n#expireIn(ms: number) {\nclearTimeout(this.#expiry);\nthis.#expiry = setTimeout(this.#server.leave.bind(this.#server), ms);\n}',
+      },
+      { file: 'renew.ts', find: 'this.#server.leave();', replace: '' },
+      {
+        file: 'renew.ts',
+        find: 'renew(TIMEOUT_MS);',
+        replace: 'renew(TIMEOUT_MS);\nthis.#expireIn(this.#server.maxAgeMs - this.#server.ageMs);',
+      },
+    ],
+  },
 ]);

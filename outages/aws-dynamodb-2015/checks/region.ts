@@ -50,7 +50,10 @@ export class Region {
     ]);
     cluster.cpu(METADATA, { workers: CPUS });
     this.#bootMetadata();
-    for (const server of this.servers) cluster.invoke(server, 'begin', settings);
+    for (const server of this.servers) {
+      const ageMs = cluster.invoke(server, 'begin', settings) ?? 0;
+      this.#confirmedAtMs.set(server, cluster.nowMs - ageMs);
+    }
   }
 
   /** The share of the storage servers that take requests, 0 … 1. */
@@ -131,7 +134,6 @@ export class Region {
     return !this.#outOfServiceSinceMs.has(server);
   }
 
-  /** Before its first confirmation, a server's membership counts from the start of the run. */
   membershipAgeMs(server: string): number {
     return this.#cluster.nowMs - (this.#confirmedAtMs.get(server) ?? 0);
   }

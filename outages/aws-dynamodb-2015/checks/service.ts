@@ -43,11 +43,15 @@ function watchExpiry(cluster: RegionCluster, region: Region): void {
   const checkExpiry = (server: string) => {
     const ageMs = region.membershipAgeMs(server);
     if (!region.isInService(server) || ageMs <= ageMaxMs + ROUNDING_MS) return;
+    const confirmedAt =
+      ageMs > cluster.nowMs
+        ? `${formatRoundedSeconds(ageMs - cluster.nowMs)} before the run began`
+        : formatRoundedSeconds(cluster.nowMs - ageMs);
     cluster.fail({
       kind: 'safety',
       ruleId: 'stale-membership',
       rule: `A server whose membership is older than two periods is not in service: its partitions may be another's (handout, The contract)`,
-      evidence: `${server} is still in service at ${formatRoundedSeconds(cluster.nowMs)}; its membership dates from ${formatRoundedSeconds(cluster.nowMs - ageMs)}, and is good for ${formatRoundedSeconds(ageMaxMs)}`,
+      evidence: `${server} is still in service at ${formatRoundedSeconds(cluster.nowMs)}; its membership dates from ${confirmedAt}, and is good for ${formatRoundedSeconds(ageMaxMs)}`,
       lookAt: 'who calls `leave` in time, even while this server sleeps or waits for an answer?',
       picture: lastCallsOf(cluster, server),
     });

@@ -21,13 +21,17 @@ export class StorageServer implements ServerHandle {
     this.#metadata = node.peers[0] as NodeId;
   }
 
-  /** Called by the grader: the run begins. Memberships were confirmed at different times before it. */
-  begin({ renewEveryMs }: Settings): void {
+  /**
+   * Called by the grader: the run begins. Memberships were confirmed at different times before it.
+   * Returns the age of this one.
+   */
+  begin({ renewEveryMs }: Settings): number {
     this.#renewEveryMs = renewEveryMs;
     const initialDelayMs = Math.random() * renewEveryMs;
     this.#confirmedAtMs = performance.now() + initialDelayMs - renewEveryMs;
     this.#renewal = new Renewal(this);
     setTimeout(() => this.#renewPeriodically(), initialDelayMs);
+    return Math.floor(this.ageMs);
   }
 
   /** Called by the grader: the network was gone, and is back. */
