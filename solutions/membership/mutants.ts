@@ -545,4 +545,16 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'suspicion-outlives-the-leave',
+    bug: 'A member that has left still lets its suspicions expire, though no refutation reaches it. Its acks spread the false death.',
+    killedBy: 'C3',
+    edit: [{ file: 'member.ts', find: 'if (this.#members.hasLeft) return;', replace: '' }],
+  },
+  {
+    name: 'ack-timeout-always-longest',
+    bug: 'The ack timeout is always 1.5 s, so some deaths are found too late.',
+    killedBy: 'B5',
+    edit: [{ file: 'member.ts', find: 'Math.min(ACK_MS_MAX,', replace: 'Math.max(ACK_MS_MAX,' }],
+  },
 ]);

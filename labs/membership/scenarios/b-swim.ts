@@ -91,31 +91,13 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'a member that restarts is alive again for all others, and stays so',
     points: 3,
     nodes: 9,
-    seeds: SCRIPTED_SEEDS,
+    sizes: [9, 9, 9, 6, 6],
+    seeds: { test: 5, grade: 15 },
     lookAt:
       'of two pieces of news about one member, which is newer, and which member decides that?',
     run(cluster) {
-      const { n4, n6 } = cluster.ids;
-      const group = groupOf(cluster);
-      cluster.run(1000);
-      for (let round = 1; round <= 2; round++) {
-        cluster.crash(n4);
-        group.expectAgreement();
-        // In the second round, the member restarts with its wall clock set back.
-        if (round === 2) cluster.jumpClock(n4, -60_000);
-        cluster.restart(n4);
-        group.expectAgreement();
-        group.awaitNoSuspicions();
-      }
-      // n6 restarts before any member has noticed the crash.
-      cluster.crash(n6);
-      cluster.restart(n6);
-      group.expectAgreementAfter(6000);
-      // n4 is down for as long as it may be silent, and has forgotten its earlier refutations.
-      cluster.crash(n4);
-      cluster.run(TOLERATED_SILENCE_MS);
-      cluster.restart(n4);
-      group.expectAgreementAfter(8000);
+      if (cluster.nodes.length > 6) runRestarts(cluster);
+      else runRestartsInPairs(cluster);
     },
   },
   {
@@ -261,4 +243,44 @@ function reportMetrics(cluster: MembershipCluster): void {
   cluster.reportMetric(
     `all agreed after ${(slowestAgreementMs / 1000).toFixed(1)} s at worst; ${perMember.toFixed(1)} messages per member and second (at most ${MESSAGES_MAX})`,
   );
+}
+
+function runRestarts(cluster: MembershipCluster): void {
+  const { n4, n6 } = cluster.ids;
+  const group = groupOf(cluster);
+  cluster.run(1000);
+  for (let round = 1; round <= 2; round++) {
+    cluster.crash(n4);
+    group.expectAgreement();
+    // In the second round, the member restarts with its wall clock set back.
+    if (round === 2) cluster.jumpClock(n4, -60_000);
+    cluster.restart(n4);
+    group.expectAgreement();
+    group.awaitNoSuspicions();
+  }
+  // n6 restarts before any member has noticed the crash.
+  cluster.crash(n6);
+  cluster.restart(n6);
+  group.expectAgreementAfter(6000);
+  // n4 is down for as long as it may be silent, and has forgotten its earlier refutations.
+  cluster.crash(n4);
+  cluster.run(TOLERATED_SILENCE_MS);
+  cluster.restart(n4);
+  group.expectAgreementAfter(8000);
+}
+
+/**
+ * Detection is slowest when few members probe, a dead one takes some of their pings, and a helper
+ * has crashed too. Only many rounds meet the worst order of probes.
+ */
+function runRestartsInPairs(cluster: MembershipCluster): void {
+  const group = groupOf(cluster);
+  cluster.run(2000);
+  group.expectCrashDetected(cluster.ids.n6);
+  for (let round = 1; round <= 20; round++) {
+    cluster.run(cluster.draw.int(0, 1500));
+    const pair = cluster.draw.shuffle(group.truth.running).slice(0, 2);
+    group.expectCrashDetected(...pair);
+    group.expectJoined(...pair);
+  }
 }

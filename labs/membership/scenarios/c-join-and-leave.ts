@@ -75,7 +75,10 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     lookAt: 'what do the others still know of its earlier lives, and what does it know itself?',
     run(cluster) {
       if (cluster.nodes.length > 3) runRejoins(cluster);
-      else runLeavesAmidStaleGossip(cluster);
+      else {
+        runLeavesAmidStaleGossip(cluster);
+        runLeavesWithLastSuspicion(cluster);
+      }
     },
   },
   {
@@ -267,6 +270,30 @@ function runLeavesAmidStaleGossip(cluster: MembershipCluster): void {
     group.resume(n2);
     cluster.run(10);
     group.leave(n1);
+    group.expectStableAgreement();
+  }
+}
+
+/**
+ * n3 is briefly silent just after n1 has left, so n1 alone may suspect it, and hears no refutation.
+ * n1 runs on. n2 has missed all that in a pause, and may ask n1 first.
+ */
+function runLeavesWithLastSuspicion(cluster: MembershipCluster): void {
+  const { n1, n2, n3 } = cluster.ids;
+  const group = groupOf(cluster);
+  for (let round = 1; round <= 12; round++) {
+    group.expectJoined(n1);
+    group.pause(n2);
+    cluster.cut([n1, n3], n2);
+    group.expectAgreement();
+    // The leave must not fall into the same phase of n1's probes in each round.
+    cluster.run(cluster.draw.int(0, 2000));
+    group.scheduleLeave(n1, CONVERGE_MS);
+    group.awaitDepartures();
+    group.pauseFor(n3, TOLERATED_SILENCE_MS);
+    cluster.run(CONVERGE_MS - 2 * TOLERATED_SILENCE_MS);
+    cluster.heal();
+    group.resume(n2);
     group.expectStableAgreement();
   }
 }
