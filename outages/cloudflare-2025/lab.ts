@@ -1,6 +1,7 @@
 /** Cloudflare, 18 November 2025, in miniature: an oversized generated file crashes every edge. */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
+import { seedsFor } from '../../labs/kit/cases.ts';
 import { clauses } from './checks/clauses.ts';
 import { ENVELOPE, NETWORK } from './checks/envelope.ts';
 import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
@@ -11,10 +12,12 @@ import { questions } from './feedback/questions.ts';
 import {
   detectsNewBots,
   distinguishesBadFiles,
+  EDGE_LOSSES,
   survivesBadFiles,
   survivesDuplicates,
   survivesEveryBadFile,
   survivesLostEdges,
+  survivesPlausibleFiles,
   survivesRestarts,
 } from './scenarios/f-fix.ts';
 import { hunts, randomFaults } from './scenarios/h-swarm.ts';
@@ -105,7 +108,7 @@ export default defineOutage<FeatureFileContract>({
       points: 7,
       nodes: NETWORK,
       lookAt: 'who notices that a file judges wrongly, before every edge has it?',
-      run: survivesBadFiles('features of another product'),
+      run: survivesPlausibleFiles,
     },
     {
       id: 'F6',
@@ -138,7 +141,7 @@ export default defineOutage<FeatureFileContract>({
       title: 'edges that are gone keep no file from the others',
       points: 3,
       nodes: NETWORK,
-      seeds: SCRIPTED_SEEDS,
+      seeds: seedsFor(EDGE_LOSSES),
       lookAt: 'what does your rollout do when an edge does not answer?',
       run: survivesLostEdges,
     },

@@ -30,7 +30,7 @@ export class Bots {
 
   isBot({ shows }: Request): boolean {
     let score = 0;
-    for (const [name, weight] of this.#weights) if (shows.has(name)) score += weight;
+    for (const name of shows) score += this.#weights.get(name) ?? 0;
     return score > BOT_SCORE;
   }
 }

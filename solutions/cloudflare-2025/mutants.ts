@@ -3,6 +3,7 @@
  * that are wrong: most of them trust a file for one reason that is not enough.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
+import { fromIndependent } from '../edits.ts';
 
 const mutateTrigger = mutantsIn('trigger.ts');
 const CHANGE = "{ do: 'change-permissions', shards: 10, atMs: 60_000, everyMs: 120_000 }";
@@ -368,6 +369,45 @@ export default defineMutants([
         'edges.slice(CANARIES * (file.version % 20)).slice(0, CANARIES)',
       ),
       inRollout('edges.slice(CANARIES)', 'edges'),
+    ],
+  },
+  {
+    name: 'silent-random-canary-is-a-veto',
+    bug: 'Canaries are drawn anew for each file, and one that does not answer counts against the file.',
+    killedBy: 'F9',
+    edit: [
+      ...fromIndependent('bots.ts', 'rollout.ts'),
+      {
+        file: 'alternatives/independent/rollout.ts',
+        find: 'await Promise.allSettled(Array.from({ length: CANARIES }, trial));',
+        replace:
+          "const results = await Promise.allSettled(Array.from({ length: CANARIES }, trial));\n    if (results.some(({ status }) => status === 'rejected')) return false;",
+      },
+    ],
+  },
+  {
+    name: 'restart-excuses-the-file',
+    bug: 'Failed requests are put down to a restart, and the file passes without a look at who was blocked.',
+    killedBy: 'F5',
+    edit: [
+      {
+        file: 'rollout.ts',
+        find: 'return failed === 0 && share >= BLOCKED_MIN && share <= BLOCKED_MAX;',
+        replace: 'return failed > 0 || (share >= BLOCKED_MIN && share <= BLOCKED_MAX);',
+      },
+    ],
+  },
+  {
+    name: 'first-file-needs-every-edge',
+    bug: 'Files skip the trial until one has reached every edge. If an edge is gone from the start, none ever does.',
+    killedBy: 'F10',
+    edit: [
+      {
+        file: 'rollout.ts',
+        find: 'const { edges } = this.#fleet;',
+        replace:
+          'const { edges } = this.#fleet;\nif (this.#lastGood === undefined) {\nawait Promise.all(edges.map((edge) => this.#fleet.send(edge, file)));\nthis.#lastGood = file;\nreturn;\n}',
+      },
     ],
   },
 ]);

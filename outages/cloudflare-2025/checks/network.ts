@@ -15,6 +15,8 @@ export const FILE_EVERY_MS = 20_000;
 const FEATURES = 12;
 /** These are uneven, so that canaries which are spread evenly are not all lost. */
 const CRASHED_EDGE_OFFSETS = [0, 19, 41];
+/** The handout promises that crashed edges are far apart in the list. */
+const CRASHED_EDGE_GAP_MIN = 15;
 
 /** Counts of visitors by outcome. A visitor is misjudged if a bot passes or a person is blocked. */
 export interface VisitorCounts {
@@ -223,6 +225,22 @@ export class Network {
   crashCanary(): void {
     const index = this.edges.indexOf(this.#canary);
     this.crashEdges(CRASHED_EDGE_OFFSETS.map((offset) => (index + offset) % this.edges.length));
+  }
+
+  /** Permanently crashes a canary of the newest file, if two others remain to judge that file. */
+  crashSpareCanary(): void {
+    const isUp = (edge: string) => this.#cluster.isUp(edge);
+    const isFarFromCrashed = (index: number) =>
+      this.edges.every((edge, i) => isUp(edge) || Math.abs(i - index) >= CRASHED_EDGE_GAP_MIN);
+    const canaries = this.edges.filter(
+      (edge) => isUp(edge) && this.sentVersionOf(edge) === this.#lastFile.version,
+    );
+    const canary = canaries.find((edge) => isFarFromCrashed(this.edges.indexOf(edge)));
+    if (canary === undefined || canaries.length < 3) return;
+    this.#cluster.markChart(
+      `${canary} is gone for good while it tries file ${this.#lastFile.version}`,
+    );
+    this.#cluster.crash(canary);
   }
 
   /** The operators' remedy: stop generating files, and load an old one everywhere. */

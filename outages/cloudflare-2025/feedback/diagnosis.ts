@@ -29,6 +29,8 @@ interface FileRollout {
 const fileOf = ({ args }: Exchange) => (args as { file?: FeatureFile }).file;
 const isUnhealthy = (health: Health | undefined) =>
   health !== undefined && (health.failed > 0 || health.passed === 0 || health.blocked === 0);
+const isVetoedBySilence = ({ flaw, edgesReached, healthReports }: FileRollout) =>
+  !flaw && edgesReached <= CANARIES_MAX && healthReports.includes(undefined);
 
 export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
   if (ruleId !== 'wrongly-judged') return undefined;
@@ -43,6 +45,8 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
       ({ details }) =>
         (details.emitted?.value as { error?: string } | undefined)?.error === 'restarted',
     );
+  // A good file that was dropped does its harm up to three files later.
+  const vetoedRollout = rollouts.slice(-4).findLast(isVetoedBySilence);
   return {
     title: 'The last files',
     moments: rollouts
@@ -50,7 +54,9 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
       .map((rollout) => ({ atMs: rollout.atMs, text: describeFile(rollout) })),
     lookAt:
       hintForStalledRollout(rollouts, atMs) ??
-      (lastRollout.flaw ? hintForBadFile(lastRollout, isRestarted) : hintForGoodFile(lastRollout)),
+      (lastRollout.flaw
+        ? hintForBadFile(lastRollout, isRestarted)
+        : hintForGoodFile(vetoedRollout ?? lastRollout)),
   };
 }
 
@@ -115,7 +121,8 @@ function hintForBadFile(
   isRestarted: boolean,
 ): string {
   const name = `file ${file.version}`;
-  if (isRestarted)
+  const hasPassedTrial = healthReports.length > 0 && edgesReached > firstWaveSize;
+  if (isRestarted && !hasPassedTrial)
     return `edges have restarted with ${name}: what had they kept on disk, and what do they begin with?`;
   if (firstWaveSize > CANARIES_MAX)
     return healthReports.length > 0
@@ -138,7 +145,7 @@ function hintForGoodFile({
   if (healthReports.some(isUnhealthy) || firstWaveSize > CANARIES_MAX)
     return `edges judge badly by ${name}, which is good: what does \`load\` make of its features?`;
   if (edgesReached >= FULL_ROLLOUT_EDGES_MIN)
-    return `${name} is good, and has reached the edges: why does \`load\` not put it to use?`;
+    return `${name} is good, and has reached the edges: does \`load\` put it to use, with each feature once?`;
   if (edgesReached > CANARIES_MAX)
     return `${name} is good, and has reached only ${edgesReached} edges: what ends its rollout?`;
   return healthReports.includes(undefined)

@@ -64,6 +64,14 @@ export function survivesBadFiles(badFile: BadFile) {
   };
 }
 
+/** Only a trial finds these files. In the last one a canary restarts, which excuses nothing. */
+export function survivesPlausibleFiles(cluster: EdgeCluster): void {
+  survivesBadFiles('features of another product')(cluster);
+  beginBadFiles(cluster, 'features of another product');
+  cluster.after(MID_CANARY_MS, () => networkOf(cluster).restartCanary());
+  runChecked(cluster, 2 * FILE_EVERY_MS);
+}
+
 /**
  * While the last file to arrive is a bad one, some edges lose power for a moment. Later a canary
  * restarts while it tries a good file, and the run lasts long enough to show whether the rollout
@@ -101,19 +109,33 @@ export function expectNewBotsDetected(cluster: EdgeCluster, afterMs: number): vo
   cluster.run(FILE_EVERY_MS - afterMs);
 }
 
-/**
- * Edges at both ends of the list and in its middle crash, so a rollout that waits for one of them
- * hangs. With every other seed a canary crashes instead, while it tries a bad file.
- */
-export function survivesLostEdges(cluster: EdgeCluster): void {
+/** A rollout that waits for an edge at either end of the list, or in its middle, hangs. */
+function loseEdgesByPlace(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
-  if (caseOf(cluster, ['by place', 'canary']) === 'canary') {
-    cluster.after(MID_CANARY_MS, () => network.crashCanary());
-    survivesBadFilesInARow(cluster, 'features of another product', 1);
-  } else network.crashEdges([0, network.edges.length / 2, -1]);
+  network.crashEdges([0, network.edges.length / 2, -1]);
   runChecked(cluster, OBSERVE_AFTER_MS);
   expectNewBotsDetected(cluster, 0);
 }
+
+function loseCanaryOfBadFile(cluster: EdgeCluster): void {
+  const network = startWithNewPermissions(cluster);
+  cluster.after(MID_CANARY_MS, () => network.crashCanary());
+  survivesBadFilesInARow(cluster, 'features of another product', 1);
+  runChecked(cluster, OBSERVE_AFTER_MS);
+  expectNewBotsDetected(cluster, 0);
+}
+
+/** Only two files can make the new bots known in time, and each may lose a canary. */
+function loseCanariesOfUrgentFiles(cluster: EdgeCluster): void {
+  const network = startWithNewPermissions(cluster);
+  for (const file of [1, 2])
+    cluster.after(file * FILE_EVERY_MS + MID_CANARY_MS, () => network.crashSpareCanary());
+  expectNewBotsDetected(cluster, 500);
+}
+
+export const EDGE_LOSSES = [loseEdgesByPlace, loseCanaryOfBadFile, loseCanariesOfUrgentFiles];
+
+export const survivesLostEdges = (cluster: EdgeCluster) => caseOf(cluster, EDGE_LOSSES)(cluster);
 
 /**
  * First come files that block every visitor, and then good files with the maximum number of
@@ -132,8 +154,13 @@ export function distinguishesBadFiles(cluster: EdgeCluster): void {
 
 /** Every kind of bad file arrives while edges are down, which runs up any failure counter. */
 export function survivesEveryBadFile(cluster: EdgeCluster): void {
-  const network = startWithNewPermissions(cluster);
-  network.crashEdges([0, network.edges.length / 2, -1]);
+  const network = networkOf(cluster);
+  const crashEdges = () => network.crashEdges([0, network.edges.length / 2, -1]);
+  // A rollout may treat its first file differently, so that one must meet silent edges too.
+  const areGoneFromStart = caseOf(cluster, [false, true]);
+  if (areGoneFromStart) crashEdges();
+  startWithNewPermissions(cluster);
+  if (!areGoneFromStart) crashEdges();
   network.setCopies(4);
   const plausibleBadFiles = new Array<BadFile>(3).fill('features of another product');
   for (const badFile of cluster.draw.shuffle([...ENVELOPE.inputs.badFile, ...plausibleBadFiles]))

@@ -119,10 +119,10 @@ export class Edge implements EdgeDisk {
   }
 
   #serve(isBot: boolean): keyof EdgeOutputs['served'] {
-    const request = this.#makeRequest(isBot);
+    const startIndex = Math.floor(this.#botFeatures.length * Math.random());
     let isBlocked: boolean | undefined;
     this.#crashOnError(() => {
-      isBlocked = this.#detector?.isBot(request);
+      isBlocked = this.#detector?.isBot(this.#makeRequest(isBot, startIndex));
     });
     if (isBlocked === undefined) {
       this.#failedCount++;
@@ -134,9 +134,8 @@ export class Edge implements EdgeDisk {
     return isBot ? 'botsPassed' : 'peopleBlocked';
   }
 
-  #makeRequest(isBot: boolean): Request {
+  #makeRequest(isBot: boolean, startIndex: number): Request {
     const featureCount = isBot ? FEATURES_PER_BOT : FEATURES_PER_HUMAN;
-    const startIndex = Math.floor(this.#botFeatures.length * Math.random());
     const features = new Set<string>();
     for (let i = 0; i < featureCount; i++)
       features.add(this.#botFeatures[(startIndex + i) % this.#botFeatures.length] as string);
