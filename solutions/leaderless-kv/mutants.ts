@@ -950,4 +950,10 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'equal-tokens-keep-their-order',
+    bug: 'Tokens of different texts are taken to have different hashes, so a tie goes to the node that was listed first.',
+    killedBy: 'A1',
+    edit: [{ file: 'ring.ts', find: ' || (a.node < b.node ? -1 : 1)', replace: '' }],
+  },
 ]);

@@ -34,3 +34,15 @@ export function containsTag(line: string, text: string): boolean {
   const [, ...suffixes] = line.split(tagOf(text));
   return text !== '' && suffixes.some((suffix) => !/^\d/.test(suffix));
 }
+
+/**
+ * Pairs of tokens with equal hashes, for the usual separators between a name and a number. By
+ * chance, only one ring in thousands has such a pair.
+ */
+export const COLLIDING_TOKENS = [
+  ['n1194#28', 'n5695#26'],
+  ['n9526:29', 'n22392:16'],
+  ['n151-18', 'n2186-10'],
+  ['n26030/17', 'n28207/20'],
+  ['n19909_27', 'n40794_10'],
+];

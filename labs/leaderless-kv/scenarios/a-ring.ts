@@ -4,7 +4,12 @@ import type { NodeId, Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { newKeys, preferenceListsOf } from '../checks/placement.ts';
 import { BALANCE_SEEDS, LONG_RUN_SEEDS } from '../checks/seeds.ts';
-import { formatText, HASH_BOUNDARY_KEYS, withSpecialChars } from '../checks/texts.ts';
+import {
+  COLLIDING_TOKENS,
+  formatText,
+  HASH_BOUNDARY_KEYS,
+  withSpecialChars,
+} from '../checks/texts.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { OWNERS } from '../contract.ts';
 
@@ -61,6 +66,23 @@ function expectSameLists(
   });
 }
 
+/** The order in which nodes are listed must not decide between tokens with equal hashes. */
+function expectTiesBroken(cluster: LeaderlessCluster, keys: readonly string[]): void {
+  for (const tokens of COLLIDING_TOKENS) {
+    const nodes = tokens.map((token) => token.replace(/\D\d+$/, ''));
+    const reversed = nodes.toReversed();
+    expectSameLists(
+      cluster,
+      keys,
+      [`on a ring of ${nodes}`, preferenceListsOf(cluster, keys, nodes)],
+      [
+        `on a ring of ${reversed}; the texts ${tokens.join(' and ')} have the same hash`,
+        preferenceListsOf(cluster, keys, reversed),
+      ],
+    );
+  }
+}
+
 export const ring: readonly Scenario<LeaderlessContract>[] = [
   {
     ...scenarioDefaults,
@@ -94,6 +116,7 @@ export const ring: readonly Scenario<LeaderlessContract>[] = [
           [`a second later on ${node}`, laterLists.toReversed()],
         );
       }
+      expectTiesBroken(cluster, keys.slice(0, 200));
     },
   },
   {
