@@ -1,5 +1,6 @@
 /** Other correct runbooks. */
 import type { Variant } from 'faultlab';
+import { entryFromIndependent } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'runbook.ts', find, replace });
 
@@ -49,6 +50,11 @@ const variants: readonly Variant[] = [
   await fillGaps(primary, hooks);`,
       ),
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone. Trial restores run on the wiped n1 and salvage webhooks even from damaged copies; the backup is a restored base backup; resync checks timeline ancestry and stages the new copy beside the old.',
+    edit: entryFromIndependent('runbook.ts'),
   },
 ];
 

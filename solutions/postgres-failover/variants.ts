@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { rewritten } from '../edits.ts';
+import { entryFromIndependent, rewritten } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -62,6 +62,11 @@ const variants: readonly Variant[] = [
   }`,
       ),
     ],
+  },
+  {
+    name: 'independent',
+    what: "Written from the handout alone. Keeps lease and votes in one compare-and-swap record, holds a primary's commits by naming a standby that does not exist, and stages pg_basebackup beside the data, so a copying node can still vote.",
+    edit: entryFromIndependent('controller.ts'),
   },
 ];
 

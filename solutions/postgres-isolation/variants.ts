@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { rewritten } from '../edits.ts';
+import { entryFromIndependent, rewritten } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -76,6 +76,11 @@ let queue = Promise.resolve();
 let kept;`,
       ),
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone. No SERIALIZABLE: shared and exclusive advisory locks in key order at READ COMMITTED, and an interrupted commit is resolved by pg_xact_status.',
+    edit: entryFromIndependent('runbook.ts'),
   },
 ];
 

@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { rewritten } from '../edits.ts';
+import { entryFromIndependent, rewritten } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -74,6 +74,11 @@ const variants: readonly Variant[] = [
 const known = { n2: 0n, n3: 0n };`,
       ),
     ],
+  },
+  {
+    name: 'independent',
+    what: "Written from the handout alone. Lag is read from each standby's startup process, not pg_stat_replication; the oldest snapshot gives way; reads race all standbys, with the primary as a hedge after 1 s.",
+    edit: entryFromIndependent('runbook.ts'),
   },
 ];
 

@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { rewritten } from '../edits.ts';
+import { entryFromIndependent, rewritten } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -32,6 +32,11 @@ const variants: readonly Variant[] = [
   }, WAIT);
 }`,
     ].map((code) => rewritten('runbook.ts', code)),
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone. Uses quorum mode, finds the primary through /cluster and SQL, ranks the disks with pg_waldump before starting any node, and switches over without naming a candidate.',
+    edit: entryFromIndependent('runbook.ts'),
   },
 ];
 

@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { rewritten } from '../edits.ts';
+import { entryFromIndependent, rewritten } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -91,6 +91,11 @@ const variants: readonly Variant[] = [
         replace: "'none');\nawait recover(cluster, spare, base, {});",
       },
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone. n2 is rebuilt as a standby (archive plus streaming, never promoted) that pauses before and after the cleanup; the difference is undone row by row with xmin as an optimistic lock.',
+    edit: entryFromIndependent('runbook.ts'),
   },
 ];
 

@@ -1,5 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
+import { entryFromIndependent } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -50,6 +51,11 @@ const variants: readonly Variant[] = [
       },
       { file: 'client.ts', find: "cluster.node('n1')", replace: "cluster.node('n3')" },
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone. Repair only migrates forward, with REPLACE: the slot goes to its hidden keys; the client looks owners up in CLUSTER NODES; retire stops the node before FORGET.',
+    edit: entryFromIndependent('runbook.ts'),
   },
 ];
 

@@ -1,0 +1,41 @@
+/**
+ * Replaces a server's data by a copy of the leader's, without ever having neither.
+ *
+ * The copy is taken beside the data directory, so the server can still vote if the leader dies.
+ * A rename marks it as complete; from then on its installation can be repeated after a power loss.
+ */
+import { type PgNode, sleep } from 'faultlab/postgres';
+
+const POLL_MS = 50;
+
+/** Takes and installs a copy, and leaves the server down. Throws once it is no longer wanted. */
+export async function copyFrom(node: PgNode, peer: string, isWanted: () => boolean): Promise<void> {
+  const stagingDir = `${node.dataDir}.staging`;
+  await node.remove(stagingDir);
+  // An abandoned pg_basebackup cannot be cancelled, so each has a directory of its own.
+  const copyDir = `${stagingDir}/${crypto.randomUUID()}`;
+  const args = ['--pgdata', copyDir, '--dbname', node.conninfo(peer), '--checkpoint=fast'];
+  const copying = run(node, 'pg_basebackup', args).then(() => true);
+  while (!(await Promise.race([copying, sleep(POLL_MS)]))) {
+    if (!isWanted()) throw new Error(`the copy from ${peer} is abandoned`);
+  }
+  if (await node.isRunning()) await node.stop('immediate');
+  await run(node, 'mv', [copyDir, completeDir(node)]);
+  await installCopy(node);
+}
+
+/** Moves a complete copy into place, if there is one. The server is down whenever there is. */
+export async function installCopy(node: PgNode): Promise<void> {
+  if ((await node.run('ls', completeDir(node))).exitCode !== 0) return;
+  await run(node, 'rm', ['-rf', node.dataDir]);
+  await run(node, 'mv', [completeDir(node), node.dataDir]);
+}
+
+function completeDir(node: PgNode): string {
+  return `${node.dataDir}.complete`;
+}
+
+async function run(node: PgNode, program: string, args: readonly string[]): Promise<void> {
+  const { exitCode, output } = await node.run(program, ...args);
+  if (exitCode !== 0) throw new Error(`${program} failed: ${output}`);
+}
