@@ -277,4 +277,16 @@ export default defineMutants([
     find: 'Mistake = "always-cuts"',
     replace: 'Mistake # "none"',
   }),
+  mutateSpec('two-votes-win', {
+    bug: 'A majority of votes is written as 2, which is right for three nodes only.',
+    killedBy: 'A1',
+    find: String.raw`IsMajority({n \in Node : term[n] = term[c] /\ votedFor[n] = c})`,
+    replace: String.raw`Cardinality({n \in Node : term[n] = term[c] /\ votedFor[n] = c}) >= 2`,
+  }),
+  mutateSpec('one-copy-commits', {
+    bug: 'A leader commits what one other node has, which is a majority of three nodes only.',
+    killedBy: 'C1',
+    find: String.raw`IsMajority({n \in Node : term[n] = term[l] /\ TermAt(n, i) = log[l][i]})`,
+    replace: String.raw`\E n \in Node \ {l} : term[n] = term[l] /\ TermAt(n, i) = log[l][i]`,
+  }),
 ]);

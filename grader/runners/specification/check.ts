@@ -12,7 +12,6 @@ import {
   type CheckResult,
   check,
   explainError,
-  formatTrace,
   loadModel,
   type ModelSources,
   parseConfig,
@@ -20,6 +19,7 @@ import {
   TlaError,
   type Finding as TlaFinding,
 } from '../../tla/index.ts';
+import { formatDiagram } from './diagram.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -262,7 +262,7 @@ function failureOf(
   const usesSubmittedProperties = modelCheck.claims === undefined;
   if (finding !== undefined) {
     const stepText = describeViolationStep(finding);
-    const diagram = formatTrace(finding.trace, model.variables);
+    const diagram = formatDiagram(finding.trace, model.variables);
     const { name } = properties[Number(nameOf(finding).slice(ROOT_MODULE.length + 1))] as Property;
     if (expect === 'allow') {
       const description = `in the last state below, ${evidence}`;
@@ -304,7 +304,7 @@ function missedCounterexample(
     propertiesOf(submission, revealingCheck),
   );
   if (outcome.kind !== 'found') return {};
-  return { picture: formatTrace(outcome.finding.trace, model.variables) };
+  return { picture: formatDiagram(outcome.finding.trace, model.variables) };
 }
 
 function describeViolationStep({ trace }: TlaFinding): string {
@@ -343,7 +343,7 @@ function evaluationFailure(finding: TlaFinding, variables: readonly string[]): F
     finding.kind === 'error'
       ? explainError(finding.error)
       : [`the assumption${formatLocation(finding)} is false with the constants of the lab`];
-  const steps = formatTrace(finding.trace, variables);
+  const steps = formatDiagram(finding.trace, variables);
   return {
     kind: 'contract',
     ruleId: 'has-a-value',

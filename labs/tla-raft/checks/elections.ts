@@ -1,8 +1,19 @@
 /** The rules of elections, which the actions of later parts must keep too. */
 import type { ModelCheck } from 'faultlab';
 
-/** The only model that has both logs and rival candidates of one term. */
+/** Only with one term does a model have both logs and rival candidates. */
 export const ONE_TERM = { MaxTerm: '1' };
+
+/** The smallest model in which two nodes are no majority. */
+export const FOUR_NODES = { ...ONE_TERM, Node: '{"a", "b", "c", "d"}' };
+
+export const winsByMajority: ModelCheck = {
+  claims: ['WinsByMajority'],
+  expect: 'hold',
+  ruleId: 'wins-by-majority',
+  rule: 'Only a candidate becomes leader, with a majority of the votes of its term (contract)',
+  evidence: 'a node leads without that',
+};
 
 const RULES: readonly ModelCheck[] = [
   {
@@ -21,13 +32,7 @@ const RULES: readonly ModelCheck[] = [
     evidence: 'somebody else gets a vote',
     lookAt: 'what must be true of c before n votes for it?',
   },
-  {
-    claims: ['WinsByMajority'],
-    expect: 'hold',
-    ruleId: 'wins-by-majority',
-    rule: 'Only a candidate becomes leader, with a majority of the votes of its term (contract)',
-    evidence: 'a node leads without that',
-  },
+  winsByMajority,
 ];
 
 export const electionRulesIn = (constants: Record<string, string>): ModelCheck[] =>

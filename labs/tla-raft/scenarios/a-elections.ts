@@ -1,6 +1,6 @@
 /** Part A: elections among nodes without logs, in which anybody may campaign at any time. */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
-import { electionRulesIn } from '../checks/elections.ts';
+import { electionRulesIn, FOUR_NODES, winsByMajority } from '../checks/elections.ts';
 
 const constants = { MaxLog: '0' };
 
@@ -50,6 +50,11 @@ export const elections: Part<SpecificationScenario> = {
           rule: 'An old leader leads on until it hears of a later term (contract)',
           evidence: 'your specification never has two leaders at once',
           lookAt: 'the old leader is cut off: can the winner see or change its role?',
+        },
+        {
+          ...winsByMajority,
+          constants: { ...constants, ...FOUR_NODES },
+          lookAt: 'how many votes are a majority of four nodes?',
         },
       ],
     },

@@ -3,7 +3,7 @@
  * it.
  */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
-import { ONE_TERM } from '../checks/elections.ts';
+import { FOUR_NODES, ONE_TERM } from '../checks/elections.ts';
 
 const commitsAnyTerm = { OwnTermOnly: 'FALSE' };
 /** The smallest model that has Figure 8. */
@@ -86,6 +86,11 @@ export const commitment: Part<SpecificationScenario> = {
           rule: 'A node can restart, which lowers its commit (contract)',
           evidence: 'your specification has no such step',
           lookAt: 'are the four given actions still in Next?',
+        },
+        {
+          ...commitsByMajority,
+          constants: { ...commitsAnyTerm, ...FOUR_NODES, MaxLog: '1' },
+          lookAt: 'how many copies are a majority of four nodes?',
         },
       ],
     },
