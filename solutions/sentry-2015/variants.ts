@@ -1,6 +1,6 @@
 /** Other correct runbooks. */
 import type { Variant } from 'faultlab';
-import { rewritten } from '../edits.ts';
+import { entryFromIndependent, rewritten } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'runbook.ts', find, replace });
 
@@ -70,6 +70,11 @@ const variants: readonly Variant[] = [
       },
       { file: 'runbook.ts', find: "  await n1.sql('VACUUM (FREEZE)');\n", replace: '' },
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone. Alarm and repair share one search for holders by age in all old databases; the repair loops over releasing them and a parallel VACUUM (SKIP_LOCKED), without FREEZE.',
+    edit: entryFromIndependent('runbook.ts'),
   },
 ];
 

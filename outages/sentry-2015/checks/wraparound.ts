@@ -21,7 +21,6 @@ const STOP_MARGIN = 3_000_000;
 const XIDS_PER_PAGE = 32_768;
 const PAGES_PER_FILE = 32;
 const PAGE_BYTES = 8192;
-const PAGES_MAX = 4;
 export const FORGOTTEN_SLOT = 'search_indexer';
 
 /** Creates the tables, of which `events` is the largest, and starts the workload. */
@@ -41,17 +40,19 @@ export const createSlot = (node: PgServer, name: string) =>
   node.sql("SELECT pg_create_logical_replication_slot($1, 'test_decoding')", [name]);
 
 /**
- * Sets the next transaction id to about this many million. It lands at the start of an empty page
- * of `pg_xact`, and nothing reads the pages before it.
+ * Sets the next transaction id to this many million, at least 2, rounded down to the start of a
+ * page of `pg_xact`. Nothing reads the empty pages before it.
  */
 export async function advanceXid(
   ctx: ScenarioContext,
   node: PgServer,
   millions: number,
 ): Promise<void> {
-  const targetPage = Math.floor((millions * 1_000_000) / XIDS_PER_PAGE);
-  // Choose a page early in its file, because all earlier pages of that file must exist.
-  const page = targetPage - Math.max(0, (targetPage % PAGES_PER_FILE) - PAGES_MAX);
+  const page = Math.floor((millions * 1_000_000) / XIDS_PER_PAGE);
+  // All earlier pages of its file must exist. They are too many for `writeFile` in a container.
+  const pages = (page % PAGES_PER_FILE) + 1;
+  await node.sql(`COPY (SELECT WHERE false) TO PROGRAM
+    'dd if=/dev/zero of=empty_pages bs=${PAGE_BYTES} count=${pages} 2>/dev/null'`);
   await node.stop();
   const xid = `${page * XIDS_PER_PAGE}`;
   const { exitCode, output } = await node.run('pg_resetwal', '-x', xid, '-D', node.dataDir);
@@ -60,9 +61,7 @@ export async function advanceXid(
     .toString(16)
     .toUpperCase()
     .padStart(4, '0');
-  // The first file already exists, and holds the states of earlier transactions.
-  const pages = (page % PAGES_PER_FILE) + 1;
-  if (file !== '0000') await node.writeFile(`pg_xact/${file}`, '\0'.repeat(pages * PAGE_BYTES));
+  await node.run('mv', `${node.dataDir}/empty_pages`, `${node.dataDir}/pg_xact/${file}`);
   await node.start();
 }
 
