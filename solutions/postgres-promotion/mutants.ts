@@ -212,4 +212,16 @@ export default defineMutants([
     find: '[id, body]',
     replace: `[id, body.replaceAll("'", "''")]`,
   }),
+  {
+    name: 'trusts-primary-conninfo',
+    bug: 'A node counts as a standby of n1 if it has a primary_conninfo, whatever its timeline.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: '(SELECT timeline_id FROM pg_control_checkpoint()) AS timeline',
+        replace: "CASE current_setting('primary_conninfo') WHEN '' THEN 2 ELSE 1 END AS timeline",
+      },
+    ],
+  },
 ]);

@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { rewritten } from '../edits.ts';
+import { entryFromIndependent, rewritten } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -80,6 +80,11 @@ const variants: readonly Variant[] = [
         replace: "{ synchronous_commit: 'remote_apply', synchronous_standby_names",
       },
     ],
+  },
+  {
+    name: 'independent',
+    what: "Written from the handout alone. Recognises n1's standbys by primary_conninfo and history files, drains them before comparing, and writes in an explicit transaction, so that all before COMMIT is a certain fail.",
+    edit: entryFromIndependent('runbook.ts'),
   },
 ];
 

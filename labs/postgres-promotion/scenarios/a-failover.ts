@@ -131,10 +131,11 @@ const mostData: ServerScenario = {
 async function promoteByMistake(ctx: ScenarioContext, standby: PgServer): Promise<void> {
   await standby.sql('SELECT pg_promote()');
   await standby.sql("INSERT INTO noise SELECT repeat('y', 500) FROM generate_series(1, 4000)");
-  // An operator noticed, and made it a standby again, without a primary.
+  // An operator noticed, and made it a standby again: without a primary, or with one that it can
+  // no longer follow.
   await standby.stop();
   await standby.writeFile('standby.signal', '');
-  await standby.configure({ primary_conninfo: null });
+  if (ctx.seed % 4 !== 3) await standby.configure({ primary_conninfo: null });
   await standby.start();
   ctx.note(`${standby.name} was promoted by mistake, written to, and made a standby again`);
 }
