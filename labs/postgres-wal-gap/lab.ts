@@ -16,6 +16,6 @@ export default defineLab({
   clauses,
   parts: [
     { id: 'A', title: 'Missing WAL', scenarios: missingWal },
-    { id: 'B', title: 'WAL that is never removed', scenarios: retainedWal },
+    { id: 'B', title: 'WAL that piles up', scenarios: retainedWal },
   ],
 });

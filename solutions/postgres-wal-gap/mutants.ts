@@ -245,4 +245,16 @@ export default defineMutants([
     replace:
       '  if ((await primary.list(cluster.archiveDir)).length === 0) await primary.configure({ max_slot',
   }),
+  {
+    name: 'trusts-any-archive',
+    bug: 'An archive with any file in it is taken to cover the gap.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: '!missing.every((name) => files.includes(name))',
+        replace: 'files.length === 0',
+      },
+    ],
+  },
 ]);

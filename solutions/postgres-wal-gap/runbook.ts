@@ -91,13 +91,27 @@ async function isMissingWal(primary: PgNode, standby: PgNode): Promise<boolean> 
   return MISSING_WAL.test(await standby.logTail(20));
 }
 
+/** The segments that a standby has yet to replay, and that the primary has removed. */
+async function missingSegments(primary: PgNode, standby: PgNode): Promise<string[]> {
+  const [replayed] = await standby.sql('SELECT pg_last_wal_replay_lsn() + 1 AS next');
+  const rows = await primary.sql<{ name: string }>(
+    `SELECT pg_walfile_name($1::pg_lsn + bytes) AS name
+     FROM generate_series(0, pg_current_wal_lsn() - $1::pg_lsn,
+       pg_size_bytes(current_setting('wal_segment_size'))) AS bytes
+     EXCEPT SELECT name FROM pg_ls_waldir()`,
+    [replayed?.next],
+  );
+  return rows.map(({ name }) => name);
+}
+
 /**
- * Lets a standby read WAL from the archive, which also closes any later gap. Returns false if there
- * is no archive.
+ * Lets a standby read WAL from the archive, which also closes any later gap. Returns false if the
+ * archive does not cover this one.
  */
 async function replayFromArchive(cluster: PgCluster, standby: PgNode): Promise<boolean> {
+  const missing = await missingSegments(cluster.node('n1'), standby);
   const files = await standby.list(cluster.archiveDir);
-  if (files.length === 0) return false;
+  if (!missing.every((name) => files.includes(name))) return false;
   await standby.configure({ restore_command: `cp ${cluster.archiveDir}/%f %p` });
   return true;
 }

@@ -1,6 +1,6 @@
 /** Other correct runbooks. */
 import type { Variant } from 'faultlab';
-import { rewritten } from '../edits.ts';
+import { entryFromIndependent, rewritten } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -60,8 +60,9 @@ const variants: readonly Variant[] = [
       {
         file: 'runbook.ts',
         find: 'await keepWalFor(standby, primary);',
-        replace:
-          'if (!(await replayFromArchive(cluster, standby))) await keepWalFor(standby, primary);',
+        replace: `const [{ archive_mode }] = await primary.sql('SHOW archive_mode');
+    if (archive_mode === 'on') await replayFromArchive(cluster, standby);
+    else await keepWalFor(standby, primary);`,
       },
       { file: 'runbook.ts', find: "'24MB'", replace: "'32MB'" },
       rewritten(
@@ -78,6 +79,11 @@ const variants: readonly Variant[] = [
 }`,
       ),
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone. Running standbys use no slots and no archive: one 28 MB wal_keep_size window serves all, a standby with a gap is rebuilt, and only an absent node keeps the slot named in its configuration.',
+    edit: entryFromIndependent('runbook.ts'),
   },
 ];
 

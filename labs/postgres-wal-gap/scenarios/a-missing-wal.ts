@@ -52,6 +52,14 @@ async function createRepairedGap(ctx: ScenarioContext, standby: PgServer): Promi
   ctx.note(`a colleague has rebuilt ${standby.name}, and it follows again`);
 }
 
+/** A decoy: the archive is not empty, but it ends before the gap. */
+async function createStaleArchive(ctx: ScenarioContext): Promise<void> {
+  const { primary, archiveDir } = ctx.cluster;
+  const [row] = await primary.sql('SELECT pg_walfile_name(pg_switch_wal()) AS segment');
+  await primary.run('cp', `${primary.dataDir}/pg_wal/${row?.segment}`, archiveDir);
+  ctx.note(`the archive ends with ${row?.segment}, and archiving is off`);
+}
+
 /** The steps of both scenarios. `where` says where the missing WAL still exists. */
 async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Promise<void> {
   const { primary } = ctx.cluster;
@@ -60,6 +68,7 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
   await primary.sql(
     "INSERT INTO inventory VALUES ('n1', 'takes all writes'), ('n2', 'reads'), ('n3', 'reads')",
   );
+  if (where === 'nowhere' && ctx.seed % 3 === 2) await createStaleArchive(ctx);
   const workload = await ctx.workload({ to: () => primary.name });
   await ctx.assume('some writes', async () => workload.acknowledged > 20);
   const areBothLagging = where === 'archive' && ctx.seed % 2 === 0;
@@ -74,9 +83,11 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
   // A base backup ends a segment and recycles it at once. The healthy standby must not lose it at
   // that moment.
   await primary.configure({ wal_keep_size: '2MB' });
-  if (where === 'nowhere' && ctx.seed % 3 === 0) await createRepairedGap(ctx, other);
   const hasLostSlot = where === 'nowhere' && ctx.seed % 3 === 0;
-  if (hasLostSlot) await createLostSlot(ctx, lagging);
+  if (hasLostSlot) {
+    await createRepairedGap(ctx, other);
+    await createLostSlot(ctx, lagging);
+  }
   const before = { primary: await identityOf(primary), other: await identityOf(other) };
   await writeOriginFiles(ctx);
 

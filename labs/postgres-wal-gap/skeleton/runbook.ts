@@ -1,5 +1,5 @@
 /**
- * Missing WAL, and WAL that is never removed. You write this.
+ * Missing WAL, and WAL that piles up. You write this.
  *
  * `n1` is the primary, `n2` and `n3` are its standbys. Everything you can do is in `faultlab/postgres`.
  * The contract is in the handout.
