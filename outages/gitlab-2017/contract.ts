@@ -30,7 +30,7 @@ export type Backup =
 export type Resync =
   /** The standby was rebuilt, and follows. */
   | { readonly done: true }
-  /** Why the resync was refused. Nothing has changed. */
+  /** Why the resync was refused, or why its copy failed. Nothing has changed. */
   | { readonly refused: string };
 
 /** The result of `audit` for one copy. */

@@ -1,5 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
+import { entryFromIndependent } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -94,6 +95,11 @@ const variants: readonly Variant[] = [
       },
       { file: 'sentinels.ts', find: 'sentinels[0]', replace: 'sentinels[2]' },
     ],
+  },
+  {
+    name: 'independent',
+    what: "Written from the handout alone. The Sentinels choose nothing: SENTINEL REMOVE, then the server's own FAILOVER TO (or REPLICAOF NO ONE), then SENTINEL MONITOR.",
+    edit: entryFromIndependent('runbook.ts'),
   },
 ];
 

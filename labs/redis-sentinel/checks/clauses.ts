@@ -42,7 +42,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'loss-bounded',
     when: HARDENED,
-    text: `When it has heard from no replica for over ${LAG_MAX_SECONDS} s, it refuses them.`,
+    text: `When it has heard from no replica for over ${LAG_MAX_SECONDS} s, it refuses them. Redis counts whole seconds and checks once a second; that delay is allowed.`,
   },
   {
     id: 'stays-hardened',

@@ -69,6 +69,6 @@ export const clauses: readonly Clause[] = [
   {
     id: 'finds-same-number',
     when: INVARIANTS,
-    text: 'They are violated where the lock service gives a number twice.',
+    text: 'They are violated where two clients believe to have leases with the same number.',
   },
 ];
