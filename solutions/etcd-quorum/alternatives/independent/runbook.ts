@@ -39,7 +39,10 @@ export async function repair(cluster: EtcdCluster): Promise<void> {
 }
 
 async function erase(node: EtcdNode): Promise<void> {
-  if (await node.isRunning()) await node.stop();
+  // A removed member exits by itself, which may be just after `isRunning` has said yes.
+  await node.stop().catch(async (error) => {
+    if (await node.isRunning()) throw error;
+  });
   await node.remove();
 }
 
