@@ -5,7 +5,7 @@ import { entryFromIndependent, rewritten } from '../edits.ts';
 const variants: readonly Variant[] = [
   {
     name: 'by-whom-they-follow',
-    what: 'Candidates are those that ask n1 for WAL, the others are turned before the promotion, and standbys have priorities.',
+    what: 'Candidates are those that ask n1 for WAL of timeline 1, the others are turned before the promotion, and standbys have priorities.',
     edit: [
       rewritten(
         'runbook.ts',
@@ -13,7 +13,8 @@ const variants: readonly Variant[] = [
   const standbys = [];
   for (const node of cluster.nodes.slice(1)) {
     const [row] = await node.sql('SHOW primary_conninfo');
-    if (row.primary_conninfo === node.conninfo('n1')) standbys.push(await candidateOf(node));
+    const candidate = await candidateOf(node);
+    if (row.primary_conninfo === node.conninfo('n1') && candidate.timeline === 1) standbys.push(candidate);
   }
   const best = standbys.reduce((a, b) => (b.end >= a.end ? b : a)).node;
   for (const { node } of standbys) {
