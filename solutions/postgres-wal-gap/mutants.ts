@@ -9,6 +9,13 @@ const NO_SLOTS = {
   replace: '',
 };
 
+/** Otherwise the search of the archive would notice that a healthy standby misses nothing. */
+const NO_ARCHIVE = {
+  file: 'runbook.ts',
+  find: 'if (!(await replayFromArchive(cluster, standby))) ',
+  replace: '',
+};
+
 export default defineMutants([
   runbook('keeps-more-from-now-on', {
     bug: 'wal_keep_size is raised after the WAL is gone: what was recycled does not come back.',
@@ -83,12 +90,19 @@ export default defineMutants([
     primary_slot_name: slot,
   });`,
   }),
-  runbook('rebuilds-everybody', {
+  {
+    name: 'rebuilds-everybody',
     bug: 'Every standby is rebuilt, even the one that is well.',
     killedBy: 'A2',
-    find: '    if (await isMissingWal(primary, standby)) {\n',
-    replace: '    {\n',
-  }),
+    edit: [
+      NO_ARCHIVE,
+      {
+        file: 'runbook.ts',
+        find: '    if (await isMissingWal(primary, standby)) {\n',
+        replace: '    {\n',
+      },
+    ],
+  },
   runbook('starts-everybody', {
     bug: 'Whatever is down is started, even a node that is away on purpose.',
     killedBy: 'B1',
@@ -223,6 +237,7 @@ export default defineMutants([
         replace: '',
       },
       { file: 'runbook.ts', find: 'logTail(20)', replace: 'logTail(100)' },
+      NO_ARCHIVE,
     ],
   },
   runbook('gap-or-orphan', {
