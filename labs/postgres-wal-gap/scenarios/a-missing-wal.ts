@@ -55,9 +55,14 @@ async function createRepairedGap(ctx: ScenarioContext, standby: PgServer): Promi
 /** A decoy: the archive is not empty, but it ends before the gap. */
 async function createStaleArchive(ctx: ScenarioContext): Promise<void> {
   const { primary, archiveDir } = ctx.cluster;
-  const [row] = await primary.sql('SELECT pg_walfile_name(pg_switch_wal()) AS segment');
-  await primary.run('cp', `${primary.dataDir}/pg_wal/${row?.segment}`, archiveDir);
-  ctx.note(`the archive ends with ${row?.segment}, and archiving is off`);
+  // A checkpoint may recycle the segment before it is copied.
+  await ctx.assume('a segment to be archived', async () => {
+    await primary.sql("SELECT pg_create_restore_point('before the switch')");
+    const [row] = await primary.sql('SELECT pg_walfile_name(pg_switch_wal()) AS segment');
+    const path = `${primary.dataDir}/pg_wal/${row?.segment}`;
+    return (await primary.run('cp', path, archiveDir)).exitCode === 0;
+  });
+  ctx.note('the archive has one segment, and archiving is off');
 }
 
 /** The steps of both scenarios. `where` says where the missing WAL still exists. */
