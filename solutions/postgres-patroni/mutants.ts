@@ -239,4 +239,24 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'failover-sent-once',
+    bug: 'The manual failover is sent once, right after the start of the node, and its status is not checked.',
+    killedBy: 'C1',
+    edit: [
+      ...entryFromIndependent('runbook.ts'),
+      {
+        file: 'alternatives/independent/runbook.ts',
+        find: `  await retry('there is a leader', async () => {
+    if (await readLeader(cluster)) return true;
+    await node.rest('POST', '/failover', { body: { candidate: node.name } });
+    return false;
+  });
+`,
+        replace: `  await node.rest('POST', '/failover', { body: { candidate: node.name } }).catch(ignoreOutage);
+  await retry('there is a leader', () => readLeader(cluster));
+`,
+      },
+    ],
+  },
 ]);

@@ -86,8 +86,14 @@ const etcdDown: ServerScenario<'patroni'> = {
   },
 };
 
-/** Asks `findPrimary` until it names the holder of the lock. Any other name fails at once. */
-async function expectFindsPrimary(ctx: PatroniContext, holder: string | undefined): Promise<void> {
+const WRONG_PRIMARY = {
+  ruleId: 'wrong-primary',
+  rule: 'Clients are sent only to the holder of the leader lock (handout, The contract)',
+  lookAt: 'does whatever you asked know who holds the lock now?',
+};
+
+/** Calls `findPrimary`, and checks that it only reads. */
+function callFindPrimary(ctx: PatroniContext): Promise<unknown> {
   let forbidden: string | undefined;
   ctx.intercept(async (request, perform) => {
     const { text, isMutating } = ctx.cluster.describeRequest(request);
@@ -96,15 +102,20 @@ async function expectFindsPrimary(ctx: PatroniContext, holder: string | undefine
     forbidden ??= text;
     throw new Error('a client only reads, by sql or by GET');
   });
+  return ctx.call('findPrimary', [], FIND_PRIMARY_TIMEOUT).finally(() =>
+    ctx.expect(forbidden === undefined, {
+      ruleId: 'client-changes-cluster',
+      rule: 'findPrimary only reads, by sql or by GET (handout, The contract)',
+      evidence: `it asked for ${forbidden}`,
+      lookAt: 'what can a load balancer ask a node?',
+    }),
+  );
+}
+
+/** Asks `findPrimary` until it names the holder of the lock. Any other name fails at once. */
+async function expectFindsPrimary(ctx: PatroniContext, holder: string | undefined): Promise<void> {
   const returnsLockHolder = async () => {
-    const answer = await ctx.call('findPrimary', [], FIND_PRIMARY_TIMEOUT).finally(() =>
-      ctx.expect(forbidden === undefined, {
-        ruleId: 'client-changes-cluster',
-        rule: 'findPrimary only reads, by sql or by GET (handout, The contract)',
-        evidence: `it asked for ${forbidden}`,
-        lookAt: 'what can a load balancer ask a node?',
-      }),
-    );
+    const answer = await callFindPrimary(ctx);
     if (answer === holder) return true;
     await ctx.assume(
       'the lock to stay where it is',
@@ -112,10 +123,8 @@ async function expectFindsPrimary(ctx: PatroniContext, holder: string | undefine
       { withinMs: 0 },
     );
     ctx.expect(answer === undefined, {
-      ruleId: 'wrong-primary',
-      rule: 'Clients are sent only to the holder of the leader lock (handout, The contract)',
+      ...WRONG_PRIMARY,
       evidence: `findPrimary returned ${JSON.stringify(answer)}, but ${holder ?? 'nobody'} holds the lock`,
-      lookAt: 'does whatever you asked know who holds the lock now?',
     });
     return false;
   };
@@ -144,9 +153,13 @@ const patroniHangs: ServerScenario<'patroni'> = {
     ctx.note(`Patroni hangs on ${old.name}, and its PostgreSQL goes on`);
     // The pause widens the window between the expiry of the lock and the election.
     await replica.rest('PATCH', '/config', { body: { pause: true } });
-    // The lock may expire during this call, so only its time limit is checked.
-    await ctx.call('findPrimary', [], FIND_PRIMARY_TIMEOUT);
+    // The lock may expire during this call, so two answers are right.
+    const answer = await callFindPrimary(ctx);
     await assume(ctx, 'the lock to expire', async () => (await dcs.lockHolder()) === undefined);
+    ctx.expect(answer === old.name || answer === undefined, {
+      ...WRONG_PRIMARY,
+      evidence: `findPrimary returned ${JSON.stringify(answer)}, but only ${old.name} has held the lock`,
+    });
     await Promise.all(replicasOf(ctx, old).map((member) => waitForHaCycles(ctx, member, 0)));
     ctx.note(`the lock of ${old.name} has expired, and nobody is promoted yet`);
     await expectFindsPrimary(ctx, undefined);

@@ -98,6 +98,16 @@ async function losePowerEverywhere(ctx: PatroniContext, workload: Workload): Pro
   delayStartOf(ctx, leader);
 }
 
+/** Patroni answers this while the candidate is not ready. Here no verdict depends on that race. */
+function refuseFirstFailover(ctx: PatroniContext): void {
+  ctx.intercept(async ({ node, op, args: [method, path] }, perform) => {
+    if (op !== 'rest' || method !== 'POST' || path !== '/failover') return perform();
+    ctx.intercept(undefined);
+    ctx.note(`${node} refuses the first failover, as if it came too early`);
+    return { status: 412, body: 'failover is not possible: no good candidates have been found' };
+  });
+}
+
 /** The survivor has every write, but Patroni cannot know that, as it was not synchronous. */
 async function wipeAllBut(
   ctx: PatroniContext,
@@ -113,6 +123,7 @@ async function wipeAllBut(
   ctx.note(`${leader.name}, the primary, and its synchronous replica lose their disks`);
   await waitForHaCycles(ctx, survivor, 1);
   await assume(ctx, 'nobody to take the lock', async () => (await dcs.lockHolder()) === undefined);
+  refuseFirstFailover(ctx);
 }
 
 /** Ends with no leader, and with one disk that holds every acknowledged write. */
