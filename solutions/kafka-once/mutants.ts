@@ -356,4 +356,27 @@ export default defineMutants([
       },
     ],
   },
+  runbook('election-not-idempotent', {
+    bug: 'ELECTION_NOT_NEEDED counts as a failure, although an earlier attempt may have succeeded.',
+    killedBy: 'B2',
+    find: "retrying(() => best.electUnclean(ORDERS).catch(ignoring('ELECTION_NOT_NEEDED')))",
+    replace: 'best.electUnclean(ORDERS).catch(() => best.electUnclean(ORDERS))',
+  }),
+  {
+    name: 'auto-commit',
+    bug: 'The offset of a fetched order is committed on a timer, whether or not it is booked by then.',
+    killedBy: 'C1',
+    edit: [
+      ...SELECT_INDEPENDENT,
+      {
+        file: 'alternatives/independent/consumer.ts',
+        find: 'await ledger.transact',
+        replace: `void sleep(5000).then(() => {
+        const membership = { group: GROUP, member, epoch: assignment.epoch };
+        return cluster.node('n1').commit(membership, log, record.offset + 1).catch(() => {});
+      });
+      await ledger.transact`,
+      },
+    ],
+  },
 ]);

@@ -19,7 +19,8 @@ import {
 
 const PARTITIONS = [0, 1, 2, 3];
 const PRODUCE_INTERVAL_MS = 500;
-const UNANSWERED_MS = 1000;
+/** Longer than 5 s, the default of `auto.commit.interval.ms` in Kafka's own consumer. */
+const BACKGROUND_COMMIT_WINDOW_MS = 6000;
 
 export interface Member {
   readonly name: string;
@@ -227,8 +228,9 @@ export class ConsumerGroup {
   }
 
   /**
-   * Loses all further bookings of a member, and returns the orders of the first. The member runs on
-   * for a moment, so a commit that does not wait for the ledger gets through.
+   * Loses all further bookings of a member, and returns the orders of the first. They never arrive.
+   * The member runs on for a while, so a commit that does not wait for the ledger gets through.
+   * That wait needs a timer, as a correct member may send nothing more.
    */
   async loseBookings(member: Member): Promise<readonly string[]> {
     let orders: readonly string[] | undefined;
@@ -240,7 +242,7 @@ export class ConsumerGroup {
       `${member.name} has not booked anything new`,
       () => orders !== undefined,
     );
-    await sleep(UNANSWERED_MS);
+    await sleep(BACKGROUND_COMMIT_WINDOW_MS);
     return orders ?? [];
   }
 

@@ -86,6 +86,17 @@ function dropFirstRequests(ctx: KafkaContext, longestLog: ReplicaLog): void {
   });
 }
 
+/** The election succeeds, so a retry is refused with `ELECTION_NOT_NEEDED`. */
+function dropElectionReply(ctx: KafkaContext): void {
+  ctx.intercept(async ({ node, op }, perform) => {
+    const reply = await perform();
+    if (op !== 'electUnclean') return reply;
+    ctx.intercept(undefined);
+    ctx.note('the election succeeds, and the answer is lost');
+    throw createNoAnswerError(node);
+  });
+}
+
 async function expectRepaired(ctx: KafkaContext, longestLog: ReplicaLog): Promise<void> {
   const { cluster } = ctx;
   const inSyncRule = {
@@ -153,6 +164,7 @@ const leaderLost: ServerScenario<'kafka'> = {
   async run(ctx) {
     const { leaderLog, followerLog } = await injectOutage(ctx, 'wipe');
     if (ctx.seed % 3 === 0) dropFirstRequests(ctx, followerLog);
+    if (ctx.seed % 3 === 1) dropElectionReply(ctx);
     await ctx.repair(REPAIR_TIMEOUT);
     await expectRepaired(ctx, followerLog);
     const all = leaderLog.orders.length;
