@@ -379,4 +379,23 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'sleeps-before-drop',
+    bug: 'A sleep stands in for the wait until the WAL sender has exited.',
+    killedBy: 'B2',
+    edit: [
+      ...SELECT_INDEPENDENT,
+      {
+        file: 'alternatives/independent/runbook.ts',
+        find: '(active_pid, 10000)',
+        replace: '(active_pid)',
+      },
+      {
+        file: 'alternatives/independent/runbook.ts',
+        find: 'await primary.sql(`SELECT pg_drop_',
+        replace:
+          'await new Promise((wake) => setTimeout(wake, 3000));\n  await primary.sql(`SELECT pg_drop_',
+      },
+    ],
+  },
 ]);

@@ -1,7 +1,7 @@
 /** Slots whose name or activity misleads about their owner. */
 import { type PgServer, type ScenarioContext, sleep } from 'faultlab';
 
-const SENDER_EXIT_MS = 500;
+const BLOCKED_AFTER_MS = 1500;
 
 async function isActive({ cluster }: ScenarioContext, slot: string): Promise<boolean> {
   const query = 'SELECT FROM pg_replication_slots WHERE slot_name = $1 AND active';
@@ -40,7 +40,10 @@ export async function decommission(ctx: ScenarioContext, standby: PgServer): Pro
   delaySenderExit(ctx, standby.name);
 }
 
-/** Suspends the WAL sender of a slot as it is told to exit, so that a drop has to wait for it. */
+/**
+ * Suspends the WAL sender of a slot as it is told to exit. It resumes once the runbook blocks in
+ * that request, or has had an answer to another one. So a sleep before the drop does not help.
+ */
 function delaySenderExit(ctx: ScenarioContext, slot: string): void {
   const { primary } = ctx.cluster;
   ctx.intercept(async ({ args }, perform) => {
@@ -50,18 +53,41 @@ function delaySenderExit(ctx: ScenarioContext, slot: string): void {
       'SELECT active_pid AS pid FROM pg_replication_slots WHERE slot_name = $1 AND active',
       [slot],
     );
-    if (sender === undefined) return perform();
-    // Only the server can reach its processes on every backend. The run may have ended by then.
-    const signal = (name: string) =>
-      primary
-        .sql(`COPY (SELECT WHERE false) TO PROGRAM 'kill -${name} ${sender.pid}'`)
-        .catch(() => {});
-    await signal('STOP');
-    ctx.note(`the WAL sender of the slot ${slot} takes ${SENDER_EXIT_MS} ms to exit`);
-    void sleep(SENDER_EXIT_MS).then(() => signal('CONT'));
-    return perform();
+    // A concurrent request may have ended it.
+    if (sender === undefined || !(await signal(primary, sender.pid, 'STOP'))) return perform();
+    ctx.note(`the WAL sender of the slot ${slot} is slow to exit`);
+    const resume = () => {
+      ctx.intercept(undefined);
+      return signal(primary, sender.pid, 'CONT');
+    };
+    ctx.intercept(async (_, performNext) => {
+      const nextReply = performNext();
+      await isBlocked(nextReply);
+      await resume();
+      return nextReply;
+    });
+    const reply = perform();
+    if (await isBlocked(reply)) await resume();
+    return reply;
   });
 }
+
+/** Waits for a reply, and resolves to true if it does not come soon. */
+const isBlocked = (reply: Promise<unknown>): Promise<boolean> =>
+  Promise.race([
+    Promise.allSettled([reply]).then(() => false),
+    sleep(BLOCKED_AFTER_MS).then(() => true),
+  ]);
+
+/**
+ * Signals a process through its server, as only that reaches it on every backend.
+ * @returns false if the process or the server is gone
+ */
+const signal = (server: PgServer, pid: number, name: 'STOP' | 'CONT'): Promise<boolean> =>
+  server.sql(`COPY (SELECT WHERE false) TO PROGRAM 'kill -${name} ${pid}'`).then(
+    () => true,
+    () => false,
+  );
 
 /** `pg_basebackup -R` appends its settings to those that it has copied. The last line counts. */
 export async function prependStaleSlotName(
