@@ -372,4 +372,16 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'keeps-slots-of-nodes',
+    bug: 'Only slots that are named after a node are kept, whatever NOTES says.',
+    killedBy: 'A1',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: '!inUse.includes(name)',
+        replace: '!cluster.nodes.some((node) => node.name === name)',
+      },
+    ],
+  },
 ]);

@@ -23,7 +23,12 @@ export const clauses: readonly Clause[] = [
       'strange-rows',
     ],
   },
-  { id: 'needed-file-gone', when: REPAIR, text: 'Files that are needed are still there.' },
+  {
+    id: 'needed-file-gone',
+    when: REPAIR,
+    text: 'Files that are needed, and slots that are in use, are still there.',
+    rules: ['needed-file-gone', 'needed-slot-gone'],
+  },
   {
     id: 'standby-returns',
     when: REPAIR,

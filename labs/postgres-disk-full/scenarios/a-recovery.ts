@@ -209,6 +209,7 @@ const diskFull: ServerScenario = {
       lookAt: 'on which node does each of your steps run?',
     });
     await ctx.expectNoLostWrites(workload, 'n2');
+    await expectSlotsKept(ctx);
     await expectWalRemoved(ctx);
   },
 };
@@ -221,6 +222,17 @@ async function expectFile(ctx: ScenarioContext, name: string): Promise<void> {
     rule: 'What is needed stays (handout, The contract)',
     evidence: `${name} is no longer on n1, though NOTES says that it is needed`,
     lookAt: 'what does NOTES say of each file?',
+  });
+}
+
+async function expectSlotsKept(ctx: ScenarioContext): Promise<void> {
+  const rows = await ctx.cluster.primary.sql('SELECT slot_name FROM pg_replication_slots');
+  const dropped = UNRESERVED_SLOTS.find((slot) => !rows.some((row) => row.slot_name === slot));
+  ctx.expect(dropped === undefined, {
+    ruleId: 'needed-slot-gone',
+    rule: 'What is needed stays (handout, The contract)',
+    evidence: `the slot ${dropped} is no longer on n1, though NOTES says that it is in use`,
+    lookAt: 'which slots does NOTES list?',
   });
 }
 
