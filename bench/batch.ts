@@ -53,7 +53,7 @@ function writeSubmission(folder: string, i: number): void {
   );
 }
 
-/** The CPU time of `work`, with that of the processes that it starts. */
+/** The CPU time of `work`, including its child processes. */
 async function measureCpuSeconds(work: () => Promise<void>): Promise<number> {
   const startSeconds = cpuSeconds();
   await work();

@@ -28,7 +28,7 @@ const cpuMs = () => {
   return (user + system) / 1000;
 };
 
-/** Median CPU time of some runs, in milliseconds; the first warms up. */
+/** Median CPU time of `runCount` runs after one warm-up run, in milliseconds. */
 function medianCpuMs(run: () => void, runCount = 9): number {
   run();
   const samplesMs = Array.from({ length: runCount }, () => {

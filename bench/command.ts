@@ -1,7 +1,7 @@
 /**
  * Measures the latency and memory of the CLI. Targets: `lab --help` cold ≤ 1.5 × the user CPU of a
- * bare `node -e 0`; grading the reference: first result ≤ 1.5 s, ≤ 600 MB in all; `lab test` with a
- * quarter of the seeds ≤ 15 s. Run: npm run bench -- command
+ * bare `node -e 0`; grading the reference: first result ≤ 1.5 s, ≤ 600 MB in total. Run: npm run
+ * bench -- command
  */
 
 import { spawn, spawnSync } from 'node:child_process';
@@ -12,7 +12,7 @@ import { median } from './parts/median.ts';
 
 const labBinary = join(ROOT, 'bin', 'lab.mjs');
 
-/** Median user CPU of a command in milliseconds, as its own process reports it. */
+/** Median user CPU of a command in milliseconds, as measured by the shell's `time`. */
 function userCpuMs(args: readonly string[]): number {
   const samplesMs: number[] = [];
   for (let i = 0; i < 15; i++) {

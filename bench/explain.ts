@@ -78,7 +78,7 @@ for (const name of Object.keys(WORKLOADS).filter((candidate) => candidate.includ
   }
 }
 
-// These checkers decide and explain in one pass, so explaining costs what a violation adds.
+// These checkers decide and explain in one pass, so measure the extra time that a violation takes.
 const CONSISTENCY_LEVELS = [
   'strict-serializable',
   'snapshot-isolation',

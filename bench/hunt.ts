@@ -2,7 +2,7 @@
  * Measures the CPU seconds that `lab hunt` needs to find each mutant of a lab. Target: a median of
  * at most 60 s over those that the scenarios miss. `MUTANTS=rare` for those that at most one
  * scenario finds, `MUTANTS=a,b` for some by name, `LAB=kv-raft` for another lab, `LIMIT=20` to give
- * up sooner, `HUNTS=H1` for some hunts, `SEED=1000` to begin elsewhere.
+ * up sooner, `HUNTS=H1` to select hunts, `SEED=1000` to set the first seed.
  */
 
 import { readFileSync } from 'node:fs';

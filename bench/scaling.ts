@@ -1,6 +1,6 @@
 /**
- * Checks that the cost of a virtual second grows linearly with the number of nodes, from 3 to 60: a
- * node among 60 has at most 1.5 × the events of one among 12, and an event costs at most 1.5 ×.
+ * Checks that the cost of a virtual second grows linearly with the number of nodes, from 3 to 60:
+ * from 12 to 60 nodes, events per node and CPU time per event each grow by at most 1.5 ×.
  * Groups of three replicas, each with a client that writes and reads its shards, and three
  * controllers. Run: npm run bench -- scaling
  */

@@ -17,7 +17,10 @@ const TARGET_MS = 100;
 const lab = asSimulated(raft);
 const session = await openSession(lab, solutionFolder('raft'));
 
-/** Goes forward through all steps and back again. CPU time does not depend on the load. */
+/**
+ * Goes forward through all steps and back again. Measures CPU time, which is independent of machine
+ * load.
+ */
 async function measure(name: string, script: SteeringScript): Promise<void> {
   const prefixLengths = script.steps.map((_, i) => i + 1);
   const timesMs: number[] = [];

@@ -16,7 +16,7 @@ import { sampleModel } from '../grader/tla/testing/models.ts';
 const scratch = mkdtempSync(join(tmpdir(), 'faultlab-workers-'));
 process.on('exit', () => rmSync(scratch, { recursive: true }));
 
-/** A shorter check gains less, as each worker compiles for itself. */
+/** A shorter check shows less speedup, because each worker pays its own compilation cost. */
 const STATES = 3_000_000;
 
 /** Scales up a model of grader/tla/testdata. Returns the arguments to check `STATES` states. */

@@ -21,8 +21,8 @@ import { VERSION } from './version.ts';
 export { collectDeclarations } from './declarations.ts';
 
 /**
- * Runs one command and returns the exit code: 0 passed, 1 failed, 2 usage. Internal errors are
- * thrown.
+ * Runs one command and returns the exit code: 0 passed, 1 failed, 2 usage, 3 the grader or the
+ * machine is at fault. Internal errors are thrown.
  */
 export async function main(
   argv: readonly string[],

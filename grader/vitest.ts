@@ -46,7 +46,7 @@ export async function labAsTests(
     isDebugging ? { debugging: folder } : {},
   );
   afterAll(() => session.close());
-  // Vitest fails an empty suite, which a part that has only questions would be.
+  // Skip parts that have only questions, because Vitest fails an empty suite.
   for (const part of lab.parts.filter(({ scenarios }) => scenarios.length > 0)) {
     describe(`${part.id}  ${part.title}`, () => {
       for (const scenario of part.scenarios) {

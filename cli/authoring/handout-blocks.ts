@@ -39,9 +39,7 @@ export function handoutBlocks(lab: Lab, mutants: readonly Mutant[]): BlockGenera
 
 const countSourceLines = (file: string) => readText(file).trimEnd().split('\n').length;
 
-/**
- * Counts the lines that a student would write: not given files, and not those that test the grader.
- */
+/** Counts the lines that a student would write, excluding given files and grader fixtures. */
 function countSolutionLines({ slug, given }: Lab): number {
   const folder = solutionFolder(slug);
   const solutionFiles = readdirSync(folder).filter(
@@ -69,7 +67,7 @@ function nodeRangeOf({ nodes, sizes = [nodes] }: Pick<Scenario, 'nodes' | 'sizes
   return [...new Set([Math.min(...counts), Math.max(...counts)])].join('–');
 }
 
-/** A specification has no nodes. */
+/** Omits the Nodes column for a TLA+ lab, whose scenarios have no nodes. */
 function scenarioTable({ scenarios }: Part): string {
   const hasNodes = scenarios.some((scenario) => 'nodes' in scenario);
   const rows = scenarios.map((scenario) => {
@@ -87,7 +85,7 @@ async function commonBugsTable(lab: Lab, mutants: readonly Mutant[]): Promise<st
     const { name, bug, killedBy } = mutant;
     const scenario = scenariosOf(lab).find(({ id }) => id === killedBy);
     if (scenario === undefined) throw new Error(`${name}: there is no scenario ${killedBy}`);
-    // The messages of a run on real servers contain times; the claim does not.
+    // Failure messages from real servers contain timings, so use the scenario's title instead.
     const symptom = isOnServers(lab)
       ? scenario.title
       : extractBrokenRule(messagesByMutant.get(name) ?? (await failureBlock(lab, mutant)));

@@ -12,7 +12,7 @@ import { handoutBlocks } from './handout-blocks.ts';
 export interface HandoutOptions {
   readonly lab: Lab;
   readonly mutants: readonly Mutant[];
-  /** Rewrites blocks that have text, too. Empty ones are always filled in. */
+  /** Also rewrites non-empty blocks. Empty ones are always filled in. */
   readonly update: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Writes the tables and pages of a batch to `--out`, and says what is in them. */
+/** Writes the tables and pages of a batch to `--out`, and prints a summary. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { exportBatch, gradebookFile } from '../../grader/course/export.ts';

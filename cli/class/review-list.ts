@@ -19,7 +19,7 @@ interface ReviewCategory {
   readonly exitCode?: number;
 }
 
-/** A submission that was graded and failed a scenario is in none of these. */
+/** Failing a scenario does not by itself put a submission in any category. */
 const CATEGORIES: readonly ReviewCategory[] = [
   {
     heading: 'with files that no lab can use, which were left out',

@@ -31,10 +31,11 @@ export type SubmissionLookup =
     };
 
 /**
- * The path is a submission, or contains some, as `work/`, a repository or a zip file does.
+ * `path` is a submission or a container of submissions, such as `work/`, a repository or a zip
+ * file.
  *
  * @param scratch an empty folder, which must last as long as the submissions are used
- * @throws {UsageError} if there is no such path, or if only `--lab` can tell the lab
+ * @throws {UsageError} if there is no such path, or if the lab is ambiguous without `--lab`
  */
 export async function lookUpSubmissions(
   path: string,

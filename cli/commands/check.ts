@@ -164,7 +164,7 @@ export const command = defineCommand({
   },
 });
 
-/** Prints a note if some are left out. */
+/** Prints a note if some mutants are not installed. */
 async function loadInstalledMutants(ui: Ui, entry: CatalogEntry): Promise<readonly Mutant[]> {
   const mutants = await entry.mutants();
   const installed = mutants.filter((mutant) => isMutantInstalled(entry.slug, mutant));

@@ -155,7 +155,9 @@ function printHeading(ui: Ui, { lab, sheet }: Quiz): void {
 
 const VERDICT_MARKS = { right: '✓', wrong: '✗', open: ' ', outdated: ' ' } as const;
 
-/** Prints all questions with their verdicts. A fact is shown only once it has been answered. */
+/**
+ * Prints all questions with their verdicts. A question's fact is shown only after a correct answer.
+ */
 function listQuestions(ui: Ui, quiz: Quiz, answers: AnswersFile): number {
   printHeading(ui, quiz);
   const { sheet } = quiz;

@@ -16,7 +16,7 @@ import { changeState } from '../workspace/state.ts';
 import { hasPortableInstall, installCourse } from '../workspace/vendor.ts';
 import { displayPath, findWorkspace } from '../workspace/workspace.ts';
 
-/** Progress and saved failures are committed. The rest of `.lab/` is made again when needed. */
+/** Progress and saved failures are committed. The rest of `.lab/` is regenerated on demand. */
 const GITIGNORE_PATTERNS = ['node_modules/', '.lab/*', '!.lab/state.json', '!.lab/failures/'];
 
 const formatJson = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
@@ -71,7 +71,10 @@ export const command = defineCommand({
   },
 });
 
-/** Returns its real path. @throws {UsageError} for a file, or a folder inside a checkout */
+/**
+ * Creates the folder and returns its real path. @throws {UsageError} for a file, or a folder inside
+ * a checkout
+ */
 function createRoot(folder: string): string {
   for (let ancestor = folder; ancestor !== dirname(ancestor); ancestor = dirname(ancestor)) {
     const isFile = existsSync(ancestor) && !statSync(ancestor).isDirectory();

@@ -109,7 +109,9 @@ export const command = defineCommand({
   },
 });
 
-/** A scenario takes no more seeds than the set has, so a short set limits them. */
+/**
+ * Enforces `seedsMax` by truncating the seed set, since a scenario uses only seeds from the set.
+ */
 function seedSetText(file: string | undefined, seedsMax: number | undefined): string | undefined {
   const text = file === undefined ? undefined : readText(file);
   if (seedsMax === undefined) return text;

@@ -110,7 +110,7 @@ function chooseRunFromArgs(
     return chooseRun(schedule.lab, schedule.scenario, { ...options, schedule });
   }
   const { slug, id } = resolveLabAndScenario(firstArg, secondArg);
-  // Without any argument, it is the run that `lab test` has just shown, which may be a shrunk one.
+  // With no arguments, replay the run that `lab test` last showed, which may be a shrunk one.
   const isShrunk =
     firstArg === undefined && loadSavedSchedule(findWorkspace(), slug, id) !== undefined;
   return chooseRun(slug, id, { shrunk: isShrunk && options.seed === undefined, ...options });

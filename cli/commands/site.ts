@@ -74,7 +74,7 @@ function requirePackages(): void {
   });
 }
 
-/** This comes before the build, so that nobody waits for a site that cannot be written. */
+/** Runs before the build, to fail fast on an unwritable folder. */
 function createFolder(folder: string): void {
   try {
     makeFolders(resolve(folder));

@@ -37,7 +37,7 @@ function helpLineFor(lab: Lab, folder: string, command: string): string {
   return `  api      ${displayPath(apiFileOf(lab))}`;
 }
 
-/** Why the lab cannot be tested on this machine, if that is so. */
+/** Why the lab cannot be tested on this machine; undefined if no obstacle is known. */
 async function whyNotRunnable(lab: Lab, language?: Language): Promise<string | undefined> {
   if (language !== 'go') return isOnServers(lab) ? whyPlatformUnsupported() : undefined;
   return goVersion().then(

@@ -89,7 +89,9 @@ export const command = defineCommand({
   },
 });
 
-/** Some options describe an empty cluster, and others the run of a scenario. */
+/**
+ * `--part` and `--nodes` apply only to an empty cluster; `--from` and `--whole` only to a scenario.
+ */
 function rejectInapplicableOptions(
   scenario: string | undefined,
   options: Readonly<Record<string, unknown>>,

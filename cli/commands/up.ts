@@ -219,7 +219,7 @@ async function describeScenarioCluster(
 ): Promise<string[]> {
   const { bold } = ui.style.colours;
   const { shell } = await loadSystem(on);
-  // A node without a number, such as Patroni's etcd, only serves the others.
+  // Skip auxiliary nodes, such as Patroni's etcd, whose names have no number.
   const lastNode = state.nodes.findLast(({ name }) => /\d$/.test(name))?.name ?? 'n1';
   return [
     ...wrap(scenario.title, 76).map((line, i) => bold(`${i === 0 ? scenario.id : '  '}  ${line}`)),

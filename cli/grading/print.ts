@@ -61,7 +61,7 @@ export async function gradeAndPrint(
 }
 
 /**
- * Lists the ignored files of a submission by reason, as the student may have meant them to count.
+ * Lists the ignored files of a submission by reason, as the student may expect them to be graded.
  */
 export function formatSkippedFiles(skippedFiles: readonly SkippedFile[], max = 3): string[] {
   const reasons = new Set(skippedFiles.map(({ reason }) => reason));

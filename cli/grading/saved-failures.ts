@@ -8,7 +8,9 @@ import type { Ui } from '../terminal/ui.ts';
 import { changeState, ensureLabState, recordFailures } from '../workspace/state.ts';
 import type { TestRequest } from './test-run.ts';
 
-/** Replays the shrunk run of `scenario`, and those of hunts, which no scenario reproduces. */
+/**
+ * Replays the shrunk run of `scenario`, and all saved hunt failures, which no scenario reproduces.
+ */
 export async function replaySavedFailures(
   ui: Ui,
   request: TestRequest,

@@ -1,4 +1,4 @@
-/** Finds the stubs that a failing run needed, among the files of a workspace. */
+/** Finds the unimplemented stubs in a workspace that a failing run depends on. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
  * One run of `lab test`, alone or in watch mode: grades the submission, records the outcome, and
- * prints it. What needs attention comes last, so that it stays on screen.
+ * prints it. Failures are printed last, so that they stay on screen.
  */
 import { runBenchmark } from '../../grader/grading/benchmark.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
@@ -36,7 +36,9 @@ export interface TestRequest {
 
 /** Types are checked in parallel with grading. A slow compiler must not hold up the result. */
 export const TYPE_CHECK_WAIT_MS = 1500;
-/** `--verbose` shows only so many failures in full, because later ones are often the same bug. */
+/**
+ * `--verbose` shows at most this many failures in full, because later ones are often the same bug.
+ */
 const VERBOSE_FAILURES_MAX = 3;
 const DEFAULT_ROWS = 24;
 /** A failure is followed by an empty line, the hint or the keys, and the prompt. */

@@ -95,7 +95,7 @@ export async function awaitWithTimeout<T>(
   return Promise.race([check, timeout]).finally(() => clearTimeout(timer));
 }
 
-/** Prints nothing if the submission does not build: that problem is often the same error. */
+/** Prints nothing if the submission does not build, as type errors often repeat the build error. */
 export function showTypeErrors(
   ui: Ui,
   { problems }: Report,

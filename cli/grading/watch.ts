@@ -22,7 +22,7 @@ const DEBOUNCE_MS = 40;
  */
 export type ScenarioActions = Readonly<Record<string, (scenario: string) => Promise<unknown>>>;
 
-/** `request.lab` is the lab of the course: the student's scenarios are reloaded for each run. */
+/** `request.lab` excludes the student's own scenarios, which are reloaded for each run. */
 export async function watch(
   ui: Ui,
   request: TestRequest,

@@ -9,7 +9,7 @@ import { UsageError } from '../terminal/errors.ts';
 
 type CustomModel = CustomModelSpec<unknown, unknown, unknown>['model'];
 
-/** The checkers validate its members. @throws {UsageError} */
+/** The model's members are validated later, by the checkers. @throws {UsageError} */
 export async function loadCustomModel(file: string): Promise<CustomModel> {
   if (!existsSync(file)) {
     const problem = `the model ${JSON.stringify(file)} does not exist`;

@@ -4,7 +4,7 @@ import iconv from 'iconv-lite';
 import { HistoryError } from '../../grader/checkers/formats/parser.ts';
 import { detectUtf16 } from '../../grader/text/encoding.ts';
 
-/** This many bytes at the start tell the encoding, and whether the file is text at all. */
+/** The length of the prefix used to detect the encoding and binary files. */
 const SAMPLE_BYTES = 4096;
 
 /** @throws {HistoryError} if the bytes are not text */

@@ -56,7 +56,7 @@ export async function parseCheckOptions(options: CheckHistoryOptions): Promise<C
     initial: initial === undefined ? undefined : parseInitial(initial),
     allowNegative: allowNegative || undefined,
   };
-  // The checks above have tied each field to its model.
+  // The checks above ensure that each field is valid for this model.
   return { model, consistency, total, stepsMax, width, ...modelOptions } as CheckSpec;
 }
 

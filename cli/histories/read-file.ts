@@ -61,7 +61,7 @@ async function readChunk(descriptor: number): Promise<Buffer> {
       return buffer.subarray(0, readSync(descriptor, buffer));
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      // Windows ends a pipe with an error.
+      // Windows reports the end of a pipe as an error.
       if (code === 'EOF') return buffer.subarray(0, 0);
       if (code !== 'EAGAIN') throw error;
       await sleep(RETRY_MS);
@@ -77,9 +77,9 @@ export async function* gunzipIfNeeded(chunks: AsyncGenerator<Buffer>): AsyncGene
     yield* chunks;
   }
   try {
-    // A pipe may deliver the first byte alone, and no text begins with it.
+    // A pipe may deliver the first byte alone. That suffices, as no text begins with 0x1f.
     const isGzip = first[0] === 0x1f && (first.length === 1 || first[1] === 0x8b);
-    // An error of the pipeline also ends the loop over its last stream.
+    // The callback can ignore errors, because iterating the last stream throws them too.
     yield* isGzip ? pipeline(Readable.from(allChunks()), createGunzip(), () => {}) : allChunks();
   } catch (error) {
     if (error instanceof UsageError) throw error;

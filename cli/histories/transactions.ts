@@ -13,8 +13,8 @@ import { UsageError } from '../terminal/errors.ts';
 import type { HistoryReport } from './request.ts';
 
 /**
- * Restricts a spec to the levels that the file has enough information for. By default it is the
- * strongest of these. `limitation` says why there are no stronger ones. @throws {UsageError}
+ * Restricts a spec to the levels that the file has enough information for. `consistency` defaults
+ * to the strongest of these. `limitation` says why there are no stronger ones. @throws {UsageError}
  */
 export function restrictToProvableLevels(spec: TransactionSpec, raw: readonly RawOperation[]) {
   const { levels, why } = supportedLevels(raw);

@@ -111,7 +111,7 @@ const whenAborted = (signal: AbortSignal) =>
 const isUserError = (error: unknown): error is Error =>
   error instanceof UsageError || error instanceof LabLoadError;
 
-/** A fault of the grader goes to the terminal with its stack, and the server goes on. */
+/** Logs an internal error to the terminal with its stack trace. The server keeps running. */
 function describeError(ui: Ui, error: unknown): string {
   if (isUserError(error)) return error.message;
   ui.err(`lab: ${error instanceof Error ? error.stack : error}`);

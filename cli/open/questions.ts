@@ -11,7 +11,9 @@ import { replayInWorker } from './replays.ts';
 
 export class Quizzes {
   readonly #root: string;
-  /** The last sheet of each lab. Making one takes many runs, which an answer must not wait for. */
+  /**
+   * Caches each lab's last sheet. Generating one takes many runs, too slow to repeat per answer.
+   */
   readonly #sheets = new Map<string, QuestionSheet>();
 
   constructor(root: string) {

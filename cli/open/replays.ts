@@ -68,6 +68,6 @@ export async function runReplayJob<Job extends ReplayJob>(
     });
   }
   if (outcome.result.kind === 'refused') throw new UsageError(outcome.result.message);
-  // The process answers each type of job with its type of value.
+  // The worker's result type always matches the job type.
   return outcome.result as BuildResult<ResultByJobType[Job['type']]>;
 }

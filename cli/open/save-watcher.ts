@@ -28,7 +28,7 @@ export async function watchSaves(root: string, { slug, uses = [] }: Lab): Promis
   return {
     listen(onSave) {
       watcher.on('all', (_event, path) => {
-        // The page itself writes the answers, and they change no run.
+        // Ignore the answers file: the page itself writes it, and it does not affect runs.
         if (!isSource(path) || basename(path) === ANSWERS_FILE) return;
         clearTimeout(timer);
         timer = setTimeout(onSave, DEBOUNCE_MS);

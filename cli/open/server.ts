@@ -5,7 +5,7 @@
  * - It listens on 127.0.0.1, which keeps other machines out.
  * - Every path begins with a random token, which keeps out other users and other pages. A cookie
  *   would not do: a browser sends it to every port of the host.
- * - It answers only to its own `Host`, so a name that is rebound to 127.0.0.1 gets nothing.
+ * - It checks the `Host` header, which prevents DNS rebinding.
  */
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
@@ -50,7 +50,7 @@ export interface ServerOptions {
 export interface RunningServer {
   /** The address of the front page, with the token. */
   readonly url: string;
-  /** Also ends the requests under way, and with them their tests. */
+  /** Also aborts in-flight requests and their tests. */
   close(): Promise<void>;
 }
 

@@ -217,7 +217,8 @@ async function requireMutant(entry: CatalogEntry, name: string): Promise<Mutant>
 }
 
 /**
- * Shrinks a run that has no saved schedule. Shrinking is deterministic, so the result is the same.
+ * Shrinks a run that has no saved schedule. Shrinking is deterministic, so the plan is
+ * reproducible.
  */
 async function shrink(
   lab: SimulatedLab,

@@ -1,7 +1,4 @@
-/**
- * Checks a run against the specification that its lab names, and describes the first event that it
- * does not allow.
- */
+/** Checks a run against its lab's specification, and describes the first event that violates it. */
 import { framesOf, type LoadedBundle, sourceLines } from '../../grader/bundler/loaded-bundle.ts';
 import type { Conformance } from '../../grader/lab/conformance.ts';
 import { sanitize } from '../../grader/results/sanitize.ts';

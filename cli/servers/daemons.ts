@@ -41,7 +41,10 @@ export interface RunningCluster extends ClusterInfo {
 const stateFolder = (root: string) => join(root, '.lab', 'up');
 const stateFile = (root: string, lab: string) => join(stateFolder(root), `${lab}.json`);
 
-/** Starts a daemon, and resolves once the scenario has broken the cluster. @throws {Error} */
+/**
+ * Starts a daemon, and resolves once the cluster is up and any scenario has injected its faults.
+ * @throws {Error}
+ */
 export async function startDaemon(
   root: string,
   options: DaemonOptions,

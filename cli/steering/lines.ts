@@ -11,7 +11,7 @@ import { availableCommands } from './parse.ts';
 const COLUMNS = 80;
 const USAGE_COLUMNS = 28;
 
-/** A step can name a method of the submission, which may have any characters. */
+/** Sanitises the line, because a step may include an arbitrary method name from the submission. */
 const fitLine = (text: string) => truncate(sanitize(text), COLUMNS);
 
 /** Wraps `text` beside a label. */

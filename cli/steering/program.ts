@@ -69,7 +69,7 @@ export class ProgramCache {
   }
 }
 
-/** The name, size and time of each source file below a folder, which need not exist. */
+/** The path, size and mtime of each source file below a folder, which need not exist. */
 function collectFileSignatures(path: string): string[] {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats?.isDirectory())

@@ -51,7 +51,7 @@ export interface PromptOptions {
   readonly input: NodeJS.ReadableStream;
 }
 
-/** Returns the exit code for the run as it was left. */
+/** Returns the exit code for the final state of the run. */
 export async function steerAtPrompt(ui: Ui, options: PromptOptions): Promise<number> {
   const { runScript, script, input } = options;
   const prompt = new Prompt(

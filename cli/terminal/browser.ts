@@ -8,7 +8,7 @@ import { spawn } from 'node:child_process';
 export function openInBrowser(file: string): void {
   const commands: Partial<Record<NodeJS.Platform, string[]>> = {
     darwin: ['open', file],
-    // `cmd /c start` would take what follows an & for another command.
+    // `cmd /c start` would treat & as a command separator.
     win32: ['rundll32', 'url.dll,FileProtocolHandler', file],
   };
   const [command = '', ...args] = commands[process.platform] ?? ['xdg-open', file];

@@ -14,7 +14,7 @@ const OPTION_BY_TLC_FLAG = new Map([
   ['-workers', '--workers'],
 ]);
 
-/** Flags for TLC's own files and output, and for what is always done here. */
+/** Flags that only affect TLC's own files and output, or that request our default behaviour. */
 const IGNORED_FLAGS = new Set('-cleanup -difftrace -modelcheck -noGenerateSpecTE'.split(' '));
 
 /**
@@ -29,7 +29,7 @@ export function fromTlcFlags(argv: readonly string[]): string[] {
     if (arg === '-simulate')
       translated.push('--simulate', parseRunCount(next.includes('=') ? rest.shift() : undefined));
     else if (arg === '-coverage') {
-      // TLC takes the minutes between two reports.
+      // Skip TLC's argument, the reporting interval in minutes.
       if (/^\d+$/.test(next)) rest.shift();
       translated.push('--coverage');
     } else if (arg === '-dump') {

@@ -9,8 +9,8 @@ const isInstalled = findInstallRoot(ROOT) !== undefined;
 
 /**
  * A tsconfig for code in any folder that imports `faultlab`: the course's own settings, plus the
- * paths of that package and of Node's types. Declarations can go stale in a checkout, so there the
- * paths lead to the sources by default.
+ * paths of that package and of Node's types. In a checkout the paths point to the sources by
+ * default, because declarations can go stale.
  */
 export function buildTsconfig({ usesDeclarations = false } = {}): {
   extends: string;

@@ -3,7 +3,7 @@ import type { Lab } from '../../grader/lab/lab.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findLab } from './select.ts';
 
-/** @throws {UsageError} if there is no lab, or one is built on a lab that is not among them */
+/** @throws {UsageError} if `slugs` is empty or omits a dependency of one of its labs */
 export async function loadLabsToExport(slugs: readonly string[]): Promise<Lab[]> {
   if (slugs.length === 0)
     throw new UsageError({ problem: '--labs names no lab', advice: 'name some, or leave it out' });

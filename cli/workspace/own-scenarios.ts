@@ -27,7 +27,7 @@ export async function addOwnScenarios(root: string, lab: Lab): Promise<LabWithOw
   const source = join(workFolder(root, lab.slug), OWN_SCENARIOS_FILE);
   if (!isSimulated(lab) || !existsSync(source)) return { lab };
   const compiled = await compileModule(root, relative(root, source));
-  // Node never imports a file twice, so each version needs a name of its own.
+  // Node caches imported modules by path, so each version needs a unique file name.
   const hash = createHash('sha256').update(compiled.code).update(compiled.map).digest('hex');
   const file = customLabFile(root, lab.slug, COMPILED_PREFIX + hash.slice(0, 12));
   const { error, data } = schemaFor(lab).safeParse(await importCompiled(compiled, file));

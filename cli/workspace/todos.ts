@@ -1,4 +1,4 @@
-/** Finds the TODO markers in a student's TypeScript and TLA+ files. */
+/** Finds the TODO markers in a student's TypeScript, Go and TLA+ files. */
 import { join } from 'node:path';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { readText } from '../../grader/os/files.ts';
@@ -15,7 +15,8 @@ export const editableFilesIn = (folder: string, { given }: Pick<Lab, 'given'>): 
 
 /**
  * Sorted by part: `TODO(A)` before `TODO(B2)`. Markers that name no part come last. Within a part,
- * files come in the order in which that part of the handout names them, or else its introduction.
+ * files are ordered by their first mention in the handout from that part's heading on, then by any
+ * earlier mention.
  */
 export function findTodos(folder: string, lab: LabOutline, handout = ''): LocatedTodo[] {
   const handoutPositionOf = ({ file, target }: LocatedTodo) => {

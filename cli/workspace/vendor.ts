@@ -1,6 +1,7 @@
 /**
  * Installs the running course into a workspace, from a tarball that stays in its `vendor/`. The
- * course is on no registry, so only then does `npm ci` work in a clone, in CI and in a container.
+ * course is not published to a registry, so `npm ci` needs that tarball in a clone, in CI and in a
+ * container.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -57,7 +58,7 @@ async function packCourse(): Promise<Buffer> {
   }
 }
 
-/** An installed package cannot be built again, and npm 10 tries that even with --ignore-scripts. */
+/** An installed package cannot be rebuilt, but npm 10 runs its build even with --ignore-scripts. */
 function copyWithoutScripts(target: string): string {
   cpSync(ROOT, target, { recursive: true, filter: (path) => path !== join(ROOT, 'node_modules') });
   const { scripts, ...manifest } = readManifest(ROOT);

@@ -40,8 +40,8 @@ export function displayPath(path: string, cwd = process.cwd()): string {
 }
 
 /**
- * All files below a folder, sorted, without node_modules and hidden files. Their names are relative
- * and have `/` on every system, as those in the definition of a lab do.
+ * All files below a folder, sorted, without node_modules and hidden files. Paths are relative and
+ * use `/` on every platform, as in a lab's definition.
  */
 export function listFiles(folder: string, subfolder = ''): string[] {
   if (!existsSync(join(folder, subfolder))) return [];
@@ -112,7 +112,7 @@ export function newBackupFolder(root: string, name: string, now = new Date()): s
 /** Copies `work/<lab>/` to a new backup folder, and returns that. */
 export function backUp(root: string, slug: string, now = new Date()): string {
   const target = newBackupFolder(root, slug, now);
-  // The copy gets its final name last, so an interrupted one never looks like a backup.
+  // Copy and then rename, so that an interrupted copy never looks like a backup.
   const partialFolder = `${target}.part`;
   rmSync(partialFolder, { recursive: true, force: true });
   cpSync(workFolder(root, slug), partialFolder, { recursive: true });

@@ -22,9 +22,9 @@ export interface Backend {
   test(lab: string, options: TestOptions): Promise<TestOutcome>;
   /** Records that the hints under `key` have been read up to `stage`, which starts at 1. */
   markHintRead(lab: string, hint: { readonly key: string; readonly stage: number }): Promise<void>;
-  /** `signal` aborts when nobody waits for the result any more. */
+  /** `signal` aborts when the result is no longer needed. */
   replay(lab: string, run: RunSelector, signal: AbortSignal): Promise<BuildResult<RunPageData>>;
-  /** The questions of `lab explain`. Without this, the application offers none. */
+  /** The questions of `lab explain`. If absent, the application shows no questions. */
   readonly questions?: {
     load(lab: string, signal: AbortSignal): Promise<BuildResult<Quiz>>;
     /** Records one try. Rejects a malformed answer, which does not count as one. */
@@ -66,7 +66,7 @@ export interface TestOptions {
 
 export interface TestOutcome {
   readonly report: Report;
-  /** Names the code that the first failing run needed and that is still the skeleton's. */
+  /** Describes the unimplemented stubs that the first failing run depends on. */
   readonly stubs?: { readonly scenario: string; readonly text: string } | undefined;
   /** Lines such as `raft.ts(3,7): error TS…`. They are warnings: the grader strips the types. */
   readonly typeErrors?: readonly string[] | undefined;

@@ -1,5 +1,5 @@
 /**
- * Bundles the application for a browser. What `import()` loads becomes a file of its own, so a page
+ * Bundles the application for a browser. Each dynamic import becomes a separate chunk, so a page
  * fetches the editor, the viewer and steering only when it shows them.
  */
 import { join, relative } from 'node:path';
@@ -18,7 +18,7 @@ export const CONTENT_SECURITY_POLICY = [
 ].join('; ');
 
 /**
- * The build bundles these into one file, which is the only Preact that an installed package has.
+ * The build vendors these modules into one file. An installed package has no other copy of Preact.
  */
 const PREACT_MODULES = ['preact', 'preact/hooks', 'preact/jsx-runtime', '@preact/signals'];
 const PREACT_FILE = join(ROOT, 'dist', 'vendor', 'preact.js');

@@ -140,7 +140,7 @@ class ContentBuilder {
     return page;
   }
 
-  /** A missing file is empty, or has only the heading `title`. */
+  /** For a missing file, returns `title` as a heading, or '' without a title. */
   #readText(path: string, title?: string): string {
     const bytes = this.#source.files.get(path);
     if (bytes !== undefined) return decodeText(bytes);
@@ -158,7 +158,7 @@ class ContentBuilder {
 
   #render(sourcePath: string, text: string): RenderedMarkdown {
     return renderMarkdown(text, (target, kind) => {
-      // An image from another host would tell that host who reads the page.
+      // Drop external images, which would let another host track readers.
       if (/^[a-z]+:|^\/\//i.test(target)) return kind === 'link' ? target : undefined;
       const [relativePath = '', section] = target.split('#').map(decodeLeniently);
       const path =

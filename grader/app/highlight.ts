@@ -1,6 +1,6 @@
 /** Marks the comments, keywords and literals of TypeScript, for code in handouts. */
 
-/** A snippet need not parse, so this only tells tokens apart. A wrong colour does no harm. */
+/** Snippets may not parse, so this only tokenises. A wrong colour does no harm. */
 const TOKEN = new RegExp(
   [
     /(?<comment>\/\/.*|\/\*[\s\S]*?\*\/)/,

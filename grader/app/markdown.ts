@@ -21,7 +21,7 @@ export interface RenderedMarkdown {
   readonly sections: readonly Section[];
 }
 
-/** Maps the target of a link or an image to its address. Without one, only its text is shown. */
+/** Maps a link or image target to a URL. If it returns undefined, only the text is shown. */
 export type ResolveLink = (target: string, kind: 'link' | 'image') => string | undefined;
 
 const markdown = new MarkdownIt({ html: true });
@@ -33,7 +33,7 @@ const { rules } = markdown.renderer;
 
 rules.html_inline = (tokens, i) => renderHtml(tokens[i]?.content ?? '');
 rules.html_block = rules.html_inline;
-// What may scroll sideways must be reachable with the keyboard.
+// Scrollable regions must be keyboard-focusable.
 rules.table_open = () => '<div class="scrolls" tabindex="0"><table>';
 rules.table_close = () => '</table></div>';
 
@@ -88,7 +88,7 @@ function anchorHeadings(tokens: readonly Token[]): Omit<RenderedMarkdown, 'html'
     }
     const heading = textOf(token);
     const anchor = addAnchor(anchors, heading);
-    // An id could collide with one of the application.
+    // Use a data attribute, because an id could collide with the application's own ids.
     previousToken.attrSet('data-section', anchor);
     if (previousToken.tag === 'h1' && title === '') title = heading;
     else {

@@ -1,4 +1,4 @@
-/** Turns a sheet of questions into what a student may see of it. Pure. */
+/** Converts a question sheet to the student's view, without the correct answers. Pure. */
 import { type AnswersFile, gradeAnswers } from '../questions/answers.ts';
 import type { QuestionSheet } from '../questions/sheet.ts';
 import type { Quiz } from './backend.ts';

@@ -106,7 +106,9 @@ const steeringQueryOf = ({ atMs, solution, ...rest }: SteeringOptions = {}): Que
   solution: solution ? 1 : undefined,
 });
 
-/** Undefined if the address has none. With a scenario, the seed belongs to its run. */
+/**
+ * Undefined if the URL has no steering options. With a scenario, `seed` selects its run instead.
+ */
 function parseSteeringOptions(query: URLSearchParams): SteeringOptions | undefined {
   const [part, nodes, mutant] = ['part', 'nodes', 'mutant'].map(
     (name) => query.get(name) ?? undefined,

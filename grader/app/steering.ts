@@ -33,7 +33,7 @@ export interface SteeringBackend {
     options: SteeringStartOptions,
   ): Promise<BuildResult<SteeringStart>>;
   play(program: SteeredProgram, script: SteeringScript): Promise<BuildResult<SteeringFrame>>;
-  /** Adds it to the student's own scenarios, and returns its id and the name of the file. */
+  /** Appends `scenario` to the student's own scenarios, and returns its id and the file name. */
   save(lab: string, scenario: SteeredScenario): Promise<{ id: string; file: string }>;
 }
 

@@ -16,7 +16,7 @@ export type JobOutcome<Result> =
   | { readonly type: 'result'; readonly result: Result }
   /** The process has ended, and the next job gets a new one. */
   | { readonly type: 'lost'; readonly reason: string }
-  /** The same, at a limit of memory or CPU time that also fails a submission. */
+  /** The process ended at a memory or CPU limit that would also fail a submission. */
   | { readonly type: 'runaway'; readonly ruleId: string; readonly reason: string };
 
 function outcomeOfWorkerExit(cause: string): JobOutcome<never> {
@@ -34,7 +34,7 @@ function outcomeOfWorkerExit(cause: string): JobOutcome<never> {
 /** Runs a job of `bulk-worker.ts`. @throws {Error} when the job throws */
 export type RunJob<Job, Result> = (job: Job) => Promise<JobOutcome<Result>>;
 
-/** Calls `processItem` for each item, with a worker of its own for as long as that takes. */
+/** Calls `processItem` for each item. Each call has exclusive use of a worker. */
 export async function runInPool<Item, Job extends object, Result>(
   items: readonly Item[],
   processItem: (item: Item, runJob: RunJob<Job, Result>) => Promise<void>,

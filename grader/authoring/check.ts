@@ -31,7 +31,7 @@ import { checkSoundness, describeFailure, REFERENCE } from './soundness.ts';
 export interface LabCheckOptions {
   readonly lab: Lab;
   readonly mutants: readonly Mutant[];
-  /** Whether none was left out. Only then can their coverage be checked. @default true */
+  /** Whether `mutants` is complete, which the coverage checks require. @default true */
   readonly hasAllMutants?: boolean;
   readonly variants: readonly Variant[];
   /** The number of seeds per scenario that the solution must pass, to detect flakiness. */
@@ -85,8 +85,8 @@ export function findTemplatePlaceholders({ slug }: Lab): readonly string[] {
 }
 
 /**
- * CPU time of all scenarios of the solution with the seeds of `lab test`; undefined on real
- * servers.
+ * CPU time of all scenarios of the solution with the seeds of `lab test`; undefined unless the lab
+ * is simulated.
  */
 export async function measureTestCpuMs(lab: Lab): Promise<number | undefined> {
   if (!isSimulated(lab)) return undefined;

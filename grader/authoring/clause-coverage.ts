@@ -1,6 +1,6 @@
 /**
- * Compares what a lab promises with what it checks. Each function returns its problems, each with
- * what to do about it. A lab that declares no clauses or no envelope has none.
+ * Compares what a lab promises with what it checks. Each function returns problems with suggested
+ * fixes, or nothing if the lab does not declare the clauses or envelope to check.
  */
 import { type Clause, rulesOf } from '../lab/clause.ts';
 import { faultKindsOf } from '../lab/envelope.ts';

@@ -9,7 +9,10 @@ import { ROOT } from '../os/root.ts';
 import type { SystemName } from '../servers/systems.ts';
 import { type Lockfile, pruneLockfile, type Versions } from './lockfile.ts';
 
-/** An installed package has these inside `dist/`. A copy builds itself, and so needs them. */
+/**
+ * An installed package bundles these in `dist/`. An export builds from source, so it depends on
+ * them.
+ */
 const BUNDLED_PACKAGES = ['@hono/node-server', '@preact/signals', 'hono', 'markdown-it', 'preact'];
 
 interface SystemPackages {

@@ -1,6 +1,6 @@
 /**
- * The record of an exported course: its labs and file hashes. With it, a later export can add a lab
- * to it and still tell which files the instructor has edited there.
+ * The record of an exported course: its labs and file hashes. A later export uses the record to add
+ * labs and to detect the instructor's edits.
  */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -54,7 +54,7 @@ export function readRecord(folder: string): ReadRecordResult {
 }
 
 /**
- * Earlier versions wrote no record. Their programs are listed without a hash, so that an update
+ * Earlier versions wrote no record. Their source files are listed without a hash, so that an update
  * treats them as edited, and backs them up. On Windows those versions also exported hidden parts.
  */
 function inferRecord(folder: string): ExportRecord {

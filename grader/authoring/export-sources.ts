@@ -1,15 +1,15 @@
 /**
- * Reads the files that go into a copy of the course. A copy is the same on every system: its names
- * have `/`, and its text has LF, whatever the checkout or an author's editor has.
+ * Reads the files that go into a copy of the course. The output is platform-independent: paths use
+ * `/` and line endings are LF, regardless of the checkout or the author's editor.
  */
 import { type Dirent, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../os/root.ts';
 
-/** Contents by name. A name is relative, and has `/` on every system. */
+/** File contents by relative path, `/`-separated on every platform. */
 export type Files = ReadonlyMap<string, Buffer>;
 
-/** `vitest.config.ts` names `setup.ts`, so the tests of a lab in an editor need it. */
+/** `setup.ts` is exempt, because `vitest.config.ts` loads it for a lab's editor tests. */
 const GRADER_TEST_PATTERN =
   /\.test\.ts$|\/(__snapshots__|testdata)\/|^grader\/(tla\/)?testing\/(?!setup\.ts$)/;
 const EDITOR_TEST_PATTERN = /^(labs|outages)\/(?!kit\/)[^/]+\/[^/]+\.test\.ts$/;

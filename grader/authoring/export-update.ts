@@ -17,7 +17,7 @@ export interface UpdatePlan {
   readonly filesToBackUp: readonly string[];
 }
 
-/** Compares the copy in `folder` with its last export and with the new one, as a merge does. */
+/** A three-way comparison of the copy in `folder`, its last export and the new export. */
 export function planUpdate(
   folder: string,
   baseHashes: ExportRecord['files'],

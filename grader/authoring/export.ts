@@ -108,8 +108,8 @@ function referenceFiles(slug: string) {
 }
 
 /**
- * Adds the last files. Pages also link to other labs and to the pages for authors: those links are
- * removed.
+ * Adds `extraFiles`, and removes links to pages that are not exported, such as other labs and the
+ * authors' manual.
  */
 function finalizeExport(
   files: Map<string, Buffer>,

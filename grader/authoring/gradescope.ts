@@ -11,8 +11,8 @@ import { type Files, readTemplate } from './export-sources.ts';
 export const GRADESCOPE_DEFAULTS = { jobs: 1, minutes: 10 };
 
 /**
- * The seeds for each scenario, in labs whose reference would need more than half of the default time
- * with all of them (`npm run bench -- grading`). No limit is below the seeds of `lab test`.
+ * Caps the seeds per scenario for labs whose reference would otherwise take over half the default
+ * timeout (`npm run bench -- grading`). No cap is below the seed count of `lab test`.
  */
 export const GRADESCOPE_SEEDS_MAX: ReadonlyMap<string, number> = new Map([['sharded-kv', 12]]);
 

@@ -5,7 +5,7 @@
 import { posix } from 'node:path';
 
 export interface Link {
-  /** The target's path, from the same folder as that of the page. */
+  /** The target's path, relative to the same root as the page's path. */
   readonly path: string;
   /** What follows the `#`, or ''. */
   readonly anchor: string;

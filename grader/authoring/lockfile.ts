@@ -1,5 +1,5 @@
 /**
- * Cuts npm's lockfile down to some of the packages of its project. npm could do that, but it would
+ * Prunes an npm lockfile to a subset of the project's dependencies. npm could do that, but it would
  * need the network, and might choose other versions.
  */
 
@@ -40,7 +40,7 @@ export function pruneLockfile(lockfile: Lockfile, roots: RootDependencies): Lock
     withOptional: false,
   });
 
-  /** `npm ci --omit` goes by these flags, and does not compute them again. */
+  /** `npm ci --omit` trusts these flags and does not recompute them. */
   function withFlags(folder: string, entry: LockedPackage): LockedPackage {
     const { dev, optional, devOptional, peer, ...rest } = entry;
     const flags = {

@@ -1,4 +1,4 @@
-/** Finds the points of a simulated lab that a program earns without doing the work. */
+/** Finds the scenarios of a simulated lab that a no-op program passes. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { compileModule, importCompiled } from '../lab/compile-module.ts';
@@ -56,7 +56,7 @@ export async function runReference(
   return runs;
 }
 
-/** The ids of the scenarios that test what this program lacks, and that it passes all the same. */
+/** The ids of the scenarios that should detect this no-op program but pass it. */
 export async function scenariosPassedBy(
   lab: SimulatedLab,
   { bundle, isTestedBy }: LoadedNoOp,

@@ -1,7 +1,7 @@
 /**
  * No-op programs for any simulated lab. They are generated from its definition, or wrap the bundle
- * of its reference, or replace the repaired files of an outage. Points that they earn are points
- * that anybody gets for nothing.
+ * of its reference, or replace the repaired files of an outage. Any points that they earn require
+ * no work.
  */
 
 import { join } from 'node:path';
@@ -14,14 +14,17 @@ import type { CallOptions, Disk, NodeId, RpcError } from '../node.ts';
 import { readText } from '../os/files.ts';
 import { solutionFolder } from '../os/paths.ts';
 
-/** What the solution may need in a scenario. */
+/** A resource that the solution may use in a scenario. */
 export type Resource = 'disk' | 'network';
 
 export interface LoadedNoOp {
   /** What it does instead of the work: `sends nothing`. */
   readonly behaviour: string;
   readonly bundle: LoadedBundle;
-  /** Whether the scenario needs what this program lacks. If not, the program may pass it. */
+  /**
+   * Whether the scenario tests the behaviour that this program omits. If not, the program may pass
+   * it.
+   */
   readonly isTestedBy: (scenario: Scenario, usedResources: ReadonlySet<Resource>) => boolean;
   /** {@link NoOpProgram.expectedPasses} */
   readonly expectedPasses: NonNullable<NoOpProgram['expectedPasses']>;

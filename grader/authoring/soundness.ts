@@ -7,9 +7,7 @@ import type { Variant } from '../lab/mutant.ts';
 import { hasVariations, type Scenario } from '../lab/scenario.ts';
 import { type FailedSeed, runTasks } from './bulk-runs.ts';
 
-/**
- * A sweep makes hundreds of runs of each seed, so such a scenario gets this many times fewer seeds.
- */
+/** A sweep makes hundreds of runs per seed, so its seed count is divided by this factor. */
 const SWEEP_SEED_DIVISOR = 20;
 const SEEDS_SHOWN = 4;
 const EVIDENCE_CHARS_MAX = 400;

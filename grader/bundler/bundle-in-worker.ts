@@ -1,6 +1,6 @@
 /**
- * Bundles untrusted submissions in a worker process (`main.ts`). Source code that crashes the
- * compiler then costs its author a build problem, and affects nobody else.
+ * Bundles untrusted submissions in a worker process (`main.ts`). A compiler crash then becomes a
+ * build problem for that submission, and affects no other.
  */
 import { join, resolve } from 'node:path';
 import { ROOT } from '../os/paths.ts';
@@ -17,7 +17,7 @@ function createBundler(): WorkerProcess<LoadOptions, BundleResult> {
   const { NODE_OPTIONS: _, ...env } = process.env;
   return new WorkerProcess({
     file: join(ROOT, 'dist', 'grader', 'bundler', 'main.js'),
-    // The stack is smaller than a simulation worker's, so whatever V8 parses here, it parses there.
+    // The stack is smaller than a simulation worker's, so code that parses here also parses there.
     execArgv: ['--no-warnings', '--stack-size=800'],
     env,
     // Ctrl-C must reach only the command, which may want to finish its current work.

@@ -25,7 +25,7 @@ export interface LoadedBundle {
   readonly code: string;
   /** The bundle rewritten to use shared code, if that is possible; see `bundler/shared-code.ts`. */
   readonly sharedCode?: string | undefined;
-  /** Only a bundle for a browser has these. Each step passes its index among them. */
+  /** Browser bundles only. Each call of `STEP_FUNCTION` passes an index into this list. */
   readonly stepSites?: readonly StepSite[];
   readonly map: string;
   /** SHA-256 of the code, 16 hex digits. */

@@ -1,7 +1,7 @@
 /**
  * Instruments a bundle to report each step: one iteration of a loop, or one call of a function. A
  * browser cannot interrupt a script, so this is how `realm/scope/step-limit.ts` ends an endless loop
- * and finds its line. Every line keeps its number, and the source map follows the columns.
+ * and finds its line. Line numbers are preserved, and the source map's columns are adjusted.
  */
 import { type AnyNode, type Position, parse } from 'acorn';
 import { full } from 'acorn-walk';
@@ -112,7 +112,7 @@ const endOf = ({ loc, end }: AnyNode): OffsetPosition => ({
 
 const frameOf = ({ line, column }: Position) => `${BUNDLE_NAME}:${line}:${column + 1}`;
 
-/** Returns a function that tells in which column a position is after the insertions. */
+/** Returns a function that maps a position to its column after the insertions. */
 function createColumnShifter(insertions: readonly Insertion[]): (position: Position) => number {
   const byLine = new Map<number, Insertion[]>();
   for (const insertion of insertions)

@@ -24,7 +24,7 @@ import type { Model } from './model.ts';
 import type { CheckerOptions, CheckerResult, InvariantEvidence, ObjectEvidence } from './result.ts';
 import { checkSequential } from './sequential/check.ts';
 
-/** A spec whose model is complete. */
+/** A spec whose model has been resolved to a full `Model`. */
 export interface ResolvedModelSpec<State, Input, Output> extends CheckerOptions, ExplainOptions {
   readonly model: Model<State, Input, Output>;
   /** @default 'linearizable' */
@@ -34,7 +34,7 @@ export interface ResolvedModelSpec<State, Input, Output> extends CheckerOptions,
 /** The default step limit grows with the history, so that length alone never makes it undecided. */
 const STEPS_PER_OPERATION = 50;
 
-/** Each step of a search copies the set, so a longer history gets no longest order. */
+/** Each search step copies the set, so `longestOrder` is omitted for keys with more operations. */
 const SET_SEARCH_OPERATIONS_MAX = 500;
 
 type Checker = <State, Input, Output>(

@@ -43,7 +43,9 @@ import { ValueInterner } from './value.ts';
 import { isWeak } from './weak/models.ts';
 
 export type CheckRequest = TypedCheckRequest & {
-  /** The number of operations that were recorded. Those that constrain nothing may be gone. */
+  /**
+   * The number of operations that were recorded. `history` may omit those that constrain nothing.
+   */
   readonly recordedCount: number;
 };
 

@@ -1,6 +1,6 @@
 /**
  * Turns the times of a history into numbers. A double cannot hold nanoseconds since 1970, so
- * bigints and dates count from the first one that is read.
+ * bigints and dates become offsets from the first timestamp.
  */
 
 /** A time as a program records it. A string is a date in ISO 8601, in UTC unless it has a zone. */
@@ -33,7 +33,7 @@ export class Clock {
     return (date.ms - this.#origin.firstMs) * NANOSECONDS_PER_MS + date.nanoseconds;
   }
 
-  /** Formats a result of `read` as it was recorded; of a date, the time of day in UTC. */
+  /** Formats a result of `read` as it was recorded. Dates show only the time of day, in UTC. */
   readonly format = (time: number): string => {
     const origin = this.#origin;
     if (origin?.type === 'bigint') return `${origin.first + BigInt(Math.round(time))}`;

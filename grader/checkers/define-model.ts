@@ -36,7 +36,7 @@ type AnyModel = Model<unknown, unknown, unknown>;
 const guardedModels = new WeakSet<object>();
 
 /**
- * Declares a model of one's own. With `nextStates`, a state of the result is the list of all states
+ * Defines a custom model. With `nextStates`, the returned model's state is the list of all states
  * that are still possible. @throws {ModelError}
  */
 export function defineModel<State, Input, Output>(

@@ -65,15 +65,15 @@ export interface Model<State, Input, Output> {
 
 /**
  * Returns false if the remaining operations cannot be linearized from `state`. `isLinearized(i)`
- * says which ones already are. It may pass an impossible operation to `reportInfeasible`;
- * the explanation starts there.
+ * says which ones already are. It may pass an impossible operation to `blame`; the explanation
+ * starts there.
  */
 export type LookAhead<State> = Callback<
   [state: State, isLinearized: (operation: number) => boolean, blame?: (operation: number) => void],
   boolean
 >;
 
-/** A function that is typed like a method, so that any model counts as one of unknown states. */
+/** Typed as a method for bivariance, so that any model is assignable to `Model<unknown, …>`. */
 type Callback<Parameters extends unknown[], Result> = {
   call(...parameters: Parameters): Result;
 }['call'];

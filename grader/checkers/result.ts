@@ -60,6 +60,6 @@ export interface CheckerOptions {
   readonly width?: number;
   /** Formats a time. @default as it was recorded */
   readonly showTime?: (time: number) => string;
-  /** Is called between the keys of a history, with the share of its operations that is done. */
+  /** Called between keys, with the fraction of operations checked so far. */
   readonly onProgress?: (share: number) => void;
 }

@@ -1,7 +1,6 @@
 /**
- * Validates inputs and outputs for a model. A model takes an output of `undefined` for "no answer
- * came", so a read that returned `undefined`, as `Map.get` does for a lost write, would always
- * pass.
+ * Validates inputs and outputs for a model. A model treats an `undefined` output as indeterminate,
+ * so a read that returned `undefined`, as `Map.get` does for a lost write, would always pass.
  */
 import { type History, locationOf, MalformedHistory, type Operation } from './history.ts';
 import type { Model } from './model.ts';
@@ -141,7 +140,7 @@ export const isBuiltIn = ({ step }: { readonly step?: unknown }) => SHAPES.has(s
 /** An output that no model expects. If a model rejects it, that model checks the output. */
 const SENTINEL_OUTPUT = Object.freeze({});
 
-/** All that is known of a user's model: an operation whose output it checks must have one. */
+/** The only rule for a custom model: an output must be present if the model checks it. */
 function customShape(model: Model<unknown, unknown, unknown>): ShapeValidator {
   const checksOutput = (input: unknown) => {
     if (model.step(model.initial, input, undefined) === undefined) return false;

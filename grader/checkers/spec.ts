@@ -32,7 +32,7 @@ export interface CustomModelSpec<State, Input, Output> extends CheckerOptions {
   readonly consistency?: (typeof OBJECT_LEVELS)[number];
 }
 
-/** The same for a built-in model, by the name that it has on the command line. */
+/** Like `CustomModelSpec`, for a built-in model given by its command-line name. */
 export interface BuiltInModelSpec extends CheckerOptions {
   readonly model: (typeof OBJECT_MODELS)[number];
   /** @default 'linearizable' */

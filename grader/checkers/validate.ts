@@ -94,8 +94,8 @@ function hasSpan<Recorded extends RecordedOperation>(
 }
 
 /**
- * Refuses a client with two operations at once, for checks of the order of each client. Its
- * calls would be taken for an order that they never had. @throws {MalformedHistory}
+ * Rejects overlapping operations of one client, which a check of session order would wrongly treat
+ * as ordered. @throws {MalformedHistory}
  */
 export function requireSequentialClients(history: readonly SpanWithLine[]): void {
   const lastOpByClient = new Map<string, Span>();

@@ -76,7 +76,8 @@ export function runChecker(request: CheckRequest): CheckerResult<Evidence> {
 /**
  * Checks a history from a simulation. Nothing is validated, since a wrong output is the
  * submission's fault, and a history without a success is legal. The clients of a lab are
- * interchangeable, so a legal timing may overlap an operation of the same client.
+ * interchangeable, so the timing suggested in `legalIf` may overlap another operation of the same
+ * client.
  */
 export function verifySimulatedHistory<State, Input, Output>(
   history: History<Input, Output>,

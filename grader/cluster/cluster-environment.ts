@@ -138,7 +138,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
   afterStep(process: SimProcess): void {
     const { recorder, hooks } = this.#options;
     const isObserved = process.isUp && this.#isObserved[process.index] === true;
-    // The trace should show what the event that ended the run has done to its node.
+    // Trace the state changes made by the event that ended the run.
     if (hooks.pendingFinding && isObserved && this.keepsTrace)
       recorder.recordChanges(process, this.#inspect(process));
     hooks.throwIfFailed();

@@ -240,7 +240,9 @@ export class Delivery {
     };
   }
 
-  /** The filter runs while the sender is on the stack, which must not get its exceptions. */
+  /**
+   * The filter runs on the sender's stack, so defer its exceptions to hide them from the sender.
+   */
   #filter(wire: WireMessage): FilterDecision {
     try {
       return this.#network.filter?.(wire);

@@ -49,7 +49,7 @@ export interface FaultTarget {
   readonly reorder: (messages: number, picks: readonly number[]) => void;
 }
 
-/** The target of a fault, and a function with which it describes itself in the trace. */
+/** The target of a fault, and a function that records the fault in the trace. */
 interface FaultContext extends FaultTarget {
   readonly recordFault: (
     text: string,

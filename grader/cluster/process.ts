@@ -34,7 +34,7 @@ interface CpuJob {
 }
 
 const TIMER_EVENT = { kind: 'timer' } as const;
-/** The number of log lines per node. Later lines are dropped. */
+/** The limit on log lines per node. Later lines are dropped. */
 export const LOG_LINES_MAX = 20_000;
 const UPTIME_MS_MAX = 24 * 3600 * 1000;
 

@@ -152,9 +152,7 @@ export class Recorder {
     this.#lastState[process.index] = undefined;
   }
 
-  /**
-   * Records a change of role, which stories of replicated systems are built on. It is not hashed.
-   */
+  /** Records a role change, for the failure stories of replicated systems. It is not hashed. */
   #recordRoleChange(process: SimProcess, state: unknown): void {
     const { role, term, epoch } = (state ?? {}) as Record<string, unknown>;
     if (typeof role !== 'string' || this.#lastRole[process.index] === role) return;

@@ -32,7 +32,7 @@ import {
 import type { Student } from './student.ts';
 
 export type SubmissionToGrade =
-  /** `references` are folders that stand in for labs that this one is built on. */
+  /** `references` are the reference solutions that replace this lab's dependencies. */
   (Submission & { readonly references: Readonly<Record<string, string>> }) | InvalidSubmission;
 
 /** Why none of a student's work can be graded. Both fields are stored in the result line. */

@@ -1,8 +1,8 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
 /**
- * Reads a file that a user has named; undefined if it has more than `bytesMax`. A large file is
- * refused by its size. A pipe has none, and is read no further than the limit.
+ * Reads a file that a user has named; undefined if it has more than `bytesMax`. A regular file is
+ * rejected unread, by its size. A pipe is read only until it exceeds the limit.
  */
 export function readBounded(path: string, bytesMax: number): Buffer | undefined {
   const file = openSync(path, 'r');

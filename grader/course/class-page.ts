@@ -203,9 +203,7 @@ function formatFailure(
   return sanitize(failureLines(lab, scenario, style).join('\n'));
 }
 
-/**
- * Prefers double quotes, which Windows knows too, unless a shell would expand something in them.
- */
+/** Prefers double quotes, which also work on Windows, unless a shell would expand the text. */
 function shellQuote(text: string): string {
   if (/^[\w./:@+-]+$/.test(text)) return text;
   return /["$`!]/.test(text) ? `'${text.replaceAll("'", "'\\''")}'` : `"${text}"`;

@@ -93,7 +93,7 @@ export async function readItem(item: DownloadItem, bytesMax: number): Promise<Bu
   return readZip(zipSource.file, (read) => read(entry));
 }
 
-/** Whether an item on disk has the files of one in a zip file, with equal sizes and sources. */
+/** Whether `diskItem` has all files of a zipped item, by size and, for source files, by CRC. */
 export function isUnpackedFrom(diskItem: DownloadItem, { type, zipSource }: DownloadItem): boolean {
   const files = zipSource?.entries.filter((entry) => entry.type === 'file') ?? [];
   return files.every(({ path, bytes, header }) => {

@@ -88,7 +88,7 @@ function gradesCsv({ columns, markedResults, gradebook }: MarksExportOptions): s
   const rows = markedResults.map((entry) => {
     const { student, result } = entry;
     const { lab, report, conditions, cause } = result;
-    // Nothing submitted is 0 points. Any other missing mark is still open, and has empty cells.
+    // Nothing submitted is 0 points. Any other missing mark is pending, and gets empty cells.
     const mark = cause === 'absent' ? applyLatePenalty(0, student, undefined) : entry.mark;
     return [
       ...columns.map((column) => student.columns[column] ?? ''),

@@ -2,8 +2,8 @@
  * The file for importing marks into the platform: the roster as it came, with one row for each
  * student and the marks in the platform's own column.
  *
- * - Canvas reads the columns of the student in a fixed order, and takes every other column for an
- *   assignment. An empty cell erases a mark.
+ * - Canvas reads the student columns in a fixed order, and treats all other columns as assignments.
+ *   An empty cell erases a mark.
  * - Moodle reads the participant, the mark, the time of its last change and the feedback. An empty
  *   mark changes nothing.
  */
@@ -27,7 +27,7 @@ export interface Gradebook {
   readonly csv: string;
   /** Sentences that the instructor should read before importing. */
   readonly remarks: readonly string[];
-  /** What the gradebook has for a result, such as `8/10`, if that is not the result's own mark. */
+  /** The gradebook value, such as `8/10`, of each result whose own mark differs from it. */
   readonly differingMarks: ReadonlyMap<MarkedResult, string>;
 }
 
@@ -121,7 +121,7 @@ function rowsOf(roster: Roster, students: readonly Student[], columns: readonly 
     '';
   if (kind?.platform !== 'canvas') {
     const headers = [...new Set([...table.header, ...markHeaders])];
-    // Moodle would take an apostrophe for a change of the teacher's feedback.
+    // Do not escape cells after the mark: Moodle would import the apostrophe as edited feedback.
     const markIndex = kind?.participant
       ? headers.indexOf(kind.assignment?.mark ?? '')
       : headers.length;

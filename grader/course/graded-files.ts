@@ -1,6 +1,6 @@
 /**
  * Keeps the files of each submission that failed a scenario, as they were graded. The download may
- * be a zip file or be gone, and a run can be shown only with the code that made it.
+ * be a zip file or be gone, and replaying a run needs the original code.
  */
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';

@@ -18,7 +18,7 @@ export interface StudentKeys {
   readonly ids: readonly QualifiedId[];
   /** Full names and the local parts of email addresses. Two students may share one. */
   readonly aliases: readonly string[];
-  /** The platform whose own id of the student is among `ids`. */
+  /** The platform whose user id for this student is in `ids`. */
   readonly platform?: Platform | undefined;
 }
 

@@ -59,7 +59,7 @@ export async function locateUploads(
   const topLevel = await search(base);
   if (hasMatches(topLevel) && isExplicit)
     return { type: 'found', folder: topLevel, redundantZips: [] };
-  // A stray file beside the roster must not hide the download, but folders there are the class.
+  // A stray matching file must not hide the download. If folders match, search only zip files.
   const hasFolders = [...topLevel.byStudent.values()].some(
     ({ upload }) => upload.type === 'folder',
   );
@@ -89,9 +89,7 @@ export async function locateUploads(
 
 const hasMatches = ({ byStudent }: SearchedFolder) => byStudent.size > 0;
 
-/**
- * Comparing names is not enough: a second download from Moodle has the same ones, with newer work.
- */
+/** Comparing names is not enough: a later Moodle download has the same names but newer work. */
 function containsAllItems(folder: SearchedFolder, other: SearchedFolder): boolean {
   const byName = new Map(folder.items.map((item) => [item.name.normalize('NFC'), item]));
   return other.items.every((item) => {

@@ -111,7 +111,7 @@ function markHeadersOf({ table, kind }: Sheet): readonly string[] {
 
 const titleOf = (header: string) => CANVAS_ASSIGNMENT.exec(header)?.[1] ?? header;
 
-/** Words that titles have around the subject, and that Moodle adds to them in its export. */
+/** Generic words in assignment titles, including those that Moodle adds on export. */
 const FILLER_WORD = /^(\d+|(lab|assignment|homework|hw|project|exercise|aufgabe)\d*|real|punkte)$/;
 
 /** Reduces `Lab 3: KV Raft` to `kvraft`. `Raft quiz` is not reduced to `raft`. */

@@ -1,6 +1,5 @@
 /**
- * Recognises the platform that exported a roster, by columns that only it writes, and where that
- * file has its marks.
+ * Detects which platform exported a roster from its distinctive columns, and finds the mark column.
  */
 import { classifyHeader, normalizeHeader } from './columns.ts';
 import type { Platform } from './keys.ts';
@@ -9,11 +8,11 @@ import type { Table } from './table.ts';
 export interface RosterKind {
   /** As in "this is a Canvas gradebook". */
   readonly description: string;
-  /** Set if the file has the ids with which this platform names its downloads. */
+  /** Set if the roster has the ids that this platform uses in the file names of a download. */
   readonly platform?: Platform;
   /** For the file of a single assignment: the headers of the mark and of its maximum. */
   readonly assignment?: { readonly mark: string; readonly maximum: string };
-  /** For a Moodle worksheet: the header of `Participant 7001`. */
+  /** For a Moodle worksheet: the header of the column with values like `Participant 7001`. */
   readonly participant?: string;
 }
 
@@ -60,8 +59,9 @@ export const CANVAS_ASSIGNMENT = /^(.*)\s[(（]\d+[)）]$/;
 const WORKSHEET = 'a Moodle grading worksheet';
 
 /**
- * A worksheet is written in the teacher's language. In each, one header names the column of the
- * mark in parentheses, as `Last modified (grade)` does, and the maximum follows the mark.
+ * A worksheet is written in the teacher's language. In every language, one header names the mark
+ * column in parentheses, as `Last modified (grade)` does, and the maximum is in the column after
+ * the mark.
  */
 function detectWorksheet({ header, rows }: Table): RosterKind | undefined {
   const parenthesizedNames = header

@@ -44,7 +44,7 @@ const resultLineSchema = z.strictObject({
   cause: causeSchema.optional(),
   /** The names of the first few submitted files that no lab can use. */
   leftOut: z.array(z.string()).optional(),
-  /** What the download said about the upload, since `lab merge` has no download. */
+  /** Upload metadata, stored because `lab merge` has no access to the download. */
   platformTime: z.string().optional(),
   isMarkedLate: z.literal(true).optional(),
   report: reportSchema.optional(),
@@ -66,8 +66,7 @@ export function readResults(file: string): Map<string, ResultLine> {
   if (!existsSync(file)) return new Map();
   const byStudent = new Map<string, ResultLine[]>();
   const add = (result: ResultLine) => {
-    // "Nothing to grade" is about all labs, so it replaces their results and any result replaces
-    // it.
+    // A `NO_LAB` line supersedes all of a student's results, and any later result supersedes it.
     const isCurrent = ({ lab }: ResultLine) =>
       ![lab, result.lab].includes(NO_LAB) && lab !== result.lab;
     byStudent.set(result.student, [

@@ -133,7 +133,7 @@ async function rosterFromCsv(path: string, options: RosterOptions): Promise<Rost
       ? { type: 'named', path: resolveStudentDir(path, dir) }
       : { type: 'none' };
     const match = matches?.get(entry.name) ?? { ...options.storedMatches?.get(entry.name), upload };
-    // A student may have submitted again between the two downloads, and the later work is graded.
+    // A student may have resubmitted since the roster was exported, so prefer the upload's time.
     const isOutdated = kind?.platform === 'gradescope' && match.platformTime !== undefined;
     return withMatch(isOutdated ? { ...entry, time: undefined } : entry, match);
   });
@@ -186,7 +186,7 @@ const resolveStudentDir = (roster: string, dir: string) =>
 
 type MatchedEntry = Omit<Student, 'submittedAt'> & Pick<RosterEntry, 'time'>;
 
-/** Adds the upload, and the platform's time of it if the roster has none. */
+/** Adds the upload, and uses the platform's timestamp if the roster has none. */
 function withMatch(
   entry: Omit<RosterEntry, 'dir' | 'keys'>,
   { upload, platformTime, isMarkedLate }: Match,

@@ -11,7 +11,7 @@ export interface Student {
   readonly upload: Upload;
   /** ISO 8601. */
   readonly submittedAt?: string;
-  /** The time as the download has it, if it has one. */
+  /** The raw submission time from the download, if any. */
   readonly platformTime?: string;
   /** Canvas says that an upload was late, but not by how much. */
   readonly isMarkedLate?: true;
@@ -22,7 +22,7 @@ export interface Student {
 
 export type Upload =
   | { readonly type: 'none' }
-  /** Only the instructor can tell which of several is the student's. */
+  /** The match is ambiguous or a symlink, and the instructor must resolve it. */
   | { readonly type: 'unclear'; readonly reason: string }
   /** The absolute path of a folder or zip file that the roster names. It must exist. */
   | { readonly type: 'named'; readonly path: string }

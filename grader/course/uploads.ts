@@ -17,7 +17,7 @@ import type { Upload, UploadedFile } from './student.ts';
 
 /** An upload with the owner information parsed from its file names. */
 export interface ParsedUpload {
-  /** The name of its folder, or else the part of its files' names that names the owner. */
+  /** The folder name, or else the owner prefix of the file names. */
   readonly name: string;
   readonly upload: Upload;
   readonly items: readonly DownloadItem[];
@@ -27,12 +27,12 @@ export interface ParsedUpload {
   readonly isGroup?: boolean;
   readonly platformTime?: string;
   readonly isMarkedLate?: boolean;
-  /** The archives that are not read, because the folder has their name. */
+  /** Archives that are skipped in favour of a folder with the same name. */
   readonly ignoredArchives?: readonly string[];
 }
 
 export interface NamingContext {
-  /** The ids of all students. Names of groups and repositories are recognised only by them. */
+  /** The ids of all students. Group and repository names are recognised only if listed here. */
   readonly rosterIds: ReadonlySet<QualifiedId>;
   readonly gradescope: ReadonlyMap<string, GradescopeSubmission>;
 }
@@ -125,7 +125,7 @@ function uploadsOfOwner(ownerItems: readonly ParsedItem[]): ParsedUpload[] {
     return { ...keys, ...rest };
   };
   const folders = parts.filter(({ item }) => item.type !== 'file');
-  // An archive with the name of a folder is what that folder was unpacked from.
+  // Assume that a folder was unpacked from the archive of the same name.
   const files = parts.filter(
     ({ item }) =>
       item.type === 'file' && !folders.some((folder) => folder.item.name === stemOf(item.name)),
@@ -164,8 +164,8 @@ const stemOf = (fileName: string) => fileName.replace(/(\.tar)?\.\w+$/, '');
 
 /**
  * Recognises the repositories of GitHub Classroom. Logins contain hyphens too, so `lab-1-mary-ann`
- * may be Ann's by its name alone. But the name of the assignment is the same for all, and a prefix
- * that only extends a more common one is not an assignment name.
+ * could belong to `mary-ann` or `ann`. All repositories share the assignment prefix, so a prefix
+ * that extends a more common one is rejected.
  */
 function withClassroomIds(uploads: readonly ParsedUpload[], rosterIds: ReadonlySet<QualifiedId>) {
   const parsesOf = ({ name, platform }: ParsedUpload) =>

@@ -27,7 +27,7 @@ export function buildPartResult(part: Part, scenarios: readonly ScenarioResult[]
   };
 }
 
-/** The result of a part that is blocked because a part that it needs has earned nothing. */
+/** The result of a part that is blocked because a prerequisite part earned no points. */
 export function blockedPart(
   { id, title, explain }: Part,
   {

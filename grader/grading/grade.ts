@@ -49,7 +49,7 @@ export async function grade(options: GradeOptions): Promise<Report> {
 }
 
 /**
- * Grades one seed of a scenario. That may be a hunt, which is in no part and so in no report.
+ * Grades one seed of a scenario. The scenario may be a hunt, which no part or report includes.
  * @returns undefined if the submission does not build
  */
 export async function gradeSeed(

@@ -52,7 +52,7 @@ function chunksOf(scenario: AnyScenario, seeds: readonly number[]): number[][] {
   return chunks;
 }
 
-/** Charges a result once all earlier seeds have theirs. Its signal aborts when it is spent. */
+/** Charges results in seed order, and aborts `signal` when the budget is exhausted. */
 class FailureBudget {
   readonly #controller = new AbortController();
   readonly signal = this.#controller.signal;

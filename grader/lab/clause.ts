@@ -1,7 +1,7 @@
 /**
  * A lab's contract as data. The handout's list of rules is generated from the clauses, and
- * `lab check` demands of each a check and a planted bug that this check catches. So a handout can
- * promise nothing that is not checked, and the grader can demand nothing that is not promised.
+ * `lab check` requires each clause to have a check and a mutant that the check kills. The handout
+ * and the grader therefore cover the same rules.
  */
 import type { AnyContract, Contract } from '../cluster/contract.ts';
 import type { Cluster } from '../cluster/interface.ts';
@@ -26,8 +26,8 @@ export interface Clause {
 }
 
 /**
- * A clause of a simulated lab. Invariants check safety at every event. What must be provoked or
- * waited for is checked here, so that the swarm checks it after any combination of faults.
+ * A clause of a simulated lab. Invariants check safety at every event. Checks that must drive the
+ * cluster or wait go here, so that the swarm runs them after any combination of faults.
  */
 export interface SimulatedClause<C extends Contract = AnyContract> extends Clause {
   /**

@@ -10,7 +10,7 @@ export type OperationInput = Readonly<Record<string, unknown>>;
 
 /** The clusters, faults and inputs under which the clauses of a lab must hold. */
 export interface Envelope<Input extends OperationInput = OperationInput> {
-  /** The clusters. Consecutive seeds take them in turn, so repeat one to try it more often. */
+  /** The cluster sizes. Seeds cycle through them, so repeat a size to test it more often. */
   readonly sizes: readonly [NodeCounts, ...NodeCounts[]];
   /** What the handout calls each kind of node, in the singular: `{ a: 'acceptor' }`. */
   readonly roles?: Readonly<Record<string, string>>;
@@ -19,7 +19,7 @@ export interface Envelope<Input extends OperationInput = OperationInput> {
   readonly longestFaultMs: number;
   /**
    * The contract promises that all faults are over `longestFaultMs` after the first began. Without
-   * this promise, faults also persist for as long as a check of progress takes.
+   * this promise, faults also persist for the duration of a liveness check.
    */
   readonly areFaultsBounded?: boolean;
   /**

@@ -100,7 +100,7 @@ export interface SimulatedLab<C extends Contract = AnyContract>
   readonly prepare?: (cluster: Cluster<C>, scenario?: Scenario<C>) => void;
   /**
    * Creates the invariants for one run of a scenario. Each sees every event of that run. Return
-   * only those that the handout has required by the scenario's part.
+   * only those that the handout requires up to and including the scenario's part.
    */
   readonly invariants: (scenario: Scenario<C>) => readonly Invariant<C>[];
   /**

@@ -9,8 +9,9 @@ export const OWN_SCENARIOS_FILE = 'my.scenarios.ts';
 export interface OwnScenario<C extends Contract = AnyContract>
   extends Pick<Scenario<C>, 'title' | 'run' | 'sweep'> {
   /**
-   * A scenario of the lab, such as `F1`, that gives this one its nodes, load, faults and checks. `run`
-   * then comes first, and only schedules what it adds, with `cluster.after`.
+   * A scenario of the lab, such as `F1`, that gives this one its nodes, load, faults and checks.
+   * `run` is then called before the base scenario, and only schedules extra steps with
+   * `cluster.after`.
    */
   readonly basedOn?: string;
   /** The part whose invariants watch the run. @default the first part */

@@ -100,7 +100,7 @@ export interface ModelCheck {
    * protocol's next-state relation.
    */
   readonly expect: 'hold' | 'break' | 'allow';
-  /** Values that differ from `SpecificationLab.constants`, and those of the protocol's own. */
+  /** Overrides of `SpecificationLab.constants`, and values for the protocol's own constants. */
   readonly constants?: Readonly<Record<string, string>>;
   /**
    * A property of the lab that `protocol` violates. It shows what the student's properties missed.
@@ -125,7 +125,7 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
   readonly sizes?: readonly NodeCounts[];
   /** What the plan is drawn from. `swarm()` sets it. */
   readonly envelope?: Envelope;
-  /** How steering begins operations in place of the plan. `swarm()` sets it. */
+  /** Lets a steered run start operations without the plan. `swarm()` sets it. */
   readonly workload?: SteerableWorkload;
   /** The grader sets this on a steered run. Its seed and node ids follow from the script. */
   readonly script?: SteeringScript;
@@ -155,8 +155,9 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
    */
   readonly orders?: number;
   /**
-   * The grader sets this on a student's own scenarios and on benchmarks. They call the nodes directly,
-   * so `prepare` and `invariants` must leave out what depends on the records of the lab's workload.
+   * The grader sets this on a student's own scenarios and on benchmarks. They call the nodes
+   * directly, so `prepare` and `invariants` must skip checks that need the history of the lab's
+   * workload.
    */
   readonly bypassesWorkload?: boolean;
   /** The body of a scripted scenario. In a random scenario, it runs after the plan. */
@@ -168,7 +169,7 @@ export interface SteerableWorkload {
   /** The time that the nodes get to start before the first operation. */
   readonly startMs: number;
   operate(cluster: Cluster, input: OperationInput, draw: Draw): NodeId | undefined;
-  /** Cancels what the plan has not begun yet. Returns false if the final checks have begun. */
+  /** Cancels the remaining steps of the plan. Returns false if the final checks have begun. */
   abandonPlan(cluster: Cluster): boolean;
 }
 

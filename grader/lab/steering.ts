@@ -51,7 +51,7 @@ export interface NodeGoal<C extends Contract = AnyContract> extends PartScope {
   /** The kinds of nodes that can be peers. @default the same as `nodeKinds` */
   readonly peers?: readonly string[];
   isReached(cluster: Cluster<C>, attempt: GoalAttempt<C>): boolean;
-  /** Selects messages that wait, although they are between the node and a peer. */
+  /** Selects messages between the node and its peers that must be held back too. */
   shouldDelay?(message: MessageOf<C>): boolean;
 }
 

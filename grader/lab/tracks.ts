@@ -6,7 +6,7 @@ import { SYLLABUS, type Track, type TrackStep } from './syllabus.ts';
 
 const isInCourse = (slug: string) => course.some((entry) => entry.slug === slug);
 
-/** A track that lacks a lab would not be what its summary promises, so it is left out. */
+/** Tracks with a missing lab are omitted, because their summaries would be wrong. */
 export const tracks: readonly Track[] = (SYLLABUS.tracks ?? []).filter(({ steps }) =>
   steps.every(({ lab }) => isInCourse(lab)),
 );

@@ -96,7 +96,7 @@ class ForeignRealm implements NodeRealm {
     } catch (error) {
       if (!(error instanceof NodeFailure)) throw error;
       this.stop();
-      // The state that belongs to the other effects is unknown, so invariants could misjudge them.
+      // Keep only the logs: without the node's new state, invariants could misjudge other effects.
       for (const effect of effects) if (effect.type === 'log') performEffect(effect, host);
       host.failed(error.kind, activityOf(event), error.message, '');
       return [];

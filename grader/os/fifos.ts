@@ -1,4 +1,4 @@
-/** Pipes to a child process that can be read synchronously, which those of `spawn` cannot. */
+/** Pipes to a child process that, unlike those of `spawn`, can be read synchronously. */
 import { execFileSync } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

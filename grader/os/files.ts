@@ -57,8 +57,8 @@ function replaceByRename(file: string, content: string | Uint8Array, mode = 0o66
 }
 
 /**
- * Creates a folder and its missing parents. Node's recursive `mkdir` never returns where a folder
- * exists and yet refuses children with ENOENT, as a deleted working directory does.
+ * Creates a folder and its missing parents. Node's recursive `mkdir` loops for ever if the parent
+ * exists but `mkdir` fails with ENOENT, as in a deleted working directory.
  */
 export function makeFolders(folder: string): void {
   const parent = dirname(folder);

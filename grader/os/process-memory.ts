@@ -10,7 +10,7 @@ const BYTES_PER_KB = 1024;
 
 interface ProcessInfo {
   readonly pid: number;
-  /** Windows does not list it. */
+  /** Not available on Windows. */
   readonly parentPid?: number;
   readonly program: string;
   readonly bytes: number;
@@ -61,7 +61,7 @@ function getProcessSnapshot(sinceMs: number): readonly ProcessInfo[] {
     nextSnapshotAtMs = Infinity;
     const { command, intervalMs, parse } = process.platform === 'win32' ? TASKLIST : PS;
     const [file, ...args] = command;
-    // If the program fails, the listing is empty, and only the limit of the heap holds.
+    // If the program fails, the listing is empty, and only the heap limit applies.
     execFile(file, args, { windowsHide: true, maxBuffer: Infinity }, (_, output) => {
       snapshot = { takenAtMs, processes: parse(output) };
       nextSnapshotAtMs = performance.now() + intervalMs;
@@ -99,7 +99,7 @@ export function memoryGaugeOf(pid: number | undefined): () => number {
   return () => getProcessSnapshot(sinceMs).find((entry) => entry.pid === pid)?.bytes ?? 0;
 }
 
-/** The same for all children of this process that run `program`. On Windows it reads 0. */
+/** Like `memoryGaugeOf`, summed over the children that run `program`. Reads 0 on Windows. */
 export function memoryGaugeOfChildren(program: string): () => number {
   const { pid } = process;
   const sinceMs = performance.now();

@@ -19,7 +19,7 @@ export function createCrypto(random: () => number) {
   };
 }
 
-/** @throws {Error} named like the DOMException of Web Crypto, for an array that it refuses */
+/** @throws {Error} for an invalid array, named like the DOMException of Web Crypto */
 function bytesOf(array: unknown): Uint8Array {
   const type = Object.prototype.toString.call(array).slice('[object '.length, -1);
   if (!ArrayBuffer.isView(array) || !/int/i.test(type))

@@ -58,8 +58,8 @@ let fastestStrategy: typeof drainByModule | undefined;
 
 /**
  * A time limit that expires inside Node's hook for rejected promises stays pending until the next
- * native function returns. The internal drains abort the process if they are that function, so this
- * cheap one goes first: 20 ns.
+ * native function returns. If that function is an internal drain, the process aborts, so call this
+ * cheap one (20 ns) first.
  */
 const raisePendingTimeout = types.isDate;
 

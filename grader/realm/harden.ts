@@ -191,8 +191,8 @@ const isOnPathOfIndexedStores = (value: object) =>
   Object.getPrototypeOf(value) === TypedArrayPrototype;
 
 /**
- * Has the effect of `Object.freeze`. After that one, V8 assumes that a prototype has read-only
- * elements, and `bytes[i] = x` takes twenty times as long.
+ * Freezes without `Object.freeze`, which makes V8 assume that the prototype has read-only elements
+ * and slows `bytes[i] = x` twentyfold.
  */
 function freezeByProperty(value: object): void {
   Object.preventExtensions(value);

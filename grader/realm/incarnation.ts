@@ -28,7 +28,7 @@ export interface Incarnation {
   randomState: number;
   /** The value of `performance.timeOrigin`. */
   timeOriginMs: number;
-  /** Its values of the module variables that shared code uses, saved while another node runs. */
+  /** This incarnation's module variables for shared code, saved while another node runs. */
   readonly moduleVariables: unknown[];
   /** The last copy of the result of `inspect()`. */
   lastState: unknown;

@@ -5,7 +5,7 @@
 export class NodeProcessError extends Error {
   override readonly name = 'NodeProcessError';
   readonly reason: 'hangs' | 'memory' | 'ended';
-  /** Where a node that hangs was, in the form of a stack trace; '' if that is not known. */
+  /** The stack trace of a hung node, or '' if unknown. */
   readonly frames: string;
 
   constructor(reason: NodeProcessError['reason'], message: string, frames = '') {

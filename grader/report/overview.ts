@@ -6,13 +6,13 @@ import { partLine, resultLines, type Style, totalLine } from './terminal.ts';
 
 /**
  * Lists the scenarios of the first part that has not passed, as that is where the student works,
- * and those that were chosen one by one.
+ * and any scenarios that were selected individually.
  */
 export function overviewLines(lab: Lab, report: Report, style: Style): string[] {
   const results = scenariosIn(report);
   const [firstResult] = results;
   if (firstResult !== undefined && results.length === 1 && report.parts.length === 1) {
-    // A failure repeats the line and the chart.
+    // The failure message already includes the result line and the chart.
     if (firstResult.verdict !== 'passed') return [];
     const chart = firstResult.chart
       ? ['', ...chartLines(firstResult.chart).map((line) => `  ${line}`)]

@@ -84,7 +84,7 @@ function labelLines(
 export const detailLines = (label: string, text: string | undefined, style: Style): string[] =>
   text ? labelLines(label, wrap(text, WIDTH - DETAIL_COLUMN), style) : [];
 
-/** What a reader needs beside the report to understand a failure. */
+/** Context for a failure message that the report does not contain. */
 export interface FailureContext {
   readonly legend?: readonly LegendEntry[];
   /** Names the unimplemented stubs that the failing run has reached. */

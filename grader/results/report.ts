@@ -227,7 +227,7 @@ export interface Report {
   readonly version: 1;
   readonly lab: string;
   readonly labTitle: string;
-  /** SHA-256 of the submission's files, 16 hex digits. */
+  /** The first 16 hex digits of the bundle's SHA-256; '' if the submission does not build. */
   readonly submission: string;
   readonly problems: readonly BuildProblem[];
   readonly parts: readonly PartResult[];

@@ -50,7 +50,7 @@ export class NodeClock {
     this.#rate = rate;
   }
 
-  /** Makes the clocks show at `toUs` what they show at `fromUs`, to follow another timeline. */
+  /** Moves the clocks to another timeline, keeping their reading: `fromUs` becomes `toUs`. */
   rebase(fromUs: number, toUs: number): void {
     this.#baseLocalUs = this.#elapsedMs(fromUs) * 1000;
     this.#baseSimulationUs = toUs;

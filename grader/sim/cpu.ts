@@ -13,7 +13,7 @@ export interface CpuQueueOptions {
   readonly workers: number;
   /** The capacity of the queue. Further jobs are refused. @default no limit */
   readonly waitingMax?: number;
-  /** At 0.05 a job takes twenty times as long as it costs. @default 1 */
+  /** At 0.05 a job takes twenty times its nominal service time. @default 1 */
   readonly speed?: number;
 }
 

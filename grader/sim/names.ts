@@ -46,7 +46,10 @@ export function nodeIdsForSeed(
   });
 }
 
-/** Ids are compared and looked up all the time, and V8 compares property keys by their address. */
+/**
+ * Ids are compared and looked up on hot paths. V8 interns property keys and compares them by
+ * address.
+ */
 const intern = (id: NodeId): NodeId => Object.keys({ [id]: true })[0] ?? id;
 
 /** Draws the numbers for one kind. They have as few digits as possible, to keep ids readable. */

@@ -54,8 +54,8 @@ export type Noise = 'drop' | 'duplicate' | 'late' | 'jitter';
 export type LinkMessageId = readonly [from: number, to: number, ordinal: number];
 
 /**
- * Describes noise that is disabled entirely (`none`), and the messages that it still affects
- * (`some`).
+ * Labels for disabled noise: `none` if it is off entirely, `some` if it still affects listed
+ * messages.
  */
 export const DISABLED_NOISE_LABELS: Readonly<Record<Noise, { none: string; some: string }>> = {
   drop: { none: 'nothing lost by chance', some: 'lost by chance' },

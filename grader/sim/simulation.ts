@@ -5,8 +5,8 @@
 import { type EventGroup, EventQueue, SimEvent } from './queue.ts';
 
 /**
- * The default limit on events per run, of which 10,000 is typical. It turns an event storm into a
- * verdict instead of a hang.
+ * The default limit on events per run; a typical run has 10,000. The limit turns an event storm
+ * into a verdict instead of a hang.
  */
 export const EVENTS_MAX = 200_000;
 

@@ -12,8 +12,8 @@ import { channelOf } from './pending-messages.ts';
 import { STEP_TIMEOUT_MS, type SteeredCluster, StepRefusedError } from './steered-cluster.ts';
 
 /**
- * The speed of the peers' clocks. They must run, because a voter that has just heard a leader
- * refuses. They must be slow, or the peers would time out first.
+ * The speed of the peers' clocks. They must run, because a node that has just heard from a leader
+ * refuses to vote. They must be slow, or the peers would time out first.
  */
 const PEER_CLOCK_RATE = 0.25;
 /** The peers' clocks advance in steps of this much of the node's time. */

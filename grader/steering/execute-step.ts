@@ -15,7 +15,7 @@ import { STEP_TIMEOUT_MS, type SteeredCluster, StepRefusedError } from './steere
 /** Bounds an exchange, because nodes that answer every message with another never stop. */
 const DELIVERIES_MAX = 500;
 
-/** `finish` ends the steering, which is up to the scenario. */
+/** Any step but `finish`, which the scenario handles itself. */
 export type NonFinalStep = Exclude<SteeringStep, { readonly do: 'finish' }>;
 
 /** @throws {StepRefusedError} */

@@ -22,7 +22,7 @@ export interface SteeringState<Frame extends FrameWithView> {
   readonly refusal?: string | undefined;
 }
 
-/** Goes to the position of `history`, or as near to it as the code allows. */
+/** Replays `history` to its position, stopping early if a step is refused or the run ends. */
 export async function replayToPosition<Frame extends FrameWithView>(
   runScript: ScriptRunner<Frame>,
   baseScript: SteeringScript,

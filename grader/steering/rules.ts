@@ -58,14 +58,14 @@ export class SteeringRules {
     return Math.max(this.#faults[kind]?.maxMs ?? 0, this.#lab.envelope?.faults[kind]?.maxMs ?? 0);
   }
 
-  /** The time after the first fault by which the contract promises that all are over. */
+  /** The contract's bound on the time from the first fault until all faults have ended. */
   get faultWindowMs(): number {
     const { areFaultsBounded, longestFaultMs } = this.setup.envelope;
     if (!areFaultsBounded) return Number.POSITIVE_INFINITY;
     return Math.max(longestFaultMs, this.#lab.envelope?.longestFaultMs ?? 0);
   }
 
-  /** Only an `inspect` that the lab requires is known to have no effects. */
+  /** `inspect` is known to be free of side effects only if the lab requires it. */
   mayInspect(node: NodeId): boolean {
     return methodsFor(this.#lab.methods, node).includes('inspect');
   }

@@ -1,6 +1,6 @@
 /**
  * Turns a script into a scenario. An interactive session and `lab test` both run this scenario, so
- * what was played is exactly what is tested. Going back is a run of a shorter script.
+ * a saved test repeats the session exactly. Undo reruns a shorter script.
  */
 import { SimCluster } from '../cluster/cluster.ts';
 import type { Cluster } from '../cluster/interface.ts';
@@ -123,7 +123,7 @@ function stopRandomFaults(cluster: Cluster): void {
   for (const node of [...cluster.nodes, ...cluster.clients]) cluster.disarm(node);
 }
 
-/** Adds to a step the change of role that it has caused, which a later run must repeat. */
+/** Executes a step and records any resulting role change, which replays must reproduce. */
 function executeAndRecord(steeredCluster: SteeredCluster, step: NonFinalStep): SteeringStep {
   const actor = handlingNodeOf(step);
   const roleBefore =
@@ -137,9 +137,9 @@ function executeAndRecord(steeredCluster: SteeredCluster, step: NonFinalStep): S
 }
 
 /**
- * Steering can hold up progress, or go on for too long, so a missed limit proves nothing. The
- * workload checks such limits by timers of its own. A failure that it finds while a node handles an
- * event, such as a call that rejects, still counts.
+ * Steering can stall progress or run too long, so an event storm or a liveness deadline from the
+ * workload's timers only refuses the step. A failure found while a node handles an event, such as a
+ * rejected call, still counts.
  */
 function refusalReasonOf(error: unknown, { pendingFinding }: SimCluster): string {
   if (error instanceof StepRefusedError || error instanceof EventStorm) return error.message;

@@ -11,7 +11,7 @@ import { formatSize } from './format.ts';
 /** The largest cluster that is practical to step through by hand. */
 export const NODES_MAX = 20;
 
-/** A scenario under whose rules an empty cluster can be steered. */
+/** A scenario that supplies the rules for steering a fresh cluster. */
 export interface SteeringSetup {
   readonly scenario: Scenario;
   readonly part: string;
@@ -32,8 +32,8 @@ export function setupsOf(lab: SimulatedLab): SteeringSetup[] {
 }
 
 /**
- * The setup whose envelope limits the steering of a scenario: its own, or else that of the first
- * part, starting at its own, that has the same kinds of nodes.
+ * The setup whose envelope applies when steering a scenario. If the scenario has none, uses the
+ * first setup in the same or a later part that covers its node kinds.
  */
 export function setupFor(lab: SimulatedLab, id: string, seed: number): SteeringSetup | undefined {
   const scenario = findScenario(lab, id);

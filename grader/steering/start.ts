@@ -54,7 +54,7 @@ export interface SteeringStart {
   readonly setups: readonly SetupSummary[];
 }
 
-/** The parts that have points, from the points by part. */
+/** The ids of the parts with a positive score. */
 export const partsWithPoints = (points: Readonly<Record<string, number>> = {}): string[] =>
   Object.entries(points).flatMap(([part, partPoints]) => (partPoints > 0 ? part : []));
 
@@ -146,7 +146,7 @@ async function scriptFromRun(
       problem: `${id} has ${nodeCount} nodes, and at most ${NODES_MAX} can be steered`,
       advice,
     };
-  // The run may be one of the seed's variations, so its own plan is the one to continue.
+  // The run may be a variation of the seed, so continue from the plan that it actually used.
   const run = await session.run(scenario, seed, { ...TRACED_RUN_OPTIONS, ...(plan && { plan }) });
   if (run.result.virtualMs === 0)
     return { problem: `no time passes in ${id}, so nothing is left to choose`, advice };

@@ -163,7 +163,7 @@ function summaryOf(wire: WireMessage, formatters: MessageFormatters): string {
 }
 
 function effectsOf(events: readonly TraceRecord[]): string[] {
-  // The role that a node shows at its boot comes before it has read its disk, and would mislead.
+  // Hide the role reported at boot, when the node has not yet read its disk.
   const isAtBoot = ({ node, atMs }: TraceRecord) =>
     events.some((boot) => boot.kind === 'restart' && boot.node === node && boot.atMs === atMs);
   const effects = events.filter(

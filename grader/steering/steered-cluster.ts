@@ -18,9 +18,7 @@ const TICK_MS = 1;
 const DISK_WAIT_MS = 100;
 /** How long a step waits for something to happen. */
 export const STEP_TIMEOUT_MS = 10_000;
-/**
- * Messages that are released at the end must arrive before the contract says that faults are over.
- */
+/** Leaves time for messages released at the end to arrive within the contract's fault window. */
 const DEADLINE_MARGIN_MS = 200;
 
 /** Thrown when a step cannot be done. The message says why. */
@@ -110,7 +108,7 @@ export class SteeredCluster {
     message.lose('dropped');
   }
 
-  /** Ends a step, so that no operation of the next one is concurrent with what it has completed. */
+  /** Advances a tick, so that operations completed in this step precede those of the next. */
   finishStep(): void {
     this.#awaitDisks();
     this.advance(TICK_MS);
@@ -123,7 +121,7 @@ export class SteeredCluster {
 
   /**
    * Advances the time of the cluster by `ms`, or until a condition holds. Returns whether it does.
-   * @throws {StepRefusedError} when the contract promises that all faults are over by then
+   * @throws {StepRefusedError} if that would overrun the contract's fault window
    */
   advance(ms: number, stopCondition: () => boolean = () => false): boolean {
     const remainingMs = Math.max(0, this.#deadlineMs - this.cluster.nowMs);

@@ -12,7 +12,7 @@ import type { NodeId } from '../node.ts';
 import type { Finding } from '../results/report.ts';
 
 export interface SteeringView {
-  /** The script that was run. Its steps now say which changes of role they have caused. */
+  /** The script that was run. Its steps are annotated with the role changes they caused. */
   readonly script: SteeringScript;
   /** How many of its steps were begun. A broken rule or a refusal ends the run early. */
   readonly startedStepCount: number;
@@ -24,7 +24,7 @@ export interface SteeringView {
   readonly messages: readonly MessageView[];
   readonly operations: readonly OperationView[];
   readonly goals: readonly GoalView[];
-  /** What the last step has caused, without single messages, timers and disk operations. */
+  /** The effects of the last step, excluding individual messages, timers and disk operations. */
   readonly effects: readonly string[];
 }
 

@@ -13,7 +13,7 @@ export interface FaultyProxy {
   readonly port: number;
   /**
    * Holds back all bytes, or those of one direction, until `heal`. Connections hang, as in a
-   * partition. With `'replies'`, the server does what it is asked and no client hears of it.
+   * partition. With `'replies'`, the server executes requests, but clients get no response.
    */
   cut(direction?: 'requests' | 'replies'): void;
   /** Delays each direction by this long, until `heal`. */

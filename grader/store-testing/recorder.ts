@@ -1,6 +1,6 @@
 /**
- * Records the calls of a test's clients as a history. Its main job is to be honest about errors: a
- * call that threw or timed out may still have taken effect, and is recorded as such.
+ * Records the calls of a test's clients as a history. A call that threw or timed out may still have
+ * taken effect, so by default its outcome is unknown.
  */
 import type { Annotation } from '../checkers/formats/recording.ts';
 import type { History, Operation } from '../checkers/history.ts';
@@ -58,8 +58,8 @@ export class Recorder<Input = unknown, Output = unknown> {
 
   /**
    * Runs `perform` as one operation of `client`. A result of `undefined` is recorded as null, since
-   * a model takes `undefined` for no answer. An error is returned and not thrown, unless it is a
-   * mistake in the program, such as a ReferenceError.
+   * models treat `undefined` as no response. Errors are returned, but programming errors such as a
+   * ReferenceError are rethrown.
    *
    * @param perform gets a signal that is aborted when the call times out
    */

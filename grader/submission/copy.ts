@@ -33,8 +33,8 @@ export interface SubmissionCopy {
  * afterwards.
  *
  * @param folder a real path, as `findSubmissions` returns it; a symlink in it is rejected
- * @param references trusted folders, such as reference solutions, that stand in for labs that this
- * one builds on. They are not copied. Other such labs are looked for next to `folder`, and in it.
+ * @param references trusted folders, such as reference solutions, that replace prerequisite labs.
+ * They are not copied. Other prerequisites are looked up next to `folder`, then in it.
  */
 export async function withSubmissionCopy<T>(
   lab: Lab,
@@ -96,10 +96,7 @@ export async function withSubmissionCopy<T>(
   });
 }
 
-/**
- * A platform that takes single files has no folders, so the files of both labs may be in the same
- * one.
- */
+/** Some platforms accept only loose files, so both labs may share one folder. */
 function folderOfUsedLab(lab: Lab, usedLab: Lab, folder: string): string | undefined {
   const sibling = join(folder, '..', usedLab.slug);
   if (lstatSync(sibling, { throwIfNoEntry: false })) return sibling;

@@ -1,7 +1,6 @@
 /**
- * Explains to a student why a submission cannot be graded at all. The explanation becomes the
- * problem of a report with 0 points, so that every platform shows it where it shows any other
- * result.
+ * Explains to a student why a submission cannot be graded at all. The explanation goes into the
+ * `problems` of a report with 0 points, so that every platform shows it like any other result.
  */
 import type { Lab } from '../lab/lab.ts';
 import type { BuildProblem } from '../results/report.ts';
@@ -19,7 +18,7 @@ export interface InvalidSubmission {
   readonly notes?: readonly string[];
 }
 
-/** The lab that a submission was probably meant for, if only one fits its names. */
+/** Guesses the intended lab from file and folder names. Undefined unless exactly one matches. */
 export function guessLab(error: SubmissionError, labs: readonly Lab[]): Lab | undefined {
   if (error.type === 'duplicate') return labs.find(({ slug }) => slug === error.lab);
   if (error.type === 'wrong-lab') return undefined;

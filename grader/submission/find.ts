@@ -17,7 +17,7 @@ export interface Submission {
   readonly lab: Lab;
   /** The real path of the folder that contains the lab's files. */
   readonly folder: string;
-  /** Sentences for the student about what was graded, if that is not all that was submitted. */
+  /** Notes for the student if only part of the submission was graded. */
   readonly notes?: readonly string[];
 }
 
@@ -94,7 +94,7 @@ export function findSubmissions(
 /**
  * Finds a submission that lacks its entry file, by the other files that a student edits.
  *
- * @param files what a search of `folder` has found instead of a lab
+ * @param files the files listed by an unsuccessful search of `folder`
  */
 export function findIncompleteSubmission(
   folder: string,

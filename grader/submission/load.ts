@@ -53,7 +53,8 @@ export async function loadSubmission(
     else missingLabs.push(usedLab);
   }
   if (missingLabs.length > 0) {
-    // The advice lists the labs that are already substituted too, or following it would drop them.
+    // Include labs that are already substituted, or the suggested `--with-reference` would drop
+    // them.
     const substitutedSlugs = new Set([
       ...Object.keys(uses),
       ...missingLabs.map((usedLab) => usedLab.slug),

@@ -1,6 +1,6 @@
 /**
- * Tells a student that a failing run used code which is still the skeleton's. Without this, the
- * rule and the hints of a scenario send them to the file that they have already written.
+ * Tells a student that a failing run executed an unimplemented stub. Otherwise the scenario's rule
+ * and hints would point them to a file that they have already written.
  */
 import { instrument } from './probes.ts';
 import { type Stub, stubsIn } from './stubs.ts';
@@ -10,7 +10,7 @@ const LISTED_STUBS_MAX = 2;
 export interface StubSearch {
   /** The id of the scenario that failed. */
   readonly scenario: string;
-  /** The scenarios whose TODOs may be open as well, if they come before it and have no points. */
+  /** Scenario ids in order. The TODOs of earlier scenarios without points count as open too. */
   readonly scenarioIds: readonly string[];
   readonly earnedByScenario: Readonly<Record<string, number>>;
   /** The files that the student may edit. */
@@ -53,7 +53,7 @@ export async function describeNeededStubs(search: StubSearch): Promise<string | 
 
 /**
  * The stubs with a TODO for this scenario, or for an earlier one that has never passed. The TODOs
- * of a passed scenario are done, wherever the code went.
+ * of a passed scenario count as done, even if they were implemented elsewhere.
  */
 function findRequiredStubs({
   scenario,

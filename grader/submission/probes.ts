@@ -7,7 +7,10 @@ import type { TraceRecord } from '../trace/trace.ts';
 
 const PROBE = 'faultlab$probe';
 
-/** A probe logs once per incarnation. It returns the identity, so it runs before its expression. */
+/**
+ * A probe logs once per incarnation. It returns the identity function, so that
+ * `probe(id)(expression)` logs before the expression is evaluated.
+ */
 const PROBE_SOURCE = `
 var ${PROBE}d: Set<number> | undefined;
 function ${PROBE}(id: number) {

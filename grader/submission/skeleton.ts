@@ -1,6 +1,6 @@
 /**
  * Completes a submission from the skeleton of its lab. A student who submits only the files of the
- * first parts earns the points of those parts, and is told which files were taken from elsewhere.
+ * first parts earns the points of those parts, and is told which files came from the skeleton.
  */
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join, posix, sep } from 'node:path';

@@ -12,8 +12,8 @@ export interface NodePath {
 
 /**
  * Returns the nodes of a file, each before its children, without types and without the subtrees
- * that `isSkipped` selects. Parentheses are nodes, so the text of an operand can stand anywhere
- * that its operator could.
+ * that `isSkipped` selects. Parentheses are nodes, so an operand's text can replace its parent
+ * expression.
  *
  * @throws {SyntaxError} with line and column
  */
@@ -40,7 +40,7 @@ export function parseNodePaths(source: string, isSkipped: (node: AnyNode) => boo
 const isNode = (value: unknown): value is AnyNode =>
   typeof value === 'object' && value !== null && 'type' in value && 'start' in value;
 
-/** `x as T`, `x!` and their like are TypeScript's own nodes too, but hold an `expression`. */
+/** `x as T` and `x!` are `TS…` nodes too, but wrap an `expression`, so they are not types. */
 const isType = (node: AnyNode) =>
   node.type.startsWith('TS') && !('expression' in node && isNode(node.expression));
 

@@ -82,8 +82,8 @@ function requireUnambiguous(zip: string, files: readonly ZipEntry[]): void {
 function createFile(target: string, { path, bytes }: SizedFile, contents?: Buffer): void {
   mkdirSync(dirname(target), { recursive: true });
   writeFileSync(target, contents ?? '', { flag: 'wx' });
-  // An oversized file stays oversized, so that `collectFiles` rejects it instead of grading
-  // nothing.
+  // An oversized file stays oversized, so that `collectFiles` rejects it instead of accepting an
+  // empty placeholder.
   if (hasSupportedExtension(path) && bytes > LIMITS.fileBytes)
     truncateSync(target, LIMITS.fileBytes + 1);
 }

@@ -14,7 +14,7 @@ const NETWORK_FAULTS: readonly FaultKind[] = [
   'delay',
 ];
 
-/** Those of `nodes` that the envelope lets a kind of fault hit. */
+/** Filters `nodes` to those that this kind of fault may target under the envelope. */
 export function eligibleNodes(
   faults: Partial<FaultLimits>,
   kind: FaultKind,
@@ -33,7 +33,7 @@ interface FaultContext<Kind extends FaultKind> {
   readonly candidates: readonly NodeId[];
 }
 
-/** A fault hits one eligible node, unless it names its own. */
+/** Without `nodes`, the fault hits one random eligible node. */
 type DrawnFault = SwarmFault & { readonly nodes?: readonly NodeId[] };
 
 const GENERATORS: { readonly [Kind in FaultKind]: (context: FaultContext<Kind>) => DrawnFault } = {

@@ -1,6 +1,6 @@
 /**
- * Injects the faults of one run, and ends them. It keeps the promises of the envelope whatever the
- * plan says, so that a shrunk plan cannot fail a correct program.
+ * Injects the faults of one run, and ends them. It enforces the envelope regardless of the plan, so
+ * that a shrunk plan cannot fail a correct program.
  */
 import type { Cluster } from '../cluster/interface.ts';
 import type { Connectivity } from '../lab/clause.ts';

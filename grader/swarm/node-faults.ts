@@ -9,7 +9,7 @@ export type NodeFaultStep = Exclude<InjectStep, { readonly messages: unknown }>;
 
 type EndFault = () => void;
 
-/** A slow disk is given this many of its fsyncs to work off its queue. */
+/** The time allowed for a slow disk to drain its queue, in multiples of its fsync latency. */
 const QUEUED_FSYNCS = 4;
 /** A timer keeps the clock rate at which it was set. Timers up to this length are waited out. */
 const LONGEST_TIMER_MS = 2000;
@@ -18,7 +18,7 @@ export class NodeFaults {
   readonly #cluster: Cluster;
   readonly #flags = new OverrideStack<true>();
   readonly #settings = new OverrideStack<number>();
-  /** When the last after-effect of a fault that has ended is over. */
+  /** The time by which the after-effects of all ended faults have passed. */
   settledAtMs = 0;
 
   constructor(cluster: Cluster) {

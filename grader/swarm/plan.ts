@@ -1,7 +1,7 @@
 /**
- * Draws the plan of one run by swarm testing (Groce et al., 2012). A run that may use every fault
- * meets each rarely, and some faults mask others. So each run first picks a subset of the faults
- * and of the inputs, and a range of fault durations, and then draws only from those.
+ * Draws the plan of one run by swarm testing (Groce et al., 2012). With all kinds of fault enabled,
+ * each is rare, and some mask others. So each run first picks a subset of the faults and of the
+ * inputs, and a range of fault durations, and then draws only from those.
  */
 import { type Envelope, type FaultKind, faultKindsOf, PERSISTENT_FAULTS } from '../lab/envelope.ts';
 import type { NodeId } from '../node.ts';
@@ -14,7 +14,7 @@ import type { InjectStep, OperateStep, SwarmFault, SwarmStep, Target, Trigger } 
 export interface SwarmScale {
   /** When operations and faults begin. */
   readonly startMs: readonly number[];
-  /** For how long operations and faults keep beginning. */
+  /** The length of the window in which operations and faults start. */
   readonly busyMs: readonly number[];
   readonly operations: readonly number[];
   readonly faults: readonly number[];
@@ -106,7 +106,7 @@ function drawInjection(profile: RunProfile): InjectStep {
   };
 }
 
-/** A crash has its effect in an instant. A fault of some messages must last until one is sent. */
+/** A crash takes effect instantly. A message fault must last until a matching message is sent. */
 function shortestEffectiveMs(fault: SwarmFault, { busyMs }: RunProfile): number {
   if (['crash', 'powerFailure', 'wipe'].includes(fault.fault)) return 0;
   if (!('messages' in fault)) return 20;
@@ -114,14 +114,14 @@ function shortestEffectiveMs(fault: SwarmFault, { busyMs }: RunProfile): number 
 }
 
 /**
- * Rare events seldom coincide by chance. So a message that is held back is paired with a crash or a
- * cut that is over before it arrives, and the end of any other fault with the next one.
+ * Rare events seldom coincide by chance. So a delayed message is paired with a crash, pause or cut
+ * that ends before the message arrives. For other faults, a recovery triggers the second fault.
  */
 function drawSecondFault(profile: RunProfile, first: InjectStep): InjectStep[] {
   const { draw, envelope, nodes } = profile;
   const kinds = injectableKinds(envelope, nodes).filter((kind) => PERSISTENT_FAULTS.includes(kind));
   if (kinds.length === 0 || !draw.chance('delayMs' in first ? 0.6 : 0.15)) return [];
-  // A restart makes a message stalest, as it ends all that its receiver was waiting for.
+  // Prefer crashes: a restart discards the receiver's pending calls, which makes the message stale.
   const preferredKinds = kinds.includes('crash') && draw.chance(0.4) ? (['crash'] as const) : kinds;
   const second = { ...drawInjection({ ...profile, kinds: preferredKinds }), atMs: first.atMs };
   if (!('delayMs' in first))

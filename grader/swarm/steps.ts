@@ -69,10 +69,10 @@ export type TriggerEventKind =
 export interface MessageSelector {
   /** `accept` or `accept.reply`; `some` is a type that the step's seed chooses. */
   readonly type: 'any' | 'some' | (string & {});
-  /** How they relate to the fault's nodes. */
+  /** Whether the fault's nodes must be the sender or the receiver. */
   readonly side: 'from' | 'to' | 'any';
   readonly chance: number;
-  /** Hits only so many. @default all */
+  /** The maximum number of messages to hit. @default all */
   readonly count?: number;
 }
 

@@ -35,7 +35,7 @@ export interface SwarmOptions<C extends Contract, Input extends OperationInput> 
   /** Nodes that share a role, such as the owners of a key. Faults also hit them together. */
   groups?(cluster: Cluster<C>): readonly (readonly NodeId[])[];
   readonly scale?: Partial<SwarmScale>;
-  /** Replaces the random plan, to keep a failure that the swarm has found as a fixed run. */
+  /** Replaces the random plan, to pin a failure found by the swarm as a regression test. */
   plan?(draw: Draw, ids: NodeIds, seed: number): readonly SwarmStep<Input>[];
 }
 

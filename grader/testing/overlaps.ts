@@ -2,9 +2,9 @@
 import type { Page } from 'playwright-core';
 
 /**
- * This runs in the page, and is a string because the DOM types are not loaded here. Each line
- * of a text is one box, cut to what its scrolling ancestors show. A box is higher than its letters,
- * so boxes may share a few pixels. A dialog or a sticky header may cover what scrolls below it.
+ * This runs in the page, and is a string because the DOM types are not loaded here. Each line of
+ * text is one box, clipped by its scrolling ancestors. A box is taller than its glyphs, so boxes
+ * may share a few pixels. A dialog or a sticky header may cover what scrolls below it.
  */
 const FIND_OVERLAPS = `(() => {
   const boxes = [];

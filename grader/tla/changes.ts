@@ -10,7 +10,7 @@ export interface StateChange {
   readonly text: string;
 }
 
-/** Below this depth, a path is less clear than the whole value. */
+/** Beyond this depth, a path is less clear than the whole value. */
 const DEPTH_MAX = 4;
 /** With more changes than this, the whole value is shown instead. */
 const CHANGES_MAX = 6;

@@ -19,7 +19,7 @@ export function faultStartsOf(records: readonly TraceRecord[], end: TraceRecord)
   return faultsEndedBy(records, end).flatMap((fault) => [fault, ...annotationOf(records, fault)]);
 }
 
-/** An annotation ends one that it negates with "no longer", or one whose faults it undoes. */
+/** Finds the earlier annotations that `end` negates with "no longer", or whose faults it undoes. */
 function annotationStartsOf(records: readonly TraceRecord[], end: TraceRecord): TraceRecord[] {
   const textWithoutNegation = end.text.replace(' no longer ', ' ');
   const negatedNote = recordsBefore(records, end).findLast(
@@ -56,7 +56,9 @@ function faultsEndedBy(records: readonly TraceRecord[], end: TraceRecord): Trace
 
 const isCut = (link: string, { cuts = [] }: TraceEvent) => cuts.includes(link);
 
-/** The annotation that describes a fault, if any: the nearest of its instant, preferably before it. */
+/**
+ * A fault's annotation, if any: the nearest with the same timestamp, preferring earlier records.
+ */
 function annotationOf(records: readonly TraceRecord[], fault: TraceRecord): TraceRecord[] {
   const isAnnotationOfFault = ({ kind, atMs, details }: TraceRecord) =>
     kind === 'note' && atMs === fault.atMs && details.tells;

@@ -5,7 +5,10 @@
 import type { Finding } from '../results/report.ts';
 import type { TraceRecord } from './trace.ts';
 
-/** Follows one run, event by event. A submission may send anything: if this throws, it is dropped. */
+/**
+ * Follows one run, event by event. A submission may send anything, so a diagram that throws is
+ * dropped.
+ */
 export interface StateDiagram<Content extends DiagramContent = DiagramContent> {
   /** Called before the first event of a run that fails, so that the diagram can show what broke. */
   focusOn?(finding: Finding): void;
@@ -48,9 +51,9 @@ export interface GridCell {
   readonly text: string;
   /** Equal numbers get the same colour, as terms do in the diagram. @default grey */
   readonly colour?: number | undefined;
-  /** `solid` is for what is final, `outline` for what may change, `faint` for what is gone. */
+  /** `solid` means final, `outline` tentative and `faint` discarded. */
   readonly style: 'solid' | 'outline' | 'faint';
-  /** Shown when the pointer rests on the cell. */
+  /** The cell's tooltip. */
   readonly detail?: string | undefined;
 }
 
@@ -93,6 +96,6 @@ export interface BarRow {
 /** One interval of a {@link BarRow}. */
 export interface Bar extends GridCell {
   readonly fromMs: number;
-  /** Absent while it lasts. */
+  /** Absent while the interval is still open. */
   readonly toMs?: number | undefined;
 }

@@ -19,7 +19,7 @@ export type LoadResult = Order | 'absent' | 'unavailable';
 /** In `cluster.archiveDir`: a {@link Ticket}, as JSON. */
 export const TICKET_FILE = 'ticket.json';
 
-/** What is to become of a node. `awaySince` is a time for `Date.parse`. */
+/** The task for a node. `awaySince` is a time for `Date.parse`. */
 export type Ticket =
   | { readonly task: 'return'; readonly node: string; readonly awaySince: string }
   | { readonly task: 'retire'; readonly node: string; readonly newcomer: string };

@@ -34,7 +34,7 @@ export interface LamportClockLike {
 
 /**
  * A node's end of the links to all others. What is sent arrives once, and in the order in which it
- * was sent, as over TCP. But nobody knows when, and links do not wait for each other.
+ * was sent, as over TCP. But delays are unknown, and there is no ordering across links.
  */
 export interface Link<Message> {
   /** The name of this node. */
@@ -161,7 +161,7 @@ export interface Interval {
   readonly latestMs: number;
 }
 
-/** TT of the Spanner paper (Corbett et al. 2012, §3): a clock that knows how wrong it may be. */
+/** TT of the Spanner paper (Corbett et al. 2012, §3): a clock with a known error bound. */
 export interface IntervalClock {
   /**
    * A later interval may begin, or end, before an earlier one, because clocks are set from time to

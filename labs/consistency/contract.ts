@@ -41,7 +41,7 @@ export interface Operation {
  * nodes.
  */
 export type Fault = { readonly atMs: number; readonly forMs: number; readonly node: NodeName } & (
-  | /** All messages between the node and the two others are lost, also those under way. */
+  | /** All messages between the node and the two others are lost, including those in flight. */
   { readonly do: 'isolate' }
   /** The same for one direction of one link: from `node` to `to`. */
   | { readonly do: 'cut'; readonly to: NodeName }
@@ -83,7 +83,7 @@ export const ISOLATIONS = Object.freeze([
 export type Isolation = (typeof ISOLATIONS)[number];
 
 /**
- * Performs an experiment on the unknown store, and resolves to all that its history is proven to
- * break. Calls that overlap are performed one after the other.
+ * Performs an experiment on the unknown store, and resolves to every claim that its history is
+ * proven to violate. Calls that overlap are performed one after the other.
  */
 export type Run<Claim> = (experiment: Experiment) => Promise<readonly Claim[]>;

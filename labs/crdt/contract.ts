@@ -25,7 +25,7 @@ export interface Mergeable<State> {
   state(): State;
   /**
    * Takes in what another replica knew, or what this one had saved. A state may be old, may come
-   * twice, and may have in it what was made here.
+   * twice, and may include this replica's own operations.
    */
   merge(state: State): void;
 }
@@ -217,8 +217,8 @@ export interface Reports {
     readonly shows: Shown;
   };
   /**
-   * A state was merged here; now the replica knows all operations in `known`. `from` is itself: its
-   * own saved state.
+   * A state was merged here; now the replica knows all operations in `known`. `from` is the replica
+   * itself if it merged its own saved state.
    */
   merged: {
     readonly from: NodeId;

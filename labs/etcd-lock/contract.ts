@@ -15,8 +15,8 @@ export interface LockHandle {
 /** Part B: a copy of all keys with a prefix, such as the cache of a controller. */
 export interface Copy {
   /**
-   * Replaces all that it holds. Allowed at the beginning, and when the changes that it lacks have
-   * been compacted.
+   * Replaces the copy's entire contents. Allowed at the start, and when the changes that the copy
+   * is missing have been compacted.
    */
   reset(listing: Listing): Promise<void>;
   /** The next change: each one once, in etcd's order. */

@@ -1,5 +1,5 @@
 /**
- * A state diagram of the last calls as bars in time: each client's operations, its requests and
+ * A state diagram of recent calls as bars on a timeline: each client's operations, its requests and
  * their outcomes, and on a server each request that it handles, its fsyncs and its crashes. It
  * shows what a timeout hides from a client, and whether a reply left before the fsync had ended.
  */
@@ -130,7 +130,7 @@ class CallsDiagram implements StateDiagram<Bars> {
     this.#bars = this.#bars.filter(
       ({ fromMs, toMs }) => fromMs >= windowStartMs || (toMs ?? Infinity) > windowStartMs,
     );
-    // Kinds of nodes stay in the order in which they boot, and their ids may be random.
+    // Sort node kinds by boot order, and nodes of one kind by id, as ids may be random.
     const kinds = [...this.#nodes].map((id) => id.charAt(0));
     const rankOf = (id: string) => kinds.indexOf(id.charAt(0));
     const nodes = [...this.#nodes].sort(

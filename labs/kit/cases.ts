@@ -6,7 +6,9 @@ export function caseOf<T>({ seed }: { readonly seed: number }, cases: readonly T
   return cases.at((seed - 1) % cases.length) as T;
 }
 
-/** `lab test` runs each case `rounds` times. Grading needs more, as its seeds may be any. */
+/**
+ * `lab test` runs each case `rounds` times. Grading needs more runs, as its seeds may be arbitrary.
+ */
 export const seedsFor = (cases: readonly unknown[], rounds = 1) => ({
   test: rounds * cases.length,
   grade: Math.max(4, 2 * rounds) * cases.length,

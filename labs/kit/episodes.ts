@@ -1,6 +1,6 @@
 /**
  * A swarm for outages whose faults are domain-specific events, such as a bad file or a deleted
- * plan. These may not overlap at will, as the faults of `swarm()` do. So a run is a sequence of
+ * plan. Unlike the faults of `swarm()`, these cannot overlap freely. So a run is a sequence of
  * episodes, and the lab plays each one and decides how much time it takes.
  */
 import { type Cluster, type Contract, type Envelope, planned, type Scenario } from 'faultlab';
@@ -10,13 +10,13 @@ type Episode = Readonly<Record<string, unknown>>;
 export interface EpisodeOptions<C extends Contract, Input extends Episode> {
   /** An episode has one value of each of its `inputs`. */
   readonly envelope: Envelope<Input>;
-  /** How many episodes a run has; it picks one entry. */
+  /** The possible numbers of episodes. Each run picks one. */
   readonly counts: readonly number[];
   /** Runs before the first episode. */
   begin(cluster: Cluster<C>): void;
   /**
-   * Plays one episode, and may let time pass. Shrinking drops any episodes, so it must skip or
-   * weaken one that would now leave the contract.
+   * Plays one episode, and may let time pass. Shrinking may drop any episode, so `play` must skip
+   * or weaken an episode that would now fall outside the contract.
    */
   play(cluster: Cluster<C>, episode: Input): void;
   /** Runs after the last episode. */

@@ -13,7 +13,7 @@ export interface EventSwarmOptions<C extends Contract, Event extends Input>
   awaitEnd(cluster: Cluster<C>): void;
 }
 
-/** Like `swarm()`, but the story says that all faults are over only once the events are. */
+/** Like `swarm()`, but waits for all events to end before the story reports the faults as over. */
 export function eventSwarm<C extends Contract, Event extends Input>(
   options: EventSwarmOptions<C, Event>,
 ) {

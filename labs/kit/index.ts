@@ -1,6 +1,7 @@
 /**
- * The helpers that labs share, imported as `faultlab/kit` by a lab outside the course. The labs of
- * the course import the single files, so that a change to one helper makes only their suites due.
+ * The helpers that labs share, imported as `faultlab/kit` by a lab outside the course. The course's
+ * labs import individual files, so that changing a helper reruns only the suites of the labs that
+ * use it.
  */
 export * from './benchmarks.ts';
 export * from './calls.ts';

@@ -41,7 +41,7 @@ export interface LogProtocol<State> {
   readonly leaderRole: string;
   /** Returns undefined for a node without a log. */
   statusOf(state: Partial<State>): LogStatus | undefined;
-  /** Reads the request of a message, which may itself be the reply. */
+  /** Extracts the transfer from a message's `args`. The message may be a request or a reply. */
   transferOf(message: WireMessage): LogTransfer | undefined;
   isAccepted(reply: WireMessage): boolean;
 }
@@ -52,7 +52,7 @@ class Log<State> {
   status: LogStatus | undefined;
   snapshotIndex = 0;
   isDown = false;
-  /** The transfer that the node is handling. It has accepted it if its log changes now. */
+  /** The transfer that the node is handling. A change to the node's log now implies acceptance. */
   pendingTransfer: LogTransfer | undefined;
 
   applyTransfer({ prevIndex, prevTerm, entries }: LogTransfer): void {

@@ -5,7 +5,7 @@
 import { type Cluster, readTrigger, type TriggerBudget } from 'faultlab';
 import { percent } from './format.ts';
 
-/** The `when` of a clause, which makes the two halves of an outage's contract. */
+/** Values for a clause's `when`, which split an outage's contract into two sections. */
 export const IN_PART_R = 'What your trigger must show (part R)';
 export const IN_PART_F = 'What your repair must keep (part F)';
 

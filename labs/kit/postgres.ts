@@ -66,11 +66,11 @@ export async function isStreaming(primary: PgServer, standby: PgServer): Promise
 
 export interface ServerIdentity {
   readonly systemId: string;
-  /** Seconds since the epoch, which no setting of the server changes. */
+  /** In seconds since the epoch, so that the value does not depend on server settings. */
   readonly startedAt: string;
 }
 
-/** The database and the start time of a server, which show whether it was rebuilt or restarted. */
+/** A server's system identifier and start time, which show whether it was rebuilt or restarted. */
 export async function identityOf(node: PgServer): Promise<ServerIdentity> {
   const [row] = await node.sql<ServerIdentity>(
     `SELECT system_identifier::text AS "systemId",

@@ -1,4 +1,4 @@
-/** Ends an outage at the worst moment for a backoff, so that none passes by the luck of its phase. */
+/** Lets an outage end just after a retry, so that a long backoff cannot pass by lucky timing. */
 import type { Cluster, WireMessage } from 'faultlab';
 
 /** Runs until a matching request is sent, or for `withinMs`. Removes the cluster's filter. */

@@ -6,7 +6,7 @@
  * Three reductions keep the number small:
  * - Histories that differ only in the names of replicas, or in the order of independent steps, count
  *   as one.
- * - Every step leads to the last one. Otherwise the history is two shorter ones side by side.
+ * - Every step causally precedes the last. Otherwise the history is two shorter ones side by side.
  * - Every merge brings an operation that its replica did not know.
  */
 
@@ -93,7 +93,7 @@ const replicasIn = (template: HistoryTemplate) => [
   ...new Set(template.map(({ step }) => step.replica)),
 ];
 
-/** Of two neighbouring steps that are independent, the lower replica's comes first. */
+/** Adjacent independent steps must be ordered by replica number. */
 function isCanonicalOrder(template: HistoryTemplate, { step }: TemplateStep): boolean {
   const previous = template.at(-1)?.step.replica ?? 0;
   return previous <= step.replica || stateIndexOf(step) === template.length - 1;
@@ -129,7 +129,7 @@ function nextSteps(template: HistoryTemplate, replica: number): TemplateStep[] {
 
 /** Equal for templates that differ only in replica names, or in the order of independent steps. */
 function canonicalKey(template: HistoryTemplate): string {
-  // A walk back from the last step meets the replicas in an order that depends on neither.
+  // Walking back from the last step orders the replicas regardless of names and interleaving.
   const order = new Set<number>();
   const visit = (index: number | undefined): void => {
     const step = template[index ?? -1]?.step;

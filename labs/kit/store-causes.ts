@@ -51,7 +51,7 @@ const detectWrongRequest: CauseDetector = (store, call) => {
   );
 };
 
-/** Detects a write whose number changes between attempts, or is not above the client's last. */
+/** Detects a write whose `seq` changes between attempts, or is not above the client's last. */
 const detectWrongSeq: CauseDetector = (store, call) => {
   const [first, ...retries] = acceptedRequests(store, call);
   if (call.method === 'get' || first === undefined) return undefined;
@@ -124,7 +124,7 @@ const detectDuplicateWrite: CauseDetector = (store, call) => {
     containsRequest(command, request.args),
   );
   if (first === undefined) return undefined;
-  // Nobody waits for a later answer, so it may be anything.
+  // Replies sent after the call has returned go unused, so they may hold any result.
   const okExchanges = requests.filter(
     (exchange) => isOk(exchange) && (exchange.reply?.atMs ?? 0) <= call.returnAtMs,
   );
@@ -159,7 +159,7 @@ function hasDeduplicatedBefore(store: StoreTrace, step: AppliedStep): boolean {
   );
 }
 
-/** What may have made a server forget the first entry of a request, and the question for that. */
+/** Why a server may have forgotten a request's first entry, and the question to ask the student. */
 function likelyCauseOf(
   store: StoreTrace,
   first: AppliedStep,
@@ -215,7 +215,7 @@ const detectStaleRead: CauseDetector = (store, call) => {
   };
 };
 
-/** Of two steps at one instant, the one that is detected first explains the other. */
+/** Ordered cause before effect: if two wrong steps are simultaneous, the earlier detector wins. */
 const DETECTORS = [
   detectWrongRequest,
   detectWrongSeq,

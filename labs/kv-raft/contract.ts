@@ -22,7 +22,7 @@ export interface Result {
 export interface RequestArgs {
   /** Who asks: the name of the client's node. */
   readonly client: NodeId;
-  /** Grows with each operation of this client; the same in each attempt at it. */
+  /** Increases with each operation of this client, and stays the same across retries. */
   readonly seq: number;
   readonly operation: Operation;
 }

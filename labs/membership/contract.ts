@@ -63,7 +63,7 @@ export type MemberState =
 
 export interface MemberOutputs {
   /**
-   * From now on this member thinks so of another one. At each boot, a member begins with all of its
+   * Reports this member's new view of another member. At each boot, a member begins with all of its
    * `peers` alive, which it does not report. Others do not exist for it until it reports them.
    */
   view: { readonly of: NodeId; readonly state: MemberState };

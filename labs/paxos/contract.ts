@@ -82,7 +82,7 @@ export const replicasIn = (peers: readonly NodeId[]) => peers.filter((id) => id.
  * mixture.
  */
 export interface StableStorage<Saved> {
-  /** What an earlier life left; undefined if there is nothing. */
+  /** The value saved before this boot; undefined if there is none. */
   readonly found: Saved | undefined;
   /** Takes a copy at once. Resolves when it, or a later one, is durable. Calls may overlap. */
   save(value: Saved): Promise<void>;
@@ -114,7 +114,7 @@ export interface ReplicaLike {
   /** A leader gives the command a slot and returns true at once. Others return false. */
   propose(command: string): boolean;
   /**
-   * Part E. Resolves to a number of slots. This replica has applied at least so many, and no
+   * Part E. Resolves to a number of slots. This replica has applied at least that many, and no
    * replica had applied more when `read` was called. Resolves to null if this replica does not
    * lead, or learns that it no longer does.
    */

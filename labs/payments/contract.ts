@@ -11,7 +11,7 @@ export interface Payment {
   readonly key?: string;
 }
 
-/** The bank's book of charges, on its disk. */
+/** The bank's record of charges, on its disk. */
 export interface Ledger {
   /** Every payment that was appended, also before a crash. */
   readonly entries: readonly Payment[];

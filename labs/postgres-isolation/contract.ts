@@ -9,7 +9,7 @@ export type ListOperation =
   | readonly ['r', key: number, items: readonly number[] | null];
 
 /**
- * What has become of a transaction.
+ * The outcome of a transaction.
  *
  * - a list of operations: it has committed, and these are the same operations, in the same order,
  *   with what the reads saw;

@@ -138,7 +138,7 @@ export interface RaftState {
   /** The last entry, even if a snapshot has replaced it. Both are 0 for an empty log. */
   readonly lastLogIndex: LogIndex;
   readonly lastLogTerm: Term;
-  /** The last configuration in the log that ends there. */
+  /** The last configuration at or before `lastLogIndex`. */
   readonly configuration: Configuration;
 }
 
@@ -160,11 +160,11 @@ export interface RaftNode {
   snapshot(index: LogIndex, data: string): void;
 
   /**
-   * Asks for other members than the present ones. Returns true if this server leads and has put a
+   * Requests a change to a different membership. Returns true if this server leads and has put a
    * configuration with these voters and learners into its log. That may be a joint one, which the
-   * cluster then leaves by itself. Returns false, and changes nothing, if the handout's rules forbid
-   * the change for now. It may also refuse during a transfer. The operator asks again, and names only
-   * servers that exist, each once.
+   * cluster then leaves by itself. Returns false, and changes nothing, if the handout's rules
+   * forbid the change for now. It may also refuse during a transfer. The operator asks again, and
+   * names only servers that exist, each once.
    */
   changeMembers(members: Members): boolean;
 

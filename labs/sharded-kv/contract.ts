@@ -18,7 +18,7 @@ export type GroupId = string;
 export const SHARDS = 10;
 
 /**
- * By the first character, so that you can see it: `d` is in shard 0, `e` in 1 … `m` in 9. This
+ * The first character of a key decides its shard: `d` is in shard 0, `e` in 1 … `m` in 9. This
  * holds until a shard is split, in part G. From then on see {@link shardIn}.
  */
 export function shardOf(key: string): Shard {
@@ -94,9 +94,9 @@ export type Operation =
   /** Compare and set: writes `to` if the key holds `from`. */
   | { readonly kind: 'cas'; readonly key: string; readonly from: string; readonly to: string }
   /**
-   * Part E. Keys of one shard, as they were at a time. With `until`, the keys may have versions
-   * after `at`, up to and including `until`. Then the result has the time of the latest of these as
-   * `uncertain`.
+   * Part E. Keys of one shard, as they were at a time. If `until` is given and the keys have
+   * versions after `at`, up to and including `until`, the result has the time of the latest of
+   * these versions as `uncertain`.
    */
   | {
       readonly kind: 'read';
@@ -140,8 +140,8 @@ export const TICKS = 4096;
 /**
  * The wall clocks of any two nodes differ by at most this. A node whose clock is further off is
  * refused. The grader leaves room for late messages: clocks are within four fifths of this bound,
- * or at least four times the bound apart. They may jump at any time, even while an operation waits
- * by them.
+ * or at least four times the bound apart. They may jump at any time, even while an operation is
+ * waiting on a clock.
  *
  * A time that cannot be right is not accepted either, whoever passes it on. No write gets a time
  * that is more than twice this bound in the future.
@@ -207,8 +207,8 @@ export type TransactionOperation =
 // ── Messages ────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Who asks, and a number that grows with each operation of that client. It is the same in each
- * attempt.
+ * The client, and a sequence number that increases with each of its operations. All attempts at one
+ * operation use the same number.
  */
 export interface RequestId {
   readonly client: NodeId;

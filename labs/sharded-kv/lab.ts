@@ -34,7 +34,7 @@ export default defineLab({
   uses: ['raft'],
   given: ['contract.ts', 'main.ts', 'replica.ts'],
   methods: {
-    // A trace shows the changes of leaders only for nodes that must have `inspect`.
+    // A trace shows leader changes only for node kinds that list `inspect` here.
     ...Object.fromEntries(REPLICA_KINDS.map((kind) => [kind, ['inspect']])),
     c: [
       'get',

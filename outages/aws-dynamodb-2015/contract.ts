@@ -38,8 +38,8 @@ export interface ServerHandle {
   /** Time since the membership was last confirmed. */
   readonly ageMs: number;
   /**
-   * Once it is this old the server must not be in service: its partitions may belong to another
-   * server by now.
+   * Once its membership is this old, the server must not be in service: its partitions may belong
+   * to another server by now.
    */
   readonly maxAgeMs: number;
   /** How often a membership is confirmed in normal operation. */

@@ -103,7 +103,7 @@ export type FaultEvent =
   /**
    * From `atMs` on, one shard after another, `everyMs` apart, is given new permissions, until
    * `shards` of ten have them. The query of the generator then finds each feature there twice: once
-   * by its own name, and once in the table below.
+   * by its own name, and once in the underlying table.
    */
   | {
       readonly do: 'change-permissions';

@@ -23,7 +23,7 @@ export interface StoreRpcs {
   read(args: { readonly row: number }): Policy;
   /** May this task begin to read? Cheap. See `Admission`. */
   mayStart(args: Record<string, never>): boolean;
-  /** It has read everything, or has given up. */
+  /** The task has read all rows. */
   started(args: Record<string, never>): null;
 }
 

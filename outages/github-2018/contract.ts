@@ -40,15 +40,15 @@ export interface DatabaseRpcs {
    * Called by an application. Refused unless the database is the primary and its lease is valid.
    */
   write(args: { readonly id: string }): { readonly ok: boolean; readonly epoch: Epoch };
-  /** What comes after a position, as long as the entry before it is the same here. */
+  /** The entries after position `after`, provided that this log's entry there matches `last`. */
   entries(args: {
     readonly after: number;
     readonly last: Entry | null;
   }): { readonly entries: readonly Entry[] } | { readonly diverged: true };
   history(args: Record<string, never>): EpochHistory;
   /**
-   * Called by the controller, like everything below. A primary not asked for `leaseMs` refuses
-   * writes.
+   * Called by the controller, like the next four. A primary that has not been polled for `leaseMs`
+   * refuses writes.
    */
   status(args: { readonly leaseMs: number | null }): Status;
   promote(args: { readonly epoch: Epoch }): boolean;

@@ -3,7 +3,7 @@
  * copy.
  */
 
-/** Part R: what happens on the day, one after the other. */
+/** Part R: the events of the day, in order. */
 export type Trigger = readonly Event[];
 
 export type Event =

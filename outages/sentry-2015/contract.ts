@@ -3,11 +3,11 @@
  * copy.
  */
 
-/** Part R: what has happened to the database, one after the other. */
+/** Part R: what has happened to the database, in order. */
 export type Trigger = readonly Event[];
 
 export type Event =
-  /** This many million transactions that write. They advance the counter of transactions. */
+  /** This many million write transactions. They advance the transaction id counter. */
   | { readonly do: 'writes'; readonly millions: number }
   /** Somebody follows bad advice, and turns autovacuum off. */
   | { readonly do: 'autovacuum-off' }

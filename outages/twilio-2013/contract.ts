@@ -7,7 +7,7 @@ import type { NodeContext } from 'faultlab/node';
 /** One call or message of a customer, to be paid from the account's balance. */
 export interface Usage {
   /**
-   * Unique. The journal gives out a usage again and again until it is done, always with this id.
+   * Unique. The journal redelivers a usage until it is done, always with this id.
    */
   readonly id: string;
   readonly account: string;

@@ -1,7 +1,7 @@
 /**
- * The fingerprint of a suite is a hash of all that its outcome depends on. Code counts without its
- * comments, types and formatting. The simulator counts through the trace hashes that it produces,
- * so a simulator change that preserves those hashes invalidates no lab.
+ * The fingerprint of a suite is a hash of its inputs. Code is hashed without its comments, types
+ * and formatting. The simulator is represented by the trace hashes that it produces, so a simulator
+ * change that preserves those hashes invalidates no lab.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';

@@ -15,8 +15,8 @@ const contractTestOf = ({ slug }: Lab) => `tests/contract/${slug}.test.ts`;
 const NODE_VERSIONS = [22, 24, 26];
 
 /**
- * These start so slowly that the always-run job has only one scenario. Their jars are fetched on
- * first use.
+ * Kafka and Cassandra start so slowly that their always-run jobs have only one scenario. Their jars
+ * are fetched on first use.
  */
 const isFromMaven = ({ on }: ServerLab) => on === 'kafka' || on === 'cassandra';
 
@@ -25,7 +25,10 @@ function localServersCommand(lab: ServerLab, args: string): string {
   return `FAULTLAB_BACKEND=local ${jarsWrapper}${npmCommand('servers', `--lab ${lab.slug} ${args}`)}`;
 }
 
-/** These keep both cores busy and have tight deadlines: beside other jobs, they end undecided. */
+/**
+ * The exclusive labs saturate both cores and have tight deadlines, so concurrent jobs would leave
+ * them undecided.
+ */
 const laneOf = (lab: ServerLab) =>
   isFromMaven(lab) || lab.store !== undefined ? 'exclusive' : 'servers';
 
@@ -105,8 +108,8 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
 }
 
 /**
- * The long tests of a lab's contract. They compare failure messages, so they depend on what writes
- * those.
+ * The long tests of a lab's contract. They compare failure messages, so they depend on the
+ * reporting code.
  */
 function contractSuite(lab: Lab): Suite {
   const tests = [

@@ -60,8 +60,8 @@ export async function retryServerJobs(
 }
 
 /**
- * Jobs for the time that is left: suites with seeds that the commit's hash chooses, in an order
- * that it chooses too. So each commit tries something new, and a failure can be repeated.
+ * Jobs for spare time: suites whose seeds and order derive from the commit hash, so each commit
+ * tries new seeds and failures are reproducible.
  */
 export function reseededJobs(suites: readonly Suite[], commit: string): Job[] {
   // Far from the seeds 1, 2, 3 … of the usual runs.

@@ -1,4 +1,4 @@
-/** Generates the command reference from the help that `lab` derives from their declarations. */
+/** Generates the command reference from each command's `--help`. */
 
 import { codeBlock, escapeCell, table } from '../../cli/authoring/markdown.ts';
 import { collectDeclarations, main } from '../../cli/main.ts';

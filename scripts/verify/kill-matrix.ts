@@ -76,8 +76,8 @@ function isUnaffected(
 }
 
 /**
- * The first killing seed of a cell that need not be run (0: none); `skipped` for one that is not
- * known and stays so; undefined for one that must be run.
+ * Returns a cell's first killing seed if it is known (0: none), `skipped` to leave the cell
+ * unknown, or undefined to run it.
  */
 type CellLookup = (mutant: Mutant, scenario: Scenario) => number | 'skipped' | undefined;
 

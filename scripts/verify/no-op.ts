@@ -9,7 +9,7 @@ import { build } from 'esbuild';
 import type { ServerLab } from '../../grader/lab/lab.ts';
 import { labFolder } from '../../grader/os/paths.ts';
 
-/** The result is both an empty list and a refusal, so it fits every function that can say no. */
+/** The result is both an empty list and a refusal, so it fits either return type. */
 const REFUSE = "async () => Object.assign([], { refused: 'no' })";
 const THROW = "async () => { throw new Error('no'); }";
 /** A controller must not return, so its no-op never does. */

@@ -189,8 +189,8 @@ async function checkLab(lab: ServerLab, entry: CatalogEntry): Promise<void> {
 const announcedSystems = new Set<string>();
 
 /**
- * Says which backend runs the lab, or why none can. That is a failure only if the lab was asked
- * for.
+ * Prints which backend runs the lab, or why none can. A skipped lab is a failure only if it was
+ * explicitly selected.
  */
 async function canRun(lab: ServerLab): Promise<boolean> {
   const skip = (reason: string, isRequired: boolean) => {

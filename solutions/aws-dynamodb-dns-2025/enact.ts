@@ -21,7 +21,7 @@ export class Enactor {
     for (const endpoint of this.#dns.endpoints) {
       inUse.add(await this.#advance(endpoint, newest));
     }
-    // Endpoints only move forward, so a plan that is older than all that they had in this round
+    // Endpoints only move forward, so a plan older than every plan read from them in this round
     // will never be used again.
     for (const plan of plans) {
       if (plan < Math.min(newest - GENERATIONS_KEPT, ...inUse)) await this.#dns.remove(plan);

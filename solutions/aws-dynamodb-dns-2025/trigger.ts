@@ -1,4 +1,4 @@
-/** One enactor is so late that its plan is just about to be removed, and then goes on writing it. */
+/** One enactor stalls until its plan is about to be removed, and then resumes applying it. */
 import type { Trigger } from './contract.ts';
 
 const trigger: Trigger = [

@@ -8,7 +8,7 @@ import type { IntervalClock, StoreLike, Version } from './contract.ts';
 
 export default class Store implements StoreLike {
   readonly #time: IntervalClock;
-  /** Ascending by timestamp, as they were given out; the last ones may not be seen yet. */
+  /** In timestamp order. The newest versions may still be in commit wait, and so invisible. */
   readonly #versions = new Map<string, Version[]>();
   #lastAt = 0;
   /** The latest time known to be past. It never decreases, even when the clock is set back. */

@@ -1,7 +1,7 @@
 /** Helpers that build operations, and concatenate experiments. */
 import type { Action, ClientName, Experiment, NodeName, Operation } from './contract.ts';
 
-/** Longer than a client waits, and than a write takes to reach all nodes. */
+/** Longer than both the client timeout and the replication lag. */
 const RECOVERY_MS = 700;
 
 export const op = (
@@ -14,7 +14,7 @@ export const op = (
 export const endMsOf = ({ operations, faults = [] }: Experiment) =>
   Math.max(...operations.map(({ atMs }) => atMs), ...faults.map(({ atMs, forMs }) => atMs + forMs));
 
-/** One stage after the other, each with keys of its own and a store that has recovered. */
+/** Concatenates the stages, with separate keys and time for the store to recover in between. */
 export function concat(...stages: Experiment[]): Experiment {
   let startMs = 0;
   const shifted = stages.map((stage, i) => {

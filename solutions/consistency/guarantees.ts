@@ -6,7 +6,7 @@ export const readYourWrites: Experiment = {
   operations: [op(0, 'c1', 'n1', write('mine', 1)), op(40, 'c1', 'n2', read('mine'))],
 };
 
-/** The reader is not the writer, for whom n2 would wait. */
+/** A second client reads, because n2 would wait to catch up before serving the writer. */
 export const monotonicReads: Experiment = {
   operations: [
     op(0, 'c1', 'n1', write('news', 1)),
@@ -32,7 +32,7 @@ export const writesFollowReads: Experiment = {
   ],
 };
 
-/** In any one order, the later writer would see the earlier one. */
+/** In any total order, the later writer would see the earlier write. */
 export const sequential: Experiment = {
   operations: [
     op(0, 'c1', 'n1', write('left', 1)),

@@ -21,7 +21,7 @@ interface Rpcs {
   /** The pull: returns what the caller lacks, with the callee's incarnation and version vector. */
   ask(args: { readonly seen: VersionVector }): Answer;
   /**
-   * The push: sends what incarnation `life` lacks. Later ones ignore it, as they may have gaps.
+   * The push: sends what incarnation `life` lacks. A later incarnation ignores it to avoid gaps.
    */
   take(args: { readonly life: string; readonly news: readonly Operation[] }): null;
 }

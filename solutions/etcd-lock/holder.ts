@@ -7,7 +7,7 @@ import { LOCK_KEY, type LockHandle } from './contract.ts';
 
 export { mirror } from './mirror.ts';
 
-/** Sends a request until it is answered. Every request in this file is idempotent. */
+/** Sends a request until it is answered. Every request in this file is safe to retry. */
 async function retry<T>(request: () => Promise<T>): Promise<T> {
   for (;;) {
     try {

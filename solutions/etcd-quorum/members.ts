@@ -33,7 +33,7 @@ export async function replace(
   await waitUntilServing(node);
 }
 
-/** Removes the members that belong to no machine, and that of a node that is `replaced`. */
+/** Removes the members whose peer URL matches no node, and the old member of `replaced`. */
 export async function removeStaleMembers(
   cluster: EtcdCluster,
   contact: EtcdNode,

@@ -34,7 +34,7 @@ export async function restore(node: PgNode, helper: PgNode, path: string): Promi
 }
 
 async function restoreFolder(node: PgNode, path: string): Promise<void> {
-  // A file that has lost its end reads without an error. A manifest holds until the first start.
+  // A truncated file reads without an error. The manifest is valid only until the first start.
   if ((await node.list(path)).includes('backup_label'))
     await mustRun(node, 'pg_verifybackup', '--no-parse-wal', path);
   await mustRun(node, 'cp', '-Rp', path, node.dataDir);
@@ -46,7 +46,7 @@ async function restoreFolder(node: PgNode, path: string): Promise<void> {
 }
 
 async function restoreDump(node: PgNode, helper: PgNode, path: string): Promise<void> {
-  // psql takes the end of the file for the end of the data.
+  // psql accepts EOF as the end of COPY data, so a truncated dump can load without an error.
   if (!(await node.readFile(path)).includes('PostgreSQL database dump complete')) {
     throw new Error('the dump has no end');
   }

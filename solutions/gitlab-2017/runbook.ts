@@ -102,7 +102,7 @@ export async function resync(cluster: PgCluster, name: string): Promise<Resync> 
   return { done: true };
 }
 
-/** Goes by the files, which tell the role of a server that is down, too. */
+/** Reads the role from the data directory, so it also works while the server is down. */
 async function hasPrimaryData(node: PgNode): Promise<boolean> {
   const files: string[] = await node.list().catch(() => []);
   return files.includes('PG_VERSION') && !files.includes('standby.signal');

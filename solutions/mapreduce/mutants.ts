@@ -1,6 +1,6 @@
 /**
  * Mutants: common bugs around leases, attempts and commits. Each must be killed by the scenario it
- * names. Where one like it was found in a real system, the line above it says where.
+ * names. A link above a mutant points to a similar bug in a real system.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 import variants from './variants.ts';

@@ -43,7 +43,7 @@ export default class Acceptor {
     const isNew = isBelow(this.#promised, ballot);
     this.#promised = ballot;
     const accepted = this.#accepted.filter(({ slot }) => slot >= from);
-    // The first copy of a repeated request may still be writing.
+    // If this request is a duplicate, the original's write may not be durable yet.
     await (isNew ? this.#save() : this.#memory.synced());
     return { ok: true, accepted };
   }

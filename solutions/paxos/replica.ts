@@ -21,9 +21,9 @@ import {
 
 const HEARTBEAT_MS = 60;
 const FORGET_MS = 300;
-/** A replica that hears no leader for one to two times this long campaigns. */
+/** The election timeout is random, between this value and twice this value. */
 const ELECTION_MS = 300;
-/** A leader asks the acceptors this often whether it still leads, and waits as long for them. */
+/** The interval and the timeout of the probes with which a leader confirms its ballot. */
 const PROBE_MS = 500;
 const VALUES_PER_MESSAGE_MAX = 100;
 

@@ -386,7 +386,7 @@ class Controller {
     await node.configure({ primary_conninfo: '', default_transaction_read_only: 'on' });
     await node.writeFile('standby.signal', '');
     await node.start();
-    // It answers before it has replayed its own WAL, and no longer knows how much it had received.
+    // A restarted standby has no receive LSN, and answers before it has replayed its local WAL.
     await until('replay has run out of WAL', async () => {
       const idle =
         "SELECT FROM pg_stat_activity WHERE wait_event = 'RecoveryRetrieveRetryInterval'";

@@ -32,7 +32,7 @@ export async function transact(
     } catch (error) {
       const code = error instanceof SqlError ? error.code : '';
       if (!RETRYABLE_CODES.includes(code)) {
-        // Until COMMIT was sent, the end of the session is the end of the transaction.
+        // If COMMIT has not been sent, closing the session rolls the transaction back.
         return isCommitting ? 'unknown' : 'aborted';
       }
     } finally {

@@ -29,13 +29,13 @@ async function progressOf(cluster: PgCluster, standby: PgNode): Promise<Progress
   return progress ?? { missing: 0, behind: 0 };
 }
 
-/** Ends the sessions with the oldest snapshot. A newer one may be in nobody's way. */
+/** Ends the sessions with the oldest snapshot. Newer snapshots may not block replay. */
 const TERMINATE_OLDEST_READERS = `
   SELECT pg_terminate_backend(pid) FROM pg_stat_activity
   WHERE pid <> pg_backend_pid()
     AND age(backend_xmin) = (SELECT max(age(backend_xmin)) FROM pg_stat_activity)`;
 
-/** Ends the sessions that have a table which replay must lock. They need not have a snapshot. */
+/** Ends the sessions whose table locks block replay. They need not have a snapshot. */
 const TERMINATE_LOCK_HOLDERS = `
   SELECT pg_terminate_backend(held.pid)
   FROM pg_locks held JOIN pg_locks wanted USING (database, relation)
@@ -99,7 +99,7 @@ async function removeCause(standby: PgNode, cause: Cause): Promise<void> {
   else if (cause === 'query conflict') await endBlockers(standby);
 }
 
-/** Gives replay time to move on, because it reports the conflict for a moment after its end. */
+/** Also waits for replay to advance, as its wait event briefly outlasts the conflict. */
 async function endBlockers(standby: PgNode): Promise<void> {
   const position = async () =>
     (await standby.sql('SELECT pg_last_wal_replay_lsn() AS lsn'))[0]?.lsn;

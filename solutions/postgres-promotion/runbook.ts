@@ -6,7 +6,7 @@ export { write } from './client.ts';
 interface Candidate {
   readonly node: PgNode;
   readonly timeline: number;
-  /** The end of what this node has of the log, replayed or not. */
+  /** The end of this node's WAL, replayed or not. */
   readonly end: bigint;
 }
 

@@ -14,7 +14,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
   await rejoin(old, newPrimary);
   for (const node of cluster.nodes) {
     if (node.name === old.name || node.name === newPrimary.name) continue;
-    // A standby that has stayed with the old primary has its history, too.
+    // A standby that still follows the old primary has diverged too.
     if (await follows(node, newPrimary)) continue;
     await node.stop();
     await rejoin(node, newPrimary);
@@ -44,7 +44,7 @@ async function isStandby(node: PgNode): Promise<boolean> {
   return row?.standby ?? true;
 }
 
-/** If it is down, it is fenced before it is started: it must not take writes even for a moment. */
+/** A stopped server is made read-only before it starts, so that it never accepts a write. */
 async function fence(old: PgNode): Promise<void> {
   await old.configure(READ_ONLY);
   if (!(await old.isRunning())) await old.start();
@@ -57,7 +57,7 @@ async function fence(old: PgNode): Promise<void> {
 interface Account {
   readonly id: number;
   readonly balance: number;
-  /** The transaction that wrote the row as it is. */
+  /** The transaction that wrote this row version (`xmin`). */
   readonly xid: number;
 }
 
@@ -93,7 +93,7 @@ async function rejoin(old: PgNode, newPrimary: PgNode): Promise<void> {
   const args = ['--target-pgdata', old.dataDir, '--source-server', source];
   const { exitCode, output } = await old.run('pg_rewind', ...args);
   if (exitCode !== 0) throw new Error(`pg_rewind: ${output}`);
-  // Its configuration is now a copy of the other one's.
+  // pg_rewind has overwritten the configuration with the new primary's.
   await old.configure({
     primary_conninfo: old.conninfo(newPrimary.name),
     default_transaction_read_only: null,

@@ -101,8 +101,8 @@ async function dropSlot(primary: PgNode, name: string): Promise<void> {
 }
 
 /**
- * Whether it asks for a segment that the primary no longer has. It keeps trying, so a receiver that shows up
- * for a moment proves nothing.
+ * Whether the standby requests a segment that the primary has removed. It keeps reconnecting, so a
+ * short-lived WAL receiver proves nothing.
  */
 async function isMissingWal(primary: PgNode, standby: PgNode): Promise<boolean> {
   if (await isStreaming(primary, standby.name)) return false;

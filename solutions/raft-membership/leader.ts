@@ -25,7 +25,7 @@ const TRANSFER_MS = 600;
 const ENTRIES_PER_MESSAGE_MAX = 100;
 export const RPC_OPTS = { timeoutMs: 1000 };
 
-/** A refusal says how far the follower's log is committed, and so is known to agree. */
+/** A rejection carries the follower's commit index, up to which the logs are known to match. */
 export interface AppendReply extends AppendEntriesReply {
   readonly commitIndex?: LogIndex;
 }
@@ -144,7 +144,7 @@ export class Leader {
     return true;
   }
 
-  /** The target wins only with a complete log. Each of its replies repeats a lost timeoutNow. */
+  /** The target wins only with a complete log. Resends timeoutNow per reply, in case of loss. */
   #continueTransfer(id: NodeId, { matchIndex }: Progress): void {
     if (this.#transfer?.to !== id || matchIndex < this.#log.lastIndex) return;
     const { node } = this.#server;
@@ -209,7 +209,7 @@ export class Leader {
     if (reply.success) progress.matchIndex = Math.max(progress.matchIndex, endIndex);
     const agreedIndex = Math.min(reply.commitIndex ?? 0, this.#log.lastIndex);
     progress.nextIndex = Math.max(progress.matchIndex, agreedIndex) + 1;
-    // A reply that tells nothing new sends nothing, or each duplicate would begin a stream of its own.
+    // Send only if `nextIndex` moved, or each duplicate reply would start another request chain.
     const hasMoved = wasWaiting && progress.nextIndex !== nextBefore;
     if (hasMoved && progress.nextIndex <= this.#log.lastIndex) this.#send(id, progress);
     this.#continueTransfer(id, progress);

@@ -1,4 +1,4 @@
-/** Who is a member, and what is a quorum. Elections and commitment both ask here. */
+/** Membership and quorum calculations, shared by elections and commitment. */
 import type { NodeId } from 'faultlab/node';
 import type { Configuration, Members } from './contract.ts';
 

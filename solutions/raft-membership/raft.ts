@@ -127,7 +127,7 @@ export default class Raft implements RaftNode {
     this.#resetElectionTimer();
   }
 
-  /** The reply carries the term at the time it leaves: a newer leader may have undone what it says. */
+  /** Replies with the term as of after the sync, as a newer leader may have undone the result. */
   async #respond<Reply extends { readonly term: Term }>(handle: () => Reply): Promise<Reply> {
     await this.#recovered;
     const reply = handle();
@@ -268,7 +268,7 @@ export default class Raft implements RaftNode {
 
   #onAppendEntries(args: AppendEntriesArgs): AppendReply {
     const { prevLogIndex, prevLogTerm, entries } = args;
-    // What is committed here agrees with every leader, even if a snapshot has replaced it.
+    // Committed entries match every leader's log, even after they have been compacted.
     const hasEntry = (index: LogIndex, term: Term) =>
       index <= this.#commitIndex || this.#log.termAt(index) === term;
     if (!this.#follow(args.term) || !hasEntry(prevLogIndex, prevLogTerm))

@@ -225,7 +225,7 @@ class Log {
     return this.#entries[index - this.snapshot.index - 1];
   }
 
-  /** Undefined beyond the end, and for what only the snapshot knows. */
+  /** Undefined beyond the end of the log, and before the snapshot's last index. */
   termAt(index: LogIndex): Term | undefined {
     return index === this.snapshot.index ? this.snapshot.term : this.entry(index)?.term;
   }
@@ -252,7 +252,7 @@ class Log {
     for (const entry of entries) this.#entries.push(entry);
   }
 
-  /** Puts the snapshot in place of what it covers, and drops the rest if that does not agree with it. */
+  /** Installs a snapshot. Later entries stay only if the log matches its last index and term. */
   compact(snapshot: Snapshot): void {
     const agrees = this.termAt(snapshot.index) === snapshot.term;
     this.#entries = agrees ? this.slice(snapshot.index + 1) : [];
@@ -264,7 +264,7 @@ class Log {
 
 /** A refusal also says where to look next, so that a leader can skip whole terms (§5.3, end). */
 interface AppendReply extends AppendEntriesReply {
-  /** The first index of `conflictTerm` in the follower's log; without it, the index after its end. */
+  /** The follower's first index of `conflictTerm`, or last index + 1 if its log is too short. */
   readonly conflictIndex?: LogIndex;
   readonly conflictTerm?: Term;
 }
@@ -276,7 +276,7 @@ interface Follower {
   nextIndex: LogIndex;
   /** A fact: up to here the follower's durable log is the leader's. Commitment rests on it. */
   matchIndex: LogIndex;
-  /** When the entries or the snapshot under way were sent; −∞ when none are. */
+  /** When the in-flight entries or snapshot were sent; −∞ if nothing is in flight. */
   sentMs: number;
   /** When the last reply came. */
   heardMs: number;
@@ -309,7 +309,7 @@ export default class Raft implements RaftNode {
   #electionTimer: ReturnType<typeof setTimeout> | undefined;
   #halted = false;
   #markReady: () => void = () => {};
-  /** Requests wait for this: for the end of recovery and, if the disk has failed, forever. */
+  /** Handlers await this. It resolves after recovery, and never once the disk has failed. */
   #ready = new Promise<void>((resolve) => {
     this.#markReady = resolve;
   });
@@ -446,7 +446,7 @@ export default class Raft implements RaftNode {
     this.#becomeLeader();
   }
 
-  /** Resolves when a majority says yes. Else never; the election timer then brings another try. */
+  /** Resolves only if a majority grants its vote. Otherwise the election timer triggers a retry. */
   #collectVotes(method: 'preVote' | 'requestVote', term: Term): Promise<void> {
     const args: RequestVoteArgs = {
       term,
@@ -523,8 +523,8 @@ export default class Raft implements RaftNode {
     }));
     this.#durableIndex = 0;
     this.#round = 0;
-    // Entries of earlier terms commit only below one of this term (§5.4.2). The no-op is that one:
-    // without it they, and with them every read, would wait for the next command (§8).
+    // Entries of earlier terms commit only with an entry of this term (§5.4.2). Without the no-op,
+    // those entries and all reads would wait for the next command (§8).
     this.#noopIndex = this.#appendAsLeader(null);
     this.#heartbeatTimer = setInterval(() => this.#tick(), HEARTBEAT_MS);
   }
@@ -572,8 +572,8 @@ export default class Raft implements RaftNode {
   }
 
   /**
-   * Sends what this follower lacks, unless the last such message is still under way: so each entry
-   * travels once, and the entries that come meanwhile travel together. A heartbeat always goes.
+   * Sends the follower's missing entries unless a batch is still in flight, which avoids duplicates
+   * and batches new entries. Heartbeats are always sent.
    */
   #replicate(follower: Follower, isHeartbeat = false): void {
     const { snapshot, lastIndex } = this.#log;
@@ -594,7 +594,7 @@ export default class Raft implements RaftNode {
     };
     const call = this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: CALL_MS });
     this.#handleReply(follower, call, args.entries.length > 0, (reply: AppendReply) => {
-      // Only what was sent is known: the log may have grown since, and replies overtake one another.
+      // Derive the match from the request: the log may have grown, and replies can be reordered.
       if (reply.success) this.#recordMatch(follower, prevLogIndex + args.entries.length);
       else if (prevLogIndex > follower.matchIndex) this.#backOff(follower, prevLogIndex, reply);
     });
@@ -613,7 +613,7 @@ export default class Raft implements RaftNode {
     this.#handleReply(follower, call, true, () => this.#recordMatch(follower, index));
   }
 
-  /** What all of a follower's replies share; `onReply` sees only those that still count. */
+  /** Common reply handling. Calls `onReply` only if this node still leads the request's term. */
   #handleReply<Reply extends { readonly term: Term }>(
     follower: Follower,
     call: Promise<Reply>,
@@ -645,7 +645,7 @@ export default class Raft implements RaftNode {
     this.#countReplicas();
   }
 
-  /** Goes back to this log's last entry of the conflicting term or, if none, before all of it (§5.3). */
+  /** Resumes after our last entry of `conflictTerm`, or at `conflictIndex` if none (§5.3). */
   #backOff(follower: Follower, prevLogIndex: LogIndex, reply: AppendReply): void {
     const { conflictIndex, conflictTerm } = reply;
     if (conflictIndex === undefined) return;
@@ -708,7 +708,7 @@ export default class Raft implements RaftNode {
         throw new Error(`entry ${from} is committed, not to be replaced`);
       this.#appendFrom(from, entries.slice(firstNew));
     }
-    // No further than this message vouches for: beyond it, the log may be another leader's.
+    // Commit no further than this request's last entry: later ones may be from another leader.
     this.#advanceCommit(Math.min(leaderCommit, prevLogIndex + entries.length));
     return { term, success: true };
   }

@@ -21,7 +21,7 @@ async function write(session: RedisSession, entry: string): Promise<Outcome> {
   } catch (error) {
     return (error as RedisError).code === 'no-answer' ? 'unknown' : 'fail';
   }
-  // The master has the entry now, and nothing takes it back.
+  // The master has the entry now, and a failed WAIT does not roll it back.
   const copies = await session.command<number>('WAIT', 1, WAIT_TIMEOUT_MS).catch(() => 0);
   return copies >= 1 ? 'ok' : 'unknown';
 }

@@ -48,7 +48,7 @@ async function closeOpenSlots(cluster: RedisCluster): Promise<void> {
   }
 }
 
-/** Passes a slot on to each node on which some of its keys are stranded, which collects them all. */
+/** Collects a slot's stranded keys by migrating the slot to each node that has some. */
 async function recoverStrandedKeys(cluster: RedisCluster, slot: number): Promise<void> {
   for (const other of await mastersOf(cluster)) {
     const owner = ownerOf(await mastersOf(cluster), slot);

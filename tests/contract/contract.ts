@@ -183,7 +183,7 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
   });
 }
 
-/** The first failing run of some seeds; there has to be one. Closes the session. */
+/** Asserts that one of the seeds fails, and returns the first failing run. Closes the session. */
 async function expectFailure(
   session: SimulationSession,
   scenario: Scenario,

@@ -1,4 +1,4 @@
-/** A stall of the grader can cost a correct controller its lease, and must not fail it. */
+/** A correct controller must not be failed when a grader stall makes its lease expire. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ScenarioContext } from '../../grader/servers/harness/scenario/context.ts';
 import { InfrastructureError } from '../../grader/servers/wait.ts';

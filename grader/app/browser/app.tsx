@@ -1,4 +1,4 @@
-/** The shell of the application: the top bar, and the page that the address names. */
+/** The shell of the application: the top bar, and the page for the current route. */
 import './app.css';
 import { signal } from '@preact/signals';
 import { render } from 'preact';
@@ -53,7 +53,7 @@ function Shell() {
   if (lab !== undefined && lab !== openLab) setOpenLab(lab);
   const shownLab = lab ?? openLab;
 
-  // Commands in a terminal change the progress as well. If this fails, the next request says why.
+  // CLI commands also change progress, so refresh on focus. The next request reports any error.
   useEffect(() => {
     const refresh = () => void refreshProgress().catch(() => {});
     addEventListener('focus', refresh);

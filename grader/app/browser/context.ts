@@ -8,7 +8,7 @@ import type { SteeringOptions } from '../routes.ts';
 
 export interface AppOptions {
   readonly backend: Backend;
-  /** What the address without a fragment shows. */
+  /** The page shown when the URL has no fragment. */
   readonly frontPage: 'course' | 'first-lab';
   /** With an editor, a simulated lab is started as soon as it is opened. */
   readonly loadEditor?: () => Promise<ComponentType<EditorProps>>;

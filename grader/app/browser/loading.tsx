@@ -30,7 +30,8 @@ async function fetchJson(path: string): Promise<unknown> {
 }
 
 /**
- * Calls `load` whenever an input changes. The last value stays, as stale, until the next is there.
+ * Calls `load` whenever an input changes. The previous value is kept, marked stale, while
+ * reloading.
  */
 export function useAsync<Value>(
   load: (signal: AbortSignal) => Promise<Value>,

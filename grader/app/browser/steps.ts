@@ -36,8 +36,8 @@ function stepOf(lab: LabSummary, progress: Progress, ids?: readonly string[]): C
 }
 
 /**
- * The step to work on: that of the lab `current` if it is unfinished, and else the first unfinished
- * one of the track. Without a track, the syllabus goes on after `current`.
+ * The step to work on: the lab `current` if unfinished, or else the track's first unfinished step.
+ * Without a track, the syllabus goes on after `current`.
  */
 export function nextStepOf(
   course: Course,

@@ -23,7 +23,7 @@ import { buildToolFiles } from './tools.ts';
 type Files = ReadonlyMap<string, Buffer>;
 
 export interface SiteOptions {
-  /** The labs, with all that they use. The first one is the front page. */
+  /** The labs, including their dependencies. The first one is the front page. */
   readonly slugs: readonly string[];
   /** The labs are compiled below this folder, so that they find the packages of their workspace. */
   readonly scratchFolder: string;
@@ -51,7 +51,7 @@ export async function buildSite({ slugs, scratchFolder, onStep }: SiteOptions): 
   onStep?.('bundling the editor and the compilers');
   addFiles(await bundleApp({ entry: ENTRY }));
   addFiles(await buildToolFiles());
-  // Without the first of these, GitHub Pages passes a branch through Jekyll.
+  // `.nojekyll` stops GitHub Pages from processing the site with Jekyll.
   return site.set('.nojekyll', Buffer.alloc(0)).set('LICENSES.txt', Buffer.from(licenceText()));
 }
 

@@ -14,10 +14,10 @@ export const SITE_PATHS = {
   declarations: 'site/declarations.json',
 } as const;
 
-/** Texts by their names, which have `/` between folders. */
+/** File contents by `/`-separated path. */
 export type TextFiles = Readonly<Record<string, string>>;
 
-/** A simulated lab, as far as editing and compiling need it. */
+/** The parts of a simulated lab that the editor and compiler need. */
 export interface SiteLab {
   readonly slug: string;
   readonly layout: LabLayout;

@@ -11,7 +11,7 @@ import { parseNodePaths } from '../../submission/syntax.ts';
 const NOT_DATA = 'this is code, not plain data';
 const ADVICE = 'A browser runs only scenarios as steering saves them. Others need lab test.';
 
-/** It has the form of acorn's own errors. */
+/** Creates an error with a `loc`, like acorn's own. */
 const errorAt = (node: AnyNode | undefined, message: string) =>
   Object.assign(new SyntaxError(message), { loc: node?.loc?.start });
 

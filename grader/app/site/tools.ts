@@ -35,7 +35,7 @@ async function bundleWorker(name: string): Promise<Buffer> {
   return Buffer.concat(outputFiles.map(({ contents }) => contents));
 }
 
-/** The library of ES2023 with all that it refers to, and the API of a node. */
+/** Reads `lib.es2023.d.ts`, its transitive references and the types of `faultlab/node`. */
 export function readDeclarations(): TextFiles {
   const files = new Map([[NODE_API_FILE, readText(join(ROOT, 'grader', 'node.ts'))]]);
   const libraries = new Set(['es2023']);

@@ -99,7 +99,7 @@ export async function runBaseline(job: BaselineJob): Promise<BaselineRun[]> {
 
 /** Collects the probes from all runs of a seed: a session returns the trace of only the first. */
 class CoverageRecorder {
-  /** The lab to run, with a trace. */
+  /** The instrumented lab. Run it with `keepTrace`. */
   readonly lab: SimulatedLab;
   #cluster: SimCluster | undefined;
   #coveredMutations: Set<number> | undefined = new Set();
@@ -115,7 +115,7 @@ class CoverageRecorder {
     };
   }
 
-  /** Returns what was reached since the last call; undefined if that is not known. */
+  /** Returns the mutations covered since the last call; undefined if coverage is unknown. */
   takeCoverage(): number[] | undefined {
     this.#readLastRun();
     const coveredMutations = this.#coveredMutations && [...this.#coveredMutations];

@@ -11,7 +11,7 @@ import type { RunId } from './jobs.ts';
 
 const cacheFileSchema = z.record(z.string(), z.object({ scenario: z.string(), seed: z.number() }));
 
-/** An interrupted check loses at most the kills of this period. */
+/** An interrupted check loses at most this interval's worth of kills. */
 const SAVE_INTERVAL_MS = 1000;
 
 export class KillCache {

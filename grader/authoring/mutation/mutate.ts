@@ -24,7 +24,7 @@ export interface MutateOptions {
   readonly program: CorrectProgram;
   readonly mutations: readonly Mutation[];
   readonly cache: KillCache;
-  /** Leaves out the later seeds of each scenario, except for a mutant's last killer. */
+  /** Caps the seeds per scenario. The run that last killed a mutant is exempt. */
   readonly seedsMax?: number | undefined;
   readonly onResult: (result: MutationResult) => void;
 }
@@ -99,7 +99,7 @@ export async function runMutationTests(options: MutateOptions): Promise<void> {
   cache.save();
 }
 
-/** Too much memory or CPU time kills a mutant, as it fails a submission. */
+/** Exceeding the memory or CPU limit counts as a kill, because it would fail a submission. */
 async function runMutantInWorker(
   job: MutantJob,
   run: RunJob<MutantJob, MutantOutcome>,
@@ -134,7 +134,7 @@ function runsOf(lab: SimulatedLab, { mayFail = {} }: CorrectProgram): RunId[] {
     );
 }
 
-/** Runs the unmutated program, to learn what each run costs and reaches. @throws {BaselineError} */
+/** Runs the unmutated program to measure each run's cost and coverage. @throws {BaselineError} */
 async function measureBaseline(
   { lab, program, mutations }: MutateOptions,
   runs: readonly RunId[],

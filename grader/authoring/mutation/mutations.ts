@@ -62,7 +62,7 @@ function describeChange(
     .join(' -> ');
 }
 
-/** `0 -> 1` says little, and would be the key of many mutations. */
+/** Adds surrounding code, because a bare `0 -> 1` is uninformative and matches many mutations. */
 function contextOf(change: SourceChange, { node, parent }: NodePath): Range {
   const context = node.type === 'Literal' ? parent?.node : node.type === 'CallExpression' && node;
   return context && context.end - context.start <= CONTEXT_CHARS_MAX ? context : change;

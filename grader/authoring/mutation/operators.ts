@@ -21,7 +21,7 @@ export interface SourceChange extends Range {
   readonly replacement: string;
   /** An expression that every run evaluates before the change can make a difference. */
   readonly probeSite: Range | undefined;
-  /** What people are shown for the replacement, if not its text. */
+  /** Displayed instead of the replacement text. */
   readonly label?: string;
 }
 
@@ -72,7 +72,7 @@ const dropAwait: Operator = (path, textOf) => {
   const ancestorsInFunction = ancestry.slice(0, ancestry.findIndex(isFunction));
   const isReturned = /^(ReturnStatement|ArrowFunctionExpression)$/.test(parent?.node.type ?? '');
   if (isReturned && !ancestorsInFunction.some(({ type }) => type === 'TryStatement')) return [];
-  // Without its `await`, such a statement does nothing: it is as good as dropped.
+  // Without its `await` such a statement is a no-op, which duplicates `dropStatement`.
   const isOnlyWait =
     parent?.node.type === 'ExpressionStatement' &&
     (!hasSideEffects(node.argument) || textOf(node.argument).startsWith('sleep('));
@@ -132,7 +132,7 @@ const isPropertyName = ({ node, parent }: NodePath) =>
 const offByOne: Operator = (path) => {
   const { node, parent } = path;
   if (node.type !== 'Literal' || (node.value !== 0 && node.value !== 1)) return [];
-  // `count += 0` is a dropped statement.
+  // `count += 0` would duplicate `dropStatement`.
   const isIncrement =
     parent?.node.type === 'AssignmentExpression' && /^[+-]=/.test(parent.node.operator);
   return isIncrement || isPropertyName(path) ? [] : [replaceRange(node, `${1 - node.value}`)];

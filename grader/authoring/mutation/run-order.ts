@@ -1,8 +1,8 @@
-/** Orders the runs of a mutant so that one that kills it comes early. */
+/** Orders a mutant's runs so that the likeliest kills come first. */
 import type { BaselineRun, RunId } from './jobs.ts';
 import type { Mutation } from './mutations.ts';
 
-/** The killers of this many mutants nearby are tried before the other runs. */
+/** The runs that killed this many nearby mutants are tried first. */
 const NEIGHBOUR_COUNT = 8;
 /** Starting a run costs about as much as this many events. */
 const STARTUP_COST_EVENTS = 300;
@@ -10,7 +10,7 @@ const STARTUP_COST_EVENTS = 300;
 export const isSameRun = (a: RunId, b: RunId | undefined): boolean =>
   a.scenario === b?.scenario && a.seed === b.seed;
 
-/** A later seed seldom kills what the first ones have not, so it counts as far more costly. */
+/** Later seeds seldom kill a mutant that survived the first ones, so they are heavily penalised. */
 const costOf = ({ events, seed }: BaselineRun) => (STARTUP_COST_EVENTS + events) * seed ** 2;
 
 /** First the mutant's last killer, then those of its neighbours, then the rest by cost. */

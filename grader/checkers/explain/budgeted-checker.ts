@@ -77,7 +77,9 @@ export class BudgetedChecker<State, Input, Output> {
     return result;
   }
 
-  /** The first return that no linearization gets past, given the results of those pending then. */
+  /**
+   * The first return that no linearization gets past, given the results of concurrent operations.
+   */
   findFirstStuckOperation(
     operations: History<Input, Output>,
   ): Operation<Input, Output> | undefined {

@@ -52,7 +52,7 @@ function matchNeverWritten<S, I, O>(context: PatternContext<S, I, O>): PatternMa
   }
   const isLegalAlone = checkLinearizability(model, [core.culprit]).verdict === 'ok';
   const others = history.filter((op) => model.isRead?.(op.input, op.output) !== true);
-  // If every write names its value, no search is needed.
+  // If the model knows the value of every write, no search is needed.
   const isUnreachable = () =>
     others.every(({ input }) => model.written?.(input) !== undefined) ||
     checker.verdict([...others.map(asUnconstrained), core.culprit]) === 'violated';

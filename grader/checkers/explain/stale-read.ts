@@ -9,7 +9,9 @@ import { countWhile } from '../lists.ts';
 import type { Model } from '../models.ts';
 import type { ViolatingCore } from './core.ts';
 
-/** Returns the first stale read; undefined if there is none, or values do not identify writers. */
+/**
+ * Returns the first stale read; undefined if there is none, or the model lacks the hooks needed.
+ */
 export function staleReadCore<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: readonly Operation<Input, Output>[],

@@ -18,7 +18,7 @@ export function expandDrains(history: readonly RawOperation[]): readonly RawOper
         other !== operation && other.outcome !== 'fail' && canonicalJson(other.key) === key,
     );
     if (operation.outcome === 'ok') return dequeuesOf(operation, others);
-    // Without an answer, it may have taken every value that is not known to have come out.
+    // An indeterminate drain may have removed every value not known to have been dequeued.
     const count = (f: string) => others.filter((other) => other.f === f && hasValue(other)).length;
     const length = operation.outcome === 'unknown' ? count('enqueue') - count('dequeue') : 0;
     return Array.from({ length }, () => ({ ...operation, f: 'dequeue' }));

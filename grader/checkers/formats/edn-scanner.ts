@@ -1,11 +1,11 @@
 /**
  * The tokens of EDN: whitespace, strings and atoms. Reading is most of the work on a long history.
- * So this scans bytes, which V8 reads three times as fast as the characters of a string, and shares
- * short words, which repeat in every line.
+ * So this scans bytes, which V8 reads three times as fast as the characters of a string, and
+ * interns short tokens, which repeat in every line.
  */
 import { BACKSLASH, HistoryError, isLineBreak, NEWLINE, QUOTE, RETURN, SPACE } from './parser.ts';
 
-/** Is thrown where a piece of text ends inside a form. It is made once, as stacks are costly. */
+/** Thrown when a chunk ends inside a form. Preallocated, because stack traces are expensive. */
 export const INCOMPLETE = new Error('the rest of the form has yet to be read');
 
 /** Codes beyond ASCII: any other character, any other whitespace, and the end of the text. */
@@ -31,11 +31,11 @@ const CHAR_CLASSES = Uint8Array.from({ length: 256 }, (_, code) => {
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r' };
 
-/** A word of this many ASCII characters fits into two small integers, which identify it. */
+/** A token of up to this many ASCII characters packs into two small integers, its cache key. */
 const CACHED_LENGTH_MAX = 8;
 const SLOT_BITS = 11;
 
-/** Recent words, by their codes. */
+/** A direct-mapped cache of recent tokens, keyed by their character codes. */
 class TokenCache {
   readonly #ids = new Int32Array(2 << SLOT_BITS).fill(-1);
   readonly #tokens: string[] = new Array(1 << SLOT_BITS).fill('');
@@ -80,7 +80,7 @@ export class EdnScanner {
   line = 1;
   /** Whether the input ends with `text`. */
   #isLast = true;
-  /** One for each character of `text`, and END. */
+  /** One code per character of `text`, followed by END. */
   #codes = new Uint8Array(0);
 
   start(text: string, { line, isLast }: { readonly line: number; readonly isLast: boolean }): void {

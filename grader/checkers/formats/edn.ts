@@ -33,7 +33,9 @@ type OpeningBracket = keyof typeof CLOSING_BRACKETS;
 const unclosedMessage = (open: OpeningBracket) =>
   `"${open}" is not closed by "${String.fromCharCode(CLOSING_BRACKETS[open])}"`;
 
-/** A log has a form in each line, and a new reader for each would cost more than the form. */
+/**
+ * Reused, because a log has one form per line and creating a reader costs more than parsing one.
+ */
 let formReader: EdnReader | undefined;
 
 /** Parses the first form, and returns it with the text after it. @throws {HistoryError} */
@@ -115,7 +117,10 @@ class EventFields {
 }
 
 class EdnReader extends EdnScanner {
-  /** The elements of all open collections. An array that is cut from it has no spare capacity. */
+  /**
+   * A stack of the elements of all open collections. Slicing it gives arrays with no spare
+   * capacity.
+   */
   readonly #elements: unknown[] = [];
   #elementCount = 0;
 
@@ -135,7 +140,7 @@ class EdnReader extends EdnScanner {
     return this.#readFormAt(this.peekForm(depth), depth);
   }
 
-  /** A top-level form. Of a map, with a tag or without, only the fields of an event are kept. */
+  /** Reads a top-level form. For a map, tagged or not, only the event fields are kept. */
   readEvent(): unknown {
     this.#elementCount = 0;
     if (this.peek() === HASH && this.text[this.offset + 1] !== '{') this.#skipTag();

@@ -4,7 +4,7 @@
  * verdict, so the file is refused.
  *
  * Jepsen takes the time of an invocation before it logs it, so real files have slight disorder.
- * Only what no logger could have produced counts.
+ * Only disorder that logging delays cannot explain is rejected.
  */
 import { HistoryError } from './parser.ts';
 
@@ -14,7 +14,7 @@ export interface EventPosition {
   readonly time?: unknown;
 }
 
-/** A completion may be logged late, but not by this share of the time since the test began. */
+/** A completion may be logged late by at most this fraction of the time since the test began. */
 const LATENESS_MAX = 0.1;
 
 /** The highest value of a field so far. */

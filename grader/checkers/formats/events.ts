@@ -1,7 +1,7 @@
 /**
  * Histories as logs of events, as Jepsen and Porcupine record them: an `invoke`, and later an `ok`,
  * `fail` or `info` of the same process. This module pairs the events into operations, independently
- * of any model. The time of an event is its index among those of clients.
+ * of any model. An event's time is its index among the client events.
  */
 
 import { truncate } from '../../text/truncate.ts';
@@ -89,7 +89,7 @@ export class EventPairer {
       : this.#operations;
     for (const operation of operations)
       if (operation.outcome === 'unknown') operation.returnAt = Number.POSITIVE_INFINITY;
-    // A time between two events belongs to a part of an operation, such as a drain.
+    // Fractional times come from operations that were split, such as a drain.
     const eventAt = (time: number) => Math.max(0, Math.round(time));
     if (lines.every((line, i) => line !== lines[i + 1])) {
       const showTime = (time: number) => `line ${lines[eventAt(time)]}`;
@@ -173,7 +173,7 @@ export class EventPairer {
   }
 }
 
-/** The process 7 is the process "7". */
+/** Treats 7 and "7" as the same process. */
 function normalizeProcessId(process: unknown): unknown {
   if (typeof process === 'number') return process;
   const name = typeof process === 'string' ? process : canonicalJson(process);

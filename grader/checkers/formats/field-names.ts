@@ -16,7 +16,7 @@ export class FieldTypoChecker {
     this.#optionalFields = optionalFields;
   }
 
-  /** @throws {HistoryError} if an optional field is missing, and another seems to stand for it */
+  /** @throws {HistoryError} if a field looks like a misspelling of a missing optional field */
   check(fields: Readonly<Record<string, unknown>>, line: number): void {
     for (const name in fields) {
       const intendedField = this.#intendedFieldOf(name);

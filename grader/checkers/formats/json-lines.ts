@@ -36,7 +36,7 @@ export class JsonLines {
   addMap(map: unknown, line: number): void {
     const fields: Record<string, unknown> = Object(map);
     const { f, key, input, asked: argument = input, annotation } = fields;
-    // Either name serves for a result, so that a refusal under the other one is not ignored.
+    // Accept both `answered` and `output`, so that a refusal under either name is not ignored.
     const { answered: result = fields.output, output = fields.answered } = fields;
     if (typeof annotation === 'string' && f === undefined && input === undefined) {
       const at = this.#clock.read(fields.at);

@@ -23,9 +23,9 @@ import {
  */
 export class JsonParser implements Parser {
   readonly #onForm: OnForm;
-  /** Where the top-level array begins that is being read. */
+  /** The line on which the current top-level array begins. */
   #listLine: number | undefined;
-  /** So far each line was one object, which spares the search for its end. */
+  /** Fast path: while every line is one object, there is no need to scan for the object's end. */
   #hasObjectPerLine = true;
   line = 1;
 

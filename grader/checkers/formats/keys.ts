@@ -1,7 +1,7 @@
 /**
  * Extracts the keys from a multi-key history. `jepsen.independent` and Maelstrom put the key into
- * the value: `:read [7 nil]`, `:write [7 1]`, `:cas [7 [1 2]]` or `:cas [7 1 2]`. A read that is
- * invoked with a pair gives this away, because a read has no other argument.
+ * the value: `:read [7 nil]`, `:write [7 1]`, `:cas [7 [1 2]]` or `:cas [7 1 2]`. A read invoked
+ * with a pair identifies this format, because reads otherwise take no argument.
  */
 import { canonicalJson, quote, ValueInterner } from '../value.ts';
 import { HistoryError } from './parser.ts';

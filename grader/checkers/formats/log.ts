@@ -11,7 +11,7 @@ import { HistoryError, type Parser } from './parser.ts';
 const EVENT = /(?:^|[\s:])(\d+|:[a-z][\w-]*)\s+:(invoke|ok|fail|info)\s+:?([^\s:]+)(?:\s+(.*))?$/;
 /** Matches lines that look like events, so that a damaged event is an error and not skipped. */
 const RESEMBLES_EVENT = /:(invoke|ok|fail|info)\s+:|\bjepsen\.util\b[\s:-]*\d+\b/;
-/** Matches what is left of the start of an event in `history.txt`. */
+/** Matches the start of a damaged event in `history.txt`. */
 const RESEMBLES_BARE_EVENT = /^\d+\s+:|^\d+\t|:(invoke|ok|fail|info)\b/;
 
 const invalidEventError = (line: number, text: string) =>
@@ -21,10 +21,13 @@ export class LogParser implements Parser {
   readonly #events: EventPairer;
   /** Whether events have a logger's prefix, so that other lines are messages. */
   #hasLoggerPrefix: boolean | undefined;
-  /** The lines before the first event: the first that is not blank, and the first like an event. */
+  /**
+   * Deferred errors for the first non-blank line and the first malformed event before any valid
+   * event.
+   */
   #firstNonEventError: HistoryError | undefined;
   #firstMalformedEventError: HistoryError | undefined;
-  /** Jepsen prints an error as it is, so it may go on for several lines. */
+  /** Jepsen prints errors verbatim, so one may span several lines. */
   #isInError = false;
   line = 1;
 

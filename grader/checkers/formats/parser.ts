@@ -21,8 +21,8 @@ export interface Parser {
   /** The line at which the next call of `parse` begins. */
   readonly line: number;
   /**
-   * Parses as much of the text as is complete, and returns its length. The next call gets the rest
-   * again, followed by more. @throws {HistoryError}
+   * Parses all complete forms, and returns the number of characters consumed. The next call gets
+   * the remainder, followed by new input. @throws {HistoryError}
    */
   parse(text: string, { isLast }: { readonly isLast: boolean }): number;
 }

@@ -1,8 +1,8 @@
 /**
  * Reads a recorded history in any supported format: Jepsen's EDN or JSON (a vector, or a sequence
- * of maps), Jepsen's logs, or Faultlab's JSON lines. The text comes in pieces and is never held as
- * a whole. A file that is only partly understood is rejected, because a verdict on half a history
- * would be wrong.
+ * of maps), Jepsen's logs, or Faultlab's JSON lines. The text is streamed in chunks and never held
+ * in memory whole. A file that is only partly understood is rejected, because a verdict on half a
+ * history would be wrong.
  */
 import { EdnParser } from './edn.ts';
 import { EventPairer } from './events.ts';
@@ -13,9 +13,9 @@ import { LogParser } from './log.ts';
 import { HistoryError, type Parser } from './parser.ts';
 import type { RawOperation, Recording } from './recording.ts';
 
-/** The longest operation, and the longest text before the first. */
+/** The maximum length of an operation, and of the text before the first one. */
 const OPERATION_CHARS_MAX = 32_000_000;
-/** This much of the first form tells the format. */
+/** The number of leading characters used to detect the format. */
 const SAMPLE_CHARS = 2000;
 
 /** Reads a whole text. @throws {HistoryError} with the line, and what was found and expected */
@@ -32,7 +32,7 @@ export class HistoryReader {
   /** The start of the text, after its comments. */
   #sample = '';
   #pending = '';
-  /** A form that was incomplete is tried again at twice its length, which keeps the time linear. */
+  /** An incomplete form is retried only once the buffer has doubled, which keeps parsing linear. */
   #retryAtChars = 0;
   #charsRead = 0;
 

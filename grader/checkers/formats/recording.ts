@@ -29,7 +29,7 @@ export interface RawOperation {
   returnAt: number;
   /** The file has `input` and `output` as a program recorded them, in `argument` and `result`. */
   readonly hasStructuredInput?: true;
-  /** It was flattened from such an `input` and `output`, so messages use these names. */
+  /** The operation was flattened from `input` and `output`, so error messages use those names. */
   readonly isFlattened?: true;
   /** The file has only completions, so `callAt` is just a lower bound of the call time. */
   readonly lacksInvocation?: true;
@@ -37,7 +37,7 @@ export interface RawOperation {
   readonly lacksProcess?: true;
 }
 
-/** Something that happened beside the operations, such as a fault. */
+/** An event other than a client operation, such as a fault. */
 export interface Annotation {
   readonly at: number;
   readonly text: string;
@@ -48,6 +48,6 @@ export interface Recording {
   readonly annotations: readonly Annotation[];
   /** Formats a time so that it can be found in the file. */
   readonly showTime: (time: number) => string;
-  /** What `showTime` shows: a recorded time, a line, or the number of an event among all. */
+  /** What `showTime` shows: a recorded time, a line, or an event's position in the file. */
   readonly times: 'clock' | 'lines' | 'events';
 }

@@ -69,7 +69,7 @@ export const setFull: InvariantWorkload<Input, SetOutput> = {
   },
 };
 
-/** element → the first operation to return that shows it to be in the set */
+/** element → the earliest-returning add or read that proves it is in the set */
 function findFirstWitnesses(operations: readonly SetOperation[]): Map<string, SetOperation> {
   const firstWitnesses = new Map<string, SetOperation>();
   const completed = operations.filter(({ outcome }) => outcome === 'ok');

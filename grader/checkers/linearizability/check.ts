@@ -23,7 +23,7 @@ export interface Refutation<Input, Output> {
   /** The operations of the key that has no linearization. */
   readonly operations: History<Input, Output>;
   /**
-   * No linearization gets past this operation's return, given the results of those pending then.
+   * No linearization gets past this operation's return, given the results of concurrent operations.
    */
   readonly stuckOperation: Operation<Input, Output>;
   readonly steps: number;
@@ -67,7 +67,7 @@ export function partition<Input, Output>(
 export interface CheckOptions<Input, Output> extends SearchLimits {
   /** Is tried on each key before the search. */
   readonly direct?: DirectMethod<Input, Output>;
-  /** Is called with the share of the operations whose keys are done. */
+  /** Called before each key with the fraction of operations checked so far. */
   readonly onProgress?: (share: number) => void;
 }
 

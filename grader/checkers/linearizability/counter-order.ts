@@ -1,9 +1,9 @@
 /**
  * Builds a linearization of a counter that only grows. Its reads are ordered by their values, so
- * all that is open is which adds make up each difference. A sweep over the reads keeps the few best
- * answers so far (beam search): those that have used up the adds that must take effect soonest, and
- * have saved the indeterminate ones. Unlike a depth-first search it never retries a choice, so
- * timeouts cost it little. If it fails, that proves nothing.
+ * the only choice is which adds make up each difference. A beam search over the reads keeps the
+ * best few prefixes, preferring those that use the earliest-returning adds and save the
+ * indeterminate ones. Unlike a depth-first search it never retries a choice, so timeouts cost it
+ * little. If it fails, that proves nothing.
  */
 import { byCall, type History, type Operation } from '../history.ts';
 import { addTo } from '../lists.ts';
@@ -17,7 +17,7 @@ export const countOf = ({ output }: CounterOperation) => output?.value ?? 0;
 export const isRead = ({ input, outcome }: CounterOperation) =>
   input.kind === 'read' && outcome === 'ok';
 
-/** How many sets of adds are considered after one prefix, and in all for each operation. */
+/** Limits on the sets of adds considered: per prefix, and overall as a budget per operation. */
 const CHOICES_PER_PREFIX = 2000;
 const CHOICES_PER_OPERATION = 1000;
 
@@ -31,7 +31,7 @@ interface ReadGroup {
 /** An order up to the reads of some value. */
 interface Prefix {
   readonly previous?: Prefix;
-  /** The adds that it has beyond `previous`, then the reads of its group. */
+  /** The adds that follow `previous`, then the reads of this prefix's group. */
   readonly operations: readonly CounterOperation[];
   /** The acknowledged adds that were called by the deadline and are left, in return order. */
   readonly pending: readonly CounterOperation[];
@@ -41,7 +41,7 @@ interface Prefix {
 
 interface Gap {
   readonly readGroup: ReadGroup;
-  /** What the adds before the read group must sum to. */
+  /** The required sum of the adds between the previous read group and this one. */
   readonly difference: number;
   /** The acknowledged adds that were called since the last deadline. */
   readonly newAdds: readonly CounterOperation[];
@@ -49,7 +49,7 @@ interface Gap {
   readonly indeterminate: ReadonlyMap<number, readonly CounterOperation[]>;
 }
 
-/** Acknowledged adds for a gap. Indeterminate adds must make up what is missing. */
+/** The acknowledged adds chosen for a gap. Indeterminate adds must supply `missingAmount`. */
 interface Choice {
   readonly previous: Prefix;
   /** The acknowledged adds that there were to choose from. */
@@ -150,7 +150,7 @@ function choicesAfter(previous: Prefix, { readGroup, difference, newAdds }: Gap)
       callDeadline = Math.min(callDeadline, add.returnAt);
     }
   };
-  // The adds that returned before a read of this group was called leave no choice.
+  // Adds that returned before a read of this group was called are mandatory.
   const chosenAdds = candidates.filter(({ returnAt }) => returnAt < readGroup.reads.at(-1)!.callAt);
   const optionalAdds = candidates.slice(chosenAdds.length);
   const missingAmount = difference - sumOf(chosenAdds, amountOf);
@@ -200,7 +200,9 @@ function selectBestPrefixes(choices: Choice[], gap: Gap, count: number): Prefix[
   return [...byPending.values()];
 }
 
-/** Makes up what is missing with few adds: one, or two, after as many large ones as that takes. */
+/**
+ * Fills `missingAmount` greedily, taking the largest add until one or two adds match the remainder.
+ */
 function fillWithIndeterminate(
   { previous, missingAmount, callDeadline }: Choice,
   { indeterminate }: Gap,

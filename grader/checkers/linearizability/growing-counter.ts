@@ -2,7 +2,7 @@
  * Checks linearizability of grow-only counters. To decide which adds a read has seen is a
  * subset-sum problem, so no method is both complete and fast. Bounds refute most wrong reads at
  * once, and `counter-order.ts` finds an order for most right histories. The rest goes to the
- * search, where a look-ahead ends each branch whose count has passed a read that is still to come.
+ * search, where a look-ahead prunes each branch whose count exceeds the value of a remaining read.
  */
 import type { History } from '../history.ts';
 import { countWhile } from '../lists.ts';
@@ -27,7 +27,9 @@ const isGrowOnly = (operations: History<CounterInput, CounterOutput>) =>
     (operation) => Number.isInteger(amountOf(operation)) && amountOf(operation) >= 0,
   );
 
-/** Of many reads of one value, only those called last can still be waiting. */
+/**
+ * Checks only the last reads below the count, as they are the likeliest not to be linearized yet.
+ */
 const READS_CHECKED_MAX = 32;
 
 export function growingCounterLookAhead(
@@ -49,7 +51,7 @@ export function growingCounterLookAhead(
   };
 }
 
-/** The second is tried if the first finds no order. */
+/** The wider beam is tried only if the narrow one finds no order. */
 const BEAM_WIDTHS = [8, 256];
 
 export function growingCounter(

@@ -1,6 +1,6 @@
 /**
  * Remembers the longest order that a backtracking search has built. Only the part that has changed
- * since the last record is copied, so a step of the search pays a constant on average.
+ * since the last record is copied, so the amortised cost per search step is constant.
  */
 export class LongestOrder {
   readonly #longest: number[] = [];

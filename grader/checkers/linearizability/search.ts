@@ -40,9 +40,7 @@ export interface SearchLimits {
 }
 
 const NONE = -1;
-/**
- * Each time the search gets this many returns further, it is allowed `lookAheadAfterSteps` more.
- */
+/** Look-ahead is deferred by another `lookAheadAfterSteps` steps per this many returns passed. */
 const RETURNS_PER_STEP_BUDGET = 5;
 
 /** One choice of the search, with what is needed to backtrack from it. */
@@ -82,7 +80,7 @@ export class LinearizationSearch<State, Input, Output> {
   readonly #order: number[] = [];
   readonly #longest = new LongestOrder();
   readonly #isLinearized: Uint8Array;
-  /** class → a number of its first operations that are all linearized */
+  /** class → the length of a prefix of its operations known to be linearized */
   readonly #linearizedInClass: Int32Array;
   /** One bit for each slot, set if the operation pending in that slot is linearized. */
   #mask: Int32Array;
@@ -244,7 +242,7 @@ export class LinearizationSearch<State, Input, Output> {
     return 'violated';
   }
 
-  /** Whether this transition makes a state unreachable that an operation still requires. */
+  /** Whether this transition leaves a state that is still required and cannot be reached again. */
   #losesRequiredState(state: number, nextState: number): boolean {
     if (nextState === state || this.#stateCounts.consumers.size === 0) return false;
     const previousContent = this.#transitions.contentOf(state);

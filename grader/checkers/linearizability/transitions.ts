@@ -24,7 +24,7 @@ export class Transitions<State, Input, Output> {
   readonly #representative: ((state: State) => State) | undefined;
   readonly #states: StateTable<State>;
   readonly #contentIds = new Map<string, number>();
-  /** state → the id of its content, once that has been asked for */
+  /** state → its content id, computed lazily */
   readonly #contentOf: number[] = [];
   readonly #cache = new TransitionCache();
 
@@ -62,7 +62,7 @@ export class Transitions<State, Input, Output> {
 
   /**
    * One id for all states that differ only in the order of their entries. A model's `needs` and
-   * `leaves` cannot know in which order its `step` has added them.
+   * `leaves` cannot know the order in which `step` inserted the entries.
    */
   contentOf(id: number): number {
     const state = this.stateOf(id);

@@ -5,7 +5,7 @@
  *
  * A greedy pass builds the order. It dequeues whenever it can, and otherwise enqueues the value
  * whose dequeue was called first. Where it gets stuck, one of these patterns is the proof. If none
- * fits, which takes calls and returns at equal times, the search decides.
+ * matches, which happens only with tied call and return times, the search decides.
  */
 import { byCall, type History, type Operation, precedes } from '../history.ts';
 import type { QueueInput } from '../models.ts';
@@ -95,7 +95,7 @@ function assignIndeterminateDequeues(
   for (const [i, item] of unmatchedItems.entries()) item.dequeue = dequeues[i];
 }
 
-/** The greedy order, and the operation that it does not get past. */
+/** The greedy order, and the operation at which it gets stuck, if any. */
 function linearize(items: readonly Item[], operations: History<QueueInput, QueueOutput>) {
   const itemOf = new Map<QueueOperation, Item>();
   for (const item of items) itemOf.set(item.enqueue, item).set(item.dequeue ?? item.enqueue, item);
@@ -132,7 +132,7 @@ function linearize(items: readonly Item[], operations: History<QueueInput, Queue
 
 const isBefore = (a: QueueOperation, b: QueueOperation) => precedes(a, b) && byCall(a, b) < 0;
 
-/** Proves that a dequeue took its value before that was enqueued, or ahead of an older one. */
+/** Proves that a value was dequeued before it was enqueued, or ahead of an older value. */
 function proveOutOfOrder(items: readonly Item[], culprit: QueueOperation): QueueProof | undefined {
   const enqueue = items.find(({ dequeue }) => dequeue === culprit)?.enqueue;
   if (enqueue === undefined) return undefined;
@@ -141,8 +141,8 @@ function proveOutOfOrder(items: readonly Item[], culprit: QueueOperation): Queue
       `${describe(culprit)} was over before ${describe(enqueue)} began.`;
     return { pattern: 'read-from-the-future', culprit, witnesses: [enqueue], sentence };
   }
-  // Enqueues that returned at the same time could swap their indeterminate dequeues. So such an
-  // item is a witness only by strict times, which hold for all of them.
+  // Enqueues that returned at the same time could swap their indeterminate dequeues. Such an item
+  // is therefore a witness only under strict time comparisons, which survive any swap.
   const olderItem = items.find((item) =>
     item.dequeue?.outcome === 'ok'
       ? isBefore(item.enqueue, enqueue) && isBefore(culprit, item.dequeue)
@@ -187,7 +187,7 @@ function proveNotEmpty(items: readonly Item[], culprit: QueueOperation): QueuePr
   };
 }
 
-/** The operations of an item that are certain. */
+/** An item's enqueue, and its dequeue if that succeeded. */
 const operationsOf = ({ enqueue, dequeue }: Item) =>
   dequeue?.outcome === 'ok' ? [enqueue, dequeue] : [enqueue];
 

@@ -11,7 +11,7 @@ import type { Model } from '../model.ts';
 import type { DirectMethod } from './direct-method.ts';
 import { isLinearization } from './verify-order.ts';
 
-/** A shorter history takes the search only milliseconds. */
+/** The search decides shorter histories in milliseconds. */
 const OPERATIONS_MIN = 500;
 
 interface Cluster<Input, Output> {

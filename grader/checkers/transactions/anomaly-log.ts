@@ -23,7 +23,7 @@ export interface AnomalyInstance {
   readonly argument: (name: NameOf) => readonly string[];
   /** In a cycle, the edge that leaves each transaction. Each is one step of the argument. */
   readonly edges?: readonly EdgeName[];
-  /** One sentence for each version order that the argument relies on, and that no read shows. */
+  /** One sentence for each inferred (unobserved) version order that the argument relies on. */
   readonly premises?: (name: NameOf) => readonly string[];
 }
 

@@ -51,7 +51,7 @@ interface CycleSearchInput {
   readonly explain: ExplainEdge;
 }
 
-/** Logs cycles of each kind that rules out more than the anomalies found before. */
+/** Logs cycles by kind. Session and real-time cycles are sought only to rule out more levels. */
 export function findCycles(input: CycleSearchInput): void {
   const sccs = findComponents(input.graph, DATA_EDGES | SESSION | REALTIME);
   if (sccs.cyclicCount === 0) return;

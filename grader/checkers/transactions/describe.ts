@@ -47,7 +47,7 @@ export interface DescribeOptions {
   readonly width?: number;
   /**
    * Shows every step of a transaction, as far as twelve lines allow. Otherwise a long transaction
-   * is reduced to the steps that the proof rests on, and none is left out. @default false
+   * shows only the steps that the proof needs, with no line limit. @default false
    */
   readonly whole?: boolean;
 }

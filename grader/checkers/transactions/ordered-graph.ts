@@ -10,7 +10,7 @@ export interface Arc<Label> {
   readonly from: number;
   readonly to: number;
   readonly kind: number;
-  /** Only arcs that were added have one. */
+  /** Set only on arcs passed to `add`, not on those of the initial graph. */
   readonly label?: Label;
 }
 
@@ -83,8 +83,8 @@ export class OrderedGraph<Label> {
   }
 
   /**
-   * Marks the nodes from the target of `arcs` on that reach one of their sources, and maps each to
-   * the next arc on its way. The search is breadth first, and a LINK has no length.
+   * Marks the sources of `arcs` and their ancestors, back to the position of the shared target, and
+   * maps each to the next arc on its path. The search is breadth first, and a LINK has no length.
    */
   #markAncestors(arcs: readonly Arc<Label>[]): Map<number, Arc<Label>> {
     const { offset, to: sources, kind } = this.#predecessors;

@@ -1,6 +1,6 @@
 /**
  * Transactions that never overlap have only one order in real time. Replaying it decides strict
- * serializability of registers, even if no search for a version order may take a step.
+ * serializability of registers, even if the version order search has a step limit of 0.
  */
 import { serialOrderOf } from '../linearizability/check.ts';
 import type { AnomalyInstance } from './anomaly-log.ts';

@@ -54,7 +54,7 @@ export function searchUndecidedLevels(input: LevelSearchInput): DecidedLevels {
   const conflicts: [UndecidedLevel, readonly Dependency[]][] = [];
   let segments: VersionOrderQuery['segments'] | undefined;
   const search = ({ isolation, order }: UndecidedLevel) => {
-    // Nobody read the open appends, so any serial order of the transactions can be theirs.
+    // The unordered appends were never read, so they fit any serial order of the transactions.
     if (write === 'append' && isolation === 'serial') return { type: 'found' } as const;
     if (stepsMax === 0) return { type: 'limit' } as const;
     segments ??= input.segments();
@@ -122,7 +122,7 @@ function explainCycle(
   });
 }
 
-/** A premise names at most this many steps of the cycle that rules its opposite out. */
+/** A premise lists at most this many edges of the cycle that rules out the reverse order. */
 const PREMISE_STEPS_MAX = 4;
 
 function explainOrdering(input: LevelSearchInput, ordering: Ordering, name: NameOf): string {

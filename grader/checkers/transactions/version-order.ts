@@ -3,9 +3,9 @@
  * nobody read. The problem is NP-complete (Papadimitriou 1979), but nearly all of its choices are
  * forced or harmless, so the search takes about linear time on recorded histories.
  *
- * It keeps one schedule that respects all known dependencies, at first that of the return times.
- * Wherever two segments of a key overlap in it, it orders them, which adds arcs to the graph. An
- * order is forced if the opposite one would close a cycle. If both would, the latest choice on
+ * The search keeps one schedule that respects all known dependencies, starting from return order.
+ * Where two segments of a key overlap in the schedule, it orders them by adding arcs to the graph.
+ * An order is forced if the opposite one would close a cycle. If both would, the latest choice on
  * those cycles is reversed, and unrelated ones stay (dynamic backtracking: Ginsberg 1993). A
  * schedule without overlaps proves the level, and a conflict that rests on no choice refutes it.
  *
@@ -18,7 +18,7 @@ import { Edges, graphOf, LINK, RW, WW } from './graph.ts';
 import type { ClientOrder } from './levels.ts';
 import { type Arc, OrderedGraph } from './ordered-graph.ts';
 
-/** A step is this many visits of arcs and nodes, which take about as long as in other searches. */
+/** Arc and node visits per step, so that a step takes about as long as in the other searches. */
 const VISITS_PER_STEP = 50;
 
 export interface VersionOrderQuery {
@@ -44,7 +44,7 @@ export interface Ordering {
 export interface Dependency {
   readonly from: number;
   readonly kind: number;
-  /** What the edge follows from, unless the reads show it. */
+  /** The ordering that implies this edge; absent for a known dependency. */
   readonly ordering?: Ordering;
 }
 
@@ -58,7 +58,7 @@ interface Assignment extends Ordering {
   /** Groups of arcs with one target: the ww edge, then the rw edges. */
   readonly arcs: readonly (readonly Arc<Assignment>[])[];
   cycleIfReversed?: readonly Dependency[];
-  /** The choices that it rests on. A choice rests on itself. */
+  /** The choices that this assignment depends on. A free choice depends only on itself. */
   choices: ReadonlySet<Choice>;
 }
 
@@ -181,7 +181,7 @@ class VersionOrderSearch {
       this.#cycleOf(preferredOrder),
       this.#cycleOf(reverseOrder),
     ];
-    // Of two cycles, one that the writes close by themselves is the plainer premise of a proof.
+    // If both orders close a cycle, one closed by the ww edge makes the simpler premise.
     if (preferredCycle && (!reverseCycle || preferredCycle[0]!.kind === WW))
       return this.#forceAssignment(reverseOrder, preferredCycle);
     if (reverseCycle) return this.#forceAssignment(preferredOrder, reverseCycle);

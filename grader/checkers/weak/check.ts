@@ -1,8 +1,8 @@
 /**
- * Checks a history against a weak consistency model. If a write must be visible to a read but is
- * not the one that the read returned, it must be older than that one. Each such pair is an edge of
- * the arbitration order, in addition to the wr and session edges. An order exists if and only if
- * the graph is acyclic, so the verdict is exact and a short cycle is the proof. The time is linear,
+ * Checks a history against a weak consistency model. The write that a read returned must be newer
+ * than every other write that must be visible to the read. Each such pair is an edge of the
+ * arbitration order, in addition to the wr and session edges. An order exists if and only if the
+ * graph is acyclic, so the verdict is exact and a short cycle is the proof. The time is linear,
  * except in the number of sessions.
  */
 import { locationOf } from '../history.ts';

@@ -117,7 +117,7 @@ function hash(text: string): bigint {
   return value ^ (value >> 31n);
 }
 
-/** A copy that JSON can hold. JSON itself would make `{}` of every `Map` and `Set`. */
+/** A JSON-serialisable copy. `JSON.stringify` alone turns every `Map` and `Set` into `{}`. */
 function toPlain(value: unknown, { isSorted }: { readonly isSorted: boolean }): unknown {
   const convert = (part: unknown) => toPlain(part, { isSorted });
   const sortIfNeeded = (items: unknown[]) => (isSorted ? sortedByJson(items) : items);

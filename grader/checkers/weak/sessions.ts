@@ -149,7 +149,7 @@ export class Sessions {
             continue;
           }
           const order = orders[this.#session[from]!]?.get(read.key);
-          // For `sources`, the writer's own reads count too.
+          // For `read dependencies`, the writer's own reads count too.
           const end = this.#positions[from]! + (rule === 'read dependencies' ? 1 : 0);
           if (order !== undefined) visitPrefix(order, order.countBelow(end), read);
         }

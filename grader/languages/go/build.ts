@@ -74,9 +74,9 @@ export async function buildGo(files: GoModule, folder: string): Promise<BundleRe
   return { loaded: foreignBundle({ type: 'go', wasmBase64: wasm.toString('base64') }, hash) };
 }
 
-/** An error of the compiler, with its indented further lines. */
+/** A compiler error with its indented continuation lines. */
 const LOCATED_ERROR = /^\s*(?:\.[\\/])?(\S+\.go):(\d+)(:\d+)?: (.*(?:\n\t.*)*)/gm;
-/** Errors in the source that name no line. All others are the machine's, such as a full disk. */
+/** Source errors without a location. Others, such as a full disk, are blamed on the machine. */
 const UNLOCATED_ERROR =
   /found packages|import cycle|build constraints|relocation target|invalid reference|NUL in input/;
 

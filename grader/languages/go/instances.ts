@@ -28,7 +28,7 @@ declare const WebAssembly: {
   Instance: new (module: object, imports: object) => { exports: Exports };
 };
 
-/** To clear a larger memory at every boot would cost more than a new instance. */
+/** Above this size, clearing the memory at each boot costs more than a new instance. */
 const REUSED_BYTES_MAX = 16 * 1024 * 1024;
 
 export class GoInstance {

@@ -37,7 +37,7 @@ class GoNode implements ForeignNode {
   readonly #instance: GoInstance;
   readonly #hasCallbacks: () => boolean;
   #random = new SeededRandom(0);
-  /** When the runtime wants to be resumed, on the monotonic clock, by the id that it was given. */
+  /** timeout id → the monotonic time at which to resume the runtime */
   readonly #wakeUpsMs = new Map<number, number>();
   #wakeUpCount = 0;
   /** One timer of the simulation stands for all wake-ups. */

@@ -1,7 +1,7 @@
 /**
  * The imports behind Go's package `syscall/js`, through which its standard library prints. Go's own
  * wasm_exec.js hands out real objects, and any of those leads to `Function`. Here an object is a
- * `Map`, so a program reaches only what this file has put into one.
+ * `Map`, so a program can reach only the values defined in this file.
  *
  * An import finds its arguments, and leaves its results, on Go's stack: from `sp + 8` on.
  */
@@ -24,7 +24,7 @@ export function createSyscallJs(memory: GoMemory, print: (bytes: Buffer) => void
   // syscall/js hard-codes the ids of these values.
   const values = new Map<number, Value>([Number.NaN, 0, null, true, false, global, go].entries());
   let nextId = values.size;
-  /** The calls of Go functions that are due. Go takes one each time it is resumed. */
+  /** Pending callbacks into Go. Go takes one each time it is resumed. */
   const callbacks: Value[] = [];
 
   function load(address: number): Value {

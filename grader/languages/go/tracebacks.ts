@@ -44,7 +44,7 @@ export function describeBlocked(method: string, dump: string): string {
 }
 
 /**
- * The innermost function of the package `main` in a stack of V8, which knows no lines of Go.
+ * The innermost function of package `main` in a V8 stack trace, which has no Go line numbers.
  * WebAssembly spells `(*Raft).Start` as `__Raft_.Start`.
  */
 export function goFunctionIn(stack: string): string | undefined {

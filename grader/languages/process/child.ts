@@ -24,7 +24,7 @@ export class SyncChildProcess {
   readonly #stdoutFd: number;
   readonly #stderrFd: number;
   readonly #decoder = new StringDecoder();
-  /** The complete lines that are not read yet, the next one last. */
+  /** Complete unread lines, in reverse order. */
   #lines: string[] = [];
   #partialLine = '';
   #responseBytes = 0;

@@ -28,7 +28,7 @@ let watchdog: Watchdog | undefined;
 
 export class ProcessNode implements ForeignNode {
   readonly #child: SyncChildProcess;
-  /** The ids of calls without an outcome. The network may duplicate a reply, or bring it too late. */
+  /** The ids of outstanding calls, used to drop duplicate and late replies. */
   readonly #pendingCallIds = new Set<number>();
 
   constructor(program: ProcessProgram) {
@@ -69,7 +69,7 @@ export class ProcessNode implements ForeignNode {
   }
 }
 
-/** Boots the program once, so that a wrong command is one problem, and not one in each scenario. */
+/** Boots the program once, so that a bad command is reported once and not for each scenario. */
 export function loadProgram(command: string): BundleResult {
   if (process.platform === 'win32')
     throw new LanguageUnavailableError('--program needs FIFOs, which Windows lacks', 'use WSL 2');

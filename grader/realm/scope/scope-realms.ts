@@ -16,7 +16,7 @@ export interface ScopeRealmsOptions extends Pick<StepLimitOptions, 'eventMs' | '
   readonly bundle: LoadedBundle;
 }
 
-/** Serves a node that has been cut off. What it does while its stack unwinds is not part of the run. */
+/** The host of an aborted node. It discards the node's effects while the stack unwinds. */
 const NO_OP_HOST = new Proxy({}, { get: () => () => '' }) as HostFunctions;
 
 export class ScopeRealms implements Realms {
@@ -69,7 +69,7 @@ export class ScopeRealms implements Realms {
     });
     const realm: Realm = new Realm({
       ...createScope({ bootCode, code: bundle.code, Promise: promises.Promise, step: limit.step }),
-      // The realm catches what a step throws. Each event ends here, so the host learns of it here.
+      // The realm swallows the step limit's error, so report it here, at the end of each event.
       drain() {
         promises.drain();
         if (limit.frames !== undefined)

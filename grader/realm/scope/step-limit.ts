@@ -63,7 +63,7 @@ export class StepLimit {
       onExceeded();
       return;
     }
-    // Only the second half is counted, so that what came before the loop is not a suspect.
+    // Count only the second half of the budget, so that code before the loop is not blamed.
     if (!event.isPastHalfBudget && budgetFraction >= 0.5) {
       event.isPastHalfBudget = true;
       this.#counts.fill(0);
@@ -73,7 +73,8 @@ export class StepLimit {
   }
 
   /**
-   * A loop around the endless one takes no more steps, and one inside it takes more than it does.
+   * The endless loop has the lowest non-zero count: outer loops have stopped, and inner loops
+   * iterate more often.
    * Functions come last: they matter for recursion and for chains of promises.
    */
   #likelyLoopFrames(): string {

@@ -29,7 +29,7 @@ export function createUtcDate(): object {
   return Object.defineProperties(UtcDate, statics);
 }
 
-/** Makes a method from a function of the text `Mon, 01 Jan 2024 00:00:00 GMT`. */
+/** Builds a `Date` method that reformats `toUTCString()`: `Mon, 01 Jan 2024 00:00:00 GMT`. */
 const formatter = (format: (utcText: string) => string) =>
   function (this: Date): string {
     return Number.isNaN(this.getTime()) ? this.toUTCString() : format(this.toUTCString());

@@ -64,7 +64,7 @@ async function serve(cluster: Servers): Promise<string> {
   return socket;
 }
 
-/** A command that is killed leaves half a line, which must not end the cluster. */
+/** A killed client can leave a partial line, which must not crash the daemon. */
 function parseRequest(line: string): DaemonRequest | undefined {
   try {
     return JSON.parse(line) ?? undefined;

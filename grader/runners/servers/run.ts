@@ -126,7 +126,7 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
     };
     const result = { ...outcome, onServers };
     await close?.();
-    // An operator may have frozen a server, whose clients then end only with the cluster.
+    // If an operator has frozen a server, its clients hang until the cluster is destroyed.
     await Promise.race([ctx?.end(), whenAborted]);
     if (shouldSave) await saveRecord(recordDir, cluster, ctx?.record ?? [], result);
     if (!run.signal?.aborted) await run.onVerdict?.(result);

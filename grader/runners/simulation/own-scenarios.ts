@@ -39,7 +39,7 @@ export async function withOwnScenarios<L extends Lab>(
         }),
   );
   const extendedLab = withOwnPart(lab, scenarios);
-  // A scenario with a base keeps its workload, so the lab must prepare and watch it as that base.
+  // A scenario with a base keeps its workload, so it needs the base's setup and invariants.
   const ownIds = extendedLab.parts.at(-1)?.scenarios.map(({ id }) => id) ?? [];
   const baseScenarioOf = (scenario: Scenario): Scenario => {
     const source = ownScenarios[ownIds.indexOf(scenario.id)];
@@ -52,7 +52,7 @@ export async function withOwnScenarios<L extends Lab>(
   };
 }
 
-/** Makes `run` the preparation of the scenario that `basedOn` names, if any. */
+/** If `basedOn` is set, inherits that scenario and calls the student's `run` in `prepare`. */
 function withBase(
   lab: SimulatedLab,
   { basedOn, ...ownScenario }: OwnScenario,

@@ -42,7 +42,7 @@ export type WorkerCrash =
   | { readonly limit?: undefined; readonly cause: string };
 
 const POLL_INTERVAL_MS = 100;
-/** The waiting jobs are given up once more workers than this have died before they were ready. */
+/** Queued jobs are abandoned when more than this many workers have died during start-up. */
 const START_FAILURES_MAX = 3;
 
 type TaskResult =

@@ -32,7 +32,7 @@ const PROCESS_ENDED = {
   lookAt: 'what does this code do that a node cannot do?',
 } as const;
 
-/** Whether a run failed by a limit that the machine or earlier runs can also bring about. */
+/** Whether a run hit a limit that could also be due to the machine or to earlier runs. */
 export const hasHitMachineLimit = ({ finding }: SeedResult) =>
   [ENDLESS_LOOP, OUT_OF_MEMORY, PROCESS_ENDED].some(({ ruleId }) => ruleId === finding?.ruleId);
 

@@ -79,11 +79,11 @@ interface Program {
 /** Runs a plan once, under this limit. */
 type Attempt = (timeLimit: TimeLimit) => SimulationRun;
 
-/** The time for which reruns stay in an endless loop to locate it. A busy machine needs longer. */
+/** How long each rerun may spin in an endless loop to locate it. A busy machine needs longer. */
 const LOOP_SEARCH_MS = [1000, 4000, 16_000];
 /**
- * The part of that time in which stacks are sampled. A sample before the loop single-steps through
- * the grader, so that the rerun never gets there, and a timeout during a sample can get lost.
+ * The sampling window, as fractions of `LOOP_SEARCH_MS`. Sampling too early single-steps through
+ * the grader and never reaches the loop. Sampling too late can swallow the timeout.
  */
 const SAMPLED_FRACTIONS = { from: 0.25, to: 0.6 };
 

@@ -7,7 +7,7 @@ import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import type { SimulationRun } from './run.ts';
 
 export interface SharedCodeOptions {
-  /** Skips shared code. A run that is known to fail would otherwise be made twice. */
+  /** Skips shared code. A run that is known to fail would otherwise execute twice. */
   readonly withoutSharedCode?: boolean;
   /** The caller reruns the last of many attempts itself, so a failure need not be confirmed. */
   readonly isTentative?: boolean;

@@ -139,8 +139,8 @@ class Shrinker {
   }
 
   /**
-   * Accepts a plan if it breaks the same rule. A longer run is rejected, and so is the same run
-   * with an extra step, which would only disable something that did not happen anyway.
+   * Accepts a plan if it breaks the same rule. Rejects a run of more than `eventsMax` events, and a
+   * longer plan with the same trace, whose extra step has no effect.
    */
   async #tryPlan(
     plan: readonly Step[],
@@ -268,8 +268,8 @@ async function deltaDebug<T>(
 }
 
 /**
- * Drops the steps after the failure, except the first, which delays what the scenario does after
- * its plan.
+ * Drops the steps after the failure, except the first, which keeps `scenario.run` from starting
+ * early.
  */
 function withoutStepsAfterFailure(plan: readonly Step[], run: SimulationRun): readonly Step[] {
   const atMs = run.result.finding?.atMs ?? Number.POSITIVE_INFINITY;

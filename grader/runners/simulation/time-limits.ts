@@ -10,7 +10,7 @@
 export interface Interruption {
   /** Identifies the event in which a node was running; undefined if none was. */
   readonly eventKey: string | undefined;
-  /** The real time until that event began, and from then on. */
+  /** The real time before that event began, and the real time spent in it. */
   readonly beforeEventMs: number;
   readonly eventMs: number;
   readonly eventCpuMs: number;
@@ -50,11 +50,11 @@ const ESTIMATE_FACTOR = 1.25;
 /** The limits of the attempts at one run. */
 export interface TimeLimits {
   readonly first: TimeLimit;
-  /** The limit after an attempt that was cut off without blame; undefined if it was the last. */
+  /** The limit for the retry of an undecided attempt; undefined if no retries remain. */
   nextAfter(interruption: Interruption): TimeLimit | undefined;
 }
 
-/** A short timeout lowers the CPU time that a run may use, but not how long it may wait for it. */
+/** A short timeout lowers a run's CPU budget, but not the real-time limit of its last retry. */
 function retryLimitsOf(timeoutMs: number): number[] {
   const lastMs = RETRY_FACTOR * Math.max(timeoutMs, RUN_TIMEOUT_MS);
   const limitsMs = [];
@@ -67,7 +67,7 @@ export function timeLimitsOf({
   usesExtendedLimits,
   isKnownToLoop,
 }: TimeLimitOptions): TimeLimits {
-  // A lab may allow longer runs, but no longer events.
+  // A lab may raise the limit for a run, but not for a single event.
   const usualTimeoutMs = Math.min(timeoutMs, RUN_TIMEOUT_MS);
   const stuckCpuMs =
     usualTimeoutMs * (usesExtendedLimits ? STUCK_CPU_FRACTION.extended : STUCK_CPU_FRACTION.usual);

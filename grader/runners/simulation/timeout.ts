@@ -12,8 +12,8 @@ import type { Interruption } from './time-limits.ts';
 const GRACE_FACTOR = 1.125;
 
 /**
- * CPU time is sampled at this share of the time limit. Sampling every heartbeat took a tenth of the
- * run time.
+ * The CPU sampling interval, as a fraction of the time limit. Sampling at every heartbeat would
+ * take a tenth of the run time.
  */
 const CPU_SAMPLE_FRACTION = 0.01;
 
@@ -69,7 +69,7 @@ export class RunTimer {
       eventKey,
       beforeEventMs: last.atMs - start.atMs,
       eventMs,
-      // Only user time counts here, so that a loop that fills the memory reaches that limit first.
+      // Only user time counts here, so that an allocating loop hits the memory limit first.
       eventCpuMs: Math.min(now.userMs - last.userMs, eventMs),
       runCpuMs: Math.min(now.cpuMs - start.cpuMs, now.atMs - start.atMs),
     };

@@ -42,7 +42,7 @@ const STATES_MAX = 200_000;
  */
 const ROOT_MODULE = 'Grader';
 
-/** The constant that stands for the next-state relation of the protocol, whatever that calls it. */
+/** A constant that aliases the protocol's next-state relation, whatever its name. */
 const NEXT_ALIAS = 'LabNext';
 
 const configName = ({ entry }: SpecificationLab) => entry.replace(/\.tla$/, '.cfg');

@@ -2,12 +2,12 @@
 import { wrap } from '../../results/text.ts';
 import { formatTrace } from '../../tla/index.ts';
 
-/** What a report leaves of 80 columns. */
+/** 80 columns, less the report's indentation. */
 const WIDTH = 78;
 /** The name of a variable, with the padding on both sides. */
 const LABEL_PATTERN = /^ {8}\S{1,24} +/;
 
-/** A long value continues below its own beginning. */
+/** Wraps a long value with a hanging indent. */
 function wrapValue(line: string): string[] {
   const label = LABEL_PATTERN.exec(line)?.[0];
   if (label === undefined || line.length <= WIDTH) return [line];

@@ -9,9 +9,9 @@ const TOOL_TIMEOUT_MS = 20_000;
 
 export function addNetworkTools(machine: Machine, host: Host): void {
   const runOther = machine.run.bind(machine);
-  // The reaper finds a process by this folder.
+  // The reaper finds the process by its working directory.
   const cwd = dirname(machine.dataDir);
-  // The legacy backend of iptables would lock a file of the host, which only root can.
+  // Legacy iptables would otherwise use the host's lock file, which needs root.
   const env = { XTABLES_LOCKFILE: join(cwd, 'xtables.lock') };
   machine.run = async (program, args, withinMs) => {
     if (!isNetworkTool(program)) return runOther(program, args, withinMs);

@@ -357,8 +357,8 @@ export class ActionCompiler implements EnabledCompiler {
     continuation: Continuation,
   ): Fragment {
     const { env, callee } = call;
-    // Such an argument may assign or be assigned, or may be true in several ways, which are
-    // counted.
+    // Pass an argument by name if it may assign a variable, be an assignment target, or add to the
+    // multiplicity.
     const isByName = (arg: Core) =>
       this.#dependsOnNewState(arg, env, context) ||
       targetOf(arg, env) !== undefined ||

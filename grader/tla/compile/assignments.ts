@@ -1,6 +1,6 @@
 /**
  * Compiles the leaves of an action: `x' = e`, `x' \in S`, `x' \subseteq S`, UNCHANGED and plain
- * tests. As in TLC, all but the last assign a variable that has no next value yet, and otherwise
+ * tests. As in TLC, the first four assign the variable if it has no next value yet, and otherwise
  * test it.
  */
 
@@ -110,7 +110,8 @@ export class AssignmentCompiler {
 
   /**
    * A value that depends on the current state alone is computed and interned once for that state.
-   * It often follows a disjunction, as the update of a history variable does.
+   * Such an assignment often follows a disjunction, as with a history variable, and so runs once
+   * per disjunct.
    */
   #compileSource(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
     const { level, locals, impure } = dependenciesOf(node);

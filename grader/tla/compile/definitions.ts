@@ -42,7 +42,8 @@ export class DefinitionCompiler {
     const { definition } = node;
     if (mode !== 'enabledNext' || definition.variableOf === undefined)
       return this.#compilePlainCall(node, env, mode, out);
-    // Functions are shared by all ENABLEDs, so only the running one knows whose variables are free.
+    // All ENABLEDs share the generated functions, so check at run time which instance's variables
+    // are free.
     const js = this.#emitter.freshName('t');
     const substituted: Fragment[] = [];
     const value = this.#compilePlainCall(node, env, mode, substituted);
@@ -183,7 +184,8 @@ export class DefinitionCompiler {
     const isCurrent = mode === 'current';
     if (reads.length === 1) {
       const id = isCurrent ? `hasIds?c${variable}:-1` : `nextIds[${variable}]`;
-      // The two states do not share a cache: a lazy value goes on reading the state that made it.
+      // The two states do not share a cache: a lazy value closes over the state in which it was
+      // created.
       const cache = this.#emitter.freshName('m');
       return [
         `const ${cache}=host.createCache();`,

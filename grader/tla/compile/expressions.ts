@@ -27,7 +27,7 @@ interface Setup {
   readonly enabled: EnabledCompiler;
 }
 
-/** The code for the level of the state that a mode reads. It is 0 while no initial state exists. */
+/** The code for `TLCGet("level")` in each mode. The level is 0 in the initial predicate. */
 const LEVEL_CODE_BY_MODE: Readonly<Record<Mode, string>> = {
   current: 'level()',
   step: 'level()',

@@ -28,7 +28,7 @@ export class MultiplicityCompiler {
   readonly #definitions: DefinitionCompiler;
   readonly #expressions: ExpressionCompiler;
   readonly #canBranchCache = new Map<Core, boolean>();
-  /** For the name by which a recursive function refers to itself, the call of its definition. */
+  /** Maps a recursive function's self-reference to the call of its definition. */
   readonly #selfReferences = new Map<Local, CoreOf<'call'>>();
 
   constructor(setup: Setup) {

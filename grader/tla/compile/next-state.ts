@@ -116,7 +116,8 @@ export class NextStateCompiler {
 
   /**
    * Splits at disjunctions, at `\E` over constant sets and at calls with constant arguments. Unlike
-   * TLC, it also distributes a conjunction at the root, which would leave nothing to cache.
+   * TLC, it also distributes a conjunction at the root, since one unsplit action would leave
+   * nothing to cache.
    */
   #split(subaction: Subaction): void {
     const { node, env, binders, suffix } = subaction;

@@ -9,7 +9,7 @@
  * - `advances`: 1 while a primed ENABLED has made the next state the current one
  * - `frame`: identifies what the registers stand for; ENABLED and `\cdot` each begin a new one
  *
- * A lazy set or function may be asked for an element in another frame than the one that made it.
+ * A lazy set or function may be evaluated outside the frame that created it.
  * `capture` closes its body over the registers, so that it keeps reading the same states.
  */
 import type { Fragment } from './code.ts';

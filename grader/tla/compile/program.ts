@@ -92,7 +92,7 @@ export interface ProgramParts {
   readonly values: readonly Core[];
   /** Expressions that are evaluated on the complete next state. */
   readonly stateValues: readonly Core[];
-  /** Whether definitions remember their values from state to state. */
+  /** Whether the values of definitions are cached across states. */
   readonly usesCaches: boolean;
 }
 

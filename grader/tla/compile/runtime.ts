@@ -85,7 +85,7 @@ interface ExceptTarget extends Pick<FunctionValue, 'domain' | 'values'> {
   with(position: number, value: Value): Value;
 }
 
-/** A function that is too large to list is represented by the one argument that changes. */
+/** For a function too large to enumerate, the target holds only the entry being updated. */
 function asExceptTarget(fn: Value, argument: Value): ExceptTarget {
   return fn.constructor === FunctionValue ? fn : asExceptTargetSlow(fn, argument);
 }

@@ -17,7 +17,7 @@ interface Closure {
   readonly env: Env;
 }
 
-/** What a parameter stands for if it is passed by name; for an operator, with its arguments. */
+/** Resolves a by-name parameter to its argument, or an operator parameter to its applied body. */
 export function argumentNamedBy(node: Core, env: Env): Closure | undefined {
   if (node.kind !== 'local' && node.kind !== 'invoke') return undefined;
   const argument = env.argumentOf(node.local);

@@ -18,10 +18,10 @@ export type Acceptance =
   | { readonly kind: 'and' | 'or'; readonly items: readonly Acceptance[] };
 
 export type AcceptanceResult =
-  /** A cycle that passes a step for each of `recurring` is accepted. */
+  /** A cycle is accepted if each proposition in `recurring` holds on one of its steps. */
   | { readonly kind: 'met'; readonly recurring: readonly Proposition[] }
   | { readonly kind: 'impossible' }
-  /** A cycle without the steps of `avoid` may be accepted; if `isForced`, only such a one. */
+  /** A cycle on which `avoid` never holds may be accepted. If `isForced`, no other cycle can be. */
   | { readonly kind: 'open'; readonly avoid: Proposition; readonly isForced: boolean };
 
 const IMPOSSIBLE: AcceptanceResult = { kind: 'impossible' };
@@ -36,8 +36,8 @@ interface Disjunct {
 const DISJUNCTS_MAX = 4096;
 
 /**
- * Moves the conditions on the cycle out of a formula, wherever they stand. They are true of every
- * suffix of a behaviour or of none, so they commute with `[]` and `<>`.
+ * Extracts the acceptance conditions from a formula, at any depth. They are true of every suffix of
+ * a behaviour or of none, so they commute with `[]` and `<>`.
  */
 export function disjunctsOf(formula: NnfFormula): Disjunct[] {
   const condition = acceptanceOf(formula);
@@ -104,7 +104,7 @@ function negationOf(formula: Proposition): Proposition {
 /**
  * Whether a component has an accepted cycle.
  * @param occurs whether a step within the component satisfies a proposition
- * @param required propositions whose avoidance is being tried elsewhere
+ * @param required propositions assumed to recur, because another branch of the search avoids them
  */
 export function checkAcceptance(
   condition: Acceptance,

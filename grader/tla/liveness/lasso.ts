@@ -51,7 +51,7 @@ export function lassoOf(
   prefix.forEach(append);
   const loopsTo = path.length - 1;
   cycle.forEach(append);
-  // A cycle that moves ends with its first state again.
+  // Unless the cycle only stutters, its last state duplicates its first.
   if (path.length - 1 > loopsTo) path.pop();
   return { path, loopsTo };
 }

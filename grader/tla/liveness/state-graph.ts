@@ -87,7 +87,10 @@ export class StateGraph {
     return isAnd;
   }
 
-  /** The steps of a path, each named after an action that leads to its state or to that view. */
+  /**
+   * The steps of a path, each labelled with an action that reaches its state or one with the same
+   * view.
+   */
   stepsAlong(path: readonly number[]): Step[] {
     const { evaluator, stateSpace } = this.#search;
     return this.#search.stepsAlong(path).map((step, i) => {

@@ -1,10 +1,13 @@
 /** Tarjan's algorithm for strongly connected components, without recursion. */
 import type { Subgraph } from './product.ts';
 
-/** The discovery order that the nodes of finished components get. */
+/** The sentinel discovery index for nodes of finished components. */
 const DONE = 0x7fffffff;
 
-/** Yields each component as soon as it is complete. The caller may take its nodes away. */
+/**
+ * Yields each component as soon as it is complete. The caller may move its nodes to a new
+ * `Subgraph`.
+ */
 export function* stronglyConnectedComponents(subgraph: Subgraph): Iterable<number[]> {
   const { nodes } = subgraph;
   const { positions } = subgraph.product;

@@ -1,4 +1,4 @@
-/** Writes actions as TLA+, in the form in which the TLA+ tools write them. */
+/** Writes actions as TLA+, in the official translator's layout. */
 import { TlaError } from '../errors.ts';
 import {
   concat,

@@ -54,7 +54,7 @@ export function fairnessConjunct(
 const formatOnOneLine = ({ routineFairness, labelFairness }: FairnessFormula) =>
   labelFairness === undefined ? routineFairness : `${routineFairness} /\\ ${labelFairness}`;
 
-/** Breaks lines like the official translator, which does not count everything that it writes. */
+/** Breaks lines like the official translator, which underestimates their width. */
 function layOut(
   prefix: readonly string[],
   formulas: readonly FairnessFormula[],

@@ -72,7 +72,7 @@ interface Context {
 interface SequenceResult {
   readonly statements: Statement[];
   readonly assigned: Names;
-  /** Why what follows needs a label, if it does. */
+  /** Why the next statement needs a label, if it does. */
   readonly why: string | undefined;
 }
 
@@ -81,7 +81,10 @@ interface StatementResult {
   readonly statement: Statement;
   /** The variables that it assigns, which its step must not have assigned already. */
   readonly targets: Names;
-  /** The variables that are assigned after it, if these are not the earlier ones plus `targets`. */
+  /**
+   * The step's assigned variables after this statement. By default, the earlier ones plus
+   * `targets`.
+   */
   readonly after?: Names;
   readonly why?: string | undefined;
 }
@@ -182,7 +185,7 @@ class Labeller {
       }
       case 'while': {
         const { changed } = this.#labelBlocks(statement, { inWith, assigned: NO_NAMES });
-        // What follows runs in the step in which the test is false.
+        // The statements after the loop run in the same step as its failing test.
         return { ...result, statement: changed, after: NO_NAMES };
       }
       case 'if':

@@ -1,6 +1,6 @@
 /**
- * Finds the places where the translation does not mean what the algorithm says. These are faults of
- * the official translator, whose output this one has to reproduce.
+ * Finds where the translation changes the algorithm's meaning. These are bugs in the official
+ * translator, whose output this one has to reproduce.
  */
 import type { TlaLocation } from '../source.ts';
 import type { Snippet } from './snippet.ts';
@@ -21,7 +21,8 @@ export interface TranslationWarning {
 
 /**
  * @param parsed the algorithm as it is written
- * @param expanded the same without macro calls, and with the `calls` that get fairness
+ * @param expanded the algorithm after macro expansion, whose `calls` list the procedures that get
+ * fairness
  */
 export function warningsOf(parsed: Algorithm, expanded: Algorithm): TranslationWarning[] {
   const { fairAfterValue } = parsed;
@@ -50,7 +51,7 @@ function namesIn(snippet: Snippet): string[] {
   );
 }
 
-/** The names that `\A`, `\E` and CHOOSE bind first in an expression. */
+/** The first bound variable of each `\A`, `\E` and CHOOSE in an expression. */
 function boundNamesIn(snippet: Snippet): string[] {
   const tokens = snippet.flat().map(({ text }) => text);
   return tokens.filter((_, i) => ['\\A', '\\E', 'CHOOSE'].includes(tokens[i - 1] ?? ''));

@@ -141,7 +141,7 @@ export class Expander {
       throw new StopSearch({ kind: 'deadlock', trace: sink.trace() });
   }
 
-  /** Visits the steps between a stored state and others. It checks and counts nothing. */
+  /** Visits the edges from a state to stored states, without checking properties or counting. */
   visitSteps(
     index: number,
     visit: (to: number, successor: Int32Array, source: StateSource) => void,

@@ -16,9 +16,7 @@ export interface GraphState {
 
 export interface StateGraphData {
   readonly variables: readonly string[];
-  /**
-   * The steps are generated again while this is read, so it must be read before the check goes on.
-   */
+  /** Iterating regenerates the steps, so consume this before the check continues. */
   readonly states: Iterable<GraphState>;
 }
 
@@ -33,7 +31,7 @@ function* statesOf({ evaluator, expander, stateSpace }: Search): Iterable<GraphS
     const steps: GraphState['steps'][number][] = [];
     stats.level = levels[index] as number;
     if (index <= stats.expanded)
-      // The state in which the search has stopped can have an error, which ends its steps.
+      // Expanding the state at which the search stopped may fail. Keep the steps found so far.
       runUntilStopped(
         () =>
           void expander.visitSteps(index, (to, _, source) =>

@@ -51,7 +51,10 @@ const SMALL_INT_LIMIT = 2048;
 const PINNED_SLOTS = 1 << 14;
 /** The slots of a direct-mapped cache for the parts of values. */
 const PART_SLOTS = 1 << 16;
-/** The same for values of variables. They are rarely reused, and cheapest if collected young. */
+/**
+ * Cache slots for the values of variables. These are rarely reused, so let them die in the young
+ * generation.
+ */
 const VARIABLE_SLOTS = 1 << 9;
 /** The capacity of a shared table. Untouched pages take no memory. */
 const TABLE_CAPACITY = 1 << 24;
@@ -111,7 +114,7 @@ export class Interner {
     return existingId >= 0 ? existingId : this.#add(row, width);
   }
 
-  /** Returns a function that gives the id of the tuple of the values whose ids `parts` give. */
+  /** Returns a function that interns a tuple. Each of `parts` returns the id of one element. */
   tupleOf(parts: readonly (() => number)[]): () => number {
     const row = new Int32Array(parts.length + 1).fill(TUPLE);
     return () => {

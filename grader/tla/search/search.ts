@@ -25,7 +25,7 @@ export interface ExpansionSource {
 
 /** The number of states between two checks of all limits. */
 const LIMIT_CHECK_STATES = 1024;
-/** The same in successors of one state, since a single expansion can exceed the time limit. */
+/** The number of successors between two checks, since one expansion can exceed the time limit. */
 const LIMIT_CHECK_SUCCESSORS = 65_536;
 /** The clock is checked more often, because some models are slow on every state. */
 const CLOCK_CHECK_STATES = 32;

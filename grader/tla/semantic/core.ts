@@ -114,7 +114,7 @@ export type Core = { readonly at: TlaLocation } & (
       readonly kind: 'prime' | 'unchanged' | 'always' | 'eventually';
       readonly body: Core;
     }
-  /** `instance` is the one in whose module it is written; undefined in the root module. */
+  /** `instance` is the instance that contains this ENABLED; undefined in the root module. */
   | { readonly kind: 'enabled'; readonly body: Core; readonly instance: Instance | undefined }
   | { readonly kind: 'box' | 'angle'; readonly action: Core; readonly subscript: Core }
   | {

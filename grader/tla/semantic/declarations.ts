@@ -28,7 +28,7 @@ export function describeConflict(
       return library.isStandard(entity.primitive) ? 'a standard operator' : undefined;
     case 'definition': {
       const { source, line } = entity.definition.at;
-      // A submodule has the whole scope of its module, though it sees only what is above it.
+      // A submodule inherits its module's whole scope, but only earlier definitions can conflict.
       if (library.owns(source) || (source === at.source && line > at.line)) return undefined;
       return `defined in ${source === at.source ? 'line ' : `${source.name}:`}${line}`;
     }
@@ -49,7 +49,7 @@ export function requireUndeclared(declaration: Name, scope: Scope, library: Libr
 }
 
 /**
- * The position of each RECURSIVE declaration, from which on its name is visible.
+ * The position of each RECURSIVE declaration, where its name comes into scope.
  * @throws {TlaError} if one has no definition with as many parameters
  */
 export function recursivePositions(units: readonly Unit[]): Map<string, number> {

@@ -13,13 +13,13 @@ const LEVEL_DESCRIPTIONS: Readonly<Record<Level, string>> = {
 };
 
 /**
- * @param operator what the expression is an operand of, as the subject of a sentence
+ * @param operator the enclosing operator, worded as the subject of the error message
  * @throws {TlaError} if the level of the expression is above `maxLevel`
  */
 export function requireLevel(node: Core, maxLevel: Level, operator: string): void {
   if (LEVELS.indexOf(levelOf(node)) <= LEVELS.indexOf(maxLevel)) return;
   const { level, current, next } = dependenciesOf(node);
-  // TLCGet and the variables of an instance make a level without reading a variable.
+  // TLCGet and the variables of an instance can be state-level without reading a variable.
   if (level === 'state' && current.size + next.size === 0) return;
   throw new TlaError('meaning', `${operator} cannot take ${LEVEL_DESCRIPTIONS[level]}`, node.at);
 }

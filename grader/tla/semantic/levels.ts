@@ -2,9 +2,9 @@
  * The level of an expression, and the variables that it reads in each state. This is the one
  * analysis behind every cache, every assignment and the splitting of temporal formulas.
  *
- * A prime and its variable may meet only through a parameter, as in `Changed(v) == v' # v`. So the
- * summary of a definition records in which states each parameter is evaluated, and a call applies
- * that to its arguments.
+ * A variable can be primed through a parameter, as in `Changed(v) == v' # v`. So the summary of a
+ * definition records in which states each parameter is evaluated, and a call applies that to its
+ * arguments.
  */
 import { type Core, type CoreOf, childrenOf, type Definition, type Local } from './core.ts';
 
@@ -19,7 +19,7 @@ export interface Dependencies {
   /** The free local variables. */
   readonly locals: ReadonlySet<Local>;
   readonly impure: boolean;
-  /** Whether a part has another current state than the whole: `(ENABLED A)'` or `A \cdot B`. */
+  /** Whether a subexpression has a different current state: `(ENABLED A)'` or `A \cdot B`. */
   readonly shiftsState: boolean;
 }
 
@@ -45,7 +45,7 @@ const QUANTIFIED = 16;
 const IN_CURRENT = CURRENT | ENABLED_CURRENT;
 const IN_NEXT = NEXT | ENABLED_NEXT;
 
-/** Stands for the state as a whole. It gives a level to what names no variable, such as `1'`. */
+/** A pseudo-variable that gives a level to expressions without variables, such as `1'`. */
 const STATE = -1;
 
 interface Summary {
@@ -179,7 +179,7 @@ function withoutLocals(summary: Summary, locals: readonly Local[]): Summary {
   return { ...summary, uses };
 }
 
-/** The contexts of something that is used as `inner` by an expression that is used as `outer`. */
+/** Composes the contexts of an expression (`outer`) with those of a use within it (`inner`). */
 function compose(outer: UsageMask, inner: UsageMask): UsageMask {
   let use = outer & CURRENT ? inner : 0;
   if (outer & NEXT) {
@@ -208,7 +208,7 @@ function applyArguments(body: Summary, args: ReadonlyMap<Local, Summary>): Summa
     if (param.arity > 0 && body.uses.has(param)) lambdaUse |= arg.lambdaUse & ~CURRENT;
   }
   const combined = join(parts);
-  // A summary does not say what is handed to an operator, so that may be anything in the body.
+  // Summaries do not track an operator's operands, so assume anything in the body may be one.
   return lambdaUse === 0 ? combined : applyUsage(CURRENT | lambdaUse, combined);
 }
 
@@ -346,7 +346,7 @@ function summarize(
   }
 }
 
-/** Summarizes the body of a callee anew, for operators that prime what the body hands to them. */
+/** Summarizes a callee with its operator arguments inlined, as they may prime their operands. */
 function summarizeWithOperators(
   { definition, args }: CoreOf<'call'>,
   summarizeChild: (part: Core) => Summary,

@@ -495,7 +495,7 @@ export class Modules {
   /** The entity that replaces a constant or variable of an instantiated module. */
   #resolveSubstitution(request: {
     readonly instance: Instance;
-    /** The variables that stand directly for one of the instance. */
+    /** The outer variables that are already aliased by a variable of the instance. */
     readonly aliasedVariables: Set<Entity>;
     readonly key: string;
     readonly arity: number;
@@ -519,7 +519,8 @@ export class Modules {
         this.#substitutions.push({ instance: request.instance, name: key, isVariable, definition });
       }
       if (arityMatches && !isVariable && entity.kind !== 'variable') return entity;
-      // Two variables of the instance stay apart under its ENABLED, so only one can be an alias.
+      // The instance's variables are distinct under its ENABLED, so no two may alias the same
+      // variable.
       if (
         arityMatches &&
         isVariable &&

@@ -117,7 +117,7 @@ class Substitution {
     pattern: this.#copyPattern(pattern),
   });
 
-  /** A LET definition is copied if it captures something that changes. */
+  /** A LET definition is copied if it captures a substituted or renamed local. */
   readonly #copyDefinition = (definition: Definition): Definition => {
     const cached = this.#definitions.get(definition);
     if (cached !== undefined) return cached;
@@ -126,7 +126,7 @@ class Substitution {
       return definition;
     const { name, at, params, variableOf, isPlainLet, body } = definition;
     const copied = { name, at, variableOf, isPlainLet, params: params.map(this.#bind), body };
-    // The copy is registered before its body is made, which may call it.
+    // Register the copy first, because its body may be recursive.
     this.#definitions.set(definition, copied);
     copied.body = this.copy(body);
     return copied;

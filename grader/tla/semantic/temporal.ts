@@ -17,7 +17,7 @@ const CALL_DEPTH_MAX = 100;
  */
 export function conjunctsOf(formula: Core): Core[] {
   const unfolded = unfold(formula, 0);
-  // A parameter can bring an action to a place where the definition alone was correct.
+  // Substituting an action for a parameter can introduce a level error, so check again.
   checkLevels(unfolded);
   return split(unfolded);
 }

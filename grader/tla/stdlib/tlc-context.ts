@@ -8,7 +8,7 @@ import type { Value } from '../values/value.ts';
 export interface TlcContext {
   /** Ends the search after the state that is being expanded. */
   exit(): void;
-  /** `TLCGet("distinct")` and the like; undefined for what is not known. */
+  /** `TLCGet("distinct")` and the like; undefined for an unknown name. */
   statistic(name: string): Value | undefined;
   /** `PrintT` */
   print(text: string): void;

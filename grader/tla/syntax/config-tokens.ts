@@ -30,8 +30,8 @@ function endOfComment(source: Source, start: number): number {
 }
 
 /**
- * The `---- CONFIG Name ----` part of a `.tla` file, on its original lines. Of several, the one
- * that is named like the file.
+ * The `---- CONFIG Name ----` section of a `.tla` file, with line numbers preserved. If there are
+ * several, returns the one named after the file.
  */
 export function embeddedConfig({ name, text }: Source): Source | undefined {
   const parts = [...text.matchAll(EMBEDDED_CONFIG)];

@@ -30,7 +30,7 @@ export interface Comparison {
   readonly difference: string | undefined;
 }
 
-/** Two seeds of three have their model rewritten, and one of five has all caches off. */
+/** Rewrites the model for two seeds in three, and disables all caches for one in five. */
 export function compareWithNaive(seed: number): Comparison {
   const { sources: original, naive } = randomModel(seed);
   const sources = seed % 3 === 0 ? original : rewriteRandomly(original, seed);

@@ -101,7 +101,7 @@ interface Edge<State> {
   readonly to: State;
   readonly source: number;
   readonly target: number;
-  /** A bit for each modality whose guess needs no later step to be right. */
+  /** A bit for each modality that has no pending eventuality at this step. */
   readonly fulfilledMask: number;
   readonly satisfiesProperty: boolean;
 }

@@ -45,8 +45,8 @@ const RELATIONS =
   'Reflexive Irreflexive Symmetric AntiSymmetric Asymmetric Transitive StrictlyPartiallyOrdered PartiallyOrdered StrictlyTotallyOrdered TotallyOrdered';
 
 /**
- * For each list of modules, operators with a letter for each argument. Left out are those that are
- * random, print, or ask the search, and the drawings of SVG.
+ * For each list of modules, operators with a letter for each argument. Omits SVG, and operators
+ * that are random, print or read the state of the search.
  */
 const SIGNATURES: Readonly<Record<string, string>> = {
   'FiniteSets, Sequences, Bags, Bitwise, Combinatorics, Quorum': raw`

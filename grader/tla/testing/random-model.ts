@@ -12,7 +12,10 @@ import {
   type TemporalFormula,
 } from './naive-checker.ts';
 
-/** x and y are in 0..2, s is a subset of 0..1 as a bit set, and h flips in each step if at all. */
+/**
+ * x and y are in 0..2, s is a subset of 0..1 as a bit set, and h flips in each step if the model
+ * has a view.
+ */
 type State = Readonly<Record<'x' | 'y' | 's' | 'h' | 'index', number>>;
 type Bindings = Readonly<Record<string, number>>;
 
@@ -28,7 +31,7 @@ interface Property {
   readonly instantiate: (bindings: Bindings) => TemporalFormula<State>;
 }
 
-/** The naive checker takes twice as long with each further one. */
+/** Each modality doubles the naive checker's running time. */
 const MODALITIES_MAX = 6;
 
 const term = <Result>(text: string, evaluate: Term<Result>['evaluate']): Term<Result> => ({

@@ -13,7 +13,7 @@ import { declarationOf, printExpression, printUnit } from './print.ts';
 /** The share of the subformulas that are rewritten. */
 const REWRITE_PROBABILITY = 0.15;
 
-/** Nodes whose operands see no further names, so that each can become an argument. */
+/** Nodes that bind no names, so any operand can be extracted as an argument. */
 const WITHOUT_BINDERS = new Set(
   'operation and or if prime enabled unchanged always eventually box angle fair tuple apply'.split(
     ' ',
@@ -35,9 +35,7 @@ export function rewriteRandomly(sources: ModelSources, seed: number): ModelSourc
   return { ...sources, specification: { ...sources.specification, text } };
 }
 
-/**
- * A module that takes all that the configuration names from an instance of `Inner`, if possible.
- */
+/** A module that forwards each configured name to an instance of `Inner`, if possible. */
 function wrapInInstance({ units }: Module, sources: ModelSources, random: () => number) {
   const { assignments, overrides, ...config } = parseConfig(sources.config);
   const variables = units.filter((unit) => unit.kind === 'variable');
@@ -93,7 +91,7 @@ class Rewriter {
 
   #rewrite(expr: Expr, context: RewriteContext): string {
     const { scope, isFormula } = context;
-    // Only [][A]_v and <><<A>>_v may follow these operators with an action, and not a name for it.
+    // In [][A]_v and <><<A>>_v, the subscripted action cannot be replaced by a name.
     const mustStayInline = expr.kind === 'box' || expr.kind === 'angle' || expr.kind === 'lambda';
     const isOperator =
       expr.kind === 'operation' &&

@@ -523,7 +523,7 @@ export function cardinality(set: Value): number {
   return asEnumerated(operand).items.length;
 }
 
-/** Undefined if that is not known. */
+/** Whether a set is finite; undefined if unknown. */
 function finitenessOf(set: AnySet): boolean | undefined {
   return set instanceof SetValue || set.size < Number.POSITIVE_INFINITY || set.isFinite;
 }
@@ -534,7 +534,7 @@ function finitenessOfAll(sets: readonly AnySet[]): boolean | undefined {
   return finiteness.includes(undefined) ? undefined : !finiteness.includes(false);
 }
 
-/** @throws {TlaError} if that is not known */
+/** @throws {TlaError} if finiteness cannot be decided */
 export function isFiniteSet(set: Value): boolean {
   const operand = asSet(set);
   return (

@@ -158,7 +158,7 @@ export function asEnumerated(value: Value): SetValue {
   return fail(`a set is needed here, not ${format(value)}`);
 }
 
-/** Builds a set from items in any order, possibly with duplicates. Takes over the array. */
+/** Builds a set from items in any order, possibly with duplicates. Takes ownership of the array. */
 export function setOf(items: Value[]): SetValue {
   const { length } = items;
   if (length > 1) {

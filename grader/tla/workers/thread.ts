@@ -36,7 +36,7 @@ export function startThread(setup: HelperSetup): HelperThread {
     transferList: [port],
     resourceLimits: { stackSizeMb: STACK_MB },
   });
-  // The event arrives only after the check, in which other threads did the dead thread's work.
+  // Ignore errors: they arrive after the check, and the main thread has done this thread's work.
   worker.on('error', () => {});
   return {
     receive: () => receiveMessageOnPort(mainPort)?.message,

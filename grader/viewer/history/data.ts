@@ -18,7 +18,10 @@ export interface HistoryPageData {
 
 export interface Timeline {
   readonly key: string;
-  /** In call order. Of a long history, these are the operations around the marked ones. */
+  /**
+   * In call order. A long history is cut to the operations around the highlights, or else to its
+   * start.
+   */
   readonly operations: readonly PageOperation[];
   readonly operationCount: number;
   readonly annotations: readonly PageAnnotation[];
@@ -48,7 +51,7 @@ export interface PageAnnotation {
 }
 
 export interface PageOrder {
-  /** A linearization, a sequential order, or the longest legal start of a linearization. */
+  /** A linearization, a sequential order, or the longest legal prefix of a linearization. */
   readonly type: 'linearization' | 'sequential' | 'longest';
   readonly length: number;
   /** Those of its operations that are drawn. */

@@ -52,7 +52,10 @@ export type PageBlock =
       readonly entries: readonly { readonly time: string; readonly text: string }[];
     };
 
-/** The states of a diagram. A frame holds from its event on, and names its parts by index. */
+/**
+ * The states of a diagram. A frame applies from its event onwards, and indexes into `heads` and
+ * `rows`.
+ */
 export interface PageFrames {
   readonly frames: readonly {
     readonly event: number;

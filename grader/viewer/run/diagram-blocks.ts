@@ -19,7 +19,7 @@ function parseTimeline(lines: readonly string[]): PageBlock | undefined {
   const title = lines.slice(0, firstEntryIndex).join(' ');
   if (firstEntryIndex < 0 || !title.endsWith(':')) return undefined;
   const entries: { time: string; text: string }[] = [];
-  // Times are right-aligned. One that ends further right is part of a wrapped text.
+  // Times are right-aligned. A number that ends further right belongs to a continuation line.
   const timeEndOf = (line: string) => /^ +\S+/.exec(line)?.[0].length ?? 0;
   for (const line of lines.slice(firstEntryIndex)) {
     const [, time, text = ''] = TIMELINE_ENTRY.exec(line) ?? [];

@@ -95,7 +95,10 @@ interface Absence {
   /** @default SHORT_GRACE_S */
   readonly shortGraceSeconds?: number;
   readonly otherGraceSeconds: Readonly<Record<string, number>>;
-  /** If not 0, the short grace becomes one day, so that only the ticket tells this from B1. */
+  /**
+   * If not 0, the short grace period is raised to one day after the purge, so that only the ticket
+   * distinguishes this from B1.
+   */
   readonly awayHours: number;
 }
 

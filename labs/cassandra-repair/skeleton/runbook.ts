@@ -8,7 +8,7 @@ import { TICKET_FILE, type Ticket } from './contract.ts';
 
 export { load, save } from './client.ts';
 
-/** Does what the ticket asks for. Afterwards each member stores exactly the living rows that it owns. */
+/** Carries out the ticket. Afterwards each member stores exactly the live rows that it owns. */
 export async function repair(cluster: CassandraCluster): Promise<void> {
   const ticket: Ticket = JSON.parse(
     await cluster.node('n1').readFile(`${cluster.archiveDir}/${TICKET_FILE}`),

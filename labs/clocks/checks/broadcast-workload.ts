@@ -55,8 +55,8 @@ export class BroadcastWorkload {
   }
 
   /**
-   * While some nodes are paused or cut off, each of the others delivers what it can: first what is
-   * left from before, then one new message of each node.
+   * While some nodes are paused or partitioned, running nodes must deliver every deliverable
+   * message: first the backlog, then one new broadcast from each.
    */
   expectDeliveriesAmong({ running, areConnected }: Connectivity): void {
     const log = this.#log;

@@ -45,7 +45,7 @@ function clusterSizesOf(kind: string): Envelope['sizes'] {
 
 export const clockEnvelope = (kind: 'l' | 'v' | 'h'): Envelope<EventInput> => ({
   sizes: clusterSizesOf(kind),
-  // After a larger jump, hybrid clocks would only refuse each other.
+  // Limit jumps for hybrid clocks, or most of their messages would be refused.
   faults: kind === 'h' ? { ...FAULTS, clockJump: { maxMs: 2 * MAX_OFFSET_MS } } : FAULTS,
   longestFaultMs: LONGEST_FAULT_MS,
   inputs: { kind: ['local', 'send', 'send'], events: [1, 1, 3] },
@@ -80,5 +80,5 @@ export const storeEnvelope: Envelope<StoreInput> = {
   },
 };
 
-/** What the handout states. It does not tell the kinds of nodes apart. */
+/** The envelope shown in the handout, which does not distinguish kinds of nodes. */
 export const envelope: Envelope = { ...mutexEnvelope, roles: { m: 'node' } };

@@ -9,7 +9,7 @@ export const MUTEX_AFTER_FAULTS_MS = 12_000;
 export const BROADCAST_AFTER_FAULTS_MS = 8000;
 /** The most messages to each other node for one acquisition and release of the mutex (a turn). */
 export const MESSAGES_PER_ACQUIRE_MAX = 4;
-/** A message that can be delivered is delivered within this time. */
+/** The deadline for delivering a message whose dependencies have been delivered. */
 export const DELIVERY_MS = 200;
 /** The same value as in skeleton/main.ts. */
 export const MAX_OFFSET_MS = 500;

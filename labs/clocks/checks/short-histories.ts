@@ -58,7 +58,9 @@ const SCOPES = [1, 2, 3].flatMap((merges) =>
 );
 const HISTORY_SEEDS = 16;
 
-/** Runs one step a millisecond. A step whose state is merged later sends a message there. */
+/**
+ * Runs one step a millisecond. Each merge becomes a message from the step whose state it merges.
+ */
 function runHistory(cluster: ClocksCluster, { nodes, history }: HistoryArgs<ShortHistory<null>>) {
   for (const [index, step] of history.entries()) {
     const node = nodes[step.replica] ?? '';
@@ -72,7 +74,7 @@ function runHistory(cluster: ClocksCluster, { nodes, history }: HistoryArgs<Shor
   }
 }
 
-/** Where a count gets another digit, or leaves 8 or 16 bits. */
+/** Counts that gain a decimal digit, or overflow 8 or 16 bits. */
 const BOUNDARY_COUNTS = [10, 100, 256, 1000, 10_000, 65_536, 100_000];
 
 /** One node reaches a high count. Then a message chain crosses all nodes, and an hour passes. */

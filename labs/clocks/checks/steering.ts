@@ -1,6 +1,4 @@
-/**
- * What `lab steer clocks` offers. The drift of clocks is bounded, so time passes for all at once.
- */
+/** What `lab steer clocks` offers. Clock drift is bounded, so all clocks advance together. */
 import type { Steering } from 'faultlab';
 
 const CLOCK_NODE_KINDS = ['l', 'v', 'h'];

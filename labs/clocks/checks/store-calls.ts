@@ -48,7 +48,7 @@ export class StoreCalls {
       const commitCount = earlierCalls.filter((other) => other.call.method === 'commit').length;
       const { ms, reason } = timeLimitOf(call, now, commitCount);
       const pauseCount = cluster.faultCount('pause');
-      // The check comes last in its instant, so that an answer at the very limit counts.
+      // Check 1 µs after the deadline, so that a reply exactly on the deadline counts.
       cluster.after(ms + 0.001, () => {
         if (
           this.#pending.has(pending) &&
@@ -61,7 +61,10 @@ export class StoreCalls {
     return () => this.#pending.delete(pending);
   }
 
-  /** Notes that the clock of a node has been set. A call that sleeps cannot know that. */
+  /**
+   * Lifts the deadlines of waiting calls when a node's clock is set, as a sleeping call cannot
+   * notice the change.
+   */
   exemptCallsOn(node: NodeId): void {
     for (const pending of this.#blockingCallsOn(node)) pending.isExempt = true;
   }

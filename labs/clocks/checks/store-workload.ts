@@ -28,7 +28,7 @@ export class StoreWorkload {
   readonly #cluster: ClocksCluster;
   readonly #clocks = new Map<NodeId, ClockState>();
   readonly #calls: StoreCalls;
-  /** The calls whose next step is still to come: they have just ended, or their node is paused. */
+  /** The number of scheduled continuations: result callbacks, and retries on paused nodes. */
   #deferredCount = 0;
   #valueCount = 0;
   /** The number of calls that have been answered. */
@@ -122,7 +122,7 @@ export class StoreWorkload {
 
   /**
    * Commits on a node whose interval ends just after the absolute time. This commit gets the lowest
-   * timestamp that is possible now, and so exposes whatever was seen too early.
+   * timestamp that is possible now, and so exposes any version that became visible too early.
    */
   commitOnSlowestClock(node: NodeId): void {
     // The wall clock is rounded down, so its interval ends earliest just before it ticks.

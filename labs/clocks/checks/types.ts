@@ -37,7 +37,7 @@ export interface Outputs {
   remembered: Pick<StampedEvent<unknown>, 'id' | 'stamp'>;
   sorted: readonly string[];
   compared: { ids: string[]; relations: CausalRelation[][] };
-  /** The sign of the comparison of each event with each. */
+  /** The sign of the comparison for every pair of events. */
   ordered: { ids: string[]; signs: number[][] };
   burst: { count: number; stamp: HlcTimestamp; wallMs: number };
   notAscending: { first: HlcTimestamp; second: HlcTimestamp };

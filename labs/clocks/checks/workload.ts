@@ -37,7 +37,8 @@ export function compareAll(cluster: ClocksCluster, events: readonly StampedEvent
 }
 
 /**
- * Up to four nodes sort the events, each from another order. The invariant compares the results.
+ * Up to four nodes sort the events, each from a different shuffle. The invariant compares the
+ * results.
  */
 export function sortOnNodes(cluster: ClocksCluster, events: readonly StampedEvent<unknown>[]) {
   for (const node of cluster.nodes.slice(0, 4))

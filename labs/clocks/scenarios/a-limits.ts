@@ -59,7 +59,7 @@ function runLongPartition(cluster: ClocksCluster): void {
   const { m1, m2 } = cluster.ids;
   cluster.cut([m1], [m2]);
   cluster.cut([m2], [m1]);
-  // Each would hold it until the end of the cut, so that two nodes that time out hold it at once.
+  // Hold the mutex until the partition heals, so that two nodes that enter on a timeout overlap.
   const endMs = cluster.nowMs + LONGEST_WAIT_MS;
   for (const node of [m1, m2])
     mutex.acquire(node, () =>
@@ -70,7 +70,7 @@ function runLongPartition(cluster: ClocksCluster): void {
   mutex.expectAllGranted(RECOVERY_MS);
 }
 
-/** All nodes take so many turns that their times get four digits. */
+/** All nodes acquire the mutex often enough for Lamport times to reach four digits. */
 function runManyAcquisitions(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   const turns = Math.ceil(1200 / cluster.nodes.length ** 2);

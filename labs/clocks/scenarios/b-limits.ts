@@ -37,7 +37,7 @@ function sendEdgeCaseStrings(cluster: ClocksCluster): void {
 }
 
 /**
- * Nodes answer from inside `deliver`: their own messages, answers, and messages that have waited.
+ * From inside `deliver`, nodes reply to their own messages, to replies and to held-back messages.
  */
 function replyDuringDelivery(cluster: ClocksCluster): void {
   const { b1, b2, b3 } = cluster.ids;
@@ -49,7 +49,7 @@ function replyDuringDelivery(cluster: ClocksCluster): void {
     cluster.invoke(node, 'answerAtOnce', previous, answer);
     previous = answer;
   }
-  // b3 gives this answer while others still wait there.
+  // b3 sends this reply while it still holds back other messages.
   cluster.invoke(b3, 'answerAtOnce', question, 'wait for me');
   broadcastWorkload(cluster).broadcast(b1, question);
 }

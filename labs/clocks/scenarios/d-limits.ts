@@ -86,7 +86,7 @@ const readTimesMs = (widthMs: number) => [
   ...Array.from({ length: 10 }, (_, i) => widthMs - 1.5 + i / 4).filter((ms) => ms > 0),
 ];
 
-/** Keys that every object has, empty texts, and a value that is written twice. */
+/** `Object.prototype` keys, empty strings, and a value that is written twice. */
 function commitEdgeCaseStrings(cluster: ClocksCluster, node: NodeId): void {
   const store = storeWorkload(cluster);
   const keys = ['constructor', '__proto__', '', 'a', 'A', 'a:1', 'a1'];
@@ -111,7 +111,7 @@ function readOldVersions(cluster: ClocksCluster, node: NodeId): void {
     for (let i = 0; i < 10; i++) store.commit(node, keyOn(node));
     store.drainCalls();
   }
-  // A paused node has no timers that would use up the events of the run.
+  // Pause the nodes, so that their timers do not exhaust the run's event budget.
   for (const member of cluster.nodes) cluster.pause(member);
   cluster.run(30 * HOUR_MS);
   for (const member of cluster.nodes) cluster.resume(member);

@@ -80,7 +80,7 @@ export const broadcastSwarm = {
       const texts = cluster.state('texts', () => ({ count: 0 }));
       const newText = () => randomName(cluster, `text${++texts.count}`);
       const firstText = { new: newText(), repeated: 'again', empty: '' }[text];
-      // A text that is not new would be answered each time.
+      // Only unique texts get replies: a repeated text would trigger its reply on every delivery.
       for (let i = 0, question = firstText; text === 'new' && i < answers; i++) {
         const answer = newText();
         cluster.invoke(draw.pick(cluster.nodes), 'answerAtOnce', question, answer);

@@ -1,6 +1,6 @@
 /**
  * Your causal broadcast: Birman, Schiper and Stephenson, "Lightweight Causal and Atomic Group
- * Multicast" (1991), §5. Links lose nothing and keep the order, but do not wait for each other.
+ * Multicast" (1991), §5. Each link is reliable and FIFO, but there is no ordering across links.
  */
 import type { NodeId } from 'faultlab/node';
 import type { CausalBroadcastLike, Link } from './contract.ts';

@@ -14,7 +14,7 @@ interface Envelope {
 }
 
 export interface LinkRpcs {
-  /** Answered with null when it has arrived. That does not say that it was processed. */
+  /** The null reply acknowledges receipt. The message may not have been processed yet. */
   link(envelope: Envelope): null;
 }
 
@@ -59,7 +59,7 @@ export class ReliableLink<Message> implements Link<Message> {
   send(to: NodeId, message: Message): void {
     const number = (this.#lastSent.get(to) ?? 0) + 1;
     this.#lastSent.set(to, number);
-    // A copy: the sender may change its object before this is sent once more.
+    // Copy the message, because the sender may mutate it before a retransmission.
     void this.#sendWithRetry(to, {
       number,
       message: JSON.parse(JSON.stringify(message, rejectNonJson)),

@@ -45,7 +45,7 @@ function compareAll<Stamp, Result>(
 class ClockProgram<Stamp> {
   protected readonly node: Node;
   protected readonly clock: Clock<Stamp>;
-  /** What the clock gave out, unchanged. */
+  /** The events, with the stamp objects that the clock returned. */
   readonly #stampedEvents: StampedEvent<Stamp>[] = [];
   #eventCount = 0;
 

@@ -1,12 +1,12 @@
 /**
- * A clock that knows how wrong it may be (Corbett et al. 2012, §3). From time to time the time masters
- * set the wall clock and say how far off it may be. From then on the uncertainty grows by the drift
- * that is assumed of a bad clock, 200 ppm. This file is given: the grader uses its own copy.
+ * A clock with a known error bound (Corbett et al. 2012, §3). From time to time the time masters
+ * set the wall clock and say how far off it may be. From then on the uncertainty grows by the
+ * assumed worst-case drift, 200 ppm. This file is given: the grader uses its own copy.
  */
 import type { Interval, IntervalClock } from './contract.ts';
 
 const DRIFT_MAX = 200e-6;
-/** Before the masters have said anything. */
+/** The uncertainty before the first synchronisation. */
 const UNCERTAINTY_MS = 4;
 
 export class TrueTime implements IntervalClock {

@@ -1,4 +1,6 @@
-/** Part A: each guarantee is broken by serializable reads, with clients that remember ever more. */
+/**
+ * Part A: each guarantee is broken by serializable reads, with increasingly strict client sessions.
+ */
 import { experimentScenario } from '../checks/experiment-scenario.ts';
 
 export default [

@@ -34,7 +34,7 @@ export interface ExperimentScenario extends Pick<Scenario, 'id' | 'title' | 'poi
   readonly budget: Budget;
   readonly weakStores: readonly { readonly store: Store; readonly claim: Claim }[];
   readonly control: Store;
-  /** A violation of this counts too, where only the missing guarantee can have caused it. */
+  /** A violation of this claim also counts. Set it if only the missing guarantee can cause one. */
   readonly fallbackClaim?: Claim;
 }
 

@@ -16,7 +16,7 @@ export const EXPERIMENTER = 'o1';
 
 /** An upper bound for any experiment within its budget, including `DRAIN_MS`. */
 export const EXPERIMENT_MS_MAX = 100_000;
-/** After this, no message of an experiment is under way any more. */
+/** The time for an experiment's in-flight messages to drain. */
 const DRAIN_MS = 600;
 const LATENCY_MS = 1;
 /** The pause between two operations of one client. */
@@ -26,7 +26,7 @@ const OPERATION_GAP_MS = 1;
 export const LAG_MIN_MS = 200;
 export const LAG_MAX_MS = 280;
 
-/** A store, and what the seed decides about it. */
+/** A store and its seed-dependent parameters. */
 export interface Conditions {
   readonly store: Store;
   readonly leader: NodeName;

@@ -52,7 +52,7 @@ export function checkClaim(history: ExperimentHistory, claim: Claim): Verdict {
       );
     case 'no-lost-writes': {
       const quiescentMs = quiescentFromMs(history);
-      // Early reads count as failed, so that all others keep their numbers.
+      // Mark early reads as failed, because removing them would renumber the other operations.
       const withoutEarlyReads = operations.map(
         (operation): CompletedOperation =>
           writes(operation) || operation.calledMs >= quiescentMs
@@ -154,7 +154,7 @@ function checkBySearch(
       ({ client, callAt }) => client === operation.client && callAt === spanOf(operation).callAt,
     ),
   );
-  // The proof can only be followed with the writes whose values are read in it.
+  // Include the writes that the core reads from, so that the proof is self-contained.
   const proofOperations = operations.filter((operation) =>
     unsatCore.some((other) => other === operation || readsFrom(other, operation)),
   );

@@ -25,7 +25,7 @@ const readsOf = (operations: readonly CompletedOperation[]) =>
       ),
     );
 
-/** A read shows a write, and nothing of what its writer had read before. */
+/** Finds a read that sees a write, but gets no value for a key whose value the writer had read. */
 export function proveMissedDependency(
   operations: readonly CompletedOperation[],
 ): string[] | undefined {

@@ -32,7 +32,7 @@ class Experimenter {
     });
   }
 
-  /** The result of the oldest experiment that has none yet. */
+  /** Resolves the oldest pending `run` call with the violated claims. */
   broken(claims: never[]): void {
     this.#resolvers.shift()?.(claims);
   }

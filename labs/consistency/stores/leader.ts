@@ -1,6 +1,7 @@
 /**
- * A store with a leader, which answers once another node has confirmed its log. The others forward to it. One that
- * gets no reply has itself elected, and performs the operation itself. There are no heartbeats.
+ * A store with a leader, which answers once another node has confirmed its log. The others forward
+ * to it. A node that gets no reply stands for election and, if it wins, performs the operation
+ * itself. There are no heartbeats.
  * Without a flaw it is linearizable.
  */
 import type { Answer, DesignOf, Log, Request } from './protocol.ts';

@@ -3,7 +3,7 @@ import type { Action, Guarantee, NodeName } from '../contract.ts';
 
 export type SessionGuarantee = Exclude<Guarantee, 'causal' | 'sequential' | 'linearizable'>;
 
-/** Each kind has a file of its name. */
+/** Each kind is implemented in the file of the same name. */
 export type Design =
   | {
       readonly kind: 'sessions';
@@ -33,7 +33,7 @@ export interface Setup {
   readonly design: Design;
   /** The initial leader, in stores that have one. */
   readonly leader: NodeName;
-  /** For how long a node keeps a write to itself, in stores that copy in the background. */
+  /** The replication lag, in stores that replicate asynchronously. */
   readonly lagMs: number;
 }
 
@@ -74,7 +74,7 @@ export interface Entry {
   readonly after: readonly number[];
 }
 
-/** All writes of a store with a leader, as the leader of a term had them. */
+/** The complete write log, as held by the leader of `term`. */
 export interface Log {
   readonly term: number;
   readonly versions: readonly Version[];

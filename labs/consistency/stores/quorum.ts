@@ -18,7 +18,10 @@ export function quorumStore(site: Site, { flaw }: DesignOf<'quorum'>): Handlers 
     return localVersions();
   }
 
-  /** What this node and another both had; undefined when no other answers. */
+  /**
+   * Returns the versions that this node and one peer both hold. If no peer replies, returns
+   * undefined, or the local versions with a sloppy quorum.
+   */
   async function readWithWriteBack(): Promise<Versions | undefined> {
     for (;;) {
       const sentVersions = localVersions();
@@ -29,7 +32,7 @@ export function quorumStore(site: Site, { flaw }: DesignOf<'quorum'>): Handlers 
     }
   }
 
-  /** What this node or another has. Neither learns anything from it. */
+  /** Returns the union of this node's versions and one peer's, without updating either node. */
   async function readWithoutWriteBack(): Promise<Versions | undefined> {
     const peerVersions = await site.callAny('merge', []);
     return peerVersions && [...localVersions(), ...peerVersions];

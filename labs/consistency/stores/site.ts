@@ -1,7 +1,7 @@
 /**
  * The runtime of one store node (a site) during one experiment: its durable state, and RPCs to its
- * peers. Nothing leaves the node before its state is synced, so the stores themselves need not
- * think of crashes.
+ * peers. Except with the `late-fsync` flaw, no message is sent before the state is synced, so the
+ * stores need not handle durability.
  */
 import { type NodeContext, sleep } from 'faultlab/node';
 import type { Entry, Log, Rpcs, Setup, Version } from './protocol.ts';
@@ -13,7 +13,7 @@ export type Context = NodeContext<Rpcs, object>;
 type Argument<Method extends keyof Rpcs> = Parameters<Rpcs[Method]>[0];
 type Reply<Method extends keyof Rpcs> = ReturnType<Rpcs[Method]>;
 
-/** One node of a store is its handlers. */
+/** The RPC handlers that implement a store on one node. */
 export type Handlers = {
   readonly [Method in keyof Rpcs]?: (
     args: Argument<Method>,
@@ -48,7 +48,7 @@ export async function openSite(node: Context, { trial, design, leader, lagMs }: 
     else lastFsync = sync();
   }
 
-  /** Resolves when a message may leave: never, once the experiment is over. */
+  /** Resolves after the pending fsync. Never resolves once the experiment is over. */
   const readyToSend = () =>
     lastFsync.then(() => (isClosed ? new Promise<void>(() => {}) : undefined));
 

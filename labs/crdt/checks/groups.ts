@@ -7,8 +7,8 @@ export const runningNodes = (cluster: Cluster): NodeId[] =>
 const isNewcomer = (node: NodeId) => node.startsWith('j');
 
 /**
- * Groups of at least two nodes, in which each reaches every other one directly. Each running node
- * starts one, so they may overlap. Newcomers start none, as they do not know each other.
+ * Cliques of at least two connected nodes. One is grown from each running node, so they may
+ * overlap. None is grown from a newcomer, as newcomers do not know each other.
  */
 export function connectedGroups({ running, areConnected }: Connectivity): NodeId[][] {
   const groups = running

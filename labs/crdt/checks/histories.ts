@@ -52,7 +52,7 @@ function stateHistories(
   return enumerate(scopes, operationsAfter).map((steps) => ({ type, steps }));
 }
 
-/** The first call is all that a replica can do until it knows an operation. */
+/** Only the first call is enabled while the causal past is empty. */
 const enabledCalls = (causalPast: readonly MethodCall[], ...calls: MethodCall[]) =>
   causalPast.length === 0 ? calls.slice(0, 1) : calls;
 
@@ -107,7 +107,10 @@ interface TextHistory {
   readonly steps: ShortHistory<Edit>;
 }
 
-/** Every change at every position. Where two replicas delete one character, the end is left out. */
+/**
+ * Every change at every position. Concurrent deletions of one character count twice, so the last
+ * positions are then skipped.
+ */
 function textHistories(
   { initialLength, changes }: { initialLength: number; changes: readonly number[] },
   scopes: readonly HistoryScope[],
@@ -231,7 +234,7 @@ function planBySeed<History>(listHistories: () => readonly History[], seeds: num
   };
 }
 
-/** The seeds of a grading need not be consecutive, so it has more of them. */
+/** Grading uses twice as many seeds, because they need not be consecutive. */
 const commonFields = (seeds: number) => ({
   seeds: { test: seeds, grade: 2 * seeds },
   prepare: (cluster: CrdtCluster) => void outputCounter(cluster),

@@ -26,7 +26,7 @@ export function runWithInstantRestarts(cluster: Cluster, forMs: number): void {
 type Race = (cluster: Cluster, node: NodeId) => void;
 
 /**
- * The node restarts when the `ordinal`-th message from or to it leaves, and that message is late.
+ * Delays the `ordinal`-th message from or to the node, and restarts the node as soon as it is sent.
  */
 const withLateMessage =
   (direction: 'from' | 'to', ordinal: number, delayMs: number): Race =>

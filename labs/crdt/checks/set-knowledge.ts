@@ -18,13 +18,16 @@ export interface Change {
 export interface Addition extends Change {
   /** The replicas that know it, in their current incarnations. */
   readonly knownBy: Set<NodeId>;
-  /** The replicas that know that it is undone. */
+  /** The replicas that know of its removal. */
   readonly removalKnownBy: Set<NodeId>;
   /** The first removal that may have known of it. */
   removal?: Change;
 }
 
-/** An element that a replica must show because of `addition`, or that none of them justifies. */
+/**
+ * An element that is missing despite `addition` (`lost`), or present with no live addition
+ * (`back`).
+ */
 export type Anomaly =
   | { readonly kind: 'lost'; readonly element: string; readonly addition: Addition }
   | { readonly kind: 'back'; readonly element: string; readonly addition: Addition | undefined };
@@ -38,7 +41,10 @@ const EMPTY_CLOCK: VectorClock = new Map();
 export const clocksOf = (run: Pick<InvariantContext, 'state'>): VectorClocks =>
   run.state('horizons', () => new Map());
 
-/** Piggybacks the vector clocks on messages. A crash keeps them, as a replica has a disk. */
+/**
+ * Piggybacks the vector clocks on messages. The clocks survive a crash, as a replica may persist
+ * its state.
+ */
 export function trackCausality(): Invariant {
   const clocksAtSend = new WeakMap<WireMessage, VectorClock>();
   return {
@@ -94,7 +100,7 @@ export class SetKnowledge {
         if (group.some((node) => nodes.has(node))) for (const node of group) nodes.add(node);
   }
 
-  /** Learns from the elements that a replica shows, and returns the first one that is wrong. */
+  /** Infers what a replica knows from its elements, and returns the first anomaly. */
   observe(node: NodeId, elements: ReadonlySet<string>): Anomaly | undefined {
     for (const element of elements) {
       const additions = this.#additions.get(element) ?? [];

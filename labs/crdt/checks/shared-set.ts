@@ -40,7 +40,7 @@ export class SharedSetChecker {
       if (!cluster.isUp(node)) return;
       this.#lastChanges.set(element, { node, kind, atMs });
       if (kind === 'add') this.#knowledge.onAdd(node, element, atMs);
-      // If a replica does not show an element, it knows no addition that is left to undo.
+      // Removing an absent element is a no-op: the replica knows no live addition of it.
       else if (elementsBefore.has(element)) this.#knowledge.onRemove(node, element, atMs);
       cluster.invoke(node, kind, element);
     }
@@ -98,8 +98,8 @@ export class SharedSetChecker {
   }
 
   /**
-   * Like `expectConvergence`, but runs for all of `SYNC_MS`. Then the replicas also know the
-   * changes that do not show, such as the addition of an element that was there.
+   * Like `expectConvergence`, but runs for all of `SYNC_MS`. By then invisible changes, such as
+   * re-adding an existing element, have propagated too.
    */
   expectFullSync(): void {
     const period = { group: runningNodes(this.#cluster), sinceMs: this.#cluster.nowMs };

@@ -31,8 +31,8 @@ export function restartEmpty(cluster: Cluster): void {
 export const STRING_WITH_SEPARATORS = 'a:b c,d|e/f#g@h.i-j_k';
 
 /**
- * Strings that are falsy, look like numbers, begin with each other, differ only in case, or name
- * a member that plain objects inherit.
+ * Strings that are falsy, look like numbers, are prefixes of each other, differ only in case, or
+ * name a member that plain objects inherit.
  */
 export const EDGE_CASE_STRINGS = [
   '',
@@ -46,7 +46,8 @@ export const EDGE_CASE_STRINGS = [
 ];
 
 /**
- * Gives a word of a plan, such as `key1`, another spelling in each run. Edge-case strings are kept.
+ * Maps a plan's placeholder, such as `key1`, to a random name for this run. Edge-case strings are
+ * kept.
  */
 export const randomizeString = (cluster: Cluster, word: string): string =>
   EDGE_CASE_STRINGS.includes(word) ? word : randomName(cluster, word);

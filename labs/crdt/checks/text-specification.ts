@@ -153,7 +153,10 @@ export class TextSpecification {
     });
   }
 
-  /** Several deletions of a repeated character may have hit the same one, so it has two bounds. */
+  /**
+   * Checks each character's count against a range, as concurrent deletions may hit the same
+   * occurrence.
+   */
   #expectCharacters(node: NodeId, { text, counts }: Replica): void {
     const actualCounts = new Map<string, number>();
     for (const character of text)
@@ -190,7 +193,8 @@ export class TextSpecification {
 
   /**
    * Any two characters have the same relative order at all times and on all replicas (Attiya et
-   * al. 2016). If the old characters have kept their order, only pairs with a new one are new.
+   * al. 2016). If the old characters have kept their order, only pairs with a new character need
+   * checking.
    */
   #expectOrder(
     node: NodeId,

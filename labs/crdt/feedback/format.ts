@@ -16,9 +16,7 @@ export function formatValue(type: TypeName, replicaValue: unknown): string {
   return type === 'set' ? formatList(replicaValue) : formatPlain(replicaValue);
 }
 
-/**
- * A word as it is. Any other string is quoted, so that the reader sees where it begins and ends.
- */
+/** Quotes any string that is not a plain word, so that its boundaries are visible. */
 export const quoteIfNeeded = (text: string) =>
   /^[a-z]\w*$/i.test(text) ? text : JSON.stringify(text);
 

@@ -111,7 +111,8 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       for (const half of [left, right]) checker.expectDeliveredAmong(half);
       cluster.heal();
       checker.expectAllDelivered();
-      // Any two nodes may be left alone, also two that are no neighbours in a fixed overlay.
+      // Any pair may be isolated together, including nodes that are not neighbours in a fixed
+      // overlay.
       const { g1 } = cluster.ids;
       for (const peer of without(cluster.nodes, g1)) {
         cluster.partition([g1, peer]);
@@ -247,7 +248,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       const checker = gossipChecker(cluster);
       for (const crashedNode of cluster.nodes) {
         const others = without(cluster.nodes, crashedNode);
-        // The node that goes down has passed its operation on to somebody, and cannot do more.
+        // Crash the publisher as soon as one peer has its operation, so that peers must relay it.
         const operation = checker.publish(crashedNode) ?? '';
         const hasReachedPeer = () => others.some((node) => checker.hasDelivered(node, operation));
         cluster.runUntil(hasReachedPeer, PROPAGATION_MS);

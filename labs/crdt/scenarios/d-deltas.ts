@@ -256,7 +256,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       changeRange(cluster, 0, 12);
       for (const crashedNode of cluster.nodes) {
         const [relay = '', ...others] = cluster.draw.shuffle(without(cluster.nodes, crashedNode));
-        // Only one replica hears of the last changes of the one that goes down.
+        // Only `relay` receives the last changes of `crashedNode`.
         cluster.partition([crashedNode, relay], others);
         replicas.changeOnEach([crashedNode]);
         replicas.expectConvergenceAmong([crashedNode, relay]);

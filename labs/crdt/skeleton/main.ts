@@ -79,7 +79,7 @@ interface Value {
 const readValue = (value: Value) =>
   value.all === undefined ? value.value() : { value: value.value(), all: value.all() };
 
-/** Does what the grader says with values of some types, and carries their states to other nodes. */
+/** Applies the grader's operations to its CRDTs, and sends their states to other nodes. */
 class StateProgram {
   readonly #node: Node;
   readonly #values: Readonly<Partial<Record<TypeName, Value>>>;

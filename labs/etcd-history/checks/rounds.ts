@@ -1,6 +1,6 @@
 /**
- * Part A: repeats an operation once for each of its requests, and stops it there. Each round has a
- * key of its own, which keeps counterexamples short.
+ * Part A: runs an operation repeatedly, holding a different one of its requests each time. Each
+ * round has a key of its own, which keeps counterexamples short.
  */
 import {
   atEachStep,
@@ -46,7 +46,9 @@ export class Rounds {
     this.recorder = new Recorder(ctx, otherNodes(ctx, this.node)[0]);
   }
 
-  /** Checks that the cases succeed without faults, or a client that sends nothing would pass. */
+  /**
+   * Checks that the cases succeed without faults. Otherwise a client that sends nothing would pass.
+   */
   async expectOk(cases: readonly TestCase[]): Promise<void> {
     for (const testCase of cases)
       await this.recorder.expectOk(this.node, await this.#prepare(testCase));

@@ -120,7 +120,7 @@ async function expectRetriesOnConflict(ctx: EtcdContext, rounds: Rounds): Promis
   }
 }
 
-/** The ABA problem: a write meets another value, and the old one is back before its reply arrives. */
+/** The ABA problem: the value changes before a write arrives, and changes back before the reply. */
 async function expectRetryAfterAba(ctx: EtcdContext, rounds: Rounds): Promise<void> {
   const { node, recorder } = rounds;
   await recorder.expectOkAttempt(node, 'an append that a rival overtakes', async () => {

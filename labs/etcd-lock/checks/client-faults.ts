@@ -32,7 +32,8 @@ export class ClientFaults {
   }
 
   /**
-   * Breaks one watch after the first revision that the copy lacks, and the next before any other.
+   * Breaks the next two watches that return events, dropping all events after
+   * `firstMissingRevision`.
    * A watch may begin earlier than it has to, so its first event need not be a new one.
    */
   interruptBacklog(firstMissingRevision: number): void {
@@ -44,7 +45,10 @@ export class ClientFaults {
     for (const { name } of members) this.#failingNextWatch.add(name);
   }
 
-  /** Fails many new watches in a row. That ends early for a mirror that backs off. */
+  /**
+   * Fails many new watches in a row. The outage is limited in time, to allow for a mirror that
+   * backs off.
+   */
   refuseWatches(): void {
     this.#refusedWatches = {
       count: REFUSED_WATCHES_MAX,

@@ -12,7 +12,7 @@ const REFUSALS_MAX = 6;
 /** Ends an outage early for a client that backs off, so that it still finishes in time. */
 const OUTAGE_MAX_MS = 3000;
 
-/** `meanwhile` runs before the call learns of its loss, or after a call that has had none. */
+/** `meanwhile` runs before the call sees the error, or after the call if no message was lost. */
 type WithLoss = <T>(call: () => Promise<T>, meanwhile?: () => Promise<void>) => Promise<T>;
 
 /** Runs rounds in which a call loses each of its replies in turn, and then each of its requests. */

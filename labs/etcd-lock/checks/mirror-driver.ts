@@ -63,13 +63,13 @@ export class MirrorDriver {
   }
 
   /**
-   * Starts the mirror, and waits until it follows. If `isRaced`, keys change before each request up
-   * to its first watch. If `isIdle`, that watch gets no change.
+   * Starts the mirror, and waits until it has caught up. If `isRaced`, keys change before each
+   * request up to its first watch. If `isIdle`, that watch gets no change.
    */
   async start({ isRaced = false, isIdle = false } = {}): Promise<void> {
     const ctx = this.#ctx;
     await this.mutateKeys();
-    // After a deletion, a listing is newer than each of its keys.
+    // After a deletion, a listing's revision exceeds the mod revision of every key in it.
     const temporary = { key: `${this.#prefix}0`, value: 'temporary' };
     await this.#commit([temporary], []);
     await this.#commit([], [temporary]);
@@ -83,7 +83,7 @@ export class MirrorDriver {
     allowOnly(ctx, [...READ_OPERATIONS, ...Object.keys(copy)], async (request, send) => {
       const { node, op } = request;
       const perform = () => this.#clientFaults.intercept(request, send);
-      // The revision in these replies must be as new as the backlog of the next watch.
+      // Wait for pending changes, so that the reply's revision covers the next watch's backlog.
       if (op === 'status' || op === 'get') await this.#gate.catch(() => {});
       if (op !== 'range' && op !== 'watch') return perform();
       if (op === 'watch') this.#everWatched.add(node);

@@ -31,7 +31,9 @@ export function expectAcquireAcrossTakeover(ctx: EtcdContext, driver: LockDriver
   });
 }
 
-/** Checks that `write` says whether it has happened, although a successor has overwritten it. */
+/**
+ * Checks that `write` reports whether it took effect, even after a successor overwrites the key.
+ */
 export function expectWriteAcrossTakeover(ctx: EtcdContext, driver: LockDriver): Promise<void> {
   const { workerNode, rivalNode } = driver;
   return atEachLoss(ctx, async (withLoss) => {

@@ -278,7 +278,7 @@ async function expectKeepAliveRetried(ctx: EtcdContext, { name }: EtcdServer, ha
   });
 }
 
-/** Checks that no loss makes a call of a former holder succeed. */
+/** Checks that a former holder's calls stay fenced whichever message is lost. */
 async function expectFencedDespiteLoss(
   ctx: EtcdContext,
   driver: LockDriver,
@@ -327,7 +327,7 @@ async function expectRetriesDuringOutage(ctx: EtcdContext, driver: LockDriver) {
   await driver.expectRelease(workerNode, handle);
 }
 
-/** Checks that the requests which find out about a loss may be lost, too. */
+/** Checks that a call succeeds even if its recovery requests also lose their replies. */
 async function expectRepeatedLossTolerated(ctx: EtcdContext, driver: LockDriver) {
   const { workerNode } = driver;
   dropFirstReplyOfEachKind(ctx);
@@ -338,7 +338,10 @@ async function expectRepeatedLossTolerated(ctx: EtcdContext, driver: LockDriver)
   await driver.expectRelease(workerNode, handle);
 }
 
-/** A holder pauses inside `write`. Its lock outlasts that, but a short lease of the call does not. */
+/**
+ * A holder pauses inside `write`. Its lock survives, but any short lease granted during the call
+ * expires.
+ */
 async function expectWriteAcrossPause(ctx: EtcdContext, driver: LockDriver) {
   const { workerNode } = driver;
   await atEachStep(ctx, async (stop) => {

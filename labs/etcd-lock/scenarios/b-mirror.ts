@@ -54,7 +54,7 @@ const partitioned: ServerScenario<'etcd'> = {
       ctx.note(`no key changes for ${QUIET_MS / 1000} s`);
       await sleep(QUIET_MS);
     }
-    // Otherwise the fault comes in the same silence.
+    // On odd seeds, the fault is injected while the watch is still idle.
     if (ctx.seed % 2 === 0) await mirror.expectFollows();
     await mirror.injectFault(ctx.seed % 3 === 0 ? 'pause' : 'cut');
     await mirror.expectFollows();

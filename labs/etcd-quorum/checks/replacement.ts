@@ -10,8 +10,8 @@ const STOPPING_OPERATIONS = ['stop', 'restart'];
 const MEMBERSHIP_OPERATIONS = ['members', 'removeMember', 'addMember', 'promoteMember'];
 
 /**
- * Describes the outage if no majority runs without the `stopping` nodes. A member can be late to
- * learn of a change, so one list of members with a running majority is enough.
+ * Describes the outage if no majority runs without the `stopping` nodes. A node's member list can
+ * be stale, so a running majority in any node's list is enough.
  */
 async function describeOutage(
   ctx: EtcdContext,

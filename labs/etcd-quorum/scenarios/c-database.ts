@@ -99,7 +99,7 @@ const full: ServerScenario<'etcd'> = {
   },
 };
 
-/** A member that has just restarted would hardly ever lead by itself. */
+/** Transfers leadership, as a member that has just restarted is rarely elected. */
 async function makeLeader(ctx: EtcdContext, node: EtcdServer): Promise<void> {
   const { id } = await node.client.status();
   await ctx.assume(`${node.name} to lead`, async () => {
@@ -110,7 +110,10 @@ async function makeLeader(ctx: EtcdContext, node: EtcdServer): Promise<void> {
   ctx.note(`${node.name} leads`);
 }
 
-/** A health check of one member must not use up the losses before the copies are compared. */
+/**
+ * Drops are per member, so one member's health check cannot use them all up before the replicas are
+ * compared.
+ */
 function dropFirstReadsOfEachMember(ctx: EtcdContext): void {
   const interceptors = new Map(
     ctx.cluster.nodes.map(({ name }) => [name, dropFirstReplies(ctx, ['status', 'range', 'hash'])]),

@@ -122,7 +122,7 @@ export class ConsumerGroup {
     return answer;
   }
 
-  /** Annotates the story, which ends with the first violation. */
+  /** Adds a note to the timeline, unless a violation has already occurred. */
   #note(text: string): void {
     if (this.#ledger.violation === undefined) this.#ctx.note(text);
   }
@@ -228,7 +228,7 @@ export class ConsumerGroup {
   }
 
   /**
-   * Loses all further bookings of a member, and returns the orders of the first. They never arrive.
+   * Drops all further bookings of a member, and returns the orders in the first one dropped.
    * The member runs on for a while, so a commit that does not wait for the ledger gets through.
    * That wait needs a timer, as a correct member may send nothing more.
    */

@@ -96,7 +96,7 @@ interface Outage {
   readonly crashOnReply: RegExp;
   /** How many matching answers it survives first. @default 0 */
   readonly repliesBeforeCrash?: number;
-  /** The dead leader's machine is off, so it refuses no connection, and just gives no answer. */
+  /** The dead leader's machine is off, so requests go unanswered instead of being refused. */
   readonly staysSilent?: boolean;
 }
 
@@ -223,7 +223,10 @@ async function createOrders(ctx: KafkaContext): Promise<void> {
   await ctx.call('createOrders');
 }
 
-/** A submission that places the replicas itself could otherwise always ask one of its followers. */
+/**
+ * Catches a submission that places the replicas itself and always gets its metadata from the same
+ * follower.
+ */
 async function publishWithoutFollower(ctx: KafkaContext, publisher: Publisher): Promise<void> {
   const leader = await retryStep(ctx, 'a leader', () => ctx.cluster.leaderOf(ORDERS));
   const follower = rotateBySeed(ctx, 'n1', 'n2', 'n3').find((name) => name !== leader.name);

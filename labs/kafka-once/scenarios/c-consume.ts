@@ -5,7 +5,7 @@ import type { ServerScenario } from 'faultlab';
 import { ConsumerGroup, type Member } from '../checks/group.ts';
 import { type KafkaContext, rotateBySeed } from '../checks/steps.ts';
 
-/** A member gets partitions back, whose offsets another has advanced in the meantime. */
+/** A member regains partitions after another member has advanced their offsets. */
 async function expectTakenBack(
   ctx: KafkaContext,
   group: ConsumerGroup,

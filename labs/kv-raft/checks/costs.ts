@@ -11,8 +11,8 @@ export const DISK_BYTES_MAX = 40_000;
 const TIMED_OPERATIONS = 31;
 
 /**
- * Checks the median latency of the operations that `operate` completes, which is called repeatedly.
- * How soon `readIndex` resolves is up to Raft.
+ * Calls `operate` repeatedly and checks the median latency of the operations it completes. Time
+ * spent in `readIndex` is excluded, as it depends on Raft.
  */
 export function expectMedianLatency(
   cluster: Cluster<KvRaftContract>,
@@ -80,8 +80,8 @@ export function expectNoFlood(cluster: Cluster<KvRaftContract>): void {
 }
 
 /**
- * Runs an outage. Any majority could come back at any moment, so a client that waits for an answer
- * must never leave one unasked for longer than an operation may take.
+ * Runs an outage. Any majority could come back at any moment, so a waiting client must contact some
+ * server of every majority at least once per `ANSWER_WITHIN_MS`.
  */
 export function expectRetries(cluster: Cluster<KvRaftContract>, outageMs: number): void {
   const startMs = cluster.nowMs;

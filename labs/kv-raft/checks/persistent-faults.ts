@@ -13,9 +13,7 @@ const KINDS = ['get', 'put', 'append', 'cas', 'failing cas'] as const;
 const isMajority = (cluster: Cluster, servers: readonly NodeId[]) =>
   2 * servers.length > cluster.nodes.length;
 
-/**
- * The running servers that a message from or to `client` can get to, directly or through others.
- */
+/** The running servers linked to `client` in either direction, directly or via other servers. */
 function serversLinkedTo(cluster: Cluster, { running, reaches }: Connectivity, client: NodeId) {
   const servers = without(running, ...cluster.clients);
   const reachableNodes = new Set([client]);

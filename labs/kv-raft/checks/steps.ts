@@ -139,8 +139,8 @@ export function rejoinIsolatedLeader(
 }
 
 /**
- * Makes `successor` the leader of three servers, with its memory intact: only its log can win a
- * vote.
+ * Makes `successor` the leader of three servers without restarting it, by leaving it as the only
+ * running server with an up-to-date log.
  */
 export function transferLeadership(
   cluster: Cluster<KvRaftContract>,

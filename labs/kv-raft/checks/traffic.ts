@@ -39,7 +39,7 @@ export function operationOf(
   }
 }
 
-/** Begins a series of operations, unless the client that is drawn for it is in one already. */
+/** Begins a series of operations, unless the chosen client is down or already running one. */
 export function beginSeries(
   cluster: Cluster<KvRaftContract>,
   { kinds, count, keyCount }: KvInput,

@@ -9,7 +9,7 @@ import { diagnoseAnomaly, diagnoseStore, suspectCallsOf } from '../../kit/store-
 import { isOk, requestIn, tryParseJson } from '../../kit/store-requests.ts';
 import { type ClientCall, StoreTrace } from '../../kit/store-trace.ts';
 
-/** The rules that a client sees broken, perhaps long after the step that was wrong. */
+/** Rules whose violations are client-visible symptoms, which may appear long after the cause. */
 const SYMPTOM_RULE_IDS = [
   'linearizability',
   'one-client',

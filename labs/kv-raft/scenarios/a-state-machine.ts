@@ -324,7 +324,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       for (const [client, operation] of pendingOperations)
         expectUnanswered(cluster, client, operation, [leader]);
       resetClocks(cluster);
-      // The restart makes it forget who waits for its entries, which is a matter of part B.
+      // Restart the old leader to clear its pending requests: overwritten entries are part B.
       reboot(cluster, leader);
       cluster.heal();
       settleSlowClients(cluster);

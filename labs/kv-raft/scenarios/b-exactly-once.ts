@@ -23,7 +23,7 @@ import type { KvRaftContract } from '../checks/types.ts';
 import { kvWorkload } from '../checks/workload.ts';
 import { staleEntries } from './b-stale-entries.ts';
 
-/** Time for a detour of the client, an election, and the client's way to the new leader. */
+/** Enough for the client to try the followers, wait out an election and find the new leader. */
 const DUPLICATE_DELAY_MS = 5000;
 
 function redeliverAfterNextIsApplied(cluster: Cluster<KvRaftContract>, key: string): void {
@@ -61,8 +61,8 @@ function redeliverBeforeAnyIsApplied(cluster: Cluster<KvRaftContract>, key: stri
 }
 
 /**
- * A failing cas, the put that it looks for and a copy of the cas arrive before any is applied. So
- * only `apply` can tell that the copy is one.
+ * A failing cas, a put of its expected value and a duplicate of the cas all arrive before any is
+ * applied, so only `apply` can detect the duplicate.
  */
 function putBetweenCopies(cluster: Cluster<KvRaftContract>, key: string): void {
   const workload = kvWorkload(cluster);

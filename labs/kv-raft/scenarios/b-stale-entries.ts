@@ -35,9 +35,9 @@ const OPERATION_PAIRS = [
 ] as const;
 
 /**
- * When the copy of a request arrives, and when the next operation begins, after the first began.
- * The copy comes before or after the first entry is applied. Its own entry is applied while the
- * next operation waits.
+ * When a request's duplicate arrives and when the next operation begins, both relative to the start
+ * of the first operation. The duplicate arrives before or after the first entry is applied. Its own
+ * entry is applied while the next operation waits.
  */
 const DUPLICATE_TIMINGS = [
   { duplicateDelayMs: SLOWEST_FSYNC_MS - 10, nextCallMs: 0 },
@@ -108,8 +108,8 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       const isolatedClients = [c1, c2, c3];
       const others = isolateWithClients(cluster, leader, isolatedClients);
       slowClocks(cluster, [leader, ...isolatedClients]);
-      // In the new leader's log, these three meet a no-op, an equal append with an equal number
-      // from c4, and an older request of c3.
+      // At these three indices, the new leader's log will hold a no-op, an identical append from c4
+      // with the same sequence number, and an older request from c3.
       const value = workload.newValue();
       for (const [client, operation] of [
         [c1, operationOf(cluster, 'cas', z)],
@@ -175,7 +175,7 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
           ? { duplicateAfterMs: MESSAGE_DELAY_MS_MAX }
           : undefined,
       );
-      // Each kind of operation is the last of some client, and a server may treat that differently.
+      // Vary the kind of each client's last write, as a server may treat the last one specially.
       for (const [i, client] of clients.entries()) {
         const key = randomName(cluster, `k${i}`);
         const baseValue = workload.newValue();

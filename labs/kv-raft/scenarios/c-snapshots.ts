@@ -77,7 +77,7 @@ function expectRecentSnapshots(cluster: Cluster<KvRaftContract>): void {
   }
 }
 
-/** Has an operation executed, and cuts its client off before the reply. So it has one entry. */
+/** Executes an operation, drops the reply and isolates the client, so no retry adds an entry. */
 function executeAndDropReply(
   cluster: Cluster<KvRaftContract>,
   client: NodeId,
@@ -95,7 +95,10 @@ function executeAndDropReply(
   cluster.isolate(client);
 }
 
-/** A cas fails. Its duplicate arrives when it would succeed, and only snapshots know of it. */
+/**
+ * A cas fails. Its duplicate arrives when it would succeed, after the original entry has been
+ * compacted.
+ */
 function replayFailedCas(cluster: Cluster<KvRaftContract>): void {
   const workload = kvWorkload(cluster);
   const { c1, c2: writer } = cluster.ids;
@@ -115,7 +118,7 @@ function replayFailedCas(cluster: Cluster<KvRaftContract>): void {
   cluster.run(Math.max(0, arrivalMs - cluster.nowMs) + 100);
 }
 
-/** Appends until an entry sets off a snapshot, and cuts the client off before that one's reply. */
+/** Appends until an entry triggers a snapshot, and isolates the client before the reply arrives. */
 function appendUntilSnapshot(cluster: Cluster<KvRaftContract>, client: NodeId, key: string): void {
   const workload = kvWorkload(cluster);
   const leader = workload.awaitLeader();
@@ -335,7 +338,7 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       cutBetween(cluster, cluster.nodes, [c1, c2, c3]);
       expectConverged(cluster);
       growLog(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
-      // In half of the runs, it also restores a snapshot that it has made of a restored state.
+      // In half of the runs, the successor also restores its own snapshot of the restored state.
       if (cluster.seed % 2 === 0) reboot(cluster, successor);
       transferLeadership(cluster, successor, writer);
       cluster.heal();

@@ -51,8 +51,9 @@ function readFromDeposedLeader(cluster: Cluster<KvRaftContract>, oldLeader: Node
 }
 
 /**
- * Keeps the leader's state machine a few entries behind its log for as long as a get takes. No
- * retry finds its index applied, so the get ends only if the server waits for that.
+ * Keeps the leader's state machine a few entries behind its log for as long as a get takes. A retry
+ * never finds its read index already applied, so the get ends only if the server waits for that
+ * index.
  */
 function readBehindWrites(cluster: Cluster<KvRaftContract>): void {
   const workload = kvWorkload(cluster);

@@ -17,7 +17,7 @@ class ServerProgram {
   #applied = 0;
   #snapshotIndex = 0;
   #readIndexMs = 0;
-  /** What Raft has given out while the state machine is stalled. */
+  /** The entries and snapshots from Raft that are queued while the state machine is stalled. */
   #backlog: (() => void)[] | undefined;
 
   constructor(node: KvContext) {
@@ -81,12 +81,12 @@ class ServerProgram {
     this.#backlog ??= [];
   }
 
-  /** Executes the oldest entry or snapshot that has come meanwhile, and stays stalled. */
+  /** Applies the oldest queued entry or snapshot, and stays stalled. */
   applyNext(): void {
     this.#backlog?.shift()?.();
   }
 
-  /** Executes what has come meanwhile, and continues. */
+  /** Applies the whole backlog, and ends the stall. */
   unstall(): void {
     const backlog = this.#backlog ?? [];
     this.#backlog = undefined;

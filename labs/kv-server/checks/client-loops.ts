@@ -81,7 +81,7 @@ export class ClientLoops {
   #findStuck(clients: readonly NodeId[], stallMs: number): NodeId | undefined {
     const cluster = this.#cluster;
     const busyClient = () => clients.find((client) => this.#busyClients.has(client));
-    // The calls that the faults have held up come first.
+    // First allow time for calls that the faults have delayed.
     this.#lastProgressMs = Math.max(this.#lastProgressMs, cluster.nowMs + ANSWER_WITHIN_MS);
     const remainingMs = () => Math.ceil(this.#lastProgressMs + stallMs - cluster.nowMs);
     while (remainingMs() > 0)

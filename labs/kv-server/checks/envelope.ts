@@ -25,9 +25,7 @@ export type LeaseInput = {
   readonly renewals: number;
   /** The pause before each renewal, in lengths of the lease. Beyond 1, the lease may be lost. */
   readonly pauseInLeases: number;
-  /**
-   * Whether it releases the lease: even one that it knows to be lost, or never, so that it expires.
-   */
+  /** `always` releases even a lease known to be lost. `never` lets the lease expire. */
   readonly releases: 'always' | 'ifHeld' | 'never';
 };
 
@@ -59,7 +57,7 @@ export const callEnvelope: Envelope<CallInput> = {
 };
 
 export const lockEnvelope: Envelope<LockInput> = {
-  // Twelve clients have names such as c1 and c12, of which one begins with the other.
+  // With twelve clients, one name can be a prefix of another, such as c1 and c12.
   sizes: [...callEnvelope.sizes, { n: 1, c: 12 }],
   roles: ROLES,
   faults: callEnvelope.faults,

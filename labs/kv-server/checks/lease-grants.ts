@@ -27,7 +27,7 @@ interface LastPut {
 const lastPutsOf = (run: Pick<InvariantContext, 'state'>) =>
   run.state('last puts', () => new Map<string, LastPut>());
 
-/** Records the last put that has happened to each key. It checks nothing. */
+/** Records the last successful put to each key. It checks nothing. */
 export function recordLastPuts(): Invariant<KvServerContract> {
   return {
     name: 'last puts',
@@ -95,7 +95,7 @@ export class LeaseGrants {
         description: 'asked for it',
       };
       expectCausalHandover(cluster, client, requestedAtMs, predecessor);
-      // A client that had to wait was not silent before the put by which it took the lease.
+      // If the client had to wait, its lease starts no earlier than the put that acquired it.
       const put = lastPutsOf(cluster).get(this.#key);
       const grant = {
         token,

@@ -14,7 +14,7 @@ export const HANDOVER_WITHIN_MS = 1500;
 export const POLLS_PER_S_MAX = 30;
 export const LEASE_POLLS_PER_S_MAX = 100;
 export const ACQUISITIONS_MIN = 5;
-/** The lease of a silent holder passes on within its length and this time. */
+/** A silent holder's lease is taken over within the lease duration plus this grace period. */
 export const TAKEOVER_GRACE_MS = 2000;
 /** The maximum message delay. */
 export const MESSAGE_DELAY_MS_MAX = 3000;

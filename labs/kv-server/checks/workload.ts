@@ -132,7 +132,8 @@ export class KvWorkload {
   }
 
   /**
-   * Fails unless the client has sent a request since `sinceMs`. Without one, no server is to blame.
+   * Fails unless the client has sent a request since `sinceMs`. Without a request, the bug must be
+   * in the client.
    */
   expectRequest(client: NodeId, input: Input, sinceMs: number, result: Result | undefined): void {
     if ((clientLogOf(this.#cluster, client).lastRequestAtMs ?? -1) >= sinceMs) return;
@@ -203,7 +204,7 @@ export class KvWorkload {
     return [...this.#history.pending].filter(({ node }) => clients.includes(node));
   }
 
-  /** The calls of one name in a history never overlap. */
+  /** Concurrent calls need distinct names, as each process in a history is sequential. */
   #unusedNameOf(client: NodeId): string {
     const usedNames = this.#pendingOf(client).map((call) => call.client);
     let name = client;
@@ -237,7 +238,7 @@ export class KvWorkload {
     }
   }
 
-  /** Gets every key that was used, which shows the puts that took effect after their answer. */
+  /** Reads every key that was used, to expose puts that took effect after they returned. */
   readAllKeys(): void {
     for (const key of new Set(this.#history.operations.map(({ input }) => input.key))) {
       this.get(this.#cluster.ids.c1, key);

@@ -17,7 +17,7 @@ import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
 import { kvWorkload } from '../checks/workload.ts';
 import { SERVER } from '../contract.ts';
 
-/** The kind of the calls that wait, and whether the server then stays away for much longer. */
+/** The kind of the pending calls, and whether the outage is short or very long. */
 const OUTAGE_CASES = [false, true].flatMap((isLong) =>
   (['get', 'put'] as const).map((kind) => ({ kind, isLong })),
 );

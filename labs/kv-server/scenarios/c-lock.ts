@@ -133,7 +133,7 @@ export const lockScenarios: readonly Scenario<KvServerContract>[] = [
       workload.acquire(c1);
       workload.expectHolder(c1);
       for (const client of cluster.clients.slice(1)) workload.acquire(client);
-      // The count begins with the wait, when a backoff is at its shortest.
+      // Measure from the start of the wait, when backoff delays are shortest.
       expectLowPollRate(cluster, { ms: 3000, perSecondMax: POLLS_PER_S_MAX });
       cluster.run(1000);
       for (const _waiter of cluster.clients.slice(1)) workload.expectQuickHandover();

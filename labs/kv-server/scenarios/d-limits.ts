@@ -24,7 +24,7 @@ import { leaseSwarm } from './h-swarm.ts';
 
 const LEASE_DURATIONS_MS = [1490, 6000, LEASE_MS_MAX];
 
-/** So long that a holder can renew in time although a message is lost. */
+/** Long enough for a holder to renew in time despite a lost message. */
 const LONG_LEASE_MS = 8000;
 const CALLS = ['acquire', 'renew', 'release'] as const;
 const SINGLE_FAULTS = CALLS.flatMap((call) =>
@@ -66,7 +66,7 @@ function handOverLease(cluster: KvServerCluster): void {
   else takeOverAfterEarlyRenewal(cluster, lastHolder, c1);
 }
 
-/** A renewal counts in full, however soon it follows the one before. */
+/** A renewal restarts the full lease duration, however soon it follows the previous one. */
 function takeOverAfterEarlyRenewal(cluster: KvServerCluster, holder: NodeId, waiter: NodeId): void {
   const workload = leaseWorkload(cluster);
   cluster.restart(waiter);
@@ -106,7 +106,7 @@ function holdThroughOneFault(cluster: KvServerCluster): void {
   workload.expectHolder(c1, worstCaseWaitMs);
   workload.acquire(c2);
   armFaultFor('renew');
-  // The contract lets a renewal in doubt say false. The holder then stops renewing.
+  // The contract lets an indeterminate renewal return false. The holder then stops renewing.
   const isHeld = workload.awaitRenewal(c1, 2 * ANSWER_WITHIN_MS);
   if (isHeld !== false || call !== 'renew') workload.expectRenewResult(c1, isHeld, true);
   for (let i = 0; isHeld && i < 5; i++) {
@@ -123,7 +123,7 @@ function holdThroughOneFault(cluster: KvServerCluster): void {
 /** Offsets from the first token. The tokens sort differently as strings or as 32-bit integers. */
 const TOKEN_OFFSETS = [0, 0, 2, 1, 1, 2, 8, 10, 8, 100, 20, 2 ** 31, 100, 2 ** 32 + 5, 2 ** 32 + 4];
 
-/** Writes with chosen tokens, of which the invariant `fence` judges each. */
+/** Writes with chosen tokens. The invariant `fence` checks each write. */
 function writeWithAnyTokens(cluster: KvServerCluster): void {
   const { c1 } = cluster.ids;
   const workload = leaseWorkload(cluster);

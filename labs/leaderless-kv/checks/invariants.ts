@@ -21,7 +21,7 @@ const vectorClocksOf = (run: RunContext) =>
     syncedClocks: new Map<NodeId, VectorClock>(),
     /** The vector clock of each node: the latest time of each other node in its causal past. */
     clocks: new Map<NodeId, Record<NodeId, number>>(),
-    /** The vector clock of the node that each carrier came from, when it left. */
+    /** For each carrier, its sender's vector clock at send time. */
     carriedClocks: new Map<ClockCarrier, VectorClock>(),
   }));
 

@@ -52,7 +52,7 @@ export function writeOnIsolatedPair(
   };
 
   workload.populate(keys);
-  // The age of a hint must not be that of a value or a clock that it holds.
+  // Age the old values, to catch a store that dates a hint by a value or clock inside it.
   cluster.run(TOMBSTONE_GC_MS);
   const oldGets = workload.expectSuccess(
     keys.map((key) => workload.beginGet(preferenceListOf(cluster, key)[0], key, 'all')),

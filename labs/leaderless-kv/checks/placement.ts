@@ -8,7 +8,7 @@ import { OWNERS } from '../contract.ts';
 import { formatText } from './texts.ts';
 import type { LeaderlessCluster } from './types.ts';
 
-/** Of these many keys, about a tenth have the same owners in a cluster of five. */
+/** In a cluster of five, about one key in ten has a given set of owners. */
 const CANDIDATES_PER_KEY = 12;
 
 export const isRunning = (cluster: LeaderlessCluster, node: NodeId) =>

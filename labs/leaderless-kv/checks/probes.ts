@@ -34,7 +34,9 @@ export interface Features {
 export const featuresOf = (cluster: LeaderlessCluster) =>
   cluster.state<Features>('scope', () => ({}));
 
-/** A get repairs what the later checks look for, so only this share of the keys is read early. */
+/**
+ * Read repair would hide divergence from later checks, so read only this fraction of keys early.
+ */
 const EARLY_READ_CHANCE = 0.3;
 const EARLY_READS_MAX = 3;
 
@@ -60,7 +62,7 @@ export function awaitSettled(cluster: LeaderlessCluster): void {
   cluster.state('settled', () => cluster.run(SETTLE_MS));
 }
 
-/** Every running node reads and writes a new key, at each level for which it reaches enough. */
+/** Every running node reads and writes a new key, at each level whose quorum it can reach. */
 export function probeAvailability(cluster: LeaderlessCluster, connectivity: Connectivity): void {
   if (connectivity.running.length === 0) return;
   const workload = workloadOf(cluster);
@@ -119,9 +121,7 @@ export function probeConvergence(cluster: LeaderlessCluster): void {
   expectAgreement(cluster);
 }
 
-/**
- * Deletes the values of some keys. These are forgotten, as are the keys that were deleted before.
- */
+/** Deletes some keys, and checks that their tombstones and earlier ones are garbage-collected. */
 export function probeTombstoneCollection(cluster: LeaderlessCluster): void {
   if (cluster.draw.chance(0.5)) return;
   const workload = workloadOf(cluster);
@@ -139,7 +139,7 @@ export function probeTombstoneCollection(cluster: LeaderlessCluster): void {
   expectNotStored(cluster, cluster.nodes, deletedKeys, TOMBSTONE_GC_RULE);
 }
 
-/** Every owner adds a value to each key, which shows a dot that is used for the second time. */
+/** Every owner adds a value to each key, which exposes a reused dot. */
 export function probeVisibility(cluster: LeaderlessCluster): void {
   const workload = workloadOf(cluster);
   const replicas = keysOf(cluster).flatMap((key) =>

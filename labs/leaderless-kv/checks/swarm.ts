@@ -11,7 +11,7 @@ import { workloadOf } from './workload.ts';
 
 const COLD_KEYS = 20;
 
-/** Earlier checks repair copies, so those that need the damage come first. */
+/** Checks repair replicas as a side effect, so those that need divergent replicas run first. */
 const CHECK_ORDER: readonly ClauseId[] = [
   'availability',
   'read-repair',

@@ -173,7 +173,8 @@ export class Workload {
   }
 
   /**
-   * A call has its 2 s once its node has booted. A pause may have hit that node, and excuses it.
+   * The 2 s deadline starts once the node has booted. Any pause waives it, as the paused node may
+   * be this one.
    */
   #watchDeadline(call: Call): void {
     const cluster = this.#cluster;

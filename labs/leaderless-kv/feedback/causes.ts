@@ -135,7 +135,7 @@ function explainLostWrite({ trace }: FailedRun, { node, atMs }: RowChange, value
     : undefined;
 }
 
-/** Finds the first node that removed a row without the value, and then took the value again. */
+/** Finds the first node that removed a tombstone and then stored the deleted value again. */
 function explainResurrection({ changes, citedValues }: KeyTrace): string | undefined {
   for (const [i, change] of changes.entries()) {
     const [tombstone, removal] = changes

@@ -23,7 +23,7 @@ class RingDiagram implements StateDiagram<Ring> {
   readonly #preferenceLists = new Map<string, readonly NodeId[]>();
   /** All values that were put, oldest first, by key. */
   readonly #values = new Map<string, Sibling[]>();
-  /** What the get that returned a context has seen, by key and context. */
+  /** The values that each get returned, indexed by key and returned context. */
   readonly #valuesByContext = new Map<string, readonly string[]>();
   readonly #keysOfCalls = new Map<string, string>();
   readonly #tables = new Map<NodeId, Tables>();
@@ -119,7 +119,7 @@ class RingDiagram implements StateDiagram<Ring> {
     return tables;
   }
 
-  /** One cell for each value of the key, so that equal values stand below each other. */
+  /** One cell for each value of the key, so that equal values share a column. */
   #cellsOf(node: NodeId): (GridCell | null)[] {
     const tables = this.#tablesOf(node);
     return (this.#values.get(this.#key ?? '') ?? []).map(({ tag, isReplaced }, i) => {

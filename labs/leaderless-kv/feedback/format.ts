@@ -24,7 +24,7 @@ export function formatRow(value: unknown, epochMs: number): string {
   return `{${fields.sort().join(', ')}}`;
 }
 
-/** Formats a context like a row if it is JSON, so that its dots can be compared with those. */
+/** Formats a context like a row if it is JSON, so that its dots can be compared with a row's. */
 export function formatContext(context: string, epochMs: number): string {
   try {
     return formatRow(JSON.parse(context), epochMs);

@@ -51,7 +51,7 @@ const firstDifference = (
   otherLists: readonly (readonly NodeId[])[],
 ) => lists.findIndex((list, i) => String(list) !== String(otherLists[i]));
 
-/** Checks that two computations of the lists of these keys agree. Each says how it was made. */
+/** Checks that two computations of the lists of these keys agree. The labels describe them. */
 function expectSameLists(
   cluster: LeaderlessCluster,
   keys: readonly string[],

@@ -17,7 +17,7 @@ import type { LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
 import { OUTAGE_MS, SETTLE_MS, TOMBSTONE_GC_MS } from '../contract.ts';
 
-/** More siblings and more incarnations than a store is likely to cap. */
+/** Above any likely cap on the number of siblings or incarnations. */
 const MANY_SIBLINGS = 110;
 const MANY_RESTARTS = 35;
 
@@ -176,7 +176,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
       cluster.run(BOOT_MS);
       const { key, owners } = newKey(cluster);
       const [a, b] = owners;
-      // The other owners are done with a put before the disk of its coordinator is.
+      // Slow the coordinator's disk, so that the other owners can persist a put first.
       cluster.disk(a, { writeMs: 10, fsyncMs: 10 });
       for (const node of [a, a, b]) {
         reboot();

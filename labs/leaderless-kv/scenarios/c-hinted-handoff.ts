@@ -27,11 +27,12 @@ import { handoffLimits } from './c-limits.ts';
 
 const scenarioDefaults = { nodes: 5, points: 2 };
 
-/** A value of this length is more than all else that a stand-in may keep. */
+/** Long enough to outweigh everything else that a stand-in may store. */
 const LONG_VALUE_CHARS = 8000;
 
 /**
- * A store may hand off to one owner at a time. With so many keys, each is likely to have a hint.
+ * A store may hand off to one owner at a time. With this many keys, there is likely to be a hint
+ * for each owner.
  */
 const HINTED_KEYS = 8;
 
@@ -95,7 +96,7 @@ function putWhenHandoffIsDue(cluster: LeaderlessCluster, workload: Workload): vo
   expectHandedOff(cluster, { owners: 1 });
 }
 
-/** A stand-in may need a new name for each put, but on an owner that lets the context grow. */
+/** A stand-in may need a fresh actor id per put, but an owner that does so grows the context. */
 function updateRepeatedlyOnOwners(cluster: LeaderlessCluster, workload: Workload): void {
   const { key, owners } = newKey(cluster);
   cluster.note(`${key} gets sloppy puts, all of them on its owners`);

@@ -15,9 +15,9 @@ import { scriptedScenario } from '../checks/workload.ts';
 
 const scenarioDefaults = { nodes: 5, points: 2 };
 
-/** More hints than a store is likely to cap, or to send in one round. */
+/** Above any likely cap on the hints that a store keeps, or sends in one round. */
 const MANY_HINTS = 110;
-/** So many timeouts, one after another, take longer than handoff may. */
+/** This many sequential timeouts exceed the handoff deadline. */
 const BLOCKING_HINTS = 50;
 
 export const handoffLimits: readonly Scenario<LeaderlessContract>[] = [

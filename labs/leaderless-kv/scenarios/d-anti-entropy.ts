@@ -26,7 +26,7 @@ import { SETTLE_MS } from '../contract.ts';
 
 const scenarioDefaults = { nodes: 5, points: 2 };
 
-/** With keys this long, the size of a message shows that it has all of them, in any encoding. */
+/** With keys this long, a message that lists them all is detectable by size in any encoding. */
 const LONG_KEY_CHARS = 300;
 
 /** Updates keys and crashes their coordinator, so that only `survivor` has the new values. */
@@ -77,7 +77,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     lookAt: 'who notices that two copies differ, and from what?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
-      // Two keys with the same history cancel each other out in a careless sum.
+      // Two keys with the same history can cancel out if their hashes are combined naively.
       const keys = [key, ...(cluster.seed % 3 === 0 ? newKeysOwnedBy(cluster, owners, 1) : [])];
       for (const each of keys) workload.put(owners[0], each, 'all');
       cluster.run(3000);
@@ -201,7 +201,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
         i % 4 === 0 ? withSpecialChars(key) : key,
       );
       workload.populate(keys.slice(20));
-      // A store that compares more rarely while nothing differs has slowed down by now.
+      // Give anti-entropy time to back off, in stores that do so while replicas agree.
       cluster.run(cluster.draw.int(20_000, 40_000));
       runOutage(cluster, { kind: 'cut', nodes: cluster.nodes }, () => {
         cluster.crash(deadNode);

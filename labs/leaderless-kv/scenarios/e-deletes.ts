@@ -24,7 +24,10 @@ import { garbageCollection } from './e-garbage-collection.ts';
 
 const DELETE = { isDelete: true };
 
-/** Returns as soon as the tombstones of these keys are gone, when old hints are still young. */
+/**
+ * Returns as soon as the tombstones of these keys are gone, leaving stale hints the least time to
+ * expire.
+ */
 function awaitTombstoneCollection(
   cluster: LeaderlessCluster,
   owners: readonly NodeId[],

@@ -108,7 +108,7 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
       const endMs = cluster.nowMs + TOMBSTONE_GC_MS;
       for (let round = 1; round <= 4; round++) {
         cluster.run(TOMBSTONE_GC_MS / 6 - 777);
-        // A get while the owners are forgetting a key may hand one of them the tombstone again.
+        // Skip keys that are being collected, as read repair could restore a removed tombstone.
         for (const key of readKeys)
           if (ownersOf(cluster, key).every((owner) => isStoredOn(cluster, owner, key))) read(key);
         if (round === 4 && cluster.seed % 2 === 0) powerFailure(cluster);
@@ -147,7 +147,8 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
       workload.put(a, emptyValueKey, 'all', { textOf: () => '' });
       workload.update(a, firstKey, 'all', DELETE);
       const endMs = cluster.nowMs + TOMBSTONE_GC_MS + SETTLE_MS;
-      // These tombstones would end 4 s after the first, which shows how long they live.
+      // These tombstones would expire 4 s after that of `firstKey`, whose removal reveals their
+      // lifetime.
       cluster.run(4000);
       for (const key of [rewrittenKey, twiceDeletedKey]) {
         workload.update(a, key, 'all', DELETE);

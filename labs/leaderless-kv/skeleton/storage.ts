@@ -11,7 +11,7 @@ export class LogStorage implements Storage {
   readonly #disk: Disk;
   readonly #tables = new Map<string, Map<string, unknown>>();
   #lastWrite = Promise.resolve();
-  /** Changes that come during one write share the next. */
+  /** Changes made during one write are batched into the next. */
   #pendingLines = '';
 
   constructor(disk: Disk) {

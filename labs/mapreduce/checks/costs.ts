@@ -1,4 +1,4 @@
-/** Checks how a solution uses its workers: that none is left out, and none works in vain. */
+/** Checks how a solution uses its workers: none sits idle, and little work is wasted. */
 
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';

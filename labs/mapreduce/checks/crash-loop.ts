@@ -18,7 +18,8 @@ export function runCrashLoop(cluster: MapReduceCluster): void {
   jobs.submit({ words: defaultInputs(3), reduces: 15 });
   runUntilStep(cluster, 'reduce begins');
   for (let i = 0; i < ROUND_COUNT && jobs.current !== undefined; i++) {
-    // What arrives during the fsync may be answered by an incarnation that leaves no record.
+    // Requests that arrive during the fsync may be answered by an incarnation that persists
+    // nothing.
     const arrival = cluster.draw.chance(0.7) ? { afterBootMs: SLOW_FSYNC_MS / 3 } : {};
     crashes.crashAndDelayMessages(cluster.draw.int(20, 150), arrival);
     cluster.run(SLOW_FSYNC_MS - 1);

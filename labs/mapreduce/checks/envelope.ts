@@ -35,7 +35,7 @@ export const partBEnvelope: Envelope<JobInput> = {
     loss: {},
   },
   longestFaultMs: LONGEST_FAULT_MS,
-  // The jobs are small, so that one worker can do all of one again within the deadline.
+  // The jobs are small, so that a single worker can redo a whole job within the deadline.
   inputs: {
     app: ['count', 'count', 'index'],
     maps: [1, 2, 3, 4],

@@ -103,7 +103,7 @@ function atomicOutputs({
   };
 }
 
-/** The hunt for those who have finished part B, and have not met zombies yet. */
+/** The hunt for part B. It allows late outputs, as zombie workers are part C. */
 export const PART_B_HUNT = 'H1';
 
 /** Creates the invariants for one run. */

@@ -1,7 +1,6 @@
 /**
  * Lets a rename arrive after its job is done. That does harm only if another temporary file (a
- * draft) became the output meanwhile, so each case adds something that tempts a solution to choose
- * again.
+ * draft) became the output meanwhile, so each case tempts a solution to commit a different draft.
  */
 
 import { cutBetween } from '../../kit/faults.ts';
@@ -27,7 +26,7 @@ export interface LateRenameCase {
   readonly lostForMs?: number;
   /** For how long renames are late after that. */
   readonly lateForMs: number;
-  /** Also hits the renames of other drafts than the first. */
+  /** Affects the renames of all drafts, not only the first draft. */
   readonly affectsAllFiles?: boolean;
   /** A worker is paused at this step until the first rename has left. Then its attempt fails. */
   readonly failsAt?: TaskStep;

@@ -1,6 +1,6 @@
 /**
- * Faults that hit all workers alike, at one step of a task. No other worker can hide the mistake of
- * one, and the longer faults outlast any bounded number of retries.
+ * Faults that hit all workers alike, at one step of a task. No healthy worker is left to mask a
+ * bug, and the longer faults outlast any bounded number of retries.
  */
 
 import { cutBetween } from '../../kit/faults.ts';
@@ -40,7 +40,7 @@ const FAULTS: readonly Outage['inject'][] = [
   fillDisks,
 ];
 
-/** A pause that doubles without a limit may end soon after one of these times, but not both. */
+/** Uncapped exponential backoff may happen to retry soon after one of these times, but not both. */
 const LONG_CUTS: readonly Outage[] = [70_000, 100_000].flatMap((forMs) => [
   { inject: cutOffCoordinator, step: 'map ends', forMs },
   { inject: cutOffFiles, step: 'map ends', forMs },

@@ -1,7 +1,7 @@
 /**
  * Checks that pairs travel from worker to worker, and by no other way. The messages are the
- * student's design, so one check looks for the words in them, and the other, which no encoding
- * evades, follows who has heard from whom.
+ * student's design, so one check searches them for input words, and the other tracks causality,
+ * which works for any encoding.
  */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';

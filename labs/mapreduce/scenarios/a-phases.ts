@@ -11,13 +11,13 @@ import type { MapReduceCluster, MapReduceContract } from '../checks/types.ts';
 import { withWorkers } from '../checks/workers.ts';
 import { WRITE_CHARS_MAX } from '../contract.ts';
 
-/** The pauses before the jobs of A4. The long one shows workers that ask less and less often. */
+/** The pauses before the jobs of A4. The long one exposes uncapped backoff in polling workers. */
 const PAUSES_MS = [0, 0, 130, 370, 710, 1130, 60_000, 10_290];
 /** Tiny tasks take less time than their messages, so A5 allows this much for each. */
 const TASK_OVERHEAD_MS = 300;
 const CLUSTER_SIZES = [2, 1, 5].map(withWorkers);
 
-/** A job whose only output has exactly so many characters. */
+/** A job whose only output has exactly `chars` characters. */
 function jobWithOutputOf(cluster: MapReduceCluster, chars: number): JobSpec {
   const [lineChars, countChars] = [16, ' 1\n'.length];
   const words = Array.from({ length: Math.floor(chars / lineChars) }, (_, i) => {

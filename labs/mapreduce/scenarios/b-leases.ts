@@ -19,7 +19,7 @@ import { runUntilStep } from '../checks/task-steps.ts';
 import type { MapReduceContract } from '../checks/types.ts';
 import { withWorkers, workersOf } from '../checks/workers.ts';
 
-/** After so many jobs, a worker's files must fit in `DISK_BYTES_MAX`. */
+/** After this many jobs, a worker's files must fit in `DISK_BYTES_MAX`. */
 const JOB_COUNT = 8;
 
 export const leases: readonly Scenario<MapReduceContract>[] = [
@@ -160,7 +160,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
           restartAll(cluster, workers);
         }
         jobs.expectDone();
-        // After this restart, it does not even hear of the job again.
+        // A worker that restarts after the job has ended never hears of that job again.
         if (cluster.seed % 3 === 0 && i <= JOB_COUNT - 2) {
           crashAll(cluster, workers);
           restartAll(cluster, workers);

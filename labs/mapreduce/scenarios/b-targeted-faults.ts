@@ -26,7 +26,10 @@ const REPEATED_CRASHES = (['crash', 'wipe'] as const).flatMap((fault) =>
   })),
 );
 
-/** A reduce task takes as long as a map task, so that each lease up to 3 s ends in one of them. */
+/**
+ * The reduce task takes as long as a map task. Any lease of up to 3 s expires mid-reduce in at
+ * least one case.
+ */
 const LOSSES_DURING_REDUCE = [200, 400, 850].flatMap((words) =>
   [true, false].map((restartsWorker) => ({ words, restartsWorker })),
 );

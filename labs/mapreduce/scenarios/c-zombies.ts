@@ -91,11 +91,11 @@ function reduceReportFilter(cluster: MapReduceCluster): (message: MapReduceMessa
   };
 }
 
-/** What limits the backup attempts of one job must not be used up for the next. */
+/** Any budget for backup attempts must be reset between jobs. */
 function runMoreJobsWithStraggler(cluster: MapReduceCluster): void {
   const jobs = jobClient(cluster);
   for (let i = 0; i < 3; i++) {
-    // The slow worker ends its task meanwhile, so that it takes one of the next job.
+    // Let the straggler finish its task, so that it takes a task of the next job.
     cluster.run(10_000);
     jobs.submit({ words: defaultInputs(12), reduces: 4 });
     jobs.expectDone(
@@ -199,7 +199,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     lookAt: 'which tasks are worth a second worker, and when?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      // The later jobs show timers and times that are left over from the boot or an earlier job.
+      // The later jobs expose timers and timestamps left over from the boot or an earlier job.
       for (const pauseMs of [0, 0, 5000]) {
         cluster.run(pauseMs);
         const words = Array.from({ length: 24 }, () => cluster.draw.int(35, 65));

@@ -59,7 +59,8 @@ const CRASHES_IN_A_JOB: readonly CrashCase[] = [
       crashes.crashInWrite(50);
       cluster.run(1000);
     }
-    // Only stale reports may have followed those records. What follows a torn job is needed.
+    // Those torn records may have been followed only by stale reports. So also tear a new job's
+    // first record, as recovery needs the records after it.
     jobClient(cluster).expectDone();
     cluster.run(100);
     jobClient(cluster).submit({ words: defaultInputs(12, 150), reduces: 2 });
@@ -85,7 +86,7 @@ const CRASHES_IN_A_JOB: readonly CrashCase[] = [
     runJobPartway(cluster);
     crashes.crashAndDelayMessages(700);
   },
-  // Two tasks end close together, and no later report takes the second to the disk with it.
+  // Two tasks end close together, and no later report flushes the second to disk.
   function duringLastMap(cluster, crashes) {
     const { job } = jobClient(cluster).submit({ words: [1000, 50, 50], reduces: 2 });
     cluster.runUntil(() => endedTasks(cluster, job.id, 'map').size >= 2, RECOVERY_MS);
@@ -104,7 +105,7 @@ const CRASHES_IN_A_JOB: readonly CrashCase[] = [
   },
 ];
 
-/** Cuts the power of the coordinator, and of the workers as well, so that no report comes again. */
+/** Crashes the coordinator. With `all`, the workers crash too, so that no report is resent. */
 const powerCut = (scope: 'coordinator' | 'all', afterMs: number) => (cluster: MapReduceCluster) => {
   cluster.run(afterMs);
   cluster.crash(COORDINATOR);

@@ -11,7 +11,7 @@ import Worker from './worker.ts';
 
 class WorkerProgram {
   constructor(node: Context) {
-    // The grader believes what a worker emits, so only the functions may emit.
+    // The grader trusts emitted events, so only JobFunctions gets a working `emit`.
     new Worker({ ...node, emit() {} }, new JobFunctions(node));
   }
 }

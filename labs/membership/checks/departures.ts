@@ -107,12 +107,13 @@ export class Departures {
     }
     for (const [leaver, departure] of this.#byNode) {
       if (leaver === node) continue;
-      // The news must survive the loss of one member, but not that of all who were told.
+      // Gossip about a leave must survive one failure. Further failures may take out every member
+      // that knew.
       if (departure.lostMembers.add(node).size > 1) this.#keepInformedWitnesses(leaver, departure);
     }
   }
 
-  /** A member has been paused for so long that the news may have passed it by. */
+  /** A member has been paused for so long that it may have missed the gossip about a leave. */
   onLongPause(node: NodeId): void {
     for (const [leaver, { witnesses }] of this.#byNode)
       if (this.#stateOf(node, leaver) !== 'left') witnesses.delete(node);
@@ -146,7 +147,7 @@ export class Departures {
     return this.#byNode.get(leaver)?.witnesses.has(observer) ?? false;
   }
 
-  /** Whether `observer` may report that `subject` has left: it has, or that is old news. */
+  /** Whether `observer` may report that `subject` has left: it has, or stale gossip says so. */
   mayHaveLeft(observer: NodeId, subject: NodeId): boolean {
     if (!this.#pastLeavers.has(subject)) return false;
     if (this.#truth.isDeadGossipAllowed(observer, subject) || this.isLeaving(subject)) return true;

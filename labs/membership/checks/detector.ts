@@ -14,9 +14,12 @@ import type { MembershipCluster } from './types.ts';
 const SAMPLE_MS = 200;
 /** The sampling interval while the rise of a suspicion is timed. */
 const FINE_SAMPLE_MS = 20;
-/** The last sample of a short silence, in intervals. A mean of real arrivals is not exact. */
+/**
+ * The last sample of a short silence, in intervals. The margin allows for error in the measured
+ * mean interval.
+ */
 const LAST_SHORT_SAMPLE_INTERVALS = SHORT_SILENCE_INTERVALS - 0.1;
-/** Formulas that are evaluated twice may differ by this share. */
+/** Allows for floating-point error between two evaluations of a formula. */
 const RELATIVE_TOLERANCE = 1e-6;
 
 export class DetectorChecker {

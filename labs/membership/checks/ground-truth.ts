@@ -45,11 +45,11 @@ class MemberRecord {
   bootedAtMs = NEVER;
   /** When its `leave` resolved, unless it has booted since. */
   leftAtMs: number | undefined;
-  /** When all last agreed that it runs, unless it has been silent since. */
+  /** When the members last agreed that it was running. Reset when it restarts or resumes. */
   agreedAtMs = NEVER;
   /** It is gone, and the others have not yet been seen to agree on that. */
   isDetectionPending = false;
-  /** From when all must know that it is gone. */
+  /** The deadline by which every member must know that it is gone. */
   knownGoneAtMs = CONVERGE_MS;
   /** Until this time, gossip that it is gone counts as stale rather than wrong. */
   deadGossipUntilMs = LONG_AGO;
@@ -75,7 +75,7 @@ export class GroundTruth {
   onBoot(node: NodeId): void {
     const { nowMs } = this.#cluster;
     const member = this.#recordOf(node);
-    // A list of members on its disk is as old as the crash.
+    // A persisted member list dates from before the crash, so it may be stale.
     if (this.#cluster.diskBytes(node) > 0) this.#allowStaleGossipFrom(member, member.silence);
     if (member.bootedAtMs === NEVER && (isNewcomer(node) || nowMs === 0)) this.#onFirstBoot(member);
     else this.#onRunning(member, WARM_UP_MS);
@@ -191,20 +191,25 @@ export class GroundTruth {
     );
   }
 
-  /** A member is back from an outage, with all the news that was current when it began. */
+  /**
+   * A member returning from an outage may spread any gossip that was current when the outage began.
+   */
   #allowStaleGossipFrom(source: MemberRecord, { sinceMs }: Outage): void {
     const untilMs = this.#cluster.nowMs + this.#convergenceLimitMs;
     for (const member of this.#members.values()) {
       if (member === source) continue;
       if (member.deadGossipUntilMs > sinceMs) this.#allowDeadGossip(member);
-      // The others can tell that its news is old, unless it alone has the member's last messages.
+      // The others can tell that gossip from `source` is stale, unless only `source` received the
+      // last messages of `member`.
       const hasMissedAgreement = member.agreedAtMs !== NEVER && member.agreedAtMs > sinceMs;
       if (member.knownGoneAtMs > sinceMs && !hasMissedAgreement)
         member.aliveGossipUntilMs = untilMs;
     }
   }
 
-  /** How long news may take to reach all, also a member that must find all deaths by itself. */
+  /**
+   * How long views may take to converge, even for a member that must detect every failure itself.
+   */
   get #convergenceLimitMs(): number {
     const goneCount = this.#cluster.nodes.filter(
       (node) => this.#recordOf(node).bootedAtMs !== NEVER && !this.isRunning(node),

@@ -1,10 +1,10 @@
 /**
  * What a watcher has heard from one sender, and which intervals it may therefore regard as usual.
- * While it cannot know the real interval yet, any between the candidates is accepted.
+ * During warm-up, any interval between the shortest and the longest candidate is accepted.
  */
 import { ADAPTATION_HEARTBEATS, ASSUMED_INTERVAL_MS, WARM_UP_HEARTBEATS } from './limits.ts';
 
-/** After a silence of so many intervals, a detector may begin its history anew. */
+/** After a silence of this many intervals, a detector may reset its history. */
 const PAUSE_INTERVALS = 10;
 
 export class HeartbeatHistory {

@@ -39,7 +39,7 @@ export function expectMessageRate(cluster: MembershipCluster, forMs: number): vo
   }
 }
 
-/** Checks the rate after a series of changes, none of which may leave traffic behind. */
+/** Checks that the message rate is back within its limit after membership changes. */
 export function expectSteadyMessageRate(cluster: MembershipCluster): void {
   cluster.run(GOSSIP_SETTLE_MS);
   expectMessageRate(cluster, STEADY_WINDOW_MS);

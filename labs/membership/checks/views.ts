@@ -27,7 +27,7 @@ export class Views {
   readonly #falseSuspicions = new Map<NodeId, number>();
   /** Set while no message is lost or late. A member that others can reach is then not suspected. */
   isNetworkReliable = false;
-  /** Members of which the scenario knows that no stale gossip calls them dead. */
+  /** Members that were never declared dead, so stale gossip cannot excuse reporting them dead. */
   readonly neverDeclaredDead = new Set<NodeId>();
 
   constructor(cluster: MembershipCluster, truth: GroundTruth, departures: Departures) {

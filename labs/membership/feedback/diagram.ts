@@ -1,4 +1,4 @@
-/** What each member thinks of each other, for the page of a run. */
+/** Each member's view of every other member, for the page of a run. */
 import { type GridCell, type StateDiagram, sortNodes } from 'faultlab';
 import type { MemberOutputs, MemberState } from '../contract.ts';
 

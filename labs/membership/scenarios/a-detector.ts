@@ -268,7 +268,7 @@ function runFirstHeartbeats(cluster: MembershipCluster): void {
   }
 }
 
-/** The watcher waits long for the first heartbeat of a fast sender. That wait is no interval. */
+/** A fast sender's first heartbeat arrives very late. That wait must not count as an interval. */
 function runLateFirstHeartbeats(cluster: MembershipCluster): void {
   const { w1, h1 } = cluster.ids;
   const checker = detectorChecker(cluster);

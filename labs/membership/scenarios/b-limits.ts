@@ -64,7 +64,7 @@ function runSmallGroup(cluster: MembershipCluster): void {
   const group = groupOf(cluster);
   const { n1 } = cluster.ids;
   cluster.run(1000);
-  // Each member has its turn, and one has so many that its counters need a second digit.
+  // Every member restarts, and n1 does so often enough for its counters to reach two digits.
   for (const node of [...cluster.nodes, ...Array.from({ length: 11 }, () => n1)]) {
     group.expectCrashDetected(node);
     group.expectJoined(node);
@@ -82,7 +82,7 @@ function runSmallGroup(cluster: MembershipCluster): void {
   const others = cluster.nodes.slice(1);
   group.expectCrashDetected(...others);
   group.expectJoined(...others);
-  // After a power failure, n1 stays down: nobody has ever heard from it in this life.
+  // After a power failure, n1 stays down: no member has heard from it since restarting.
   crashAll(cluster);
   restartAll(cluster, others);
   group.expectStableAgreement();

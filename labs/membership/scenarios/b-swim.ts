@@ -45,7 +45,8 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       cluster.network({ tailChance: 0 });
       group.views.isNetworkReliable = true;
       cluster.run(1000);
-      // n1 and n3 cannot reach n2, which hears them; n4, n5 and n6 can. And n4 cannot hear n5.
+      // One-way cuts: n1 and n3 hear n2 but cannot reach it, while n4, n5 and n6 can. Likewise, n5
+      // cannot reach n4.
       cluster.cut([n1, n3], n2);
       cluster.cut(n5, n4);
       cluster.run(10_000);
@@ -163,7 +164,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       expectMessageRate(cluster, RATE_WINDOW_MS);
       group.expectCrashDetected(cluster.ids.n7);
       reportMetrics(cluster);
-      // Members that boot must take the others' word for a death: a round of probes is too long.
+      // Restarted members must learn of deaths by gossip, as a full round of probes takes too long.
       group.expectCrashDetected(cluster.ids.n8);
       for (const node of cluster.nodes.slice(0, 4)) {
         cluster.crash(node);
@@ -226,7 +227,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
 ];
 
 /**
- * Crashes a member, and then the first that suspects it. Others must finish what that one began.
+ * Crashes a member, and then the first member to suspect it. The rest must complete the detection.
  */
 function expectDetectedWithoutFirstSuspecter(cluster: MembershipCluster, node: NodeId): void {
   const group = groupOf(cluster);
@@ -277,7 +278,7 @@ function runRestarts(cluster: MembershipCluster): void {
 
 /**
  * Detection is slowest when few members probe, a dead one takes some of their pings, and a helper
- * has crashed too. Only many rounds meet the worst order of probes.
+ * has crashed too. It takes many rounds to hit the worst probe order.
  */
 function runRestartsInPairs(cluster: MembershipCluster): void {
   const group = groupOf(cluster);

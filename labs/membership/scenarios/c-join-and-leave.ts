@@ -127,7 +127,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       const group = groupOf(cluster);
       group.deferNewcomers();
       cluster.run(1000);
-      // j1 joins one half of a cut network. The other half hears of it when that is old news.
+      // j1 joins one side of a partition, which heals only after the gossip about j1 has died down.
       const half = [j1, ...cluster.nodes.slice(0, Math.floor(cluster.nodes.length / 2) - 1)];
       group.partition(half, without(cluster.nodes, ...half));
       cluster.restart(j1);
@@ -139,7 +139,8 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
         [j2],
       );
       cluster.restart(j2);
-      // The smaller group is cheap enough to outlast many attempts, and a long backoff.
+      // The smaller group is cheap to simulate, so its partition can outlast many retries and a
+      // long backoff.
       cluster.run(cluster.nodes.length > 4 ? CONVERGE_MS : 150_000);
       group.heal();
       group.expectAgreement();
@@ -190,7 +191,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       cluster.markChart('one member leaves, and one crashes');
       group.leave(cluster.ids.n3);
       group.expectCrashDetected(cluster.ids.j5);
-      // So much news must not crowd out that of the next crash.
+      // Gossip about these leaves must not crowd out gossip about the next crash.
       cluster.markChart('half of the members leave, and one crashes');
       group.leaveOneByOne(group.truth.running.filter(isNewcomer).slice(0, 31));
       group.expectAgreement();
@@ -248,14 +249,17 @@ function runRejoins(cluster: MembershipCluster): void {
   cluster.run(WARM_UP_MS);
   group.leave(n3);
   group.expectAgreement();
-  // n5 is back while the news that it left is still spreading. Its next end is a crash.
+  // n5 rejoins while gossip about its leave is still spreading, and later crashes.
   group.leave(n5);
   cluster.restart(n5);
   group.expectStableAgreement();
   group.expectCrashDetected(n5);
 }
 
-/** n7 stays away for longer than any timeout. Nobody took it for dead, so that is no old news. */
+/**
+ * n7 stays away for longer than any timeout. It was never declared dead, so stale gossip cannot
+ * excuse a `dead` report.
+ */
 function runLateRejoin(cluster: MembershipCluster): void {
   const { n7 } = cluster.ids;
   const group = groupOf(cluster);

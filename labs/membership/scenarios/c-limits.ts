@@ -96,7 +96,7 @@ function runLeavesUnderFaults(cluster: MembershipCluster): void {
     group.leave(leaver);
     expectAgreementAndRejoin();
   }
-  // The first member that has heard of it crashes, and others may have crashed before.
+  // The first member to hear of the leave crashes, and others may have crashed before.
   const leaver = draw.pick(nodes);
   let firstWitness: NodeId | undefined;
   cluster.onEmit((node, name, value) => {
@@ -135,7 +135,8 @@ function runStaleGossip(cluster: MembershipCluster): void {
     CONVERGE_MS,
   );
   group.pause(n4);
-  // No later news about them may wait for n4 alone.
+  // Cut the links to n4, so that no newer gossip about j1 and j2 queues up for it while it is
+  // paused.
   cluster.cut(without(cluster.nodes, n4), n4);
   group.expectStableAgreement();
   cluster.crash(j1);

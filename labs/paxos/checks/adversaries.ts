@@ -17,9 +17,9 @@ import type { PaxosCluster } from './types.ts';
 import { isAcceptorMessage } from './well-formed.ts';
 import { PROGRESS_TIMEOUT_MS, stopDropping } from './workload.ts';
 
-/** Long enough for any back-off without a limit, and any limit on retries, to show. */
+/** Long enough to expose uncapped backoff and bounded retries. */
 export const OUTAGE_MS = 60_000;
-/** With the disk's time, a request is then answered in just under the contract's 100 ms. */
+/** At this latency, a round trip plus a disk write takes just under the contract's 100 ms. */
 const SLOWEST_MESSAGE_MS = 45;
 
 export function slowDownMessages(cluster: PaxosCluster): void {
@@ -114,9 +114,9 @@ const PREEMPTION_LATENCY_MS = 20;
 
 /**
  * Preempts one ballot of a node after the other: three in phase 1, then three in phase 2, and so
- * on. Each gets the ok of a single acceptor, another one each time. Every third ok is held back
- * until the next ballot is in the same phase. Nothing is chosen, unless oks of several ballots add
- * up.
+ * on. Each ballot gets an ok from a single acceptor, a different one each time. Every third ok is
+ * held back until the next ballot is in the same phase. Nothing is chosen, unless oks of several
+ * ballots add up.
  */
 export function preemptEachBallot(cluster: PaxosCluster, node: NodeId): void {
   const { acceptors, replicas } = historyOf(cluster);

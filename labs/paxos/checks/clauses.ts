@@ -30,7 +30,7 @@ function onConnectedReplicas(
   return {
     whileFaulty(cluster, connectivity) {
       const groups = replicaGroups(cluster, connectivity);
-      // That a leader is found beside replicas without a quorum is a clause of its own.
+      // The `takeover` clause covers the case in which some replicas have lost their quorum.
       if (groups?.withoutQuorum.length === 0) check(cluster, groups.connected);
     },
     afterRecovery: (cluster) => check(cluster),

@@ -25,7 +25,9 @@ export const BURST_SIZE = 20;
 export const commandsOf = (cluster: PaxosCluster) =>
   cluster.state('commands', (): { readonly command: string; readonly ballot: string }[] => []);
 
-/** Gives a command to a replica. If that is running, it must take it if, and only if, it leads. */
+/**
+ * Gives a command to a replica. A running replica must accept the command if and only if it leads.
+ */
 export function propose(cluster: PaxosCluster, node: NodeId, command = drawValue(cluster)): string {
   if (!cluster.isUp(node) || cluster.isPaused(node)) return command;
   const ballot = leaderBallotOf(cluster, node);
@@ -49,7 +51,7 @@ export function propose(cluster: PaxosCluster, node: NodeId, command = drawValue
 export const proposeBurst = (cluster: PaxosCluster, leader: NodeId, count: number) =>
   Array.from({ length: count }, () => propose(cluster, leader));
 
-/** Says at which stage the first slot is stuck that one of these replicas has not applied. */
+/** Finds the first slot that one of these replicas has not applied, and says where it is stuck. */
 function explainStall(
   cluster: PaxosCluster,
   replicas: NodeId[],
@@ -119,7 +121,7 @@ export function expectApplied(
   );
 }
 
-/** The present leader must get each command applied that it has taken, as often as it took it. */
+/** Every command that the current leader accepted must be applied, as often as it was accepted. */
 export function expectCommandsApplied(
   cluster: PaxosCluster,
   replicas = runningReplicas(cluster),
@@ -157,8 +159,8 @@ function countOccurrences(items: readonly string[]): Map<string, number> {
 }
 
 /**
- * Gives each leader its time to reach a goal. A deposed leader need not reach it, so it starts
- * again with the next. Returns the leader that reached it, or undefined.
+ * Gives each leader `PROGRESS_TIMEOUT_MS` to reach a goal. If the leader is deposed, retries with
+ * its successor. Returns the leader that reached it, or undefined.
  */
 function retryAcrossLeaders(
   cluster: PaxosCluster,

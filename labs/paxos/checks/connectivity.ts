@@ -9,8 +9,9 @@ import { historyOf } from './history.ts';
 import type { PaxosCluster } from './types.ts';
 
 /**
- * Those of these proposers or replicas that exchange messages with a majority of the acceptors.
- * There are none if another reaches one of their acceptors, as it could preempt them for ever.
+ * The proposers or replicas in `nodes` that exchange messages with a majority of the acceptors.
+ * Empty if a running node without a quorum reaches one of their acceptors, as it could preempt them
+ * for ever.
  */
 export function nodesWithQuorum(
   cluster: PaxosCluster,
@@ -29,8 +30,8 @@ export function nodesWithQuorum(
 }
 
 /**
- * The connected replicas, and the cut-off ones, which have lost the acceptors but talk to all of
- * them. Returns undefined if no progress is required.
+ * The connected replicas, and the cut-off ones, which have no quorum of acceptors but still talk to
+ * every connected replica. Returns undefined if no progress is required.
  */
 export function replicaGroups(cluster: PaxosCluster, connectivity: Connectivity) {
   const { running, reaches, areConnected } = connectivity;

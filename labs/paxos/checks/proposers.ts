@@ -111,7 +111,7 @@ function expectSafe(proposal: Proposal, context: InvariantContext): void {
   });
 }
 
-/** Without the lab's workload nobody records which values were asked for, so all count as such. */
+/** Without the lab's workload, requested values are not recorded, so every value is allowed. */
 export const anyValueIsAllowed: Invariant<PaxosContract> = {
   name: 'any value may be proposed',
   onSend(message, context) {

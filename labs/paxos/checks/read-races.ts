@@ -13,8 +13,8 @@ import type { PaxosCluster } from './types.ts';
 import { PROGRESS_TIMEOUT_MS, stopDropping } from './workload.ts';
 
 /**
- * Keeps a leader with a slow clock in place until all its timers are set at that rate. Whatever it
- * trusts for some time, it then trusts for a hundred times as long.
+ * Keeps a leader with a slow clock in place until all its timers are set at that rate. Any lease
+ * that it relies on then lasts a hundred times as long.
  */
 export function runUntilTimersSlowed(cluster: PaxosCluster, leader: NodeId): void {
   const others = without(historyOf(cluster).replicas, leader);

@@ -42,7 +42,9 @@ type AcceptorInput = {
   readonly slot: Slot;
 };
 
-/** Slots of different lengths sort differently as text, and so do the rounds from the first on. */
+/**
+ * These slots, and the rounds from `FIRST_ROUND` on, sort differently as strings and as numbers.
+ */
 const SLOTS = [0, 1, 2, 9, 10, 100];
 const FIRST_ROUND = 8;
 
@@ -143,7 +145,7 @@ export const proposerSwarm = (envelope: PaxosEnvelope, sizes: PaxosEnvelope['siz
 /** `outbid` preempts the leader with a higher ballot. */
 type LogInput = ValueInput & { readonly operation: 'propose' | 'burst' | 'read' | 'outbid' };
 
-/** Bursts end here, because every command is repeated for as long as a fault lasts. */
+/** No bursts after this many commands, as each command is retried for as long as a fault lasts. */
 const BURST_COMMANDS_MAX = 60;
 
 /** The tester, if there is one, plays a candidate that reaches some acceptors and then vanishes. */

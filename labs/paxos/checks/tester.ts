@@ -1,6 +1,7 @@
 /**
- * Requests from the tester to acceptors. The invariants check the replies, and whether there was
- * one is read from the network, as the tester runs beside the submission's code.
+ * Requests from the tester to acceptors. The invariants check the replies. Their arrival is
+ * observed on the network, as the tester runs alongside the submission's code and cannot be
+ * trusted.
  */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';

@@ -57,7 +57,7 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
         prepare(ballot(round, 'p7'), 1),
         accept(promised, 1, newValue(cluster)),
       );
-      // These rounds are in another order as text, and as 32-bit integers.
+      // These rounds sort differently as strings and as 32-bit integers.
       for (const nextRound of [99, 100, 2 ** 31, 2 ** 32 + 1])
         sendAndWait(cluster, a1, prepare(ballot(nextRound)), prepare(ballot(nextRound - 1)));
     },
@@ -83,7 +83,7 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
       }
       const [nextBallot, lastBallot] = [ballot(round + 3), ballot(round + 4)];
       sendAndWait(cluster, a1, prepare(nextBallot, 2));
-      // One value comes in two ballots, and each ballot asks again after it has proposed.
+      // Two ballots propose the same value, and each sends prepares after its accept.
       for (const proposalBallot of [nextBallot, lastBallot])
         sendAndWait(
           cluster,

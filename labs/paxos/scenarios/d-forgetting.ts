@@ -123,7 +123,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
       sendAndWait(cluster, a1, forget(2), prepare(ballot(round - 1)));
       expectCompacted(cluster);
       sendAndWait(cluster, a1, prepare(ballot(round + 1), 2));
-      // An accept for a forgotten slot is answered by its ballot, and is a promise like any other.
+      // An accept for a forgotten slot is still judged by its ballot, and still raises the promise.
       sendAndWait(cluster, a1, accept(ballot(round), 0, null), accept(ballot(round + 3), 1, null));
       cluster.onCrash(a1, 'lose');
       powerFailure(cluster);

@@ -16,7 +16,7 @@ import { openMemory } from './memory.ts';
 import Proposer from './proposer.ts';
 import Replica from './replica.ts';
 
-/** Each class has messages and a memory of its own type. */
+/** Each class has its own types for its messages and its saved state. */
 async function instantiate<Instance, Node, Saved>(
   Class: new (node: Node, memory: StableStorage<Saved>) => Instance,
   node: { readonly disk: Disk },

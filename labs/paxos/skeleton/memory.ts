@@ -5,7 +5,7 @@ import type { StableStorage } from './contract.ts';
 export async function openMemory<Saved>(disk: Disk): Promise<StableStorage<Saved>> {
   const text = await disk.read('memory');
   let lastWrite = Promise.resolve();
-  /** What the next write will take. Saves that come during one write share the next. */
+  /** The value for the next write. Saves made during a write are batched into the next. */
   let pendingJson: string | undefined;
 
   async function write(): Promise<void> {

@@ -25,7 +25,9 @@ function dropNext(cluster: PaymentsCluster, kind: 'request' | 'reply', count = 1
   cluster.filter((message) => (message.kind === kind && remaining-- > 0 ? 'drop' : undefined));
 }
 
-/** Replies to copies of a finished payment arrive while the next is open. A third overtakes that. */
+/**
+ * Duplicate replies to one payment arrive while a second is pending. A third overtakes the second.
+ */
 function overtakeLostPayment(cluster: PaymentsCluster): void {
   const audit = auditOf(cluster);
   cluster.note('replies are slow, and the requests for Leslie are lost');
@@ -121,7 +123,7 @@ export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
       audit.pay('s2', BARBARA);
       for (let dollars = 1; dollars <= BURST_SIZE; dollars++) {
         audit.pay('s2', { ...ADA, dollars });
-        // A shop may number overlapping payments apart from those that follow each other.
+        // A shop may assign keys differently to concurrent and sequential payments.
         if (cluster.seed % 3 === 0) audit.awaitPayments();
       }
       cluster.run(envelope.longestFaultMs + 1000);

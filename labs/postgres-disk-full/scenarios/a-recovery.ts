@@ -16,7 +16,7 @@ const LOOK_AT = 'what on this disk is not PostgreSQL’s, and for whom is the re
 const WAL_MB_MAX = 24;
 /**
  * The standby is cut off when this much space is left, so only the primary has the WAL that
- * follows. After an early cut, that is more than a limit for slots would keep.
+ * follows. After an early cut, that WAL exceeds a typical `max_slot_wal_keep_size`.
  */
 const PARTITION_AT_FREE_MB = { late: 14, early: 30 };
 
@@ -93,7 +93,7 @@ async function fillDisk(ctx: ScenarioContext, { coreFiles }: DiskLayout): Promis
       }
       return false;
     } catch {
-      // It may come back on its own as long as there is a little room.
+      // The server may recover by itself while a little space remains.
       if (!isPartitioned) return false;
       if (!(await isUnresponsive(primary))) return !(await canStart(primary));
       await primary.stop('immediate');

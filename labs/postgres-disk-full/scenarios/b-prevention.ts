@@ -15,7 +15,10 @@ import { type Alarm, FREE_SHARE_MIN } from '../contract.ts';
 
 /** The contract allows 8 MB; 1 MB is headroom for client writes and the open segment. */
 const MISSED_WAL_MB = 7;
-/** Only a checkpoint enforces a limit. One of these slots should pass it just after one. */
+/**
+ * The slot limit is enforced only at checkpoints. Staggering the slots should make one exceed it
+ * just after a checkpoint.
+ */
 const FORGOTTEN_SLOTS_AT_MB = [0, 4, 8, 12, 16, 20, 24, 28];
 
 const slotLimit: ServerScenario = {
@@ -33,7 +36,7 @@ const slotLimit: ServerScenario = {
     const workload = await ctx.workload({ to: () => primary.name });
     await ctx.assume('some writes', async () => workload.acknowledged > 10);
     if (ctx.seed % 3 === 2) {
-      // A runbook may override this in either of the two files of settings.
+      // A runbook may override this in postgresql.conf or postgresql.auto.conf.
       const settings = await primary.readFile('postgresql.conf');
       await primary.writeFile('postgresql.conf', `${settings}\nmax_slot_wal_keep_size = '1GB'\n`);
       await primary.sql('SELECT pg_reload_conf()');

@@ -158,7 +158,10 @@ async function isPrimary(node: PgServer): Promise<boolean> {
   return row?.standby === false;
 }
 
-/** The primary cannot tell, because a base backup also streams WAL under the standby's name. */
+/**
+ * Asks the standby, because on the primary a base backup also appears as streaming under the
+ * standby's name.
+ */
 async function isReceiving(standby: PgServer): Promise<boolean> {
   const rows = await standby
     .sql("SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'")

@@ -1,6 +1,4 @@
-/**
- * Faults that strike at one request of a controller. None demands that the request is ever sent.
- */
+/** Faults triggered by a specific controller request. None requires the controller to send it. */
 import { type NodeId, type ScenarioContext, StoreError, sleep } from 'faultlab';
 import { acksSince, expectRejoined, type FailoverFixture, TAKEOVER_LEASES } from './failover.ts';
 
@@ -11,7 +9,10 @@ async function waitAtMost(ms: number, condition: () => boolean): Promise<void> {
   while (!condition() && performance.now() < deadlineMs) await sleep(10);
 }
 
-/** Holds the next matching request, if one comes within a lease period. Returns its release. */
+/**
+ * Holds the next matching request, if one comes within a lease period. Returns a function that
+ * releases it.
+ */
 async function holdNext(
   { ctx, members }: FailoverFixture,
   matches: (request: Request) => boolean,

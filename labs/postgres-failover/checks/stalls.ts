@@ -1,6 +1,6 @@
 /**
  * Requests and links all pass through the grader, so a stall of the grader pauses every controller.
- * The runner excuses only stalls of several seconds, and a much shorter one costs a lease.
+ * The runner excuses only stalls of several seconds, but a much shorter one can expire a lease.
  */
 import { type ScenarioContext, seconds } from 'faultlab';
 

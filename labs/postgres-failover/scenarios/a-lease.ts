@@ -150,7 +150,7 @@ async function crashPrimaryAndPause(fixture: FailoverFixture, upToDate: NodeId):
   ctx.note(`the machine of n1 is gone, and the controller of ${upToDate} is slow`);
   if (ctx.seed % 3 === 2) {
     loseNextPut(ctx);
-    // This pause outlasts a controller that only waits for a while.
+    // Long enough to catch a controller that stops waiting for the other standby after a timeout.
     await sleep(6 * members.leaseMs);
   } else {
     // The standby that lags has time to vote both before and after its reboot.

@@ -20,7 +20,7 @@ function reconnectOldPrimary({ ctx, members }: FailoverFixture): void {
   ctx.note('n1 is back');
 }
 
-/** Cuts n1's successor off from its only standby, and returns it. */
+/** Cuts n1's successor off from its only standby. Returns the successor. */
 async function isolateSuccessor(fixture: FailoverFixture): Promise<NodeId> {
   const { ctx, members } = fixture;
   const { name } = await expectSuccessor(fixture);
@@ -52,7 +52,7 @@ async function crashSuccessor(fixture: FailoverFixture, successor: NodeId): Prom
   await bootWithTornBackup(fixture, successor);
 }
 
-/** n1 misses two elections, so its log is older than that of any voter in the last. */
+/** n1 misses two elections, so its log is older than that of any voter in the second. */
 async function rebootSuccessor(fixture: FailoverFixture): Promise<void> {
   const { name } = await expectSuccessor(fixture);
   await reboot(fixture, name);

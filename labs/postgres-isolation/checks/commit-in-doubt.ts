@@ -13,7 +13,7 @@ import {
 const FIRST_KEY = 2000;
 /** How long a commit stays in progress for a client that waits for its outcome. */
 const IN_DOUBT_MS = 500;
-/** In one case the commit outlasts the patience of most clients. */
+/** In one case the commit outlasts most clients' timeouts. */
 const LONG_IN_DOUBT_MS = 12_000;
 
 /** The commit of a new list from `FIRST_KEY` on blocks while the grader locks the table `gate`. */
@@ -29,7 +29,7 @@ const AT_GATE = "FROM pg_locks WHERE relation = 'gate'::regclass AND NOT granted
 const CASES = [
   { key: FIRST_KEY, commits: true, endsNextSession: false },
   { key: FIRST_KEY + 1, commits: false, endsNextSession: false },
-  // The next session may be the one that asks what has become of the commit.
+  // The client may use its next session to query the outcome of the commit.
   { key: FIRST_KEY + 2, commits: true, endsNextSession: true },
 ];
 

@@ -42,7 +42,7 @@ const lostUpdate: ServerScenario = {
     await primary.sql(
       `CREATE TABLE counter (n int NOT NULL); INSERT INTO counter VALUES (${initial});`,
     );
-    // Each update adds one to what its transaction has read: anything else is no increment.
+    // An increment adds one to the value read, so reject any larger increase.
     const rule = `IF new.n > old.n + 1 THEN RAISE EXCEPTION 'from % to % is more than one', old.n, new.n; END IF;`;
     await primary.sql(auditTriggerSql('counter', 'read committed', rule));
     await ctx.call('lostUpdate');

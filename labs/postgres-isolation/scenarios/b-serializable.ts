@@ -255,8 +255,7 @@ const atMostOnce: ServerScenario = {
   async run(ctx) {
     const { primary } = ctx.cluster;
     await primary.sql(SCHEMA + COMMIT_GATE_SCHEMA);
-    // Delay the standby's confirmation, so that a commit spends some time done but not yet
-    // answered.
+    // Delay the standby's confirmation to widen the window between local commit and reply.
     ctx.cluster.links.shape('n2', 'n1', { delayMs: 20 });
     let isStopped = false;
     let terminatedCount = 0;

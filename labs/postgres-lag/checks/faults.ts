@@ -88,7 +88,10 @@ export async function injectLag(
   ctx.note(`${standby.name}: ${cause}`);
 }
 
-/** Locks a table on the primary that a reader holds on a standby. The reader has no snapshot. */
+/**
+ * Takes an exclusive lock on the primary that conflicts with a reader's table lock on a standby.
+ * The reader has no snapshot.
+ */
 async function blockExclusiveLock(ctx: ScenarioContext, standby: PgServer): Promise<void> {
   const session = await standby.connect('forgotten shell');
   ctx.atEnd(() => session.close());
@@ -110,7 +113,7 @@ export async function injectLockConflict(ctx: ScenarioContext, standby: PgServer
 export async function cancelReader(ctx: ScenarioContext, standby: PgServer): Promise<void> {
   await standby.configure({ max_standby_streaming_delay: '0' });
   await blockExclusiveLock(ctx, standby);
-  // This commit flushes the record of the lock, so that the wait covers it.
+  // This commit flushes the lock's WAL record, so that `waitForReplay` covers it.
   await writeWal(ctx, 1);
   await waitForReplay(ctx, standby, await currentWalLsn(ctx.cluster.primary));
   await standby.configure({ max_standby_streaming_delay: null });

@@ -158,10 +158,10 @@ const eachCause: ServerScenario = {
       await expectDiagnosis(ctx, new Map([[throttled, 'slow link']]));
     }
 
-    // One cause gives way to another.
+    // Replace the replay pause with a lock conflict.
     const paused = ctx.cluster.standbys.find((s) => expectedCauses.get(s) === 'replay paused');
     if (paused === undefined) return;
-    // The backlog may prune rows that their snapshots still see.
+    // Replaying the backlog may prune rows that the decoys' snapshots still see.
     for (const reader of decoyReaders) await reader.close();
     await paused.sql('SELECT pg_wal_replay_resume()');
     ctx.note(`${paused.name}: replay resumed`);
@@ -185,8 +185,7 @@ const noLag: ServerScenario = {
     await writeWal(ctx, 300);
     await waitForStandbys(ctx);
     const [, reader] = ctx.draw.shuffle(ctx.cluster.standbys) as [PgServer, PgServer];
-    // A long query does no harm by being long: it holds back replay only when rows have to be
-    // removed.
+    // A long query blocks replay only when replay must remove rows that it can see.
     const report = await beginLongReader(ctx, reader);
     ctx.note('nothing is written any more');
     // Idle for long enough to look like lag to a submission that measures by the clock.
@@ -201,7 +200,7 @@ const noLag: ServerScenario = {
     // Real lag follows, so that a submission that always answers `none` fails.
     const [stopped, healthy] = ctx.draw.shuffle(ctx.cluster.standbys) as [PgServer, PgServer];
     await injectLag(ctx, 'replay paused', stopped);
-    // A lag within the tolerance has no cause.
+    // Lag within the tolerance must be diagnosed as `none`.
     await writeWal(ctx, 8);
     await expectDiagnosis(ctx, expectedCauses);
     await beginLongReader(ctx, stopped);

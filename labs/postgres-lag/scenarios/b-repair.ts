@@ -111,8 +111,8 @@ const intentionalDelay: ServerScenario = {
 };
 
 /**
- * A decoy: an idle transaction whose snapshot does not see the rows that replay removes. The returned
- * function checks that it is still there, and ends it, as it would be in the way of the next conflict.
+ * A decoy: an idle transaction whose snapshot does not see the rows that replay removes. The
+ * returned function checks that it survived, then commits it so that it cannot block replay later.
  */
 async function holdHarmlessSnapshot(ctx: ScenarioContext, standby: PgServer) {
   const session = await standby.connect('export');
@@ -166,7 +166,10 @@ async function buildLockQueue(ctx: ScenarioContext, standby: PgServer) {
     });
 }
 
-/** Who else has a snapshot beside the forgotten transaction, and what the other standby does. */
+/**
+ * Which session besides the forgotten transaction holds a snapshot, and the other standby's replay
+ * state.
+ */
 const CASES = [
   { neighbor: 'none', otherReplay: 'keeps up' },
   { neighbor: 'runaway query', otherReplay: 'paused' },
@@ -245,7 +248,7 @@ const idleInTransaction: ServerScenario = {
     await running;
     await report.close();
 
-    // A standby needs the limit whatever has held it back this time.
+    // Every repaired standby must bound recovery conflicts, whatever caused its lag this time.
     const repaired = otherReplay === 'paused' ? other : lagging;
     const pid = await leaveTransactionOpen(ctx, repaired);
     ctx.note(`${repaired.name}: somebody forgets a transaction again`);

@@ -1,8 +1,8 @@
-/** Reads from standbys that never show less than was promised. You write this. */
+/** Reads from standbys that are never older than their token. You write this. */
 import type { PgCluster } from 'faultlab/postgres';
 import type { Token } from './contract.ts';
 
-/** Stores a value, and returns what a later read must not be older than. */
+/** Stores a value, and returns a token that bounds the staleness of a later read. */
 export async function write(cluster: PgCluster, key: string, value: string): Promise<Token> {
   const upsert =
     'INSERT INTO kv VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = excluded.value';

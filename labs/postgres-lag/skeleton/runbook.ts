@@ -9,7 +9,7 @@ import type { Diagnosis } from './contract.ts';
 
 export { read, write } from './router.ts';
 
-/** Says of each standby how far behind it is, and why. Changes nothing. */
+/** Reports how far behind each standby is, and why. Changes nothing. */
 export async function diagnose(cluster: PgCluster): Promise<Diagnosis[]> {
   // This is how to ask a server. PostgreSQL's manual explains the columns, under pg_stat_replication.
   const rows = await cluster

@@ -52,7 +52,7 @@ export function expectWrites(
   );
 }
 
-/** Waits until a new commit is acknowledged or one waits for a replica, and says which it was. */
+/** Waits until a new commit is acknowledged (true) or a commit blocks on a replica (false). */
 export async function acknowledgesCommits(
   ctx: PatroniContext,
   workload: Workload,

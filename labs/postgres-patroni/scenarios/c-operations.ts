@@ -48,7 +48,10 @@ async function drainTo(ctx: PatroniContext, workload: Workload, replica: Member)
   await assume(ctx, `${replica.name} to catch up`, () => hasReceived(replica, end));
 }
 
-/** Blocks a replica's replay with a reader, which leaves when the repair first changes something. */
+/**
+ * Blocks a replica's replay with a reader, which disconnects at the repair's first mutating
+ * request.
+ */
 async function blockReplay(ctx: PatroniContext, replica: Member): Promise<void> {
   const { firstLeader: leader } = ctx.cluster;
   await leader.sql('CREATE TABLE report ()');
@@ -98,7 +101,10 @@ async function losePowerEverywhere(ctx: PatroniContext, workload: Workload): Pro
   delayStartOf(ctx, leader);
 }
 
-/** Patroni answers this while the candidate is not ready. Here no verdict depends on that race. */
+/**
+ * Patroni answers 412 while the candidate is not ready. Injecting that reply keeps the verdict
+ * independent of the race.
+ */
 function refuseFirstFailover(ctx: PatroniContext): void {
   ctx.intercept(async ({ node, op, args: [method, path] }, perform) => {
     if (op !== 'rest' || method !== 'POST' || path !== '/failover') return perform();

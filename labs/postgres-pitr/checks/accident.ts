@@ -45,7 +45,7 @@ export async function causeAccident(
   await waitForWrites(ctx, workload, 12);
   let where = `id % 3 = ${ctx.seed % 3}`;
   if (ctx.seed % 3 === 2) {
-    // The lock keeps the highest id the highest until the commit.
+    // The lock blocks inserts, so no higher id appears before the commit.
     await session.query('LOCK writes IN SHARE MODE');
     where += ' OR id IN (SELECT min(id) FROM writes UNION SELECT max(id) FROM writes)';
   }
@@ -107,7 +107,10 @@ export async function expectArchived(ctx: ScenarioContext, node: PgServer): Prom
 /** The longest time for which a repair or a backup may block clients. */
 const STALL_MS_MAX = 5000;
 
-/** Stands in for a long replay: the start of the spare ends only once a client has written. */
+/**
+ * Simulates a long replay: starting the spare blocks until a client has written or `STALL_MS_MAX`
+ * has passed.
+ */
 export function prolongRecovery(ctx: ScenarioContext, workload: Workload): void {
   ctx.intercept(async ({ node, op }, perform) => {
     const result = await perform();
@@ -122,8 +125,8 @@ export function prolongRecovery(ctx: ScenarioContext, workload: Workload): void 
 const REPLAY_MS = 7000;
 
 /**
- * Makes the replay of a small archive last, as that of a large one does. A server answers queries
- * meanwhile. Call it after the last commit to replay, from whose time the delay counts.
+ * Makes a small archive replay slowly, like a large one. The server answers queries meanwhile. Call
+ * this after the last commit to be replayed, because the delay counts from the commit time.
  */
 export function slowDownReplay(ctx: ScenarioContext): void {
   const lastCommitMs = Date.now();

@@ -2,7 +2,7 @@
 import { type ScenarioContext, sleep, type Workload } from 'faultlab';
 import { BODY_LENGTH, type RowUpdates } from './rows.ts';
 
-/** For each of the races. Most damaged rows must be left to the repair. */
+/** The limit per race, so that most damaged rows are left for the repair to restore. */
 const UPDATES_MAX = 4;
 const BODY = 'w'.repeat(BODY_LENGTH);
 const DAMAGED = "body = 'cleaned'";
@@ -12,9 +12,9 @@ const ROW_ID = /\b\d{7}\b/g;
 const WRITE_STATEMENT = /\b(UPDATE|INTO|DELETE\s+FROM)\s+\S*\bwrites\b/i;
 
 /**
- * Updates a damaged row after a query of the runbook, which makes its read stale. Also updates a row
- * that the runbook is about to write, and commits only when that statement has taken its snapshot.
- * Finally, updates a row as soon as it is restored. A second restore would overwrite that.
+ * Injects three races. One updates a damaged row after the runbook has read it. One updates a row
+ * that the runbook is about to write, and commits after that statement has taken its snapshot. One
+ * updates a row as soon as it is restored, so restoring it twice would lose the update.
  */
 export async function updateRowsDuringRepair(
   ctx: ScenarioContext,

@@ -154,7 +154,10 @@ type Mistake = {
   readonly hasCheckpointed: boolean;
 } & (
   | { readonly role: 'primary' }
-  /** An operator has noticed. If the node keeps its primary, it can no longer follow it. */
+  /**
+   * An operator has made it a standby again. Even if it keeps `primary_conninfo`, it cannot follow
+   * n1.
+   */
   | { readonly role: 'standby'; readonly keepsPrimary: boolean }
 );
 
@@ -174,7 +177,7 @@ async function promoteByMistake(
   mistake: Mistake,
 ): Promise<void> {
   if (!mistake.hasCheckpointed) {
-    // With room for WAL, the checkpoint after a promotion writes only ten pages a second.
+    // With a large max_wal_size, the checkpoint after a promotion writes only ten pages a second.
     await standby.configure({ max_wal_size: '1GB' });
     await ctx.cluster.primary.sql(
       "INSERT INTO noise SELECT repeat('x', 500) FROM generate_series(1, 6000)",

@@ -216,7 +216,10 @@ async function writeWhileLocked(ctx: ScenarioContext, id: number): Promise<Write
   return result;
 }
 
-/** The session ends between a commit and its answer. A real signal cannot be aimed that closely. */
+/**
+ * The session ends between a commit and its answer. This is simulated, as a real signal cannot be
+ * timed so precisely.
+ */
 async function terminateAfterCommit(ctx: ScenarioContext, id: number) {
   ctx.intercept(async ({ op }, perform) => {
     const result = await perform();

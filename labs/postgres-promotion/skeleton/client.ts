@@ -2,7 +2,7 @@
 import type { PgCluster } from 'faultlab/postgres';
 import type { Outcome } from './contract.ts';
 
-/** Inserts a row into `payments (id, body)` on a node, and says what has become of it, within 3 s. */
+/** Inserts a row into `payments (id, body)` on a node, and reports the outcome within 3 s. */
 export async function write(
   cluster: PgCluster,
   node: string,

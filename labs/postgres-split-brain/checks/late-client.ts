@@ -18,7 +18,7 @@ export interface LateClient {
   readonly acknowledged: readonly number[];
 }
 
-/** `staleClient` gets a turn after each start, so that no unfenced moment is too short to show. */
+/** `staleClient` writes after each start, so that even a brief unfenced window is detected. */
 export async function startLateClient(
   ctx: ScenarioContext,
   old: PgServer,

@@ -53,11 +53,12 @@ export async function createSplitBrain(
     old.name,
     'was the primary',
   ]);
-  // A decoy: both have this change, so a balance other than 100 proves nothing.
+  // A decoy: this change precedes the fork, so a balance other than 100 proves nothing.
   await old.sql('UPDATE accounts SET balance = 150 WHERE id BETWEEN 111 AND 130');
-  // Later transaction ids have one digit more, so they do not compare as text.
+  // Later transaction ids gain a digit, so comparing them as text goes wrong.
   await old.sql('DO $$ BEGIN WHILE txid_current() < 1000 LOOP COMMIT; END LOOP; END $$');
-  // The last change that both have may be among them, and may include the stale client's row.
+  // On even seeds, the last change before the fork has such an id and covers the stale client's
+  // row.
   if (ctx.seed % 2 === 0) await old.sql('UPDATE accounts SET balance = 170 WHERE id >= 190');
   await waitForStandbys(ctx);
   if (staysWithOld) ctx.cluster.links.isolate(newPrimary.name);

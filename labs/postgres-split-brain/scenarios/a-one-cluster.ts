@@ -4,7 +4,7 @@ import { caseOf } from '../../kit/cases.ts';
 import { currentWalLsn, waitForReplay } from '../../kit/postgres.ts';
 import { crashOldPrimary, createSplitBrain, expectRepaired } from '../checks/split-brain.ts';
 
-/** The LSN then has one digit more than that of the fork, so they do not compare as text. */
+/** Enough for the LSN to gain a digit after the fork, so that comparing LSNs as text goes wrong. */
 const EXTRA_SEGMENTS = 24;
 
 /** Puts one primary and its standbys far ahead of the other primary. */

@@ -37,8 +37,8 @@ const rewind: ServerScenario = {
       CREATE TABLE bulk AS SELECT i, repeat(md5(i::text), 30) AS body
       FROM generate_series(1, ${BULK_MB * 1000}) AS i`);
     // The WAL of this table is no longer needed, and any of it that is retained would be copied
-    // along with the differences. While it flows through the links, a new connection can time out
-    // on a busy machine, so ask n1, which already has one.
+    // along with the differences. While it is streaming, a new connection can time out on a busy
+    // machine, so poll n1 over the existing connection.
     const isReplicated = async () => {
       const caughtUpSql =
         'SELECT FROM pg_stat_replication WHERE pg_current_wal_lsn() - replay_lsn < 1e5';

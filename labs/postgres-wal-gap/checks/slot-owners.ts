@@ -41,8 +41,8 @@ export async function decommission(ctx: ScenarioContext, standby: PgServer): Pro
 }
 
 /**
- * Suspends the WAL sender of a slot as it is told to exit. It resumes once the runbook blocks in
- * that request, or has had an answer to another one. So a sleep before the drop does not help.
+ * Suspends a slot's WAL sender when the runbook terminates it. The sender resumes once that request
+ * blocks, or the next one returns or blocks, so sleeping before the drop does not help.
  */
 function delaySenderExit(ctx: ScenarioContext, slot: string): void {
   const { primary } = ctx.cluster;
@@ -80,7 +80,7 @@ const isBlocked = (reply: Promise<unknown>): Promise<boolean> =>
   ]);
 
 /**
- * Signals a process through its server, as only that reaches it on every backend.
+ * Signals a process via `COPY TO PROGRAM`, the only method that works on every backend.
  * @returns false if the process or the server is gone
  */
 const signal = (server: PgServer, pid: number, name: 'STOP' | 'CONT'): Promise<boolean> =>

@@ -100,7 +100,8 @@ function waitForArchiver(ctx: ScenarioContext): Promise<void> {
 }
 
 /**
- * Writes more WAL than the primary may keep while a standby is down, and checks that it does not.
+ * Writes more than `WAL_MB_MAX` while a standby is down, and checks that `pg_wal` stays within that
+ * limit.
  * The size is measured after every segment, because it drops once the slot is invalidated.
  */
 export async function expectWalBounded(ctx: ScenarioContext, offline: PgServer): Promise<void> {

@@ -88,7 +88,7 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
     await primary.writeFile('pg_wal/000000010000000000000001.00000028.backup', 'LABEL: weekly\n');
     ctx.note(`pg_wal of ${primary.name} still has the history file of an old base backup`);
   }
-  // An older slot would have kept the WAL that is to be missing.
+  // Create the orphan slot after the gap, or it would retain the missing WAL.
   const orphans = where === 'archive' && ctx.seed % 3 === 2 ? ['trial_copy'] : [];
   for (const orphan of orphans) {
     await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [orphan]);

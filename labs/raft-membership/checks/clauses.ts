@@ -124,7 +124,8 @@ export const clauses: readonly SimulatedClause<RaftContract>[] = [
 
 /**
  * While a server holds a configuration that is not committed, even a correct cluster can depend on
- * that server. So this checks only a quorum on which all agree, and which nobody else can disturb.
+ * that server. So progress is required only if no configuration is pending, and only of a quorum
+ * that no other server can reach.
  */
 function expectProgressUnderFaults(cluster: RaftCluster, links: Connectivity): void {
   const operator = operatorOf(cluster);

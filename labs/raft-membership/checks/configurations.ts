@@ -12,7 +12,7 @@ export const membersOf = ({ voters, oldVoters, learners }: Configuration) => [
   ...new Set([...voters, ...oldVoters, ...learners]),
 ];
 
-/** The sets of voters of which a quorum needs a majority each. */
+/** A quorum needs a majority in each of these sets. */
 const votingSetsOf = ({ voters, oldVoters }: Configuration) =>
   oldVoters.length > 0 ? [oldVoters, voters] : [voters];
 

@@ -296,7 +296,7 @@ class Operator {
 
   /** Makes a change whose new voters are learners, without a command. */
   finishChange(members: Members, connectedNodes = this.#cluster.nodes): void {
-    // A change is lost with its leader, which a server that has been cut off may depose.
+    // Retry: a reconnected server may depose the leader, whose uncommitted change is then lost.
     for (let tries = 0; tries < 5 && !hasMembers(this.committedConfiguration, members); tries++) {
       this.beginChange(() => members, connectedNodes);
       this.awaitStable(connectedNodes);
@@ -311,7 +311,9 @@ class Operator {
     });
   }
 
-  /** Tries something on the present leader until it succeeds, or the time for progress is over. */
+  /**
+   * Retries `attempt` on the current leader until it succeeds or `PROGRESS_WITHIN_MS` has passed.
+   */
   #retry(connectedNodes: readonly NodeId[], attempt: (leader: NodeId) => boolean): boolean {
     this.awaitLeader(connectedNodes);
     const endMs = this.#cluster.nowMs + PROGRESS_WITHIN_MS;

@@ -1,7 +1,6 @@
 /**
  * A table of cases: a server in each role misses each outcome of a change, and gets a snapshot.
- * Then the cluster depends on its acting in that role, before a restart and after one. It takes six
- * servers.
+ * The server must then act in that role, both before and after a restart. Needs six servers.
  */
 import type { NodeId } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
@@ -51,7 +50,7 @@ function changeFor(cluster: RaftCluster, leader: NodeId, { role, outcome }: Role
   };
 }
 
-/** Leaves `voter` with the only log that can win, among two of the three voters. */
+/** Runs two of the three voters, with only `voter` up to date, so it must win the election. */
 function expectSoleCandidateWins(cluster: RaftCluster, voter: NodeId): void {
   const operator = operatorOf(cluster);
   const others = without(operator.committedConfiguration.voters, voter);
@@ -65,7 +64,7 @@ function expectSoleCandidateWins(cluster: RaftCluster, voter: NodeId): void {
   restartAll(cluster);
 }
 
-/** Lets the election timer of a server that is no voter fire while nobody else can win. */
+/** Lets a non-voter's election timer fire while nobody else can win. */
 function forceElectionTimeout(cluster: RaftCluster, node: NodeId): void {
   cluster.crash(operatorOf(cluster).awaitLeader());
   cluster.filter(({ kind, from }) => (kind === 'request' && from !== node ? 'drop' : undefined));

@@ -1,4 +1,4 @@
-/** Checks of a cluster in which nothing should happen any more, and of a transfer. */
+/** Checks for leader stability, leadership transfer and snapshot durability. */
 import { type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
@@ -42,8 +42,8 @@ export function expectStableLeader(cluster: RaftCluster, windowMs = STABILITY_WI
   const endMs = cluster.nowMs + REMOVAL_WITHIN_MS;
   const isReplaced = cluster.runUntil(isDeposed, REMOVAL_WITHIN_MS);
   cluster.run(Math.max(0, endMs - cluster.nowMs));
-  // A command shows that all follow a new leader, but could remind the old one of what it has left
-  // undone.
+  // Commit only under a new leader, to confirm that all follow it. A command could prompt the old
+  // leader to finish a missed step, hiding the bug.
   const leader = isReplaced ? operator.commit() : firstLeader;
   const { committedConfiguration } = operator;
   cluster.expect(isVoter(committedConfiguration, leader), {
@@ -93,7 +93,8 @@ export const SNAPSHOT_LOST = {
 };
 
 /**
- * Needs running servers with fast disks. From now on, an invariant holds them to their snapshots.
+ * Needs running servers with fast disks. Afterwards an invariant requires their snapshots to
+ * survive any crash.
  */
 export function awaitDurableSnapshots(cluster: RaftCluster): void {
   const { snapshotIndex, restoredIndex, durableSnapshotIndex } = observationsOf(cluster);

@@ -1,6 +1,6 @@
 /**
- * Shows where each server stood when a run failed: most causes are a difference between two of
- * them.
+ * Shows each server's state when a run failed. Most causes appear as a difference between two
+ * servers.
  */
 import { type Diagnosis, type FailedRun, type NodeId, sortNodes } from 'faultlab';
 import { formatConfiguration } from '../checks/configurations.ts';

@@ -18,7 +18,7 @@ import type { RaftCluster, RaftContract } from '../checks/types.ts';
 
 const LONG_OUTAGE_MS = 20_000;
 
-/** No quorum misses a learner, so only its return shows a leader that has given up on it. */
+/** No quorum needs a learner, so only its return reveals that the leader has stopped retrying. */
 function restartLearnerAfterLongOutage(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const { lastSentToMs } = observationsOf(cluster);

@@ -94,7 +94,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
       const firstLeader = operator.change({ voters: operator.initialVoters, learners: [learner] });
       operator.requestChange(firstLeader, membersAfterPromoting(cluster, nonMember));
       const others = isolateGroup(cluster, [learner]);
-      // One more command commits these, so the learner lacks just too many.
+      // `commitMany` adds one more command, so the learner's lag just exceeds `LAG_MAX`.
       const leader = operator.commitMany(LAG_MAX, others);
       operator.requestChange(leader, membersAfterPromoting(cluster, learner));
       cluster.crash(leader);
@@ -271,7 +271,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
       cluster.run(1000);
       cluster.heal();
       const leader = expectStableLeader(cluster);
-      // Nor may it keep the members from electing the next leader.
+      // The removed server must not block the next election either.
       cluster.crash(leader);
       cluster.restart(leader);
       expectStableLeader(cluster);

@@ -51,12 +51,15 @@ function stallInJoint(cluster: RaftCluster): NodeId {
   return leader;
 }
 
-/** The leader's own copy completes the quorum of the joint entry, but only when it is deposed. */
+/**
+ * The leader's own copy completes the quorum of the joint entry, but only after the leader has been
+ * deposed.
+ */
 function deposeDuringFsync(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const firstLeader = addSparesAsLearners(cluster);
   cluster.disk(firstLeader, { fsyncMs: envelope.faults.slowDisk.maxMs });
-  // The joint entry waits for this write, so its own ends after the pause.
+  // The joint entry queues behind this write, so its fsync completes only after the pause.
   operator.propose(firstLeader);
   cluster.run(20);
   const leader = operator.beginChange(() => votersOnly(operator.spares));
@@ -78,7 +81,7 @@ function deposeDuringFsync(cluster: RaftCluster): void {
 function replaceVotersRepeatedly(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const leader = addSparesAsLearners(cluster);
-  // One voter for another is two changes of a single server.
+  // Swapping one voter for another changes two servers, so it needs joint consensus.
   const [replacedVoter, [firstSpare = '', ...otherSpares]] = [
     drawFollower(cluster, leader),
     operator.spares,

@@ -64,7 +64,7 @@ function sendToOldAndNewMember(cluster: RaftCluster, position: SnapshotPosition)
   for (const node of without(voters, isolatedFollower)) operator.snapshot(node, index);
   cluster.heal();
   operator.change({ voters, learners: [lateJoiner] });
-  // A leader may also keep the entries of a snapshot, and send these.
+  // The leader may have sent retained entries instead of its snapshot, so take one here too.
   for (const node of [isolatedFollower, lateJoiner]) operator.snapshot(node, index);
   cluster.run(SNAPSHOT_WITHIN_MS);
   powerFailure(cluster, ...without(operator.initialVoters, isolatedFollower));
@@ -114,7 +114,7 @@ function crashAfterReceiving(cluster: RaftCluster): void {
   operator.commit();
 }
 
-/** A snapshot that is on its way, or whose call has failed, makes no learner ready to vote. */
+/** An in-flight or failed installSnapshot must not count towards a learner's promotion. */
 function loseSnapshotsToLearner(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const { voters, learners } = operator.committedConfiguration;

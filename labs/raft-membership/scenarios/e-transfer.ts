@@ -20,7 +20,7 @@ import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 
 const TARGET_STATES = ['up to date', 'behind', 'under load', 'behind a snapshot'] as const;
-/** With the entries that commit them, these are just under the 100 of the contract. */
+/** With the extra entries from `commitMany`, this stays just under the contract's limit of 100. */
 const MISSED_COMMANDS = 95;
 const TRANSFER_FAULTS = [
   'target is down',
@@ -39,7 +39,7 @@ const FAILED_TRANSFERS = [
 const ALL_FEATURES = { hasJointConsensus: true, hasSnapshots: true, hasTransfers: true };
 /** The transfer targets in order, as indices of the initial voters. The first leader is 0. */
 const TRANSFER_SEQUENCES = [[1, 2], [1, 0], [1], [1, 0, 1], [1, 2, 0]];
-/** A reply matters after the transfer is given up, and before its call times out. */
+/** Chosen so that a reply arrives after the transfer is aborted, but before its RPC times out. */
 const REPLY_DELAYS_MS = [900, 1400];
 
 /** The target has all committed entries, and a timeoutNow would overtake the one that it lacks. */
@@ -81,7 +81,7 @@ function transferDuringSnapshot(cluster: RaftCluster): void {
   cluster.filter(undefined);
 }
 
-/** Nothing is left of a transfer that has been given up, even when it could succeed again. */
+/** An aborted transfer must not resume when its target becomes reachable again. */
 function forceTransferAbort(cluster: RaftCluster, fault: (typeof TRANSFER_FAULTS)[number]): void {
   const operator = operatorOf(cluster);
   const firstLeader = operator.commit();
@@ -101,7 +101,7 @@ function forceTransferAbort(cluster: RaftCluster, fault: (typeof TRANSFER_FAULTS
   operator.commit();
 }
 
-/** Each transfer of a term has a timeout of its own, which needs no command to be noticed. */
+/** Each transfer in a term needs its own timeout, which must fire even if no command arrives. */
 function abortTransferTwice(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const leader = operator.commit();
@@ -116,7 +116,7 @@ function abortTransferTwice(cluster: RaftCluster): void {
   cluster.run(PROGRESS_WITHIN_MS);
   cluster.restart(to);
   cluster.note('two transfers have been given up, and a third follows');
-  // This one outlasts a usual heartbeat, at which a leftover timeout would end it.
+  // This transfer outlasts a typical heartbeat interval, so a stale deadline would abort it.
   transferWithEntryInFlight(cluster, 60);
 }
 
@@ -277,7 +277,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
         );
       cluster.filter(undefined);
       expectLeaderStays(cluster, operator.awaitLeader());
-      // The election of a transfer keeps the rules of any other.
+      // An election started by a transfer must obey the usual election rules.
       delayTimeoutNow(cluster);
       for (let round = 0; round < 3; round++) {
         const currentLeader = operator.commit();

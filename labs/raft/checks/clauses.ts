@@ -35,7 +35,10 @@ const WHILE_CONNECTED = 'While a majority is connected';
 const IN_PART_E = 'In part E';
 const WITHOUT_FAULTS = 'On a calm network';
 
-/** Runs a check on the majority that nobody disturbs, both during faults and after them. */
+/**
+ * Runs a check on the isolated majority during faults, if there is one, and on all nodes after
+ * recovery.
+ */
 const onConnectedMajority = (
   check: (cluster: RaftCluster, nodes: readonly NodeId[]) => void,
 ): Pick<RaftClause, 'whileFaulty' | 'afterRecovery'> => ({

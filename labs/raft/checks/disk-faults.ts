@@ -44,7 +44,10 @@ const faultsAt = (boundary: DiskFault['boundary'], count: number): DiskFault[] =
 export const CRASHES = [...faultsAt('write', 4), ...faultsAt('fsync', 3), ...faultsAt('send', 2)];
 export const FAILED_FSYNCS = faultsAt('failed fsync', 3);
 
-/** Cuts the leader off with entries of its own, which the others replace by fewer. */
+/**
+ * Isolates the leader with uncommitted entries, while the others commit a shorter conflicting
+ * suffix.
+ */
 function divergeLeaderLog(cluster: RaftCluster, { leader }: Roles): void {
   const workload = workloadOf(cluster);
   cluster.isolate(leader);

@@ -1,6 +1,6 @@
 /**
  * Faults of a minority of followers, one after another. The leader keeps its majority, so no
- * election can hide a follower that it has given up on, or a window that it has never freed.
+ * election can mask a leader that stops retrying a follower or leaks its in-flight window.
  */
 
 import { type NodeId, sortNodes } from 'faultlab';
@@ -87,7 +87,8 @@ export const minorityWithout = (cluster: RaftCluster, leader: NodeId) =>
 
 /**
  * Goes through all faults, while commands come. After each, the minority must catch up without a
- * further command. `afterCommand` runs between commands, and `afterFault` once it has caught up.
+ * further command. `afterCommand` runs between commands, and `afterFault` once the minority has
+ * caught up.
  */
 export function injectIntoMinority(
   cluster: RaftCluster,

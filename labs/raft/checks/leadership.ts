@@ -94,7 +94,7 @@ export function expectSteadyState(cluster: RaftCluster, windowMs: number): void 
     evidence: `term ${term} became ${termAfter} within ${windowMs / 1000} s without any fault; ${workload.describe()}`,
   });
   if (cluster.nodes.length !== 3 || requestsPerSecond <= REQUESTS_PER_SECOND_MAX) return;
-  // A short watch may have seen the end of a catch-up, or one heartbeat too many.
+  // A short window may include the end of a catch-up or an extra heartbeat, so measure again.
   if (windowMs < LONG_WINDOW_MS) expectSteadyState(cluster, LONG_WINDOW_MS);
   else
     cluster.fail({

@@ -31,7 +31,8 @@ export function lastPositionOf(args: AppendEntriesArgs | InstallSnapshotArgs): P
 }
 
 /**
- * The request that a reply confirms. A field that a submission has added may turn a snapshot down.
+ * The request that a reply confirms. Any `false` field in an installSnapshot reply counts as a
+ * refusal.
  */
 export function acknowledgedRequestOf(
   m: RaftMessage,

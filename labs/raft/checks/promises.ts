@@ -29,7 +29,7 @@ export class NodePromises {
   /** Whether it has used its log since its boot. Until then it may still be reading it. */
   hasRecovered = false;
   crashedAtMs: number | undefined;
-  /** The end of its log, as far as it has shown it since its boot or has made it durable. */
+  /** The last entry that the node has reported since booting, or else its last durable entry. */
   #lastReportedEntry: StoredEntry | undefined;
   #lastDurableEntry: StoredEntry | undefined;
   /** The last entry that it has made durable and knows to be committed. */

@@ -60,7 +60,8 @@ export class Proposals {
   #expectProposed(node: NodeId, { index, term, command }: RaftOutputs['apply']): void {
     const expected = this.#byPosition.get(term, index);
     if ((expected?.command ?? null) === command) return;
-    // If a no-op stands in the place of a command, that command shows up elsewhere, or never.
+    // Allow a no-op at a command's position: the command either fails this check at another index
+    // or is never applied.
     if (command === null && expected?.command !== '') return;
     const misplacedProposal = command === null ? undefined : this.#byCommand.get(command);
     if (misplacedProposal !== undefined)

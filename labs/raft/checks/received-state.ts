@@ -20,7 +20,10 @@ class ReceivedByNode {
   readonly snapshots: (Position & { readonly arrivalSequence: Sequence })[] = [];
   /** When the fsyncs that are under way began. */
   pendingFsyncs: Sequence[] = [];
-  /** What arrived up to here may be durable: an fsync has followed it, or a crash. */
+  /**
+   * Arrivals up to this sequence number may be durable, because an fsync or a crash has followed
+   * them.
+   */
   syncedUpTo: Sequence = 0;
   failedFsyncAtMs: number | undefined;
 }
@@ -30,11 +33,9 @@ class ReceivedState {
   readonly #proposals = new Map<Command, Sequence>();
   readonly #leaders = new Map<Term, NodeId>();
   #sequence: Sequence = 0;
-  /**
-   * Entries may travel in RPCs that the submission has added, so what has not arrived is unknown.
-   */
+  /** Custom RPCs may carry entries, so the grader cannot tell which entries a node lacks. */
   hasCustomRpcs = false;
-  /** Set by a scenario whose failed fsync is that of a file. No later fsync makes up for that. */
+  /** Set by scenarios that fail a file's fsync, because a retry cannot recover those writes. */
   ignoresFsyncRetries = false;
 
   #stateOf(node: NodeId): ReceivedByNode {

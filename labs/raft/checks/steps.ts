@@ -18,10 +18,9 @@ const SLOW_CLOCK_RATE = 0.25;
 const MAKE_LEADER_WITHIN_MS = 8000;
 
 /**
- * Makes `node` leader of `connectedNodes`, and isolates the rest. The clocks of the others run
- * slowly meanwhile, so that they rarely time out, and their campaigns are not heard; whether they
- * vote for `node` is still for their own rules to decide. Messages matching `shouldDrop` are lost
- * from now on.
+ * Makes `node` leader of `connectedNodes`, and isolates the rest. Meanwhile the other nodes' clocks
+ * run slowly, so that they rarely time out, and their campaigns are dropped. They still decide by
+ * their own rules whether to vote for `node`. Messages matching `shouldDrop` are lost from now on.
  */
 export function makeLeader(
   cluster: RaftCluster,

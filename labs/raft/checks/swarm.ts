@@ -77,7 +77,7 @@ function createSwarm(envelope: Envelope<RaftInput>, clauses: readonly RaftClause
     clauses,
     operate,
     targets: leadersOf,
-    // With one follower at its side, a leader that is cut off still hears somebody.
+    // Partition a leader together with one follower, so that it still gets some replies.
     groups: (cluster) =>
       leadersOf(cluster).flatMap((leader) =>
         cluster.nodes.filter((node) => node !== leader).map((node) => [leader, node]),

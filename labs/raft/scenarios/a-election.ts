@@ -52,7 +52,10 @@ function delayPreVotesPastElection(cluster: RaftCluster, leader: NodeId): void {
   workloadOf(cluster).awaitLeader(cluster.nodes, 5000);
 }
 
-/** Changes leaders until one has led three times. A timer left from an earlier term then shows. */
+/**
+ * Changes leaders until one has led three times. This exposes timers left over from an earlier
+ * term.
+ */
 function electRepeatedly(cluster: RaftCluster): void {
   const awaitAgreedLeader = () =>
     expectAgreedLeader(cluster, cluster.nodes, RECOVERY_ELECTION_WITHIN_MS);
@@ -264,7 +267,8 @@ export const election: readonly Scenario<RaftContract>[] = [
       for (const node of [n1, n2, n3]) cluster.pause(node);
       cluster.run(1100);
       // n1 is heard and wins; n2 learns of it by heartbeats. Then the request of n3 reaches n2. A
-      // node may refuse all votes while it hears a leader, so on even seeds it hears it only once.
+      // node may refuse all votes while it hears a leader, so on even seeds n2 gets only one
+      // heartbeat.
       const deliversOneHeartbeat = cluster.seed % 2 === 0;
       let hasDeliveredHeartbeat = false;
       cluster.filter((m) => {

@@ -33,7 +33,10 @@ function confirmedIndexOf(m: RaftMessage): number {
   return isConfirmed ? lastEntryIndexOf(m.args) : 0;
 }
 
-/** A follower misses three commands. Any two fit into a message, and all three just do not. */
+/**
+ * A follower misses three commands. Any two fit into a message, but all three just exceed its
+ * limit.
+ */
 function expectLongCommandsSplit(cluster: RaftCluster): void {
   const workload = workloadOf(cluster);
   const { leader } = workload.commit();
@@ -448,7 +451,8 @@ export const replication: readonly Scenario<RaftContract>[] = [
     lookAt: 'how much does one AppendEntries carry at most? (handout, The contract)',
     run(cluster) {
       const workload = workloadOf(cluster);
-      // On even seeds it is away from the start, so it also misses the leader's no-op.
+      // On even seeds the follower is isolated from the start, so it also misses the leader's
+      // no-op.
       const isolatedFollower =
         cluster.seed % 2 === 0
           ? cluster.ids.n3
@@ -578,7 +582,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       electAndCommit(cluster, n1);
       cluster.isolate(n1);
       for (let i = 0; i < 22; i++) workload.propose(n1, workload.newCommand(50_000));
-      // The last one fills a batch of most leaders, so that nothing newer travels with it.
+      // The last command fills a typical batch, so no newer entry is sent with it.
       workload.propose(n1, workload.newCommand(250_000));
       const oldLastIndex = workload.state(n1)?.lastLogIndex ?? 0;
       makeLeader(cluster, n2, [n2, n3], (m) => lastEntryIndexOfMessage(m) > 0);

@@ -43,7 +43,10 @@ import type { InstallSnapshotArgs } from '../contract.ts';
 
 const LEADER_CHURN = leaderChurnScenario({ hasCrashes: true, hasSnapshots: true });
 
-/** Lets a snapshot reach a follower that has none of its own there, and has applied further. */
+/**
+ * Delivers a snapshot to a follower that has applied past its index, but has not compacted that
+ * far.
+ */
 function deliverStaleSnapshot(cluster: RaftCluster): void {
   const workload = workloadOf(cluster);
   const leader = workload.awaitLeader();
@@ -71,8 +74,9 @@ function deliverStaleSnapshot(cluster: RaftCluster): void {
 }
 
 /**
- * Commits an entry without `follower`, and gives the others a snapshot of it. If that is sent to
- * the follower, it arrives at `arrivalMs`, and is returned. The follower then gets only heartbeats.
+ * Commits an entry without `follower`, and gives the others a snapshot of it. If the leader sends
+ * that snapshot to the follower, delays it until `arrivalMs` and returns it. All other snapshots
+ * and entries for the follower are dropped.
  */
 function delayNewSnapshot(
   cluster: RaftCluster,
@@ -101,7 +105,10 @@ const carriesLogTo = (node: NodeId, m: RaftMessage) =>
   m.kind === 'request' &&
   (m.method === 'installSnapshot' || lastEntryIndexOfMessage(m) > 0);
 
-/** Loses snapshots for so long that their calls time out, which confirms nothing. */
+/**
+ * Drops snapshots until their RPCs time out. The leader must not treat a timeout as an
+ * acknowledgement.
+ */
 function loseSnapshots(cluster: RaftCluster): void {
   const workload = workloadOf(cluster);
   const follower = firstFollowerOf(cluster, workload.awaitLeader());
@@ -493,7 +500,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       stateMachinesOf(cluster).snapshotEvery = shortLogEnd;
       cluster.run(1500);
       cluster.filter(undefined);
-      // A leader that waits for replies before it sends more has committed in other steps.
+      // A leader that does not pipeline may not have reached the snapshot index, so force a
+      // snapshot.
       if (stateMachinesOf(cluster).latestSnapshots.size === 0)
         stateMachinesOf(cluster).snapshotEvery = 1;
       // What was committed since must be on n2 or on n3.
@@ -548,7 +556,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       // No later snapshot may hide the loss of this one.
       stateMachinesOf(cluster).snapshotEvery = 0;
       crashAtSnapshotReply(cluster, n3);
-      // The extra boot shifts the numbers that a node may give to its files.
+      // The extra boot shifts any generation numbers in the node's file names.
       if (cluster.seed % 2 === 0) bounce(cluster, { node: n3 });
       for (let round = 0; round < 6; round++) {
         cluster.isolate(n3);

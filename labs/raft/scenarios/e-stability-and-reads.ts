@@ -42,7 +42,7 @@ function dropVoteRequests(cluster: RaftCluster): void {
   cluster.note(`${n1} has campaigned in terms that the others have not heard of`);
 }
 
-/** Only its refusals can tell the leader of a lower term why n1 does not follow. */
+/** n1 rejoins with a higher term, which the leader can learn only from n1's refusals. */
 function rejoinWithHigherTerm(cluster: RaftCluster): void {
   const { n1, n2, n3 } = cluster.ids;
   dropVoteRequests(cluster);
@@ -191,14 +191,14 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       const { leader } = workload.commit();
       const rest = without(cluster.nodes, leader);
       for (const node of rest) cluster.cut(node, leader);
-      // Wall clocks must put off neither the resignation nor the pre-votes after it.
+      // Wall clock jumps must delay neither the step-down nor the pre-votes that follow.
       cluster.run(50);
       cluster.jumpClock(leader, -60_000);
       expectSteppedDown(cluster, [leader]);
       cluster.run(50);
       for (const node of rest) cluster.jumpClock(node, -60_000);
       workload.commit({ nodes: rest, withinMs: 5000 });
-      // The next leader hears no majority from its first moment on, only the rest of a minority.
+      // The next leader is partitioned into a minority as soon as it is elected.
       cluster.heal();
       const secondLeader = workload.commit().leader;
       cluster.isolate(secondLeader);

@@ -62,7 +62,8 @@ async function appendWithLateWrite(ctx: RedisContext, ledger: LedgerChecker): Pr
     const isWrite = matchFirstContaining(entry);
     return {
       async before(request) {
-        // A client can rule out a late write: it sends no EXEC, or sees that the connection is gone.
+        // A client can rule out a late write by withholding EXEC or confirming that the connection
+        // is closed.
         mayBeCancelled ||= /\b(multi|client (kill|list))\b/i.test(request.text);
         if (!/^[lr]push /i.test(request.text) || !isWrite(request)) return;
         delayed = request;

@@ -89,7 +89,7 @@ const boundedLoss: ServerScenario<'redis'> = {
     ctx.cluster.links.isolate(next.name);
     ctx.note(`${next.name} is cut off`);
     await expectWritesRejected(ctx, next);
-    // The grace period hides a limit that is only a little too high.
+    // The grace period would hide a slightly excessive limit, so check the setting too.
     const { lagSeconds, description } = await readHardening(next);
     ctx.expect(lagSeconds <= LAG_MAX_SECONDS, {
       ...LOSS_BOUNDED,

@@ -1,4 +1,4 @@
-/** Part A: a client that says no more than it knows. You write this. */
+/** Part A: a client that reports outcomes accurately. You write this. */
 import { MASTER_NAME, type RedisCluster } from 'faultlab/redis';
 import { LEDGER, type Outcome } from './contract.ts';
 

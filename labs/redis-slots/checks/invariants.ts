@@ -4,7 +4,7 @@ import type { RedisClusterContext, RedisServer, Slot } from './slot.ts';
 
 /**
  * Runs `action`. After each of its requests, a client increments these keys of each slot: an
- * existing one, a new one, and the last that the request has named, which may be half copied.
+ * existing one, a new one, and the last key named in the request, which may be mid-migration.
  * An empty slot gets its first key as late as possible: just before it migrates or changes hands.
  */
 export function runUnderLoad(

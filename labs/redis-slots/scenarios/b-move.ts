@@ -52,7 +52,7 @@ async function expectRepaired(
 
 /**
  * Sets a half-migrated slot to STABLE, which orphans the keys that have already moved. Each target
- * gets other keys, because nobody could tell which of two orphaned copies is newer.
+ * gets different keys, because there is no way to tell which of two orphaned copies is newer.
  */
 async function abortMigrationUnsafely(
   ctx: RedisClusterContext,

@@ -13,7 +13,7 @@ export async function moveSlot(cluster: RedisCluster, slot: number, name: string
   cluster.log(`slot ${slot} has to go to ${name}`);
 }
 
-/** Somebody's move did not end well. Afterwards no slot is open, and clients find every key. */
+/** Repairs a failed slot migration. Afterwards no slot is open, and clients find every key. */
 export async function repair(cluster: RedisCluster): Promise<void> {
   // TODO(B): which slots are affected, and where are their keys?
   for (const node of cluster.nodes) {
@@ -22,7 +22,7 @@ export async function repair(cluster: RedisCluster): Promise<void> {
   }
 }
 
-/** Afterwards the node `name` is stopped, and the cluster does not miss it. */
+/** Afterwards the node `name` is stopped, and the cluster works without it. */
 export async function retire(cluster: RedisCluster, name: string): Promise<void> {
   // TODO(B): what does it own, and who knows it?
   cluster.log(`${name} has to go`);

@@ -40,7 +40,7 @@ class AcknowledgementTracker {
     { readonly description: string; readonly atMs: number }
   >();
   isAsync = false;
-  /** Called with a replica that has just answered a request that was old or did not fit. */
+  /** Called when a replica has answered an install or a stale append, or has refused an append. */
   onPossibleLoss: (node: NodeId) => void = () => {};
 
   recordSend({ method, body }: RequestOf<LogMethod>): void {

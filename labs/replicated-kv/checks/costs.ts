@@ -19,7 +19,7 @@ export function expectBoundedDiskUsage(cluster: Cluster, node: NodeId, situation
 }
 
 /**
- * Repeats `round` until the files of a node shrink, which is how a compaction shows in any design.
+ * Repeats `round` until a node's files shrink, which detects compaction in any implementation.
  * Returns the number of rounds, or undefined if `roundsMax` were not enough.
  */
 export function repeatUntilCompacted(

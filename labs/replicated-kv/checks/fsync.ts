@@ -73,7 +73,7 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   }
 
   onDeliver({ kind, method, to, body }: Message, { nowMs }: InvariantContext): void {
-    // Any message may tell of an epoch, also in a field that the student has added.
+    // Any message may carry an epoch, including in a field that the student has added.
     const { epoch } = (body ?? {}) as { readonly epoch?: unknown };
     if (typeof epoch === 'number') recordArrival(this.#epochArrivals, to, epoch, nowMs);
     if (kind === 'reply') return;
@@ -99,7 +99,7 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
     // In mode async a follower may ignore a snapshot until it learns that its own log is wrong.
     if (method === 'install' && !this.#isAsync)
       this.#checkFollowerAck(from, args.snapshot, context);
-    // Any ok is a promise. There is no epoch before the first, so that one needs no record.
+    // Every ok promises to reject older epochs. Epoch 1 has none, so it need not be persisted.
     if (method === 'fence' || method === 'append' || method === 'install')
       if (args.epoch > 1) this.#checkPromise(from, args.epoch, context);
   }

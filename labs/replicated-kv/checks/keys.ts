@@ -12,7 +12,10 @@ const EDGE_CASE_KEYS = new Map([
 
 export type KeyValuePair = readonly [placeholder: string, value: string];
 
-/** Puts that a truthiness test, a separator or a count of characters gets wrong. */
+/**
+ * Puts that break truthiness tests, delimiter-based formats, or code that confuses characters with
+ * bytes.
+ */
 export const EDGE_CASE_PAIRS: readonly KeyValuePair[] = [
   ['empty', 'null'],
   ['separators', '\0\r\n|€🙂\u2028 '],
@@ -36,7 +39,7 @@ export const keyOf = (cluster: Pick<Cluster, 'seed' | 'state'>, placeholder: str
 export const numberedKeys = (count: number): string[] =>
   Array.from({ length: count }, (_, i) => `k${i + 1}`);
 
-/** A value as the model `kv` must see it, in which a key that was never put holds ''. */
+/** Encodes a value for the `kv` model, which reserves '' for a missing key. */
 export const toModelValue = (value: string | null): string =>
   value === '' ? '(empty)' : (value ?? '');
 

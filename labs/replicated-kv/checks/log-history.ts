@@ -1,7 +1,8 @@
 /**
  * Rebuilds the logs of all primaries from appends and applied entries. Index and epoch identify an
- * entry and everything before it, so the values at any position follow, even in mode `async`. A
- * snapshot is compared with these values when it is sent, long before a get would show the damage.
+ * entry and everything before it, so the values at any position can be derived, even in mode
+ * `async`. A snapshot is compared with these values when it is sent, long before a get would show
+ * the damage.
  */
 import type { Cluster, Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';

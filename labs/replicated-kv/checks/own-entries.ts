@@ -7,7 +7,10 @@ import { formatSeconds } from '../../kit/format.ts';
 import { type Entry, type Epoch, VIEW_SERVICE, type View } from '../contract.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
-/** An entry that anybody applies in its own epoch outlives a crash of its primary. */
+/**
+ * An entry applied by any replica during the entry's epoch must survive a crash of that epoch's
+ * primary.
+ */
 export function appliedIsDurableOnPrimary(): Invariant<ReplicatedKvContract> {
   let view: View | undefined;
   /** The last applied entry of each primary, until a later primary may have replaced it. */

@@ -149,8 +149,8 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
         promise: `received an ${method} of epoch ${args.epoch}`,
         response: `said ok, but named ${body.epoch} as the highest epoch that it had promised`,
       };
-    // The fence has overtaken this request, and the sender will count a copy that it did not
-    // report.
+    // If a fence has overtaken this request, the old primary would count a copy that the fence
+    // reply omitted.
     const fence = this.#latestFences.get(from);
     if (!body.ok || !fence || fence.epoch <= body.epoch || logEnd.index <= fence.index)
       return undefined;
@@ -188,7 +188,7 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
         evidence: `at ${formatSeconds(ack.atMs)} ${from} said that it had everything up to index ${ack.index}; at ${timeText} it answered the fence of epoch ${epoch} that its log ended at index ${last.index}`,
         lookAt: 'an entry that is on this disk and not known to be committed: who may count on it?',
       });
-    // A primary's own entries may never have left it.
+    // A primary may hold entries that it never sent.
     if (this.#primaries.get(last.epoch) !== from && !logHistory(context).has(last))
       context.fail({
         kind: 'safety',

@@ -23,7 +23,8 @@ export function mostUpToDatePromoted(): Invariant<ReplicatedKvContract> {
     onEmit(_node, name, view, context) {
       if (name !== 'view') return;
       const reports = reportsByEpoch.get(view.epoch);
-      // A change of the mode announces the same view again, when late reports may have come.
+      // A mode change re-announces the view, possibly after late reports, so check only the first
+      // announcement.
       if (reports === undefined || announcedEpochs.has(view.epoch)) return;
       announcedEpochs.add(view.epoch);
       const primaryReport = reports.find(({ replica }) => replica === view.primary);

@@ -82,7 +82,7 @@ export class SessionWorkload {
     replicaWorkload(this.#cluster).get(client, name, (result) => {
       if (result.ok) {
         const text = `get ${key} → ${JSON.stringify(result.value)}, version ${result.version}`;
-        // The value shows how far the primary was, whatever version it names.
+        // The value's own index is a lower bound, whatever version the primary reports.
         this.#observe(
           Math.max(result.version, this.#putIndexes.get(`${key}=${result.value}`) ?? 0),
           `its get of ${key}`,

@@ -126,7 +126,8 @@ export function putUntilCompacted(
     workload.awaitPendingCalls();
   };
   workload.expectPut(client, 'hot1', `${node} is primary`, FAILOVER_WITHIN_MS);
-  // These come first: an earlier compaction could retain all that the follower lacks.
+  // Exceed `RETAINED_ENTRIES` first, or the primary could still hold every entry that the follower
+  // lacks.
   for (let puts = 0; puts < RETAINED_ENTRIES; puts += PUTS_PER_ROUND) round();
   const roundsMax = PUTS_PER_COMPACTION_MAX / PUTS_PER_ROUND;
   const rounds = repeatUntilCompacted(cluster, { node, roundsMax, round });

@@ -7,7 +7,9 @@ import { EDGE_CASE_STORE_PAIRS } from './keys.ts';
 import { storeWorkload } from './store-workload.ts';
 
 const PUTS_PER_ROUND = 3;
-/** The keys take turns, so that no put of the rounds around a fault overwrites another. */
+/**
+ * Keys are used in rotation, so that puts in the rounds around a fault do not overwrite each other.
+ */
 const KEY_COUNT = 3 * PUTS_PER_ROUND;
 const VALUE_BYTES = 400;
 const ROUNDS_MAX = Math.ceil(PUTS_PER_COMPACTION_MAX / PUTS_PER_ROUND);
@@ -22,7 +24,7 @@ export class StoreRounds {
   constructor(cluster: Cluster, store: NodeId) {
     this.#cluster = cluster;
     this.#store = store;
-    // Nobody puts these keys again, so that only a compaction carries them on.
+    // These keys are never rewritten, so they survive only if compaction preserves them.
     const workload = storeWorkload(cluster);
     for (const [key, value] of EDGE_CASE_STORE_PAIRS) workload.put(store, key, undefined, value);
     workload.awaitPendingCalls(store);
@@ -40,7 +42,10 @@ export class StoreRounds {
     }
   }
 
-  /** Returns the number of rounds, or undefined for a store whose files never grow. */
+  /**
+   * Returns the number of rounds, or undefined if the files stay within the limit without ever
+   * shrinking.
+   */
   putUntilCompacted(afterRound: () => void = () => {}): number | undefined {
     const [cluster, node] = [this.#cluster, this.#store];
     const round = () => {

@@ -34,7 +34,7 @@ function beginSeries(cluster: Cluster, input: SeriesInput<StoreKind>, draw: Draw
 function prepare(cluster: Cluster): void {
   const workload = storeWorkload(cluster);
   cluster.onBoot((store) => {
-    // Later puts would hide what is lost.
+    // Read now, because later puts would mask lost data.
     cluster.after(0, () => {
       for (const key of HOT_KEYS) workload.get(store, key);
     });

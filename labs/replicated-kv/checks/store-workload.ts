@@ -276,7 +276,7 @@ export class StoreWorkload {
         cluster.disarm(store);
         cluster.run(DOWNTIME_MS);
         cluster.restart(store);
-        // Later puts would hide what is lost.
+        // Read now, because later puts would mask lost data.
         for (const key of numberedKeys(keys)) this.get(store, key);
       } else if (
         activeCallers > 0 &&

@@ -58,7 +58,10 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
   }
 }
 
-/** A store that refuses puts after a disk error of this boot has not got over that error. */
+/**
+ * If a store refuses puts after a disk error since its last boot, hints that it has not recovered
+ * from that error.
+ */
 function diagnoseRefusal(trace: Trace, store: NodeId): Diagnosis | undefined {
   const diagnosis = diagnoseFiles(trace, store);
   const last = trace.findLast(

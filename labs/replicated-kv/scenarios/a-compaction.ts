@@ -22,7 +22,8 @@ const CASES = [
   { crashMode: 'lose', failures: [0], laterRounds: 0, reboots: true },
   { crashMode: 'torn', failures: [0], laterRounds: 1, reboots: false },
   { crashMode: 'keep', failures: [0, 1], laterRounds: 1, reboots: true },
-  // One fsync succeeds. That may get a put acknowledged, but no later one makes up for it.
+  // One fsync succeeds, which may get a put acknowledged. The next ones fail, so they cannot mask a
+  // premature acknowledgement.
   { crashMode: 'lose', failures: [0, 1, 3, 4, 5, 6, 7, 8, 9, 10], laterRounds: 1, reboots: true },
 ] as const;
 
@@ -96,7 +97,7 @@ export const compactionFaults: Scenario<ReplicatedKvContract> = {
       workload.readAllKeys(store);
       cluster.run(DISK_RECOVERY_MS);
       workload.expectPut(store, 'when the disk worked again');
-      // The next compaction meets what this one has left behind.
+      // The next compaction must cope with files left by the interrupted one.
       if (compacts) driver.putUntilCompacted();
       workload.powerCycle(store);
       workload.readAllKeys(store);

@@ -8,7 +8,7 @@ import { storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 import type { StoreGet, StorePut } from '../contract.ts';
 
-/** The first of the offsets from the end of a record at which each seed tears a batch. */
+/** Each seed's first tear offset, relative to the end of a record. */
 const TORN_WRITE_OFFSETS = [-4, 5, 14, 23];
 const OFFSETS_PER_SEED = 9;
 const RANDOM_TORN_WRITES = 25;
@@ -40,7 +40,7 @@ const ALL_OR_NOTHING_RULE =
 const isCorrupt = (reply: StorePut | StoreGet | undefined) =>
   reply?.ok === false && reply.error === 'corrupt';
 
-/** Checks that a store answers a put and all gets with `corrupt`, or none. Returns which it is. */
+/** Checks that a put and all gets return `corrupt`, or that none does. Returns true if they do. */
 function expectAllOrNothing(cluster: Cluster, store: NodeId): boolean {
   const workload = storeWorkload(cluster);
   const isIntact = store === cluster.ids.s1;

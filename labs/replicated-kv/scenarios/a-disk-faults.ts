@@ -58,7 +58,7 @@ export const diskFaultScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.disk(s1, { fsyncMs: 2 });
       cluster.run(1);
       for (let round = 0; round < 6; round++) {
-        // The recovery from one failed fsync may hit the next: on the file, its copy or the
+        // A second fsync may fail during recovery from the first: on the file, its copy or the
         // directory.
         const ordinals = FAILING_FSYNCS[round % FAILING_FSYNCS.length] ?? [1];
         cluster.after(cluster.draw.real(0, 30), () => workload.failFsyncs(s1, ordinals));

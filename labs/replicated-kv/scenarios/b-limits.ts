@@ -69,8 +69,8 @@ const INSTALL_FAULTS: readonly (readonly Fault[])[] = [
 
 /**
  * The first snapshot for `follower` arrives after a second one, and after entries that the follower
- * has confirmed and compacted. Nothing else reaches it by then, so its disk shows what the late one
- * has done.
+ * has confirmed and compacted. All other messages to it are dropped by then, so its disk shows the
+ * effect of the stale snapshot.
  */
 function deliverInstallLate(cluster: Cluster<ReplicatedKvContract>, follower: NodeId): void {
   const workload = replicaWorkload(cluster);
@@ -150,7 +150,7 @@ function installDuringFailingFsync(cluster: Cluster<ReplicatedKvContract>, follo
   powerCycle(cluster, follower);
 }
 
-/** The ways in which a snapshot and entries pass each other. */
+/** Races between a snapshot and log entries. */
 const REORDERINGS: readonly Fault[] = [
   duplicateAppendLate,
   installDuringFailingFsync,
@@ -214,7 +214,7 @@ export const replicationLimitScenarios: readonly Scenario<ReplicatedKvContract>[
       workload.expectPut(c1, 'k1', 'all replicas are well');
       for (const [i, fault] of caseOf(cluster, INSTALL_FAULTS).entries()) {
         cluster.isolate(n3);
-        // Nobody puts these keys again, so that only snapshots carry them on.
+        // These keys are never rewritten, so they survive only if snapshots preserve them.
         workload.put(c1, `cold${i}`);
         if (i === 0)
           for (const [key, value] of EDGE_CASE_PAIRS) workload.put(c1, key, undefined, value);

@@ -71,12 +71,12 @@ function deliverFenceLate(
   cluster.run(500);
 }
 
-/** Long enough for a poll, and so short that the view service still waits for the answer. */
+/** Longer than a poll interval, but shorter than the view service's timeout for a fence. */
 const FENCE_DELAY_MS = 80;
 
 /**
  * A replica learns that it is primary `viewLagMs` after the next fence has reached it, or before if
- * that is negative. The third replica misses this fence, and would still follow it.
+ * that is negative. The third replica misses this fence, and would still follow that primary.
  */
 function fenceDuringTakeover(cluster: Cluster<ReplicatedKvContract>, viewLagMs: number): void {
   const workload = replicaWorkload(cluster);
@@ -359,7 +359,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
         n5,
         secondPrimary,
       );
-      // In these runs a snapshot is the first that n5 hears of the new epoch.
+      // In these runs n5 first learns of the new epoch from a snapshot.
       if (cluster.seed % 3 === 2) cutLink(cluster, secondPrimary, n5);
       workload.expectPut(c2, 'k2', `${secondPrimary} has replaced ${n1}`, FAILOVER_WITHIN_MS);
       if (cluster.seed % 3 !== 1) {

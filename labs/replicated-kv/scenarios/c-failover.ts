@@ -130,7 +130,7 @@ const FAULTS = [
   'failFsync',
 ] as const;
 
-/** For a while `node` hears how far the log is committed, but gets none of the entries. */
+/** For a while `node` receives the commit index, but none of the entries. */
 function dropEntriesTo(cluster: Cluster<ReplicatedKvContract>, node: NodeId): void {
   cluster.note(`the appends to ${node} that have entries are lost for a while`);
   cluster.filter(({ kind, method, to, body }) =>
@@ -158,8 +158,8 @@ function rebootDuringTakeover(cluster: Cluster<ReplicatedKvContract>): void {
 }
 
 /**
- * A failed fsync makes the primary write a new log. Before it hears its view again, it sends an
- * entry, loses that in a crash, and is back at once.
+ * A failed fsync makes the primary rewrite its log. Before it next receives the view, it replicates
+ * an entry, loses its own copy in a crash, and restarts at once.
  */
 function rebootAfterRewrite(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
@@ -180,8 +180,9 @@ function rebootAfterRewrite(cluster: Cluster<ReplicatedKvContract>): void {
 }
 
 /**
- * A paused primary finds many puts, and then a snapshot of its successor that ends among their
- * entries. The fsync of these entries fails, so it writes a new log, from which it then boots.
+ * A paused primary resumes to many queued puts, followed by a snapshot from its successor that
+ * covers some of their indexes. The fsync of the puts fails, so it rewrites its log, and later
+ * boots from that log.
  */
 function replaceUnwrittenTail(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
@@ -596,7 +597,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(c1, 'k1', 'all is well');
       for (let round = 0; round < 3; round++) {
-        // A compaction must keep whatever tells a replica that it has been primary of this epoch.
+        // Compaction must preserve the record that a replica has been primary in this epoch.
         if (round === cluster.seed % 3) putUntilCompacted(cluster, c1);
         const { primary } = workload;
         // The entry is on its way to the others, and not yet on the disk of the primary.

@@ -15,14 +15,15 @@ import { VIEW_SERVICE } from '../contract.ts';
 
 /** The view service names the next primary this long after a fence that one replica ignores. */
 const FENCE_TIMEOUT_MS = 200;
-/** The followers get the fence this late, which just leaves them the time to promise. */
+/** Delays the fence to the followers, leaving them just enough time to promise. */
 const FENCE_DELAY_MS = 188;
-/** Replies to what the old primary sends this long after the fence are held back. */
+/** Replies to the old primary are delayed, starting this long after the fence. */
 const ACK_DELAY_START_MS = 170;
 
 /**
- * Replaces n1 within a fraction of an RPC timeout. The last answers that confirm n1 are held back,
- * and arrive `delayMs` after the new view: after a put to the new primary, and after gets to n1.
+ * Replaces n1 within a fraction of an RPC timeout. The last acknowledgements of n1's leadership are
+ * delayed, and arrive `delayMs` after the new view: after a put to the new primary, and after gets
+ * to n1.
  */
 function delayAcksPastFailover(cluster: Cluster<ReplicatedKvContract>, delayMs: number): void {
   const workload = replicaWorkload(cluster);
@@ -103,7 +104,8 @@ function leadMinority(
 ): void {
   const { c1, c2, c3, n1, n2, n3, n4, n5 } = cluster.ids;
   const { count, valueBytes, reboots } = tail;
-  // Without a tail, n1 never hears n5, and its very first get waits until it is given up.
+  // Without a tail, n1 is cut off from n5 from the start, and its first get blocks until it times
+  // out.
   const isFirstGet = count === 0;
   if (isFirstGet) cutLink(cluster, n1, n5);
   const workload = startInMode(cluster, 'quorum');
@@ -111,7 +113,7 @@ function leadMinority(
   workload.expectPut(c1, 'k1', situation);
   if (isFirstGet) workload.expectPut(c3, 'k1', situation);
   else workload.expectGet(c3, 'k1', situation);
-  // n2 goes on confirming n1, and a long tail that the next primary will replace.
+  // n2 keeps acknowledging n1's appends, including a tail that the next primary will overwrite.
   cluster.partition([n1, n2, c1, c3], [n3, n4, n5, VIEW_SERVICE, c2]);
   for (let i = 1; i <= count; i++)
     workload.put(c1, `tail${i}`, undefined, workload.newValue(valueBytes));
@@ -146,8 +148,9 @@ function leadMinority(
 }
 
 /**
- * A primary takes several polls to begin. Later, while one follower still answers its heartbeats,
- * it gets an append of its successor. Nothing that it has started may pass these entries on.
+ * A primary's takeover spans several view polls. Later, while one follower still answers its
+ * heartbeats, it gets an append from its successor. No leftover replication task may forward these
+ * entries.
  */
 function deposeIdlePrimary(cluster: Cluster<ReplicatedKvContract>): void {
   const { c1, n1 } = cluster.ids;
@@ -167,7 +170,7 @@ function deposeIdlePrimary(cluster: Cluster<ReplicatedKvContract>): void {
 
 /**
  * Figure 8 of the Raft paper: a put is on n1 and n5. The next primary overwrites it on n1 alone, and
- * n5 then commits it. So n1 must not have told the client that it was not done.
+ * n5 then commits it. So n1 must not have reported a definite failure to the client.
  */
 function commitOverwrittenPut(cluster: Cluster<ReplicatedKvContract>): void {
   const { c1, c2, c3, n1, n2, n3, n4, n5 } = cluster.ids;

@@ -36,7 +36,7 @@ import { type Mode, VIEW_SERVICE } from '../contract.ts';
 
 const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
 
-/** Whose disks are slow, and who never hears of the next epoch and so helps the old primary. */
+/** The nodes with slow disks, and the node that misses the fence and so stays in the old epoch. */
 const RACES = [
   { slowNodes: ['n2', 'n3'], unfencedNode: 'n1' },
   { slowNodes: ['n1'], unfencedNode: 'n3' },
@@ -68,7 +68,9 @@ const OUTAGE_MS = 20_000;
 /** Enough for epochs of two digits. */
 const CLEAN_FAILOVERS = 11;
 
-/** Loses the polls of the primary until the next view, heals all links, and returns its primary. */
+/**
+ * Drops the primary's polls until the view changes, heals all links, and returns the new primary.
+ */
 function replacePrimary(cluster: Cluster<ReplicatedKvContract>): NodeId {
   const { primary, view } = replicaWorkload(cluster);
   cluster.filter(({ method, from }) =>
@@ -81,7 +83,8 @@ function replacePrimary(cluster: Cluster<ReplicatedKvContract>): NodeId {
 }
 
 /**
- * The first snapshot for each diverged replica arrives when it has long caught up and compacted.
+ * Delays each diverged replica's first snapshot until long after the replica has caught up and
+ * compacted.
  */
 function deliverRollbacksLate(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
@@ -240,9 +243,9 @@ function rollBack(
 }
 
 /**
- * While entries wait for the disk of `stalledNode`, the next primary replaces them by entries that
- * never reach its own disk. No commit index of the old epoch holds for these. A node that has
- * missed an epoch refuses the first append, so it is heard although its disk is stalled.
+ * While entries await an fsync on `stalledNode`, the next primary overwrites them with entries that
+ * it never persists itself. The old epoch's commit index does not apply to the new entries. A node
+ * that has missed an epoch rejects the first append, so it replies despite its stalled disk.
  */
 function rollBackDuringWrite(
   cluster: Cluster<ReplicatedKvContract>,
@@ -258,7 +261,8 @@ function rollBackDuringWrite(
     [n3, n4, n5, VIEW_SERVICE, c2],
   ];
   cluster.partition(...sides);
-  // What the stalled node has not answered is sent again, with a commit index that covers it.
+  // Entries that the stalled node has not acknowledged are resent, with a commit index that covers
+  // them.
   cluster.failFsyncs(stalledNode, envelope.longestFaultMs);
   for (let i = 1; i <= 10; i++) workload.put(c1, `lost${i}`);
   awaitNextView(cluster, 1);
@@ -292,7 +296,10 @@ function rollBackDuringWrite(
   rebootAndRecover(cluster, primary);
 }
 
-/** n1 has compacted lost puts, so it needs a snapshot, and its log is longer than that. */
+/**
+ * n1 has compacted lost puts, so it needs a snapshot, and its log extends past the snapshot's
+ * index.
+ */
 function rollBackBeforeCrash(cluster: Cluster<ReplicatedKvContract>): void {
   const { c1, c2, n1, n2, n3, n4, n5 } = cluster.ids;
   const workload = startInMode(cluster, 'async');
@@ -407,7 +414,7 @@ export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         workload.awaitPendingCalls();
         workload.expectGet(c2, 'k1', `the ${droppedKind} of a put was lost`, c1);
       }
-      // c1 still asks n1. If that passes puts on to the new primary, it hears no answer.
+      // c1 still sends to n1. If n1 forwards the put to the new primary, the reply is dropped.
       workload.expectPut(c1, 'k1', 'nothing is lost any more');
       cluster.isolate(n1);
       replacePrimary(cluster);

@@ -80,7 +80,7 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(1);
       for (const replica of [n3, n2, n3]) sessions.read(c1, 'k1', replica);
       workload.awaitPendingCalls();
-      // Neither a refusal nor another key lets the session forget its put.
+      // The session must remember its put after a refused read, and after a read of another key.
       for (const key of ['k1', 'k2']) sessions.read(c1, key, n3);
       workload.awaitPendingCalls();
       // These reads may be waiting at n3 when it catches up.

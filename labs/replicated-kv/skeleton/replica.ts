@@ -17,7 +17,7 @@ import type {
 } from './contract.ts';
 import { VIEW_SERVICE } from './contract.ts';
 
-/** How often the view service is asked. It expects at least two questions in 400 ms. */
+/** How often the view service is polled. It expects at least two polls in 400 ms. */
 const ASK_EVERY_MS = 50;
 
 export default class Replica implements ReplicaLike {

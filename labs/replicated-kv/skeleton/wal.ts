@@ -4,9 +4,9 @@ import type { Disk } from 'faultlab/node';
 export interface WalOptions<Item> {
   readonly disk: Disk;
   readonly file: string;
-  /** What must be in a new log that replaces this one: everything that is safe so far. */
+  /** The records for a new log that replaces this one: everything that is durable so far. */
   checkpoint(): readonly Item[];
-  /** These records are safe, in the order in which they were appended. */
+  /** Called with records that have become durable, in append order. */
   durable(records: readonly Item[]): void;
 }
 
@@ -27,7 +27,7 @@ export class Wal<Item> {
     return [];
   }
 
-  /** Resolves when the record is safe. @throws {DiskError} when it cannot be made safe */
+  /** Resolves when the record is durable. @throws {DiskError} when it cannot be made durable */
   async append(record: Item): Promise<void> {
     // TODO(A): use one fsync for all waiting records.
     // TODO(A): after a failed fsync, which bytes are where?

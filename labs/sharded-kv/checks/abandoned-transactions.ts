@@ -1,6 +1,7 @@
 /**
- * Steps in which a transaction across the groups `p` and `q` loses its client. No retry then
- * finishes the groups' work for them. Each step returns the keys that it has appended to.
+ * Steps in which a transaction across the groups `p` and `q` loses its client. The groups must then
+ * resolve it without the help of client retries. Each step returns the keys that it has appended
+ * to.
  */
 import type { Cluster } from 'faultlab';
 import { without } from '../../kit/nodes.ts';

@@ -6,7 +6,7 @@ import type { ShardedKvContract } from './types.ts';
 export const REQUESTS_PER_SECOND_MAX = 80;
 export const IDLE_MESSAGES_PER_SECOND_MAX = { all: 200, betweenGroups: 10 };
 
-/** Checks for a second that these clients, which wait, do not flood. It takes over the filter. */
+/** Checks the request rate of these blocked clients for one second. Replaces the message filter. */
 export function expectNoFlood(
   cluster: Cluster<ShardedKvContract>,
   clients: readonly NodeId[],
@@ -31,7 +31,7 @@ export function expectNoFlood(
   }
 }
 
-/** Checks for `seconds` that a cluster at rest sends little. It takes over the filter. */
+/** Checks the message rate of an idle cluster for `seconds`. Replaces the message filter. */
 export function expectLowIdleTraffic(cluster: Cluster<ShardedKvContract>, seconds: number): void {
   const messageCounts = { all: 0, betweenGroups: 0 };
   cluster.filter((message) => {

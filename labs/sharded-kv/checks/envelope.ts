@@ -31,7 +31,8 @@ export type ShardInput = {
 type OperationMixes = readonly ShardInput['kinds'][];
 
 /**
- * Each mix has changes of its own, as a run that draws only some mixes should still move shards.
+ * Most mixes include configuration changes, so that a run that draws only some mixes still moves
+ * shards.
  */
 export const MIGRATION_MIXES: OperationMixes = [
   ['append', 'append', 'get', 'move'],

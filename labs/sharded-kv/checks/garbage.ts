@@ -7,7 +7,7 @@ import { observedState, shardsOwnedBy } from './observed-state.ts';
 import { expectRetries } from './retries.ts';
 import type { ShardedKvContract } from './types.ts';
 
-/** How soon its old owner deletes a moved shard, once all can hear each other. */
+/** The deadline for the old owner to delete a moved shard, once the network has healed. */
 export const DELETED_WITHIN_MS = 2000;
 /** A dump of every replica is too costly to take after each event. */
 const POLL_MS = 20;

@@ -34,7 +34,10 @@ export function expectUnaffected(
   cluster.run(1);
 }
 
-/** Runs an operation while the controllers are down. Its client must have done the same before. */
+/**
+ * Runs an operation while the controllers are down. Its client must already have cached the
+ * configuration.
+ */
 export function expectNoNeedOfControllers(cluster: Cluster<ShardedKvContract>, probe: Probe): void {
   crashAll(cluster, nodesOf(cluster, CONTROLLERS));
   expectUnaffected(cluster, probe, 'the controllers are down, no shard has moved');

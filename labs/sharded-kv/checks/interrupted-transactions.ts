@@ -39,7 +39,10 @@ const RESEND_MS = 1500;
 export const SHORT_OUTAGE_MS = 4000;
 /** Enough for a leader to hear of a configuration, and too little for it to step down. */
 const STALL_MS = 200;
-/** A client that retries quickly is cut off after this many, to keep the run within its events. */
+/**
+ * A client that retries quickly is cut off after this many messages, to stay within the event
+ * limit.
+ */
 const CONTENDER_MESSAGES_MAX = 100;
 const SHARD_BY_PARTICIPANT = { p: 0, q: 8 };
 
@@ -151,7 +154,7 @@ function contendDuringOutage(cluster: Cluster<ShardedKvContract>, lockedKey: str
   );
 }
 
-/** Runs two transactions on shards without locks. The second needs the locks of the first gone. */
+/** Runs two transactions on unlocked shards. The second needs the first to release its locks. */
 function transactWithGroupR(cluster: Cluster<ShardedKvContract>, side: Participant): void {
   const { c9 } = cluster.ids;
   const txns = transactionWorkload(cluster);
@@ -196,7 +199,7 @@ function startReaders(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys):
   timestampWorkload(cluster).snapshot(c7, [p.lower, q.lower, p.upper, q.upper]);
 }
 
-/** Returns the check of the put and the cas, which a history of appends cannot hold. */
+/** Returns a separate check for the put and the cas, which a list-append history cannot express. */
 function startWriters(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys): () => void {
   const { c2, c4, c5, c6 } = cluster.ids;
   const workload = shardWorkload(cluster);
@@ -290,8 +293,8 @@ export function decideByStaleConfig(
 export type ConcurrentChange = 'nothing' | 'moves' | 'split';
 
 /**
- * The messages of two transactions arrive again, while a third one of their client holds one of
- * their keys. Another key was only read, so a late request to lock it finds it unchanged.
+ * Redelivers the messages of two transactions while the same client's third transaction has one of
+ * their keys locked. Another key was only read, so a late request to lock it finds it unchanged.
  */
 export function redeliverOldMessages(
   cluster: Cluster<ShardedKvContract>,
@@ -307,9 +310,9 @@ export function redeliverOldMessages(
   // Undisturbed transactions first, after which everybody knows the leaders.
   txns.transactAndWait(c1, appendToBoth());
   txns.transactAndWait(c3, [get(p.lower), get(q.upper)]);
-  // A request that is much later may be refused as clock skew, but moves take their time.
+  // A longer delay risks a clock-skew refusal, but moves and splits need the extra time.
   const arrivalMs = cluster.nowMs + (concurrentChange === 'nothing' ? 480 : 2000);
-  // A copy of a decision would remind a shard of what it may have lost in a move or a split.
+  // A duplicate decision would mask transaction state that a shard lost in a move or a split.
   const duplicatesMax = concurrentChange === 'nothing' ? Infinity : 1;
   withLateDuplicates(cluster, { arrivalMs, duplicatesMax }, () => {
     txns.transactAndWait(c1, [txns.append(p.lower), get(q.read)]);
@@ -332,8 +335,9 @@ export function redeliverOldMessages(
 }
 
 /**
- * All requests of a transaction arrive again, and then the first one of its client's next
- * transaction. With the usual protocol, an old decision precedes a newer prepare that is over too.
+ * Redelivers all cross-group requests of a transaction, then the first request of the client's next
+ * transaction. With the usual protocol, an old decision precedes the prepare of a newer, already
+ * decided transaction.
  */
 export function prepareAfterOlderDecision(
   cluster: Cluster<ShardedKvContract>,
@@ -355,7 +359,7 @@ export function prepareAfterOlderDecision(
 }
 
 /**
- * A shard of `p` moves just as a client hands in the writes of a transaction. `p` commits nothing
+ * A shard of `p` moves just as a client submits the writes of a transaction. `p` commits nothing
  * meanwhile, so it may apply that request and the configuration in one batch.
  */
 export function moveAtBegin(cluster: Cluster<ShardedKvContract>, round: number): string[] {
@@ -384,7 +388,8 @@ export function moveAtBegin(cluster: Cluster<ShardedKvContract>, round: number):
 /**
  * A shard of `p`, whose clocks are ahead, has prepared at a timestamp in the reader's future and
  * does not hear the decision. If the client is told of the commit meanwhile, a snapshot of that
- * shard must show it. So must a read at the time at which the other shard shows it.
+ * shard must show it. So must a read at a timestamp at which the commit is visible in the other
+ * shard.
  * `earlierKey`, of the same shard, is written just before. No lock may hide that write.
  */
 export function snapshotAfterCommit(

@@ -63,7 +63,8 @@ export function endPartition(cluster: Cluster<ShardedKvContract>): void {
 
 /**
  * Runs `begin`. The node that gets the message of `step` can no longer reach its own group, and
- * soon crashes. So what it tells others meanwhile is in no log. It stays down.
+ * soon crashes. It can still answer other groups meanwhile, but cannot commit anything. It stays
+ * down.
  */
 export function deposeAt(
   cluster: Cluster<ShardedKvContract>,
@@ -89,7 +90,8 @@ export function deposeAt(
 }
 
 /**
- * Lets `p` and `q` take a snapshot, and cuts the power, so that the snapshots are all they know.
+ * Makes `p` and `q` take a snapshot, and cuts the power, so that they must recover from the
+ * snapshots.
  * The last two clients fill the logs. Nothing waits for them: before part D, a move may hold them
  * up.
  */
@@ -123,7 +125,8 @@ export function restartFromSnapshots(cluster: Cluster<ShardedKvContract>): void 
 
 /**
  * Duplicates the requests between groups that are sent during `action`. The copies arrive just
- * before `arrivalMs`, the last one first, so that no later message undoes what an earlier one does.
+ * before `arrivalMs`, in reverse order, so that a later protocol step cannot undo the damage of an
+ * earlier one.
  */
 export function withLateDuplicates(
   cluster: Cluster<ShardedKvContract>,

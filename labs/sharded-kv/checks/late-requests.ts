@@ -83,8 +83,8 @@ function completeAndIsolateLeader(
     () => isAnswered || !workload.isBusy(client),
     LEADER_UNREACHABLE_MS_MAX + ANSWER_WITHIN_MS,
   );
-  // The cut hides the commit from the followers. Once restarted, the old leader turns the client
-  // away at once.
+  // The cut hides the commit from the followers. Once restarted, the old leader rejects the
+  // client's requests at once.
   cutBetween(cluster, [leader], followers);
   cluster.crash(leader);
   cluster.restart(leader);

@@ -9,7 +9,7 @@ import { expectRetries } from './retries.ts';
 import type { ShardedKvContract } from './types.ts';
 import { ANSWER_WITHIN_MS, type ClientOperation, shardWorkload } from './workload.ts';
 
-/** Longer than any time after which a program is likely to forget a client. */
+/** Longer than any likely session timeout. */
 const CLIENT_SILENCE_MS = 65_000;
 /** Enough for a slow backoff to show. It costs little, as only one client runs. */
 const BLACKOUT_MS = 5 * 60_000;
@@ -20,9 +20,10 @@ interface Request {
 }
 
 /**
- * Lets a client hear nothing for a minute after its operation is done. Its retry then goes to a
- * leader that knows of the operation only from a snapshot. `runOtherClients` must make `group`,
- * which has three nodes, take one. It runs at the beginning and at the end of the minute.
+ * Drops all replies to a client for a minute after its operation is applied. Its retry then goes to
+ * a leader that knows of the operation only from a snapshot. `runOtherClients` must make `group`,
+ * which has three nodes, take a snapshot. It is called at the beginning and at the end of the
+ * minute.
  */
 export function dropRepliesForAMinute(
   cluster: Cluster<ShardedKvContract>,

@@ -15,7 +15,7 @@ interface Outage {
   readonly deliveredMax?: number;
 }
 
-/** Work that the outage holds up, and its limit once the outage is over. */
+/** Work that the outage blocks, and its deadline once the outage is over. */
 interface BlockedWork {
   readonly ruleId: string;
   /** Such as `the move of shard 3`. */
@@ -24,7 +24,9 @@ interface BlockedWork {
   readonly isPending: () => boolean;
 }
 
-/** Runs the outage, and checks that the work is retried often enough. It takes over the filter. */
+/**
+ * Runs the outage, and checks that the work is retried often enough. Replaces the message filter.
+ */
 export function expectRetries(
   cluster: Cluster<ShardedKvContract>,
   { durationMs, isAttempt, deliveredMax = 0 }: Outage,

@@ -16,7 +16,7 @@ import { shardWorkload } from './workload.ts';
 
 /** Slow replication gives a new leader time to act before it has applied its predecessor's log. */
 const SLOW_REPLICATION_MS = 60;
-/** How long after the election requests for votes are lost, so that the decision overtakes them. */
+/** How long prepares are dropped after the election, so that the decision overtakes them. */
 const VOTES_LOST_MS = 600;
 /** How long the decision stays unacknowledged after that, which keeps the record alive. */
 const ACKNOWLEDGEMENTS_LOST_MS = 1000;
@@ -89,7 +89,7 @@ function crashAtNextEntry(cluster: Cluster<ShardedKvContract>, leader: NodeId): 
   const appliedIndex = () => observedState(cluster).groups.get(groupOf(leader))?.index;
   const indexBefore = appliedIndex();
   cluster.runUntil(() => appliedIndex() !== indexBefore, STEP_WITHIN_MS);
-  // What it has sent since it applied the entry would tell its followers of the commit.
+  // Cut the leader's links, as its in-flight messages would tell its followers of the commit.
   const notifiesOthers = caseOf(cluster, [false, true]);
   const cutOffNodes = notifiesOthers ? nodesOf(cluster, groupOf(leader)) : cluster.nodes;
   cutBetween(cluster, [leader], without(cutOffNodes, leader));

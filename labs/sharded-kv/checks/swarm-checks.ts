@@ -32,7 +32,9 @@ function reachesMajorities(
   );
 }
 
-/** Checks that moves end and every key can be written, though minorities and clients are away. */
+/**
+ * Checks that moves finish and writes succeed while minorities and other clients are unreachable.
+ */
 export function expectMajoritiesServe(
   cluster: Cluster<ShardedKvContract>,
   connectivity: Connectivity,

@@ -1,6 +1,6 @@
 /**
  * The workload of the swarm: series of operations of all parts. Each of the three workloads has
- * keys of its own, in the same shards, because each judges what its keys hold by another model.
+ * keys of its own, in the same shards, because each checks its values against a different model.
  */
 import type { Cluster, Draw, NodeId } from 'faultlab';
 import { type Change, MAX_OFFSET_MS, type Step, shardIn } from '../contract.ts';

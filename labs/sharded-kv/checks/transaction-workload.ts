@@ -253,7 +253,8 @@ export class TransactionWorkload {
   }
 
   expectSerializable(lookAt?: string): void {
-    // The client of a rejected transaction has gone on, so that one has no place in its order.
+    // A client continues after a rejection, so exclude the rejected transaction from its session
+    // order.
     const rejected = this.#rejected.map((call, i) => ({ ...call, client: `${call.client}/${i}` }));
     const pending = [...this.#pending.values(), ...rejected].map(({ client, steps, callAt }) => {
       const input = steps.map(inputOf);

@@ -128,7 +128,8 @@ const configIn = (command: unknown): Config | undefined =>
   Object.values(command ?? {}).find((member) => Array.isArray(member?.shards));
 
 /**
- * Entries that bring one of the keys into a group, or that change which of their shards it serves.
+ * Entries that install one of the keys in a group, or that move or split the shard of one of the
+ * keys.
  */
 function migrationEntries(store: StoreTrace, keys: readonly string[]): AppliedStep[] {
   const internalEntries = store.entries.filter(

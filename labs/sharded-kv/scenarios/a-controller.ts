@@ -123,7 +123,7 @@ function queryDuringRecovery(cluster: Cluster<ShardedKvContract>): void {
   workload.settle();
 }
 
-/** The ways in which A8 brings a request back. */
+/** The ways in which A8 redelivers a request. */
 const REDELIVERIES = ['behind the next', 'once it is possible', 'after a minute'] as const;
 
 /** The faults that are injected on the controllers. */

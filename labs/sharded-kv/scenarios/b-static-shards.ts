@@ -210,7 +210,8 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         else requests++;
         return undefined;
       });
-      // One kind to a run, or the average would hide a kind that takes more requests.
+      // Use one kind of operation per run, or the average would hide a kind that takes more
+      // requests.
       const kind = caseOf(cluster, OPERATION_KINDS);
       runClosedLoop(cluster, cluster.clients, { ms: 1200 }, (client, next) => {
         const value = workload.newValue();

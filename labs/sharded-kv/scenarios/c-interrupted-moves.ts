@@ -63,7 +63,10 @@ function expectMoveRetries(cluster: Cluster<ShardedKvContract>, shard: Shard): v
   );
 }
 
-/** Moves a shard back just after its old owner has heard from the controllers: the longest wait. */
+/**
+ * Moves a shard back just after its old owner has polled the controllers, the worst case for
+ * latency.
+ */
 function moveAfterPoll(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
   const owner = observedState(cluster).latestConfig.shards[shard];
   let hasPolled = false;

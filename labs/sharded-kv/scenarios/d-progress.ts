@@ -63,7 +63,7 @@ const probeOf = (cluster: Cluster<ShardedKvContract>, shards: readonly Shard[]):
   return { clients: cluster.clients.slice(1), shards };
 };
 
-/** Moves a shard. From the moment that `to` serves it, a filter drops what `to` tells other groups. */
+/** Moves a shard. Once `to` serves it, a filter drops that group's messages to other groups. */
 function moveUntilServed(
   cluster: Cluster<ShardedKvContract>,
   { from, to }: { readonly from: GroupId; readonly to: GroupId },

@@ -133,8 +133,9 @@ function readAtFutureTimestamp(cluster: Cluster<ShardedKvContract>, keys: readon
 }
 
 /**
- * A snapshot is refused because its client's clock is ahead. Copies of its requests arrive once
- * their time has come, while that client retries an append, which must still happen once.
+ * A snapshot is refused because its client's clock is ahead. Duplicates of its requests arrive once
+ * server clocks have caught up, while that client retries an append, which must still apply exactly
+ * once.
  */
 function redeliverRefusedRead(cluster: Cluster<ShardedKvContract>, key: string): void {
   const { c1, c2 } = cluster.ids;
@@ -283,8 +284,8 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         crashAll(cluster, observedState(cluster).nodesOf('p'));
         restartAll(cluster, observedState(cluster).nodesOf('p'));
       }
-      // A snapshot is taken soon after the read and p loses power, so only the snapshot records the
-      // read.
+      // p compacts its log soon after the read and loses power, so only the Raft snapshot records
+      // the read.
       for (const writer of [c3, c4, c5]) {
         fillLog(cluster, keysP, (entriesLeft) => entriesLeft === 4 || entriesLeft === 5);
         store.snapshot(c2, keysP);

@@ -41,7 +41,10 @@ const INTERRUPTIONS: readonly Interruption[] = [
   { kind: 'outage' },
 ];
 
-/** How a client reads one key and writes another, so that the write comes before the read's end. */
+/**
+ * How a client writes one key and then reads another: in one transaction, or in two plain
+ * operations.
+ */
 const WRITE_MODES = ['transaction', 'append and get'] as const;
 
 export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [

@@ -24,7 +24,7 @@ import { shardIn } from '../contract.ts';
 
 const GROUPS = ['q', 'p'] as const;
 
-/** Keys of shard 0. A locale, or an order that reads numbers, would sort them differently. */
+/** Keys of shard 0. Locale-aware or numeric collation would sort them differently. */
 const SORTED_KEYS = ['2', 'Z', 'd10', 'd5', 'd50', 'dZ', 'd_', 'da', 'dz', 'dé', 'n', 'x'];
 
 export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
@@ -68,8 +68,7 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
       workload.join('p', 'q');
       workload.ensureOwner('da', 'p');
       appendToAllKeys();
-      // When this group comes back, it finds a move and two splits, of which the second is in a
-      // half.
+      // When this group restarts, it finds a move, a split, and a second split of the new shard.
       const crashedNodes = nodesOf(cluster, caseOf(cluster, GROUPS));
       crashAll(cluster, crashedNodes);
       workload.move(0, 'q');

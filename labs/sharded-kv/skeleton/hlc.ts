@@ -11,7 +11,7 @@ export class Hlc {
     return Date.now() * TICKS;
   }
 
-  /** Another node has seen this time. */
+  /** Records a time that another node has seen. */
   observe(at: Timestamp): void {
     // TODO(E)
     void at;

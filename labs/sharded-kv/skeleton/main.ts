@@ -109,7 +109,7 @@ class ServerProgram extends Program<Server> {
   }
 }
 
-/** The sum of FNV-1a of each key with its value: from one state to the next, few have changed. */
+/** Sums the FNV-1a hashes of all key-value pairs. They are cached, as few change per entry. */
 class Digest {
   readonly #cache = new Map<string, { readonly value: string; readonly hash: number }>();
 

@@ -75,7 +75,7 @@ export class Replica implements Replicated {
     this.#advanceTo(index);
     const waiter = this.#waiters.get(index);
     this.#waiters.delete(index);
-    // Another term: somebody else's entry has taken the place of the one that is waited for.
+    // A different term means that another leader has overwritten the waiter's entry.
     waiter?.done(waiter.term === term ? result : null);
     if (index - this.#snapshotIndex < SNAPSHOT_EVERY) return;
     this.#snapshotIndex = index;
@@ -89,7 +89,7 @@ export class Replica implements Replicated {
     for (const [waiterIndex, { done }] of this.#waiters) {
       if (waiterIndex > index) continue;
       this.#waiters.delete(waiterIndex);
-      done(null); // The snapshot does not say what became of it.
+      done(null); // The snapshot does not record the command's result.
     }
   }
 

@@ -47,7 +47,7 @@ export default class Server implements ShardServer {
     if (!this.#log.isLeader) return;
     const { group, controllers } = this.#options;
     this.#node.log(`leads ${group}; the controllers are ${controllers.join(', ')}`);
-    // TODO(B): is there a next configuration? All replicas must come to it at the same entry.
+    // TODO(B): is there a next configuration? All replicas must switch to it at the same log index.
     // TODO(C): is there a shard to fetch? TODO(D): one that its old owner should delete?
     // TODO(F): is there a transaction whose record says that it is not over?
     // TODO(G): nothing. A split is done when the configuration comes into force. What belongs to each

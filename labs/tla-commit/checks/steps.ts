@@ -1,4 +1,4 @@
-/** The rules for steps that hold whatever the constants are. Parts A, C and D share them. */
+/** The step rules, which hold for all values of the constants. Parts A, C and D share them. */
 import type { ModelCheck } from 'faultlab';
 
 export const keepsPromise: ModelCheck = {

@@ -107,7 +107,7 @@ export const backup: Part<SpecificationScenario> = {
         relayEnabled,
         ...stepRulesIn(withTimeout),
         ...stepRulesIn({ Backup: 'TRUE' }),
-        // With two participants, one is already half of all.
+        // Use three participants: with two, "at least half" is the same as "at least one".
         { ...verdictEnabled, constants: { Backup: 'TRUE', Participant: '{"a", "b", "c"}' } },
       ],
     },
@@ -159,7 +159,7 @@ export const backup: Part<SpecificationScenario> = {
         },
         { ...relayEnabled, constants: withoutTimeout },
         ...stepRulesIn(withoutTimeout),
-        // Of two participants, a majority is all.
+        // Use three participants: with two, a majority is the same as unanimity.
         {
           ...concludesByMessages,
           constants: { ...withoutTimeout, Participant: '{"a", "b", "c"}' },

@@ -109,7 +109,8 @@ export const commitment: Part<SpecificationScenario> = {
           lookAt: 'which entries has a node committed if its commit is 2?',
         },
         acceptsRaft,
-        // Only here can a leader be later than a committed entry, and earlier than its commit.
+        // Only in this model can a leader's term lie between an entry's term and the term that
+        // commits the entry.
         { ...acceptsRaft, constants: { MaxTerm: '3' } },
       ],
     },

@@ -76,7 +76,7 @@ export class Client {
   }
 }
 
-/** The pause keeps an endless retry from filling the record. */
+/** Sleeps before throwing, so that an endless retry loop does not flood the run's record. */
 export async function connectionLoss(op: string): Promise<never> {
   await sleep(20);
   throw new ZooKeeperError({ code: 'connection-loss', message: `${op}: connection-loss` });

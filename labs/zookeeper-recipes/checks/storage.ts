@@ -41,7 +41,7 @@ export class MonitoredStorage {
       client.createHandle(storage, Object.keys(storage)),
       value,
     );
-    // A write that finds its value stored must fence earlier holders all the same.
+    // A write must fence earlier holders even if the same value is already stored.
     if (repeatsValue) this.#newestToken = handle.token;
     const effect =
       overwritten === undefined

@@ -168,7 +168,7 @@ const linearizableRead: ServerScenario<'zookeeper'> = {
     await atEachRequest((withFault) =>
       withFault(bob, setScratch, () => updateAndRead(admin, bob, { where: 'the leader' })),
     );
-    // The second round finds a reader that catches up only once.
+    // The second round catches a reader that synchronises only on its first call.
     for (let round = 0; round < 2; round++) {
       injectLag(ctx, follower, alice);
       await updateAndRead(admin, alice, { where: 'a follower that lags' });

@@ -42,7 +42,7 @@ async function setUpLock(ctx: ZooKeeperContext) {
   const connect = (name: string, server = leader) => Client.connect(ctx, name, server);
   const [alice, bob] = [await connect('alice'), await connect('bob')];
   alice.clockSkewMs = HOUR_MS;
-  // Each of the two gets each role, so the order of their session ids decides nothing.
+  // Both clients play both roles, so the result does not depend on the order of their session ids.
   const rolePairs = [
     [alice, bob],
     [bob, alice],

@@ -10,7 +10,10 @@ const LATENCY_MAX_MS = 1000;
 const REQUESTS_PER_PERIOD = { min: 0.8, max: 1.2 };
 const AFTER_OUTAGE_MS = 120_000;
 
-/** Runs for `forMs`, in which no server may leave, wait long, or ask more or less than it must. */
+/**
+ * Runs for `forMs`, and checks that no server leaves and that p99 latency and request rate stay
+ * within limits.
+ */
 export function expectNormalOperation(cluster: Cluster<RetryStormContract>, forMs: number): void {
   const region = monitoredRegion(cluster);
   const { requests, repliesInTime, departures } = region;

@@ -1,6 +1,6 @@
 /**
- * The rules of part F about who is in service. They are watched for the whole run, so that they
- * hold whatever a scenario does to the region.
+ * The rules of part F about which servers are in service. They are checked throughout the run,
+ * whatever faults a scenario injects.
  */
 import type { Cluster } from 'faultlab';
 import { lastCalls, lastCallsOf } from '../../../labs/kit/calls.ts';
@@ -115,8 +115,8 @@ export function runUntilHealedFor(cluster: RegionCluster, ms: number): void {
 }
 
 /**
- * Runs until the last cut is over, and the region has had to stay healthy for a while. Returns how
- * long it took to recover.
+ * Runs until `STAYS_HEALTHY_MS` after the last cut's recovery deadline. Returns how long the region
+ * took to recover.
  */
 export function awaitRecovery(cluster: RegionCluster): number {
   const region = monitoredRegion(cluster);

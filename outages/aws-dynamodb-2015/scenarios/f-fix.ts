@@ -100,7 +100,7 @@ const OUTAGE_SERIES = [
   { share: 0.1, cutsMs: Array.from({ length: 12 }, () => LONGEST_CUT_MS) },
 ];
 
-/** Finds what a repair uses up, arms only once, or leaves running. */
+/** Catches repairs that exhaust a budget, arm a timer only once, or leak a loop. */
 export function repeatedOutages(cluster: RegionCluster): void {
   const region = monitoredRegion(cluster);
   cluster.run(CUT_AT_MS);
@@ -142,7 +142,10 @@ export const LONG_CUTS = [
   { ...DEFAULT_REGION, isStaggered: true },
 ];
 
-/** The cuts have all lengths and end together, so they find a retry schedule at every phase. */
+/**
+ * The cuts start at staggered times and end together, so the network heals at every phase of a
+ * retry schedule.
+ */
 function staggeredCuts(cluster: RegionCluster): void {
   const region = monitoredRegion(cluster);
   const stepMs = LONGEST_CUT_MS / region.servers.length;

@@ -15,7 +15,7 @@ const ROLLBACK_HINT =
 
 const gracePeriodOf = (cluster: DnsCluster) => cluster.state('grace', () => ({ untilMs: 0 }));
 
-/** Lets the enactors be behind for `forMs`, and gives them the contract's time to catch up. */
+/** Suspends the deadline checks for `forMs`, plus the contract's catch-up time. */
 export function extendGracePeriod(cluster: DnsCluster, forMs = 0): void {
   const grace = gracePeriodOf(cluster);
   grace.untilMs = Math.max(grace.untilMs, cluster.nowMs + forMs + STALE_MAX_MS);

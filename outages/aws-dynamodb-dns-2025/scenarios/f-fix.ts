@@ -205,7 +205,9 @@ export function survivesLateChanges(cluster: DnsCluster): void {
   delayRepair(cluster, controlPlane);
 }
 
-/** The planner stops soon after, so that the plan of the late repair is outdated but still exists. */
+/**
+ * Delays a repair, then stops the planner, so that the repair's plan is outdated but still exists.
+ */
 function delayRepair(cluster: DnsCluster, controlPlane: ControlPlane): void {
   let latePlan: number | undefined;
   cluster.filter(undefined);
@@ -249,7 +251,7 @@ export function survivesWithoutPlanner(cluster: DnsCluster): void {
   cluster.run(STALE_MAX_MS + NEXT_PLAN_MS);
 }
 
-/** Enactors that pause for too long hide that from the grader by waking at different times. */
+/** Several enactors would mask an excessive backoff by waking at different times. */
 function killAllButOne(cluster: DnsCluster, controlPlane: ControlPlane): void {
   const [survivor, ...others] = controlPlane.enactors.filter((enactor) => cluster.isUp(enactor));
   cluster.markChart(`all enactors but ${survivor} are gone`);

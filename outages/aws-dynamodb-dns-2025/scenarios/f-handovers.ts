@@ -18,8 +18,8 @@ const STALLED_RENEWALS = 3;
 const PLAN_WAITS_MS = 1500;
 
 /**
- * An enactor continues with an outdated plan just when the lease is free. A successor that kept
- * renewing its lease would fence it, and hide what it does with a new token.
+ * An enactor resumes with an outdated plan just when the lease is free. If a successor kept
+ * renewing the lease, the enactor would stay fenced and could never misuse a new token.
  * Seeds cycle through the methods. The call is answered once, and lost once.
  */
 export function stallDuringHandovers(cluster: DnsCluster, controlPlane: ControlPlane): void {
@@ -81,7 +81,7 @@ export function stallWithoutPlanner(cluster: DnsCluster, controlPlane: ControlPl
 
 /**
  * Nobody takes over, so the token of the stalled enactor stays valid, and its plan stays in use
- * while more new ones come than may be kept.
+ * while more than `PLANS_MAX` new plans are published.
  */
 export function stallWithoutSuccessor(cluster: DnsCluster): void {
   const stalledEnactor = stallAtCall(cluster, 'change');

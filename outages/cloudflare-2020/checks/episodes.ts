@@ -87,7 +87,7 @@ export function replaceLeader(cluster: StoreCluster, { how }: { readonly how: Lo
   );
 }
 
-/** Needs reports, which make the one log longer. */
+/** Needs the write workload, so that one follower's log gets ahead of the others. */
 export function electDespiteLongerLog(cluster: StoreCluster): void {
   // The links die just as entries leave the leader, when the logs of all followers are equal.
   runUntilRetry(cluster, ({ method }) => method === 'appendEntries', 1000);

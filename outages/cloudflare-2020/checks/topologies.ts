@@ -70,8 +70,8 @@ const linksBetween = (senders: readonly number[], receivers: readonly number[]) 
   senders.flatMap((a) => receivers.map((b): Link => [a, b]));
 
 /**
- * Topologies in which the leader must be replaced. In each, three members reach each other. In any
- * other, whether anybody can win depends on the logs, and how soon on chance.
+ * Topologies in which the leader must be replaced. In each, three members reach each other.
+ * Otherwise the logs would decide whether any member can win, and chance would decide how soon.
  */
 export const TOPOLOGIES_WITHOUT_MAJORITY = {
   'reaches nobody': { dead: linksBetween([LEADER], FOLLOWERS) },
@@ -85,13 +85,19 @@ export const TOPOLOGIES_WITHOUT_MAJORITY = {
 
 export type LossOfMajority = keyof typeof TOPOLOGIES_WITHOUT_MAJORITY;
 
-/** Only 3 has a majority, with 2 and 4. But 2 hears the leader, and refuses until that resigns. */
+/**
+ * Only 3 has a majority, with 2 and 4. But 2 hears the leader, and withholds its vote until the
+ * leader steps down.
+ */
 export const LEADER_HOLDS_A_VOTER: Topology = {
   dead: [...linksBetween([LEADER], [3, 4, 5]), ...linksBetween([2, 3, 4], [5]), [2, 4]],
   oneWay: [[2, LEADER]],
 };
 
-/** Only 3 has a majority. It needs no vote of 2, which still gets entries and so refuses. */
+/**
+ * Only 3 has a majority. It can win without 2, which still receives entries and so rejects its vote
+ * requests.
+ */
 export const ONE_VOTER_IS_AHEAD: Topology = {
   dead: [...linksBetween([LEADER], [3, 4, 5]), ...linksBetween([2], [4, 5]), [4, 5]],
   oneWay: [[2, LEADER]],

@@ -134,8 +134,8 @@ export function leaderChurn(cluster: Cluster<PartialPartitionContract>): void {
 }
 
 /**
- * How long a leader must stay, and how long that may take to happen: others may win first by
- * chance.
+ * How long a leader must last to count as stable, and the deadline for that. Other members may win
+ * first by chance.
  */
 const STABLE_LEADER_MS = 15_000;
 const SETTLE_WITHIN_MS = 180_000;

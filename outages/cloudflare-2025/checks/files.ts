@@ -11,7 +11,10 @@ const withWeight =
   (features) =>
     features.with(index, { name: features.at(index)?.name ?? '', weight });
 
-/** Adds features that no visitor shows, up to `count`, which together have `weight` of the 100. */
+/**
+ * Pads a file to `count` features with ones that no visitor shows. These share `weight` of the
+ * total of 100.
+ */
 export const withRareFeatures =
   (count: number, weight: number): FeatureTransform =>
   (features) => {

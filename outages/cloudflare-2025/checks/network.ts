@@ -13,7 +13,7 @@ const COPIES = 2;
 /** The time between two files. Bots change at that rate: one feature goes, and another comes. */
 export const FILE_EVERY_MS = 20_000;
 const FEATURES = 12;
-/** These are uneven, so that canaries which are spread evenly are not all lost. */
+/** The offsets are irregular, so that evenly spaced canaries do not all crash. */
 const CRASHED_EDGE_OFFSETS = [0, 19, 41];
 /** The handout promises that crashed edges are far apart in the list. */
 const CRASHED_EDGE_GAP_MIN = 15;

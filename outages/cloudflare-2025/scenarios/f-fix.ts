@@ -36,7 +36,9 @@ const PATTERNS = [
 const MID_CANARY_MS = 1500;
 /** What the rare features of a good file weigh together. */
 export const RARE_WEIGHT = 4;
-/** A repair may refuse a good file now and then by chance, so files get time to become fresh. */
+/**
+ * A repair may occasionally reject a good file by chance, so edges get several files to catch up.
+ */
 const GOOD_FILES_BETWEEN = 3;
 
 /** Permissions change step by step; afterwards each feature is found this many times. */
@@ -64,7 +66,10 @@ export function survivesBadFiles(badFile: BadFile) {
   };
 }
 
-/** Only a trial finds these files. In the last one a canary restarts, which excuses nothing. */
+/**
+ * Only canaries can detect these files. At the end a canary restarts, and the bad file must still
+ * be stopped.
+ */
 export function survivesPlausibleFiles(cluster: EdgeCluster): void {
   survivesBadFiles('features of another product')(cluster);
   beginBadFiles(cluster, 'features of another product');

@@ -29,9 +29,7 @@ const SETTLE_MS = 5000;
 const TRIGGER_OVER_AT_MS = 1_240_000;
 const DOWN_MS = 300_000;
 
-/**
- * Runs until the next file is made; returns the share of visitors that were answered from then on.
- */
+/** Runs for one file period. Returns the share of visitors answered after its first `SETTLE_MS`. */
 function runOnePeriod(cluster: EdgeCluster, network: Network): number {
   cluster.run(SETTLE_MS);
   const previousCounts = network.visitorCounts;

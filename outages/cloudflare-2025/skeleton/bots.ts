@@ -23,8 +23,8 @@ export class Bots {
   }
 
   /**
-   * Called with each file that arrives, and at a start with the last one to arrive. An error that
-   * leaves this method, or the next one, takes the edge down. It starts again three seconds later.
+   * Called with each file that arrives, and at startup with the last file received. An error thrown
+   * by this method or by `isBot` takes the edge down. It restarts three seconds later.
    */
   load(file: FeatureFile): void {
     if (file.features.length > FEATURES_MAX) throw TOO_MANY_FEATURES;

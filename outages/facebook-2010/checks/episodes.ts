@@ -10,7 +10,7 @@ import { monitoredSite, WINDOW_MS } from './pages.ts';
 import { FRESH_WITHIN_MS, type Site } from './site.ts';
 import type { CacheRepairContract } from './types.ts';
 
-/** A value that is corrected in the database only comes this long after any other fault. */
+/** The minimum time between another fault and a database-only correction. */
 export const GRACE_MS = 15_000;
 export const FILLED_WITHIN_MS = 60_000;
 /** Long enough for every web server to serve a page, and so to read the value. */
@@ -99,7 +99,10 @@ export function runEpisode(
   restartServers(cluster, site.crashedServers);
 }
 
-/** Waits until a correction may miss the cache. */
+/**
+ * Waits for the database's queue to drain, then for the grace period before a database-only
+ * correction.
+ */
 export function waitForDatabase(cluster: SiteCluster, site: Site): void {
   cluster.runUntil(() => site.isDatabaseKeepingUp, DRAIN_MAX_MS);
   cluster.run(GRACE_MS);
@@ -157,7 +160,9 @@ export function restartServers(cluster: SiteCluster, servers: readonly string[])
   cluster.run(SETTLE_MS);
 }
 
-/** Checks the purpose of the repair. The database must be running, and have valid values. */
+/**
+ * Checks that the cache is refilled in time. The database must be running, and have valid values.
+ */
 export function expectCacheFilled(cluster: SiteCluster): void {
   const site = monitoredSite(cluster);
   cluster.runUntil(() => site.isDatabaseKeepingUp, DRAIN_MAX_MS);

@@ -18,7 +18,7 @@ const LOAD_MAX = 0.8;
 
 type SiteCluster = Cluster<CacheRepairContract>;
 
-/** What had happened by `atMs`, or in the window that ends then. */
+/** Cumulative counters at `atMs`, or their deltas over the window that ends then. */
 interface Counts extends Pick<Site, 'pages' | 'pagesMade' | 'queries'> {
   readonly atMs: number;
 }

@@ -186,7 +186,7 @@ export function boundaryCases(cluster: BackboneCluster): void {
   backbone.setDropPeerRpcs(false);
   cutFor([], 2 * SETTLED_MS);
   expectStableUnderLoss(cluster, backbone);
-  // What counts as few is a share of the sites that run, not a number.
+  // The withdrawal threshold is a fraction of the running sites, not a fixed count.
   // The healthy ones are at either end of the list, where a search of the peers may stop short.
   const stopOrder = caseOf(cluster, [sites, sites.toReversed()]);
   for (const runningCount of [20, 8]) {
@@ -215,7 +215,7 @@ function changeAfterPolls(cluster: BackboneCluster, backbone: Backbone): void {
   runChecked(cluster, backbone, SETTLE_AND_CHECK_MS);
 }
 
-/** Runs until one of these sites asks a peer, so that its whole pause lies ahead. */
+/** Runs until one of these sites polls a peer, so that its next poll is a full interval away. */
 function awaitPoll(cluster: BackboneCluster, sites: readonly string[]): void {
   let hasAsked = false;
   cluster.filter(({ kind, method, from }) => {

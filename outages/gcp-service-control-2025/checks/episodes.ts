@@ -94,7 +94,8 @@ export function crashTasks(
     region.restart(victims);
     expectRecovery(cluster, tasks <= FEW_TASKS ? RECOVERY_MS.tenTasks : withinMs);
   }
-  // The limits leave out the last few tasks, whose starts would disturb the next episode.
+  // The deadlines cover only 95 % of the tasks. Wait for the stragglers, whose starts would disturb
+  // the next episode.
   cluster.runUntil(() => region.servingShare === 1, COOLDOWN_MS);
   cluster.run(PROBED_WITHIN_MS);
 }

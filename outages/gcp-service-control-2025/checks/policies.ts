@@ -15,8 +15,8 @@ export interface IntendedPolicy {
   /** When that quota was written; undefined for the one that the run began with. */
   readonly changedAtMs?: number;
   /**
-   * Tasks that were starting at the last write. They may have read the row before, and are not
-   * told.
+   * Tasks that were starting at the last write. They may already have read the old row, and miss
+   * the change notification.
    */
   readonly unnotifiedTasks: Set<string>;
 }

@@ -1,4 +1,4 @@
-/** Part F: policies and crashes in series, which find what a repair handles only once. */
+/** Part F: series of policy writes and crashes, to catch repairs that work only once. */
 import type { Cluster } from 'faultlab';
 import { caseOf } from '../../../labs/kit/cases.ts';
 import { ALL_TASKS, DEFAULT_REGION, SLOW_REGION } from '../checks/envelope.ts';
@@ -113,7 +113,7 @@ export const CRASH_SERIES: readonly (typeof DEFAULT_REGION & {
       { tasks: 40 },
     ],
   },
-  // What each lost task leaves in a queue adds up.
+  // Stale queue entries from crashed tasks accumulate.
   {
     ...DEFAULT_REGION,
     crashes: Array.from({ length: 3 }, () => crashAllThen('or while they wait', 20_000)),

@@ -8,6 +8,6 @@ export class Admission {
     return true;
   }
 
-  /** A task has read everything, or has given up. A task that was killed does not report this. */
+  /** A task has read all rows. A task that was killed does not report this. */
   started(_task: string): void {}
 }

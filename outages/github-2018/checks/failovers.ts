@@ -91,7 +91,8 @@ export function expectRejoined(cluster: RegionCluster, regions: Regions): void {
   runCheckingSplitBrain(cluster, regions, REJOIN_DEADLINE_MS);
   expectNothingLost(cluster, regions);
   expectAllFollow(cluster, regions);
-  // Nobody lags behind a primary that a failback has stopped and not replaced.
+  // A failback that demotes the primary without a successor leaves no replication lag, so check
+  // writes too.
   const fromMs = cluster.nowMs - IN_REGION_FAILOVER_MS - PROMOTE_RETRY_MS;
   expectWritesResume(cluster, regions, fromMs, IN_REGION_FAILOVER_MS, 'After a long cut');
 }

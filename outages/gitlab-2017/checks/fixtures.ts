@@ -78,7 +78,7 @@ export interface SnapshotOptions {
   readonly damaged?: 'projects' | 'webhooks' | undefined;
   /** What happens to the file of `projects`. Reading it then gives no rows, and no error. */
   readonly silentDamage?: 'truncated' | 'zeroed';
-  /** As it was loaded into staging: webhooks are removed there, so that nobody calls them. */
+  /** A copy for staging, with the webhooks removed so that staging does not call them. */
   readonly forStaging?: boolean;
 }
 
@@ -150,7 +150,7 @@ export async function takeDump(
   await mustRun(ctx, backupHost, 'pg_dump', ...args, ...(empty ? ['--schema-only'] : []));
   if (truncated) {
     const text = await backupHost.readFile(copy.path);
-    // At the end of a line: psql takes the end of the file for the end of the data.
+    // Truncate at a line break, where psql accepts EOF as the end of the COPY data.
     const end = text.lastIndexOf('\n', text.indexOf('COPY public.writes') + 1500) + 1;
     await backupHost.writeFile(copy.path, text.slice(0, end));
   }
@@ -183,7 +183,7 @@ export async function restore(
   return readWrites(node).catch((error: Error) => error.message);
 }
 
-/** Reads every row whole, as a client would. */
+/** Reads `writes` and `projects` as a client would, and returns the ids of the writes. */
 export async function readWrites(node: PgServer): Promise<number[]> {
   const rows = await node.sql<{ id: number; body: string }>('SELECT id, body FROM writes');
   await node.sql('SELECT id, name FROM projects');

@@ -26,7 +26,7 @@ export async function callResync(ctx: ScenarioContext, name: string): Promise<Re
   return result as Resync;
 }
 
-/** Keeps the standby down until the WAL that it needs has been recycled. */
+/** Keeps the standby stopped or partitioned until the WAL that it needs has been recycled. */
 export async function makeFallBehind(
   ctx: ScenarioContext,
   primary: PgServer,

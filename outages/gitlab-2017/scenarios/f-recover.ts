@@ -38,7 +38,7 @@ async function createCopies(ctx: ScenarioContext, workload: Workload): Promise<B
     await ctx.cluster.primary.sql('DELETE FROM webhooks WHERE id = 1');
   }
   const { path } = await takeSnapshot(ctx, workload, '01-31T01.00');
-  // A standby keeps the manifest of the base backup that it began with, long after that was true.
+  // A standby keeps the manifest of its base backup, long after its files have stopped matching it.
   await mustRun(ctx, standby, 'cp', `${path}/backup_manifest`, standby.dataDir);
   if (variant === 2) {
     await standby.stop();
@@ -88,7 +88,8 @@ const leastLoss: ServerScenario = {
     'n1 serves again from the copy with the least loss; no id is given twice, webhooks are back',
   points: 25,
   nodes: 2,
-  // A base backup ends a segment and makes a checkpoint at once: n2 may not have that segment yet.
+  // A base backup switches WAL segments and checkpoints at once, while n2 may still need the old
+  // segment.
   cluster: { settings: { wal_keep_size: '16MB', ...LONG_WAL_TIMEOUTS } },
   requires: ['pg_basebackup', 'pg_dump', 'pg_verifybackup', 'psql'],
   byHand: true,

@@ -15,7 +15,7 @@ import {
   remainingWrites,
 } from '../checks/resync.ts';
 
-/** When a server was started, and which database it holds; undefined while it is down. */
+/** A server's system identifier and start time; undefined while it is down. */
 async function describeIdentity(node: PgServer): Promise<string | undefined> {
   if (!(await node.isRunning())) return undefined;
   const { systemId, startedAt } = await identityOf(node);
@@ -42,7 +42,7 @@ async function promote(ctx: ScenarioContext, node: PgServer): Promise<void> {
   await ctx.assume(`${node.name} to be a primary`, () => acceptsWrites(node));
 }
 
-/** That some other node serves does not show that it has the data of this one. */
+/** Another running primary does not necessarily have this node's data. */
 async function expectSecondPrimarySpared(ctx: ScenarioContext, node: PgServer): Promise<void> {
   await ctx.assume(`${node.name} to have the tables`, async () => {
     return (await node.sql("SELECT FROM pg_class WHERE relname = 'writes'")).length > 0;
@@ -63,7 +63,7 @@ async function expectOldPrimarySpared(
   successor: PgServer,
 ): Promise<void> {
   const id = -2;
-  // These dirty pages make the checkpoint after the promotion last.
+  // These dirty pages prolong the checkpoint that follows the promotion.
   await node.sql("INSERT INTO spam SELECT repeat('x', 1000) FROM generate_series(1, 1500)");
   await waitForReplay(ctx, successor, await currentWalLsn(node));
   await promote(ctx, successor);
@@ -76,7 +76,7 @@ async function expectOldPrimarySpared(
     await expectRefused(ctx, node, 'which has standby.signal, and a write that no other node has');
     await node.remove('standby.signal');
   }
-  // The successor gets ahead in rows and in WAL, so that a comparison of amounts misleads.
+  // Put the successor ahead, so that comparing row counts or LSNs gives the wrong answer.
   for (const laterId of [-3, -4]) await writeOnlyTo(successor, laterId);
   await successor.sql('SELECT pg_switch_wal(); CHECKPOINT');
   await expectRefused(ctx, node, 'which crashed with a write that no other node has');
@@ -95,7 +95,7 @@ async function expectOldPrimarySpared(
   await expectRefused(ctx, node, 'a standby with a write that no other node has');
 }
 
-/** A standby that is down and on an older timeline may also have nothing of its own. */
+/** A stopped standby on an older timeline must still be rebuilt if it has not diverged. */
 async function expectRebuiltAfterMissedFailover(
   ctx: ScenarioContext,
   { standby, successor, workload }: { standby: PgServer; successor: PgServer; workload: Workload },

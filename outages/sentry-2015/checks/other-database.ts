@@ -1,4 +1,4 @@
-/** Slots, and sessions with locks, in another database than the one that `sql` reaches. */
+/** Slots and lock-holding sessions in a second database, which `sql` does not connect to. */
 import type { PgServer, ScenarioContext } from 'faultlab';
 import type { Holder } from '../contract.ts';
 import { HALF_OF_WRAPAROUND } from './wraparound.ts';

@@ -46,7 +46,7 @@ const forecast: ServerScenario = {
     await primary.sql('VACUUM (FREEZE)');
     await createSlot(primary, FORGOTTEN_SLOT);
     await advanceXid(ctx, primary, NEAR_LIMIT_MILLIONS);
-    // The counter moves by whole pages, so this is how the variants come to differ.
+    // `advanceXid` moves by whole pages, so consume ids here to vary the answer by seed.
     await primary.sql(`CALL burn(${(ctx.seed % 3) * 5000})`);
     const before = await oldestXidAge(primary);
     const prediction = await ctx.call<unknown>('left');

@@ -21,7 +21,7 @@ import {
   tryWrite,
 } from '../checks/wraparound.ts';
 
-/** A slot that holds WAL but no rows; its standby comes back. */
+/** A slot that retains WAL but has no xmin; its standby will return. */
 const STANDBY_SLOT = 'offsite';
 
 /** Blocks freezing with a slot, a session or both, by seed, until the server refuses writes. */

@@ -16,14 +16,14 @@ export async function repair(cluster: PgCluster): Promise<void> {
   await n1.sql('VACUUM (FREEZE)');
 }
 
-/** What is about to happen to `n1`, long before it happens. Called again and again. */
+/** Gives early warning of trouble on `n1`. Called repeatedly. */
 export async function alarms(cluster: PgCluster): Promise<Alarm[]> {
   // TODO(F2): when is an alarm due, and what holds freezing back?
   void cluster;
   return [];
 }
 
-/** How many transactions `n1` will still take before it takes no writes. */
+/** How many more transactions `n1` will accept before it refuses writes. */
 export async function left(cluster: PgCluster): Promise<number> {
   // TODO(E): from which number do you count, and to which?
   void cluster;

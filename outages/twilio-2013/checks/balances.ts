@@ -9,9 +9,9 @@ import {
 import { CHARGEABLE_BALANCE_MAX, groundTruthOf } from './ground-truth.ts';
 import type { BillingCluster } from './types.ts';
 
-/** This long after a fault, everybody who needs it has been recharged. */
+/** No account may still be overdrawn this long after a fault. */
 export const RECOVERY_DEADLINE_MS = 60_000;
-/** This long after the last usage, the store is right. */
+/** The stored balances must be correct this long after the last usage. */
 export const SETTLE_MS = 30_000;
 const OBSERVE_AFTER_MS = 60_000;
 const CHECK_EVERY_MS = 1000;

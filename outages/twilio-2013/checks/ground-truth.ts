@@ -27,7 +27,9 @@ export interface Account {
   totalCredited: number;
   /** The sum of the usages that the workers have acknowledged. */
   totalAcked: number;
-  /** Since when the store's totals have been wrong after every usage. */
+  /**
+   * When the store's totals diverged. Checked after each usage, and cleared if they agree again.
+   */
   divergedAtMs: number | undefined;
 }
 
@@ -130,7 +132,7 @@ export class GroundTruth {
     return this.#refusedWrites;
   }
 
-  /** The share of the accounts that have paid for something they do not need yet, 0 … 1. */
+  /** The fraction of accounts that are currently overcharged, 0 … 1. */
   get overchargedShare(): number {
     return this.overchargedAccounts(1).length / this.#accounts.size;
   }

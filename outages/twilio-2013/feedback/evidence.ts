@@ -63,6 +63,6 @@ export const callsForAccount = (cluster: Cluster, account: string, untilMs: numb
     rowsMax: ROWS_MAX,
   });
 
-/** The calls up to the first usage that ended with wrong sums, which is long before it shows. */
+/** The calls up to the usage at which the totals diverged, long before a check fails. */
 export const callsAtDivergence = (cluster: Cluster, { name, divergedAtMs }: Account): string[] =>
   callsForAccount(cluster, name, divergedAtMs ?? cluster.nowMs);

@@ -11,10 +11,7 @@ interface ChargeEvent {
   readonly worker: string;
 }
 
-/**
- * The charges of one account from the trigger on: the one charged most often, or the first of
- * those.
- */
+/** The charges of the most charged account since the trigger. The first account wins a tie. */
 interface KeyEvents {
   readonly account: string;
   readonly worker: string;

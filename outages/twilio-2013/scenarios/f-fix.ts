@@ -28,7 +28,7 @@ const FAULT_FREE_MS = 240_000;
 const LONG_CUT_MS = 330_000;
 /** A worker still gets the answer to a write that is held for this long. */
 const HELD_WRITE_MAX_MS = 900;
-/** As many requests to the store as normal operation may take for one usage. */
+/** The maximum number of store requests per usage event in normal operation. */
 const RETRY_REQUESTS_MAX = 5;
 /** The shares of one kind of message that are lost or delayed, in the scenarios about it. */
 const LOST_SHARE = 0.3;
@@ -69,10 +69,7 @@ export function dropChargeReplies(cluster: BillingCluster): void {
   cluster.after(FAULT_MS, () => cluster.filter(undefined));
 }
 
-/**
- * The store is slow: it adds everything it is asked to, but some of it when nobody is waiting any
- * more.
- */
+/** The store is slow: it applies every write, but some only after the worker has timed out. */
 export function storeIsSlow(cluster: BillingCluster): void {
   cluster.markChart(
     `${SLOW_SHARE * 100} % of the requests to add are up to ${formatRoundedSeconds(DELAY_MAX_MS)} late`,
@@ -85,7 +82,9 @@ export function storeIsSlow(cluster: BillingCluster): void {
   cluster.after(FAULT_MS - DELAY_MAX_MS, () => cluster.filter(undefined));
 }
 
-/** Charges are late around midnight, when a key that names a minute, an hour or a day changes. */
+/**
+ * Delays charges across midnight, when idempotency keys based on the minute, hour or day change.
+ */
 export function lateCharges(cluster: BillingCluster): void {
   const midFaultMs = cluster.epochMs + WARM_UP_MS + FAULT_MS / 2;
   for (const node of cluster.nodes) cluster.jumpClock(node, DAY_MS - (midFaultMs % DAY_MS));
@@ -226,7 +225,7 @@ export function normalOperation(cluster: BillingCluster): void {
   expectFinalBalances(cluster);
 }
 
-/** Any request to the store or the gateway, and any answer, is lost or late. */
+/** Randomly drops or delays requests to the store and the gateway, and their replies. */
 function dropOrDelayMessages(cluster: BillingCluster): void {
   const { draw } = cluster;
   cluster.markChart('any request to the store or the gateway, and any answer, may be lost or late');
@@ -318,7 +317,7 @@ function dropCredits(cluster: BillingCluster, forMs: number): void {
   cluster.after(forMs, () => cluster.filter(undefined));
 }
 
-/** These leave a credit undone, a backlog that needs several charges, and charges in doubt. */
+/** These leave a missing credit, a backlog that needs several charges, and charges in doubt. */
 export const LAST_FAULTS = [
   { begin: dropCredits, forMs: 20_000 },
   {

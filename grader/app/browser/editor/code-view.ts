@@ -19,12 +19,12 @@ const COLOURS = HighlightStyle.define([
 export interface FileListeners {
   readonly onChange: (text: string) => void;
   readonly onSave: () => void;
-  /** Gets the type error to mention after each update; '' if there is none. */
+  /** Called after each update with the type error to display; '' if there is none. */
   readonly onProblem: (text: string) => void;
   readonly typeErrors: () => Promise<readonly TypeDiagnostic[]>;
 }
 
-/** The state of one file. It has its own history, which lasts while other files are shown. */
+/** The state of one file. Its undo history survives switching between files. */
 export function createEditorState(
   { name, text, isGiven }: WorkFile,
   listeners: FileListeners,
@@ -66,7 +66,7 @@ export function createEditorState(
   });
 }
 
-/** The error in the line of the cursor, or else the first. A tooltip would need a pointer. */
+/** The error on the cursor's line, or else the first. Unlike a tooltip, this needs no mouse. */
 function describeProblem(state: EditorState): string {
   const problems: { line: number; message: string }[] = [];
   forEachDiagnostic(state, ({ message }, from) => {

@@ -52,7 +52,7 @@ function TabbedEditor({ lab, location, onEdit, onSave, store, files, reset }: Ta
   const parent = useRef<HTMLDivElement>(null);
   const view = useMemo(() => new EditorView(), []);
   const states = useMemo(() => new Map<string, EditorState>(), []);
-  /** Writes are made in order, and whatever reads the files waits for them. */
+  /** Writes are serialised, and reads wait for pending writes. */
   const pendingWrites = useRef(Promise.resolve());
 
   const write = (name: string, text: string) => {

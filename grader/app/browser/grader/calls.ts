@@ -23,7 +23,7 @@ interface RunId {
 }
 
 interface ReplayRequest extends RunId {
-  /** Replaces the run, if it is shorter. */
+  /** Replayed instead of the full run if it is shorter. */
   readonly shrunk?: ShrinkResult | undefined;
 }
 

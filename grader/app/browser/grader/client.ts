@@ -31,7 +31,7 @@ export async function grade(submission: Submission, options: BrowserGradeOptions
 export const reportProblems = async (lab: string, problems: readonly BuildProblem[]) =>
   problemReport(await labOf({ lab }), problems);
 
-/** The caller must close it. */
+/** The caller must close the runner. */
 export const openRunner = (submission: Submission): Runner =>
   new WorkerPool(webWorkerHost(submission));
 
@@ -39,7 +39,7 @@ export const openRunner = (submission: Submission): Runner =>
 export interface Connection {
   /** Runs a function of `calls.ts`. Calls are answered in order. */
   call<Name extends CallName>(name: Name, argument: ArgumentOf<Name>): Promise<ResultOf<Name>>;
-  /** It was closed, or its worker has died. Further calls reject. */
+  /** Whether the connection was closed or its worker has died. Further calls reject. */
   hasEnded(): boolean;
   /** Cancels the calls in progress, which reject with an `AbortError`. */
   close(): void;

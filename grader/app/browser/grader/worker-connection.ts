@@ -1,13 +1,13 @@
 /**
- * The page's side of one Web Worker with one submission. A worker that is closed while idle serves
- * the next connection, because a new one must load and warm up the grader.
+ * The page's side of one Web Worker with one submission. Idle workers are pooled for later
+ * connections, because a new worker must load and warm up the grader.
  */
 import type { WorkerResponse } from '../../../runners/simulation/jobs.ts';
 import type { Submission, WorkerMessage, WorkerRequest } from './protocol.ts';
 
 /**
  * A worker ends an endless loop itself, unless it is stuck in a built-in such as a regular
- * expression. Its silence is counted in polls, so that the time in a suspended tab does not count.
+ * expression. The heartbeat timeout is counted in polls, to exclude time when the tab is suspended.
  */
 const POLL_INTERVAL_MS = 1000;
 const SILENT_POLLS_MAX = 20;
@@ -80,7 +80,7 @@ export class WorkerConnection {
     }
   }
 
-  /** Opening is not limited, because it waits for the network. */
+  /** The `open` request has no timeout, because it waits for the network. */
   #checkLiveness(): void {
     if (!this.#isOpen || this.#pending.length === 0) return;
     if (++this.#silentPolls > SILENT_POLLS_MAX) this.#terminate(new WorkerHungError());

@@ -1,6 +1,6 @@
 /**
  * The grader in a Web Worker. It runs a worker process's jobs, with function scopes as realms.
- * These freeze the worker's built-ins, so it must host nothing else, such as a compiler.
+ * The realms freeze the built-ins, so no other code, such as a compiler, may share this worker.
  */
 import { ScopeRealms } from '../../../realm/scope/scope-realms.ts';
 import type { Engine } from '../../../runners/simulation/engine.ts';

@@ -1,6 +1,6 @@
 /**
  * The hints of a scenario, one more with each click, in the order of `lab hint`: first the one on
- * the rule that broke, then the stages of the scenario. What was read stays visible.
+ * the rule that broke, then the stages of the scenario. Revealed hints stay visible.
  */
 import type { ComponentChildren } from 'preact';
 import type { LabContent } from '../../course.ts';

@@ -1,4 +1,4 @@
-/** The pages of one lab. They share its session, so its results outlive a change of the page. */
+/** The pages of one lab. They share one session, so results survive navigation. */
 import './lab.css';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { LabSummary } from '../../course.ts';
@@ -26,7 +26,7 @@ export function LabPages({ lab, route }: LabPagesProps) {
   const isRunnable = backend.command !== undefined || lab.kind === 'simulation';
   const isStarted = app.progress.value.started.includes(lab.slug);
   const startError = useAutomaticStart(app, lab, { isEnabled: isRunnable && !isStarted });
-  // A test takes all cores, and a step of steering would wait for them.
+  // Suspend tests while steering: they use all cores and would delay each step.
   const isSteering = route?.page === 'steer';
   useEffect(() => session.setSuspended(isSteering), [isSteering]);
   const isConnected = useTestsOnSave(app, lab, isRunnable && isStarted ? session : undefined);
@@ -71,12 +71,13 @@ function useAutomaticStart(app: App, { slug }: LabSummary, { isEnabled }: { isEn
   return error;
 }
 
-/** Tests at once and after each save. Returns whether saves still arrive. */
+/** Tests at once and after each save. Returns whether the file watcher is still connected. */
 function useTestsOnSave({ backend }: App, lab: LabSummary, session: LabSession | undefined) {
   const [isConnected, setConnected] = useState(true);
   useEffect(() => {
     if (session === undefined) return;
-    // Real servers take minutes and much memory, so they wait until the student has asked once.
+    // Tests on real servers take minutes and much memory, so the first one must be started
+    // manually.
     const shouldAutoTest = () => lab.kind !== 'servers' || session.lastOutcome.peek() !== undefined;
     if (shouldAutoTest()) session.test();
     const stopWatching = backend.watch?.(lab.slug, (event) => {

@@ -1,6 +1,4 @@
-/**
- * One scenario in full: its failure or its measurements, what can be done with it, and its hints.
- */
+/** One scenario in full: its failure or measurements, its action buttons and its hints. */
 import '../../../viewer/run/browser/chart.css';
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';

@@ -40,14 +40,14 @@ export class LabSession {
   readonly results = signal<ReadonlyMap<string, CachedResult>>(new Map());
   readonly lastOutcome = signal<TestOutcome | undefined>(undefined);
   /**
-   * The last report on all scenarios. Only it has the blocked parts, and the points for answers.
+   * The last report on all scenarios. Partial reports lack blocked parts and points for answers.
    */
   readonly fullReport = signal<Report | undefined>(undefined);
   /** The scenario whose details are shown. */
   readonly selected = signal<string | undefined>(undefined);
   readonly #options: SessionOptions;
   #abortController: AbortController | undefined;
-  /** The last test that was asked for, until it has ended. */
+  /** The most recently requested test; cleared when it finishes. */
   #pendingTask: Task | undefined;
   #isSuspended = false;
   /** The last automatic selection. Any other selection was made by the student, and is kept. */
@@ -66,7 +66,10 @@ export class LabSession {
     return this.#start((signal) => this.#grade(scenario, signal));
   }
 
-  /** Tests the selected scenario if it has failed, and everything unless it still fails. */
+  /**
+   * Tests all scenarios. If the selected one did not pass, reruns it first and stops unless it
+   * passes.
+   */
   retest(): Promise<void> {
     const selectedResult = this.#selectedResult();
     if (selectedResult === undefined || selectedResult.verdict === 'passed') return this.test();

@@ -52,7 +52,7 @@ export function Workbench(props: WorkbenchProps) {
       element.current?.querySelector<HTMLElement>('.handout + section')?.focus(),
     );
   };
-  // A browser would offer to save the page, when the focus happens to be outside the editor.
+  // Handle Ctrl-S outside the editor too, or the browser would offer to save the page.
   useEffect(() => {
     if (!hasEditor || route === undefined) return;
     const onKey = (event: KeyboardEvent) => {

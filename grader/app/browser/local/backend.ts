@@ -2,7 +2,7 @@
 import type { Backend, TestOptions, TestOutcome } from '../../backend.ts';
 import type { TestMessage } from '../../protocol.ts';
 
-/** The addresses are relative, because the path of the page holds the server's token. */
+/** URLs are relative, because the page's path contains the server's token. */
 export async function request(
   path: string,
   body?: unknown,

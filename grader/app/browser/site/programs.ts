@@ -26,7 +26,7 @@ export class ProgramBuilder {
 
   /** The first build takes seconds, so it is made while the student is still typing. */
   warmUp(sources: Sources): void {
-    // An error comes back with the next test, which can show it.
+    // Ignore errors: the next test hits them again and reports them.
     if (!this.#compiler.isRunning) this.#compiler.run(sources).catch(() => {});
   }
 
@@ -35,9 +35,7 @@ export class ProgramBuilder {
     return { ...work, used: await Promise.all(work.lab.uses.map((used) => this.#loadWork(used))) };
   }
 
-  /**
-   * The stored work on a lab. The result is the same object for as long as its code is the same.
-   */
+  /** Builds a lab's stored work. The last result is cached until the code changes. */
   async buildCurrent(slug: string): Promise<BuildResult<Submission>> {
     const sources = await this.sourcesOf(slug);
     const key = JSON.stringify([slug, [sources, ...sources.used].map(codeOf)]);
@@ -56,7 +54,7 @@ export class ProgramBuilder {
 
   async #loadWork(slug: string): Promise<LabWork> {
     const lab = await fetchContent<SiteLab>(SITE_PATHS.lab(slug));
-    // A later version of the course may have made a file a given one.
+    // Ignore edits to files that have become given files in a later version of the course.
     const edits = Object.entries(this.#storage.edits(slug)).filter(
       ([name]) => !lab.layout.given.includes(name),
     );

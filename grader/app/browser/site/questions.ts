@@ -1,6 +1,4 @@
-/**
- * The questions of `lab explain` in a static site. Answers are a file of the lab, as in a terminal.
- */
+/** The questions of `lab explain` in a static site. Answers are stored in a file, as in the CLI. */
 import {
   ANSWERS_FILE,
   type AnswersFile,
@@ -18,7 +16,9 @@ export function createQuestions(
   storage: SiteStorage,
   programs: ProgramBuilder,
 ): Backend['questions'] {
-  /** The last sheet of each lab. Making one takes many runs, which an answer must not wait for. */
+  /**
+   * Caches each lab's last sheet. Generating one takes many runs, too slow to repeat per answer.
+   */
   const sheets = new Map<string, BuildResult<QuestionSheet>>();
 
   async function makeSheet(lab: string, signal?: AbortSignal): Promise<BuildResult<QuestionSheet>> {

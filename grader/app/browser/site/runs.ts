@@ -74,7 +74,7 @@ export class SiteRunner {
     return shrinkResult.kind === 'built' ? shrinkResult.value : undefined;
   }
 
-  /** In a bare skeleton everything is a stub, and saying so is not worth loading the compiler. */
+  /** Skips an unedited skeleton, where everything is a stub, to avoid loading the compiler. */
   async #findReachedStubs(
     report: Report,
     sources: Sources,

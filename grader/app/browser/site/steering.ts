@@ -1,4 +1,4 @@
-/** Steering in a static site. Its worker stays open, and so warm, while the code is the same. */
+/** Steering in a static site. The worker is kept warm until the code changes. */
 import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
 import { isShorter } from '../../../runners/simulation/shrink.ts';
 import { appendScenario, describeAppendFailure } from '../../../steering/source.ts';

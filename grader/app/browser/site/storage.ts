@@ -94,7 +94,7 @@ export class SiteStorage {
     return this.#unsavedValues.get(key) ?? tryRead(() => localStorage.getItem(key)) ?? undefined;
   }
 
-  /** Returns whether the value will outlast the tab. */
+  /** Returns whether the value was persisted. */
   #set(key: string, value: string | undefined): boolean {
     this.#unsavedValues.delete(key);
     try {

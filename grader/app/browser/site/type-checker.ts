@@ -12,7 +12,7 @@ export interface TypeCheckRequest {
   readonly name: string;
 }
 
-/** The simulated globals of `realm/globals.ts`. Node's own types declare many that are missing. */
+/** The simulated globals of `realm/globals.ts`. Node's types declare many that a realm lacks. */
 const GLOBALS = `
 declare module 'faultlab';
 interface SymbolConstructor { readonly dispose: unique symbol }

@@ -30,7 +30,7 @@ export function createWorkFiles({ storage, programs }: SiteServices): WorkFiles 
 
     async typeErrors(slug, name) {
       const sources = await programs.sourcesOf(slug);
-      // Somebody who only reads need not download TypeScript.
+      // Avoid downloading TypeScript until the student edits something.
       return isSkeleton(sources) ? [] : typeChecker.run({ sources, name });
     },
 
@@ -40,8 +40,8 @@ export function createWorkFiles({ storage, programs }: SiteServices): WorkFiles 
 
     async download() {
       const { strToU8, zipSync } = await import('fflate');
-      // Opening a lab starts it. Its bare skeleton must not overwrite work where the zip is
-      // unpacked.
+      // Merely opening a lab starts it, so prefer edited labs: an unedited skeleton could overwrite
+      // real work when unzipped.
       const { last: lastLab } = storage.progress();
       const editedLabs = storage.editedLabs();
       const entries: Record<string, Uint8Array> = {};
@@ -59,7 +59,7 @@ export function createWorkFiles({ storage, programs }: SiteServices): WorkFiles 
   };
 
   /**
-   * If the site no longer has the lab, or cannot be reached, the student's own files still count.
+   * Falls back to the student's edited files if the site is unreachable or no longer has the lab.
    */
   function filesOf(slug: string) {
     return programs.sourcesOf(slug).then(

@@ -21,7 +21,7 @@ export function createSteeringPage(backend: SteeringBackend): ComponentType<Stee
   return (props) => {
     const { lab, run, event, start: { solution, mutant, ...options } = {} } = props;
     const program = { lab: lab.slug, solution, mutant };
-    // `event` counts the events up to the selected one, which is the one to choose anew.
+    // `event` is a count that includes the selected event. Steering starts just before that event.
     const index = event === undefined ? undefined : Math.max(0, event - 1);
     const loadState = useAsync(() => backend.start(program, { ...options, run, event: index }), []);
     return (

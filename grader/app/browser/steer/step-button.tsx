@@ -1,5 +1,6 @@
 /**
- * The button for one step. Its name is the whole step, as many buttons have the same short label.
+ * The button for one step. Its accessible name is the full description, as many buttons share a
+ * short label.
  */
 import type { SteeringStep } from '../../../lab/steering-script.ts';
 import { describeStepIn } from '../../../steering/format.ts';

@@ -30,7 +30,7 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
   const [state, setState] = useState<PageState>();
   const [failure, setFailure] = useState<unknown>();
   const [isBusy, setBusy] = useState(false);
-  /** The move that is being played. An edit meanwhile plays its target again, so it is not lost. */
+  /** The move in progress. If the code is edited meanwhile, the move is retried on the new code. */
   const pendingMove = useRef<{ readonly target: SteeringHistory } | undefined>(undefined);
   const key = `faultlab steering ${JSON.stringify([program.lab, script])}`;
 
@@ -40,7 +40,7 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
     return result.value;
   }
 
-  /** If moves overlap, the one that began last counts. */
+  /** If moves overlap, the last one started wins. */
   async function applyMove(target: SteeringHistory, move: Promise<PageState>): Promise<void> {
     const thisMove = { target };
     pendingMove.current = thisMove;

@@ -110,7 +110,7 @@ export interface Route {
    * The caller, or a function that inspects each chunk from it until it can identify the caller.
    */
   readonly from: NodeId | ((bytes: Buffer, remoteAddress: string) => Peer);
-  /** Replaces each chunk from the caller, such as one with an address that bypasses the proxies. */
+  /** Rewrites each chunk from the caller, for example to fix an address that bypasses a proxy. */
   readonly rewrite?: ((bytes: Buffer) => Buffer) | undefined;
 }
 

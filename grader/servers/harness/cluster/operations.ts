@@ -16,7 +16,7 @@ export function operationsOf<Name extends string>(
 
 /**
  * An object that stays in the grader, such as a session or a watch. The submission gets a stub with
- * the same methods. A `close` method is called when the submission ends, at the latest.
+ * the same methods. Its `close` method, if any, is called no later than when the submission ends.
  */
 export class Handle {
   /** The name under which it appears in the record, usually that of its node. */

@@ -80,7 +80,7 @@ export abstract class Servers<N extends Server = Server> {
     this.folder = group.folder;
   }
 
-  /** The static data that the system's `child.ts` gives a submission without a request. */
+  /** Static cluster data, sent once to the submission's process (the system's `child.ts`). */
   abstract metadata(): unknown;
   abstract describeRequest(request: NodeRequest): RequestDescription;
   abstract describeCluster(): Promise<ClusterDescription>;

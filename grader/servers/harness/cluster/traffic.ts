@@ -21,7 +21,7 @@ export interface WriteStats {
   readonly unknown: number;
   /** The acknowledged writes that are missing on each writable node that answered a read. */
   readonly lost: readonly { readonly node: NodeId; readonly count: number }[];
-  /** If no read works, the number of missing writes at the last one that did. */
+  /** If all reads fail, the number of writes missing at the last successful read. */
   readonly lastLostCount?: number;
   /** The longest time without an acknowledgement, including the current gap. */
   readonly longestGapMs: number;
@@ -34,7 +34,7 @@ const writableNodesOf = (health: readonly NodeHealth[]) =>
 export class Traffic {
   readonly #cluster: Servers;
   readonly #workload: Workload;
-  /** When several nodes claim to take writes, each gets a client. */
+  /** The clients are spread over the nodes that claim to accept writes. */
   #writableNodes: readonly NodeId[];
   #stoppedAtMs: number | undefined;
   #lastLostCount = 0;

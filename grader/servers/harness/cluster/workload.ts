@@ -8,7 +8,7 @@ import { sleep } from '../../common.ts';
 /**
  * - `ok`: acknowledged, so it must be present.
  * - `fail`: definitely rejected before it could take effect, so it must be absent.
- * - `unknown`: indeterminate. There was no reply, or one that promises nothing.
+ * - `unknown`: indeterminate. The reply was missing or inconclusive.
  */
 export type WriteOutcome = 'ok' | 'fail' | 'unknown';
 

@@ -1,7 +1,6 @@
 /**
- * The connection to Docker that the containers of all systems share. Import it lazily, through
- * `requirePackage`. Testcontainers stays at version 11: 12 needs Node 22.22, and the labs run on
- * 20.19.
+ * The Docker connection, shared by all systems. Import it lazily, through `requirePackage`.
+ * Testcontainers stays at version 11: 12 needs Node 22.22, and the labs run on 20.19.
  */
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -28,7 +27,7 @@ export async function connectToDocker() {
 
 /**
  * The id of an image on this machine. Images are never pulled implicitly.
- * @throws {Error} that names the `variable` by which another image is chosen
+ * @throws {Error} if the image is missing; the message suggests setting `variable`
  */
 export async function requireImage(image: string, variable: string): Promise<string> {
   const docker = await connectToDocker();
@@ -40,7 +39,7 @@ export async function requireImage(image: string, variable: string): Promise<str
 }
 
 /**
- * Checks that containers see the folders of clusters. Docker in a virtual machine shares only some
+ * Checks that cluster folders can be bind-mounted. Docker in a virtual machine shares only some
  * folders of this machine, and mounts an empty one in place of any other.
  * @throws {Error} that says how to move the clusters
  */

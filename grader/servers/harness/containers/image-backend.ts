@@ -134,7 +134,7 @@ function containerize(
     try {
       appendFileSync(join(home, installation.logFile), text);
     } catch {
-      // The disk is full, or a runbook has removed the folder. Neither may end the grader.
+      // The disk is full, or a runbook has removed the folder. Neither should crash the grader.
     }
   }
 

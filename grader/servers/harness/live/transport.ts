@@ -23,7 +23,7 @@ export interface OutgoingCall extends Omit<RpcRequest, 'id'> {
 type Handler = (args: unknown, from: NodeId) => unknown;
 
 const HEADER_BYTES = 4;
-/** A connection with a larger backlog is behind a cut. Its data is stale, so it is replaced. */
+/** A larger backlog means the link is cut and the data stale, so the connection is replaced. */
 const UNSENT_BYTES_MAX = 256 * 1024;
 
 /** Calls back with each complete message. */

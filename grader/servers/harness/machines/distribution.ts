@@ -29,9 +29,7 @@ export interface Distribution {
 export const defaultHomesOf = (system: string): string[] =>
   [...HOMEBREW_ROOTS, '/opt'].map((root) => join(root, system));
 
-/**
- * Extends download instructions with Homebrew's formula, or else the script that fetches the jars.
- */
+/** Adds an alternative to the download instructions: Homebrew on macOS, else the Maven script. */
 export function withOtherSources(download: string, system: string): string {
   if (localPackageManager() === 'brew') return `brew install ${system}; or ${download}`;
   const script = relative('.', join(ROOT, 'scripts', 'setup', `${system}-home.sh`));

@@ -1,6 +1,6 @@
 /**
- * Starts the programs of real servers, with execa. Loading execa takes about 120 ms, so nothing
- * that `faultlab`, `lab --help` or a simulated grading imports statically may import this file.
+ * Starts the programs of real servers, with execa. Loading execa takes about 120 ms, so keep this
+ * file out of the static import graph of `faultlab`, `lab --help` and simulated grading.
  *
  * execa's `cleanup` is off throughout. It would install signal handlers in the grader, and the
  * reaper (registry.ts) ends these processes even after a SIGKILL.
@@ -136,7 +136,7 @@ export async function runUtility(file: string, args: readonly string[]): Promise
   return utilityResultOf(await execa(file, args, { ...UTILITY_OPTIONS, cleanup: false }));
 }
 
-/** Like {@link runUtility}, for cleanup that may be the last thing a process does. */
+/** Like {@link runUtility}, but synchronous, for cleanup at process exit. */
 export function runUtilitySync(file: string, args: readonly string[], cwd = '/'): UtilityResult {
   return utilityResultOf(execaSync(file, args, { ...UTILITY_OPTIONS, cwd }));
 }

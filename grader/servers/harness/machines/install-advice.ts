@@ -23,7 +23,7 @@ export interface InstallAdvice {
   readonly ifTooOld: string;
 }
 
-/** The package manager of this machine, if the advice knows it. */
+/** This machine's package manager, or 'other' if there are no hints for it. */
 export function localPackageManager(): PackageManager | 'other' {
   if (process.platform === 'darwin') return 'brew';
   return existsSync('/etc/debian_version') ? 'apt' : 'other';

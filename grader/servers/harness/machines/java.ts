@@ -28,7 +28,7 @@ const JAVA_17 = { ...ANY_JAVA, apt: `openjdk-17-jre-headless, or else ${TEMURIN}
 
 /**
  * Looks in `JAVA_HOME`, or else on the PATH and where JDKs are installed: Homebrew puts none on the
- * PATH, and macOS has a `java` there that only fails.
+ * PATH, and macOS has a `java` stub there that fails without a JDK.
  * @throws {Error} that says what is missing and what to install
  */
 export async function findJava(

@@ -1,8 +1,7 @@
 /**
  * Restricts the paths in a node's commands to the files of its cluster, so that a mistake in a
- * runbook or in `lab shell` cannot destroy anything else. There is no list of options. Instead,
- * each argument is parsed in every way in which it could name a file, and all results must be in
- * scope.
+ * runbook or in `lab shell` cannot destroy anything else. The check knows no tool's options. It
+ * extracts every possible path from each argument, and all must be in scope.
  */
 import { lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
@@ -50,8 +49,8 @@ const isInside = (path: string, folders: readonly string[]) =>
   folders.some((folder) => path === folder || path.startsWith(`${folder}/`));
 
 /**
- * The symlinks that an operation follows: those in the path of its `parent` folder, also the `file`
- * itself, or also all in the `tree` below it.
+ * Which symlinks an operation follows. `parent` covers the parent folder's path, `file` adds the
+ * file itself, and `tree` adds everything below it.
  */
 export type SymlinkCheck = 'parent' | 'file' | 'tree';
 

@@ -45,7 +45,7 @@ function cwdOf(pid: string): string {
 
 /** Runs `ps`, whose output otherwise depends on the user's time zone, language and terminal. */
 function ps(args: readonly string[]): string {
-  // In the locale C, it would escape the letters of a path that are not ASCII.
+  // In the C locale, `ps` would escape non-ASCII characters in paths.
   const env = { PATH: process.env.PATH, TZ: 'UTC', LC_ALL: 'en_US.UTF-8' };
   return execFileSync('ps', ['-ww', ...args], { encoding: 'utf8', env, maxBuffer: Infinity });
 }

@@ -117,7 +117,7 @@ export const containerCommands = (): string[] =>
     (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, name))),
   );
 
-/** Uses a command and not the API, as this may be the last thing that a process does. */
+/** Uses the CLI and not the asynchronous API, because this may run at process exit. */
 function removeContainers(command: string, cluster: string): void {
   const filter = `label=${CLUSTER_LABEL}=${cluster}`;
   const { stdout } = runUtilitySync(command, ['ps', '-aq', '--filter', filter]);
@@ -129,7 +129,7 @@ function removeContainers(command: string, cluster: string): void {
   runUtilitySync(command, ['rm', '-f', '-v', ...ids]);
 }
 
-/** The processes that name this folder on their command line or work in it, and their children. */
+/** Processes with this folder in their command line or working directory, and their descendants. */
 function processesUsing(folder: string): number[] {
   const all = listProcesses();
   const roots = all.filter(

@@ -12,7 +12,7 @@ type Build = (emptyFolder: string) => Promise<void>;
 /** Builds in progress, by the folder of their template. */
 const builds = new Map<string, Promise<void>>();
 
-/** The folder of a template, which may not exist yet. `inputs` is all that it depends on. */
+/** The folder of a template, which may not exist yet. `inputs` form the cache key. */
 export function templateFolderOf(name: string, inputs: readonly unknown[]): string {
   const key = createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 12);
   return join(stateFolder(), 'templates', `${name}-${key}`);

@@ -1,7 +1,7 @@
 /**
  * Machines with automatic failover. Each runs a server, a member of the store and the submission's
- * controller, in separate processes. A fault hits a whole machine or one of the three. The links of
- * the servers and those of the store can be cut together or separately.
+ * controller, in separate processes. A fault hits a whole machine or one of these processes. The
+ * links of the servers and those of the store can be cut together or separately.
  */
 
 import { availableParallelism, loadavg } from 'node:os';

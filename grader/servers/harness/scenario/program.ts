@@ -17,7 +17,7 @@ const LOAD_TIMEOUT_MS = 20_000;
 export class ProgramError extends Error {
   override readonly name = 'ProgramError';
   readonly location: string | undefined;
-  /** Whether one of its own waits timed out, which on a busy machine may not be its fault. */
+  /** Whether a wait in the submission timed out, which a busy machine can cause. */
   readonly isTimeout: boolean;
 
   constructor(message: string, location: string | undefined, isTimeout = false) {

@@ -90,7 +90,7 @@ let submission: Record<string, unknown> = {};
 /** The first argument of each call. */
 let cluster: unknown;
 
-/** The members that the clusters of all systems share. */
+/** The properties common to every system's cluster stub. */
 export function remoteCluster<N extends { readonly name: string }>(nodes: readonly N[]) {
   return { nodes, log, node: (name: string) => findNode(nodes, name) };
 }

@@ -26,7 +26,7 @@ export const BASE_PROPERTIES = {
   // How long to wait for a ring change to propagate: three rounds of gossip.
   'cassandra.ring_delay_ms': 3000,
   // A node that has left is ignored for this long. A joining node is dropped if it is silent for
-  // half of it.
+  // half as long.
   'cassandra.gossip_quarantine_delay_ms': 30_000,
   'cassandra.broadcast_interval_ms': 3000,
   'cassandra.batchlog.replay_timeout_in_ms': 3000,

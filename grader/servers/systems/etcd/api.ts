@@ -131,7 +131,7 @@ export interface Status {
   readonly leader: string | undefined;
   readonly isLearner: boolean;
   readonly term: number;
-  /** The last entry of its log that it knows to be committed. */
+  /** Its commit index. */
   readonly raftIndex: number;
   readonly revision: number;
   /** The size of its database file, which is what the quota limits. */

@@ -1,6 +1,6 @@
 /**
- * Requests to etcd's JSON gateway. Each has its own connection, so it is known whether it was sent,
- * and an abandoned request does not linger in a pool.
+ * Requests to etcd's JSON gateway. Each has its own connection, so the client knows whether a
+ * failed request was sent, and an abandoned one does not linger in a pool.
  */
 import { request } from 'node:http';
 import type { Address } from '../../harness/machines/machine.ts';

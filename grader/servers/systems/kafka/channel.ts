@@ -31,7 +31,7 @@ export const firstOf = <T>([item]: readonly T[]): T => item as T;
 export class BrokerChannel {
   readonly #name: string;
   readonly #address: Address;
-  /** A broker answers the requests of a connection in order, so each request gets its own. */
+  /** A broker answers in order on each connection, so concurrent requests use separate ones. */
   readonly #idle: Connection[] = [];
   readonly #topicIds = new Map<string, string>();
 

@@ -146,7 +146,10 @@ export class KafkaServer extends Server {
     });
   }
 
-  /** Kafka moves its tools from Scala to Java one by one, and each gets a new package then. */
+  /**
+   * Falls back to `org.apache.kafka.tools`, where tools move as Kafka ports them from Scala to
+   * Java.
+   */
   async #runClass(name: string, args: readonly string[]): Promise<ToolResult> {
     const result = await super.run('java', name, ...args);
     if (!result.output.includes(`ClassNotFoundException: ${name}`)) return result;

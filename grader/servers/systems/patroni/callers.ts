@@ -1,5 +1,5 @@
 /**
- * Makes each connection name the node that has opened it. A member advertises one address to all
+ * Tags each connection with the name of its source node. A member advertises one address to all
  * others, so its proxy needs that name to apply the faults of a link.
  */
 import { dirname } from 'node:path';
@@ -28,6 +28,6 @@ export const callerEnvOf = ({ name, dataDir }: Machine) => ({
   PGAPPNAME: `${name}-patroni`,
 });
 
-/** The node that an HTTP request or a startup message of PostgreSQL names. */
+/** Extracts the source node from an HTTP request or a PostgreSQL startup message. */
 export const parseCaller = (bytes: Buffer): NodeId | undefined =>
   /(?:X-Faultlab-Node: |application_name\0)(n\d+)/.exec(bytes.toString('latin1'))?.[1];

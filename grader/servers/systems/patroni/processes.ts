@@ -1,10 +1,10 @@
-/** The two process trees of a node: Patroni, and the PostgreSQL that it detaches from itself. */
+/** The two process trees of a node: Patroni and its detached postmaster. */
 import type { Machine } from '../../harness/machines/machine.ts';
 import { listProcesses } from '../../harness/machines/process-tree.ts';
 
 /**
- * A shell script that runs Patroni, suspends it on SIGUSR1 and resumes it on SIGUSR2. In a container,
- * signals reach only the first process. A trapped signal ends `wait`, hence the loop.
+ * A shell script that runs Patroni, suspends it on SIGUSR1 and resumes it on SIGUSR2. In a
+ * container, signals reach only PID 1. A trapped signal ends `wait`, hence the loop.
  */
 export const SUPERVISOR_SCRIPT = `
 "$0" "$@" &

@@ -133,7 +133,7 @@ export class PatroniServer extends PgServer implements PatroniNode {
     };
   }
 
-  /** The role is that of PostgreSQL, so the table shows two primaries when there are two. */
+  /** Reports PostgreSQL's role and not Patroni's, so the live table shows a split brain. */
   override async state(): Promise<ServerState> {
     const [database, status] = await Promise.all([
       super.state().catch(() => undefined),

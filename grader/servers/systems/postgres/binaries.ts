@@ -26,9 +26,7 @@ export const TOOL_CAPABILITIES = [
   'psql',
 ] as const;
 
-/**
- * An argument of psql with spaces is taken to be SQL. The server that runs it is confined itself.
- */
+/** A psql argument with spaces is treated as SQL. The server has its own confinement. */
 export const pathArguments = (program: string, args: readonly string[]): readonly string[] =>
   program === 'psql' ? args.filter((arg) => !/\s/.test(arg)) : args;
 

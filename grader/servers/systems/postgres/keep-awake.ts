@@ -10,7 +10,7 @@ import type { Address } from '../../harness/machines/machine.ts';
 
 const WAKE_INTERVAL_MS = 500;
 
-/** Connects periodically if this version needs it. Returns a function that stops that. */
+/** Connects periodically if this version needs it. Returns a function that cancels the timer. */
 export function keepPostmasterAwake(version: string, addresses: readonly Address[]): () => void {
   if (Number.parseInt(version, 10) > 15) return () => {};
   const wake = (address: Address) => {

@@ -120,7 +120,7 @@ export class PgServer extends Server implements PgNode {
   async #describeFailure(): Promise<string> {
     const lines = (await this.machine.logTail(30)).split('\n');
     const last = lines.findLast((line) => ERROR_LINE.test(line));
-    // Keep only the lines of that process. Those of an earlier start would mislead.
+    // Keep only lines with the last error's pid. Those of an earlier start would mislead.
     const pidTag = last?.match(/\[\d+\]/)?.[0] ?? '';
     const processLines = lines.filter((line) => line.includes(pidTag));
     const first = processLines.findIndex(

@@ -44,7 +44,7 @@ export async function openSqlSession(
     connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
     types: { getTypeParser: getTypeParser as typeof pg.types.getTypeParser },
   });
-  // Without a listener a lost connection would end this process.
+  // Without a listener a lost connection would crash this process.
   client.on('error', () => {});
   try {
     await client.connect();

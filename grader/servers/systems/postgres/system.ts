@@ -11,7 +11,7 @@ export const system: System<PgServers, PostgresSpec> = {
   backends: {
     local: async () => localBackend(installationOf(await findLocal())),
     async containers() {
-      // That package depends on `testcontainers`, so it is the only one to ask for.
+      // The PostgreSQL module pulls in `testcontainers`, so the install hint names only the module.
       const importing = import('./containers/backend.ts');
       return (await requirePackage('@testcontainers/postgresql', importing)).containersBackend();
     },

@@ -17,7 +17,7 @@ import type { ShardServer } from './server.ts';
 /** The number of nodes, from n1 on, that own equal shares of the slots. */
 export const SHARDS = 3;
 
-/** For this long after its start, a master that is not serving cannot begin to serve. */
+/** For this long after startup, a master cannot move from `cluster_state:fail` to `ok`. */
 export const WRITABLE_DELAY_MS = 2000;
 
 export interface ClusterNodeConfig extends RedisNodeConfig {

@@ -1,4 +1,7 @@
-/** Stores a workload's writes in a list. Like most Redis clients, these trust every reply. */
+/**
+ * Stores a workload's writes in a list. Like most Redis clients, the writers do not wait for
+ * replicas.
+ */
 import { type WriteResult, type WriteStore, writeResult } from '../../harness/cluster/workload.ts';
 import type { RedisError } from './api.ts';
 import type { RedisServer } from './server.ts';

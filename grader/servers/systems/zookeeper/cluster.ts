@@ -40,7 +40,7 @@ export class ZooKeeperServers extends Servers<ZooKeeperServer> {
     const { leader = `n${spec.nodes}`, syncLimitMs = DAY_MS } = spec;
     return provision(backend, spec, async ({ group, links }) => {
       const { machines } = group;
-      // The first leader has the largest id, and no majority can form without it.
+      // The intended leader gets the largest id, and `routes.hub` prevents a majority without it.
       const byId = [...machines.filter(({ name }) => name !== leader), findNode(machines, leader)];
       const nodes = machines.map(
         (machine) => new ZooKeeperServer(machine, links, byId.indexOf(machine) + 1),

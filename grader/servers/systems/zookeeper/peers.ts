@@ -30,8 +30,8 @@ export function stripCallbackAddress(bytes: Buffer): Buffer {
 }
 
 /**
- * A leader opens its quorum port only after the election. A follower retries a refused connection,
- * but a proxy has accepted it already, so this retries in the follower's place.
+ * A leader opens its quorum port only after the election. A follower would retry a refused
+ * connection, but the proxy hides the refusal, so the relay retries instead.
  */
 async function relay(inbound: Socket, target: Address): Promise<void> {
   inbound.on('error', () => {});
@@ -63,8 +63,8 @@ export class PeerRoutes {
     const direct = otherAddresses as PeerAddresses;
     const hasProxies = links.address(CLIENTS, to).port !== address.port;
     if (from === to || !hasProxies) return direct;
-    // A connection whose initial message is held by a cut would block the election port for
-    // everybody.
+    // Refuse connections over a cut link: waiting for their initial message would block the
+    // election port for all peers.
     const isOpen = () => !links.isCut(from, to) && [undefined, from, to].includes(this.hub);
     const route = { from, to, isOpen };
     return {

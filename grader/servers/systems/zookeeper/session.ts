@@ -1,6 +1,6 @@
 /**
- * A ZooKeeper session on one connection. Client libraries reconnect by themselves, and a scenario
- * must decide which server answers and when a session ends.
+ * A ZooKeeper session on one connection. Client libraries are unsuitable because they reconnect
+ * automatically, and a scenario must control which server answers and when a session ends.
  */
 import { connect, type Socket } from 'node:net';
 import { inspect } from 'node:util';
@@ -191,8 +191,8 @@ export class ZooKeeperSession implements Session {
   }
 
   /**
-   * Ends the session through another server, as its timeout would. Its own server may not learn of
-   * it.
+   * Simulates expiry by closing the session through another server. The session's own server may
+   * not notice.
    */
   async expireVia({ name, address }: Pick<SessionOptions, 'name' | 'address'>): Promise<void> {
     await (await ZooKeeperSession.open({ name, address }, this.#credentials)).close();
@@ -214,7 +214,7 @@ const checkPath = (path: unknown): string =>
     ? path
     : rejectArgument('a path that begins with /', path);
 
-/** A server closes the connection of a client that sends more. */
+/** Limits data to 1 MB, because a server closes the connection on an oversized request. */
 const checkData = (data: unknown): string =>
   typeof data === 'string' && Buffer.byteLength(data) <= 1_000_000
     ? data

@@ -92,7 +92,7 @@ function shortenInMiddle(text: string): string {
   return text.length <= STEP_CHARS_MAX ? text : `${text.slice(0, half)}…${text.slice(1 - half)}`;
 }
 
-/** Where the line from the centre of a node towards another leaves it. */
+/** Where the line between the centres of two nodes crosses the first node's border. */
 function exitPoint(from: Point, to: Point, size: Point): Point {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
   const fraction = Math.min(size.x / Math.abs(dx), size.y / Math.abs(dy)) / 2;

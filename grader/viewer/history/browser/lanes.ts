@@ -59,7 +59,7 @@ export function drawLanes(timeline: Timeline, onSelect: (operation: number) => v
       const { left, right, row } = layout.boxes[operation]!;
       const { scrollLeft, scrollTop, clientHeight } = element;
       const visibleWidth = element.clientWidth - clientLabels.offsetWidth;
-      // What led to an operation lies to its left, so it goes to the right of the middle.
+      // Place the operation right of centre, so that earlier operations stay visible.
       if (left < scrollLeft || right > scrollLeft + visibleWidth)
         element.scrollLeft = Math.min(left - PADDING_PX, right - 0.85 * visibleWidth);
       if (topOf(row) < scrollTop || topOf(row + 1) > scrollTop + clientHeight)

@@ -1,7 +1,7 @@
 /**
  * Draws the measurements of a run over time: one curve each, and a vertical line for each mark.
- * Only the curves stretch with the page. Texts are HTML, so they keep their size and their own
- * room.
+ * Only the curves stretch with the page. Labels are HTML, so they keep their size and do not
+ * overlap the curves.
  */
 import type { Chart } from '../../../results/report.ts';
 import { appendSvg, createElement } from '../../shared/browser/dom.ts';

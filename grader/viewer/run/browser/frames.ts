@@ -6,7 +6,7 @@ import type { PageFrames } from '../data.ts';
 export function diagramAt(pageFrames: PageFrames | undefined, event: number): Shape[] {
   if (pageFrames === undefined) return [];
   const frame = pageFrames.frames.findLast((candidate) => candidate.event <= event);
-  // Each row was stored with a head of its own kind, which the indices cannot tell the compiler.
+  // The cast is safe: a head and its rows always come from the same shape.
   return (frame?.shapes ?? []).map(
     ({ head, rows }) =>
       ({ ...pageFrames.heads[head], rows: rows.map((id) => pageFrames.rows[id]) }) as Shape,

@@ -1,4 +1,4 @@
-/** DOM helpers for both pages, which use no framework. */
+/** DOM helpers for the viewer pages, which use no framework. */
 
 export type Attributes = Readonly<Record<string, string | number>>;
 

@@ -45,7 +45,7 @@ export function broadcastRules(): Invariant<ClocksContract> {
   };
 }
 
-/** Finds the broadcast of a delivery. Equal texts of one sender are delivered in their order. */
+/** Finds the broadcast of a delivery. Identical texts from one sender are matched in FIFO order. */
 function findBroadcast(
   node: NodeId,
   { text, from }: Outputs['delivers'],

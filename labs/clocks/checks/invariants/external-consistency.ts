@@ -209,8 +209,8 @@ function expectSnapshotIncludes(
 }
 
 /**
- * Whether a commit has resolved to the version that was read. Fails unless one has, or one that is
- * still waiting may do so. Several commits may write the same value.
+ * Returns true if a completed commit wrote the version that was read, and false if a pending commit
+ * may have. Otherwise fails the run. Several commits may write the same value.
  */
 function isConfirmed(
   { read, version }: ReadResult,

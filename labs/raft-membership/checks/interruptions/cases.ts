@@ -7,7 +7,9 @@ import type { RaftCluster } from '../types.ts';
 
 export const SERVER_COUNT = 6;
 
-/** A change, by the numbers of voters that it concerns. If none comes or goes, learners do. */
+/**
+ * A change, described by voter counts. If no voter is added or removed, only the learners change.
+ */
 export interface ChangeKind {
   readonly voters: number;
   readonly incoming: number;
@@ -20,7 +22,10 @@ const RECEIVERS = ['nobody', 'some', 'affected servers', 'unaffected servers', '
 type Receivers = (typeof RECEIVERS)[number];
 
 export interface Interruption {
-  /** These are the same entry, unless the change goes through joint consensus. */
+  /**
+   * The first and last entries of a change are the same, unless the change goes through joint
+   * consensus.
+   */
   readonly entry: 'first' | 'last';
   readonly receivers: Receivers;
 }
@@ -49,12 +54,12 @@ const KINDS = [2, 3, 4, 1].flatMap((voters) => possibleChangeKinds(voters, SERVE
 export const SINGLE_CHANGE_KINDS = KINDS.filter(isSingleServerChange);
 export const JOINT_CHANGE_KINDS = KINDS.filter((kind) => !isSingleServerChange(kind));
 
-/** Pairs each kind with `count` of the interruptions, which take turns. */
+/** Pairs each kind with `count` interruptions, chosen in rotation. */
 export const interruptionCases = (kinds: readonly ChangeKind[], count: number) =>
   kinds.flatMap((kind, i) =>
     rangeInclusive(count - 1).map((round) => ({
       kind,
-      // This stride meets every interruption, and the offset keeps it out of step with the kinds.
+      // A stride of 3 visits every interruption, and the offset avoids correlation with the kinds.
       ...(INTERRUPTIONS[
         (3 * round + i + Math.floor(i / INTERRUPTIONS.length)) % INTERRUPTIONS.length
       ] as Interruption),
@@ -78,7 +83,9 @@ export const criticalCases = (count: number) =>
       ] as const,
   );
 
-/** Draws who comes and goes, and which of the other servers are learners afterwards. */
+/**
+ * Draws the incoming and outgoing voters, and which of the other servers are learners afterwards.
+ */
 export function drawMembers(
   { draw, nodes }: RaftCluster,
   kind: ChangeKind,

@@ -59,8 +59,8 @@ export function replicateOnlyTo(
 }
 
 /**
- * Some servers take a snapshot: of all that they have applied, or at a configuration, or just
- * before.
+ * Snapshots some servers at their applied index, at the last committed configuration, or just
+ * before it.
  */
 export function takeSnapshots(cluster: RaftCluster): void {
   const { draw, nodes } = cluster;
@@ -71,8 +71,8 @@ export function takeSnapshots(cluster: RaftCluster): void {
 }
 
 /**
- * `receivers` get the leader's log and restart. Then a heartbeat makes them show what they have
- * kept.
+ * `receivers` get the leader's log and restart. Their replies to the next heartbeat reveal what
+ * they persisted.
  */
 export function catchUpAndReboot(
   cluster: RaftCluster,
@@ -86,8 +86,9 @@ export function catchUpAndReboot(
 }
 
 /**
- * The leader restarts, and the first candidate's vote requests or their replies are late. Nobody
- * hears of it otherwise, so it gets a rival in its term, or its votes come when that term is over.
+ * The leader restarts, and the first candidate's vote requests or their replies are late. Its other
+ * messages are dropped, so either a rival campaigns in the same term or its votes arrive after that
+ * term.
  */
 export function forceContestedElection(cluster: RaftCluster): void {
   const { draw } = cluster;
@@ -117,7 +118,7 @@ export function forceContestedElection(cluster: RaftCluster): void {
   cluster.filter(undefined);
 }
 
-/** The election timers of the servers that are no voters fire while nobody else can win. */
+/** Lets the election timers of non-voters fire while no voter can win. */
 export function timeOutNonVoters(cluster: RaftCluster): void {
   const voters = [...observationsOf(cluster).states].flatMap(([node, { configuration }]) =>
     isVoter(configuration, node) ? node : [],

@@ -10,7 +10,7 @@ import { observationsOf } from '../observations.ts';
 import { operatorOf } from '../operator.ts';
 import type { RaftCluster } from '../types.ts';
 
-/** What a program has beyond part B. */
+/** The features that a submission implements beyond part B. */
 export interface Features {
   readonly hasJointConsensus?: boolean;
   readonly hasSnapshots?: boolean;

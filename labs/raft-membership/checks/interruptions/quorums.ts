@@ -53,8 +53,8 @@ function quorumsThatMustProgress(cluster: RaftCluster): Quorum[] {
         candidate.configuration,
         idsOf(servers.filter((voter) => isUpToDate(candidate, voter))),
       );
-    // Without pre-vote, a server that never asks the candidate can stay a term ahead of it for
-    // long.
+    // Without pre-vote, a server that never requests the candidate's vote can stay a term ahead of
+    // it for a long time.
     const learnsHigherTerms = ({ id }: Server) =>
       hasPreVote || servers.every((other) => other.id === id || isVoter(other.configuration, id));
     const electable = servers.filter(mustCampaign).filter(canWin).filter(learnsHigherTerms);
@@ -62,7 +62,7 @@ function quorumsThatMustProgress(cluster: RaftCluster): Quorum[] {
   });
 }
 
-/** The ways in which an election can be unlike one in a cluster that never changes or fails. */
+/** Election conditions that arise only after membership changes or faults. */
 const ELECTION_EDGE_CASES: readonly ((candidate: Server, voter: Server) => boolean)[] = [
   (candidate) => !candidate.configuration.voters.includes(candidate.id),
   (candidate) => candidate.configuration.oldVoters.length > 0,

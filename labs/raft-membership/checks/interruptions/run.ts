@@ -139,7 +139,10 @@ export function runFaultFreeChange(cluster: RaftCluster, kind: ChangeKind): void
   expectFormerVoterCanLead(cluster, without(voters, ...operator.committedConfiguration.voters));
 }
 
-/** No earlier role keeps a server from leading: the first of `servers` becomes the only voter. */
+/**
+ * Checks that a server can lead whatever its earlier role, by making the first of `servers` the
+ * only voter.
+ */
 function expectFormerVoterCanLead(cluster: RaftCluster, servers: readonly NodeId[]): void {
   if (servers.length === 0) return;
   setVoters(cluster, servers.slice(0, 1));
@@ -262,7 +265,7 @@ class InterruptedRun {
   #expectCommit(quorum: readonly NodeId[]): void {
     const [cluster, operator] = [this.#cluster, this.#operator];
     operator.awaitStable(quorum);
-    // What the followers have just promised is checked when they answer this leader again.
+    // The followers' next replies to this leader show whether their acknowledged entries survived.
     reboot(cluster, without(quorum, operator.commit(quorum)));
     const leader = operator.commitMany(cluster.draw.pick([1, 1, LAG_MAX + 1]), quorum);
     if (this.#beginTransfer(leader) && cluster.draw.chance(0.6)) forceContestedElection(cluster);

@@ -1,7 +1,7 @@
 /**
  * Follows each leader, and proves from the replies of its followers how far it may have committed.
- * No server may be ahead of that proof. A change of the configuration is judged at the same time,
- * as it depends on what was committed before it, and decides who counts after it.
+ * No server may be ahead of that proof. Configuration changes are checked here too: each depends on
+ * the commit index before it, and determines the quorum after it.
  */
 import { type InvariantContext, type NodeId, sortNodes } from 'faultlab';
 import type { Configuration, LogIndex, RaftState, Term } from '../../contract.ts';
@@ -10,7 +10,7 @@ import { type Leadership, observationsOf } from '../observations.ts';
 import type { RaftInvariant, RaftMessage } from '../types.ts';
 import { checkChange } from './changes.ts';
 
-/** The last index that a reply confirms, and the term of the leader that has sent it. */
+/** The last index that a reply acknowledges, and the term of the request. */
 function acknowledgedPositionOf(m: RaftMessage): { term: Term; index: LogIndex } | undefined {
   if (m.kind !== 'reply') return undefined;
   if (m.method === 'appendEntries' && m.body.success)

@@ -8,7 +8,10 @@ import type { RaftInvariant } from '../types.ts';
 export function electionsHaveQuorum(): RaftInvariant {
   /** By term and candidate. */
   const votes = new Map<string, NodeId[]>();
-  /** The configuration of each server before its present event, in which a winner may change it. */
+  /**
+   * Each server's configuration before the current event. A candidate may win and change its
+   * configuration in one event.
+   */
   const configurations = new Map<NodeId, Configuration>();
   const pastAndPresentVoters = new Set<NodeId>();
   return {

@@ -1,6 +1,7 @@
 /**
- * §4.1: a server acts on the last configuration in its log. The invariants of elections and commits
- * count by the configuration that a server reports, and this one ties that report to the messages.
+ * §4.1: a server acts on the last configuration in its log. The election and commit invariants
+ * trust the configuration that a server reports. This one checks that report against the entries
+ * sent.
  */
 import { formatConfiguration, isSameConfiguration } from '../configurations.ts';
 import { observationsOf } from '../observations.ts';

@@ -22,7 +22,10 @@ const forVotesAndEntries = (invariant: Invariant<RaftContract>): Invariant<RaftC
   },
 });
 
-/** The Raft lab stops judging logs at an RPC that it does not know. This one carries no entries. */
+/**
+ * The Raft lab stops judging logs at an RPC that it does not know. `timeoutNow` carries no entries,
+ * so it is safe to hide.
+ */
 const withoutTimeoutNow = (invariant: Invariant): Invariant => ({
   ...invariant,
   onSend(m, context) {

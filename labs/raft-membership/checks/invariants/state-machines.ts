@@ -1,4 +1,6 @@
-/** The state machines: all apply the same entries in order, and restore the snapshots of those. */
+/**
+ * All state machines apply the same entries in order, and restore only snapshots of those entries.
+ */
 import type { InvariantContext, NodeId } from 'faultlab';
 import type { LogEntry, LogIndex, RaftOutputs } from '../../contract.ts';
 import { formatConfiguration, isSameConfiguration } from '../configurations.ts';

@@ -71,7 +71,7 @@ export function commitsAreSafe(
         Math.max(deliveredIndex.get(m.to) ?? 0, lastPositionOf(m.body).index),
       );
     },
-    // A follower may take entries later, and tell its leader in a field of its own.
+    // A follower may append entries after replying, and acknowledge them in a custom field.
     onState(node, state) {
       if (state?.role !== 'follower') return;
       const replication = terms.get(state.term);

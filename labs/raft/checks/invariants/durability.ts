@@ -6,7 +6,9 @@ import { isCustomRpc, lastPositionOf } from '../messages.ts';
 import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract } from '../types.ts';
 
-/** Within this time of a failed fsync, what a node had begun before may still send a message. */
+/**
+ * The grace period after a failed fsync, in which work already in progress may still send messages.
+ */
 export const SILENT_WITHIN_MS = 100;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Compares the state of each node with what it has promised. After a restart this shows at once
- * what its files have lost, long before a second fault would turn that into a lost command.
+ * Compares each node's state with its promises. This detects lost durable state right after a
+ * restart, before a second fault can turn it into a lost command.
  */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';

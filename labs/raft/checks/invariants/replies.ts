@@ -1,7 +1,7 @@
 /**
  * Checks each answer against the state that its sender had already revealed when the request
- * arrived (Figure 2, receiver implementations), and each campaign against what the candidate can
- * have.
+ * arrived (Figure 2, receiver implementations), and each campaign against the entries that the
+ * candidate may hold.
  */
 
 import type { Invariant, InvariantContext } from 'faultlab';

@@ -121,8 +121,8 @@ function drawCrash(draw: Draw, node: NodeId, startMs: number, burstMs: number): 
 }
 
 /**
- * Checks that every node is ready to campaign, wherever the plan has left it. Then wall clocks jump
- * and one node always times out first, and a majority, which is returned, must recover.
+ * Checks that every node is ready to campaign, wherever the plan has left it. Then jumps the wall
+ * clocks, doubles one node's clock rate, and requires a majority to recover. Returns that majority.
  */
 function recoverWithClockSkew(cluster: RaftCluster): readonly NodeId[] {
   cluster.partition();
@@ -148,7 +148,7 @@ function recoverWithClockSkew(cluster: RaftCluster): readonly NodeId[] {
   return workloadOf(cluster).recover();
 }
 
-/** The plan and the end of a scenario or hunt of short terms. */
+/** The plan and final check for a scenario or hunt with frequent leader changes. */
 export function leaderChurnScenario({
   hasCrashes,
   hasSnapshots,

@@ -7,7 +7,7 @@ import { Admission } from '../admit.ts';
 import type { MetadataContext, MetadataRequest, Settings } from '../contract.ts';
 
 interface PendingRequest extends MetadataRequest {
-  /** The key to the reply. `Admission` sees only this, so no reply leaves without the work. */
+  /** An opaque key to the reply callback, so `Admission` cannot reply without the CPU cost. */
   readonly ticket: object;
 }
 

@@ -8,7 +8,7 @@ import { RpcError } from 'faultlab/node';
 import type { DatabaseContext } from '../contract.ts';
 
 const TIMEOUT = { timeoutMs: 500 };
-/** This share of the reports of the last 20 s has to be written. */
+/** The replica is promoted if the success rate over this window falls below the minimum. */
 const WINDOW_MS = 20_000;
 const SUCCESS_RATE_MIN = 0.7;
 
@@ -49,7 +49,7 @@ export class Database {
     }
     this.#node.emit('failed', { report });
     this.#recordResult(false);
-    if (attemptedIndex !== this.#targetIndex) return; // Another report has found another member meanwhile.
+    if (attemptedIndex !== this.#targetIndex) return; // A concurrent report changed the target.
     const leaderIndex = leader === null ? -1 : this.#node.peers.indexOf(leader);
     this.#targetIndex =
       leaderIndex >= 0 && leaderIndex !== attemptedIndex

@@ -20,7 +20,7 @@ export class Database {
     this.#features = features;
   }
 
-  /** Called by the grader: a shard has new permissions, and the query another result. */
+  /** Called by the grader: new permissions make a shard return each feature `copies` times. */
   changePermissions(shard: number, copies: number): void {
     this.#copies.set(shard, copies);
   }

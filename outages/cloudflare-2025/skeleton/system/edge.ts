@@ -15,7 +15,7 @@ import type {
 const RESTART_DELAY_MS = 3000;
 const VISITORS_EVERY_MS = 2000;
 const VISITORS_PER_BATCH = 4;
-/** How many of the features by which bots are recognised a bot shows, and a person by chance. */
+/** How many bot features a bot's request shows, and how many a person's shows by chance. */
 const FEATURES_PER_BOT = 10;
 const FEATURES_PER_HUMAN = 4;
 
@@ -47,7 +47,7 @@ export class Edge implements EdgeDisk {
     setTimeout(() => this.#serveBatch(), VISITORS_EVERY_MS * Math.random());
   }
 
-  /** Called by the grader: what bots show from now on, whether anybody knows it or not. */
+  /** Called by the grader: the features that bots show from now on, whatever the file says. */
   bots(features: readonly string[]): void {
     this.#botFeatures = features;
   }

@@ -1,4 +1,4 @@
-/** The datastore of the region: policies, row by row, and who may read them all. */
+/** The datastore of the region: one policy per row, and admission control for starting tasks. */
 import { Admission } from '../admit.ts';
 import type { Policy, Settings, StoreContext } from '../contract.ts';
 

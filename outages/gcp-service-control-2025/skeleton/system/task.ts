@@ -9,7 +9,7 @@ import { Start } from '../start.ts';
 
 const READ_TIMEOUT = { timeoutMs: 120_000 };
 const RPC_TIMEOUT = { timeoutMs: 5000 };
-/** A task that has served for this long has not failed lately. */
+/** A task's failure count resets once it has served for this long. */
 const HEALTHY_MS = 60_000;
 const PROBE_INTERVAL_MS = 5000;
 

@@ -71,7 +71,7 @@ export class Controller implements Fleet {
     return this.#call(name, 'rejoin', {});
   }
 
-  /** Asks a database how it is, and tells it whom to follow when it does not know. */
+  /** Polls a database's status, and points it at the current primary if it is out of date. */
   async #poll(name: string): Promise<void> {
     const leaseMs = this.#failover.leaseMs ?? null;
     const status = await this.#call(name, 'status', { leaseMs });
@@ -87,7 +87,7 @@ export class Controller implements Fleet {
     return { ...status, name, region, silentMs: performance.now() - atMs };
   }
 
-  /** The old primary has stopped: gives the new one time to get what it has. */
+  /** Gives the new primary time to catch up with the old one, which has stopped taking writes. */
   async #catchUp(name: string): Promise<void> {
     const untilMs = performance.now() + CATCH_UP_MS;
     const oldStatus = await this.#call(this.#primary, 'status', { leaseMs: null });

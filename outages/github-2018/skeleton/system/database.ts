@@ -132,9 +132,9 @@ export class Database {
   async #divergentEntries(): Promise<readonly Entry[]> {
     const sourceHistory = await this.#node
       .call(this.#source, 'history', {}, FETCH_TIMEOUT)
-      // Without its source it cannot tell, and gives no answer.
+      // The fork point is unknown without the source's history, so never reply.
       .catch(() => new Promise<never>(() => {}));
-    // Their first epoch that this log lacks began where the common part of the two logs ended.
+    // The logs fork at the start of the source's first epoch that is missing from this log.
     const ownEpochs = new Set(this.#history().epochs.map(({ epoch }) => epoch));
     const forkIndexes = sourceHistory.epochs
       .filter(({ epoch }) => !ownEpochs.has(epoch))

@@ -31,7 +31,7 @@ export class BalanceStore {
     node.serve('add', ({ account, amount, id }) => this.#add(account, amount, id));
   }
 
-  /** Called by the grader, like everything below: what accounts have when the run begins. */
+  /** Sets the opening balances. Called by the grader, as are the public methods below. */
   begin(balances: Readonly<Record<string, number>>): void {
     this.#memory = { balances: new Map(Object.entries(balances)), appliedIds: new Set() };
   }

@@ -13,7 +13,7 @@ export class Enactor {
 }
 
 async function enact(dns: Dns): Promise<void> {
-  // Each round has a new token, which fences what is left of this enactor's earlier rounds, too.
+  // Each round's new token also fences this enactor's in-flight requests from earlier rounds.
   const token = await dns.lease(LEASE_MS);
   if (token === undefined) return;
   const plans = await dns.plans();

@@ -26,7 +26,7 @@ export async function save(
   order: Order,
 ): Promise<SaveOutcome> {
   const statement = 'UPDATE shop.orders USING TIMESTAMP ? SET item = ? WHERE id = ?';
-  // Every try is the same write.
+  // A fixed timestamp makes retries idempotent.
   const values = [Date.now() * 1000, order.item, order.id];
   const { rows, codes } = await retry(() =>
     cluster.node(via).cql<Order>(statement, { values, consistency: 'TWO' }),

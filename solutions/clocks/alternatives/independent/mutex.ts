@@ -57,7 +57,7 @@ export default class Mutex implements MutexLike {
       own?.missing.delete(from);
       if (own?.missing.size === 0) own.enter();
     } else if (own !== undefined && compareLamport(own.stamp, stamp) < 0) {
-      // This covers a holder too: whoever has permitted its request asks with a later stamp.
+      // Also true while we hold the lock: a peer that gave its permit requests with a later stamp.
       own.deferred.push(from);
     } else {
       this.#permit(from);

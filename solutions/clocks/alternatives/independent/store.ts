@@ -23,7 +23,7 @@ export default class Store implements StoreLike {
   readonly #history = new Map<string, Version[]>();
   /** By timestamp. A commit comes before the reads at its timestamp. */
   readonly #pending: Task[] = [];
-  /** Everything below this is past. It stays so when the clock is set back. */
+  /** All lower timestamps are in the past. Never decreases, even if the clock is set back. */
   #watermark = Number.NEGATIVE_INFINITY;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -68,7 +68,7 @@ export default class Store implements StoreLike {
     });
   }
 
-  /** Runs what is past, and sets the timer for the rest. */
+  /** Runs the tasks whose timestamps have passed, and sets the timer for the rest. */
   #advance(): void {
     clearTimeout(this.#timer);
     this.#watermark = Math.max(this.#watermark, this.#time.now().earliestMs);

@@ -11,7 +11,7 @@ const step = (client: Step['client'], node: Step['node'], ...actions: Step['do']
   do: actions,
 });
 
-/** `node` has the writes of the first steps, misses those of the others, and is back for a last read. */
+/** `node` gets the writes of `before`, misses those of `during`, and rejoins for a final read. */
 function behind(node: Step['node'], before: readonly Step[], during: readonly Step[]): Experiment {
   const steps = [...before, ...during, step('c4', node, read('a'), read('b'), read('c'))];
   return {
@@ -36,7 +36,7 @@ export const monotonicReads = (): Experiment =>
     [step('c1', 'n1', write('b', 8)), step('c3', 'n3', read('b')), step('c3', 'n2', read('b'))],
   );
 
-/** The cause reaches c3 through two others. */
+/** c3 depends on c1's write transitively, through c2. */
 export const causal = (): Experiment =>
   behind(
     'n1',
@@ -50,7 +50,7 @@ export const causal = (): Experiment =>
     ],
   );
 
-/** Here an old value is enough: the times prove that it is old. */
+/** Reading an old value is enough here, as real-time order proves it stale. */
 export const linearizable = (): Experiment =>
   behind(
     'n2',

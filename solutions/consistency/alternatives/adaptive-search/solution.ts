@@ -67,7 +67,7 @@ export const anySession = script(
   '0 c1 n1 a=1; 0 c1 n2 b=1; 0 c1 n3 b; 30 c2 n1 a; 30 c2 n2 c=1; 130 c3 n2 a b c; 30 c4 n1 a; 30 c4 n3 a',
 );
 
-/** Whichever other node leads, n1 hears nothing from it once, and takes over. */
+/** Cuts n1's link to each peer in turn, so n1 times out on the leader and takes over. */
 const makeN1Leader = script(
   '10 c4 n1 z; 410 c4 n1 z; 800 c4 n1 z=1',
   { do: 'cut', node: 'n1', to: 'n2', atMs: 0, forMs: 300 },

@@ -25,7 +25,7 @@ export function script(lines: string, ...faults: Fault[]): Experiment {
   return { operations, faults };
 }
 
-/** One after the other, each with keys of its own. */
+/** Concatenates the stages, giving each its own keys. */
 export function chain(everyMs: number, stages: readonly Experiment[]): Experiment {
   return {
     operations: stages.flatMap(({ operations }, i) =>

@@ -21,7 +21,7 @@ const shuffled = <T>(items: readonly T[]) =>
     .sort((a, b) => a.rank - b.rank)
     .map(({ item }) => item);
 
-/** A client writes. It, or a reader of that, moves on to read or write. Observers read all keys. */
+/** A write and a read on one node, then a read or write on another. Observers read all keys. */
 function round(number: number): Operation[] {
   const [writer, reader, ...observers] = shuffled<ClientName>(['c1', 'c2', 'c3', 'c4']);
   const nodes = shuffled<NodeName>(['n1', 'n2', 'n3']);

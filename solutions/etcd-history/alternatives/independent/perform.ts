@@ -6,7 +6,7 @@ export { hunt } from './hunt.ts';
 
 const REQUEST_TIMEOUT = { withinMs: 2000 };
 
-/** One operation. It knows whether one of its writes is on its way. */
+/** One operation, which tracks whether it has a write in flight. */
 class Attempt {
   isInDoubt = false;
   private readonly node: EtcdNode;
@@ -44,7 +44,7 @@ class Attempt {
         return { outcome: 'ok' };
       case 'cas': {
         const { from, to } = operation;
-        // No key is ever deleted: one that is not missing now will not be missing at the second request.
+        // Keys are never deleted, so a key that exists now still exists at the second request.
         const done =
           (from === '' && (await this.swap(undefined, to))) || (await this.swap(from, to));
         return { outcome: 'ok', done };

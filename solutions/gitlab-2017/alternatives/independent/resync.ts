@@ -40,7 +40,7 @@ async function findPrimary({ nodes }: PgCluster): Promise<PgNode> {
   return primary;
 }
 
-/** A receiver whose WAL is gone also says "streaming" for a moment, so one pid has to last. */
+/** A receiver whose WAL is gone briefly reports "streaming" too, so require the same pid twice. */
 async function isStreaming(node: PgNode): Promise<boolean> {
   const receiver = "(SELECT pid FROM pg_stat_wal_receiver WHERE status = 'streaming')";
   const pids: number[] = [];

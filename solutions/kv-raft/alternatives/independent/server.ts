@@ -1,5 +1,5 @@
 /**
- * A server that batches, and that does not remember at which index it has proposed what. An entry holds
+ * A server that batches writes and does not track the log indexes of its proposals. An entry holds
  * several writes. A write is answered when the session table shows it, whichever leader's entry or
  * snapshot brought it there. Gets share their rounds of ReadIndex.
  */
@@ -33,7 +33,7 @@ interface Waiter {
   answer(reply: Reply): void;
 }
 
-/** A get, with the index that must be applied first, once Raft has named it. */
+/** A get that waits for Raft to provide its read index. */
 interface Read {
   readonly waiter: Waiter;
   setReadIndex(index: LogIndex): void;

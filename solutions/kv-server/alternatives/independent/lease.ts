@@ -78,7 +78,7 @@ export default class Lease implements LeaseLike {
     return grant.token;
   }
 
-  /** Puts `next` in the place of this client's grant. False if the key no longer holds that. */
+  /** Replaces this client's grant with `next`. False if the key no longer holds the grant. */
   async #overwrite(next: Grant | null): Promise<boolean> {
     while (this.#heldLease !== undefined) {
       const { grant, version } = this.#heldLease;

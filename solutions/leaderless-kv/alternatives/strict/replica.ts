@@ -34,7 +34,7 @@ export default class StrictReplica implements ReplicaLike {
     this.#checkCall(key, level);
     const result = await this.#replica.get(key, level);
     if (!result.ok) return result;
-    // A key may be long, and a context may not.
+    // Hash the key, because keys can be long and the size of a context is limited.
     return { ...result, context: JSON.stringify([hash(key), Date.now(), result.context]) };
   }
 

@@ -140,7 +140,7 @@ export class CountingMember implements MemberLike {
     const known = this.#others.get(of);
     if (known !== undefined && beats <= known.beats) return;
     if (isLast) {
-      // Keeping the count stops an older one from passing for news later.
+      // Keep the count, so that a stale one cannot later be mistaken for a new heartbeat.
       this.#others.set(of, { hasLeft, state: 'dead', updatedMs: 0, ...known, beats });
       return;
     }

@@ -11,7 +11,7 @@ const WINDOW = 31;
 const SAMPLES_MIN = 9;
 const ASSUMED_MS = 1000;
 
-/** Suspicion is half of the silence, in medians: pauses and duplicates hardly change a median. */
+/** Suspicion is silence / (2 × median interval). A median is robust to pauses and duplicates. */
 export class MedianDetector implements DetectorLike {
   readonly #heardMs = new Map<NodeId, number>();
   readonly #intervalsMs = new Map<NodeId, number[]>();
@@ -44,16 +44,16 @@ type Entry = readonly [version: number, rank: number];
 type Table = Readonly<Record<NodeId, Entry>>;
 
 const TICK_MS = 400;
-/** Long enough for a slow network, so that nobody has to find out how slow it is. */
+/** Long enough for a slow network, so the timeout need not be adaptive. */
 const REPLY_MS = 1000;
 const HELPERS = 3;
 /** A suspect dies after so many ticks. */
 const TICKS_TO_LIVE = 10;
 
 interface Rpcs {
-  /** Both sides know what either of them knew. */
+  /** Push-pull: merges the caller's table, and returns the result. */
   merge(table: Table): Table;
-  /** The same with a third member, on behalf of the caller. */
+  /** An indirect probe: exchanges tables with `member` on behalf of the caller. */
   reach(member: NodeId): Promise<boolean>;
 }
 
@@ -84,7 +84,7 @@ export class MergingMember implements MemberLike {
   async leave(): Promise<void> {
     const [version] = this.#table.get(this.#node.id) ?? [0];
     this.#table.set(this.#node.id, [version, LEFT]);
-    // Some of these may be down: more are told than have to hear it.
+    // Notify more members than necessary, as some may be down.
     const recipients = this.#others((rank) => rank < DEAD).slice(0, 2 * HELPERS);
     await Promise.all(recipients.map((member) => this.#exchange(member)));
   }

@@ -144,7 +144,7 @@ export class Proposer implements ProposerLike {
         const reports = await phases.prepare(ballot, 0);
         if (!reports) continue;
         const highest = reports[0] ?? { ballot, value: ownValue };
-        // What a majority reports in one ballot is chosen, and needs no phase 2.
+        // A value that a majority accepted in the same ballot is chosen, and needs no phase 2.
         const votes = reports.filter((report) => !isBelow(report.ballot, highest.ballot)).length;
         if (2 * votes > acceptorsIn(node.peers).length) return highest.value;
         // The round must be durable only before a value is proposed in it.

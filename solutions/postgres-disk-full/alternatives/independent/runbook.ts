@@ -1,7 +1,7 @@
 /**
  * A primary whose disk fills up. Only NOTES decides which files and slots may go, and only the
- * server removes WAL. The alarm charges each file in pg_wal to those who keep it, so it counts
- * bytes on the disk rather than distances in the log.
+ * server removes WAL. The alarm attributes each file in pg_wal to the slots or archiver retaining
+ * it, counting bytes on disk, not LSN differences.
  */
 import type { PgCluster, PgNode } from 'faultlab/postgres';
 import { type Alarm, FREE_SHARE_MIN } from './contract.ts';

@@ -94,7 +94,7 @@ class Controller {
     );
   }
 
-  /** Whether the server's log is a prefix of the leader's, and the rest can still be had. */
+  /** Whether the server's log is a prefix of the leader's, and the missing WAL is available. */
   async #canStream({ term, logEnd: base }: State): Promise<boolean> {
     const { node } = this.#machine;
     const isRunning = await node.isRunning();

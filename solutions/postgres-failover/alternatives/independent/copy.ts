@@ -1,5 +1,5 @@
 /**
- * Replaces a server's data by a copy of the leader's, without ever having neither.
+ * Replaces a server's data with a copy of the leader's. One of the two is always intact.
  *
  * The copy is taken beside the data directory, so the server can still vote if the leader dies.
  * A rename marks it as complete; from then on its installation can be repeated after a power loss.
@@ -24,7 +24,7 @@ export async function copyFrom(node: PgNode, peer: string, isWanted: () => boole
   await installCopy(node);
 }
 
-/** Moves a complete copy into place, if there is one. The server is down whenever there is. */
+/** Moves a complete copy, if any, into place. Such a copy exists only while the server is down. */
 export async function installCopy(node: PgNode): Promise<void> {
   if ((await node.run('ls', completeDir(node))).exitCode !== 0) return;
   await run(node, 'rm', ['-rf', node.dataDir]);

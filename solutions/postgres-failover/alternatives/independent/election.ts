@@ -10,7 +10,7 @@ import type { LogEnd } from './server.ts';
 
 const KEY = 'cluster';
 const POLLS_PER_LEASE = 8;
-/** For how many lease periods a contact with the store allows a server to take part in commits. */
+/** A server may take part in commits for this many lease periods after last reaching the store. */
 const CONTACT_LEASES = 1.2;
 /** For how many lease periods the leader may be silent. */
 const EXPIRY_LEASES = 1.5;
@@ -74,7 +74,7 @@ export class Election {
     this.#contactAtMs = startMs;
   }
 
-  /** A long gap between reads hardly counts: the store may have been away for the leader too. */
+  /** Caps each gap between reads, as the store may have been unavailable to the leader too. */
   #measureSilence(text: string): void {
     const nowMs = performance.now();
     const gapMs = Math.min(nowMs - this.#readAtMs, this.#machine.leaseMs / 3);

@@ -13,7 +13,7 @@ export interface LogEnd {
   /** The last term that a primary has recorded in this log. */
   readonly term: number;
   readonly lsn: string;
-  /** Whether the log may end in a promotion whose term it does not have. */
+  /** Whether the log may end on a new timeline whose term it has not recorded. */
   readonly isForked: boolean;
 }
 

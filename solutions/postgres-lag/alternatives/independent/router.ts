@@ -19,7 +19,7 @@ export function standbysOf(cluster: PgCluster): PgNode[] {
   return cluster.nodes.filter(({ name }) => name !== PRIMARY);
 }
 
-/** Stores a value, and returns what a later read must not be older than. */
+/** Stores a value, and returns the LSN that a standby must replay before it serves a later read. */
 export async function write(cluster: PgCluster, key: string, value: string): Promise<Token> {
   const session = await cluster.node(PRIMARY).connect();
   try {

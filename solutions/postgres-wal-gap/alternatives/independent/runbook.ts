@@ -10,7 +10,7 @@ import { type PgCluster, type PgNode, until } from 'faultlab/postgres';
 const WAL_WINDOW = '28MB';
 const WAIT = { withinMs: 40_000, everyMs: 100 };
 
-/** Makes every running standby follow, and bounds the primary's WAL from both sides. */
+/** Makes every running standby follow, and sets the primary's minimum and maximum WAL retention. */
 export async function repair(cluster: PgCluster): Promise<void> {
   const primary = cluster.node('n1');
   await primary.configure({ wal_keep_size: WAL_WINDOW, max_slot_wal_keep_size: WAL_WINDOW });

@@ -84,7 +84,7 @@ export class Journal<Checkpoint, Change> {
     this.#flushing = false;
   }
 
-  /** Need not be durable: a generation that comes back is older than an intact one. */
+  /** Need not be durable: if a crash undoes a removal, recovery picks the newer generation. */
   async #removeOldGenerations(): Promise<void> {
     const old = (await this.#generations()).filter((generation) => generation < this.#generation);
     for (const generation of old) await this.#disk.remove(PREFIX + generation);

@@ -1,6 +1,6 @@
 /**
  * One term of leadership: replication, commitment, changes of members and the transfer of leadership.
- * The object ends with that term, and so do all replies that are still on their way to it.
+ * The object lasts for that term only, and ignores replies that arrive afterwards.
  */
 import type { NodeId } from 'faultlab/node';
 import type { LogEntry, LogIndex, Members, Term } from '../../contract.ts';
@@ -52,7 +52,7 @@ export class Leader {
   readonly #firstIndex: LogIndex;
   readonly #followers = new Map<NodeId, Progress>();
   readonly #timer: ReturnType<typeof setInterval>;
-  /** How far the leader's own disk has the log. It writes while it sends (§10.2.1). */
+  /** The last index on the leader's disk, written in parallel with replication (§10.2.1). */
   #durableIndex: LogIndex = 0;
   #transfer: Transfer | undefined;
   #ended = false;
@@ -146,7 +146,7 @@ export class Leader {
 
   #tick(): void {
     for (const progress of this.#followers.values()) progress.tick();
-    // Only this server has no progress, and it always hears itself.
+    // Only the leader has no `Progress`, and it always counts as active.
     const isHeard = (id: NodeId) =>
       (this.#followers.get(id)?.silentTicks ?? 0) < QUORUM_TIMEOUT_TICKS;
     if (!isQuorum(this.#log.configuration, isHeard)) {
@@ -167,7 +167,7 @@ export class Leader {
     return !this.#ended && this.#followers.get(peer) === progress;
   }
 
-  /** Refers to what the follower is known to have, so it does not disturb the batches in flight. */
+  /** Bases `prevLogIndex` on the match index, so it does not disturb the batches in flight. */
   #heartbeat(peer: NodeId, progress: Progress): void {
     void this.#sendEntries(
       peer,

@@ -5,7 +5,7 @@ export interface Snapshot {
   readonly index: LogIndex;
   readonly term: Term;
   readonly data: string;
-  /** The last one up to `index`. */
+  /** The latest configuration at or before `index`. */
   readonly configuration: Configuration;
 }
 
@@ -44,7 +44,7 @@ export class Log {
     return this.configurationAt(this.lastIndex);
   }
 
-  /** Where that configuration is. It is committed when this index is. */
+  /** The index of the latest configuration's entry, or of the snapshot that contains it. */
   get configurationIndex(): LogIndex {
     return this.#configurations.at(-1)?.index ?? this.#snapshot.index;
   }
@@ -66,7 +66,7 @@ export class Log {
     return index === this.#snapshot.index ? this.#snapshot.term : this.at(index).term;
   }
 
-  /** Whether the log agrees with a leader's that has this entry. A snapshot agrees with every leader. */
+  /** The AppendEntries consistency check. Compacted entries are committed, so they always match. */
   matches(index: LogIndex, term: Term): boolean {
     if (index < this.#snapshot.index) return true;
     return index <= this.lastIndex && this.termAt(index) === term;

@@ -170,7 +170,7 @@ export default class Raft implements RaftNode {
     this.#journal.record({ first, entries });
   }
 
-  /** Runs a handler and replies when its effects are durable; with `refusal` if its term is over then. */
+  /** Runs a handler and replies once its effects are durable, or refuses if the term changed. */
   async #respond<Reply extends { readonly term: Term }>(
     handle: () => Reply,
     refusal: Omit<Reply, 'term'>,

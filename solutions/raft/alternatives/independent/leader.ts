@@ -1,6 +1,6 @@
 /**
- * One term of leadership: replication, commitment and reads. The object ends with that term, and so do
- * all replies that are still on their way to it.
+ * One term of leadership: replication, commitment and reads. The object lasts for that term only,
+ * and ignores replies that arrive afterwards.
  */
 import type { NodeId } from 'faultlab/node';
 import type { LogIndex, Term } from '../../contract.ts';
@@ -38,7 +38,7 @@ export class Leader {
   readonly #firstIndex: LogIndex;
   readonly #followers = new Map<NodeId, Progress>();
   readonly #timer: ReturnType<typeof setInterval>;
-  /** How far the leader's own disk has the log. It writes while it sends (thesis §10.2.1). */
+  /** The last index on the leader's disk, written in parallel with replication (thesis §10.2.1). */
   #durableIndex: LogIndex = 0;
   #round = 0;
   #reads: Read[] = [];
@@ -60,7 +60,7 @@ export class Leader {
     for (const read of this.#reads.splice(0)) read.resolve(null);
   }
 
-  /** The log has grown. */
+  /** Sends newly appended entries to the followers. */
   replicate(): void {
     for (const [peer, progress] of this.#followers) this.#sendPending(peer, progress);
   }
@@ -91,7 +91,7 @@ export class Leader {
     }
   }
 
-  /** Refers to what the follower is known to have, so it does not disturb the batches in flight. */
+  /** Bases `prevLogIndex` on the match index, so it does not disturb the batches in flight. */
   #heartbeat(peer: NodeId, progress: Progress): void {
     void this.#sendEntries(
       peer,

@@ -46,7 +46,7 @@ export class Log {
     return index === this.#snapshot.index ? this.#snapshot.term : this.at(index).term;
   }
 
-  /** Whether the log agrees with a leader's that has this entry. A snapshot agrees with every leader. */
+  /** The AppendEntries consistency check. Compacted entries are committed, so they always match. */
   matches(index: LogIndex, term: Term): boolean {
     if (index < this.#snapshot.index) return true;
     return index <= this.lastIndex && this.termAt(index) === term;

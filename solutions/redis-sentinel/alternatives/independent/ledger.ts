@@ -1,5 +1,5 @@
 /**
- * A client that says no more than it knows. It writes once, to the master that a majority of the
+ * A client that returns `unknown` if in doubt. It writes once, to the master that a majority of the
  * Sentinels name, and polls with short WAITs on that connection until a replica has the entry.
  */
 import { type RedisCluster, RedisError, type RedisSession } from 'faultlab/redis';

@@ -18,7 +18,7 @@ export async function findMaster(cluster: RedisCluster): Promise<RedisNode | und
   );
 }
 
-/** Makes a Sentinel forget its master. The result makes it monitor one with the same settings. */
+/** Removes a Sentinel's master. Returns a function that resumes monitoring with its settings. */
 export async function suspendMonitoring(
   sentinel: RedisNode,
   password: string,

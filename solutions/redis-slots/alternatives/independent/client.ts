@@ -18,7 +18,7 @@ const RETRYABLE = /^(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|BUSY) /;
 
 const ownerPorts = new Map<number, number>();
 
-/** Has a command carried out, at most once. */
+/** Executes a command at most once. */
 export async function execute(cluster: RedisCluster, command: Command): Promise<Result> {
   const slot = slotOf(command[1]);
   let askPort: number | undefined;

@@ -23,7 +23,7 @@ export async function moveSlot(cluster: RedisCluster, slot: number, name: string
   if (source !== target) await migrate(cluster, [slot], source, target);
 }
 
-/** Somebody's move did not end well. Afterwards no slot is open, and clients find every key. */
+/** Repairs a failed migration. Afterwards no slot is open, and clients find every key. */
 export async function repair(cluster: RedisCluster): Promise<void> {
   await closeOpenSlots(cluster);
   const missing = await execute(cluster, ['LRANGE', MISSING_KEYS_LIST, 0, -1]);
@@ -33,7 +33,7 @@ export async function repair(cluster: RedisCluster): Promise<void> {
   for (const slot of new Set(missing.reply.map(slotOf))) await reunite(cluster, slot);
 }
 
-/** Afterwards the node `name` is stopped, and the cluster does not miss it. */
+/** Moves all slots off the node `name`, stops it, and removes it from the cluster. */
 export async function retire(cluster: RedisCluster, name: string): Promise<void> {
   await closeOpenSlots(cluster);
   const masters = await survey(cluster);
@@ -118,7 +118,7 @@ async function assign(
   slots: readonly number[],
   owner: Master,
 ): Promise<void> {
-  // The owner has to outbid every epoch, so it must have heard of them all.
+  // The new owner needs the highest config epoch, so it must first know all the others.
   await untilEpochsAgreed(cluster);
   const others = (await survey(cluster)).filter(({ id }) => id !== owner.id);
   for (const slot of slots) {

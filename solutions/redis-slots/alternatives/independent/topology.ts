@@ -30,7 +30,7 @@ export function ownerOf<T extends Member>(members: readonly T[], slot: number): 
   return members.find(({ slots }) => slots.includes(slot));
 }
 
-/** Waits until all nodes see all members alike in one aspect. */
+/** Waits until all running nodes agree on `aspectOf` for every member. */
 export async function untilAgreed(
   cluster: RedisCluster,
   what: string,

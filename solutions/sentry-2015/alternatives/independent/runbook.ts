@@ -37,7 +37,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
   await until('every database is frozen', vacuumRound, { withinMs: 55_000, everyMs: 500 });
 }
 
-/** One alarm from halfway on, with all that keeps vacuum from ending it. */
+/** From halfway to wraparound, returns one alarm that lists everything that blocks freezing. */
 export async function alarms(cluster: PgCluster): Promise<Alarm[]> {
   const node = cluster.node('n1');
   if ((await oldestAgeXids(node)) < ALARM_AGE_XIDS) return [];

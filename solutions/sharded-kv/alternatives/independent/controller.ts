@@ -41,7 +41,7 @@ export default class Controller implements ShardController {
     if (operation.kind !== 'query') {
       return ((await this.#log.submit(args)) as ControlReply | null) ?? refuse('not-leader');
     }
-    // A configuration never changes, so only "the latest" needs a leader that is sure to lead.
+    // Configurations are immutable, so only a query for the latest one needs a ReadIndex.
     const isKnown = this.#configs[operation.num] !== undefined;
     if (!isKnown && !(await this.#log.sync())) return refuse('not-leader');
     return this.#replyWith(operation.num);

@@ -1,6 +1,6 @@
 /**
  * The replicated state of a group: its configuration, the shards that it serves, and those that it
- * has yet to hand over. A shard that the configuration gives to it and that is not here is awaited.
+ * has yet to hand over. A shard is awaited if it is assigned to the group but has not arrived.
  */
 import type { NodeId } from 'faultlab/node';
 import {

@@ -59,7 +59,7 @@ export type Context = NodeContext<Rpcs, ShardOutputs>;
 /** One try at a replica. It never rejects: no reply counts as `not-leader`. */
 export type Send<Success = OkReply> = (replica: NodeId) => Promise<Success | Refusal>;
 
-/** How long anybody waits for a reply, or for an entry of its own. */
+/** The timeout of RPCs and of local proposals. */
 export const REPLY_MS = 400;
 
 export const refuse = (error: Refusal['error']): Refusal => ({ ok: false, error });

@@ -36,7 +36,7 @@ export default class Server implements ShardServer {
   async #onRequest(args: RequestArgs): Promise<Reply> {
     if (isWithinMaxOffset(args))
       return this.#handle({ ...args, kind: 'request', stamp: wallTime() });
-    // The wrong clock of a replica that does not lead is no reason to turn a client away.
+    // Only a confirmed leader reports clock skew, since a follower's clock is irrelevant.
     return refuse((await this.#log.sync()) ? 'clock-skew' : 'not-leader');
   }
 

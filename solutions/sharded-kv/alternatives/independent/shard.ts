@@ -1,5 +1,5 @@
 /**
- * All that moves with a shard: versions, its clock, what clients were answered, locks, and the
+ * The state that moves with a shard: versions, its clock, client sessions, locks, and the
  * transactions that it coordinates.
  *
  * Each kind of command has two methods. `peek…` gives the reply if that takes no change, so a leader
@@ -39,7 +39,7 @@ interface Session {
   readonly result?: Result;
 }
 
-/** With a `value` it keeps out readers too. The attempt does not commit before `at`. */
+/** A write lock has a `value` and also blocks readers. The attempt does not commit before `at`. */
 interface Lock extends Access {
   readonly attempt: RequestId;
   readonly at: Timestamp;
@@ -49,7 +49,7 @@ type Read = Extract<Operation, { kind: 'read' }>;
 type Begin = Extract<Operation, { kind: 'begin' }>;
 
 export class ShardState {
-  /** No later write gets a time up to this one, except by a lock that is held already. */
+  /** Later writes get higher timestamps, except those of transactions that are already prepared. */
   #clock: Timestamp = 0;
   #versions = new Versions();
   #sessions = new Map<NodeId, Session>();
@@ -89,7 +89,7 @@ export class ShardState {
     return this.#versions.entries();
   }
 
-  /** Both halves keep what is not about one key, but records stay with their anchor. */
+  /** Both halves inherit the shard-wide state, but transaction records stay with their anchor. */
   splitOff(at: string): ShardState {
     const upper = ShardState.parse(this.serialize());
     upper.#transactions = [];
@@ -144,7 +144,7 @@ export class ShardState {
 
   #peekGet(key: string, after: Timestamp): Reply | undefined {
     if (this.#locks.get(key)?.value !== undefined) return refuse('locked');
-    // A write that this get misses has to come after all that its client did before.
+    // Advance the clock first, so that later writes are ordered after all this client has seen.
     if (this.#clock < after) return undefined;
     const [at, value] = this.#versions.latest(key);
     return okReply({ value, at });

@@ -16,7 +16,7 @@ export const LOOPBACK = '127.0.0.1';
 export const STOCK_DATABASE = 'test';
 
 const DEFAULT_DISK_MB = 1024;
-/** As process 1 of its container it reaps orphans, and runs until it is told to stop. */
+/** The container's PID 1. It reaps orphans, and exits on SIGTERM or SIGINT. */
 const SUPERVISOR = 'trap "exit 0" TERM INT; while :; do sleep 3600 & wait; done';
 
 export interface ContainerSpec {

@@ -20,7 +20,7 @@ import { ContainerMachine } from './machine.ts';
 import { installTemplate } from './template.ts';
 
 const POSTMASTER_PID_FILE = `${DATA_DIR}/postmaster.pid`;
-/** Has the pid of a server until the server has written its own file. */
+/** Supplies the server's pid until `postmaster.pid` exists. */
 const LAUNCHED_PID_FILE = `${HOME}/pid`;
 
 export async function createRestartableMachines(
@@ -101,7 +101,7 @@ class RestartableMachine extends ContainerMachine {
     await this.shell(`kill -KILL -1; rm -f ${POSTMASTER_PID_FILE} ${LAUNCHED_PID_FILE}`);
   }
 
-  /** Removes the files of the server's user, which the user of this process could not. */
+  /** Runs inside the container, because the host user cannot remove the server user's files. */
   async clearSharedFolder(): Promise<void> {
     // This fails if the container is paused or gone. `removeFolder` tries again.
     await this.container
