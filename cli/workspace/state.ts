@@ -38,7 +38,7 @@ export interface State {
 
 const countSchema = z.int('a whole number from 0 on').nonnegative('a whole number from 0 on');
 const textSchema = z.string('text');
-const pointsSchema = z
+const countsByNameSchema = z
   .record(textSchema, countSchema, 'points by name, such as { "A1": 5 }')
   .default(() => ({}));
 const seedSchema = countSchema;
@@ -49,7 +49,7 @@ const labSchema = z.looseObject(
     startedAt: textSchema.optional(),
     best: z
       .looseObject(
-        { lab: countSchema.default(0), parts: pointsSchema, scenarios: pointsSchema },
+        { lab: countSchema.default(0), parts: countsByNameSchema, scenarios: countsByNameSchema },
         'points: { "lab": 5, "parts": { … }, "scenarios": { … } }',
       )
       .prefault({}),
@@ -70,7 +70,7 @@ const labSchema = z.looseObject(
         'seeds by scenario, such as { "A1": { "seed": 1 } }',
       )
       .optional(),
-    hints: pointsSchema,
+    hints: countsByNameSchema,
   },
   'what was reached in this lab: { … }',
 );

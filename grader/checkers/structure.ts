@@ -81,17 +81,17 @@ function propertiesKeyOf(
 
 /** Private fields, as written or as TypeScript, esbuild and Babel compile them. */
 const PRIVATE_FIELD = /\.#|__(?:classP|p)rivate|_classPrivate/;
-const hiddenStateCache = new WeakMap<object, boolean>();
+const privateFieldsCache = new WeakMap<object, boolean>();
 
 /** Whether instances of a class have private fields. Only its source can tell. */
 function hasPrivateFields(prototype: object | null): boolean {
   if (prototype === null) return false;
-  let result = hiddenStateCache.get(prototype);
+  let result = privateFieldsCache.get(prototype);
   if (result === undefined) {
     result =
       PRIVATE_FIELD.test(String(prototype.constructor)) ||
       hasPrivateFields(Object.getPrototypeOf(prototype));
-    hiddenStateCache.set(prototype, result);
+    privateFieldsCache.set(prototype, result);
   }
   return result;
 }

@@ -40,7 +40,7 @@ export function detectRosterKind(table: Table): RosterKind | undefined {
   const worksheet = detectWorksheet(table);
   if (worksheet) return worksheet;
   if (hasHeaders('identifier', 'last modified submission')) {
-    return { description: WORKSHEET, platform: 'moodle' };
+    return { description: MOODLE_WORKSHEET, platform: 'moodle' };
   }
   if (hasHeaders('id number', 'email address')) return { description: 'a Moodle export' };
   if (hasHeaders('github username', 'student repository name')) {
@@ -56,7 +56,7 @@ export function detectRosterKind(table: Table): RosterKind | undefined {
 /** Canvas heads the column of an assignment with its title and its id: `Raft (4711)`. */
 export const CANVAS_ASSIGNMENT = /^(.*)\s[(（]\d+[)）]$/;
 
-const WORKSHEET = 'a Moodle grading worksheet';
+const MOODLE_WORKSHEET = 'a Moodle grading worksheet';
 
 /**
  * A worksheet is written in the teacher's language. In every language, one header names the mark
@@ -83,5 +83,10 @@ function detectWorksheet({ header, rows }: Table): RosterKind | undefined {
   }
   const maximum =
     header.find((name) => normalizeHeader(name) === 'maximum grade') ?? header[markIndex + 1] ?? '';
-  return { description: WORKSHEET, platform: 'moodle', participant, assignment: { mark, maximum } };
+  return {
+    description: MOODLE_WORKSHEET,
+    platform: 'moodle',
+    participant,
+    assignment: { mark, maximum },
+  };
 }

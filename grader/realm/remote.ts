@@ -149,7 +149,7 @@ export class RemoteRealm implements NodeRealm {
         }
         if (response.hostCall === undefined) return response.value;
         this.#channel.send({
-          answer: this.#serveRequest(host as HostFunctions, listOf(response.hostCall)),
+          answer: this.#serveHostCall(host as HostFunctions, listOf(response.hostCall)),
         });
       }
     });
@@ -178,7 +178,7 @@ export class RemoteRealm implements NodeRealm {
     }
   }
 
-  #serveRequest(host: HostFunctions, [name, values]: readonly unknown[]): string {
+  #serveHostCall(host: HostFunctions, [name, values]: readonly unknown[]): string {
     const [a, b, c, d, e] = listOf(values);
     if (name === 'send')
       return host.send(String(a), String(b), c, checkedNumber(d), checkedNumber(e));

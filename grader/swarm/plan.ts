@@ -126,14 +126,15 @@ function drawSecondFault(profile: RunProfile, first: InjectStep): InjectStep[] {
   const second = { ...drawInjection({ ...profile, kinds: preferredKinds }), atMs: first.atMs };
   if (!('delayMs' in first))
     return [{ ...second, on: { event: 'recovery', count: 1, delayMs: draw.pick([0, 3, 10, 50]) } }];
-  const shareOfDelay = (shares: readonly number[]) => Math.floor(first.delayMs * draw.pick(shares));
+  const fractionOfDelay = (fractions: readonly number[]) =>
+    Math.floor(first.delayMs * draw.pick(fractions));
   const trigger = {
     event: 'delayedMessage',
     count: 1,
-    delayMs: shareOfDelay([0, 0.1, 0.4]),
+    delayMs: fractionOfDelay([0, 0.1, 0.4]),
   } as const;
   const target = draw.pick(['source', 'receiver', 'receiver', 'preferred'] as const);
-  return [{ ...second, on: trigger, target, forMs: shareOfDelay([0.02, 0.3, 0.55]) }];
+  return [{ ...second, on: trigger, target, forMs: fractionOfDelay([0.02, 0.3, 0.55]) }];
 }
 
 const injectableKinds = (envelope: Envelope, nodes: readonly NodeId[]) =>

@@ -5,8 +5,7 @@
  */
 import type { NodeId } from 'faultlab/node';
 
-// ── Part A: Lamport clocks
-// ────────────────────────────────────────────────────────────────────────
+// ── Part A: Lamport clocks ───────────────────────────────────────────────────────────────────────
 
 /** When an event happened, according to a Lamport clock. */
 export interface LamportStamp {
@@ -62,8 +61,7 @@ export interface MutexLike {
   release(): void;
 }
 
-// ── Part B: vector clocks
-// ─────────────────────────────────────────────────────────────────────────
+// ── Part B: vector clocks ────────────────────────────────────────────────────────────────────────
 
 /** How many events of each node are known. A node that is missing counts as 0. */
 export type VectorStamp = Readonly<Record<NodeId, number>>;
@@ -101,8 +99,7 @@ export interface CausalBroadcastLike {
   broadcast(text: string): void;
 }
 
-// ── Part C: hybrid logical clocks
-// ─────────────────────────────────────────────────────────────────
+// ── Part C: hybrid logical clocks ────────────────────────────────────────────────────────────────
 
 /**
  * When an event happened, according to a hybrid logical clock (Kulkarni et al. 2014). Compared
@@ -152,8 +149,7 @@ export interface HlcLike {
   receive(sent: HlcTimestamp): HlcTimestamp | 'refused';
 }
 
-// ── Part D: commit wait
-// ───────────────────────────────────────────────────────────────────────────
+// ── Part D: commit wait ──────────────────────────────────────────────────────────────────────────
 
 /** The absolute time is somewhere in here, both ends included; in milliseconds since 1970. */
 export interface Interval {
@@ -202,8 +198,7 @@ export interface StoreLike {
   readAt(key: string, at: number): Promise<Version | null>;
 }
 
-// ── What the given programs report
-// ────────────────────────────────────────────────────────────────
+// ── What the given programs report ───────────────────────────────────────────────────────────────
 
 /** An event of parts A to C. */
 export interface StampedEvent<Stamp> {

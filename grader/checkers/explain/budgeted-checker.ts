@@ -21,7 +21,7 @@ const SETUP_COST_PER_OPERATION = 2;
 const INDETERMINATE_COST_THRESHOLD = 400;
 const COST_PER_INDETERMINATE = 1 / 10;
 /** A single check may use this fraction of the remaining budget. */
-const BUDGET_SHARE = 1 / 4;
+const BUDGET_FRACTION = 1 / 4;
 
 /** Enough to minimise a short history, in less time than the command takes to start. */
 export const shortHistoryBudget = (): Budget => ({ remaining: 45_000 });
@@ -59,14 +59,14 @@ export class BudgetedChecker<State, Input, Output> {
 
   check(
     operations: History<Input, Output>,
-    budgetShare = BUDGET_SHARE,
+    budgetFraction = BUDGET_FRACTION,
   ): LinearizabilityResult<Input, Output> | undefined {
     const budget = this.#budget;
     const setupCost = SETUP_COST_PER_OPERATION * operations.length;
     const indeterminate = operations.filter(({ outcome }) => outcome !== 'ok').length;
     const stepCost =
       1 + Math.max(0, indeterminate - INDETERMINATE_COST_THRESHOLD) * COST_PER_INDETERMINATE;
-    const stepsMax = Math.floor(((budget.remaining - setupCost) * budgetShare) / stepCost);
+    const stepsMax = Math.floor(((budget.remaining - setupCost) * budgetFraction) / stepCost);
     if (stepsMax <= 0) {
       budget.remaining = 0;
       return undefined;
@@ -86,7 +86,7 @@ export class BudgetedChecker<State, Input, Output> {
     const setupCost = SETUP_COST_PER_OPERATION * operations.length;
     if (setupCost > this.#budget.remaining) return undefined;
     const search = new LinearizationSearch(this.#model, operations);
-    const stepsMax = Math.floor(this.#budget.remaining * BUDGET_SHARE);
+    const stepsMax = Math.floor(this.#budget.remaining * BUDGET_FRACTION);
     search.run({ stepsMax, lookAheadAfterSteps: Number.POSITIVE_INFINITY });
     this.#budget.remaining -= search.steps + setupCost;
     return search.stuckOperation;

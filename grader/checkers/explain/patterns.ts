@@ -172,7 +172,7 @@ function matchMissingOrDuplicateAppend<S, I, O>(
       sentence: `${describeOperation(context, culprit)} lacks ${JSON.stringify(appendedBy(first))}${countSuffix}: ${describeOperation(context, first)} had been acknowledged before it began.`,
     };
   }
-  const mayBeOverwritten = overwriteTest(context);
+  const mayBeOverwritten = createOverwritePredicate(context);
   const longerRead = history.find((op) => {
     const readValue = valueReadBy(context, op);
     const isLonger =
@@ -208,7 +208,11 @@ function matchMisplacedAppend<S, I, O>(context: PatternContext<S, I, O>): Patter
 }
 
 /** Returns a test of whether a put may have taken effect between an operation and the culprit. */
-function overwriteTest<S, I, O>({ model, history, core: { culprit } }: PatternContext<S, I, O>) {
+function createOverwritePredicate<S, I, O>({
+  model,
+  history,
+  core: { culprit },
+}: PatternContext<S, I, O>) {
   const lastWrittenAt = new AppendIndex(model, history).lastOverwriteBefore(culprit);
   return (op: Operation<I, O>) => lastWrittenAt >= op.callAt;
 }
@@ -218,7 +222,7 @@ function matchSplitBrain<S, I, O>(context: PatternContext<S, I, O>): PatternMatc
   const { core, history } = context;
   const value = valueReadBy(context, core.culprit);
   if (value === undefined || !hasAppends(history)) return undefined;
-  const mayBeOverwritten = overwriteTest(context);
+  const mayBeOverwritten = createOverwritePredicate(context);
   const other = core.operations.find((op) => {
     const readValue = mayBeOverwritten(op) ? undefined : valueReadBy(context, op);
     return readValue !== undefined && !readValue.startsWith(value) && !value.startsWith(readValue);

@@ -19,7 +19,7 @@ import {
 } from './core.ts';
 
 /** The share of the budget for one window. Finding a window matters more than minimising it. */
-const BUDGET_SHARE = 2 / 3;
+const BUDGET_FRACTION = 2 / 3;
 /** Each window starts this many times further back than the previous one. */
 const GROWTH_FACTOR = 1.5;
 
@@ -71,7 +71,7 @@ export function windowCore<State, Input, Output>(
     }
     const windowModel = modelStartingAfter(model, start);
     const checker = new BudgetedChecker(windowModel, budget);
-    const result = checker.check([...originals.keys()], BUDGET_SHARE);
+    const result = checker.check([...originals.keys()], BUDGET_FRACTION);
     if (result?.verdict !== 'violated') continue;
     const { operations, culprit, relaxed } = minimizeCore(windowModel, result, checker);
     const originalOf = (op: Op) => originals.get(op) as Op;

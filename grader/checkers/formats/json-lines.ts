@@ -24,7 +24,7 @@ export function isJsonLine(first: unknown): boolean {
 
 export class JsonLines {
   readonly #clock = new Clock();
-  readonly #fieldNames = {
+  readonly #typoCheckers = {
     structuredInput: new FieldTypoChecker(['key', 'output']),
     withArgument: new FieldTypoChecker(['key', 'asked', 'answered']),
     withoutArgument: new FieldTypoChecker(['key', 'answered']),
@@ -52,7 +52,7 @@ export class JsonLines {
     if (typeof span === 'string') throw new HistoryError(line, span);
     const { client, outcome, callAt, returnAt } = span;
     if (f === undefined && input !== undefined) {
-      this.#fieldNames.structuredInput.check(fields, line);
+      this.#typoCheckers.structuredInput.check(fields, line);
       if (key !== undefined && Object(input).key === undefined)
         throw new HistoryError(
           line,
@@ -69,7 +69,7 @@ export class JsonLines {
       });
     } else if (typeof f === 'string') {
       const form = NULLARY_FUNCTIONS.includes(f) ? 'withoutArgument' : 'withArgument';
-      this.#fieldNames[form].check(fields, line);
+      this.#typoCheckers[form].check(fields, line);
       this.#operations.push({ line, client, f, key, argument, result, outcome, callAt, returnAt });
     } else
       throw new HistoryError(line, invalidFieldMessage('f', f, 'what was done, such as "get"'));

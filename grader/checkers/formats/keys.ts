@@ -15,12 +15,12 @@ const nestCasArguments = (f: string, value: unknown) =>
   f === 'cas' && Array.isArray(value) && value.length === 3 ? [value[0], value.slice(1)] : value;
 
 /** Moves keys from the values into `key`. @throws {HistoryError} if only some values have one */
-export function separateKeys(operations: readonly RawOperation[]): void {
+export function extractKeys(operations: readonly RawOperation[]): void {
   if (operations.some(({ f, key }) => f === 'txn' || key !== undefined)) return;
   const first = operations.find(hasKey);
   if (first === undefined) return;
   const example = `${quote(first.argument)} of line ${first.line}`;
-  for (const operation of operations) separateKey(operation, example);
+  for (const operation of operations) extractKey(operation, example);
 }
 
 function hasKey({ f, argument }: RawOperation): boolean {
@@ -32,7 +32,7 @@ function hasKey({ f, argument }: RawOperation): boolean {
     : f === 'cas' && isPair(value) && !isPair(key);
 }
 
-function separateKey(operation: RawOperation, example: string): void {
+function extractKey(operation: RawOperation, example: string): void {
   const { f, outcome, line } = operation;
   const [argument, result] = [
     nestCasArguments(f, operation.argument),

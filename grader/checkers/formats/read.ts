@@ -8,7 +8,7 @@ import { EdnParser } from './edn.ts';
 import { EventPairer } from './events.ts';
 import { JsonParser } from './json.ts';
 import { isJsonLine, JsonLines } from './json-lines.ts';
-import { separateKeys } from './keys.ts';
+import { extractKeys } from './keys.ts';
 import { LogParser } from './log.ts';
 import { HistoryError, type Parser } from './parser.ts';
 import type { RawOperation, Recording } from './recording.ts';
@@ -66,7 +66,7 @@ export class HistoryReader {
     this.#parse({ isLast: true });
     this.#requireKnownFormat();
     const recording = (this.#sink ?? this.#events).finish();
-    separateKeys(recording.operations);
+    extractKeys(recording.operations);
     return recording;
   }
 

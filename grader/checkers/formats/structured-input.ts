@@ -42,7 +42,7 @@ export function flattenInputs(history: readonly RawOperation[]): readonly RawOpe
   const storesObjects = history.some(
     ({ argument }) => isObject(argument) && (isObject(argument.value) || isObject(argument.to)),
   );
-  const fieldNames = new FieldTypoChecker(['key', 'value', 'amount']);
+  const typoChecker = new FieldTypoChecker(['key', 'value', 'amount']);
   return history.map((raw) => {
     if (!raw.hasStructuredInput) return raw;
     const { hasStructuredInput: _, argument: input, result: output, ...rest } = raw;
@@ -54,7 +54,7 @@ export function flattenInputs(history: readonly RawOperation[]): readonly RawOpe
         raw.line,
         invalidFieldMessage('input.kind', f, 'what was done, such as "get"'),
       );
-    fieldNames.check(Object(input), raw.line);
+    typoChecker.check(Object(input), raw.line);
     let argument = by ?? (f === 'transfer' ? undefined : amount) ?? value;
     if (f === 'cas' && argument === undefined)
       argument = [from, to].filter((operand) => operand !== undefined);

@@ -67,7 +67,7 @@ export class LinearizationSearch<State, Input, Output> {
   readonly #operations: History<Input, Output>;
   readonly #events: EventList;
   readonly #transitions: Transitions<State, Input, Output>;
-  readonly #stateCounts: StateDemand<State, Input, Output>;
+  readonly #stateDemand: StateDemand<State, Input, Output>;
   readonly #isRead: Uint8Array;
   /** The indeterminate operations that are not blind writes. */
   readonly #stateDependent: readonly number[];
@@ -103,7 +103,7 @@ export class LinearizationSearch<State, Input, Output> {
     this.#operations = operations;
     this.#events = events;
     this.#transitions = transitions;
-    this.#stateCounts = new StateDemand(model, operations, { isRead, byReturn, idOf });
+    this.#stateDemand = new StateDemand(model, operations, { isRead, byReturn, idOf });
     this.#isRead = isRead;
     this.#stateDependent = events.indeterminate.filter(
       (i) => !model.isBlind?.(operations[i]!.input),
@@ -135,13 +135,13 @@ export class LinearizationSearch<State, Input, Output> {
   }: Required<SearchLimits>): History<Input, Output> | 'violated' | 'undecided' {
     const events = this.#events;
     const transitions = this.#transitions;
-    const stateCounts = this.#stateCounts;
+    const stateDemand = this.#stateDemand;
     const mayPrune = lookAheadAfterSteps < Number.POSITIVE_INFINITY;
 
     let state = transitions.idOf(this.#model.initial);
     this.#linearizeReads(state);
-    const unreachable = [...stateCounts.consumers.keys()].filter(
-      (id) => id !== transitions.contentOf(state) && stateCounts.isUnreachable(id),
+    const unreachable = [...stateDemand.consumers.keys()].filter(
+      (id) => id !== transitions.contentOf(state) && stateDemand.isUnreachable(id),
     );
     if (mayPrune && unreachable.length > 0) {
       return this.#violatedAt(
@@ -244,17 +244,17 @@ export class LinearizationSearch<State, Input, Output> {
 
   /** Whether this transition leaves a state that is still required and cannot be reached again. */
   #losesRequiredState(state: number, nextState: number): boolean {
-    if (nextState === state || this.#stateCounts.consumers.size === 0) return false;
+    if (nextState === state || this.#stateDemand.consumers.size === 0) return false;
     const previousContent = this.#transitions.contentOf(state);
     return (
-      this.#stateCounts.isUnreachable(previousContent) &&
+      this.#stateDemand.isUnreachable(previousContent) &&
       previousContent !== this.#transitions.contentOf(nextState)
     );
   }
 
   /** The rank of the first remaining operation that requires this state. */
   #firstRankRequiring(state: number): number {
-    const first = this.#stateCounts.consumers.get(state)?.find((i) => this.#isLinearized[i] === 0);
+    const first = this.#stateDemand.consumers.get(state)?.find((i) => this.#isLinearized[i] === 0);
     return this.#events.rank[first!]!;
   }
 
@@ -278,7 +278,7 @@ export class LinearizationSearch<State, Input, Output> {
 
   #linearize(i: number): void {
     if (this.#operations[i]!.outcome === 'ok') this.#events.remove(i);
-    this.#stateCounts.adjustCounts(i, -1);
+    this.#stateDemand.adjustCounts(i, -1);
     this.#isLinearized[i] = 1;
     this.#order.push(i);
   }
@@ -291,7 +291,7 @@ export class LinearizationSearch<State, Input, Output> {
       if (this.#operations[i]!.outcome === 'ok') this.#events.restore(i);
       const id = classOf[i]!;
       this.#linearizedInClass[id] = Math.min(this.#linearizedInClass[id]!, indexInClass[i]!);
-      this.#stateCounts.adjustCounts(i, 1);
+      this.#stateDemand.adjustCounts(i, 1);
       this.#isLinearized[i] = 0;
     }
     this.#mask = mask;

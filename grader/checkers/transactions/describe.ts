@@ -19,7 +19,7 @@ import { type AnomalyName, formatLevel, type Level } from './levels.ts';
 
 const LINES_MAX = 12;
 /** A cycle with more edges than this is abbreviated to its first edges and its last. */
-const STEPS_MAX = 6;
+const CYCLE_EDGES_MAX = 6;
 
 /** A short description of each anomaly. */
 const ANOMALY_DESCRIPTIONS: Readonly<Record<string, string>> = {
@@ -137,7 +137,9 @@ function describeAnomaly(
   );
   if (!whole) {
     const isShown = (i: number) =>
-      transactions.length <= STEPS_MAX || i < STEPS_MAX || i === transactions.length - 1;
+      transactions.length <= CYCLE_EDGES_MAX ||
+      i < CYCLE_EDGES_MAX ||
+      i === transactions.length - 1;
     const shortDefinitions = transactions.flatMap((t, i) => {
       if (!isShown(i)) return [];
       if (definitions[i]!.length + 2 <= width) return [`  ${definitions[i]}`];
@@ -163,10 +165,11 @@ function describeCycle(
   transactions: readonly number[],
   name: NameOf,
 ) {
-  const skippedCount = sentences.length - STEPS_MAX;
+  const skippedCount = sentences.length - CYCLE_EDGES_MAX;
   return sentences.flatMap((sentence, i) => {
-    if (skippedCount > 0 && i === STEPS_MAX - 1) return [`… ${skippedCount + 1} steps later …`];
-    if (skippedCount > 0 && i >= STEPS_MAX && i < sentences.length - 1) return [];
+    if (skippedCount > 0 && i === CYCLE_EDGES_MAX - 1)
+      return [`… ${skippedCount + 1} steps later …`];
+    if (skippedCount > 0 && i >= CYCLE_EDGES_MAX && i < sentences.length - 1) return [];
     const next = transactions[(i + 1) % transactions.length]!;
     return [`${name(transactions[i]!)} is before ${name(next)}: ${sentence}.`];
   });

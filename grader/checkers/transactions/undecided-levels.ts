@@ -78,7 +78,10 @@ export function searchUndecidedLevels(input: LevelSearchInput): DecidedLevels {
  * The edges that follow from an ordering hold only at the level that was searched for. So the name
  * must not be one that a weaker level forbids, whatever the cycle looks like.
  */
-function nameOf({ isolation, order }: UndecidedLevel, cycle: readonly Dependency[]): AnomalyName {
+function anomalyNameOf(
+  { isolation, order }: UndecidedLevel,
+  cycle: readonly Dependency[],
+): AnomalyName {
   if (isolation === 'serial') return withOrderSuffix('no-order', order);
   const hasRw = cycle.some(({ kind }) => kind === RW);
   return withOrderSuffix(hasRw ? classify(cycle) : 'no-snapshot-order', order);
@@ -92,7 +95,7 @@ function anomalyOf(input: LevelSearchInput, level: UndecidedLevel, cycle: readon
     (t) =>
       transactions.includes(t) ? name(t) : locationOf(input.columns.history, t);
   return {
-    name: nameOf(level, cycle),
+    name: anomalyNameOf(level, cycle),
     transactions,
     edges: cycle.map(({ kind }) => edgeNameOf(kind)),
     argument: (name) => explainCycle(input, cycle, name),

@@ -45,7 +45,7 @@ export interface ScenarioRun {
 /** If this process stalls for longer, missed deadlines prove nothing about the submission. */
 const STALL_MS = 4000;
 const SAVED_LOG_LINES = 400;
-const SERVERS_ANSWER = 'servers-answer';
+const SERVER_ERROR_RULE_ID = 'servers-answer';
 
 /** Runs a scenario against a submission. */
 export function runOnServers(
@@ -89,7 +89,7 @@ export function runOnServers(
  */
 export async function confirmServerError(run: () => Promise<SeedResult>): Promise<SeedResult> {
   const first = await run();
-  if (first.finding?.ruleId !== SERVERS_ANSWER) return first;
+  if (first.finding?.ruleId !== SERVER_ERROR_RULE_ID) return first;
   const second = await run();
   if (second.verdict !== 'passed') return second;
   const reason = `a server failed in one of two runs (${first.finding.evidence}); try again`;
@@ -174,7 +174,7 @@ function resultOf(
     // The servers worked until the submission acted, so it is the likely cause.
     const failure: Failure = {
       kind: 'contract',
-      ruleId: SERVERS_ANSWER,
+      ruleId: SERVER_ERROR_RULE_ID,
       rule: 'After a repair the servers run and answer (handout, The contract)',
       evidence: message,
       lookAt: 'which of the servers does not answer any more, and what does its log say?',

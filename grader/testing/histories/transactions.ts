@@ -8,11 +8,11 @@ const CLIENTS = 20;
 const WRITES_PER_KEY = 32;
 const ACTIVE_KEYS = 8;
 
-/** The history is strictly serializable, except that a fraction `staleShare` of reads is stale. */
+/** The history is strictly serializable, except that `staleFraction` of the reads are stale. */
 export function generateTransactions(
   count: number,
   write: 'append' | 'w',
-  staleShare: number,
+  staleFraction: number,
 ): TransactionHistory {
   let seed = 1;
   const randomInt = (n: number) => {
@@ -29,7 +29,7 @@ export function generateTransactions(
       const key = firstKey + randomInt(ACTIVE_KEYS);
       const list = lists.get(key) ?? [];
       lists.set(key, list);
-      const isStale = randomInt(1e6) < staleShare * 1e6;
+      const isStale = randomInt(1e6) < staleFraction * 1e6;
       const isKeyUsed = microOps.some(([, k]) => k === key);
       const read: MicroOperation = [
         'r',

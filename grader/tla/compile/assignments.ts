@@ -20,7 +20,7 @@ import {
 } from './continuations.ts';
 import type { Emitter } from './emitter.ts';
 import type { ExpressionCompiler } from './expressions.ts';
-import { argumentNamedBy, primedTargetOf, type Target, targetOf } from './variables.ts';
+import { primedTargetOf, resolveByNameArgument, type Target, targetOf } from './variables.ts';
 
 interface Setup {
   readonly emitter: Emitter;
@@ -176,7 +176,7 @@ export class AssignmentCompiler {
         '}',
       ];
     }
-    const argument = argumentNamedBy(node, env);
+    const argument = resolveByNameArgument(node, env);
     if (argument !== undefined)
       return this.compileUnchanged(argument.node, argument.env, status, context, continuation);
     const isUnchanged = this.#expressions.compileUnchanged(node, env, mode, out);

@@ -120,12 +120,14 @@ function batchesOf(set: Value): (() => readonly Value[]) | undefined {
 }
 
 function batchIterator(elements: Iterable<Value>): () => readonly Value[] {
-  const batches = (Array.isArray(elements) ? [elements] : oneAtATime(elements))[Symbol.iterator]();
+  const batches = (Array.isArray(elements) ? [elements] : singletonBatches(elements))[
+    Symbol.iterator
+  ]();
   return () => batches.next().value ?? END_OF_SET;
 }
 
 /** Yields batches of one, so that no element is computed before the loop needs it. */
-function* oneAtATime(elements: Iterable<Value>): Iterable<Value[]> {
+function* singletonBatches(elements: Iterable<Value>): Iterable<Value[]> {
   for (const item of elements) yield [item];
 }
 

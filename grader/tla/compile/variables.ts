@@ -18,7 +18,7 @@ interface Closure {
 }
 
 /** Resolves a by-name parameter to its argument, or an operator parameter to its applied body. */
-export function argumentNamedBy(node: Core, env: Env): Closure | undefined {
+export function resolveByNameArgument(node: Core, env: Env): Closure | undefined {
   if (node.kind !== 'local' && node.kind !== 'invoke') return undefined;
   const argument = env.argumentOf(node.local);
   if (node.kind === 'local' || argument?.node.kind !== 'operator') return argument;
@@ -30,7 +30,7 @@ export function argumentNamedBy(node: Core, env: Env): Closure | undefined {
 function unalias(start: Core, startEnv: Env, instance?: Instance): Closure {
   let [node, env] = [start, startEnv];
   for (let i = 0; i < ALIASES_MAX; i++) {
-    const argument = argumentNamedBy(node, env);
+    const argument = resolveByNameArgument(node, env);
     if (argument !== undefined) ({ node, env } = argument);
     else if (node.kind === 'let') node = node.body;
     else if (node.kind === 'call' && !isVariableOf(node.definition, instance))

@@ -397,13 +397,13 @@ class SpecificationWriter {
     const fairnessOption = fairnessOf(this.#options);
     const safety = 'Init /\\ [][Next]_vars';
     const isSingleProcess = !this.#isMultiprocess;
-    const isSafety = fairnessOption === 'nof' && !(isFair && isSingleProcess);
+    const isSafetyOnly = fairnessOption === 'nof' && !(isFair && isSingleProcess);
     const nextIsFair =
       isFair ||
       fairnessOption === 'wfNext' ||
       (isSingleProcess && (fairnessOption === 'wf' || fairnessOption === 'sf'));
     const fairProcesses = this.#processes.filter(({ fairness }) => fairness !== 'unfair');
-    if (isSafety || !(nextIsFair || fairProcesses.length > 0)) return [`Spec == ${safety}`, ''];
+    if (isSafetyOnly || !(nextIsFair || fairProcesses.length > 0)) return [`Spec == ${safety}`, ''];
     const bullet = `${indent(SPEC.length - 3)}/\\ `;
     return [
       SPEC + safety,

@@ -122,14 +122,14 @@ export function translateAlgorithm(
   const expanded = expandMacros(parsed);
   const { algorithm: labelled, added } = divideIntoSteps(expanded, options);
   const { algorithm: renamed, comments } = makeNamesUnique(labelled);
-  const algorithm = withAllCalls(renamed);
+  const algorithm = withCallClosure(renamed);
   const features = featuresOf(algorithm);
   const specification = writeSpecification(algorithm, options, hasPcLast(source, span));
   const lines = [...comments, ...specification];
   return {
     lines,
     addedLabels: added,
-    warnings: warningsOf(parsed, withAllCalls(expanded)),
+    warnings: warningsOf(parsed, withCallClosure(expanded)),
     checksum: algorithmChecksum(algorithm, features.pc),
     configuration: [
       'SPECIFICATION Spec',
@@ -161,7 +161,7 @@ function withFairness(algorithm: Algorithm, options: TranslationOptions): Algori
 }
 
 /** Extends the `calls` of each process and procedure to their transitive closure. */
-function withAllCalls(algorithm: Algorithm): Algorithm {
+function withCallClosure(algorithm: Algorithm): Algorithm {
   if (!algorithm.threads.some(isProcess)) return algorithm;
   const { procedures } = algorithm;
   const directCalls = new Map(procedures.map(({ name, calls }) => [name, calls]));

@@ -112,7 +112,7 @@ export class TextSpecification {
     this.#expectCharacters(node, replica);
     if (!this.#hasRepeatedCharacter) {
       this.#expectOrder(node, [...previousText], [...text]);
-      this.#expectWholeWords(node, [...text]);
+      this.#expectNoInterleaving(node, [...text]);
     }
     const divergence = this.#convergence.deliver(node, String(id), text);
     if (divergence !== undefined)
@@ -231,7 +231,7 @@ export class TextSpecification {
   }
 
   /** Only somebody who has seen a character of a word can type between it and the next one. */
-  #expectWholeWords(node: NodeId, text: readonly string[]): void {
+  #expectNoInterleaving(node: NodeId, text: readonly string[]): void {
     for (const [i, character] of text.entries()) {
       const next = this.#nextInWord.get(character);
       if (next === undefined || next === text[i + 1]) continue;

@@ -85,7 +85,7 @@ function expectAtomic(ctx: EtcdContext, rounds: Rounds, rivalWrites: 'another' |
   );
 }
 
-async function letRivalDoTheSame(
+async function injectIdenticalWrite(
   ctx: EtcdContext,
   { recorder }: Rounds,
   { held, operation }: Round,
@@ -99,7 +99,7 @@ async function letRivalDoTheSame(
 async function expectOwnEffect(ctx: EtcdContext, rounds: Rounds): Promise<void> {
   for (const testCase of [CAS, APPEND]) {
     const round = await rounds.begin(testCase);
-    await letRivalDoTheSame(ctx, rounds, round);
+    await injectIdenticalWrite(ctx, rounds, round);
     round.held?.pass();
     await rounds.checkResult(round, 'the key holds your new value: who has written it?');
   }
@@ -273,7 +273,7 @@ const lateRequest: ServerScenario<'etcd'> = {
     );
     for (const testCase of WRITES) {
       const round = await rounds.begin(testCase);
-      await letRivalDoTheSame(ctx, rounds, round);
+      await injectIdenticalWrite(ctx, rounds, round);
       await deliverAfterTimeout(ctx, rounds, round);
     }
     await rounds.expectOk(WRITES);

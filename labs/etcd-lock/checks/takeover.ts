@@ -39,10 +39,10 @@ export function expectWriteAcrossTakeover(ctx: EtcdContext, driver: LockDriver):
   return atEachLoss(ctx, async (withLoss) => {
     const handle = await driver.expectAcquire(workerNode);
     await driver.expectWrite(workerNode, handle, 'ledger', 'old');
-    let hasHappened = false;
+    let hasTakenEffect = false;
     const takeOver = async () => {
       await driver.expireLease(handle);
-      hasHappened = (await driver.expectKeyExists('ledger')) === 'new';
+      hasTakenEffect = (await driver.expectKeyExists('ledger')) === 'new';
       const successor = await driver.expectAcquire(rivalNode);
       await driver.expectWrite(rivalNode, successor, 'ledger', 'of the successor');
     };
@@ -54,9 +54,9 @@ export function expectWriteAcrossTakeover(ctx: EtcdContext, driver: LockDriver):
       evidence: `a successor had written; then write with token ${handle.token} tried again, and ledger holds "${stored}"`,
       lookAt: 'does the request after an error have the same condition as the first?',
     });
-    ctx.expect(answer === hasHappened, {
-      ...(hasHappened ? HOLDER_WRITES : FENCED),
-      evidence: `the write had ${hasHappened ? '' : 'not '}happened when its lease ended, and gave ${JSON.stringify(answer)}`,
+    ctx.expect(answer === hasTakenEffect, {
+      ...(hasTakenEffect ? HOLDER_WRITES : FENCED),
+      evidence: `the write had ${hasTakenEffect ? '' : 'not '}happened when its lease ended, and gave ${JSON.stringify(answer)}`,
       lookAt: 'when the fence stops your second try, what in etcd tells you about the first?',
     });
     await endCurrentHold(driver);

@@ -6,7 +6,7 @@ import { ConsumerGroup, type Member } from '../checks/group.ts';
 import { type KafkaContext, rotateBySeed } from '../checks/steps.ts';
 
 /** A member regains partitions after another member has advanced their offsets. */
-async function expectTakenBack(
+async function expectPartitionsRegained(
   ctx: KafkaContext,
   group: ConsumerGroup,
   owner: Member,
@@ -47,7 +47,7 @@ const memberCrashes: ServerScenario<'kafka'> = {
       await group.expectAllProcessed();
       older = newer;
     }
-    if (ctx.seed % 3 === 0) await expectTakenBack(ctx, group, older);
+    if (ctx.seed % 3 === 0) await expectPartitionsRegained(ctx, group, older);
   },
 };
 

@@ -86,13 +86,14 @@ export function expectNoFlood(cluster: Cluster<KvRaftContract>): void {
 export function expectRetries(cluster: Cluster<KvRaftContract>, outageMs: number): void {
   const startMs = cluster.nowMs;
   const lastRequestMs = new Map<string, number>();
-  const unaskedBy = (client: NodeId) =>
+  const serversNotContactedBy = (client: NodeId) =>
     cluster.nodes.filter(
       (server) =>
         cluster.nowMs - (lastRequestMs.get(`${client} ${server}`) ?? startMs) > ANSWER_WITHIN_MS,
     );
   const isTooSlow = (client: NodeId) =>
-    2 * unaskedBy(client).length > cluster.nodes.length && kvWorkload(cluster).isBusy(client);
+    2 * serversNotContactedBy(client).length > cluster.nodes.length &&
+    kvWorkload(cluster).isBusy(client);
   cluster.filter(({ kind, from, to }) => {
     if (kind === 'request') lastRequestMs.set(`${from} ${to}`, cluster.nowMs);
     return undefined;
@@ -105,7 +106,7 @@ export function expectRetries(cluster: Cluster<KvRaftContract>, outageMs: number
     kind: 'liveness',
     ruleId: 'no-answer',
     rule: `Once a majority is back an operation ends within ${ANSWER_WITHIN_MS / 1000} s, however long it has waited (handout, The contract)`,
-    evidence: `${client} waits for an answer, and has sent nothing to ${sortNodes(unaskedBy(client))} for over ${ANSWER_WITHIN_MS / 1000} s, in which they could have come back`,
+    evidence: `${client} waits for an answer, and has sent nothing to ${sortNodes(serversNotContactedBy(client))} for over ${ANSWER_WITHIN_MS / 1000} s, in which they could have come back`,
     lookAt:
       'how long can a timeout or a pause become, by which clock, and does the client ever stop?',
   });

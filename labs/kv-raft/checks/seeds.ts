@@ -3,7 +3,7 @@
 /** Scenarios that script their faults. */
 export const SCRIPTED = { test: 4, grade: 20 };
 /** Scripted scenarios of parts B and D, whose outcome depends more on timing. */
-export const SCRIPTED_RACES = { test: 5, grade: 20 };
+export const RACE_SEEDS = { test: 5, grade: 20 };
 /** Scenarios with hundreds of operations. */
 export const LONG_RUN = { test: 2, grade: 10 };
 /** Scenarios with a random plan, by part. */

@@ -8,7 +8,7 @@ import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { runFinalChecks } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { drawOperations } from '../checks/operations.ts';
-import { RANDOM_B, SCRIPTED_RACES } from '../checks/seeds.ts';
+import { RACE_SEEDS, RANDOM_B } from '../checks/seeds.ts';
 import {
   delayNextRequest,
   dropReplies,
@@ -64,7 +64,7 @@ function redeliverBeforeAnyIsApplied(cluster: Cluster<KvRaftContract>, key: stri
  * A failing cas, a put of its expected value and a duplicate of the cas all arrive before any is
  * applied, so only `apply` can detect the duplicate.
  */
-function putBetweenCopies(cluster: Cluster<KvRaftContract>, key: string): void {
+function putBetweenDuplicates(cluster: Cluster<KvRaftContract>, key: string): void {
   const workload = kvWorkload(cluster);
   const { c1, c2 } = cluster.ids;
   const [from, to] = [workload.newValue(), workload.newValue()];
@@ -86,7 +86,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'an append whose reply was lost happens once',
     points: 3,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'how does a server know that it has done this request before?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
@@ -104,7 +104,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'a cas whose reply was lost gives its first answer again',
     points: 3,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'is it enough to remember that a request was done?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
@@ -122,7 +122,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'an operation that a leader committed but could not answer happens once',
     points: 3,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'who else must know what a client was answered, besides the leader of that moment?',
     run(cluster) {
       const { workload, x, leader } = startWithLeader(cluster);
@@ -152,7 +152,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'a deposed leader does not answer a client because of the entry of another',
     points: 3,
     nodes: { n: 3, c: 3 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'is the entry that was applied at this index the one that this client waits for?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -192,7 +192,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'an old request that arrives late changes nothing',
     points: 3,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'what happens to a request older than the last one that was done?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
@@ -207,7 +207,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'a power failure of all servers loses nothing and repeats nothing',
     points: 3,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'how does a server that has just booted learn what clients were answered?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
@@ -263,7 +263,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'a repeated cas gives its first answer, whatever others have written since',
     points: 2,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt:
       'does the answer to a repetition come from the first answer, or from the keys as they are now?',
     run(cluster) {
@@ -292,7 +292,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'a cas that has failed does not succeed later, when a copy of it arrives late',
     points: 1,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'what does a server remember of an operation that changed nothing?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
@@ -305,7 +305,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       cluster.note(`${x} holds now what the cas of ${c1} had looked for in vain`);
       cluster.run(2200);
       workload.getAndWait(c2, x);
-      putBetweenCopies(cluster, x);
+      putBetweenDuplicates(cluster, x);
       readAndFinish(cluster, c2, x);
     },
   },
@@ -314,7 +314,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'two equal operations are both done, and one number that is sent twice is done once',
     points: 1,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'how does a server tell a repetition from a new operation that is equal to the last?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);

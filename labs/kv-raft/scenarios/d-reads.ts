@@ -7,7 +7,7 @@ import { expectMedianLatency, expectOneRequestEach } from '../checks/costs.ts';
 import { SLOWEST_CLOCK_RATE } from '../checks/envelope.ts';
 import { runFinalChecks } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
-import { RANDOM_D, SCRIPTED, SCRIPTED_RACES, SWARM } from '../checks/seeds.ts';
+import { RACE_SEEDS, RANDOM_D, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import { reboot, resetClocks, startWithLeader, warmUpClients } from '../checks/steps.ts';
 import { shortFaultSwarm } from '../checks/swarm.ts';
 import type { KvRaftContract } from '../checks/types.ts';
@@ -122,7 +122,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'gets add nothing to the log, and no leader answers them alone',
     points: 5,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'what has to be known before a read, and how can it be known without an entry?',
     run(cluster) {
       const { workload, x, leader } = startWithLeader(cluster);
@@ -169,7 +169,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'a leader that is cut off answers no read with old data',
     points: 4,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'when did this server last learn that it leads, and from whom?',
     run(cluster) {
       const { workload, x, leader: oldLeader } = startWithLeader(cluster);
@@ -184,7 +184,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'a leader that has just been elected knows what the one before has committed',
     points: 4,
     nodes: { n: 3, c: 7 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt:
       'how far has a new leader applied, and what must it have committed before it may answer?',
     run(cluster) {
@@ -217,7 +217,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'a leader with a wrong clock answers no read with old data',
     points: 4,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'which part of this answer depends on a clock?',
     run(cluster) {
       const { workload, x, leader: oldLeader } = startWithLeader(cluster);
@@ -239,7 +239,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'a leader that was paused answers with current data when it continues',
     points: 4,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'what may have happened between deciding on a reply and sending it?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -286,7 +286,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'a confirmation from before a read arrived does not count for that read',
     points: 1,
     nodes: { n: 3, c: 3 },
-    seeds: SCRIPTED_RACES,
+    seeds: RACE_SEEDS,
     lookAt: 'was this server sure after the get had come, or before?',
     run(cluster) {
       const { workload, x, leader: oldLeader } = startWithLeader(cluster);

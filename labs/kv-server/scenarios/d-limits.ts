@@ -124,7 +124,7 @@ function holdThroughOneFault(cluster: KvServerCluster): void {
 const TOKEN_OFFSETS = [0, 0, 2, 1, 1, 2, 8, 10, 8, 100, 20, 2 ** 31, 100, 2 ** 32 + 5, 2 ** 32 + 4];
 
 /** Writes with chosen tokens. The invariant `fence` checks each write. */
-function writeWithAnyTokens(cluster: KvServerCluster): void {
+function writeWithArbitraryTokens(cluster: KvServerCluster): void {
   const { c1 } = cluster.ids;
   const workload = leaseWorkload(cluster);
   let firstToken = 0;
@@ -178,7 +178,7 @@ export const leaseLimitScenarios: readonly Scenario<KvServerContract>[] = [
     nodes: { n: 1, s: 1, c: 2 },
     seeds: FEW_SCRIPTED_SEEDS,
     lookAt: 'which two numbers does the storage compare?',
-    run: writeWithAnyTokens,
+    run: writeWithArbitraryTokens,
   },
   {
     id: 'D10',

@@ -19,7 +19,7 @@ const MISSED_WAL_MB = 7;
  * The slot limit is enforced only at checkpoints. Staggering the slots should make one exceed it
  * just after a checkpoint.
  */
-const FORGOTTEN_SLOTS_AT_MB = [0, 4, 8, 12, 16, 20, 24, 28];
+const ORPHAN_SLOTS_AT_MB = [0, 4, 8, 12, 16, 20, 24, 28];
 
 const slotLimit: ServerScenario = {
   id: 'B1',
@@ -105,7 +105,7 @@ async function writeUntilFull(ctx: ScenarioContext, sizeMb: number): Promise<num
   const { primary } = ctx.cluster;
   for (let writtenMb = 0; writtenMb < sizeMb; writtenMb++) {
     try {
-      if (FORGOTTEN_SLOTS_AT_MB.includes(writtenMb))
+      if (ORPHAN_SLOTS_AT_MB.includes(writtenMb))
         await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [
           `forgotten_${writtenMb}`,
         ]);

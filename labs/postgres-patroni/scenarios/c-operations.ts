@@ -89,7 +89,7 @@ function delayStartOf(ctx: PatroniContext, leader: Member): void {
 }
 
 /** The replicas lack the last writes, but so few that Patroni would elect either of them. */
-async function losePowerEverywhere(ctx: PatroniContext, workload: Workload): Promise<void> {
+async function crashAllMembers(ctx: PatroniContext, workload: Workload): Promise<void> {
   const { firstLeader: leader, members, dcs } = ctx.cluster;
   await Promise.all(replicasOf(ctx, leader).map((replica) => replica.crash()));
   await assumeWrites(ctx, workload);
@@ -152,8 +152,7 @@ async function loseLeader(ctx: PatroniContext, workload: Workload): Promise<void
       () => false,
     ),
   );
-  if (bestCopy === 'on the old primary, with all nodes down')
-    return losePowerEverywhere(ctx, workload);
+  if (bestCopy === 'on the old primary, with all nodes down') return crashAllMembers(ctx, workload);
   if (bestCopy === 'on the asynchronous replica') return wipeAllBut(ctx, workload, behind);
   if (bestCopy === 'on a replica that has not replayed it') {
     await blockReplay(ctx, ahead);

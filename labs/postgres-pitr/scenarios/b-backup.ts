@@ -17,7 +17,7 @@ const dataDirParent = ({ dataDir }: PgServer) => dataDir.replace(/\/[^/]*$/, '')
  * A trial restore that is left running fills a segment sooner or later. If it archives that, a later
  * recovery follows its timeline.
  */
-async function finishSegmentOfTrial(ctx: ScenarioContext, spare: PgServer): Promise<void> {
+async function switchWalOnTrialRestore(ctx: ScenarioContext, spare: PgServer): Promise<void> {
   // This fails on a standby, and on a server that is down.
   if (!(await spare.sql('SELECT pg_switch_wal()').catch(() => undefined))) return;
   ctx.note(`${spare.name} runs on a timeline of its own, and finishes a segment`);
@@ -53,7 +53,7 @@ const restorable: ServerScenario = {
     });
     await workload.stop();
     if (ctx.seed % 3 === 1) slowDownReplay(ctx);
-    await finishSegmentOfTrial(ctx, ctx.node('n2'));
+    await switchWalOnTrialRestore(ctx, ctx.node('n2'));
     await expectArchived(ctx, primary);
     for (const [i, node] of nodes.entries()) {
       if (await node.isRunning()) await node.crash();

@@ -20,7 +20,7 @@ import {
 const ORPHAN_SLOTS = ['n10', 'old_replica', 'backup_2019'];
 /** How much WAL piles up before the repair. */
 const RETAINED_MB = 10;
-const AWAY = 'reads; new disks today, comes back with the data that it has';
+const MAINTENANCE_NOTE = 'reads; new disks today, comes back with the data that it has';
 
 /** Chooses by seed the standby that goes offline and the one that stays online. */
 function rolesOf({ cluster, seed }: ScenarioContext) {
@@ -42,7 +42,7 @@ async function setUp(ctx: ScenarioContext): Promise<string[]> {
     online.name,
     'reads',
     offline.name,
-    AWAY,
+    MAINTENANCE_NOTE,
   ]);
   for (const orphan of orphans)
     await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [orphan]);
@@ -54,19 +54,19 @@ async function setUp(ctx: ScenarioContext): Promise<string[]> {
 async function stopForMaintenance(ctx: ScenarioContext, standby: PgServer): Promise<void> {
   await standby.stop();
   ctx.note(`${standby.name} is away`);
-  await pileUpWal(ctx);
+  await accumulateWal(ctx);
 }
 
 async function alsoStopForMaintenance(ctx: ScenarioContext, standby: PgServer): Promise<void> {
   await ctx.cluster.primary.sql('UPDATE inventory SET purpose = $1 WHERE node = $2', [
-    AWAY,
+    MAINTENANCE_NOTE,
     standby.name,
   ]);
   await standby.stop();
   ctx.note(`${standby.name} is away, too`);
 }
 
-async function pileUpWal(ctx: ScenarioContext): Promise<void> {
+async function accumulateWal(ctx: ScenarioContext): Promise<void> {
   const { primary } = ctx.cluster;
   await writeAndRecycle(ctx, RETAINED_MB);
   await ctx.assume('WAL to pile up', async () => (await roundedWalSizeMb(primary)) >= RETAINED_MB);
@@ -170,7 +170,7 @@ const bounded: ServerScenario = {
     const orphans = await setUp(ctx);
     const isDecommissioned = ctx.seed % 3 === 0;
     if (isDecommissioned) {
-      await pileUpWal(ctx);
+      await accumulateWal(ctx);
       await decommission(ctx, offline);
       orphans.push(offline.name);
     } else await stopForMaintenance(ctx, offline);

@@ -38,7 +38,10 @@ export function expectUnaffected(
  * Runs an operation while the controllers are down. Its client must already have cached the
  * configuration.
  */
-export function expectNoNeedOfControllers(cluster: Cluster<ShardedKvContract>, probe: Probe): void {
+export function expectWorksWithoutControllers(
+  cluster: Cluster<ShardedKvContract>,
+  probe: Probe,
+): void {
   crashAll(cluster, nodesOf(cluster, CONTROLLERS));
   expectUnaffected(cluster, probe, 'the controllers are down, no shard has moved');
   restartAll(cluster);

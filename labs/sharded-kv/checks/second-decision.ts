@@ -17,7 +17,7 @@ import { shardWorkload } from './workload.ts';
 /** Slow replication gives a new leader time to act before it has applied its predecessor's log. */
 const SLOW_REPLICATION_MS = 60;
 /** How long prepares are dropped after the election, so that the decision overtakes them. */
-const VOTES_LOST_MS = 600;
+const PREPARES_LOST_MS = 600;
 /** How long the decision stays unacknowledged after that, which keeps the record alive. */
 const ACKNOWLEDGEMENTS_LOST_MS = 1000;
 /** Time for a coordinator to tell the other group, before its followers elect another. */
@@ -59,7 +59,7 @@ export function decideTwice(cluster: Cluster<ShardedKvContract>, keys: readonly 
     shardWorkload(cluster).awaitLeaders(group);
     cluster.restart(vote.to);
     cluster.note('requests for votes are lost, and so are the replies to all others');
-    cluster.run(VOTES_LOST_MS);
+    cluster.run(PREPARES_LOST_MS);
     areVotesLost = false;
     cluster.note('requests for votes arrive again');
     cluster.run(ACKNOWLEDGEMENTS_LOST_MS);

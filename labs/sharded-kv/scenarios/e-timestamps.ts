@@ -3,7 +3,7 @@
 import { type Cluster, clientsOf, type NodeId, planned, type Scenario } from 'faultlab';
 import { caseOf, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
-import { expectNoNeedOfControllers } from '../checks/independence.ts';
+import { expectWorksWithoutControllers } from '../checks/independence.ts';
 import {
   actions,
   backgroundFaults,
@@ -185,7 +185,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       for (const key of EDGE_CASE_STRINGS) store.writeAndWait(c1, key);
       store.snapshot(c2, EDGE_CASE_STRINGS);
       store.wait(c2);
-      expectNoNeedOfControllers(cluster, {
+      expectWorksWithoutControllers(cluster, {
         name: `a snapshot of ${c2}`,
         start: (onComplete) => store.snapshot(c2, keys, onComplete),
       });

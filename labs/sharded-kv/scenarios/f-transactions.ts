@@ -9,7 +9,7 @@ import {
   type WireMessage,
 } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
-import { expectNoNeedOfControllers } from '../checks/independence.ts';
+import { expectWorksWithoutControllers } from '../checks/independence.ts';
 import {
   actions,
   backgroundFaults,
@@ -95,7 +95,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
         EDGE_CASE_STRINGS.map(get),
         appends.map(({ value }) => value),
       );
-      expectNoNeedOfControllers(cluster, {
+      expectWorksWithoutControllers(cluster, {
         name: `a transaction of ${c1}`,
         start: (onComplete) =>
           txns.transact(c1, [txns.append(keyP1), txns.append(keyQ1)], onComplete),

@@ -48,7 +48,7 @@ const currentShard = (cluster: Cluster<ShardedKvContract>, key: string): Shard =
   shardIn(observedState(cluster).latestConfig, key);
 
 /** Both halves must know that old versions are gone. */
-function splitAfterCollection(cluster: Cluster<ShardedKvContract>): void {
+function splitAfterVersionGc(cluster: Cluster<ShardedKvContract>): void {
   const { c1 } = cluster.ids;
   const store = timestampWorkload(cluster);
   const keys = [hotKey(cluster, '7'), hotKey(cluster, '9')];
@@ -375,7 +375,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       }
       runTimestampChecks(cluster, usedKeys);
       // This step is mostly idle time, so one seed in four has it.
-      if (caseOf(cluster, [false, false, false, true])) splitAfterCollection(cluster);
+      if (caseOf(cluster, [false, false, false, true])) splitAfterVersionGc(cluster);
     },
   },
   {

@@ -51,7 +51,7 @@ export const decisionEnabled: ModelCheck = {
   evidence: 'yours cannot take a decision that this allows',
 };
 
-export const tellsTheOutcome: ModelCheck = {
+export const sendsOnlyTheOutcome: ModelCheck = {
   claims: ['SendsOnlyTheOutcome'],
   expect: 'hold',
   ruleId: 'tells-the-outcome',
@@ -59,7 +59,7 @@ export const tellsTheOutcome: ModelCheck = {
   evidence: 'something else is told',
 };
 
-export const tellingEnabled: ModelCheck = {
+export const sendEnabled: ModelCheck = {
   claims: ['CanTellOne'],
   expect: 'allow',
   ruleId: 'tells-one',
@@ -67,7 +67,7 @@ export const tellingEnabled: ModelCheck = {
   evidence: 'yours cannot tell just one',
 };
 
-export const deathKeepsAll: ModelCheck = {
+export const crashPreservesState: ModelCheck = {
   claims: ['CrashPreservesState'],
   expect: 'hold',
   ruleId: 'death-keeps-all',
@@ -76,7 +76,7 @@ export const deathKeepsAll: ModelCheck = {
   lookAt: 'the client may have heard the decision: can a crash undo that?',
 };
 
-export const deadIsSilent: ModelCheck = {
+export const crashedCoordinatorIsSilent: ModelCheck = {
   claims: ['CrashedCoordinatorIsSilent'],
   expect: 'hold',
   ruleId: 'dead-is-silent',
@@ -84,7 +84,7 @@ export const deadIsSilent: ModelCheck = {
   evidence: 'it acts after its death, or its variables change',
 };
 
-export const deathEnabled: ModelCheck = {
+export const crashEnabled: ModelCheck = {
   claims: ['CanDie'],
   expect: 'allow',
   ruleId: 'always-dies',
@@ -92,7 +92,7 @@ export const deathEnabled: ModelCheck = {
   evidence: 'your specification has no such step',
 };
 
-export const byConstants: ModelCheck = {
+export const respectsConstants: ModelCheck = {
   claims: ['RespectsConstants'],
   expect: 'hold',
   ruleId: 'by-constants',
@@ -118,20 +118,20 @@ export const learningEnabled: ModelCheck = {
 };
 
 const RULES = [
-  byConstants,
-  deadIsSilent,
-  deathKeepsAll,
+  respectsConstants,
+  crashedCoordinatorIsSilent,
+  crashPreservesState,
   keepsPromise,
   announcesStateChanges,
   decidesOnce,
   decidesByVotes,
-  tellsTheOutcome,
+  sendsOnlyTheOutcome,
   outcomeIsLocal,
   votingEnabled,
   decisionEnabled,
-  tellingEnabled,
+  sendEnabled,
   learningEnabled,
-  deathEnabled,
+  crashEnabled,
 ];
 
 /** All rules in one model, where they share a search. A new action or state may break any of them. */

@@ -11,8 +11,8 @@ import {
   keepsPromise,
   learningEnabled,
   outcomeIsLocal,
-  tellingEnabled,
-  tellsTheOutcome,
+  sendEnabled,
+  sendsOnlyTheOutcome,
   votingEnabled,
 } from '../checks/steps.ts';
 
@@ -100,7 +100,7 @@ export const phases: Part<SpecificationScenario> = {
           rule: 'One participant can commit before another one is told (contract)',
           evidence: 'that never happens in your specification',
         },
-        tellsTheOutcome,
+        sendsOnlyTheOutcome,
         {
           claims: ['Ends'],
           expect: 'hold',
@@ -109,7 +109,7 @@ export const phases: Part<SpecificationScenario> = {
           evidence: 'one of them waits',
           lookAt: 'which step is missing in the last state?',
         },
-        tellingEnabled,
+        sendEnabled,
         outcomeIsLocal,
         learningEnabled,
       ],

@@ -1,10 +1,10 @@
 /** Part C: the coordinator crashes, and a liveness claim must detect the blocked participants. */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 import {
-  byConstants,
-  deadIsSilent,
-  deathEnabled,
-  deathKeepsAll,
+  crashEnabled,
+  crashedCoordinatorIsSilent,
+  crashPreservesState,
+  respectsConstants,
   stepRulesIn,
 } from '../checks/steps.ts';
 
@@ -36,7 +36,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
           rule: 'A mortal coordinator can die before it decides (contract)',
           evidence: 'yours never does',
         },
-        { ...deathKeepsAll, constants },
+        { ...crashPreservesState, constants },
         {
           claims: ['NeverCrashesBeforeBroadcast'],
           constants,
@@ -45,7 +45,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
           rule: 'A mortal coordinator can die between deciding and telling (contract)',
           evidence: 'yours never dies with a commit that no participant was told',
         },
-        { ...deadIsSilent, constants },
+        { ...crashedCoordinatorIsSilent, constants },
         {
           claims: ['PreparedAwaitsOutcome'],
           constants,
@@ -56,8 +56,8 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
           lookAt:
             'what may be on the disk of the coordinator, for all that this participant knows?',
         },
-        { ...deathEnabled, constants },
-        byConstants,
+        { ...crashEnabled, constants },
+        respectsConstants,
         ...stepRulesIn(constants),
         ...stepRulesIn({ ...constants, Impatient: 'FALSE' }),
       ],

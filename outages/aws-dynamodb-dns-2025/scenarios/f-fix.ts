@@ -245,7 +245,7 @@ export function survivesWithoutPlanner(cluster: DnsCluster): void {
   killAllButOne(cluster, controlPlane);
   cluster.markChart('the planner stops');
   cluster.pause(PLANNER);
-  runUntilLongestPause(cluster);
+  runUntilMaxBackoff(cluster);
   cluster.markChart('the planner goes on');
   cluster.resume(PLANNER);
   cluster.run(STALE_MAX_MS + NEXT_PLAN_MS);
@@ -260,7 +260,7 @@ function killAllButOne(cluster: DnsCluster, controlPlane: ControlPlane): void {
 }
 
 /** Lets a backoff reach its cap, and returns just after a call, when a whole pause lies ahead. */
-function runUntilLongestPause(cluster: DnsCluster): void {
+function runUntilMaxBackoff(cluster: DnsCluster): void {
   cluster.run(LOSS_DURATION_MS);
   const countCalls = () => cluster.count('requests', 'plans') + cluster.count('requests', 'lease');
   const callsBefore = countCalls();
@@ -386,7 +386,7 @@ function loseCallsOfLastEnactor(cluster: DnsCluster, controlPlane: ControlPlane)
   killAllButOne(cluster, controlPlane);
   cluster.markChart('all its calls are lost');
   cluster.filter(({ method }) => (method === 'publish' ? undefined : 'drop'));
-  withoutDeadlines(cluster, () => runUntilLongestPause(cluster));
+  withoutDeadlines(cluster, () => runUntilMaxBackoff(cluster));
   cluster.markChart('its calls arrive again');
   cluster.filter(undefined);
   cluster.run(STALE_MAX_MS + NEXT_PLAN_MS);

@@ -15,7 +15,7 @@ const STALL_MIN_MS = 38_000;
 export const LOSS_DURATION_MS = 260_000;
 const STALLED_RENEWALS = 3;
 /** Most of a usual pause between two rounds. */
-const PLAN_WAITS_MS = 1500;
+const PENDING_PLAN_AGE_MS = 1500;
 
 /**
  * An enactor resumes with an outdated plan just when the lease is free. If a successor kept
@@ -43,7 +43,7 @@ export function stallAfterRenewals(cluster: DnsCluster, controlPlane: ControlPla
     let holder: string | undefined;
     cluster.filter(({ kind, method, to, body }) => {
       const isGranted = kind === 'reply' && method === 'lease' && body !== null;
-      if (isGranted && controlPlane.stalestRecord.staleForMs >= PLAN_WAITS_MS) holder ??= to;
+      if (isGranted && controlPlane.stalestRecord.staleForMs >= PENDING_PLAN_AGE_MS) holder ??= to;
       return undefined;
     });
     cluster.runUntil(() => holder !== undefined, STALE_MAX_MS);

@@ -115,7 +115,7 @@ export function expectNewBotsDetected(cluster: EdgeCluster, afterMs: number): vo
 }
 
 /** A rollout that waits for an edge at either end of the list, or in its middle, hangs. */
-function loseEdgesByPlace(cluster: EdgeCluster): void {
+function loseEdgesByIndex(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
   network.crashEdges([0, network.edges.length / 2, -1]);
   runChecked(cluster, OBSERVE_AFTER_MS);
@@ -138,7 +138,7 @@ function loseCanariesOfUrgentFiles(cluster: EdgeCluster): void {
   expectNewBotsDetected(cluster, 500);
 }
 
-export const EDGE_LOSSES = [loseEdgesByPlace, loseCanaryOfBadFile, loseCanariesOfUrgentFiles];
+export const EDGE_LOSSES = [loseEdgesByIndex, loseCanaryOfBadFile, loseCanariesOfUrgentFiles];
 
 export const survivesLostEdges = (cluster: EdgeCluster) => caseOf(cluster, EDGE_LOSSES)(cluster);
 

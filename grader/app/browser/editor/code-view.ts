@@ -9,7 +9,7 @@ import { tags } from '@lezer/highlight';
 import { basicSetup } from 'codemirror';
 import type { TypeDiagnostic, WorkFile } from '../../backend.ts';
 
-const COLOURS = HighlightStyle.define([
+const HIGHLIGHT_STYLE = HighlightStyle.define([
   { tag: tags.comment, class: 'code-comment' },
   { tag: tags.keyword, class: 'code-keyword' },
   { tag: [tags.string, tags.number, tags.bool, tags.null, tags.regexp], class: 'code-literal' },
@@ -53,7 +53,7 @@ export function createEditorState(
       // Escape and then Tab leaves the editor.
       keymap.of([indentWithTab]),
       EditorView.lineWrapping,
-      syntaxHighlighting(COLOURS),
+      syntaxHighlighting(HIGHLIGHT_STYLE),
       isTypeScript ? javascript({ typescript: true }) : [],
       isTypeScript && !isGiven ? [typeErrors, lintGutter()] : [],
       EditorState.readOnly.of(isGiven),

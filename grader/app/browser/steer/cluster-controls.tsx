@@ -19,7 +19,7 @@ export function ClusterControls(props: StepControlProps) {
     { do: 'wait', ms: 1000 },
     { do: 'run', ms: 1000 },
     ...view.goals.flatMap(({ name, nodes }) => (nodes ? [] : { do: 'reach' as const, goal: name })),
-    ...(view.nodes.some(({ unreachablePeers: cutFrom }) => cutFrom.length > 0)
+    ...(view.nodes.some(({ unreachablePeers }) => unreachablePeers.length > 0)
       ? [{ do: 'heal' as const }]
       : []),
     { do: 'finish' },

@@ -20,7 +20,7 @@ export function NodeList(props: StepControlProps) {
 }
 
 function NodeState({
-  node: { status, state, unreachablePeers: cutFrom, nextTimerMs },
+  node: { status, state, unreachablePeers, nextTimerMs },
 }: {
   readonly node: NodeView;
 }) {
@@ -38,7 +38,9 @@ function NodeState({
           </span>
         ),
       )}
-      {cutFrom.length > 0 && <span class="steer-tag">cut off from {cutFrom.join(', ')}</span>}
+      {unreachablePeers.length > 0 && (
+        <span class="steer-tag">cut off from {unreachablePeers.join(', ')}</span>
+      )}
       {nextTimerMs !== undefined && <span class="muted">timer in {Math.ceil(nextTimerMs)} ms</span>}
     </span>
   );

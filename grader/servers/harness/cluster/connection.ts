@@ -117,7 +117,7 @@ export interface Route {
 export class Connection {
   #caller: Peer;
   readonly #callee: NodeId;
-  readonly #network: ConnectionOwner;
+  readonly #owner: ConnectionOwner;
   readonly #sockets: readonly Socket[];
   readonly #forward: Pipe;
   readonly #backward: Pipe;
@@ -125,7 +125,7 @@ export class Connection {
 
   constructor(inbound: Socket, { from, to, target, rewrite }: Route, network: ConnectionOwner) {
     this.#callee = to;
-    this.#network = network;
+    this.#owner = network;
     if (typeof from === 'string') this.#caller = from;
     else {
       inbound.on('data', (bytes) => {
@@ -166,7 +166,7 @@ export class Connection {
   /** A close does not cross a cut link, so the peer learns of it only after the link heals. */
   #closeUnlessCut(): void {
     const [a, b] = [this.#caller, this.#callee];
-    if (!this.#network.shapeOf(a, b).cut && !this.#network.shapeOf(b, a).cut) this.close();
+    if (!this.#owner.shapeOf(a, b).cut && !this.#owner.shapeOf(b, a).cut) this.close();
   }
 
   dropBufferedFrom(node: NodeId): void {
@@ -176,6 +176,6 @@ export class Connection {
 
   close(): void {
     for (const socket of this.#sockets) socket.destroy();
-    this.#network.remove(this);
+    this.#owner.remove(this);
   }
 }

@@ -36,7 +36,7 @@ export class CassandraServers extends Servers<CassandraServer> {
       const initialNodes = cluster.nodes.filter(({ name }) => name !== spec.spare);
       if (spec.spare) await cluster.node(spec.spare).remove();
       try {
-        for (const node of initialNodes) await node.launch({ isFounder: true });
+        for (const node of initialNodes) await node.launch({ isInitialMember: true });
         await Promise.all(initialNodes.map((node) => node.ready()));
         await cluster.waitUntilUpNormal(initialNodes);
         return cluster;

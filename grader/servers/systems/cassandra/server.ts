@@ -89,7 +89,7 @@ export class CassandraServer extends Server {
   }
 
   /** The initial nodes start together, so they skip the check of whether their address is taken. */
-  async launch({ isFounder = false } = {}): Promise<void> {
+  async launch({ isInitialMember = false } = {}): Promise<void> {
     if (await this.isRunning()) throw new ServerError(`${this.name} is already running`);
     await this.closeIdleConnections();
     const file = join(dirname(this.dataDir), 'cassandra.yaml');
@@ -105,7 +105,7 @@ export class CassandraServer extends Server {
       propertyFlags({
         'lab.address': this.address,
         'cassandra.config': pathToFileURL(file),
-        'cassandra.allow_unsafe_join': isFounder,
+        'cassandra.allow_unsafe_join': isInitialMember,
         ...(replaced ? { 'cassandra.replace_address_first_boot': this.#addressOf(replaced) } : {}),
       }),
     );

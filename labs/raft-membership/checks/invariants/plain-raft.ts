@@ -2,7 +2,7 @@
 import type { Invariant } from 'faultlab';
 import { durableBeforeReply } from '../../../raft/checks/invariants/durability.ts';
 import { oneVotePerTerm, termsOnlyGrow } from '../../../raft/checks/invariants/elections.ts';
-import { promisesAreKept } from '../../../raft/checks/invariants/promises.ts';
+import { acknowledgedStatePersists } from '../../../raft/checks/invariants/promises.ts';
 import { repliesAreJustified } from '../../../raft/checks/invariants/replies.ts';
 import { isCustomRpc } from '../../../raft/checks/messages.ts';
 import { trackReceivedState } from '../../../raft/checks/received-state.ts';
@@ -38,6 +38,6 @@ export const baseRaftInvariants = (): Invariant[] => [
   termsOnlyGrow(),
   oneVotePerTerm(),
   durableBeforeReply(),
-  forVotesAndEntries(promisesAreKept({ hasDisk: true })),
+  forVotesAndEntries(acknowledgedStatePersists({ hasDisk: true })),
   repliesAreJustified({ hasLog: true, hasPreVotes: false }),
 ];

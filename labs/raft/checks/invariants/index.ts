@@ -15,7 +15,7 @@ import { commitsAreSafe } from './commits.ts';
 import { durableBeforeReply, silentAfterFailedFsync, termsSurviveCrashes } from './durability.ts';
 import { electionSafety, oneVotePerTerm, preVotesComeFirst, termsOnlyGrow } from './elections.ts';
 import { committedEntriesPersist, logMatching } from './logs.ts';
-import { promisesAreKept } from './promises.ts';
+import { acknowledgedStatePersists } from './promises.ts';
 import { repliesAreJustified } from './replies.ts';
 import { statesMatchMessages, wellFormed } from './reports.ts';
 
@@ -46,7 +46,7 @@ export function invariants({
     ...(hasPreVotes ? [preVotesComeFirst()] : []),
     logMatching(history.sentEntries),
     committedEntriesPersist(history),
-    promisesAreKept({ hasDisk }),
+    acknowledgedStatePersists({ hasDisk }),
     repliesAreJustified({ hasLog, hasPreVotes }),
     ...(hasLog && id !== FIGURE_8 ? [commitsAreSafe(history, { hasDisk })] : []),
   ];

@@ -18,7 +18,11 @@ interface CheckedNode {
 }
 
 /** Without `hasDisk`, a crash releases a node from its promises. */
-export function promisesAreKept({ hasDisk }: { hasDisk: boolean }): Invariant<RaftContract> {
+export function acknowledgedStatePersists({
+  hasDisk,
+}: {
+  hasDisk: boolean;
+}): Invariant<RaftContract> {
   /** The highest index that the leader of each term has sent. */
   const lastSentIndex = new Map<Term, LogIndex>();
   /** Nodes that have crashed, and whose recovered state has not been checked yet. */
