@@ -1249,4 +1249,29 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'heartbeat-omits-entries',
+    bug: 'A heartbeat has no `entries` instead of an empty list.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'raft.ts',
+        find: 'isWaiting ? [] : this.#log.batch',
+        replace: 'prevLogIndex === this.#log.lastIndex ? undefined : this.#log.batch',
+      },
+      { file: 'raft.ts', find: 'args.entries.length > 0', replace: 'args.entries !== undefined' },
+    ],
+  },
+  {
+    name: 'handler-returns-nothing',
+    bug: 'The handler of AppendEntries returns no reply.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'raft.ts',
+        find: 'return this.#term === reply.term ? reply : { term: reply.term, success: false };',
+        replace: '',
+      },
+    ],
+  },
 ]);

@@ -34,8 +34,9 @@ export function invariants({
   const hasPreVotes = id.startsWith('E') || needs.includes('E');
   const history = new MessageHistory();
   return [
-    history.invariant,
+    // This comes first, because all others read the fields of messages unchecked.
     wellFormed(),
+    history.invariant,
     trackReceivedState(),
     trackContacts(),
     electionSafety(),

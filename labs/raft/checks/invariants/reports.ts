@@ -7,7 +7,20 @@ import { formatSeconds } from '../../../kit/format.ts';
 import { isCustomRpc, isLeaderMessage } from '../messages.ts';
 import type { RaftContract, RaftMessage } from '../types.ts';
 
-/** Checks that the numeric fields of Figure 2 are present in each message, and are integers. */
+const WELL_FORMED = {
+  kind: 'contract',
+  ruleId: 'well-formed',
+  rule: 'Messages carry the fields of Figure 2 (contract.ts)',
+} as const;
+
+function findEntriesDefect(entries: unknown): string | undefined {
+  if (!Array.isArray(entries))
+    return `entries is ${JSON.stringify(entries)}, not an array; a heartbeat has an empty one`;
+  const index = entries.findIndex((entry) => entry === undefined || entry === null);
+  return index < 0 ? undefined : `entries[${index}] is ${entries[index]}, not a log entry`;
+}
+
+/** Checks that each message has the integers and the entries of Figure 2. */
 export function wellFormed(): Invariant {
   const fieldsByMethod: Record<string, readonly string[]> = {
     requestVote: ['term', 'lastLogIndex', 'lastLogTerm'],
@@ -25,12 +38,17 @@ export function wellFormed(): Invariant {
         const value = body[field];
         if (Number.isInteger(value) && (value as number) >= 0) continue;
         context.fail({
-          kind: 'contract',
-          ruleId: 'well-formed',
-          rule: 'Messages carry the fields of Figure 2 (contract.ts)',
+          ...WELL_FORMED,
           evidence: `${m.from} sent a ${m.kind} of ${m.method} whose ${field} is ${JSON.stringify(value)}, not a whole number`,
         });
       }
+      if (m.kind !== 'request' || m.method !== 'appendEntries') return;
+      const defect = findEntriesDefect(body.entries);
+      if (defect !== undefined)
+        context.fail({
+          ...WELL_FORMED,
+          evidence: `${m.from} sent a request of appendEntries whose ${defect}`,
+        });
     },
   };
 }
