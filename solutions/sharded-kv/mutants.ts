@@ -1558,4 +1558,16 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'split-not-deduplicated',
+    bug: 'The controller does not recognise a retried split.',
+    killedBy: 'G2',
+    edit: [
+      {
+        file: 'controller.ts',
+        find: 'last !== undefined && seq <= last.seq',
+        replace: "operation.kind !== 'split' && last !== undefined && seq <= last.seq",
+      },
+    ],
+  },
 ]);

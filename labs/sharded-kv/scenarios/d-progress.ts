@@ -337,6 +337,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         workload.move(shard, group);
         workload.expectSettled();
         cluster.run(800);
+        // An encoding may hold a value twice: as the latest one, and among the versions.
         cluster.expect(sentBytes <= 2.5 * valueBytes, {
           kind: 'contract',
           ruleId: 'sent-again',

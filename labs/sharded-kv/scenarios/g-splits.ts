@@ -252,6 +252,15 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         rule: 'Each change makes one configuration, however often it is asked for (contract, RequestId)',
         evidence: `two operators split a shard each, and that made ${newConfigCount} configurations`,
       });
+      // A second execution would be an impossible split, which only its answer gives away.
+      const answer = workload.controlResults.findLast(({ client }) => client === c1)?.config;
+      cluster.expect(answer?.num === num + 1, {
+        kind: 'safety',
+        ruleId: 'not-once',
+        rule: 'A change is answered with the configuration that it made (contract, ShardRpcs.control)',
+        evidence: `the split of ${c1} made configuration ${num + 1}, and its retry was answered with ${answer?.num}`,
+        lookAt: 'how does the controller recognise a split that it has already applied?',
+      });
       workload.runFinalChecks();
     },
   },
