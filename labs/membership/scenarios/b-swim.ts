@@ -4,6 +4,7 @@
  */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
 import { actions, groupOf } from '../checks/group.ts';
 import { LOSS_CHANCE, RATE_WINDOW_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { expectMessageRate, expectSteadyMessageRate } from '../checks/message-rate.ts';
@@ -141,10 +142,10 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       const group = groupOf(cluster);
       cluster.run(1000);
       // n3 is isolated first, so that it already suspects some members when it is paused.
-      cluster.isolate(n3);
+      group.partition([n3], without(cluster.nodes, n3));
       cluster.run(1000);
       group.pause(n3);
-      cluster.heal();
+      group.heal();
       cluster.run(6000);
       group.resume(n3);
       group.expectAgreement();
