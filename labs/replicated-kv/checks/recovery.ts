@@ -1,6 +1,7 @@
 /** Liveness checks while faults persist, and the final checks after they have healed. */
 import { type Cluster, type Connectivity, type NodeId, sortNodes } from 'faultlab';
 import { VIEW_SERVICE } from '../contract.ts';
+import { keyOf } from './keys.ts';
 import { describeDifference, logHistory } from './log-history.ts';
 import { type Put, RECOVERY_WITHIN_MS, replicaWorkload } from './replica-workload.ts';
 import { copiesNeeded, powerCycle, rebootAllIsolated } from './steps.ts';
@@ -102,8 +103,9 @@ function expectValuesOfLog(
 export function expectRollbackOnDisk(
   cluster: Cluster<ReplicatedKvContract>,
   node: NodeId,
-  lostKey: string,
+  placeholder: string,
 ): void {
+  const lostKey = keyOf(cluster, placeholder);
   const hasLostKey = () => lostKey in replicaWorkload(cluster).contents(node);
   let hasAnswered = false;
   cluster.filter(({ kind, method, from, to }) => {
