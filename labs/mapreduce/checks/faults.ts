@@ -7,7 +7,7 @@ import { caseOf } from '../../kit/cases.ts';
 import { cutBetween, healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { COORDINATOR, FILES, type Phase } from '../contract.ts';
-import { attemptsOf, hasEnded } from './attempts.ts';
+import { attemptsOf, hasEnded, isRunning } from './attempts.ts';
 import { jobClient } from './job-client.ts';
 import { defaultInputs } from './submitted-jobs.ts';
 import type { MapReduceCluster } from './types.ts';
@@ -27,9 +27,8 @@ export function setSweepCrashMode(cluster: MapReduceCluster, nodes: readonly Nod
  * none.
  */
 export function workerRunning(cluster: MapReduceCluster, phase: Phase): NodeId | undefined {
-  return attemptsOf(cluster).findLast(
-    (attempt) => attempt.phase === phase && !hasEnded(attempt) && cluster.isUp(attempt.worker),
-  )?.worker;
+  return attemptsOf(cluster).findLast((attempt) => attempt.phase === phase && isRunning(attempt))
+    ?.worker;
 }
 
 /** The worker whose disk has the newest output of a map task. */
