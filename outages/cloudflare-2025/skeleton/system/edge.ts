@@ -54,7 +54,7 @@ export class Edge implements EdgeDisk {
 
   /** Called by the grader: the edge loses power for a moment. */
   restart(): void {
-    this.#crash('restarted');
+    if (this.#detector !== undefined) this.#crash('restarted');
   }
 
   /** Also called by the grader, as if somebody did it by hand. */
@@ -99,7 +99,6 @@ export class Edge implements EdgeDisk {
   }
 
   #crash(error: string): void {
-    if (this.#detector === undefined) return;
     this.#detector = undefined;
     this.#node.emit('down', { version: this.#file?.version ?? 0, error });
     setTimeout(() => this.#boot(), RESTART_DELAY_MS);
