@@ -95,7 +95,9 @@ function interceptCall(
   onMatch: (message: WireMessage) => 'drop' | number | undefined,
 ): void {
   const matches = ({ method, body }: WireMessage) => {
-    if (callKind === 'refusal') return REFUSALS.includes(body);
+    // A request does not show whether it will be refused, so any change matches.
+    if (callKind === 'refusal')
+      return kind === 'request' ? method === 'change' : REFUSALS.includes(body);
     return callKind === 'any' ? method !== 'publish' : method === callKind;
   };
   let remaining = nth;
