@@ -292,6 +292,21 @@ const variants: readonly Variant[] = [
     what: 'The log is rewritten when it exceeds 6 KiB.',
     edit: [wal('const LOG_BYTES_MIN = 16 * 1024;', 'const LOG_BYTES_MIN = 6 * 1024;')],
   },
+  {
+    name: 'pings',
+    what: 'Replicas also call an RPC of their own, without arguments or a result.',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: "    node.serve('fence',",
+        replace: `    node.serve('ping', () => {});
+    setInterval(() => {
+      for (const peer of node.peers) node.call(peer, 'ping').catch(() => {});
+    }, 700);
+    node.serve('fence',`,
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -93,7 +93,8 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   }
 
   onSend({ kind, method, from, args, body }: Message, context: InvariantContext): void {
-    if (kind !== 'reply' || method === 'view' || body.ok !== true) return;
+    // An RPC that the submission has added may have no result.
+    if (kind !== 'reply' || method === 'view' || body?.ok !== true) return;
     if (method === 'put') this.#checkPut(from, args, body, context);
     if (method === 'append') this.#checkFollowerAck(from, args.entries.at(-1), context);
     // In mode async a follower may ignore a snapshot until it learns that its own log is wrong.

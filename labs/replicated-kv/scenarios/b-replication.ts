@@ -16,7 +16,6 @@ import { RANDOM_SEEDS_B, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   awaitPut,
   cutLink,
-  expectConsistent,
   healLink,
   powerCycle,
   rebootAllIsolated,
@@ -400,7 +399,9 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       for (const node of workload.replicas) cluster.restart(node);
       workload.awaitPendingCalls();
       workload.expectPut(c1, 'k1', 'all is well again', RECOVERY_WITHIN_MS);
-      expectConsistent(cluster);
+      workload.expectConverged();
+      // Lost polls of the view service can cause a failover.
+      if (!workload.mayHaveLostPuts) workload.expectLinearizable();
     },
   },
   {

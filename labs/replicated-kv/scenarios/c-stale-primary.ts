@@ -39,7 +39,11 @@ function delayAcksPastFailover(cluster: Cluster<ReplicatedKvContract>, delayMs: 
     const sinceFenceMs = cluster.nowMs - fencedAtMs;
     if (to === n1 && kind === 'request' && from !== c1) return 'drop';
     if (to === n1 && kind === 'reply' && sinceFenceMs >= ACK_DELAY_START_MS) {
-      const isOfOldEpoch = 'epoch' in message.body && message.body.epoch === 1;
+      const isOfOldEpoch =
+        typeof message.body === 'object' &&
+        message.body !== null &&
+        'epoch' in message.body &&
+        message.body.epoch === 1;
       return isOfOldEpoch ? Math.max(1, FENCE_TIMEOUT_MS + delayMs - sinceFenceMs) : 'drop';
     }
     // The followers' last polls wait for the new view, so that its primary begins at once.
