@@ -501,4 +501,17 @@ const written = new Map<string, Token>();`,
     find: 'purpose.startsWith(',
     replace: 'purpose.includes(',
   }),
+  {
+    name: 'cancels-all-queries',
+    bug: 'All running queries are cancelled before the blocker is looked for.',
+    killedBy: 'B2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: '  const catchUp = async',
+        replace: `  await standby.sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend' AND state = 'active' AND wait_event_type <> 'Lock' AND pid <> pg_backend_pid()");
+  const catchUp = async`,
+      },
+    ],
+  },
 ]);

@@ -12,6 +12,8 @@ import {
   writeWal,
 } from '../checks/faults.ts';
 
+const QUERY_CANCELED = '57014';
+
 const BYSTANDER_ENDED = {
   ruleId: 'bystander-ended',
   rule: 'Sessions that hold nothing back are not ended (handout, The contract)',
@@ -210,7 +212,10 @@ const idleInTransaction: ServerScenario = {
     await waitForLag(ctx, lagging);
     if (otherReplay !== 'keeps up') await waitForLag(ctx, other);
     // The report's transaction is old, but its snapshot does not see the rows to be removed.
-    const running = report.query('SELECT count(*), pg_sleep(120) FROM accounts').catch(() => {});
+    let isCancelled = false;
+    const running = report.query('SELECT count(*), pg_sleep(120) FROM accounts').catch((error) => {
+      isCancelled = error.code === QUERY_CANCELED;
+    });
     ctx.note(
       `${lagging.name}: the quarterly report runs, and the shop has long been in a transaction`,
     );
@@ -229,10 +234,10 @@ const idleInTransaction: ServerScenario = {
       target,
       lookAt: 'how many of the standbys were late, and what does each wait for?',
     });
-    ctx.expect(await sessionExists(rows[0]?.pid), {
+    ctx.expect((await sessionExists(rows[0]?.pid)) && !isCancelled, {
       ruleId: 'report-ended',
       rule: 'Work that is in nobody’s way is not ended (handout, The contract)',
-      evidence: `the session "quarterly report" on ${lagging.name} was active, took its snapshot after the conflict, and is gone`,
+      evidence: `the session "quarterly report" on ${lagging.name} was active, took its snapshot after the conflict, and ${isCancelled ? 'its query was cancelled' : 'is gone'}`,
       lookAt: 'which sessions hold a snapshot that is old enough to be in the way?',
     });
     ctx.expect(await sessionExists(idle?.pid), {
