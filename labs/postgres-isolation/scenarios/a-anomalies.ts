@@ -38,7 +38,8 @@ const lostUpdate: ServerScenario = {
   lookAt: 'what does each of the two know about the other when it writes?',
   async run(ctx) {
     const { primary } = ctx.cluster;
-    const initial = ctx.seed * 7;
+    // The column is a 32-bit integer.
+    const initial = (ctx.seed % 1000) * 7;
     await primary.sql(
       `CREATE TABLE counter (n int NOT NULL); INSERT INTO counter VALUES (${initial});`,
     );
