@@ -1,6 +1,6 @@
 /** Grades one scenario with all its seeds, and shrinks the first failure. */
 
-import { isSpecification, type Lab, seedCounts } from '../lab/lab.ts';
+import { isOnServers, isSpecification, type Lab, seedCounts } from '../lab/lab.ts';
 import { type AnyScenario, hasVariations } from '../lab/scenario.ts';
 import {
   isRunaway,
@@ -20,11 +20,15 @@ export function seedsOf(lab: Lab, scenario: AnyScenario, choice: SeedChoice): re
   if ('list' in choice) return choice.list;
   if ('script' in scenario && scenario.script?.seed !== undefined) return [scenario.script.seed];
   const seeds = seedCounts(lab, scenario);
-  if ('from' in choice) return choice.from.slice(0, seeds.grade);
+  // On real servers each public seed selects other faults, and random seeds would skip some.
+  if ('from' in choice)
+    return isOnServers(lab) ? publicSeeds(seeds.grade) : choice.from.slice(0, seeds.grade);
   const count =
     'count' in choice ? cappedSeedCount(scenario, choice.count, seeds.grade) : seeds[choice.mode];
-  return Array.from({ length: count }, (_, i) => i + 1);
+  return publicSeeds(count);
 }
+
+const publicSeeds = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
 
 /** A seed with variations takes hundreds of runs, so a large seed count is cut to a twentieth. */
 const cappedSeedCount = (
