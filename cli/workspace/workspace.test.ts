@@ -1,4 +1,12 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -56,6 +64,20 @@ it('reset begins again and keeps everything in a backup', () => {
   expect(listFiles(workFolder(root, 'toy'))).not.toContain('notes/own.md');
   expect(readText(join(backup, 'toy.ts'))).toBe('mine');
   expect(readText(join(backup, 'notes', 'own.md'))).toBe('notes');
+});
+
+it('reset backs up the files of a work folder that is a symlink', () => {
+  writeFile(join(root, 'elsewhere', 'toy.ts'), 'mine');
+  mkdirSync(join(root, 'work'));
+  symlinkSync(join(root, 'elsewhere'), workFolder(root, 'toy'), 'junction');
+  expect(readText(join(resetLab(root, lab, { labDir }), 'toy.ts'))).toBe('mine');
+  expect(readText(workFile('toy.ts'))).toBe('skeleton');
+});
+
+it('a relative symlink in a backup leads to the backed-up file', () => {
+  writeFile(workFile('second-try.ts'), 'mine');
+  symlinkSync('second-try.ts', workFile('toy.ts'));
+  expect(readText(join(resetLab(root, lab, { labDir }), 'toy.ts'))).toBe('mine');
 });
 
 it('two backups in the same second get different folders', () => {

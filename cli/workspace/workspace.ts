@@ -9,6 +9,7 @@ import {
   cpSync,
   existsSync,
   readdirSync,
+  realpathSync,
   renameSync,
   rmSync,
 } from 'node:fs';
@@ -115,7 +116,9 @@ export function backUp(root: string, slug: string, now = new Date()): string {
   // Copy and then rename, so that an interrupted copy never looks like a backup.
   const partialFolder = `${target}.part`;
   rmSync(partialFolder, { recursive: true, force: true });
-  cpSync(workFolder(root, slug), partialFolder, { recursive: true });
+  // The folder may be a symlink, and relative links in it must not lead back to the originals.
+  const source = realpathSync(workFolder(root, slug));
+  cpSync(source, partialFolder, { recursive: true, verbatimSymlinks: true });
   renameSync(partialFolder, target);
   return target;
 }

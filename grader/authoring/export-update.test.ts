@@ -1,4 +1,12 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -49,6 +57,14 @@ test.each([
     ]);
   },
 );
+
+test('the backup of a symlink has the text that the update overwrites', () => {
+  const [folder, backupFolder] = [createFolderWith({ target: 'mine' }), createFolderWith({})];
+  symlinkSync('target', join(folder, 'file'));
+  const files = filesOf({ file: 'new' });
+  applyUpdate(planUpdate(folder, {}, files), files, { folder, backupFolder });
+  expect(readTexts(backupFolder)).toEqual({ file: 'mine' });
+});
 
 test('an export without a record is known by its folders', () => {
   const folder = createFolderWith({

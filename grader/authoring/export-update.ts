@@ -2,7 +2,15 @@
  * Brings the files of an exported course up to date. It touches only files that an export has
  * written or is about to write, and loses no edit.
  */
-import { chmodSync, cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { makeFolders } from '../os/files.ts';
 import { type ExportRecord, hashOf } from './export-record.ts';
@@ -55,7 +63,8 @@ export interface UpdateTarget {
 
 export function applyUpdate(update: UpdatePlan, files: Files, target: UpdateTarget): void {
   const { folder, backupFolder } = target;
-  for (const name of update.filesToBackUp) cpSync(join(folder, name), join(backupFolder, name));
+  for (const name of update.filesToBackUp)
+    cpSync(realpathSync(join(folder, name)), join(backupFolder, name));
   for (const name of update.filesToRemove) rmSync(join(folder, name));
   for (const name of update.filesToWrite) {
     const path = join(folder, name);
