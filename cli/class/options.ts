@@ -69,6 +69,9 @@ export function seedChoiceId(seeds: SeedChoice): string {
   return 'count' in seeds ? String(seeds.count) : seeds.mode;
 }
 
+/** Whether a result of `seedChoiceId` is the commitment of a seed set. */
+export const isSeedSetId = (id: string) => /^[0-9a-f]{64}$/.test(id);
+
 const SEED_SET_BYTES_MAX = 16 * 1024 * 1024;
 
 export function resolveSeeds(options: CourseOptions): SeedChoice {
@@ -93,8 +96,11 @@ export function resolveSeeds(options: CourseOptions): SeedChoice {
 }
 
 /** The detail level. With a seed set it defaults to `rule`, so that hidden seeds stay hidden. */
-export function parseDetailLevel({ detail, seedSet }: CourseOptions): DetailLevel {
-  if (detail === undefined) return seedSet === undefined ? 'full' : 'rule';
+export function parseDetailLevel(
+  { detail, seedSet }: CourseOptions,
+  hasSeedSet = seedSet !== undefined,
+): DetailLevel {
+  if (detail === undefined) return hasSeedSet ? 'rule' : 'full';
   const level = DETAIL_LEVELS.find((candidate) => candidate === detail);
   if (level) return level;
   const problem = `--detail got ${JSON.stringify(detail)}`;

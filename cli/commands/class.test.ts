@@ -1,5 +1,6 @@
 /** `lab batch` and `lab grade` as a course runs them: what they print, write and return. */
 import {
+  appendFileSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -17,6 +18,7 @@ import { formats } from '../../grader/report/formats/index.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { command as batch } from './batch.ts';
 import { command as grade } from './grade.ts';
+import { command as merge } from './merge.ts';
 
 let tempFolder: string;
 const outputLines: string[] = [];
@@ -45,14 +47,15 @@ function writeBrokenSubmission(name: string): string {
 }
 
 describe('lab batch', () => {
+  const LATE_POLICY = { graceHours: 0, percentPerDay: 10, percentMax: 50 };
+
   async function runBatch(roster: string, options: Partial<Parameters<typeof batch.run>[1]> = {}) {
     writeFileSync(join(tempFolder, 'roster.csv'), roster);
-    const latePolicy = { graceHours: 0, percentPerDay: 10, percentMax: 50 };
     const out = join(tempFolder, 'grades');
     const code = await batch.run(ui, {
       roster: join(tempFolder, 'roster.csv'),
       out,
-      ...latePolicy,
+      ...LATE_POLICY,
       ...options,
     });
     return {
@@ -94,6 +97,30 @@ describe('lab batch', () => {
     expect(text).toMatch(/could belong to several labs:\s+kv-server, kv-raft/);
     expect(text).toContain('--lab');
     expect(code).toBe(2);
+  });
+
+  test.each([
+    [
+      'hides the seeds of a seed set',
+      { seedSet: join(import.meta.dirname, '../testdata/version-1/seeds.json') },
+      false,
+    ],
+    ['shows public seeds', {}, true],
+  ])('lab merge %s, unless --detail is given', { tags: ['long'] }, async (_, seeds, isShown) => {
+    cpSync(join(labFolder('kv-server'), 'skeleton'), join(tempFolder, 'ada'), { recursive: true });
+    appendFileSync(join(tempFolder, 'ada', 'server.ts'), 'export const isEdited = true;');
+    await runBatch('student\nada\n', { lab: 'kv-server', ...seeds });
+    const showsSeed = async (detail?: string) => {
+      const out = join(tempFolder, detail ?? 'default');
+      const shards = {
+        folders: [join(tempFolder, 'grades')],
+        roster: join(tempFolder, 'roster.csv'),
+      };
+      await merge.run(ui, { ...shards, ...LATE_POLICY, out, detail });
+      return readFileSync(join(out, 'students/ada/kv-server.json'), 'utf8').includes('"seed"');
+    };
+    expect(await showsSeed()).toBe(isShown);
+    expect(await showsSeed(isShown ? 'rule' : 'full')).toBe(!isShown);
   });
 
   test('a folder that the roster names has to be there', async () => {

@@ -8,6 +8,7 @@ import {
   loadResults,
   reportBatch,
 } from '../class/batch-report.ts';
+import { isSeedSetId, parseDetailLevel } from '../class/options.ts';
 import { formatRosterSummary, loadRoster } from '../class/roster.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -32,6 +33,8 @@ export const command = defineCommand({
   },
   async run(ui, { folders, ...options }) {
     const results = mergeResults(folders);
+    const hasHiddenSeeds = results.some(({ conditions }) => isSeedSetId(conditions.seeds));
+    const detail = parseDetailLevel(options, hasHiddenSeeds);
     const storedMatches = new Map(results.map((result) => [result.student, result]));
     const roster = await loadRoster(options.roster, { ...options, storedMatches });
     const { students } = roster;
@@ -52,7 +55,7 @@ export const command = defineCommand({
     for (const line of results) log.append(line);
     log.close();
     for (const folder of folders) mergeGradedFiles(folder, options.out);
-    return reportBatch(ui, roster, { students, results, options });
+    return reportBatch(ui, roster, { students, results, options: { ...options, detail } });
   },
 });
 
