@@ -21,6 +21,7 @@ import { isOnServers, isSimulated, type Lab, runnableScenariosOf } from '../../g
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { baseFolderOf, workspaceOf } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { checkGeneratedBlocks } from '../authoring/handout.ts';
 import { defineCommand } from '../command.ts';
 import { typeErrors } from '../grading/typecheck.ts';
@@ -130,7 +131,14 @@ export const command = defineCommand({
         progress.clear();
         printRequirement(ui, requirement);
       },
+    }).catch((error: unknown) => {
+      if (!(error instanceof SubmissionBuildError)) throw error;
+      return undefined;
     });
+    if (labRequirements === undefined) {
+      ui.out('', 'Everything else is checked once the solution builds.');
+      return 1;
+    }
     if (!hasAllMutants)
       printNote(ui, 'not checked: whether each scenario and each clause catches a planted bug');
     const blocksRequirement = await checkGeneratedBlocks({ lab, mutants, update: update ?? false });
@@ -242,6 +250,11 @@ async function printMatrix(ui: Ui, lab: Lab, mutants: readonly Mutant[]): Promis
   if (killableMutants.length === 0) {
     const problem = `${lab.slug} has no planted bugs in this copy of the course`;
     throw new UsageError({ problem, advice: `write some into solutions/${lab.slug}/mutants.ts` });
+  }
+  const problems = await checkVariantsBuild(lab, killableMutants);
+  if (problems.length > 0) {
+    printRequirement(ui, { claim: 'each planted bug builds', problems });
+    return 1;
   }
   const scenarios = lab.parts.flatMap((part) => part.scenarios.map(({ id }) => id));
   ui.err(`${lab.title}: ${killableMutants.length} planted bugs × ${scenarios.length} scenarios`);

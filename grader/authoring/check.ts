@@ -47,7 +47,10 @@ export interface Requirement {
   readonly problems: readonly string[];
 }
 
-/** Runs the checks in sequence, cheap ones first. */
+/**
+ * Runs the checks in sequence, cheap ones first.
+ * @throws {SubmissionBuildError} after reporting that the solution of a simulated lab does not build
+ */
 export async function checkLab(options: LabCheckOptions): Promise<readonly Requirement[]> {
   const requirements: Requirement[] = [];
   const state = { ...options, kills: [] };
@@ -220,7 +223,7 @@ function checkContractMarkers({ lab }: LabCheckOptions): string[] {
 
 async function checkSolutionPasses({ lab, seeds }: LabCheckOptions): Promise<string[]> {
   const report = await gradeAllParts(lab, solutionFolderOf(lab), { count: seeds });
-  return unpassedScenariosOf(report).map(describeResult);
+  return [...buildProblemsOf(report), ...unpassedScenariosOf(report).map(describeResult)];
 }
 
 async function checkHuntsPass({ lab, seeds, onProgress }: LabCheckOptions): Promise<string[]> {
@@ -261,10 +264,10 @@ async function checkVariantsPass(options: LabCheckOptions): Promise<string[]> {
   return problems;
 }
 
-/** A sentence for each variant whose edits do not apply or do not compile. */
+/** A sentence for each variant or mutant whose edits do not apply or do not compile. */
 export async function checkVariantsBuild(
   lab: Lab,
-  variants: readonly Variant[],
+  variants: readonly Pick<Variant, 'name' | 'edit'>[],
 ): Promise<string[]> {
   const problems: string[] = [];
   for (const { name, edit } of variants) {
@@ -282,8 +285,7 @@ export async function checkVariantsBuild(
 
 async function checkSkeletonFails({ lab }: LabCheckOptions): Promise<string[]> {
   const report = await gradeAllParts(lab, skeletonFolderOf(lab), { list: [1] });
-  if (report.problems.length > 0)
-    return report.problems.map(({ where, text }) => `${where} ${text}`);
+  if (report.problems.length > 0) return buildProblemsOf(report);
   return report.parts
     .flatMap((part) => part.scenarios)
     .flatMap((result) => {
@@ -359,6 +361,9 @@ function gradeAllParts(
     ...options,
   });
 }
+
+const buildProblemsOf = ({ problems }: Report) =>
+  problems.map(({ where, text }) => `${where} ${text}`);
 
 const unpassedScenariosOf = (report: Report) =>
   report.parts.flatMap((part) => part.scenarios).filter(({ verdict }) => verdict !== 'passed');

@@ -94,6 +94,17 @@ describe('a lab of one’s own', LONG, () => {
     expect(output).toContain('a program that never answers passes A1');
   });
 
+  test.each([
+    ['solutions/two-phase', '--seeds 1', '✗ the solution passes'],
+    ['solutions/two-phase', '--matrix', 'does not build'],
+    ['labs/two-phase/skeleton', '--seeds 1', '✗ the skeleton fails'],
+  ])('hears that %s does not build, with %s', async (folder, options, message) => {
+    const edit = { find: 'export ', replace: "import 'node:fs';\nexport " };
+    const output = await withEdit(fileOf(`${folder}/two-phase.ts`), edit, () => check(options, 1));
+    expect(output).toContain(message);
+    expect(output).toContain('node:fs');
+  });
+
   test('--soundness finds a demand that a correct program does not meet', async () => {
     const edit = { find: '? 200 :', replace: '? 5000 :' };
     expect(await withEdit(definition(), edit, () => check('--soundness --seeds 3', 1))).toContain(
