@@ -98,7 +98,29 @@ async function runFallbackPrompt(
   const credentials = passFile ? { password: readPassword(passFile) } : {};
   const session = await openSqlSession({ host: '127.0.0.1', port }, credentials);
   ui.err('psql is not installed; statements end with ;   exit quits');
-  const lines = createInterface({ input: process.stdin, output: process.stderr });
+  await promptForStatements(name, process.stdin, async (statement) => {
+    try {
+      const { rows, notices } = await session.query(statement);
+      ui.out(...notices.map((n) => `${n.severity}: ${n.message}`), formatTable(rows));
+    } catch (error) {
+      ui.out(`ERROR: ${(error as Error).message}`);
+    }
+  });
+  await session.close();
+  return 0;
+}
+
+/** Executes each statement of the input, until it ends or says `exit`. */
+export async function promptForStatements(
+  name: string,
+  input: NodeJS.ReadableStream,
+  execute: (statement: string) => Promise<void>,
+): Promise<void> {
+  const lines = createInterface({ input, output: process.stderr });
+  let isOpen = true;
+  lines.once('close', () => {
+    isOpen = false;
+  });
   let text = '';
   lines.setPrompt(`${name}=# `);
   lines.prompt();
@@ -106,19 +128,14 @@ async function runFallbackPrompt(
     if (text === '' && /^(exit|quit|\\q)\s*$/.test(line)) break;
     text += `${line}\n`;
     if (/;\s*$/.test(text)) {
-      try {
-        const { rows, notices } = await session.query(text);
-        ui.out(...notices.map((n) => `${n.severity}: ${n.message}`), formatTable(rows));
-      } catch (error) {
-        ui.out(`ERROR: ${(error as Error).message}`);
-      }
+      await execute(text);
       text = '';
     }
     lines.setPrompt(text === '' ? `${name}=# ` : `${name}-# `);
-    lines.prompt();
+    // The input can end while lines are still queued, and Node 24 then refuses a prompt.
+    if (isOpen) lines.prompt();
   }
-  await session.close();
-  return 0;
+  lines.close();
 }
 
 function formatTable(rows: SqlResult['rows']): string {
