@@ -19,7 +19,7 @@ import type { Ui } from '../terminal/ui.ts';
 import { backUpCorruptFile, warnOfCorruption } from '../workspace/file-warnings.ts';
 import { withFileLock } from '../workspace/lock.ts';
 import { changeState, ensureLabState } from '../workspace/state.ts';
-import { parseLenient } from '../workspace/stored-json.ts';
+import { isJsonObject, parseLenient } from '../workspace/stored-json.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
 export const answersFile = (folder: string) => join(folder, ANSWERS_FILE);
@@ -75,10 +75,8 @@ function loadAnswers(folder: string, lab: string): LoadedAnswers {
     throw new UsageError({ problem: `${displayPath(file)} ${parsedHeader.problem}`, advice });
   }
   const answers: Record<string, StoredAnswer> = {};
-  if (typeof storedAnswers !== 'object') parseErrors.push(`it ${parseResult.problem}`);
-  for (const [id, value] of Object.entries(
-    typeof storedAnswers === 'object' ? storedAnswers : {},
-  )) {
+  if (!isJsonObject(storedAnswers)) parseErrors.push(`it ${parseResult.problem}`);
+  for (const [id, value] of Object.entries(isJsonObject(storedAnswers) ? storedAnswers : {})) {
     const parsed = parseWithAnswers({ [id]: value });
     if ('answers' in parsed) answers[id] = value;
     else parseErrors.push(`it ${parsed.problem}`);

@@ -104,7 +104,7 @@ function salvage<T>(schema: z.ZodType<T>, value: JsonObject, parseErrors: string
   }
 }
 
-const isJsonObject = (value: unknown): value is JsonObject =>
+export const isJsonObject = (value: unknown): value is JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Returns undefined if the path does not exist. */
