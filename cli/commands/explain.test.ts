@@ -14,6 +14,7 @@ import { createColors } from 'picocolors';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { grade } from '../../grader/grading/grade.ts';
 import { generateQuestions as questionsFor } from '../../grader/grading/replay.ts';
+import { gradeAnswers } from '../../grader/questions/answers.ts';
 import type { Question } from '../../grader/questions/question.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
@@ -107,6 +108,27 @@ test('all answers from a file, and lab grade agrees', async () => {
     questions.map(() => 'right'),
   );
   expect([report.points, report.earned]).toEqual([100, 100]);
+});
+
+test('answers of an earlier version keep their verdicts and tries', {
+  tags: ['long'],
+}, async () => {
+  cpSync(
+    join(import.meta.dirname, '../testdata/version-1/explain-fixed-letters.json'),
+    join(folder, 'explain.json'),
+  );
+  const verdicts = () =>
+    gradeAnswers({ runs: [], questions, generatorErrors: [] }, savedAnswers())
+      .filter(({ verdict }) => verdict !== 'open')
+      .map(({ id, verdict, tries }) => `${id} ${verdict} ${tries}`);
+  expect(verdicts()).toEqual(Object.keys(savedAnswers().answers).map((id) => `${id} right 1`));
+  const stored = savedAnswers();
+  stored.answers['D4.before'].tries = ['b', 'C', 'd'];
+  writeFileSync(join(folder, 'explain.json'), JSON.stringify(stored));
+  expect(verdicts()).toContain('D4.before wrong 3');
+  const index = questions.findIndex(({ id }) => id === 'D4.before');
+  await runExplain({ answer: [`D4.before=${rightAnswerTo(index)}`] });
+  expect(verdicts()).toContain('D4.before right 4');
 });
 
 test('after an edit that changes the question, its answer is outdated', async () => {

@@ -4,7 +4,7 @@
  */
 import type { Lab } from '../lab/lab.ts';
 import type { AnsweredQuestion, Explanation } from '../results/report.ts';
-import { isCorrect, type Question } from './question.ts';
+import { isCorrect, normalizeAnswer, type Question } from './question.ts';
 import type { QuestionSheet } from './sheet.ts';
 
 /** The name of the file, in the folder of the submission. */
@@ -59,19 +59,26 @@ export function parseAnswers(
 const formatValue = (value: unknown) => JSON.stringify(value)?.slice(0, 60) ?? 'nothing';
 
 /** Adds a try. Earlier tries are dropped if the question has changed since. */
-export function withAttempt(
-  answers: AnswersFile,
-  { id, fingerprint }: Question,
-  text: string,
-): AnswersFile {
-  const previousAnswer = storedAnswerOf(answers, id);
+export function withAttempt(answers: AnswersFile, question: Question, text: string): AnswersFile {
+  const { id, fingerprint } = question;
+  const previousAnswer = storedAnswerOf(answers, question);
   const tries = previousAnswer?.fingerprint === fingerprint ? previousAnswer.tries : [];
   const storedAnswer = { fingerprint, tries: [...tries, text.trim()] };
   return { ...answers, answers: { ...answers.answers, [id]: storedAnswer } };
 }
 
-function storedAnswerOf({ answers }: AnswersFile, id: string): StoredAnswer | undefined {
-  return Object.hasOwn(answers, id) ? answers[id] : undefined;
+/** An answer to the legacy form of the question is translated to the present keys. */
+function storedAnswerOf(
+  { answers }: AnswersFile,
+  { id, fingerprint, legacy }: Question,
+): StoredAnswer | undefined {
+  const stored = Object.hasOwn(answers, id) ? answers[id] : undefined;
+  if (legacy === undefined || stored?.fingerprint !== legacy.fingerprint) return stored;
+  const keys = new Map(Object.entries(legacy.keys));
+  return {
+    fingerprint,
+    tries: stored.tries.map((text) => keys.get(normalizeAnswer(text)) ?? text),
+  };
 }
 
 /** Grades each question of the sheet. */
@@ -81,7 +88,7 @@ export function gradeAnswers(
 ): Explanation['questions'] {
   return sheet.questions.map((question): AnsweredQuestion => {
     const { id, text, fingerprint } = question;
-    const storedAnswer = answers && storedAnswerOf(answers, id);
+    const storedAnswer = answers && storedAnswerOf(answers, question);
     if (storedAnswer === undefined || storedAnswer.tries.length === 0)
       return { id, text, verdict: 'open', tries: 0 };
     if (storedAnswer.fingerprint !== fingerprint)

@@ -3,7 +3,7 @@ import type { QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
 import { truncate } from '../text/truncate.ts';
 import { lastPerNodeAndKind } from './code-questions.ts';
 import { citeEvent, formatBody } from './format.ts';
-import { question } from './question.ts';
+import { question, type RevisedDraft } from './question.ts';
 
 /** The number of wrong options, all of which are concurrent with the target. */
 const DISTRACTOR_COUNT = 3;
@@ -20,7 +20,7 @@ export function whatHappenedBefore({
 }: {
   readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
 } = {}): QuestionMaker {
-  return question('before', (run) => {
+  return question('before', (run): RevisedDraft | undefined => {
     const candidates = run.events
       .filter((target) => target.node !== undefined && pick(target, run))
       .flatMap((target) => {
@@ -30,23 +30,30 @@ export function whatHappenedBefore({
         const concurrent = distinctNodesFirst(
           lastPerNodeAndKind(earlierEvents.filter((e) => run.order(e, target) === 'concurrent')),
         ).slice(0, DISTRACTOR_COUNT);
-        // Choose a correct answer that is older than the wrong ones, so timestamps are no help.
+        // It must be possible that the oldest option is the correct one.
         const firstConcurrentNumber = Math.min(...concurrent.map(({ number }) => number));
-        const before = earlierEvents.findLast(
+        const oldest = earlierEvents.findLast(
           (e) => e.number < firstConcurrentNumber && run.order(e, target) === 'before',
         );
-        if (before === undefined || concurrent.length < DISTRACTOR_COUNT) return [];
-        return [{ target, before, concurrent, nodeCount: countNodes(concurrent) }];
+        if (oldest === undefined || concurrent.length < DISTRACTOR_COUNT) return [];
+        return [{ target, oldest, earlierEvents, concurrent, nodeCount: countNodes(concurrent) }];
       })
       .sort((a, b) => b.nodeCount - a.nodeCount || b.target.number - a.target.number);
     const [bestCandidate] = candidates;
     if (bestCandidate === undefined) return undefined;
-    const { target, before, concurrent } = bestCandidate;
+    const { target, oldest, earlierEvents, concurrent } = bestCandidate;
+    // Draw the rank by age that the correct option has, so that timestamps are no help.
+    const rankOf = ({ number }: RunEvent) => concurrent.filter((e) => e.number < number).length;
+    const predecessors = earlierEvents.filter((e) => run.order(e, target) === 'before');
+    const lastByRank = new Map(predecessors.map((e) => [rankOf(e), e]));
+    const before = run.draw(`before ${target.number}`).pick([...lastByRank.values()]);
+    const wrong = concurrent.map(citeEvent);
     return {
       text: `Which of these events happened before ${citeEvent(target)}, in Lamport's sense: which could have influenced it, through messages and the order of events on each node? By the clock, all are earlier.`,
       fact: `Only #${before.number} leads to #${target.number} by way of messages. The others are concurrent with it: nothing from any of them had reached ${target.node}.`,
-      about: [before, target],
-      answer: { choice: citeEvent(before), wrong: concurrent.map(citeEvent), inOrder: true },
+      about: [before, ...concurrent, target],
+      answer: { choice: citeEvent(before), wrong },
+      legacyAnswer: { choice: citeEvent(oldest), wrong, inOrder: true },
     };
   });
 }

@@ -53,6 +53,17 @@ export interface Question {
    * A hash of the question and its answer. Stored answers with another fingerprint are outdated.
    */
   readonly fingerprint: string;
+  /** A multiple-choice question as earlier versions asked it. Answers to that one still count. */
+  readonly legacy?: {
+    readonly fingerprint: string;
+    /** The present key of each option, by its key there. */
+    readonly keys: Readonly<Record<string, string>>;
+  };
+}
+
+export interface RevisedDraft extends QuestionDraft {
+  /** The answer in earlier versions, if it differs. The wrong options must be the same. */
+  readonly legacyAnswer?: DraftAnswer;
 }
 
 export interface AnswerOption {
@@ -82,15 +93,20 @@ export const questionIdOf = ({ scenario }: RunRecord, { id }: QuestionMaker) =>
 export function buildQuestion(
   run: RunRecord,
   generator: QuestionMaker,
-  draft: QuestionDraft,
+  draft: RevisedDraft,
 ): Question | undefined {
   const id = questionIdOf(run, generator);
-  const answerFields = buildAnswerFields(draft.answer, new SeededRandom(run.seed ^ hashOf(id)));
-  if (answerFields === undefined) return undefined;
   const { about: relatedEvents } = draft;
   // These strings may contain what a submission emitted.
   const [text, fact] = [sanitize(draft.text), sanitize(draft.fact)];
-  const content = JSON.stringify([text, answerFields.options, answerFields.answers]);
+  const seed = run.seed ^ hashOf(id);
+  // All students have the same seed and id, so these alone would give all the same right letter.
+  const answerFields = buildAnswerFields(draft.answer, new SeededRandom(seed ^ hashOf(text)));
+  if (answerFields === undefined) return undefined;
+  const legacyFields = buildAnswerFields(
+    draft.legacyAnswer ?? draft.answer,
+    new SeededRandom(seed),
+  );
   return {
     id,
     scenario: run.scenario.id,
@@ -99,8 +115,26 @@ export function buildQuestion(
     fact,
     ...answerFields,
     eventsArguments: eventsArgumentsOf(run, relatedEvents),
-    fingerprint: (hashOf(content) >>> 0).toString(16).padStart(8, '0'),
+    fingerprint: fingerprintOf(text, answerFields),
+    ...(legacyFields?.kind === 'choice'
+      ? { legacy: legacyOf(text, legacyFields, answerFields) }
+      : {}),
   };
+}
+
+function fingerprintOf(text: string, { options, answers }: AnswerFields): string {
+  return (hashOf(JSON.stringify([text, options, answers])) >>> 0).toString(16).padStart(8, '0');
+}
+
+function legacyOf(text: string, legacy: AnswerFields, present: AnswerFields) {
+  const presentKeyOf = (option: AnswerOption) =>
+    legacy.answers.includes(option.key)
+      ? present.answers[0]
+      : present.options.find((other) => other.text === option.text)?.key;
+  const keys = Object.fromEntries(
+    legacy.options.map((option) => [option.key, presentKeyOf(option) ?? '']),
+  );
+  return { fingerprint: fingerprintOf(text, legacy), keys };
 }
 
 type AnswerFields = Pick<Question, 'kind' | 'options' | 'unit' | 'form' | 'answers' | 'tolerance'>;
@@ -158,7 +192,7 @@ export function validateAnswerFormat(
   { kind, options, form }: Question,
   input: string,
 ): string | undefined {
-  const text = normalize(input);
+  const text = normalizeAnswer(input);
   const isWellFormed = {
     choice: () => options.some(({ key }) => key === text),
     number: () => text !== '' && Number.isFinite(Number(text)),
@@ -169,7 +203,7 @@ export function validateAnswerFormat(
 }
 
 export function isCorrect({ kind, answers, tolerance }: Question, input: string): boolean {
-  const text = normalize(input);
+  const text = normalizeAnswer(input);
   if (kind === 'number') {
     return answers.some((answer) => Math.abs(Number(text) - Number(answer)) <= tolerance);
   }
@@ -186,4 +220,4 @@ export function isCorrect({ kind, answers, tolerance }: Question, input: string)
   });
 }
 
-const normalize = (input: string) => input.trim().toLowerCase();
+export const normalizeAnswer = (input: string) => input.trim().toLowerCase();

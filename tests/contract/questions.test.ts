@@ -3,6 +3,7 @@
  * ones: `questions.txt` beside the solution is the snapshot, for a person to review.
  */
 
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { generateQuestions, withSession } from '../../grader/grading/replay.ts';
@@ -58,6 +59,38 @@ for (const entry of course) {
     });
   });
 }
+
+describe('the approved questions cannot be guessed', () => {
+  const choiceQuestions = course
+    .map(({ slug }) => join(solutionOf(slug), 'questions.txt'))
+    .flatMap((file) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n\n') : []))
+    .flatMap((text) => {
+      const [, kind, letter] = /^\w+\.(\S+).*→ ([a-d])\) /s.exec(text) ?? [];
+      return letter === undefined ? [] : [{ kind, letter, text }];
+    });
+  const questionsOf = (kind: string | undefined) => choiceQuestions.filter((q) => q.kind === kind);
+
+  test('no kind always has the same right letter', () => {
+    // Fewer than four often agree by chance.
+    const frequentQuestions = choiceQuestions.filter(({ kind }) => questionsOf(kind).length >= 4);
+    expect(frequentQuestions).not.toEqual([]);
+    for (const { kind, letter } of frequentQuestions)
+      expect(
+        questionsOf(kind).some((other) => other.letter !== letter),
+        kind,
+      ).toBe(true);
+  });
+
+  test('the age of an event does not show whether it happened before', () => {
+    const ranks = questionsOf('before').map(({ text }) => {
+      const rightNumber = Number(/→ .\) #(\d+)/.exec(text)?.[1]);
+      return [...text.matchAll(/ [a-d]\) #(\d+)/g)].filter(
+        ([, number]) => Number(number) < rightNumber,
+      ).length;
+    });
+    expect(new Set(ranks).size).toBeGreaterThanOrEqual(3);
+  });
+});
 
 function correctAnswers(lab: string, questions: readonly Question[]): AnswersFile {
   const answers = questions.map(({ id, fingerprint, answers: [answer = ''] }) => {
