@@ -81,15 +81,24 @@ const COLUMNS_BY_HEADER: ReadonlyMap<string, ColumnInfo> = new Map(
   ),
 );
 
+const withoutSpaces = (text: string) => text.replaceAll(' ', '');
+
+const HEADERS_BY_LETTERS: ReadonlyMap<string, string> = new Map(
+  [...COLUMNS_BY_HEADER.keys()].map((header) => [withoutSpaces(header), header]),
+);
+
 /** Normalises a header, so that `Submitted_At`, `submittedAt` and `SUBMITTED AT` are equal. */
 export function normalizeHeader(header: string): string {
-  return header
+  const words = header
     .replace(/(\p{Ll})(\p{Lu})/gu, '$1 $2')
     .normalize('NFKD')
     .replace(/\p{M}/gu, '')
     .toLowerCase()
     .replace(/[^\p{L}\p{N}]+/gu, ' ')
     .trim();
+  if (COLUMNS_BY_HEADER.has(words)) return words;
+  // Capitals do not always show where words begin: `GitHub Username`, `SISLoginID`.
+  return HEADERS_BY_LETTERS.get(withoutSpaces(words)) ?? words;
 }
 
 /** A gradebook of Gradescope has `Lab 1 - Submission Time` for each assignment. */

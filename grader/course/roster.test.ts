@@ -490,3 +490,19 @@ Teilnehmer/in8,Ada Öz,b@x.example,,"100,00",-
     expect(summary).toContain('No time: bob: counted as on time');
   });
 });
+
+test.each([
+  'GitHub Username',
+  'GitHubUsername',
+  'githubUsername',
+  'GITHUB_USERNAME',
+  'GitHub UserName',
+  'SISLoginID',
+  'userid',
+])('the header %s names the login', async (header) => {
+  makeFolders('lab-1-ada', 'lab-1-bob');
+  const { students } = await readCsv(`Name,${header}\nAda Lovelace,ada\nBob Kahn,bob\n`);
+  expect(students.map(({ name }) => name)).toEqual(['ada', 'bob']);
+  if (/^git/i.test(header))
+    expect(students.map(describeUpload)).toEqual(['lab-1-ada', 'lab-1-bob']);
+});
