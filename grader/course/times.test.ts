@@ -28,6 +28,11 @@ describe('one instant, however it is written', () => {
     ['Mittwoch, 2. Dezember 2026, 00:30'],
     ['mercredi 2 décembre 2026, 00:30'],
     ['miércoles, 2 de diciembre de 2026, 00:30'],
+    ['quarta-feira, 2 de dezembro de 2026, 00:30'],
+    ['1º de dezembro de 2026, 23:30 UTC'],
+    ['1.º de diciembre de 2026 a las 23:30 UTC'],
+    ['1° dicembre 2026, 23:30 UTC'],
+    ['02/12/2026 às 00:30'],
     ['środa, 2 grudnia 2026, 00:30'],
     ['Wed Dec 2 00:30:00 2026 +0100'],
     ['Tue, 01 Dec 2026 23:30:00 GMT'],
@@ -60,6 +65,30 @@ test.each([
   ['99999', 'a spreadsheet would not mean a date by it'],
   ['2026-12-01 23:59 XYZ', 'that is no date that could be read'],
 ])('%s: %s', (text, problem) => expect(parseTime(text)).toEqual({ problem }));
+
+test.each('en de fr es it pt nl sv da nb pl fi'.split(' '))(
+  'all months and weekdays in %s',
+  (language) => {
+    for (const style of ['long', 'short'] as const) {
+      const format = new Intl.DateTimeFormat(language, {
+        weekday: style,
+        day: 'numeric',
+        month: style,
+        year: 'numeric',
+        hour: 'numeric',
+        minute: 'numeric',
+        timeZone: 'UTC',
+      });
+      for (let month = 1; month <= 12; month++) {
+        // The 3rd falls on every weekday in a year, and on a Tuesday in March: both can be `mar`.
+        const text = format.format(Date.UTC(2026, month - 1, 3, 23, 59));
+        expect
+          .soft(parseTime(text), text)
+          .toMatchObject({ year: 2026, numbers: [3, month], time: { hour: 23, minute: 59 } });
+      }
+    }
+  },
+);
 
 describe('an ambiguous time is rejected only if lateness depends on it', () => {
   let tempDir: string;

@@ -124,6 +124,8 @@ export function isZone(zone: string): boolean {
 
 const TIME =
   /(?:^|[\sT,])(\d{1,2})[:h](\d{2})(?::(\d{2})(?:[.,]\d+)?)?(?:\s?([ap])\.?m\b\.?)?(?=$|[\sZ,+-])/i;
+/** `23.59`, as in Danish and Finnish. Only after the year, where it cannot be a day and month. */
+const DOTTED_TIME = /(?<=\S[ ./-]\d{4},? (?:\p{L}+\.? )?)\d{1,2}(?:\.\d{2}){1,2}(?=$| )/u;
 /** Offsets, and the abbreviations that RFC 2822 defines; others stand for several zones. */
 const ZONE =
   /(?:^|\s)(?:(?:UTC|GMT)?\s?([+-])(\d{2}):?(\d{2})?|(Z|UTC|GMT|[ECMP][SD]T))(?=$|\s)(?:\s?\(.*\))?/i;
@@ -134,7 +136,7 @@ const US_ZONE_HOURS = { E: 5, C: 6, M: 7, P: 8 } as const;
 export function parseTime(raw: string): ParsedTime | { readonly problem: string } {
   const text = raw.replace(/\s+/g, ' ').trim();
   if (/^\d{5}([.,]\d+)?$/.test(text)) return parseSerialDate(text);
-  const time = TIME.exec(text);
+  const time = TIME.exec(text.replace(DOTTED_TIME, (digits) => digits.replaceAll('.', ':')));
   const head = time ? text.slice(0, time.index) : text;
   const tail = time ? text.slice(time.index + time[0].length) : '';
   // A `Z` may directly follow the digits.
@@ -211,12 +213,17 @@ function offsetOf([, sign, hours, minutes = '00', name = '']: RegExpExecArray): 
 
 type DateFields = Pick<ParsedTime, 'year' | 'numbers' | 'order'>;
 
+const WORD_BEFORE_NUMERIC_DATE = /^(\p{L}+)\.?,? (?=\d+[-/.]\d+[-/.]\d+$)/u;
+
 function parseDate(input: string): DateFields | { readonly problem: string } {
   const text = input
     .split(' ')
-    .filter((word) => !FILLER_WORDS.has(word.toLowerCase()))
+    .filter((word) => !FILLER_WORDS.has(normalizeName(word)))
     .join(' ')
-    .replace(/^[, ]+|[, ]+$/g, '');
+    .replace(/^[, ]+|[, ]+$/g, '')
+    .replace(WORD_BEFORE_NUMERIC_DATE, (match, word: string) =>
+      calendarNames().weekdays.has(normalizeWord(word)) ? '' : match,
+    );
   const yearFirstMatch = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})$/.exec(text);
   if (yearFirstMatch) {
     return {
@@ -240,19 +247,21 @@ const toNumberPair = (a?: string, b?: string): [number, number] => [Number(a), N
 const LANGUAGES = 'en de fr es it pt nl sv da nb pl fi'.split(' ');
 const ENGLISH_MONTHS = monthsIn('en', 'long');
 /** Filler words that may occur in a date. */
-const FILLER_WORDS = new Set('at um uhr a as om kl klo de of the le el den ore'.split(' '));
+const FILLER_WORDS = new Set(
+  'at um uhr a as om kl klo de of the le el den ore alle la las'.split(' '),
+);
 
 /** `Friday, 4 December 2026`, `Dec 4, 2026`, `4. Dezember 2026`, `Tue Dec 1 2026`. */
 function parseDateWithMonthName(text: string): DateFields | { readonly problem: string } {
   const { months, weekdays } = calendarNames();
-  const tokens = normalizeWord(text).split(/[\s,./-]+/);
-  const numbers = tokens.flatMap((token) => /^(\d+)(st|nd|rd|th|er|º|ª)?$/.exec(token)?.[1] ?? []);
+  const tokens = normalizeWord(text.replace(/(?<=\d)\.?[ºª°]/g, '')).split(/[\s,./-]+/);
+  const numbers = tokens.flatMap((token) => /^(\d+)(st|nd|rd|th|er)?$/.exec(token)?.[1] ?? []);
   const words = tokens.filter((token) => /^\p{L}/u.test(token) && !FILLER_WORDS.has(token));
   const nonWeekdays = words.filter((word) => !weekdays.has(word));
   // `mar` can be Tuesday or March. Next to another month name, it is the weekday.
-  const monthNumbers = (nonWeekdays.length > 0 ? nonWeekdays : words).map((word) =>
-    months.get(word),
-  );
+  const monthWords =
+    nonWeekdays.length > 0 ? nonWeekdays : [...new Set(words)].filter((word) => months.has(word));
+  const monthNumbers = monthWords.map((word) => months.get(word));
   const [month] = monthNumbers;
   if (monthNumbers.length !== 1 || month === undefined) {
     return { problem: 'that is no date that could be read' };
@@ -265,6 +274,7 @@ function parseDateWithMonthName(text: string): DateFields | { readonly problem: 
 }
 
 const normalizeWord = (text: string) => text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+const normalizeName = (word: string) => normalizeWord(word).replace(/\.$/, '');
 
 let cachedNames: { months: ReadonlyMap<string, number>; weekdays: ReadonlySet<string> } | undefined;
 
@@ -275,12 +285,11 @@ function calendarNames() {
   const weekdays = new Set<string>();
   for (const language of LANGUAGES) {
     for (const style of ['long', 'short'] as const) {
-      const normalizeName = (word: string) => normalizeWord(word).replace(/\.$/, '');
       for (const [i, name] of monthsIn(language, style).entries())
         months.set(normalizeName(name), i + 1);
-      const format = new Intl.DateTimeFormat(language, { weekday: style, timeZone: 'UTC' });
-      for (let day = 1; day <= 7; day++)
-        weekdays.add(normalizeName(format.format(Date.UTC(2026, 0, day))));
+      // A date is split at hyphens, and so is `terça-feira`.
+      for (const word of weekdaysIn(language, style).flatMap((name) => name.split('-')))
+        weekdays.add(normalizeName(word));
     }
   }
   cachedNames = { months, weekdays };
@@ -297,5 +306,20 @@ function monthsIn(language: string, style: 'long' | 'short'): string[] {
   return Array.from({ length: 12 }, (_, month) => {
     const parts = format.formatToParts(Date.UTC(2026, month, 4));
     return parts.find(({ type }) => type === 'month')?.value ?? '';
+  });
+}
+
+/** The weekday names, alone and as inflected in a date: Finnish has `tiistai` and `tiistaina`. */
+function weekdaysIn(language: string, style: 'long' | 'short'): string[] {
+  return [{}, { day: 'numeric', month: style, year: 'numeric' } as const].flatMap((fields) => {
+    const format = new Intl.DateTimeFormat(language, {
+      ...fields,
+      weekday: style,
+      timeZone: 'UTC',
+    });
+    return Array.from({ length: 7 }, (_, day) => {
+      const parts = format.formatToParts(Date.UTC(2026, 0, day + 1));
+      return parts.find(({ type }) => type === 'weekday')?.value ?? '';
+    });
   });
 }
