@@ -14,6 +14,8 @@ const MINOR_VERSION_MIN = 24;
 /** The first build also compiles the standard library. */
 const BUILD_TIMEOUT_MS = 600_000;
 const WASM_MB_MAX = 32;
+/** The location of a problem without a file. An empty one means that nothing was handed in. */
+const WHOLE_SUBMISSION = '(submission)';
 
 const ENVIRONMENT = {
   GOOS: 'js',
@@ -67,7 +69,9 @@ export async function buildGo(files: GoModule, folder: string): Promise<BundleRe
   }
   const wasm = readFileSync(join(folder, '.wasm'));
   if (wasm.length > WASM_MB_MAX * 2 ** 20)
-    return { problems: [{ where: '', text: `the program is larger than ${WASM_MB_MAX} MB` }] };
+    return {
+      problems: [{ where: WHOLE_SUBMISSION, text: `the program is larger than ${WASM_MB_MAX} MB` }],
+    };
   const hash = createHash('sha256')
     .update(JSON.stringify([version, ...files]))
     .digest('hex');
@@ -96,5 +100,5 @@ function problemsIn(output: string, files: GoModule): BuildProblem[] {
     },
   );
   if (locatedProblems.length > 0 || !UNLOCATED_ERROR.test(output)) return locatedProblems;
-  return [{ where: '', text: toOneLine(output) }];
+  return [{ where: WHOLE_SUBMISSION, text: toOneLine(output) }];
 }

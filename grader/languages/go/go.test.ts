@@ -106,7 +106,7 @@ describeWithGo('a node in Go', () => {
   test.each([
     ['return Proposal{}', 'return nothing', /^raft\.go:\d+:\d+$/, /^undefined: nothing$/],
     ['"sync"', '"sync"; _ "example.com/x"', /^raft\.go:\d+/, /not in the standard library/],
-    ['package main', 'package raft', /^$/, /found packages/],
+    ['package main', 'package raft', /^\(submission\)$/, /found packages/],
   ])('a build that has "%s" changed is a problem', async (find, replace, where, text) => {
     const edits = [{ file: 'raft.go', find, replace }];
     expect(await loadSubmission(lab, goSkeletonFolder('raft'), { edits })).toMatchObject({
