@@ -16,8 +16,6 @@ interface Screenshot {
   /** Lab, scenario, mutant. */
   readonly run: readonly [string, string, string];
   readonly colorScheme: 'light' | 'dark';
-  /** Pressed once the page has loaded. */
-  readonly keys?: readonly string[];
 }
 
 const SCREENSHOTS: readonly Screenshot[] = [
@@ -30,7 +28,7 @@ async function main(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-'));
   const browser = await launch();
   try {
-    for (const { name, run, colorScheme, keys = [] } of SCREENSHOTS) {
+    for (const { name, run, colorScheme } of SCREENSHOTS) {
       const [lab, scenario, mutant] = run;
       const page = join(folder, `${name}.html`);
       const args = ['bin/lab.mjs', 'view', lab, scenario, '--mutant', mutant, '--out', page];
@@ -40,7 +38,6 @@ async function main(): Promise<void> {
       const tab = await context.newPage();
       await tab.goto(`file://${page}`);
       await tab.waitForSelector('html[data-ready-ms]', { state: 'attached' });
-      for (const key of keys) await tab.keyboard.press(key);
       const file = `docs/images/${name}.png`;
       await tab.screenshot({ path: file });
       await context.close();
