@@ -30,8 +30,9 @@ export class RemoteRealms implements Realms {
   }
 
   async unhandledRejection(): Promise<UnhandledRejection | undefined> {
-    for (const [slot, realm] of this.#realms.entries()) {
-      const rejection = realm.unhandledRejection();
+    // Ask every realm, because each keeps its rejection until it is asked.
+    const rejections = this.#realms.map((realm) => realm.unhandledRejection());
+    for (const [slot, rejection] of rejections.entries()) {
       if (rejection === undefined) continue;
       const { text, stack } = rejection;
       return { slot: this.#isShared ? undefined : slot, text, stack };
