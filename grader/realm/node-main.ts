@@ -70,7 +70,8 @@ function hostedNodeAt(slot: number): HostedNode {
 
 function callRealmApi(name: string, args: readonly unknown[]): unknown {
   const call = realm.api[name as 'invoke'] as (...args: unknown[]) => unknown;
-  return call(...args);
+  // The channel makes objects of the host, which must not reach the submission.
+  return call(...args.map((arg) => realm.api.copy(arg)));
 }
 
 let rejection: unknown;

@@ -4,7 +4,7 @@ import { loadBoot } from '../bundler/loader.ts';
 import { BOOT_FILE } from '../os/paths.ts';
 import { NODE_ENGINE } from '../runners/simulation/node-engine.ts';
 import { SimulationSession } from '../runners/simulation/session.ts';
-import { bundleFiles, emptyLab, nodeSource, scenarioOf } from '../testing/run.ts';
+import { bundleFiles, emptyLab, nodeSource, type RunSpec, scenarioOf } from '../testing/run.ts';
 import { RemoteRealms } from './remote-realms.ts';
 
 const bootCode = await loadBoot(BOOT_FILE);
@@ -35,4 +35,39 @@ test('unhandled rejections do not outlast their run', { tags: ['long'] }, async 
   const idle = scenarioOf({ run: (cluster) => cluster.run(1) });
   expect((await session.run(rejecting, 1)).result.finding?.ruleId).toBe('unhandled-rejection');
   expect((await session.run(idle, 1)).result.verdict).toBe('passed');
+});
+
+/** Expects the same passing run at both levels, and returns what the nodes emitted. */
+async function outputsAtBothLevels(classBody: string, spec: Pick<RunSpec, 'run' | 'nodes'>) {
+  async function runAt(isolation: 'home' | 'official') {
+    const session = await openSession(classBody, isolation);
+    let outputs: unknown[] = [];
+    const run: RunSpec['run'] = (cluster) => {
+      outputs = [];
+      cluster.onEmit((_node, _name, value) => void outputs.push(value));
+      spec.run(cluster);
+    };
+    const { result } = await session.run(scenarioOf({ ...spec, run }), 1);
+    return { outputs, result };
+  }
+  const home = await runAt('home');
+  expect(home.result.verdict).toBe('passed');
+  expect(await runAt('official')).toEqual(home);
+  return home.outputs;
+}
+
+/** Runs `body` on n1, while n2 serves `m` with `handler`. */
+const outputsOfCall = (body: string, handler = '(args) => args') =>
+  outputsAtBothLevels(
+    `async start() { const c = this.c; c.serve('m', ${handler}); if (c.id === 'n1') { ${body} } }`,
+    { run: (cluster) => cluster.run(1000) },
+  );
+
+test('requests and replies are objects of the realm', { tags: ['long'] }, async () => {
+  const outputs = await outputsOfCall(
+    `const reply = await c.call('n2', 'm', { bytes: new Uint8Array(1), list: [] });
+     c.emit('out', reply instanceof Object && reply.list instanceof Array);`,
+    "async (args) => { await c.disk.write('f', args.bytes); return args; }",
+  );
+  expect(outputs).toEqual([true]);
 });
