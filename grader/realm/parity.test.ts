@@ -71,3 +71,8 @@ test('requests and replies are objects of the realm', { tags: ['long'] }, async 
   );
   expect(outputs).toEqual([true]);
 });
+
+test('a call may wait forever', { tags: ['long'] }, async () => {
+  const body = "c.emit('out', await c.call('n2', 'm', 1, { timeoutMs: Infinity }));";
+  expect(await outputsOfCall(body)).toEqual([1]);
+});

@@ -181,7 +181,7 @@ export class RemoteRealm implements NodeRealm {
   #serveHostCall(host: HostFunctions, [name, values]: readonly unknown[]): string {
     const [a, b, c, d, e] = listOf(values);
     if (name === 'send')
-      return host.send(String(a), String(b), c, checkedNumber(d), checkedNumber(e));
+      return host.send(String(a), String(b), c, checkedNumber(d), checkedTimeout(e));
     if (name === 'reply') return host.reply(checkedNumber(a), b);
     throw new DisconnectedError('a question that no node asks');
   }
@@ -216,6 +216,9 @@ function checkedNumber(value: unknown): number {
   if (typeof value === 'number' && value >= 0 && Number.isFinite(value)) return value;
   throw new DisconnectedError('a number that no node sends');
 }
+
+/** Validates the timeout of a call, which may be infinite. */
+const checkedTimeout = (value: unknown) => (value === Infinity ? value : checkedNumber(value));
 
 /** Starts a node process, connected by two FIFOs that can be read synchronously. */
 function startNodeProcess(program = readFileSync(NODE_MAIN_FILE, 'utf8')) {
