@@ -26,6 +26,7 @@ export function pack(value: unknown): Json {
     case 'boolean':
       return value;
     case 'number':
+      if (Object.is(value, -0)) return { [`${TAG_PREFIX}number`]: '-0' };
       return Number.isFinite(value) ? value : { [`${TAG_PREFIX}number`]: String(value) };
     case 'undefined':
       return { [`${TAG_PREFIX}undefined`]: true };

@@ -76,3 +76,7 @@ test('a call may wait forever', { tags: ['long'] }, async () => {
   const body = "c.emit('out', await c.call('n2', 'm', 1, { timeoutMs: Infinity }));";
   expect(await outputsOfCall(body)).toEqual([1]);
 });
+
+test('zero keeps its sign', { tags: ['long'] }, async () => {
+  expect(await outputsOfCall("c.emit('out', await c.call('n2', 'm', -0));")).toEqual([-0]);
+});
