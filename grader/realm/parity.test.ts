@@ -80,3 +80,8 @@ test('a call may wait forever', { tags: ['long'] }, async () => {
 test('zero keeps its sign', { tags: ['long'] }, async () => {
   expect(await outputsOfCall("c.emit('out', await c.call('n2', 'm', -0));")).toEqual([-0]);
 });
+
+test('a list of one peer is not a peer', { tags: ['long'] }, async () => {
+  const body = "try { await c.call(c.peers, 'm', 1); } catch (e) { c.emit('out', e.message); }";
+  expect(await outputsOfCall(body)).toEqual([expect.stringContaining('not an array')]);
+});

@@ -21,6 +21,12 @@ export function createServices(host: HostFunctions, current: () => Incarnation) 
     args: unknown,
     options?: { timeoutMs?: number },
   ): Promise<unknown> {
+    if (typeof peer === 'object' && peer !== null) {
+      const kind = Array.isArray(peer) ? 'an array' : 'an object';
+      throw new TypeError(
+        `call: the peer must be a node id, not ${kind}; pass one of context.peers`,
+      );
+    }
     const timeoutMs = options?.timeoutMs ?? CALL_TIMEOUT_MS;
     if (typeof timeoutMs !== 'number' || !(timeoutMs > 0)) {
       throw new TypeError(`call: timeoutMs must be a number above 0, not ${String(timeoutMs)}`);
