@@ -22,19 +22,32 @@ const bufferEffect =
   (...args: readonly unknown[]) =>
     void effects.push([name, args]);
 
+function sendWithEffects(frame: { value: unknown } | { hostCall: unknown }): void {
+  channel.send({ effects, ...frame });
+  effects = [];
+}
+
 /** Calls the simulation and waits for its answer. All buffered effects are sent first. */
 function callSimulation(name: string, args: readonly unknown[]): string {
-  channel.send({ effects, hostCall: [name, args] });
-  effects = [];
+  sendWithEffects({ hostCall: [name, args] });
   for (;;) {
     const frame = channel.receive();
     if (!Array.isArray(frame)) return String((frame as { answer: unknown }).answer);
-    // The grader is inspecting a state while this node is in the middle of an event.
-    const [calledName, calledArgs, , slot] = frame as unknown as Call;
-    const previous = realm.attach(hostedNodeAt(slot));
-    channel.send({ effects: [], value: callRealmApi(calledName, calledArgs) });
-    if (previous !== undefined) realm.attach(previous);
+    serveNestedCall(frame as unknown as Call);
   }
+}
+
+/** Serves a call that the grader makes while a node is in the middle of an event. */
+function serveNestedCall([name, args, callClocks, slot]: Call): void {
+  const outerClocks = clocks;
+  clocks = callClocks;
+  const outerNode = realm.attach(hostedNodeAt(slot));
+  const value = callRealmApi(name, args);
+  // Reading a state must not run the microtasks of the interrupted event.
+  if (name !== 'inspect') realm.drain();
+  sendWithEffects({ value });
+  clocks = outerClocks;
+  if (outerNode !== undefined) realm.attach(outerNode);
 }
 
 const [bootCode, code] = channel.receive() as [string, string];
@@ -100,6 +113,5 @@ for (;;) {
   realm.attach(hostedNodeAt(slot));
   const value = callRealmApi(name, args);
   realm.drain();
-  channel.send({ effects, value });
-  effects = [];
+  sendWithEffects({ value });
 }

@@ -5,6 +5,7 @@ import { BOOT_FILE } from '../os/paths.ts';
 import { NODE_ENGINE } from '../runners/simulation/node-engine.ts';
 import { SimulationSession } from '../runners/simulation/session.ts';
 import { bundleFiles, emptyLab, nodeSource, type RunSpec, scenarioOf } from '../testing/run.ts';
+import { REALMS_MAX } from './realms.ts';
 import { RemoteRealms } from './remote-realms.ts';
 
 const bootCode = await loadBoot(BOOT_FILE);
@@ -84,4 +85,27 @@ test('zero keeps its sign', { tags: ['long'] }, async () => {
 test('a list of one peer is not a peer', { tags: ['long'] }, async () => {
   const body = "try { await c.call(c.peers, 'm', 1); } catch (e) { c.emit('out', e.message); }";
   expect(await outputsOfCall(body)).toEqual([expect.stringContaining('not an array')]);
+});
+
+test('a node called in the event of another has its own clocks and timers', {
+  tags: ['long'],
+}, async () => {
+  const classBody = `
+    start() { this.c.serve('m', () => 1); }
+    outer() { this.c.emit('go', 0); this.c.call('n3', 'm', 1); this.c.emit('out', Date.now()); }
+    async inner() {
+      this.c.emit('out', Date.now());
+      await null;
+      setTimeout(() => this.c.emit('out', this.c.id), 5);
+    }`;
+  const outputs = await outputsAtBothLevels(classBody, {
+    nodes: REALMS_MAX + 1,
+    run(cluster) {
+      cluster.jumpClock('n2', 5000);
+      cluster.onEmit((_node, name) => name === 'go' && cluster.invoke('n2', 'inner'));
+      cluster.invoke('n1', 'outer');
+      cluster.run(100);
+    },
+  });
+  expect(outputs.at(-1)).toBe('n2');
 });
