@@ -272,3 +272,23 @@ test('an exception in a filter is the fault of the lab, not of the sender', asyn
     undecided: expect.stringContaining('a slip in the lab'),
   });
 });
+
+test.each([
+  ['clearTimeout(timer)', undefined],
+  ['timer.refresh()', [300]],
+])('%s stops a timer that fell due during a pause', async (statement, firedAtMs) => {
+  const { outputs } = await outputsOf(
+    `const timer = setTimeout(() => c.emit('out', performance.now()), 100);
+     setTimeout(() => ${statement}, 50);`,
+    {
+      run(c) {
+        c.run(10);
+        c.pause('n1');
+        c.run(190);
+        c.resume('n1');
+        c.run(500);
+      },
+    },
+  );
+  expect(outputs.n1).toEqual(firedAtMs);
+});

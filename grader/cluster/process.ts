@@ -438,7 +438,12 @@ export class SimProcess implements HostFunctions, HostedNode {
   readonly #onTimerDue = (id: number) => this.deliver(this.incarnation, this.#fireTimer, id);
 
   readonly #fireTimer = (id: number): void => {
-    this.#timers.take(id);
+    const timer = this.#timers.take(id);
+    if (timer?.fire !== undefined) {
+      // The timer fell due during a pause, and has been set again since.
+      this.#timers.add(id, timer);
+      return;
+    }
     this.cause = this.#environment.traceLength;
     this.#environment.record(TIMER_EVENT, this, id);
     this.realm.api.fireTimer(id);

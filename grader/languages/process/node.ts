@@ -30,6 +30,8 @@ export class ProcessNode implements ForeignNode {
   readonly #child: SyncChildProcess;
   /** The ids of outstanding calls, used to drop duplicate and late replies. */
   readonly #pendingCallIds = new Set<number>();
+  /** The ids of running timers, used to drop one that was cleared after it fell due in a pause. */
+  readonly #pendingTimerIds = new Set<number>();
 
   constructor(program: ProcessProgram) {
     this.#child = new SyncChildProcess(program);
@@ -41,13 +43,18 @@ export class ProcessNode implements ForeignNode {
       !this.#pendingCallIds.delete(event.id)
     )
       return;
+    if (event.type === 'timer' && !this.#pendingTimerIds.delete(event.id)) return;
     watchdog ??= new Watchdog(LIMITS);
     watchdog.begin(this.#child.pid ?? 0);
     try {
       this.#child.write(formatEvent(event, clocks));
       for (let effect = this.#readEffect(); effect; effect = this.#readEffect()) {
         if (effect.type === 'call') this.#pendingCallIds.add(effect.id);
-        if (effect.type === 'setTimer') effects.push({ type: 'clearTimer', id: effect.id });
+        if (effect.type === 'clearTimer') this.#pendingTimerIds.delete(effect.id);
+        if (effect.type === 'setTimer') {
+          this.#pendingTimerIds.add(effect.id);
+          effects.push({ type: 'clearTimer', id: effect.id });
+        }
         effects.push(effect);
       }
     } finally {

@@ -4,7 +4,8 @@ import { asSimulated } from '../../lab/lab.ts';
 import { loadLab } from '../../lab/load.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 import { performJob, type WorkerResponse } from '../../runners/simulation/jobs.ts';
-import { openSession } from '../../runners/simulation/open.ts';
+import { openLoaded, openSession } from '../../runners/simulation/open.ts';
+import { emptyLab, scenarioOf } from '../../testing/run.ts';
 import { formatEvent, parseEffect } from './lines.ts';
 import { loadProgram } from './node.ts';
 
@@ -72,6 +73,33 @@ describe.skipIf(process.platform === 'win32')('a process', { tags: ['long'] }, (
     expect((await resultOf(`[ -z "$seen" ] || exit; seen=1; ${PRINT_RETURN}`))?.verdict).toBe(
       'passed',
     );
+  });
+
+  test.each([
+    [{ type: 'clearTimer', id: 1 }, []],
+    [{ type: 'setTimer', id: 1, delayMs: 100 }, [300]],
+  ])('stops a timer that fell due during a pause with %j', async (effect, expectedMs) => {
+    const bundle = loadProgram(`sh -c 'while read -r event; do case $event in
+      *boot*) ${print({ type: 'setTimer', id: 1, delayMs: 100 })} ;;
+      *invoke*) ${print(effect)} ${PRINT_RETURN} ;;
+      *timer*) ${print({ type: 'emit', name: 'fired' })} ;;
+      esac; ${print({ type: 'state', value: {} })} ${print({ type: 'done' })} done'`);
+    if ('problems' in bundle) throw new Error(JSON.stringify(bundle.problems));
+    const firedAtMs: number[] = [];
+    const run: Scenario['run'] = (cluster) => {
+      cluster.onEmit(() => void firedAtMs.push(cluster.nowMs));
+      cluster.run(10);
+      cluster.pause('n1');
+      cluster.run(190);
+      cluster.resume('n1');
+      cluster.invoke('n1', 'stop');
+      cluster.run(500);
+    };
+    const session = await openLoaded(emptyLab(), bundle.loaded);
+    const { result } = await session
+      .run(scenarioOf({ nodes: 1, run }), 1)
+      .finally(() => session.close());
+    expect([result.verdict, firedAtMs]).toEqual(['passed', expectedMs]);
   });
 
   test('that is not deterministic is told where its runs first differ', async () => {
