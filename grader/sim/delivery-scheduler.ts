@@ -72,7 +72,9 @@ export class DeliveryScheduler {
     const pick = this.#picks[this.choices.length] ?? 0;
     const [next] = this.#pendingMessages.splice(pick % pendingCount, 1);
     if (next === undefined) return;
-    this.choices.push({ pendingCount, stateHash: this.#receivedHashes.reduce(mixHash, 0) });
+    // Nodes that have received nothing are holes in the array, which `reduce` alone would skip.
+    const stateHash = Array.from(this.#receivedHashes).reduce(mixHash, 0);
+    this.choices.push({ pendingCount, stateHash });
     this.#receivedHashes[next.to] = mixHash(this.#receivedHashes[next.to] ?? 0, next.contentHash);
     this.#remainingDeliveries--;
     next.arrive();

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { NodeClock } from './clock.ts';
+import { DeliveryScheduler } from './delivery-scheduler.ts';
 import { SimDisk } from './disk.ts';
 import { DEFAULT_PROFILE, SimNetwork } from './network.ts';
 import { keyedRandom, SeededRandom } from './prng.ts';
@@ -206,4 +207,15 @@ describe('the disk', () => {
     disk.limitBytes = 4;
     expect([disk.append('log', 'abcd'), disk.append('log', 'e')]).toEqual(['ok', 'ENOSPC']);
   });
+});
+
+test('the state of a schedule depends on which node has received a message', () => {
+  const stateHashes = [0, 1, 2].map((pick) => {
+    const simulation = new Simulation(1);
+    const scheduler = new DeliveryScheduler(simulation, 3, [pick]);
+    for (const to of [0, 1, 2]) scheduler.enqueue(to, 7, () => {});
+    simulation.runUntil(1_000_000);
+    return scheduler.choices[1]?.stateHash;
+  });
+  expect(new Set(stateHashes).size).toBe(3);
 });
