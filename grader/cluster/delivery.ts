@@ -9,6 +9,7 @@ import type { DeliveryScheduler } from '../sim/delivery-scheduler.ts';
 import { isClient, peersOf } from '../sim/names.ts';
 import type { FilterDecision, SimNetwork, WireMessage } from '../sim/network.ts';
 import type { Simulation } from '../sim/simulation.ts';
+import { hashOf } from '../trace/hash.ts';
 import type { SimProcess } from './process.ts';
 import type { RpcCall } from './process-environment.ts';
 import type { RecordedMessage, Recorder } from './recorder.ts';
@@ -256,7 +257,7 @@ export class Delivery {
     const { scheduler } = this;
     if (scheduler?.isActive) {
       const arrive = () => this.#arrive(message);
-      scheduler.enqueue(message.to.index, message.hash ^ message.from.index, arrive);
+      scheduler.enqueue(message.to.index, contentHashOf(message), arrive);
     } else this.#simulation.schedule(delayMs * 1000, this.#arrive, message);
   }
 
@@ -290,6 +291,11 @@ export class Delivery {
     this.#recorder.countFault('unserved');
     this.#recorder.record({ kind: 'drop', unserved: { method, from: from.id } }, to, 0);
   };
+}
+
+/** Identifies a message for the scheduler. Different calls can have the same payload hash. */
+function contentHashOf({ from, call, hash }: InFlightMessage): number {
+  return hashOf(`${from.id} ${call.caller.id} ${call.callId} ${call.method} ${hash}`);
 }
 
 /** Deep-copies a payload that has been validated as plain data, without measuring it again. */

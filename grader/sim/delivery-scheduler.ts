@@ -48,7 +48,7 @@ export class DeliveryScheduler {
     return this.#remainingDeliveries > 0;
   }
 
-  /** Holds a message until it is chosen. `contentHash` covers its payload and its sender. */
+  /** Holds a message until it is chosen. `contentHash` covers its sender, call and payload. */
   enqueue(to: number, contentHash: number, arrive: () => void): void {
     this.#pendingMessages.push({ to, contentHash, arrive });
     this.#scheduleNext();

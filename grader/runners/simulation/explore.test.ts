@@ -158,6 +158,12 @@ test('messages arrive in every order, until one breaks a rule; its plan holds th
   expect(rerun.result.finding).toEqual(run.result.finding);
 });
 
+test('payloads with the same hash arrive in every order', { tags: ['long'] }, async () => {
+  const sends = ['a', 'b', 'c'].map((letter) => ['n2', letter.padStart(100, '-')] as const);
+  const { arrivals } = await arrivalOrdersOf(sends, 100);
+  expect(new Set(arrivals).size).toBe(6);
+});
+
 test('orders that no node can tell apart are tried once', async () => {
   const sends = [
     ['n2', 'x'],
