@@ -17,7 +17,6 @@ export const ChoiceKind = {
   duplicateDelay: 6,
   diskLatency: 7,
   tornWrite: 8,
-  tornLength: 9,
   nodeRandom: 10,
   names: 11,
   uptime: 12,
