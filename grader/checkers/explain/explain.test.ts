@@ -176,6 +176,22 @@ test('appends that a read has in the wrong order are named', () => {
   );
 });
 
+test.each([
+  ['stale-read', 'put', ''],
+  ['lost-append', 'append', ''],
+  ['lost-append', 'append', 'x'],
+  ['read-from-the-future', 'put', 'z'],
+  ['read-from-the-future', 'append', 'z'],
+] as const)('%s: %s x and y, read "%s", then put that', (pattern, kind, value) => {
+  const explanation = explain<string, KvInput, KvOutput>(kv, [
+    ok('a', { kind, key: 'k', value: 'x' }, {}, 1, 2),
+    ok('a', { kind, key: 'k', value: 'y' }, {}, 3, 4),
+    ok('b', { kind: 'get', key: 'k' }, { value }, 5, 6),
+    ok('a', { kind: 'put', key: 'k', value }, {}, 7, 8),
+  ]);
+  expect(explanation.pattern).toBe(pattern);
+});
+
 test('a long history is explained from the last point where its state is known', () => {
   const { model } = WORKLOADS.counter!;
   const history = Array.from({ length: 1000 }, (_, i) => [

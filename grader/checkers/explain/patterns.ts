@@ -29,6 +29,9 @@ const valueReadBy = <S, I, O>({ model }: PatternContext<S, I, O>, op: Operation<
 const writersOf = <S, I, O>({ model, history }: PatternContext<S, I, O>, value: string) =>
   history.filter(({ input }) => model.written?.(input) === value);
 
+const readsInitialValue = <S, I, O>({ model, core }: PatternContext<S, I, O>) =>
+  checkLinearizability(model, [core.culprit]).verdict === 'ok';
+
 export function matchPattern<S, I, O>(context: PatternContext<S, I, O>): PatternMatch {
   return (
     matchNeverWritten(context) ??
@@ -50,26 +53,30 @@ function matchNeverWritten<S, I, O>(context: PatternContext<S, I, O>): PatternMa
   if (value === undefined || hasAppends(history) || writersOf(context, value).length > 0) {
     return undefined;
   }
-  const isLegalAlone = checkLinearizability(model, [core.culprit]).verdict === 'ok';
   const others = history.filter((op) => model.isRead?.(op.input, op.output) !== true);
   // If the model knows the value of every write, no search is needed.
   const isUnreachable = () =>
     others.every(({ input }) => model.written?.(input) !== undefined) ||
     checker.verdict([...others.map(asUnconstrained), core.culprit]) === 'violated';
-  if (isLegalAlone || !isUnreachable()) return undefined;
+  if (readsInitialValue(context) || !isUnreachable()) return undefined;
   const sentence = `${describeOperation(context, core.culprit)} saw a value that was never written.`;
   return { pattern: 'never-written', sentence, witnesses: [] };
 }
 
 /** The value was written only after it had been read. */
 function matchFutureRead<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
-  const { core, formatTime } = context;
+  const { core, history, formatTime } = context;
   const value = valueReadBy(context, core.culprit);
   if (value === undefined) return undefined;
   const writers = writersOf(context, value);
   if (writers.length === 0 || writers.some(({ callAt }) => callAt <= core.culprit.returnAt)) {
     return undefined;
   }
+  const mayComeFromAppend = history.some((op) => {
+    const piece = appendedBy(op);
+    return piece && op.callAt <= core.culprit.returnAt && value.endsWith(piece);
+  });
+  if (mayComeFromAppend || readsInitialValue(context)) return undefined;
   const first = writers.reduce((a, b) => (a.callAt < b.callAt ? a : b));
   return {
     pattern: 'read-from-the-future',
