@@ -39,6 +39,12 @@ describe('lists', () => {
     ['garbage-read', ['garbage-read'], 'read-committed', 'a append x 1\nb r x 1.7'],
     ['future-read', ['future-read'], 'read-committed', 'a r x 1, append x 1\nb r x 1'],
     [
+      'future-read before another read',
+      ['future-read', 'internal'],
+      'read-committed',
+      'a r x 1, r x, append x 1',
+    ],
+    [
       'incompatible-order',
       ['incompatible-order'],
       'read-committed',

@@ -108,10 +108,7 @@ class ListAnalysis implements Dependencies {
     const { prefixEnd, start } = this.#versions;
     const rwEdgeAdders = new Map<number, (reader: number) => void>();
     for (let row = 0; row < owner.length; row++) {
-      if (writes[row] === 1) {
-        this.#checkFutureRead(row, anomalyLog);
-        continue;
-      }
+      if (writes[row] === 1) continue;
       this.#checkInternal(row, anomalyLog);
       const k = key[row]!;
       const t = owner[row]!;
@@ -165,28 +162,6 @@ class ListAnalysis implements Dependencies {
           `in the middle of ${name(from)}, which then appended more to it.`,
       ],
     });
-  }
-
-  /** Logs a read that saw an element that its own transaction appended later. */
-  #checkFutureRead(append: number, anomalyLog: AnomalyLog): void {
-    const { previousRow, writes, owner, key, keys, value } = this.#columns;
-    const { prefixEnd, position } = this.#versions;
-    if (position[append] === -1) return;
-    for (let row = previousRow[append]!; row >= 0; row = previousRow[row]!) {
-      if (writes[row] === 1) continue;
-      if (prefixEnd[row]! > position[append]!) {
-        const t = owner[row]!;
-        anomalyLog.add({
-          name: 'future-read',
-          transactions: [t],
-          argument: (name) => [
-            `${name(t)} read ${formatValue(value[append])} in ${formatValue(keys[key[row]!])} ` +
-              'and appended it only afterwards.',
-          ],
-        });
-      }
-      return;
-    }
   }
 
   /**

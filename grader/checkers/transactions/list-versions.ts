@@ -98,6 +98,7 @@ export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVers
       else tookEffect[t] = 1;
     }
   }
+  addFutureReads(columns, { position, prefixEnd }, anomalyLog);
   const find = (k: number, element: unknown) => appends[k]!.get(element);
   return { tookEffect, start, order, position, prefixEnd, intermediate, find };
 }
@@ -167,6 +168,32 @@ function addAbortedRead(columns: Columns, aborted: number, row: number, anomalyL
         `which ${name(from)} appended; but ${name(from)} failed.`,
     ],
   });
+}
+
+/** Logs the appends whose element their own transaction had already read. */
+function addFutureReads(
+  { owner, key, keys, value, writes, previousRow }: Columns,
+  { position, prefixEnd }: Pick<ListVersions, 'position' | 'prefixEnd'>,
+  anomalyLog: AnomalyLog,
+) {
+  /** key → the end of the longest prefix that the current transaction has read */
+  const readEnd = new Int32Array(keys.length);
+  for (let row = 0; row < owner.length; row++) {
+    const k = key[row]!;
+    if (previousRow[row] === -1) readEnd[k] = 0;
+    if (writes[row] === 0) readEnd[k] = Math.max(readEnd[k]!, prefixEnd[row]!);
+    else if (position[row] !== -1 && position[row]! < readEnd[k]!) {
+      const t = owner[row]!;
+      anomalyLog.add({
+        name: 'future-read',
+        transactions: [t],
+        argument: (name) => [
+          `${name(t)} read ${formatValue(value[row])} in ${formatValue(keys[k])} ` +
+            'and appended it only afterwards.',
+        ],
+      });
+    }
+  }
 }
 
 function addIncompatible(columns: Columns, row: number, longest: number, anomalyLog: AnomalyLog) {

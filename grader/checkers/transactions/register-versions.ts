@@ -56,6 +56,7 @@ export function registerVersions(columns: Columns, anomalyLog: AnomalyLog): Regi
     if (write === undefined) addGarbageRead(columns, row, anomalyLog);
     else if (write === INITIAL) source[row] = INITIAL;
     else if (owner[write] !== owner[row]) source[row] = write;
+    else if (write > row) addFutureRead(columns, row, anomalyLog);
     if (write === undefined || write === INITIAL) continue;
     const writer = owner[write]!;
     if (history[writer]!.outcome === 'fail') addAbortedRead(columns, write, row, anomalyLog);
@@ -109,6 +110,17 @@ function addGarbageRead({ owner, key, keys, value }: Columns, row: number, anoma
     transactions: [t],
     argument: (name) => [
       `${name(t)} read ${formatValue(keys[key[row]!])} as ${formatValue(value[row])}, which was never written.`,
+    ],
+  });
+}
+
+function addFutureRead({ owner, key, keys, value }: Columns, row: number, anomalyLog: AnomalyLog) {
+  const t = owner[row]!;
+  anomalyLog.add({
+    name: 'future-read',
+    transactions: [t],
+    argument: (name) => [
+      `${name(t)} read ${formatValue(keys[key[row]!])} as ${formatValue(value[row] ?? null)} and wrote that only afterwards.`,
     ],
   });
 }

@@ -144,11 +144,9 @@ class RegisterAnalysis implements Dependencies {
     });
   }
 
-  /**
-   * A read must return what its transaction wrote or read last, and nothing it has yet to write.
-   */
+  /** A read must return what its transaction wrote or read last. */
   #checkInternal(row: number, anomalyLog: AnomalyLog): void {
-    const { start, previousRow, writes, owner, key, keys, value } = this.#columns;
+    const { previousRow, writes, owner, key, keys, value } = this.#columns;
     const t = owner[row]!;
     const previous = previousRow[row]!;
     const read = value[row] ?? null;
@@ -163,13 +161,6 @@ class RegisterAnalysis implements Dependencies {
         ],
       });
     }
-    for (let laterRow = row + 1; laterRow < start[t + 1]!; laterRow++)
-      if (writes[laterRow] === 1 && key[laterRow] === key[row] && value[laterRow] === read)
-        anomalyLog.add({
-          name: 'future-read',
-          transactions: [t],
-          argument: (name) => [`${name(t)} read ${describeRead()} and wrote that only afterwards.`],
-        });
   }
 
   explain(from: number, to: number, kind: number, name: NameOf): string {

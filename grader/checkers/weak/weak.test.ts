@@ -21,7 +21,7 @@ interface ObservedRead {
 }
 
 /** Tries every arbitration order for one in which each read returns the newest visible write. */
-function holdsByBruteForce(history: TransactionHistory, model: WeakModel): boolean | 'impossible' {
+function holdsByBruteForce(history: TransactionHistory, model: WeakModel): boolean {
   const { sessionOrderScope, visible, ...spec } = WEAK_MODELS[model];
   const mayHaveCommitted = (operation: TransactionHistory[number]) => operation.outcome !== 'fail';
   const lastWrittenValue = (t: number, key: unknown) =>
@@ -39,7 +39,7 @@ function holdsByBruteForce(history: TransactionHistory, model: WeakModel): boole
     }),
   );
   // The value was never written, or only by a failed transaction, or later by the reader itself.
-  if (reads.some(({ from, reader }) => from === -1 || from === reader)) return 'impossible';
+  if (reads.some(({ from, reader }) => from === -1 || from === reader)) return false;
   if (
     'forbids' in WEAK_MODELS[model] &&
     candidates.some((t) => hasInternalAnomaly(history[t]!, model))
@@ -167,7 +167,6 @@ test.each(MODELS)(
       const history = randomHistory(seed, 'w');
       const { verdict } = checkWeak(history, { model, write: 'w' });
       const expected = holdsByBruteForce(history, model);
-      if (expected === 'impossible') continue;
       if (expected !== (verdict === 'ok'))
         throw new Error(
           `seed ${seed}: ${verdict}\n${history.map((op) => JSON.stringify(op)).join('\n')}`,
@@ -190,4 +189,17 @@ test.each([
   const models = ['monotonic-read-committed', 'session-read-atomic', 'causal'] as const;
   const verdicts = models.map((model) => checkWeak(history, { model, write: 'w' }).verdict);
   expect(verdicts).toEqual(models.map((_, i) => (i < satisfiedCount ? 'ok' : 'violated')));
+});
+
+test.each([
+  ['w', 'a r x 1, w x 1'],
+  ['append', 'a r x 1, append x 1'],
+  ['append', 'a r x 1, r x, append x 1'],
+] as const)('no model lets a transaction read its own later %s: %s', (write, text) => {
+  const history = parse(text, write === 'append');
+  for (const model of MODELS)
+    expect(checkWeak(history, { model, write }), model).toMatchObject({
+      verdict: 'violated',
+      story: [expect.stringContaining('only afterwards')],
+    });
 });
