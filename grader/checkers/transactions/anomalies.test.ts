@@ -177,6 +177,16 @@ test('a lost update of an unwritten register names the initial value', () => {
   expect(String(describeTransactionResult(result))).toContain('both read "x" as 0');
 });
 
+test('a ww edge is explained by appends, even if an rw edge runs beside it', () => {
+  const text =
+    'a r x, append y 1, append z 2\n| b append x 1, append y 2, append z 1\nc r y 1.2, r z 1.2';
+  const cycle = checkListAppend(parse(text, true)).anomalies.find(({ name }) => name === 'G0');
+  expect(cycle?.argument((t) => `T${t + 1}`).toSorted()).toEqual([
+    `T1 appended 2 to "z" after T2's 1`,
+    `T2 appended 2 to "y" after T1's 1`,
+  ]);
+});
+
 test('without a search, blind writes are undecided unless there is only one order', () => {
   const verdictOf = (text: string) =>
     checkRwRegister(parse(text, false), { orderStepsMax: 0 }).verdict;

@@ -222,7 +222,7 @@ class ListAnalysis implements Dependencies {
         if (unread === -1) continue;
         return `${name(to)} appended ${formatValue(value[unread])} to ${list}, where all reads still end with ${name(from)}'s ${formatValue(value[row])}`;
       }
-      if (writes[row] === 1) continue;
+      if (writes[row] === 1 || kind === WW) continue;
       const end = prefixEnd[row]!;
       if (kind === WR) {
         const last =
