@@ -363,3 +363,10 @@ it('writes the state graph for Graphviz', () => {
     }"
   `);
 });
+
+it.each([
+  ['IF m = 0 THEN x ELSE m.val', /^holds 1$/],
+  ['m.val', /^M.tla:4:\d+: /],
+])('a field of a number is an error only if it is evaluated: %s', (value, expected) => {
+  expect(checkBody(`Recv(m) == x' = ${value}  Spec == x = 0 /\\ [][Recv(0)]_x`)).toMatch(expected);
+});

@@ -433,7 +433,8 @@ export class ExpressionCompiler implements ValueCompiler {
     );
     const { js } = this.#emitter.toTemporary(receiver, out);
     return {
-      js: `(${js}.domain===${site}?${js}.values[${site}i]:${site}_(${js}))`,
+      // The receiver may be a number, and `0.domain` is a syntax error.
+      js: `((${js}).domain===${site}?(${js}).values[${site}i]:${site}_(${js}))`,
       type: 'any',
       simple: false,
     };
