@@ -370,3 +370,14 @@ it.each([
 ])('a field of a number is an error only if it is evaluated: %s', (value, expected) => {
   expect(checkBody(`Recv(m) == x' = ${value}  Spec == x = 0 /\\ [][Recv(0)]_x`)).toMatch(expected);
 });
+
+it.each([
+  raw`lazy[n \in 1..2] == IF n = 1 THEN Big ELSE lazy[1]`,
+  raw`lazy == {r \in [a : 1..2] : r.a \in Big}`,
+])('a lazy part of a state may use a cached definition: %s', (definition) => {
+  const body = raw`VARIABLE y
+Big == {i \in 1..2 : i > y}
+${definition}
+Spec == x = <<0>> /\ y = 0 /\ [][x' = <<x[1], lazy>> /\ UNCHANGED y]_<<x, y>>`;
+  expect(checkBody(body)).toBe('holds 2');
+});

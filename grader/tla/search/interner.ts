@@ -73,7 +73,7 @@ export class Interner {
   readonly #objects: Value[] = [false, true];
   #objectIds: Int32Array = new Int32Array(256);
   /** A scratch row for each nesting depth. */
-  readonly #scratch: Int32Array[] = [];
+  #scratch: Int32Array[] = [];
 
   constructor(shared?: SharedValues) {
     this.rows = new RowTable(shared?.rows);
@@ -184,10 +184,19 @@ export class Interner {
     } else if (value instanceof SetValue) id = this.#internComposite(SET, value.items, depth);
     else if (value instanceof StringValue) id = this.#internText(STRING, value.text, depth);
     else if (value instanceof ModelValue) id = this.#internText(MODEL_VALUE, value.name, depth);
-    else id = this.#intern((value as LazySet | LazyFunction).enumerate(), depth);
+    else id = this.#intern(this.#enumerate(value as LazySet | LazyFunction), depth);
     value.id = id;
     value.internerId = this.#internerId;
     return id;
+  }
+
+  /** Enumerating runs generated code, which may re-enter the interner while rows are half built. */
+  #enumerate(value: LazySet | LazyFunction): Value {
+    const scratch = this.#scratch;
+    this.#scratch = [];
+    const enumerated = value.enumerate();
+    this.#scratch = scratch;
+    return enumerated;
   }
 
   #internComposite(kind: number, parts: readonly Value[], depth: number): number {
