@@ -263,13 +263,21 @@ export class Domain {
   }
 }
 
-const sequenceDomains: Domain[] = [];
+/** Longer domains share a few cache slots, as one for each length would take quadratic memory. */
+const PINNED_LENGTH_MAX = 4096;
+const LONG_DOMAIN_SLOTS = 61;
+const sequenceDomains = new Array<Domain | undefined>(PINNED_LENGTH_MAX + 1 + LONG_DOMAIN_SLOTS);
 
 /** `1..length` */
 export function sequenceDomain(length: number): Domain {
-  for (let n = sequenceDomains.length; n <= length; n++)
-    sequenceDomains.push(new Domain(Array.from({ length: n }, (_, i) => i + 1)));
-  return sequenceDomains[length] as Domain;
+  const slot =
+    length <= PINNED_LENGTH_MAX ? length : PINNED_LENGTH_MAX + 1 + (length % LONG_DOMAIN_SLOTS);
+  let domain = sequenceDomains[slot];
+  if (domain?.size !== length) {
+    domain = new Domain(Array.from({ length }, (_, i) => i + 1));
+    sequenceDomains[slot] = domain;
+  }
+  return domain;
 }
 
 export function domainOf(set: SetValue): Domain {
