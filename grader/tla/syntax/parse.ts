@@ -121,37 +121,73 @@ class Parser extends ExpressionParser {
     if (name !== undefined) this.expect('==');
     let body: Expr | undefined;
     if (this.nextIs('ASSUME')) {
-      while (!matchesToken(this.peekRaw(), 'PROVE') && this.peekRaw().kind !== 'eof') this.next++;
+      this.#skipAssumptions();
     } else {
       const from = this.next;
       try {
         body = this.parseExpr();
       } catch (error) {
         if (!(error instanceof TlaError)) throw error;
-        this.next = from + 1;
+        this.next = from;
         this.bulletColumn = 0;
       }
     }
-    this.#skipProof(start.indent);
+    if (body === undefined || !this.#nextIsUnit()) this.#skipProof(start.indent);
     if (body === undefined) return [];
     return [{ kind: 'theorem', name: name?.name, at: name?.at ?? start, body }];
   }
 
-  /** Skips to the next unit that is indented no further than the theorem. */
+  /** Skips from an ASSUME past its PROVE. Such pairs can nest. */
+  #skipAssumptions(): void {
+    let depth = 0;
+    do {
+      if (this.nextIs('ASSUME')) depth++;
+      if (this.nextIs('PROVE')) depth--;
+      this.next++;
+    } while (depth > 0 && this.peekRaw().kind !== 'eof');
+  }
+
+  /**
+   * Skips to the next line that begins a unit. A LET, or a step other than QED, can contain what
+   * looks like one, so there a unit must be indented no further than the theorem.
+   */
   #skipProof(indent: number): void {
+    let isInStep = false;
+    let letDepth = 0;
     for (; ; this.next++) {
       const token = this.peekRaw();
       if (token.kind === 'eof' || token.kind === 'end' || token.kind === 'rule') return;
-      if (!token.firstOnLine || token.indent > indent || token.kind !== 'name') continue;
-      if (UNIT_KEYWORDS.has(token.text) || this.#isDefinitionAt(this.next)) return;
+      if (this.#nextIsStep()) isInStep = true;
+      else if (this.nextIs('QED')) isInStep = false;
+      else if (this.nextIs('LET')) letDepth++;
+      else if (this.nextIs('IN')) letDepth--;
+      if ((isInStep || letDepth > 0) && token.indent > indent) continue;
+      if (token.firstOnLine && this.#nextIsUnit()) return;
     }
   }
 
-  /** Whether `Name ==`, `Name(…) ==`, `Name[…] ==` or `a + b ==` begins at this token. */
+  #nextIsUnit(): boolean {
+    const { kind, text } = this.peekRaw();
+    return (kind === 'name' && UNIT_KEYWORDS.has(text)) || this.#isDefinitionAt(this.next);
+  }
+
+  /** Whether a step such as `<1>2.` begins here, rather than being cited. */
+  #nextIsStep(): boolean {
+    const { kind, text } = this.peekRaw();
+    // The number of a step is a single token only at the start of a line.
+    return (
+      kind === 'symbol' &&
+      /^<(\d+|[*+])>/.test(text + this.peekRaw(1).text + this.peekRaw(2).text) &&
+      !['BY', 'ONLY', ','].some((before) => matchesToken(this.peekRaw(-1), before))
+    );
+  }
+
+  /** Whether `Name`, `Name(…)`, `Name[…]`, `a + b`, `-. a` or `a ^+`, then `==`, begins here. */
   #isDefinitionAt(start: number): boolean {
     const tokenAt = (index: number) => this.tokens[index] as Token | undefined;
-    if (tokenAt(start)?.kind !== 'name') return false;
-    let next = start + 1;
+    const nameIndex = matchesToken(tokenAt(start) as Token, '-.') ? start + 1 : start;
+    if (tokenAt(nameIndex)?.kind !== 'name') return false;
+    let next = nameIndex + 1;
     const afterName = tokenAt(next);
     if (afterName?.kind === 'symbol' && (afterName.text === '(' || afterName.text === '[')) {
       let depth = 0;
@@ -168,6 +204,7 @@ class Parser extends ExpressionParser {
       tokenAt(next + 1)?.kind === 'name'
     )
       next += 2;
+    else if (afterName?.kind === 'symbol' && POSTFIX.has(afterName.text)) next++;
     const end = tokenAt(next);
     return end !== undefined && matchesToken(end, '==');
   }
