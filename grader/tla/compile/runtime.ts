@@ -3,10 +3,9 @@ import { type Frame, fail, TlaError } from '../errors.ts';
 import type { TlaLocation } from '../source.ts';
 import { items } from '../stdlib/language.ts';
 import { drawRandomConstant } from '../stdlib/tlc-context.ts';
-import { ModelValue, StringValue } from '../values/atoms.ts';
+import { StringValue } from '../values/atoms.ts';
 import { format } from '../values/format.ts';
 import {
-  difference,
   elementsOf,
   FilteredSet,
   insert,
@@ -14,7 +13,6 @@ import {
   ProductSet,
   remove,
   sizeOf,
-  union,
 } from '../values/sets.ts';
 import {
   asEnumerated,
@@ -223,7 +221,6 @@ export const RUNTIME = {
   apply,
   asSet,
   combinations,
-  difference,
   drawRandomConstant,
   elementsOf,
   equal,
@@ -236,7 +233,6 @@ export const RUNTIME = {
   isString,
   asExceptTarget,
   makeFunction,
-  ModelValue,
   failNoCase,
   failNoChoice,
   lazy,
@@ -252,5 +248,4 @@ export const RUNTIME = {
   SetValue,
   asBoolean,
   tuple,
-  union,
 };
