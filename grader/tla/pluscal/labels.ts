@@ -109,11 +109,11 @@ class Labeller {
     );
   }
 
-  labelRoutine(labelRoutine: Routine): Statement[] {
-    this.#routine = labelRoutine;
-    const routineKind = labelRoutine.kind === 'main' ? 'algorithm' : labelRoutine.kind;
+  labelRoutine(routine: Routine): Statement[] {
+    this.#routine = routine;
+    const routineKind = routine.kind === 'main' ? 'algorithm' : routine.kind;
     const why = `the ${routineKind} begins with it`;
-    return this.#labelSequence(labelRoutine.body.statements, {
+    return this.#labelSequence(routine.body.statements, {
       why,
       inWith: false,
       assigned: NO_NAMES,

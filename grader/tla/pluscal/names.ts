@@ -151,15 +151,15 @@ class Renamer {
     return new Map(this.#symbols.filter(matches).map(({ name, uniqueName }) => [name, uniqueName]));
   }
 
-  renameRoutine<Kind extends Routine>(renameRoutine: Kind): Kind {
-    const isInRoutine = (symbol: PcalSymbol) => symbol.routine === renameRoutine;
+  renameRoutine<Kind extends Routine>(routine: Kind): Kind {
+    const isInRoutine = (symbol: PcalSymbol) => symbol.routine === routine;
     this.#labels = this.#uniqueNamesOf((symbol) => isInRoutine(symbol) && symbol.kind === 'Label');
     this.#variables = this.#uniqueNamesOf(
       (symbol) => isInRoutine(symbol) && symbol.kind !== 'Label',
     );
     const name =
-      this.#symbols.find(({ at }) => at === renameRoutine.at && renameRoutine.kind !== 'main')
-        ?.uniqueName ?? '';
+      this.#symbols.find(({ at }) => at === routine.at && routine.kind !== 'main')?.uniqueName ??
+      '';
     const renameDeclarations = (declarations: readonly VariableDeclaration[]) =>
       declarations.map((declaration) => ({
         ...declaration,
@@ -169,14 +169,14 @@ class Renamer {
     const renameLabels = (names: readonly string[]) =>
       names.map((label) => this.#renameLabel(label));
     return {
-      ...renameRoutine,
+      ...routine,
       name,
-      params: renameDeclarations(renameRoutine.params),
-      variables: renameDeclarations(renameRoutine.variables),
-      body: this.#renameInBlock(renameRoutine.body),
-      strongLabels: renameLabels(renameRoutine.strongLabels),
-      unfairLabels: renameLabels(renameRoutine.unfairLabels),
-      calls: renameRoutine.calls.map((procedure) => this.#procedures.get(procedure) ?? procedure),
+      params: renameDeclarations(routine.params),
+      variables: renameDeclarations(routine.variables),
+      body: this.#renameInBlock(routine.body),
+      strongLabels: renameLabels(routine.strongLabels),
+      unfairLabels: renameLabels(routine.unfairLabels),
+      calls: routine.calls.map((procedure) => this.#procedures.get(procedure) ?? procedure),
     };
   }
 
