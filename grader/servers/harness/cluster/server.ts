@@ -56,8 +56,8 @@ export abstract class Server {
   abstract launch(): Promise<void>;
   /** Waits until it has started. @throws {ServerError} with the end of its log */
   abstract ready(): Promise<void>;
-  /** The operations that a submission or `lab shell` may request. */
-  abstract operations(): Operations;
+  /** The operations that a submission or `lab shell` may request. Called once for each caller. */
+  abstract operations(callerEnded?: AbortSignal): Operations;
   /** May reject or hang when the server does not answer. */
   abstract state(): Promise<ServerState>;
 

@@ -6,6 +6,7 @@
 import type { NodeId } from '../../../node.ts';
 import { ClientError, ServerError, StoreError } from '../../common.ts';
 import { Handle, type NodeRequest, type Operations } from '../cluster/operations.ts';
+import type { Server } from '../cluster/server.ts';
 import type { Servers } from '../cluster/servers.ts';
 import type { StoreMember } from '../live/store.ts';
 import { ProgramNotFoundError } from '../machines/machine.ts';
@@ -49,6 +50,8 @@ export class RequestHandler {
   readonly #cluster: Servers;
   readonly #intercept: Interceptor;
   readonly #handles = new Map<string, Handle>();
+  readonly #operations = new Map<Server, Operations>();
+  readonly #closed = new AbortController();
   readonly #placement: Placement | undefined;
   #nextHandleId = 1;
 
@@ -91,11 +94,14 @@ export class RequestHandler {
         `from the machine of ${placement.node} no other server can be operated`,
       );
     }
-    return invoke(server.operations(), request);
+    const operations = this.#operations.get(server) ?? server.operations(this.#closed.signal);
+    this.#operations.set(server, operations);
+    return invoke(operations, request);
   }
 
-  /** Closes the handles that the program has left open. */
+  /** Closes the handles and connections that the program has left open. */
   async close(): Promise<void> {
+    this.#closed.abort();
     const open = [...this.#handles.values()];
     this.#handles.clear();
     await Promise.all(open.map(({ operations }) => operations.close?.()));

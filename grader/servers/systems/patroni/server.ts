@@ -120,9 +120,9 @@ export class PatroniServer extends PgServer implements PatroniNode {
     await this.thawPatroni();
   }
 
-  override operations(): Operations {
+  override operations(callerEnded?: AbortSignal): Operations {
     // Patroni owns the configuration and the replication of PostgreSQL.
-    const { configure, conninfo, baseBackup, ...inherited } = super.operations();
+    const { configure, conninfo, baseBackup, ...inherited } = super.operations(callerEnded);
     return {
       ...inherited,
       ...operationsOf(this, ['rest', 'freezePatroni', 'thawPatroni']),

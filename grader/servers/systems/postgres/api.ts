@@ -61,7 +61,12 @@ export interface PgNode {
   /** The data directory, an absolute path on the node's machine. */
   readonly dataDir: string;
 
-  /** One statement on a connection of its own. The user is a superuser. @throws {SqlError} */
+  /**
+   * Runs one statement as a superuser. A call may reuse the connection of your earlier calls, so
+   * use `connect` for transactions, session settings and locks. A failed transaction is rolled
+   * back, and does not fail later calls.
+   * @throws {SqlError}
+   */
   sql<Row = SqlRow>(text: string, params?: readonly unknown[]): Promise<Row[]>;
   connect(): Promise<PgSession>;
 

@@ -14,6 +14,7 @@ import {
   type ToolResult,
 } from './api.ts';
 import { quote, updateAutoConf } from './conf.ts';
+import { SessionPool } from './session-pool.ts';
 import { openSqlSession, type SqlSession } from './sql.ts';
 
 const START_TIMEOUT_MS = 30_000;
@@ -35,6 +36,8 @@ export interface PgServerOptions {
   readonly find: (name: string) => PgServer;
 }
 
+type Settings = Readonly<Record<string, string | null>>;
+
 /** Valid setting names. This is stricter than SQL, because names are put into statements. */
 const SETTING_NAME = /^[a-z_][a-z0-9_.]*$/i;
 
@@ -47,8 +50,8 @@ export class PgServer extends Server implements PgNode {
   readonly #capabilities: ReadonlySet<Capability>;
   readonly #database: string;
   readonly #find: (name: string) => PgServer;
-  /** An idle connection, which the next single statement reuses. */
-  #idle: SqlSession | undefined;
+  readonly #graderPool = new SessionPool(() => this.#openSession());
+  readonly #pools = new Set([this.#graderPool]);
 
   constructor({ machine, links, capabilities, database, find }: PgServerOptions) {
     super(machine, links);
@@ -62,28 +65,12 @@ export class PgServer extends Server implements PgNode {
   }
 
   /** Like `sql`, but also returns the row count and the notices. */
-  async query<Row = SqlRow>(text: string, params?: readonly unknown[]): Promise<SqlResult<Row>> {
-    const session = this.#acquire() ?? (await this.#openSession());
-    try {
-      return await session.query<Row>(text, params);
-    } finally {
-      this.#release(session);
-    }
-  }
-
-  #acquire(): SqlSession | undefined {
-    const session = this.#idle;
-    this.#idle = undefined;
-    return session?.isLost ? undefined : session;
-  }
-
-  #release(session: SqlSession): void {
-    if (!session.isLost && this.#idle === undefined) this.#idle = session;
-    else void session.close();
+  query<Row = SqlRow>(text: string, params?: readonly unknown[]): Promise<SqlResult<Row>> {
+    return this.#graderPool.query<Row>(text, params);
   }
 
   override async closeIdleConnections(): Promise<void> {
-    await this.#acquire()?.close();
+    await Promise.all([...this.#pools].map((pool) => pool.closeIdle()));
   }
 
   connect(application?: string): Promise<PgSession> {
@@ -140,7 +127,11 @@ export class PgServer extends Server implements PgNode {
     await this.stopWithSignal(signals[mode]);
   }
 
-  async configure(settings: Readonly<Record<string, string | null>>): Promise<void> {
+  configure(settings: Settings): Promise<void> {
+    return this.#configure(settings, this.#graderPool);
+  }
+
+  async #configure(settings: Settings, pool: SessionPool): Promise<void> {
     for (const name of Object.keys(settings)) {
       if (!SETTING_NAME.test(name))
         throw new ServerError(`${JSON.stringify(name)} is not a setting`);
@@ -152,10 +143,10 @@ export class PgServer extends Server implements PgNode {
       return;
     }
     for (const [name, value] of Object.entries(settings)) {
-      if (value === null) await this.sql(`ALTER SYSTEM RESET ${name}`);
-      else await this.sql(`ALTER SYSTEM SET ${name} = ${quote(value)}`);
+      if (value === null) await pool.query(`ALTER SYSTEM RESET ${name}`);
+      else await pool.query(`ALTER SYSTEM SET ${name} = ${quote(value)}`);
     }
-    await this.sql('SELECT pg_reload_conf()');
+    await pool.query('SELECT pg_reload_conf()');
   }
 
   conninfo(peer: string): string {
@@ -225,9 +216,20 @@ export class PgServer extends Server implements PgNode {
     }
   }
 
-  operations(): Operations {
+  operations(callerEnded?: AbortSignal): Operations {
+    // The caller takes over the grader's idle connection, as the server may refuse a new one.
+    // No connection goes back, so the grader never sees the caller's session state.
+    const pool = new SessionPool(() => this.#graderPool.acquire());
+    this.#pools.add(pool);
+    callerEnded?.addEventListener('abort', () => {
+      this.#pools.delete(pool);
+      void pool.close();
+    });
     return {
-      ...operationsOf(this, [...MACHINE_OPERATIONS, 'sql', 'conninfo', 'configure', 'baseBackup']),
+      ...operationsOf(this, [...MACHINE_OPERATIONS, 'conninfo', 'baseBackup']),
+      sql: async (text: string, params?: readonly unknown[]) =>
+        (await pool.query(text, params)).rows,
+      configure: (settings: Settings) => this.#configure(settings, pool),
       connect: async () =>
         new Handle(this.name, operationsOf(await this.connect('runbook'), ['query', 'close'])),
     };
