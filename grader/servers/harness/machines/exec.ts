@@ -105,8 +105,13 @@ export async function spawnServer(
  * Starts a background process whose stdin is a pipe from this process. It reads end-of-file when
  * this process exits, however that happens.
  */
-export function spawnWatchdog(file: string, args: readonly string[]): void {
+export function spawnWatchdog(
+  file: string,
+  args: readonly string[],
+  env: Readonly<Record<string, string>>,
+): void {
   const subprocess = execa(file, args, {
+    env,
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
     cleanup: false,

@@ -51,11 +51,18 @@ export const thisProcess = (): Owner => ({
   startedAt: startTimeOf(process.pid) ?? '',
 });
 
+/** Chosen once, because free space changes while clusters run. */
+let defaultBase: string | undefined;
+
+function stateBase(): string {
+  defaultBase ??= hasRamDisk() ? RAM_DISK : tmpdir();
+  return process.env.FAULTLAB_STATE ?? defaultBase;
+}
+
 /** The folder of all clusters and templates of this user. `FAULTLAB_STATE` moves it. */
 export function stateFolder(): string {
   const user = process.getuid?.() ?? 0;
-  const base = process.env.FAULTLAB_STATE ?? (hasRamDisk() ? RAM_DISK : tmpdir());
-  const folder = join(base, `faultlab-${user}`);
+  const folder = join(stateBase(), `faultlab-${user}`);
   mkdirSync(folder, { recursive: true });
   const { uid } = lstatSync(folder);
   if (process.getuid !== undefined && uid !== user) {
@@ -184,6 +191,8 @@ function startReaper(): void {
   if (!existsSync(REAPER_FILE)) {
     throw new InfrastructureError(`${REAPER_FILE} is missing: npm run prepare`);
   }
-  spawnWatchdog(process.execPath, [REAPER_FILE, JSON.stringify(thisProcess())]);
+  spawnWatchdog(process.execPath, [REAPER_FILE, JSON.stringify(thisProcess())], {
+    FAULTLAB_STATE: stateBase(),
+  });
   hasReaper = true;
 }
