@@ -9,6 +9,9 @@ import { waitFor } from '../../wait.ts';
 export interface ProcessInfo {
   readonly pid: number;
   readonly parent: number;
+  readonly group: number;
+  /** Whether it has a controlling terminal. */
+  readonly hasTerminal: boolean;
   readonly command: string;
   /** Empty on systems that do not report it. */
   readonly cwd: string;
@@ -23,16 +26,29 @@ function fromProc(): ProcessInfo[] {
   return readdirSync('/proc').flatMap((name) => {
     if (!/^\d+$/.test(name)) return [];
     try {
-      // `pid (name) state parent …`; the name may hold spaces and brackets.
-      const stat = readFileSync(`/proc/${name}/stat`, 'utf8');
-      const [state = '', parent = ''] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+      const [state, parent, group, , terminal] = statFieldsOf(name);
       if (state === 'Z' || state === 'X') return [];
       const command = readFileSync(`/proc/${name}/cmdline`, 'utf8').replaceAll('\0', ' ');
-      return [{ pid: Number(name), parent: Number(parent), command, cwd: cwdOf(name) }];
+      return [
+        {
+          pid: Number(name),
+          parent: Number(parent),
+          group: Number(group),
+          hasTerminal: terminal !== '0',
+          command,
+          cwd: cwdOf(name),
+        },
+      ];
     } catch {
       return []; // The process has exited in the meantime.
     }
   });
+}
+
+/** The fields after `pid (name)`. The name may hold spaces and brackets. */
+function statFieldsOf(pid: number | string): string[] {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
 function cwdOf(pid: string): string {
@@ -51,16 +67,29 @@ function ps(args: readonly string[]): string {
 }
 
 function fromPs(): ProcessInfo[] {
-  const output = ps(['-axo', 'pid=,ppid=,stat=,command=']);
+  const output = ps(['-axo', 'pid=,ppid=,pgid=,tty=,stat=,command=']);
   return output.split('\n').flatMap((line) => {
-    const [, pid, parent, state, command] = /^\s*(\d+)\s+(\d+)\s+(\S+)\s+(.*)$/.exec(line) ?? [];
+    const [, pid, parent, group, terminal, state, command] =
+      /^\s*(\d+)\s+(\d+)\s+(\d+)\s+(\S+)\s+(\S+)\s+(.*)$/.exec(line) ?? [];
     if (pid === undefined || state?.startsWith('Z')) return [];
-    return [{ pid: Number(pid), parent: Number(parent), command: command ?? '', cwd: '' }];
+    return [
+      {
+        pid: Number(pid),
+        parent: Number(parent),
+        group: Number(group),
+        hasTerminal: !/^[?-]/.test(terminal ?? '?'),
+        command: command ?? '',
+        cwd: '',
+      },
+    ];
   });
 }
 
 /** The pids of a process and all its descendants, the root first. */
-export function processTreeOf(root: number, all = listProcesses()): number[] {
+export function processTreeOf(
+  root: number,
+  all: readonly Pick<ProcessInfo, 'pid' | 'parent'>[] = listProcesses(),
+): number[] {
   const found = [root];
   for (const pid of found) {
     for (const child of all) if (child.parent === pid) found.push(child.pid);
@@ -72,13 +101,22 @@ export function processTreeOf(root: number, all = listProcesses()): number[] {
 export function startTimeOf(pid: number): string | undefined {
   try {
     if (process.platform === 'linux') {
-      const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-      const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+      const fields = statFieldsOf(pid);
       return fields[0] === 'Z' ? undefined : fields[19];
     }
     const [state = 'Z', ...start] =
       ps(['-o', 'stat=,lstart=', '-p', String(pid)]).match(/\S+/g) ?? [];
     return state.startsWith('Z') ? undefined : start.join(' ');
+  } catch {
+    return undefined;
+  }
+}
+
+/** Undefined on systems without process groups. */
+export function ownProcessGroup(): number | undefined {
+  try {
+    if (process.platform === 'linux') return Number(statFieldsOf(process.pid)[2]);
+    return Number(ps(['-o', 'pgid=', '-p', String(process.pid)]));
   } catch {
     return undefined;
   }

@@ -23,7 +23,13 @@ import { ROOT } from '../../../os/paths.ts';
 import { InfrastructureError } from '../../wait.ts';
 import { removeDisks } from './disks.ts';
 import { runUtilitySync, spawnWatchdog } from './exec.ts';
-import { listProcesses, processTreeOf, signal, startTimeOf } from './process-tree.ts';
+import {
+  listProcesses,
+  ownProcessGroup,
+  processTreeOf,
+  signal,
+  startTimeOf,
+} from './process-tree.ts';
 import { removeSegmentsOf } from './shared-memory.ts';
 
 const REAPER_FILE = join(ROOT, 'dist', 'grader', 'servers', 'harness', 'machines', 'reaper.js');
@@ -44,11 +50,14 @@ const SIZE_BYTES_MIN = 3.5 * 1024 ** 3;
 export interface Owner {
   readonly pid: number;
   readonly startedAt: string;
+  /** Its process group, which its tools and submissions share. */
+  readonly group?: number | undefined;
 }
 
 export const thisProcess = (): Owner => ({
   pid: process.pid,
   startedAt: startTimeOf(process.pid) ?? '',
+  group: ownProcessGroup(),
 });
 
 /** Chosen once, because free space changes while clusters run. */
@@ -136,10 +145,16 @@ function removeContainers(command: string, cluster: string): void {
   runUtilitySync(command, ['rm', '-f', '-v', ...ids]);
 }
 
-/** Processes with this folder in their command line or working directory, and their descendants. */
+/**
+ * Processes with this folder in their command line or working directory, and their descendants.
+ * Other terminal jobs than the owner's, such as a shell or an editor, are the user's and are left
+ * out. Servers have no terminal.
+ */
 function processesUsing(folder: string): number[] {
   const all = listProcesses();
-  const roots = all.filter(
+  const ownerGroup = ownerOf(folder)?.group;
+  const candidates = all.filter(({ hasTerminal, group }) => !hasTerminal || group === ownerGroup);
+  const roots = candidates.filter(
     ({ pid, command, cwd }) =>
       pid !== process.pid && (cwd.startsWith(`${folder}/`) || command.includes(`${folder}/`)),
   );
