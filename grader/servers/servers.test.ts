@@ -18,6 +18,9 @@ import { DeadlineError, waitFor } from './wait.ts';
 test.each([
   ['a', "a = '1'\nb = '2'\n", { a: '3' }, "b = '2'\na = '3'\n"],
   ['a reset', "a = '1'\nb = '2'\n", { a: null }, "b = '2'\n"],
+  ['mixed case', "TimeZone = 'CET'\nb = '2'\n", { TimeZone: null }, "b = '2'\n"],
+  ['no equals sign', "a '1'\nb = '2'\n", { a: null }, "b = '2'\n"],
+  ['backslashes and newlines', '', { a: 'x\\t\ny' }, "a = 'x\\\\t\\ny'\n"],
   ['quotes', '', { a: "it's" }, "a = 'it''s'\n"],
   ['comments stay', "# by hand\na='1'\n", { b: '2' }, "# by hand\na='1'\nb = '2'\n"],
 ])('changes settings of a server that is down: %s', (_, text, settings, after) => {

@@ -60,19 +60,21 @@ export function formatSettings(settings: Readonly<Record<string, string>>): stri
 /** Quotes a value for a configuration file or for SQL. */
 export const quote = (value: string): string => `'${value.replaceAll("'", "''")}'`;
 
+/** Unlike SQL, a configuration file has backslash escapes, and a value cannot span lines. */
+const escapeForFile = (value: string) => value.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
+
 /** Applies settings to the contents of a `postgresql.auto.conf`. `null` removes a setting. */
 export function updateAutoConf(
   text: string,
   settings: Readonly<Record<string, string | null>>,
 ): string {
+  const names = new Set(Object.keys(settings).map((name) => name.toLowerCase()));
   const unchanged = text
     .split('\n')
     .filter((line) => line.trim() !== '')
-    .filter(
-      (line) => !Object.hasOwn(settings, (/^\s*([\w.]+)\s*=/.exec(line)?.[1] ?? '').toLowerCase()),
-    );
+    .filter((line) => !names.has((/^\s*([\w.]+)/.exec(line)?.[1] ?? '').toLowerCase()));
   const added = Object.entries(settings).flatMap(([name, value]) =>
-    value === null ? [] : [`${name} = ${quote(value)}`],
+    value === null ? [] : [`${name} = ${quote(escapeForFile(value))}`],
   );
   return `${[...unchanged, ...added].join('\n')}\n`;
 }
