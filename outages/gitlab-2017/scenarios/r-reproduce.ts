@@ -55,8 +55,9 @@ async function applyTrigger(ctx: ScenarioContext, workload: Workload): Promise<T
     ctx.note(event.do === 'load' ? `${event.megabytes} MB of load` : event.do);
     if (effects.wiped.includes('n1') && /load|backup/.test(event.do)) continue;
     if (event.do === 'load') await writeLoad(ctx, effects, Number(event.megabytes));
-    else if (event.do === 'stop-n2') await standby.stop();
-    else if (event.do === 'cut-n2') {
+    else if (event.do === 'stop-n2') {
+      if (await standby.isRunning()) await standby.stop();
+    } else if (event.do === 'cut-n2') {
       links.cut('n1', 'n2');
       effects.isPartitioned = true;
     } else if (event.do.startsWith('wipe')) {
