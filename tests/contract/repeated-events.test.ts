@@ -14,6 +14,12 @@ test.for([
     replace: "{ do: 'stop-n2' }, { do: 'stop-n2' }",
     outcome: 'not-lost-to-load',
   },
+  {
+    lab: 'sentry-2015',
+    find: 'return [',
+    replace: "return [{ do: 'forgotten-slot' }, ",
+    outcome: 'passed',
+  },
 ])(
   '$lab: a repeated event ends in $outcome',
   { tags: ['long'] },

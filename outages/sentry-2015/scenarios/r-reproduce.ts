@@ -60,7 +60,7 @@ async function applyTrigger(ctx: ScenarioContext): Promise<void> {
       millions = total;
     } else if (event.do === 'restart') await primary.restart();
     else if (event.do === 'autovacuum-off') await primary.configure({ autovacuum: 'off' });
-    else {
+    else if (slotXid === 0) {
       await createSlot(primary, FORGOTTEN_SLOT);
       slotXid = await nextXid(primary);
     }
