@@ -133,24 +133,32 @@ async function checkNoOps(lab: ServerLab): Promise<void> {
   });
 }
 
-/** Stops at the first finding, because most kills wait for a deadline to pass. */
-async function gradeUntilKilled(lab: ServerLab, { edit, killedBy }: Mutant): Promise<Report> {
+/** One report for each seed. Stops at the first finding, because most kills wait for a deadline. */
+async function gradeUntilKilled(lab: ServerLab, { edit, killedBy }: Mutant): Promise<Report[]> {
   const scenario = scenariosOf(lab).find(({ id }) => id === killedBy);
   const lastSeed = Math.max(GRADED_SEEDS, scenario?.seeds?.grade ?? 0);
+  const reports: Report[] = [];
   for (let seed = 1; ; seed++) {
     const report = await gradeLab(lab, { edits: edit, only: [killedBy], seeds: { list: [seed] } });
-    if (seed === lastSeed || firstFindingOf(report)) return report;
+    reports.push(report);
+    if (seed === lastSeed || firstFindingOf(report)) return reports;
   }
 }
 
 async function checkMutant(lab: ServerLab, mutant: Mutant): Promise<Kill | undefined> {
   const { name, killedBy } = mutant;
-  const report = await gradeUntilKilled(lab, mutant);
-  const finding = firstFindingOf(report);
-  assertThat(finding !== undefined, `${lab.slug} ${killedBy} kills ${name} (${finding?.ruleId})`);
+  const reports = await gradeUntilKilled(lab, mutant);
+  const finding = reports.map(firstFindingOf).at(-1);
+  const verdicts = reports.map(
+    (report, i) => `seed ${i + 1} ${report.problems.length > 0 ? 'not run' : report.verdict}`,
+  );
+  const outcome = finding
+    ? `kills ${name} (${finding.ruleId})`
+    : `does not kill ${name} (${verdicts.join(', ')})`;
+  assertThat(finding !== undefined, `${lab.slug} ${killedBy} ${outcome}`);
   if (finding && !finding.lookAt?.includes('?'))
     assertThat(false, `${name}: its finding asks a question`);
-  if (options.show || finding === undefined) printFailures(report);
+  if (options.show || finding === undefined) reports.forEach(printFailures);
   return finding && { mutant: name, finding };
 }
 
