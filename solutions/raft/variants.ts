@@ -465,4 +465,24 @@ export default [
       "  snapshot(index: LogIndex, data: string): void {\n    if (typeof data !== 'string') throw new Error('a snapshot is no string');\n    if (index < 1 || index > this.#lastApplied) throw new Error('snapshot of an index that is not applied');",
     ],
   ]),
+  defineVariant(
+    'lazy-snapshots',
+    'writes a snapshot 900 ms after it has compacted its log in memory',
+    [
+      [
+        '    this.#log.compact({ index, term, data });\n    this.#journal.rewrite();\n  }',
+        '    this.#log.compact({ index, term, data });\n    setTimeout(() => this.#journal.rewrite(), 900);\n  }',
+      ],
+    ],
+  ),
+  defineVariant('pings', 'the leader also calls an RPC of its own, without arguments or a result', [
+    [
+      "    node.serve('preVote',",
+      `    node.serve('ping', () => this.#ready);
+    setInterval(() => {
+      if (this.#isLeaderOf(this.#term)) for (const peer of node.peers) node.call(peer, 'ping').catch(() => {});
+    }, 200);
+    node.serve('preVote',`,
+    ],
+  ]),
 ] satisfies Variant[];

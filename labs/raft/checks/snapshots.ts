@@ -1,20 +1,35 @@
 /** Checks that snapshots are kept. Without it, a submission that ignores them would pass part D. */
 
-import type { NodeId } from 'faultlab';
+import type { Invariant, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { stateMachinesOf } from './state-machines.ts';
+import { type GivenSnapshot, stateMachinesOf } from './state-machines.ts';
 import type { RaftCluster } from './types.ts';
 import { COMMIT_WITHIN_MS } from './workload.ts';
 
 /** The time within which a snapshot must be durable on a healthy disk. */
 export const SNAPSHOT_WITHIN_MS = 1000;
 
+const crashesOf = (run: Pick<RaftCluster, 'state'>) =>
+  run.state('raft crashes', (): { node: NodeId; atMs: number }[] => []);
+
+export const trackCrashes: Invariant = {
+  name: 'crash times',
+  onCrash: (node, context) => void crashesOf(context).push({ node, atMs: context.nowMs }),
+};
+
+/** Whether a crash has lost the snapshot before it had to be durable. */
+function isLostEarly(cluster: RaftCluster, { node, index, atMs }: GivenSnapshot): boolean {
+  const crash = crashesOf(cluster).find((crash) => crash.node === node && crash.atMs >= atMs);
+  const isEarly = crash !== undefined && crash.atMs < atMs + SNAPSHOT_WITHIN_MS;
+  return isEarly && stateMachinesOf(cluster).restoredUpTo(node) < index;
+}
+
 /** Restarts the running node with the latest snapshot, which it must then restore. */
 export function expectSnapshotDurable(cluster: RaftCluster): void {
   const machines = stateMachinesOf(cluster);
-  const [node, index] = [...machines.latestSnapshots]
-    .filter(([id]) => cluster.isUp(id))
-    .reduce((a, b) => (b[1] > a[1] ? b : a), ['', 0]);
+  const { node, index } = [...machines.latestSnapshots.values()]
+    .filter((snapshot) => cluster.isUp(snapshot.node) && !isLostEarly(cluster, snapshot))
+    .reduce((a, b) => (b.index > a.index ? b : a), { node: '', index: 0 });
   cluster.sometimes('a node was given a snapshot', index > 0);
   if (index === 0) return;
   cluster.run(SNAPSHOT_WITHIN_MS);

@@ -16,6 +16,12 @@ interface StateMachine {
   restoredIndex: LogIndex;
 }
 
+export interface GivenSnapshot {
+  readonly node: NodeId;
+  readonly index: LogIndex;
+  readonly atMs: number;
+}
+
 export class StateMachines {
   readonly #cluster: RaftCluster;
   readonly #machines = new Map<NodeId, StateMachine>();
@@ -24,7 +30,7 @@ export class StateMachines {
   readonly #indexByName = new Map<string, LogIndex>();
   readonly #snapshotData = new Map<LogIndex, string>();
   /** The latest snapshot that each node was given. */
-  readonly latestSnapshots = new Map<NodeId, LogIndex>();
+  readonly latestSnapshots = new Map<NodeId, GivenSnapshot>();
   /** The number of applied entries between snapshots; 0 disables snapshots. */
   snapshotEvery = 0;
   /** New snapshots are padded to this length. */
@@ -71,7 +77,7 @@ export class StateMachines {
     if (!this.#cluster.isUp(node) || this.#cluster.isPaused(node)) return;
     const data = this.#snapshotData.get(index) ?? this.#serialize(index);
     this.#snapshotData.set(index, data);
-    this.latestSnapshots.set(node, index);
+    this.latestSnapshots.set(node, { node, index, atMs: this.#cluster.nowMs });
     this.#cluster.invoke(node, 'snapshot', index, data);
   }
 

@@ -144,7 +144,7 @@ function interruptRefusal(cluster: RaftCluster): void {
   let hasRequestedVotes = false;
   cluster.filter((m) => {
     if (m.from !== n3 && m.to !== n3) return 'drop';
-    if (m.kind === 'reply') return m.to === n2 && m.body.term > m.args.term ? 100 : undefined;
+    if (m.kind === 'reply') return m.to === n2 && m.body?.term > m.args?.term ? 100 : undefined;
     if (m.from !== n1) return m.from === n2 && hasRequestedVotes ? undefined : 'drop';
     hasRequestedVotes ||= m.method === 'requestVote';
     return hasRequestedVotes ? 600 : undefined;

@@ -25,7 +25,11 @@ import { actions, drawPlan } from '../checks/plans/steady-load.ts';
 import { promisesOf } from '../checks/promises.ts';
 import { receivedStateOf } from '../checks/received-state.ts';
 import { RANDOM_PLAN_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
-import { expectSecondSnapshotDurable, expectSnapshotDurable } from '../checks/snapshots.ts';
+import {
+  expectSecondSnapshotDurable,
+  expectSnapshotDurable,
+  SNAPSHOT_WITHIN_MS,
+} from '../checks/snapshots.ts';
 import { stateMachinesOf } from '../checks/state-machines.ts';
 import {
   crashWhileProposing,
@@ -257,6 +261,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       if (cluster.seed % 4 === 0) cluster.run(6000);
       // Snapshots omit the padding of commands, so the log accounts for nearly all disk usage.
       const maxBytes = proposedBytes / 2;
+      const isCompacted = (node: NodeId) => cluster.diskBytes(node) <= maxBytes;
+      cluster.runUntil(() => cluster.nodes.every(isCompacted), SNAPSHOT_WITHIN_MS);
       for (const node of cluster.nodes) {
         const size = cluster.diskBytes(node);
         cluster.expect(size <= maxBytes, {

@@ -10,6 +10,7 @@ import type { Hunt, Invariant } from 'faultlab';
 import { trackContacts } from '../contacts.ts';
 import { MessageHistory } from '../message-history.ts';
 import { trackReceivedState } from '../received-state.ts';
+import { trackCrashes } from '../snapshots.ts';
 import type { RaftContract } from '../types.ts';
 import { commitsAreSafe } from './commits.ts';
 import { durableBeforeReply, silentAfterFailedFsync, termsSurviveCrashes } from './durability.ts';
@@ -39,6 +40,7 @@ export function invariants({
     history.invariant,
     trackReceivedState(),
     trackContacts(),
+    trackCrashes,
     electionSafety(),
     statesMatchMessages(),
     termsOnlyGrow(),
