@@ -139,6 +139,17 @@ const variants: readonly Variant[] = [
       ),
     ],
   },
+  {
+    name: 'set-with-all',
+    what: 'The set has a member named `all`, as the register does.',
+    edit: [
+      {
+        file: 'set.ts',
+        find: 'SetLike<State<string>> {',
+        replace: 'SetLike<State<string>> {\n  all = new Map();',
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -58,7 +58,14 @@ export const outputFormatters: OutputFormattersOf<CrdtContract> = {
   applies: (value) => `hears of an edit; shows "${value.shows}"`,
 };
 
+/** In parts B and D, a submission may give these names to RPCs of its own. */
 export const messageFormatters: MessageFormattersOf<CrdtContract> = {
-  state: ({ kind, args }) => (kind === 'reply' ? '' : `the ${args.type}`),
-  edits: ({ kind, args }) => (kind === 'reply' ? '' : `${args.edits.length} edits`),
+  state({ kind, args, body }) {
+    if (!('known' in Object(args) && 'type' in args)) return JSON.stringify(body) ?? '';
+    return kind === 'reply' ? '' : `the ${args.type}`;
+  },
+  edits({ kind, args, body }) {
+    if (!Array.isArray(args?.edits)) return JSON.stringify(body) ?? '';
+    return kind === 'reply' ? '' : `${args.edits.length} edits`;
+  },
 };

@@ -76,8 +76,8 @@ interface Value {
   merge(state: unknown): void;
 }
 
-const readValue = (value: Value) =>
-  value.all === undefined ? value.value() : { value: value.value(), all: value.all() };
+const readValue = (type: TypeName, value: Value) =>
+  type === 'register' && value.all ? { value: value.value(), all: value.all() } : value.value();
 
 /** Applies the grader's operations to its CRDTs, and sends their states to other nodes. */
 class StateProgram {
@@ -101,7 +101,15 @@ class StateProgram {
     this.#knownIds.set(type, [...known, id]);
     const operation = (value as unknown as Record<string, (...args: unknown[]) => unknown>)[method];
     const answer = operation?.apply(value, args) ?? null;
-    this.#node.emit('did', { id, type, method, args, answer, known, shows: readValue(value) });
+    this.#node.emit('did', {
+      id,
+      type,
+      method,
+      args,
+      answer,
+      known,
+      shows: readValue(type, value),
+    });
   }
 
   send(type: TypeName, to: NodeId): void {
@@ -133,7 +141,7 @@ class StateProgram {
     const mergedIds = [...new Set([...(this.#knownIds.get(type) ?? []), ...known])];
     this.#knownIds.set(type, mergedIds);
     value.merge(state);
-    this.#node.emit('merged', { from, type, known: mergedIds, shows: readValue(value) });
+    this.#node.emit('merged', { from, type, known: mergedIds, shows: readValue(type, value) });
   }
 
   #crdtOf(type: TypeName): Value {
