@@ -250,6 +250,28 @@ const variants: readonly Variant[] = [
       },
     ],
   },
+  {
+    name: 'no-ties-one-stamp',
+    what: 'Lamport times end in the number of the node, so they never tie. The hybrid clock reuses its stamp object.',
+    edit: [
+      {
+        file: 'lamport.ts',
+        find: 'time: this.#time,',
+        replace: 'time: 1000 * this.#time + Number(this.#node.slice(1)),',
+      },
+      { file: 'lamport.ts', find: 'sent.time)', replace: 'Math.floor(sent.time / 1000))' },
+      {
+        file: 'hlc.ts',
+        find: '  readonly #maxOffsetMs: number;',
+        replace: '  readonly #maxOffsetMs: number;\n  readonly #stamp = {};',
+      },
+      {
+        file: 'hlc.ts',
+        find: '    return this.#last;',
+        replace: '    return Object.assign(this.#stamp, this.#last);',
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -95,8 +95,6 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       tickAll(cluster);
       drainMessages(cluster);
       const events = eventsOf(cluster) as ClockEvent<{ time: number }>[];
-      const times = new Set(events.map(({ stamp }) => stamp.time));
-      cluster.sometimes('two events had the same time', times.size < events.length);
       sortOnNodes(cluster, events);
     },
   },

@@ -128,9 +128,9 @@ class HlcProgram extends ClockProgram<HlcTimestamp> {
 
   /** Many events at once; only the last is reported, or the first stamp that does not ascend. */
   burst(count: number): void {
-    let last = this.clock.tick();
+    let last = { ...this.clock.tick() };
     for (let i = 1; i < count; i++) {
-      const next = this.clock.tick();
+      const next = { ...this.clock.tick() };
       if (!(compareHlc(last, next) < 0) || !(compareHlc(next, last) > 0)) {
         this.node.emit('notAscending', { first: last, second: next });
         return;
