@@ -278,4 +278,12 @@ export default defineMutants([
       },
     ],
   },
+  hunt('lone-surrogate', {
+    bug: 'The hunt puts half an emoji, which comes back as another text from any client.',
+    killedBy: 'B1',
+    find: 'let count = 0;',
+    replace: `await harness.invoke('n1', { kind: 'put', key: 'x', value: '😀'[0] });
+  await harness.invoke('n1', { kind: 'get', key: 'x' });
+  let count = 0;`,
+  }),
 ]);

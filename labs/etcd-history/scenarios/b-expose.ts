@@ -8,11 +8,13 @@ import { type Flaw, HarnessClient } from '../checks/harness-client.ts';
 import { History } from '../checks/history.ts';
 import { type Harness, OPERATIONS_MAX, type RegisterOperation } from '../contract.ts';
 
+/** UTF-8 cannot encode a lone surrogate, so etcd would store another text than the history has. */
+const isText = (value: unknown) => typeof value === 'string' && !/\p{Surrogate}/u.test(value);
+
 function isOperation(operation: RegisterOperation | undefined): boolean {
-  if (typeof operation?.key !== 'string' || operation.key === '') return false;
-  if (operation.kind === 'cas')
-    return typeof operation.from === 'string' && typeof operation.to === 'string';
-  return operation.kind === 'put' ? typeof operation.value === 'string' : operation.kind === 'get';
+  if (!operation?.key || !isText(operation.key)) return false;
+  if (operation.kind === 'cas') return isText(operation.from) && isText(operation.to);
+  return operation.kind === 'put' ? isText(operation.value) : operation.kind === 'get';
 }
 
 function createHarness(
@@ -28,7 +30,7 @@ function createHarness(
       const client = clientAt(node);
       if (!isOperation(operation))
         throw new Error(
-          `${JSON.stringify(operation)} is no get, put or cas of texts: see RegisterOperation`,
+          `${JSON.stringify(operation)} is no get, put or cas of well-formed texts: see RegisterOperation`,
         );
       if (history.operations.length >= OPERATIONS_MAX)
         throw new Error(`a hunt may ask for ${OPERATIONS_MAX} operations, and this is one more`);
