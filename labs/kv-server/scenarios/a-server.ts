@@ -44,7 +44,8 @@ export const serverScenarios: readonly Scenario<KvServerContract>[] = [
       const [a, b, unusualKey] = [
         randomName(cluster, 'a'),
         randomName(cluster, 'b'),
-        randomString(draw, 40),
+        // The prefix keeps it apart from the other keys of this scenario.
+        `key ${randomString(draw, 40)}`,
       ];
       const [x, y, longValue] = [workload.newValue(), workload.newValue(), randomString(draw, 100)];
       const noKey = { ok: false, error: 'no-key' } as const;
