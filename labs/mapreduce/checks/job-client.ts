@@ -97,6 +97,15 @@ export class JobClient {
     });
   }
 
+  /** The deadline counts only once nothing fails, so this removes the filter if the job is slow. */
+  expectDoneDespiteFilter(): void {
+    this.#cluster.runUntil(() => this.current === undefined, RECOVERY_DEADLINE.withinMs);
+    if (this.current === undefined) return;
+    this.#cluster.filter(undefined);
+    this.#cluster.note('messages are no longer lost or late');
+    this.expectDone();
+  }
+
   /** Describes how many tasks have finished, and which ones the coordinator reports as open. */
   #describeProgress({ job, digests }: SubmittedJob): string {
     const cluster = this.#cluster;

@@ -21,6 +21,8 @@ export function runNextJob(cluster: MapReduceCluster, duringJob: () => void): vo
  */
 export function expectTwoJobsDone(cluster: MapReduceCluster): void {
   if (submittedJobsOf(cluster).length === 0) return;
+  // The plan's last fault has only just begun.
+  cluster.run(500);
   const pausedWorkers = workersOf(cluster).filter((worker) => cluster.isPaused(worker));
   endAllFaults(cluster, pausedWorkers.slice(0, 2));
   jobClient(cluster).expectDone();

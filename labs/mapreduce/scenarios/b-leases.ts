@@ -136,7 +136,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       });
       cluster.note('three in ten replies are lost');
       jobs.submit({ words: defaultInputs(6), reduces: 4 });
-      jobs.expectDone();
+      jobs.expectDoneDespiteFilter();
     },
   },
   {

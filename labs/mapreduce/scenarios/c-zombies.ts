@@ -235,7 +235,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
       cluster.note('some of what workers tell the coordinator takes up to 5 s');
       for (let round = 0; round < 2; round++) {
         jobs.submit({ words: defaultInputs(12), reduces: 2 });
-        jobs.expectDone();
+        jobs.expectDoneDespiteFilter();
         cluster.run(cluster.draw.pick([100, MESSAGE_DELAY_MS_MAX]));
       }
       cluster.run(MESSAGE_DELAY_MS_MAX); // Give late outputs time to appear; `atomicOutputs` catches them.
