@@ -39,8 +39,13 @@ export default defineLab({
   hunts,
   outputFormatters,
   explain,
-  // The checkers are created before the first boot, so that they see every output.
-  prepare: (cluster) => void ('w1' in cluster.ids ? detectorChecker(cluster) : groupOf(cluster)),
+  // The checkers are created before the first boot, so that they see every output. They know only
+  // the faults that they inject, so they would misjudge a student's own scenario.
+  prepare(cluster, scenario) {
+    if (scenario?.bypassesWorkload) return;
+    if ('w1' in cluster.ids) detectorChecker(cluster);
+    else groupOf(cluster);
+  },
   diagnose,
   invariants: ({ nodes }) =>
     typeof nodes === 'object' && 'w' in nodes ? [] : [observeCrashes(), recordCalls()],
