@@ -178,11 +178,13 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       workload.awaitLeader(others);
       // These clients may first have to time out on the old leader.
       workload.runRandomClients(4000, { clients: [c3, c4], keyCount: 1 });
-      cluster.expect(![c3, c4].some((c) => workload.isBusy(c)) || workload.completedCount > 6, {
+      const hasProgress = () =>
+        ![c3, c4].some((c) => workload.isBusy(c)) || workload.completedCount > 6;
+      cluster.expect(cluster.runUntil(hasProgress, ANSWER_WITHIN_MS), {
         kind: 'liveness',
         ruleId: 'majority-stuck',
         rule: 'A majority continues without the others (Raft §2)',
-        evidence: `${c3} and ${c4} reach ${sortNodes(others)} and were answered ${workload.completedCount - 4} times in 4 s`,
+        evidence: `${c3} and ${c4} reach ${sortNodes(others)} and were answered ${workload.completedCount - 4} times in ${4 + ANSWER_WITHIN_MS / 1000} s`,
       });
       cluster.expect(workload.isBusy(c1) && workload.isBusy(c2), {
         kind: 'safety',

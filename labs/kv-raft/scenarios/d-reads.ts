@@ -249,11 +249,17 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
         const oldLeader = workload.awaitLeader();
         workload.appendAndWait(c1, x);
         cluster.pause(oldLeader);
-        workload.get(c1, x);
         const others = without(cluster.nodes, oldLeader);
+        // Otherwise the new leader's heartbeats would be ahead of the get in the queue.
+        cluster.cut(others, oldLeader);
         workload.awaitLeader(others);
         workload.appendAndWait(c2, x);
+        // A get that overlapped the append could return the old value.
+        cluster.run(1);
+        workload.get(c1, x);
+        cluster.run(30);
         cluster.resume(oldLeader);
+        cluster.heal();
         workload.settle();
       }
       runFinalChecks(cluster);
