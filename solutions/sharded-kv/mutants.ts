@@ -1570,4 +1570,16 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'cas-ignores-skew',
+    bug: 'A compare-and-set is not checked for clock skew.',
+    killedBy: 'E6',
+    edit: [
+      {
+        file: 'server.ts',
+        find: 'const isSkewed = ',
+        replace: "const isSkewed = operation.kind !== 'cas' && ",
+      },
+    ],
+  },
 ]);

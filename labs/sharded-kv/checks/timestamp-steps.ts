@@ -1,7 +1,7 @@
 /** Steps that the scenarios with timestamps share: clock offsets and the final checks. */
 
 import type { Cluster, NodeId } from 'faultlab';
-import { type GroupId, MAX_OFFSET_MS } from '../contract.ts';
+import { type GroupId, MAX_OFFSET_MS, shardOf } from '../contract.ts';
 import { observedState } from './observed-state.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import type { ShardedKvContract } from './types.ts';
@@ -69,4 +69,16 @@ export function runTimestampChecks(
   read(8);
   shardWorkload(cluster).failOverAllGroups(reader);
   read(2);
+}
+
+/** Lets p and q join, so that `fourKeys` span both under any assignment of shards. */
+export function joinWithKeysApart(cluster: Cluster<ShardedKvContract>): void {
+  const workload = shardWorkload(cluster);
+  const [keyP, , keyQ] = fourKeys(cluster);
+  workload.join('p', 'q');
+  const { shards } = observedState(cluster).latestConfig;
+  if (shards[shardOf(keyP)] !== shards[shardOf(keyQ)]) return;
+  workload.ensureOwner(keyP, 'p');
+  workload.ensureOwner(keyQ, 'q');
+  workload.expectSettled();
 }

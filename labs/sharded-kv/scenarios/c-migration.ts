@@ -358,6 +358,8 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       const shard = cluster.draw.pick(shardsOwnedBy(cluster, 'p'));
       workload.move(shard, 'q');
       runUntilConfig(cluster, 'q');
+      // Until p has the configuration, it may answer a client that has an older one.
+      runUntilConfig(cluster, 'p');
       workload.invoke(c2, { kind: 'get', key: keyIn(cluster, shard) });
       expectNoFlood(cluster, [c2], `shard ${shard} was on its way`);
       cluster.expect(workload.isBusy(c2), {

@@ -14,6 +14,7 @@ import {
 import { observedState, shardsOwnedBy } from '../checks/observed-state.ts';
 import { RANDOM, RANDOM_COSTLY, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
 import {
+  joinWithKeysApart,
   offsetGroupClocks,
   runTimestampChecks,
   SAFE_OFFSET_RATIO,
@@ -171,7 +172,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2 } = cluster.ids;
       const store = timestampWorkload(cluster);
       const keys = fourKeys(cluster);
-      shardWorkload(cluster).join('p', 'q');
+      joinWithKeysApart(cluster);
       const writeTimes: Timestamp[] = [];
       for (let round = 0; round < 3; round++)
         for (const key of keys) writeTimes.push(store.writeAndWait(c1, key));
@@ -243,7 +244,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const store = timestampWorkload(cluster);
       const keys = fourKeys(cluster);
-      shardWorkload(cluster).join('p', 'q');
+      joinWithKeysApart(cluster);
       skewClocks(cluster);
       for (let round = 0; round < 12; round++) {
         const [writer = '', reader = ''] = cluster.draw.shuffle(cluster.clients);
@@ -342,7 +343,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       const store = timestampWorkload(cluster);
       const workload = shardWorkload(cluster);
       const keys = fourKeys(cluster);
-      workload.join('p', 'q');
+      joinWithKeysApart(cluster);
       for (const key of keys) store.writeAndWait(c1, key);
       store.snapshot(c2, keys);
       store.wait(c2);
@@ -374,15 +375,14 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       // shard.
       const plainKeys = keysByGroup(cluster);
       const [keyP = '', keyQ = ''] = [plainKeys.keysP[0], plainKeys.keysQ[0]];
-      const [key, value] = [`${target === 'q' ? keyQ : keyP}2`, workload.newValue()];
-      workload.invoke(
-        c1,
-        caseOf<KeyOperation>(cluster, [
-          { kind: 'append', key, value },
-          { kind: 'put', key, value },
-          { kind: 'cas', key, from: '', to: value },
-        ]),
-      );
+      const [key, value] = [target === 'q' ? keyQ : keyP, workload.newValue()];
+      const writes: KeyOperation[] = [
+        { kind: 'append', key: `${key}2`, value },
+        { kind: 'put', key: `${key}3`, value },
+        { kind: 'cas', key: `${key}4`, from: '', to: value },
+      ];
+      for (const [i, client] of [c1, c2, c3].entries())
+        workload.invoke(client, caseOf({ seed: cluster.seed + i }, writes));
       cluster.run(500);
       cluster.jumpClock(skewedNode, -offsetMs);
       workload.settle();
