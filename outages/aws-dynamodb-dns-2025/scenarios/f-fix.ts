@@ -81,6 +81,8 @@ function stallManyTimes(
       controlPlane.stallUntil(enactor, controlPlane.newestPlan, generations, extraMs);
     });
     cluster.run(STALL_MS);
+    // A stall that began late must end first, as the contract keeps another enactor running.
+    cluster.runUntil(() => !cluster.isPaused(enactor), STALL_MS);
   }
 }
 
