@@ -187,9 +187,14 @@ export class Regions {
 
   /** The databases that run, but lack more than `maxLag` of the primary's writes. */
   laggingDatabases(maxLag: number): readonly string[] {
-    const primaryLogLength = this.#writesOf(this.primary).length;
+    const primaryWrites = this.#writesOf(this.primary);
+    // A diverged log can be as long as the primary's.
+    const lagOf = (name: string) => {
+      const writes = new Set(this.#writesOf(name));
+      return primaryWrites.filter((write) => !writes.has(write)).length;
+    };
     return [...this.east, ...this.west].filter(
-      (name) => this.#cluster.isUp(name) && this.#writesOf(name).length < primaryLogLength - maxLag,
+      (name) => this.#cluster.isUp(name) && lagOf(name) > maxLag,
     );
   }
 
