@@ -6,6 +6,7 @@
 import type { Cluster } from 'faultlab';
 import {
   crashQueryingServers,
+  expectCacheFilled,
   expectFewQueries,
   restartServers,
   waitForDatabase,
@@ -94,9 +95,11 @@ export function refillsCache(cluster: Cluster<CacheRepairContract>): void {
   site.corruptCache();
   site.publishValid({ inCache: false });
   cluster.run(OBSERVE_AFTER_MS);
+  expectCacheFilled(cluster);
   site.stopCache(2000);
   site.publishValid({ inCache: false });
   cluster.run(OBSERVE_AFTER_MS);
+  expectCacheFilled(cluster);
   publishAndCorrect(cluster, site, {});
 }
 
