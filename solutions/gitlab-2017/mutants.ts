@@ -407,4 +407,16 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'path-with-empty-problem',
+    bug: 'A backup that has failed returns its path, with an empty problem.',
+    killedBy: 'F2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'return { problem: (error as Error).message };',
+        replace: "return { path, problem: '' };",
+      },
+    ],
+  },
 ]);

@@ -23,7 +23,8 @@ export async function callResync(ctx: ScenarioContext, name: string): Promise<Re
     evidence: `resync of ${name} returned ${JSON.stringify(result) ?? 'undefined'}`,
     lookAt: 'was it rebuilt, or is it as it was?',
   });
-  return result as Resync;
+  // Callers ask which key is present, so a result must not have both.
+  return done === true ? { done } : { refused: String(refused) };
 }
 
 /** Keeps the standby stopped or partitioned until the WAL that it needs has been recycled. */

@@ -26,7 +26,8 @@ async function callBackup(ctx: ScenarioContext): Promise<Backup> {
     evidence: `backup returned ${JSON.stringify(result) ?? 'undefined'}; the archive is ${ctx.cluster.archiveDir}`,
     lookAt: 'is there a backup, and where?',
   });
-  return result as Backup;
+  // Callers ask which key is present, so a result must not have both.
+  return isPath && !problem ? { path } : { problem: String(problem) };
 }
 
 /** Makes a complete backup impossible while the server keeps answering, and describes the fault. */

@@ -40,12 +40,16 @@ const failedCopy: ServerScenario = {
         () => true,
         () => true,
       );
-      await ctx.eventually(async () => (await isCopying()) || (await isSettled(finished)), {
-        ruleId: 'nothing-copied',
-        rule: 'A standby that has fallen too far behind is rebuilt (handout, The contract)',
-        evidence: () => 'no base backup of n1 was begun',
-        lookAt: 'what can a standby start from when nobody has its WAL?',
-      });
+      await ctx.eventually(
+        async () => (await isCopying()) || (await isSettled(finished)),
+        {
+          ruleId: 'nothing-copied',
+          rule: 'A standby that has fallen too far behind is rebuilt (handout, The contract)',
+          evidence: () => 'no base backup of n1 was begun',
+          lookAt: 'what can a standby start from when nobody has its WAL?',
+        },
+        { withinMs: 60_000 },
+      );
       await workload.stop();
       await primary.crash();
       ctx.note('n1 is down in the middle of the base backup');
