@@ -3,11 +3,11 @@
  * is rejected with its file, its line and advice on what to use instead. This file does no I/O of
  * its own, so that a web page can use it too.
  */
-import { dirname, extname, join, relative, resolve, sep } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import type { BuildFailure, build, Message, Plugin } from 'esbuild';
 import type { BuildProblem } from '../results/report.ts';
-import { FILE_NAME_RULE, isAllowedPath } from './file-names.ts';
 import { applyEdit, BUNDLE_NAME, type LoadedBundle, type LoadOptions } from './loaded-bundle.ts';
+import { resolveImport, sourceOf } from './resolve-import.ts';
 import { withStepCounting } from './step-counting.ts';
 
 export type CompileResult =
@@ -67,29 +67,11 @@ function importGuard(options: LoadOptions, { isFile, read, onRead }: Toolchain):
           const text = `cannot import ${JSON.stringify(request.path)}`;
           return { errors: [{ text, detail: adviceFor(request.path, api) }] };
         }
-        const literalPath = resolve(request.resolveDir, request.path);
-        let path = literalPath;
-        if (path.endsWith('.js')) path = `${path.slice(0, -3)}.ts`;
-        if (extname(path) === '') path = `${path}.ts`;
-        const relativePath = relative(root, path);
-        const usedLabPath = resolveInUsedLab(options, relativePath);
-        if (usedLabPath !== undefined)
-          return isFile(usedLabPath) ? { path } : missingFileError(request.path);
-        if (relativePath.startsWith('..') || relativePath.includes(`node_modules${sep}`)) {
-          const text = `cannot import ${JSON.stringify(request.path)}: it lies outside the submission`;
-          return {
-            errors: [{ text, detail: 'A node may import its own files and faultlab/node.' }],
-          };
-        }
-        if (isFile(options.given[relativePath.split(sep).join('/')] ?? path)) return { path };
-        return isFile(literalPath)
-          ? notTypeScriptError(request.path)
-          : missingFileError(request.path);
+        return resolveImport(request, options, isFile);
       });
       plugin.onLoad({ filter: /.*/ }, (request) => {
         const name = relative(root, request.path).split(sep).join('/');
-        const usedLabPath = resolveInUsedLab(options, name);
-        const source = usedLabPath ?? options.given[name] ?? request.path;
+        const source = sourceOf(name, options)?.path ?? request.path;
         // Normalize line endings so that edits match. This does not change what the code means.
         let contents = read(source).replaceAll('\r\n', '\n');
         for (const edit of options.edits ?? []) {
@@ -107,41 +89,6 @@ function importGuard(options: LoadOptions, { isFile, read, onRead }: Toolchain):
 function freezeStatementsFor(text: string): string {
   const classes = text.matchAll(/^(?:export )?(?:default )?(?:abstract )?class ([A-Z]\w*)/gm);
   return [...classes].map(([, name]) => `\nObject.freeze(${name}.prototype);`).join('');
-}
-
-const TYPESCRIPT_ONLY_ADVICE =
-  'Code is taken in only from files whose names end in .ts. JavaScript is valid there: rename the file.';
-
-const notTypeScriptError = (name: string) => ({
-  errors: [
-    {
-      text: `cannot import ${JSON.stringify(name)}: it is not a .ts file`,
-      detail: TYPESCRIPT_ONLY_ADVICE,
-    },
-  ],
-});
-
-function missingFileError(name: string) {
-  const text = `there is no file ${JSON.stringify(name)}`;
-  return { errors: [{ text, detail: adviceForMissingFile(name) }] };
-}
-
-/** A file may be missing only in the copy that is graded, which leaves some files out. */
-function adviceForMissingFile(name: string): string {
-  if (!isAllowedPath(name)) return `Grading takes in no file of such a name. ${FILE_NAME_RULE}`;
-  const submitAllAdvice = 'Hand in all files; lab diff shows which ones you have removed.';
-  return ['', '.ts'].includes(extname(name))
-    ? submitAllAdvice
-    : `${TYPESCRIPT_ONLY_ADVICE} ${submitAllAdvice}`;
-}
-
-/** Resolves an import from another lab, such as `../raft/raft.ts`, if `uses` allows that lab. */
-function resolveInUsedLab({ uses = {} }: LoadOptions, name: string): string | undefined {
-  const [firstSegment, slug = '', ...rest] = name.split(sep).join('/').split('/');
-  const usedLab = firstSegment === '..' && Object.hasOwn(uses, slug) ? uses[slug] : undefined;
-  const file = rest.join('/');
-  if (usedLab === undefined || file.startsWith('..')) return undefined;
-  return usedLab.given[file] ?? join(usedLab.folder, file);
 }
 
 /** Messages of esbuild that are reworded for the author of a node. */

@@ -7,10 +7,12 @@
 import { createHash } from 'node:crypto';
 import { type Dirent, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
-import { FILE_NAME_RULE, isAllowedName } from '../bundler/file-names.ts';
+import { FILE_NAME_RULE, isAllowedName, isIgnored } from '../bundler/file-names.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { entriesIn, firstLinkIn, readUntrusted } from './read.ts';
+
+export { isIgnored };
 
 export const LIMITS = {
   files: 200,
@@ -28,20 +30,6 @@ export const isSource = (name: string) => SOURCE_EXTENSIONS.has(extname(name));
 const DOCUMENT_EXTENSIONS = new Set(['.json', '.md']);
 export const hasSupportedExtension = (name: string) =>
   isSource(name) || DOCUMENT_EXTENSIONS.has(extname(name));
-/** Files of tools and operating systems. Nearly every folder has some, so they are not reported. */
-const IGNORED_NAMES = new Set([
-  'node_modules',
-  'dist',
-  'package.json',
-  'package-lock.json',
-  'tsconfig.json',
-  'go.mod',
-  '__MACOSX',
-  'Thumbs.db',
-  'desktop.ini',
-]);
-/** Whether a file is skipped silently, because nobody submits it on purpose. */
-export const isIgnored = (name: string) => name.startsWith('.') || IGNORED_NAMES.has(name);
 
 export interface SkippedFile {
   /** The path relative to the submission, sanitised for display. */

@@ -1,0 +1,81 @@
+/**
+ * Resolves the relative imports of a submission. A file that grading would not copy is refused, so
+ * that a folder builds only if its copy does.
+ */
+import { extname, join, relative, resolve, sep } from 'node:path';
+import type { OnResolveArgs, OnResolveResult } from 'esbuild';
+import { adviceForSkippedPath } from './file-names.ts';
+import type { LoadOptions } from './loaded-bundle.ts';
+
+const TYPESCRIPT_ONLY_ADVICE =
+  'Code is taken in only from files whose names end in .ts. JavaScript is valid there: rename the file.';
+const SUBMIT_ALL_ADVICE = 'Hand in all files; lab diff shows which ones you have removed.';
+
+interface Source {
+  /** The path relative to the submission, with `/`. */
+  readonly name: string;
+  /** The file to read. */
+  readonly path: string;
+  readonly isGiven: boolean;
+}
+
+export function resolveImport(
+  request: Pick<OnResolveArgs, 'path' | 'resolveDir'>,
+  options: LoadOptions,
+  isFile: (path: string) => boolean,
+): OnResolveResult {
+  const root = resolve(options.folder);
+  const sourceAt = (path: string) => sourceOf(relative(root, path).split(sep).join('/'), options);
+  const quotedPath = JSON.stringify(request.path);
+  const refuse = (reason: string, advice: string) =>
+    errorOf(`cannot import ${quotedPath}: ${reason}`, advice);
+
+  const literalPath = resolve(request.resolveDir, request.path);
+  const path =
+    extname(literalPath) === '' ? `${literalPath}.ts` : literalPath.replace(/\.js$/, '.ts');
+  const candidates = [path, literalPath].flatMap((path) => sourceAt(path) ?? []);
+  const [firstCandidate] = candidates;
+  if (firstCandidate === undefined)
+    return refuse(
+      'it lies outside the submission',
+      'A node may import its own files and faultlab/node.',
+    );
+  const source = candidates.find(({ path }) => isFile(path));
+  if (source === undefined)
+    return errorOf(
+      `there is no file ${quotedPath}`,
+      adviceForMissingFile(firstCandidate.name, request.path),
+    );
+  if (!source.isGiven) {
+    if (!source.name.endsWith('.ts')) return refuse('it is not a .ts file', TYPESCRIPT_ONLY_ADVICE);
+    const advice = adviceForSkippedPath(source.name);
+    if (advice !== undefined) return refuse('it would not be graded', advice);
+  }
+  return { path: join(root, source.name) };
+}
+
+/**
+ * Locates a file of the submission, or of a lab that it uses, such as `../raft/raft.ts`. Returns
+ * undefined for any other path. The file need not exist.
+ */
+export function sourceOf(name: string, options: LoadOptions): Source | undefined {
+  const { uses = {} } = options;
+  const [firstSegment, slug = '', ...rest] = name.split('/');
+  const usedLab = firstSegment === '..' && Object.hasOwn(uses, slug) ? uses[slug] : undefined;
+  const file = usedLab ? rest.join('/') : name;
+  if (file.startsWith('..') || file.includes('node_modules/')) return undefined;
+  const { folder, given } = usedLab ?? options;
+  const givenPath = Object.hasOwn(given, file) ? given[file] : undefined;
+  return { name, path: givenPath ?? join(resolve(folder), file), isGiven: givenPath !== undefined };
+}
+
+const errorOf = (text: string, detail: string) => ({ errors: [{ text, detail }] });
+
+/** A file may be missing only in the copy that is graded, which leaves some files out. */
+function adviceForMissingFile(name: string, importPath: string): string {
+  const isOtherLanguage = !['', '.ts'].includes(extname(importPath));
+  return (
+    adviceForSkippedPath(name) ??
+    (isOtherLanguage ? `${TYPESCRIPT_ONLY_ADVICE} ${SUBMIT_ALL_ADVICE}` : SUBMIT_ALL_ADVICE)
+  );
+}

@@ -1,0 +1,51 @@
+/** `lab test` bundles a folder, and `lab grade` a copy of it. Both must accept the same imports. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { FILE_NAME_RULE } from '../bundler/file-names.ts';
+import { load } from '../bundler/loader.ts';
+import { collectFiles } from './collect.ts';
+import { withTempFolder } from './temp-folder.ts';
+
+describe.each([
+  ['the lab', 'own', '.'],
+  ['a used lab', 'used', '../used'],
+])('an import from %s', (_, slug, prefix) => {
+  /** Expects the text in the bundle or in the advice, for the folder and for its copy. */
+  const expectFromBoth = (path: string, files: string[], text: string, givenName?: string) =>
+    withTempFolder(async (tempDir) => {
+      const [work, copy] = [join(tempDir, 'work'), join(tempDir, 'copy')];
+      const write = (name: string, source: string) => {
+        mkdirSync(dirname(join(work, name)), { recursive: true });
+        writeFileSync(join(work, name), source);
+      };
+      write('own/node.ts', `export { x } from '${prefix}/${path}';`);
+      for (const name of files) write(`${slug}/${name}`, `export const x = 'loaded ${name}';`);
+      collectFiles(work, copy);
+      const given = givenName ? { [givenName]: join(work, slug, givenName) } : {};
+      for (const root of [work, copy]) {
+        const uses = { used: { folder: join(root, 'used'), given } };
+        const result = await load({ folder: join(root, 'own'), entry: 'node.ts', given, uses });
+        expect('loaded' in result ? result.loaded.code : result.problems[0]?.advice).toContain(
+          text,
+        );
+      }
+    });
+
+  test.each(['_util.ts', '_lib/a.ts', 'dist.ts'])('%s is accepted', (name) =>
+    expectFromBoth(name, [name], `loaded ${name}`),
+  );
+
+  test.each([
+    ['util.js', 'rename the file'],
+    ['util.mjs', 'rename the file'],
+    ['util.mts', 'rename the file'],
+    ['util.tsx', 'rename the file'],
+    ['my log.ts', FILE_NAME_RULE],
+    ['.util.ts', FILE_NAME_RULE],
+    ['dist/a.ts', 'leaves out "dist"'],
+  ])('%s is refused', (name, advice) => expectFromBoth(name, [name], advice));
+
+  test('a given file may have any name', () =>
+    expectFromBoth('dist/a.mjs', ['dist/a.mjs'], 'loaded dist/a.mjs', 'dist/a.mjs'));
+});
