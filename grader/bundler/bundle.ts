@@ -3,7 +3,7 @@
  * `compile.ts` has the rules.
  */
 import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import vm from 'node:vm';
 import { type BuildFailure, build, transform } from 'esbuild';
 import type { BuildProblem } from '../results/report.ts';
@@ -22,7 +22,7 @@ const CODE_CHARS_MAX = 16 * 1024 * 1024;
 
 const TOOLCHAIN: Toolchain = {
   build,
-  isFile: (path) => statSync(path, { throwIfNoEntry: false })?.isFile() ?? false,
+  isFile: (path) => existsSync(path) && statSync(path).isFile(),
   read: (path) => readFileSync(path, 'utf8'),
 };
 

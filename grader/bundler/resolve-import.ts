@@ -2,7 +2,7 @@
  * Resolves the relative imports of a submission. A file that grading would not copy is refused, so
  * that a folder builds only if its copy does.
  */
-import { extname, join, relative, resolve, sep } from 'node:path';
+import { join, relative, resolve, sep } from 'node:path';
 import type { OnResolveArgs, OnResolveResult } from 'esbuild';
 import { adviceForSkippedPath } from './file-names.ts';
 import type { LoadOptions } from './loaded-bundle.ts';
@@ -10,6 +10,8 @@ import type { LoadOptions } from './loaded-bundle.ts';
 const TYPESCRIPT_ONLY_ADVICE =
   'Code is taken in only from files whose names end in .ts. JavaScript is valid there: rename the file.';
 const SUBMIT_ALL_ADVICE = 'Hand in all files; lab diff shows which ones you have removed.';
+
+type ImportRequest = Pick<OnResolveArgs, 'path' | 'resolveDir'>;
 
 interface Source {
   /** The path relative to the submission, with `/`. */
@@ -20,7 +22,7 @@ interface Source {
 }
 
 export function resolveImport(
-  request: Pick<OnResolveArgs, 'path' | 'resolveDir'>,
+  request: ImportRequest,
   options: LoadOptions,
   isFile: (path: string) => boolean,
 ): OnResolveResult {
@@ -30,17 +32,16 @@ export function resolveImport(
   const refuse = (reason: string, advice: string) =>
     errorOf(`cannot import ${quotedPath}: ${reason}`, advice);
 
-  const literalPath = resolve(request.resolveDir, request.path);
-  const path =
-    extname(literalPath) === '' ? `${literalPath}.ts` : literalPath.replace(/\.js$/, '.ts');
-  const candidates = [path, literalPath].flatMap((path) => sourceAt(path) ?? []);
+  const candidates = candidatePaths(request).flatMap((path) => sourceAt(path) ?? []);
   const [firstCandidate] = candidates;
   if (firstCandidate === undefined)
     return refuse(
       'it lies outside the submission',
       'A node may import its own files and faultlab/node.',
     );
-  const source = candidates.find(({ path }) => isFile(path));
+  const files = candidates.filter(({ path }) => isFile(path));
+  // A student's `log.ts` must not replace a given `log/index.ts`.
+  const source = files.find(({ isGiven }) => isGiven) ?? files[0];
   if (source === undefined)
     return errorOf(
       `there is no file ${quotedPath}`,
@@ -52,6 +53,14 @@ export function resolveImport(
     if (advice !== undefined) return refuse('it would not be graded', advice);
   }
   return { path: join(root, source.name) };
+}
+
+/** The files that an import may mean, in the order of TypeScript's `moduleResolution: bundler`. */
+function candidatePaths(request: ImportRequest): readonly string[] {
+  const path = resolve(request.resolveDir, request.path);
+  const indexPath = join(path, 'index.ts');
+  const isFolder = /(^|\/)\.{0,2}$/.test(request.path);
+  return isFolder ? [indexPath] : [`${path.replace(/\.[jt]s$/, '')}.ts`, indexPath, path];
 }
 
 /**
@@ -73,7 +82,7 @@ const errorOf = (text: string, detail: string) => ({ errors: [{ text, detail }] 
 
 /** A file may be missing only in the copy that is graded, which leaves some files out. */
 function adviceForMissingFile(name: string, importPath: string): string {
-  const isOtherLanguage = !['', '.ts'].includes(extname(importPath));
+  const isOtherLanguage = /\.([cm]?js|[cm]ts|[jt]sx|json)$/.test(importPath);
   return (
     adviceForSkippedPath(name) ??
     (isOtherLanguage ? `${TYPESCRIPT_ONLY_ADVICE} ${SUBMIT_ALL_ADVICE}` : SUBMIT_ALL_ADVICE)

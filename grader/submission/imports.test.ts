@@ -46,6 +46,24 @@ describe.each([
     ['dist/a.ts', 'leaves out "dist"'],
   ])('%s is refused', (name, advice) => expectFromBoth(name, [name], advice));
 
+  test.each([
+    ['raft.types', ['raft.types.ts']],
+    ['log', ['log/index.ts']],
+    ['log.v2', ['log.v2/index.ts']],
+    ['log', ['log.ts', 'log/index.ts']],
+    ['log', ['log.ts', 'log']],
+    ['log.js', ['log.ts', 'log.js']],
+    ['log/', ['log/index.ts', 'log.ts']],
+    ['log/..', ['index.ts']],
+    ['constructor', ['constructor/index.ts']],
+  ])('%s is the first of %j', (path, files) => expectFromBoth(path, files, `loaded ${files[0]}`));
+
+  test('a file in place of a folder gets advice', () =>
+    expectFromBoth('log/wal', ['log'], 'Hand in all files'));
+
+  test('a given file cannot be shadowed', () =>
+    expectFromBoth('log', ['log.ts', 'log/index.ts'], 'loaded log/index.ts', 'log/index.ts'));
+
   test('a given file may have any name', () =>
     expectFromBoth('dist/a.mjs', ['dist/a.mjs'], 'loaded dist/a.mjs', 'dist/a.mjs'));
 });
