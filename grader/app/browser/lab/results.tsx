@@ -38,8 +38,7 @@ export function Results({ lab, content, session, isConnected }: ResultsProps) {
   // Notices appear above the scenario list, which may be scrolled far down.
   const body = useRef<HTMLDivElement>(null);
   const hasNotice = problems.length > 0 || error !== undefined;
-  const isFinished =
-    outcome?.report.verdict === 'passed' && session.fullReport.value?.verdict === 'passed';
+  const isFinished = session.isFinished.value;
   useEffect(() => {
     if (hasNotice || isFinished || tab === 'Questions') body.current?.scrollTo(0, 0);
   }, [hasNotice, isFinished, tab]);

@@ -85,3 +85,21 @@ test('a failure unfolds while the test runs, but never in place of the studentâ€
   await session.test();
   expect([...selections, session.selected.value]).toEqual([undefined, 'A2', 'A2', 'A1']);
 });
+
+test('a lab is finished only if every scenario has passed since the last edit', async () => {
+  const { session, test } = openSession();
+  const isFinishedAfter = async (id: string, verdict: Verdict) => {
+    test.mockResolvedValueOnce(outcomeOf({ [id]: verdict }));
+    await session.test(id);
+    return session.isFinished.value;
+  };
+  test.mockResolvedValueOnce(outcomeOf({ A1: 'passed', A2: 'passed' }));
+  await session.test();
+  expect(session.isFinished.value).toBe(true);
+  session.markEdited();
+  expect(await isFinishedAfter('A2', 'failed')).toBe(false);
+  expect(await isFinishedAfter('A1', 'passed')).toBe(false);
+  session.markEdited();
+  expect(await isFinishedAfter('A2', 'passed')).toBe(false);
+  expect(await isFinishedAfter('A1', 'passed')).toBe(true);
+});

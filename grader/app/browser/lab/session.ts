@@ -3,7 +3,7 @@
  * the failing scenario first, and all scenarios once that one passes. A new test cancels the
  * previous one.
  */
-import { batch, signal } from '@preact/signals';
+import { batch, computed, signal } from '@preact/signals';
 import type { GradingProgress } from '../../../grading/options.ts';
 import { type Report, type ScenarioResult, scenariosIn } from '../../../results/report.ts';
 import type { Backend, TestOutcome } from '../../backend.ts';
@@ -43,6 +43,15 @@ export class LabSession {
    * The last report on all scenarios. Partial reports lack blocked parts and points for answers.
    */
   readonly fullReport = signal<Report | undefined>(undefined);
+  /** Whether all scenarios pass with the current code. */
+  readonly isFinished = computed(
+    () =>
+      this.lastOutcome.value?.report.verdict === 'passed' &&
+      this.fullReport.value?.verdict === 'passed' &&
+      [...this.results.value.values()].every(
+        ({ verdict, revision }) => verdict === 'passed' && revision === this.revision.value,
+      ),
+  );
   /** The scenario whose details are shown. */
   readonly selected = signal<string | undefined>(undefined);
   readonly #options: SessionOptions;
