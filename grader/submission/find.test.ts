@@ -14,6 +14,7 @@ import { course } from '../lab/catalog.ts';
 import type { Lab } from '../lab/lab.ts';
 import { labFolder, ROOT } from '../os/paths.ts';
 import { findSubmissions } from './find.ts';
+import { editableFiles } from './skeleton.ts';
 
 const labs = await Promise.all(course.map((entry) => entry.load()));
 const labOf = (slug: string) => labs.find((lab) => lab.slug === slug) as Lab;
@@ -127,4 +128,13 @@ test('the folder that somebody names may be a link', () => {
   symlinkSync(join(tempDir, 'ada'), join(tempDir, 'latest'));
   const search = findSubmissions(join(tempDir, 'latest'), labs);
   expect(search).toMatchObject({ submissions: [{ folder: join(tempDir, 'ada/raft') }] });
+});
+
+test.each(labs.map(({ slug }) => slug))('any one file to edit is enough in a folder %s', (slug) => {
+  for (const name of editableFiles(labOf(slug))) {
+    writeFile(`${slug}/${name}`);
+    expect(searchSummary(slug), name).toBe(`${slug} in ${slug}`);
+    expect(searchSummary(), name).toBe(`${slug} in ${slug}`);
+    rmSync(studentPath(slug), { recursive: true });
+  }
 });

@@ -177,12 +177,12 @@ function dependsOnCourse(folder: string): boolean {
 function identifyLabs(folder: string, labs: readonly Lab[]): readonly Lab[] {
   const labsMatchingName = labs.filter((lab) => lab.slug === basename(folder));
   if (lstatSync(folder).isSymbolicLink()) return labsMatchingName;
-  const names = new Set((entriesIn(folder) ?? []).map(({ name }) => name));
+  const children = entriesIn(folder) ?? [];
+  if (labsMatchingName.some((lab) => containsLab(folder, children, lab))) return labsMatchingName;
+  const names = new Set(children.map(({ name }) => name));
   const labsMatchingEntry = labs.filter((lab) => entryFilesOf(lab).some((name) => names.has(name)));
   if (labsMatchingEntry.length === 0) return labsMatchingName;
   if (labsMatchingEntry.length === 1) return labsMatchingEntry;
-  if (labsMatchingName.length === 1 && labsMatchingEntry.includes(labsMatchingName[0] as Lab))
-    return labsMatchingName;
   const submittedFiles = new Map<string, string>();
   for (const name of new Set(labsMatchingEntry.flatMap((lab) => [...starterFilesOf(lab).keys()]))) {
     const readResult = readUntrusted(folder, name, LIMITS.fileBytes);
