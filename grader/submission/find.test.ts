@@ -138,3 +138,31 @@ test.each(labs.map(({ slug }) => slug))('any one file to edit is enough in a fol
     rmSync(studentPath(slug), { recursive: true });
   }
 });
+
+test.each([
+  ['raft.ts', 'raft'],
+  ['store.ts', undefined],
+  ['work/raft.ts', 'raft'],
+  ['work/store.ts', undefined],
+])('a stray %s does not hide work/raft, and a note names it', (name, slug) => {
+  writeFile('work/raft/raft.ts');
+  writeFile(name);
+  expect(findSubmissions(studentPath('.'), labs, slug ? labOf(slug) : undefined)).toMatchObject({
+    submissions: [
+      { folder: studentPath('work/raft'), notes: [`work/raft was graded, not ${name}.`] },
+    ],
+  });
+});
+
+test('a work/ that is empty, a link or inside work/raft does not displace the lab beside it', () => {
+  writeFile('raft.ts');
+  mkdirSync(studentPath('work/raft'), { recursive: true });
+  expect(searchSummary('raft')).toBe('raft in .');
+  writeFile('work/raft/raft.ts');
+  writeFile('work/raft/work/raft/raft.ts');
+  expect(searchSummary()).toBe('raft in work/raft');
+  rmSync(studentPath('work'), { recursive: true });
+  writeFile('../bob/raft/raft.ts');
+  symlinkSync(join(tempDir, 'bob'), studentPath('work'));
+  expect(searchSummary('raft')).toBe('raft in .');
+});

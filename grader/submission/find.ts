@@ -5,10 +5,12 @@
  */
 
 import { type Dirent, lstatSync, readFileSync, realpathSync } from 'node:fs';
-import { basename, join, posix, relative, sep } from 'node:path';
+import { basename, dirname, join, posix, relative, sep } from 'node:path';
 import type { Lab } from '../lab/lab.ts';
 import { entryFilesOf } from '../languages/language.ts';
 import { givenFile } from '../os/paths.ts';
+import { sanitizeLine } from '../results/sanitize.ts';
+import { abbreviateList } from './abbreviate.ts';
 import { isIgnored, LIMITS } from './collect.ts';
 import { entriesIn, readUntrusted } from './read.ts';
 import { editableFiles, skeletonFile } from './skeleton.ts';
@@ -57,7 +59,10 @@ export function findSubmissions(
   requestedLab?: Lab,
 ): SubmissionSearch {
   const root = realpathSync(folder);
-  const { labFolders, ...contents } = findLabFolders(root, requestedLab ? [requestedLab] : labs);
+  const { labFolders, strayFiles, ...contents } = findLabFolders(
+    root,
+    requestedLab ? [requestedLab] : labs,
+  );
   const submissions: Submission[] = [];
   const otherLabFolders: { path: string; labs: readonly string[] }[] = [];
   for (const labFolderPath of labFolders) {
@@ -88,7 +93,22 @@ export function findSubmissions(
     if (duplicates.length > 1) return { type: 'duplicate', lab: lab.slug, folders };
   }
   const sortedSubmissions = submissions.sort((a, b) => labs.indexOf(a.lab) - labs.indexOf(b.lab));
-  return { type: 'found', submissions: sortedSubmissions };
+  return {
+    type: 'found',
+    submissions: sortedSubmissions.map((submission) =>
+      withStrayFilesNote(submission, root, strayFiles),
+    ),
+  };
+}
+
+function withStrayFilesNote(
+  submission: Submission,
+  root: string,
+  strayFiles: readonly string[],
+): Submission {
+  if (strayFiles.length === 0) return submission;
+  const note = `${relativePath(root, submission.folder)} was graded, not ${abbreviateList(strayFiles)}.`;
+  return { ...submission, notes: [sanitizeLine(note)] };
 }
 
 /**
@@ -125,6 +145,7 @@ const relativePath = (root: string, folder: string) =>
 function findLabFolders(root: string, labs: readonly Lab[]) {
   const slugs = new Set(labs.map((lab) => lab.slug));
   const labFolders: string[] = [];
+  const strayFiles: string[] = [];
   const files: string[] = [];
   const links: string[] = [];
   let level = [root];
@@ -135,10 +156,12 @@ function findLabFolders(root: string, labs: readonly Lab[]) {
     for (const folder of level) {
       if (++visitedCount > FOLDERS_MAX) break;
       const children = (entriesIn(folder) ?? []).filter(({ name }) => !isIgnored(name));
-      if (labs.some((lab) => containsLab(folder, children, lab))) {
+      const labFiles = new Set(labs.flatMap((lab) => labFilesIn(folder, children, lab)));
+      if (labFiles.size > 0 && !hasLabInWork(folder, children, labs)) {
         labFolders.push(folder);
         continue;
       }
+      for (const { name } of labFiles) strayFiles.push(relativePath(root, join(folder, name)));
       const names = new Set(children.map(({ name }) => name));
       // In a copy of the whole course, `labs/` is ours and the student's work is in `work/`.
       const isCourse = names.has('labs') && names.has('grader');
@@ -156,16 +179,34 @@ function findLabFolders(root: string, labs: readonly Lab[]) {
     }
     level = next;
   }
-  return { labFolders, files, links, ...(isWorkspace ? { isWorkspace } : {}) };
+  return { labFolders, strayFiles, files, links, ...(isWorkspace ? { isWorkspace } : {}) };
 }
 
-/** A folder holds a lab if it has the entry file, or has the lab's name and any file to edit. */
-function containsLab(folder: string, children: readonly Dirent[], lab: Lab): boolean {
+/** Whether a folder is or has a `work/` with a lab's folder, which counts before loose files. */
+function hasLabInWork(folder: string, children: readonly Dirent[], labs: readonly Lab[]): boolean {
+  if (basename(dirname(folder)) === 'work' && isNamedAfterLab(folder, labs)) return false;
+  const hasWork = children.some((entry) => entry.name === 'work' && entry.isDirectory());
+  if (!hasWork && basename(folder) !== 'work') return false;
+  const work = hasWork ? join(folder, 'work') : folder;
+  return (entriesIn(work) ?? []).some((entry) => {
+    const lab = labs.find(({ slug }) => slug === entry.name);
+    const path = join(work, entry.name);
+    return (
+      lab !== undefined && entry.isDirectory() && containsLab(path, entriesIn(path) ?? [], lab)
+    );
+  });
+}
+
+const containsLab = (folder: string, children: readonly Dirent[], lab: Lab) =>
+  labFilesIn(folder, children, lab).length > 0;
+
+/** The files that mark a lab: its entry file, or any file to edit in a folder with its name. */
+function labFilesIn(folder: string, children: readonly Dirent[], lab: Lab): readonly Dirent[] {
   const names = [
     ...entryFilesOf(lab),
     ...(lab.slug === basename(folder) ? editableFiles(lab) : []),
   ];
-  return children.some((entry) => names.includes(entry.name) && !entry.isDirectory());
+  return children.filter((entry) => names.includes(entry.name) && !entry.isDirectory());
 }
 
 function dependsOnCourse(folder: string): boolean {
