@@ -10,7 +10,7 @@ import { withTempFolder } from './temp-folder.ts';
 describe.each([
   ['the lab', 'own', '.'],
   ['a used lab', 'used', '../used'],
-])('an import from %s', (_, slug, prefix) => {
+])('an import from %s', { tags: ['long'] }, (_, slug, prefix) => {
   /** Expects the text in the bundle or in the advice, for the folder and for its copy. */
   const expectFromBoth = (path: string, files: string[], text: string, givenName?: string) =>
     withTempFolder(async (tempDir) => {
