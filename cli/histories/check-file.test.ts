@@ -350,7 +350,7 @@ const jsonLines = (...operations: object[]) =>
     .join('\n');
 const put = (argument: unknown) => ({ f: 'put', asked: argument });
 const get = (result: unknown) => ({ answered: result });
-const failedCas = (...argument: string[]) => ({ f: 'cas', asked: argument, answered: false });
+const failedCas = (...argument: unknown[]) => ({ f: 'cas', asked: argument, answered: false });
 
 /** EDN events, as `process type f value`, with an optional `@time` and `#index`. */
 const edn = (events: string) =>
@@ -383,6 +383,31 @@ test.each<[string, string | Buffer, string | CheckHistoryOptions, string]>([
   ],
   ['a lost put of the empty string', jsonLines(put(''), get(null)), 'kv', 'violated'],
   ['a missing key, then the empty string', jsonLines(get(null), put(''), get('')), 'kv', 'ok'],
+  [
+    'a put-if-absent that finds the empty string',
+    jsonLines(put(''), failedCas(null, '1')),
+    'kv',
+    'ok',
+  ],
+  [
+    'a put-if-absent that replaces the empty string',
+    jsonLines(put(''), { f: 'cas', asked: [null, '1'] }),
+    'kv',
+    'violated',
+  ],
+  [
+    'a delete that missed the empty string',
+    jsonLines(put(''), { f: 'delete', answered: 0 }),
+    'kv',
+    'violated',
+  ],
+  [
+    'a missing key that only a delete tells from the empty string',
+    jsonLines(get(''), { f: 'delete', answered: false }, put(''), get('')),
+    'kv',
+    'ok',
+  ],
+  ['a missing key that reads both ways', jsonLines(get(''), get(null), put('')), 'kv', 'violated'],
   ['fields of no model', jsonLines({ ...put('1'), keys: 3, node: 'n1' }, get('1')), 'kv', 'ok'],
   ['a delete', jsonLines(put('1'), { f: 'delete' }, get(null)), 'kv', 'ok'],
   ['a lost delete', jsonLines(put('1'), { f: 'delete' }, get('1')), 'kv', 'violated'],

@@ -14,6 +14,7 @@ import {
   kvReaderFor,
   mutexReader,
   registerReader,
+  withEmptyReads,
 } from './formats/objects.ts';
 import { HistoryError } from './formats/parser.ts';
 import { type ModelReader, readOperations } from './formats/reader.ts';
@@ -173,7 +174,8 @@ function builtInRequest(
   const { model: name, initial = null } = spec;
   const registers = () => registerReader({ initial, isFailedCasObserved: isEtcdLog });
   const readers: Record<typeof name, () => ModelReader<unknown, unknown, unknown>> = {
-    kv: () => (distinguishesEmptyFromMissing(raw) ? registers() : kvReaderFor(initial)),
+    kv: () =>
+      distinguishesEmptyFromMissing(raw) ? withEmptyReads(registers(), raw) : kvReaderFor(initial),
     register: registers,
     cas: registers,
     mutex: () => mutexReader,

@@ -51,6 +51,8 @@ function isDeleteOfMissingKey(raw: RawOperation): boolean {
   return false;
 }
 
+type RegisterReader = ModelReader<unknown, Keyed<RegisterInput<unknown>>, RegisterOutput<unknown>>;
+
 /** Reads `read`, `write`, `cas` and `delete` on registers. `get` and `put` mean the first two. */
 export function registerReader({
   initial,
@@ -58,7 +60,7 @@ export function registerReader({
 }: {
   readonly initial: unknown;
   readonly isFailedCasObserved: boolean;
-}): ModelReader<unknown, Keyed<RegisterInput<unknown>>, RegisterOutput<unknown>> {
+}): RegisterReader {
   const values = new ValueInterner();
   return {
     model: perKey(casRegister<unknown>(values.internNullable(initial))),
@@ -126,30 +128,53 @@ export function kvReaderFor(initial: unknown): ModelReader<string, KvInput, KvOu
 
 export const kvReader = kvReaderFor(null);
 
+const isRead = ({ f }: RawOperation) => f === 'get' || f === 'read';
+const readsNull = (raw: RawOperation) => isRead(raw) && raw.outcome === 'ok' && raw.result === null;
+
+function testsForMissingKey(raw: RawOperation): boolean {
+  if (raw.f === 'cas') return raw.outcome !== 'fail' && casArgumentsOf(raw)[0] === null;
+  return raw.f === 'delete' ? isDeleteOfMissingKey(raw) : readsNull(raw);
+}
+
 /**
- * Whether a history both writes the empty string and reads a missing key. The `kv` model cannot
+ * Whether a history both writes the empty string and tests for a missing key. The `kv` model cannot
  * distinguish the two. @throws {HistoryError} if it also appends
  */
 export function distinguishesEmptyFromMissing(raw: readonly RawOperation[]): boolean {
-  const isRead = ({ f }: RawOperation) => f === 'get' || f === 'read';
   const emptyWrite = raw.find(
     (operation) =>
       !isRead(operation) &&
       operation.f !== 'delete' &&
       (operation.f === 'cas' ? casArgumentsOf(operation)[1] : operation.argument) === '',
   );
-  const missingKeyRead =
-    emptyWrite &&
-    raw.find(
-      (operation) => isRead(operation) && operation.outcome === 'ok' && operation.result === null,
-    );
-  if (emptyWrite === undefined || missingKeyRead === undefined) return false;
+  if (emptyWrite === undefined || !raw.some(testsForMissingKey)) return false;
   if (!raw.some(({ f }) => f === 'append')) return true;
   throw new HistoryError(
     emptyWrite.line,
-    'the empty string is written, and with appends it cannot be told from a missing key, which is read as null',
+    'the empty string is written, and with appends it cannot be told from a missing key',
     'write values that are not empty',
   );
+}
+
+/** Adapts registers to `kv`: unless some read returns null, a missing key may read as ''. */
+export function withEmptyReads(
+  reader: RegisterReader,
+  raw: readonly RawOperation[],
+): RegisterReader {
+  if (raw.some(readsNull)) return reader;
+  const { model } = reader;
+  const isEmpty = (output?: RegisterOutput<unknown>) =>
+    output !== undefined && 'value' in output && output.value === '';
+  return {
+    ...reader,
+    model: {
+      ...model,
+      step: (state, input, output) =>
+        state === null && isEmpty(output) ? state : model.step(state, input, output),
+      needs: (input, output) => (isEmpty(output) ? undefined : model.needs?.(input, output)),
+      seen: (input, output) => (isEmpty(output) ? undefined : model.seen?.(input, output)),
+    },
+  };
 }
 
 /** Reads `acquire` and `release` on locks without owners. An answer of false is a refusal. */
