@@ -659,3 +659,19 @@ describe('the message', () => {
     expect(await check(text, { model })).toMatchSnapshot();
   });
 });
+
+test('transactions on different objects are refused', async () => {
+  const txn = (key: unknown, microOp: unknown[]) => ({
+    f: 'txn',
+    key,
+    asked: [microOp],
+    answered: [microOp],
+  });
+  const checkKeys = (first: unknown, second: unknown) =>
+    check(jsonLines(txn(first, ['w', 'x', 1]), txn(second, ['r', 'x', null])), {
+      model: 'rw-register',
+    });
+  expect(await checkKeys('a', 'b')).toContain('history:2: the transaction has the key "b"');
+  expect(await checkKeys('a', undefined)).toContain('history:2: the transaction has no key');
+  expect(await checkKeys([1], [1])).toMatch(/^✗ violated/);
+});

@@ -3,7 +3,7 @@
  * single read or write of a key becomes a transaction of one micro-operation.
  */
 import type { MicroOperation, Transaction, TransactionHistory } from '../transactions/columns.ts';
-import { canonicalJson, isPrimitive, ValueInterner } from '../value.ts';
+import { canonicalJson, isPrimitive, quote, ValueInterner } from '../value.ts';
 import { HistoryError } from './parser.ts';
 import { operationOf, requireAcknowledged, requireField } from './reader.ts';
 import type { RawOperation } from './recording.ts';
@@ -28,6 +28,7 @@ export function readTransactions(
   values = new ValueInterner(),
 ): TransactionHistory {
   for (const operation of raw) if (isUnlabelledTransaction(operation)) operation.f = 'txn';
+  requireOneObject(raw);
   const reader = new TransactionReader(values, isListAppend(raw));
   return raw.map((operation) => {
     const input = reader.readTransaction(operation, operation.argument);
@@ -67,6 +68,22 @@ export function transactionCompactor(): (operation: RawOperation) => void {
       else lastReads.set(microOp[1], microOp);
     }
   };
+}
+
+/** Transactions on different objects would be checked as if they shared their data. */
+function requireOneObject(raw: readonly RawOperation[]): void {
+  const first = raw.find(({ f }) => f === 'txn');
+  if (first === undefined) return;
+  const firstKey = canonicalJson(first.key);
+  const other = raw.find(({ f, key }) => f === 'txn' && canonicalJson(key) !== firstKey);
+  if (other === undefined) return;
+  const describeKey = ({ key }: RawOperation) =>
+    key === undefined ? 'no key' : `the key ${quote(key)}`;
+  throw new HistoryError(
+    other.line,
+    `the transaction has ${describeKey(other)}, but that of line ${first.line} has ${describeKey(first)}; expected all transactions on one object`,
+    'give each object a file of its own, or leave "key" out if the transactions share their data',
+  );
 }
 
 /** Some workloads, such as long-fork, label a transaction `:read` or `:write` instead of `:txn`. */
