@@ -675,3 +675,16 @@ test('transactions on different objects are refused', async () => {
   expect(await checkKeys('a', undefined)).toContain('history:2: the transaction has no key');
   expect(await checkKeys([1], [1])).toMatch(/^✗ violated/);
 });
+
+test.each([
+  ['[1,null]', '[1 nil]'],
+  ['{ "a": 1 }', '{:a 1}'],
+  ['[{"a":1}]', '[{:a 1}]'],
+  ['{"a":9007199254740993}', '{:a 9007199254740993}'],
+  ['{"a" 1}', '{:a 1}'],
+  ['null', 'nil'],
+  ['two words', '"two words"'],
+])('--initial %s is the value %s', async (initial, value) => {
+  const text = jepsenLog(`0 read nil → ${value}`);
+  expect(await check(text, { model: 'register', initial })).toMatch(/^✓ linearizable/);
+});

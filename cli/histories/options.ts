@@ -4,6 +4,7 @@
  */
 
 import { readEdnForm } from '../../grader/checkers/formats/edn.ts';
+import { parseJson } from '../../grader/checkers/formats/json.ts';
 import {
   type CheckSpec,
   isOneOf,
@@ -75,9 +76,9 @@ function parseConsistencyLevel({ model, consistency }: CheckHistoryOptions): str
 
 /** Parses --initial like a value in a history: `nil`, a number, a string, or any EDN or JSON. */
 function parseInitial(text: string): unknown {
-  if (text === 'null') return null;
+  const json = parseJson(text);
+  if (json !== undefined) return json;
   try {
-    if (text.startsWith('{"')) return JSON.parse(text);
     const { value, rest } = readEdnForm(text);
     return rest.trim() === '' ? value : text;
   } catch {

@@ -111,7 +111,7 @@ function endOfString(text: string, open: number): number {
 const MAY_BE_INEXACT = /[1-9]\d{16}|9\d{15}/;
 
 /** Returns undefined if the text is not JSON. */
-function parseJson(source: string): unknown {
+export function parseJson(source: string): unknown {
   try {
     return MAY_BE_INEXACT.test(source) ? parseExactly(source) : JSON.parse(source);
   } catch {
