@@ -22,6 +22,12 @@ test.each([
   ['big-endian UTF-16', iconv.encode(TEXT, 'utf-16be', { addBOM: true }), TEXT],
   ['UTF-16 without a byte-order mark', iconv.encode(TEXT, 'utf-16le', { addBOM: false }), TEXT],
   ['Windows-1252', iconv.encode(LATIN_TEXT, 'windows-1252'), LATIN_TEXT],
+  [
+    'UTF-8 with a stray byte',
+    Buffer.concat([Buffer.from(TEXT), Buffer.of(0xe9), Buffer.from(TEXT)]),
+    `${TEXT}é${TEXT}`,
+  ],
+  ['a byte that Windows-1252 lacks', Buffer.from('a\x81 b\x8d', 'latin1'), 'a\x81 b\x8d'],
 ])('%s is decoded wherever its chunks end', async (_, bytes, text) => {
   for (const chunkBytes of [5, 7, 1e6]) expect(await decode(bytes, chunkBytes)).toBe(text);
 });

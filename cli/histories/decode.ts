@@ -38,17 +38,31 @@ interface Decoder {
   end(): string | undefined;
 }
 
+/** byte → its character in Windows-1252. Unassigned bytes stay distinct. */
+const CODE_PAGE = Array.from({ length: 256 }, (_, byte) =>
+  iconv.decode(Buffer.of(byte), 'windows-1252').replace('\ufffd', String.fromCharCode(byte)),
+);
+
+/** In Latin-1 text: the shape of a UTF-8 sequence, or any other byte beyond ASCII. */
+const NON_ASCII_SEQUENCE =
+  /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[\x80-\xff]/g;
+
 /**
- * Decodes UTF-8, up to the first invalid sequence. Any code page will do for the rest, as verdicts
- * only compare strings.
+ * Decodes UTF-8, and invalid bytes as Windows-1252. Any code page will do, as verdicts only compare
+ * strings, but a value must decode alike wherever it is in the file.
  */
+function decode(bytes: Buffer): string {
+  if (isUtf8(bytes)) return bytes.toString();
+  return bytes.toString('latin1').replace(NON_ASCII_SEQUENCE, (match) => {
+    const sequence = Buffer.from(match, 'latin1');
+    return isUtf8(sequence)
+      ? sequence.toString()
+      : Array.from(sequence, (byte) => CODE_PAGE[byte]).join('');
+  });
+}
+
 function createFallbackDecoder(): Decoder {
-  let isCodePage = false;
   let pendingBytes: Buffer = Buffer.alloc(0);
-  const decode = (bytes: Buffer) => {
-    isCodePage ||= !isUtf8(bytes);
-    return isCodePage ? iconv.decode(bytes, 'windows-1252') : bytes.toString();
-  };
   return {
     write(chunk) {
       const bytes = pendingBytes.length === 0 ? chunk : Buffer.concat([pendingBytes, chunk]);
