@@ -14,7 +14,10 @@ export interface EventPosition {
   readonly time?: unknown;
 }
 
-/** A completion may be logged late by at most this fraction of the time since the test began. */
+/**
+ * A completion may be logged late by at most this fraction of the clock's reading, and of the log's
+ * duration. The second bound is for clocks that do not begin with the test.
+ */
 const LATENESS_MAX = 0.1;
 
 /** The highest value of a field so far. */
@@ -33,18 +36,23 @@ class Maximum {
 function numberOf(value: unknown): number {
   if (typeof value === 'number') return value;
   if (typeof value === 'bigint') return Number(value);
-  return typeof value === 'string' ? Number(value) || Date.parse(value) : Number.NaN;
+  if (typeof value !== 'string' || value.trim() === '') return Number.NaN;
+  return Number.isNaN(Number(value)) ? Date.parse(value) : Number(value);
 }
 
 export class EventOrder {
   readonly #maxIndex = new Maximum();
   readonly #latestInvocation = new Maximum();
   readonly #latestCompletion = new Maximum();
+  #startTime = Number.POSITIVE_INFINITY;
+  /** The completion that was logged with the longest delay. */
+  #mostDelayed: { event: EventPosition; lateness: number; laterLine: number } | undefined;
 
   /** Returns the time before which the operation cannot have completed. @throws {HistoryError} */
   invoke(event: EventPosition): number {
     this.#checkIndex(event);
     const time = numberOf(event.time);
+    if (time < this.#startTime) this.#startTime = time;
     this.#latestInvocation.add(time, event.line);
     return Math.max(time, this.#latestCompletion.value);
   }
@@ -53,15 +61,24 @@ export class EventOrder {
   complete(event: EventPosition, notBefore: number): void {
     this.#checkIndex(event);
     const time = numberOf(event.time);
-    if (
-      time < notBefore ||
-      this.#latestInvocation.value - time > LATENESS_MAX * Math.abs(this.#latestInvocation.value)
-    ) {
+    const lateness = this.#latestInvocation.value - time;
+    if (time < notBefore || lateness > LATENESS_MAX * Math.abs(this.#latestInvocation.value)) {
       const laterEvent =
         this.#latestCompletion.value > time ? this.#latestCompletion : this.#latestInvocation;
       throw outOfOrderError('time', event, laterEvent.line);
     }
+    if (lateness > (this.#mostDelayed?.lateness ?? 0))
+      this.#mostDelayed = { event, lateness, laterLine: this.#latestInvocation.line };
     this.#latestCompletion.add(time, event.line);
+  }
+
+  /** @throws {HistoryError} */
+  finish(): void {
+    if (this.#mostDelayed === undefined) return;
+    const { event, lateness, laterLine } = this.#mostDelayed;
+    const endTime = Math.max(this.#latestInvocation.value, this.#latestCompletion.value);
+    if (lateness > LATENESS_MAX * (endTime - this.#startTime))
+      throw outOfOrderError('time', event, laterLine);
   }
 
   #checkIndex(event: EventPosition): void {

@@ -83,6 +83,7 @@ export class EventPairer {
 
   /** An operation that has ended with `info`, or not at all, is indeterminate. */
   finish(): Recording {
+    this.#order.finish();
     const [lines, annotations] = [this.#lines, this.#annotations];
     const operations = this.#eventsBeforeFirstInvoke
       ? fromCompletionsOnly(this.#eventsBeforeFirstInvoke)

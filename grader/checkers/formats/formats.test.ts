@@ -181,3 +181,23 @@ test.each([
 ])('%s is refused', (_, text) => {
   expect(() => readHistory(text)).toThrowErrorMatchingSnapshot();
 });
+
+describe.each<[string, (time: number) => unknown]>([
+  ['the time since the start', (time) => time],
+  ['numbers in quotes', String],
+  ['the uptime of a machine', (time) => 5e6 + time],
+  ['seconds since 1970', (time) => 1.7e9 + time / 1000],
+  ['milliseconds since 1970', (time) => 1.7e12 + time],
+  ['dates', (time) => new Date(1.7e12 + time)],
+])('with %s as :time', (_, timeOf) => {
+  const withTimes = (...times: number[]) =>
+    JSON.stringify(EVENTS.map((event, i) => ({ ...event, time: timeOf(times[i]!) })));
+
+  test('a completion may be logged a little late', () => {
+    expect(read(withTimes(0, 1000, 990, 1001))).toEqual(read(EDN));
+  });
+
+  test('a completion that is logged far too late is refused', () => {
+    expect(() => read(withTimes(1, 1000, 2, 1001))).toThrow('is before that of line');
+  });
+});
