@@ -29,7 +29,7 @@ const CHAR_CLASSES = Uint8Array.from({ length: 256 }, (_, code) => {
   return code === END || /[()[\]{}";]/.test(char) ? DELIMITER : IN_ATOM;
 });
 
-const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r' };
+const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f' };
 
 /** A token of up to this many ASCII characters packs into two small integers, its cache key. */
 const CACHED_LENGTH_MAX = 8;
@@ -169,6 +169,9 @@ export class EdnScanner {
     )
       number = number * 10 + digit;
     const digitsEnd = offset;
+    // A character literal may be a delimiter, such as \].
+    if (codes[start] === BACKSLASH && codes[start + 1]! > SPACE && codes[start + 1] !== END)
+      offset += 2;
     while (CHAR_CLASSES[codes[offset]!] === IN_ATOM) offset++;
     if (codes[offset] === END && !this.#isLast) throw INCOMPLETE;
     if (offset === start)

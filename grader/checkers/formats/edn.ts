@@ -2,7 +2,7 @@
  * A parser for EDN (extensible data notation), as Jepsen writes it. Keywords and symbols become
  * strings without the colon, nil becomes null, and maps become objects. Vectors, lists and sets
  * become arrays; sets are sorted by canonical JSON. Integers that a double cannot hold become
- * BigInt. Tags are skipped.
+ * BigInt. Tags are skipped. Characters, regular expressions, vars and `##Inf` become strings.
  */
 import { canonicalJson } from '../value.ts';
 import { EdnScanner, END, INCOMPLETE } from './edn-scanner.ts';
@@ -143,12 +143,18 @@ class EdnReader extends EdnScanner {
   /** Reads a top-level form. For a map, tagged or not, only the event fields are kept. */
   readEvent(): unknown {
     this.#elementCount = 0;
-    if (this.peek() === HASH && this.text[this.offset + 1] !== '{') this.#skipTag();
+    if (this.peek() === HASH && this.#isAtTag()) this.#skipTag();
     const char = this.peekForm(0);
     if (char !== OPEN_MAP) return this.#readFormAt(char, 0);
     const fields = new EventFields();
     this.#readEntries(0, fields);
     return fields;
+  }
+
+  /** Whether the `#` at the offset begins a tag. */
+  #isAtTag(): boolean {
+    const next = this.text[this.offset + 1];
+    return next !== '{' && next !== '#' && next !== "'" && next !== '"';
   }
 
   #skipTag(): void {
@@ -172,7 +178,7 @@ class EdnReader extends EdnScanner {
       case OPEN_MAP:
         return this.#readMap(depth);
       case HASH:
-        return this.#readSetOrTagged(depth);
+        return this.#readDispatch(depth);
       case CLOSE_LIST:
       case CLOSE_VECTOR:
       case CLOSE_MAP:
@@ -223,13 +229,16 @@ class EdnReader extends EdnScanner {
     this.offset++;
   }
 
-  /** `#{…}` is a set, and `#tag form` is read as the form. */
-  #readSetOrTagged(depth: number): unknown {
-    if (this.text[this.offset + 1] !== '{') {
+  /** Reads a form that begins with `#`. `#{…}` is a set, and `#tag form` is read as the form. */
+  #readDispatch(depth: number): unknown {
+    if (this.#isAtTag()) {
       this.#skipTag();
       return this.readForm(depth + 1);
     }
+    const next = this.text[this.offset + 1];
+    if (next === '#' || next === "'") return this.readAtom();
     this.offset++;
+    if (next === '"') return this.readString();
     return this.#readSequence('#{', depth)
       .map((element) => ({ element, text: canonicalJson(element) }))
       .sort((a, b) => (a.text < b.text ? -1 : 1))

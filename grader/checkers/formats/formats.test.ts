@@ -62,7 +62,7 @@ test.each([
 /** Values with everything that a piece of text can end in the middle of. */
 const TRICKY_EDN = `; a comment {
 #tag {:process 0 :type :invoke :f :write :value ["a \\"b\\" \\u00e9
-c" #{2 1} #_[gone] 1.5 -7 90071992547409930 sym]}
+c" #{2 1} #_[gone] 1.5 -7 90071992547409930 sym ##Inf #"a" \\]]}
 ${EDN.replaceAll(':process ', ':process 1')}`;
 
 test.each([
@@ -200,4 +200,17 @@ describe.each<[string, (time: number) => unknown]>([
   test('a completion that is logged far too late is refused', () => {
     expect(() => read(withTimes(1, 1000, 2, 1001))).toThrow('is before that of line');
   });
+});
+
+test.each(['##Inf', '##-Inf', '##NaN', "#'jepsen.core/run!", '#"a}b"', '\\}', '\\"', '\\newline'])(
+  '%s, as Clojure prints it, is one form',
+  (form) => {
+    expect(read(EDN.replaceAll('}', `, :extra ${form}}`))).toEqual(read(EDN));
+    expect(readEdnForm(`[${form} 1]`).value).toEqual([expect.any(String), 1]);
+  },
+);
+
+test('a string has all escapes that Clojure prints', () => {
+  const text = '\b\f\n\r\t"\\';
+  expect(readEdnForm(JSON.stringify(text)).value).toBe(text);
 });
