@@ -50,6 +50,12 @@ describe('lists', () => {
       'read-committed',
       'a append x 1\n| b append x 2\nc r x 1.2\n| d r x 2',
     ],
+    [
+      'incompatible-order within a transaction',
+      ['incompatible-order'],
+      'read-committed',
+      'a append x 1, append x 2, append x 3\nb r x 2.1.3',
+    ],
     ['duplicate-elements', ['duplicate-elements'], 'read-uncommitted', 'a append x 1\nb r x 1.1'],
     ['internal', ['internal'], 'read-atomic', 'a append x 1\nb append x 2, r x 1\nc r x 1.2'],
     [

@@ -36,7 +36,7 @@ const ANOMALY_DESCRIPTIONS: Readonly<Record<string, string>> = {
   'dirty-update': 'a write was built on one that failed',
   'garbage-read': 'a read returned a value that was never written',
   'future-read': 'a transaction read what it had yet to write',
-  'incompatible-order': 'two reads of one key contradict each other',
+  'incompatible-order': 'no order of the appends to a key explains its reads',
   internal: 'a transaction contradicts itself',
   'fractured-read': 'a transaction saw only part of another',
   'lost-update': 'a write was based on a value that had already changed',

@@ -25,7 +25,7 @@ export interface ListVersions {
 }
 
 export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVersions {
-  const { history, count, key, keys, owner, writes, value, previousRow } = columns;
+  const { history, count, key, keys, owner, writes, value } = columns;
   const rows = value.length;
   const tookEffect = new Uint8Array(count);
   for (let t = 0; t < count; t++) tookEffect[t] = history[t]!.outcome === 'ok' ? 1 : 0;
@@ -39,8 +39,7 @@ export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVers
       const existingRow = appends[k]!.get(value[row]);
       if (existingRow !== undefined) throw duplicateAppendError(columns, existingRow, row);
       appends[k]!.set(value[row], row);
-      let previous = previousRow[row]!;
-      while (previous >= 0 && writes[previous] === 0) previous = previousRow[previous]!;
+      const previous = previousAppend(columns, row);
       if (previous >= 0) intermediate[previous] = 1;
     } else {
       requireList(columns, row);
@@ -72,6 +71,9 @@ export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVers
       } else {
         tookEffect[t] = 1;
         if (aborted[k] !== -1) addDirtyUpdate(columns, order[aborted[k]!]!, row, anomalyLog);
+        const previous = previousAppend(columns, row);
+        if (previous >= 0 && position[previous] === -1)
+          addMisorderedAppend(columns, row, longest[k]!, anomalyLog);
       }
     }
     addDuplicatesAndGarbage(columns, longest[k]!, appends[k]!, anomalyLog);
@@ -108,6 +110,13 @@ export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVers
  */
 export function listOf(value: unknown): readonly Scalar[] {
   return (value ?? []) as readonly Scalar[];
+}
+
+/** The row of the same transaction's previous append to the key, or -1. */
+function previousAppend({ previousRow, writes }: Columns, row: number): number {
+  let previous = previousRow[row]!;
+  while (previous >= 0 && writes[previous] === 0) previous = previousRow[previous]!;
+  return previous;
 }
 
 function lengthOf(value: unknown): number {
@@ -194,6 +203,25 @@ function addFutureReads(
       });
     }
   }
+}
+
+function addMisorderedAppend(
+  columns: Columns,
+  append: number,
+  read: number,
+  anomalyLog: AnomalyLog,
+) {
+  const { owner, key, keys, value } = columns;
+  const [writer, reader] = [owner[append]!, owner[read]!];
+  const [first, second] = [value[previousAppend(columns, append)], value[append]].map(formatValue);
+  anomalyLog.add({
+    name: 'incompatible-order',
+    transactions: writer === reader ? [writer] : [writer, reader],
+    argument: (name) => [
+      `${name(writer)} appended ${first} and then ${second} to ${formatValue(keys[key[read]!])}, ` +
+        `but ${name(reader)} read ${second} without ${first} before it.`,
+    ],
+  });
 }
 
 function addIncompatible(columns: Columns, row: number, longest: number, anomalyLog: AnomalyLog) {

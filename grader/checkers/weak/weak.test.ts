@@ -203,3 +203,11 @@ test.each([
       story: [expect.stringContaining('only afterwards')],
     });
 });
+
+test('no model lets a list lack the first of two appends of a transaction', () => {
+  const history = parse('a append x 1, append x 2\na r x 2', true);
+  for (const model of MODELS)
+    expect(checkWeak(history, { model, write: 'append' }).story, model).toEqual([
+      `a's operation 1 appended 1 and then 2 to "x", but a's operation 2 read 2 without 1 before it.`,
+    ]);
+});

@@ -45,8 +45,8 @@ interface RunningTransaction {
 /**
  * Runs two to five concurrent transactions on two or three keys against a sloppy database. It is
  * serial, or takes snapshots with or without conflict checks, or reads committed or uncommitted
- * data. Some snapshots are old, some transactions fail or are indeterminate, and some reads are
- * simply wrong.
+ * data. Some snapshots are old, some transactions fail or are indeterminate, some commits swap or
+ * lose writes, and some reads are simply wrong.
  */
 export function randomHistory(seed: number, write: WriteKind): TransactionHistory {
   const { randomInt, chance } = randomSource(seed);
@@ -57,13 +57,16 @@ export function randomHistory(seed: number, write: WriteKind): TransactionHistor
   const staleChance = chance(0.3) ? 0.4 : 0;
   const wrongReadChance = chance(0.3) ? 0.15 : 0;
   const readFirst = chance(0.5);
+  const garblesCommits = chance(0.1);
   let lastValue = 0;
   const plans = Array.from({ length: count }, () =>
     Array.from({ length: 1 + randomInt(3) }, (): MicroOperation[] => {
       const key = keys[randomInt(keys.length)]!;
       if (chance(0.5)) return [['r', key, null]];
       const microOp: MicroOperation = [write, key, ++lastValue];
-      return readFirst ? [['r', key, null], microOp] : [microOp];
+      const writes = [microOp];
+      while (garblesCommits && chance(0.4)) writes.push([write, key, ++lastValue]);
+      return readFirst ? [['r', key, null], ...writes] : writes;
     }).flat(),
   );
   let store: State = new Map();
@@ -117,6 +120,9 @@ export function randomHistory(seed: number, write: WriteKind): TransactionHistor
     const fails = conflict || chance(0.08);
     const isIndeterminate = chance(0.12);
     if ((!fails || chance(0.05)) && mode !== 4 && !(isIndeterminate && chance(0.5))) {
+      for (const [key, [first, second, ...rest]] of txn.writeSet)
+        if (garblesCommits && second !== undefined)
+          txn.writeSet.set(key, chance(0.7) ? [second, first, ...rest] : [second, ...rest]);
       store = withWrites(store, txn.writeSet);
       pastStores.push(store);
     }
