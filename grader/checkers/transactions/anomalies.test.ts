@@ -65,6 +65,12 @@ describe('lists', () => {
       'a append x 1, append y 1\n| b r x 1, r y',
     ],
     [
+      'fractured-read behind an own append',
+      ['fractured-read', 'G-single'],
+      'read-atomic',
+      'a append x 1, append y 1\n| b append x 2, r x 1.2, r y',
+    ],
+    [
       'lost-update',
       ['lost-update', 'G-single'],
       'cursor-stability',

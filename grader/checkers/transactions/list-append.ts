@@ -309,8 +309,10 @@ class ListAnalysis implements Dependencies {
     const { prefixEnd, position } = this.#versions;
     const t = owner[read]!;
     if (prefixEnd[read] === -1) return;
-    const writer = this.#previousWriter[prefixEnd[read]! + key[read]!]!;
-    if (writer === -1 || writer === t) return;
+    let at = prefixEnd[read]! + key[read]!;
+    while (this.#previousWriter[at] === t) at--;
+    const writer = this.#previousWriter[at]!;
+    if (writer === -1) return;
     for (let append = rows[writer]!; append < rows[writer + 1]!; append++) {
       if (writes[append] === 0) continue;
       for (let row = rows[t]!; row < rows[t + 1]!; row++) {

@@ -57,7 +57,9 @@ function registerReadsFrom(columns: Columns): ReadsFrom {
   const { tookEffect, source } = versions;
   const internal = findInternalAnomalies(columns, registerReadCheck(columns, versions));
   const { owner } = columns;
-  const writerOf = (row: number) => {
+  const writerOf = (row: number, followsOwnWrite: boolean) => {
+    // A transaction's own write hides what others wrote.
+    if (followsOwnWrite) return undefined;
     const write = source[row]!;
     if (write === INITIAL) return INITIAL;
     return write >= 0 && tookEffect[owner[write]!] === 1 ? owner[write]! : undefined;
@@ -77,11 +79,13 @@ function listReadsFrom(columns: Columns): ReadsFrom {
   const internal = findInternalAnomalies(columns, listReadCheck(columns, versions));
   const { owner, key, keys, value, writes } = columns;
   const writerOf = (row: number) => {
-    const last = listOf(value[row]).at(-1);
-    if (last === undefined) return INITIAL;
-    const append = find(key[row]!, last);
-    if (append === undefined || tookEffect[owner[append]!] === 0) return undefined;
-    return owner[append] === owner[row] ? undefined : owner[append]!;
+    const list = listOf(value[row]);
+    for (let i = list.length - 1; i >= 0; i--) {
+      const append = find(key[row]!, list[i]);
+      if (append === undefined || tookEffect[owner[append]!] === 0) return undefined;
+      if (owner[append] !== owner[row]) return owner[append]!;
+    }
+    return INITIAL;
   };
   const addOrder = (edges: Edges) => {
     const last = new Int32Array(keys.length).fill(-1);
@@ -110,7 +114,7 @@ function listReadsFrom(columns: Columns): ReadsFrom {
 function collectReadsAndWrites(
   columns: Columns,
   tookEffect: Uint8Array,
-  writerOf: (row: number) => number | undefined,
+  writerOf: (row: number, followsOwnWrite: boolean) => number | undefined,
 ): Omit<ReadsFrom, 'invalidReads' | 'internal' | 'addOrder'> {
   const { count, start, key, writes } = columns;
   const readsByTxn: Read[][] = [];
@@ -124,8 +128,7 @@ function collectReadsAndWrites(
         keys.add(k);
         continue;
       }
-      // A read that follows its own transaction's write says nothing about other transactions.
-      const source = keys.has(k) ? undefined : writerOf(row);
+      const source = writerOf(row, keys.has(k));
       if (source !== undefined) reads.push({ reader: t, key: k, from: source });
     }
     readsByTxn.push(reads);

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
-import { randomHistory } from '../../testing/histories/brute-force.ts';
+import { randomHistory, type WriteKind } from '../../testing/histories/brute-force.ts';
+import { listReadsOf } from '../../testing/histories/list-reads.ts';
 import { parse } from '../../testing/histories/parse.ts';
 import { generateTransactions } from '../../testing/histories/transactions.ts';
+import { checkListAppend } from '../transactions/check.ts';
 import type { MicroOperation, TransactionHistory } from '../transactions/columns.ts';
 import { checkWeak } from './check.ts';
 import { WEAK_MODELS, type WeakModel } from './models.ts';
@@ -20,9 +22,32 @@ interface ObservedRead {
   readonly from: number | undefined;
 }
 
-/** Tries every arbitration order for one in which each read returns the newest visible write. */
-function holdsByBruteForce(history: TransactionHistory, model: WeakModel): boolean {
-  const { sessionOrderScope, visible, ...spec } = WEAK_MODELS[model];
+interface Observations {
+  readonly reads: readonly ObservedRead[];
+  readonly committedTxns: readonly number[];
+  /** Whether an arbitration order agrees with the version order that the reads show. */
+  fitsOrder(order: readonly number[]): boolean;
+}
+
+const ATOMIC_MODELS = ['monotonic-read-committed', 'session-read-atomic', 'causal'];
+
+/** Returns undefined if the model forbids a read in every order. */
+function observeLists(history: TransactionHistory, model: WeakModel): Observations | undefined {
+  const { reads, fitsOrder, missesOwnAppend, shrinksWithinTransaction, hasIntermediateRead } =
+    listReadsOf(history);
+  if (reads.some(({ writers, reader }) => writers.includes(-1) || writers.includes(reader)))
+    return undefined;
+  if (model === 'read-your-writes' && missesOwnAppend) return undefined;
+  if (model === 'monotonic-reads' && shrinksWithinTransaction) return undefined;
+  if (ATOMIC_MODELS.includes(model) && (missesOwnAppend || hasIntermediateRead)) return undefined;
+  const committedTxns = [...history.keys()].filter(
+    (t) => history[t]!.outcome === 'ok' || reads.some(({ writers }) => writers.includes(t)),
+  );
+  return { reads, committedTxns, fitsOrder };
+}
+
+/** Returns undefined if the model forbids a read in every order. */
+function observeRegisters(history: TransactionHistory, model: WeakModel): Observations | undefined {
   const mayHaveCommitted = (operation: TransactionHistory[number]) => operation.outcome !== 'fail';
   const lastWrittenValue = (t: number, key: unknown) =>
     microOpsOf(history[t]!).findLast(([f, k]) => f === 'w' && k === key)?.[2];
@@ -39,28 +64,40 @@ function holdsByBruteForce(history: TransactionHistory, model: WeakModel): boole
     }),
   );
   // The value was never written, or only by a failed transaction, or later by the reader itself.
-  if (reads.some(({ from, reader }) => from === -1 || from === reader)) return false;
+  if (reads.some(({ from, reader }) => from === -1 || from === reader)) return undefined;
   if (
     'forbids' in WEAK_MODELS[model] &&
     candidates.some((t) => hasInternalAnomaly(history[t]!, model))
   )
-    return false;
-  const requiresAtomicity = ['monotonic-read-committed', 'session-read-atomic', 'causal'].includes(
-    model,
-  );
+    return undefined;
   const isFinal = ({ from, reader, key, i }: ObservedRead) =>
     from === undefined || lastWrittenValue(from, key) === microOpsOf(history[reader]!)[i]?.[2];
-  if (requiresAtomicity && !reads.every(isFinal)) return false;
+  if (ATOMIC_MODELS.includes(model) && !reads.every(isFinal)) return undefined;
   const committedTxns = candidates.filter(
     (t) => history[t]!.outcome === 'ok' || reads.some(({ from }) => from === t),
   );
+  return { reads, committedTxns, fitsOrder: () => true };
+}
+
+/** Tries every arbitration order for one in which each read returns the newest visible write. */
+function holdsByBruteForce(
+  history: TransactionHistory,
+  model: WeakModel,
+  write: WriteKind,
+): boolean {
+  const { sessionOrderScope, visible, ...spec } = WEAK_MODELS[model];
+  const observations = (write === 'w' ? observeRegisters : observeLists)(history, model);
+  if (observations === undefined) return false;
+  const { reads, committedTxns, fitsOrder } = observations;
+  const writesKey = (t: number, key: unknown) =>
+    microOpsOf(history[t]!).some(([f, k]) => f === write && k === key);
   const isEarlier = (a: number, b: number) =>
     a !== b &&
     history[a]!.client === history[b]!.client &&
     history[a]!.outcome === 'ok' &&
     (history[a]!.callAt < history[b]!.callAt ||
       (history[a]!.callAt === history[b]!.callAt && a < b));
-  const writes = (t: number) => microOpsOf(history[t]!).some(([f]) => f === 'w');
+  const writes = (t: number) => microOpsOf(history[t]!).some(([f]) => f === write);
   const readFrom = (a: number, b: number) => reads.some((r) => r.reader === b && r.from === a);
   const happensBefore = new Set(
     committedTxns.flatMap((a) =>
@@ -115,11 +152,11 @@ function holdsByBruteForce(history: TransactionHistory, model: WeakModel): boole
 
   const canExtend = (order: readonly number[]): boolean => {
     if (order.length === committedTxns.length) {
+      if (!fitsOrder(order)) return false;
       const positions = new Map(order.map((t, i) => [t, i]));
       return reads.every((read) =>
         committedTxns.every((w) => {
-          if (w === read.from || w === read.reader || lastWrittenValue(w, read.key) === undefined)
-            return true;
+          if (w === read.from || w === read.reader || !writesKey(w, read.key)) return true;
           if (!isVisible(w, read) && !isVisibleByEarlierRead(w, read)) return true;
           return read.from !== undefined && positions.get(w)! < positions.get(read.from)!;
         }),
@@ -158,25 +195,54 @@ function microOpsOf({
   return outcome === 'ok' ? output! : input;
 }
 
+function compareWithBruteForce(model: WeakModel, write: WriteKind): void {
+  let violated = 0;
+  for (let seed = 1; seed <= HISTORIES; seed++) {
+    const history = randomHistory(seed, write);
+    const { verdict } = checkWeak(history, { model, write });
+    if (holdsByBruteForce(history, model, write) !== (verdict === 'ok'))
+      throw new Error(
+        `seed ${seed}: ${verdict}\n${history.map((op) => JSON.stringify(op)).join('\n')}`,
+      );
+    if (verdict !== 'ok') violated++;
+  }
+  expect(violated).toBeGreaterThan(HISTORIES / 1000);
+  expect(violated).toBeLessThan(HISTORIES / 2);
+}
+
 test.each(MODELS)(
-  '%s: random histories have the verdict of trying all orders',
+  '%s: random registers have the verdict of trying all orders',
   { timeout: 600_000 },
-  (model) => {
-    let violated = 0;
-    for (let seed = 1; seed <= HISTORIES; seed++) {
-      const history = randomHistory(seed, 'w');
-      const { verdict } = checkWeak(history, { model, write: 'w' });
-      const expected = holdsByBruteForce(history, model);
-      if (expected !== (verdict === 'ok'))
-        throw new Error(
-          `seed ${seed}: ${verdict}\n${history.map((op) => JSON.stringify(op)).join('\n')}`,
-        );
-      if (verdict !== 'ok') violated++;
-    }
-    expect(violated).toBeGreaterThan(HISTORIES / 1000);
-    expect(violated).toBeLessThan(HISTORIES / 2);
-  },
+  (model) => compareWithBruteForce(model, 'w'),
 );
+
+test.each(MODELS)(
+  '%s: random lists have the verdict of trying all orders',
+  { tags: ['long'], timeout: 600_000 },
+  (model) => compareWithBruteForce(model, 'append'),
+);
+
+test('read-atomic: random lists have the verdict of trying all orders without sessions', {
+  tags: ['long'],
+  timeout: 600_000,
+}, () => {
+  for (let seed = 1; seed <= 4 * HISTORIES; seed++) {
+    const history = randomHistory(seed, 'append').map((txn, t) => ({ ...txn, client: `c${t}` }));
+    const { verdict } = checkListAppend(history, { level: 'read-atomic' });
+    expect(verdict !== 'violated', `seed ${seed}`).toBe(
+      holdsByBruteForce(history, 'session-read-atomic', 'append'),
+    );
+  }
+});
+
+test.each([
+  ['session-read-atomic', 'a append x 1, append y 1\nb append x 2, r x 1.2, r y'],
+  ['causal', 'a append x 1, append y 1\nb append x 2, r x 1.2, r y'],
+  ['read-your-writes', 'a append x 1\na append x 2, r x 2'],
+  ['monotonic-reads', 'a append x 1\na append x 2, r x 1.2\na r x'],
+] as const)("%s counts a read that follows its transaction's append", (model, text) => {
+  expect(checkWeak(parse(text, true), { model, write: 'append' }).verdict).toBe('violated');
+});
 
 test.each([
   ['circular information flow', parse('a w x 1, r y 1\n| b w y 1, r x 1', false), 0],
