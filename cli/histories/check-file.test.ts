@@ -688,3 +688,14 @@ test.each([
   const text = jepsenLog(`0 read nil → ${value}`);
   expect(await check(text, { model: 'register', initial })).toMatch(/^✓ linearizable/);
 });
+
+test.each([
+  ['rw-register', 'w'],
+  ['list-append', 'append'],
+])('%s: a completion may fill in a written value, but not change it', async (model, f) => {
+  const checkWrite = (invoked: string, completed: string) =>
+    check(jepsenLog(`0 txn [[:${f} x ${invoked}]] → [[:${f} x ${completed}]]`), { model });
+  expect(await checkWrite('1', '2')).toContain('came back as');
+  expect(await checkWrite('nil', '2')).toMatch(/^✓ ok/);
+  expect(await checkWrite('{:a 1}', '{:a 1}')).toMatch(/^✓ ok/);
+});

@@ -136,23 +136,26 @@ function microOperationsOf(history: TransactionHistory, t: number, write: string
   );
 }
 
-/** The output must match the input, or reads would be attributed to the wrong keys. */
+/** A completion may fill in the value of a read, or of a write that was invoked with null. */
+function isCompletionOf(invoked?: MicroOperation, completed?: MicroOperation): boolean {
+  if (invoked?.[0] !== completed?.[0] || invoked?.[1] !== completed?.[1]) return false;
+  if (invoked?.[0] === 'r' || invoked?.[2] === completed?.[2]) return true;
+  const invokedValue = canonicalJson(invoked?.[2]);
+  return invokedValue === 'null' || invokedValue === canonicalJson(completed?.[2]);
+}
+
+/** The output must match the input, because the checkers take keys and values from the output. */
 function requireMatchingOutput(history: TransactionHistory, t: number): void {
   const { input, output } = history[t] as Operation<unknown, Transaction>;
   if (input === output) return;
   const isMatch =
     Array.isArray(input) &&
     input.length === output!.length &&
-    output!.every((microOp, i) => {
-      const invoked = input[i];
-      return (
-        invoked === microOp || (invoked?.[0] === microOp?.[0] && invoked?.[1] === microOp?.[1])
-      );
-    });
+    output!.every((microOp, i) => isCompletionOf(input[i], microOp));
   if (isMatch) return;
   throw new MalformedHistory(
     `${locationOf(history, t)}: the transaction ${formatValue(input)} came back as ${formatValue(output)}; ` +
-      'expected the same micro-operations on the same keys, in the same order',
+      'expected the same micro-operations on the same keys, in the same order, with the same written values',
   );
 }
 

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import {
   blindWriteHistory,
   bruteForce,
+  changedWriteHistory,
   randomHistory,
   type WriteKind,
 } from '../../testing/histories/brute-force.ts';
@@ -46,6 +47,14 @@ describe.each(['append', 'w'] as const)('random histories of %s', (write) => {
     for (const level of ['strict-serializable', 'serializable', 'snapshot-isolation']) {
       expect(fractionOf(`${level} ok`)).toBeGreaterThan(0.2);
       expect(fractionOf(`${level} violated`)).toBeGreaterThan(0.1);
+    }
+  });
+
+  test('are refused if a write comes back with another value', () => {
+    const check = write === 'append' ? checkListAppend : checkRwRegister;
+    for (let seed = 1; seed <= HISTORIES / 30; seed++) {
+      const history = changedWriteHistory(seed, write);
+      if (history) expect(() => check(history), `seed ${seed}`).toThrow('came back as');
     }
   });
 });

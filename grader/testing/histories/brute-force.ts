@@ -153,6 +153,23 @@ export function randomHistory(seed: number, write: WriteKind): TransactionHistor
   return history;
 }
 
+/** A random history in which one committed write, if there is any, was invoked with another value. */
+export function changedWriteHistory(
+  seed: number,
+  write: WriteKind,
+): TransactionHistory | undefined {
+  const history = randomHistory(seed, write);
+  const writes = history.flatMap(({ outcome, input }) =>
+    outcome === 'ok' ? input.filter(([f]) => f === write) : [],
+  );
+  const changed = writes[randomSource(seed).randomInt(writes.length)];
+  if (changed === undefined) return undefined;
+  return history.map((txn) => ({
+    ...txn,
+    input: txn.input.map((microOp) => (microOp === changed ? [write, changed[1], 0] : microOp)),
+  }));
+}
+
 /**
  * Seven transactions that write blindly and read arbitrary older values. Their dependencies have no
  * cycle of their own, so the verdict depends on a search for the version order.
