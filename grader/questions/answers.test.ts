@@ -50,6 +50,7 @@ describe('verdicts', () => {
     [[], { verdict: 'open', tries: 0 }],
     [['b'], { verdict: 'right', tries: 1, answer: 'b' }],
     [['a', 'B'], { verdict: 'right', tries: 2, answer: 'B' }],
+    [['a', 'a', ' A', 'b'], { verdict: 'right', tries: 2, answer: 'b' }],
     [['b', 'a'], { verdict: 'right', tries: 1, answer: 'b' }],
     [['a', 'c'], { verdict: 'wrong', tries: 2, answer: 'c' }],
   ])('%j', (tries, expected) => {

@@ -58,11 +58,12 @@ export function parseAnswers(
 
 const formatValue = (value: unknown) => JSON.stringify(value)?.slice(0, 60) ?? 'nothing';
 
-/** Adds a try. Earlier tries are dropped if the question has changed since. */
+/** Adds a try, unless it repeats the last. Earlier tries are dropped if the question has changed. */
 export function withAttempt(answers: AnswersFile, question: Question, text: string): AnswersFile {
   const { id, fingerprint } = question;
   const previousAnswer = storedAnswerOf(answers, question);
   const tries = previousAnswer?.fingerprint === fingerprint ? previousAnswer.tries : [];
+  if (tries.map(normalizeAnswer).at(-1) === normalizeAnswer(text)) return answers;
   const storedAnswer = { fingerprint, tries: [...tries, text.trim()] };
   return { ...answers, answers: { ...answers.answers, [id]: storedAnswer } };
 }
