@@ -123,6 +123,34 @@ describe('lab batch', () => {
     expect(await showsSeed(isShown ? 'rule' : 'full')).toBe(!isShown);
   });
 
+  test.each([
+    [{}, undefined],
+    [{ seeds: '1' }, /seeds grade: ada\n.*seeds 1: bob/],
+    [{ grader: '0.0.1' }, /grader 0.0.1: bob/],
+    [{ references: ['raft'] }, /kv-server with reference raft: bob/],
+  ])(
+    'lab merge compares the conditions of shards: %j',
+    { tags: ['long'] },
+    async (change, warning) => {
+      writeBrokenSubmission('ada');
+      await runBatch('student\nada\nbob\n', { lab: 'kv-server', shard: '1/2' });
+      const [first, second] = [
+        join(tempFolder, 'grades/results.jsonl'),
+        join(tempFolder, '2.jsonl'),
+      ];
+      const line = JSON.parse(readFileSync(first, 'utf8'));
+      const conditions = { ...line.conditions, ...change };
+      writeFileSync(second, JSON.stringify({ ...line, student: 'bob', conditions }));
+      const shards = { folders: [first, second], roster: join(tempFolder, 'roster.csv') };
+      expect(await merge.run(ui, { ...shards, ...LATE_POLICY, out: join(tempFolder, 'all') })).toBe(
+        0,
+      );
+      expect(outputLines.join('\n').split('Warning:')[1]).toEqual(
+        warning && expect.stringMatching(warning),
+      );
+    },
+  );
+
   test('a folder that the roster names has to be there', async () => {
     writeBrokenSubmission('ada');
     const { code, text } = await runBatch('student,dir\nada,ada\nbob,gone\n', { lab: 'kv-server' });

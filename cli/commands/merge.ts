@@ -8,6 +8,7 @@ import {
   loadResults,
   reportBatch,
 } from '../class/batch-report.ts';
+import { warnOfMixedConditions } from '../class/conditions.ts';
 import { isSeedSetId, parseDetailLevel } from '../class/options.ts';
 import { formatRosterSummary, loadRoster } from '../class/roster.ts';
 import { defineCommand } from '../command.ts';
@@ -55,7 +56,13 @@ export const command = defineCommand({
     for (const line of results) log.append(line);
     log.close();
     for (const folder of folders) mergeGradedFiles(folder, options.out);
-    return reportBatch(ui, roster, { students, results, options: { ...options, detail } });
+    const exitCode = reportBatch(ui, roster, {
+      students,
+      results,
+      options: { ...options, detail },
+    });
+    warnOfMixedConditions(ui, results);
+    return exitCode;
   },
 });
 
