@@ -29,7 +29,7 @@ import { exportForSimilarityTool, findStudentSubmissions } from '../class/studen
 import { defineCommand } from '../command.ts';
 import { closestMatches, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { findLab, referencesOf, splitList } from '../workspace/select.ts';
+import { findLab, selectReferences, splitList } from '../workspace/select.ts';
 
 export const command = defineCommand({
   summary: 'grade a class; run the same command again to resume',
@@ -120,15 +120,6 @@ export const command = defineCommand({
     }
   },
 });
-
-/**
- * Returns the references of `--with-reference` that this lab uses. The option may name others,
- * because it applies to every lab in the batch.
- */
-function selectReferences(lab: Parameters<typeof referencesOf>[0], slugs: readonly string[]) {
-  const usedSlugs = slugs.filter((slug) => lab.uses?.includes(slug));
-  return referencesOf(lab, usedSlugs.length > 0 ? usedSlugs.join(',') : 'none');
-}
 
 /** Prints a line for each result. The total grows when a student turns out to have several labs. */
 function createProgressPrinter(

@@ -210,6 +210,23 @@ describe('lab grade --report', () => {
     expect(readFileSync(pathOf('r.xml'), 'utf8')).toContain('</testsuites>');
   });
 
+  test('--with-reference applies to the labs that are built on it', {
+    tags: ['long'],
+  }, async () => {
+    cpSync(join(labFolder('kv-raft'), 'skeleton'), pathOf('work/kv-raft'), { recursive: true });
+    writeFileSync(pathOf('work/kv-raft/server.ts'), 'export {');
+    const options = {
+      path: [pathOf('work')],
+      lab: undefined,
+      report: [`json=${pathOf('r.json')}`],
+    };
+    expect(await runGrade({ ...options, withReference: 'raft' })).toBe(1);
+    expect(JSON.parse(readFileSync(pathOf('r.json'), 'utf8'))).toHaveLength(2);
+    await expect(runGrade({ ...options, withReference: 'rafft' })).rejects.toThrow(
+      'kv-raft, kv-server are not built on "rafft"; did you mean raft?',
+    );
+  });
+
   test('the heading of each submission names its folder', async () => {
     await runGrade({ path: ['ada', 'bob'].map(writeBrokenSubmission) });
     expect(outputLines.filter((line) => line.startsWith('=='))).toEqual([

@@ -40,7 +40,7 @@ import { JOBS_OPTION, JSON_OPTION } from '../options.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { VERSION } from '../version.ts';
-import { referencesOf } from '../workspace/select.ts';
+import { checkReferences, selectReferences, splitList } from '../workspace/select.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
 const OPTIONS = {
@@ -101,6 +101,11 @@ async function gradePaths(ui: Ui, paths: readonly string[], options: GradeArgs, 
   const submissions = targetsByPath.flat();
   const silent = options.json ?? false;
   const labs = submissions.flatMap((submission) => ('problem' in submission ? [] : submission.lab));
+  if (labs.length > 0)
+    checkReferences(
+      submissions.map(({ lab }) => lab),
+      options.withReference,
+    );
   if (!silent) ui.err(...(await isolationLines(isolation, labs)));
   const reports: Report[] = [];
   const stopToken = process.env.GITHUB_ACTIONS === 'true' ? randomUUID() : undefined;
@@ -207,7 +212,7 @@ async function gradeSubmission(
 ): Promise<Report> {
   const { lab } = submission;
   if ('problem' in submission) return problemReport(lab, [submission.problem]);
-  const references = referencesOf(lab, options.withReference);
+  const references = selectReferences(lab, splitList(options.withReference));
   const jobs = options.jobs === undefined ? {} : { jobs: options.jobs };
   const report = await withSubmissionCopy(lab, submission.folder, references, async (copy) => {
     const { folder, uses, problems, skippedFiles } = copy;

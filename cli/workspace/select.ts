@@ -154,15 +154,27 @@ export function countsAsScore(lab: Lab, seeds: SeedChoice): boolean {
 
 /** Parses `--with-reference raft` into the folders of the reference solutions, by slug. */
 export function referencesOf(lab: Lab, option = 'none'): Record<string, string> {
-  const { uses = [] } = lab;
+  checkReferences([lab], option);
+  return selectReferences(lab, splitList(option));
+}
+
+/** @throws {UsageError} if `--with-reference` names a lab that none of `labs` is built on */
+export function checkReferences(labs: readonly Lab[], option = 'none'): void {
+  const names = [...new Set(labs.map(({ slug }) => slug))].sort();
+  const uses = [...new Set(labs.flatMap((lab) => lab.uses ?? []))];
   const slugs = option === 'none' ? [] : splitList(option);
   for (const slug of slugs) {
     if (uses.includes(slug)) continue;
-    const problem = `${lab.slug} is not built on ${JSON.stringify(slug)}`;
+    const problem = `${names.join(', ')} ${names.length > 1 ? 'are' : 'is'} not built on ${JSON.stringify(slug)}`;
     const advice = uses.length > 0 ? 'give one of these' : 'leave --with-reference out';
     throw new UsageError({ problem, value: slug, allowed: [...uses, 'none'], advice });
   }
-  return Object.fromEntries(slugs.map((slug) => [slug, requireSolution(slug)]));
+}
+
+/** The folders of the reference solutions of those `slugs` that this lab is built on. */
+export function selectReferences(lab: Lab, slugs: readonly string[]): Record<string, string> {
+  const usedSlugs = slugs.filter((slug) => lab.uses?.includes(slug));
+  return Object.fromEntries(usedSlugs.map((slug) => [slug, requireSolution(slug)]));
 }
 
 /** Like `referencesOf`, but remembers the option, and uses the remembered one if it is omitted. */
