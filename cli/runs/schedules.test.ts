@@ -53,6 +53,16 @@ it('a schedule is kept until its seed passes', () => {
   expect(loadSavedSchedule(root, 'raft', 'C2')).toBeUndefined();
 });
 
+it('a schedule is deleted when its seed fails without a shorter run', () => {
+  updateSavedSchedules(root, reportOf(failedResult), { list: [7] });
+  const { shrunk, ...unshrunk } = failedResult;
+  const firstBad = { ...run, seed: 1, verdict: 'failed', finding } as const;
+  updateSavedSchedules(root, reportOf({ ...unshrunk, firstBad }), { list: [1] });
+  expect(loadSavedSchedule(root, 'raft', 'C2'), 'another seed has failed').toBeDefined();
+  updateSavedSchedules(root, reportOf(unshrunk), { list: [7] });
+  expect(loadSavedSchedule(root, 'raft', 'C2')).toBeUndefined();
+});
+
 it.each([
   ['no JSON', 'line 1, column 1: invalid symbol'],
   ['{"version": 2, "lab": "raft", "plan": [null]}', 'scenario is missing; allowed: text'],

@@ -62,7 +62,7 @@ export function scheduleFile(root: string, lab: string, scenario: string): strin
   return join(root, '.lab', 'failures', `${lab}-${scenario}.json`);
 }
 
-/** Saves the schedules of failed scenarios, and deletes those whose seeds now pass. */
+/** Saves the schedules of failed scenarios, and deletes those whose seeds pass or fail unshrunk. */
 export function updateSavedSchedules(root: string, report: Report, seeds: SeedChoice): void {
   for (const result of scenariosIn(report)) {
     const file = scheduleFile(root, report.lab, result.id);
@@ -72,6 +72,8 @@ export function updateSavedSchedules(root: string, report: Report, seeds: SeedCh
     if (result.verdict === 'passed' && existsSync(file) && hasRun(seedOf(file)))
       trySave('that this scenario passes', () => rmSync(file));
     if (result.shrunk && isShorter(result.shrunk)) saveSchedule(root, report.lab, result);
+    else if (result.verdict === 'failed' && seedOf(file) === result.firstBad?.seed)
+      trySave('that the shrunk run is outdated', () => rmSync(file, { force: true }));
   }
 }
 
