@@ -16,7 +16,7 @@ import type { AnsweredQuestion } from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { backUpCorruptFile, warnOfCorruption } from '../workspace/file-warnings.ts';
+import { backUpCorruptFile, trySave, warnOfCorruption } from '../workspace/file-warnings.ts';
 import { withFileLock } from '../workspace/lock.ts';
 import { changeState, ensureLabState } from '../workspace/state.ts';
 import { isJsonObject, parseLenient } from '../workspace/stored-json.ts';
@@ -24,12 +24,17 @@ import { displayPath } from '../workspace/workspace.ts';
 
 export const answersFile = (folder: string) => join(folder, ANSWERS_FILE);
 
-/** @throws {UsageError} if the file does not hold answers to this lab; it is left unchanged */
+/**
+ * Reads the answers. A damaged file is backed up and repaired, because grading rejects all of it.
+ * @throws {UsageError} if the file does not hold answers to this lab; it is left unchanged
+ */
 export function readAnswers(folder: string, lab: string): AnswersFile {
   const { answers, parseErrors } = loadAnswers(folder, lab);
-  const advice = 'correct it, or answer again: a copy is kept beside it before it is written';
+  if (parseErrors.length === 0) return answers;
+  const advice = 'answer again what is missing, or take it from the copy that is kept beside it';
   warnOfCorruption(answersFile(folder), parseErrors, { advice });
-  return answers;
+  const repair = () => changeAnswers(folder, lab, (salvaged) => salvaged);
+  return trySave(`the repaired ${ANSWERS_FILE}`, repair) ?? answers;
 }
 
 /** Appends one attempt to the file under its lock, and returns all answers. */
@@ -39,11 +44,19 @@ export function saveAttempt(
   question: Question,
   answer: string,
 ): AnswersFile {
+  return changeAnswers(folder, lab, (answers) => withAttempt(answers, question, answer));
+}
+
+function changeAnswers(
+  folder: string,
+  lab: string,
+  change: (answers: AnswersFile) => AnswersFile,
+): AnswersFile {
   const file = answersFile(folder);
   return withFileLock(file, () => {
     const { answers, parseErrors } = loadAnswers(folder, lab);
     if (parseErrors.length > 0) backUpCorruptFile(file);
-    const updatedAnswers = withAttempt(answers, question, answer);
+    const updatedAnswers = change(answers);
     writeAtomically(file, `${JSON.stringify(updatedAnswers, null, 2)}\n`);
     return updatedAnswers;
   });
@@ -75,12 +88,13 @@ function loadAnswers(folder: string, lab: string): LoadedAnswers {
     throw new UsageError({ problem: `${displayPath(file)} ${parsedHeader.problem}`, advice });
   }
   const answers: Record<string, StoredAnswer> = {};
-  if (!isJsonObject(storedAnswers)) parseErrors.push(`it ${parseResult.problem}`);
   for (const [id, value] of Object.entries(isJsonObject(storedAnswers) ? storedAnswers : {})) {
     const parsed = parseWithAnswers({ [id]: value });
     if ('answers' in parsed) answers[id] = value;
     else parseErrors.push(`it ${parsed.problem}`);
   }
+  // Grading also rejects what is tolerated above, such as a trailing comma.
+  if (parseErrors.length === 0) parseErrors.push(`it ${parseResult.problem}`);
   return { answers: { ...parsedHeader.answers, answers }, parseErrors };
 }
 
