@@ -58,6 +58,7 @@ export function latePolicyOf({ due }: Roster, options: ClassOptions): LatePolicy
 
 /** Validates the gradebook options before anything is graded. */
 export function checkGradebookOptions(path: string, roster: Roster, options: ClassOptions): void {
+  parseDetailLevel(options);
   parseColumnOptions(roster, options);
   if (resolve(path) !== resolve(gradebookFile(options.out))) return;
   const problem = `the roster ${JSON.stringify(path)} would be replaced by the results`;

@@ -168,6 +168,7 @@ describe('lab batch', () => {
       { redo: 'failed,student=adda' },
       '--redo names "adda", who is not in the roster\n  allowed: ada',
     ],
+    [{ detail: 'rules' }, '--detail got "rules"'],
     [{ withReference: 'rafft' }, 'there is no lab "rafft"; did you mean raft?'],
     [{ column: ['Lab 2'] }, 'names no column for marks of the roster\n  do: give one of "Lab 1"'],
   ])('refuses %j before anything is graded', async (options, message) => {
