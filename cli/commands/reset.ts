@@ -1,5 +1,6 @@
 /** `lab reset <lab>`: backs up the student's files and restores the skeleton. */
 
+import { languageOf } from '../../grader/languages/language.ts';
 import { defineCommand } from '../command.ts';
 import { YES_OPTION } from '../options.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -16,7 +17,8 @@ export const command = defineCommand({
     const lab = await findLab(slug).load();
     const language = parseLanguage(lab, options.language);
     const root = findWorkspace();
-    const folder = displayPath(requireWorkFolder(root, lab));
+    const workFolder = requireWorkFolder(root, lab);
+    const folder = displayPath(workFolder);
     if (!yes && !ui.interactive) {
       const problem = `reset replaces ${folder} (a backup is kept), and there is nobody to confirm it`;
       throw new UsageError({
@@ -28,9 +30,16 @@ export const command = defineCommand({
       ui.out('Nothing was changed.');
       return 0;
     }
+    const oldLanguage = languageOf(lab, workFolder);
     const backup = displayPath(resetLab(root, lab, { language }));
     ui.out(`${folder} is the skeleton again.`, `Your files: ${backup}`);
-    ui.out(`To go back: cp -r ${backup}/. ${folder}/`);
+    const copyCommand = `cp -r ${backup}/. ${folder}/`;
+    if (languageOf(lab, workFolder) === oldLanguage) ui.out(`To go back: ${copyCommand}`);
+    else {
+      // Copying alone would leave the new entry file, which decides the language.
+      const resetCommand = `${ui.command} reset ${lab.slug} --language ${oldLanguage} --yes`;
+      ui.out(`To go back: ${resetCommand}`, `      then: ${copyCommand}`);
+    }
     return 0;
   },
 });
