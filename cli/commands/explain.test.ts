@@ -98,6 +98,10 @@ test('a wrong answer may be followed by another; the first is remembered', async
   );
 });
 
+test('--solution prints the right answers', { tags: ['long'] }, async () => {
+  expect(await runExplain({ solution: true })).toContain(` right ${rightAnswerTo(0)}\n`);
+});
+
 test('all answers from a file, and lab grade agrees', async () => {
   const lines = questions.map((_, i) => `q${i + 1}=${rightAnswerTo(i)}`);
   writeFileSync(join(root, 'mine.txt'), `# mine\n${lines.join('\n')}\n`);

@@ -280,7 +280,7 @@ function printAnswerKey(ui: Ui, quiz: Quiz): number {
     const { answers, fact, eventsArguments } = question;
     ui.out(...questionLines(questionLabel(i), question, ui));
     ui.out(
-      ...formatLabelledLines('answer', answers.join(' or '), ui),
+      ...formatLabelledLines('right', answers.join(' or '), ui),
       ...formatLabelledLines('fact', fact, ui),
     );
     ui.out(
