@@ -45,7 +45,7 @@ export interface GradingFailure {
 export interface RegradeOptions {
   /** Regrade submissions that lost points. */
   readonly failed: boolean;
-  /** Regrade submissions with an undecided scenario. */
+  /** Regrade submissions with undecided scenarios or questions. */
   readonly undecided: boolean;
   readonly students: readonly string[];
 }

@@ -3,6 +3,7 @@ import { redactResult } from '../report/detail.ts';
 import { type Report, scenariosIn } from '../results/report.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { abbreviateList } from '../submission/abbreviate.ts';
+import { partsWithUndecidedQuestions } from './marks.ts';
 import type { ResultLine } from './results.ts';
 
 /** Returns '' if there is nothing to explain: the submission has earned all points. */
@@ -33,6 +34,10 @@ function describeFailures(report: Report): string {
   const [undecided, failed] = [scenariosWithVerdict('undecided'), scenariosWithVerdict('failed')];
   if (undecided.length > 0) {
     return `${idsOf(undecided)} could not be decided, through no fault of the student`;
+  }
+  const parts = partsWithUndecidedQuestions(report);
+  if (parts.length > 0) {
+    return `the questions of part ${idsOf(parts)} could not be decided, through no fault of the student`;
   }
   const [firstFailure] = failed;
   if (firstFailure === undefined) return 'questions of lab explain are open or wrong';

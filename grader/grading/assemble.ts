@@ -91,11 +91,23 @@ export function addQuestionPoints(
     runs.some(({ scenario }) => question.id.startsWith(`${scenario}.`)),
   );
   const earned = wereQuestionsAsked ? scoreAnswers(questions, points) : 0;
+  const verdict = questionsVerdict(id, { points, earned }, explanation);
   return {
     ...result,
     points: result.points + points,
     earned: result.earned + earned,
     explain: { points, earned },
-    verdict: worstVerdict([result.verdict as Verdict, earned === points ? 'passed' : 'failed']),
+    verdict: worstVerdict([result.verdict as Verdict, verdict]),
   };
+}
+
+/** The questions of a part are undecided if only undecided runs kept them from being asked. */
+export function questionsVerdict(
+  partId: string,
+  { points, earned }: NonNullable<PartResult['explain']>,
+  explanation: Explanation | undefined,
+): Verdict {
+  if (earned === points) return 'passed';
+  const runs = explanation?.runs.filter(({ part }) => part === partId) ?? [];
+  return worstVerdict(runs.map(({ verdict }) => verdict)) === 'undecided' ? 'undecided' : 'failed';
 }

@@ -4,7 +4,7 @@
  */
 import type { Lab } from '../lab/lab.ts';
 import { ANSWERS_FILE, explanationOf } from '../questions/answers.ts';
-import { hasQuestions } from '../questions/sheet.ts';
+import { type ExplainedRun, hasQuestions, scoredRunsOf } from '../questions/sheet.ts';
 import { WRITE_UP_FILE } from '../questions/write-up.ts';
 import type { Explanation, Report } from '../results/report.ts';
 import type { Runner } from '../runners/runner.ts';
@@ -61,5 +61,16 @@ async function gradeExplanation(
   if (answersText === undefined && writeUp === undefined && !hasExplainPoints) return undefined;
   const sheet = await runner.explain(writeUp);
   if (sheet !== undefined) return explanationOf(lab, sheet, answersText);
-  return { runs: [], questions: [], problem: 'the questions could not be made: a run never ended' };
+  const runs = await Promise.all(scoredRunsOf(lab).map((run) => judgeUnaskedRun(runner, run)));
+  return { runs, questions: [], problem: 'the questions could not be made: a run never ended' };
+}
+
+/** Missing questions are blamed on the submission only if their run also fails by itself. */
+async function judgeUnaskedRun(
+  runner: Runner,
+  run: Omit<ExplainedRun, 'verdict'>,
+): Promise<ExplainedRun> {
+  const options = { checkTwice: false, onSeed() {} };
+  const [result] = await runner.runSeeds(run.scenario, [run.seed], options);
+  return { ...run, verdict: result?.verdict === 'failed' ? 'failed' : 'undecided' };
 }

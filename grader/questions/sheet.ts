@@ -41,6 +41,13 @@ export function explainedRuns(lab: SimulatedLab): { scenario: Scenario; seed: nu
   });
 }
 
+/** The runs whose questions earn points. */
+export function scoredRunsOf(lab: SimulatedLab): Omit<ExplainedRun, 'verdict'>[] {
+  return runsOf(lab).flatMap(({ explain: { scenario, seed = 1 }, part }) =>
+    part === undefined ? [] : { scenario, title: scenarioOf(lab, scenario).title, seed, part },
+  );
+}
+
 /** @throws {Error} when the lab has no such scenario, which is a bug in the lab */
 function scenarioOf(lab: SimulatedLab, id: string): Scenario {
   const scenario = lab.parts.flatMap((part) => part.scenarios).find((s) => s.id === id);

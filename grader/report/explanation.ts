@@ -4,6 +4,8 @@ import type { Explanation, WriteUp } from '../results/report.ts';
 import { plural } from '../results/text.ts';
 import type { Style } from './terminal.ts';
 
+const REASONS_NOT_TO_ASK = { failed: 'it does not pass', undecided: 'it could not be decided' };
+
 /** Formats the lines that follow the points: the questions, and the write-up if there is one. */
 export function explanationLines(
   lab: string,
@@ -22,10 +24,9 @@ export function explanationLines(
     `${symbol} ${'Explained'.padEnd(33)}${hasQuestions ? summary : 'no questions yet'}`,
   ];
   if (problem !== undefined) lines.push(`  ${colours.yellow('!')} ${problem}`);
-  const unpassedRuns = runs.filter(({ verdict }) => verdict !== 'passed');
-  if (unpassedRuns.length > 0) {
-    const ids = unpassedRuns.map(({ scenario }) => scenario).join(', ');
-    lines.push(`  not asked, because it does not pass: ${ids}`);
+  for (const [verdict, reason] of Object.entries(REASONS_NOT_TO_ASK)) {
+    const ids = runs.filter((run) => run.verdict === verdict).map(({ scenario }) => scenario);
+    if (ids.length > 0) lines.push(`  not asked, because ${reason}: ${ids.join(', ')}`);
   }
   if (hasQuestions && !isDone) lines.push(`  ${command} explain ${lab}`);
   if (writeUp !== undefined) lines.push(...writeUpLines(writeUp, colours));

@@ -3,6 +3,7 @@
  * Nothing here reads a clock, so grading the same submission twice gives the same bytes.
  */
 import { createColors } from 'picocolors';
+import { questionsVerdict } from '../../grading/assemble.ts';
 import type { PartResult, Report, ScenarioResult } from '../../results/report.ts';
 import { sanitize, sanitizeLine } from '../../results/sanitize.ts';
 import { explanationLines } from '../explanation.ts';
@@ -123,9 +124,11 @@ function questionsRow(
   { points, earned }: NonNullable<PartResult['explain']>,
   style: Style,
 ): ScenarioRow {
-  const hasFullPoints = earned === points;
+  const verdict = questionsVerdict(part, { points, earned }, report.explain);
   const lines =
-    hasFullPoints || !report.explain ? [] : explanationLines(report.lab, report.explain, style);
+    verdict === 'passed' || !report.explain
+      ? []
+      : explanationLines(report.lab, report.explain, style);
   return {
     report,
     part,
@@ -133,7 +136,7 @@ function questionsRow(
     title: 'the questions about your own runs are answered',
     points,
     earned,
-    verdict: hasFullPoints ? 'passed' : 'failed',
+    verdict,
     text: sanitize(lines.join('\n')),
   };
 }
