@@ -12,8 +12,8 @@ export type Match = Pick<
 >;
 
 export interface Matches {
-  /** By student name. A student without any upload is missing. */
-  readonly byStudent: ReadonlyMap<string, Match>;
+  /** By the keys of a roster row, as a student may have several. Rows without uploads are missing. */
+  readonly byStudent: ReadonlyMap<StudentKeys, Match>;
   /** The uploads that match no student. */
   readonly unmatched: readonly ParsedUpload[];
 }
@@ -33,13 +33,13 @@ export function matchStudents(
   uploads: readonly ParsedUpload[],
 ): Matches {
   const candidatesOf = candidateFinder(uploads);
-  const candidates = students.map(candidatesOf);
-  const byTarget = groupBy(candidates.flat(), ({ target }) => [target]);
-  const byStudent = new Map<string, Match>();
-  for (const studentCandidates of candidates) {
+  const candidates = new Map(students.map((student) => [student, candidatesOf(student)]));
+  const byTarget = groupBy([...candidates.values()].flat(), ({ target }) => [target]);
+  const byStudent = new Map<StudentKeys, Match>();
+  for (const [student, studentCandidates] of candidates) {
     const [candidate] = studentCandidates;
     if (candidate === undefined) continue;
-    const { student, target } = candidate;
+    const { target } = candidate;
     const conflict = byTarget.get(target)?.find((other) => conflictsWith(candidate, other));
     const reason =
       studentCandidates.length > 1

@@ -107,7 +107,9 @@ export function describeUploads(
   const { folder, redundantZips } = location;
   const unreadArchives = [
     ...redundantZips,
-    ...[...folder.byStudent.values()].flatMap(({ ignoredArchives = [] }) => ignoredArchives),
+    ...[...new Set(folder.byStudent.values())].flatMap(
+      ({ ignoredArchives = [] }) => ignoredArchives,
+    ),
   ];
   const searchedStudents = students.filter(({ upload }) => upload.type !== 'named');
   const namesByUploadType = (...types: Upload['type'][]) =>

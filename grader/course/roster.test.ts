@@ -315,6 +315,19 @@ ada,v2,2026-12-01T11:00:00Z
   expect((await readCsv(csv)).summary).toContain('ada on lines 2, 3, 4: the latest counts, line 3');
 });
 
+test('of several rows, the upload is that of the latest', async () => {
+  makeFolders('submission_9', 'submission_5');
+  const csv =
+    'student,submission id,submitted_at\nada,9,2026-12-03 10:00Z\nada,5,2026-12-01 10:00Z\n';
+  expect(await foldersOf(csv)).toEqual(['ada → submission_9']);
+});
+
+test('the folder that the latest row names counts, though an earlier row has a match', async () => {
+  makeFolders('ada', 'v2');
+  const csv = 'student,dir,submitted_at\nada,,2026-12-01 10:00Z\nada,v2,2026-12-03 10:00Z\n';
+  expect(await foldersOf(csv)).toEqual(['ada → v2']);
+});
+
 test('a roster is refused by its size, before it is read', async () => {
   const file = join(tempDir, 'huge.csv');
   writeFileSync(file, 'student\nada\n');

@@ -132,7 +132,7 @@ async function rosterFromCsv(path: string, options: RosterOptions): Promise<Rost
     const upload: Upload = dir
       ? { type: 'named', path: resolveStudentDir(path, dir) }
       : { type: 'none' };
-    const match = matches?.get(entry.name) ?? { ...options.storedMatches?.get(entry.name), upload };
+    const match = matches?.get(keys) ?? { ...options.storedMatches?.get(entry.name), upload };
     // A student may have resubmitted since the roster was exported, so prefer the upload's time.
     const isOutdated = kind?.platform === 'gradescope' && match.platformTime !== undefined;
     return withMatch(isOutdated ? { ...entry, time: undefined } : entry, match);
