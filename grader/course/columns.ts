@@ -113,3 +113,13 @@ export function classifyHeader(header: string): ColumnInfo | undefined {
 /** The normalised name of the assignment that a column is about; undefined for a general column. */
 export const assignmentOf = (header: string): string | undefined =>
   ASSIGNMENT_TIME.exec(normalizeHeader(header))?.[1];
+
+/** Generic words in assignment titles, including those that Moodle adds on export. */
+const FILLER_WORD = /^(\d+|(lab|assignment|homework|hw|project|exercise|aufgabe)\d*|real|punkte)$/;
+
+/** Reduces `Lab 3: KV Raft` to `kvraft`. `Raft quiz` is not reduced to `raft`. */
+export const subjectOf = (title: string) =>
+  normalizeHeader(title)
+    .split(' ')
+    .filter((word) => !FILLER_WORD.test(word) || /^\d{4}$/.test(word))
+    .join('');

@@ -1,7 +1,13 @@
 /**
  * Extracts the students from a table: which rows are students, what identifies them, their data.
  */
-import { assignmentOf, type ColumnRole, classifyHeader, normalizeHeader } from './columns.ts';
+import {
+  assignmentOf,
+  type ColumnRole,
+  classifyHeader,
+  normalizeHeader,
+  subjectOf,
+} from './columns.ts';
 import { parseTimeCell, type TimeCell } from './deadline.ts';
 import { foldCase, normalizeName, type QualifiedId, type StudentKeys } from './keys.ts';
 import type { RosterKind } from './platforms.ts';
@@ -156,8 +162,9 @@ function timeColumnsFor(
   const assignment = (i: number) => assignmentOf(header[i] ?? '');
   const generalColumns = indices.filter((i) => assignment(i) === undefined);
   if (generalColumns.length > 0) return generalColumns.slice(0, 1);
-  const slug = lab?.replaceAll('-', ' ') ?? '';
-  const labColumns = indices.filter((i) => slug !== '' && assignment(i)?.includes(slug));
+  // A slug such as `lab-3` has no subject.
+  const keyOf = (title = '') => subjectOf(title) || normalizeHeader(title);
+  const labColumns = indices.filter((i) => keyOf(assignment(i)) === keyOf(lab));
   return labColumns.length === 1 ? labColumns : [...indices];
 }
 

@@ -2,7 +2,7 @@
  * Chooses the column of a roster that takes the marks of each lab. A mark in another assignment's
  * column would overwrite a correct one, so a column is chosen only if it is unambiguous.
  */
-import { classifyHeader, normalizeHeader } from './columns.ts';
+import { classifyHeader, normalizeHeader, subjectOf } from './columns.ts';
 import { CANVAS_ASSIGNMENT } from './platforms.ts';
 import type { Roster } from './roster.ts';
 import { RosterError } from './roster-error.ts';
@@ -110,16 +110,6 @@ function markHeadersOf({ table, kind }: Sheet): readonly string[] {
 }
 
 const titleOf = (header: string) => CANVAS_ASSIGNMENT.exec(header)?.[1] ?? header;
-
-/** Generic words in assignment titles, including those that Moodle adds on export. */
-const FILLER_WORD = /^(\d+|(lab|assignment|homework|hw|project|exercise|aufgabe)\d*|real|punkte)$/;
-
-/** Reduces `Lab 3: KV Raft` to `kvraft`. `Raft quiz` is not reduced to `raft`. */
-const subjectOf = (title: string) =>
-  normalizeHeader(title)
-    .split(' ')
-    .filter((word) => !FILLER_WORD.test(word) || /^\d{4}$/.test(word))
-    .join('');
 
 const quoteAll = (headers: readonly string[]) =>
   headers.map((name) => JSON.stringify(name)).join(', ');

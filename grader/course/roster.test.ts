@@ -222,6 +222,18 @@ Ada Lovelace,101,a@b.example,2026-12-01 10:00:00 -0800,2026-12-02 10:00:00 -0800
       'several columns say when work was handed in: Raft - Submission Time, kv-server',
     );
   });
+  test.each(['Essay draft', 'KV Raft', 'Raft quiz'])(
+    'the time of %s is not that of raft',
+    async (other) => {
+      const read = (title: string) =>
+        readCsv(
+          `student,${title} - Submission Time,${other} - Submission Time\nada,2026-12-01 10:00Z,2026-12-05 10:00Z\n`,
+          { lab: 'raft', due: '2026-12-02T00:00Z' },
+        );
+      await expect(read('Lab 3')).rejects.toThrow('several columns say when');
+      expect((await read('Lab 3: Raft')).students[0]?.submittedAt).toBe('2026-12-01T10:00:00.000Z');
+    },
+  );
   test('integers with .0, n/a cells, and a final row of totals', async () => {
     const csv = 'sid,email\n101.0,a@b.example\nn/a,c@d.example\nTotal,\n';
     const { students, summary } = await readCsv(csv);

@@ -121,7 +121,7 @@ async function rosterFromCsv(path: string, options: RosterOptions): Promise<Rost
   if (options.due !== undefined && rosterEntries.ambiguousTimeColumns.length > 0) {
     throw new RosterError(
       `several columns say when work was handed in: ${rosterEntries.ambiguousTimeColumns.join(', ')}`,
-      'name the lab with --lab, or take out the columns of other assignments',
+      `${options.lab === undefined ? 'name the lab with --lab, or ' : ''}take out the columns of other assignments`,
     );
   }
   const location = options.storedMatches
