@@ -144,10 +144,10 @@ class RosterColumns {
 }
 
 /**
- * Placeholders for an empty cell. `normalizeCell` also drops the `.0` that programs add to
- * integers.
+ * Placeholders for an empty cell. Case matters, as Nan and Null are names. `normalizeCell` also
+ * drops the `.0` that programs add to integers.
  */
-const EMPTY_CELL = /^(n\/a|nan|null|[-–—]+)$/i;
+const EMPTY_CELL = /^([nN]\/[aA]|nan|NaN|null|NULL|[-–—]+)$/;
 function normalizeCell(cell = ''): string {
   const text = cell.replace(/\s+/g, ' ');
   return EMPTY_CELL.test(text) ? '' : text.replace(/^(\d+)\.0$/, '$1');
@@ -178,7 +178,10 @@ function studentRowsIn({ rows }: Table, columns: RosterColumns) {
     const { line, cells } = row;
     const firstCell = cells.find((cell) => cell !== '') ?? '';
     const lacksId = isCanvas && columns.get(row, 'id') === '';
-    const isTotal = row === rows.at(-1) && TOTAL_ROW_LABEL.test(firstCell);
+    const hasFullName = (['first', 'last'] as const).every((role) =>
+      /^\p{L}/u.test(columns.get(row, role)),
+    );
+    const isTotal = row === rows.at(-1) && !hasFullName && TOTAL_ROW_LABEL.test(firstCell);
     if (lacksId || isTotal || /^points possible$/i.test(firstCell)) {
       skippedRows.push({ line, reason: `“${firstCell}” is no student` });
       return false;

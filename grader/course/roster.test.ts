@@ -234,6 +234,13 @@ Ada Lovelace,101,a@b.example,2026-12-01 10:00:00 -0800,2026-12-02 10:00:00 -0800
       expect((await read('Lab 3: Raft')).students[0]?.submittedAt).toBe('2026-12-01T10:00:00.000Z');
     },
   );
+  test.each(['Nan', 'Null', 'Sum'])('%s is a name', async (name) => {
+    const folder = `${name} Li_7001_assignsubmission_file`;
+    makeFolders(folder);
+    expect(await foldersOf(`first name,last name,username\n${name},Li,s1\n`)).toEqual([
+      `s1 → ${folder}`,
+    ]);
+  });
   test('integers with .0, n/a cells, and a final row of totals', async () => {
     const csv = 'sid,email\n101.0,a@b.example\nn/a,c@d.example\nTotal,\n';
     const { students, summary } = await readCsv(csv);
