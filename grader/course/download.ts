@@ -9,6 +9,7 @@ import { crc32 } from 'node:zlib';
 import { isIgnored, isSource, LIMITS } from '../submission/collect.ts';
 import { entriesIn } from '../submission/read.ts';
 import { isZip, listZip, readZip, type ZipEntry } from '../submission/zip.ts';
+import { isResultsFolder } from './results.ts';
 
 /** A file or folder of a download. */
 export interface DownloadItem {
@@ -58,8 +59,7 @@ function itemsOnDisk(folder: string): DownloadItem[] {
     const item = { name: entry.name, path: join(folder, entry.name) };
     if (entry.isSymbolicLink()) return [{ ...item, type: 'link' }];
     if (entry.isFile()) return [{ ...item, type: 'file' }];
-    const isResults = entriesIn(item.path)?.some(({ name }) => name === 'results.jsonl');
-    return entry.isDirectory() && !isResults ? [{ ...item, type: 'folder' }] : [];
+    return entry.isDirectory() && !isResultsFolder(item.path) ? [{ ...item, type: 'folder' }] : [];
   });
 }
 

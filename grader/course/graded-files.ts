@@ -9,11 +9,11 @@ import { isGraderFixture } from '../os/paths.ts';
 import type { Report } from '../results/report.ts';
 import type { SubmissionCopy } from '../submission/copy.ts';
 
-const FOLDER = 'graded-files';
+export const GRADED_FILES_FOLDER = 'graded-files';
 
 /** The labs that a submission builds on lie next to this folder, as they do in `work/`. */
 export const gradedFolder = (out: string, student: string, lab: string) =>
-  join(out, FOLDER, lab, student, lab);
+  join(out, GRADED_FILES_FOLDER, lab, student, lab);
 
 export function saveGradedFiles(
   out: string,
@@ -37,6 +37,6 @@ export function saveGradedFiles(
 
 /** Copies the files that a shard has kept into the merged results. */
 export function mergeGradedFiles(shard: string, out: string): void {
-  const sourceDir = join(shard, FOLDER);
-  if (existsSync(sourceDir)) cpSync(sourceDir, join(out, FOLDER), { recursive: true });
+  const sourceDir = join(shard, GRADED_FILES_FOLDER);
+  if (existsSync(sourceDir)) cpSync(sourceDir, join(out, GRADED_FILES_FOLDER), { recursive: true });
 }

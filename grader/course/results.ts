@@ -9,6 +9,7 @@ import {
   ftruncateSync,
   openSync,
   readFileSync,
+  readSync,
   writeSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -16,6 +17,8 @@ import { z } from 'zod';
 import { makeFolders } from '../os/files.ts';
 import { ISOLATIONS } from '../os/isolation.ts';
 import { reportSchema } from '../report/schema.ts';
+import { entriesIn } from '../submission/read.ts';
+import { GRADED_FILES_FOLDER } from './graded-files.ts';
 
 /** The inputs of a result: equal conditions and equal files give an equal report. */
 const gradingInputsSchema = z.strictObject({
@@ -59,7 +62,35 @@ export type GradingInputs = z.infer<typeof gradingInputsSchema>;
 export type FailureCause = z.infer<typeof causeSchema>;
 export type ResultLine = z.infer<typeof resultLineSchema>;
 
-export const resultsFile = (out: string) => join(out, 'results.jsonl');
+const RESULTS_FILE = 'results.jsonl';
+/** How every line that `ResultLog` writes begins. */
+const LINE_START = '{"version":1,"student":';
+
+export const resultsFile = (out: string) => join(out, RESULTS_FILE);
+
+/** Whether a batch wrote this folder. A student may have a file of the same name as its log. */
+export function isResultsFolder(folder: string): boolean {
+  const entries = entriesIn(folder) ?? [];
+  if (!entries.some((entry) => entry.name === RESULTS_FILE && entry.isFile())) return false;
+  // A batch that was interrupted may have an empty log.
+  if (entries.every(({ name }) => [RESULTS_FILE, GRADED_FILES_FOLDER].includes(name))) return true;
+  return fileStartsWith(resultsFile(folder), LINE_START);
+}
+
+/** False if the file cannot be read. */
+function fileStartsWith(file: string, prefix: string): boolean {
+  let handle: number | undefined;
+  try {
+    handle = openSync(file, 'r');
+    const start = Buffer.alloc(Buffer.byteLength(prefix));
+    readSync(handle, start);
+    return start.toString() === prefix;
+  } catch {
+    return false;
+  } finally {
+    if (handle !== undefined) closeSync(handle);
+  }
+}
 
 /** Reads the results, keyed by student and lab. @throws {Error} naming a corrupt line */
 export function readResults(file: string): Map<string, ResultLine> {

@@ -7,6 +7,7 @@ import { dirname, join, relative, sep } from 'node:path';
 import { zipSync } from 'fflate';
 import iconv from 'iconv-lite';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { ResultLog, resultsFile } from './results.ts';
 import { type RosterOptions, readRoster } from './roster.ts';
 import type { Student } from './student.ts';
 
@@ -322,6 +323,21 @@ test('a folder of folders, without archives’ leftovers and results', async () 
     'Ada Müller',
     'bob',
   ]);
+});
+
+test.each(['', '{"term":1}\n'])('a student may have a results.jsonl of %j', async (text) => {
+  makeFolders('ada', 'grades/students');
+  writeFileSync(join(tempDir, 'ada', 'raft.ts'), '');
+  writeFileSync(join(tempDir, 'ada', 'results.jsonl'), text);
+  const log = new ResultLog(resultsFile(join(tempDir, 'grades')));
+  log.append({
+    student: 'ada',
+    version: 1,
+    lab: '-',
+    conditions: { files: '', grader: '', seeds: '' },
+  });
+  log.close();
+  expect((await readRoster(tempDir)).students.map(({ name }) => name)).toEqual(['ada']);
 });
 
 test('the latest of several submissions counts, and the summary says so', async () => {
