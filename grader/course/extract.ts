@@ -6,6 +6,7 @@ import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { Unpacker } from '../submission/unpack.ts';
+import { groupGoVersions } from './go-versions.ts';
 import { groupBy } from './group-by.ts';
 import type { Upload, UploadedFile } from './student.ts';
 
@@ -43,9 +44,11 @@ async function extractFiles(files: readonly UploadedFile[], targetDir: string, s
     if (zipSource) await unpacker.unpack(zipSource.file, entries, stagingDir);
     else unpacker.copy(path, join(stagingDir, stagedName));
   }
+  const read = ({ stagedName }: { stagedName: string }) =>
+    readFileSync(join(stagingDir, stagedName), 'utf8');
   const code = stagedFiles
     .filter(({ name }) => posix.extname(name) === '.ts')
-    .map(({ stagedName }) => readFileSync(join(stagingDir, stagedName), 'utf8'))
+    .map(read)
     .join('\n');
   const latestFirst = stagedFiles.toSorted(
     (a, b) =>
@@ -53,10 +56,18 @@ async function extractFiles(files: readonly UploadedFile[], targetDir: string, s
       b.name.length - a.name.length ||
       (b.name < a.name ? -1 : 1),
   );
+  const byOriginalName = groupBy(latestFirst, (file) => [originalName(file, code)]);
+  const versionsByName = [...byOriginalName].flatMap(([name, uploads]) => {
+    const groups = posix.extname(name) === '.go' ? groupGoVersions(uploads, read) : [uploads];
+    if (groups.length === 1) return [[name, uploads] as const];
+    return groups.map((versions) => {
+      // A version that has the original name passes it on, as it may be the entry file.
+      const namesake = versions.find((file) => file.name === name) ?? versions[0];
+      return [namesake?.name ?? name, versions] as const;
+    });
+  });
   const notes: string[] = [];
-  for (const [name, [latest, ...earlier]] of groupBy(latestFirst, (file) => [
-    originalName(file, code),
-  ])) {
+  for (const [name, [latest, ...earlier]] of versionsByName) {
     if (latest === undefined || /^\.*$/.test(name)) continue;
     renameSync(join(stagingDir, latest.stagedName), join(targetDir, name));
     if (earlier.length === 0) continue;

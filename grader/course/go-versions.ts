@@ -1,0 +1,35 @@
+/**
+ * Tells versions of one Go file from different files with similar names. The files of a package
+ * cannot declare the same name, while versions of a file nearly always do.
+ */
+
+/** Groups the versions of each file, in their order. A file that declares nothing joins any. */
+export function groupGoVersions<File extends { readonly name: string }>(
+  files: readonly File[],
+  read: (file: File) => string,
+): File[][] {
+  const groups: { declared: ReadonlySet<string>; versions: File[] }[] = [];
+  for (const file of files) {
+    const names = declaredNames(read(file));
+    const group =
+      groups.find(({ versions }) => versions.some(({ name }) => name === file.name)) ??
+      groups.find(({ declared }) => names.length === 0 || names.some((name) => declared.has(name)));
+    if (group) group.versions.push(file);
+    else groups.push({ declared: new Set(names), versions: [file] });
+  }
+  return groups.map(({ versions }) => versions);
+}
+
+const DECLARATION = /^(?:func|type|var|const) (?:\((?:\w+ )?\*?(\w+)\b[^)]*\) ?)?(\w+)/;
+
+/** The top-level names of code in the layout of gofmt. A method is named with its type. */
+function declaredNames(code: string): string[] {
+  const names: string[] = [];
+  let isInBlock = false;
+  for (const line of code.split('\n')) {
+    if (/^[\w)]/.test(line)) isInBlock = /^(type|var|const) \(/.test(line);
+    const match = (isInBlock ? /^\t(\w+)/ : DECLARATION).exec(line);
+    if (match) names.push(match.slice(1).filter(Boolean).join('.'));
+  }
+  return names.filter((name) => name !== 'init' && name !== '_');
+}
