@@ -12,7 +12,7 @@ export type Match = Pick<
 >;
 
 export interface Matches {
-  /** By the keys of a roster row, as a student may have several. Rows without uploads are missing. */
+  /** By the keys of a roster row, as a student may have several. Unmatched rows are missing. */
   readonly byStudent: ReadonlyMap<StudentKeys, Match>;
   /** The uploads that match no student. */
   readonly unmatched: readonly ParsedUpload[];

@@ -58,7 +58,7 @@ export function parseAnswers(
 
 const formatValue = (value: unknown) => JSON.stringify(value)?.slice(0, 60) ?? 'nothing';
 
-/** Adds a try, unless it repeats the last. Earlier tries are dropped if the question has changed. */
+/** Adds a try, unless it repeats the last. A changed question loses its earlier tries. */
 export function withAttempt(answers: AnswersFile, question: Question, text: string): AnswersFile {
   const { id, fingerprint } = question;
   const previousAnswer = storedAnswerOf(answers, question);
