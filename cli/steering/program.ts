@@ -2,14 +2,16 @@
  * Loads and caches the program that `lab steer` runs. Its session stays open, because a warm one
  * answers a step in milliseconds. It is opened again when the student has saved a file.
  */
+
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { isIgnored } from '../../grader/bundler/file-names.ts';
 import { asSimulated, type SimulatedLab } from '../../grader/lab/lab.ts';
 import { withUsedLabs } from '../../grader/lab/load.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
 import type { SimulationSession } from '../../grader/runners/simulation/session.ts';
 import { checkSteerable } from '../../grader/steering/start.ts';
-import { isIgnored, isSource } from '../../grader/submission/collect.ts';
+import { isSource } from '../../grader/submission/collect.ts';
 import { chooseProgram, type RunChoice } from '../runs/choose-run.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';

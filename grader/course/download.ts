@@ -3,10 +3,12 @@
  * Nothing is unpacked here, so a shard unpacks only its own students, and one student's huge file
  * costs the others nothing.
  */
+
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { isIgnored, isSource, LIMITS } from '../submission/collect.ts';
+import { isIgnored } from '../bundler/file-names.ts';
+import { isSource, LIMITS } from '../submission/collect.ts';
 import { entriesIn } from '../submission/read.ts';
 import { isZip, listZip, readZip, type ZipEntry } from '../submission/zip.ts';
 import { isResultsFolder } from './results.ts';

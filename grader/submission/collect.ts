@@ -12,8 +12,6 @@ import type { BuildProblem } from '../results/report.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { entriesIn, firstLinkIn, readUntrusted } from './read.ts';
 
-export { isIgnored };
-
 export const LIMITS = {
   files: 200,
   fileBytes: 1024 * 1024,

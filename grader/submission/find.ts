@@ -6,12 +6,13 @@
 
 import { type Dirent, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, posix, relative, sep } from 'node:path';
+import { isIgnored } from '../bundler/file-names.ts';
 import type { Lab } from '../lab/lab.ts';
 import { entryFilesOf } from '../languages/language.ts';
 import { givenFile } from '../os/paths.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { abbreviateList } from './abbreviate.ts';
-import { isIgnored, LIMITS } from './collect.ts';
+import { LIMITS } from './collect.ts';
 import { entriesIn, readUntrusted } from './read.ts';
 import { editableFiles, skeletonFile } from './skeleton.ts';
 

@@ -1,11 +1,11 @@
 /** Reads a submission in Go, adds the given files of its lab, and has it compiled. */
+
 import { join } from 'node:path';
-import { isAllowedName } from '../bundler/file-names.ts';
+import { isAllowedName, isIgnored } from '../bundler/file-names.ts';
 import { applyEdit, type BundleResult, type LoadOptions } from '../bundler/loaded-bundle.ts';
 import { buildGo, type GoModule } from '../languages/go/build.ts';
 import { givenGoFiles } from '../languages/language.ts';
 import { readText } from '../os/files.ts';
-import { isIgnored } from './collect.ts';
 import { entriesIn } from './read.ts';
 import { withTempFolder } from './temp-folder.ts';
 

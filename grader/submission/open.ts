@@ -2,12 +2,14 @@
  * Finds the submissions in whatever a student submitted: a folder, a zip file, or a folder that
  * holds zip files. Zip files are unpacked only if no lab is found outside them.
  */
+
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
+import { isIgnored } from '../bundler/file-names.ts';
 import type { Lab } from '../lab/lab.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { abbreviateList } from './abbreviate.ts';
-import { hasSupportedExtension, isIgnored } from './collect.ts';
+import { hasSupportedExtension } from './collect.ts';
 import { findIncompleteSubmission, findSubmissions, type SubmissionSearch } from './find.ts';
 import { Unpacker, ZIP_LIMITS } from './unpack.ts';
 import { isZip, listZip, ZipError } from './zip.ts';

@@ -3,9 +3,11 @@
  * folders are created, and only below the target. A file that grading would not read becomes a
  * placeholder, so that it is still listed but costs neither time nor space.
  */
+
 import { copyFileSync, mkdirSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { hasSupportedExtension, isIgnored, isSource, LIMITS } from './collect.ts';
+import { isIgnored } from '../bundler/file-names.ts';
+import { hasSupportedExtension, isSource, LIMITS } from './collect.ts';
 import { isZip, readZip, type ZipEntry, ZipError } from './zip.ts';
 
 export const ZIP_LIMITS = {
