@@ -381,3 +381,29 @@ ${definition}
 Spec == x = <<0>> /\ y = 0 /\ [][x' = <<x[1], lazy>> /\ UNCHANGED y]_<<x, y>>`;
   expect(checkBody(body)).toBe('holds 2');
 });
+
+describe('counting the ways of a guard keeps its meaning', () => {
+  const checkGuard = (definitions: string) =>
+    check(model(raw`${definitions}  Spec == x = 0 /\ [][Guard /\ x' = x]_x`, ''));
+
+  it.each([
+    [
+      raw`f[<<a, b>> \in {<<0, 0>>}, n \in 0..2] == IF n = 0 THEN a = 0 \/ b = 0 ELSE f[<<a, b>>, n - 1]  Guard == f[<<0, 0>>, x]`,
+      3,
+    ],
+    [
+      raw`RECURSIVE G(_, _) G(s, h) == IF s = <<>> THEN TRUE ELSE (h = 1 \/ h < 2) /\ G(Tail(s), Head(Tail(s)))  Guard == G(<<x + 1>>, x + 1)`,
+      3,
+    ],
+    [raw`Guard == ENABLED ((x = 0 \/ 1 \div x = 1) /\ x' = 1)`, 2],
+  ])('%s', (definitions, generated) =>
+    expect(checkGuard(definitions)).toMatchObject({ outcome: { kind: 'holds' }, generated }),
+  );
+
+  it('a recursive function has no value outside its domain', () => {
+    const result = checkGuard(
+      raw`f[n \in 0..2] == IF n = 0 THEN TRUE ELSE n = 9 \/ f[n - 1]  Guard == f[x + 5]`,
+    );
+    expect(formatResult(result).join('\n')).toContain('the function has no value for 5');
+  });
+});

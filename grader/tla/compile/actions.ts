@@ -241,7 +241,7 @@ export class ActionCompiler implements EnabledCompiler {
   ): Fragment {
     const out: Fragment[] = [];
     const mode = modeOf(context);
-    if (!this.#multiplicity.canBranch(node, env)) {
+    if (context.isEnabledCheck || !this.#multiplicity.canBranch(node, env)) {
       if (node.kind === 'literal' && node.value === true) return continuation(status);
       return [
         '{',
@@ -253,7 +253,6 @@ export class ActionCompiler implements EnabledCompiler {
     }
     const count = this.#emitter.freshName('w');
     const js = this.#multiplicity.compileCount(node, env, mode, out);
-    if (context.isEnabledCheck) return ['{', out, `if(${js}>0){`, continuation(status), '}}'];
     const savedMultiplicity = this.#emitter.freshName('m');
     return [
       '{',

@@ -4,7 +4,7 @@
  * running the rest of the action twice.
  */
 
-import { type Core, type CoreOf, type Local, localsOf } from '../semantic/core.ts';
+import type { Core, CoreOf, Local } from '../semantic/core.ts';
 import { dependenciesOf } from '../semantic/levels.ts';
 import type { Analysis } from './analysis.ts';
 import type { BindingCompiler, InlinedCall } from './bindings.ts';
@@ -180,8 +180,14 @@ export class MultiplicityCompiler {
           this.#bindings.mustInline(node, env)
         )
           return `(${this.#expressions.compileCondition(node, env, mode, out)}?1:0)`;
-        const values = args.map((arg) => this.#expressions.compileValue(arg, env, mode, out).js);
-        const kind = `ways:${this.#definitions.modeFor(definition, env, mode)}`;
+        const { convention, values } = this.#bindings.compileArguments(
+          definition,
+          args,
+          env,
+          mode,
+          out,
+        );
+        const kind = `ways:${this.#definitions.modeFor(definition, env, mode)}:${convention}`;
         const name = this.#definitions.declareFunction(
           definition,
           kind,
@@ -189,7 +195,6 @@ export class MultiplicityCompiler {
           (functionName, scope) => {
             const body: Fragment[] = [];
             const outerEnv = scope === this.#emitter.globals ? Env.EMPTY : env;
-            const convention = 'v'.repeat(definition.params.length);
             const { names, inner } = this.#bindings.bindParameters(
               definition,
               convention,
@@ -221,28 +226,18 @@ export class MultiplicityCompiler {
           (functionName, declaringScope) => {
             const body: Fragment[] = [];
             const item = this.#emitter.freshName('a');
-            const scope = this.#emitter.openScope(body);
             let inner = declaringScope === this.#emitter.globals ? Env.EMPTY : env;
             inner = inner.with(functionNode.self as Local, {
               kind: 'expression',
               node: functionCall,
               env: inner,
             });
-            const { pattern } = functionNode.binder;
-            if ('name' in pattern)
-              inner = inner.with(pattern, { kind: 'value', js: item, type: 'any', scope });
-            else
-              localsOf(pattern).forEach((local, i) => {
-                const js = this.#emitter.freshName('x');
-                body.push(`const ${js}=tupleElement(${item},${i},${pattern.length});`);
-                inner = inner.with(local, { kind: 'value', js, type: 'any', scope });
-              });
-            const js = this.compileCount(
-              functionNode.body,
-              inner,
-              this.#definitions.modeFor(definition, env, mode),
-              body,
-            );
+            const { pattern, set } = functionNode.binder;
+            const bodyMode = this.#definitions.modeFor(definition, env, mode);
+            const domain = this.#expressions.compileValue(set, inner, bodyMode, body).js;
+            body.push(`requireInDomain(${item},${domain});`);
+            inner = this.#bindings.bindPattern(pattern, item, inner, body);
+            const js = this.compileCount(functionNode.body, inner, bodyMode, body);
             return [`function ${functionName}(${item}){`, body, `return ${js};}`];
           },
         );
