@@ -407,3 +407,12 @@ describe('counting the ways of a guard keeps its meaning', () => {
     expect(formatResult(result).join('\n')).toContain('the function has no value for 5');
   });
 });
+
+it('an argument of an action may lack a value until it is needed', () => {
+  const outputOf = (action: string) => {
+    const body = raw`A(h) == ${action}  Spec == x = 0 /\ [][A(Head(<<>>))]_x  Zero == x = 0`;
+    return formatResult(check(model(body, 'INVARIANT Zero'))).join('\n');
+  };
+  expect(outputOf("x' = IF x = 0 THEN 1 ELSE h")).toContain('A(?)');
+  expect(outputOf("x' = h")).toContain('Head of the empty sequence');
+});

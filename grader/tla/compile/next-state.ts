@@ -169,7 +169,7 @@ export class NextStateCompiler {
         const argCodes = args.map((arg) => {
           const out: Fragment[] = [];
           const { js } = this.#expressions.compileValue(arg, env, 'current', out);
-          return out.length === 0 ? js : `(()=>{${renderFragment(out)}return ${js};})()`;
+          return `labelArgument(()=>{${renderFragment(out)}return ${js};})`;
         });
         this.#split({
           ...subaction,

@@ -3,7 +3,7 @@ import { type Frame, fail, TlaError } from '../errors.ts';
 import type { TlaLocation } from '../source.ts';
 import { items } from '../stdlib/language.ts';
 import { drawRandomConstant } from '../stdlib/tlc-context.ts';
-import { StringValue } from '../values/atoms.ts';
+import { modelValue, StringValue } from '../values/atoms.ts';
 import { format } from '../values/format.ts';
 import {
   elementsOf,
@@ -179,6 +179,16 @@ function requireInDomain(argument: Value, domain: Value): void {
     fail(`the function has no value for ${format(argument)}: its domain is ${format(domain)}`);
 }
 
+/** An argument for the name of a step. An error in it counts only once the action needs it. */
+function labelArgument(evaluate: () => Value): Value {
+  try {
+    return evaluate();
+  } catch (error) {
+    if (error instanceof TlaError) return modelValue('?');
+    throw error;
+  }
+}
+
 /** All ways to take one element of each set. */
 function combinations(sets: readonly Value[]): Value[][] {
   return sets.reduce<Value[][]>(
@@ -244,6 +254,7 @@ export const RUNTIME = {
   recursiveFunction,
   remove,
   requireInDomain,
+  labelArgument,
   setOf,
   SetValue,
   asBoolean,
