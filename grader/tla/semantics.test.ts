@@ -416,3 +416,10 @@ it('an argument of an action may lack a value until it is needed', () => {
   expect(outputOf("x' = IF x = 0 THEN 1 ELSE h")).toContain('A(?)');
   expect(outputOf("x' = h")).toContain('Head of the empty sequence');
 });
+
+it('counts an action that is possible in 2^31 ways', () => {
+  const body = raw`VARIABLE y
+A == (\A i \in 1..31 : x < 5 \/ x < 6) /\ x' = x /\ y' \in 0..3
+Spec == x = 0 /\ y = 0 /\ [][A]_<<x, y>>`;
+  expect(check(model(body, ''))).toMatchObject({ generated: 1 + 16 * 2 ** 31, notes: [] });
+});

@@ -38,7 +38,7 @@ class MemoTable {
     const { length } = reads;
     if (++this.#lookups === this.#nextHitRateCheck) {
       // Require a hit rate of one in four since the last check, which was half the lookups ago.
-      if (this.#hits * 8 < this.#lookups) this.#disable();
+      if (this.#hits * 8 < this.#lookups) this.disable();
       this.#nextHitRateCheck *= 2;
       this.#hits = 0;
     }
@@ -66,7 +66,7 @@ class MemoTable {
     return 0;
   }
 
-  #disable(): void {
+  disable(): void {
     this.isEnabled = false;
     this.data = new Int32Array(0);
     this.#table = new Int32Array(2);
@@ -90,7 +90,7 @@ class MemoTable {
   }
 
   end(): void {
-    if (this.length > ENTRY_INTS_MAX) this.#disable();
+    if (this.length > ENTRY_INTS_MAX) this.disable();
     else if (this.#count * 3 > this.#table.length) this.#grow();
   }
 
@@ -115,6 +115,8 @@ export class SuccessorCache {
   readonly #memo: MemoTable;
   /** The offset of the successor count in the entry that is being recorded. */
   #countOffset = 0;
+  /** Whether a multiplicity did not fit into the table's 32 bits. */
+  #hasOverflowed = false;
 
   constructor(reads: readonly number[], actions: readonly Action[]) {
     this.actions = actions;
@@ -161,12 +163,14 @@ export class SuccessorCache {
     memo.data[this.#countOffset] = (memo.data[this.#countOffset] as number) + 1;
     memo.add(position);
     memo.add(multiplicity);
+    if (multiplicity !== (multiplicity | 0)) this.#hasOverflowed = true;
     const { writes } = (this.actions[position] as Action).effects;
     for (let i = 0; i < writes.length; i++) memo.add(next[writes[i] as number] as number);
   }
 
   end(): void {
-    this.#memo.end();
+    if (this.#hasOverflowed) this.#memo.disable();
+    else this.#memo.end();
   }
 }
 
