@@ -114,7 +114,9 @@ export function checkWith(
   if (simulation !== undefined) {
     if (model.temporal.length > 0) notes.push('temporal properties are not checked by simulation');
     if (workers > 1) notes.push('random behaviours are made by one worker');
-    return buildResult(simulate(evaluator, simulation) ?? 'random');
+    return buildResult(
+      simulate(evaluator, simulation) ?? evaluator.checkPostcondition() ?? 'random',
+    );
   }
   const initialRegisters = [...evaluator.registers];
   const search = new Search(evaluator);

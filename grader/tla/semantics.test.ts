@@ -423,3 +423,17 @@ A == (\A i \in 1..31 : x < 5 \/ x < 6) /\ x' = x /\ y' \in 0..3
 Spec == x = 0 /\ y = 0 /\ [][A]_<<x, y>>`;
   expect(check(model(body, ''))).toMatchObject({ generated: 1 + 16 * 2 ** 31, notes: [] });
 });
+
+it.each([
+  [1, { limit: 'random' }],
+  [7, { finding: { kind: 'postcondition' } }],
+])('a simulation prints, and checks that its register ends as %i', (last, expected) => {
+  const body = raw`Spec == x = 0 /\ [][PrintT(x) /\ TLCSet(1, x) /\ x' = x + 1]_x  Post == TLCGet(1) = ${last}`;
+  const printed: string[] = [];
+  const { outcome } = check(model(body, 'POSTCONDITION Post'), {
+    simulation: { runs: 1, depth: 3, seed: 1 },
+    onPrint: (text) => printed.push(text),
+  });
+  expect(printed).toEqual(['0', '1']);
+  expect(outcome).toMatchObject(expected);
+});

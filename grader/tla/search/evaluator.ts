@@ -174,10 +174,13 @@ export class Evaluator implements Host {
     return [...row].map(this.value);
   }
 
-  #runSilently(onState: () => void, run: () => void): void {
+  #runWith(
+    { onState, isSilent }: { onState: () => void; isSilent: boolean },
+    run: () => void,
+  ): void {
     const previous = { onState: this.onState, isSilent: this.#isSilent };
     this.onState = onState;
-    this.#isSilent = true;
+    this.#isSilent = isSilent;
     try {
       run();
     } finally {
@@ -201,7 +204,9 @@ export class Evaluator implements Host {
     const tlaError = asTlaError(error);
     try {
       if (tlaError.place === undefined)
-        this.#runSilently(ignore, () => retry(this.compileWithLocations()));
+        this.#runWith({ onState: ignore, isSilent: true }, () =>
+          retry(this.compileWithLocations()),
+        );
       return tlaError;
     } catch (retryError) {
       return asTlaError(retryError);
@@ -236,12 +241,13 @@ export class Evaluator implements Host {
   generateStates(
     source: StateSource,
     visit: (row: Int32Array) => 'continue' | 'stop',
+    { isSilent = true } = {},
   ): TlaError | undefined {
     const onState = () => {
       if (visit(this.next.slice()) === 'stop') throw STOP_VISITING;
     };
     try {
-      this.#runSilently(onState, () => runSource(source, this.program));
+      this.#runWith({ onState, isSilent }, () => runSource(source, this.program));
       return undefined;
     } catch (error) {
       return error === STOP_VISITING ? undefined : this.locateGenerationError(error, source);

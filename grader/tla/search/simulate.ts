@@ -78,13 +78,14 @@ function successorsOf(
         throw new StopSearch({ kind: 'error', error: asTlaError(error), trace: trace(row) });
       }
     };
-    const error = evaluator.generateStates(source, (row) => {
+    const visit = (row: Int32Array): 'continue' => {
       evaluator.stats.generated++;
       const { violation, failedConstraint } = checkState(row);
       if (violation !== undefined) throw new StopSearch({ ...violation, trace: trace(row) });
       successors.push({ row, action, isInModel: failedConstraint === undefined });
       return 'continue';
-    });
+    };
+    const error = evaluator.generateStates(source, visit, { isSilent: false });
     if (error !== undefined)
       throw new StopSearch({ kind: 'error', error, trace: { steps: prefix } });
   }
