@@ -437,3 +437,7 @@ it.each([
   expect(printed).toEqual(['0', '1']);
   expect(outcome).toMatchObject(expected);
 });
+
+it('a module without an algorithm may speak of a translation', () => {
+  expect(checkBody(raw`${CYCLE}\* BEGIN TRANSLATION of the paper`)).toBe('holds 3');
+});

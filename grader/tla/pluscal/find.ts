@@ -29,6 +29,7 @@ const END = /^.*END *TRANSLATION/m;
 /** @throws {TlaError} for a translation that begins and does not end */
 export function findAlgorithm(source: Source): AlgorithmSpan | undefined {
   const { text } = source;
+  if (text.search(START) < 0) return undefined;
   const translation = findTranslation(source);
   for (const { 0: keyword, index } of text.matchAll(START)) {
     if (translation && index >= translation.begin && index < translation.to) continue;
