@@ -27,6 +27,8 @@ it.each([
   ['("a" :> 1) @@ ("b" :> 2) @@ ("a" :> 3)', '[a |-> 1, b |-> 2]'],
   ['(2 :> 0 @@ 4 :> 0) @@ [i \\in 1..5 |-> i]', '<<1, 0, 3, 0, 5>>'],
   ['<<1, 2>> \\in Seq(Nat) /\\ 5 \\in Int /\\ (FALSE \\/ TRUE)', 'TRUE'],
+  ['Cardinality(Nat \\cap (1..5000))', '5000'],
+  ['IsFiniteSet((Nat \\ {1}) \\cap (1..5000))', 'TRUE'],
   ['Cardinality(SUBSET (1..40))', '1099511627776'],
   ['\\E S \\in SUBSET (1..60) : Cardinality(S) = 1', 'TRUE'],
   ['-1 \\in Nat \\cup {-1}', 'TRUE'],

@@ -469,7 +469,7 @@ export function remove(set: Value, value: Value): AnySet {
 export function intersection(a: Value, b: Value): AnySet {
   const [x, y] = [asSet(a), asSet(b)];
   if (x instanceof LazySet && x.size > ENUMERATED_MAX) {
-    if (y instanceof LazySet && y.size > ENUMERATED_MAX)
+    if (y instanceof LazySet && y.size >= x.size)
       return new FilteredSet(x, (value) => y.has(value));
     return intersection(y, x);
   }
