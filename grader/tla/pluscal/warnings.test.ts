@@ -53,6 +53,30 @@ it.each([
   expect(warningsOf(algorithm.replace(faultyText, fixedText))).toEqual([]);
 });
 
+it.each([
+  ['{ l: x := VALUE }', 'a ∧ b'],
+  ['{ l: x := VALUE }', 'a\n /\\ b'],
+  ['y = VALUE; { l: skip }', 'a ∨ b'],
+  ['macro set() { x := VALUE } { l: set() }', 'a ⇒ b'],
+  ['procedure p(y) { r: return } { l: call p(VALUE) }', 'a ∧ b'],
+  ['process (p = 1) variables y = VALUE; { l: skip }', 'a /\\ b'],
+])('warns of missing parentheses in %s with %j', (body, value) => {
+  const algorithm = `variables a, b, x; ${body}`;
+  expect(warningsOf(algorithm.replace('VALUE', value))).toEqual([
+    expect.stringContaining('put the value in parentheses'),
+  ]);
+  expect(warningsOf(algorithm.replace('VALUE', `(${value})`))).toEqual([]);
+});
+
+it.each([
+  '{ l: x := a /\\ b }',
+  '{ l: x := IF a\n THEN a /\\ b ELSE b }',
+  '{ l: x[1] := a ∧ b }',
+  'process (p \\in 1..2) variables y = a ∧ b; { l: y := a ∧ b }',
+])('%j needs no further parentheses', (body) => {
+  expect(warningsOf(`variables a, b, x; ${body}`)).toEqual([]);
+});
+
 it('a check repeats the warning', () => {
   const sources = sourcesOf(`${CALL_IN_MACRO} fair process (p = 1) { a: go() }`);
   const specification = { name: 'M.tla', text: translate(sources.specification).text };

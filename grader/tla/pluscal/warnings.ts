@@ -2,8 +2,12 @@
  * Finds where the translation changes the algorithm's meaning. These are bugs in the official
  * translator, whose output this one has to reproduce.
  */
+
+import { TlaError } from '../errors.ts';
 import type { TlaLocation } from '../source.ts';
-import type { Snippet } from './snippet.ts';
+import { parseExpression } from '../syntax/parse.ts';
+import { needsParentheses } from './actions.ts';
+import { join, type Snippet } from './snippet.ts';
 import {
   type Algorithm,
   blocksOf,
@@ -12,6 +16,7 @@ import {
   processesOf,
   type Routine,
   type Statement,
+  type VariableDeclaration,
 } from './tree.ts';
 
 export interface TranslationWarning {
@@ -33,6 +38,7 @@ export function warningsOf(parsed: Algorithm, expanded: Algorithm): TranslationW
     ...nameCaptureWarnings(parsed),
     ...lostFairnessWarnings(expanded),
     ...tailCallWarnings(expanded),
+    ...precedenceWarnings(expanded),
   ].sort((a, b) => a.at.line - b.at.line);
 }
 
@@ -144,4 +150,60 @@ function tailCallWarnings(algorithm: Algorithm): TranslationWarning[] {
       return [{ at: call.at, text }];
     });
   });
+}
+
+/** In `x' = a /\ b`, the `b` is a guard. The translation adds parentheses only in some cases. */
+function precedenceWarnings(algorithm: Algorithm): TranslationWarning[] {
+  const { variables, procedures, threads } = algorithm;
+  const processes = processesOf(algorithm);
+  const declarationsOf = (routine: Routine) => [...routine.params, ...routine.variables];
+  // Other variables are functions of the process id, so their values stand in brackets.
+  const globals = [
+    ...variables,
+    ...(processes.length === 0 ? procedures.flatMap(declarationsOf) : []),
+  ];
+  const ofSingleProcesses = processes
+    .filter(({ relation }) => relation === '=')
+    .flatMap(declarationsOf);
+  const names = new Set([...globals, ...ofSingleProcesses].map(({ name }) => name));
+  const assignments = [...procedures, ...threads]
+    .flatMap(({ body }) => flatten(body.statements))
+    .flatMap((statement) => wholeAssignmentsOf(statement, algorithm))
+    .filter(({ name }) => names.has(name));
+  const unparenthesized = [
+    ...[...globals, ...assignments].filter(({ value }) => value && !needsParentheses(value)),
+    ...ofSingleProcesses,
+  ];
+  return unparenthesized
+    .filter(({ value }) => value && bindsLooserThanEquals(value))
+    .map(({ at, name }) => ({
+      at,
+      text: `${name} gets only the first operand of this value, and the rest becomes a condition: put the value in parentheses`,
+    }));
+}
+
+/** The variables that a statement assigns without a subscript; a call assigns the parameters. */
+function wholeAssignmentsOf(
+  statement: Statement,
+  { procedures }: Algorithm,
+): Omit<VariableDeclaration, 'relation'>[] {
+  const { at } = statement;
+  if (statement.kind === 'assign')
+    return statement.assignments.flatMap(({ name, subscript, value }) =>
+      subscript.length === 0 ? { at, name, value } : [],
+    );
+  if (statement.kind !== 'call') return [];
+  const params = procedures.find(({ name }) => name === statement.name)?.params ?? [];
+  return params.map(({ name }, i) => ({ at, name, value: statement.args[i] }));
+}
+
+function bindsLooserThanEquals(value: Snippet): boolean {
+  try {
+    const root = parseExpression({ name: 'value', text: join('x = ', value).join('\n') });
+    return root.kind !== 'operation' || root.name !== '=';
+  } catch (error) {
+    // A syntax error is reported when the translation is loaded.
+    if (error instanceof TlaError) return false;
+    throw error;
+  }
 }
