@@ -7,12 +7,15 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import type { SimCluster } from '../../cluster/cluster.ts';
 import { grade, openRunner } from '../../grading/grade.ts';
 import type { GradeOptions } from '../../grading/options.ts';
 import { loadLab } from '../../lab/load.ts';
 import { dieWithParentPrefix } from '../../os/orphans.ts';
 import { labFolder, ROOT } from '../../os/paths.ts';
+import { NodeProcessError } from '../../realm/node-process-error.ts';
 import { loadSubmission } from '../../submission/load.ts';
+import { nodeProcessFinding } from './runaways.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-'));
 
@@ -135,3 +138,11 @@ function cpuTicks(pid: string): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ') ?? [];
   return Number(fields[11]) + Number(fields[12]);
 }
+
+test('the evidence of a failed process names its activity', () => {
+  const cluster = { currentActivity: 'n1, in an event,', nowMs: 0 } as SimCluster;
+  const error = new NodeProcessError('memory', 'out of memory');
+  expect(nodeProcessFinding(error, cluster, undefined).evidence).toBe(
+    'n1, in an event: out of memory',
+  );
+});

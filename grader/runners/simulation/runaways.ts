@@ -57,7 +57,7 @@ export function nodeProcessFinding(
     const evidence = describeEndlessLoop({ ...endlessLoopOf(cluster), location });
     return { ...ENDLESS_LOOP, evidence, atMs };
   }
-  const evidence = `${cluster.currentActivity ?? 'a node'}: ${error.message}`;
+  const evidence = `${cluster.currentActivity?.replace(/,$/, '') ?? 'a node'}: ${error.message}`;
   return { ...(error.reason === 'memory' ? OUT_OF_MEMORY : PROCESS_ENDED), evidence, atMs };
 }
 
