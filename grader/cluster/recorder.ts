@@ -164,7 +164,9 @@ export class Recorder {
    * Records the fields that have changed. They are not hashed, as tracing must not change a run.
    */
   recordChanges(process: SimProcess, state: unknown): void {
-    const after = (state ?? {}) as StateFields;
+    // An `inspect` that has thrown says nothing about the fields.
+    if (state === undefined || state === null) return;
+    const after = state as StateFields;
     const before = this.#lastState[process.index] ?? {};
     if (!hasChanged(before, after)) return;
     this.#lastState[process.index] = after;

@@ -18,7 +18,14 @@ function steppingNode(initialState: string, steps: readonly string[]): RunSpec {
 
 test.each<[string, string, string[], unknown[]]>([
   ['a value', '{ a: 1, b: 1 }', ['', 'state.a++', ''], [{ a: 1, b: 1 }, { a: 2 }]],
-  ['a name', '{ a: 1 }', ['state = { b: 1 }'], [{ a: 1 }, { b: 1 }]],
+  ['a name', '{ a: 1 }', ['state = { b: 1 }'], [{ a: 1 }, { a: null, b: 1 }]],
+  ['a value to undefined', '{ a: 1 }', ['state.a = undefined', ''], [{ a: 1 }, { a: null }]],
+  [
+    'a value across a missing state',
+    '{ a: 1 }',
+    ['state = undefined', 'state = { a: 2 }'],
+    [{ a: 1 }, { a: 2 }],
+  ],
   ['the number of members', '{ a: 1 }', ['state.b = 2'], [{ a: 1 }, { b: 2 }]],
   ['a list inside', '{ a: [] }', ['', 'state.a.push(1)'], [{ a: [] }, { a: [1] }]],
   ['a state after none', 'undefined', ['state = { a: 1 }'], [{ a: 1 }]],

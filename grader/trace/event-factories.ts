@@ -43,13 +43,19 @@ export function changeEvent(before: StateFields, after: StateFields): TraceEvent
   const changes: Record<string, unknown> = {};
   for (const field in after)
     if (!isSame(after[field], before[field])) changes[field] = after[field];
+  // JSON would drop undefined.
+  for (const field in before) if (isRemoved(before[field], after[field])) changes[field] = null;
   return { kind: 'change', changes, before };
 }
 
 export function hasChanged(before: StateFields, after: StateFields): boolean {
   for (const field in after) if (!isSame(after[field], before[field])) return true;
+  for (const field in before) if (isRemoved(before[field], after[field])) return true;
   return false;
 }
+
+const isRemoved = (before: unknown, after: unknown) =>
+  after === undefined && before !== undefined && before !== null;
 
 /** Compares plain data. Most fields of a state are primitives, which need no serialization. */
 function isSame(a: unknown, b: unknown): boolean {
