@@ -292,3 +292,16 @@ test.each([
   );
   expect(outputs.n1).toEqual(firedAtMs);
 });
+
+test('what follows work is caused by the event that began it', async () => {
+  const { trace } = await runOnce({
+    files: nodeSource(
+      `async start() { setTimeout(() => {}, 5); await this.c.work(20); this.c.emit('out', 1); }`,
+    ),
+    nodes: 1,
+    keepTrace: true,
+    run: (cluster) => cluster.run(100),
+  });
+  const output = trace.find(({ kind }) => kind === 'emit');
+  expect(trace[output?.details.cause ?? -1]?.kind).toBe('boot');
+});

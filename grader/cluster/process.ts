@@ -31,6 +31,7 @@ interface PendingRequest {
 interface CpuJob {
   readonly operation: number;
   readonly costMs: number;
+  readonly cause: number | undefined;
 }
 
 const TIMER_EVENT = { kind: 'timer' } as const;
@@ -411,12 +412,13 @@ export class SimProcess implements HostFunctions, HostedNode {
 
   work(operation: number, costMs: number): void {
     if (!this.#isPastCrashPoint)
-      this.cpu.offer(costMs * 1000, this.#onWorkDone, { operation, costMs });
+      this.cpu.offer(costMs * 1000, this.#onWorkDone, { operation, costMs, cause: this.cause });
   }
 
   readonly #onWorkDone = (job: CpuJob) => this.deliver(this.incarnation, this.#finishWork, job);
 
-  readonly #finishWork = ({ operation, costMs }: CpuJob): void => {
+  readonly #finishWork = ({ operation, costMs, cause }: CpuJob): void => {
+    this.cause = cause;
     this.#environment.record({ kind: 'work', costMs }, this, operation);
     this.realm.api.workDone(operation);
   };
