@@ -1,9 +1,11 @@
 /** Runs a store that was written for the simulation on real processes, sockets and files. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { loadLab } from '../../../lab/load.ts';
+import type { Variant } from '../../../lab/mutant.ts';
 import { ROOT } from '../../../os/paths.ts';
 import { loadSubmission } from '../../../submission/load.ts';
 import { StoreError } from '../../common.ts';
@@ -25,10 +27,14 @@ function newFolder(): string {
   return folder;
 }
 
-async function open(names: readonly string[], crashes: string[] = []): Promise<LiveStore> {
+async function open(
+  names: readonly string[],
+  crashes: string[] = [],
+  edits: Variant['edit'] = [],
+): Promise<LiveStore> {
   const uses = { raft: join(ROOT, 'solutions', 'raft') };
   const lab = await loadLab('kv-raft');
-  const built = await loadSubmission(lab, join(ROOT, 'solutions', 'kv-raft'), { uses });
+  const built = await loadSubmission(lab, join(ROOT, 'solutions', 'kv-raft'), { uses, edits });
   if ('problems' in built) throw new Error(JSON.stringify(built.problems));
   const store = await LiveStore.open({
     names,
@@ -86,6 +92,17 @@ test('an operation that a store does not have is refused', { timeout: 60_000 }, 
   const n1 = (await open(['n1'])).member('n1');
   await expect(n1.perform('delete', ['k'])).rejects.toThrow('get, put, cas');
   await expect(n1.perform('cas', ['k', 'a'])).rejects.toThrow('cas of a store takes 3 strings');
+});
+
+test('start and a timeout may both be endless', { tags: ['long'], timeout: 60_000 }, async () => {
+  const edit = {
+    file: '../raft/raft.ts',
+    find: 'async start(): Promise<void> {',
+    replace: 'async start() { await this.boot(); await new Promise(() => {}); }\nasync boot() {',
+  };
+  const n1 = (await open(['n1', 'n2', 'n3'], [], [edit])).member('n1');
+  await n1.perform('put', ['k', 'v', { withinMs: Infinity }]);
+  expect(await retry(() => n1.perform('get', ['k']))).toBe('v');
 });
 
 test('FolderDisk implements the operations of a disk', async () => {

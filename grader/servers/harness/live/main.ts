@@ -3,9 +3,11 @@
  * simulation on real sockets, files and clocks. The bundle is the same as in the simulation. Only
  * the `NodeContext` differs.
  */
+
 import { Script } from 'node:vm';
 import { BUNDLE_NAME } from '../../../bundler/loaded-bundle.ts';
 import { DiskError, type NodeContext, RpcError, sleep } from '../../../node.ts';
+import { clampDelay } from '../../timer-delay.ts';
 import { FolderDisk } from './disk.ts';
 import type { FromMember, StoreOp, ToMember } from './protocol.ts';
 import { RpcTransport } from './transport.ts';
@@ -29,7 +31,7 @@ function slowDown(slowdown: number): void {
   type Timer = (callback: () => void, ms?: number, ...rest: unknown[]) => NodeJS.Timeout;
   const slow = (set: unknown) => {
     const timer: Timer = (callback, ms = 0, ...rest) =>
-      (set as Timer)(callback, ms * slowdown, ...rest);
+      (set as Timer)(callback, clampDelay(ms * slowdown), ...rest);
     return timer as never;
   };
   globalThis.setTimeout = slow(realSetTimeout);
@@ -88,7 +90,8 @@ async function boot({
   programs = module.exports.default as Programs;
   const others = peers.filter((peer) => peer !== self);
   const server = new programs.n(contextOf(self, others, () => true));
-  await server.start?.();
+  // As in the simulation, `start` may run for ever.
+  Promise.resolve(server.start?.()).catch(crash);
   send({ type: 'booted' });
 }
 
@@ -119,7 +122,7 @@ async function perform({ id, op, args, withinMs }: Extract<ToMember, { type: 'do
   const timedOut = Symbol('late');
   const result = await Promise.race([
     instance[op](...args).then((value) => ({ value })),
-    new Promise((resolve) => setRealTimeout(() => resolve(timedOut), withinMs)),
+    new Promise((resolve) => setRealTimeout(() => resolve(timedOut), clampDelay(withinMs))),
   ]);
   if (result === timedOut) {
     abandon();

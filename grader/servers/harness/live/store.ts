@@ -2,6 +2,7 @@
  * A replicated store next to the servers, which runs a submission of `kv-raft`. Each machine has
  * one member, in its own process. The members are connected by links that faults act on.
  */
+
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import type { NodeId } from '../../../node.ts';
 import { type Isolation, nodeOptionsOnServers } from '../../../os/isolation.ts';
 import { ROOT } from '../../../os/paths.ts';
 import { ServerError, StoreError } from '../../common.ts';
+import { clampDelay } from '../../timer-delay.ts';
 import { InfrastructureError, waitFor, within } from '../../wait.ts';
 import { Links } from '../cluster/links.ts';
 import type { Address } from '../machines/machine.ts';
@@ -204,7 +206,7 @@ export class StoreMember {
     // The member has its own timeout, but it may be paused or dead.
     let timer: NodeJS.Timeout | undefined;
     const timeout = new Promise((resolve) => {
-      timer = setTimeout(resolve, 2 * withinMs);
+      timer = setTimeout(resolve, clampDelay(2 * withinMs));
     });
     const value = await Promise.race([reply, timeout]);
     clearTimeout(timer);

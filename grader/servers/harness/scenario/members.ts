@@ -87,7 +87,11 @@ export class Members {
     };
     const { folder } = cluster;
     const slowdown = currentSlowdown();
-    const store = await LiveStore.open({ names, loaded, folder, isolation, slowdown, onCrash });
+    const storeSpec = { names, loaded, folder, isolation, slowdown, onCrash };
+    // If a member has crashed, that failure wins the race, as it explains the missed deadline.
+    const store = await LiveStore.open(storeSpec).catch((error) =>
+      Promise.race([failureSignal.failure, Promise.reject(error)]),
+    );
     ctx.atEnd(() => store.close());
     const members = new Members(
       ctx,

@@ -2,8 +2,10 @@
  * Requests to etcd's JSON gateway. Each has its own connection, so the client knows whether a
  * failed request was sent, and an abandoned one does not linger in a pool.
  */
+
 import { request } from 'node:http';
 import type { Address } from '../../harness/machines/machine.ts';
+import { clampDelay } from '../../timer-delay.ts';
 import { type CallOptions, EtcdError, type EtcdErrorCode } from './api.ts';
 
 /** The gateway omits fields that are zero, false or empty, and sends 64-bit numbers as strings. */
@@ -98,7 +100,7 @@ export class ResponseStream {
           this.#waiters.delete(wake);
           resolve();
         };
-        const timer = setTimeout(wake, withinMs);
+        const timer = setTimeout(wake, clampDelay(withinMs));
         this.#waiters.add(wake);
       });
     }

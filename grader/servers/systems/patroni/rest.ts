@@ -1,8 +1,10 @@
 /** Requests to Patroni's REST API. Their arguments may come from a submission. */
+
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { ServerError } from '../../common.ts';
+import { clampDelay } from '../../timer-delay.ts';
 import type { Endpoint } from '../etcd/gateway.ts';
 import { password } from '../postgres/password.ts';
 import type { RestMethod, RestOptions, RestResponse } from './api.ts';
@@ -27,7 +29,7 @@ export async function sendRequest(
     throw new ServerError(`rest got the path ${JSON.stringify(path)}: give one such as /cluster`);
   if (!(withinMs > 0 && withinMs < 2 ** 31))
     throw new ServerError(`rest got withinMs ${withinMs}: give a duration such as 2000`);
-  const signal = AbortSignal.timeout(Math.ceil(withinMs));
+  const signal = AbortSignal.timeout(Math.ceil(clampDelay(withinMs)));
   const auth = `${ADMIN_USER}:${password()}`;
   const content = JSON.stringify(body);
   try {

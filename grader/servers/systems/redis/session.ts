@@ -1,6 +1,8 @@
 /** One connection to one server. Each error says whether the command may have taken effect. */
+
 import { connect, type Socket } from 'node:net';
 import type { Address } from '../../harness/machines/machine.ts';
+import { clampDelay } from '../../timer-delay.ts';
 import { type CommandArg, RedisError, type RedisSession, type Reply } from './api.ts';
 import { decode, encode } from './resp.ts';
 
@@ -48,7 +50,10 @@ export class RespSession implements RedisSession {
       throw new RedisError({ code: 'unreachable', message: `${name}: the connection is closed` });
     this.#socket.write(encode(args));
     // Close on a timeout, because a late reply would be mistaken for that of the next command.
-    const timer = setTimeout(() => this.#abort(`no answer in ${withinMs / 1000} s`), withinMs);
+    const timer = setTimeout(
+      () => this.#abort(`no answer in ${withinMs / 1000} s`),
+      clampDelay(withinMs),
+    );
     const reply = await new Promise<Reply>((resolve, reject) => {
       this.#pending.push({ resolve, reject });
     }).finally(() => clearTimeout(timer));
