@@ -6,6 +6,9 @@ export const BYTES_PER_MB = 2 ** 20;
 /** Node fires a timer with a longer delay immediately. */
 const DELAY_MAX_MS = 2 ** 31 - 1;
 
+/** Caps a delay, such as Infinity, to the longest that a timer supports. */
+export const clampDelay = (delayMs: number) => Math.min(delayMs, DELAY_MAX_MS);
+
 /** 70 % of the memory of this machine or container, and at least 1 GB. */
 export function defaultMemoryLimitMb(): number {
   const availableBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
@@ -18,5 +21,5 @@ export function startTimeout(
   onTimeout: () => void,
 ): NodeJS.Timeout | undefined {
   if (timeoutMs === undefined) return undefined;
-  return setTimeout(onTimeout, Math.min(timeoutMs, DELAY_MAX_MS));
+  return setTimeout(onTimeout, clampDelay(timeoutMs));
 }

@@ -226,8 +226,8 @@ async function expectFile(ctx: ScenarioContext, name: string): Promise<void> {
 }
 
 async function expectSlotsKept(ctx: ScenarioContext): Promise<void> {
-  const rows = await ctx.cluster.primary.sql('SELECT slot_name FROM pg_replication_slots');
-  const dropped = UNRESERVED_SLOTS.find((slot) => !rows.some((row) => row.slot_name === slot));
+  const slots = await listSlots(ctx.cluster.primary);
+  const dropped = UNRESERVED_SLOTS.find((slot) => !slots.includes(slot));
   ctx.expect(dropped === undefined, {
     ruleId: 'needed-slot-gone',
     rule: 'What is needed stays (handout, The contract)',

@@ -7,7 +7,7 @@
 import { Script } from 'node:vm';
 import { BUNDLE_NAME } from '../../../bundler/loaded-bundle.ts';
 import { DiskError, type NodeContext, RpcError, sleep } from '../../../node.ts';
-import { clampDelay } from '../../timer-delay.ts';
+import { clampDelay } from '../../../os/limits.ts';
 import { FolderDisk } from './disk.ts';
 import type { FromMember, StoreOp, ToMember } from './protocol.ts';
 import { RpcTransport } from './transport.ts';

@@ -4,8 +4,8 @@
  */
 
 import { request } from 'node:http';
+import { clampDelay } from '../../../os/limits.ts';
 import type { Address } from '../../harness/machines/machine.ts';
-import { clampDelay } from '../../timer-delay.ts';
 import { type CallOptions, EtcdError, type EtcdErrorCode } from './api.ts';
 
 /** The gateway omits fields that are zero, false or empty, and sends 64-bit numbers as strings. */

@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { clampDelay } from '../../../os/limits.ts';
 import { ServerError } from '../../common.ts';
-import { clampDelay } from '../../timer-delay.ts';
 import type { Endpoint } from '../etcd/gateway.ts';
 import { password } from '../postgres/password.ts';
 import type { RestMethod, RestOptions, RestResponse } from './api.ts';

@@ -1,8 +1,8 @@
 /** One connection to one server. Each error says whether the command may have taken effect. */
 
 import { connect, type Socket } from 'node:net';
+import { clampDelay } from '../../../os/limits.ts';
 import type { Address } from '../../harness/machines/machine.ts';
-import { clampDelay } from '../../timer-delay.ts';
 import { type CommandArg, RedisError, type RedisSession, type Reply } from './api.ts';
 import { decode, encode } from './resp.ts';
 
