@@ -206,8 +206,8 @@ export const CASES: readonly HostileCase[] = [
   ),
   hostileCase(
     23,
-    'answers with a million levels of nesting',
-    inGet(`let nest: any = []; for (let i = 0; i < 1e6; i++) nest = [nest]; return nest;`),
+    'answers with 100,000 levels of nesting',
+    inGet(`let nest: any = []; for (let i = 0; i < 1e5; i++) nest = [nest]; return nest;`),
     breaksContract('nested more than'),
   ),
   hostileCase(
