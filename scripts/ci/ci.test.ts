@@ -18,7 +18,7 @@ import { hashOfPath, systemsUsedBy } from './fingerprint.ts';
 import type { Job, JobResult } from './job.ts';
 import { readPassCache, recordPass } from './pass-cache.ts';
 import { alwaysRunJobs, deepSuites } from './plan.ts';
-import { reseededJobs, retryServerJobs, runJobs } from './schedule.ts';
+import { reseededJobs, retryServerJobs, runJobs, runPhases } from './schedule.ts';
 import { summarize } from './summary.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'faultlab-ci-'));
@@ -167,6 +167,24 @@ describe('the scheduler', () => {
     },
   );
 
+  test('retries a job before a later phase can use up the time', async () => {
+    const started: string[] = [];
+    const results = await runPhases(
+      [
+        { jobs: [jobOf('flaky', 'servers')], retryDeadlineMs: 2 },
+        { jobs: [jobOf('due'), jobOf('late')], deadlineMs: 3 },
+      ],
+      {
+        concurrency: { cpu: 1, servers: 2 },
+        elapsedMs: () => started.length,
+        expectedMs: () => 0,
+        run: async (job) => resultOf(job, started.push(job.name) === 1 ? 'failed' : 'passed'),
+      },
+    );
+    expect(started).toEqual(['flaky', 'flaky', 'due']);
+    expect(results.map(({ status }) => status)).toEqual(['passed', 'passed', 'out of time']);
+  });
+
   test('a commit chooses the fresh seeds and their order', () => {
     const [firstJob] = reseededJobs(suites, '411b252');
     expect(reseededJobs(suites, '411b252')[0]).toEqual(firstJob);
@@ -216,15 +234,15 @@ describe('the summary', () => {
     expect(exitCode).toBe(1);
     expect(lines).toEqual([
       '',
+      'Due, and not run to the end (1):',
+      '  raft:mutants',
+      'To run and record them: npm run ci -- --due',
+      '',
       '== raft:variants failed',
       '✗ hasty A1',
       '',
       'To repeat what failed:',
       '  npm run soundness',
-      '',
-      'Due, and not run to the end (1):',
-      '  raft:mutants',
-      'To run and record them: npm run ci -- --due',
       '1 passed, 1 failed',
     ]);
   });

@@ -17,13 +17,13 @@ import { Fingerprinter } from './fingerprint.ts';
 import type { Job, JobResult, Suite } from './job.ts';
 import { readPassCache, recordPass } from './pass-cache.ts';
 import { alwaysRunJobs, deepSuites } from './plan.ts';
-import { reseededJobs, retryServerJobs, runJobs } from './schedule.ts';
+import { type Phase, type PhaseOptions, reseededJobs, runPhases } from './schedule.ts';
 import { formatResult, summarize } from './summary.ts';
 
 /** Fresh seeds stop this long after the start, so that a small change lands within half an hour. */
 const RESEEDED_DEADLINE_MS = 24 * 60_000;
 /** The deadline for due suites. The summary lists the unfinished ones. */
-const DUE_DEADLINE_MS = 65 * 60_000;
+const DUE_DEADLINE_MS = 72 * 60_000;
 /** The deadline for retries. With the installation, CI stays within 90 minutes. */
 const RETRY_DEADLINE_MS = 82 * 60_000;
 
@@ -78,42 +78,26 @@ async function runJob(job: Job, limitMs: number): Promise<JobResult> {
   return result;
 }
 
-const noLimit = () => Number.POSITIVE_INFINITY;
+const schedule: PhaseOptions = {
+  concurrency: { cpu: 1, servers: serverJobs },
+  elapsedMs: () => performance.now(),
+  expectedMs: ({ name }) => 1000 * (passCache[name.split(' ')[0] as string]?.seconds ?? 0),
+  run: runJob,
+};
 
-/** The times count from the start of this process. */
-async function runAll(
-  jobs: readonly Job[],
-  deadlineMs: (job: Job) => number,
-  retryDeadlineMs = noLimit(),
-): Promise<JobResult[]> {
-  const results = await runJobs(jobs, {
-    concurrency: { cpu: 1, servers: serverJobs },
-    remainingMs: (job) => deadlineMs(job) - performance.now(),
-    expectedMs: ({ name }) => 1000 * (passCache[name.split(' ')[0] as string]?.seconds ?? 0),
-    run: runJob,
-  });
-  return retryServerJobs(results, {
-    remainingMs: () => retryDeadlineMs - performance.now(),
-    run: runJob,
-  });
-}
-
-async function runEverything(dueSuites: readonly Job[]): Promise<JobResult[]> {
+/** Due suites wait for the always-run jobs, so that they cannot use up the time for a retry. */
+async function phasesOfFullRun(dueSuites: readonly Job[]): Promise<Phase[]> {
   const mandatoryJobs = alwaysRunJobs(labs);
   const isExclusive = ({ lane }: Job) => lane === 'exclusive';
-  const exclusiveResults = await runAll(mandatoryJobs.filter(isExclusive), noLimit);
-  const deadlineOf = (job: Job) => (dueSuites.includes(job) ? DUE_DEADLINE_MS : noLimit());
-  const remainingResults = await runAll(
-    [...mandatoryJobs.filter((job) => !isExclusive(job)), ...dueSuites],
-    deadlineOf,
-    RETRY_DEADLINE_MS,
-  );
   const commit = await execa({ cwd: ROOT, reject: false })`git rev-parse HEAD`;
-  const freshSeedJobs = reseededJobs(allSuites, commit.failed ? '0' : commit.stdout);
   return [
-    ...exclusiveResults,
-    ...remainingResults,
-    ...(await runAll(freshSeedJobs, () => RESEEDED_DEADLINE_MS)),
+    { jobs: mandatoryJobs.filter(isExclusive) },
+    { jobs: mandatoryJobs.filter((job) => !isExclusive(job)), retryDeadlineMs: RETRY_DEADLINE_MS },
+    { jobs: dueSuites, deadlineMs: DUE_DEADLINE_MS, retryDeadlineMs: RETRY_DEADLINE_MS },
+    {
+      jobs: reseededJobs(allSuites, commit.failed ? '0' : commit.stdout),
+      deadlineMs: RESEEDED_DEADLINE_MS,
+    },
   ];
 }
 
@@ -128,9 +112,10 @@ if (options.list) {
 } else {
   console.log(`${dueSuites.length} are due. The output of each job goes to .lab/ci/`);
   const isPartial = options.due || options.suite !== undefined;
-  const results = await (isPartial
-    ? runAll(options.due ? dueSuites : selectedSuites, noLimit)
-    : runEverything(dueSuites));
+  const phases = isPartial
+    ? [{ jobs: options.due ? dueSuites : selectedSuites }]
+    : await phasesOfFullRun(dueSuites);
+  const results = await runPhases(phases, schedule);
   const unfinishedResults = results.filter(
     ({ job, status }) => status === 'out of time' && fingerprints.has(job),
   );

@@ -6,11 +6,38 @@ import type { Job, JobResult, Suite } from './job.ts';
 export interface ScheduleOptions {
   /** How many jobs of each lane run at a time. */
   readonly concurrency: Readonly<Record<'cpu' | 'servers', number>>;
-  /** The time that is left for this job. */
-  readonly remainingMs: (job: Job) => number;
+  readonly remainingMs: () => number;
   /** How long the job took before; 0 if unknown. A job that would not finish is not started. */
   readonly expectedMs: (job: Job) => number;
   readonly run: (job: Job, limitMs: number) => Promise<JobResult>;
+}
+
+/** Deadlines count from the start of the run. Without one, there is no limit. */
+export interface Phase {
+  readonly jobs: readonly Job[];
+  readonly deadlineMs?: number;
+  readonly retryDeadlineMs?: number;
+}
+
+export interface PhaseOptions extends Omit<ScheduleOptions, 'remainingMs'> {
+  readonly elapsedMs: () => number;
+}
+
+/** Runs the phases in order. Each ends with its retries. */
+export async function runPhases(
+  phases: readonly Phase[],
+  options: PhaseOptions,
+): Promise<JobResult[]> {
+  const until = (deadlineMs = Number.POSITIVE_INFINITY) => ({
+    ...options,
+    remainingMs: () => deadlineMs - options.elapsedMs(),
+  });
+  const results: JobResult[] = [];
+  for (const { jobs, deadlineMs, retryDeadlineMs } of phases) {
+    const firstResults = await runJobs(jobs, until(deadlineMs));
+    results.push(...(await retryServerJobs(firstResults, until(retryDeadlineMs))));
+  }
+  return results;
 }
 
 /**
@@ -25,7 +52,7 @@ export async function runJobs(
   const results = new Map<Job, JobResult>();
   const drain = async (queue: IterableIterator<Job>) => {
     for (const job of queue) {
-      const limitMs = remainingMs(job);
+      const limitMs = remainingMs();
       const skippedResult: JobResult = { job, status: 'out of time', seconds: 0, outputTail: '' };
       results.set(job, limitMs > expectedMs(job) ? await run(job, limitMs) : skippedResult);
     }
@@ -50,8 +77,8 @@ export async function retryServerJobs(
   const finalResults: JobResult[] = [];
   for (const result of results) {
     const { job, status } = result;
-    const shouldRetry = status === 'failed' && job.lane === 'servers' && remainingMs(job) > 0;
-    const retry = shouldRetry ? await run(job, remainingMs(job)) : undefined;
+    const shouldRetry = status === 'failed' && job.lane === 'servers' && remainingMs() > 0;
+    const retry = shouldRetry ? await run(job, remainingMs()) : undefined;
     finalResults.push(
       retry && retry.status !== 'out of time' ? { ...retry, wasRetried: true } : result,
     );

@@ -1,5 +1,6 @@
 /**
- * The summary at the end of a CI run: each failure, each suite that is still due, and the count.
+ * The summary at the end of a CI run: each suite that is still due, each failure, and the count.
+ * Failures come last, because a viewer may show only the end of a log.
  */
 import { wrap } from '../../grader/results/text.ts';
 import type { JobResult } from './job.ts';
@@ -15,15 +16,15 @@ export function summarize(
   const passed = results.filter(({ status }) => status === 'passed');
   const failed = results.filter(({ status }) => status === 'failed');
   const lines = [
-    ...failed.flatMap(({ job, outputTail }) => ['', `== ${job.name} failed`, outputTail]),
-    ...(failed.length > 0 ? ['', 'To repeat what failed:'] : []),
-    ...failed.map(({ job }) => `  ${job.command}`),
-    ...failed.flatMap(({ failedTests = [] }) => failedTests.map((name) => `Failed test: ${name}`)),
     '',
     ...passed
       .filter(({ wasRetried }) => wasRetried)
       .map(({ job }) => `Failed beside other jobs, and passed alone: ${job.name}`),
     ...formatDueSuites(unfinishedSuites),
+    ...failed.flatMap(({ job, outputTail }) => ['', `== ${job.name} failed`, outputTail]),
+    ...(failed.length > 0 ? ['', 'To repeat what failed:'] : []),
+    ...failed.map(({ job }) => `  ${job.command}`),
+    ...failed.flatMap(({ failedTests = [] }) => failedTests.map((name) => `Failed test: ${name}`)),
     `${passed.length} passed, ${failed.length} failed`,
   ];
   return { lines, exitCode: failed.length > 0 ? 1 : 0 };
