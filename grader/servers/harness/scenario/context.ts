@@ -10,11 +10,11 @@ import type { Isolation } from '../../../os/isolation.ts';
 import type { StoryEvent } from '../../../results/report.ts';
 import { seconds } from '../../../results/text.ts';
 import { type Draw, SeededRandom } from '../../../sim/prng.ts';
-import { DeadlineError, InfrastructureError, waitFor, within } from '../../wait.ts';
+import { DeadlineError, InfrastructureError, within } from '../../wait.ts';
 import { Handle, type Operations } from '../cluster/operations.ts';
 import type { Servers } from '../cluster/servers.ts';
 import { auditWrites, Workload, type WorkloadOptions } from '../cluster/workload.ts';
-import { describeOverload } from '../machines/load.ts';
+import { waitAllowingForLoad } from '../machines/load.ts';
 import { ScenarioFailure, type Violation } from './failure.ts';
 import type { Members, MembersSpec } from './members.ts';
 import { ProgramError } from './program.ts';
@@ -62,9 +62,6 @@ export interface ContextOptions<C extends Servers = Servers> {
 
 const CALL_TIMEOUT_MS = 60_000;
 const EVENTUALLY_TIMEOUT_MS = 15_000;
-/** On a busy machine a deadline is extended in steps of this length, up to the factor below. */
-const EXTENSION_MS = 5000;
-const EXTENSION_FACTOR_MAX = 4;
 
 export class ScenarioContext<C extends Servers = Servers> {
   readonly seed: number;
@@ -305,21 +302,12 @@ export class ScenarioContext<C extends Servers = Servers> {
     failure: Omit<Violation, 'evidence'> & { evidence: () => string | Promise<string> },
     { withinMs = EVENTUALLY_TIMEOUT_MS } = {},
   ): Promise<void> {
-    for (
-      let waitedMs = withinMs, nextMs = withinMs;
-      ;
-      nextMs = EXTENSION_MS, waitedMs += EXTENSION_MS
-    ) {
-      try {
-        await waitFor(failure.ruleId, condition, { withinMs: nextMs, everyMs: 25 });
-        return;
-      } catch (error) {
-        if (!(error instanceof DeadlineError)) throw error;
-        if (waitedMs < EXTENSION_FACTOR_MAX * withinMs && describeOverload(waitedMs) !== undefined)
-          continue;
-        const evidence = `${await failure.evidence()}, ${waitedMs / 1000} s later`;
-        throw new ScenarioFailure({ kind: 'liveness', ...failure, evidence }, waitedMs);
-      }
+    try {
+      await waitAllowingForLoad(failure.ruleId, condition, { withinMs, everyMs: 25 });
+    } catch (error) {
+      if (!(error instanceof DeadlineError)) throw error;
+      const evidence = `${await failure.evidence()}, ${error.waitedMs / 1000} s later`;
+      throw new ScenarioFailure({ kind: 'liveness', ...failure, evidence }, error.waitedMs);
     }
   }
 
@@ -333,7 +321,7 @@ export class ScenarioContext<C extends Servers = Servers> {
     { withinMs = EVENTUALLY_TIMEOUT_MS, seen }: { withinMs?: number; seen?: () => string } = {},
   ): Promise<void> {
     try {
-      await waitFor(what, condition, { withinMs, ...(seen ? { seen } : {}) });
+      await waitAllowingForLoad(what, condition, { withinMs, ...(seen ? { seen } : {}) });
     } catch (error) {
       if (this.hasActed && !(error instanceof DeadlineError)) throw error;
       throw new InfrastructureError(`${(error as Error).message}`);
