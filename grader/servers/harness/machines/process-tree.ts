@@ -51,6 +51,16 @@ function statFieldsOf(pid: number | string): string[] {
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
+/** Whether a process has the environment of a Linux desktop session. Servers inherit none. */
+export function hasDisplay(pid: number): boolean {
+  try {
+    const variables = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
+    return variables.some((variable) => /^(WAYLAND_)?DISPLAY=/.test(variable));
+  } catch {
+    return false;
+  }
+}
+
 function cwdOf(pid: string): string {
   try {
     return readlinkSync(`/proc/${pid}/cwd`);

@@ -24,6 +24,7 @@ import { InfrastructureError } from '../../wait.ts';
 import { removeDisks } from './disks.ts';
 import { runUtilitySync, spawnWatchdog } from './exec.ts';
 import {
+  hasDisplay,
   listProcesses,
   ownProcessGroup,
   processTreeOf,
@@ -147,17 +148,18 @@ function removeContainers(command: string, cluster: string): void {
 
 /**
  * Processes with this folder in their command line or working directory, and their descendants.
- * Other terminal jobs than the owner's, such as a shell or an editor, are the user's and are left
- * out. Servers have no terminal.
+ * A process with a terminal or a display, such as a shell or an editor, is the user's and is left
+ * out, unless it is in the owner's process group. Servers have neither.
  */
 function processesUsing(folder: string): number[] {
   const all = listProcesses();
   const ownerGroup = ownerOf(folder)?.group;
-  const candidates = all.filter(({ hasTerminal, group }) => !hasTerminal || group === ownerGroup);
-  const roots = candidates.filter(
-    ({ pid, command, cwd }) =>
-      pid !== process.pid && (cwd.startsWith(`${folder}/`) || command.includes(`${folder}/`)),
-  );
+  const roots = all
+    .filter(({ command, cwd }) => cwd.startsWith(`${folder}/`) || command.includes(`${folder}/`))
+    .filter(
+      ({ pid, group, hasTerminal }) => group === ownerGroup || !(hasTerminal || hasDisplay(pid)),
+    )
+    .filter(({ pid }) => pid !== process.pid);
   return [...new Set(roots.flatMap(({ pid }) => processTreeOf(pid, all)))];
 }
 

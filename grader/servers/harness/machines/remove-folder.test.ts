@@ -11,9 +11,9 @@ import { removeFolder, thisProcess } from './registry.ts';
 const hasScript = process.platform === 'linux' && spawnSync('script', ['-V']).status === 0;
 
 /** Starts a process that works in `directory` and leads a process group. Returns its pid. */
-async function startIn(directory: string, { hasTerminal = false } = {}): Promise<number> {
+async function startIn(directory: string, { hasTerminal = false, env = {} } = {}): Promise<number> {
   const command = 'cd "$DIRECTORY" && echo $$ && exec sleep 60';
-  const options = { detached: true, env: { PATH: process.env.PATH, DIRECTORY: directory } };
+  const options = { detached: true, env: { PATH: process.env.PATH, DIRECTORY: directory, ...env } };
   const child = hasTerminal
     ? spawn('script', ['-qc', command, '/dev/null'], options)
     : spawn('sh', ['-c', command], options);
@@ -25,7 +25,7 @@ async function startIn(directory: string, { hasTerminal = false } = {}): Promise
 }
 
 test.skipIf(!hasScript)(
-  'servers and tools end with their cluster, but not a user’s shell',
+  'servers and tools end with their cluster, but not a user’s shell or editor',
   { tags: ['long'] },
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'faultlab-cluster-'));
@@ -35,10 +35,11 @@ test.skipIf(!hasScript)(
     const server = await startIn(home);
     const tool = await startIn(home, { hasTerminal: true });
     const shell = await startIn(home, { hasTerminal: true });
+    const editor = await startIn(home, { env: { DISPLAY: ':0' } });
     writeFileSync(join(folder, 'owner.json'), JSON.stringify({ group: tool }));
     removeFolder(folder);
     await expect.poll(() => [server, tool].filter(isAlive), { timeout: 10_000 }).toEqual([]);
-    expect(isAlive(shell)).toBe(true);
+    expect([shell, editor].filter(isAlive)).toEqual([shell, editor]);
     expect(existsSync(folder)).toBe(false);
   },
 );
