@@ -33,8 +33,9 @@ function ignoreCompacted(error: EtcdError): void {
 
 /** Each member compacts in its own time, so the first try can be too early. */
 async function shrink(node: EtcdNode): Promise<void> {
-  await until(`${node.name} has room`, async () => {
+  const tryToShrink = async () => {
     await retry(`${node.name} is defragmented`, () => node.defragment());
     return (await statusOf(node)).dbBytes <= QUOTA_BYTES / 2;
-  });
+  };
+  await until(`${node.name} has room`, tryToShrink, { withinMs: 30_000 });
 }

@@ -2,7 +2,7 @@
  * Retries: etcd rejects requests during an election, and for some seconds after a member has
  * started.
  */
-import { EtcdError, type EtcdNode, until } from 'faultlab/etcd';
+import { EtcdError, type EtcdNode, ServerError, until } from 'faultlab/etcd';
 
 /**
  * Repeats a step until it succeeds. A step that failed may have taken effect, so it must be
@@ -13,7 +13,7 @@ export async function retry<T>(what: string, step: () => Promise<T>): Promise<T>
     try {
       return { result: await step() };
     } catch (error) {
-      if (!(error instanceof EtcdError)) throw error;
+      if (!(error instanceof EtcdError || error instanceof ServerError)) throw error;
       console.log(error.message);
       return false;
     }
@@ -23,7 +23,7 @@ export async function retry<T>(what: string, step: () => Promise<T>): Promise<T>
 
 /** Waits until a node has applied all that is committed, and resolves to that revision. */
 export async function waitUntilServing(node: EtcdNode): Promise<number> {
-  const read = () => node.range('health', { withinMs: 1000 });
+  const read = () => node.range('health', { withinMs: 2000 });
   return (await retry(`${node.name} serves`, read)).revision;
 }
 

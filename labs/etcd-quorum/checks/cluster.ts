@@ -36,12 +36,11 @@ export async function backUp(ctx: EtcdContext, node: EtcdServer, number: number)
   return file;
 }
 
-export async function fetchMemberId(
-  ctx: EtcdContext,
-  { name, client }: EtcdServer,
-): Promise<string> {
-  return (await retryUntilAnswered(ctx, `the status of ${name}`, () => client.status())).id;
-}
+export const fetchStatus = (ctx: EtcdContext, { name, client }: EtcdServer) =>
+  retryUntilAnswered(ctx, `the status of ${name}`, () => client.status());
+
+export const fetchMemberId = async (ctx: EtcdContext, node: EtcdServer): Promise<string> =>
+  (await fetchStatus(ctx, node)).id;
 
 /** Records all member ids. The returned function checks that only `replaced` has a new one. */
 export async function recordMemberIds(
@@ -111,7 +110,8 @@ async function expectMember(
   );
   // After that linearizable read, the member list of this node is current.
   const { nodes } = ctx.cluster;
-  const listed = (await client.members())
+  const members = await retryUntilAnswered(ctx, `the members of ${name}`, () => client.members());
+  const listed = members
     .map(({ peerUrl, isLearner }) => {
       const label =
         nodes.find((other) => other.peerUrl === peerUrl)?.name ?? `a stranger at ${peerUrl}`;

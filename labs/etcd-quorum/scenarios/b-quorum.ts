@@ -9,7 +9,13 @@ import {
   retryUntilAnswered,
   write,
 } from '../../kit/etcd.ts';
-import { backUp, expectRepaired, startWorkload, waitForWrites } from '../checks/cluster.ts';
+import {
+  backUp,
+  expectRepaired,
+  fetchStatus,
+  startWorkload,
+  waitForWrites,
+} from '../checks/cluster.ts';
 import { dropFirstReplies } from '../checks/lost-replies.ts';
 
 const namesOf = (nodes: readonly EtcdServer[]) => nodes.map(({ name }) => name).join(', ');
@@ -47,10 +53,10 @@ async function injectOutage(
   const { nodes, links } = ctx.cluster;
   await Promise.all(down.map((node) => node[fault]()));
   ctx.note(`${namesOf(down)} have lost their ${fault === 'wipe' ? 'disks' : 'power'}`);
-  for (const { name, client } of nodes.filter((node) => !down.includes(node))) {
+  for (const survivor of nodes.filter((node) => !down.includes(node))) {
     await ctx.assume(
-      `${name} to have no leader`,
-      async () => (await client.status()).leader === undefined,
+      `${survivor.name} to have no leader`,
+      async () => (await fetchStatus(ctx, survivor)).leader === undefined,
     );
   }
   for (const a of nodes) for (const b of otherNodes(ctx, a)) links.reset(a.name, b.name);

@@ -9,7 +9,7 @@ import {
   SHORT_TIMEOUT,
   write,
 } from '../../kit/etcd.ts';
-import { expectRepaired, recordMemberIds, startWorkload } from '../checks/cluster.ts';
+import { expectRepaired, fetchStatus, recordMemberIds, startWorkload } from '../checks/cluster.ts';
 import { dropFirstReplies, failFirstRequests } from '../checks/lost-replies.ts';
 import { QUOTA_BYTES } from '../contract.ts';
 
@@ -63,7 +63,7 @@ const full: ServerScenario<'etcd'> = {
       'the database to be full',
       async () => {
         await tryWrite();
-        return (await writer.client.status()).alarms.includes('NOSPACE');
+        return (await fetchStatus(ctx, writer)).alarms.includes('NOSPACE');
       },
       { withinMs: 60_000 },
     );
@@ -77,22 +77,22 @@ const full: ServerScenario<'etcd'> = {
     await ctx.repair();
     await expectRepaired(ctx, workload);
     await expectValue(ctx, key, value);
-    for (const { name, client } of nodes) {
-      const { dbBytes, dbBytesInUse } = await client.status();
+    for (const node of nodes) {
+      const { dbBytes, dbBytesInUse } = await fetchStatus(ctx, node);
       ctx.expect(dbBytes <= QUOTA_BYTES / 2, {
         ruleId: 'room',
         rule: 'The database of each member takes at most half of the quota (handout, The contract)',
-        evidence: `that of ${name} has ${formatMegabytes(dbBytes)}, with ${formatMegabytes(dbBytesInUse)} in use; the quota is ${formatMegabytes(QUOTA_BYTES)}`,
+        evidence: `that of ${node.name} has ${formatMegabytes(dbBytes)}, with ${formatMegabytes(dbBytesInUse)} in use; the quota is ${formatMegabytes(QUOTA_BYTES)}`,
         lookAt: 'which step frees pages inside the file, and which one gives them back?',
       });
     }
     // Alarms come last, as one full file raises the alarm on every member.
-    for (const { name, client } of nodes) {
-      const { alarms } = await client.status();
+    for (const node of nodes) {
+      const { alarms } = await fetchStatus(ctx, node);
       ctx.expect(alarms.length === 0, {
         ruleId: 'no-alarm',
         rule: 'No alarm is left (handout, The contract)',
-        evidence: `${name} reports ${alarms.join(' and ')}, so writes are refused`,
+        evidence: `${node.name} reports ${alarms.join(' and ')}, so writes are refused`,
         lookAt: 'does an alarm end when its cause does, and was there room when it was cleared?',
       });
     }
@@ -101,12 +101,13 @@ const full: ServerScenario<'etcd'> = {
 
 /** Transfers leadership, as a member that has just restarted is rarely elected. */
 async function makeLeader(ctx: EtcdContext, node: EtcdServer): Promise<void> {
-  const { id } = await node.client.status();
-  await ctx.assume(`${node.name} to lead`, async () => {
+  const { id } = await fetchStatus(ctx, node);
+  const transferLeadership = async () => {
     const leader = await ctx.cluster.leader();
     if (leader !== node) await leader.run('etcdctl', 'move-leader', id);
     return leader === node;
-  });
+  };
+  await ctx.assume(`${node.name} to lead`, transferLeadership, { withinMs: 60_000 });
   ctx.note(`${node.name} leads`);
 }
 

@@ -212,6 +212,8 @@ export interface EtcdNode extends EtcdClient, EtcdAdmin {
   restore(snapshotFile: string): Promise<void>;
   /**
    * A checksum of this member's copy of all versions up to a revision: `etcdctl endpoint hashkv`.
+   * @throws {ServerError} when etcdctl fails
+   * @throws {EtcdError} when the reply is lost
    */
   hash(revision: number): Promise<number>;
 

@@ -1,12 +1,15 @@
 /** Stores a workload's writes as keys. */
+
 import { CLIENTS, type Links } from '../../harness/cluster/links.ts';
 import { type WriteResult, type WriteStore, writeResult } from '../../harness/cluster/workload.ts';
+import { waitFor } from '../../wait.ts';
 import type { EtcdClient, EtcdError } from './api.ts';
 import { createClient } from './client.ts';
 
 const PREFIX = 'writes/';
 /** A request that is lost in an election is never answered, so the client gives up early. */
 const REQUEST_TIMEOUT_MS = 1000;
+const AUDIT_TIMEOUT_MS = 30_000;
 
 const acknowledged = (): WriteResult => writeResult('ok');
 
@@ -31,8 +34,19 @@ export function createWriteStore(links: Links, find: (name: string) => EtcdClien
     },
     async read(name) {
       // Retry, because a read fails when the leader changes, which says nothing about the writes.
-      const read = () => find(name).range(PREFIX);
-      const { entries } = await read().catch(read).catch(read);
+      let lastError = '';
+      const read = () =>
+        find(name)
+          .range(PREFIX)
+          .catch(({ message }: EtcdError) => {
+            lastError = message;
+            return undefined;
+          });
+      const { entries } = await waitFor(`${name} to answer a read`, read, {
+        withinMs: AUDIT_TIMEOUT_MS,
+        everyMs: 200,
+        seen: () => lastError,
+      });
       return entries.map(({ key }) => Number(key.slice(PREFIX.length)));
     },
   };
