@@ -27,7 +27,7 @@ export async function sendRequest(
     throw new ServerError(`rest got the method ${JSON.stringify(method)}: ${METHODS.join(', ')}`);
   if (!/^\/[!-~]*$/.test(path))
     throw new ServerError(`rest got the path ${JSON.stringify(path)}: give one such as /cluster`);
-  if (!(withinMs > 0 && withinMs < 2 ** 31))
+  if (!(withinMs > 0))
     throw new ServerError(`rest got withinMs ${withinMs}: give a duration such as 2000`);
   const signal = AbortSignal.timeout(Math.ceil(clampDelay(withinMs)));
   const auth = `${ADMIN_USER}:${password()}`;
