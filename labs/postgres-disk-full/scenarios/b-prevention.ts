@@ -20,6 +20,8 @@ const MISSED_WAL_MB = 7;
  * just after a checkpoint.
  */
 const ORPHAN_SLOTS_AT_MB = [0, 4, 8, 12, 16, 20, 24, 28];
+/** More than the disk holds, so that the last slot can fill it too. */
+const ORPHANED_WAL_MB = DISK_MB + Math.max(...ORPHAN_SLOTS_AT_MB);
 
 const slotLimit: ServerScenario = {
   id: 'B1',
@@ -61,11 +63,11 @@ const slotLimit: ServerScenario = {
     ctx.note('somebody creates slots that nobody reads, one after another');
     const acknowledgedBefore = workload.acknowledged;
     const [limit] = await primary.sql('SHOW max_slot_wal_keep_size');
-    const writtenMb = await writeUntilFull(ctx, DISK_MB);
-    ctx.expect(writtenMb === DISK_MB && (await primary.isRunning()), {
+    const writtenMb = await writeUntilFull(ctx, ORPHANED_WAL_MB);
+    ctx.expect(writtenMb === ORPHANED_WAL_MB && (await primary.isRunning()), {
       ruleId: 'full-again',
       rule: 'A slot that nobody reads cannot fill the disk (handout, The contract)',
-      evidence: `after ${writtenMb} MB of WAL n1 is ${(await primary.isRunning()) ? 'up, but takes no more writes' : 'down'}; its disk has ${DISK_MB} MB, and it ran with max_slot_wal_keep_size = ${limit?.max_slot_wal_keep_size}`,
+      evidence: `after ${writtenMb} MB of WAL n1 is ${(await primary.isRunning()) ? 'up, but a write has failed' : 'down'}; its disk has ${DISK_MB} MB, and it ran with max_slot_wal_keep_size = ${limit?.max_slot_wal_keep_size}`,
       lookAt: 'what limits the WAL that a slot keeps, and has the server read that setting?',
     });
     await ctx.eventually(async () => workload.acknowledged > acknowledgedBefore + 20, {
@@ -103,6 +105,9 @@ const LOW_LAG_SQL = 'SELECT FROM pg_stat_replication WHERE pg_current_wal_lsn() 
  */
 async function writeUntilFull(ctx: ScenarioContext, sizeMb: number): Promise<number> {
   const { primary } = ctx.cluster;
+  // PostgreSQL may crash and recover between two writes. That ends this session.
+  const session = await primary.connect('monitor');
+  ctx.atEnd(() => session.close());
   for (let writtenMb = 0; writtenMb < sizeMb; writtenMb++) {
     try {
       if (ORPHAN_SLOTS_AT_MB.includes(writtenMb))
@@ -110,6 +115,7 @@ async function writeUntilFull(ctx: ScenarioContext, sizeMb: number): Promise<num
           `forgotten_${writtenMb}`,
         ]);
       await writeWal(primary, 1);
+      await session.query('SELECT');
     } catch {
       return writtenMb;
     }
