@@ -47,7 +47,7 @@ export interface Messages extends FileRpcs {
 export type Context = NodeContext<Messages, Outputs>;
 
 /** The file on `f1` with the output of a reduce task, until the coordinator renames it. */
-export const draftOf = (attempt: Attempt): string => `draft-${attempt}`;
+export const tempPathOf = (attempt: Attempt): string => `draft-${attempt}`;
 
 /** Repeats a call until there is a reply, so the request must be harmless when it arrives twice. */
 export async function retry<T>(

@@ -81,8 +81,8 @@ export default defineMutants([
         "import { mapped, reduced } from './jobs.ts';\nimport { Journal }",
       ),
       inCoordinator(
-        '    const args = { from: draftOf(attempt),',
-        "    const read = (name: string) => this.#node.call(FILES, 'read', { name });\n    const inputs = await Promise.all(jobState.job.inputs.map(read));\n    const text = reduced(jobState.job, inputs.flatMap((input, map) => mapped(jobState.job, map, input.text)[task]));\n    for (let at = 0; at < text.length; at += 256)\n      await this.#node.call(FILES, 'write', { name: draftOf(attempt), at, text: text.slice(at, at + 256) });\n    const args = { from: draftOf(attempt),",
+        '    const args = { from: tempPathOf(attempt),',
+        "    const read = (name: string) => this.#node.call(FILES, 'read', { name });\n    const inputs = await Promise.all(jobState.job.inputs.map(read));\n    const text = reduced(jobState.job, inputs.flatMap((input, map) => mapped(jobState.job, map, input.text)[task]));\n    for (let at = 0; at < text.length; at += 256)\n      await this.#node.call(FILES, 'write', { name: tempPathOf(attempt), at, text: text.slice(at, at + 256) });\n    const args = { from: tempPathOf(attempt),",
       ),
       inWorker("input.ok ? input.text : ''", "''"),
     ],
@@ -169,7 +169,7 @@ export default defineMutants([
     killedBy: 'B2',
     common: true,
     shown: true,
-    find: '      const name = draftOf(attempt);\n',
+    find: '      const name = tempPathOf(attempt);\n',
     replace: "      const name = job.outputs[task] ?? '';\n",
   }),
   // As in https://github.com/discoproject/disco/issues/166
@@ -354,10 +354,10 @@ export default defineMutants([
     common: true,
     edit: [
       inWorker(
-        '      const name = draftOf(attempt);\n',
-        '      const name = draftOf(String(task));\n',
+        '      const name = tempPathOf(attempt);\n',
+        '      const name = tempPathOf(String(task));\n',
       ),
-      inCoordinator('from: draftOf(attempt)', 'from: draftOf(String(task))'),
+      inCoordinator('from: tempPathOf(attempt)', 'from: tempPathOf(String(task))'),
     ],
   },
   // As in https://github.com/apache/spark/pull/4155
@@ -486,7 +486,7 @@ export default defineMutants([
       ),
       inCoordinator(
         "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
-        "const latest = () => ({ ...args, from: draftOf(jobState.reduces[task].result.attempt) });\n    await retry(() => this.#node.call(FILES, 'rename', latest(), { timeoutMs: TIMEOUT_MS }));",
+        "const latest = () => ({ ...args, from: tempPathOf(jobState.reduces[task].result.attempt) });\n    await retry(() => this.#node.call(FILES, 'rename', latest(), { timeoutMs: TIMEOUT_MS }));",
       ),
     ],
   },
@@ -500,12 +500,12 @@ export default defineMutants([
         '      this.#state = jobStateOf(job);\n      this.#attempts = 0;\n',
       ),
       inCoordinator(
-        'from: draftOf(attempt)',
-        "from: draftOf(attempt.replace(jobState.job.id, ''))",
+        'from: tempPathOf(attempt)',
+        "from: tempPathOf(attempt.replace(jobState.job.id, ''))",
       ),
       inWorker(
-        '      const name = draftOf(attempt);\n',
-        "      const name = draftOf(attempt.replace(job.id, ''));\n",
+        '      const name = tempPathOf(attempt);\n',
+        "      const name = tempPathOf(attempt.replace(job.id, ''));\n",
       ),
     ],
   },
@@ -513,9 +513,9 @@ export default defineMutants([
   worker('zombie-tidies-up', {
     bug: 'A worker whose report is not needed removes all drafts, also that of the attempt that counts.',
     killedBy: 'C8',
-    find: "    this.#node.call(FILES, 'remove', { name: draftOf(attempt) }).catch(() => {});",
+    find: "    this.#node.call(FILES, 'remove', { name: tempPathOf(attempt) }).catch(() => {});",
     replace:
-      "    for (const name of await retry(() => this.#node.call(FILES, 'list', { prefix: draftOf(job.id) })))\n      this.#node.call(FILES, 'remove', { name }).catch(() => {});",
+      "    for (const name of await retry(() => this.#node.call(FILES, 'list', { prefix: tempPathOf(job.id) })))\n      this.#node.call(FILES, 'remove', { name }).catch(() => {});",
   }),
   // As in https://github.com/apache/spark/pull/20930
   coordinator('late-failure-undoes-the-choice', {
@@ -599,7 +599,7 @@ export default defineMutants([
     killedBy: 'D6',
     find: '    for (const task of this.#state?.reduces ?? []) if (task.result) void this.#commit(task.result);',
     replace:
-      "    const files = await retry(() => this.#node.call(FILES, 'list', { prefix: '' }));\n    for (const task of this.#state?.reduces ?? []) {\n      const names = [this.#state.job.outputs[task.task], draftOf(task.result?.attempt)];\n      if (names.some((name) => files.includes(name))) void this.#commit(task.result);\n      else task.result = undefined;\n    }",
+      "    const files = await retry(() => this.#node.call(FILES, 'list', { prefix: '' }));\n    for (const task of this.#state?.reduces ?? []) {\n      const names = [this.#state.job.outputs[task.task], tempPathOf(task.result?.attempt)];\n      if (names.some((name) => files.includes(name))) void this.#commit(task.result);\n      else task.result = undefined;\n    }",
   }),
   coordinator('incarnation-used-before-durable', {
     bug: 'Tasks are assigned before the new incarnation number is durable, so names of attempts recur.',

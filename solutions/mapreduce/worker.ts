@@ -9,11 +9,11 @@ import {
   type Assignment,
   type Attempt,
   type Context,
-  draftOf,
   type Report,
   retry,
   type Source,
   TIMEOUT_MS,
+  tempPathOf,
 } from './messages.ts';
 
 /** How often an idle worker asks for a task, and how often a busy one sends a heartbeat. */
@@ -63,7 +63,7 @@ export default class Worker {
     // A worker that fails at once must not take one task after the other.
     if (result !== 'done') await sleep(IDLE_MS);
     if (isNeeded || phase === 'map') return;
-    this.#node.call(FILES, 'remove', { name: draftOf(attempt) }).catch(() => {});
+    this.#node.call(FILES, 'remove', { name: tempPathOf(attempt) }).catch(() => {});
   }
 
   async #map({ job, task, attempt }: Assignment): Promise<Report['result']> {
@@ -95,7 +95,7 @@ export default class Worker {
       fetched.flatMap((pairs) => pairs ?? []),
     );
     try {
-      const name = draftOf(attempt);
+      const name = tempPathOf(attempt);
       for (let at = 0; at === 0 || at < text.length; at += WRITE_CHARS_MAX) {
         const piece = { name, at, text: text.slice(at, at + WRITE_CHARS_MAX) };
         const write = () => this.#node.call(FILES, 'write', piece, { timeoutMs: TIMEOUT_MS });

@@ -21,7 +21,7 @@ interface DurableState {
 }
 
 export default class Acceptor {
-  readonly #memory: StableStorage<DurableState>;
+  readonly #storage: StableStorage<DurableState>;
   /** Never below the ballot of anything in `#accepted`. */
   #promised: Ballot;
   /** At most one for each slot. */
@@ -29,10 +29,10 @@ export default class Acceptor {
   /** It need not survive a crash, because leaders repeat `forget`. */
   #forgottenBelow: Slot = 0;
 
-  constructor(node: Context, memory: StableStorage<DurableState>) {
-    this.#memory = memory;
-    this.#promised = memory.found?.promised ?? NO_BALLOT;
-    this.#accepted = memory.found?.accepted ?? [];
+  constructor(node: Context, storage: StableStorage<DurableState>) {
+    this.#storage = storage;
+    this.#promised = storage.found?.promised ?? NO_BALLOT;
+    this.#accepted = storage.found?.accepted ?? [];
     node.serve('prepare', (args) => this.#prepare(args));
     node.serve('accept', (args) => this.#accept(args));
     node.serve('forget', ({ below }) => this.#forget(below));
@@ -44,7 +44,7 @@ export default class Acceptor {
     this.#promised = ballot;
     const accepted = this.#accepted.filter(({ slot }) => slot >= from);
     // If this request is a duplicate, the original's write may not be durable yet.
-    await (isNew ? this.#save() : this.#memory.synced());
+    await (isNew ? this.#save() : this.#storage.synced());
     return { ok: true, accepted };
   }
 
@@ -55,7 +55,7 @@ export default class Acceptor {
     // proposal could replace this one.
     this.#promised = proposal.ballot;
     const isStored = this.#store(proposal);
-    await (isNew || isStored ? this.#save() : this.#memory.synced());
+    await (isNew || isStored ? this.#save() : this.#storage.synced());
     return { ok: true };
   }
 
@@ -83,6 +83,6 @@ export default class Acceptor {
   }
 
   #save(): Promise<void> {
-    return this.#memory.save({ promised: this.#promised, accepted: this.#accepted });
+    return this.#storage.save({ promised: this.#promised, accepted: this.#accepted });
   }
 }

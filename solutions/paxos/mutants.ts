@@ -107,19 +107,19 @@ export default defineMutants([
     killedBy: 'A4',
     bug: 'A promise is kept only in memory.',
     common: true,
-    find: 'await (isNew ? this.#save() : this.#memory.synced());',
+    find: 'await (isNew ? this.#save() : this.#storage.synced());',
     replace: '',
   }),
   acceptor('ok-before-the-disk', {
     killedBy: 'A4',
     bug: 'An accept is answered while it is being written.',
-    find: 'await (isNew || isStored ? this.#save() : this.#memory.synced());',
+    find: 'await (isNew || isStored ? this.#save() : this.#storage.synced());',
     replace: 'void this.#save();',
   }),
   acceptor('repetition-does-not-wait', {
     killedBy: 'A4',
     bug: 'A repeated prepare is answered while the first is being written.',
-    find: 'await (isNew ? this.#save() : this.#memory.synced());',
+    find: 'await (isNew ? this.#save() : this.#storage.synced());',
     replace: 'if (isNew) await this.#save();',
   }),
   {
@@ -135,14 +135,14 @@ export default defineMutants([
       {
         file: 'acceptor.ts',
         find: '{ promised: this.#promised, accepted',
-        replace: '{ promised: this.prepared ?? this.#memory.found?.promised, accepted',
+        replace: '{ promised: this.prepared ?? this.#storage.found?.promised, accepted',
       },
     ],
   },
   acceptor('repeated-accept-does-not-wait', {
     killedBy: 'A4',
     bug: 'A repeated accept is answered while the first is being written.',
-    find: 'await (isNew || isStored ? this.#save() : this.#memory.synced());',
+    find: 'await (isNew || isStored ? this.#save() : this.#storage.synced());',
     replace: 'if (isNew || isStored) await this.#save();',
   }),
   acceptor('changed-after-the-write', {
@@ -151,14 +151,14 @@ export default defineMutants([
     common: true,
     find: 'const isStored =',
     replace:
-      'await this.#memory.save({ promised: this.#promised, accepted: [...this.#accepted.filter(({ slot }) => slot !== proposal.slot), proposal] });\nconst isStored =',
+      'await this.#storage.save({ promised: this.#promised, accepted: [...this.#accepted.filter(({ slot }) => slot !== proposal.slot), proposal] });\nconst isStored =',
   }),
   acceptor('promise-set-after-the-write', {
     killedBy: 'A6',
     bug: 'A promise is written first, and enters the state afterwards.',
     find: 'this.#promised = ballot;',
     replace:
-      'if (isNew) await this.#memory.save({ promised: ballot, accepted: this.#accepted });\nthis.#promised = ballot;',
+      'if (isNew) await this.#storage.save({ promised: ballot, accepted: this.#accepted });\nthis.#promised = ballot;',
   }),
   proposer('own-value-anyway', {
     killedBy: 'B1',
@@ -269,20 +269,20 @@ export default defineMutants([
     killedBy: 'B5',
     bug: 'A proposer begins with round 1 in each life.',
     common: true,
-    find: 'this.#memory.found ?? 0',
+    find: 'this.#storage.found ?? 0',
     replace: '0',
   }),
   proposer('round-saved-too-late', {
     killedBy: 'B5',
     bug: 'A round is used while it is being written.',
-    find: 'await this.#memory.save',
-    replace: 'void this.#memory.save',
+    find: 'await this.#storage.save',
+    replace: 'void this.#storage.save',
   }),
   proposer('only-first-round-saved', {
     killedBy: 'B5',
     bug: 'The round is saved when a life begins, but not after a refusal.',
-    find: 'await this.#memory.save(++round);',
-    replace: 'if (round++ === (this.#memory.found ?? 0)) await this.#memory.save(round);',
+    find: 'await this.#storage.save(++round);',
+    replace: 'if (round++ === (this.#storage.found ?? 0)) await this.#storage.save(round);',
   }),
   proposer('tries-again-at-once', {
     killedBy: 'B6',
@@ -294,7 +294,7 @@ export default defineMutants([
   acceptor('accepted-not-read', {
     killedBy: 'B7',
     bug: 'After a restart the acceptor reads its promise, but not its proposals.',
-    find: 'memory.found?.accepted ?? []',
+    find: 'storage.found?.accepted ?? []',
     replace: '[]',
   }),
   proposer('old-promises-count', {
@@ -469,7 +469,7 @@ export default defineMutants([
     bug: 'Chosen values are saved in an array by slot, whose holes come back as no-ops.',
     find: 'if (this.#log.length === before) return;',
     replace:
-      'const log = [...this.#log];\nfor (const [slot, value] of this.#outOfOrder) log[slot] = value;\nif (this.#log.length === before) return void (log.length > before && this.#memory.save({ round: this.#round, log }));',
+      'const log = [...this.#log];\nfor (const [slot, value] of this.#outOfOrder) log[slot] = value;\nif (this.#log.length === before) return void (log.length > before && this.#storage.save({ round: this.#round, log }));',
   }),
   attempt('asked-only-once', {
     killedBy: 'C4',
@@ -524,7 +524,7 @@ export default defineMutants([
     bug: 'The log is saved with the round that the replica found when it booted.',
     find: 'void this.#save();',
     replace:
-      'const { length } = this.#log;\nthis.#memory.save({ round: this.#memory.found?.round, log: this.#log }).then(() => (this.#durableLength = length));',
+      'const { length } = this.#log;\nthis.#storage.save({ round: this.#storage.found?.round, log: this.#log }).then(() => (this.#durableLength = length));',
   }),
   replica('repeated-in-the-new-ballot', {
     killedBy: 'C8',
@@ -729,7 +729,7 @@ export default defineMutants([
   replica('log-not-read', {
     killedBy: 'D4',
     bug: 'A replica begins each life with an empty log.',
-    find: 'memory.found?.log ?? []',
+    find: 'storage.found?.log ?? []',
     replace: '[]',
   }),
   replica('durable-as-after-the-write', {
@@ -749,7 +749,7 @@ export default defineMutants([
     killedBy: 'D6',
     bug: 'A campaign saves its round without the log.',
     find: 'await this.#save();',
-    replace: 'await this.#memory.save({ round: this.#round, log: [] });',
+    replace: 'await this.#storage.save({ round: this.#round, log: [] });',
   }),
   acceptor('holes-stay-on-the-disk', {
     killedBy: 'D7',
@@ -761,7 +761,7 @@ export default defineMutants([
     killedBy: 'D8',
     bug: 'A forget picks the slots to keep, waits for the disk, and only then replaces the state.',
     find: 'this.#accepted = kept;',
-    replace: 'this.#memory.synced().then(() => (this.#accepted = kept)).then(() => this.#save());',
+    replace: 'this.#storage.synced().then(() => (this.#accepted = kept)).then(() => this.#save());',
   }),
   replica('read-is-a-no-op', {
     killedBy: 'E1',
@@ -773,7 +773,7 @@ export default defineMutants([
   acceptor('saves-each-prepare', {
     killedBy: 'E1',
     bug: 'An acceptor writes for a prepare that changes nothing.',
-    find: 'await (isNew ? this.#save() : this.#memory.synced());',
+    find: 'await (isNew ? this.#save() : this.#storage.synced());',
     replace: 'await this.#save();',
   }),
   replica('followers-answer', {
@@ -785,7 +785,7 @@ export default defineMutants([
   acceptor('saves-each-accept', {
     killedBy: 'E1',
     bug: 'An acceptor writes for an accept that changes nothing.',
-    find: 'await (isNew || isStored ? this.#save() : this.#memory.synced());',
+    find: 'await (isNew || isStored ? this.#save() : this.#storage.synced());',
     replace: 'await this.#save();',
   }),
   acceptor('saves-each-forget', {

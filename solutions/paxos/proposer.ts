@@ -11,17 +11,17 @@ const BACK_OFF_MS = 500;
 export default class Proposer implements ProposerLike {
   readonly #node: Context;
   /** The highest round that this node has used (§2.5). */
-  readonly #memory: StableStorage<number>;
+  readonly #storage: StableStorage<number>;
 
-  constructor(node: Context, memory: StableStorage<number>) {
+  constructor(node: Context, storage: StableStorage<number>) {
     this.#node = node;
-    this.#memory = memory;
+    this.#storage = storage;
   }
 
   async decide(own: string): Promise<Value> {
-    let round = this.#memory.found ?? 0;
+    let round = this.#storage.found ?? 0;
     for (;;) {
-      await this.#memory.save(++round);
+      await this.#storage.save(++round);
       const attempt = new Attempt(this.#node, round, (promised) => {
         round = promised.round;
       });

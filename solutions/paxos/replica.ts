@@ -46,7 +46,7 @@ interface DurableState {
 
 export default class Replica implements ReplicaLike {
   readonly #node: NodeContext<Rpcs, Outputs>;
-  readonly #memory: StableStorage<DurableState>;
+  readonly #storage: StableStorage<DurableState>;
   /** The highest round that this replica has used or seen. */
   #round: number;
   /** The applied values. The first `#durableLength` slots are on the disk. */
@@ -64,12 +64,12 @@ export default class Replica implements ReplicaLike {
   #nextSlot: Slot = 0;
   #reads: { readonly slots: number; readonly answer: (slots: number | null) => void }[] = [];
 
-  constructor(node: NodeContext<Rpcs, Outputs>, memory: StableStorage<DurableState>) {
+  constructor(node: NodeContext<Rpcs, Outputs>, storage: StableStorage<DurableState>) {
     this.#node = node;
-    this.#memory = memory;
-    this.#round = memory.found?.round ?? 0;
+    this.#storage = storage;
+    this.#round = storage.found?.round ?? 0;
     this.#peerLengths = new Map(replicasIn(node.peers).map((other) => [other, 0]));
-    this.#learn(0, memory.found?.log ?? []);
+    this.#learn(0, storage.found?.log ?? []);
     node.serve('heartbeat', (args) => this.#onHeartbeat(args));
     this.#follow(NO_BALLOT);
   }
@@ -189,7 +189,7 @@ export default class Replica implements ReplicaLike {
 
   async #save(): Promise<void> {
     const { length } = this.#log;
-    await this.#memory.save({ round: this.#round, log: this.#log });
+    await this.#storage.save({ round: this.#round, log: this.#log });
     this.#durableLength = length;
   }
 }

@@ -52,7 +52,7 @@ const variants: readonly Variant[] = [
         file: 'acceptor.ts',
         find: 'return { ok: true, accepted };',
         replace:
-          'const all = this.#accepted;\nawait this.#memory.synced();\nreturn { ok: true, accepted: all };',
+          'const all = this.#accepted;\nawait this.#storage.synced();\nreturn { ok: true, accepted: all };',
       },
     ],
   },
@@ -86,11 +86,11 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'proposer.ts',
-        find: 'let round = this.#memory.found ?? 0;',
+        find: 'let round = this.#storage.found ?? 0;',
         replace: `if (typeof own !== 'string' || own.length > 2000) throw new Error('an odd value');
 if (wasAsked) throw new Error('decide was called twice in one life');
 wasAsked = true;
-let round = this.#memory.found ?? 0;`,
+let round = this.#storage.found ?? 0;`,
       },
       {
         file: 'proposer.ts',

@@ -404,9 +404,9 @@ export default defineMutants([
   server('serves-before-it-has', {
     bug: 'The new owner serves a shard as soon as the configuration says so, and adds what it gets later.',
     killedBy: 'C1',
-    find: 'else this.#awaited.set(shard, { ...move, from: before.groups[from] ?? [] });',
+    find: 'else this.#incoming.set(shard, { ...move, from: before.groups[from] ?? [] });',
     replace:
-      'else {\n          this.#shards.set(shard, new ShardState());\n          this.#awaited.set(shard, { ...move, from: before.groups[from] ?? [] });\n        }',
+      'else {\n          this.#shards.set(shard, new ShardState());\n          this.#incoming.set(shard, { ...move, from: before.groups[from] ?? [] });\n        }',
   }),
   {
     name: 'config-skipped',
@@ -440,12 +440,12 @@ export default defineMutants([
     edit: [
       {
         file: 'server.ts',
-        find: "if (this.#awaited.size === 0) this.#jobs.begin('config'",
+        find: "if (this.#incoming.size === 0) this.#jobs.begin('config'",
         replace: "this.#jobs.begin('config'",
       },
       {
         file: 'server.ts',
-        find: 'before.num + 1 || this.#awaited.size > 0',
+        find: 'before.num + 1 || this.#incoming.size > 0',
         replace: 'before.num + 1',
       },
     ],
@@ -459,12 +459,12 @@ export default defineMutants([
     edit: [
       {
         file: 'server.ts',
-        find: 'else this.#awaited.set(shard, { ...move, from: before.groups[from] ?? [] });',
+        find: 'else this.#incoming.set(shard, { ...move, from: before.groups[from] ?? [] });',
         replace: `else {
           const arrival = { ...move, from: before.groups[from] ?? [] };
-          this.#awaited.set(shard, arrival);
+          this.#incoming.set(shard, arrival);
           const again = () => {
-            if (!this.#awaited.has(shard)) return;
+            if (!this.#incoming.has(shard)) return;
             void this.#fetch(arrival);
             setTimeout(again, 400);
           };
@@ -473,7 +473,7 @@ export default defineMutants([
       },
       {
         file: 'server.ts',
-        find: `    for (const arrival of this.#awaited.values())
+        find: `    for (const arrival of this.#incoming.values())
       this.#jobs.begin(\`fetch \${moveId(arrival)}\`, () => this.#fetch(arrival));
 `,
         replace: '',
@@ -517,9 +517,9 @@ export default defineMutants([
   server('served-until-fetched', {
     bug: 'While a shard is on its way, the new owner answers gets with what it has: nothing.',
     killedBy: 'C10',
-    find: "    return refuse(this.#awaited.has(shard) ? 'not-ready' : 'wrong-group');",
+    find: "    return refuse(this.#incoming.has(shard) ? 'not-ready' : 'wrong-group');",
     replace:
-      "    if (this.#awaited.has(shard)) return undefined;\n    return refuse('wrong-group');",
+      "    if (this.#incoming.has(shard)) return undefined;\n    return refuse('wrong-group');",
   }),
   server('wrong-group-is-an-empty-key', {
     bug: 'A get is checked when it arrives; if the shard has gone by the time the leader is sure that it leads, it gives nothing.',
@@ -553,7 +553,7 @@ export default defineMutants([
   server('awaited-not-in-snapshot', {
     bug: 'The snapshot does not say which shards are still awaited.',
     killedBy: 'C3',
-    find: 'this.#awaited = new Map(state.awaited);',
+    find: 'this.#incoming = new Map(state.awaited);',
     replace: '',
   }),
   server('snapshot-merged', {
@@ -572,8 +572,8 @@ export default defineMutants([
   server('config-applied-twice', {
     bug: 'A configuration that is in the log twice takes the group back to it.',
     killedBy: 'C1',
-    find: 'config.num !== before.num + 1 || this.#awaited.size > 0',
-    replace: 'config.num > before.num + 1 || this.#awaited.size > 0',
+    find: 'config.num !== before.num + 1 || this.#incoming.size > 0',
+    replace: 'config.num > before.num + 1 || this.#incoming.size > 0',
   }),
   server('owner-checked-before-the-read', {
     bug: 'A get does not check again who owns the shard after it has waited for the log.',
@@ -638,20 +638,20 @@ export default defineMutants([
     id: 'H17',
     common: true,
     find: 'if (this.#shards.has(shard)) return undefined;',
-    replace: 'if (this.#shards.has(shard) && this.#awaited.size === 0) return undefined;',
+    replace: 'if (this.#shards.has(shard) && this.#incoming.size === 0) return undefined;',
   }),
   server('arrived-shards-wait', {
     bug: 'Shards that have come are served only when all those of their configuration have.',
     killedBy: 'D2',
     id: 'H18',
     common: true,
-    find: `    this.#awaited.delete(shard);
+    find: `    this.#incoming.delete(shard);
     this.#shards.set(shard, new ShardState(state));`,
-    replace: `    this.#awaited.delete(shard);
+    replace: `    this.#incoming.delete(shard);
     const self = this as unknown as { held?: Map<Shard, ShardState> };
     self.held ??= new Map();
     self.held.set(shard, new ShardState(state));
-    if (this.#awaited.size > 0) return;
+    if (this.#incoming.size > 0) return;
     for (const [come, held] of self.held) this.#shards.set(come, held);
     self.held.clear();`,
   }),
@@ -661,7 +661,7 @@ export default defineMutants([
     id: 'H16',
     find: '    const state = this.#leaving.get(moveId(move));',
     replace:
-      '    const state = this.#awaited.size > 0 ? undefined : this.#leaving.get(moveId(move));',
+      '    const state = this.#incoming.size > 0 ? undefined : this.#leaving.get(moveId(move));',
   }),
   client('lost-without-controllers', {
     bug: 'A client that is refused goes on only when a controller has answered.',
@@ -675,7 +675,7 @@ export default defineMutants([
     killedBy: 'D5',
     id: 'H09',
     common: true,
-    find: 'for (const arrival of this.#arrived.values())',
+    find: 'for (const arrival of this.#pendingGc.values())',
     replace: 'for (const arrival of [] as Arrival[])',
   }),
   server('deleted-by-who-installed', {
@@ -689,7 +689,7 @@ export default defineMutants([
   server('arrivals-never-forgotten', {
     bug: 'A group announces forever that it has a shard.',
     killedBy: 'D7',
-    find: '        return this.#arrived.delete(moveId(entry));',
+    find: '        return this.#pendingGc.delete(moveId(entry));',
     replace: '        return false;',
   }),
   jobs('fetched-again-and-again', {
@@ -707,7 +707,7 @@ export default defineMutants([
   server('arrivals-not-saved', {
     bug: 'The snapshot does not hold which old owners have yet to delete what has come.',
     killedBy: 'D5',
-    find: 'arrived: [...this.#arrived],',
+    find: 'arrived: [...this.#pendingGc],',
     replace: 'arrived: [],',
   }),
   server('deletion-not-awaited', {
@@ -743,7 +743,7 @@ export default defineMutants([
     bug: 'The next configuration makes a group forget whom it has yet to tell to delete.',
     killedBy: 'D8',
     find: '    this.#config = config;',
-    replace: '    this.#config = config;\n    this.#arrived.clear();',
+    replace: '    this.#config = config;\n    this.#pendingGc.clear();',
   }),
   {
     name: 'delete-backs-off-for-5-s',
@@ -761,20 +761,20 @@ export default defineMutants([
   server('old-owner-awaits-the-delete', {
     bug: 'A group asks for the next configuration only when all that it gave away is deleted.',
     killedBy: 'D1',
-    find: 'if (this.#awaited.size === 0) this',
-    replace: 'if (this.#awaited.size + this.#leaving.size === 0) this',
+    find: 'if (this.#incoming.size === 0) this',
+    replace: 'if (this.#incoming.size + this.#leaving.size === 0) this',
   }),
   server('new-owner-awaits-the-delete', {
     bug: 'A group asks for the next configuration only when all old owners have deleted their copies.',
     killedBy: 'D1',
-    find: 'if (this.#awaited.size === 0) this',
-    replace: 'if (this.#awaited.size + this.#arrived.size === 0) this',
+    find: 'if (this.#incoming.size === 0) this',
+    replace: 'if (this.#incoming.size + this.#pendingGc.size === 0) this',
   }),
   server('deletes-wait-for-all-shards', {
     bug: 'Old owners are told to delete only when all shards of the configuration have come.',
     killedBy: 'D2',
-    find: 'of this.#arrived.values())',
-    replace: 'of this.#awaited.size > 0 ? [] : this.#arrived.values())',
+    find: 'of this.#pendingGc.values())',
+    replace: 'of this.#incoming.size > 0 ? [] : this.#pendingGc.values())',
   }),
   // ── Part E: times ─────────────────────────────────────────────────────────────────────────────
   shard('time-of-the-wall', {
@@ -1287,7 +1287,7 @@ export default defineMutants([
     find: 'if (half !== undefined) this.#shards.set(split.shard, half);\n      return;',
     replace: `const arrival = { num: config.num, shard: split.shard, from: config.groups[this.#group] ?? [] };
       if (half !== undefined) this.#leaving.set(moveId(arrival), half.save());
-      if (half !== undefined) this.#awaited.set(split.shard, arrival);
+      if (half !== undefined) this.#incoming.set(split.shard, arrival);
       return;`,
   }),
   server('splits-done-again', {

@@ -86,9 +86,9 @@ export default class Server implements ShardServer {
   /** Frozen copies of the shards that this group has given away, keyed by `moveId`. */
   #leaving = new Map<string, string>();
   /** Shards of this configuration that are not here yet. */
-  #awaited = new Map<Shard, Arrival>();
+  #incoming = new Map<Shard, Arrival>();
   /** Shards whose previous owner still holds its copy. */
-  #arrived = new Map<string, Arrival>();
+  #pendingGc = new Map<string, Arrival>();
 
   constructor(node: ShardContext, log: Replicated, { group, controllers }: ServerOptions) {
     this.#node = node;
@@ -151,7 +151,7 @@ export default class Server implements ShardServer {
   #refusal(shard: Shard | undefined): Refusal | undefined {
     if (shard === undefined) return refuse('wrong-group');
     if (this.#shards.has(shard)) return undefined;
-    return refuse(this.#awaited.has(shard) ? 'not-ready' : 'wrong-group');
+    return refuse(this.#incoming.has(shard) ? 'not-ready' : 'wrong-group');
   }
 
   #get(key: string): Reply {
@@ -176,7 +176,7 @@ export default class Server implements ShardServer {
       case 'delete':
         return this.#leaving.delete(moveId(entry));
       case 'forget':
-        return this.#arrived.delete(moveId(entry));
+        return this.#pendingGc.delete(moveId(entry));
       case 'conclude':
         return this.#shards.get(entry.attempt.anchor)?.recordDecision(entry.attempt, entry.at);
       case 'end':
@@ -199,7 +199,7 @@ export default class Server implements ShardServer {
    */
   #configure(config: Config): void {
     const before = this.#config;
-    if (config.num !== before.num + 1 || this.#awaited.size > 0) return;
+    if (config.num !== before.num + 1 || this.#incoming.size > 0) return;
     this.#config = config;
     const split = config.splits?.[before.splits?.length ?? 0];
     if (split !== undefined) {
@@ -217,17 +217,17 @@ export default class Server implements ShardServer {
         this.#shards.delete(shard);
       } else if (owner === this.#group) {
         if (from === null) this.#shards.set(shard, new ShardState());
-        else this.#awaited.set(shard, { ...move, from: before.groups[from] ?? [] });
+        else this.#incoming.set(shard, { ...move, from: before.groups[from] ?? [] });
       }
     }
   }
 
   #install({ num, shard, state }: MoveArgs & { readonly state: string }): void {
-    const arrival = this.#awaited.get(shard);
+    const arrival = this.#incoming.get(shard);
     if (arrival === undefined || arrival.num !== num) return; // It came late, or twice.
-    this.#awaited.delete(shard);
+    this.#incoming.delete(shard);
     this.#shards.set(shard, new ShardState(state));
-    this.#arrived.set(moveId(arrival), arrival);
+    this.#pendingGc.set(moveId(arrival), arrival);
   }
 
   /** Replies as soon as the transaction is decided. The participants are told in the background. */
@@ -248,11 +248,11 @@ export default class Server implements ShardServer {
    */
   #tick(): void {
     if (!this.#log.isLeader) return;
-    for (const arrival of this.#awaited.values())
+    for (const arrival of this.#incoming.values())
       this.#jobs.begin(`fetch ${moveId(arrival)}`, () => this.#fetch(arrival));
-    for (const arrival of this.#arrived.values())
+    for (const arrival of this.#pendingGc.values())
       this.#jobs.begin(`delete ${moveId(arrival)}`, () => this.#delete(arrival));
-    if (this.#awaited.size === 0) this.#jobs.begin('config', () => this.#advance());
+    if (this.#incoming.size === 0) this.#jobs.begin('config', () => this.#advance());
     this.#coordinator.tick(this.#shards);
   }
 
@@ -293,8 +293,8 @@ export default class Server implements ShardServer {
       config: this.#config,
       shards: [...this.#shards].map(([shard, state]) => [shard, state.save()]),
       leaving: [...this.#leaving],
-      awaited: [...this.#awaited],
-      arrived: [...this.#arrived],
+      awaited: [...this.#incoming],
+      arrived: [...this.#pendingGc],
     });
   }
 
@@ -309,8 +309,8 @@ export default class Server implements ShardServer {
     this.#config = state.config;
     this.#shards = new Map(state.shards.map(([shard, saved]) => [shard, new ShardState(saved)]));
     this.#leaving = new Map(state.leaving);
-    this.#awaited = new Map(state.awaited);
-    this.#arrived = new Map(state.arrived);
+    this.#incoming = new Map(state.awaited);
+    this.#pendingGc = new Map(state.arrived);
   }
 
   status() {

@@ -94,7 +94,7 @@ const variants: readonly Variant[] = [
   ),
   vary('wrong-group-meanwhile', 'A shard that is awaited is refused like another group’s.', [
     server(
-      "refuse(this.#awaited.has(shard) ? 'not-ready' : 'wrong-group')",
+      "refuse(this.#incoming.has(shard) ? 'not-ready' : 'wrong-group')",
       "refuse('wrong-group')",
     ),
   ]),

@@ -7,13 +7,13 @@ interface Saved {
 }
 
 export default class Acceptor {
-  constructor(node: Context, memory: StableStorage<Saved>) {
-    const saved = memory.found ?? { promised: NO_BALLOT };
+  constructor(node: Context, storage: StableStorage<Saved>) {
+    const saved = storage.found ?? { promised: NO_BALLOT };
 
     // A handler may be async. While it waits, other requests come in.
     node.serve('prepare', async ({ ballot }) => {
       node.log('asked to promise', ballot);
-      await memory.save(saved);
+      await storage.save(saved);
       // TODO(A): a ballot is refused only if a higher one was promised.
       return { ok: false, promised: saved.promised };
     });

@@ -1,5 +1,5 @@
 /**
- * Which class runs on which node. Each is made once its memory has been read. This file is given. You do not change
+ * Which class runs on which node. Each is made once its storage has been read. This file is given. You do not change
  * it.
  */
 import type { Disk, NodeId } from 'faultlab/node';
@@ -18,7 +18,7 @@ import Replica from './replica.ts';
 
 /** Each class has its own types for its messages and its saved state. */
 async function instantiate<Instance, Node, Saved>(
-  Class: new (node: Node, memory: StableStorage<Saved>) => Instance,
+  Class: new (node: Node, storage: StableStorage<Saved>) => Instance,
   node: { readonly disk: Disk },
 ): Promise<Instance> {
   return new Class(node as Node, await openMemory(node.disk));

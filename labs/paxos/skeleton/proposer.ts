@@ -11,7 +11,7 @@ import {
 export default class Proposer implements ProposerLike {
   readonly #node: Context;
 
-  constructor(node: Context, _memory: StableStorage<unknown>) {
+  constructor(node: Context, _storage: StableStorage<unknown>) {
     this.#node = node;
   }
 

@@ -16,7 +16,7 @@ interface Rpcs extends AcceptorRpcs {
 }
 
 export default class Replica implements ReplicaLike {
-  constructor(node: NodeContext<Rpcs, Outputs>, _memory: StableStorage<unknown>) {
+  constructor(node: NodeContext<Rpcs, Outputs>, _storage: StableStorage<unknown>) {
     node.serve('hello', ({ text }, from) => {
       node.log(from, 'says', text);
       return null;

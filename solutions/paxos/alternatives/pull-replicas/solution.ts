@@ -36,14 +36,14 @@ interface AcceptorState {
 }
 
 export class Acceptor {
-  constructor(node: Context, memory: StableStorage<AcceptorState>) {
-    const votes = memory.found ?? { promised: NO_BALLOT, floor: 0, slots: {} };
+  constructor(node: Context, storage: StableStorage<AcceptorState>) {
+    const votes = storage.found ?? { promised: NO_BALLOT, floor: 0, slots: {} };
     let queue: Promise<unknown> = Promise.resolve();
     function runSerially<Reply>(step: () => Reply): Promise<Reply> {
       const result = queue.then(async () => {
         const before = JSON.stringify(votes);
         const reply = step();
-        if (JSON.stringify(votes) !== before) await memory.save(votes);
+        if (JSON.stringify(votes) !== before) await storage.save(votes);
         return reply;
       });
       queue = result;
@@ -135,8 +135,8 @@ class Phases {
 export class Proposer implements ProposerLike {
   readonly decide: ProposerLike['decide'];
 
-  constructor(node: Context, memory: StableStorage<number>) {
-    const phases = new Phases(node, memory.found ?? 0);
+  constructor(node: Context, storage: StableStorage<number>) {
+    const phases = new Phases(node, storage.found ?? 0);
     this.decide = async (ownValue) => {
       for (let failures = 0; ; failures++) {
         await sleep(backOffMs(failures));
@@ -148,7 +148,7 @@ export class Proposer implements ProposerLike {
         const votes = reports.filter((report) => !isBelow(report.ballot, highest.ballot)).length;
         if (2 * votes > acceptorsIn(node.peers).length) return highest.value;
         // The round must be durable only before a value is proposed in it.
-        await memory.save(ballot.round);
+        await storage.save(ballot.round);
         if (await phases.accept({ ballot, slot: 0, value: highest.value })) return highest.value;
       }
     };
@@ -166,7 +166,7 @@ interface DurableState {
 
 export class Replica implements ReplicaLike {
   readonly #node: NodeContext<Rpcs, Outputs>;
-  readonly #memory: StableStorage<DurableState>;
+  readonly #storage: StableStorage<DurableState>;
   readonly #phases: Phases;
   readonly #chosen: DurableState['chosen'];
   readonly #applied: Value[] = [];
@@ -180,11 +180,11 @@ export class Replica implements ReplicaLike {
   #noOpSlot = 0;
   #nextSlot = 0;
 
-  constructor(node: NodeContext<Rpcs, Outputs>, memory: StableStorage<DurableState>) {
+  constructor(node: NodeContext<Rpcs, Outputs>, storage: StableStorage<DurableState>) {
     this.#node = node;
-    this.#memory = memory;
-    this.#phases = new Phases(node, memory.found?.round ?? 0);
-    this.#chosen = memory.found?.chosen ?? {};
+    this.#storage = storage;
+    this.#phases = new Phases(node, storage.found?.round ?? 0);
+    this.#chosen = storage.found?.chosen ?? {};
     void this.#saveAndApply();
     node.serve('pull', ({ from }) => ({
       ...this.#state,
@@ -293,7 +293,7 @@ export class Replica implements ReplicaLike {
 
   async #saveAndApply(): Promise<void> {
     const chosen = { ...this.#chosen };
-    await this.#memory.save({ round: this.#phases.round, chosen });
+    await this.#storage.save({ round: this.#phases.round, chosen });
     for (let slot = this.#applied.length; slot in chosen; slot++) {
       const value = chosen[slot] as Value;
       this.#applied.push(value);

@@ -31,15 +31,15 @@ const QUORUM_TIMEOUT_MS = 1000;
 const ignore = () => undefined;
 
 export class Acceptor {
-  constructor(node: Context, memory: StableStorage<{ promised: Ballot; accepted: Proposal[] }>) {
-    const state = memory.found ?? { promised: NO_BALLOT, accepted: [] };
+  constructor(node: Context, storage: StableStorage<{ promised: Ballot; accepted: Proposal[] }>) {
+    const state = storage.found ?? { promised: NO_BALLOT, accepted: [] };
     let forgottenBelow = 0;
     node.serve('prepare', async ({ ballot, from }) => {
       if (isBelow(ballot, state.promised)) return { ok: false, promised: state.promised };
       const isNew = isBelow(state.promised, ballot);
       state.promised = ballot;
       const accepted = state.accepted.filter(({ slot }) => slot >= from);
-      await (isNew ? memory.save(state) : memory.synced());
+      await (isNew ? storage.save(state) : storage.synced());
       return { ok: true, accepted };
     });
     node.serve('accept', async (proposal) => {
@@ -51,14 +51,14 @@ export class Acceptor {
           ...state.accepted.filter(({ slot }) => slot !== proposal.slot),
           proposal,
         ].sort((a, b) => b.slot - a.slot);
-      await (JSON.stringify(state) === before ? memory.synced() : memory.save(state));
+      await (JSON.stringify(state) === before ? storage.synced() : storage.save(state));
       return { ok: true };
     });
     node.serve('forget', ({ below }) => {
       forgottenBelow = Math.max(forgottenBelow, below);
       if (state.accepted.every(({ slot }) => slot >= below)) return null;
       state.accepted = state.accepted.filter(({ slot }) => slot >= below);
-      void memory.save(state);
+      void storage.save(state);
       return null;
     });
   }
@@ -94,17 +94,17 @@ function highestProposals(promises: readonly Promised[]): Map<Slot, Proposal> {
 
 export class Proposer implements ProposerLike {
   readonly #node: Context;
-  readonly #memory: StableStorage<number>;
+  readonly #storage: StableStorage<number>;
 
-  constructor(node: Context, memory: StableStorage<number>) {
+  constructor(node: Context, storage: StableStorage<number>) {
     this.#node = node;
-    this.#memory = memory;
+    this.#storage = storage;
   }
 
   async decide(ownValue: string): Promise<Value> {
     const node = this.#node;
-    for (let round = (this.#memory.found ?? 0) + 1; ; round++) {
-      await this.#memory.save(round);
+    for (let round = (this.#storage.found ?? 0) + 1; ; round++) {
+      await this.#storage.save(round);
       const ballot = { round, node: node.id };
       const phase1 = await collectQuorum<Promised>(node.peers, (to) =>
         node.call(to, 'prepare', { ballot, from: 0 }, RPC_OPTIONS),
@@ -133,7 +133,7 @@ interface DurableState {
 
 export class Replica implements ReplicaLike {
   readonly #node: NodeContext<Rpcs, Outputs>;
-  readonly #memory: StableStorage<DurableState>;
+  readonly #storage: StableStorage<DurableState>;
   readonly #log: Value[] = [];
   readonly #chosen = new Map<Slot, Value>();
   /** How many slots each replica has on its disk, this one included. */
@@ -145,11 +145,11 @@ export class Replica implements ReplicaLike {
   #confirmedMs = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(node: NodeContext<Rpcs, Outputs>, memory: StableStorage<DurableState>) {
+  constructor(node: NodeContext<Rpcs, Outputs>, storage: StableStorage<DurableState>) {
     this.#node = node;
-    this.#memory = memory;
-    this.#highestBallot = { round: memory.found?.round ?? 0, node: '' };
-    this.#learn(0, memory.found?.log ?? []);
+    this.#storage = storage;
+    this.#highestBallot = { round: storage.found?.round ?? 0, node: '' };
+    this.#learn(0, storage.found?.log ?? []);
     node.serve('beat', ({ ballot, from, values }) => {
       this.#follow(ballot);
       this.#learn(from, values);
@@ -246,7 +246,7 @@ export class Replica implements ReplicaLike {
 
   async #save(): Promise<void> {
     const slots = this.#log.length;
-    await this.#memory.save({ round: this.#highestBallot.round, log: this.#log });
+    await this.#storage.save({ round: this.#highestBallot.round, log: this.#log });
     this.#durableLengths.set(this.#node.id, slots);
   }
 
