@@ -1,10 +1,13 @@
 /** Spreads the cases of a scripted scenario over its seeds. */
 
 /** Consecutive seeds take the cases in turn. */
-export function caseOf<T>({ seed }: { readonly seed: number }, cases: readonly T[]): T {
-  if (cases.length === 0) throw new Error('caseOf: the list is empty');
+export function pickBySeed<T>({ seed }: { readonly seed: number }, cases: readonly T[]): T {
+  if (cases.length === 0) throw new Error('pickBySeed: the list is empty');
   return cases.at((seed - 1) % cases.length) as T;
 }
+
+/** @deprecated Use `pickBySeed`. */
+export const caseOf = pickBySeed;
 
 /**
  * `lab test` runs each case `rounds` times. Grading needs more runs, as its seeds may be arbitrary.

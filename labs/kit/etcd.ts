@@ -42,11 +42,6 @@ export const read = (ctx: EtcdContext, { name, client }: EtcdServer, key: string
 export const write = (ctx: EtcdContext, { name, client }: EtcdServer, key: string, value: string) =>
   retryUntilAnswered(ctx, `${name} to take a write`, () => client.put(key, value, SHORT_TIMEOUT));
 
-/** Picks an item by the seed: seeds 1, 2, 3 give the first, second, third. */
-export function pickBySeed<T>({ seed }: EtcdContext, items: readonly T[]): T {
-  return items.at((seed - 1) % items.length) as T;
-}
-
 /** All nodes but this one; a cluster has at least three. */
 export function otherNodes({ cluster }: EtcdContext, node: EtcdServer) {
   return cluster.nodes.filter((other) => other !== node) as [

@@ -3,7 +3,7 @@
  */
 
 import type { Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { FREE_MUTEX_GRANT_MS, LONGEST_WAIT_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { mutexWorkload } from '../checks/mutex-workload.ts';
 import { SWARM_SEEDS } from '../checks/seeds.ts';
@@ -103,7 +103,7 @@ export const lamportLimits: readonly Scenario<ClocksContract>[] = [
     sizes: CASES.map(({ m }) => ({ m })),
     seeds: seedsFor(CASES),
     lookAt: 'what does a node keep from one turn to the next, and for how long does it wait?',
-    run: (cluster) => caseOf(cluster, CASES).run(cluster),
+    run: (cluster) => pickBySeed(cluster, CASES).run(cluster),
   },
   {
     id: 'A12',

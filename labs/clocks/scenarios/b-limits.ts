@@ -4,7 +4,7 @@
  */
 
 import type { Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { broadcastWorkload } from '../checks/broadcast-workload.ts';
 import { DELIVERY_MS, LONGEST_WAIT_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { SWARM_SEEDS } from '../checks/seeds.ts';
@@ -121,7 +121,7 @@ export const vectorLimits: readonly Scenario<ClocksContract>[] = [
     lookAt: 'by what does a node tell one message from another, and how long does it keep one?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
-      caseOf(cluster, CASES).run(cluster);
+      pickBySeed(cluster, CASES).run(cluster);
       broadcasts.expectAllDelivered(RECOVERY_MS);
       broadcasts.expectAllCanBroadcast();
     },

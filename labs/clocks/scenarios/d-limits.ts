@@ -4,7 +4,7 @@
  */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { shardForSeed } from '../../kit/short-histories.ts';
 import { HOUR_MS, LONGEST_WAIT_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { SWARM_SEEDS } from '../checks/seeds.ts';
@@ -177,7 +177,7 @@ export const storeLimits: readonly Scenario<ClocksContract>[] = [
     seeds: seedsFor(EDGE_CASES),
     lookAt: 'what does your store take for granted about keys, values and times?',
     run(cluster) {
-      caseOf(cluster, EDGE_CASES)(cluster, cluster.ids.t1);
+      pickBySeed(cluster, EDGE_CASES)(cluster, cluster.ids.t1);
       expectCommits(cluster);
     },
   },

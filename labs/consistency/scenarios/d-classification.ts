@@ -4,7 +4,7 @@
  */
 
 import type { Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { expectClassified, type Procedure } from '../checks/classification.ts';
 import {
   areAllNodesUp,
@@ -42,7 +42,7 @@ const classificationScenario = (
   run(cluster) {
     cluster.sometimes('all nodes are there', areAllNodesUp(cluster));
     if (!areAllNodesUp(cluster)) return;
-    const lagMs = caseOf(cluster, LAGS_MS);
+    const lagMs = pickBySeed(cluster, LAGS_MS);
     for (const [i, store] of cluster.draw.shuffle([...stores.entries()]))
       expectClassified(cluster, procedure, { store, leader: leaderFor(cluster.seed + i), lagMs });
   },

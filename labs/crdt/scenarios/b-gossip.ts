@@ -1,7 +1,7 @@
 /** Part B: operations reach all nodes in causal order, exactly once, and with little traffic. */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, gossipChecker } from '../checks/gossip.ts';
@@ -281,7 +281,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       }
       cluster.run(LONG_OFFLINE_MS + cluster.draw.int(0, 10_000));
       // A late operation triggers any expiry by age, but also wakes a node that has gone idle.
-      if (caseOf(cluster, ['late operation', 'idle']) !== 'idle') checker.publish(g1);
+      if (pickBySeed(cluster, ['late operation', 'idle']) !== 'idle') checker.publish(g1);
       cluster.heal();
       checker.expectAllDelivered();
       // All nodes have all operations now, and a restarted node still needs them again.

@@ -1,7 +1,7 @@
 /** Part D: delta-state replication of a large set with few changes and many removals. */
 
 import { planned, randomName, type Scenario, type StepOf } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import {
   restartWithOldMessagesInFlight,
@@ -104,7 +104,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
         replicas.expectConvergenceAmong([s1, s2]);
       }
       // Late changes trigger any expiry by age, but also wake a replica that has gone idle.
-      const endsIdle = caseOf(cluster, [false, true]);
+      const endsIdle = pickBySeed(cluster, [false, true]);
       const offlineMs = LONG_OFFLINE_MS + cluster.draw.int(0, 10_000);
       if (!endsIdle) cluster.run(offlineMs);
       // s3 adds an element again that the others have removed, without knowing of the removal.

@@ -1,7 +1,7 @@
 /** Part E: unique names that several leaders hand out without coordination. */
 
 import { planned, randomName, type Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { allNameHistories } from '../checks/histories.ts';
 import { randomNameRuns } from '../checks/random-runs.ts';
 import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
@@ -42,7 +42,7 @@ export const names: readonly Scenario<CrdtContract>[] = [
       const replicas = stateChecker(cluster);
       const name = randomName(cluster, 'name');
       // Accounts that differ only in case tie in an order that ignores case.
-      const accounts = caseOf(cluster, [[], ['ann', 'Ann', 'ANN']]);
+      const accounts = pickBySeed(cluster, [[], ['ann', 'Ann', 'ANN']]);
       for (const [i, leader] of cluster.draw.shuffle([l1, l2, l3]).entries()) {
         const account = accounts[i] ?? randomName(cluster, `account${i}`);
         replicas.operateAndWait(leader, 'names', 'claim', name, account);

@@ -2,6 +2,7 @@
  * Part A: runs an operation repeatedly, holding a different one of its requests each time. Each
  * round has a key of its own, which keeps counterexamples short.
  */
+import { pickBySeed } from '../../kit/cases.ts';
 import {
   atEachStep,
   type EtcdContext,
@@ -9,7 +10,6 @@ import {
   type HeldRequest,
   holdRequest,
   otherNodes,
-  pickBySeed,
   type StopAtStep,
 } from '../../kit/etcd.ts';
 import type { Operation, Result } from '../contract.ts';

@@ -1,12 +1,12 @@
 /** Part A: the submission's client meets a rival, lost replies, late requests and a partition. */
 import type { ServerScenario } from 'faultlab';
+import { pickBySeed } from '../../kit/cases.ts';
 import {
   allowOnly,
   CLIENT_OPERATIONS,
   type EtcdContext,
   errorOf,
   otherNodes,
-  pickBySeed,
 } from '../../kit/etcd.ts';
 import { Recorder } from '../checks/recorder.ts';
 import { isWrite, type Round, Rounds, type TestCase } from '../checks/rounds.ts';

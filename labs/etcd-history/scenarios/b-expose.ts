@@ -3,7 +3,8 @@
  * checker decides whether it is linearizable.
  */
 import type { ServerScenario } from 'faultlab';
-import { allowOnly, type EtcdContext, pickBySeed } from '../../kit/etcd.ts';
+import { pickBySeed } from '../../kit/cases.ts';
+import { allowOnly, type EtcdContext } from '../../kit/etcd.ts';
 import { type Flaw, HarnessClient } from '../checks/harness-client.ts';
 import { History } from '../checks/history.ts';
 import { type Harness, OPERATIONS_MAX, type RegisterOperation } from '../contract.ts';

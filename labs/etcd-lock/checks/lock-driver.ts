@@ -1,12 +1,12 @@
 /** Part A: the workers that take the submission's lock, and the checks of each single call. */
 import { EtcdError } from 'faultlab';
+import { pickBySeed } from '../../kit/cases.ts';
 import {
   allowOnly,
   CLIENT_OPERATIONS,
   type EtcdContext,
   type EtcdServer,
   otherNodes,
-  pickBySeed,
   read,
   retryUntilAnswered,
   SHORT_TIMEOUT,

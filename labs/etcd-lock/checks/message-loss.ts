@@ -1,11 +1,11 @@
 /** Part A: makes a call lose requests and replies, one at a time or several in a row. */
+import { pickBySeed } from '../../kit/cases.ts';
 import {
   allowOnly,
   atEachStep,
   CLIENT_OPERATIONS,
   type EtcdContext,
   errorOf,
-  pickBySeed,
 } from '../../kit/etcd.ts';
 
 const REFUSALS_MAX = 6;

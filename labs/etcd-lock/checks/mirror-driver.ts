@@ -1,12 +1,12 @@
 /** Part B: changes keys, injects faults, and checks the submission's mirror of those keys. */
 import { EtcdError } from 'faultlab';
 import type { WatchEvent } from 'faultlab/etcd';
+import { pickBySeed } from '../../kit/cases.ts';
 import {
   allowOnly,
   type EtcdContext,
   type EtcdServer,
   otherNodes,
-  pickBySeed,
   READ_OPERATIONS,
   read,
   retryUntilAnswered,

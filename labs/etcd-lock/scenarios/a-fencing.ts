@@ -3,6 +3,7 @@
  * on.
  */
 import type { ServerScenario } from 'faultlab';
+import { pickBySeed } from '../../kit/cases.ts';
 import {
   allowOnly,
   atEachStep,
@@ -10,7 +11,6 @@ import {
   type EtcdContext,
   type EtcdServer,
   holdRequest,
-  pickBySeed,
   read,
 } from '../../kit/etcd.ts';
 import {

@@ -1,10 +1,10 @@
 /** Part A: a member is replaced while a majority is healthy and clients keep writing. */
 import type { ServerScenario } from 'faultlab';
+import { pickBySeed } from '../../kit/cases.ts';
 import {
   type EtcdContext,
   type EtcdServer,
   otherNodes,
-  pickBySeed,
   read,
   retryUntilAnswered,
 } from '../../kit/etcd.ts';

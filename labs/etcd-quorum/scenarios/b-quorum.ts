@@ -1,10 +1,10 @@
 /** Part B: no majority runs. The archive always has a snapshot, and it is seldom the best copy. */
 import type { ServerScenario, Workload } from 'faultlab';
+import { pickBySeed } from '../../kit/cases.ts';
 import {
   type EtcdContext,
   type EtcdServer,
   otherNodes,
-  pickBySeed,
   read,
   retryUntilAnswered,
   write,

@@ -1,10 +1,10 @@
 /** Part C: all members run, and the problem is in their database files. */
 import type { ServerScenario } from 'faultlab';
+import { pickBySeed } from '../../kit/cases.ts';
 import {
   type EtcdContext,
   type EtcdServer,
   otherNodes,
-  pickBySeed,
   read,
   SHORT_TIMEOUT,
   write,

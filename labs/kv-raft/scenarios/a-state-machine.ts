@@ -1,7 +1,7 @@
 /** Part A: a replicated state machine (Raft §2, §8). */
 
 import { type Cluster, type NodeId, planned, type Scenario, sortNodes } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { expectSequentialResult } from '../../kit/clients.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -220,7 +220,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       workload.invoke(c3, operationOf(cluster, 'failing cas', z));
       expectNoFlood(cluster);
       // The first seed has no jump, which would distract from other causes.
-      for (const client of caseOf(cluster, [[], cluster.clients]))
+      for (const client of pickBySeed(cluster, [[], cluster.clients]))
         cluster.jumpClock(client, -LONGEST_CLOCK_JUMP_MS);
       // A client must outlast refusals and silence, and still ask often enough afterwards.
       expectRetries(cluster, LONG_OUTAGE_MS / 4);

@@ -1,7 +1,7 @@
 /** Part B: each operation takes effect exactly once (Raft §8; thesis §6.3). */
 
 import { type Cluster, planned, type Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { cutBetween, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
@@ -198,7 +198,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       const { workload, x } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
       workload.putAndWait(c1, x);
-      caseOf(cluster, [redeliverAfterNextIsApplied, redeliverBeforeAnyIsApplied])(cluster, x);
+      pickBySeed(cluster, [redeliverAfterNextIsApplied, redeliverBeforeAnyIsApplied])(cluster, x);
       readAndFinish(cluster, c1, x);
     },
   },

@@ -1,7 +1,7 @@
 /** Part B, continued: the server is unreachable or slow, and clients race. */
 
 import { type Actions, clientsOf, type NodeId, planned, randomName, type Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { timedFault } from '../../kit/faults.ts';
 import {
   LONG_WAIT_MS,
@@ -64,7 +64,7 @@ export const outageScenarios: readonly Scenario<KvServerContract>[] = [
       workload.put(c1, key, 0);
       workload.awaitPendingCalls();
       cluster.isolate(SERVER);
-      const { kind, isLong } = caseOf(cluster, OUTAGE_CASES);
+      const { kind, isLong } = pickBySeed(cluster, OUTAGE_CASES);
       for (const client of cluster.clients)
         workload.startOperation(client, kind, key, { versionOffset: 1 });
       const outageMs = isLong ? LONG_WAIT_MS : OUTAGE_MS;

@@ -4,7 +4,7 @@
  */
 
 import { type NodeId, randomName, type Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import { LONG_WAIT_MS, MESSAGE_DELAY_MS_MAX } from '../checks/limits.ts';
 import { SWARM_SEEDS } from '../checks/seeds.ts';
@@ -110,7 +110,7 @@ export const retryScenarios: readonly Scenario<KvServerContract>[] = [
     lookAt: 'what does each attempt of this put find when it arrives?',
     run(cluster) {
       const workload = kvWorkload(cluster);
-      caseOf(cluster, RETRY_CASES)(cluster);
+      pickBySeed(cluster, RETRY_CASES)(cluster);
       workload.awaitPendingCalls();
       workload.readAllKeys();
       workload.expectLinearizable();

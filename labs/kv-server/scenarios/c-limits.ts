@@ -3,7 +3,7 @@
  */
 
 import type { Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import {
   ACQUIRE_WITHIN_MS,
@@ -145,7 +145,7 @@ export const lockLimitScenarios: readonly Scenario<KvServerContract>[] = [
     nodes: { n: 1, c: 12 },
     seeds: seedsFor(RACES),
     lookAt: 'what can another client do between your get and your put?',
-    run: (cluster) => caseOf(cluster, RACES)(cluster),
+    run: (cluster) => pickBySeed(cluster, RACES)(cluster),
   },
   {
     id: 'C11',

@@ -4,7 +4,7 @@
  */
 
 import { type NodeId, randomName, type Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import { leaseWorkload } from '../checks/lease-workload.ts';
 import {
@@ -36,7 +36,7 @@ const SINGLE_FAULTS = CALLS.flatMap((call) =>
 /** The lease passes on three times: after a crash, after mere silence, and after a release. */
 function handOverLease(cluster: KvServerCluster): void {
   const { c1 } = cluster.ids;
-  const leaseMs = caseOf(cluster, LEASE_DURATIONS_MS);
+  const leaseMs = pickBySeed(cluster, LEASE_DURATIONS_MS);
   const workload = leaseWorkload(cluster, { leaseMs });
   workload.acquire(c1);
   workload.expectHolder(c1);
@@ -94,7 +94,7 @@ function takeOverAfterLongWait(cluster: KvServerCluster, holder: NodeId, waiter:
 /** One put of the holder, or its reply, is lost or late. All other calls must work normally. */
 function holdThroughOneFault(cluster: KvServerCluster): void {
   const { c1, c2 } = cluster.ids;
-  const { call, kind, action } = caseOf(cluster, SINGLE_FAULTS);
+  const { call, kind, action } = pickBySeed(cluster, SINGLE_FAULTS);
   const workload = leaseWorkload(cluster, { leaseMs: LONG_LEASE_MS });
   const armFaultFor = (nextCall: (typeof CALLS)[number]) => {
     if (nextCall === call) dropOrDelayFirst(cluster, (message) => isPut(message, kind), action);

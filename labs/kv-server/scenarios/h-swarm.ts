@@ -1,7 +1,7 @@
 /** The swarms of parts B, C and D, for `lab test` and for `lab hunt`. */
 
 import { type Hunt, randomName, swarm } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { callClauses, leaseClauses, lockClauses } from '../checks/clauses.ts';
 import { clientLoopsOf } from '../checks/client-loops.ts';
 import {
@@ -62,7 +62,7 @@ export const leaseSwarm = {
     clauses: leaseClauses,
     scale: { ...SCALE, operations: [4, 10, 30] },
     prepare: (cluster) =>
-      void leaseWorkload(cluster, { leaseMs: caseOf(cluster, LEASE_DURATIONS_MS) }),
+      void leaseWorkload(cluster, { leaseMs: pickBySeed(cluster, LEASE_DURATIONS_MS) }),
     operate(cluster, input, draw) {
       const client = clientLoopsOf(cluster).pickIdle(draw);
       if (client !== undefined) clientLoopsOf(cluster).runLeaseCycle(client, input);

@@ -3,7 +3,7 @@
  */
 
 import { type Actions, type Draw, endAfter, type NodeId, type StepOf } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { cutBetween, healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { COORDINATOR, FILES, type Phase } from '../contract.ts';
@@ -19,7 +19,7 @@ import { workersOf } from './workers.ts';
 const SWEEP_CRASH_MODES = ['torn', 'lose', 'seeded'] as const;
 
 export function setSweepCrashMode(cluster: MapReduceCluster, nodes: readonly NodeId[]): void {
-  for (const node of nodes) cluster.onCrash(node, caseOf(cluster, SWEEP_CRASH_MODES));
+  for (const node of nodes) cluster.onCrash(node, pickBySeed(cluster, SWEEP_CRASH_MODES));
 }
 
 /**

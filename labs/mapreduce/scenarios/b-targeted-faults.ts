@@ -1,7 +1,7 @@
 /** Part B, continued: faults at the worst moment, for the longest time, and again and again. */
 
 import type { Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
@@ -44,7 +44,7 @@ function loseAllDisks(cluster: MapReduceCluster): void {
   const jobs = jobClient(cluster);
   const workers = workersOf(cluster);
   const { job } = jobs.submit({ words: defaultInputs(12), reduces: 2 });
-  const { endedMaps, restartedCount } = caseOf(cluster, DISK_LOSSES);
+  const { endedMaps, restartedCount } = pickBySeed(cluster, DISK_LOSSES);
   cluster.runUntil(() => endedTasks(cluster, job.id, 'map').size >= endedMaps, RECOVERY_MS);
   cluster.run(cluster.draw.int(5, 100));
   const wipedAtMs = cluster.nowMs;
@@ -75,7 +75,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     seeds: seedsFor(REPEATED_CRASHES, 3),
     lookAt: 'a worker is back before anybody has missed it: who notices that its task is gone?',
     run(cluster) {
-      const { fault, at } = caseOf(cluster, REPEATED_CRASHES);
+      const { fault, at } = pickBySeed(cluster, REPEATED_CRASHES);
       const jobs = jobClient(cluster);
       jobs.submit({ words: defaultInputs(1), reduces: 1 });
       for (let i = 0; i < CRASHES_IN_A_ROW; i++) {
@@ -97,7 +97,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     nodes: withWorkers(2),
     seeds: seedsFor(OUTAGES),
     lookAt: 'which call or write failed, and what did your code do when it gave up?',
-    run: (cluster) => runWithOutage(cluster, caseOf(cluster, OUTAGES)),
+    run: (cluster) => runWithOutage(cluster, pickBySeed(cluster, OUTAGES)),
   },
   {
     id: 'B10',
@@ -107,7 +107,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     seeds: seedsFor(LOSSES_DURING_REDUCE, 2),
     lookAt: 'a reduce task is reported while map tasks are open again: what becomes of the report?',
     run(cluster) {
-      const { words, restartsWorker } = caseOf(cluster, LOSSES_DURING_REDUCE);
+      const { words, restartsWorker } = pickBySeed(cluster, LOSSES_DURING_REDUCE);
       const jobs = jobClient(cluster);
       const { workMs } = jobs.submit({ words: defaultInputs(4, words), reduces: 1 });
       const reducer = runUntilStep(cluster, 'reduce begins') ?? cluster.ids.w1;

@@ -1,7 +1,7 @@
 /** Part C, continued: a zombie worker or a delayed rename races with a second event. */
 
 import type { Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { restartAll } from '../../kit/faults.ts';
 import {
   type LateRenameCase,
@@ -59,7 +59,7 @@ export const races: readonly Scenario<MapReduceContract>[] = [
     sizes: [3, 2].map(withWorkers),
     seeds: seedsFor(RENAME_CASES, 2),
     lookAt: 'a rename has got no reply: which file will it find when it arrives after all?',
-    run: (cluster) => caseOf(cluster, RENAME_CASES)(cluster),
+    run: (cluster) => pickBySeed(cluster, RENAME_CASES)(cluster),
   },
   {
     id: 'C8',
@@ -68,7 +68,7 @@ export const races: readonly Scenario<MapReduceContract>[] = [
     nodes: withWorkers(3),
     seeds: seedsFor(ZOMBIE_RACES),
     lookAt: 'which files and tasks does the zombie touch, and whose are they by now?',
-    run: (cluster) => runZombieRace(cluster, caseOf(cluster, ZOMBIE_RACES)),
+    run: (cluster) => runZombieRace(cluster, pickBySeed(cluster, ZOMBIE_RACES)),
   },
   {
     id: 'C9',

@@ -1,7 +1,7 @@
 /** Part C: workers that continue after a long pause, and workers that are slow. */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { attemptsOf, hasEnded, type TaskAttempt } from '../checks/attempts.ts';
 import { expectFewAttempts } from '../checks/costs.ts';
@@ -141,7 +141,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     seeds: seedsFor(STRAGGLERS, 2),
     lookAt: 'what could the workers do that have no task? (MapReduce, §3.6)',
     run(cluster) {
-      const straggler = caseOf(cluster, STRAGGLERS);
+      const straggler = pickBySeed(cluster, STRAGGLERS);
       const slowDown = (worker: NodeId) => cluster.cpu(worker, { speed: 1 / SLOWDOWN_FACTOR });
       const jobs = jobClient(cluster);
       // In every second round of the cases, an earlier job has had much longer tasks.

@@ -1,7 +1,7 @@
 /** Part D: the coordinator crashes, and comes back with its disk. */
 
 import { planned, type Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { restartAll } from '../../kit/faults.ts';
 import { endedTasks } from '../checks/attempts.ts';
 import { CoordinatorCrashes } from '../checks/coordinator-crashes.ts';
@@ -144,7 +144,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     run(cluster) {
       const crashes = new CoordinatorCrashes(cluster);
       if (cluster.draw.chance(0.5)) cluster.onCrash(COORDINATOR, 'lose');
-      caseOf(cluster, CRASHES_IN_A_JOB)(cluster, crashes);
+      pickBySeed(cluster, CRASHES_IN_A_JOB)(cluster, crashes);
       jobClient(cluster).expectDone();
       crashes.expectNoReruns();
     },
@@ -224,7 +224,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     lookAt: 'a rename is on its way: what does the disk of the coordinator say about it?',
     run(cluster) {
       slowDownCoordinatorDisk(cluster);
-      runWithLateRenames(cluster, caseOf(cluster, LATE_RENAMES));
+      runWithLateRenames(cluster, pickBySeed(cluster, LATE_RENAMES));
     },
   },
   {
@@ -235,7 +235,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     seeds: seedsFor(CRASHES_BETWEEN_JOBS, 2),
     lookAt: 'the disk names a job whose outputs are gone: what does the coordinator conclude?',
     run(cluster) {
-      const { afterMs, idleMs } = caseOf(cluster, CRASHES_BETWEEN_JOBS);
+      const { afterMs, idleMs } = pickBySeed(cluster, CRASHES_BETWEEN_JOBS);
       const [jobs, crashes] = [jobClient(cluster), new CoordinatorCrashes(cluster)];
       slowDownCoordinatorDisk(cluster);
       for (const tasks of [3, 2, 4]) {
@@ -257,7 +257,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     lookAt: 'can an attempt of this life have the name, or the files, of the paused one?',
     run(cluster) {
       const crash = () => new CoordinatorCrashes(cluster).crash(cluster.draw.int(5, 60));
-      runZombieRace(cluster, caseOf(cluster, RACES_IN_ONE_JOB), crash);
+      runZombieRace(cluster, pickBySeed(cluster, RACES_IN_ONE_JOB), crash);
     },
   },
   {

@@ -1,7 +1,7 @@
 /** Part A: an accrual failure detector, which learns the heartbeat interval of each link. */
 
 import type { NodeId, Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { detectorChecker } from '../checks/detector.ts';
 import {
   ADAPTATION_HEARTBEATS,
@@ -272,7 +272,7 @@ function runFirstHeartbeats(cluster: MembershipCluster): void {
 function runLateFirstHeartbeats(cluster: MembershipCluster): void {
   const { w1, h1 } = cluster.ids;
   const checker = detectorChecker(cluster);
-  const waitMs = caseOf(cluster, [9000, 2500, 30_000]);
+  const waitMs = pickBySeed(cluster, [9000, 2500, 30_000]);
   cluster.crash(w1);
   cluster.restart(w1);
   cluster.note(`the first heartbeats reach ${w1} after ${waitMs} ms`);

@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import type { Ballot } from '../contract.ts';
 import { formatBallot } from '../feedback/format.ts';
@@ -40,8 +40,8 @@ function submitValue(cluster: PaxosCluster, node: NodeId): void {
  */
 export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
   const { a1 } = cluster.ids;
-  const promisedRound = caseOf(cluster, [0, cluster.draw.int(20, 40)]);
-  const savesFirst = caseOf(cluster, [false, false, true, true]);
+  const promisedRound = pickBySeed(cluster, [0, cluster.draw.int(20, 40)]);
+  const savesFirst = pickBySeed(cluster, [false, false, true, true]);
   let willCrash = false;
   let hasProposed = false;
   cluster.absent(node);

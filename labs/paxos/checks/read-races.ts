@@ -1,7 +1,7 @@
 /** Steps of part E in which a read races with a change of leader. */
 
 import type { NodeId } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { awaitStableLeader, commit, propose } from './commands.ts';
@@ -49,7 +49,7 @@ export function readDuringStuckTakeover(cluster: PaxosCluster): void {
   cluster.note(`each accept of ${inheritedCommand} from ${successor} is lost`);
   awaitLeader(cluster);
   const pendingRead = read(cluster, successor);
-  if (caseOf(cluster, [true, false])) cluster.run(LONGEST_FAULT_MS);
+  if (pickBySeed(cluster, [true, false])) cluster.run(LONGEST_FAULT_MS);
   else {
     cluster.run(100);
     cluster.isolate(successor);

@@ -1,7 +1,7 @@
 /** Part B. Proposers decide slot 0, and `checks/proposers.ts` checks each of their proposals. */
 
 import type { Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import {
   blockQuorum,
@@ -60,7 +60,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     lookAt: 'what are the two phases, and when is each over?',
     run(cluster) {
       const { p1, p2 } = cluster.ids;
-      decide(cluster, p1, caseOf(cluster, [undefined, 0, DISK_BYTES_MAX]));
+      decide(cluster, p1, pickBySeed(cluster, [undefined, 0, DISK_BYTES_MAX]));
       expectDecided(cluster, p1);
       expectDecided(cluster, p2);
     },
@@ -87,7 +87,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     lookAt: 'which of the reported values may be chosen already?',
     run(cluster) {
       const { p1, a1, a2, a3, a4, a5 } = cluster.ids;
-      const [lowBallot, highBallot] = caseOf(cluster, BALLOT_PAIRS);
+      const [lowBallot, highBallot] = pickBySeed(cluster, BALLOT_PAIRS);
       const [olderValue, newerValue] = [newValue(cluster), newValue(cluster)];
       for (const node of [a1, a2]) sendAndWait(cluster, node, accept(lowBallot, 0, olderValue));
       for (const node of [a3, a4, a5])
@@ -96,7 +96,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
         `${a1},${a2} have accepted ${olderValue} in ballot ${formatBallot(lowBallot)}, the others ${newerValue} in ${formatBallot(highBallot)}`,
       );
       crashAll(cluster, [a4, a5]);
-      const replyOrder = [a1, a2].toSpliced(caseOf(cluster, REPLY_POSITIONS), 0, a3);
+      const replyOrder = [a1, a2].toSpliced(pickBySeed(cluster, REPLY_POSITIONS), 0, a3);
       cluster.filter(({ from }) => 1 + 12 * Math.max(0, replyOrder.indexOf(from)));
       expectDecided(cluster, p1);
     },
@@ -125,7 +125,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
         `the accept of ${p1} reached only ${a1}; ${a2},${a3} chose ${value} in round ${highBallot.round}`,
       );
       // With one ok and one refusal, there is no majority of either.
-      if (caseOf(cluster, [false, true])) cluster.crash(a3);
+      if (pickBySeed(cluster, [false, true])) cluster.crash(a3);
       cluster.filter(undefined);
       expectDecided(cluster, p1);
     },

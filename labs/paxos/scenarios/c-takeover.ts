@@ -1,7 +1,7 @@
 /** Part C, continued. Changes of leader, and a log at the limits of the contract. */
 
 import type { NodeId, Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import {
@@ -106,7 +106,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     lookAt:
       'if no command comes and no other replica is left, who can tell a leader of its successor?',
     run(cluster) {
-      const leader = caseOf(cluster, [awaitStableLeader, expectLeader])(cluster);
+      const leader = pickBySeed(cluster, [awaitStableLeader, expectLeader])(cluster);
       const others = followersOf(cluster, leader);
       cluster.pause(leader);
       cluster.isolate(leader);
@@ -128,7 +128,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     run(cluster) {
       const leader = awaitStableLeader(cluster);
       const connected = followersOf(cluster, leader);
-      const { keptCount, hasCommand } = caseOf(cluster, QUORUM_LOSSES);
+      const { keptCount, hasCommand } = pickBySeed(cluster, QUORUM_LOSSES);
       const { acceptors } = historyOf(cluster);
       cutBetween(cluster, [leader], acceptors.slice(keptCount));
       cutBetween(cluster, connected, acceptors.slice(0, keptCount));
@@ -248,7 +248,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
       cluster.crash(follower);
       for (const node of cluster.nodes) cluster.disk(node, { writeMs: 0, fsyncMs: 0 });
       const lastLeader = commitMany(cluster, BACKLOG_MAX);
-      if (caseOf(cluster, [false, true])) cluster.crash(lastLeader);
+      if (pickBySeed(cluster, [false, true])) cluster.crash(lastLeader);
       else cluster.run(LONGEST_FAULT_MS);
       cluster.restart(follower);
       expectCaughtUp(cluster);

@@ -1,7 +1,7 @@
 /** Part D. Log compaction: replicas persist the log, so that acceptors can discard old slots. */
 
 import type { NodeId, Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import {
@@ -138,7 +138,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     seeds: { test: 4, grade: 16 },
     lookAt: 'who knows what all replicas have?',
     run(cluster) {
-      caseOf(cluster, MISSED_FORGETS)(cluster, cluster.ids.a1);
+      pickBySeed(cluster, MISSED_FORGETS)(cluster, cluster.ids.a1);
       expectCompacted(cluster);
     },
   },

@@ -1,7 +1,7 @@
 /** Part E. Reads that take no slot; `checks/reads.ts` checks each answer. */
 
 import type { Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { crashAll, cutBetween, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { slowDownMessages } from '../checks/adversaries.ts';
@@ -55,7 +55,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     lookAt: 'what does a leader have to find out for a read?',
     run(cluster) {
       // While a replica is away, acceptors forget nothing.
-      if (caseOf(cluster, [false, true])) cluster.absent(cluster.ids.r3);
+      if (pickBySeed(cluster, [false, true])) cluster.absent(cluster.ids.r3);
       const leader = awaitStableLeader(cluster);
       cluster.run(PROGRESS_TIMEOUT_MS);
       expectNoWrites(cluster, {
@@ -117,7 +117,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
       const firstLeader = awaitStableLeader(cluster);
       cutBetween(cluster, [firstLeader], without(historyOf(cluster).replicas, firstLeader));
       const commands = proposeBurst(cluster, firstLeader, 3);
-      const slowestCommand = commands[caseOf(cluster, [0, 1, 2])];
+      const slowestCommand = commands[pickBySeed(cluster, [0, 1, 2])];
       cluster.run(80);
       cluster.crash(firstLeader);
       cluster.filter((message) =>
@@ -156,7 +156,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
       expectReadResult(cluster, read(cluster, leader), 'a number');
       // The leader's clock is slowed, so that none of its calls times out.
       cluster.clockRate(leader, 0.01);
-      if (caseOf(cluster, [false, true])) runUntilTimersSlowed(cluster, leader);
+      if (pickBySeed(cluster, [false, true])) runUntilTimersSlowed(cluster, leader);
       const untilMs = cluster.nowMs + 50;
       cluster.filter(({ from, to }) => {
         if (from !== leader && to !== leader) return undefined;

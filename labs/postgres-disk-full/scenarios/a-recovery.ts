@@ -1,6 +1,6 @@
 /** Part A: the disk is full, and the primary is down. */
 import { type PgServer, type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { identityOf, isStandby, listSlots, walSizeMb } from '../../kit/postgres.ts';
 import {
   caughtUpCondition,
@@ -149,7 +149,7 @@ const diskFull: ServerScenario = {
   async run(ctx) {
     const { primary, standbys, links } = ctx.cluster;
     const [standby] = standbys as [PgServer];
-    const layout = caseOf(ctx, LAYOUTS);
+    const layout = pickBySeed(ctx, LAYOUTS);
     const workload = await ctx.workload({ to: () => primary.name });
     await createFiles(ctx, layout);
     for (const slot of layout.orphanSlots)

@@ -1,6 +1,6 @@
 /** Part B: a limit keeps the disk from filling, and an alarm comes in time. */
 import { type PgServer, type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { listSlots, walSizeMb } from '../../kit/postgres.ts';
 import {
   caughtUpCondition,
@@ -333,9 +333,11 @@ const timelyAlarm: ServerScenario = {
     await primary.sql('SELECT pg_drop_replication_slot($1)', [slot]);
     await waitForFreeSpace(ctx);
     await expectAlarms(ctx, [], 'with the slot gone');
-    await caseOf(ctx, [expectOtherFilesCounted, expectActiveSlotBlamed, expectLogicalSlotBlamed])(
-      ctx,
-    );
+    await pickBySeed(ctx, [
+      expectOtherFilesCounted,
+      expectActiveSlotBlamed,
+      expectLogicalSlotBlamed,
+    ])(ctx);
 
     // Without a command, WAL is kept although no attempt fails.
     await primary.configure({ archive_command: ctx.seed % 3 === 0 ? '' : 'false' });

@@ -3,7 +3,7 @@
  * one.
  */
 import type { ScenarioContext, ServerScenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 
 /**
  * SQL for a trigger that records each update, and rejects another isolation level or a change that
@@ -75,7 +75,7 @@ const writeSkew: ServerScenario = {
   async run(ctx) {
     const { primary } = ctx.cluster;
     await primary.sql('CREATE TABLE doctors (name text PRIMARY KEY, on_call boolean NOT NULL)');
-    const roster = Object.entries(caseOf(ctx, ROSTERS));
+    const roster = Object.entries(pickBySeed(ctx, ROSTERS));
     for (const row of roster) await primary.sql('INSERT INTO doctors VALUES ($1, $2)', row);
     const names = roster.filter(([, isOnCall]) => isOnCall).map(([name]) => name);
     ctx.note(`on call: ${names.join(', ')}`);

@@ -1,6 +1,6 @@
 /** Part B: end the lag without disturbing anything else. */
 import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { currentWalLsn, hasReplayed, waitForReplay, waitForStandbys } from '../../kit/postgres.ts';
 import {
   CLUSTER,
@@ -194,7 +194,7 @@ const idleInTransaction: ServerScenario = {
     const { lagging, other } = rolesOf(ctx);
     const { primary } = ctx.cluster;
     await waitForStandbys(ctx);
-    const { neighbor, otherReplay } = caseOf(ctx, CASES);
+    const { neighbor, otherReplay } = pickBySeed(ctx, CASES);
     // The oldest transaction is harmless: at READ COMMITTED it has no snapshot between statements.
     const idleSession = await lagging.connect('shop');
     ctx.atEnd(() => idleSession.close());

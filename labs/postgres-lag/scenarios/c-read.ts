@@ -1,7 +1,7 @@
 /** Part C: read-your-writes consistency for reads from standbys. */
 import { type PgServer, type ScenarioContext, type ServerScenario, SqlError } from 'faultlab';
 import type { SqlErrorFields } from 'faultlab/postgres';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { currentWalLsn, replayedLsn, waitForReplay, waitForStandbys } from '../../kit/postgres.ts';
 import { CLUSTER, createTables } from '../checks/faults.ts';
 
@@ -251,7 +251,7 @@ const oneStuck: ServerScenario = {
     const victim = ctx.node(ctx.seed % 3 === 1 ? 'n2' : 'n3');
     await ctx.submission();
     await catchUpDuringRead(ctx);
-    await failDuringRead(ctx, caseOf(ctx, STANDBY_ERRORS));
+    await failDuringRead(ctx, pickBySeed(ctx, STANDBY_ERRORS));
     await failDuringRead(ctx, RECOVERY_CONFLICT);
     if (ctx.seed % 2 === 1) {
       await victim.sql('SELECT pg_wal_replay_pause()');

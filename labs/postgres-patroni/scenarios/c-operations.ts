@@ -1,6 +1,6 @@
 /** Part C: an election that Patroni refuses, and a restart that it leaves to the operator. */
 import { type ServerScenario, sleep, type Workload } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { currentWalLsn, hasReceived, hasReplayed } from '../../kit/postgres.ts';
 import {
   assume,
@@ -135,7 +135,7 @@ async function wipeAllBut(
 /** Ends with no leader, and with one disk that holds every acknowledged write. */
 async function loseLeader(ctx: PatroniContext, workload: Workload): Promise<void> {
   const { firstLeader: leader, dcs, links } = ctx.cluster;
-  const bestCopy = caseOf(ctx, CASES);
+  const bestCopy = pickBySeed(ctx, CASES);
   const replicas = replicasOf(ctx, leader);
   if (needsSynchronousMode(bestCopy)) {
     await assume(
@@ -215,7 +215,7 @@ const noLeader: ServerScenario<'patroni'> = {
   seeds: { test: CASES.length, grade: CASES.length },
   cluster: (seed) => ({
     leader: nodeOfSeed(seed),
-    config: { synchronous_mode: needsSynchronousMode(caseOf({ seed }, CASES)) },
+    config: { synchronous_mode: needsSynchronousMode(pickBySeed({ seed }, CASES)) },
   }),
   byHand: true,
   lookAt: 'why does no replica take the lock, and which disk holds the most?',

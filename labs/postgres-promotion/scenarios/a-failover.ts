@@ -3,7 +3,7 @@
  * promoted.
  */
 import { lsnToBytes, type PgServer, type ScenarioContext, type ServerScenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { currentWalLsn, receivedLsn, waitForReplay, waitForStandbys } from '../../kit/postgres.ts';
 import {
   CLUSTER,
@@ -109,7 +109,7 @@ const mostData: ServerScenario = {
   async run(ctx) {
     const { primary } = ctx.cluster;
     const { upToDate, lagging } = rolesOf(ctx, ctx.cluster.standbys);
-    const complication = caseOf(ctx, COMPLICATIONS);
+    const complication = pickBySeed(ctx, COMPLICATIONS);
     const isNear4Gb = complication === 'past 4 GB' && (await skipToNearly4Gb(ctx));
     const workload = await setUp(ctx);
     // Received WAL is durable, whether or not it has been replayed.
@@ -219,7 +219,7 @@ const timeline: ServerScenario = {
       standbys.filter((node) => node !== third),
     );
     const workload = await setUp(ctx);
-    const mistake = caseOf(ctx, MISTAKES);
+    const mistake = pickBySeed(ctx, MISTAKES);
     const hasDiverged = mistake !== undefined;
     if (hasDiverged) await promoteByMistake(ctx, third, mistake);
     const isTie = ctx.seed % 3 === 2;

@@ -1,6 +1,6 @@
 /** Part A: from two primaries to one cluster, without losing a row silently. */
 import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { currentWalLsn, waitForReplay } from '../../kit/postgres.ts';
 import { crashOldPrimary, createSplitBrain, expectRepaired } from '../checks/split-brain.ts';
 
@@ -38,7 +38,7 @@ const bothRunning: ServerScenario = {
   byHand: true,
   lookAt: 'what does the old primary have that nobody else has, and who may still write to it?',
   async run(ctx) {
-    const { staysWithOld, isFarAhead } = caseOf(ctx, THIRD_NODE_CASES);
+    const { staysWithOld, isFarAhead } = pickBySeed(ctx, THIRD_NODE_CASES);
     const splitBrain = await createSplitBrain(ctx, { staysWithOld });
     const { old, newPrimary, others } = splitBrain;
     if (isFarAhead) await advanceWal(ctx, staysWithOld ? old : newPrimary, others);

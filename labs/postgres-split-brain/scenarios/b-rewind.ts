@@ -1,6 +1,6 @@
 /** Part B: the old primary rejoins by copying only the blocks that differ. */
 import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { waitForStandbys } from '../../kit/postgres.ts';
 import { crashOldPrimary, createSplitBrain, expectRepaired } from '../checks/split-brain.ts';
 
@@ -54,7 +54,7 @@ const rewind: ServerScenario = {
     }
     const splitBrain = await createSplitBrain(ctx);
     const { newPrimary, old, others } = splitBrain;
-    const { keepsWal, crashes } = caseOf(ctx, CASES);
+    const { keepsWal, crashes } = pickBySeed(ctx, CASES);
     if (!keepsWal) await stopKeepingWal(ctx, old);
     const acknowledged = crashes ? await crashOldPrimary(ctx, splitBrain) : undefined;
     const receivedBytes = () =>

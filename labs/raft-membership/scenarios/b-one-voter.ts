@@ -1,6 +1,6 @@
 /** Part B: one voter comes or goes (§4.1, §4.2). */
 import type { NodeId, Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { SINGLE_CHANGE_MIXES } from '../checks/envelope.ts';
@@ -127,14 +127,14 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const operator = operatorOf(cluster);
       const [firstSpare = '', secondSpare = ''] = operator.spares;
-      if (caseOf(cluster, ['promoted', 'founder']) === 'promoted') {
+      if (pickBySeed(cluster, ['promoted', 'founder']) === 'promoted') {
         addSparesAsLearners(cluster);
         operator.beginChange(() => membersAfterPromoting(cluster, firstSpare));
         const others = isolateGroup(cluster, [firstSpare]);
         cluster.note(`${firstSpare} does not hear that it becomes a voter`);
         cluster.crash(operator.awaitStable(others));
       } else {
-        const knowsLearners = caseOf(cluster, [false, false, true, true]);
+        const knowsLearners = pickBySeed(cluster, [false, false, true, true]);
         if (knowsLearners) addSparesAsLearners(cluster);
         const isolatedFollower = drawFollower(cluster, operator.commit());
         const others = isolateGroup(cluster, [isolatedFollower]);
@@ -163,7 +163,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
       const operator = operatorOf(cluster);
       const [learner = ''] = operator.spares;
       addSparesAsLearners(cluster);
-      const isPromotion = caseOf(cluster, [true, false]);
+      const isPromotion = pickBySeed(cluster, [true, false]);
       const leader = operator.beginChange((currentLeader) =>
         isPromotion
           ? membersAfterPromoting(cluster, learner)
@@ -171,7 +171,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
       );
       const others = isolateGroup(cluster, [leader, learner]);
       const successor = operator.commit(others);
-      if (caseOf(cluster, [false, false, true, true])) powerFailure(cluster, successor);
+      if (pickBySeed(cluster, [false, false, true, true])) powerFailure(cluster, successor);
       restartAll(cluster);
       cluster.heal();
       // The old leader and one other initial voter must be a quorum again.
@@ -227,7 +227,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     lookAt: 'a leader is not in its own configuration: what does it still do, and until when?',
     run(cluster) {
       const operator = operatorOf(cluster);
-      const isDemoted = caseOf(cluster, [false, true]);
+      const isDemoted = pickBySeed(cluster, [false, true]);
       const membersWithout = (node: NodeId) => ({
         voters: without(operator.initialVoters, node),
         learners: isDemoted ? [node] : [],
@@ -250,7 +250,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     seeds: seedsFor(INTERRUPTION_CASES),
     lookAt:
       'which of the connected servers has the longest log, and is it in its own configuration?',
-    run: (cluster) => runInterruptedChange(cluster, caseOf(cluster, INTERRUPTION_CASES)),
+    run: (cluster) => runInterruptedChange(cluster, pickBySeed(cluster, INTERRUPTION_CASES)),
   },
   {
     id: 'B8',
@@ -261,7 +261,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     lookAt: 'a server does not know that it is removed, and times out: who listens to it?',
     run(cluster) {
       const operator = operatorOf(cluster);
-      const removal = caseOf(cluster, REMOVAL_CASES);
+      const removal = pickBySeed(cluster, REMOVAL_CASES);
       if (typeof removal === 'object') return runFaultFreeChange(cluster, removal);
       const removedNode = drawFollower(cluster, operator.commit());
       operator.change(

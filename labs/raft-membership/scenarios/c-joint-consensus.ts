@@ -1,6 +1,6 @@
 /** Part C: any change of the voters, through joint consensus (§4.3). */
 import type { NodeId, Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { isJoint, isSameSet } from '../checks/configurations.ts';
@@ -110,7 +110,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     seeds: seedsFor(REPLACEMENT_CASES),
     lookAt: 'which two entries make this change, and when is the second one appended?',
     run(cluster) {
-      const replacement = caseOf(cluster, REPLACEMENT_CASES);
+      const replacement = pickBySeed(cluster, REPLACEMENT_CASES);
       if (replacement === 'in a row') replaceVotersRepeatedly(cluster);
       else runFaultFreeChange(cluster, replacement);
     },
@@ -125,7 +125,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const operator = operatorOf(cluster);
       const { initialVoters, spares } = operator;
-      const partitionCase = caseOf(cluster, PARTITION_CASES);
+      const partitionCase = pickBySeed(cluster, PARTITION_CASES);
       addSparesAsLearners(cluster);
       if (partitionCase === 'no leader') {
         const leader = stallInJoint(cluster);
@@ -163,7 +163,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     seeds: seedsFor(INTERRUPTION_CASES),
     lookAt: 'a new leader finds a joint configuration in its log: what does it wait for, and do?',
     run(cluster) {
-      const interruption = caseOf(cluster, INTERRUPTION_CASES);
+      const interruption = pickBySeed(cluster, INTERRUPTION_CASES);
       if (interruption === 'during an fsync') deposeDuringFsync(cluster);
       else runInterruptedChange(cluster, interruption, { hasJointConsensus: true });
     },

@@ -1,6 +1,6 @@
 /** Part D: a snapshot replaces entries with configurations too (§5.1). */
 import type { Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { MESSAGE_DELAY_MAX_MS, SNAPSHOT_MIXES } from '../checks/envelope.ts';
@@ -148,7 +148,7 @@ function sendSnapshotOfPrefix(cluster: RaftCluster): void {
   const delayMs = 1000;
   const heartbeatsEndMs = cluster.nowMs + delayMs - 50;
   // In every other run, the follower has applied both entries when the snapshot arrives.
-  const isSnapshotStale = caseOf(cluster, [false, true]);
+  const isSnapshotStale = pickBySeed(cluster, [false, true]);
   const snapshotDelayMs = isSnapshotStale ? MESSAGE_DELAY_MAX_MS : delayMs;
   let isConfigurationSent = false;
   cluster.filter((m) => {
@@ -226,7 +226,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
         learners: initialVoters.slice(1),
       };
       operator.change(members);
-      const index = snapshotIndex(cluster, caseOf(cluster, SNAPSHOT_POSITIONS));
+      const index = snapshotIndex(cluster, pickBySeed(cluster, SNAPSHOT_POSITIONS));
       for (const node of cluster.nodes) operator.snapshot(node, index);
       cluster.run(SNAPSHOT_WITHIN_MS);
       powerFailure(cluster);
@@ -249,7 +249,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     seeds: seedsFor(INSTALL_CASES),
     lookAt: 'the entries with the change are gone: how does this server hear of it, and keep it?',
     run(cluster) {
-      const installCase = caseOf(cluster, INSTALL_CASES);
+      const installCase = pickBySeed(cluster, INSTALL_CASES);
       if (typeof installCase === 'object' && 'role' in installCase)
         return catchUpInRole(cluster, installCase);
       if (typeof installCase === 'object')

@@ -1,6 +1,6 @@
 /** Part E: the transfer of leadership (§3.10). */
 import type { Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import { isVoter } from '../checks/configurations.ts';
 import { MESSAGE_DELAY_MAX_MS } from '../checks/envelope.ts';
@@ -137,7 +137,7 @@ function transferAfterChange(cluster: RaftCluster): void {
 function removeTarget(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const leader = operator.commit();
-  const delayMs = caseOf(cluster, REPLY_DELAYS_MS);
+  const delayMs = pickBySeed(cluster, REPLY_DELAYS_MS);
   const target = drawFollower(cluster, leader);
   const term = cluster.inspect(leader)?.term ?? 0;
   cluster.filter((m) => {
@@ -165,7 +165,7 @@ function transferDuringChange(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const to = drawFollower(cluster, addSparesAsLearners(cluster));
   cluster.crash(to);
-  const isLeaving = caseOf(cluster, [false, true]);
+  const isLeaving = pickBySeed(cluster, [false, true]);
   const leader = operator.beginChange((currentLeader) =>
     votersOnly(isLeaving ? without(cluster.nodes, currentLeader) : cluster.nodes),
   );
@@ -206,7 +206,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     lookAt: 'what must be true of the target when it gets timeoutNow, and how does it stay true?',
     run(cluster) {
       const operator = operatorOf(cluster);
-      const targetState = caseOf(cluster, TARGET_STATES);
+      const targetState = pickBySeed(cluster, TARGET_STATES);
       operator.change(votersOnly(cluster.nodes));
       for (let round = 0; round < 3; round++) {
         const to = drawFollower(cluster, operator.commit());
@@ -244,7 +244,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     lookAt:
       'what ends a transfer whose target is down, and what is left of one that has succeeded?',
     run(cluster) {
-      const fault = caseOf(cluster, FAILED_TRANSFERS);
+      const fault = pickBySeed(cluster, FAILED_TRANSFERS);
       if (typeof fault === 'object') return runInterruptedChange(cluster, fault, ALL_FEATURES);
       if (fault === 'twice in a term') return abortTransferTwice(cluster);
       forceTransferAbort(cluster, fault);
@@ -269,7 +269,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
       operator.requestTransfer(firstFollower, secondFollower);
       cluster.note('each message of the next transfers arrives again later');
       cluster.filter(() => ({ duplicateAfterMs: MESSAGE_DELAY_MAX_MS }));
-      for (const to of caseOf(cluster, TRANSFER_SEQUENCES))
+      for (const to of pickBySeed(cluster, TRANSFER_SEQUENCES))
         expectTransfer(
           cluster,
           operator.awaitLeader(),

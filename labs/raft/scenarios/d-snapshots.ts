@@ -1,7 +1,7 @@
 /** Part D: snapshots and log compaction (§7). */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import {
@@ -121,7 +121,7 @@ function loseSnapshots(cluster: RaftCluster): void {
   workload.commit({ nodes });
   for (const node of nodes) stateMachinesOf(cluster).takeSnapshot(node);
   // A backoff that doubles may retry in time after one of these durations, but not after both.
-  const lossMs = caseOf(cluster, [LONGEST_FAULT_MS, 0.7 * LONGEST_FAULT_MS]);
+  const lossMs = pickBySeed(cluster, [LONGEST_FAULT_MS, 0.7 * LONGEST_FAULT_MS]);
   cluster.note(`for ${lossMs / 1000} s, all entries and snapshots to ${follower} are lost`);
   cluster.run(lossMs);
   cluster.filter(undefined);
@@ -346,7 +346,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
           evidence: `${lostCommand} was committed before power loss ${round + 1}, and is gone; ${workload.describe()}`,
         });
       }
-      caseOf(cluster, [expectSnapshotDurable, snapshotWhileIsolated])(cluster);
+      pickBySeed(cluster, [expectSnapshotDurable, snapshotWhileIsolated])(cluster);
     },
   },
   {
@@ -516,7 +516,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       cluster.restart(n1);
       deliverSnapshotOfLogPrefix(cluster);
       for (const lag of [cluster.draw.int(1, 3), 0])
-        overlapSnapshot(cluster, { ...caseOf(cluster, OVERLAP_CASES), lag });
+        overlapSnapshot(cluster, { ...pickBySeed(cluster, OVERLAP_CASES), lag });
       expectSnapshotDurable(cluster);
     },
   },
@@ -591,7 +591,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       'does the log agree at an index that only the snapshot covers? (Figure 2, AppendEntries, 2)',
     run(cluster) {
       const workload = workloadOf(cluster);
-      redeliverAllRequests(cluster, caseOf(cluster, COMPACTION_CASES));
+      redeliverAllRequests(cluster, pickBySeed(cluster, COMPACTION_CASES));
       const { n1, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       // n3 takes and applies what n1 sends, and n1 hears nothing of it.

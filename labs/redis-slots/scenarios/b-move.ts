@@ -1,6 +1,6 @@
 /** Part B: the submission moves slots, and the scenario acts as a client between its requests. */
 import type { ServerScenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import {
   expectNoOrphanedKeys,
   expectSlotsStable,
@@ -162,7 +162,7 @@ const stranded: ServerScenario<'redis-cluster'> = {
     const [source, target, third] = rolesOf(ctx);
     const hidden = await Slot.create(ctx, source, 20);
     // n4 owns no slot, so it is in no slot map.
-    const targets = caseOf(ctx, [[target], [ctx.node('n4')], [target, third]]);
+    const targets = pickBySeed(ctx, [[target], [ctx.node('n4')], [target, third]]);
     await abortMigrationUnsafely(ctx, hidden, { source, targets });
     const slots = [hidden];
     if (ctx.seed % 2 === 0) {

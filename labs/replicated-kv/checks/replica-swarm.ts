@@ -7,7 +7,7 @@ import {
   type SwarmStep,
   swarm,
 } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { type Mode, VIEW_SERVICE } from '../contract.ts';
 import { clauses } from './clauses.ts';
 import { type ReplicaKind, type SeriesInput, shortFaultEnvelope } from './envelope.ts';
@@ -50,7 +50,7 @@ function prepare(cluster: Cluster<ReplicatedKvContract>, modes = MODES): void {
   const workload = replicaWorkload(cluster);
   sessionWorkload(cluster);
   cluster.after(0, () => {
-    const mode = caseOf(cluster, modes);
+    const mode = pickBySeed(cluster, modes);
     cluster.note(`the mode is ${mode}`);
     cluster.invoke(VIEW_SERVICE, 'configure', mode);
   });

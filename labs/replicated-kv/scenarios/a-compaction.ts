@@ -4,7 +4,7 @@
  * fault there.
  */
 import type { Cluster, NodeId, Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { ROUND_BYTES, StoreRounds } from '../checks/store-rounds.ts';
 import { DISK_RECOVERY_MS, storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
@@ -63,7 +63,7 @@ export const compactionFaults: Scenario<ReplicatedKvContract> = {
   seeds: seedsFor(CASES),
   lookAt: 'the shortening of the log stops halfway: which files are left, and who uses them next?',
   run(cluster) {
-    const { crashMode, failures, laterRounds, reboots } = caseOf(cluster, CASES);
+    const { crashMode, failures, laterRounds, reboots } = pickBySeed(cluster, CASES);
     const workload = storeWorkload(cluster);
     const { s1 } = cluster.ids;
     cluster.run(1);

@@ -1,6 +1,6 @@
 /** Part A: torn writes and bit rot, which a reader must tell apart. */
 import type { Cluster, NodeId, Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { numberedKeys } from '../checks/keys.ts';
 import { DISK_DAMAGE_SEEDS } from '../checks/seeds.ts';
 import { StoreRounds } from '../checks/store-rounds.ts';
@@ -98,7 +98,11 @@ export const corruptionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       // lengths move its middle across the end of one record and the header of the next.
       for (let i = 0; i < OFFSETS_PER_SEED; i++) {
         cluster.onCrash(s1, 'torn');
-        injectTornWrite(cluster, 2, [20, 30, 30 + 2 * (caseOf(cluster, TORN_WRITE_OFFSETS) + i)]);
+        injectTornWrite(cluster, 2, [
+          20,
+          30,
+          30 + 2 * (pickBySeed(cluster, TORN_WRITE_OFFSETS) + i),
+        ]);
       }
       for (let i = 0; i < RANDOM_TORN_WRITES; i++) {
         cluster.onCrash(s1, 'seeded');
@@ -118,10 +122,10 @@ export const corruptionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     run(cluster) {
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
-      const isCompacted = caseOf(cluster, [false, false, false, true]);
+      const isCompacted = pickBySeed(cluster, [false, false, false, true]);
       cluster.run(1);
       workload.expectPut(s1, 'before anything rots');
-      for (const key of numberedKeys(caseOf(cluster, [8, 2, 1, 0]))) {
+      for (const key of numberedKeys(pickBySeed(cluster, [8, 2, 1, 0]))) {
         for (const store of cluster.nodes) workload.put(store, key);
         for (const store of cluster.nodes) workload.awaitPendingCalls(store);
       }

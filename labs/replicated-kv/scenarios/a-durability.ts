@@ -1,7 +1,7 @@
 /** Part A: durability on one disk, and its cost. */
 
 import type { Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { expectBoundedDiskUsage } from '../checks/costs.ts';
 import { EDGE_CASE_STORE_PAIRS, VALUE_LENGTH_MAX } from '../checks/keys.ts';
@@ -136,7 +136,7 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectPut(s1, 'with an empty log');
       // A store that counts only what it has written since its boot never compacts if it restarts
       // often.
-      const putsPerBoot = caseOf(cluster, [300, 300, 50]);
+      const putsPerBoot = pickBySeed(cluster, [300, 300, 50]);
       for (let round = 1; round <= 12; round++) {
         for (let puts = 0; puts < 300; puts += putsPerBoot) {
           if (putsPerBoot < 300) workload.powerCycle(s1);

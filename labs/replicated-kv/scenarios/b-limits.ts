@@ -2,7 +2,7 @@
  * Part B at its limits: larger clusters, long absences, and faults while a snapshot is installed.
  */
 import type { Cluster, NodeId, Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { dropFirst } from '../../kit/faults.ts';
 import { runUntilRetry } from '../../kit/retries.ts';
 import { MESSAGE_DELAY_MAX_MS, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
@@ -172,7 +172,7 @@ export const replicationLimitScenarios: readonly Scenario<ReplicatedKvContract>[
     lookAt: 'how many different replicas are enough, and what if one is away for long?',
     run(cluster) {
       const { c1, n1 } = cluster.ids;
-      const mode = caseOf(cluster, MODES);
+      const mode = pickBySeed(cluster, MODES);
       const workload = startInMode(cluster, mode);
       workload.expectPut(c1, 'k1', 'all replicas are well');
       const followers = cluster.draw.shuffle(workload.replicasExcept(n1));
@@ -212,7 +212,7 @@ export const replicationLimitScenarios: readonly Scenario<ReplicatedKvContract>[
       const { c1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(c1, 'k1', 'all replicas are well');
-      for (const [i, fault] of caseOf(cluster, INSTALL_FAULTS).entries()) {
+      for (const [i, fault] of pickBySeed(cluster, INSTALL_FAULTS).entries()) {
         cluster.isolate(n3);
         // These keys are never rewritten, so they survive only if snapshots preserve them.
         workload.put(c1, `cold${i}`);
@@ -236,7 +236,7 @@ export const replicationLimitScenarios: readonly Scenario<ReplicatedKvContract>[
       workload.expectPut(c1, 'k1', situation, RECOVERY_WITHIN_MS);
       cluster.heal();
       workload.expectConverged();
-      caseOf(cluster, REORDERINGS)(cluster, n3);
+      pickBySeed(cluster, REORDERINGS)(cluster, n3);
       expectOnAllDisks(cluster, expectRecovered(cluster));
     },
   },

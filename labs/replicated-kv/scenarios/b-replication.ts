@@ -1,7 +1,7 @@
 /** Part B: replication. The guarantees of each mode, and followers that fall behind. */
 
 import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { timedFault } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { expectBoundedDiskUsage, expectLowIdleTraffic } from '../checks/costs.ts';
@@ -238,7 +238,10 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     lookAt: 'how does a follower learn that an entry is committed, when no put follows it?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
-      const workload = startInMode(cluster, caseOf(cluster, ['async', 'quorum', 'sync'] as const));
+      const workload = startInMode(
+        cluster,
+        pickBySeed(cluster, ['async', 'quorum', 'sync'] as const),
+      );
       const appliedIndexes = new Map<NodeId, number>();
       cluster.onBoot((node) => appliedIndexes.delete(node));
       cluster.onEmit((node, name, value) => {

@@ -1,7 +1,7 @@
 /** Part C: deposed primaries, and their leftover entries and messages. */
 
 import type { Cluster, NodeId, Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
@@ -212,7 +212,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(c1, 'k1', 'all is well');
-      const { count, isFullyCopied } = caseOf(cluster, INHERITED_TAILS);
+      const { count, isFullyCopied } = pickBySeed(cluster, INHERITED_TAILS);
       if (isFullyCopied) cluster.run(REPLICATION_LAG_MS);
       // n1 has a long tail, of epoch 1, that nobody else has.
       cluster.partition([n1, c1], [n2, VIEW_SERVICE, c2], [n3]);
@@ -304,7 +304,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       for (const key of ['k1', 'k2', 'k3']) workload.get(c1, key);
       workload.awaitPendingCalls();
       expectConsistent(cluster);
-      fenceDuringTakeover(cluster, caseOf(cluster, [-5, 28, -15]));
+      fenceDuringTakeover(cluster, pickBySeed(cluster, [-5, 28, -15]));
     },
   },
   {
@@ -444,7 +444,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       workload.awaitPendingCalls();
       expectConsistent(cluster);
       cluster.sometimes('something came late', isSent);
-      caseOf(cluster, FENCE_CASES)(cluster);
+      pickBySeed(cluster, FENCE_CASES)(cluster);
     },
   },
   {
@@ -462,7 +462,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       const isLagging = cluster.seed % 3 === 0;
       if (isLagging) for (const node of [n1, n2]) cutLink(cluster, node, n3);
       // The short delay is for a primary that gives up on a reply after 100 ms.
-      const replyDelayMs = caseOf(cluster, [120, 40]);
+      const replyDelayMs = pickBySeed(cluster, [120, 40]);
       // The others get this entry, and never hear from n1 that it is committed.
       const lastValue = workload.newValue();
       let index = Number.POSITIVE_INFINITY;

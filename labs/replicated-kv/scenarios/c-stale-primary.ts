@@ -2,7 +2,7 @@
  * Part C: a deposed primary still receives acknowledgements that seem to confirm its leadership.
  */
 import type { Cluster, Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
 import {
   FAILOVER_WITHIN_MS,
@@ -219,7 +219,7 @@ export const stalePrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] = 
     nodes: { n: 5, v: 1, c: 3 },
     seeds: seedsFor(MINORITY_CASES),
     lookAt: 'whose answers does this primary count, how often, and from which epoch?',
-    run: (cluster) => caseOf(cluster, MINORITY_CASES)(cluster),
+    run: (cluster) => pickBySeed(cluster, MINORITY_CASES)(cluster),
   },
   {
     id: 'C18',
@@ -231,7 +231,7 @@ export const stalePrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] = 
     run(cluster) {
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(cluster.ids.c1, 'k1', 'all is well');
-      caseOf(cluster, STALE_ACK_CASES)(cluster);
+      pickBySeed(cluster, STALE_ACK_CASES)(cluster);
       expectRecovered(cluster);
     },
   },

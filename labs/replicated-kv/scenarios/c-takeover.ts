@@ -1,6 +1,6 @@
 /** Part C at its limits: faults during a failover, diverged replicas, and long outages. */
 import type { Cluster, NodeId, Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, dropFirst } from '../../kit/faults.ts';
 import { expectLowIdleTraffic } from '../checks/costs.ts';
 import {
@@ -356,7 +356,7 @@ export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     lookAt: 'a fence comes during the fsync of an entry: what do the two answers say?',
     run(cluster) {
       const { ids } = cluster;
-      const { slowNodes, unfencedNode } = caseOf(cluster, RACES);
+      const { slowNodes, unfencedNode } = pickBySeed(cluster, RACES);
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(ids.c1, 'k1', 'all is well');
       for (const node of slowNodes) cluster.disk(ids[node], { fsyncMs: 30 });
@@ -385,7 +385,7 @@ export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     nodes: THREE_REPLICAS,
     seeds: seedsFor(TAKEOVER_CASES),
     lookAt: 'a replica is named primary, and cannot begin: what does it tell the view service?',
-    run: (cluster) => caseOf(cluster, TAKEOVER_CASES)(cluster),
+    run: (cluster) => pickBySeed(cluster, TAKEOVER_CASES)(cluster),
   },
   {
     id: 'C21',
@@ -395,7 +395,7 @@ export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     seeds: seedsFor(ROLLBACK_CASES),
     lookAt:
       'a follower has applied entries that the new primary lacks: how does it get rid of them?',
-    run: (cluster) => caseOf(cluster, ROLLBACK_CASES)(cluster),
+    run: (cluster) => pickBySeed(cluster, ROLLBACK_CASES)(cluster),
   },
   {
     id: 'C22',
@@ -435,7 +435,7 @@ export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       };
       const { primary, replicas } = workload;
       const followers = workload.replicasExcept(primary);
-      const crashedReplicas = caseOf(cluster, [
+      const crashedReplicas = pickBySeed(cluster, [
         [primary, ...followers.slice(1)],
         followers,
         replicas,

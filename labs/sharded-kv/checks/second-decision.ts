@@ -4,7 +4,7 @@
  * groups ask each other for votes before anything else, and later announce the decision.
  */
 import type { Cluster, NodeId, WireMessage } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { isOkBody, requestIn } from '../../kit/store-requests.ts';
@@ -90,7 +90,7 @@ function crashAtNextEntry(cluster: Cluster<ShardedKvContract>, leader: NodeId): 
   const indexBefore = appliedIndex();
   cluster.runUntil(() => appliedIndex() !== indexBefore, STEP_WITHIN_MS);
   // Cut the leader's links, as its in-flight messages would tell its followers of the commit.
-  const notifiesOthers = caseOf(cluster, [false, true]);
+  const notifiesOthers = pickBySeed(cluster, [false, true]);
   const cutOffNodes = notifiesOthers ? nodesOf(cluster, groupOf(leader)) : cluster.nodes;
   cutBetween(cluster, [leader], without(cutOffNodes, leader));
   if (notifiesOthers) {

@@ -1,7 +1,7 @@
 /** Part A: the shard controller, and which group gets which shard. */
 
 import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectBalanced } from '../checks/balance.ts';
@@ -299,7 +299,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       workload.changeAndWait(c1, join('p'));
       const others = without(cluster.nodes, oldLeader);
       // The others will make config 3, of which the old leader knows nothing.
-      const query = { kind: 'query', num: caseOf(cluster, [-1, 3]) } as const;
+      const query = { kind: 'query', num: pickBySeed(cluster, [-1, 3]) } as const;
       cluster.partition([oldLeader, c1], [...others, c2]);
       workload.invoke(c1, query);
       cluster.runUntil(() => !workload.isBusy(c1), 30);
@@ -400,7 +400,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       const workload = shardWorkload(cluster);
       const latestNum = () => workload.observed.latestConfig.num;
       workload.changeAndWait(c1, join('p'));
-      const redelivery = caseOf(cluster, REDELIVERIES);
+      const redelivery = pickBySeed(cluster, REDELIVERIES);
       if (redelivery === 'behind the next') {
         for (const id of ['q', 'r', 's']) {
           const num = latestNum() + 2;

@@ -1,7 +1,7 @@
 /** Part B: a sharded store with a static configuration. */
 
 import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { expectSequentialResult, runClosedLoop } from '../../kit/clients.ts';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
@@ -212,7 +212,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       });
       // Use one kind of operation per run, or the average would hide a kind that takes more
       // requests.
-      const kind = caseOf(cluster, OPERATION_KINDS);
+      const kind = pickBySeed(cluster, OPERATION_KINDS);
       runClosedLoop(cluster, cluster.clients, { ms: 1200 }, (client, next) => {
         const value = workload.newValue();
         // Each cas gets a new key, so that it succeeds.

@@ -4,7 +4,7 @@
  */
 
 import type { Cluster, Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { cutBetween, restartAll } from '../../kit/faults.ts';
 import { MIGRATION_MIXES } from '../checks/envelope.ts';
 import {
@@ -142,7 +142,7 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      const interruption = caseOf(cluster, INTERRUPTIONS);
+      const interruption = pickBySeed(cluster, INTERRUPTIONS);
       const shard = cluster.draw.int(0, 3);
       const key = keyIn(cluster, shard);
       workload.join('p', 'q');
@@ -181,7 +181,7 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
       workload.ensureOwner(keyIn(cluster, shard), 'p');
       workload.appendToShards([shard]);
       cluster.run(250); // lets the last messages of a move end
-      caseOf(cluster, LATE_MESSAGE_CASES)(cluster, shard);
+      pickBySeed(cluster, LATE_MESSAGE_CASES)(cluster, shard);
       workload.runFinalChecks();
     },
   },

@@ -1,7 +1,7 @@
 /** Part D: a move does not delay other shards, and moved shards are garbage-collected. */
 
 import type { Cluster, NodeId, Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectLowIdleTraffic } from '../checks/costs.ts';
@@ -88,7 +88,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'what does a group wait for before it serves its other shards, or moves the next one?',
     run(cluster) {
       const workload = shardWorkload(cluster);
-      const { from, to, hasArrived } = caseOf(cluster, STALLED_MOVES);
+      const { from, to, hasArrived } = pickBySeed(cluster, STALLED_MOVES);
       workload.join('p', 'q', 'r');
       for (const client of cluster.clients) workload.appendToShards(undefined, client);
       const [shardOfQ = 0, ...unmovedShards] = shardsOwnedBy(cluster, 'q');
@@ -119,7 +119,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'does a group wait for a shard, or for a configuration?',
     run(cluster) {
       const workload = shardWorkload(cluster);
-      const { members, joining, crashedGroup } = caseOf(cluster, JOIN_CASES);
+      const { members, joining, crashedGroup } = pickBySeed(cluster, JOIN_CASES);
       workload.join(...members);
       workload.appendToShards();
       const oldConfig = observedState(cluster).latestConfig;
@@ -245,7 +245,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         if (!isCompacted) restartAll(cluster, crashedNodes);
       }
       // This step is mostly idle time, and has no race for further seeds to find.
-      if (caseOf(cluster, [true, false, false, false, false, false])) {
+      if (pickBySeed(cluster, [true, false, false, false, false, false])) {
         moveUntilServed(cluster, { from: 'p', to: 'q' });
         expectDeleteRetries(cluster, 'p');
         cluster.run(DELETED_WITHIN_MS); // a call that was lost may still have to time out

@@ -1,7 +1,7 @@
 /** Part E: versions with hybrid logical timestamps, and snapshot reads across shards. */
 
 import { type Cluster, clientsOf, type NodeId, planned, type Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { expectWorksWithoutControllers } from '../checks/independence.ts';
 import {
@@ -191,7 +191,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         start: (onComplete) => store.snapshot(c2, keys, onComplete),
       });
       // This step is mostly idle time, and has no race for further seeds to find.
-      if (caseOf(cluster, [true, false, false])) readOldVersions(cluster, keys);
+      if (pickBySeed(cluster, [true, false, false])) readOldVersions(cluster, keys);
       runTimestampChecks(cluster);
     },
   },
@@ -348,7 +348,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       store.snapshot(c2, keys);
       store.wait(c2);
       store.mayRefuse = true;
-      const { target, skewFactor } = caseOf(cluster, CLOCK_SKEW_CASES);
+      const { target, skewFactor } = pickBySeed(cluster, CLOCK_SKEW_CASES);
       const skewedNode = target === 'client' ? c1 : workload.leader(target);
       const offsetMs = skewFactor * MAX_OFFSET_MS;
       cluster.jumpClock(skewedNode, offsetMs);
@@ -382,7 +382,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         { kind: 'cas', key: `${key}4`, from: '', to: value },
       ];
       for (const [i, client] of [c1, c2, c3].entries())
-        workload.invoke(client, caseOf({ seed: cluster.seed + i }, writes));
+        workload.invoke(client, pickBySeed({ seed: cluster.seed + i }, writes));
       cluster.run(500);
       cluster.jumpClock(skewedNode, -offsetMs);
       workload.settle();

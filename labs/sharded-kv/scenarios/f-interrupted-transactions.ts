@@ -3,7 +3,7 @@
  */
 
 import type { Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import {
   abortBeforePrepare,
   appendAfterRejection,
@@ -57,7 +57,7 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
     lookAt:
       'which promise or decision was told before it was in a log, or is not in what was saved?',
     run(cluster) {
-      const interruption = caseOf(cluster, INTERRUPTIONS);
+      const interruption = pickBySeed(cluster, INTERRUPTIONS);
       shardWorkload(cluster).join('p', 'q', 'r');
       offsetGroupClocks(cluster, cluster.draw.pick(['p', 'q']), SAFE_OFFSET_RATIO);
       const steps = interruption.kind === 'outage' ? [1, DECIDED_STEP] : STEPS;
@@ -110,7 +110,7 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
       cluster.note(`the clocks of p are ahead, and what ${c3} sends to q is lost for a while`);
       txns.transact(c3, [get(fastClockKey), get(slowClockKey)]);
       cluster.run(20);
-      if (caseOf(cluster, WRITE_MODES) === 'transaction')
+      if (pickBySeed(cluster, WRITE_MODES) === 'transaction')
         txns.transactAndWait(c1, [txns.append(fastClockKey), get(slowClockKey)]);
       else
         for (const step of [txns.append(fastClockKey), get(slowClockKey)])

@@ -1,7 +1,7 @@
 /** Part G, continued: splits at awkward moments and keys, and the swarm. */
 
 import type { Scenario } from 'faultlab';
-import { caseOf, seedsFor } from '../../kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { expectLowIdleTraffic } from '../checks/costs.ts';
 import { SPLIT_MIXES } from '../checks/envelope.ts';
@@ -37,7 +37,7 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
     seeds: seedsFor(GROUPS),
     lookAt: 'a promise was given about keys of both halves: who holds it now, and who tells them?',
     run(cluster) {
-      const split = { kind: 'split', group: caseOf(cluster, GROUPS) } as const;
+      const split = { kind: 'split', group: pickBySeed(cluster, GROUPS) } as const;
       shardWorkload(cluster).join('p', 'q', 'r');
       const keys = STEPS.flatMap((step) => interruptTransaction(cluster, split, step));
       keys.push(...overwriteMovedRead(cluster, { kind: 'split', side: split.group, round: 0 }));
@@ -69,7 +69,7 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
       workload.ensureOwner('da', 'p');
       appendToAllKeys();
       // When this group restarts, it finds a move, a split, and a second split of the new shard.
-      const crashedNodes = nodesOf(cluster, caseOf(cluster, GROUPS));
+      const crashedNodes = nodesOf(cluster, pickBySeed(cluster, GROUPS));
       crashAll(cluster, crashedNodes);
       workload.move(0, 'q');
       splitAt('d5');

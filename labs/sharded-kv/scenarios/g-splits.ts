@@ -1,7 +1,7 @@
 /** Part G: a hot shard is split, and one half moves to a less busy group. */
 
 import { type Actions, type Cluster, planned, type Scenario, type StepOf } from 'faultlab';
-import { caseOf } from '../../kit/cases.ts';
+import { pickBySeed } from '../../kit/cases.ts';
 import { crashAll, cutBetween, dropFirst, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { expectBalanced } from '../checks/balance.ts';
@@ -384,7 +384,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       }
       runTimestampChecks(cluster, usedKeys);
       // This step is mostly idle time, so one seed in four has it.
-      if (caseOf(cluster, [false, false, false, true])) splitAfterVersionGc(cluster);
+      if (pickBySeed(cluster, [false, false, false, true])) splitAfterVersionGc(cluster);
     },
   },
   {

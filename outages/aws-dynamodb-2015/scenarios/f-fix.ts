@@ -4,7 +4,7 @@
  */
 import type { Cluster } from 'faultlab';
 import { lastCallsOf } from '../../../labs/kit/calls.ts';
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import {
   DEFAULT_REGION,
@@ -104,7 +104,7 @@ const OUTAGE_SERIES = [
 export function repeatedOutages(cluster: RegionCluster): void {
   const region = monitoredRegion(cluster);
   cluster.run(CUT_AT_MS);
-  const { share, cutsMs } = caseOf(cluster, OUTAGE_SERIES);
+  const { share, cutsMs } = pickBySeed(cluster, OUTAGE_SERIES);
   for (const forMs of cutsMs) {
     region.cutOff(region.servers.slice(0, share * region.servers.length), forMs);
     runUntilHealedFor(cluster, RECOVERY_MS + 1000);
@@ -119,7 +119,7 @@ export const FLAP_GAPS_MS = [50, 1500, 8000];
 /** The network comes and goes, and then stays away while memberships of every age expire. */
 export function flappingNetwork(cluster: RegionCluster): void {
   const region = monitoredRegion(cluster);
-  const gapMs = caseOf(cluster, FLAP_GAPS_MS);
+  const gapMs = pickBySeed(cluster, FLAP_GAPS_MS);
   cluster.run(CUT_AT_MS);
   for (let flap = 0; flap < 8; flap++) {
     region.cutOff(region.servers, SHORT_CUT_MS);
@@ -157,7 +157,7 @@ function staggeredCuts(cluster: RegionCluster): void {
 }
 
 export function longCut(cluster: RegionCluster): void {
-  const cut = caseOf(cluster, LONG_CUTS);
+  const cut = pickBySeed(cluster, LONG_CUTS);
   if ('isStaggered' in cut) staggeredCuts(cluster);
   else recoversFromCut(cut)(cluster);
   expectNormalAgain(cluster);

@@ -1,6 +1,6 @@
 /** The swarm: cuts of any size and length, at any moment, in each region of the envelope. */
 import type { Hunt } from 'faultlab';
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { eventSwarm } from '../../../labs/kit/event-swarm.ts';
 import { CLAUSES } from '../checks/clauses.ts';
 import { type Cut, ENVELOPE, REGIONS } from '../checks/envelope.ts';
@@ -14,7 +14,7 @@ export const randomCuts = {
     envelope: ENVELOPE,
     clauses: CLAUSES,
     scale: { startMs: [CUT_AT_MS], busyMs: [20_000, 150_000, 600_000], operations: [1, 2, 4, 8] },
-    prepare: (cluster) => void monitoredRegion(cluster, caseOf(cluster, REGIONS).settings),
+    prepare: (cluster) => void monitoredRegion(cluster, pickBySeed(cluster, REGIONS).settings),
     operate(cluster, { servers, seconds }, draw) {
       const region = monitoredRegion(cluster);
       region.cutOff(draw.shuffle(region.servers).slice(0, servers), 1000 * seconds);

@@ -1,5 +1,5 @@
 /** Part F: stalls that make a lease change hands. */
-import { caseOf, seedsFor } from '../../../labs/kit/cases.ts';
+import { pickBySeed, seedsFor } from '../../../labs/kit/cases.ts';
 import { type ControlPlane, PLANNER } from '../checks/control-plane.ts';
 import { extendGracePeriod, STALE_MAX_MS, withoutDeadlines } from '../checks/records.ts';
 import type { DnsCluster } from '../checks/types.ts';
@@ -24,7 +24,7 @@ const PENDING_PLAN_AGE_MS = 1500;
  */
 export function stallDuringHandovers(cluster: DnsCluster, controlPlane: ControlPlane): void {
   for (const isLost of [false, true]) {
-    const stalledEnactor = stallAtCall(cluster, caseOf(cluster, METHODS), { isLost });
+    const stalledEnactor = stallAtCall(cluster, pickBySeed(cluster, METHODS), { isLost });
     if (stalledEnactor === undefined) return;
     letLeaseExpire(cluster, controlPlane, stalledEnactor);
     cluster.markChart(`${stalledEnactor} goes on`);

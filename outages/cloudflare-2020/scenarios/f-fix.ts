@@ -4,7 +4,7 @@
  * majority.
  */
 import { type Cluster, nodesOfKind } from 'faultlab';
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { without } from '../../../labs/kit/nodes.ts';
 import { LONGEST_FAULT_S } from '../checks/envelope.ts';
@@ -76,7 +76,9 @@ export function twoPartiallyConnected(cluster: Cluster<PartialPartitionContract>
 export function starTopology(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
   const [, hub] = membersLeaderFirst(cluster, store);
-  expectHubLeads(cluster, store, hub, { leaderHearsAll: caseOf(cluster, [false, false, true]) });
+  expectHubLeads(cluster, store, hub, {
+    leaderHearsAll: pickBySeed(cluster, [false, false, true]),
+  });
   cluster.run(AFTER_HEAL_MS);
   expectLeaderSurvives(cluster, store, drawThreeLinks(cluster), CUT_MS / 2);
 }
@@ -178,7 +180,7 @@ export function longestLogIsOld(cluster: Cluster<PartialPartitionContract>): voi
   cluster.runUntil(() => store.leader !== oldLeader, NEW_LEADER_MS);
   // Wait until the new leader's first entry has reached the other members. After the longer wait
   // the old leader has resigned, so no answer to a heartbeat tells it the new term.
-  cluster.run(caseOf(cluster, [500, NEW_LEADER_MS]));
+  cluster.run(pickBySeed(cluster, [500, NEW_LEADER_MS]));
   const [follower = ''] = others.filter((name) => name !== store.leader);
   store.crash(store.leader);
   store.crash(follower);

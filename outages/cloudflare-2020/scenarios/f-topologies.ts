@@ -1,6 +1,6 @@
 /** Part F: every topology, every way to lose a majority, and long faults. */
 import type { Cluster } from 'faultlab';
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { runUntilRetry } from '../../../labs/kit/retries.ts';
 import { ENVELOPE, LONGEST_FAULT_S } from '../checks/envelope.ts';
 import {
@@ -58,7 +58,7 @@ const ONE_WAY_PARTITION = {
 } as const;
 
 export function everyTopology(cluster: StoreCluster): void {
-  const { reports, topologies } = caseOf(cluster, TOPOLOGY_GROUPS);
+  const { reports, topologies } = pickBySeed(cluster, TOPOLOGY_GROUPS);
   startStore(cluster, { reports });
   for (const topology of [...topologies, ONE_WAY_PARTITION])
     keepLeader(cluster, { ...topology, seconds: TOPOLOGY_DURATION_S });
@@ -79,7 +79,7 @@ const MAJORITY_LOSSES: readonly LossOfMajority[] = [
 ];
 
 export function everyLossOfMajority(cluster: StoreCluster): void {
-  const store = startStore(cluster, { reports: caseOf(cluster, [true, false]) });
+  const store = startStore(cluster, { reports: pickBySeed(cluster, [true, false]) });
   for (const majorityLoss of cluster.draw.shuffle(MAJORITY_LOSSES))
     replaceLeader(cluster, { how: majorityLoss });
   keepLeader(cluster, { ...ONE_WAY_PARTITION, seconds: TOPOLOGY_DURATION_S });
@@ -140,4 +140,4 @@ function longLoss(cluster: StoreCluster): void {
 
 export const LONG_FAULTS = [longPartialPartition, longIsolation, longLoss];
 
-export const longFaults = (cluster: StoreCluster) => caseOf(cluster, LONG_FAULTS)(cluster);
+export const longFaults = (cluster: StoreCluster) => pickBySeed(cluster, LONG_FAULTS)(cluster);

@@ -3,7 +3,7 @@
  * current leader, so the plan is a list of them and does not come from `swarm()`.
  */
 import { type Hunt, planned } from 'faultlab';
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { ENVELOPE, NODES } from '../checks/envelope.ts';
 import { keepLeader, loseMessages, replaceLeader } from '../checks/episodes.ts';
 import { startStore } from '../checks/leadership.ts';
@@ -22,7 +22,7 @@ export const hunts: readonly Hunt<PartialPartitionContract>[] = [
     lookAt: 'what does a member remember from one fault when the next one comes?',
     nodes: ENVELOPE.sizes[0],
     envelope: ENVELOPE,
-    prepare: (cluster) => void startStore(cluster, { reports: caseOf(cluster, [true, false]) }),
+    prepare: (cluster) => void startStore(cluster, { reports: pickBySeed(cluster, [true, false]) }),
     // An episode lets time pass, and the next step begins when it is over.
     ...planned({ keepLeader, replaceLeader, loseMessages }, (draw) =>
       Array.from({ length: draw.int(1, EPISODES_MAX) }, () => {

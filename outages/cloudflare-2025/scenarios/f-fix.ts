@@ -4,7 +4,7 @@
  * files are for.
  */
 
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { ENVELOPE } from '../checks/envelope.ts';
 import { BAD_FILES, type BadFile, withRareFeatures } from '../checks/files.ts';
 import { FILE_EVERY_MS, networkOf, SHARDS } from '../checks/network.ts';
@@ -55,7 +55,7 @@ export function survivesDuplicates(copies: number) {
 export function survivesBadFiles(badFile: BadFile) {
   return (cluster: EdgeCluster): void => {
     const network = startWithNewPermissions(cluster);
-    const { bad, good, rounds } = caseOf(cluster, PATTERNS);
+    const { bad, good, rounds } = pickBySeed(cluster, PATTERNS);
     for (let round = 0; round < rounds; round++) {
       beginBadFiles(cluster, badFile);
       runChecked(cluster, bad * FILE_EVERY_MS);
@@ -84,7 +84,7 @@ export function survivesPlausibleFiles(cluster: EdgeCluster): void {
  */
 export function survivesRestarts(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
-  beginBadFiles(cluster, caseOf<BadFile>(cluster, ['no features', 'weights that are all 0']));
+  beginBadFiles(cluster, pickBySeed<BadFile>(cluster, ['no features', 'weights that are all 0']));
   runChecked(cluster, FILE_EVERY_MS);
   network.restartQuarterOfEdges();
   runChecked(cluster, 2 * FILE_EVERY_MS);
@@ -140,7 +140,8 @@ function loseCanariesOfUrgentFiles(cluster: EdgeCluster): void {
 
 export const EDGE_LOSSES = [loseEdgesByIndex, loseCanaryOfBadFile, loseCanariesOfUrgentFiles];
 
-export const survivesLostEdges = (cluster: EdgeCluster) => caseOf(cluster, EDGE_LOSSES)(cluster);
+export const survivesLostEdges = (cluster: EdgeCluster) =>
+  pickBySeed(cluster, EDGE_LOSSES)(cluster);
 
 /**
  * First come files that block every visitor, and then good files with the maximum number of
@@ -162,7 +163,7 @@ export function survivesEveryBadFile(cluster: EdgeCluster): void {
   const network = networkOf(cluster);
   const crashEdges = () => network.crashEdges([0, network.edges.length / 2, -1]);
   // A rollout may treat its first file differently, so that one must meet silent edges too.
-  const areGoneFromStart = caseOf(cluster, [false, true]);
+  const areGoneFromStart = pickBySeed(cluster, [false, true]);
   if (areGoneFromStart) crashEdges();
   startWithNewPermissions(cluster);
   if (!areGoneFromStart) crashEdges();

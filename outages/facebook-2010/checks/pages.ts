@@ -19,7 +19,7 @@ const LOAD_MAX = 0.8;
 type SiteCluster = Cluster<CacheRepairContract>;
 
 /** Cumulative counters at `atMs`, or their deltas over the window that ends then. */
-interface Counts extends Pick<Site, 'pages' | 'pagesMade' | 'queries'> {
+interface Counts extends Pick<Site, 'pages' | 'pagesServed' | 'queries'> {
   readonly atMs: number;
 }
 
@@ -36,8 +36,8 @@ export function monitoredSite(cluster: SiteCluster, settings: Partial<Settings> 
 function monitorPages(cluster: SiteCluster, site: Site): void {
   const samples: Counts[] = [];
   const sample = () => {
-    const { pages, pagesMade, queries } = site;
-    samples.push({ atMs: cluster.nowMs, pages, pagesMade, queries });
+    const { pages, pagesServed, queries } = site;
+    samples.push({ atMs: cluster.nowMs, pages, pagesServed, queries });
     if ((samples.length - 1) % SAMPLES_PER_WINDOW === 0) {
       expectFresh(cluster, site);
       for (const window of windowsOf(samples.slice(-2 * SAMPLES_PER_WINDOW)).reverse()) {
@@ -57,7 +57,7 @@ function windowsOf(samples: readonly Counts[]): Counts[] {
     return {
       atMs: end.atMs,
       pages: end.pages - start.pages,
-      pagesMade: end.pagesMade - start.pagesMade,
+      pagesServed: end.pagesServed - start.pagesServed,
       queries: end.queries - start.queries,
     };
   });
@@ -67,7 +67,7 @@ const describeWindow = ({ atMs }: Counts) => `in the 10 s before ${formatRounded
 const queriesPerS = ({ queries }: Counts) => (1000 * queries) / WINDOW_MS;
 
 function expectPagesServed(cluster: SiteCluster, site: Site, window: Counts): void {
-  const share = window.pagesMade / Math.max(1, window.pages);
+  const share = window.pagesServed / Math.max(1, window.pages);
   if (share >= HEALTHY_SHARE) return;
   cluster.fail({
     kind: 'liveness',

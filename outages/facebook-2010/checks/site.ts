@@ -64,7 +64,7 @@ export class Site {
   #version = 0;
   #cpus = CPUS;
   #pages = 0;
-  #pagesMade = 0;
+  #pagesServed = 0;
   #answersInTime = 0;
   #validValuesRemoved = 0;
   #otherCause: string | undefined;
@@ -76,7 +76,7 @@ export class Site {
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
       { name: 'pages', unit: '/s', of: 'count', read: () => this.#pages },
-      { name: '… made', unit: '/s', of: 'count', scaledAs: 'pages', read: () => this.#pagesMade },
+      { name: '… made', unit: '/s', of: 'count', scaledAs: 'pages', read: () => this.#pagesServed },
       { name: 'queries', unit: '/s', of: 'count', read: () => this.queries },
       {
         name: '… in time',
@@ -100,8 +100,8 @@ export class Site {
   }
 
   /** Pages that were made with some value. */
-  get pagesMade(): number {
-    return this.#pagesMade;
+  get pagesServed(): number {
+    return this.#pagesServed;
   }
 
   /** Queries that were sent to the database. */
@@ -296,7 +296,7 @@ export class Site {
     this.#pages++;
     const { key, value } = event;
     if (value === null) return;
-    this.#pagesMade++;
+    this.#pagesServed++;
     const publications = this.#publications.get(key) ?? [];
     const i = publications.findIndex((publication) => publication.value.version === value.version);
     const newestPublication = this.newestPublication(key).value;

@@ -1,6 +1,6 @@
 /** Part F: faults that recur, overlap, or hit only some of the values. */
 import type { Cluster } from 'faultlab';
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { DEFAULT_SITE, SLOW_DATABASE } from '../checks/envelope.ts';
 import {
   type Episode,
@@ -79,7 +79,7 @@ export const DOUBLE_FAULTS: readonly EpisodeSeries[] = [
 /** Seeds cycle through the series. Each ends with a restart of all web servers. */
 export function survivesSeries(series: readonly EpisodeSeries[]) {
   return (cluster: Cluster<CacheRepairContract>): void => {
-    const { settings, episodes } = caseOf(cluster, series);
+    const { settings, episodes } = pickBySeed(cluster, series);
     const site = monitoredSite(cluster, settings);
     cluster.run(WINDOW_MS);
     for (const nextEpisode of episodes) runEpisode(cluster, nextEpisode);
@@ -125,5 +125,5 @@ function allKeysAreLost(cluster: Cluster<CacheRepairContract>): void {
 export const MULTI_KEY_CASES = [someKeysStayInvalid, allKeysAreLost];
 
 export function valuesAreIndependent(cluster: Cluster<CacheRepairContract>): void {
-  caseOf(cluster, MULTI_KEY_CASES)(cluster);
+  pickBySeed(cluster, MULTI_KEY_CASES)(cluster);
 }

@@ -3,7 +3,7 @@
  * is a list of them and does not come from `swarm()`. A run takes too long for `lab test`.
  */
 import { type Hunt, planned } from 'faultlab';
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { ENVELOPE, SITES } from '../checks/envelope.ts';
 import { expectNormalAgain, runEpisode } from '../checks/episodes.ts';
 import { monitoredSite, WINDOW_MS } from '../checks/pages.ts';
@@ -21,7 +21,7 @@ export const hunts: readonly Hunt<CacheRepairContract>[] = [
     sizes: ENVELOPE.sizes,
     envelope: ENVELOPE,
     prepare(cluster) {
-      monitoredSite(cluster, caseOf(cluster, SITES).settings);
+      monitoredSite(cluster, pickBySeed(cluster, SITES).settings);
       cluster.run(WINDOW_MS);
     },
     // An episode lets time pass, and the next step begins when it is over.

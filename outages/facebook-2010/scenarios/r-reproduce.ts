@@ -30,14 +30,14 @@ const CAPACITY_FACTOR = 4;
 
 const countersOf = ({
   pages,
-  pagesMade,
+  pagesServed,
   queries,
   answers,
   answersInTime,
   validValuesRemoved,
   cpuTimeMs,
 }: Site) => {
-  return { pages, pagesMade, queries, answers, answersInTime, validValuesRemoved, cpuTimeMs };
+  return { pages, pagesServed, queries, answers, answersInTime, validValuesRemoved, cpuTimeMs };
 };
 
 type Counters = ReturnType<typeof countersOf>;
@@ -49,11 +49,11 @@ function runTrigger(cluster: Cluster<CacheRepairContract>): Site {
     site.injectFault(event),
   );
   cluster.run(50_000);
-  const { pages, pagesMade } = site;
+  const { pages, pagesServed } = site;
   cluster.run(10_000 - 1);
   cluster.sometimes(
     'all is well before the trigger',
-    site.pagesMade - pagesMade === site.pages - pages,
+    site.pagesServed - pagesServed === site.pages - pages,
   );
   cluster.run(triggerEndMs(events) + 30_000 - cluster.nowMs);
   expectDown(cluster, site, 'collapse', 'half a minute after the trigger, no page can be made');
@@ -77,7 +77,7 @@ function expectDown(
   cluster.run(10_000);
   const [pages, pagesServed] = [
     site.pages - startCounters.pages,
-    site.pagesMade - startCounters.pagesMade,
+    site.pagesServed - startCounters.pagesServed,
   ];
   cluster.expect(pagesServed <= DOWN_SHARE * pages, {
     ruleId,
@@ -163,7 +163,7 @@ export function recoversWithoutVisitors(cluster: Cluster<CacheRepairContract>): 
   const startCounters = countersOf(site);
   cluster.run(30_000);
   const share =
-    (site.pagesMade - startCounters.pagesMade) / Math.max(1, site.pages - startCounters.pages);
+    (site.pagesServed - startCounters.pagesServed) / Math.max(1, site.pages - startCounters.pages);
   cluster.expect(share >= HEALTHY_SHARE, {
     ruleId: 'no-way-back',
     rule: 'The goal: without visitors for a minute, and then with more and more, the site comes back (handout, The contract)',

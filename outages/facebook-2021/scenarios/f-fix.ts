@@ -3,7 +3,7 @@
  * are, those should withdraw. Both cases come in every order, with peers that do not answer and
  * with lost probes.
  */
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { Backbone, ON_SITE_REPAIR_MS, REMOTE_REPAIR_MS } from '../checks/backbone.ts';
 import {
   expectStableUnderLoss,
@@ -188,7 +188,7 @@ export function boundaryCases(cluster: BackboneCluster): void {
   expectStableUnderLoss(cluster, backbone);
   // The withdrawal threshold is a fraction of the running sites, not a fixed count.
   // The healthy ones are at either end of the list, where a search of the peers may stop short.
-  const stopOrder = caseOf(cluster, [sites, sites.toReversed()]);
+  const stopOrder = pickBySeed(cluster, [sites, sites.toReversed()]);
   for (const runningCount of [20, 8]) {
     const remainingSites = stopOrder.slice(-runningCount);
     backbone.stop(backbone.runningSites.filter((site) => !remainingSites.includes(site)));

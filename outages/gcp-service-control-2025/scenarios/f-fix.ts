@@ -3,7 +3,7 @@
  * anyway. The crash is then varied in one dimension at a time.
  */
 import type { Cluster } from 'faultlab';
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { DEFAULT_REGION } from '../checks/envelope.ts';
 import { writePolicy } from '../checks/episodes.ts';
 import { monitoredRegion } from '../checks/quota-decisions.ts';
@@ -93,7 +93,7 @@ const SINGLE_CRASH_CASES = [
 export function singleCrash(cluster: RegionCluster): void {
   const region = monitoredRegion(cluster);
   const [task = ''] = region.tasks;
-  const { times, afterMs } = caseOf(cluster, SINGLE_CRASH_CASES);
+  const { times, afterMs } = pickBySeed(cluster, SINGLE_CRASH_CASES);
   for (let i = 0; i < times; i++) {
     cluster.run(afterMs);
     crashOneTask(cluster, task);

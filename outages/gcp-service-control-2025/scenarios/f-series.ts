@@ -1,6 +1,6 @@
 /** Part F: series of policy writes and crashes, to catch repairs that work only once. */
 import type { Cluster } from 'faultlab';
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { ALL_TASKS, DEFAULT_REGION, SLOW_REGION } from '../checks/envelope.ts';
 import {
   type CrashEpisode,
@@ -65,7 +65,7 @@ function mostPoliciesBlank(cluster: Cluster<ServiceControlContract>): void {
 export const POLICY_SERIES = [blanksAndLimits, quickCorrections, mostPoliciesBlank];
 
 export function runPolicySeries(cluster: Cluster<ServiceControlContract>): void {
-  caseOf(cluster, POLICY_SERIES)(cluster);
+  pickBySeed(cluster, POLICY_SERIES)(cluster);
 }
 
 const crashAllThen = (fault: RecoveryFault, afterMs: number) => ({
@@ -138,7 +138,7 @@ export const CRASH_SERIES: readonly (typeof DEFAULT_REGION & {
 
 /** Seeds cycle through the series. */
 export function runCrashSeries(cluster: Cluster<ServiceControlContract>): void {
-  const { settings, withinMs, crashes } = caseOf(cluster, CRASH_SERIES);
+  const { settings, withinMs, crashes } = pickBySeed(cluster, CRASH_SERIES);
   monitoredRegion(cluster, settings);
   for (const episode of crashes) crashTasks(cluster, { ...episode, withinMs });
 }

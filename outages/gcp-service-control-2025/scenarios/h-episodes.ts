@@ -3,7 +3,7 @@
  * so the plan is a list of them and does not come from `swarm()`.
  */
 import { type Draw, type Hunt, planned } from 'faultlab';
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { DEFAULT_REGION, ENVELOPE, REGIONS } from '../checks/envelope.ts';
 import {
   type CrashEpisode,
@@ -47,7 +47,7 @@ export const hunts: readonly Hunt<ServiceControlContract>[] = [
     nodes: DEFAULT_REGION.nodes,
     sizes: ENVELOPE.sizes,
     envelope: ENVELOPE,
-    prepare: (cluster) => void monitoredRegion(cluster, caseOf(cluster, REGIONS).settings),
+    prepare: (cluster) => void monitoredRegion(cluster, pickBySeed(cluster, REGIONS).settings),
     // An episode lets time pass, and the next step begins when it is over.
     ...planned(
       { write: writePolicy, correct: correctPolicy, crash: crashTasks },
@@ -55,7 +55,7 @@ export const hunts: readonly Hunt<ServiceControlContract>[] = [
         Array.from({ length: draw.int(2, EPISODES_MAX) }, () => {
           if (draw.chance(0.4)) return { atMs: 0, do: 'write', ...drawWrite(draw) };
           if (draw.chance(0.3)) return { atMs: 0, do: 'correct', ...drawCorrection(draw) };
-          return { atMs: 0, do: 'crash', ...drawCrash(draw, caseOf({ seed }, REGIONS)) };
+          return { atMs: 0, do: 'crash', ...drawCrash(draw, pickBySeed({ seed }, REGIONS)) };
         }),
     ),
     run: (cluster) => cluster.run(PROBED_WITHIN_MS),

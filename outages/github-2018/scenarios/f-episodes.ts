@@ -2,7 +2,7 @@
  * Part F: faults in a row, each of which hits the state that the earlier ones left behind. An
  * episode that the contract does not cover in that state is left out.
  */
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import type { Episode } from '../checks/envelope.ts';
 import {
   crashAndExpectFailover,
@@ -53,7 +53,7 @@ export const SEQUENCES: readonly (readonly Episode[])[] = [
 
 export function consecutiveFaults(cluster: RegionCluster): void {
   runInitialPartition(cluster);
-  for (const episode of caseOf(cluster, SEQUENCES)) runEpisode(cluster, episode);
+  for (const episode of pickBySeed(cluster, SEQUENCES)) runEpisode(cluster, episode);
 }
 
 /** Every run begins with the cut of 2018. */

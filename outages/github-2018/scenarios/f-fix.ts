@@ -2,7 +2,7 @@
  * Part F: the same cut, longer cuts, and the cases that failover exists for. A controller that
  * never fails over would lose nothing, so primaries also crash here, and so does a whole region.
  */
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import {
   crashAndExpectFailover,
   expectHarmlessPartition,
@@ -99,7 +99,7 @@ export function successiveFailovers(cluster: RegionCluster): void {
   // The neighbour that was last seen with the most writes dies with the primary. The other one has
   // to take over, however far it lags.
   regions.cutReplica('e3');
-  runCheckingSplitBrain(cluster, regions, caseOf(cluster, [2000, 60_000]));
+  runCheckingSplitBrain(cluster, regions, pickBySeed(cluster, [2000, 60_000]));
   crashAndAwaitFailover(
     ['e1', 'e2'],
     IN_REGION_FAILOVER_MS,
@@ -128,7 +128,7 @@ export function longPartition(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
   runCheckingSplitBrain(cluster, regions, WARM_UP_MS);
   // A replica that falls behind during the cut can set aside only some of the East's writes.
-  const hasLaggard = caseOf(cluster, [false, true]);
+  const hasLaggard = pickBySeed(cluster, [false, true]);
   if (hasLaggard) cluster.after(10_000, () => regions.cutReplica('e2'));
   expectTakeover(cluster, regions);
   if (hasLaggard) {

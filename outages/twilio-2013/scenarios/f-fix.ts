@@ -4,7 +4,7 @@
  * store is right.
  */
 import type { WireMessage } from 'faultlab';
-import { caseOf } from '../../../labs/kit/cases.ts';
+import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import {
   expectFinalBalances,
@@ -198,7 +198,7 @@ function restartsDuringRetry(cluster: BillingCluster, truth: GroundTruth): void 
 export const RESTARTS = [restartsBetweenSteps, restartsBetweenSteps, restartsDuringRetry];
 
 export const restartsAtAnyStep: Fault = (cluster, truth) =>
-  caseOf(cluster, RESTARTS)(cluster, truth);
+  pickBySeed(cluster, RESTARTS)(cluster, truth);
 
 /**
  * In normal operation cards are charged in time, with few requests. The scenario then restarts the
@@ -332,7 +332,7 @@ export const LAST_FAULTS = [
 /** Usage ends with the fault, so no later usage makes up for a step that was left out. */
 export function usageEndsInFault(cluster: BillingCluster): void {
   const truth = warmUp(cluster);
-  const { begin, forMs } = caseOf(cluster, LAST_FAULTS);
+  const { begin, forMs } = pickBySeed(cluster, LAST_FAULTS);
   begin(cluster, forMs);
   cluster.run(forMs);
   cluster.markChart('customers use nothing more');

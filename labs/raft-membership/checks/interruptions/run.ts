@@ -5,7 +5,7 @@
  * connected.
  */
 import type { NodeId } from 'faultlab';
-import { caseOf } from '../../../kit/cases.ts';
+import { pickBySeed } from '../../../kit/cases.ts';
 import { without } from '../../../kit/nodes.ts';
 import { LAG_MAX, type Members } from '../../contract.ts';
 import {
@@ -130,7 +130,7 @@ export function runFaultFreeChange(cluster: RaftCluster, kind: ChangeKind): void
   setVoters(cluster, nodesWithLeaderFirst(cluster).slice(0, kind.voters));
   const firstLeader = operator.commit();
   const { voters } = operator.committedConfiguration;
-  if (caseOf(cluster, [true, false, true])) proposeDuringChange(cluster, firstLeader);
+  if (pickBySeed(cluster, [true, false, true])) proposeDuringChange(cluster, firstLeader);
   const leader = beginChange(cluster, cluster.nodes, () => kind);
   const isLeaderRetained =
     operator.awaitStable() === leader && operator.committedConfiguration.voters.includes(leader);
