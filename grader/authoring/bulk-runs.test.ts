@@ -12,7 +12,9 @@ const task = {
   stopAtFailure: true,
 };
 
-test('the task of a dead worker is undecided, and a new worker runs the rest', async () => {
+test('the task of a dead worker is undecided, and a new worker runs the rest', {
+  tags: ['long'],
+}, async () => {
   const tasks = Array.from({ length: 40 }, () => task);
   const ruleIds: (string | undefined)[] = [];
   const allTasksDone = runTasks(tasks, (_, [outcome]) =>
@@ -36,7 +38,7 @@ test('an edit that does not apply is an error', async () => {
   await expect(runTasks([{ ...task, edit }], () => {})).rejects.toThrow('no such line');
 });
 
-test('a busy worker does not outlive its parent', async () => {
+test('a busy worker does not outlive its parent', { tags: ['long'] }, async () => {
   const endlessTaskJson = JSON.stringify({ ...task, scenarios: [{ id: 'A1', seeds: 1_000_000 }] });
   const code = `
     const child = require('node:child_process').fork(process.argv[1]);

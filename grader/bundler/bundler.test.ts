@@ -36,6 +36,7 @@ const HOSTILE_SOURCES: Readonly<Record<string, string>> = {
 
 test.each(Object.entries(HOSTILE_SOURCES))(
   'a file that %s fails to build, and does not affect the next submission',
+  { tags: ['long'] },
   async (_, text) => {
     const [hostileResult, nextResult] = await Promise.all([
       bundleSource(text),

@@ -79,7 +79,7 @@ test.each([
     'event-storm',
   ],
   ['a promise that never settles', 'await new Promise(() => {});', 'no-leader'],
-])('%s is named', { timeout: 0 }, async (_name, code, rule) => {
+])('%s is named', { timeout: 0, tags: ['long'] }, async (_name, code, rule) => {
   // All but loops must hit their own limit before a time limit, however slow the machine is.
   const runTimeoutMs = rule === 'endless-loop' ? SHORT_TIMEOUT_MS : 600_000;
   const [scenario] = await gradeWith(code, { only: ['A1'], runTimeoutMs });
