@@ -350,6 +350,7 @@ const jsonLines = (...operations: object[]) =>
     .join('\n');
 const put = (argument: unknown) => ({ f: 'put', asked: argument });
 const get = (result: unknown) => ({ answered: result });
+const missedDelete = { f: 'delete', answered: 0 };
 const failedCas = (...argument: unknown[]) => ({ f: 'cas', asked: argument, answered: false });
 
 /** EDN events, as `process type f value`, with an optional `@time` and `#index`. */
@@ -408,6 +409,30 @@ test.each<[string, string | Buffer, string | CheckHistoryOptions, string]>([
     'ok',
   ],
   ['a missing key that reads both ways', jsonLines(get(''), get(null), put('')), 'kv', 'violated'],
+  [
+    'a cas from an empty read',
+    jsonLines(missedDelete, get(''), { f: 'cas', asked: ['', '1'] }, put('')),
+    'kv',
+    'ok',
+  ],
+  [
+    'an open cas from an empty read',
+    jsonLines(
+      missedDelete,
+      { f: 'cas', asked: ['', '1'], outcome: 'unknown', client: 'other' },
+      get('1'),
+      put(''),
+    ),
+    'kv',
+    'ok',
+  ],
+  [
+    'a cas from empty after a null read',
+    jsonLines(get(null), { f: 'cas', asked: ['', '1'] }, put('')),
+    'kv',
+    'violated',
+  ],
+  ['a number after an empty value', jsonLines(missedDelete, put(''), put(1), get('1')), 'kv', 'ok'],
   ['fields of no model', jsonLines({ ...put('1'), keys: 3, node: 'n1' }, get('1')), 'kv', 'ok'],
   ['a delete', jsonLines(put('1'), { f: 'delete' }, get(null)), 'kv', 'ok'],
   ['a lost delete', jsonLines(put('1'), { f: 'delete' }, get('1')), 'kv', 'violated'],

@@ -13,8 +13,8 @@ import {
   distinguishesEmptyFromMissing,
   kvReaderFor,
   mutexReader,
+  nullableKvReader,
   registerReader,
-  withEmptyReads,
 } from './formats/objects.ts';
 import { HistoryError } from './formats/parser.ts';
 import { type ModelReader, readOperations } from './formats/reader.ts';
@@ -172,10 +172,11 @@ function builtInRequest(
     return { type: 'invariant', history: readOperations(workload, raw), spec, workload };
   }
   const { model: name, initial = null } = spec;
-  const registers = () => registerReader({ initial, isFailedCasObserved: isEtcdLog });
+  const options = { initial, isFailedCasObserved: isEtcdLog };
+  const registers = () => registerReader(options);
   const readers: Record<typeof name, () => ModelReader<unknown, unknown, unknown>> = {
     kv: () =>
-      distinguishesEmptyFromMissing(raw) ? withEmptyReads(registers(), raw) : kvReaderFor(initial),
+      distinguishesEmptyFromMissing(raw) ? nullableKvReader(raw, options) : kvReaderFor(initial),
     register: registers,
     cas: registers,
     mutex: () => mutexReader,

@@ -53,26 +53,29 @@ function isDeleteOfMissingKey(raw: RawOperation): boolean {
 
 type RegisterReader = ModelReader<unknown, Keyed<RegisterInput<unknown>>, RegisterOutput<unknown>>;
 
-/** Reads `read`, `write`, `cas` and `delete` on registers. `get` and `put` mean the first two. */
-export function registerReader({
-  initial,
-  isFailedCasObserved,
-}: {
+interface RegisterOptions {
   readonly initial: unknown;
   readonly isFailedCasObserved: boolean;
-}): RegisterReader {
+}
+
+/** Reads `read`, `write`, `cas` and `delete` on registers. `get` and `put` mean the first two. */
+export function registerReader(
+  { initial, isFailedCasObserved }: RegisterOptions,
+  normalize = (value: unknown) => value,
+): RegisterReader {
   const values = new ValueInterner();
+  const intern = (value: unknown) => values.internNullable(normalize(value));
   return {
-    model: perKey(casRegister<unknown>(values.internNullable(initial))),
+    model: perKey(casRegister<unknown>(intern(initial))),
     read(raw, key) {
       const { f, outcome } = raw;
       if (f === 'read' || f === 'get') {
         if (outcome !== 'ok') return undefined;
-        const value = values.internNullable(requireField(raw, 'result'));
+        const value = intern(requireField(raw, 'result'));
         return operationOf(raw, { kind: 'read', key }, { value });
       }
       if (f === 'write' || f === 'put') {
-        const value = values.internNullable(requireField(raw, 'argument'));
+        const value = intern(requireField(raw, 'argument'));
         requireAcknowledged(raw);
         return operationOf(raw, { kind: 'write', key, value }, DONE);
       }
@@ -82,7 +85,7 @@ export function registerReader({
           : operationOf(raw, { kind: 'write', key, value: null }, DONE);
       }
       if (f !== 'cas') return throwUnknownOperation(raw, ['read', 'write', 'cas']);
-      const [from, to] = casArgumentsOf(raw).map((value) => values.internNullable(value));
+      const [from, to] = casArgumentsOf(raw).map(intern);
       const input = { kind: 'cas', key, from, to } as const;
       return outcome === 'fail' && isFailedCasObserved
         ? operationOf({ ...raw, outcome: 'ok' }, input, REFUSED)
@@ -156,24 +159,28 @@ export function distinguishesEmptyFromMissing(raw: readonly RawOperation[]): boo
   );
 }
 
-/** Adapts registers to `kv`: unless some read returns null, a missing key may read as ''. */
-export function withEmptyReads(
-  reader: RegisterReader,
+/** Reads a `kv` history as registers of strings, in which a missing key holds null. */
+export function nullableKvReader(
   raw: readonly RawOperation[],
+  options: RegisterOptions,
 ): RegisterReader {
-  if (raw.some(readsNull)) return reader;
-  const { model } = reader;
-  const isEmpty = (output?: RegisterOutput<unknown>) =>
-    output !== undefined && 'value' in output && output.value === '';
+  const reader = registerReader(options, (value) => (value === null ? null : asString(value)));
+  return raw.some(readsNull) ? reader : { ...reader, model: withMissingAsEmpty(reader.model) };
+}
+
+/** Lets a missing key pass for '' in a read, and in a cas that may have succeeded. */
+function withMissingAsEmpty(model: RegisterReader['model']): RegisterReader['model'] {
+  const needsEmpty = (input: Keyed<RegisterInput<unknown>>, output?: RegisterOutput<unknown>) =>
+    model.needs?.(input, output ?? DONE) === '';
   return {
-    ...reader,
-    model: {
-      ...model,
-      step: (state, input, output) =>
-        state === null && isEmpty(output) ? state : model.step(state, input, output),
-      needs: (input, output) => (isEmpty(output) ? undefined : model.needs?.(input, output)),
-      seen: (input, output) => (isEmpty(output) ? undefined : model.seen?.(input, output)),
+    ...model,
+    step(state, input, output) {
+      if (state !== null || !needsEmpty(input, output)) return model.step(state, input, output);
+      return input.kind === 'cas' ? input.to : state;
     },
+    needs: (input, output) =>
+      needsEmpty(input, output) ? undefined : model.needs?.(input, output),
+    seen: (input, output) => (needsEmpty(input, output) ? undefined : model.seen?.(input, output)),
   };
 }
 
