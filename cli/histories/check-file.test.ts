@@ -433,6 +433,18 @@ test.each<[string, string | Buffer, string | CheckHistoryOptions, string]>([
     'violated',
   ],
   ['a number after an empty value', jsonLines(missedDelete, put(''), put(1), get('1')), 'kv', 'ok'],
+  [
+    'appends beside an empty value',
+    jsonLines({ ...put(''), key: 'a' }, missedDelete, { f: 'append', asked: '1' }, get('1')),
+    'kv',
+    'ok',
+  ],
+  [
+    'a lost append beside an empty value',
+    jsonLines({ ...put(''), key: 'a' }, { f: 'append', asked: '1' }, get(null)),
+    'kv',
+    'violated',
+  ],
   ['fields of no model', jsonLines({ ...put('1'), keys: 3, node: 'n1' }, get('1')), 'kv', 'ok'],
   ['a delete', jsonLines(put('1'), { f: 'delete' }, get(null)), 'kv', 'ok'],
   ['a lost delete', jsonLines(put('1'), { f: 'delete' }, get('1')), 'kv', 'violated'],

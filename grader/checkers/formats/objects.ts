@@ -14,6 +14,7 @@ import {
   type RegisterOutput,
 } from '../models.ts';
 import { canonicalJson, quote, ValueInterner } from '../value.ts';
+import { KeyNames } from './keys.ts';
 import { HistoryError } from './parser.ts';
 import {
   isAcknowledged,
@@ -139,19 +140,24 @@ function testsForMissingKey(raw: RawOperation): boolean {
   return raw.f === 'delete' ? isDeleteOfMissingKey(raw) : readsNull(raw);
 }
 
+function writesEmpty(raw: RawOperation): boolean {
+  if (isRead(raw) || raw.f === 'delete') return false;
+  return (raw.f === 'cas' ? casArgumentsOf(raw)[1] : raw.argument) === '';
+}
+
 /**
- * Whether a history both writes the empty string and tests for a missing key. The `kv` model cannot
- * distinguish the two. @throws {HistoryError} if it also appends
+ * Whether a history needs the empty string told from a missing key, which the `kv` model cannot do.
+ * @throws {HistoryError} if it appends, and writes '' to a key that it tests for being missing
  */
 export function distinguishesEmptyFromMissing(raw: readonly RawOperation[]): boolean {
-  const emptyWrite = raw.find(
-    (operation) =>
-      !isRead(operation) &&
-      operation.f !== 'delete' &&
-      (operation.f === 'cas' ? casArgumentsOf(operation)[1] : operation.argument) === '',
-  );
-  if (emptyWrite === undefined || !raw.some(testsForMissingKey)) return false;
-  if (!raw.some(({ f }) => f === 'append')) return true;
+  const emptyWrites = raw.filter(writesEmpty);
+  if (emptyWrites.length === 0) return false;
+  const tests = raw.filter(testsForMissingKey);
+  if (!raw.some(({ f }) => f === 'append')) return tests.length > 0;
+  const names = new KeyNames();
+  const testedKeys = new Set(tests.map(({ key }) => names.nameOf(key)));
+  const emptyWrite = emptyWrites.find(({ key }) => testedKeys.has(names.nameOf(key)));
+  if (emptyWrite === undefined) return false;
   throw new HistoryError(
     emptyWrite.line,
     'the empty string is written, and with appends it cannot be told from a missing key',
