@@ -20,6 +20,12 @@ export interface EventPosition {
  */
 const LATENESS_MAX = 0.1;
 
+/**
+ * The delay that even the shortest log may have, as a fraction of the clock's reading: about 20 ms
+ * for epoch times in any unit, and next to nothing for other clocks.
+ */
+const EPOCH_TOLERANCE = 1e-11;
+
 /** The highest value of a field so far. */
 class Maximum {
   value = Number.NEGATIVE_INFINITY;
@@ -77,7 +83,7 @@ export class EventOrder {
     if (this.#mostDelayed === undefined) return;
     const { event, lateness, laterLine } = this.#mostDelayed;
     const endTime = Math.max(this.#latestInvocation.value, this.#latestCompletion.value);
-    if (lateness > LATENESS_MAX * (endTime - this.#startTime))
+    if (lateness > Math.max(LATENESS_MAX * (endTime - this.#startTime), EPOCH_TOLERANCE * endTime))
       throw outOfOrderError('time', event, laterLine);
   }
 

@@ -214,3 +214,13 @@ test('a string has all escapes that Clojure prints', () => {
   const text = '\b\f\n\r\t"\\';
   expect(readEdnForm(JSON.stringify(text)).value).toBe(text);
 });
+
+test.each([1e-3, 1, 1e6])(
+  'a short log with epoch times, %d to the ms, may have a delay',
+  (scale) => {
+    const withTimes = (...times: number[]) =>
+      JSON.stringify(EVENTS.map((event, i) => ({ ...event, time: (1.7e12 + times[i]!) * scale })));
+    expect(read(withTimes(0, 4, 3, 8))).toEqual(read(EDN));
+    expect(() => read(withTimes(0, 40, 3, 80))).toThrow('is before that of line');
+  },
+);
