@@ -235,6 +235,13 @@ test('read-atomic: random lists have the verdict of trying all orders without se
   }
 });
 
+test('a list is read from its last writer; earlier ones are only ordered before it', () => {
+  const history = parse('a append x 1, append y 1\nb append x 2\nc r x 1.2, r y', true);
+  expect(holdsByBruteForce(history, 'session-read-atomic', 'append')).toBe(true);
+  expect(checkListAppend(history, { level: 'read-atomic' }).verdict).toBe('ok');
+  expect(checkListAppend(history, { level: 'snapshot-isolation' }).verdict).toBe('violated');
+});
+
 test.each([
   ['session-read-atomic', 'a append x 1, append y 1\nb append x 2, r x 1.2, r y'],
   ['causal', 'a append x 1, append y 1\nb append x 2, r x 1.2, r y'],
