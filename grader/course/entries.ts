@@ -1,18 +1,13 @@
 /**
  * Extracts the students from a table: which rows are students, what identifies them, their data.
  */
-import {
-  assignmentOf,
-  type ColumnRole,
-  classifyHeader,
-  normalizeHeader,
-  subjectOf,
-} from './columns.ts';
+import { type ColumnRole, classifyHeader, normalizeHeader } from './columns.ts';
 import { parseTimeCell, type TimeCell } from './deadline.ts';
 import { foldCase, normalizeName, type QualifiedId, type StudentKeys } from './keys.ts';
 import type { RosterKind } from './platforms.ts';
 import { RosterError } from './roster-error.ts';
 import type { Table, TableRow } from './table.ts';
+import { timeColumnsFor } from './time-columns.ts';
 import { parseTime } from './times.ts';
 
 export interface RosterEntry {
@@ -151,21 +146,6 @@ const EMPTY_CELL = /^([nN]\/[aA]|nan|NaN|null|NULL|[-–—]+)$/;
 function normalizeCell(cell = ''): string {
   const text = cell.replace(/\s+/g, ' ');
   return EMPTY_CELL.test(text) ? '' : text.replace(/^(\d+)\.0$/, '$1');
-}
-
-/** Among the time columns, picks the general one, or else the one for this lab. */
-function timeColumnsFor(
-  header: readonly string[],
-  indices: readonly number[],
-  lab?: string,
-): number[] {
-  const assignment = (i: number) => assignmentOf(header[i] ?? '');
-  const generalColumns = indices.filter((i) => assignment(i) === undefined);
-  if (generalColumns.length > 0) return generalColumns.slice(0, 1);
-  // A slug such as `lab-3` has no subject.
-  const keyOf = (title = '') => subjectOf(title) || normalizeHeader(title);
-  const labColumns = indices.filter((i) => keyOf(assignment(i)) === keyOf(lab));
-  return labColumns.length === 1 ? labColumns : [...indices];
 }
 
 const TOTAL_ROW_LABEL = /^(grand )?(total|sum|summe|gesamt|average|mean|mittelwert)s?:?$/i;

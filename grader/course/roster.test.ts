@@ -223,6 +223,19 @@ Ada Lovelace,101,a@b.example,2026-12-01 10:00:00 -0800,2026-12-02 10:00:00 -0800
       'several columns say when work was handed in: Raft - Submission Time, kv-server',
     );
   });
+  test.each([
+    ['raft', 'Lab 3: Raft Consensus', 'Lab 1: MapReduce'],
+    ['raft', 'PA2 Raft', 'PA3 KV Raft'],
+    ['raft', 'Lab 3A: Raft', 'Raft quiz'],
+    ['raft', 'Raft 2026', 'Essay draft'],
+    ['mapreduce', 'PA1 MapReduce', 'PA2 Raft'],
+    ['lab-3', 'Lab 3: Raft', 'Lab 30'],
+    ['raft-2', 'Raft 2', 'Raft 1'],
+  ])('the time of %s is under %s, not %s', async (lab, title, other) => {
+    const csv = `student,${other} - Submission Time,${title} - Submission Time\nada,2026-12-05 10:00Z,2026-12-01 10:00Z\n`;
+    const { students } = await readCsv(csv, { lab, due: '2026-12-02T00:00Z' });
+    expect(students[0]?.submittedAt).toBe('2026-12-01T10:00:00.000Z');
+  });
   test.each(['Essay draft', 'KV Raft', 'Raft quiz'])(
     'the time of %s is not that of raft',
     async (other) => {
