@@ -51,6 +51,16 @@ const IDENTIFYING_ROLES: readonly ColumnRole[] = [
   'identifier',
 ];
 
+/** The roles whose cells cannot be a name such as Nan or Null. */
+const NAMELESS_ROLES: readonly ColumnRole[] = [
+  'id',
+  'sid',
+  'email',
+  'submission',
+  'submittedAt',
+  'extensionDays',
+];
+
 /** @throws {RosterError} if the name cannot be used as a folder name */
 export function checkName(name: string, where: string): void {
   if (/^\d([.,]\d+)?E\+\d+$/i.test(name)) {
@@ -99,6 +109,8 @@ class RosterColumns {
   /** The position of the GitHub login, or -1. */
   readonly githubIndex: number;
   readonly ambiguousTimeColumns: readonly string[];
+  /** The role of the only column that identifies students, if it holds names. */
+  readonly soleNameRole: ColumnRole | undefined;
   readonly #indices = new Map<ColumnRole, number[]>();
 
   constructor(header: readonly string[], kind?: RosterKind, lab?: string) {
@@ -115,6 +127,8 @@ class RosterColumns {
       this.#indices.set('last', this.#indicesOf('name'));
       this.#indices.delete('name');
     }
+    const roles = IDENTIFYING_ROLES.flatMap((role) => this.#indicesOf(role).map(() => role));
+    this.soleNameRole = roles.find((role) => roles.length === 1 && !NAMELESS_ROLES.includes(role));
     const times = timeColumnsFor(header, this.#indicesOf('submittedAt'), lab);
     this.#indices.set('submittedAt', times.length === 1 ? times : []);
     this.ambiguousTimeColumns = times.length > 1 ? times.map((i) => header[i] ?? '') : [];
@@ -133,22 +147,32 @@ class RosterColumns {
 
   getAll({ cells }: TableRow, roles: readonly ColumnRole[]): string[] {
     return roles.flatMap((role) =>
-      this.#indicesOf(role).flatMap((i) => normalizeCell(cells[i]) || []),
+      this.#indicesOf(role).flatMap((i) => this.#normalizeCell(role, cells[i]) || []),
     );
+  }
+
+  /** Drops placeholders for an empty cell, and the `.0` that programs add to integers. */
+  #normalizeCell(role: ColumnRole, cell = ''): string {
+    const text = cell.replace(/\s+/g, ' ');
+    return this.#isPlaceholder(role, text) ? '' : text.replace(/^(\d+)\.0$/, '$1');
+  }
+
+  #isPlaceholder(role: ColumnRole, text: string): boolean {
+    if (/^(nan|null)$/.test(text)) return role !== this.soleNameRole;
+    if (/^(Nan|NAN|Null)$/.test(text)) return NAMELESS_ROLES.includes(role);
+    return /^(n\/a|nan|null|[-–—]+)$/i.test(text);
   }
 }
 
-/**
- * Placeholders for an empty cell. Case matters, as Nan and Null are names. `normalizeCell` also
- * drops the `.0` that programs add to integers.
- */
-const EMPTY_CELL = /^([nN]\/[aA]|nan|NaN|null|NULL|[-–—]+)$/;
-function normalizeCell(cell = ''): string {
-  const text = cell.replace(/\s+/g, ' ');
-  return EMPTY_CELL.test(text) ? '' : text.replace(/^(\d+)\.0$/, '$1');
-}
-
 const TOTAL_ROW_LABEL = /^(grand )?(total|sum|summe|gesamt|average|mean|mittelwert)s?:?$/i;
+
+/** Tells a student named Sum or Mean from a row of totals. */
+function namesPerson(row: TableRow, columns: RosterColumns): boolean {
+  if ((['first', 'last'] as const).every((role) => /^\p{L}/u.test(columns.get(row, role))))
+    return true;
+  const name = columns.soleNameRole ? columns.get(row, columns.soleNameRole) : '';
+  return /^(sum|mean)$/i.test(name) && !row.cells.some((cell) => /^\d[\d.,% ]*$/.test(cell));
+}
 
 /** Drops rows that are not students: maximum points, a platform's test student, a final total. */
 function studentRowsIn({ rows }: Table, columns: RosterColumns) {
@@ -158,10 +182,8 @@ function studentRowsIn({ rows }: Table, columns: RosterColumns) {
     const { line, cells } = row;
     const firstCell = cells.find((cell) => cell !== '') ?? '';
     const lacksId = isCanvas && columns.get(row, 'id') === '';
-    const hasFullName = (['first', 'last'] as const).every((role) =>
-      /^\p{L}/u.test(columns.get(row, role)),
-    );
-    const isTotal = row === rows.at(-1) && !hasFullName && TOTAL_ROW_LABEL.test(firstCell);
+    const isTotal =
+      row === rows.at(-1) && TOTAL_ROW_LABEL.test(firstCell) && !namesPerson(row, columns);
     if (lacksId || isTotal || /^points possible$/i.test(firstCell)) {
       skippedRows.push({ line, reason: `“${firstCell}” is no student` });
       return false;

@@ -255,6 +255,19 @@ Ada Lovelace,101,a@b.example,2026-12-01 10:00:00 -0800,2026-12-02 10:00:00 -0800
       `s1 → ${folder}`,
     ]);
   });
+  test.each(['NAN', 'Null'])('%s is an empty time, extension or number', async (cell) => {
+    const csv = `sid,email,extension days,submitted at\n${cell},a@b.example,${cell},${cell}\n`;
+    const { students } = await readCsv(csv, { due: '2026-12-02T00:00Z' });
+    expect(students).toMatchObject([{ name: 'a@b.example', extensionDays: 0 }]);
+  });
+  test.each([
+    ['student\na\nnan\nSum\n', ['Sum', 'a', 'nan']],
+    ['student\na\nn/a\nTotal\n', ['a']],
+    ['student,points\na,1.5\nSum,1.5\n', ['a']],
+    ['username,sid\na,1\nnan,2\nSum,\n', ['2', 'a']],
+  ])('the students of %j are %j', async (csv, names) => {
+    expect((await readCsv(csv)).students.map(({ name }) => name)).toEqual(names);
+  });
   test('integers with .0, n/a cells, and a final row of totals', async () => {
     const csv = 'sid,email\n101.0,a@b.example\nn/a,c@d.example\nTotal,\n';
     const { students, summary } = await readCsv(csv);
