@@ -13,6 +13,11 @@ test.each<[Record<string, string>, string[]]>([
   ],
   [{ 'log-1.go': 'func (l Log) f() {}', 'log-2.go': 'func (x *Log) f() {}' }, ['log.go']],
   [{ 'raft.go': '', 'raft-1.go': 'func main() {}' }, ['raft.go']],
+  [{ 'util.go': 'func f() {}', 'util-1.go': '' }, ['util.go']],
+  [
+    { 'p-1.go': 'func a() {}', 'p-2.go': 'func b() {}', 'p-3.go': '' },
+    ['p-1.go', 'p-2.go', 'p-3.go'],
+  ],
 ])('Canvas: the Go files %j become %j', (uploads, names) =>
   withTempFolder(async (scratch) => {
     const files = Object.entries(uploads).map(([name, code], attachmentId) => {

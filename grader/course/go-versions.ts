@@ -3,7 +3,7 @@
  * cannot declare the same name, while versions of a file nearly always do.
  */
 
-/** Groups the versions of each file, in their order. A file that declares nothing joins any. */
+/** Groups the versions of each file, in their order. */
 export function groupGoVersions<File extends { readonly name: string }>(
   files: readonly File[],
   read: (file: File) => string,
@@ -17,6 +17,8 @@ export function groupGoVersions<File extends { readonly name: string }>(
     if (group) group.versions.push(file);
     else groups.push({ declared: new Set(names), versions: [file] });
   }
+  // An emptied file replaces earlier uploads, unless these are different files.
+  if (groups.filter(({ declared }) => declared.size > 0).length === 1) return [[...files]];
   return groups.map(({ versions }) => versions);
 }
 
