@@ -55,7 +55,7 @@ it('damage is reported, and the rest is imported', async () => {
   writeFileSync('in.json', text.replace('"lab": 5', '"lab": -5'));
   await list.run(ui, { import: 'in.json' });
   expect(stderr).toContain('in.json is damaged; what is whole in it counts');
-  expect(stderr).toContain('labs.raft.best.lab is -5; allowed: a whole number from 0 on');
+  expect(stderr).toContain('labs.raft.best.lab is -5; allowed: a number from 0 on');
   expect(readState(root).labs.raft?.best).toEqual({ ...best, lab: 0 });
 });
 

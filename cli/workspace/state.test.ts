@@ -132,7 +132,7 @@ it('damage is reported, valid fields survive, and a change backs the file up fir
   writeState(corruptState);
   expect(readState(root).labs.toy?.best).toEqual({ lab: 0, parts: { A: 5 }, scenarios: {} });
   expect(stderr).toContain('state.json is damaged; what is whole in it counts\n');
-  expect(stderr).toContain('labs.toy.best.lab is "many"; allowed: a whole number from 0 on\n');
+  expect(stderr).toContain('labs.toy.best.lab is "many"; allowed: a number from 0 on\n');
   expect(storedFiles()).toEqual(['state.json']);
   changeState(root, markHintRead);
   const [, backupName = ''] = storedFiles();
@@ -181,4 +181,10 @@ it('concurrent commands lose no updates', async () => {
   const expectedHints = Object.fromEntries(names.map((name) => [name, 5]));
   expect(readState(root).labs.toy?.hints).toEqual({ ...expectedHints, all: 40 });
   expect(storedFiles()).toEqual(['state.json']);
+});
+
+it('keeps fractional points', () => {
+  const best = { lab: 2.5, parts: { A: 2.5 }, scenarios: { A1: 2.5 } };
+  writeState({ version: 1, labs: { toy: { best } } });
+  expect(readState(root).labs.toy?.best).toEqual(best);
 });

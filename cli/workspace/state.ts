@@ -38,9 +38,9 @@ export interface State {
 
 const countSchema = z.int('a whole number from 0 on').nonnegative('a whole number from 0 on');
 const textSchema = z.string('text');
-const countsByNameSchema = z
-  .record(textSchema, countSchema, 'points by name, such as { "A1": 5 }')
-  .default(() => ({}));
+const pointsSchema = z.number('a number from 0 on').nonnegative('a number from 0 on');
+const byName = (schema: z.ZodNumber) =>
+  z.record(textSchema, schema, 'points by name, such as { "A1": 5 }').default(() => ({}));
 const seedSchema = countSchema;
 
 /** The objects are loose, so that fields from later versions are preserved. */
@@ -49,7 +49,11 @@ const labSchema = z.looseObject(
     startedAt: textSchema.optional(),
     best: z
       .looseObject(
-        { lab: countSchema.default(0), parts: countsByNameSchema, scenarios: countsByNameSchema },
+        {
+          lab: pointsSchema.default(0),
+          parts: byName(pointsSchema),
+          scenarios: byName(pointsSchema),
+        },
         'points: { "lab": 5, "parts": { … }, "scenarios": { … } }',
       )
       .prefault({}),
@@ -70,7 +74,7 @@ const labSchema = z.looseObject(
         'seeds by scenario, such as { "A1": { "seed": 1 } }',
       )
       .optional(),
-    hints: countsByNameSchema,
+    hints: byName(countSchema),
   },
   'what was reached in this lab: { … }',
 );

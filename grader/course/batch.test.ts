@@ -139,6 +139,10 @@ describe('results', () => {
       ),
     ).toEqual([['-'], ['raft'], ['-']]);
   });
+  test('points may be fractions', () => {
+    const line = resultLineOf('ada', { ...makeReport(2.5), points: 10.5 });
+    expect([...readResults(writeResults(line)).values()]).toEqual([line]);
+  });
   test('a torn last line is dropped, and appending continues', () => {
     const file = writeResults(resultLineOf('ada', makeReport(10)));
     appendFileSync(file, '{"version":1,"student":"b');
