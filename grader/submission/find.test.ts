@@ -141,9 +141,9 @@ test.each(labs.map(({ slug }) => slug))('any one file to edit is enough in a fol
 
 test.each([
   ['raft.ts', 'raft'],
-  ['store.ts', undefined],
+  ['server.ts', undefined],
   ['work/raft.ts', 'raft'],
-  ['work/store.ts', undefined],
+  ['work/server.ts', undefined],
 ])('a stray %s does not hide work/raft, and a note names it', (name, slug) => {
   writeFile('work/raft/raft.ts');
   writeFile(name);
@@ -165,4 +165,16 @@ test('a work/ that is empty, a link or inside work/raft does not displace the la
   writeFile('../bob/raft/raft.ts');
   symlinkSync(join(tempDir, 'bob'), studentPath('work'));
   expect(searchSummary('raft')).toBe('raft in .');
+});
+
+test.each(['.', 'work'])('a lab in %s is graded with another lab in work/', (folder) => {
+  copySkeleton('raft', folder);
+  writeFile('work/clocks/lamport.ts');
+  expect(searchSummary()).toBe(`clocks in work/clocks, raft in ${folder}`);
+});
+
+test.each(['.', 'work'])('a folder among stray files in %s is no duplicate', (folder) => {
+  for (const name of [folder, `${folder}/old`, 'work/raft']) copySkeleton('raft', name);
+  expect(searchSummary()).toBe('raft in work/raft');
+  expect(searchSummary('raft')).toBe('raft in work/raft');
 });

@@ -158,11 +158,15 @@ function findLabFolders(root: string, labs: readonly Lab[]) {
       if (++visitedCount > FOLDERS_MAX) break;
       const children = (entriesIn(folder) ?? []).filter(({ name }) => !isIgnored(name));
       const labFiles = new Set(labs.flatMap((lab) => labFilesIn(folder, children, lab)));
-      if (labFiles.size > 0 && !hasLabInWork(folder, children, labs)) {
-        labFolders.push(folder);
+      if (labFiles.size > 0) {
+        const workFolders = labFoldersInWork(folder, children, labs);
+        labFolders.push(...workFolders);
+        if (workFolders.length === 0 || holdsAnotherLab(folder, workFolders, labs))
+          labFolders.push(folder);
+        else
+          for (const { name } of labFiles) strayFiles.push(relativePath(root, join(folder, name)));
         continue;
       }
-      for (const { name } of labFiles) strayFiles.push(relativePath(root, join(folder, name)));
       const names = new Set(children.map(({ name }) => name));
       // In a copy of the whole course, `labs/` is ours and the student's work is in `work/`.
       const isCourse = names.has('labs') && names.has('grader');
@@ -183,19 +187,31 @@ function findLabFolders(root: string, labs: readonly Lab[]) {
   return { labFolders, strayFiles, files, links, ...(isWorkspace ? { isWorkspace } : {}) };
 }
 
-/** Whether a folder is or has a `work/` with a lab's folder, which counts before loose files. */
-function hasLabInWork(folder: string, children: readonly Dirent[], labs: readonly Lab[]): boolean {
-  if (basename(dirname(folder)) === 'work' && isNamedAfterLab(folder, labs)) return false;
+/** The folders of labs in a folder that is or has a `work/`. They count before loose files. */
+function labFoldersInWork(
+  folder: string,
+  children: readonly Dirent[],
+  labs: readonly Lab[],
+): string[] {
+  if (basename(dirname(folder)) === 'work' && isNamedAfterLab(folder, labs)) return [];
   const hasWork = children.some((entry) => entry.name === 'work' && entry.isDirectory());
-  if (!hasWork && basename(folder) !== 'work') return false;
+  if (!hasWork && basename(folder) !== 'work') return [];
   const work = hasWork ? join(folder, 'work') : folder;
-  return (entriesIn(work) ?? []).some((entry) => {
+  return (entriesIn(work) ?? []).flatMap((entry) => {
     const lab = labs.find(({ slug }) => slug === entry.name);
     const path = join(work, entry.name);
-    return (
-      lab !== undefined && entry.isDirectory() && containsLab(path, entriesIn(path) ?? [], lab)
-    );
+    return lab && entry.isDirectory() && containsLab(path, entriesIn(path) ?? [], lab) ? path : [];
   });
+}
+
+/** Whether the loose files of a folder are clearly a lab that `work/` lacks. */
+function holdsAnotherLab(
+  folder: string,
+  workFolders: readonly string[],
+  labs: readonly Lab[],
+): boolean {
+  const candidates = identifyLabs(folder, labs);
+  return candidates.length === 1 && !workFolders.some((path) => isNamedAfterLab(path, candidates));
 }
 
 const containsLab = (folder: string, children: readonly Dirent[], lab: Lab) =>
