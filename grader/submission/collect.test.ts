@@ -153,3 +153,19 @@ test('names that differ in case only', () => {
   writeSource('Raft.ts');
   expect(rejectionText()).toMatch(/in case only/);
 });
+
+test('names that begin with _ neither reject a submission nor displace its files', {
+  tags: ['long'],
+}, () => {
+  for (let i = 0; i < LIMITS.files; i++) writeSource(`_old/x${i}.ts`);
+  writeSource('_old/big.ts', ' '.repeat(LIMITS.fileBytes + 1));
+  symlinkSync('../raft.ts', sourcePath('_old/link.ts'));
+  const needed = ['_util.ts', '_lib/a.ts', 'explain.json', 'raft.ts'];
+  for (const name of needed) writeSource(name);
+  const { files, problems, skippedFiles } = runCollect();
+  expect(problems).toEqual([]);
+  expect(files).toEqual(expect.arrayContaining(needed));
+  expect(files).toHaveLength(LIMITS.files);
+  expect(files).not.toContain('_old/link.ts');
+  expect(skippedFiles).toContainEqual({ name: '_old/link.ts', reason: 'a link' });
+});

@@ -76,6 +76,9 @@ class Collector {
   readonly #root: string;
   readonly #namesByLowerCase = new Map<string, string>();
   readonly #documents: string[] = [];
+  /** Entries whose names begin with `_`. They may be helpers, but are often things put aside. */
+  readonly #optionalEntries: { name: string; entry: Dirent; depth: number }[] = [];
+  #isCollectingOptional = false;
   #entryCount = 0;
   #totalBytes = 0;
 
@@ -90,7 +93,16 @@ class Collector {
       return;
     }
     this.#visitFolder('', 0);
-    // Documents come last, so that they cannot use up the limits that sources need.
+    // Documents come later, so that they cannot use up the limits that sources need.
+    for (const name of this.#documents.splice(0)) this.#add(name);
+    if (this.problems.length === 0) this.#collectOptional();
+  }
+
+  /** Copies as much as the limits still allow, files before folders, and skips the rest. */
+  #collectOptional(): void {
+    this.#isCollectingOptional = true;
+    this.#optionalEntries.sort((a, b) => Number(b.entry.isFile()) - Number(a.entry.isFile()));
+    for (const { name, entry, depth } of this.#optionalEntries) this.#classify(name, entry, depth);
     for (const name of this.#documents) this.#add(name);
   }
 
@@ -104,9 +116,11 @@ class Collector {
     }
     for (const entry of entries) {
       if (this.problems.length >= 10) return;
-      if (!isIgnored(entry.name)) {
-        this.#classify(subfolder === '' ? entry.name : `${subfolder}/${entry.name}`, entry, depth);
-      }
+      if (isIgnored(entry.name)) continue;
+      const name = subfolder === '' ? entry.name : `${subfolder}/${entry.name}`;
+      if (entry.name.startsWith('_') && !this.#isCollectingOptional)
+        this.#optionalEntries.push({ name, entry, depth });
+      else this.#classify(name, entry, depth);
     }
   }
 
@@ -154,6 +168,7 @@ class Collector {
     reason: string,
     advice = 'Take it out, and hand in again.',
   ): undefined {
+    if (this.#isCollectingOptional) return this.#skip(name, reason);
     // A name with unusual characters is quoted, so that it cannot mislead the reader.
     const where = /^[\w./-]+$/.test(name) ? name : JSON.stringify(name);
     this.problems.push({ where, text: `the submission holds ${reason}`, advice });
