@@ -80,6 +80,13 @@ it('a relative symlink in a backup leads to the backed-up file', () => {
   expect(readText(join(resetLab(root, lab, { labDir }), 'toy.ts'))).toBe('mine');
 });
 
+it.each(['../shared.ts', '../toy/toy.ts'])('a symlink to %s opens in a backup', (target) => {
+  writeFile(workFile('toy.ts'), 'mine');
+  writeFile(workFile(target), 'mine');
+  symlinkSync(target, workFile('link.ts'));
+  expect(readText(join(resetLab(root, lab, { labDir }), 'link.ts'))).toBe('mine');
+});
+
 it('two backups in the same second get different folders', () => {
   startLab(root, lab, { labDir });
   const now = new Date('2026-11-24T10:00:00Z');

@@ -3,16 +3,7 @@
  * backup.
  */
 
-import {
-  constants,
-  copyFileSync,
-  cpSync,
-  existsSync,
-  readdirSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-} from 'node:fs';
+import { constants, copyFileSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import type { Lab } from '../../grader/lab/lab.ts';
 import {
@@ -24,6 +15,7 @@ import {
 import { makeFolders } from '../../grader/os/files.ts';
 import { findWorkspace } from '../../grader/os/workspace.ts';
 import { UsageError } from '../terminal/errors.ts';
+import { copyFolder } from './copy-folder.ts';
 import { labFolder } from './root.ts';
 
 export { findWorkspace };
@@ -116,9 +108,7 @@ export function backUp(root: string, slug: string, now = new Date()): string {
   // Copy and then rename, so that an interrupted copy never looks like a backup.
   const partialFolder = `${target}.part`;
   rmSync(partialFolder, { recursive: true, force: true });
-  // The folder may be a symlink, and relative links in it must not lead back to the originals.
-  const source = realpathSync(workFolder(root, slug));
-  cpSync(source, partialFolder, { recursive: true, verbatimSymlinks: true });
+  copyFolder(workFolder(root, slug), partialFolder);
   renameSync(partialFolder, target);
   return target;
 }
