@@ -23,6 +23,7 @@ import { countsAsScore } from '../workspace/select.ts';
 import { changeState, recordReport } from '../workspace/state.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { gradeAndPrint, showOutcome } from './print.ts';
+import { findSkippedImports, showSkippedImports } from './skipped-imports.ts';
 import { describeStubs } from './stubs.ts';
 import { awaitWithTimeout, showTypeErrors, typecheck } from './typecheck.ts';
 
@@ -70,6 +71,8 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
     if (output !== 'json' && options.only === undefined && report.verdict === 'passed')
       await showBenchmark(ui, request);
     showTypeErrors(ui, report, typeErrors ?? [], displayPath(options.submission));
+    if (output !== 'json' && isOwnWork && report.problems.length === 0)
+      showSkippedImports(ui, await findSkippedImports(lab, options));
     return report;
   } finally {
     typeCheck.abort();

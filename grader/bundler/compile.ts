@@ -11,7 +11,7 @@ import { resolveImport, sourceOf } from './resolve-import.ts';
 import { withStepCounting } from './step-counting.ts';
 
 export type CompileResult =
-  | { readonly compiled: Pick<LoadedBundle, 'code' | 'map' | 'stepSites'> }
+  | { readonly compiled: Pick<LoadedBundle, 'code' | 'map' | 'stepSites' | 'ownFiles'> }
   | { readonly problems: readonly BuildProblem[] };
 
 export const NODE_API = 'faultlab/node';
@@ -48,8 +48,13 @@ export interface Toolchain {
 
 /**
  * An esbuild plugin that resolves the imports that a submission may use, and rejects all others.
+ * It adds the files that it reads to `ownFiles`, except given ones.
  */
-function importGuard(options: LoadOptions, { isFile, read, onRead }: Toolchain): Plugin {
+function importGuard(
+  options: LoadOptions,
+  { isFile, read, onRead }: Toolchain,
+  ownFiles: string[],
+): Plugin {
   const root = resolve(options.folder);
   const { api = NODE_API } = options;
   return {
@@ -71,9 +76,10 @@ function importGuard(options: LoadOptions, { isFile, read, onRead }: Toolchain):
       });
       plugin.onLoad({ filter: /.*/ }, (request) => {
         const name = relative(root, request.path).split(sep).join('/');
-        const source = sourceOf(name, options)?.path ?? request.path;
+        const source = sourceOf(name, options);
+        if (!source?.isGiven) ownFiles.push(name);
         // Normalize line endings so that edits match. This does not change what the code means.
-        let contents = read(source).replaceAll('\r\n', '\n');
+        let contents = read(source?.path ?? request.path).replaceAll('\r\n', '\n');
         for (const edit of options.edits ?? []) {
           if (edit.file === name) contents = applyEdit(contents, edit);
         }
@@ -131,6 +137,7 @@ const WITHOUT_ASYNC = { 'async-await': false, 'async-generator': false, 'for-awa
 export async function compile(options: LoadOptions, toolchain: Toolchain): Promise<CompileResult> {
   const root = resolve(options.folder);
   const isForBrowser = options.target === 'browser';
+  const ownFiles: string[] = [];
   try {
     const result = await toolchain.build({
       ...ESBUILD_OPTIONS,
@@ -144,13 +151,14 @@ export async function compile(options: LoadOptions, toolchain: Toolchain): Promi
       sourcemap: 'external',
       sourcesContent: true,
       supported: { 'dynamic-import': false, ...(isForBrowser ? WITHOUT_ASYNC : {}) },
-      plugins: [importGuard(options, toolchain)],
+      plugins: [importGuard(options, toolchain, ownFiles)],
     });
     const outputText = (extension: string) =>
       result.outputFiles.find((f) => f.path.endsWith(extension))?.text ?? '';
     const code = `(function (require, module, exports) {${outputText('.js')}\n})`;
     const compiled = { code, map: outputText('.map') };
-    return isForBrowser ? withStepCounting(compiled) : { compiled };
+    if (isForBrowser) return withStepCounting(compiled);
+    return { compiled: { ...compiled, ownFiles: ownFiles.sort() } };
   } catch (error) {
     const { errors } = error as BuildFailure;
     if (!Array.isArray(errors)) throw error;

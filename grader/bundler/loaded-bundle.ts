@@ -28,6 +28,8 @@ export interface LoadedBundle {
   /** Browser bundles only. Each call of `STEP_FUNCTION` passes an index into this list. */
   readonly stepSites?: readonly StepSite[];
   readonly map: string;
+  /** Node bundles only. The student's files that were read; `map` lacks those without code. */
+  readonly ownFiles?: readonly string[];
   /** SHA-256 of the code, 16 hex digits. */
   readonly hash: string;
   /** The bundle with the skeleton's versions of `Lab.shipped`, for labs that have such files. */

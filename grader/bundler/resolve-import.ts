@@ -1,8 +1,5 @@
-/**
- * Resolves the relative imports of a submission. A file that grading would not copy is refused, so
- * that a folder builds only if its copy does.
- */
-import { join, relative, resolve, sep } from 'node:path';
+/** Resolves the relative imports of a submission. */
+import { extname, join, relative, resolve, sep } from 'node:path';
 import type { OnResolveArgs, OnResolveResult } from 'esbuild';
 import { adviceForSkippedPath } from './file-names.ts';
 import type { LoadOptions } from './loaded-bundle.ts';
@@ -47,11 +44,8 @@ export function resolveImport(
       `there is no file ${quotedPath}`,
       adviceForMissingFile(firstCandidate.name, request.path),
     );
-  if (!source.isGiven) {
-    if (!source.name.endsWith('.ts')) return refuse('it is not a .ts file', TYPESCRIPT_ONLY_ADVICE);
-    const advice = adviceForSkippedPath(source.name);
-    if (advice !== undefined) return refuse('it would not be graded', advice);
-  }
+  if (!source.isGiven && ['', '.js'].includes(extname(source.name)))
+    return refuse('it is not a .ts file', TYPESCRIPT_ONLY_ADVICE);
   return { path: join(root, source.name) };
 }
 
@@ -72,7 +66,7 @@ export function sourceOf(name: string, options: LoadOptions): Source | undefined
   const [firstSegment, slug = '', ...rest] = name.split('/');
   const usedLab = firstSegment === '..' && Object.hasOwn(uses, slug) ? uses[slug] : undefined;
   const file = usedLab ? rest.join('/') : name;
-  if (file.startsWith('..') || file.includes('node_modules/')) return undefined;
+  if (file.startsWith('..') || (!usedLab && file.includes('node_modules/'))) return undefined;
   const { folder, given } = usedLab ?? options;
   const givenPath = Object.hasOwn(given, file) ? given[file] : undefined;
   return { name, path: givenPath ?? join(resolve(folder), file), isGiven: givenPath !== undefined };

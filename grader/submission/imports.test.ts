@@ -1,4 +1,4 @@
-/** `lab test` bundles a folder, and `lab grade` a copy of it. Both must accept the same imports. */
+/** `lab test` bundles a folder, and `lab grade` a copy of it. The copy leaves some files out. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -11,8 +11,8 @@ describe.each([
   ['the lab', 'own', '.'],
   ['a used lab', 'used', '../used'],
 ])('an import from %s', { tags: ['long'] }, (_, slug, prefix) => {
-  /** Expects the text in the bundle or in the advice, for the folder and for its copy. */
-  const expectFromBoth = (path: string, files: string[], text: string, givenName?: string) =>
+  /** The bundle or else the advice, for the folder and for its copy. */
+  const loadBoth = (path: string, files: string[], givenName?: string) =>
     withTempFolder(async (tempDir) => {
       const [work, copy] = [join(tempDir, 'work'), join(tempDir, 'copy')];
       const write = (name: string, source: string) => {
@@ -23,28 +23,37 @@ describe.each([
       for (const name of files) write(`${slug}/${name}`, `export const x = 'loaded ${name}';`);
       collectFiles(work, copy);
       const given = givenName ? { [givenName]: join(work, slug, givenName) } : {};
+      const outputs = [];
       for (const root of [work, copy]) {
         const uses = { used: { folder: join(root, 'used'), given } };
         const result = await load({ folder: join(root, 'own'), entry: 'node.ts', given, uses });
-        expect('loaded' in result ? result.loaded.code : result.problems[0]?.advice).toContain(
-          text,
-        );
+        outputs.push('loaded' in result ? result.loaded.code : result.problems[0]?.advice);
       }
+      return outputs;
     });
+
+  async function expectFromBoth(path: string, files: string[], text: string, givenName?: string) {
+    for (const output of await loadBoth(path, files, givenName)) expect(output).toContain(text);
+  }
 
   test.each(['_util.ts', '_lib/a.ts', 'dist.ts'])('%s is accepted', (name) =>
     expectFromBoth(name, [name], `loaded ${name}`),
   );
 
   test.each([
-    ['util.js', 'rename the file'],
     ['util.mjs', 'rename the file'],
     ['util.mts', 'rename the file'],
     ['util.tsx', 'rename the file'],
     ['my log.ts', FILE_NAME_RULE],
     ['.util.ts', FILE_NAME_RULE],
     ['dist/a.ts', 'leaves out "dist"'],
-  ])('%s is refused', (name, advice) => expectFromBoth(name, [name], advice));
+  ])('%s builds, and its copy gets advice', async (name, advice) => {
+    const [fromFolder, fromCopy] = await loadBoth(name, [name]);
+    expect(fromFolder).toContain(`loaded ${name}`);
+    expect(fromCopy).toContain(advice);
+  });
+
+  test('util.js is refused', () => expectFromBoth('util.js', ['util.js'], 'rename the file'));
 
   test.each([
     ['raft.types', ['raft.types.ts']],

@@ -1,0 +1,43 @@
+/** Warns of imported files that `lab test` reads, but that `lab grade` does not copy. */
+import { posix } from 'node:path';
+import { adviceForSkippedPath } from '../../grader/bundler/file-names.ts';
+import type { GradeOptions } from '../../grader/grading/options.ts';
+import { isOnServers, type Lab } from '../../grader/lab/lab.ts';
+import { languageOf } from '../../grader/languages/language.ts';
+import { sanitizeLine } from '../../grader/results/sanitize.ts';
+import { wrap } from '../../grader/results/text.ts';
+import { hasSupportedExtension } from '../../grader/submission/collect.ts';
+import { loadSubmission } from '../../grader/submission/load.ts';
+import type { Ui } from '../terminal/ui.ts';
+
+const EXTENSION_ADVICE = 'Rename it to end in .ts. JavaScript is valid there.';
+
+/** Names each such file, and says what to do. Empty if the submission does not build. */
+export async function findSkippedImports(
+  lab: Lab,
+  { submission, uses }: Pick<GradeOptions, 'submission' | 'uses'>,
+): Promise<string[]> {
+  if (languageOf(lab, submission) === 'go') return [];
+  const result = await loadSubmission(lab, submission, { uses });
+  if ('problems' in result) return [];
+  const { ownFiles = [], store } = result.loaded;
+  const storeFolder = isOnServers(lab) ? `../${lab.store}` : '';
+  const storeFiles = store?.ownFiles?.map((name) => posix.join(storeFolder, name)) ?? [];
+  return [...new Set([...ownFiles, ...storeFiles])].flatMap((name) => {
+    const advice = hasSupportedExtension(name) ? adviceForSkippedPath(name) : EXTENSION_ADVICE;
+    return advice === undefined ? [] : `${sanitizeLine(name)}: ${advice}`;
+  });
+}
+
+export function showSkippedImports(ui: Ui, warnings: readonly string[]): void {
+  if (warnings.length === 0) return;
+  ui.out(
+    '',
+    ui.style.colours.yellow('! imported files that grading leaves out (a warning; the tests ran):'),
+  );
+  for (const warning of warnings) {
+    const [first = '', ...rest] = wrap(warning, 76);
+    ui.out(`  ${first}`, ...rest.map((line) => `    ${line}`));
+  }
+  ui.out('  Update the imports too. As it is, this earns 0 points when it is handed in.');
+}
