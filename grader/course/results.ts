@@ -37,19 +37,6 @@ const gradingInputsSchema = z.strictObject({
  * be identified. `grader`: the grader or the machine failed.
  */
 const causeSchema = z.enum(['absent', 'submission', 'grader']);
-
-/** A lab of one's own may give fractions of points, which `reportSchema` does not allow. */
-const pointFields = { points: z.number().nonnegative(), earned: z.number().nonnegative() };
-const partSchema = reportSchema.shape.parts.unwrap().element;
-const scenarioSchema = partSchema.shape.scenarios.unwrap().element.extend(pointFields);
-const storedReportSchema = reportSchema.extend({
-  ...pointFields,
-  parts: partSchema
-    .extend({ ...pointFields, scenarios: scenarioSchema.array().readonly() })
-    .array()
-    .readonly(),
-});
-
 const resultLineSchema = z.strictObject({
   version: z.literal(1),
   student: z.string(),
@@ -63,7 +50,7 @@ const resultLineSchema = z.strictObject({
   /** Upload metadata, stored because `lab merge` has no access to the download. */
   platformTime: z.string().optional(),
   isMarkedLate: z.literal(true).optional(),
-  report: storedReportSchema.optional(),
+  report: reportSchema.optional(),
 });
 
 export const SKIPPED_FILES_MAX = 20;

@@ -10,6 +10,7 @@ import type { Report } from '../results/report.ts';
 const verdict = z.enum(['passed', 'failed', 'undecided']);
 const kind = z.enum(['safety', 'liveness', 'crash', 'contract', 'runaway']);
 const count = z.int().nonnegative();
+const points = z.number().nonnegative();
 const ms = z.number().nonnegative().describe('Virtual milliseconds since the start of the run.');
 const hash = z.string().describe('16 hex digits; empty when there was no whole run.');
 
@@ -98,8 +99,8 @@ const shrunk = z.strictObject({
 const scenarioResult = z.strictObject({
   id: z.string(),
   title: z.string(),
-  points: count,
-  earned: count,
+  points,
+  earned: points,
   verdict,
   seedsRun: count,
   seedsPassed: count,
@@ -125,11 +126,11 @@ const partResult = z.strictObject({
   title: z.string(),
   verdict: z.enum([...verdict.options, 'blocked']),
   blockedBy: z.string().optional(),
-  points: count,
-  earned: count,
+  points,
+  earned: points,
   scenarios: z.array(scenarioResult).readonly(),
   explain: z
-    .strictObject({ points: count, earned: count })
+    .strictObject({ points, earned: points })
     .optional()
     .describe('The share of the points that depends on questions; contained in points and earned.'),
 });
@@ -204,8 +205,8 @@ export const reportSchema = z.strictObject({
     .describe(
       'Sentences about what was graded and what counts: files from the skeleton, lateness.',
     ),
-  points: count,
-  earned: count,
+  points,
+  earned: points,
   verdict,
 });
 
