@@ -22,6 +22,6 @@ export const messagesCarrying = (
   lastCalls(run, {
     ...LINK_CALL_OPTIONS,
     title: `to ${node} with this text`,
-    pick: ({ to, args }) => to === node && JSON.stringify(args).includes(`"${text}"`),
+    pick: ({ to, args }) => to === node && JSON.stringify([args]).includes(`"${text}"`),
     rowsMax: 2,
   });

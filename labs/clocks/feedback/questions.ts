@@ -58,7 +58,7 @@ const holdBackQuestion: QuestionMaker = question('waited', (run) => {
     const { text, from } = emittedValueOf<{ text: string; from: string }>(delivery);
     const arrival = run.all('deliver', delivery.node).find(({ details: { wire } }) => {
       const isRequest = wire?.kind === 'request' && wire.from === from;
-      return isRequest && JSON.stringify(wire.body).includes(JSON.stringify(text));
+      return isRequest && JSON.stringify([wire.body]).includes(JSON.stringify(text));
     });
     const waitedMs = delivery.atMs - (arrival?.atMs ?? delivery.atMs);
     return arrival === undefined || waitedMs < 50 ? [] : [{ delivery, arrival, waitedMs }];

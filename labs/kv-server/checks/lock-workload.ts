@@ -160,7 +160,8 @@ export class LockWorkload {
     if (!this.#cluster.runUntil(() => result !== undefined, 1000) || result === undefined)
       return '';
     if (!result.ok) return '; its key was never written';
-    return `; its key holds ${JSON.stringify(result.value).slice(0, 60)} at version ${result.version}`;
+    const value = JSON.stringify(result.value) ?? 'no value';
+    return `; its key holds ${value.slice(0, 60)} at version ${result.version}`;
   }
 }
 
