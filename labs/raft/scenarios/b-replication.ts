@@ -195,7 +195,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       const connectedNodes = without(cluster.nodes, nextLeader);
       cluster.partition(connectedNodes);
       const before = cluster.count('requests', 'appendEntries');
-      workload.commit({ nodes: connectedNodes, withinMs: 3000 });
+      workload.commit({ nodes: connectedNodes });
       const requestCount = cluster.count('requests', 'appendEntries') - before;
       cluster.expect(requestCount <= 100, {
         kind: 'contract',

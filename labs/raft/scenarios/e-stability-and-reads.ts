@@ -23,7 +23,7 @@ import { stateMachinesOf } from '../checks/state-machines.ts';
 import { electAndCommit, firstFollowerOf, isCampaign, makeLeader } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
-import { workloadOf } from '../checks/workload.ts';
+import { COMMIT_WITHIN_MS, workloadOf } from '../checks/workload.ts';
 import type { RequestVoteArgs } from '../contract.ts';
 
 /** The largest set of nodes that includes the leader and is not a majority. */
@@ -226,10 +226,10 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
         const currentLeader = workload.awaitLeader();
         const proposal = workload.propose(currentLeader);
         const isCommitted = () => workload.isAppliedAnywhere(proposal?.command ?? '');
-        cluster.expect(proposal !== undefined && cluster.runUntil(isCommitted, 1000), {
+        cluster.expect(proposal !== undefined && cluster.runUntil(isCommitted, COMMIT_WITHIN_MS), {
           ruleId: 'no-commit',
           rule: 'One broken link does not stop a cluster of three',
-          evidence: `${proposal?.command ?? 'a command'} was not committed by ${currentLeader} within 1 s: ${workload.describe()}`,
+          evidence: `${proposal?.command ?? 'a command'} was not committed by ${currentLeader} within ${COMMIT_WITHIN_MS / 1000} s: ${workload.describe()}`,
         });
         cluster.run(500);
       }
@@ -237,7 +237,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       cluster.expect(termAfter === termBefore, {
         ruleId: 'leader-flapping',
         rule: 'A partial partition does not make leaders take turns (thesis §4.2.3, §9.6)',
-        evidence: `the term went from ${termBefore} to ${termAfter} in 4 s, with only ${leader}–${unreachableFollower} cut`,
+        evidence: `the term went from ${termBefore} to ${termAfter}, with only ${leader}–${unreachableFollower} cut`,
       });
     },
   },
