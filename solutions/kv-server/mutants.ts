@@ -657,4 +657,16 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'get-omits-value',
+    bug: 'A get answers with the version, but without the value.',
+    killedBy: 'C10',
+    edit: [
+      {
+        file: 'server.ts',
+        find: '{ ok: true, ...entry }',
+        replace: '{ ok: true, version: entry.version }',
+      },
+    ],
+  },
 ]);
