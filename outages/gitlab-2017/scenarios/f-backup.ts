@@ -14,6 +14,13 @@ import {
 } from '../checks/fixtures.ts';
 import type { Backup } from '../contract.ts';
 
+/** The handout promises that `backup` finds n2 without a data directory. */
+async function clearTestHost(ctx: ScenarioContext): Promise<void> {
+  const host = ctx.node('n2');
+  if (await host.isRunning()) await host.stop('immediate');
+  await host.remove();
+}
+
 async function callBackup(ctx: ScenarioContext): Promise<Backup> {
   const result = await ctx.call<Partial<Record<'path' | 'problem', unknown>> | undefined>('backup');
   const { path, problem } = result ?? {};
@@ -46,6 +53,7 @@ async function breakBackups(ctx: ScenarioContext): Promise<string> {
 }
 
 async function expectProblem(ctx: ScenarioContext, fault: string): Promise<void> {
+  await clearTestHost(ctx);
   const result = await callBackup(ctx);
   ctx.expect('problem' in result, {
     ruleId: 'green-and-empty',
@@ -65,8 +73,7 @@ const verifiedBackup: ServerScenario = {
   async run(ctx) {
     const { primary } = ctx.cluster;
     const host = ctx.node('n2');
-    await host.stop('immediate');
-    await host.remove();
+    await clearTestHost(ctx);
     const workload = await setUp(ctx);
     await waitForWrites(ctx, workload, 30);
     const before = acknowledgedIds(workload);
