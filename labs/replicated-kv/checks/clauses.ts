@@ -92,7 +92,7 @@ export const clauses: readonly SimulatedClause<ReplicatedKvContract>[] = [
   {
     id: 'values',
     when: WHEN_REPLICATED,
-    text: 'A snapshot and `contents()` have exactly the values that the log leads to.',
+    text: 'A snapshot and `contents()` have exactly the values that the log leads to. `contents()` resolves within 1 s.',
     rules: ['wrong-snapshot', 'wrong-contents', 'no-contents'],
   },
   {
@@ -144,7 +144,7 @@ export const clauses: readonly SimulatedClause<ReplicatedKvContract>[] = [
   {
     id: 'latency',
     when: WHEN_FAULT_FREE,
-    text: `A put is acknowledged within ${seconds(PUT_WITHIN_MS)}, and soonest in mode \`async\`. A follower writes and applies an entry within ${seconds(REPLICATION_LAG_MS)}.`,
+    text: `A put is acknowledged within ${seconds(PUT_WITHIN_MS)}, and soonest in mode \`async\`. That holds also while followers that the mode does not need are down, cut off or behind. A follower writes and applies an entry within ${seconds(REPLICATION_LAG_MS)}.`,
     rules: ['lags', 'async-waits'],
   },
   {

@@ -9,8 +9,11 @@ import { lastCallsOf } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Entry, ReadResult } from '../contract.ts';
 import { formatText, keyOf } from './keys.ts';
-import { type Put, replicaWorkload } from './replica-workload.ts';
+import { CONVERGE_WITHIN_MS, type Put, replicaWorkload } from './replica-workload.ts';
 import type { ReplicatedKvContract } from './types.ts';
+
+/** The time to catch up, and a second for the read itself. */
+const READ_WITHIN_MS = CONVERGE_WITHIN_MS + 1000;
 
 /** The highest version that a client has put or seen, and by which call. */
 interface Observation {
@@ -163,7 +166,7 @@ export class SessionWorkload {
     workload.awaitPendingCalls();
   }
 
-  /** Retries a read until it returns the value of `put`, and fails the run after a second. */
+  /** Retries a read until it returns the value of `put`, for as long as the replica may lag. */
   expectRead(client: NodeId, put: Put, replica: NodeId, situation: string): void {
     const startMs = this.#cluster.nowMs;
     let lastResult: ReadResult | undefined;
@@ -171,11 +174,12 @@ export class SessionWorkload {
     const retry = () => {
       this.read(client, put.keyPlaceholder, replica, (result) => {
         lastResult = result;
-        if (!hasReadValue() && this.#cluster.nowMs < startMs + 1000) this.#cluster.after(10, retry);
+        if (!hasReadValue() && this.#cluster.nowMs < startMs + READ_WITHIN_MS)
+          this.#cluster.after(10, retry);
       });
     };
     retry();
-    this.#cluster.runUntil(hasReadValue, 1000);
+    this.#cluster.runUntil(hasReadValue, READ_WITHIN_MS);
     this.#cluster.expect(hasReadValue(), {
       kind: 'liveness',
       ruleId: 'no-read',

@@ -85,7 +85,7 @@ function deliverInstallLate(cluster: Cluster<ReplicatedKvContract>, follower: No
   });
   cluster.heal();
   workload.expectConverged();
-  workload.expectPut(c1, 'late', `${follower} has caught up`);
+  workload.expectPut(c1, 'late', `${follower} has caught up`, RECOVERY_WITHIN_MS);
   putUntilCompacted(cluster, c1, follower);
   workload.expectConverged();
   cluster.run(REPLICATION_LAG_MS);

@@ -301,7 +301,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         rule: 'A follower that lacks 10 of 40 entries is sent at most 150 entries (handout, The contract)',
         evidence: `it was sent ${sentEntries.length} entries`,
       });
-      workload.expectPut(c1, 'c1', 'all replicas are well again');
+      workload.expectPut(c1, 'c1', 'all replicas are well again', RECOVERY_WITHIN_MS);
     },
   },
   {
@@ -342,7 +342,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectConverged();
       runPutRound(5);
       cluster.run(900);
-      workload.expectPut(c1, 'k1', 'an old snapshot has come late');
+      workload.expectPut(c1, 'k1', 'an old snapshot has come late', RECOVERY_WITHIN_MS);
       workload.expectConverged();
       cluster.run(300);
       // What n3 received must be durable.

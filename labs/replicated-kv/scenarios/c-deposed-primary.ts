@@ -5,7 +5,11 @@ import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
-import { FAILOVER_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
+import {
+  FAILOVER_WITHIN_MS,
+  RECOVERY_WITHIN_MS,
+  replicaWorkload,
+} from '../checks/replica-workload.ts';
 import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   awaitNextView,
@@ -277,7 +281,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       const oldPrimary = awaitNextView(cluster, 1);
       cluster.heal();
       cluster.restart(n1);
-      workload.expectPut(c2, 'k1', 'all is well again', FAILOVER_WITHIN_MS);
+      workload.expectPut(c2, 'k1', 'all is well again', RECOVERY_WITHIN_MS);
       workload.expectConverged();
       // That primary and n1 are fenced. The third replica hears neither the view service nor n1.
       const [thirdReplica = ''] = workload.replicasExcept(n1, oldPrimary);
@@ -329,7 +333,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       cluster.heal();
       workload.awaitPendingCalls();
       cluster.clockRate(c1, 1);
-      workload.expectPut(c2, 'k3', 'all is well again', FAILOVER_WITHIN_MS);
+      workload.expectPut(c2, 'k3', 'all is well again', RECOVERY_WITHIN_MS);
       workload.get(c2, 'k1');
       workload.awaitPendingCalls();
       expectConsistent(cluster);
@@ -372,7 +376,12 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       for (const node of [secondPrimary, thirdReplica, n5])
         cutLink(cluster, unreachableReplica, node);
       for (const key of ['k3', 'k4']) {
-        workload.expectPut(c2, key, `${secondPrimary}, ${thirdReplica} and ${n5} hear each other`);
+        workload.expectPut(
+          c2,
+          key,
+          `${secondPrimary}, ${thirdReplica} and ${n5} hear each other`,
+          RECOVERY_WITHIN_MS,
+        );
       }
       // After a crash n5 hears nobody but n1, which does not know that it was replaced.
       for (const node of [secondPrimary, thirdReplica]) cutLink(cluster, n5, node);
@@ -439,7 +448,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       cluster.filter(undefined);
       cluster.heal();
       cluster.restart(n1);
-      workload.expectPut(c2, 'k5', 'all is well again', FAILOVER_WITHIN_MS);
+      workload.expectPut(c2, 'k5', 'all is well again', RECOVERY_WITHIN_MS);
       for (let i = 1; i <= 4; i++) workload.get(c2, `k${i}`);
       workload.awaitPendingCalls();
       expectConsistent(cluster);
@@ -488,7 +497,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       workload.expectPut(c2, 'k2', `${n1} was lost, and is back`, FAILOVER_WITHIN_MS);
       workload.awaitPendingCalls();
       powerCycleReplicas(cluster);
-      workload.expectPut(c2, 'k3', 'all have lost power', FAILOVER_WITHIN_MS);
+      workload.expectPut(c2, 'k3', 'all have lost power', RECOVERY_WITHIN_MS);
       workload.get(c2, 'k1');
       workload.awaitPendingCalls();
       expectConsistent(cluster);

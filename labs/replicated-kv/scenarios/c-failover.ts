@@ -32,7 +32,7 @@ const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
 function expectSurvivesPowerLoss(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
   powerCycleReplicas(cluster);
-  workload.expectPut(cluster.ids.c2, 'end', 'all have lost power', FAILOVER_WITHIN_MS);
+  workload.expectPut(cluster.ids.c2, 'end', 'all have lost power', RECOVERY_WITHIN_MS);
   expectNothingLost(cluster);
 }
 
@@ -377,7 +377,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       });
       cluster.heal();
       workload.awaitPendingCalls();
-      workload.expectPut(c2, 'k1', 'all is well again', FAILOVER_WITHIN_MS);
+      workload.expectPut(c2, 'k1', 'all is well again', RECOVERY_WITHIN_MS);
       for (const key of ['k1', 'k2']) workload.get(c2, key);
       workload.awaitPendingCalls();
       expectConsistent(cluster);
@@ -408,7 +408,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.heal();
       cluster.restart(secondPrimary);
       workload.awaitPendingCalls();
-      workload.expectPut(c2, 'k1', 'all is well again', FAILOVER_WITHIN_MS);
+      workload.expectPut(c2, 'k1', 'all is well again', RECOVERY_WITHIN_MS);
       workload.expectConverged();
     },
   },
@@ -448,7 +448,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         c2,
         'k6',
         `${n1} is back, and ${thirdReplica} is away`,
-        FAILOVER_WITHIN_MS,
+        RECOVERY_WITHIN_MS,
       );
       cluster.heal();
       workload.expectConverged();
@@ -505,7 +505,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.heal();
       cluster.restart(n1);
       workload.awaitPendingCalls();
-      workload.expectPut(c2, 'b2', `${n1} is back`, FAILOVER_WITHIN_MS);
+      workload.expectPut(c2, 'b2', `${n1} is back`, RECOVERY_WITHIN_MS);
       workload.expectConverged();
       cluster.reportMetric(
         `lost in the failover: ${missingPuts.length} of ${ackedPuts.length} puts`,

@@ -129,7 +129,7 @@ function leadMinority(
   if (isFirstGet) workload.awaitPendingCalls();
   if (reboots) for (const node of [n1, n2]) powerCycle(cluster, node);
   cluster.heal();
-  workload.expectPut(c2, 'k2', 'all is well again', FAILOVER_WITHIN_MS);
+  workload.expectPut(c2, 'k2', 'all is well again', RECOVERY_WITHIN_MS);
   workload.expectConverged();
   workload.expectLinearizable();
   // n1 gets the longest log and is promoted again. Then only one follower hears it.

@@ -415,7 +415,7 @@ export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         workload.expectGet(c2, 'k1', `the ${droppedKind} of a put was lost`, c1);
       }
       // c1 still sends to n1. If n1 forwards the put to the new primary, the reply is dropped.
-      workload.expectPut(c1, 'k1', 'nothing is lost any more');
+      workload.expectPut(c1, 'k1', 'nothing is lost any more', RECOVERY_WITHIN_MS);
       cluster.isolate(n1);
       replacePrimary(cluster);
       workload.expectPut(c2, 'k1', `${n1} was replaced`, FAILOVER_WITHIN_MS);

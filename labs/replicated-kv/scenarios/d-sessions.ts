@@ -136,7 +136,7 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       sessions.read(c3, 'k1', n3);
       cluster.run(600);
       cluster.heal();
-      const lastPut = workload.expectPut(c1, 'k2', 'all is well again');
+      const lastPut = workload.expectPut(c1, 'k2', 'all is well again', RECOVERY_WITHIN_MS);
       sessions.expectRead(c2, lastPut, n3, `${n3} has caught up`);
       // A put is committed while a get waits for the followers, and n3 lacks only that put.
       cutFromPrimary(cluster, n3);
