@@ -99,7 +99,12 @@ function singleOwner(): Invariant<ShardedKvContract> {
       if (report.index <= (lastIndexes.get(group) ?? 0)) return;
       lastIndexes.set(group, report.index);
       const previous = states.get(group);
-      if (report.num === previous?.num && areSameShards(report.serving, previous.serving)) return;
+      if (
+        previous &&
+        report.num === previous.num &&
+        areSameShards(report.serving, previous.serving)
+      )
+        return;
       states.set(group, { ...report, node, atMs: context.nowMs });
       const num = previous?.num ?? 0;
       if (report.num !== num && report.num !== num + 1) {
