@@ -20,7 +20,7 @@ import { alwaysRunJobs, deepSuites } from './plan.ts';
 import { type Phase, type PhaseOptions, reseededJobs, runPhases } from './schedule.ts';
 import { formatResult, summarize } from './summary.ts';
 
-/** Fresh seeds stop this long after the start, so that a small change lands within half an hour. */
+/** Fresh seeds stop this long after the start, so they never prolong a slow run. */
 const RESEEDED_DEADLINE_MS = 24 * 60_000;
 /** The deadline for due suites. The summary lists the unfinished ones. */
 const DUE_DEADLINE_MS = 72 * 60_000;

@@ -313,7 +313,8 @@ export class ScenarioContext<C extends Servers = Servers> {
 
   /**
    * Waits for a precondition of the scenario, such as a fault having taken effect. If it does not
-   * become true, the run proves nothing and is undecided.
+   * become true, the run proves nothing and is undecided. Load extends the deadline, as in
+   * {@link eventually}.
    */
   async assume(
     what: string,
