@@ -67,7 +67,8 @@ async function updateOneOf(
     const { rows } = await session.query<{ id: number }>(
       `UPDATE writes SET body = $1
        WHERE id = (SELECT max(id) FROM writes WHERE ${where} AND id = ANY ($2)) RETURNING id`,
-      [BODY, ids],
+      // A second update would repair a row whose first one the runbook has overwritten.
+      [BODY, ids.filter((id) => updates.get(id) !== BODY)],
     );
     const ended = Promise.allSettled([rival()]);
     while (!(await Promise.race([ended.then(() => true), sleep(10).then(() => false)]))) {
