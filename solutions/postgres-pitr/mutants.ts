@@ -367,4 +367,30 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'last-changed-row-skipped',
+    bug: 'The update is limited to the range of damaged ids, without its upper bound.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: "  const rows = await spare.sql('SELECT * FROM writes');",
+        replace: `  const rows = await spare.sql('SELECT * FROM writes');
+  const [range] = await primary.sql(
+    'SELECT min(id) AS lo, max(id) AS hi FROM writes WHERE xmin::text::bigint = $1',
+    [xid],
+  );`,
+      },
+      {
+        file: 'runbook.ts',
+        find: 'writes.xmin::text::bigint = $2',
+        replace: 'writes.xmin::text::bigint = $2 AND writes.id >= $3 AND writes.id < $4',
+      },
+      {
+        file: 'runbook.ts',
+        find: '[JSON.stringify(rows), xid]',
+        replace: '[JSON.stringify(rows), xid, range.lo, range.hi]',
+      },
+    ],
+  },
 ]);
