@@ -335,4 +335,18 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'no-replicas-means-failed',
+    bug: 'A write to a master without replicas is reported as failed, although the master has it.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'ledger.ts',
+        find: "  return copies >= 1 ? 'ok' : 'unknown';",
+        replace: `  if (copies >= 1) return 'ok';
+  const info = await session.command<string>('INFO', 'replication').catch(() => '');
+  return /connected_slaves:0/.test(info) ? 'fail' : 'unknown';`,
+      },
+    ],
+  },
 ]);

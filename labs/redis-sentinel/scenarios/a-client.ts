@@ -130,6 +130,8 @@ const isolatedMaster: ServerScenario<'redis'> = {
     await withRetries(() => master.command('CLIENT', 'KILL', 'TYPE', 'replica'));
     ctx.note(`${master.name} gives up its replicas, as it does after a timeout`);
     await ledger.append();
+    // The failover discards these entries, and with them any evidence of a wrong `fail`.
+    await ledger.verify(master);
     await failOver(ctx, majority);
     await ledger.verify(successor);
     await ledger.expect(
