@@ -572,4 +572,38 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'recharges-in-the-background',
+    bug: 'A usage is acknowledged before its recharge, which a crash of the worker loses.',
+    killedBy: 'F13',
+    edit: [
+      {
+        file: 'recharge.ts',
+        find: `    await this.#billing.charge(account, id);
+    await this.#billing.add(account, RECHARGE, \`recharge-\${id}\`);`,
+        replace: `    this.#due.add(account);
+    if (!this.#running.has(account)) void this.#recharge(account);
+  }
+
+  readonly #due = new Set<string>();
+  readonly #running = new Set<string>();
+
+  async #recharge(account: string): Promise<void> {
+    this.#running.add(account);
+    while (this.#due.delete(account)) {
+      try {
+        const charges = await this.#billing.charges(account);
+        const last = charges.at(-1);
+        if ((await this.#billing.add(account, last ? RECHARGE : 0, last?.id)) >= THRESHOLD) continue;
+        const charge = await this.#billing.charge(account, \`\${account}-\${charges.length}\`);
+        if ((await this.#billing.add(account, RECHARGE, charge)) < THRESHOLD) this.#due.add(account);
+      } catch {
+        this.#due.add(account);
+        await new Promise((resolve) => setTimeout(resolve, 1000));
+      }
+    }
+    this.#running.delete(account);`,
+      },
+    ],
+  },
 ]);

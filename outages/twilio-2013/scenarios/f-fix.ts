@@ -317,6 +317,19 @@ function dropCredits(cluster: BillingCluster, forMs: number): void {
   cluster.after(forMs, () => cluster.filter(undefined));
 }
 
+/** Ends usage at a charge, and crashes the workers before they can credit it. */
+function crashAtLastCharge(cluster: BillingCluster): void {
+  const truth = groundTruthOf(cluster);
+  truth.onNextCharge = () => {
+    cluster.markChart('the workers crash after a charge, and usage ends');
+    truth.stopUsage();
+    for (const worker of truth.workers) {
+      cluster.crash(worker);
+      cluster.after(2000, () => cluster.restart(worker));
+    }
+  };
+}
+
 /** These leave a missing credit, a backlog that needs several charges, and charges in doubt. */
 export const LAST_FAULTS = [
   { begin: dropCredits, forMs: 20_000 },
@@ -327,6 +340,7 @@ export const LAST_FAULTS = [
   },
   { begin: dropLastChargeReply, forMs: 20_000 },
   { begin: dropChargeRepliesThenListings, forMs: 40_000 },
+  { begin: crashAtLastCharge, forMs: 20_000 },
 ];
 
 /** Usage ends with the fault, so no later usage makes up for a step that was left out. */
