@@ -1405,4 +1405,28 @@ const MAX_RECORD_BYTES = 128 * 1024;`,
       },
     ],
   },
+  {
+    name: 'idle-primary-refuses-gets',
+    bug: 'A primary refuses gets without recent contact with a quorum, and counts only commits as contact.',
+    killedBy: 'C22',
+    edit: [
+      {
+        file: 'primary.ts',
+        find: '#isOpen = true;',
+        replace: '#isOpen = true; #quorumHeardMs = performance.now();',
+      },
+      {
+        file: 'primary.ts',
+        find: 'this.#callbacks.commit(replicatedIndex);',
+        replace:
+          'this.#quorumHeardMs = performance.now(); this.#callbacks.commit(replicatedIndex);',
+      },
+      {
+        file: 'primary.ts',
+        find: 'const round = ++this.#round;',
+        replace:
+          'if (performance.now() - this.#quorumHeardMs > 500) return false; const round = ++this.#round;',
+      },
+    ],
+  },
 ]);

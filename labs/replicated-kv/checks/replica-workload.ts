@@ -70,6 +70,8 @@ export class ReplicaWorkload {
   view: View | undefined;
   /** The reads that have not ended. They are no part of the history, as they may be stale. */
   readonly #pendingReads = new Set<PendingRead>();
+  /** The latest epoch in which an acknowledged put was invoked. */
+  #acknowledgedEpoch = 0;
   #callCount = 0;
   #valueCount = 0;
 
@@ -121,6 +123,7 @@ export class ReplicaWorkload {
       completedAtMs: 0,
     };
     this.puts.push(put);
+    const epoch = this.view?.epoch ?? 0;
     this.#invoke(
       client,
       { kind: 'put', key, value: toModelValue(value) },
@@ -128,6 +131,7 @@ export class ReplicaWorkload {
       (result) => {
         put.result = result as PutResult;
         put.completedAtMs = this.#cluster.nowMs;
+        if (result.ok) this.#acknowledgedEpoch = Math.max(this.#acknowledgedEpoch, epoch);
         if (onResult) this.#cluster.after(0, () => onResult(put));
       },
     );
@@ -228,7 +232,7 @@ export class ReplicaWorkload {
       this.get(client, name, (result) => {
         lastResult = result;
         if (result.ok) return;
-        this.put(writer, 'nudge');
+        if (this.view?.epoch !== this.#acknowledgedEpoch) this.put(writer, 'nudge');
         this.#cluster.after(20, retry);
       });
     retry();
