@@ -1114,4 +1114,38 @@ export default defineMutants([
     find: 'sessions: [...this.#sessions]',
     replace: 'sessions: [...this.#sessions].filter(([, { result }]) => result.done !== false)',
   }),
+  {
+    name: 'restore-drops-waiters',
+    bug: 'A retry joins the request in flight, which a snapshot has left without an answer.',
+    killedBy: 'C6',
+    edit: [
+      {
+        file: 'server.ts',
+        find: '#onRequest(args: RequestArgs): Promise<Reply> {',
+        replace: `readonly #inFlight = new Map<string, Promise<Reply>>();
+
+  #onRequest(args: RequestArgs): Promise<Reply> {
+    if (args.operation.kind === 'get') return this.#handle(args);
+    const id = \`\${args.client} \${args.seq}\`;
+    const reply = this.#inFlight.get(id) ?? this.#handle(args).finally(() => this.#inFlight.delete(id));
+    this.#inFlight.set(id, reply);
+    return reply;
+  }
+
+  #handle(args: RequestArgs): Promise<Reply> {`,
+      },
+      {
+        file: 'server.ts',
+        find: 'const waiter = this.#waiters.get(index);',
+        replace: `for (const old of this.#waiters.values()) if (old.term < term) old.answer(NOT_LEADER);
+    const waiter = this.#waiters.get(index);`,
+      },
+      {
+        file: 'server.ts',
+        find: `this.#waiters.delete(at);
+      answer(NOT_LEADER);`,
+        replace: 'this.#waiters.delete(at);',
+      },
+    ],
+  },
 ]);

@@ -5,7 +5,7 @@ import { cutBetween, dropFirst, healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import type { Operation, Reply, RequestArgs } from '../contract.ts';
 import { SLOWEST_CLOCK_RATE } from './envelope.ts';
-import { runFinalChecks } from './final-checks.ts';
+import { expectConverged, runFinalChecks } from './final-checks.ts';
 import type { KvRaftContract } from './types.ts';
 import { ANSWER_WITHIN_MS, kvWorkload } from './workload.ts';
 
@@ -136,6 +136,19 @@ export function rejoinIsolatedLeader(
   reboot(cluster, leader);
   cluster.heal();
   settleSlowClients(cluster);
+}
+
+/** Lets an isolated leader catch up and lead again, before any client but `writer` can retry. */
+export function reelectIsolatedLeader(
+  cluster: Cluster<KvRaftContract>,
+  leader: NodeId,
+  writer: NodeId,
+): void {
+  cluster.heal();
+  cutBetween(cluster, cluster.nodes, without(cluster.clients, writer));
+  expectConverged(cluster);
+  transferLeadership(cluster, leader, writer);
+  cluster.heal();
 }
 
 /**

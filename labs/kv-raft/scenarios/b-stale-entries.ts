@@ -1,22 +1,21 @@
 /** Part B, continued: stale log entries and late duplicates of requests (Raft §8). */
 
 import { type Cluster, randomName, type Scenario } from 'faultlab';
-import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import {
   LONGEST_CLOCK_JUMP_MS,
   MESSAGE_DELAY_MS_MAX,
   SLOWEST_FSYNC_MS,
 } from '../checks/envelope.ts';
-import { expectConverged, runFinalChecks } from '../checks/final-checks.ts';
+import { runFinalChecks } from '../checks/final-checks.ts';
 import { LONG_RUN, SCRIPTED, SWARM } from '../checks/seeds.ts';
 import {
   isolateWithClients,
   isRequest,
+  reelectIsolatedLeader,
   rejoinIsolatedLeader,
   sendLateDuplicates,
   slowClocks,
-  transferLeadership,
   warmUpClients,
 } from '../checks/steps.ts';
 import { shortFaultSwarm } from '../checks/swarm.ts';
@@ -149,11 +148,7 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
       cluster.run(30);
       workload.awaitLeader(others);
       workload.appendAndWait(writer, x);
-      cluster.heal();
-      cutBetween(cluster, cluster.nodes, isolatedClients);
-      expectConverged(cluster);
-      transferLeadership(cluster, leader, writer);
-      cluster.heal();
+      reelectIsolatedLeader(cluster, leader, writer);
       runFinalChecks(cluster);
     },
   },

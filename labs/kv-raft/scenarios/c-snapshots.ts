@@ -17,6 +17,7 @@ import {
   isSuccessReply,
   readAndFinish,
   reboot,
+  reelectIsolatedLeader,
   rejoinIsolatedLeader,
   slowClocks,
   transferLeadership,
@@ -303,13 +304,15 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       const leader = warmUpClients(cluster);
       const isolatedClients = [c1, c2, c3];
       const others = isolateWithClients(cluster, leader, isolatedClients);
-      slowClocks(cluster, [leader, ...isolatedClients]);
+      const isReelected = cluster.seed % 2 === 0;
+      if (!isReelected) slowClocks(cluster, [leader, ...isolatedClients]);
       workload.append(c1, x);
       workload.invoke(c2, operationOf(cluster, 'cas', randomName(cluster, 'v')));
       workload.get(c3, x);
       workload.awaitLeader(others);
       growLog(cluster, ENTRIES_WITHOUT_SNAPSHOT_MAX + 5, [writer]);
-      rejoinIsolatedLeader(cluster, leader, isolatedClients);
+      if (isReelected) reelectIsolatedLeader(cluster, leader, writer);
+      else rejoinIsolatedLeader(cluster, leader, isolatedClients);
       runFinalChecks(cluster);
     },
   },
