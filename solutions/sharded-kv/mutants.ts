@@ -1582,4 +1582,36 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'moved-records-wait-for-the-client',
+    bug: 'The new owner of a transaction record coordinates it only once the client retries.',
+    killedBy: 'F7',
+    edit: [
+      {
+        file: 'coordinator.ts',
+        find: 'readonly #jobs: Jobs;',
+        replace: 'readonly #jobs: Jobs; readonly begun = new Set<string>();',
+      },
+      {
+        file: 'coordinator.ts',
+        find: 'if (record.decision === undefined) this.coordinate(shards, record.attempt);',
+        replace: `if (record.decision === undefined) {
+ if (this.begun.has(record.attempt.id)) this.coordinate(shards, record.attempt);
+ }`,
+      },
+      {
+        file: 'server.ts',
+        find: 'return replyOf(shard.execute(args, now));',
+        replace: `if (args.operation.kind === 'begin') this.#coordinator.begun.add(args.operation.attempt.id);
+ return replyOf(shard.execute(args, now));`,
+      },
+      {
+        file: 'server.ts',
+        find: 'this.#pendingGc = new Map(state.arrived);',
+        replace: `this.#pendingGc = new Map(state.arrived);
+ for (const { transactions } of this.#shards.values())
+ for (const id of transactions.records.keys()) this.#coordinator.begun.add(id);`,
+      },
+    ],
+  },
 ]);

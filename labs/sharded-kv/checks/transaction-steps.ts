@@ -61,6 +61,8 @@ export function moveDuringTransaction(
   txns.transact(c1, steps, phase === 'decided' ? cut : undefined);
   if (phase !== 'decided') cluster.run(300);
   else txns.settle();
+  // A retry by the client would restart a transaction that `r` has not taken over.
+  if (phase === 'open') cluster.isolate(c1);
   if (phase === 'twice') cutBetween(cluster, nodesOf('r'), nodesOf(otherGroup));
   workload.callController(c2, { kind: 'move', shard: shardOf(first), group: 'r' });
   if (phase === 'twice') {
@@ -74,9 +76,10 @@ export function moveDuringTransaction(
     cluster.run(1200);
     cluster.heal();
   }
-  txns.settle();
+  if (phase !== 'open') txns.settle();
   txns.transactAndWait(c3, [get(first), get(second)]);
   cluster.heal();
+  txns.settle();
 }
 
 /**

@@ -305,7 +305,8 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       cluster.filter((message) =>
         message.to === c2 && isSuccessReply(message) ? 'drop' : undefined,
       );
-      workload.append(c2, keyIn(cluster, 1));
+      // No put overwrites this key, so a repeated append stays visible.
+      workload.append(c2, keyIn(cluster, 1, '2'));
       for (let i = 0; i < 110; i++)
         workload.callAndWait(c1, {
           kind: i % 4 === 0 ? 'append' : 'put',
