@@ -669,4 +669,22 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'release-after-maybe-is-stale',
+    bug: 'Only an ok advances the remembered version. A renewal reads it anew, but a release does not.',
+    killedBy: 'D8',
+    edit: [
+      {
+        file: 'lease.ts',
+        find: 'return this.#write({ ...state, beat: ++this.#beats }, version);',
+        replace:
+          'const stored = parse(await this.#kv.get(this.#name));\n    if (stored.state.token !== state.token) return false;\n    return this.#write({ ...state, beat: ++this.#beats }, stored.version);',
+      },
+      {
+        file: 'lease.ts',
+        find: '{ state, version: version + 1 }',
+        replace: '{ state, version: result.ok ? result.version : version }',
+      },
+    ],
+  },
 ]);

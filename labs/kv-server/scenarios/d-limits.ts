@@ -29,7 +29,10 @@ const LONG_LEASE_MS = 8000;
 const CALLS = ['acquire', 'renew', 'release'] as const;
 const SINGLE_FAULTS = CALLS.flatMap((call) =>
   (['request', 'reply'] as const).flatMap((kind) =>
-    (['drop', 900] as const).map((action) => ({ call, kind, action })),
+    (['drop', 900] as const).flatMap((action) =>
+      // Further renewals would repair a stale version before the release uses it.
+      (call === 'renew' ? [5, 0] : [5]).map((renewals) => ({ call, kind, action, renewals })),
+    ),
   ),
 );
 
@@ -94,7 +97,7 @@ function takeOverAfterLongWait(cluster: KvServerCluster, holder: NodeId, waiter:
 /** One put of the holder, or its reply, is lost or late. All other calls must work normally. */
 function holdThroughOneFault(cluster: KvServerCluster): void {
   const { c1, c2 } = cluster.ids;
-  const { call, kind, action } = pickBySeed(cluster, SINGLE_FAULTS);
+  const { call, kind, action, renewals } = pickBySeed(cluster, SINGLE_FAULTS);
   const workload = leaseWorkload(cluster, { leaseMs: LONG_LEASE_MS });
   const armFaultFor = (nextCall: (typeof CALLS)[number]) => {
     if (nextCall === call) dropOrDelayFirst(cluster, (message) => isPut(message, kind), action);
@@ -109,7 +112,9 @@ function holdThroughOneFault(cluster: KvServerCluster): void {
   // The contract lets an indeterminate renewal return false. The holder then stops renewing.
   const isHeld = workload.awaitRenewal(c1, 2 * ANSWER_WITHIN_MS);
   if (isHeld !== false || call !== 'renew') workload.expectRenewResult(c1, isHeld, true);
-  for (let i = 0; isHeld && i < 5; i++) {
+  // The network is calm only once the delayed message has arrived.
+  if (renewals === 0) cluster.run(1000);
+  for (let i = 0; isHeld && i < renewals; i++) {
     cluster.run(LONG_LEASE_MS / 4);
     workload.renewAndExpect(c1, true);
   }
