@@ -914,4 +914,27 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'no-read-before-first-command',
+    bug: 'A read needs a last slot to wait for, and a leader that inherits none has none until a command comes.',
+    killedBy: 'E1',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: 'void this.#choose(this.#nextSlot++, command);',
+        replace: 'this.lastSlot = this.#nextSlot;\nvoid this.#choose(this.#nextSlot++, command);',
+      },
+      {
+        file: 'replica.ts',
+        find: 'const sendHeartbeats = ',
+        replace:
+          'if (reported.size > 0) this.lastSlot = this.#nextSlot - 1;\nconst sendHeartbeats = ',
+      },
+      {
+        file: 'replica.ts',
+        find: 'const slots = this.#nextSlot;',
+        replace: 'if (this.lastSlot === undefined) return null;\nconst slots = this.#nextSlot;',
+      },
+    ],
+  },
 ]);

@@ -56,6 +56,8 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     run(cluster) {
       // While a replica is away, acceptors forget nothing.
       if (pickBySeed(cluster, [false, true])) cluster.absent(cluster.ids.r3);
+      // This leader has had no command, and has inherited no slot.
+      expectLeaderRead(cluster, expectLeader(cluster));
       const leader = awaitStableLeader(cluster);
       cluster.run(PROGRESS_TIMEOUT_MS);
       expectNoWrites(cluster, {
