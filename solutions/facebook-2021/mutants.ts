@@ -344,4 +344,28 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'watch-outlives-the-cut',
+    bug: 'A withdrawn site polls its peers on a timer, which keeps running when the site is reconnected.',
+    killedBy: 'F4',
+    edit: [
+      {
+        file: 'advertise.ts',
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#watch: ReturnType<typeof setInterval> | undefined;`,
+      },
+      {
+        file: 'advertise.ts',
+        find: WITHDRAW_DECISION,
+        replace: `if (!this.#site.isAdvertised || !(await this.#isInMinority())) return;
+      this.#site.withdraw();
+      this.#watch ??= setInterval(async () => {
+        if (await this.#isInMinority()) return;
+        this.#site.advertise();
+        clearInterval(this.#watch);
+        this.#watch = undefined;
+      }, 20_000);`,
+      },
+    ],
+  },
 ]);

@@ -64,6 +64,7 @@ export function minorityWithdraws(share: number) {
     runChecked(cluster, backbone, WARM_UP_MS);
     const sitesToCut = backbone.sampleNodes(Math.max(1, Math.round(share * backbone.sites.length)));
     cutAndReconnect(cluster, backbone, sitesToCut);
+    expectStableUnderLoss(cluster, backbone);
     cutAllSites(cluster, backbone);
   };
 }
