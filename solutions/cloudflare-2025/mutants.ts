@@ -410,4 +410,22 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'stale-file-fails-closed',
+    bug: 'After twenty requests without a known feature an edge blocks everybody, until a file matches again.',
+    killedBy: 'F7',
+    edit: [
+      {
+        file: 'bots.ts',
+        find: 'readonly #disk: EdgeDisk;',
+        replace: 'readonly #disk: EdgeDisk;\n#misses = 0;',
+      },
+      {
+        file: 'bots.ts',
+        find: 'return score > BOT_SCORE;',
+        replace:
+          'this.#misses = score === 0 ? this.#misses + 1 : 0;\nreturn this.#misses > 20 || score > BOT_SCORE;',
+      },
+    ],
+  },
 ]);

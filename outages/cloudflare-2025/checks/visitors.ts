@@ -38,10 +38,18 @@ export function runChecked(cluster: EdgeCluster, ms: number): void {
   }
 }
 
-function runOnePeriod(cluster: EdgeCluster, network: Network): void {
+/** Runs until new bots must be detected. Bots may pass meanwhile, but people must be served. */
+export function runWhileBotsAreNew(cluster: EdgeCluster): void {
+  for (let ms = 0; ms < DETECTED_WITHIN_MS; ms += FILE_EVERY_MS)
+    runOnePeriod(cluster, networkOf(cluster), { botsMayPass: true });
+}
+
+function runOnePeriod(cluster: EdgeCluster, network: Network, { botsMayPass = false } = {}): void {
   const { visitorCounts: previousCounts, crashes } = network;
   cluster.run(FILE_EVERY_MS);
-  const counts = subtractCounts(network.visitorCounts, previousCounts);
+  let counts = subtractCounts(network.visitorCounts, previousCounts);
+  if (botsMayPass)
+    counts = { ...counts, rightly: counts.rightly + counts.botsPassed, botsPassed: 0 };
   const [answeredShare, correctShare] = [shareOf(counts, 'answered'), shareOf(counts, 'rightly')];
   const isDown = answeredShare < CORRECT_SHARE_MIN;
   const { newestVersion, laggingEdges } = network.rolloutProgress;
@@ -55,7 +63,7 @@ function runOnePeriod(cluster: EdgeCluster, network: Network): void {
         : `In each ${seconds} s, ${percent(CORRECT_SHARE_MIN)} of the visitors are judged rightly (handout, The contract)`,
       evidence: isDown
         ? `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answeredShare)} were answered; edges went down ${network.crashes - crashes} ×`
-        : `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(correctShare)} were; ${counts.botsPassed} bots passed, and ${counts.peopleBlocked} people were blocked; the newest file is ${newestVersion}, and ${laggingEdges} edges have one that is three or more older`,
+        : `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(correctShare)} were; ${botsMayPass ? 'new bots may still pass, but' : `${counts.botsPassed} bots passed, and`} ${counts.peopleBlocked} people were blocked; the newest file is ${newestVersion}, and ${laggingEdges} edges have one that is three or more older`,
       lookAt: isDown
         ? 'what may be wrong with a file, and what does an edge do then?'
         : hintForMisclassification(network, counts, CORRECT_SHARE_MIN),

@@ -10,9 +10,9 @@ import { BAD_FILES, type BadFile, withRareFeatures } from '../checks/files.ts';
 import { FILE_EVERY_MS, networkOf, SHARDS } from '../checks/network.ts';
 import type { EdgeCluster } from '../checks/types.ts';
 import {
-  DETECTED_WITHIN_MS,
   EDGE_UNHEALTHY_MAX_MS,
   runChecked,
+  runWhileBotsAreNew,
   startWithNewPermissions,
   WARM_UP_MS,
 } from '../checks/visitors.ts';
@@ -108,7 +108,7 @@ export function detectsNewBots(cluster: EdgeCluster): void {
 export function expectNewBotsDetected(cluster: EdgeCluster, afterMs: number): void {
   cluster.run(afterMs);
   networkOf(cluster).replaceBots();
-  cluster.run(DETECTED_WITHIN_MS);
+  runWhileBotsAreNew(cluster);
   runChecked(cluster, FILE_EVERY_MS);
   // Realign the checks with the generator's period.
   cluster.run(FILE_EVERY_MS - afterMs);
