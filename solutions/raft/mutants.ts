@@ -1274,4 +1274,74 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'pre-votes-add-up-across-rounds',
+    bug: 'Pre-votes are counted per term, like votes, so those of separate rounds add up to a majority.',
+    killedBy: 'E13',
+    edit: [
+      {
+        file: 'raft.ts',
+        find: '  #halted = false;',
+        replace: `  #halted = false;
+  readonly #voters = new Map<string, Set<NodeId>>();`,
+      },
+      {
+        file: 'raft.ts',
+        find: 'let votes = 1;',
+        replace: `const voters = this.#voters.get(method + term) ?? new Set([this.#node.id]);
+      this.#voters.set(method + term, voters);
+      let votes = 1;`,
+      },
+      {
+        file: 'raft.ts',
+        find: 'if (reply.voteGranted) votes += 1;',
+        replace: 'if (reply.voteGranted) votes = voters.add(peer).size;',
+      },
+    ],
+  },
+  {
+    name: 'no-pre-vote-after-boot',
+    bug: 'The timer that start() sets begins an election without a pre-vote.',
+    killedBy: 'E8',
+    edit: [
+      {
+        file: 'raft.ts',
+        find: `this.#resetElectionTimer();
+    this.#markReady();`,
+        replace: `const delayMs = ELECTION_MS_MIN * (1 + Math.random());
+    this.#electionTimer = setTimeout(() => void this.#campaign(false), delayMs);
+    this.#markReady();`,
+      },
+      {
+        file: 'raft.ts',
+        find: 'async #campaign(): Promise<void> {',
+        replace: 'async #campaign(withPreVote = true): Promise<void> {',
+      },
+      {
+        file: 'raft.ts',
+        find: "await this.#collectVotes('preVote', oldTerm + 1);",
+        replace: "if (withPreVote) await this.#collectVotes('preVote', oldTerm + 1);",
+      },
+    ],
+  },
+  {
+    name: 'record-length-overflows',
+    bug: 'An appended record begins with its length in four hex digits, which a long command overflows.',
+    killedBy: 'C1',
+    edit: [
+      {
+        file: 'raft.ts',
+        find: 'await this.#disk.append(JOURNAL, encode(changes));',
+        replace: `const record = encode(changes);
+          await this.#disk.append(JOURNAL, record.length.toString(16).padStart(4, '0') + record);`,
+      },
+      {
+        file: 'raft.ts',
+        find: '.map(decode);',
+        replace: `.map((line, at) =>
+      decode(at === 0 ? line : line.slice(4, 4 + Number.parseInt(line.slice(0, 4), 16))),
+    );`,
+      },
+    ],
+  },
 ]);

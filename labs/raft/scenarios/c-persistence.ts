@@ -9,6 +9,7 @@ import {
   LOG_OPERATIONS,
   runDiskFaultMatrix,
 } from '../checks/disk-faults.ts';
+import { LONGEST_COMMAND_CHARACTERS } from '../checks/envelope.ts';
 import { expectCampaigns } from '../checks/leadership.ts';
 import { bounce } from '../checks/plans/hunt-actions.ts';
 import { leaderChurnScenario } from '../checks/plans/leader-changes.ts';
@@ -202,6 +203,11 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       const commands: string[] = [];
       for (let round = 0; round < 4; round++) {
         commands.push(workload.commit().command, workload.commit().command);
+        // The longest command comes last, so that only one recovery has to read it.
+        if (round === 3 && cluster.seed % 4 === 0) {
+          workload.propose(workload.awaitLeader(), workload.newCommand(LONGEST_COMMAND_CHARACTERS));
+          workload.expectCaughtUp();
+        }
         powerOff(cluster, 'lose');
         restartAll(cluster);
         // A single node leads before it knows its commit index again. It may refuse this read.

@@ -3,7 +3,13 @@
 import { type NodeId, planned, type Scenario, sortNodes } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { injectIntoMinority } from '../checks/follower-faults.ts';
-import { expectSteppedDown, expectStillLeader, usesPreVote } from '../checks/leadership.ts';
+import {
+  expectCampaigns,
+  expectSteppedDown,
+  expectStillLeader,
+  usesPreVote,
+} from '../checks/leadership.ts';
+import { bounce } from '../checks/plans/hunt-actions.ts';
 import { actions, drawPlan } from '../checks/plans/steady-load.ts';
 import {
   expectReadIndex,
@@ -143,6 +149,43 @@ function electDespitePreVotes(cluster: RaftCluster): void {
   if (hasSteppedDown) workload.commit({ nodes: rest, withinMs: 5000 });
   cluster.clockRate(leader, 1);
   cluster.heal();
+}
+
+/**
+ * Cuts off one of five nodes twice, each time with another follower. Their pre-votes are for the
+ * same term, and must not add up to a majority.
+ */
+function partitionOverlappingMinorities(cluster: RaftCluster): void {
+  const workload = workloadOf(cluster);
+  const firstCommit = workload.commit();
+  const follower = firstFollowerOf(cluster, firstCommit.leader);
+  for (const peer of without(cluster.nodes, firstCommit.leader, follower).slice(0, 2)) {
+    cluster.partition([follower, peer], without(cluster.nodes, follower, peer));
+    cluster.run(1200);
+    cluster.heal();
+    workload.commit();
+  }
+  expectStillLeader(
+    cluster,
+    firstCommit,
+    `${follower} was cut off twice, each time with one other follower`,
+  );
+}
+
+/** Restarts a node that is cut off. It stays cut off, as without a disk it has lost its log. */
+function expectPreVoteAfterBoot(cluster: RaftCluster, node: NodeId): void {
+  const workload = workloadOf(cluster);
+  const term = workload.termOf(node);
+  cluster.isolate(node);
+  cluster.run(50); // Lets the messages in flight arrive before the restart.
+  bounce(cluster, { node });
+  expectCampaigns(cluster, [node]);
+  cluster.expect(workload.termOf(node) <= term, {
+    ruleId: 'hopeless-term',
+    rule: 'A node that could not win does not raise the term (pre-vote, thesis §9.6)',
+    evidence: `${node} was restarted in term ${term}, has heard nobody since, and is in term ${workload.termOf(node)}`,
+    lookAt: 'does the first election timeout after a boot begin with a pre-vote, too?',
+  });
 }
 
 export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
@@ -375,6 +418,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       });
       cluster.filter(undefined);
       workload.commit({ nodes: [n2, n3] });
+      expectPreVoteAfterBoot(cluster, n3);
     },
   },
   {
@@ -514,6 +558,8 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
             expectStillLeader(cluster, firstCommit, `then this was all: ${faultText}`);
         },
       });
+      if (cluster.nodes.length === 5 && usesPreVote(cluster))
+        partitionOverlappingMinorities(cluster);
       expectReadServed(cluster);
     },
   },
