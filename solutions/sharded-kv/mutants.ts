@@ -1614,4 +1614,68 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'dump-omits-frozen-shards',
+    bug: 'dump lists only the shards that are served, which hides the copies that await deletion.',
+    killedBy: 'C10',
+    edit: [
+      {
+        file: 'server.ts',
+        find: '[...frozen, ...this.#shards.values()]',
+        replace: '[...this.#shards.values()]',
+      },
+    ],
+  },
+  {
+    name: 'empty-value-drops-history',
+    bug: 'A write of the empty string deletes the key with all its versions, and leaves no tombstone.',
+    killedBy: 'E1',
+    edit: [
+      {
+        file: 'shard.ts',
+        find: 'this.#keys.set(key, versions);',
+        replace: `if (value === '') this.#keys.delete(key);
+    else this.#keys.set(key, versions);`,
+      },
+    ],
+  },
+  {
+    name: 'get-rejects-on-skew',
+    bug: 'A get rejects when clocks are too far apart, as a snapshot does.',
+    killedBy: 'E6',
+    edit: [
+      {
+        file: 'client.ts',
+        find: "this.#request({ kind: 'get', key })",
+        replace: "this.#request({ kind: 'get', key }, SKEWS_MAX)",
+      },
+    ],
+  },
+  {
+    name: 'skew-retried-at-once',
+    bug: 'A client takes each refusal for clock skew for a late message, and retries without a pause.',
+    killedBy: 'E6',
+    edit: [
+      {
+        file: 'client.ts',
+        find: 'const missedLeader = ',
+        replace: `if (reply?.error === 'clock-skew') continue;
+        const missedLeader = `,
+      },
+    ],
+  },
+  {
+    name: 'transaction-swallows-skew',
+    bug: 'A transaction whose read is refused begins again, so it never tells its caller of a wrong clock.',
+    killedBy: 'F12',
+    edit: [
+      {
+        file: 'client.ts',
+        find: 'const { at, values, versions } = await this.#readNow(keys);',
+        replace: `const read = await this.#readNow(keys).catch(() => undefined);
+      if (read === undefined) continue;
+      const { at, values, versions } = read;`,
+      },
+    ],
+  },
 ]);

@@ -6,14 +6,19 @@ import { observedState } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
 import { shardWorkload } from './workload.ts';
 
-/** Followers may lag, so one replica with the value is enough. Nobody may write meanwhile. */
+/**
+ * Followers may lag, so one replica with the value is enough. Nobody may write meanwhile.
+ * `oldOwner` is for a shard that has not been handed over yet.
+ */
 export function expectDumped(
   cluster: Cluster<ShardedKvContract>,
   key: string,
   value: string,
+  oldOwner?: GroupId,
 ): void {
   const observed = observedState(cluster);
-  const owner = observed.latestConfig.shards[shardIn(observed.latestConfig, key)] as GroupId;
+  const { latestConfig } = observed;
+  const owner = oldOwner ?? (latestConfig.shards[shardIn(latestConfig, key)] as GroupId);
   const replicas = observed.nodesOf(owner).filter((node) => cluster.isUp(node));
   if (replicas.some((node) => cluster.invoke(node, 'dump')?.[key] === value)) return;
   const leader = shardWorkload(cluster).leader(owner);
@@ -21,7 +26,7 @@ export function expectDumped(
   cluster.fail({
     kind: 'contract',
     ruleId: 'wrong-dump',
-    rule: 'dump() returns each key that a replica holds, with its latest value (contract, ShardServer)',
+    rule: 'dump() returns each key that a replica holds, served or not, with its latest value (contract, ShardServer)',
     evidence: `a get of ${key} gave "${value}", and the dump of ${leader} has ${dumpedValue} there`,
     lookAt: 'which shards does dump list, and which version of each key?',
   });

@@ -21,6 +21,26 @@ const CLOCK_AHEAD_MS = SAFE_OFFSET_RATIO * MAX_OFFSET_MS;
 
 export const get = (key: string): Step => ({ kind: 'get', key });
 
+/** Unlike a plain write, a transaction does not wait until its client's clock is right again. */
+export function transactWithWrongClock(cluster: Cluster<ShardedKvContract>): void {
+  const { c1 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  const offsetMs = 4 * MAX_OFFSET_MS;
+  cluster.jumpClock(c1, -offsetMs);
+  txns.tolerateRejection(c1);
+  txns.transact(c1, [txns.append(keyIn(cluster, 0, 'skew'))]);
+  const hasEnded = cluster.runUntil(() => !txns.isBusy(c1), ANSWER_WITHIN_MS);
+  cluster.expect(hasEnded, {
+    kind: 'liveness',
+    ruleId: 'transaction-hangs',
+    rule: 'A transaction rejects when clocks are further apart than MAX_OFFSET_MS (contract, TransactionalKv)',
+    evidence: `the clock of ${c1} is ${offsetMs} ms behind, and its transaction has not ended in ${ANSWER_WITHIN_MS} ms`,
+    lookAt:
+      'after which refusals does a transaction begin again, and which must its caller hear of?',
+  });
+  cluster.jumpClock(c1, offsetMs);
+}
+
 /** Gives shard 0 to `p` and shard 8 to `q`, and waits until all earlier work has finished. */
 export function assignTestShards(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);

@@ -4,6 +4,7 @@ import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectNoFlood } from '../checks/costs.ts';
+import { expectDumped } from '../checks/dump.ts';
 import {
   actions,
   healAllFaults,
@@ -356,11 +357,13 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       joinAndPopulate(cluster);
       cutBetween(cluster, nodesOf(cluster, 'p'), nodesOf(cluster, 'q'));
       const shard = cluster.draw.pick(shardsOwnedBy(cluster, 'p'));
+      const key = keyIn(cluster, shard);
+      const { value = '' } = workload.callAndWait(cluster.ids.c1, { kind: 'get', key });
       workload.move(shard, 'q');
       runUntilConfig(cluster, 'q');
       // Until p has the configuration, it may answer a client that has an older one.
       runUntilConfig(cluster, 'p');
-      workload.invoke(c2, { kind: 'get', key: keyIn(cluster, shard) });
+      workload.invoke(c2, { kind: 'get', key });
       expectNoFlood(cluster, [c2], `shard ${shard} was on its way`);
       cluster.expect(workload.isBusy(c2), {
         kind: 'safety',
@@ -368,6 +371,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         rule: 'Nobody answers for a shard between its owners (handout, Part C)',
         evidence: `p and q are cut off from each other, shard ${shard} is on its way from p to q, and the get of ${c2} was answered; ${observedState(cluster).describe()}`,
       });
+      expectDumped(cluster, key, value, 'p');
       cluster.heal();
       workload.runFinalChecks();
     },

@@ -3,6 +3,7 @@
 import { type Cluster, clientsOf, type NodeId, planned, type Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
+import { expectNoFlood } from '../checks/costs.ts';
 import { expectWorksWithoutControllers } from '../checks/independence.ts';
 import {
   actions,
@@ -28,6 +29,7 @@ import {
   fourKeys,
   type KeyOperation,
   keyIn,
+  keyOperation,
   shardWorkload,
 } from '../checks/workload.ts';
 import {
@@ -159,6 +161,37 @@ function redeliverRefusedRead(cluster: Cluster<ShardedKvContract>, key: string):
   workload.expectLinearizable();
 }
 
+/** A put or a cas that empties a key adds a version, so the one before can still be read. */
+function readEmptiedKeys(cluster: Cluster<ShardedKvContract>): void {
+  const { c1, c2 } = cluster.ids;
+  const store = timestampWorkload(cluster);
+  for (const kind of ['put', 'cas'] as const) {
+    const key = keyIn(cluster, 0, kind);
+    const write = store.write(c1, key);
+    store.wait(c1);
+    shardWorkload(cluster).callAndWait(
+      c1,
+      keyOperation(kind, { key, from: write.value, value: '' }),
+    );
+    cluster.note(`a ${kind} has emptied ${key}, which is now read as it was before`);
+    store.snapshotAt(c2, write.at ?? 0, [key]);
+    store.wait(c2);
+  }
+}
+
+/** Plain operations may wait while their clients' clocks are behind, but neither reject nor flood. */
+function waitOutSkew(cluster: Cluster<ShardedKvContract>, key: string): void {
+  const { c1, c3 } = cluster.ids;
+  const workload = shardWorkload(cluster);
+  const offsetMs = 4 * MAX_OFFSET_MS;
+  for (const client of [c1, c3]) cluster.jumpClock(client, -offsetMs);
+  workload.invoke(c1, { kind: 'get', key });
+  workload.append(c3, key);
+  expectNoFlood(cluster, [c1, c3], `its clock was ${offsetMs} ms behind`);
+  for (const client of [c1, c3]) cluster.jumpClock(client, offsetMs);
+  workload.settle();
+}
+
 export const timestamps: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'E1',
@@ -186,6 +219,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       for (const key of EDGE_CASE_STRINGS) store.writeAndWait(c1, key);
       store.snapshot(c2, EDGE_CASE_STRINGS);
       store.wait(c2);
+      readEmptiedKeys(cluster);
       expectWorksWithoutControllers(cluster, {
         name: `a snapshot of ${c2}`,
         start: (onComplete) => store.snapshot(c2, keys, onComplete),
@@ -389,6 +423,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       for (const timedKey of [keyP, keyQ]) store.writeAndWait(c2, timedKey);
       readAtFutureTimestamp(cluster, keys);
       if (target === 'client' && skewFactor > 0) redeliverRefusedRead(cluster, keyP);
+      if (target === 'client' && skewFactor < 0) waitOutSkew(cluster, `${keyP}5`);
       cluster.run(500);
       store.mayRefuse = false;
       for (const client of cluster.clients) store.writeAndWait(client, cluster.draw.pick(keys));

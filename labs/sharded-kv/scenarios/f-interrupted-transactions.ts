@@ -28,7 +28,12 @@ import { LONG_RUN, SWARM } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
 import { offsetGroupClocks, SAFE_OFFSET_RATIO } from '../checks/timestamp-steps.ts';
 import { runTransactionChecks } from '../checks/transaction-checks.ts';
-import { assignTestShards, commitAfterRead, get } from '../checks/transaction-steps.ts';
+import {
+  assignTestShards,
+  commitAfterRead,
+  get,
+  transactWithWrongClock,
+} from '../checks/transaction-steps.ts';
 import { transactionWorkload } from '../checks/transaction-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { fourKeys, shardWorkload } from '../checks/workload.ts';
@@ -85,6 +90,7 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
       );
       keys.push(...prepareAfterAbort(cluster, 2), ...appendAfterRejection(cluster, 3));
       keys.push(...prepareAfterOlderDecision(cluster, 4), ...abortBeforePrepare(cluster, 5));
+      transactWithWrongClock(cluster);
       runTransactionChecks(cluster, keys);
     },
   },
