@@ -1429,4 +1429,44 @@ const MAX_RECORD_BYTES = 128 * 1024;`,
       },
     ],
   },
+  {
+    name: 'async-reads-ignore-the-session',
+    bug: 'In mode async a replica answers a read at once, whatever version the client asks for.',
+    killedBy: 'D2',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: '#servingEpoch = 0;',
+        replace: `#servingEpoch = 0;
+  #isAsync = false;`,
+      },
+      {
+        file: 'replica.ts',
+        find: 'await this.#adoptView(view);',
+        replace: `this.#isAsync = view.mode === 'async';
+      await this.#adoptView(view);`,
+      },
+      {
+        file: 'replica.ts',
+        find: 'while (this.#applied < version) {',
+        replace: 'while (!this.#isAsync && this.#applied < version) {',
+      },
+    ],
+  },
+  {
+    name: 'put-retries-without-limit',
+    bug: 'A store retries a put until an fsync succeeds, so it does not answer while its disk fails.',
+    killedBy: 'A7',
+    edit: [
+      {
+        file: 'store.ts',
+        find: `    } catch {
+      return { ok: false, error: 'disk' };`,
+        replace: `    } catch (error) {
+      if ((error as { code: string }).code !== 'EIO') return { ok: false, error: 'disk' };
+      await new Promise((resolve) => setTimeout(resolve, 10));
+      return this.put(key, value);`,
+      },
+    ],
+  },
 ]);

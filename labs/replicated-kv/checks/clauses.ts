@@ -52,7 +52,7 @@ export const clauses: readonly SimulatedClause<ReplicatedKvContract>[] = [
   },
   {
     id: 'log-grows',
-    text: `With 10 short values, the files of a store or replica have at most ${DISK_BYTES_MAX / 1024} KiB, after any number of puts.`,
+    text: `With 10 short values, the files of a store or replica have at most ${DISK_BYTES_MAX / 1024} KiB, after any number of short puts.`,
   },
   {
     id: 'rot',

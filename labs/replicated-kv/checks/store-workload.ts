@@ -8,7 +8,7 @@ import { formatSeconds } from '../../kit/format.ts';
 import type { StoreGet, StorePut } from '../contract.ts';
 import { formatPair, keyOf, numberedKeys, toModelValue } from './keys.ts';
 
-/** A put or get on a store that is up, with a disk that works, ends within this time. */
+/** A put or get on a store that is up ends within this time. */
 export const ANSWER_WITHIN_MS = 1000;
 /** A store takes puts again this long after an fsync that failed once. */
 export const RETRY_AFTER_MS = 100;

@@ -8,7 +8,12 @@ import {
   SWARM_SEEDS_A,
 } from '../checks/seeds.ts';
 import { storeSwarm } from '../checks/store-swarm.ts';
-import { DISK_RECOVERY_MS, RETRY_AFTER_MS, storeWorkload } from '../checks/store-workload.ts';
+import {
+  ANSWER_WITHIN_MS,
+  DISK_RECOVERY_MS,
+  RETRY_AFTER_MS,
+  storeWorkload,
+} from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 
 /** The patterns of fsync failures: `[1, 3]` fails the first and the third fsync from now. */
@@ -91,6 +96,14 @@ export const diskFaultScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       }
       workload.powerCycle(s1);
       workload.readAndCheckKeys(s1, 3);
+      // A store must answer in time even if no retry succeeds.
+      cluster.note(`every fsync of ${s1} fails, for longer than a put may take`);
+      workload.failAllFsyncs(s1, 2 * ANSWER_WITHIN_MS);
+      workload.put(s1, 'k2');
+      workload.readAndCheckKeys(s1, 3);
+      workload.repairDisk(s1);
+      cluster.run(DISK_RECOVERY_MS);
+      workload.expectPut(s1, 'when the disk worked again');
     },
   },
   {

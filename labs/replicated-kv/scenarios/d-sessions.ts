@@ -114,7 +114,10 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     lookAt: 'which answers tell a client how far the others are?',
     run(cluster) {
       const { c1, c2, c3, n2, n3 } = cluster.ids;
-      const { sessions, workload } = startSessions(cluster);
+      // Without a failover, sessions keep their guarantees in mode async, too.
+      const mode = cluster.seed % 3 === 0 ? 'async' : 'quorum';
+      cluster.note(`the mode is ${mode}`);
+      const { sessions, workload } = startSessions(cluster, mode);
       sessions.expectRead(c2, workload.expectPut(c1, 'k1', 'all is well'), n3, 'all is well');
       cutFromPrimary(cluster, n3);
       const put = workload.expectPut(c1, 'k1', `only ${n3} is behind`);
