@@ -1148,4 +1148,92 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'snapshot-skipped-at-a-no-op',
+    bug: 'A snapshot is due at every 50th index, and is skipped if the entry there is a no-op.',
+    killedBy: 'C1',
+    edit: [
+      {
+        file: 'server.ts',
+        find: 'index - this.#snapshotIndex >= SNAPSHOT_EVERY',
+        replace: 'command !== null && index % SNAPSHOT_EVERY === 0',
+      },
+    ],
+  },
+  {
+    name: 'restored-values-have-a-prototype',
+    bug: 'The values begin in an object without a prototype, but restore replaces it by a plain one.',
+    killedBy: 'C2',
+    edit: [
+      {
+        file: 'server.ts',
+        find: '#data = new Map<string, string>();',
+        replace: '#data: Record<string, string> = Object.create(null);',
+      },
+      { file: 'server.ts', find: 'value: this.#data.get(key)', replace: 'value: this.#data[key]' },
+      {
+        file: 'server.ts',
+        find: 'const value = this.#data.get(key)',
+        replace: 'const value = this.#data[key]',
+      },
+      {
+        file: 'server.ts',
+        find: 'this.#data.set(key, operation.value);',
+        replace: 'this.#data[key] = operation.value;',
+      },
+      {
+        file: 'server.ts',
+        find: 'this.#data.set(key, value + operation.value);',
+        replace: 'this.#data[key] = value + operation.value;',
+      },
+      {
+        file: 'server.ts',
+        find: 'this.#data.set(key, operation.to);',
+        replace: 'this.#data[key] = operation.to;',
+      },
+      {
+        file: 'server.ts',
+        find: 'data: [...this.#data]',
+        replace: 'data: Object.entries(this.#data)',
+      },
+      {
+        file: 'server.ts',
+        find: '[...this.#data].filter',
+        replace: 'Object.entries(this.#data).filter',
+      },
+      {
+        file: 'server.ts',
+        find: 'new Map(snapshot.data)',
+        replace: 'Object.fromEntries(snapshot.data)',
+      },
+    ],
+  },
+  {
+    name: 'cas-reports-a-change',
+    bug: 'A cas answers whether the value has changed, which is wrong if it writes the value that it expects.',
+    killedBy: 'A8',
+    edit: [
+      {
+        file: 'server.ts',
+        find: 'return { done: true };',
+        replace: 'return { done: value !== operation.to };',
+      },
+    ],
+  },
+  {
+    name: 'empty-append-deletes-the-key',
+    bug: 'Any write of an empty value deletes its key, even an append.',
+    killedBy: 'A8',
+    edit: [
+      {
+        file: 'server.ts',
+        find: 'switch (operation.kind) {',
+        replace: `if ('value' in operation && operation.value === '') {
+      this.#data.delete(key);
+      return {};
+    }
+    switch (operation.kind) {`,
+      },
+    ],
+  },
 ]);

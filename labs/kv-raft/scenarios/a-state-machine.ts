@@ -276,7 +276,11 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       }
       const key = x;
       expect({ kind: 'put', key, value: '1.0' }, {});
+      expect({ kind: 'append', key, value: '' }, {});
+      expect({ kind: 'get', key }, { value: '1.0' });
       expect({ kind: 'cas', key, from: '1', to: '2' }, { done: false });
+      expect({ kind: 'cas', key, from: '1.0', to: '1.0' }, { done: true });
+      expect({ kind: 'cas', key, from: '2', to: '2' }, { done: false });
       expect({ kind: 'cas', key, from: '', to: '2' }, { done: false });
       expect({ kind: 'put', key, value: '' }, {});
       expect({ kind: 'get', key }, { value: '' });

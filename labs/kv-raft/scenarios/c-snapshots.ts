@@ -165,7 +165,12 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     run(cluster) {
       const workload = kvWorkload(cluster);
       workload.awaitLeader();
-      growLog(cluster, 330);
+      growLog(cluster, 10);
+      // The no-op of the next leader gets the index at which a snapshot is due.
+      const fillCount = SNAPSHOT_EVERY - 1 - workload.highestApplied;
+      growLog(cluster, fillCount);
+      reboot(cluster, workload.awaitLeader());
+      growLog(cluster, 320 - fillCount);
       // The entries of repeated requests count as well.
       cluster.filter((message) => (isRequest(message) ? { duplicateAfterMs: 1 } : undefined));
       growLog(cluster, 70);
@@ -193,6 +198,8 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       growLog(cluster, SNAPSHOT_EVERY + cluster.draw.int(0, SNAPSHOT_EVERY));
       powerFailure(cluster);
       for (const key of workload.keys) workload.callAndWait(c2, { kind: 'get', key });
+      // This key is not in the snapshot, but an object from `JSON.parse` inherits it.
+      workload.appendAndWait(c1, 'valueOf');
       runFinalChecks(cluster);
     },
   },
