@@ -1003,4 +1003,47 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'old-copies-refused',
+    bug: 'A copy older than a tombstone gets is refused even if it has values, so an empty disk never gets old keys back.',
+    killedBy: 'D2',
+    edit: [
+      {
+        file: 'local-store.ts',
+        find: 'const merged = merge(own, copy);',
+        replace: `if (own === EMPTY && Date.now() - copy.putAtMs > TOMBSTONE_TTL_MS) return;
+const merged = merge(own, copy);`,
+      },
+    ],
+  },
+  {
+    name: 'hint-keeps-first-deadline',
+    bug: 'A put that is merged into an old hint expires with that hint.',
+    killedBy: 'C4',
+    edit: [
+      {
+        file: 'local-store.ts',
+        find: 'return this.#copies.set(key, copy);',
+        replace: `const hintedAtMs = this.#copies.get(key)?.hintedAtMs ?? copy.putAtMs;
+return this.#copies.set(key, this.owns(key) ? copy : { ...copy, hintedAtMs });`,
+      },
+      {
+        file: 'local-store.ts',
+        find: 'const ageMs = nowMs - putAtMs;',
+        replace: 'const ageMs = nowMs - (this.copyOf(key).hintedAtMs ?? putAtMs);',
+      },
+    ],
+  },
+  {
+    name: 'only-owners-repair',
+    bug: 'A get repairs nothing if the called node is no owner.',
+    killedBy: 'C1',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: 'if (!this.#store.ownersOf(key).includes(node)) return;',
+        replace: 'if (!this.#store.owns(key) || !this.#store.ownersOf(key).includes(node)) return;',
+      },
+    ],
+  },
 ]);

@@ -77,26 +77,29 @@ interface RepairedOwners {
   readonly responders: readonly NodeId[];
   /** Gets that show values which these owners had before. */
   readonly earlierGets: readonly Get[];
+  /** How many of these owners the get did not need, and so may stay behind. @default 0 */
+  readonly staleMax?: number;
 }
 
 /** Waits for the read repair of a get. A copy may be ahead of the get, but not behind it. */
 export function expectRepaired(
   cluster: LeaderlessCluster,
   get: Get,
-  { responders, earlierGets }: RepairedOwners,
+  { responders, earlierGets, staleMax = 0 }: RepairedOwners,
 ): void {
   cluster.run(PROPAGATION_MS);
   const history = workloadOf(cluster).historyOf(get.key);
   const replacedValues = earlierGets
     .flatMap(({ values }) => values)
     .filter((v) => !get.values.includes(v));
+  let staleCount = 0;
   for (const replicaGet of readReplicas(cluster, get.key, responders)) {
     const missingValue = get.values.find(
       (value) => !history.isReturnedOrReplaced(value, replicaGet),
     );
     const staleValue = replacedValues.find((value) => replicaGet.values.includes(value));
     const value = missingValue ?? staleValue;
-    if (value === undefined) continue;
+    if (value === undefined || ++staleCount <= staleMax) continue;
     cluster.fail({
       kind: 'liveness',
       ruleId: 'not-repaired',

@@ -8,6 +8,7 @@ import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { expectShortContext } from '../checks/contexts.ts';
 import type { Put } from '../checks/history.ts';
 import { randomScenario } from '../checks/nemesis.ts';
+import { runOutage } from '../checks/outages.ts';
 import { SLOPPY_VISIBILITY_RULE } from '../checks/pairs.ts';
 import { newKey, newKeysOwnedBy } from '../checks/placement.ts';
 import {
@@ -109,6 +110,19 @@ function updateRepeatedlyOnOwners(cluster: LeaderlessCluster, workload: Workload
     }
 }
 
+/** Each owner has a value that the others lack, so whichever two answer need a repair. */
+function repairThroughStandIns(cluster: LeaderlessCluster, workload: Workload): void {
+  const { key, owners, fallbacks } = newKey(cluster);
+  for (const reader of fallbacks) {
+    cluster.partition();
+    for (const owner of owners) workload.put(owner, key, 'one');
+    cluster.run(1000);
+    cluster.heal();
+    const get = workload.get(reader, key, 'sloppy');
+    expectRepaired(cluster, get, { responders: owners, earlierGets: [], staleMax: 1 });
+  }
+}
+
 export const handoff: readonly Scenario<LeaderlessContract>[] = [
   {
     ...scenarioDefaults,
@@ -122,6 +136,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
         workload.update(node, first.key, 'sloppy');
         expectReplicated(cluster, first.key);
       }
+      repairThroughStandIns(cluster, workload);
       updateRepeatedlyOnOwners(cluster, workload);
       workload.areOwnersReachable = false;
       for (const reader of first.owners.slice(0, 2)) {
@@ -249,6 +264,16 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
         workload.update(fallbacks[0], key, 'sloppy');
         cluster.heal();
         expectHandedOff(cluster);
+      }
+      cluster.note(
+        `${owners[0]} is gone for good, so a put may meet a hint that is about to expire`,
+      );
+      cluster.crash(owners[0]);
+      for (let round = 0; round < 2; round++) {
+        runOutage(cluster, { kind: 'cut', nodes: owners }, () =>
+          workload.put(fallbacks[0], key, 'sloppy'),
+        );
+        expectHandedOff(cluster, { owners: 1 });
       }
     }),
   },

@@ -22,7 +22,7 @@ import { swarmFor } from '../checks/swarm.ts';
 import { HASH_BOUNDARY_KEYS, paddedTo, withSpecialChars } from '../checks/texts.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
 import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
-import { SETTLE_MS } from '../contract.ts';
+import { SETTLE_MS, TOMBSTONE_GC_MS } from '../contract.ts';
 
 const scenarioDefaults = { nodes: 5, points: 2 };
 
@@ -94,6 +94,8 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
       const { key, owners } = newKey(cluster);
       const [a] = owners;
       workload.populate(newKeys(cluster, 12));
+      // Values must be repaired even when they are older than any hint or tombstone gets.
+      cluster.run(TOMBSTONE_GC_MS);
       workload.update(a, key, 'all');
       workload.update(a, key, 'all');
       cluster.run(2000);
