@@ -591,4 +591,56 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'revived-only-first-hand',
+    bug: 'A member believes that a dead one is back only when it hears so from that member, so never across a cut link.',
+    killedBy: 'B5',
+    edit: [
+      {
+        file: 'member.ts',
+        find: 'this.#members.apply(updates);',
+        replace: 'this.#members.apply(this.#credible(updates, from));',
+      },
+      {
+        file: 'member.ts',
+        find: 'this.#members.apply(reply);',
+        replace: 'this.#members.apply(this.#credible(reply, member));',
+      },
+      {
+        file: 'member.ts',
+        find: '  inspect() {',
+        replace: `  #credible(updates: readonly Update[], from: NodeId): Update[] {
+    return updates.filter(({ of, state, incarnation }) => {
+      const known = this.#members.get(of);
+      if (of === from || known?.state !== 'dead' || GONE.includes(state)) return true;
+      if (incarnation <= known.incarnation) return true;
+      void this.#ping(of);
+      return false;
+    });
+  }
+
+  inspect() {`,
+      },
+    ],
+  },
+  {
+    name: 'join-timeout-too-short',
+    bug: 'Pings adapt to slow answers, but a join waits only half a second, so a slow newcomer never joins.',
+    killedBy: 'C6',
+    edit: [{ file: 'member.ts', find: 'const JOIN_MS = 1000;', replace: 'const JOIN_MS = 500;' }],
+  },
+  {
+    name: 'lone-member-pings-all',
+    bug: 'A member with nobody left alive pings all dead members in each period.',
+    killedBy: 'B8',
+    edit: [
+      {
+        file: 'member.ts',
+        find: 'if (period % PING_DEAD_EVERY === 0 && dead.length > 0)',
+        replace: `if (this.#members.inState('alive', 'suspect').length === 0)
+for (const member of dead) void this.#ping(member);
+else if (period % PING_DEAD_EVERY === 0 && dead.length > 0)`,
+      },
+    ],
+  },
 ]);

@@ -14,15 +14,19 @@ const SLOW_LATENCY = {
   tailChance: 0,
 };
 
-/** Slows down all links of a member, and counts how often it suspects others. They stay slow. */
-export function expectFewSuspicionsWhileSlow(cluster: MembershipCluster, node: NodeId): void {
-  const { views } = groupOf(cluster);
-  const latency = formatTimeLimit(SLOW_MEMBER.latencyMs);
+export function slowDownLinks(cluster: MembershipCluster, node: NodeId): void {
   for (const other of without(cluster.nodes, node)) {
     cluster.network(SLOW_LATENCY, { from: node, to: other });
     cluster.network(SLOW_LATENCY, { from: other, to: node });
   }
-  cluster.note(`each message from or to ${node} takes ${latency}`);
+  cluster.note(`each message from or to ${node} takes ${formatTimeLimit(SLOW_MEMBER.latencyMs)}`);
+}
+
+/** Slows down all links of a member, and counts how often it suspects others. They stay slow. */
+export function expectFewSuspicionsWhileSlow(cluster: MembershipCluster, node: NodeId): void {
+  const { views } = groupOf(cluster);
+  const latency = formatTimeLimit(SLOW_MEMBER.latencyMs);
+  slowDownLinks(cluster, node);
   const fromMs = cluster.nowMs;
   const countBefore = views.falseSuspicionCount(node);
   const countSuspicions = () => views.falseSuspicionCount(node) - countBefore;

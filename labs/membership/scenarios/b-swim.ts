@@ -4,13 +4,14 @@
  */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
+import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, groupOf } from '../checks/group.ts';
 import { LOSS_CHANCE, RATE_WINDOW_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { expectMessageRate, expectSteadyMessageRate } from '../checks/message-rate.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
-import { MESSAGES_MAX, TOLERATED_SILENCE_MS } from '../contract.ts';
+import { CONVERGE_PARTITIONED_MS, MESSAGES_MAX, TOLERATED_SILENCE_MS } from '../contract.ts';
 import { limitScenarios } from './b-limits.ts';
 
 export const swim: readonly Scenario<MembershipContract>[] = [
@@ -174,6 +175,10 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       // Half of the group crashes: much news at once, and many dead members afterwards.
       group.expectCrashDetected(...cluster.nodes.slice(16));
       expectSteadyMessageRate(cluster);
+      // The limit also holds for a member that reaches nobody, however many it has to look for.
+      for (const node of group.truth.running.slice(1)) cluster.crash(node);
+      cluster.run(CONVERGE_PARTITIONED_MS);
+      expectSteadyMessageRate(cluster);
     },
   },
   {
@@ -275,6 +280,10 @@ function runRestarts(cluster: MembershipCluster): void {
   cluster.run(TOLERATED_SILENCE_MS);
   cluster.restart(n4);
   group.expectAgreementAfter(8000);
+  // n6 can learn only from others that n4 is back.
+  group.expectCrashDetected(n4);
+  cutBetween(cluster, [n4], [n6]);
+  group.expectJoined(n4);
 }
 
 /**

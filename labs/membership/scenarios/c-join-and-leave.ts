@@ -7,7 +7,11 @@ import { actions, groupOf } from '../checks/group.ts';
 import { RATE_WINDOW_MS, WARM_UP_MS } from '../checks/limits.ts';
 import { chartMessageRates, expectMessageRate } from '../checks/message-rate.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
-import { expectFewSuspicionsWhileSlow, NORMAL_LATENCY } from '../checks/slow-member.ts';
+import {
+  expectFewSuspicionsWhileSlow,
+  NORMAL_LATENCY,
+  slowDownLinks,
+} from '../checks/slow-member.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { CONVERGE_MS, TOLERATED_SILENCE_MS } from '../contract.ts';
 import { limitScenarios } from './c-limits.ts';
@@ -150,18 +154,24 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     id: 'C6',
     title: 'a slow member does not suspect all others',
     points: 3,
-    nodes: 9,
+    nodes: { n: 9, j: 1 },
     seeds: SCRIPTED_SEEDS,
     lookAt: 'when nobody answers in time, who is slow?',
     run(cluster) {
-      const { n2, n4, n6 } = cluster.ids;
+      const { n2, n4, n6, j1 } = cluster.ids;
       const group = groupOf(cluster);
+      group.deferNewcomers();
       // n2 is slow from its boot on, and n6 after it has got used to quick answers.
       expectFewSuspicionsWhileSlow(cluster, n2);
       cluster.network(NORMAL_LATENCY);
       group.expectAgreementAfter(5000);
       expectFewSuspicionsWhileSlow(cluster, n6);
       group.expectCrashDetected(n4);
+      // A slow newcomer must be able to join.
+      cluster.network(NORMAL_LATENCY);
+      slowDownLinks(cluster, j1);
+      cluster.restart(j1);
+      group.expectAgreement();
     },
   },
   {
