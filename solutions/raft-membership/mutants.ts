@@ -611,4 +611,25 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'transfer-waits-for-backoff',
+    bug: 'The leader tries a silent follower only every 2 s, even when it is to hand over to that one.',
+    killedBy: 'E1',
+    edit: [
+      {
+        file: 'leader.ts',
+        find: '  heardMs: number;',
+        replace: `  heardMs: number;
+  sentMs?: number;`,
+      },
+      {
+        file: 'leader.ts',
+        find: '    progress.isWaiting = true;',
+        replace: `    const isSilent = performance.now() - progress.heardMs > RPC_OPTS.timeoutMs;
+    if (isSilent && performance.now() - (progress.sentMs ?? -Infinity) < 2000) return;
+    progress.sentMs = performance.now();
+    progress.isWaiting = true;`,
+      },
+    ],
+  },
 ]);
