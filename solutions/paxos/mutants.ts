@@ -937,4 +937,81 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'busy-leader-never-probes',
+    bug: 'Only an idle leader checks that it reaches the acceptors, so one that keeps getting commands never steps down.',
+    killedBy: 'C11',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: '  #nextSlot: Slot = 0;',
+        replace: `  #nextSlot: Slot = 0;
+  #proposedAtMs = -Infinity;`,
+      },
+      {
+        file: 'replica.ts',
+        find: '    void this.#choose(this.#nextSlot++, command);',
+        replace: `    this.#proposedAtMs = performance.now();
+    void this.#choose(this.#nextSlot++, command);`,
+      },
+      {
+        file: 'replica.ts',
+        find: '    return setInterval(() => (isConfirmed ? probe() : this.#follow(NO_BALLOT)), PROBE_MS);',
+        replace: `    return setInterval(() => {
+      if (performance.now() - this.#proposedAtMs < PROBE_MS) return;
+      if (isConfirmed) void probe();
+      else this.#follow(NO_BALLOT);
+    }, PROBE_MS);`,
+      },
+    ],
+  },
+  {
+    name: 'probes-begin-after-first-choice',
+    bug: 'A leader sends heartbeats at once, but watches its quorum only once its opening no-op is chosen.',
+    killedBy: 'C11',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: `    void probe();
+    return setInterval(() => (isConfirmed ? probe() : this.#follow(NO_BALLOT)), PROBE_MS);`,
+        replace: `    let isOpened = false;
+    void probe().then(() => {
+      isOpened = true;
+    });
+    return setInterval(() => isOpened && (isConfirmed ? probe() : this.#follow(NO_BALLOT)), PROBE_MS);`,
+      },
+    ],
+  },
+  {
+    name: 'new-leader-backs-up-slot-by-slot',
+    bug: 'A new leader assumes that the others have its log, and goes back one slot with each heartbeat.',
+    killedBy: 'C16',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: '  #nextSlot: Slot = 0;',
+        replace: `  #nextSlot: Slot = 0;
+  readonly #sendFrom = new Map<NodeId, Slot>();`,
+      },
+      {
+        file: 'replica.ts',
+        find: "    this.#role = 'leader';",
+        replace: `    this.#role = 'leader';
+    for (const other of this.#peerLengths.keys()) this.#sendFrom.set(other, this.#log.length);`,
+      },
+      {
+        file: 'replica.ts',
+        find: 'for (const [other, from] of this.#peerLengths) {',
+        replace: 'for (const [other, from] of this.#sendFrom) {',
+      },
+      {
+        file: 'replica.ts',
+        find: '      call.then((slots) => this.#peerLengths.set(other, slots), onTimeout);',
+        replace: `      call.then((slots) => {
+        this.#peerLengths.set(other, slots);
+        this.#sendFrom.set(other, Math.max(slots, from - 1));
+      }, onTimeout);`,
+      },
+    ],
+  },
 ]);

@@ -91,10 +91,16 @@ function replaceLeaderRepeatedly(cluster: PaxosCluster): void {
   }
 }
 
-/** The leader keeps no acceptor or a minority, and is idle or not. */
-const QUORUM_LOSSES = [0, 1].flatMap((keptCount) =>
-  [true, false].map((hasCommand) => ({ keptCount, hasCommand })),
-);
+/** The leader keeps no acceptor or a minority, and is busy, idle, or only just elected. */
+const QUORUM_LOSSES = [
+  ...[0, 1].flatMap((keptCount) =>
+    [true, false].map((hasCommand) => ({ keptCount, hasCommand, isNew: false })),
+  ),
+  ...[0, 1].map((keptCount) => ({ keptCount, hasCommand: false, isNew: true })),
+];
+
+/** What becomes of the leader before a replica that is far behind comes back. */
+const LEADER_FATES = ['stays', 'crashes', 'restarts'] as const;
 
 export const takeovers: readonly Scenario<PaxosContract>[] = [
   {
@@ -126,14 +132,22 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     seeds: seedsFor(QUORUM_LOSSES),
     lookAt: 'what does a heartbeat tell a follower about the acceptors?',
     run(cluster) {
-      const leader = awaitStableLeader(cluster);
+      const { keptCount, hasCommand, isNew } = pickBySeed(cluster, QUORUM_LOSSES);
+      const leader = isNew ? expectLeader(cluster) : awaitStableLeader(cluster);
       const connected = followersOf(cluster, leader);
-      const { keptCount, hasCommand } = pickBySeed(cluster, QUORUM_LOSSES);
       const { acceptors } = historyOf(cluster);
       cutBetween(cluster, [leader], acceptors.slice(keptCount));
       cutBetween(cluster, connected, acceptors.slice(0, keptCount));
-      if (hasCommand) propose(cluster, leader);
+      let isUnderLoad = hasCommand;
+      const keepProposing = () => {
+        if (!isUnderLoad) return;
+        propose(cluster, leader);
+        cluster.after(100, keepProposing);
+      };
+      if (isUnderLoad) cluster.note(`${leader} keeps getting commands`);
+      keepProposing();
       expectTakeover(cluster, { connected, withoutQuorum: [leader] });
+      isUnderLoad = false;
       commit(cluster, connected);
       cluster.heal();
       expectCaughtUp(cluster);
@@ -230,7 +244,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     title: 'a replica that has missed little or much catches up, as follower or as leader',
     points: 1,
     nodes: { a: 3, r: 2 },
-    seeds: { test: 2, grade: 8 },
+    seeds: seedsFor(LEADER_FATES),
     lookAt: 'how does a leader know what a replica lacks, also after that replica has restarted?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
@@ -248,8 +262,14 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
       cluster.crash(follower);
       for (const node of cluster.nodes) cluster.disk(node, { writeMs: 0, fsyncMs: 0 });
       const lastLeader = commitMany(cluster, BACKLOG_MAX);
-      if (pickBySeed(cluster, [false, true])) cluster.crash(lastLeader);
-      else cluster.run(LONGEST_FAULT_MS);
+      const fate = pickBySeed(cluster, LEADER_FATES);
+      if (fate === 'stays') cluster.run(LONGEST_FAULT_MS);
+      else cluster.crash(lastLeader);
+      if (fate === 'restarts') {
+        // It leads again with the whole log, and does not know how much the follower has.
+        cluster.restart(lastLeader);
+        expectCaughtUp(cluster);
+      }
       cluster.restart(follower);
       expectCaughtUp(cluster);
     },
