@@ -687,4 +687,48 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'lease-timed-by-polls',
+    bug: 'A waiter adds up its pauses instead of reading a clock, so the time of its gets is not counted.',
+    killedBy: 'D7',
+    edit: [
+      { file: 'lease.ts', find: 'const POLL_MS = 40;', replace: 'const POLL_MS = 200;' },
+      { file: 'lease.ts', find: '    for (;;) {', replace: '    for (let polls = 0; ; polls++) {' },
+      {
+        file: 'lease.ts',
+        find: 'const nowMs = performance.now();',
+        replace: 'const nowMs = polls * POLL_MS;',
+      },
+      {
+        file: 'lease.ts',
+        find: 'sleep(POLL_MS * (0.5 + Math.random()))',
+        replace: 'sleep(POLL_MS)',
+      },
+    ],
+  },
+  {
+    name: 'holder-gives-up-early',
+    bug: 'As a safety margin, a holder takes its lease for lost after half of its length.',
+    killedBy: 'D7',
+    edit: [
+      {
+        file: 'lease.ts',
+        find: '  #beats = 0;',
+        replace: `  #beats = 0;
+  #writtenAtMs = 0;`,
+      },
+      {
+        file: 'lease.ts',
+        find: '    if (this.#heldLease === undefined) return false;',
+        replace: `    if (this.#heldLease === undefined) return false;
+    if (performance.now() - this.#writtenAtMs > this.#leaseMs / 2) return false;`,
+      },
+      {
+        file: 'lease.ts',
+        find: '    return isWritten;',
+        replace: `    this.#writtenAtMs = performance.now();
+    return isWritten;`,
+      },
+    ],
+  },
 ]);

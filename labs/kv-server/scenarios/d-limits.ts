@@ -23,6 +23,8 @@ import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
 import { leaseSwarm } from './h-swarm.ts';
 
 const LEASE_DURATIONS_MS = [1490, 6000, LEASE_MS_MAX];
+/** Too short to cause timeouts, but the round trips of a long wait add up to seconds. */
+const SLOW_MESSAGE_MS = 25;
 
 /** Long enough for a holder to renew in time despite a lost message. */
 const LONG_LEASE_MS = 8000;
@@ -69,17 +71,20 @@ function handOverLease(cluster: KvServerCluster): void {
   else takeOverAfterEarlyRenewal(cluster, lastHolder, c1);
 }
 
-/** A renewal restarts the full lease duration, however soon it follows the previous one. */
+/** A renewal restarts the full lease duration, however late or soon it follows the last one. */
 function takeOverAfterEarlyRenewal(cluster: KvServerCluster, holder: NodeId, waiter: NodeId): void {
   const workload = leaseWorkload(cluster);
   cluster.restart(waiter);
   workload.acquire(waiter);
-  for (let renewal = 0; renewal < 2; renewal++) {
-    cluster.run(workload.leaseMs / 8);
+  for (const pauseInLeases of [3 / 4, 1 / 8]) {
+    cluster.run(pauseInLeases * workload.leaseMs);
     workload.renewAndExpect(holder, true);
   }
   cluster.note(`${holder} has renewed twice in quick succession, and falls silent`);
-  workload.expectHolder(waiter);
+  cluster.filter(() => SLOW_MESSAGE_MS);
+  cluster.note(`each message takes ${SLOW_MESSAGE_MS} ms`);
+  // The takeover itself may take a few of these round trips.
+  workload.expectHolder(waiter, workload.leaseMs + TAKEOVER_GRACE_MS + 20 * SLOW_MESSAGE_MS);
 }
 
 /** A client that has waited for minutes must notice a silent holder as soon as any other. */
