@@ -971,4 +971,80 @@ class Mutex implements MutexLike {`,
       },
     ],
   },
+  {
+    name: 'snapshot-trusts-its-timer',
+    bug: 'Each wait is one sleep with a fixed margin, which a fast timer uses up when a snapshot is far ahead.',
+    killedBy: 'D8',
+    edit: [
+      {
+        file: 'store.ts',
+        find: 'while (!this.#isPast(at)) await sleep(Math.max(1, at - this.#pastMs));',
+        replace: `if (this.#isPast(at)) return;
+await sleep(at - this.#time.now().earliestMs + 2);
+this.#pastMs = Math.max(this.#pastMs, at + 1e-3);`,
+      },
+    ],
+  },
+  {
+    name: 'arrival-carries-too-early',
+    bug: 'An arrival has its own overflow check, which takes the next millisecond although the highest logical part is free.',
+    killedBy: 'C7',
+    edit: [
+      {
+        file: 'hlc.ts',
+        find: 'return this.#next(compareHlc(sent, this.#last) > 0 ? sent : this.#last);',
+        replace: `const { wallMs, logical } = this.#next(compareHlc(sent, this.#last) > 0 ? sent : this.#last);
+if (logical >= LOGICAL_MAX) this.#last = { wallMs: wallMs + 1, logical: 0 };
+return this.#last;`,
+      },
+    ],
+  },
+  {
+    name: 'sequence-restarts-with-each-reading',
+    bug: 'Commits at one clock reading get a sequence number, which restarts at any other reading, so a clock that is set back repeats a timestamp.',
+    killedBy: 'D8',
+    edit: [
+      {
+        file: 'store.ts',
+        find: '#lastAt = 0;',
+        replace: `#lastReading = 0;
+#sequence = 0;`,
+      },
+      {
+        file: 'store.ts',
+        find: 'const at = Math.max(this.#time.now().latestMs, this.#lastAt + 1);',
+        replace: `const { latestMs } = this.#time.now();
+this.#sequence = latestMs === this.#lastReading ? this.#sequence + 1 : 0;
+const at = latestMs + this.#sequence / 256;`,
+      },
+      { file: 'store.ts', find: 'this.#lastAt = at;', replace: 'this.#lastReading = latestMs;' },
+      {
+        file: 'store.ts',
+        find: 'versions.push({ value, at });',
+        replace: `versions.push({ value, at });
+versions.sort((a, b) => a.at - b.at);`,
+      },
+    ],
+  },
+  {
+    name: 'delivery-waits-for-a-lull',
+    bug: 'Each arrival puts off the next delivery, so that a burst is delivered as one batch.',
+    killedBy: 'B5',
+    edit: [
+      {
+        file: 'broadcast.ts',
+        find: 'link.onMessage((message, from) => {',
+        replace: `let timer: ReturnType<typeof setTimeout> | undefined;
+link.onMessage((message, from) => {`,
+      },
+      {
+        file: 'broadcast.ts',
+        find: `      this.#deliverWaiting();
+    });`,
+        replace: `clearTimeout(timer);
+timer = setTimeout(() => this.#deliverWaiting(), 30);
+});`,
+      },
+    ],
+  },
 ]);

@@ -176,6 +176,8 @@ const ARRIVALS: readonly Arrival[] = [
     stampCombinations([0], [LOGICAL_MAX - 1, 2 * LOGICAL_MAX + 1]),
     stampCombinations([1], [0]),
   ),
+  // The arrival itself gets the highest logical part.
+  { sent: { aheadMs: 0, count: LOGICAL_MAX - 1 } },
 ];
 const ARRIVAL_SEEDS = 9;
 

@@ -250,4 +250,10 @@ function runIndependentMessages(cluster: ClocksCluster): void {
   const reason = `its sender, ${n2}, had received "${answer}" from ${n4}, but not delivered it`;
   broadcasts.expectDeliveredWithin(secondIndependentText, cluster.nodes, DELIVERY_MS, reason);
   broadcasts.expectAllDelivered(BROADCAST_AFTER_FAULTS_MS);
+  // Nor does a message wait for those that follow it.
+  broadcasts.broadcast(n2, 'no. 1');
+  for (let i = 1; i <= DELIVERY_MS / 5; i++)
+    cluster.after(5 * i, () => broadcasts.broadcast(n2, `no. ${i + 1}`));
+  const streamReason = `${n3} had delivered all before it, and ${n2} went on broadcasting every 5 ms`;
+  broadcasts.expectDeliveredWithin('no. 1', [n3], DELIVERY_MS, streamReason);
 }

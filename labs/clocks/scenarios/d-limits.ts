@@ -121,12 +121,15 @@ function readOldVersions(cluster: ClocksCluster, node: NodeId): void {
   store.readAtAndJustBefore(node, keyOn(node), sample);
 }
 
-/** A snapshot read at a timestamp one minute in the future must not block other calls. */
+/** A snapshot one minute ahead must not block other calls, nor end early on a fast timer. */
 function readAtFutureTimestamp(cluster: ClocksCluster, node: NodeId): void {
   const store = storeWorkload(cluster);
   store.setClockRate(node, CLOCK_RATES.fast);
-  store.readAt(node, keyOn(node), (store.now(node)?.latestMs ?? 0) + LONGEST_WAIT_MS);
-  for (const ms of [0, LONGEST_WAIT_MS / 2, LONGEST_WAIT_MS - 30, LONGEST_WAIT_MS - 15])
+  store.synchronise(node, 4, 4);
+  const snapshotAt = (store.now(node)?.latestMs ?? 0) + LONGEST_WAIT_MS;
+  store.readAt(node, keyOn(node), snapshotAt, () => store.commitOnSlowestClock(cluster.ids.t2));
+  // By then `latestMs` has gained 24 ms, so the third commit is just inside the snapshot.
+  for (const ms of [0, LONGEST_WAIT_MS / 2, LONGEST_WAIT_MS - 27, LONGEST_WAIT_MS - 15])
     cluster.after(ms, () =>
       store.commit(node, keyOn(node), (at) => store.readAt(node, keyOn(node), at)),
     );
@@ -142,11 +145,22 @@ function commitWithWideInterval(cluster: ClocksCluster, node: NodeId): void {
   store.expectCallsComplete(LONGEST_WAIT_MS, 'its timestamp is long past');
 }
 
+/** The clock is set forward and back, so the first and the third commit see the same interval. */
+function repeatClockReading(cluster: ClocksCluster, node: NodeId): void {
+  const store = storeWorkload(cluster);
+  for (const offsetMs of [0, 20, 0]) {
+    store.synchronise(node, offsetMs, 20);
+    store.commit(node, keyOn(node));
+  }
+  store.drainCalls();
+}
+
 const EDGE_CASES = [
   commitEdgeCaseStrings,
   readOldVersions,
   readAtFutureTimestamp,
   commitWithWideInterval,
+  repeatClockReading,
 ];
 
 const expectCommits = (cluster: ClocksCluster) =>
