@@ -816,4 +816,82 @@ export class`,
     replace:
       '[...this.#claims].sort((a, b) => a.toLowerCase().localeCompare(b.toLowerCase())).reverse()',
   }),
+  {
+    name: 'gc-waits-for-past-incarnations',
+    bug: 'A tombstone is dropped when every life in the version vector has acknowledged it, which a life that is over never does.',
+    killedBy: 'D4',
+    edit: [
+      {
+        file: 'shared.ts',
+        find: '{ readonly state: State<string> };',
+        replace:
+          '{ readonly state: State<string>; readonly tombstones: readonly Change<string>[] };',
+      },
+      {
+        file: 'shared.ts',
+        find: 'ask(args: { readonly seen: VersionVector })',
+        replace: 'ask(args: { readonly seen: VersionVector; readonly caller: string })',
+      },
+      {
+        file: 'shared.ts',
+        find: '#compacted: VersionVector = {};',
+        replace: `#compacted: VersionVector = {};
+#tombstones: Change<string>[] = [];
+readonly #acks = new Map<string, VersionVector>();`,
+      },
+      {
+        file: 'shared.ts',
+        find: '({ seen }) => ({ news: this.#missingIn(seen), life, seen: this.#dots.seen })',
+        replace: `({ seen, caller }) => {
+this.#acknowledge(caller, seen);
+return { news: this.#missingIn(seen), life, seen: this.#dots.seen };
+}`,
+      },
+      {
+        file: 'shared.ts',
+        find: "'ask', { seen: this.#dots.seen }",
+        replace: "'ask', { seen: this.#dots.seen, caller: this.#dots.life }",
+      },
+      {
+        file: 'shared.ts',
+        find: 'this.#merge(reply.news);',
+        replace: `this.#merge(reply.news);
+this.#acknowledge(reply.life, reply.seen);`,
+      },
+      {
+        file: 'shared.ts',
+        find: '#logDelta(change: Change<string>): void {',
+        replace: `#acknowledge(life: string, seen: VersionVector): void {
+this.#acks.set(life, seen);
+const others = Object.keys(this.#dots.seen).filter((other) => other !== this.#dots.life);
+this.#tombstones = this.#tombstones.filter((dot) => others.some((other) => !hasSeen(this.#acks.get(other) ?? {}, dot)));
+}
+#logDelta(change: Change<string>): void {
+if (change.value === undefined) this.#tombstones.push(change);`,
+      },
+      {
+        file: 'shared.ts',
+        find: '{ state: this.#dots.state() }',
+        replace: '{ state: this.#dots.state(), tombstones: this.#tombstones }',
+      },
+    ],
+  },
+  {
+    name: 'log-keyed-by-text',
+    bug: 'The log is a plain object with the operations as keys, which lists those that look like numbers first.',
+    killedBy: 'B2',
+    edit: [
+      {
+        file: 'gossip.ts',
+        find: '#log: Operation[] = [];',
+        replace: '#log: Record<string, Operation> = {};',
+      },
+      { file: 'gossip.ts', find: 'this.#log.filter(', replace: 'Object.values(this.#log).filter(' },
+      {
+        file: 'gossip.ts',
+        find: 'this.#log.push(operation);',
+        replace: 'this.#log[text] = operation;',
+      },
+    ],
+  },
 ]);

@@ -7,6 +7,7 @@ import { type Actions, type NodeId, randomName } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { DEGRADED_MS, PROPAGATION_MS } from '../contract.ts';
+import { quoteIfNeeded } from '../feedback/format.ts';
 import { describeGroup, runningNodes } from './groups.ts';
 import type { CrdtCluster } from './types.ts';
 
@@ -44,6 +45,13 @@ export class GossipChecker {
     const cluster = this.#cluster;
     if (!cluster.isUp(node) || cluster.isPaused(node)) return undefined;
     const operation = randomName(cluster, `operation${this.#publications.size + 1}`) + suffix;
+    this.publishText(node, operation);
+    return operation;
+  }
+
+  /** Publishes a string that nobody has published yet, on a running node. */
+  publishText(node: NodeId, operation: string): void {
+    const cluster = this.#cluster;
     const dependencies = this.#deliveredSincePublish.get(node) ?? [];
     this.#publications.set(operation, { node, atMs: cluster.nowMs, dependencies });
     this.#deliveredSincePublish.set(node, []);
@@ -53,10 +61,9 @@ export class GossipChecker {
       kind: 'contract',
       ruleId: 'not-here',
       rule: 'A node delivers its own operation before publish returns (contract, GossipLike.publish)',
-      evidence: `${node} published ${operation} at ${formatSeconds(cluster.nowMs)}, and has not delivered it`,
+      evidence: `${node} published ${quoteIfNeeded(operation)} at ${formatSeconds(cluster.nowMs)}, and has not delivered it`,
       lookAt: 'does your own node get what it publishes, and when?',
     });
-    return operation;
   }
 
   hasDelivered(node: NodeId, operation: string): boolean {
@@ -70,7 +77,8 @@ export class GossipChecker {
   #checkDelivery(node: NodeId, operation: string): void {
     const delivered = this.#delivered.get(node) ?? new Set();
     const publication = this.#publications.get(operation);
-    const summary = () => `${node} delivers ${operation} at ${formatSeconds(this.#cluster.nowMs)}`;
+    const summary = () =>
+      `${node} delivers ${quoteIfNeeded(operation)} at ${formatSeconds(this.#cluster.nowMs)}`;
     if (publication === undefined) {
       this.#cluster.fail({
         kind: 'safety',
@@ -98,7 +106,7 @@ export class GossipChecker {
         kind: 'safety',
         ruleId: 'too-early',
         rule: 'An operation is delivered after all that its publisher had delivered (contract, GossipLike)',
-        evidence: `${summary()}, without ${missingDependency}; ${publishedText()}, after ${missingDependency}`,
+        evidence: `${summary()}, without ${quoteIfNeeded(missingDependency)}; ${publishedText()}, after ${quoteIfNeeded(missingDependency)}`,
         lookAt: 'what does a node know of the operations that a new one depends on?',
         about: { nodes: [node, publication.node], keys: [operation, missingDependency] },
       });
@@ -178,7 +186,7 @@ export class GossipChecker {
     const holders = group.filter((each) => this.hasDelivered(each, operation));
     return {
       kind: 'liveness',
-      evidence: `${node} has ${count} of ${operations.length} operations at ${formatSeconds(cluster.nowMs)}, and ${describeGroup(cluster, group)} could reach each other since ${formatSeconds(fromMs)}; it lacks ${operation}, which ${publisher} published at ${formatSeconds(atMs)} and ${holders.length} of ${group.length} nodes have${cluster.describeSilence(node)}`,
+      evidence: `${node} has ${count} of ${operations.length} operations at ${formatSeconds(cluster.nowMs)}, and ${describeGroup(cluster, group)} could reach each other since ${formatSeconds(fromMs)}; it lacks ${quoteIfNeeded(operation)}, which ${publisher} published at ${formatSeconds(atMs)} and ${holders.length} of ${group.length} nodes have${cluster.describeSilence(node)}`,
       picture: recentCallsOf(cluster, node),
     } as const;
   }

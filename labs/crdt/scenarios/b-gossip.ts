@@ -13,7 +13,7 @@ import {
   type Workload,
 } from '../checks/restarts.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
-import { LONG_OFFLINE_MS, reboot } from '../checks/steps.ts';
+import { EDGE_CASE_STRINGS, LONG_OFFLINE_MS, reboot } from '../checks/steps.ts';
 import { gossipSwarm } from '../checks/swarms.ts';
 import { TrafficMeter } from '../checks/traffic-meter.ts';
 import type { CrdtContract } from '../checks/types.ts';
@@ -69,6 +69,10 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         cluster.runUntil(() => others.some(hasDelivered), PROPAGATION_MS);
         publisher = others.find(hasDelivered) ?? publisher;
       }
+      checker.expectAllDelivered();
+      // Neither the delivery nor the order of operations depends on what they say.
+      cluster.network({ tailChance: 0 });
+      for (const text of EDGE_CASE_STRINGS) checker.publishText(publisher, text);
       checker.expectAllDelivered();
     },
   },

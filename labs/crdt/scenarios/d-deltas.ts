@@ -136,6 +136,11 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       cluster.absent(j1);
       for (let round = 0; round < 4; round++) {
         changeRange(cluster, 200 * round, 200 * (round + 1));
+        if (round === 0) {
+          // A past incarnation acknowledges nothing, so garbage collection must not wait for it.
+          reboot(cluster, cluster.ids.s1);
+          replicas.expectConvergence();
+        }
         changeRange(cluster, 200 * round, 200 * (round + 1), 'remove');
       }
       changeRange(cluster, 1000, 1010);
