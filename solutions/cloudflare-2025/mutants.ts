@@ -428,4 +428,17 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'unhealthy-baseline-excuses-the-file',
+    bug: 'A file is blamed only if the edges without it do well. So while bots are new, any file goes everywhere.',
+    killedBy: 'F8',
+    edit: [
+      {
+        file: 'rollout.ts',
+        find: 'await this.#areHealthy(canaries)',
+        replace:
+          '(await this.#areHealthy(canaries)) || !(await this.#areHealthy(edges.slice(CANARIES)))',
+      },
+    ],
+  },
 ]);

@@ -156,6 +156,18 @@ export function distinguishesBadFiles(cluster: EdgeCluster): void {
     withRareFeatures(FEATURES_MAX, RARE_WEIGHT),
   );
   runChecked(cluster, OBSERVE_AFTER_MS);
+  survivesBadFilesWhileBotsAreNew(cluster);
+}
+
+/** The file in use lets every bot pass, which is no reason to accept one that blocks people. */
+function survivesBadFilesWhileBotsAreNew(cluster: EdgeCluster): void {
+  const network = networkOf(cluster);
+  network.replaceBots();
+  beginBadFiles(cluster, 'weights that are three times too large');
+  cluster.after(2 * FILE_EVERY_MS, () =>
+    network.setFeatureTransform('the database is right again', undefined),
+  );
+  runWhileBotsAreNew(cluster);
 }
 
 /** Every kind of bad file arrives while edges are down, which runs up any failure counter. */
