@@ -368,4 +368,49 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'relies-on-sites-in-hold-down',
+    bug: 'A site returns only after six good rounds, but the others count on it from the first, and withdraw.',
+    killedBy: 'F2',
+    edit: [
+      {
+        file: 'advertise.ts',
+        find: 'readonly #site: SiteHandle;',
+        replace: `readonly #site: SiteHandle;
+#goodRounds = 0;`,
+      },
+      {
+        file: 'advertise.ts',
+        find: 'if (this.#site.reached > 0) {',
+        replace: `if (this.#site.reached === 0) this.#goodRounds = 0;
+if (this.#site.reached > 0) {`,
+      },
+      {
+        file: 'advertise.ts',
+        find: 'this.#failedRounds = 0;',
+        replace: `this.#failedRounds = 0;
+if (++this.#goodRounds < 6) return;`,
+      },
+    ],
+  },
+  {
+    name: 'stopped-peers-never-rejoin',
+    bug: 'A site that is silent while others answer is taken for down, and is not asked again after it has started.',
+    killedBy: 'F9',
+    edit: [
+      {
+        file: 'advertise.ts',
+        find: 'readonly #site: SiteHandle;',
+        replace: `readonly #site: SiteHandle;
+#alive: readonly string[] | undefined;`,
+      },
+      {
+        file: 'advertise.ts',
+        find: 'const answers = await Promise.all(this.#site.others.map((other) => this.#site.getView(other)));',
+        replace: `const asked = this.#alive ?? this.#site.others;
+    const answers = await Promise.all(asked.map((other) => this.#site.getView(other)));
+    if (answers.some(Boolean)) this.#alive = asked.filter((_, i) => answers[i] !== undefined);`,
+      },
+    ],
+  },
 ]);

@@ -52,6 +52,16 @@ export function survivesGradualCut(cluster: BackboneCluster): void {
     runChecked(cluster, backbone, STEP_MS);
   }
   runChecked(cluster, backbone, 2 * SETTLED_MS);
+  cutEachHalf(cluster, backbone);
+}
+
+/** One half is cut off just as the other is reconnected, and must stay until that one is found. */
+function cutEachHalf(cluster: BackboneCluster, backbone: Backbone): void {
+  const { sites } = backbone;
+  for (const half of [sites.slice(0, sites.length / 2), sites.slice(sites.length / 2)]) {
+    backbone.cutOffOnly(half);
+    runChecked(cluster, backbone, SETTLED_MS);
+  }
 }
 
 /**
@@ -133,6 +143,9 @@ export function peersChange(cluster: BackboneCluster): void {
   backbone.stop(majority);
   runChecked(cluster, backbone, SETTLED_MS);
   cutAndCheck(cluster, backbone, minority);
+  cluster.markChart(`${majority.length} sites start again`);
+  backbone.start(majority);
+  runChecked(cluster, backbone, SETTLE_AND_CHECK_MS);
 }
 
 /** Finds a penalty or a backoff that grows with each cut, and never decays. */
