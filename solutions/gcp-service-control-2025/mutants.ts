@@ -528,4 +528,54 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'backoff-outlives-the-start',
+    bug: 'Each refusal doubles the pause. It is reset with the count of failures, and not when the task is let in.',
+    killedBy: 'F6',
+    edit: [
+      {
+        file: 'start.ts',
+        find: 'readonly #region: Region;',
+        replace: `readonly #region: Region;
+#pauseMs = 1000;`,
+      },
+      {
+        file: 'start.ts',
+        find: 'for (;;) {',
+        replace: `if (_attempt.failures === 0) this.#pauseMs = 1000;
+for (;;) {`,
+      },
+      {
+        file: 'start.ts',
+        find: 'Math.random() * RETRY_MAX_MS',
+        replace: '(0.5 + Math.random()) * this.#pauseMs',
+      },
+      {
+        file: 'start.ts',
+        find: 'if (await this.#region.mayStart()) return;',
+        replace: `if (await this.#region.mayStart()) return;
+this.#pauseMs = Math.min(32_000, 2 * this.#pauseMs);`,
+      },
+    ],
+  },
+  {
+    name: 'one-timer-for-all-changes',
+    bug: 'A change waits ten seconds for a correction, and a change of any other policy cancels it, too.',
+    killedBy: 'F9',
+    edit: [
+      { file: 'check.ts', find: 'this.update(policy);', replace: 'this.#apply(policy);' },
+      {
+        file: 'check.ts',
+        find: 'update({ name, quota }: Policy): void {',
+        replace: `#timer: ReturnType<typeof setTimeout> | undefined;
+
+  update(policy: Policy): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#apply(policy), 10_000);
+  }
+
+  #apply({ name, quota }: Policy): void {`,
+      },
+    ],
+  },
 ]);

@@ -5,7 +5,7 @@
 import type { Cluster } from 'faultlab';
 import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { DEFAULT_REGION } from '../checks/envelope.ts';
-import { writePolicy } from '../checks/episodes.ts';
+import { PROBED_WITHIN_MS, writePolicy } from '../checks/episodes.ts';
 import { monitoredRegion } from '../checks/quota-decisions.ts';
 import { crashOneTask, expectRecovery, RECOVERY_MS } from '../checks/recovery.ts';
 import { BLANK_ROW } from '../checks/region.ts';
@@ -100,4 +100,14 @@ export function singleCrash(cluster: RegionCluster): void {
   }
   region.restart(region.tasks);
   expectRecovery(cluster, RECOVERY_MS.allTasks);
+  crashStragglers(cluster);
+}
+
+/** The last tasks to return have backed off the most. Once all serve, each crashes alone. */
+function crashStragglers(cluster: RegionCluster): void {
+  const region = monitoredRegion(cluster);
+  const stragglers = region.tasks.filter((task) => !region.isServing(task));
+  if (!cluster.runUntil(() => region.servingShare === 1, RECOVERY_MS.tenTasks)) return;
+  cluster.run(PROBED_WITHIN_MS);
+  for (const task of stragglers) crashOneTask(cluster, task);
 }

@@ -44,6 +44,10 @@ function quickCorrections(cluster: Cluster<ServiceControlContract>): void {
   correctPolicy(cluster, { row: 19, quota: 5000, to: 0, afterMs: 3000 });
   for (const finalQuota of [0, 5000, 5000, PROBES.within, QUOTA, 0])
     correctPolicy(cluster, { row: 19, quota: 'blank', to: finalQuota, afterMs: PROBED_WITHIN_MS });
+  // A write to another row is no correction: both must be followed.
+  monitoredRegion(cluster).setQuota(6, 0);
+  cluster.run(3000);
+  writePolicy(cluster, { row: 19, quota: QUOTA });
 }
 
 /** Most policies are blank at once, in the end all of them, and tasks start meanwhile. */
