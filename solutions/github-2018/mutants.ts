@@ -486,4 +486,43 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'lease-timed-by-replicas',
+    bug: 'The wait for the lease is counted from when the replicas last heard the primary, though the controller has renewed it since.',
+    killedBy: 'F6',
+    edit: [
+      {
+        file: 'failover.ts',
+        find: 'return Math.min(primary.silentMs, ...reachable',
+        replace: `if (primary.silentMs < REACHABLE_MS) return 0;
+return Math.min(...reachable`,
+      },
+    ],
+  },
+  {
+    name: 'lag-forbids-takeover',
+    bug: 'The other region takes over only with a replica that is nearly up to date.',
+    killedBy: 'F6',
+    edit: [
+      {
+        file: 'failover.ts',
+        find: 'neighbours.length > 0 ? neighbours : reachable;',
+        replace:
+          'neighbours.length > 0 ? neighbours : reachable.filter(({ position }) => position >= primary.position - 100);',
+      },
+    ],
+  },
+  {
+    name: 'caught-up-with-stale-position',
+    bug: "Any replica that has reached the primary's last known position counts as up to date, though the primary wrote on during a cut.",
+    killedBy: 'F10',
+    edit: [
+      {
+        file: 'failover.ts',
+        find: 'b.position - a.position',
+        replace:
+          'Math.max(0, primary.position - a.position) - Math.max(0, primary.position - b.position)',
+      },
+    ],
+  },
 ]);

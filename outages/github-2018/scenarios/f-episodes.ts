@@ -37,7 +37,7 @@ export const SEQUENCES: readonly (readonly Episode[])[] = [
     { ...DEFAULTS, fault: 'the primary dies' },
   ],
   [
-    { ...DEFAULTS, fault: 'the primary dies during a cut' },
+    { ...DEFAULTS, fault: 'the primary dies during a cut', hasLaggards: true },
     { ...DEFAULTS, fault: 'the East is cut off', cutS: 100 },
     { ...DEFAULTS, fault: 'the East is cut off', cutS: 300, lostOrder: 'rejoin' },
     { ...DEFAULTS, fault: 'the primary dies' },
@@ -82,6 +82,9 @@ export function runEpisode(cluster: RegionCluster, episode: Episode): void {
     case 'the primary dies during a cut':
       if (!isPrimaryInEast || neighbours.length === 0) return;
       regions.partitionEast(PARTITION_MS);
+      // Even the laggard gets past the position at which the controller last saw the primary.
+      if (episode.hasLaggards && neighbours.length > 1)
+        cluster.after(1000, () => regions.cutReplica(neighbours[0] as string));
       runCheckingSplitBrain(cluster, regions, LAG_MS);
       crashAndExpectFailover(cluster, regions, {
         unreachableMs: PARTITION_MS - LAG_MS,

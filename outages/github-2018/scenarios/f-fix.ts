@@ -25,6 +25,7 @@ import {
 import { cutController } from './f-episodes.ts';
 
 const WARM_UP_MS = 30_000;
+const WEST_LAG_MS = 90_000;
 
 /** The East is partitioned briefly, which must have no consequences. */
 export function survivesPartition(forMs: number) {
@@ -130,6 +131,11 @@ export function longPartition(cluster: RegionCluster): void {
   // A replica that falls behind during the cut can set aside only some of the East's writes.
   const hasLaggard = pickBySeed(cluster, [false, true]);
   if (hasLaggard) cluster.after(10_000, () => regions.cutReplica('e2'));
+  else {
+    // The West loses the primary long before the controller last renews its lease.
+    for (const name of regions.west) regions.cutReplica(name);
+    runCheckingSplitBrain(cluster, regions, WEST_LAG_MS);
+  }
   expectTakeover(cluster, regions);
   if (hasLaggard) {
     // It must not catch up before it is told to follow the new primary.
