@@ -606,4 +606,63 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'unlisted-charge-is-dropped',
+    bug: 'A charge that got no answer and is not in the list is left to the next usage, though it may still arrive.',
+    killedBy: 'F13',
+    edit: [
+      {
+        file: 'recharge.ts',
+        find: 'await this.#billing.charge(account, id);',
+        replace: `const charges = await this.#billing.charges(account);
+const last = charges.at(-1);
+if (last && (await this.#billing.add(account, RECHARGE, last.id)) >= THRESHOLD) return;
+const charge = await this.#billing.charge(account, account + '-' + charges.length).catch(async () => (await this.#billing.charges(account))[charges.length]?.id);
+if (charge === undefined) return;`,
+      },
+      { file: 'recharge.ts', find: `\`recharge-\${id}\``, replace: 'charge' },
+    ],
+  },
+  {
+    name: 'refused-credit-left-to-next-usage',
+    bug: 'A credit that a read-only store refuses is left to the next usage, which may never come.',
+    killedBy: 'F13',
+    edit: [
+      {
+        file: 'recharge.ts',
+        find: 'await this.#billing.charge(account, id);',
+        replace: `const charges = await this.#billing.charges(account);
+const last = charges.at(-1);
+if (last && (await this.#billing.add(account, RECHARGE, last.id)) >= THRESHOLD) return;
+const charge = await this.#billing.charge(account, account + '-' + charges.length);`,
+      },
+      {
+        file: 'recharge.ts',
+        find: `\`recharge-\${id}\`);`,
+        replace: `charge).catch((error) => {
+if (error.name !== 'ReadOnlyError') throw error;
+});`,
+      },
+    ],
+  },
+  {
+    name: 'credit-backoff-uncapped',
+    bug: 'A credit is tried until the store answers, with a pause that doubles without a limit.',
+    killedBy: 'F11',
+    edit: [
+      {
+        file: 'recharge.ts',
+        find: `await this.#billing.add(account, RECHARGE, \`recharge-\${id}\`);`,
+        replace: `for (let pauseMs = 100; ; pauseMs *= 2) {
+try {
+await this.#billing.add(account, RECHARGE, 'recharge-' + id);
+return;
+} catch (error) {
+if (error.name !== 'RpcError') throw error;
+await new Promise((resolve) => setTimeout(resolve, pauseMs));
+}
+}`,
+      },
+    ],
+  },
 ]);

@@ -268,6 +268,9 @@ export function recurringFaults(cluster: BillingCluster): void {
     dropOrDelayMessages,
   ])
     runFault(cluster, fault);
+  // The cut begins at a charge, so that it holds up a credit as well as deductions.
+  const { charges } = truth;
+  cluster.runUntil(() => truth.charges > charges, FAULT_MS);
   truth.cutStore(LONG_CUT_MS);
   cluster.run(LONG_CUT_MS);
   expectRecovery(cluster);
@@ -299,6 +302,17 @@ function dropLastChargeReply(cluster: BillingCluster, forMs: number): void {
   cluster.after(forMs, () => cluster.filter(undefined));
 }
 
+/** Ends usage at a request to charge, which arrives long after the worker has stopped waiting. */
+function delayLastCharge(cluster: BillingCluster, forMs: number): void {
+  cluster.markChart('requests to charge are late, and usage ends with one of them');
+  cluster.filter(({ kind, method }) => {
+    if (kind !== 'request' || method !== 'charge') return undefined;
+    groundTruthOf(cluster).stopUsage();
+    return DELAY_MAX_MS;
+  });
+  cluster.after(forMs - DELAY_MAX_MS, () => cluster.filter(undefined));
+}
+
 /** Leaves charges in doubt, and then loses the listings that would settle them. */
 function dropChargeRepliesThenListings(cluster: BillingCluster, forMs: number): void {
   dropAllChargeReplies(cluster, forMs / 2);
@@ -315,6 +329,15 @@ function dropCredits(cluster: BillingCluster, forMs: number): void {
     kind === 'request' && method === 'add' && body.amount > 0 ? 'drop' : undefined,
   );
   cluster.after(forMs, () => cluster.filter(undefined));
+}
+
+/** Ends usage at a charge, and restarts the store so that it refuses the credit. */
+function refuseLastCredit(cluster: BillingCluster, forMs: number): void {
+  const truth = groundTruthOf(cluster);
+  truth.onNextCharge = () => {
+    truth.stopUsage();
+    truth.misconfigureStore('nothing', false, forMs);
+  };
 }
 
 /** Ends usage at a charge, and crashes the workers before they can credit it. */
@@ -341,6 +364,8 @@ export const LAST_FAULTS = [
   { begin: dropLastChargeReply, forMs: 20_000 },
   { begin: dropChargeRepliesThenListings, forMs: 40_000 },
   { begin: crashAtLastCharge, forMs: 20_000 },
+  { begin: refuseLastCredit, forMs: 20_000 },
+  { begin: delayLastCharge, forMs: 20_000 + DELAY_MAX_MS },
 ];
 
 /** Usage ends with the fault, so no later usage makes up for a step that was left out. */
