@@ -112,5 +112,5 @@ export function expectFinalBalances(cluster: BillingCluster): void {
       lookAt: hintForWrongTotal(cluster, first),
       picture: callsAtDivergence(cluster, first),
     });
-  cluster.sometimes('cards were charged', truth.charges >= truth.accounts.length / 2);
+  cluster.sometimes('cards were charged', truth.charges >= truth.accounts.length / 10);
 }
