@@ -232,7 +232,9 @@ export class ReplicaWorkload {
       this.get(client, name, (result) => {
         lastResult = result;
         if (result.ok) return;
-        if (this.view?.epoch !== this.#acknowledgedEpoch) this.put(writer, 'nudge');
+        // In mode `async`, a deposed primary may have acknowledged the put.
+        if (this.mayHaveLostPuts || this.view?.epoch !== this.#acknowledgedEpoch)
+          this.put(writer, 'nudge');
         this.#cluster.after(20, retry);
       });
     retry();
