@@ -6,6 +6,7 @@ export default {
   'remembers nothing': {
     expectedPasses: {
       B8: 'part B asks for no memory: the others still have what the node that crashed has forgotten',
+      E8: 'its only restart is of a node that stays cut off, to see whether it pre-votes',
     },
   },
   'refuses everything': {
