@@ -111,7 +111,7 @@ function updateRepeatedlyOnOwners(cluster: LeaderlessCluster, workload: Workload
 }
 
 /** Each owner has a value that the others lack, so whichever two answer need a repair. */
-function repairThroughStandIns(cluster: LeaderlessCluster, workload: Workload): void {
+function repairThroughFallbacks(cluster: LeaderlessCluster, workload: Workload): void {
   const { key, owners, fallbacks } = newKey(cluster);
   for (const reader of fallbacks) {
     cluster.partition();
@@ -136,7 +136,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
         workload.update(node, first.key, 'sloppy');
         expectReplicated(cluster, first.key);
       }
-      repairThroughStandIns(cluster, workload);
+      repairThroughFallbacks(cluster, workload);
       updateRepeatedlyOnOwners(cluster, workload);
       workload.areOwnersReachable = false;
       for (const reader of first.owners.slice(0, 2)) {
