@@ -161,7 +161,10 @@ function redeliverRefusedRead(cluster: Cluster<ShardedKvContract>, key: string):
   workload.expectLinearizable();
 }
 
-/** A put or a cas that empties a key adds a version, so the one before can still be read. */
+/**
+ * A put or a cas that empties a key adds a version, so the one before can still be read.
+ * The plain history lacks the `putAt` that the cas expects: do not check it for linearizability.
+ */
 function readEmptiedKeys(cluster: Cluster<ShardedKvContract>): void {
   const { c1, c2 } = cluster.ids;
   const store = timestampWorkload(cluster);
