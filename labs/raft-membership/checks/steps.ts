@@ -2,6 +2,8 @@
 import type { NodeId } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import type { Configuration, Members } from '../contract.ts';
+import { PROGRESS_WITHIN_MS } from './limits.ts';
+import { observationsOf } from './observations.ts';
 import { operatorOf } from './operator.ts';
 import type { RaftCluster } from './types.ts';
 
@@ -62,4 +64,16 @@ export function awaitConfiguration(
     return state !== undefined && matches(state.configuration);
   };
   cluster.runUntil(() => nodes.every(hasMatchingConfiguration), 1000);
+}
+
+/**
+ * Lets any backoff towards a crashed server grow. It ends just after a retry is lost, so that no
+ * backoff passes by luck.
+ */
+export function prolongOutage(cluster: RaftCluster, node: NodeId, forMs: number): void {
+  const { lastSentToMs } = observationsOf(cluster);
+  cluster.run(forMs);
+  const sentMs = lastSentToMs.get(node);
+  cluster.runUntil(() => lastSentToMs.get(node) !== sentMs, PROGRESS_WITHIN_MS);
+  cluster.run(100);
 }

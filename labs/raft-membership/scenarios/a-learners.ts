@@ -2,8 +2,6 @@
 import type { Scenario } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { PROGRESS_WITHIN_MS } from '../checks/limits.ts';
-import { observationsOf } from '../checks/observations.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { expectStableLeader } from '../checks/stability.ts';
 import {
@@ -11,6 +9,7 @@ import {
   drawFollower,
   isolateGroup,
   PARTITION_MS,
+  prolongOutage,
   SCRIPTED_SEEDS,
   votersOnly,
 } from '../checks/steps.ts';
@@ -21,15 +20,10 @@ const LONG_OUTAGE_MS = 20_000;
 /** No quorum needs a learner, so only its return reveals that the leader has stopped retrying. */
 function restartLearnerAfterLongOutage(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
-  const { lastSentToMs } = observationsOf(cluster);
   const learner = cluster.draw.pick(operator.spares);
   cluster.crash(learner);
   operator.commit();
-  cluster.run(LONG_OUTAGE_MS);
-  // The outage ends just after a retry is lost, so that no backoff passes by luck.
-  const sentMs = lastSentToMs.get(learner);
-  cluster.runUntil(() => lastSentToMs.get(learner) !== sentMs, PROGRESS_WITHIN_MS);
-  cluster.run(100);
+  prolongOutage(cluster, learner, LONG_OUTAGE_MS);
   cluster.restart(learner);
   operator.commit();
 }

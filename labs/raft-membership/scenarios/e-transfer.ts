@@ -13,10 +13,15 @@ import {
 import { forceContestedElection } from '../checks/interruptions/faults.ts';
 import { runInterruptedChange } from '../checks/interruptions/run.ts';
 import { PROGRESS_WITHIN_MS } from '../checks/limits.ts';
-import { observationsOf } from '../checks/observations.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { expectLeaderStays, expectTransfer } from '../checks/stability.ts';
-import { addSparesAsLearners, drawFollower, SWARM_SEEDS, votersOnly } from '../checks/steps.ts';
+import {
+  addSparesAsLearners,
+  drawFollower,
+  prolongOutage,
+  SWARM_SEEDS,
+  votersOnly,
+} from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 
@@ -42,15 +47,6 @@ const ALL_FEATURES = { hasJointConsensus: true, hasSnapshots: true, hasTransfers
 const TRANSFER_SEQUENCES = [[1, 2], [1, 0], [1], [1, 0, 1], [1, 2, 0]];
 /** Chosen so that a reply arrives after the transfer is aborted, but before its RPC times out. */
 const REPLY_DELAYS_MS = [900, 1400];
-
-/** Lets any backoff towards a crashed server grow, and ends just after a retry is lost. */
-function prolongOutage(cluster: RaftCluster, node: NodeId): void {
-  const { lastSentToMs } = observationsOf(cluster);
-  cluster.run(PROGRESS_WITHIN_MS);
-  const sentMs = lastSentToMs.get(node);
-  cluster.runUntil(() => lastSentToMs.get(node) !== sentMs, PROGRESS_WITHIN_MS);
-  cluster.run(100);
-}
 
 /** The target has all committed entries, and a timeoutNow would overtake the one that it lacks. */
 function transferWithEntryInFlight(cluster: RaftCluster, delayMs = 40): void {
@@ -226,7 +222,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
           ? operator.commitMany(round === 2 ? MISSED_COMMANDS : 40)
           : operator.awaitLeader();
         if (targetState === 'behind a snapshot') operator.snapshot(leader);
-        if (targetState === 'behind' && round === 1) prolongOutage(cluster, to);
+        if (targetState === 'behind' && round === 1) prolongOutage(cluster, to, PROGRESS_WITHIN_MS);
         cluster.restart(to);
         let isUnderLoad = targetState === 'under load';
         const keepProposing = () => {
