@@ -89,8 +89,14 @@ function expectNotOvercharged(cluster: BillingCluster): void {
   });
 }
 
-/** Ends the workload, and checks that the store has every true balance. */
-export function expectFinalBalances(cluster: BillingCluster): void {
+/**
+ * Ends the workload, and checks that the store has every true balance. A run with fewer charges
+ * than `chargesPerAccountMin` proves too little.
+ */
+export function expectFinalBalances(
+  cluster: BillingCluster,
+  { chargesPerAccountMin = 0.5 } = {},
+): void {
   const truth = groundTruthOf(cluster);
   truth.stopUsage();
   cluster.run(SETTLE_MS);
@@ -112,5 +118,8 @@ export function expectFinalBalances(cluster: BillingCluster): void {
       lookAt: hintForWrongTotal(cluster, first),
       picture: callsAtDivergence(cluster, first),
     });
-  cluster.sometimes('cards were charged', truth.charges >= truth.accounts.length / 10);
+  cluster.sometimes(
+    'cards were charged',
+    truth.charges >= truth.accounts.length * chargesPerAccountMin,
+  );
 }

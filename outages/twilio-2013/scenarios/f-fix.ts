@@ -377,7 +377,7 @@ export function usageEndsInFault(cluster: BillingCluster): void {
   cluster.markChart('customers use nothing more');
   truth.stopUsage();
   expectRecovery(cluster);
-  expectFinalBalances(cluster);
+  expectFinalBalances(cluster, { chargesPerAccountMin: 0.1 });
 }
 
 function warmUp(cluster: BillingCluster, options?: WorkloadOptions): GroundTruth {
