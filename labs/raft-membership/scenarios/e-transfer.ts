@@ -1,5 +1,5 @@
 /** Part E: the transfer of leadership (§3.10). */
-import type { NodeId, Scenario } from 'faultlab';
+import type { Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import { isVoter } from '../checks/configurations.ts';
