@@ -1,7 +1,12 @@
 /** A correct controller must not be failed when a grader stall makes its lease expire. */
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ScenarioContext } from '../../grader/servers/harness/scenario/context.ts';
 import { InfrastructureError } from '../../grader/servers/wait.ts';
+import {
+  expectPrimary,
+  expectRejoined,
+  type FailoverFixture,
+} from '../../labs/postgres-failover/checks/failover.ts';
 import { StallDetector } from '../../labs/postgres-failover/checks/stalls.ts';
 
 /** Advances the clock by each of these gaps between two ticks. */
@@ -25,4 +30,24 @@ test('one long stall leaves the run undecided, however long ago', async () => {
   const assumption = detectorAfter([100, 2100, 100]).assumeNoStall();
   await expect(assumption).rejects.toThrow(InfrastructureError);
   await expect(assumption).rejects.toThrow('a stall of 2.000 s');
+});
+
+describe.each([
+  ['a takeover', (fixture: FailoverFixture) => expectPrimary(fixture, ['n2'], 'after a crash')],
+  ['a rejoin', expectRejoined],
+])('%s that is late', (_, check) => {
+  const missedDeadline = new Error('too late');
+  const fixtureAfter = (gapMs: number) =>
+    ({
+      ctx: { eventually: () => Promise.reject(missedDeadline) },
+      members: { leaseMs: 1500 },
+      workload: { nowMs: 0 },
+      stalls: detectorAfter([gapMs]),
+    }) as unknown as FailoverFixture;
+
+  test('fails on a steady machine', () =>
+    expect(check(fixtureAfter(100))).rejects.toBe(missedDeadline));
+
+  test('is undecided after a stall', () =>
+    expect(check(fixtureAfter(2100))).rejects.toThrow(InfrastructureError));
 });

@@ -66,6 +66,19 @@ async function runSteps(
   await steps(fixture);
 }
 
+type LivenessViolation = Omit<Violation, 'evidence'> & { evidence: () => Promise<string> };
+
+/** Checks a deadline of the contract, unless a stall may have expired the lease of a live primary. */
+function expectWithinLeases(
+  { ctx, members, stalls }: FailoverFixture,
+  condition: () => Promise<boolean>,
+  violation: LivenessViolation,
+  leases: number,
+): Promise<void> {
+  const withinMs = leases * members.leaseMs;
+  return stalls.excuseIfStalled(ctx.eventually(condition, violation, { withinMs }));
+}
+
 /** The writes that were invoked after `sinceMs` and acknowledged by one of these servers. */
 export function acksSince(
   { workload }: FailoverFixture,
@@ -90,7 +103,8 @@ export async function expectPrimary(
   const { leaseMs } = members;
   const sinceMs = workload.nowMs;
   const acks = () => acksSince(fixture, candidates, sinceMs);
-  await ctx.eventually(
+  await expectWithinLeases(
+    fixture,
     async () => acks().length >= 5,
     {
       ruleId: 'no-takeover',
@@ -102,7 +116,7 @@ export async function expectPrimary(
           ? `if ${candidates[0]} is a standby now, who took its lease, and after how long a silence? If not, for whom do its commits wait?`
           : 'if there is no primary, what does the election wait for? If there is one, for whom do its commits wait?',
     },
-    { withinMs: TAKEOVER_LEASES * leaseMs },
+    TAKEOVER_LEASES,
   );
   const [first] = acks();
   const elapsedMs = (first?.completedAtMs ?? 0) - sinceMs;
@@ -112,15 +126,9 @@ export async function expectPrimary(
   return ctx.node(first?.node ?? '');
 }
 
-/** Checks that n1 still acknowledges writes, unless a stall may have cost it its lease. */
-export async function expectNoTakeover(fixture: FailoverFixture, when: string): Promise<void> {
-  try {
-    await expectPrimary(fixture, ['n1'], when);
-  } catch (error) {
-    await fixture.stalls.assumeNoStall();
-    throw error;
-  }
-}
+/** Checks that n1 still acknowledges writes. */
+export const expectNoTakeover = (fixture: FailoverFixture, when: string) =>
+  expectPrimary(fixture, ['n1'], when);
 
 /**
  * The final checks of every scenario: all three servers end up with one history, none of them lacks
@@ -131,12 +139,11 @@ export async function expectConverged(fixture: FailoverFixture, lookAt: string):
   await expectRejoined(fixture);
   await workload.stop();
   expectOnePrimaryAtATime(fixture);
-  await ctx.eventually(
+  await expectWithinLeases(
+    fixture,
     async () => allCaughtUp(fixture, await currentPrimary(fixture)),
     rejoinViolation(fixture, 'hold the same'),
-    {
-      withinMs: REJOIN_LEASES * fixture.members.leaseMs,
-    },
+    REJOIN_LEASES,
   );
   for (const { name } of ctx.cluster.nodes) await ctx.expectNoLostWrites(workload, name, lookAt);
   const unknown = workload.with('unknown').length;
@@ -186,12 +193,7 @@ async function allFollowOnePrimary({ ctx }: FailoverFixture): Promise<boolean> {
   return true;
 }
 
-const rejoinViolation = (
-  { ctx }: FailoverFixture,
-  what: string,
-): Omit<Violation, 'evidence'> & {
-  evidence: () => Promise<string>;
-} => ({
+const rejoinViolation = ({ ctx }: FailoverFixture, what: string): LivenessViolation => ({
   ruleId: 'not-rejoined',
   rule: `Within ${REJOIN_LEASES} lease periods all servers follow one primary (handout, The contract)`,
   evidence: async () => `the three do not ${what}: ${await describeRoles(ctx)}`,
@@ -204,11 +206,11 @@ export async function expectRejoined(
   fixture: FailoverFixture,
   { unless }: { readonly unless?: () => boolean } = {},
 ): Promise<void> {
-  const { ctx, members } = fixture;
-  await ctx.eventually(
+  await expectWithinLeases(
+    fixture,
     async () => unless?.() || allFollowOnePrimary(fixture),
     rejoinViolation(fixture, 'all follow one primary'),
-    { withinMs: REJOIN_LEASES * members.leaseMs },
+    REJOIN_LEASES,
   );
 }
 
@@ -277,6 +279,7 @@ export async function expectNoAcks(
   const sinceMs = workload.nowMs;
   await observe();
   const lateAcks = acksSince(fixture, ['n1', 'n2', 'n3'], sinceMs);
+  if (lateAcks.length > 0) await fixture.stalls.assumeNoStall();
   ctx.expect(lateAcks.length === 0, {
     ruleId: 'acknowledged-alone',
     rule: 'Without a majority of the store nobody acknowledges (handout, The contract)',

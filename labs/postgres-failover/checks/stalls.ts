@@ -32,4 +32,14 @@ export class StallDetector {
       { withinMs: 0, seen: () => `a stall of ${seconds(this.#longestMs)}; try again` },
     );
   }
+
+  /** Awaits a check of a deadline. If it fails after a stall, the run is undecided instead. */
+  async excuseIfStalled(check: Promise<void>): Promise<void> {
+    try {
+      await check;
+    } catch (error) {
+      await this.assumeNoStall();
+      throw error;
+    }
+  }
 }
