@@ -223,6 +223,25 @@ test.skipIf(process.platform === 'win32')('a retry keeps the log of the failure'
   expect(readFileSync(join(scratch, 'flaky.log'), 'utf8')).toBe('fine\n');
 });
 
+test.skipIf(process.platform === 'win32').each([
+  ['is undecided', ['    ? A1  title'], 'passed'],
+  ['fails a scenario', ['    ? A1  title', '    ✗ B3  title'], 'failed'],
+  ['leaves a cluster', ['    ? A1  title', '✗ no cluster is left behind (c-1)'], 'failed'],
+  ['does not build', ['    runbook.ts: a syntax error'], 'failed'],
+])('an exclusive job is retried only without a verdict: it %s', async (_, lines, expected) => {
+  const command = `echo '✗ lab: the reference scores 55/100, 9 s\n${lines.join('\n')}'; exit 1`;
+  const options = { cwd: scratch, logFolder: scratch, limitMs: 60_000 };
+  const first = await executeJob(jobOf('job', 'exclusive', command), options);
+  const results = await retryServerJobs([first], {
+    remainingMs: () => 1,
+    run: async (job) => resultOf(job, 'passed'),
+  });
+  expect(results.map(({ status }) => status)).toEqual([expected]);
+  expect(summarize(results, []).lines.includes('Undecided, and passed on a retry: job')).toBe(
+    expected === 'passed',
+  );
+});
+
 describe('the summary', () => {
   test('names each failure and each suite that is still due, and ends with the count', () => {
     const results = [

@@ -31,6 +31,10 @@ function killGroup(pid: number): void {
   }
 }
 
+/** Reads the output of `npm run servers`, which lists scenarios below the score of a program. */
+const isOnlyUndecided = (output: string) =>
+  /^ +\? \w+ /m.test(output) && !/^ +✗|^✗(?!.* scores \d+\/\d+)/m.test(output);
+
 export async function executeJob(job: Job, options: ExecuteOptions): Promise<JobResult> {
   const { cwd, logFolder, limitMs } = options;
   mkdirSync(logFolder, { recursive: true });
@@ -67,6 +71,7 @@ export async function executeJob(job: Job, options: ExecuteOptions): Promise<Job
     status: hasMissedDeadline ? 'out of time' : failed ? 'failed' : 'passed',
     seconds: Math.round(durationMs / 1000),
     outputTail: (output || shortMessage).slice(-TAIL_CHARACTERS),
+    isUndecided: isOnlyUndecided(output),
     failedTests: [...new Set(output.match(/(?<=^ FAIL {2}).+/gm))],
   };
 }

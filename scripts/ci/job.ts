@@ -45,6 +45,8 @@ export interface JobResult {
   readonly outputTail: string;
   /** The tests that Vitest reported as failed. The end of the output may show only the last. */
   readonly failedTests?: readonly string[];
-  /** The job failed while others were running, and this is the result of its retry. */
+  /** Some scenario on servers was undecided, and none failed. The job still counts as failed. */
+  readonly isUndecided?: boolean;
+  /** The first run did not pass, and this is the result of the retry. */
   readonly wasRetried?: boolean;
 }

@@ -74,6 +74,8 @@ async function runJob(job: Job, limitMs: number): Promise<JobResult> {
   console.log(`${'started'.padEnd(20)}${job.name}`);
   const result = await executeJob(job, { cwd: ROOT, logFolder: LOG_FOLDER, limitMs });
   console.log(formatResult(result));
+  // The summary repeats this, but not after a retry that passes, nor if the run is cancelled.
+  if (result.status === 'failed') console.log(result.outputTail);
   if (result.status === 'passed') await recordSuitePass(result);
   return result;
 }

@@ -68,7 +68,8 @@ export async function runJobs(
 
 /**
  * Runs each `servers` job that failed once more, with nothing beside it: the load of the other jobs
- * may have made it miss a deadline. A failure stands unless that run passes.
+ * may have made it miss a deadline. An `exclusive` job is retried only if it was undecided. A
+ * failure stands unless the retry passes.
  */
 export async function retryServerJobs(
   results: readonly JobResult[],
@@ -76,8 +77,9 @@ export async function retryServerJobs(
 ): Promise<JobResult[]> {
   const finalResults: JobResult[] = [];
   for (const result of results) {
-    const { job, status } = result;
-    const shouldRetry = status === 'failed' && job.lane === 'servers' && remainingMs() > 0;
+    const { job, status, isUndecided } = result;
+    const isRetriable = job.lane === 'servers' || (job.lane === 'exclusive' && isUndecided);
+    const shouldRetry = status === 'failed' && isRetriable && remainingMs() > 0;
     const retry = shouldRetry ? await run(job, remainingMs()) : undefined;
     finalResults.push(
       retry && retry.status !== 'out of time' ? { ...retry, wasRetried: true } : result,

@@ -19,7 +19,11 @@ export function summarize(
     '',
     ...passed
       .filter(({ wasRetried }) => wasRetried)
-      .map(({ job }) => `Failed beside other jobs, and passed alone: ${job.name}`),
+      .map(({ job }) =>
+        job.lane === 'exclusive'
+          ? `Undecided, and passed on a retry: ${job.name}`
+          : `Failed beside other jobs, and passed alone: ${job.name}`,
+      ),
     ...formatDueSuites(unfinishedSuites),
     ...failed.flatMap(({ job, outputTail }) => ['', `== ${job.name} failed`, outputTail]),
     ...(failed.length > 0 ? ['', 'To repeat what failed:'] : []),
