@@ -31,9 +31,17 @@ function subfolder(name: string): string {
   return join(tempFolder(), name);
 }
 
-/** Runs a command with an npm cache of its own. */
+/** Runs a command with an npm cache of its own, which is too new to need revalidation. */
 const runIn = (cwd: string, file: string, args: readonly string[], exitCode = 0) =>
-  run(file, args, { cwd, exitCode, env: { npm_config_cache: join(tempFolder(), 'cache') } });
+  run(file, args, {
+    cwd,
+    exitCode,
+    env: {
+      npm_config_cache: join(tempFolder(), 'cache'),
+      npm_config_prefer_offline: 'true',
+      npm_config_audit: 'false',
+    },
+  });
 
 /** Changes when any file below the folder is written, created or removed. */
 function digestOf(folder: string): string {
@@ -110,7 +118,7 @@ describe('the package', LONG, () => {
 
     test('has the mutants without their sources', async () => {
       await lab('demo');
-      expect(await lab('check kv-server --seeds 1')).toMatch(/left out: \d+ of \d+ planted bugs/);
+      expect(await lab('check payments --seeds 1')).toMatch(/left out: \d+ of \d+ planted bugs/);
       expect(await lab('replay kv-server A1 --mutant early-renewal-skipped', 2)).toContain(
         'a clone of the repository',
       );
