@@ -10,7 +10,7 @@ import {
 import { StallDetector } from '../../labs/postgres-failover/checks/stalls.ts';
 
 /** Advances the clock by each of these gaps between two ticks. */
-function detectorAfter(gapsMs: readonly number[]): StallDetector {
+function detectorAfter(gapsMs: readonly number[], { sinceTickMs = 0 } = {}): StallDetector {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   onTestFinished(() => void vi.useRealTimers());
   const ctx = { nowMs: 0, atEnd() {}, assume: ScenarioContext.prototype.assume };
@@ -19,6 +19,7 @@ function detectorAfter(gapsMs: readonly number[]): StallDetector {
     ctx.nowMs += gapMs;
     vi.advanceTimersToNextTimer();
   }
+  ctx.nowMs += sinceTickMs;
   return detector;
 }
 
@@ -30,6 +31,11 @@ test('one long stall leaves the run undecided, however long ago', async () => {
   const assumption = detectorAfter([100, 2100, 100]).assumeNoStall();
   await expect(assumption).rejects.toThrow(InfrastructureError);
   await expect(assumption).rejects.toThrow('a stall of 2.000 s');
+});
+
+test('a stall counts before the next tick has seen it', async () => {
+  const detector = detectorAfter([100], { sinceTickMs: 2100 });
+  await expect(detector.assumeNoStall()).rejects.toThrow('a stall of 2.000 s');
 });
 
 describe.each([

@@ -12,20 +12,26 @@ export class StallDetector {
   readonly #ctx: Context;
   readonly #stallMsMax: number;
   #longestMs = 0;
+  #lastTickMs: number;
 
   constructor(ctx: Context, stallMsMax: number) {
     this.#ctx = ctx;
     this.#stallMsMax = stallMsMax;
-    let lastTickMs = ctx.nowMs;
-    const timer = setInterval(() => {
-      this.#longestMs = Math.max(this.#longestMs, ctx.nowMs - lastTickMs - TICK_MS);
-      lastTickMs = ctx.nowMs;
-    }, TICK_MS);
+    this.#lastTickMs = ctx.nowMs;
+    const timer = setInterval(() => this.#tick(), TICK_MS);
     ctx.atEnd(async () => clearInterval(timer));
+  }
+
+  #tick(): void {
+    const { nowMs } = this.#ctx;
+    this.#longestMs = Math.max(this.#longestMs, nowMs - this.#lastTickMs - TICK_MS);
+    this.#lastTickMs = nowMs;
   }
 
   /** Ends the run as undecided if the grader has stalled for longer than the limit. */
   assumeNoStall(): Promise<void> {
+    // After a stall, the timer of a deadline may fire before the next tick.
+    this.#tick();
     return this.#ctx.assume(
       'this computer to run steadily enough for a lease',
       async () => this.#longestMs <= this.#stallMsMax,
