@@ -1,0 +1,61 @@
+/**
+ * Grades the reference of a lab on servers while the grader and its servers are paused again and
+ * again, as a busy hypervisor pauses a virtual machine. Unlike load, that does not show in the load
+ * average. A scenario may end undecided (`?`); one that fails (`✗`) is a bug in the lab. The exit
+ * code is that of `npm run servers`, so it is 1 for both. Linux only.
+ *
+ *     npm run stalls -- --lab SLUG [--scenario ID,ID]
+ */
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { execa } from 'execa';
+import { processTreeOf } from '../../grader/servers/harness/machines/process-tree.ts';
+
+/** All are shorter than the stalls that the runner excuses in any lab. */
+const STALLS_MS = [200, 1400, 300, 900, 500, 1900];
+const BETWEEN_STALLS_MS = 1600;
+
+/** Returns whether it was running. A process that the scenario has paused must not be resumed. */
+function pause(pid: number): boolean {
+  try {
+    const isPaused = /^State:\s+T/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
+    return !isPaused && process.kill(pid, 'SIGSTOP');
+  } catch {
+    return false; // The process has exited.
+  }
+}
+
+function resume(pid: number): void {
+  try {
+    process.kill(pid, 'SIGCONT');
+  } catch {
+    // The process has been killed.
+  }
+}
+
+if (process.platform !== 'linux') {
+  console.error(`this needs Linux, and runs on ${process.platform}`);
+  process.exit(2);
+}
+
+const grading = execa({
+  env: { FAULTLAB_BACKEND: 'local' },
+  stdio: 'inherit',
+  reject: false,
+})`npm run --silent servers -- --only reference ${process.argv.slice(2)}`;
+
+let pausedPids: number[] = [];
+/** The grader goes on last, so that it cannot pause a server that is then resumed here. */
+function resumeAll(): void {
+  for (const pid of pausedPids.splice(0).reverse()) resume(pid);
+}
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
+process.on('exit', resumeAll);
+
+for (let i = 0; grading.pid !== undefined; i++) {
+  if (await Promise.race([grading, sleep(BETWEEN_STALLS_MS)])) break;
+  pausedPids = processTreeOf(grading.pid).filter(pause);
+  await sleep(STALLS_MS[i % STALLS_MS.length]);
+  resumeAll();
+}
+process.exitCode = (await grading).exitCode ?? 1;
