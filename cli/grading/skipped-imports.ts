@@ -29,15 +29,19 @@ export async function findSkippedImports(
   });
 }
 
-export function showSkippedImports(ui: Ui, warnings: readonly string[]): void {
+export function showSkippedImports(
+  ui: Ui,
+  warnings: readonly string[],
+  stream: 'out' | 'err',
+): void {
   if (warnings.length === 0) return;
-  ui.out(
+  ui[stream](
     '',
     ui.style.colours.yellow('! imported files that grading leaves out (a warning; the tests ran):'),
   );
   for (const warning of warnings) {
     const [first = '', ...rest] = wrap(warning, 76);
-    ui.out(`  ${first}`, ...rest.map((line) => `    ${line}`));
+    ui[stream](`  ${first}`, ...rest.map((line) => `    ${line}`));
   }
-  ui.out('  Update the imports too. As it is, this earns 0 points when it is handed in.');
+  ui[stream]('  Update the imports too. As it is, this earns 0 points when it is handed in.');
 }

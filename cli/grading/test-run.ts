@@ -71,8 +71,12 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
     if (output !== 'json' && options.only === undefined && report.verdict === 'passed')
       await showBenchmark(ui, request);
     showTypeErrors(ui, report, typeErrors ?? [], displayPath(options.submission));
-    if (output !== 'json' && isOwnWork && report.problems.length === 0)
-      showSkippedImports(ui, await findSkippedImports(lab, options));
+    if (isOwnWork && report.problems.length === 0)
+      showSkippedImports(
+        ui,
+        await findSkippedImports(lab, options),
+        output === 'json' ? 'err' : 'out',
+      );
     return report;
   } finally {
     typeCheck.abort();
