@@ -242,6 +242,15 @@ test.skipIf(process.platform === 'win32').each([
   );
 });
 
+test.skipIf(process.platform === 'win32')(
+  'a test that quotes an undecided scenario has failed',
+  async () => {
+    const job = jobOf('npm test', 'exclusive', 'echo "  ? A1  title"; exit 1');
+    const options = { cwd: scratch, logFolder: scratch, limitMs: 60_000 };
+    expect(await executeJob(job, options)).toMatchObject({ status: 'failed', isUndecided: false });
+  },
+);
+
 describe('the summary', () => {
   test('names each failure and each suite that is still due, and ends with the count', () => {
     const results = [

@@ -33,7 +33,7 @@ function killGroup(pid: number): void {
 
 /** Reads the output of `npm run servers`, which lists scenarios below the score of a program. */
 const isOnlyUndecided = (output: string) =>
-  /^ +\? \w+ /m.test(output) && !/^ +✗|^✗(?!.* scores \d+\/\d+)/m.test(output);
+  /^✗.* scores .*\n +\? /m.test(output) && !/^ +✗|^✗(?!.* scores \d+\/\d+)/m.test(output);
 
 export async function executeJob(job: Job, options: ExecuteOptions): Promise<JobResult> {
   const { cwd, logFolder, limitMs } = options;
