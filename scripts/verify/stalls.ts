@@ -9,9 +9,9 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import { processTreeOf } from '../../grader/servers/harness/machines/process-tree.ts';
+import { processTreeOf, signal } from '../../grader/servers/harness/machines/process-tree.ts';
 
-/** All are shorter than the stalls that the runner excuses in any lab. */
+/** All are below the runner's `STALL_MS`, beyond which no run fails. */
 const STALLS_MS = [200, 1400, 300, 900, 500, 1900];
 const BETWEEN_STALLS_MS = 1600;
 
@@ -22,14 +22,6 @@ function pause(pid: number): boolean {
     return !isPaused && process.kill(pid, 'SIGSTOP');
   } catch {
     return false; // The process has exited.
-  }
-}
-
-function resume(pid: number): void {
-  try {
-    process.kill(pid, 'SIGCONT');
-  } catch {
-    // The process has been killed.
   }
 }
 
@@ -47,9 +39,9 @@ const grading = execa({
 let pausedPids: number[] = [];
 /** The grader goes on last, so that it cannot pause a server that is then resumed here. */
 function resumeAll(): void {
-  for (const pid of pausedPids.splice(0).reverse()) resume(pid);
+  for (const pid of pausedPids.splice(0).reverse()) signal(pid, 'SIGCONT');
 }
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
+for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => process.exit(130));
 process.on('exit', resumeAll);
 
 for (let i = 0; grading.pid !== undefined; i++) {
