@@ -4,6 +4,7 @@ import type { TestOptions, TestOutcome } from '../../grader/app/backend.ts';
 import { grade } from '../../grader/grading/grade.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { isRunaway } from '../../grader/results/report.ts';
+import { findSkippedImports } from '../grading/skipped-imports.ts';
 import { describeStubs } from '../grading/stubs.ts';
 import { failuresIn, TYPE_CHECK_WAIT_MS } from '../grading/test-run.ts';
 import { awaitWithTimeout, typecheck } from '../grading/typecheck.ts';
@@ -49,6 +50,7 @@ export async function testSubmission(
     return {
       report,
       stubs,
+      skippedImports: await findSkippedImports(lab, submissionOptions),
       typeErrors: await awaitWithTimeout(pendingTypeErrors, TYPE_CHECK_WAIT_MS),
     };
   } finally {

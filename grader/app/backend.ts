@@ -70,6 +70,8 @@ export interface TestOutcome {
   readonly stubs?: { readonly scenario: string; readonly text: string } | undefined;
   /** Lines such as `raft.ts(3,7): error TS…`. They are warnings: the grader strips the types. */
   readonly typeErrors?: readonly string[] | undefined;
+  /** Imported files that the test read and `lab grade` would leave out, each with what to do. */
+  readonly skippedImports?: readonly string[];
 }
 
 export interface RunSelector {

@@ -152,8 +152,17 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
     await waitForText('40 / 100 points');
   });
 
+  test('an imported file that grading leaves out is named', async () => {
+    writeFileSync(join(root(), 'work', 'payments', 'my log.ts'), 'export const log = 1;');
+    save(`export * from './my log.ts';\n${solution}`);
+    await waitForText('Grading leaves out 1 imported file');
+    await waitForText(/^my log.ts: /);
+    await expectAccessibleLayout('Results');
+  });
+
   test('a solved lab has its points, and leads on', async () => {
     save(solution);
+    await page.getByText('Grading leaves out').waitFor({ state: 'detached' });
     await waitForText('All scenarios pass.');
     expect(readJson('.lab', 'state.json').labs.payments.best.lab).toBe(100);
     await link('A key-value server and a lock').click();

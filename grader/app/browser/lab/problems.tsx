@@ -1,4 +1,4 @@
-/** Shows a submission's build errors and type errors. */
+/** Shows a submission's build errors and warnings. */
 import type { BuildProblem } from '../../../results/report.ts';
 import { plural } from '../../../results/text.ts';
 import { TextWithSourceLinks } from './source-links.tsx';
@@ -27,5 +27,17 @@ export function TypeErrors({ errors }: { readonly errors: readonly string[] }) {
       <summary>{plural(errors.length, 'type error')}. The tests ran all the same.</summary>
       <pre>{errors.join('\n')}</pre>
     </details>
+  );
+}
+
+export function SkippedImports({ warnings }: { readonly warnings: readonly string[] }) {
+  return warnings.length === 0 ? null : (
+    <div class="notice warning problems" role="alert">
+      <strong>Grading leaves out {plural(warnings.length, 'imported file')}</strong>
+      {warnings.map((warning) => (
+        <p key={warning}>{warning}</p>
+      ))}
+      <p>Update the imports too. As it is, this earns 0 points when it is handed in.</p>
+    </div>
   );
 }

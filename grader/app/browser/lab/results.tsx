@@ -9,7 +9,7 @@ import { ErrorNotice, messageOf } from '../loading.tsx';
 import { ProgressBar, StatusIcon } from '../status-icons.tsx';
 import { nextStepOf } from '../steps.ts';
 import { Clusters } from './clusters.tsx';
-import { BuildProblems, TypeErrors } from './problems.tsx';
+import { BuildProblems, SkippedImports, TypeErrors } from './problems.tsx';
 import { Questions } from './questions.tsx';
 import { ScenarioList } from './scenario-list.tsx';
 import type { Activity, LabSession } from './session.ts';
@@ -68,6 +68,7 @@ export function Results({ lab, content, session, isConnected }: ResultsProps) {
         ) : (
           <TypeErrors errors={outcome?.typeErrors ?? []} />
         )}
+        <SkippedImports warnings={outcome?.skippedImports ?? []} />
         {isFinished && <CompletionNotice lab={lab} />}
         {questions && tab === 'Questions' ? (
           <Questions lab={lab} service={questions} session={session} />
