@@ -155,4 +155,44 @@ const FIRST_PAUSE_MS`,
       },
     ],
   },
+  {
+    name: 'recovers-only-recent-keys',
+    bug: 'After a restart, the bank fills its set of keys from the last 100 entries only.',
+    killedBy: 'A4',
+    edit: [
+      {
+        file: 'payments.ts',
+        find: 'export async function charge',
+        replace: `let seen;
+export async function charge`,
+      },
+      {
+        file: 'payments.ts',
+        find: 'if (ledger.entries.some(({ key }) => key === payment.key)) return;',
+        replace: `seen ??= new Set(ledger.entries.slice(-100).map(({ key }) => key));
+  if (seen.has(payment.key)) return;
+  seen.add(payment.key);`,
+      },
+    ],
+  },
+  {
+    name: 'retries-share-a-rate-limit',
+    bug: 'A shop makes two retries a second in all, so a backlog takes too long to drain.',
+    killedBy: 'A4',
+    edit: [
+      {
+        file: 'payments.ts',
+        find: 'export async function pay',
+        replace: `let nextRetryMs = 0;
+export async function pay`,
+      },
+      {
+        file: 'payments.ts',
+        find: 'if (!(error instanceof RpcError)) throw error;',
+        replace: `if (!(error instanceof RpcError)) throw error;
+      nextRetryMs = Math.max(nextRetryMs, Date.now()) + 500;
+      await new Promise((resolve) => setTimeout(resolve, nextRetryMs - Date.now()));`,
+      },
+    ],
+  },
 ]);

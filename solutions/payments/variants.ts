@@ -51,6 +51,18 @@ async function chargeAlone(`,
       ),
     ],
   },
+  {
+    name: 'one-at-a-time',
+    what: 'A shop queues its payments, and sends each once the one before is answered.',
+    edit: [
+      {
+        file: 'payments.ts',
+        find: 'export async function pay(',
+        replace:
+          'let queue = Promise.resolve();\nexport function pay(shop, payment) {\n  queue = queue.then(() => payAlone(shop, payment));\n  return queue;\n}\nasync function payAlone(',
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -43,6 +43,18 @@ function overtakeLostPayment(cluster: PaymentsCluster): void {
   audit.awaitPayments();
 }
 
+/** The bank charges a burst of payments and crashes. The shop has to retry them all. */
+function retryBurstAfterCrash(cluster: PaymentsCluster): void {
+  const audit = auditOf(cluster);
+  cluster.note(`the replies to ${BURST_SIZE} payments are lost`);
+  cluster.filter((message) => (message.kind === 'reply' ? 'drop' : undefined));
+  for (let dollars = 1; dollars <= BURST_SIZE; dollars++) audit.pay('s1', { ...ADA, dollars });
+  cluster.run(500);
+  cluster.crash(BANK);
+  cluster.restart(BANK);
+  cluster.filter(undefined);
+}
+
 export const paymentSwarm = swarm({
   envelope,
   clauses,
@@ -149,6 +161,8 @@ export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
         cluster.crashAt(BANK, boundary, payments.length);
         for (const payment of payments) audit.pay('s1', payment);
         cluster.run(500);
+        // A shop that sends one payment at a time may not have got the bank to its crash point.
+        cluster.disarm(BANK);
         cluster.restart(BANK);
         audit.awaitPayments();
       };
@@ -157,6 +171,7 @@ export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
       payAcrossCrash('write', BARBARA);
       dropNext(cluster, 'reply', 2);
       payAcrossCrash('fsync', LESLIE, BARBARA, LESLIE);
+      retryBurstAfterCrash(cluster);
       audit.runFinalChecks();
     },
   },
