@@ -894,4 +894,28 @@ if (change.value === undefined) this.#tombstones.push(change);`,
       },
     ],
   },
+  {
+    name: 'register-sorts-by-locale',
+    bug: 'Concurrent values are ordered by `localeCompare`, so equivalent Unicode strings tie and arrival order decides.',
+    killedBy: 'A10',
+    edit: [
+      {
+        file: 'register.ts',
+        find: 'this.#dots.sortedValues[0]',
+        replace: '[...this.#dots.values].sort((a, b) => a.localeCompare(b))[0]',
+      },
+    ],
+  },
+  {
+    name: 'map-sorts-by-locale',
+    bug: 'The values of a key are ordered by `localeCompare`, which ties on equivalent Unicode strings.',
+    killedBy: 'A10',
+    edit: [
+      {
+        file: 'map.ts',
+        find: '[...this.#dots.sortedValues].reverse()',
+        replace: '[...this.#dots.values].sort((a, b) => a[1].localeCompare(b[1]))',
+      },
+    ],
+  },
 ]);

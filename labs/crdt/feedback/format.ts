@@ -16,9 +16,13 @@ export function formatValue(type: TypeName, replicaValue: unknown): string {
   return type === 'set' ? formatList(replicaValue) : formatPlain(replicaValue);
 }
 
+/** Without this, a letter with a combining accent looks the same as the accented letter. */
+const escapeCombiningMarks = (text: string) =>
+  text.replace(/[\u0300-\u036f]/g, (mark) => `\\u0${mark.charCodeAt(0).toString(16)}`);
+
 /** Quotes any string that is not a plain word, so that its boundaries are visible. */
 export const quoteIfNeeded = (text: string) =>
-  /^[a-z]\w*$/i.test(text) ? text : JSON.stringify(text);
+  /^[a-z]\w*$/i.test(text) ? text : escapeCombiningMarks(JSON.stringify(text));
 
 function formatPlain(value: unknown): string {
   if (typeof value === 'string') return quoteIfNeeded(value);

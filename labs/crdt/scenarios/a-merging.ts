@@ -6,7 +6,7 @@ import { randomValueRuns, VALUE_TYPES } from '../checks/random-runs.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { type Argument, actions, stateChecker } from '../checks/states.ts';
 import { drainDelayedMessages } from '../checks/steps.ts';
-import type { CrdtContract } from '../checks/types.ts';
+import type { CrdtCluster, CrdtContract } from '../checks/types.ts';
 
 export const stateMerging: readonly Scenario<CrdtContract>[] = [
   {
@@ -210,6 +210,10 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     seeds: { test: 150, grade: 200 },
     lookAt: 'what does your code take for granted about its arguments, or about the clocks?',
     ...randomValueRuns,
+    run(cluster) {
+      randomValueRuns.run(cluster);
+      writeEquivalentStrings(cluster);
+    },
   },
   {
     id: 'A11',
@@ -247,6 +251,21 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     },
   },
 ];
+
+/** Two replicas concurrently write strings that differ, but that `localeCompare` calls equal. */
+function writeEquivalentStrings(cluster: CrdtCluster): void {
+  const { r1, r2 } = cluster.ids;
+  const replicas = stateChecker(cluster);
+  for (const [node, value] of [
+    [r1, 'caf\u00e9'],
+    [r2, 'cafe\u0301'],
+  ] as const) {
+    replicas.operate(node, 'register', 'write', value);
+    replicas.operate(node, 'map', 'set', 'place', value);
+  }
+  replicas.syncAll('register');
+  replicas.syncAll('map');
+}
 
 type ValueType = (typeof VALUE_TYPES)[number];
 
