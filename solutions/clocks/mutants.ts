@@ -1047,4 +1047,20 @@ timer = setTimeout(() => this.#deliverWaiting(), 30);
       },
     ],
   },
+  {
+    name: 'waiter-times-out',
+    bug: 'A node that has waited for five minutes takes the mutex.',
+    killedBy: 'A11',
+    edit: [
+      {
+        file: 'mutex.ts',
+        find: 'this.#enter = resolve;',
+        replace: `const timer = setTimeout(resolve, 300_000);
+      this.#enter = () => {
+        clearTimeout(timer);
+        resolve();
+      };`,
+      },
+    ],
+  },
 ]);

@@ -15,6 +15,6 @@ export const DELIVERY_MS = 200;
 export const MAX_OFFSET_MS = 500;
 /** The time by which a call of a store may exceed the wait that its clock requires. */
 export const SLACK_MS = 10;
-/** The longest wait or partition. It outlasts any timeout that somebody would choose. */
+/** The longest time for which running nodes wait or are partitioned. It outlasts most timeouts. */
 export const LONGEST_WAIT_MS = 62_000;
 export const HOUR_MS = 3_600_000;

@@ -4,7 +4,7 @@
 
 import type { Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
-import { FREE_MUTEX_GRANT_MS, LONGEST_WAIT_MS, RECOVERY_MS } from '../checks/limits.ts';
+import { FREE_MUTEX_GRANT_MS, HOUR_MS, LONGEST_WAIT_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { mutexWorkload } from '../checks/mutex-workload.ts';
 import { SWARM_SEEDS } from '../checks/seeds.ts';
 import { allClockHistories } from '../checks/short-histories.ts';
@@ -42,30 +42,41 @@ function raceOnSlowLink(cluster: ClocksCluster): void {
   }
 }
 
-/** The mutex is held for a minute, while the others wait. */
+/** Makes long timeouts expire. A node that polled for that hour would run out of events. */
+function pauseAllForAnHour(cluster: ClocksCluster): void {
+  for (const node of cluster.nodes) cluster.pause(node);
+  cluster.run(HOUR_MS);
+  for (const node of cluster.nodes) cluster.resume(node);
+}
+
+/** The mutex is held for a minute and through a long pause, while the others wait. */
 function runLongHold(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   const [holder = '', ...others] = cluster.nodes;
-  mutex.acquireAndRelease(holder, LONGEST_WAIT_MS);
+  mutex.acquireAndRelease(holder, LONGEST_WAIT_MS + HOUR_MS);
   cluster.run(FREE_MUTEX_GRANT_MS);
   for (const node of others) mutex.acquireAndRelease(node, 10);
-  mutex.expectAllGranted(LONGEST_WAIT_MS + RECOVERY_MS);
+  cluster.run(LONGEST_WAIT_MS / 2);
+  pauseAllForAnHour(cluster);
+  mutex.expectAllGranted(LONGEST_WAIT_MS / 2 + RECOVERY_MS);
   mutex.expectMessageBudget();
 }
 
-/** Two nodes ask while they hear nothing from each other for a minute. A third answers both. */
+/** Two nodes ask while they hear nothing from each other for a long time. A third answers both. */
 function runLongPartition(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   const { m1, m2 } = cluster.ids;
   cluster.cut([m1], [m2]);
   cluster.cut([m2], [m1]);
   // Hold the mutex until the partition heals, so that two nodes that enter on a timeout overlap.
-  const endMs = cluster.nowMs + LONGEST_WAIT_MS;
+  const endMs = cluster.nowMs + LONGEST_WAIT_MS + HOUR_MS;
   for (const node of [m1, m2])
     mutex.acquire(node, () =>
       cluster.after(Math.max(10, endMs - cluster.nowMs), () => mutex.release(node)),
     );
-  cluster.run(LONGEST_WAIT_MS);
+  cluster.run(LONGEST_WAIT_MS / 2);
+  pauseAllForAnHour(cluster);
+  cluster.run(LONGEST_WAIT_MS / 2);
   cluster.heal();
   mutex.expectAllGranted(RECOVERY_MS);
 }
