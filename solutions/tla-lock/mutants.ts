@@ -244,4 +244,29 @@ Next == (\E c \in Client : Resume(c)) \/ Expire`,
     find: 'lease[c] > 0 => lease',
     replace: String.raw`lease[c] > 0 /\ lease[c] = granted => lease`,
   }),
+  {
+    name: 'write-stops-at-the-bound',
+    bug: 'The bound of the model is a condition of Write, so the protocol itself ends after three writes.',
+    killedBy: 'A1',
+    edit: [
+      {
+        file: 'Lock.tla',
+        find: '/\\ Fenced =>',
+        replace: `/\\ Len(writes) < 3
+  /\\ Fenced =>`,
+      },
+    ],
+  },
+  {
+    name: 'released-writes-unprotected',
+    bug: 'The invariant protects a write only while its client still believes in the lease.',
+    killedBy: 'B3',
+    edit: [
+      {
+        file: 'Lock.tla',
+        find: 'i < j => writes',
+        replace: 'i < j /\\ (\\E c \\in Client : lease[c] = writes[i]) => writes',
+      },
+    ],
+  },
 ]);

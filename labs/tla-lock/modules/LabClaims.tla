@@ -28,7 +28,7 @@ OwnNumber == [](\A c, d \in Client : c # d /\ lease[c] > 0 => lease[c] # lease[d
 \* Steps that must be possible in every state of the model in which the contract allows them.
 PassesFence(c) == \A i \in 1..Len(writes) : writes[i] <= lease[c]
 CanWriteIf(Allowed(_)) ==
-  \A c \in Client : StateConstraint /\ Len(writes) < 3 /\ lease[c] > 0 /\ Allowed(c) =>
+  \A c \in Client : StateConstraint /\ lease[c] > 0 /\ Allowed(c) =>
     ENABLED (LabNext /\ writes' = Append(writes, lease[c]) /\ lease'[c] = lease[c])
 HolderCanWrite == CanWriteIf(LAMBDA c : holder = c)
 AllCanWrite == CanWriteIf(LAMBDA c : ~Fenced \/ PassesFence(c))

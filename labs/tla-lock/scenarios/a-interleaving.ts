@@ -24,6 +24,8 @@ const repeatedWrites: SpecificationScenario = {
       ruleId: 'holder-always-writes',
       rule: 'A client that believes to have a lease can write, as often as it likes (contract)',
       evidence: 'the holder cannot write and keep its lease',
+      lookAt:
+        'what does Write(c) demand besides a lease? Is that a limit that belongs in StateConstraint?',
     },
   ],
 };

@@ -104,6 +104,16 @@ const lateWriteAnywhere: SpecificationScenario = {
         lookAt: 'does your invariant need any variable but writes?',
       }),
     ),
+    {
+      protocol: 'LabForgetsReleased',
+      constants,
+      expect: 'break',
+      shownBy: 'NoLateWrite',
+      ruleId: 'finds-every-late-write',
+      rule: 'Your invariants find a late write, whoever has the lock by then (contract)',
+      evidence: 'they accept a fence that forgets a lease once its client has given it up',
+      lookAt: 'does your invariant need any variable but writes?',
+    },
     acceptsCorrectProtocol,
   ],
 };
