@@ -24,6 +24,7 @@ export const votingEnabled: ModelCheck = {
   ruleId: 'always-votes',
   rule: 'A working participant can prepare, or abort by itself (contract)',
   evidence: 'a working participant cannot do both',
+  lookAt: 'what does a vote demand besides "working"? Has a message in told always arrived?',
 };
 
 export const decidesOnce: ModelCheck = {

@@ -48,7 +48,7 @@ InDoubt == {p \in Participant : state[p] = "prepared"}
 Uninformed == {p \in InDoubt : <<p, decision>> \notin told}
 CanVote ==
   \A p \in Participant, new \in {"prepared", "aborted"} :
-    state[p] = "working" /\ <<p, "aborted">> \notin told => ENABLED (LabNext /\ state'[p] = new)
+    state[p] = "working" => ENABLED (LabNext /\ state'[p] = new)
 CanDecide ==
   \A o \in Outcome : alive /\ decision = "none" /\ MayDecide(o) => ENABLED (LabNext /\ decision' = o)
 CanTellOne ==

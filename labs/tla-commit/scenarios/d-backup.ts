@@ -197,6 +197,17 @@ export const backup: Part<SpecificationScenario> = {
             'they accept that all wait for ever beside a backup that cannot know the outcome',
           lookAt: 'does your liveness claim make an exception for some values of the constants?',
         },
+        {
+          protocol: 'LabCommitsEarly',
+          shownBy: 'Unanimous',
+          constants: withoutTimeout,
+          expect: 'break',
+          ruleId: 'finds-hasty-commit',
+          rule: 'Your claims find a commit while somebody has not prepared (contract)',
+          evidence:
+            'beside a backup, they accept a patient coordinator that commits with a vote missing',
+          lookAt: 'does your claim make an exception for some values of the constants?',
+        },
         acceptsBackup,
         {
           ...acceptsBackup,
