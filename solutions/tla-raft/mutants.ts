@@ -289,4 +289,10 @@ export default defineMutants([
     find: String.raw`IsMajority({n \in Node : term[n] = term[l] /\ TermAt(n, i) = log[l][i]})`,
     replace: String.raw`\E n \in Node \ {l} : term[n] = term[l] /\ TermAt(n, i) = log[l][i]`,
   }),
+  {
+    name: 'by-length-for-any-name',
+    bug: 'Any mistake switches on the vote by length.',
+    killedBy: 'D3',
+    edit: [{ file: 'Raft.tla', find: 'Mistake = "votes-by-length"', replace: 'Mistake # "none"' }],
+  },
 ]);

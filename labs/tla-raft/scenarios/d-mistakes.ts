@@ -53,6 +53,7 @@ function checksFor(
 }
 
 const votesByLength = { Mistake: '"votes-by-length"', MaxTerm: '3' };
+const alwaysCuts = { Mistake: '"always-cuts"' };
 
 export const injectedBugs: Part<SpecificationScenario> = {
   id: 'D',
@@ -89,7 +90,19 @@ export const injectedBugs: Part<SpecificationScenario> = {
       title: 'a cut without a conflict loses a committed entry',
       points: 5,
       lookAt: 'can entry 1 arrive once more at a follower that has entry 2?',
-      checks: checksFor('LeaderCompleteness', { Mistake: '"always-cuts"' }),
+      checks: [
+        ...checksFor('LeaderCompleteness', alwaysCuts),
+        // Only in the third term does a vote by length differ from a right one.
+        {
+          claims: ['VotesByLog'],
+          constants: { ...alwaysCuts, MaxTerm: '3', MaxLog: '1' },
+          expect: 'hold',
+          ruleId: 'one-mistake-only',
+          rule: 'A mistake breaks the one rule that it is about, and no other (contract)',
+          evidence: 'a candidate that is behind gets a vote',
+          lookAt: 'for which values of Mistake does a node vote by length?',
+        },
+      ],
     },
   ],
 };
