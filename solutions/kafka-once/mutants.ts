@@ -379,4 +379,55 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'last-log-wins',
+    bug: 'The search for the longest log never raises its maximum, so the last broker with a log is elected.',
+    killedBy: 'B2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'ends.indexOf(Math.max(...ends))',
+        replace: 'ends.findLastIndex((end) => end > 0)',
+      },
+    ],
+  },
+  {
+    name: 'any-error-means-it-exists',
+    bug: 'Every error of createTopic is taken to mean that the topic exists.',
+    killedBy: 'A1',
+    edit: [{ file: 'producer.ts', find: "ignoring('TOPIC_ALREADY_EXISTS')", replace: '() => {}' }],
+  },
+  {
+    name: 'reads-before-it-fences',
+    bug: 'A member reads the offset before it takes its fencing token, so the old owner can book in between.',
+    killedBy: 'C2',
+    edit: [
+      {
+        file: 'consumer.ts',
+        find: 'const records = await',
+        replace: `const fence = 'token ' + partition;
+    const token = (await ledger.get(fence)) + 1;
+    if (!(await ledger.transact({ onlyIf: { [fence]: token - 1 }, set: { [fence]: token } }))) return;
+    const records = await`,
+      },
+      {
+        file: 'consumer.ts',
+        find: 'onlyIf: { [key]: from }',
+        replace: 'onlyIf: { [fence]: token }',
+      },
+    ],
+  },
+  {
+    name: 'retries-only-the-join',
+    bug: 'Only the join is retried: a later heartbeat that gets no answer ends the member.',
+    killedBy: 'C1',
+    edit: [
+      {
+        file: 'consumer.ts',
+        find: "'FENCED_MEMBER_EPOCH'));",
+        replace: `'FENCED_MEMBER_EPOCH'))
+      .catch((error) => Promise.reject(assignment.epoch > 0 ? new Error(error.message) : error));`,
+      },
+    ],
+  },
 ]);

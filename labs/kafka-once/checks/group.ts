@@ -8,6 +8,7 @@ import { GROUP, type Transaction } from '../contract.ts';
 import { CheckedLedger } from './ledger.ts';
 import {
   createKafkaError,
+  createNoAnswerError,
   createTopic,
   type KafkaContext,
   LONG_TIMEOUT,
@@ -32,6 +33,8 @@ export interface Member {
   bookings: number;
   isDead: boolean;
   isFenced: boolean;
+  /** Runs after the ledger has read a key for the member, and before it answers. */
+  onRead?: ((key: string) => void) | undefined;
   /** Sees each transaction that would book an order, and may take it over. */
   intercept?: ((transaction: Transaction) => Promise<boolean> | undefined) | undefined;
 }
@@ -39,6 +42,8 @@ export interface Member {
 /** A transaction on its way to the ledger. */
 export interface InFlightTransaction {
   readonly orders: readonly string[];
+  /** The keys that it sets. */
+  readonly keys: readonly string[];
   /** Delivers it to the ledger, at most once. The member gets no answer yet. */
   deliver(): void;
   /** Delivers it, replies to the member, and resumes its process. */
@@ -51,6 +56,7 @@ export class ConsumerGroup {
   readonly #ledger: CheckedLedger;
   readonly #members: Member[] = [];
   readonly #truncatedPartitions = new Set<number>();
+  #hasLostHeartbeat = false;
   #memberError: unknown;
   #nextOrderAtMs = 0;
 
@@ -112,6 +118,11 @@ export class ConsumerGroup {
         'the member must give up its partitions and rejoin',
       );
     member.isFenced = false;
+    if (sender.epoch > 0 && !this.#hasLostHeartbeat) {
+      this.#hasLostHeartbeat = true;
+      this.#note(`a heartbeat of ${member.name} is lost`);
+      throw createNoAnswerError('n1');
+    }
     const answer = await perform();
     if (member.isFenced) return answer;
     const { partitions } = answer as { partitions: number[] };
@@ -142,7 +153,11 @@ export class ConsumerGroup {
     };
     this.#members.push(member);
     const ledger = ctx.createHandle(`ledger for ${name}`, {
-      get: (key: string) => this.#ledger.get(key),
+      get: (key: string) => {
+        const value = this.#ledger.get(key);
+        member.onRead?.(String(key));
+        return value;
+      },
       transact: (transaction: Transaction) => {
         const wouldBook =
           this.#partitionsOf(transaction).length > 0 && this.#ledger.preconditionHolds(transaction);
@@ -217,7 +232,7 @@ export class ConsumerGroup {
           member.assigned = [];
           member.program.signal('SIGCONT');
         };
-        inFlight = { orders, deliver, resume };
+        inFlight = { orders, keys: Object.keys(transaction.set ?? {}), deliver, resume };
       });
     };
     await this.#produceUntil(

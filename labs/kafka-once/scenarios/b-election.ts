@@ -28,7 +28,14 @@ interface ReplicaLog {
 
 async function injectOutage(ctx: KafkaContext, fault: 'crash' | 'wipe') {
   const { cluster } = ctx;
-  const replicas = rotateBySeed(ctx, ctx.node('n1'), ctx.node('n2'), ctx.node('n3'));
+  const [n1, n2, n3] = [ctx.node('n1'), ctx.node('n2'), ctx.node('n3')];
+  // The followers are in order of name, so the longer log is on the first or the last, by seed.
+  const [replicas] = rotateBySeed<[Broker, Broker, Broker]>(
+    ctx,
+    [n1, n2, n3],
+    [n2, n1, n3],
+    [n3, n1, n2],
+  );
   const [leader, second, third] = replicas;
   const [{ isNextAhead, isAheadDown }] = rotateBySeed(
     ctx,

@@ -2,7 +2,7 @@
  * Part C: members crash or pause while they book an order. The broker stays healthy.
  */
 import type { ServerScenario } from 'faultlab';
-import { ConsumerGroup, type Member } from '../checks/group.ts';
+import { ConsumerGroup, type InFlightTransaction, type Member } from '../checks/group.ts';
 import { type KafkaContext, rotateBySeed } from '../checks/steps.ts';
 
 /** A member regains partitions after another member has advanced their offsets. */
@@ -51,6 +51,25 @@ const memberCrashes: ServerScenario<'kafka'> = {
   },
 };
 
+/**
+ * Calls `deliver` right after the successor has read a key that the booking sets, or else just
+ * before it books one of the same orders.
+ */
+function deliverAfterRead(
+  successor: Member,
+  { keys, orders }: InFlightTransaction,
+  deliver: () => void,
+): void {
+  const deliverIf = (isDue: boolean): undefined => {
+    if (!isDue) return;
+    successor.onRead = undefined;
+    successor.intercept = undefined;
+    deliver();
+  };
+  successor.onRead = (key) => deliverIf(keys.includes(key));
+  successor.intercept = ({ book = [] }) => deliverIf(book.some((order) => orders.includes(order)));
+}
+
 const zombie: ServerScenario<'kafka'> = {
   id: 'C2',
   title: 'a member that wakes after a rebalance books nothing twice, and rejoins',
@@ -69,8 +88,8 @@ const zombie: ServerScenario<'kafka'> = {
       ctx.note(`the booking of ${paused.name} reaches the ledger`);
       booking.deliver();
     };
-    if (arrival === 'first') deliver();
     const successor = await group.join();
+    if (arrival === 'first') deliverAfterRead(successor, booking, deliver);
     if (arrival === 'between') {
       const competingBooking = await group.pauseAtBooking(successor, order);
       deliver();
