@@ -129,6 +129,7 @@ export {
 export type { LegendEntry } from './results/legend.ts';
 export type { DescribedOperation, Failure, Finding, Report, Step } from './results/report.ts';
 export { seconds } from './results/text.ts';
+export { ServerError } from './servers/common.ts';
 export type { Workload, Write } from './servers/harness/cluster/workload.ts';
 export type { Violation } from './servers/harness/scenario/failure.ts';
 export type { Members } from './servers/harness/scenario/members.ts';
