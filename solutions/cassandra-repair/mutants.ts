@@ -208,4 +208,58 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'leaves-the-sstables',
+    bug: 'The commit log is deleted, but the path of the tables is wrong, so their SSTables stay.',
+    killedBy: 'B2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: `await node.remove();
+    await node.configure({ seeds: namesOf(others), replace_address_first_boot: node.name });`,
+        replace: `await node.remove('commitlog');
+    await node.remove(KEYSPACE);`,
+      },
+    ],
+  },
+  {
+    name: 'repairs-at-once',
+    bug: 'The repair begins as soon as the node has started, before the replicas see each other.',
+    killedBy: 'B1',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: `await waitForRing([node, ...others]);
+  // Hints`,
+        replace: '// Hints',
+      },
+    ],
+  },
+  {
+    name: 'cleans-two-tables',
+    bug: 'cleanup names carts and orders, though the keyspace may have other tables.',
+    killedBy: 'C1',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: "'cleanup', KEYSPACE",
+        replace: "'cleanup', KEYSPACE, 'carts', 'orders'",
+      },
+    ],
+  },
+  {
+    name: 'downgrades-only-when-refused',
+    bug: 'A write at ALL falls back to QUORUM after a refusal but not after a timeout, so it fails until a cut is noticed.',
+    killedBy: 'A1',
+    edit: [
+      {
+        file: 'client.ts',
+        find: "cql(INSERT, { values, consistency: 'QUORUM' });",
+        replace: `cql(INSERT, { values, consistency: 'ALL' }).catch((error) => {
+      if (error.code !== 'unavailable') throw error;
+      return cluster.node(via).cql(INSERT, { values, consistency: 'QUORUM' });
+    });`,
+      },
+    ],
+  },
 ]);

@@ -1,5 +1,6 @@
 /** Part A: a client on either side of a partition, before and after the nodes detect it. */
 import { CassandraError, type ServerScenario } from 'faultlab';
+import type { CqlOptions } from 'faultlab/cassandra';
 import {
   type CassandraContext,
   type CassandraServer,
@@ -17,6 +18,8 @@ interface Call {
   readonly name: 'save' | 'load';
   readonly arg: unknown;
   readonly onTimeout?: () => Promise<void>;
+  /** If the first statement needs three replicas, it reaches two and times out. */
+  readonly isCutUnnoticed?: boolean;
   /** The first statement is not sent, and ends with this error. */
   readonly firstError?: CassandraError['code'] | undefined;
 }
@@ -25,7 +28,7 @@ interface Call {
 async function callVia<T>(ctx: CassandraContext, via: CassandraServer, call: Call) {
   let hasTimedOut = false;
   let hasWriteTimedOut = false;
-  let { firstError } = call;
+  let { firstError, isCutUnnoticed } = call;
   ctx.intercept(async ({ node, op, args }, perform) => {
     if (node !== via.name || op !== 'cql')
       throw new CassandraError({
@@ -38,12 +41,21 @@ async function callVia<T>(ctx: CassandraContext, via: CassandraServer, call: Cal
       ctx.note(`a statement of ${call.name} ends with ${code}`);
       throw new CassandraError({ code, message: `${node}: ${code}` });
     }
-    return perform().catch(async (error: CassandraError) => {
+    const options = (args[1] ?? {}) as CqlOptions;
+    const timesOut = isCutUnnoticed && ['ALL', 'THREE'].includes(options.consistency ?? 'ONE');
+    isCutUnnoticed = false;
+    const reply: Promise<unknown> = timesOut
+      ? via.cql(String(args[0]), { ...options, consistency: 'QUORUM' })
+      : perform();
+    const rows = await reply.catch(async (error: CassandraError) => {
       hasTimedOut ||= error.code === 'timeout';
       hasWriteTimedOut ||= error.code === 'timeout' && /\b(insert|update)\b/i.test(String(args[0]));
       if (error.code === 'timeout') await call.onTimeout?.();
       throw error;
     });
+    if (!timesOut) return rows;
+    ctx.note(`a statement at ${options.consistency} times out, as it does until a cut is noticed`);
+    throw new CassandraError({ code: 'timeout', message: `${node}: only two replicas answered` });
   });
   return {
     answer: await ctx.call<T>(call.name, [via.name, call.arg]),
@@ -79,8 +91,13 @@ async function expectSaved(
   ctx: CassandraContext,
   via: CassandraServer,
   order: Order,
+  { isCutUnnoticed = false } = {},
 ): Promise<void> {
-  const answer = await callWithRetries<SaveOutcome>(ctx, via, { name: 'save', arg: order });
+  const answer = await callWithRetries<SaveOutcome>(ctx, via, {
+    name: 'save',
+    arg: order,
+    isCutUnnoticed,
+  });
   ctx.expect(answer === 'saved', {
     ...MAJORITY_SERVES,
     evidence: `save of order ${order.id} through ${via.name} gave ${JSON.stringify(answer)}`,
@@ -91,12 +108,15 @@ async function expectLoaded(
   ctx: CassandraContext,
   via: CassandraServer,
   { id, item }: { id: number; item?: string },
-  { isIsolated = false, firstError }: { isIsolated?: boolean } & Pick<Call, 'firstError'> = {},
+  {
+    isIsolated = false,
+    ...faults
+  }: { isIsolated?: boolean } & Pick<Call, 'firstError' | 'isCutUnnoticed'> = {},
 ): Promise<void> {
   const answer = await callWithRetries<LoadResult>(ctx, via, {
     name: 'load',
     arg: id,
-    firstError,
+    ...faults,
   });
   const evidence = `order ${id} was ${item ? `last saved as "${item}"` : 'never saved'}; load through ${via.name} gave ${JSON.stringify(answer)}`;
   if (answer === 'unavailable') return ctx.expect(isIsolated, { ...MAJORITY_SERVES, evidence });
@@ -196,14 +216,14 @@ const partition: ServerScenario<'cassandra'> = {
     await expectIsolatedSave(ctx, isolated, orderOf(5, 'kiwis'), { firstError: 'unreachable' });
 
     const second = orderOf(1, 'pears');
-    await expectSaved(ctx, left, second);
+    await expectSaved(ctx, left, second, { isCutUnnoticed: true });
     for (const firstError of [undefined, 'timeout', 'no-answer', 'unreachable'] as const)
       await expectLoaded(ctx, isolated, second, { isIsolated: true, firstError });
     const onlyOnMajority = orderOf(6, "baker's rolls");
     await expectSaved(ctx, right, onlyOnMajority);
     await expectLoaded(ctx, isolated, onlyOnMajority, { isIsolated: true });
     await expectLoaded(ctx, left, onlyOnMajority);
-    await expectLoaded(ctx, right, second);
+    await expectLoaded(ctx, right, second, { isCutUnnoticed: true });
     const stored = await right.localRows<Order>('shop.orders');
     ctx.expect(
       stored.some(({ item }) => item === second.item),

@@ -2,7 +2,7 @@
  * Part B: a node returns after more than the hint window. What is safe depends on whether the
  * others still have the tombstones that it missed.
  */
-import { type ServerScenario, sleep } from 'faultlab';
+import { ServerError, type ServerScenario, sleep } from 'faultlab';
 import {
   type CassandraContext,
   type CassandraServer,
@@ -17,6 +17,7 @@ import { KEYSPACE, type Order } from '../contract.ts';
 
 const HINT_WINDOW_MS = 1000;
 const BEYOND_HINT_WINDOW = { forMs: HINT_WINDOW_MS + 200 };
+const GOSSIP_DELAY_MS = 2000;
 const SHORT_GRACE_S = 1;
 const ONE_DAY_S = 86_400;
 const ONE_HOUR_MS = 3_600_000;
@@ -25,6 +26,26 @@ const FOUR_HOURS_MS = 4 * ONE_HOUR_MS;
 /** The id of a row that only the scenario uses. It is not checked. */
 const PROBE_ID = 0;
 const cluster = { yaml: { max_hint_window: `${HINT_WINDOW_MS}ms` } };
+
+/**
+ * Fails a repair that directly follows a start, as Cassandra does when gossip is slow. A runbook
+ * that asks anything in between, waits or tries again gets through.
+ */
+function rejectEarlyRepair(ctx: CassandraContext): void {
+  let lastOp = '';
+  let startedAtMs = 0;
+  ctx.intercept(async ({ node, op, args }, perform) => {
+    const isEarly = lastOp === 'start' && ctx.nowMs < startedAtMs + GOSSIP_DELAY_MS;
+    lastOp = op;
+    if (isEarly && op === 'nodetool' && args[0] === 'repair') {
+      ctx.note('a repair begins before the replicas see each other as up');
+      throw new ServerError(`${node}: nodetool ${args.join(' ')}: Endpoint not alive`);
+    }
+    const reply = await perform();
+    if (op === 'start') startedAtMs = ctx.nowMs;
+    return reply;
+  });
+}
 
 const withinGrace: ServerScenario<'cassandra'> = {
   id: 'B1',
@@ -58,6 +79,7 @@ const withinGrace: ServerScenario<'cassandra'> = {
     await victim.crash();
     ctx.cluster.links.heal();
     ctx.note(`${victim.name} was cut off while both sides took writes, and has lost its power`);
+    rejectEarlyRepair(ctx);
     await repairWithTicket(ctx, { task: 'return', node: victim.name, awaySince });
     await expectMembers(ctx, nodes);
     await shop.expectStored(nodes);
@@ -145,6 +167,10 @@ const beyondGrace: ServerScenario<'cassandra'> = {
     for (const table of shortGraceTables) graceSeconds[table] = shortGraceSeconds;
     const shop = await Shop.open(ctx, via, { replicas: 3, graceSeconds });
     await shop.write(idsFrom(1, 6), { via, consistency: 'ALL', when: 'at first' });
+    // The rows to be deleted are then in the victim's SSTables, and one is in its commit log too.
+    for (const table of shortGraceTables)
+      await retryStep(ctx, `${table} to be flushed`, () => victim.compact(`${KEYSPACE}.${table}`));
+    await shop.write([3], { via, consistency: 'ALL', when: 'after a flush' });
     links.isolate(lagging.name);
     await waitForFailureDetection(ctx, lagging, BEYOND_HINT_WINDOW);
     await shop.write(idsFrom(11, 3), {

@@ -24,9 +24,10 @@ const replacement: ServerScenario<'cassandra'> = {
     await ctx.cluster.changeSchema(
       "ALTER KEYSPACE system_distributed WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}",
     );
+    const otherTable = ctx.seed % 2 === 1 ? 'carts' : 'invoices';
     const shop = await Shop.open(ctx, staying, {
       replicas: 1,
-      graceSeconds: { carts: TEN_DAYS_S, orders: TEN_DAYS_S },
+      graceSeconds: { [otherTable]: TEN_DAYS_S, orders: TEN_DAYS_S },
     });
     await shop.write(idsFrom(1, ROWS), {
       via: staying,
