@@ -393,4 +393,81 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'knows-the-cleanups-text',
+    bug: 'Damaged rows are recognized by the text that one cleanup happened to write.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'writes.xmin::text::bigint = $2',
+        replace: "writes.body = 'cleaned' AND $2 > 0",
+      },
+    ],
+  },
+  {
+    name: 'locks-rows-during-replay',
+    bug: 'The damaged rows are locked while the copy is recovered: inserts go on, but updates wait.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: `  await recover(cluster, spare, \`\${cluster.archiveDir}/base\``,
+        replace: `  const freeze = await primary.connect();
+  await freeze.query('BEGIN');
+  await freeze.query('SELECT FROM writes WHERE xmin::text = $1 FOR UPDATE', [deploy.xid]);
+  await recover(cluster, spare, \`\${cluster.archiveDir}/base\``,
+      },
+      {
+        file: 'runbook.ts',
+        find: '  await restoreRows(',
+        replace: `  await freeze.query('COMMIT');
+  await freeze.close();
+  await restoreRows(`,
+      },
+    ],
+  },
+  {
+    name: 'empty-body-is-no-row',
+    bug: 'A row whose old body is empty is taken to be missing from the copy, and is skipped.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: `  await primary.sql(
+    \`INSERT`,
+        replace: `  const bodies = new Map(rows.map(({ id, body }) => [id, body]));
+  for (const { id } of await primary.sql('SELECT id FROM writes WHERE xmin::text = $1', [xid])) {
+    const body = bodies.get(id);
+    if (!body) continue;
+    await primary.sql('UPDATE writes SET body = $1 WHERE id = $2 AND xmin::text = $3', [body, id, xid]);
+  }
+  await primary.sql(
+    \`INSERT`,
+      },
+      {
+        file: 'runbook.ts',
+        find: 'DO UPDATE SET body = excluded.body WHERE writes.xmin::text::bigint = $2',
+        replace: 'DO NOTHING',
+      },
+      {
+        file: 'runbook.ts',
+        find: '[JSON.stringify(rows), xid]',
+        replace: '[JSON.stringify(rows)]',
+      },
+    ],
+  },
+  {
+    name: 'trusts-a-command-that-copies',
+    bug: 'Archiving is taken to work if its command looks like a copy.',
+    killedBy: 'A2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: '  await primary.configure({ archive_command',
+        replace: `  const [setting] = await primary.sql('SHOW archive_command');
+  if (!setting?.archive_command.includes('%p')) await primary.configure({ archive_command`,
+      },
+    ],
+  },
 ]);

@@ -1,5 +1,7 @@
 /** Steps and checks that both parts share: the base backup, the archive, and the accident. */
 import { type PgServer, type ScenarioContext, sleep, type Workload } from 'faultlab';
+import { pickBySeed } from '../../kit/cases.ts';
+import { CLEANUP_BODIES } from './rows.ts';
 
 /** The base backup that exists when a scenario begins. */
 export const baseBackupPath = (ctx: ScenarioContext) => `${ctx.cluster.archiveDir}/base`;
@@ -52,7 +54,7 @@ export async function causeAccident(
   const { rowCount } = await session.query(
     kind === 'delete'
       ? `DELETE FROM writes WHERE ${where}`
-      : `UPDATE writes SET body = 'cleaned' WHERE ${where}`,
+      : `UPDATE writes SET body = '${pickBySeed(ctx, CLEANUP_BODIES)}' WHERE ${where}`,
   );
   if (kind === 'update' && ctx.seed % 3 === 0) {
     await session.query('DELETE FROM writes WHERE id % 6 = 1');
@@ -74,6 +76,12 @@ export async function waitForWrites(
 ): Promise<void> {
   const before = workload.acknowledged;
   await ctx.assume('more writes', async () => workload.acknowledged > before + count);
+}
+
+/** In one variant the failing command looks right, but copies into a folder that does not exist. */
+export function breakArchiving({ cluster, seed }: ScenarioContext): Promise<void> {
+  const command = seed % 3 === 2 ? `cp %p ${cluster.archiveDir}-old/%f` : 'false';
+  return cluster.primary.configure({ archive_command: command });
 }
 
 /** Waits until the failure of archiving shows in `pg_stat_archiver`. */
@@ -105,7 +113,7 @@ export async function expectArchived(ctx: ScenarioContext, node: PgServer): Prom
 }
 
 /** The longest time for which a repair or a backup may block clients. */
-const STALL_MS_MAX = 5000;
+export const STALL_MS_MAX = 5000;
 
 /**
  * Simulates a long replay: starting the spare blocks until a client has written or `STALL_MS_MAX`

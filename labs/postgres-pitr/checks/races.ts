@@ -1,12 +1,14 @@
 /** Clients that update damaged rows at the worst moments of a repair. */
-import { type ScenarioContext, sleep, type Workload } from 'faultlab';
-import { BODY_LENGTH, type RowUpdates } from './rows.ts';
+import { type ScenarioContext, type SqlError, sleep, type Workload } from 'faultlab';
+import { STALL_MS_MAX } from './accident.ts';
+import { BODY_LENGTH, CLEANUP_BODIES, type RowUpdates } from './rows.ts';
 
 /** The limit per race, so that most damaged rows are left for the repair to restore. */
 const UPDATES_MAX = 4;
+const LOCK_NOT_AVAILABLE = '55P03';
 const BODY = 'w'.repeat(BODY_LENGTH);
-const DAMAGED = "body = 'cleaned'";
-const RESTORED = `body NOT IN ('cleaned', '${BODY}')`;
+const DAMAGED = `body IN ('${CLEANUP_BODIES.join("', '")}')`;
+const RESTORED = `NOT (${DAMAGED}) AND body <> '${BODY}'`;
 /** The ids of the workload begin at a million. */
 const ROW_ID = /\b\d{7}\b/g;
 const WRITE_STATEMENT = /\b(UPDATE|INTO|DELETE\s+FROM)\s+\S*\bwrites\b/i;
@@ -15,12 +17,13 @@ const WRITE_STATEMENT = /\b(UPDATE|INTO|DELETE\s+FROM)\s+\S*\bwrites\b/i;
  * Injects three races. One updates a damaged row after the runbook has read it. One updates a row
  * that the runbook is about to write, and commits after that statement has taken its snapshot. One
  * updates a row as soon as it is restored, so restoring it twice would lose the update.
+ * Also updates a damaged row during replay, and returns a check that this client was not blocked.
  */
 export async function updateRowsDuringRepair(
   ctx: ScenarioContext,
   workload: Workload,
   updates: RowUpdates,
-): Promise<void> {
+): Promise<() => void> {
   const { primary } = ctx.cluster;
   const rows = await primary.sql<{ id: number }>(
     `SELECT id FROM writes WHERE ${DAMAGED} ORDER BY id`,
@@ -33,7 +36,15 @@ export async function updateRowsDuringRepair(
   );
   const deletedIds = deletedRows.map(({ id }) => id);
   const remaining = { during: UPDATES_MAX, after: UPDATES_MAX, restored: UPDATES_MAX };
-  ctx.intercept(async ({ node, args }, perform) => {
+  let hasReplayBegun = false;
+  let wasBlocked = false;
+  ctx.intercept(async ({ node, op, args }, perform) => {
+    if (node !== primary.name && op === 'start' && !hasReplayBegun) {
+      hasReplayBegun = true;
+      // The start waits for this client, which simulates a long replay.
+      const target = { ids: damagedIds, where: DAMAGED, waitMs: STALL_MS_MAX };
+      wasBlocked = (await updateOneOf(ctx, target, updates))?.code === LOCK_NOT_AVAILABLE;
+    }
     const text = JSON.stringify(args, (_, value) =>
       typeof value === 'bigint' ? `${value}` : value,
     ).replace(/\\[nt]/g, ' ');
@@ -54,19 +65,30 @@ export async function updateRowsDuringRepair(
       await updateOneOf(ctx, { ids: [...damagedIds, ...deletedIds], where: RESTORED }, updates);
     return result;
   });
+  const failure = {
+    kind: 'liveness',
+    ruleId: 'clients-wait',
+    rule: `Clients continue to work, and wait for ${STALL_MS_MAX / 1000} s at most (handout, The contract)`,
+    evidence: `during replay, a client waited for ${STALL_MS_MAX / 1000} s to update a row that the cleanup had changed`,
+    lookAt: 'which rows do you lock, and until when?',
+  } as const;
+  return () => ctx.expect(!wasBlocked, failure, STALL_MS_MAX);
 }
 
-/** Updates one of these rows, and commits once `rival` has ended or waits for the row. */
+/**
+ * Updates one of these rows, and commits once `rival` has ended or waits for the row. Returns the
+ * error if the update is rejected.
+ */
 async function updateOneOf(
   ctx: ScenarioContext,
-  { ids, where }: { ids: readonly number[]; where: string },
+  { ids, where, waitMs = 100 }: { ids: readonly number[]; where: string; waitMs?: number },
   updates: RowUpdates,
   rival: () => Promise<unknown> = async () => {},
-): Promise<void> {
+): Promise<SqlError | undefined> {
   const session = await ctx.cluster.primary.connect('customer').catch(() => undefined);
-  if (session === undefined) return;
+  if (session === undefined) return undefined;
   try {
-    await session.query('BEGIN; SET LOCAL lock_timeout = 100');
+    await session.query(`BEGIN; SET LOCAL lock_timeout = ${waitMs}`);
     const { rows } = await session.query<{ id: number }>(
       `UPDATE writes SET body = $1
        WHERE id = (SELECT max(id) FROM writes WHERE ${where} AND id = ANY ($2)) RETURNING id`,
@@ -85,9 +107,11 @@ async function updateOneOf(
       updates.set(id, BODY);
       ctx.note(`a client corrects row ${id}`);
     }
+    return undefined;
   } catch (error) {
     // A rejected update, such as one that times out on a lock of the runbook, is not recorded.
     if ((error as Error).name !== 'SqlError') throw error;
+    return error as SqlError;
   } finally {
     await session.close();
   }

@@ -5,16 +5,18 @@ import type { PgServer, ScenarioContext, Workload } from 'faultlab';
 export type RowUpdates = Map<number, string>;
 
 export const BODY_LENGTH = 100;
+/** The cleanup writes one of these, and no client does. One is as long as the bodies of clients. */
+export const CLEANUP_BODIES = ['cleaned', '*'.repeat(BODY_LENGTH), 'expired'];
 /** What SQL literals, CSV and the text format of COPY have to escape. */
 const SPECIAL_CHARACTERS = 'O\'Neil, "Zoë"\t\\N\n$1 ';
 
-/** Fills the bodies of the oldest rows with `letter`. The accident hits some of them. */
+/** Fills the bodies of the oldest rows with `letter`, or empties them. The accident hits some. */
 export async function updateOldestRows(
   ctx: ScenarioContext,
   updates: RowUpdates,
-  { letter, count }: { letter: string; count: number },
+  { letter, count }: { letter?: string; count: number },
 ): Promise<void> {
-  const body = SPECIAL_CHARACTERS.padStart(BODY_LENGTH, letter);
+  const body = letter === undefined ? '' : SPECIAL_CHARACTERS.padStart(BODY_LENGTH, letter);
   const rows = await ctx.cluster.primary.sql<{ id: number }>(
     `UPDATE writes SET body = $1 WHERE id IN (SELECT id FROM writes ORDER BY id % 1000000, id LIMIT $2)
      RETURNING id`,
@@ -73,7 +75,7 @@ export async function expectRestored(
   const rows = await node.sql<Row>('SELECT id, client, body, node FROM writes ORDER BY id');
   const bodyOf = ({ id }: Row) => updates.get(id) ?? 'x'.repeat(BODY_LENGTH);
   const outdated = rows.filter(
-    (row) => updates.has(row.id) && row.body !== 'cleaned' && row.body !== bodyOf(row),
+    (row) => updates.has(row.id) && !CLEANUP_BODIES.includes(row.body) && row.body !== bodyOf(row),
   );
   ctx.expect(outdated.length === 0, {
     ruleId: 'old-over-new',

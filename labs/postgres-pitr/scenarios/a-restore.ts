@@ -1,6 +1,7 @@
 /** Part A: undo the accident, and nothing that was written after it. */
 import type { ServerScenario } from 'faultlab';
 import {
+  breakArchiving,
   causeAccident,
   expectAvailableDuring,
   prolongRecovery,
@@ -9,6 +10,7 @@ import {
   slowDownReplay,
   takeBaseBackup,
   waitForArchiveFailure,
+  waitForWrites,
 } from '../checks/accident.ts';
 import { updateRowsDuringRepair } from '../checks/races.ts';
 import {
@@ -21,6 +23,8 @@ import {
 /** Rows are updated between the base backup and the accident, and some of them again after it. */
 const BEFORE_ACCIDENT = { letter: 'z', count: 18 };
 const AFTER_ACCIDENT = { letter: 'y', count: 9 };
+/** Those of these rows that `BEFORE_ACCIDENT` does not reach keep an empty body. */
+const EMPTIED = { count: 30 };
 
 const deleted: ServerScenario = {
   id: 'A1',
@@ -60,14 +64,17 @@ const archivingStopped: ServerScenario = {
     const workload = await setUp(ctx);
     await takeBaseBackup(ctx);
     const updates: RowUpdates = new Map();
+    await waitForWrites(ctx, workload, EMPTIED.count);
+    await updateOldestRows(ctx, updates, EMPTIED);
     await updateOldestRows(ctx, updates, BEFORE_ACCIDENT);
-    await primary.configure({ archive_command: 'false' });
+    await breakArchiving(ctx);
     ctx.note('archiving fails from now on');
     await causeAccident(ctx, workload, 'update');
     await waitForArchiveFailure(ctx);
     await updateOldestRows(ctx, updates, AFTER_ACCIDENT);
-    await updateRowsDuringRepair(ctx, workload, updates);
+    const expectNotBlocked = await updateRowsDuringRepair(ctx, workload, updates);
     await expectAvailableDuring(ctx, workload, () => ctx.repair());
+    expectNotBlocked();
     await workload.stop();
     await expectRestored(ctx, workload, primary, updates);
   },

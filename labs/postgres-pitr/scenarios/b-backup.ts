@@ -2,6 +2,7 @@
 import { type PgServer, type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
 import { isStandby } from '../../kit/postgres.ts';
 import {
+  breakArchiving,
   expectArchived,
   expectAvailableDuring,
   setUp,
@@ -36,7 +37,7 @@ const restorable: ServerScenario = {
     const { primary, archiveDir, nodes } = ctx.cluster;
     const workload = await setUp(ctx);
     if (ctx.seed % 3 === 2) {
-      await primary.configure({ archive_command: 'false' });
+      await breakArchiving(ctx);
       await waitForArchiveFailure(ctx);
       ctx.note('archiving fails from now on');
     }
