@@ -384,4 +384,81 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'one-alarm-per-cause',
+    bug: 'The archive and a slot each get an alarm when both keep the same WAL.',
+    killedBy: 'B2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: "  if (Number(archive?.kept) > shortfall) return [{ node: 'n1', cause: 'archive' }];",
+        replace:
+          "  const found: Alarm[] = Number(archive?.kept) > shortfall ? [{ node: 'n1', cause: 'archive' }] : [];",
+      },
+      {
+        file: 'runbook.ts',
+        find: "return [{ node: 'n1', cause: 'slot', slot: slot?.name }];",
+        replace: "found.push({ node: 'n1', cause: 'slot', slot: slot?.name });",
+      },
+      {
+        file: 'runbook.ts',
+        find: "return [{ node: 'n1', cause: 'data' }];",
+        replace: "return found.length > 0 ? found : [{ node: 'n1', cause: 'data' }];",
+      },
+    ],
+  },
+  {
+    name: 'failing-archive-always-alarms',
+    bug: 'An archive that fails raises an alarm, however much room is left.',
+    killedBy: 'B2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'if (free > FREE_SHARE_MIN * size) return [];',
+        replace: `if (free > FREE_SHARE_MIN * size) {
+    const failing = await n1.sql("SELECT FROM pg_stat_archiver WHERE last_failed_time > coalesce(last_archived_time, '-infinity')");
+    return failing.length > 0 ? [{ node: 'n1', cause: 'archive' }] : [];
+  }`,
+      },
+    ],
+  },
+  {
+    name: 'alarm-resets-the-archive-command',
+    bug: 'The check changes the command of the archive that it blames.',
+    killedBy: 'B2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: '  if (Number(archive?.kept) > shortfall)',
+        replace: `  if (Number(archive?.kept) > shortfall) await n1.configure({ archive_command: null });
+  if (Number(archive?.kept) > shortfall)`,
+      },
+    ],
+  },
+  {
+    name: 'alarm-advances-the-slot',
+    bug: 'The check advances the slot that it names, whose standby then lacks WAL.',
+    killedBy: 'B2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: '  if (Number(slot?.kept) > shortfall)',
+        replace: `  if (Number(slot?.kept) > shortfall)
+    await n1.sql("SELECT pg_replication_slot_advance(slot_name, pg_current_wal_lsn()) FROM pg_replication_slots WHERE slot_name = $1 AND NOT active", [slot?.name]);
+  if (Number(slot?.kept) > shortfall)`,
+      },
+    ],
+  },
+  {
+    name: 'rounds-the-free-share',
+    bug: 'The free share is rounded to a whole percentage, so the alarm comes at 40.5 %.',
+    killedBy: 'B2',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'if (free > FREE_SHARE_MIN * size) return [];',
+        replace: 'if (Math.round((100 * free) / size) > 40) return [];',
+      },
+    ],
+  },
 ]);

@@ -1,7 +1,7 @@
 /** Part B: a limit keeps the disk from filling, and an alarm comes in time. */
 import { type PgServer, type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
-import { listSlots, walSizeMb } from '../../kit/postgres.ts';
+import { walSizeMb } from '../../kit/postgres.ts';
 import {
   caughtUpCondition,
   DISK_MB,
@@ -130,15 +130,29 @@ async function writeUntilFull(ctx: ScenarioContext, sizeMb: number): Promise<num
   return sizeMb;
 }
 
+/** Describes each slot and each setting in a file. Only the slot of n2 moves by itself. */
+async function listSlotsAndSettings(node: PgServer): Promise<string[]> {
+  const rows = await node.sql<{ item: string }>(
+    `SELECT concat('the slot ', slot_name, CASE WHEN slot_name <> 'n2' THEN ' at ' || restart_lsn::text END) AS item
+     FROM pg_replication_slots
+     UNION ALL SELECT format('%s = %L', name, setting) FROM pg_file_settings`,
+  );
+  return rows.map(({ item }) => item);
+}
+
 async function callAlarms(ctx: ScenarioContext): Promise<readonly Alarm[]> {
-  const before = (await listSlots(ctx.cluster.primary)).join(', ');
+  const before = await listSlotsAndSettings(ctx.cluster.primary);
   const actual = await ctx.call<readonly Alarm[]>('alarms');
-  const after = (await listSlots(ctx.cluster.primary)).join(', ');
-  ctx.expect(after === before, {
+  const after = await listSlotsAndSettings(ctx.cluster.primary);
+  const changes = [
+    ...before.filter((item) => !after.includes(item)).map((item) => `no longer has ${item}`),
+    ...after.filter((item) => !before.includes(item)).map((item) => `now has ${item}`),
+  ];
+  ctx.expect(changes.length === 0, {
     ruleId: 'alarm-acts',
     rule: 'alarms changes nothing (handout, The contract)',
-    evidence: `n1 had the slots ${before}; after alarms it has ${after || 'none'}`,
-    lookAt: 'who may decide that a slot is no longer needed?',
+    evidence: `after alarms, n1 ${changes.join(', and ')}`,
+    lookAt: 'who may decide to change a slot or a setting?',
   });
   return actual;
 }
@@ -181,7 +195,7 @@ async function expectSomeAlarm(ctx: ScenarioContext): Promise<void> {
   });
 }
 
-/** Runs the check while inactive slots exist, which all retain the same few segments. */
+/** Runs the check while inactive slots exist, which all retain the same segments. */
 async function withDecoySlots(ctx: ScenarioContext, check: () => Promise<void>): Promise<void> {
   const { primary } = ctx.cluster;
   const slots = ['new_1', 'new_2', 'new_3', 'new_4'];
@@ -267,6 +281,19 @@ async function expectLogicalSlotBlamed(ctx: ScenarioContext): Promise<void> {
   await waitForFreeSpace(ctx);
 }
 
+/** Fills the disk with WAL that both slots and a broken archive keep. Either may get the blame. */
+async function expectOneOfSeveralBlamed(ctx: ScenarioContext): Promise<void> {
+  await fillBelow(ctx, () => writeWal(ctx.cluster.primary, 1));
+  const actual = await callAlarms(ctx);
+  const isOne = Array.isArray(actual) && actual.length === 1;
+  ctx.expect(isOne && actual[0]?.cause !== 'data', {
+    ruleId: 'wrong-alarm',
+    rule: 'There is one alarm, and it names a cause (handout, The contract)',
+    evidence: `with the disk of n1 filled by WAL that is kept for four slots and the archive, alarms returned ${JSON.stringify(actual)}`,
+    lookAt: 'what do you return when several keep more than is missing?',
+  });
+}
+
 async function expectOtherFilesCounted(ctx: ScenarioContext): Promise<void> {
   const { primary } = ctx.cluster;
   const dumps: string[] = [];
@@ -277,6 +304,31 @@ async function expectOtherFilesCounted(ctx: ScenarioContext): Promise<void> {
   });
   await expectAlarms(ctx, [{ node: 'n1', cause: 'data' }], 'with dumps beside the data directory');
   await primary.run('rm', ...dumps);
+}
+
+/** A file brings the disk closer to the threshold than whole segments of WAL can. */
+async function expectExactThreshold(ctx: ScenarioContext): Promise<void> {
+  const { primary } = ctx.cluster;
+  const dump = siblingPath(primary, 'dump');
+  for (const target of [FREE_SHARE_MIN + 0.003, FREE_SHARE_MIN - 0.003]) {
+    const sizeKb = Math.round(((await freeDiskFraction(primary)) - target) * DISK_MB * 1024);
+    await primary.sql(
+      `COPY (SELECT repeat('x', 1023) FROM generate_series(1, ${sizeKb})) TO '${dump}'`,
+    );
+    const before = await freeDiskFraction(primary);
+    const actual = await callAlarms(ctx);
+    const after = await freeDiskFraction(primary);
+    await primary.run('rm', dump);
+    // The server may have begun a new segment meanwhile.
+    if ([before, after].some((free) => Math.abs(free - target) > 0.001)) continue;
+    const isDue = target < FREE_SHARE_MIN;
+    ctx.expect(Array.isArray(actual) && actual.length === (isDue ? 1 : 0), {
+      ruleId: isDue ? 'wrong-alarm' : 'false-alarm',
+      rule: 'An alarm comes when less than 40 % of a disk is free, and only then (contract, Alarm)',
+      evidence: `with ${(100 * after).toFixed(1)} % of the disk of n1 free, alarms returned ${JSON.stringify(actual)}`,
+      lookAt: 'what do you measure, and is it rounded before you compare it?',
+    });
+  }
 }
 
 /** Data takes most of the room, but without this slot there would be enough. */
@@ -317,6 +369,7 @@ const timelyAlarm: ServerScenario = {
     await primary.sql("SELECT pg_create_physical_replication_slot('analytics')");
     ctx.note('the slot analytics has never been used, and keeps nothing');
     await expectAlarms(ctx, [], 'with all well');
+    await expectExactThreshold(ctx);
 
     await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [slot]);
     await fillBelow(ctx, () => writeWal(primary, 1), { freeFraction: FREE_SHARE_MIN + 0.04 });
@@ -346,6 +399,9 @@ const timelyAlarm: ServerScenario = {
       await primary.sql("SELECT pg_stat_reset_shared('archiver')");
       ctx.note('the statistics of the archiver are reset, as by a crash');
     }
+    await fillBelow(ctx, () => writeWal(primary, 1), { freeFraction: FREE_SHARE_MIN + 0.1 });
+    await expectAlarms(ctx, [], 'with some WAL that cannot be archived');
+    await withDecoySlots(ctx, () => expectOneOfSeveralBlamed(ctx));
     await fillBelow(ctx, () => writeWal(primary, 1));
     ctx.note('nothing can be archived');
     await withDecoySlots(ctx, () =>
