@@ -301,4 +301,73 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'readers-roll-back',
+    bug: 'A transaction that only reads ends with ROLLBACK, so the server forgets what it has read.',
+    killedBy: 'B4',
+    edit: [
+      {
+        file: 'client.ts',
+        find: "session.query('COMMIT')",
+        replace: "session.query(operations.every(([f]) => f === 'r') ? 'ROLLBACK' : 'COMMIT')",
+      },
+    ],
+  },
+  {
+    name: 'value-in-list-is-committed',
+    bug: 'An interrupted commit counts as done if the list has the value, which an earlier call may have appended.',
+    killedBy: 'B2',
+    edit: [
+      {
+        file: 'client.ts',
+        find: "        return isCommitting ? 'unknown' : 'aborted';",
+        replace: `        if (!isCommitting) return 'aborted';
+        const [, key, value] = operations.find(([f]) => f === 'append') ?? [];
+        const found = await cluster.node('n1')
+          .sql('SELECT FROM lists WHERE key = $1 AND $2 = ANY (items)', [key, value]).catch(() => []);
+        return found.length > 0 ? output : 'unknown';`,
+      },
+      {
+        file: 'client.ts',
+        find: 'let isCommitting = false;',
+        replace: `let isCommitting = false;
+    let output: ListOperation[] = [];`,
+      },
+      {
+        file: 'client.ts',
+        find: 'const output = await perform(',
+        replace: 'output = await perform(',
+      },
+    ],
+  },
+  {
+    name: 'last-operation-picks-the-lock',
+    bug: 'The last operation on a key picks its lock, so a list that is appended to and then read gets a shared one.',
+    killedBy: 'B4',
+    edit: [
+      {
+        file: 'client.ts',
+        find: `  await session.query(\`BEGIN ISOLATION LEVEL \${LEVEL}\`);`,
+        replace: `  await session.query('BEGIN');
+  const kinds = new Map(operations.map(([f, key]) => [key, f]));
+  for (const [key, f] of [...kinds].sort(([a], [b]) => a - b))
+    await session.query('SELECT pg_advisory_xact_lock' + (f === 'r' ? '_shared' : '') + '($1)', [key]);`,
+      },
+    ],
+  },
+  {
+    name: 'deadlock-only-logged',
+    bug: 'Any error of an append but 40001 is only logged, so the victim of a deadlock is returned as committed.',
+    killedBy: 'B4',
+    edit: [
+      {
+        file: 'client.ts',
+        find: 'await session.query(APPEND, [key, operation[2]]);',
+        replace: `await session.query(APPEND, [key, operation[2]]).catch((error) => {
+        if (error.code === '40001') throw error;
+        console.log(error.message);
+      });`,
+      },
+    ],
+  },
 ]);

@@ -53,7 +53,7 @@ export function expectAccurateOutcome(
   ctx.expect(outcome !== 'ok' || occurrences === 1, {
     ruleId: 'committed-lost',
     rule: 'What is called committed has happened (contract, TransactionEnd)',
-    evidence: `${append} was called committed, and is not in the list`,
+    evidence: `${append} was called committed, and has not been added`,
     lookAt: 'what does COMMIT do after a statement has failed, or who has overwritten the list?',
   });
 }
@@ -67,6 +67,13 @@ export async function expectAtomicAtEachStep(ctx: ScenarioContext): Promise<void
       await expectAllOrNothing(ctx, key++);
       wasInjected = countStatements() >= step;
     }
+  }
+  const usedKey = key - 1;
+  ctx.note(`the same values are appended to list ${usedKey} again; only its new items count`);
+  for (let step = 1; step <= STEPS_MAX; step++) {
+    const countStatements = terminateSessionsAt(ctx, step, 'statement');
+    await expectAllOrNothing(ctx, usedKey);
+    if (countStatements() < step) break;
   }
   await expectSurvivesEndDuringConnect(ctx, key);
 }
@@ -120,14 +127,15 @@ function terminateSessionsAt(
 async function expectAllOrNothing(ctx: ScenarioContext, key: number): Promise<void> {
   const values = [1, 2];
   const operations = values.map((value): ListOperation => ['append', key, value]);
+  const before = await itemsOf(ctx, key);
   const result = await ctx.call<TransactionEnd>('transact', [operations]);
   const outcome = outcomeOf(result);
-  const items = await itemsOf(ctx, key);
+  const items = (await itemsOf(ctx, key)).slice(before.length);
   for (const value of values) expectAccurateOutcome(ctx, { key, value, outcome }, items);
   ctx.expect(items.length === 0 || items.join() === values.join(), {
     ruleId: 'not-serializable',
     rule: 'A transaction happens as a whole, or not at all (handout, The contract)',
-    evidence: `one transaction appended 1 and 2 to list ${key}, which is now [${items.join(', ')}]`,
+    evidence: `one transaction appended 1 and 2 to list ${key}, which has grown by [${items.join(', ')}]`,
     lookAt: 'what becomes of the earlier statements when a session ends?',
   });
   const [actual, expected] = [JSON.stringify(result), JSON.stringify(operations)];

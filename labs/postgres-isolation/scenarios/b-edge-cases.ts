@@ -4,7 +4,7 @@
  */
 
 import { type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
-import { IN_GIVEN_ORDER } from '../checks/outcomes.ts';
+import { expectAccurateOutcome, IN_GIVEN_ORDER, itemsOf } from '../checks/outcomes.ts';
 import type { ListOperation, TransactionEnd } from '../contract.ts';
 
 /**
@@ -89,11 +89,13 @@ async function waitForBlocked({ cluster }: ScenarioContext, count: number): Prom
 
 /**
  * The read-only anomaly (Fekete et al. 2004). PostgreSQL sees it only if all three are
- * SERIALIZABLE.
+ * SERIALIZABLE, and commit.
  */
 async function expectNoReadOnlyAnomaly(ctx: ScenarioContext): Promise<void> {
   const gate = await closeGate(ctx);
-  const slow = transact(ctx, ['r', 6, null], ['append', 7, 1]);
+  // Blocking at another list delays the append to list 7 until the reader has ended.
+  const delay: ListOperation[] = ctx.seed % 2 === 1 ? [['append', 8, 1]] : [];
+  const slow = transact(ctx, ['r', 6, null], ...delay, ['append', 7, 1]);
   const reader = waitForBlocked(ctx, 1)
     .then(() => transact(ctx, ['append', 6, 2]))
     .then(() => transact(ctx, ['r', 6, null], ['r', 7, null]));
@@ -107,7 +109,26 @@ async function expectNoReadOnlyAnomaly(ctx: ScenarioContext): Promise<void> {
     rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
     evidence:
       'T1 saw list 6 empty and appended to list 7, so it precedes T2, which appended to list 6; T3 saw the append of T2, but not that of T1',
-    lookAt: 'at which level does a transaction run that only reads, or only appends?',
+    lookAt:
+      'at which level does a transaction run that only reads, or only appends, and does it commit?',
+  });
+}
+
+/** Unlike those of B1 to B3, these transactions end with a read of what they have written. */
+async function expectNoWriteSkew(ctx: ScenarioContext): Promise<void> {
+  const gate = await closeGate(ctx);
+  const [one, other] = await Promise.all([
+    transact(ctx, ['r', 9, null], ['append', 10, 1], ['r', 10, null]),
+    transact(ctx, ['r', 10, null], ['append', 9, 2], ['r', 9, null]),
+    waitForBlocked(ctx, 2).then(() => gate.close()),
+  ]);
+  const hasMissedOther = (result: TransactionEnd) =>
+    Array.isArray(result) && JSON.stringify(result[0]?.[2]) === '[]';
+  ctx.expect(!(hasMissedOther(one) && hasMissedOther(other)), {
+    ruleId: 'not-serializable',
+    rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
+    evidence: `each of two transactions missed the append of the other: ${JSON.stringify(one)} and ${JSON.stringify(other)}`,
+    lookAt: 'what protects a list that a transaction appends to, and then reads?',
   });
 }
 
@@ -124,6 +145,15 @@ async function expectSurvivesDeadlock(ctx: ScenarioContext): Promise<void> {
     evidence: `one appended to lists 4 and 5, the other to 5 and 4; they ended as ${JSON.stringify(one)} and ${JSON.stringify(other)}`,
     lookAt: 'with which SQLSTATE does the server end a deadlock, and what should follow it?',
   });
+  const [list4, list5] = [await itemsOf(ctx, 4), await itemsOf(ctx, 5)];
+  for (const value of [1, 4]) expectAccurateOutcome(ctx, { key: 4, value, outcome: 'ok' }, list4);
+  for (const value of [2, 3]) expectAccurateOutcome(ctx, { key: 5, value, outcome: 'ok' }, list5);
+  ctx.expect((list4[0] === 1) === (list5[0] === 2), {
+    ruleId: 'not-serializable',
+    rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
+    evidence: `one appended 1 and 2, the other 3 and 4, and each came first in one list: [${list4.join(', ')}] and [${list5.join(', ')}]`,
+    lookAt: 'do the appends to different lists commit together?',
+  });
 }
 
 const edgeCases: ServerScenario = {
@@ -139,6 +169,7 @@ const edgeCases: ServerScenario = {
     await expectSurvivesDeadlock(ctx);
     await expectOneSnapshot(ctx);
     await expectNoReadOnlyAnomaly(ctx);
+    await expectNoWriteSkew(ctx);
   },
 };
 
