@@ -349,4 +349,54 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'refused-wait-fails',
+    bug: 'Every refusal counts as a failure, even that of WAIT by a master that was demoted after the write.',
+    killedBy: 'A3',
+    edit: [
+      {
+        file: 'ledger.ts',
+        find: '.catch(() => 0);',
+        replace: `.catch(({ code }) => code);
+  if (copies === 'refused') return 'fail';`,
+      },
+    ],
+  },
+  {
+    name: 'no-majority-throws',
+    bug: 'append throws when no majority of the Sentinels names a master.',
+    killedBy: 'A3',
+    edit: [{ file: 'ledger.ts', find: 'master?.connect()', replace: 'master.connect()' }],
+  },
+  {
+    name: 'switch-restores-priority-zero',
+    bug: 'The switch gives the new master its former priority back, even if that was 0.',
+    killedBy: 'B3',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'await promote(cluster, successor, cluster.servers);',
+        replace: `const { slave_priority } = await successor.info();
+  await promote(cluster, successor, cluster.servers);`,
+      },
+      {
+        file: 'runbook.ts',
+        find: 'await followMaster(cluster.servers, successor);',
+        replace: `await followMaster(cluster.servers, successor);
+  await retryCommand(successor, 'CONFIG', 'SET', 'replica-priority', slave_priority);`,
+      },
+    ],
+  },
+  {
+    name: 'acl-fence-stays',
+    bug: 'The old master is fenced by an ACL, which still refuses writes when it is promoted again.',
+    killedBy: 'B3',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: "'CONFIG', 'SET', MIN_REPLICAS, cluster.servers.length",
+        replace: "'ACL', 'SETUSER', 'default', '-@write'",
+      },
+    ],
+  },
 ]);

@@ -26,7 +26,7 @@ const beforeWrite =
 
 /**
  * Faults in the middle of a write: the successor gets the entry, and the master never gets its
- * acknowledgement. Then the master is cut off or, with an even seed, dies.
+ * acknowledgement. Then the master is cut off. Depending on the seed, it also dies or is demoted.
  */
 function afterReplication(ctx: RedisContext, entry: string): AppendFaults {
   const { master, successor, other } = rolesOf(ctx);
@@ -49,8 +49,17 @@ function afterReplication(ctx: RedisContext, entry: string): AppendFaults {
       ctx.note(
         `${successor.name} has ${entry}; before ${master.name} hears so, it ${dies ? 'loses its power' : 'is cut off'}`,
       );
+      if (dies || ctx.seed % 3 !== 0) return;
+      await master.command('REPLICAOF', successor.address.host, successor.address.port);
+      ctx.note(`${master.name} is made a replica`);
     },
   };
+}
+
+/** The first answer of each Sentinel is lost, so one round of questions finds no master. */
+function withoutSentinelReplies(ctx: RedisContext): AppendFaults {
+  const pending = new Set<string>(ctx.cluster.sentinels.map(({ name }) => name));
+  return { dropsReply: ({ node, text }) => /^sentinel /i.test(text) && pending.delete(node) };
 }
 
 /** A write loses its connection, and reaches the master after `append` has returned. */
@@ -155,6 +164,8 @@ const indeterminate: ServerScenario<'redis'> = {
       await ledger.append(faultsOf);
       await ledger.verify(master);
     };
+    // This comes first, before the client can have cached the master.
+    await appendAndVerify(() => withoutSentinelReplies(ctx));
     await ledger.expect('ok', HEALTHY);
     await appendAndVerify((entry) => ({ dropsReply: matchFirstContaining(entry) }));
     await appendAndVerify((entry) => ({ dropsRequest: matchFirstContaining(entry) }));

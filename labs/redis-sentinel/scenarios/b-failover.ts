@@ -6,6 +6,7 @@ import { hardenServers, readHardening, snapshotHardening } from '../checks/harde
 import { LagInjector, waitForClientWrites } from '../checks/lag.ts';
 import {
   failOver,
+  ignoringErrors,
   type RedisContext,
   type RedisServer,
   rolesOf,
@@ -20,6 +21,10 @@ import { LAG_MAX_SECONDS } from '../contract.ts';
 const GRACE_SECONDS = 3;
 const WRITE_ATTEMPTS_MAX = 15;
 
+const ONE_REPLICA_SUFFICES = {
+  ruleId: 'one-replica-suffices',
+  rule: 'A master with one replica takes writes (handout, The contract)',
+};
 const LOSS_BOUNDED = {
   ruleId: 'loss-bounded',
   rule: `A master that has heard no replica for over ${LAG_MAX_SECONDS} s refuses writes (handout, The contract)`,
@@ -38,8 +43,7 @@ async function expectWritesAccepted(
 ): Promise<void> {
   for (let attempt = 1; !(await tryWrite(master)); attempt++) {
     ctx.expect(attempt < WRITE_ATTEMPTS_MAX, {
-      ruleId: 'one-replica-suffices',
-      rule: 'A master with one replica takes writes (handout, The contract)',
+      ...ONE_REPLICA_SUFFICES,
       evidence: `${master.name} refuses writes, although ${replica.name} follows it and has caught up`,
       lookAt: 'how many replicas are left after one machine has failed?',
     });
@@ -189,6 +193,14 @@ async function expectSwitchBack(ctx: RedisContext): Promise<void> {
     'which server was the master when the second switch began, and which one refused writes?',
   );
   expectNamedMaster(ctx, master, first);
+  await ctx.eventually(
+    ignoringErrors(() => tryWrite(first)),
+    {
+      ...ONE_REPLICA_SUFFICES,
+      evidence: () => `${first.name} is the master again, and takes no writes`,
+      lookAt: 'how did the first switch stop its writes, and was that undone?',
+    },
+  );
 }
 
 const plannedSwitchover: ServerScenario<'redis'> = {
@@ -198,7 +210,12 @@ const plannedSwitchover: ServerScenario<'redis'> = {
   nodes: 6,
   lookAt: 'from when on does the old master refuse writes, and does the new one have all before?',
   async run(ctx) {
-    const { successor, other } = rolesOf(ctx);
+    const { successor, other, sentinels } = rolesOf(ctx);
+    if (ctx.seed % 3 !== 0) {
+      const [reprioritized, priority] = ctx.seed % 3 === 2 ? [successor, 0] : [other, 1];
+      await setPriority(ctx, reprioritized, priority, sentinels);
+      ctx.note(`${reprioritized.name} has replica-priority ${priority}`);
+    }
     // A hardened master needs one replica that does not lag, or it would refuse the client.
     const isHardened = ctx.seed % 3 !== 1;
     const lagging = isHardened ? [successor] : [successor, other];
