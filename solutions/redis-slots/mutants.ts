@@ -344,4 +344,64 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'caches-only-on-success',
+    bug: 'The node that MOVED names is remembered only if the command then succeeds.',
+    killedBy: 'A3',
+    edit: [
+      {
+        file: 'client.ts',
+        find: 'let importer: RedisNode | undefined;',
+        replace: `let importer: RedisNode | undefined;
+  let owner = owners.get(slot) ?? cluster.node('n1');`,
+      },
+      {
+        file: 'client.ts',
+        find: "const owner = owners.get(slot) ?? cluster.node('n1');",
+        replace: '',
+      },
+      {
+        file: 'client.ts',
+        find: 'owners.set(slot, cluster.nodeAt(port))',
+        replace: 'owner = cluster.nodeAt(port)',
+      },
+      {
+        file: 'client.ts',
+        find: "return { outcome: 'ok', reply };",
+        replace: `owners.set(slot, owner);
+      return { outcome: 'ok', reply };`,
+      },
+    ],
+  },
+  {
+    name: 'copies-only-strings',
+    bug: 'Stranded keys are copied back by GET and SET NX, which works only for strings.',
+    killedBy: 'B3',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'if (stranded.length > 0) await moveSlot(cluster, slot, other.node.name);',
+        replace: `const session = await other.node.connect();
+    const ask = (...args) => session.command('ASKING').then(() => session.command(...args));
+    for (let keys = stranded; keys.length > 0; keys = await keysOn(other, slot)) for (const key of keys) {
+      await owner.node.command('SET', key, await ask('GET', key), 'NX');
+      await ask('DEL', key);
+    }`,
+      },
+    ],
+  },
+  {
+    name: 'lone-importer-looks-empty',
+    bug: 'A slot that is open only on its target is made STABLE, as if no key could have moved.',
+    killedBy: 'B3',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'if (importer) await moveSlot(',
+        replace: `const isMigrating = ownerOf(masters, slot).open.some((open) => open.slot === slot);
+      if (!isMigrating) await setSlot(master, slot, 'STABLE');
+      else if (importer) await moveSlot(`,
+      },
+    ],
+  },
 ]);

@@ -159,6 +159,21 @@ async function expectNoRetry(ctx: RedisClusterContext, slot: Slot, index: number
   await expectIncrement(ctx, slot, index);
 }
 
+/** Checks that a new owner is remembered even if the command that finds it does not succeed. */
+async function expectOwnerRemembered(ctx: RedisClusterContext, slot: Slot): Promise<void> {
+  const [first, second] = rolesOf(ctx);
+  const key = slot.key(0);
+  const lookAt = 'when do you store what MOVED has told you?';
+  await slot.move(first);
+  await expectResult(ctx, ['LPOP', key], { outcome: 'fail' });
+  await expectNoRedirect(ctx, slot, 1, lookAt);
+  await slot.move(second);
+  slot.increment(key);
+  const dropsReply = matchFirstContaining(`INCR ${key}`);
+  await expectResult(ctx, ['INCR', key], { outcome: 'unknown' }, { dropsReply });
+  await expectNoRedirect(ctx, slot, 1, lookAt);
+}
+
 const retries: ServerScenario<'redis-cluster'> = {
   id: 'A3',
   title: 'a command is sent again only when that is safe, and can help',
@@ -175,6 +190,7 @@ const retries: ServerScenario<'redis-cluster'> = {
     await slot.beginMove(third, 5);
     await expectNoRetry(ctx, slot, 0);
     await expectSplitCommand(ctx, slot, third, [slot.key(0), slot.key('missing')]);
+    await expectOwnerRemembered(ctx, slot);
     await expectValues(ctx, [slot]);
   },
 };

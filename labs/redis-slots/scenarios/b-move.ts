@@ -12,6 +12,8 @@ import { MISSING_KEYS_LIST } from '../contract.ts';
 
 /** More keys than a runbook is likely to ask for at once. */
 const MANY_KEYS = 1000;
+/** One stranded key is a list, which `GET` and `SET` cannot copy. */
+const LIST_ITEMS = ['tea', 'milk'];
 
 async function expectMoved(
   ctx: RedisClusterContext,
@@ -62,6 +64,7 @@ async function abortMigrationUnsafely(
   const count = slot.values.size / 2 / targets.length;
   for (const [i, target] of targets.entries()) {
     await slot.beginMove(target, count, i * count);
+    if (i === 0) await ctx.cluster.send(source, 'RPUSH', slot.key('list'), ...LIST_ITEMS);
     for (const node of [source, target])
       await node.command('CLUSTER', 'SETSLOT', slot.number, 'STABLE');
   }
@@ -73,6 +76,19 @@ async function abortMigrationUnsafely(
   ctx.note(
     `a colleague has made slot ${slot.number} STABLE; clients have written two of the missing keys anew`,
   );
+}
+
+async function expectListKept(ctx: RedisClusterContext, slot: Slot): Promise<void> {
+  const key = slot.key('list');
+  const found = await ctx.cluster
+    .send<string[]>(ctx.node('n1'), 'LRANGE', key, 0, -1)
+    .then(String, ({ message }: Error) => message);
+  ctx.expect(found === String(LIST_ITEMS), {
+    ruleId: 'keys-kept',
+    rule: 'Every key has the value that clients gave it last (handout, The contract)',
+    evidence: `LRANGE ${key} had to give ${LIST_ITEMS}, and gave: ${found || 'nothing'}`,
+    lookAt: 'which command moves a key of any type?',
+  });
 }
 
 /** Two moves that have died between their `SETSLOT NODE` commands, one in each order. */
@@ -175,9 +191,17 @@ const stranded: ServerScenario<'redis-cluster'> = {
       await open.beginMove(target, 3);
       await open.leaveStaleCopy(target, open.key(3));
       slots.push(larger, open);
+    } else if (ctx.seed % 3 === 1) {
+      // Each node has more than the usual batch of keys.
+      const halfClosed = await Slot.create(ctx, third, 250);
+      await halfClosed.beginMove(target, 110);
+      await third.command('CLUSTER', 'SETSLOT', halfClosed.number, 'STABLE');
+      ctx.note(`only the source, ${third.name}, has made slot ${halfClosed.number} STABLE`);
+      slots.push(halfClosed);
     }
     await ctx.repair();
     await expectRepaired(ctx, slots);
+    await expectListKept(ctx, hidden);
   },
 };
 
