@@ -288,4 +288,104 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'token-before-lock',
+    bug: 'The token is drawn before the lock is taken, so a rival can hold a larger one in between.',
+    killedBy: 'B1',
+    edit: [
+      {
+        file: 'lock.ts',
+        find: 'type LockHandle, type Storage',
+        replace: 'type LockHandle, SCRATCH, type Storage',
+      },
+      {
+        file: 'lock.ts',
+        find: 'const earlier =',
+        replace: `await session.set(SCRATCH, '');
+  const { mzxid: token } = await session.get(SCRATCH);
+  const earlier =`,
+      },
+      { file: 'lock.ts', find: 'token: (await session.get(path)).czxid', replace: 'token' },
+    ],
+  },
+  {
+    name: 'writes-back-without-version',
+    bug: 'read confirms its data by writing it back without a version, which undoes a concurrent set.',
+    killedBy: 'A3',
+    edit: [
+      {
+        file: 'reads.ts',
+        find: "await session.set(SCRATCH, '');",
+        replace: `await session.sync(path);
+    await session.set(path, (await session.get(path)).data);`,
+      },
+    ],
+  },
+  {
+    name: 'loser-throws-on-expiry',
+    bug: 'A client that does not get the lock does not expect session-expired when it deletes its znode.',
+    killedBy: 'B1',
+    edit: [
+      {
+        file: 'lock.ts',
+        find: `await session.delete(path);
+  return undefined;`,
+        replace: 'return path;',
+      },
+      {
+        file: 'lock.ts',
+        find: 'return acquiring.catch(',
+        replace: `const withdraw = (path) =>
+    retryOn('connection-loss', () => session.delete(path)).catch((error) => rethrowUnless(error, 'no-node'));
+  return acquiring.then((result) => (typeof result === 'string' ? withdraw(result) : result), `,
+      },
+    ],
+  },
+  {
+    name: 'release-throws-on-expiry',
+    bug: 'release expects session-expired when it reads its znode, but not when it deletes it.',
+    killedBy: 'B1',
+    edit: [
+      {
+        file: 'lock.ts',
+        find: 'const deleting = retryOn(',
+        replace: `const reading = retryOn('connection-loss', () => session.get(handle.path));
+  const remove = () => retryOn(`,
+      },
+      {
+        file: 'lock.ts',
+        find: 'return deleting.catch(',
+        replace:
+          "return reading.then(() => remove().catch((error) => rethrowUnless(error, 'no-node')), ",
+      },
+    ],
+  },
+  {
+    name: 'node-exists-means-mine',
+    bug: 'The lock was free before a create that got no reply, so the znode that the retry finds is taken for its own.',
+    killedBy: 'B2',
+    edit: [
+      { file: 'reads.ts', find: './lock.ts', replace: './alternatives/one-znode/solution.ts' },
+      {
+        file: 'alternatives/one-znode/solution.ts',
+        find: 'acquire = (_: ZooKeeperCluster, session: Session)',
+        replace: 'acquire = (_: ZooKeeperCluster, session: Session, creates = 0)',
+      },
+      {
+        file: 'alternatives/one-znode/solution.ts',
+        find: `await session
+      .create(`,
+        replace: `await session.sync(LOCK);
+    if (creates === 0 && (await session.children(LOCK)).length > 0) return undefined;
+    creates++;
+    await session.create(`,
+      },
+      {
+        file: 'alternatives/one-znode/solution.ts',
+        find: 'return findOwnHandle(session);',
+        replace:
+          'return creates > 1 ? { path, token: (await session.get(path)).mzxid } : findOwnHandle(session);',
+      },
+    ],
+  },
 ]);

@@ -132,23 +132,28 @@ const linearizableRead: ServerScenario<'zookeeper'> = {
     const bob = await Client.connect(ctx, 'bob', leader);
     ctx.note(`alice has a session on ${follower.name}, and bob on ${leader.name}`);
     let updates = 0;
-    const updateAndRead = async (
-      writer: Session,
-      reader: Client,
-      { where = '', mayFail = false, data = `v${ctx.seed}.${++updates}` },
-    ) => {
+    let latest = '';
+    const update = async (writer: Session, data = `v${ctx.seed}.${++updates}`) => {
       await writer.set(path, data);
+      latest = data;
       ctx.note(`another client has set ${path} to "${data}"`);
+    };
+    const expectLatest = async (reader: Client, { where = '', mayFail = false }) => {
       const result = await reader.call('read', path);
-      const evidence = `${path} had been set to "${data}"; then read on ${where} gave ${JSON.stringify(result)}`;
+      const evidence = `${path} had been set to "${latest}"; then read on ${where} gave ${JSON.stringify(result)}`;
       if (result !== undefined)
-        ctx.expect(result === data, violation('never-stale', evidence, linearizableRead.lookAt));
+        ctx.expect(result === latest, violation('never-stale', evidence, linearizableRead.lookAt));
       else
         ctx.expect(
           mayFail,
           violation('read-answers', evidence, 'no connection was lost, so what made read give up?'),
         );
     };
+    const updateAndRead = (
+      writer: Session,
+      reader: Client,
+      options: { where: string; mayFail?: boolean; data?: string },
+    ) => update(writer, options.data).then(() => expectLatest(reader, options));
     await updateAndRead(admin, bob, { where: 'the leader' });
     await updateAndRead(admin, bob, { where: 'the leader', data: '' });
     const loseRequest: Fault = (op) => {
@@ -168,6 +173,15 @@ const linearizableRead: ServerScenario<'zookeeper'> = {
     await atEachRequest((withFault) =>
       withFault(bob, setScratch, () => updateAndRead(admin, bob, { where: 'the leader' })),
     );
+    // A read that writes its data back must not undo a concurrent set.
+    await atEachRequest(async (withFault) => {
+      await withFault(
+        bob,
+        (_, perform) => update(admin).then(perform),
+        () => bob.call('read', path),
+      );
+      await expectLatest(bob, { where: 'the leader' });
+    });
     // The second round catches a reader that synchronises only on its first call.
     for (let round = 0; round < 2; round++) {
       injectLag(ctx, follower, alice);

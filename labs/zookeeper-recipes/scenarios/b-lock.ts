@@ -81,6 +81,16 @@ const exclusion: ServerScenario<'zookeeper'> = {
         await lock.expectHeld();
         await lock.endRound();
       });
+      // A token that the client has drawn too early is below that of this rival.
+      const acquireAndRelease: Fault = async (_, perform) => {
+        await lock.tryAcquire(rival);
+        await lock.release();
+        return perform();
+      };
+      await atEachRequest(async (withFault) => {
+        await withFault(client, acquireAndRelease, () => lock.tryAcquire(client));
+        await lock.endRound();
+      });
       // A znode that the client has seen may be gone at its next request.
       await atEachRequest(async (withFault) => {
         await lock.acquire(rival);
@@ -92,15 +102,19 @@ const exclusion: ServerScenario<'zookeeper'> = {
         await lock.endRound();
       });
     }
-    await atEachRequest(async (withFault) => {
-      const carol = await connect('carol');
-      await withFault(
-        carol,
-        (_, perform) => lock.expire(carol).then(perform),
-        () => lock.tryAcquire(carol),
-      );
-      await lock.endRound();
-    });
+    // Carol's session expires while she gets the lock, is refused it, or releases it.
+    for (const holder of ['nobody', 'bob', 'carol']) {
+      await atEachRequest(async (withFault) => {
+        const carol = await connect('carol');
+        if (holder !== 'nobody') await lock.acquire(holder === 'bob' ? bob : carol);
+        await withFault<unknown>(
+          carol,
+          (_, perform) => lock.expire(carol).then(perform),
+          () => (holder === 'carol' ? lock.release() : lock.tryAcquire(carol)),
+        );
+        await lock.endRound();
+      });
+    }
     const expiredHandle = await lock.acquire(alice);
     await lock.expire(alice);
     await lock.endRound();
@@ -144,6 +158,16 @@ const losses: ServerScenario<'zookeeper'> = {
         await atEachRequest(async (withFault) => {
           await lock.acquire(rival);
           await withFault(client, lose(), () => lock.tryAcquire(client));
+          await lock.endRound();
+        });
+        // A znode that appears during the loss may be the rival's.
+        await atEachRequest(async (withFault) => {
+          await withFault(
+            client,
+            lose(() => lock.tryAcquire(rival)),
+            () => lock.tryAcquire(client),
+          );
+          await lock.expectHeld();
           await lock.endRound();
         });
         await atEachRequest(async (withFault) => {
