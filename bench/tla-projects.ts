@@ -64,7 +64,7 @@ for (const [name, { path, depth, config }] of Object.entries(MODELS)) {
     const boundedModel = withDepthLimit(unboundedModel, depth);
     for (const file of [boundedModel.specification, boundedModel.config])
       writeFileSync(join(folder, file.name), file.text);
-    compareWithTlc(name, folder, 'Cut.tla', 'Cut.cfg');
+    compareWithTlc(name, folder, 'DepthBounded.tla', 'DepthBounded.cfg');
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -16,7 +16,7 @@ import { readAnswers } from './explain/answers.ts';
 import { loadSavedSchedule, planFor, readSchedule, type Schedule } from './runs/schedules.ts';
 import { mergeProgress } from './workspace/progress-file.ts';
 import { findLab } from './workspace/select.ts';
-import { changeState, readState, readStateFile, type State } from './workspace/state.ts';
+import { readState, readStateFile, type State, updateState } from './workspace/state.ts';
 
 const fixturePath = (name: string) => join(import.meta.dirname, 'testdata', 'version-1', name);
 const readJson = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
@@ -44,7 +44,7 @@ it('progress', () => {
   });
   expect(labs.raft?.failing?.C9).toEqual({ seed: 1, ruleId: 'durable-before-reply' });
   expect(labs['kv-raft']?.reference).toBe('raft');
-  changeState(root, () => {});
+  updateState(root, () => {});
   expect(readJson(stateFile(root))).toEqual(readJson(fixturePath('state.json')));
 });
 

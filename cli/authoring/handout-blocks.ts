@@ -77,7 +77,7 @@ function scenarioTable({ scenarios }: Part): string {
   return table(['Scenario', 'Claim', ...(hasNodes ? ['Nodes'] : []), 'Points'], rows);
 }
 
-/** Symptom, cause and pointer. The symptom is the rule that the mutant breaks. */
+/** Lists each common bug with its symptom (the rule that its mutant breaks), cause and hint. */
 async function commonBugsTable(lab: Lab, mutants: readonly Mutant[]): Promise<string> {
   const messagesByMutant = readRecordedMessages(lab.slug);
   const rows: string[][] = [];

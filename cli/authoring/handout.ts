@@ -32,7 +32,11 @@ export async function checkGeneratedBlocks(
       baseFolderOf(lab.slug),
     );
   } catch (error) {
-    return { claim: REQUIREMENT_TEXT, problems: [(error as Error).message], rewrittenBlocks: [] };
+    return {
+      description: REQUIREMENT_TEXT,
+      problems: [(error as Error).message],
+      rewrittenBlocks: [],
+    };
   }
   const regeneratedBlocks = findBlocks(regeneratedHandout);
   const changedBlocks = findBlocks(handout).filter(
@@ -42,12 +46,12 @@ export async function checkGeneratedBlocks(
   if (outdatedBlocks.length > 0) {
     const names = outdatedBlocks.map(({ name }) => `"${name}"`).join(', ');
     const problems = [`out of date: ${names}; lab check ${lab.slug} --update rewrites them`];
-    return { claim: REQUIREMENT_TEXT, problems, rewrittenBlocks: [] };
+    return { description: REQUIREMENT_TEXT, problems, rewrittenBlocks: [] };
   }
   if (changedBlocks.length > 0)
     writePreservingLineEndings(handoutFile(lab.slug), regeneratedHandout);
   return {
-    claim: REQUIREMENT_TEXT,
+    description: REQUIREMENT_TEXT,
     problems: [],
     rewrittenBlocks: changedBlocks.map(({ name }) => name),
   };

@@ -51,7 +51,7 @@ export async function firstFailureBlock(lab: Lab): Promise<string> {
     scenario: scenarioId,
     seed: failure.firstBad?.seed ?? 1,
   };
-  // The skeleton's folder stands in for a workspace without progress.
+  // The skeleton folder doubles as the workspace root, so there is no saved progress.
   const context = { legend: await legendOf(lab), stubs: await describeStubs(submission, lab, run) };
   return consoleBlock(
     `npx lab test ${lab.slug} ${scenarioId}`,

@@ -23,8 +23,8 @@ import { COURSE_OPTIONS, parseDetailLevel } from './options.ts';
 import { printReviewList } from './review-list.ts';
 import { formatRosterSummary, ROSTER_OPTIONS } from './roster.ts';
 
-/** The options that the tables depend on. */
-export const CLASS_OPTIONS = {
+/** The options that affect the grade tables, shared by `lab batch` and `lab merge`. */
+export const GRADEBOOK_OPTIONS = {
   out: { type: 'text', value: 'folder', default: 'grades', help: 'the folder for the results' },
   detail: COURSE_OPTIONS.detail,
   column: {
@@ -49,15 +49,19 @@ export const CLASS_OPTIONS = {
   },
 } as const;
 
-type ClassOptions = ValuesOf<typeof CLASS_OPTIONS>;
+type GradebookOptions = ValuesOf<typeof GRADEBOOK_OPTIONS>;
 
-export function latePolicyOf({ due }: Roster, options: ClassOptions): LatePolicy | undefined {
+export function latePolicyOf({ due }: Roster, options: GradebookOptions): LatePolicy | undefined {
   const { graceHours, percentPerDay, percentMax } = options;
   return due === undefined ? undefined : { due, graceHours, percentPerDay, percentMax };
 }
 
 /** Validates the gradebook options before anything is graded. */
-export function checkGradebookOptions(path: string, roster: Roster, options: ClassOptions): void {
+export function checkGradebookOptions(
+  path: string,
+  roster: Roster,
+  options: GradebookOptions,
+): void {
   parseDetailLevel(options);
   parseColumnOptions(roster, options);
   if (resolve(path) !== resolve(gradebookFile(options.out))) return;
@@ -66,7 +70,7 @@ export function checkGradebookOptions(path: string, roster: Roster, options: Cla
 }
 
 /** Parses `--column "Lab 3"` and `--column "raft=Lab 3"`. @throws {UsageError} */
-function parseColumnOptions(roster: Roster, { column = [] }: ClassOptions): ColumnChoice[] {
+function parseColumnOptions(roster: Roster, { column = [] }: GradebookOptions): ColumnChoice[] {
   try {
     return column.map((text) => {
       const lab = course.find(({ slug }) => text.startsWith(`${slug}=`))?.slug;
@@ -75,14 +79,14 @@ function parseColumnOptions(roster: Roster, { column = [] }: ClassOptions): Colu
     });
   } catch (error) {
     if (!(error instanceof RosterError)) throw error;
-    throw new UsageError({ problem: error.message, advice: error.todo ?? '' });
+    throw new UsageError({ problem: error.message, advice: error.advice ?? '' });
   }
 }
 
 interface BatchOutcome {
   readonly students: readonly Student[];
   readonly results: readonly ResultLine[];
-  readonly options: ClassOptions;
+  readonly options: GradebookOptions;
 }
 
 /**
@@ -137,7 +141,7 @@ function tryBuildGradebook(
     return { gradebook, remarks: gradebook.remarks };
   } catch (error) {
     if (!(error instanceof RosterError)) throw error;
-    return { remarks: [error.message, `do: ${error.todo}`] };
+    return { remarks: [error.message, `do: ${error.advice}`] };
   }
 }
 

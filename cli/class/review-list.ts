@@ -11,7 +11,7 @@ import type { Ui } from '../terminal/ui.ts';
 
 interface ReviewCategory {
   readonly heading: string;
-  readonly includes: (result: MarkedResult) => boolean;
+  readonly matches: (result: MarkedResult) => boolean;
   /** @default why points are missing */
   readonly describe?: (result: MarkedResult) => string;
   readonly advice?: string;
@@ -23,42 +23,42 @@ interface ReviewCategory {
 const CATEGORIES: readonly ReviewCategory[] = [
   {
     heading: 'with files that no lab can use, which were left out',
-    includes: ({ result }) => result.leftOut !== undefined,
+    matches: ({ result }) => result.leftOut !== undefined,
     describe: ({ result }) => sanitizeLine(result.leftOut?.join(', ') ?? '', 200),
   },
   {
     heading: 'with a note on which files were graded',
-    includes: ({ result }) => result.report?.notes !== undefined,
+    matches: ({ result }) => result.report?.notes !== undefined,
     describe: ({ result }) => result.report?.notes?.join(' ') ?? '',
   },
   {
     heading: 'marked as late by Canvas, which gives no time',
-    includes: ({ student }) => student.isMarkedLate === true && student.submittedAt === undefined,
+    matches: ({ student }) => student.isMarkedLate === true && student.submittedAt === undefined,
     describe: () => 'nothing is deducted',
     advice: 'leave it to the late policy of Canvas, or add a column submitted_at',
   },
   {
     heading: 'with 0 points, as nothing could be run',
-    includes: ({ result }) => (result.report?.problems.length ?? 0) > 0,
+    matches: ({ result }) => (result.report?.problems.length ?? 0) > 0,
   },
   {
     heading: 'without a submission',
-    includes: ({ result }) => result.cause === 'absent',
+    matches: ({ result }) => result.cause === 'absent',
   },
   {
     heading: 'could not be graded, and have no points yet',
-    includes: ({ result: { report, cause = 'submission' } }) => !report && cause === 'submission',
+    matches: ({ result: { report, cause = 'submission' } }) => !report && cause === 'submission',
     exitCode: 2,
   },
   {
     heading: 'not graded through a fault of the grader or the machine',
-    includes: ({ result }) => result.cause === 'grader',
+    matches: ({ result }) => result.cause === 'grader',
     advice: 'run the same command again',
     exitCode: 3,
   },
   {
     heading: 'undecided, through no fault of their own, and without a mark',
-    includes: ({ result: { report } }) => report !== undefined && hasUndecided(report),
+    matches: ({ result: { report } }) => report !== undefined && hasUndecided(report),
     advice: 'run the same command with --redo undecided',
     exitCode: 3,
   },
@@ -67,8 +67,8 @@ const CATEGORIES: readonly ReviewCategory[] = [
 /** Prints the categories, and returns the exit code of the batch. */
 export function printReviewList(ui: Ui, markedResults: readonly MarkedResult[]): number {
   let worstExitCode = 0;
-  for (const { heading, includes, describe, advice, exitCode = 0 } of CATEGORIES) {
-    const members = markedResults.filter(includes);
+  for (const { heading, matches, describe, advice, exitCode = 0 } of CATEGORIES) {
+    const members = markedResults.filter(matches);
     if (members.length === 0) continue;
     worstExitCode = Math.max(worstExitCode, exitCode);
     ui.out(`${members.length} ${heading}:`);

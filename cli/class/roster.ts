@@ -75,7 +75,7 @@ export async function loadRoster(path: string, options: RosterOptions): Promise<
       ? error.message
       : `the roster ${JSON.stringify(path)}: ${error.message}`;
     const advice =
-      error.todo ??
+      error.advice ??
       'give a folder with one folder per student, or a CSV file with a column student';
     throw new UsageError({ problem, advice });
   }
@@ -104,7 +104,7 @@ export function formatRosterSummary(summary: readonly SummaryLine[]): string[] {
  * then only hand out zeros.
  */
 export function requireSubmissions(path: string, { students, location }: Roster): void {
-  if (location?.type === 'several') {
+  if (location?.type === 'ambiguous') {
     throw new UsageError({
       problem: 'several folders or zip files hold submissions of this class',
       allowed: location.folders.map((folder) => sanitizeLine(displayPath(folder.path))),
@@ -112,17 +112,17 @@ export function requireSubmissions(path: string, { students, location }: Roster)
     });
   }
   const hasSubmission = ({ upload }: Student) =>
-    upload.type === 'named' ? existsSync(upload.path) : upload.type !== 'none';
+    upload.type === 'explicit-path' ? existsSync(upload.path) : upload.type !== 'none';
   if (students.some(hasSubmission)) return;
   const firstUpload = students[0]?.upload;
-  const folderDescriptions = (location?.type === 'nowhere' ? location.folders : []).map(
+  const folderDescriptions = (location?.type === 'not-found' ? location.folders : []).map(
     describeSearchedFolder,
   );
   const lines = [
     `no student of ${JSON.stringify(path)} has a folder or a file`,
     `looked for: ${abbreviateList(students.map(({ name }) => name))}, and their other names and ids in the roster`,
     ...folderDescriptions.slice(0, FOLDERS_SHOWN_MAX),
-    ...(firstUpload?.type === 'named'
+    ...(firstUpload?.type === 'explicit-path'
       ? [`${sanitizeLine(displayPath(firstUpload.path))} is missing`]
       : []),
   ];

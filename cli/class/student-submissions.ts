@@ -50,7 +50,7 @@ export async function findStudentSubmissions(
     const { kind, lab, isFallback, problem } = lookup;
     if (kind === 'duplicate')
       return reviewFailure(`${problem.text}; name the one that counts in a column dir`);
-    if (isFallback && kind === 'not-begun') return absentFailure(`: ${problem.text}`);
+    if (isFallback && kind === 'not-started') return absentFailure(`: ${problem.text}`);
     if (isFallback) return reviewFailure(`${problem.text}; with --lab, that earns 0 points`);
     return [{ lab, problem, notes }];
   } catch (error) {
@@ -65,7 +65,7 @@ async function resolveSubmissionFolder(
 ): Promise<ExtractedUpload | GradingFailure> {
   if (upload.type === 'none') return absentFailure();
   if (upload.type === 'unclear') return reviewFailure(`${upload.reason}; add a column dir`);
-  if (upload.type === 'named') {
+  if (upload.type === 'explicit-path') {
     const { path } = upload;
     if (statDownload(path)) return { folder: path, notes: [] };
     const state = existsSync(path) ? 'a file' : 'missing';

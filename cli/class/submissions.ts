@@ -1,4 +1,4 @@
-/** Finds the submissions in a folder or zip file. A student's error is returned, not thrown. */
+/** Finds the submissions in a folder or zip file. Student mistakes are returned, not thrown. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { statDownload } from '../../grader/course/download.ts';
@@ -21,7 +21,7 @@ export type SubmissionLookup =
   | { readonly type: 'submissions'; readonly submissions: readonly Submission[] }
   | {
       readonly type: 'problem';
-      readonly kind: SubmissionError['type'] | 'not-begun';
+      readonly kind: SubmissionError['type'] | 'not-started';
       readonly lab: Lab;
       /**
        * Whether `lab` is a fallback (the first of the course), because the intended lab is unknown.
@@ -67,6 +67,6 @@ export async function lookUpSubmissions(
     throw new UsageError({ problem: 'this course has no lab', advice: 'lab list' });
   const context = { lab, isFallback: intendedLab === undefined };
   const problem = sanitizeProblem(describeSubmissionError(search, context));
-  const kind = search.type === 'none' && search.isWorkspace ? 'not-begun' : search.type;
+  const kind = search.type === 'none' && search.isWorkspace ? 'not-started' : search.type;
   return { type: 'problem', kind, ...context, problem };
 }

@@ -11,8 +11,8 @@ import type { Student } from '../../grader/course/student.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import {
-  CLASS_OPTIONS,
   checkGradebookOptions,
+  GRADEBOOK_OPTIONS,
   latePolicyOf,
   reportBatch,
 } from '../class/batch-report.ts';
@@ -37,7 +37,7 @@ export const command = defineCommand({
     roster: { type: 'required', help: 'a CSV file, or a folder or zip file of all submissions' },
   },
   options: {
-    ...CLASS_OPTIONS,
+    ...GRADEBOOK_OPTIONS,
     lab: { type: 'text', value: 'lab', help: 'only this lab' },
     submissions: {
       type: 'text',

@@ -85,7 +85,7 @@ export const command = defineCommand({
       throw new UsageError({ problem, advice: 'run this in a clone of the repository' });
     }
     if (mutate) {
-      // The parser of TypeScript is slow to load.
+      // Imported lazily, because the TypeScript parser is slow to load.
       const { checkMutation } = await import('./check-mutation.ts');
       return checkMutation(ui, await entry.load(), mutationOptions);
     }
@@ -102,7 +102,7 @@ export const command = defineCommand({
     // Types are checked before the lab is loaded, because the compiler's errors are clearer than a
     // load error.
     if (typeErrorLines !== undefined)
-      printRequirement(ui, { claim: 'the types are right', problems: typeErrorLines });
+      printRequirement(ui, { description: 'the types are right', problems: typeErrorLines });
     if (typeErrorLines !== undefined && typeErrorLines.length > 0) {
       ui.out('', 'Everything else is checked once this holds.');
       return 1;
@@ -149,8 +149,7 @@ export const command = defineCommand({
     const workspace = workspaceOf(slug);
     // Custom labs only: built-in labs have a test for this, and lack `no-ops.ts` when installed.
     if (workspace !== undefined && isSimulated(lab))
-      for (const sentence of await findUnexpectedNoOpPasses(lab, workspace))
-        printNote(ui, sentence);
+      for (const warning of await findUnexpectedNoOpPasses(lab, workspace)) printNote(ui, warning);
     const cpuMs = await measureTestCpuMs(lab);
     if (cpuMs !== undefined)
       ui.out(`- one lab test takes ${(cpuMs / 1000).toFixed(1)} s of CPU here`);
@@ -159,8 +158,8 @@ export const command = defineCommand({
     if (typeErrorLines === undefined) {
       ui.out('- types are not checked without TypeScript: npm install --save-dev typescript');
     }
-    for (const leftover of findTemplatePlaceholders(lab))
-      printNote(ui, `still as in the example: ${leftover}`);
+    for (const placeholder of findTemplatePlaceholders(lab))
+      printNote(ui, `still as in the example: ${placeholder}`);
     const failedCount = requirements.filter(({ problems }) => problems.length > 0).length;
     ui.out(
       '',
@@ -199,7 +198,7 @@ async function printSoundness(ui: Ui, entry: CatalogEntry, seeds: number): Promi
   if (isPackagedLab(lab.slug))
     printNote(ui, 'left out: the variants, which only a clone of the repository has');
   const correctPrograms = [REFERENCE, ...variants];
-  const claim = `no correct program fails, of ${correctPrograms.length}`;
+  const description = `no correct program fails, of ${correctPrograms.length}`;
   let problems = await checkVariantsBuild(lab, correctPrograms);
   if (problems.length === 0) {
     const progress = new ProgressLine();
@@ -213,13 +212,13 @@ async function printSoundness(ui: Ui, entry: CatalogEntry, seeds: number): Promi
     ui.err(`${lab.title}: ${runs} runs`);
     problems = falsePositives.map(describeFailure);
   }
-  printRequirement(ui, { claim, problems });
+  printRequirement(ui, { description, problems });
   return problems.length === 0 ? 0 : 1;
 }
 
-function printRequirement(ui: Ui, { claim, problems }: Requirement): void {
+function printRequirement(ui: Ui, { description, problems }: Requirement): void {
   const { colours } = ui.style;
-  ui.out(`${problems.length === 0 ? colours.green('✓') : colours.red('✗')} ${claim}`);
+  ui.out(`${problems.length === 0 ? colours.green('✓') : colours.red('✗')} ${description}`);
   for (const problem of problems) {
     const [first = '', ...rest] = wrap(problem, 74);
     ui.out(`    - ${first}`, ...rest.map((line) => `      ${line}`));
@@ -253,7 +252,7 @@ async function printMatrix(ui: Ui, lab: Lab, mutants: readonly Mutant[]): Promis
   }
   const problems = await checkVariantsBuild(lab, killableMutants);
   if (problems.length > 0) {
-    printRequirement(ui, { claim: 'each planted bug builds', problems });
+    printRequirement(ui, { description: 'each planted bug builds', problems });
     return 1;
   }
   const scenarios = lab.parts.flatMap((part) => part.scenarios.map(({ id }) => id));

@@ -18,7 +18,7 @@ import {
 import { installScript } from '../../grader/servers/install-script.ts';
 import { loadSystem, SYSTEM_NAMES, type SystemName } from '../../grader/servers/systems.ts';
 import { defineCommand } from '../command.ts';
-import { installablesOf, type Readiness, readinessOf } from '../servers/readiness.ts';
+import { missingDependenciesOf, type Readiness, readinessOf } from '../servers/readiness.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findLab, splitList, startedLabs } from '../workspace/select.ts';
 import { displayPath, findWorkspace, workFolder } from '../workspace/workspace.ts';
@@ -158,8 +158,10 @@ function loadStartedLabs(): Promise<Lab[]> {
 }
 
 async function printInstallScript(ui: Ui, labs: readonly Lab[]): Promise<number> {
-  const installables = await Promise.all(labs.filter(isOnServers).map(installablesOf));
-  for (const line of installScript(installables.flat())) ui.out(line);
+  const missingDependencies = await Promise.all(
+    labs.filter(isOnServers).map(missingDependenciesOf),
+  );
+  for (const line of installScript(missingDependencies.flat())) ui.out(line);
   return 0;
 }
 
@@ -169,7 +171,7 @@ async function smokeTestLab(ui: Ui, lab: ServerLab): Promise<boolean> {
   const readiness = await readinessOf(lab);
   try {
     if (readiness.type === 'no backend') throw new Error(readiness.reason);
-    if (readiness.type === 'lacking') throw new Error(describeNotReady(readiness));
+    if (readiness.type === 'unsupported') throw new Error(describeNotReady(readiness));
     ui.out(...formatCheck(green('✓'), lab.slug, await smokeTestCluster(lab.on, readiness.backend)));
     return true;
   } catch (error) {
@@ -227,7 +229,7 @@ async function checkSystem(ui: Ui, name: SystemName): Promise<string[]> {
 
 /** Why a lab does not run. */
 function describeNotReady(readiness: Readiness): string {
-  if (readiness.type === 'lacking')
+  if (readiness.type === 'unsupported')
     return `not here: no ${describeCapabilities(readiness.missing)}`;
   return readiness.type === 'ready'
     ? `${readiness.backend.kind} does not work`

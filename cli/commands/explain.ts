@@ -24,7 +24,7 @@ import {
   parseAnswer,
   questionLabel,
   questionLines,
-  readAnswerFile,
+  readAnswerArgs,
   readAnswers,
   recordScore,
   saveAttempt,
@@ -101,7 +101,7 @@ export const command = defineCommand({
     const storedAnswers = isReference ? undefined : readAnswers(submission, lab.slug);
     rejectConflictingOptions(options);
     const answerArgs = [
-      ...(options.answers === undefined ? [] : readAnswerFile(options.answers)),
+      ...(options.answers === undefined ? [] : readAnswerArgs(options.answers)),
       ...(options.answer ?? []),
     ];
     try {
@@ -249,7 +249,7 @@ async function promptForAnswer(question: Question): Promise<string | undefined> 
     const { answer } = await enquirer.prompt<{ answer: string }>({
       type: 'input',
       name: 'answer',
-      message: `${question.form} (leave empty for later)`,
+      message: `${question.answerFormat} (leave empty for later)`,
       validate: (text) => text.trim() === '' || (validateAnswerFormat(question, text) ?? true),
     });
     return answer.trim();

@@ -84,7 +84,7 @@ export const command = defineCommand({
     withTempFolder((scratch) => gradePaths(ui, paths, options, scratch)),
 });
 
-/** A submission, or a student's mistake that is reported in its place. */
+/** A submission to grade, or the reason why it is invalid. */
 type GradingTarget = (Submission | InvalidSubmission) & {
   /** The folder for headings and annotations; missing if it is inside a zip file. */
   readonly displayFolder?: string;
@@ -94,7 +94,7 @@ async function gradePaths(ui: Ui, paths: readonly string[], options: GradeArgs, 
   const seeds = resolveSeeds(options);
   const detail = parseDetailLevel(options);
   const isolation = parseIsolation(options);
-  const targets = parseReportTargets(options.report ?? []);
+  const reportTargets = parseReportTargets(options.report ?? []);
   const targetsByPath = await Promise.all(
     paths.map((path) => findGradingTargets(path, options.lab, scratch)),
   );
@@ -126,10 +126,10 @@ async function gradePaths(ui: Ui, paths: readonly string[], options: GradeArgs, 
   const metadata = reportMetadataOf(ui, options, submissions);
   if (stopToken && !silent) ui.out(...formatAnnotations(reports, metadata));
   if (silent) ui.out(JSON.stringify(reports.length === 1 ? reports[0] : reports, null, 2));
-  writeReports(ui, targets, reports, metadata);
+  writeReports(ui, reportTargets, reports, metadata);
   const code = exitCodeOf({ verdict: worstVerdict(reports.map((report) => report.verdict)) });
   if (code !== 1) return code;
-  if (targets.some(({ format }) => format.needsExitCodeZero)) return 0;
+  if (reportTargets.some(({ format }) => format.needsExitCodeZero)) return 0;
   // Exit code 2 lets scripts distinguish a missing submission from a failed scenario.
   return submissions.some((submission) => 'problem' in submission) ? 2 : 1;
 }
@@ -163,8 +163,8 @@ async function showReport(ui: Ui, lab: Lab, report: Report): Promise<void> {
 const BAD_PATH_CODES = /^(EACCES|EPERM|EROFS|EISDIR|ENOTDIR|ENOENT|ENAMETOOLONG|ELOOP)$/;
 
 /**
- * Writes every report that can be written, and then throws for the others.
- * @throws {UsageError} if another path or an environment variable would help
+ * Tries to write every report, and throws afterwards if any failed.
+ * @throws {UsageError} if the only causes are bad paths or missing environment variables
  */
 function writeReports(
   ui: Ui,

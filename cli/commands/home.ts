@@ -5,7 +5,7 @@ import { pointsOf } from '../../grader/lab/lab.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
 import { formatTrackOverview } from '../workspace/format-tracks.ts';
-import { formatNextSteps, nextStepAfter } from '../workspace/next-step.ts';
+import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { startedLabs } from '../workspace/select.ts';
 import { pointsEarned, readState } from '../workspace/state.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
@@ -29,7 +29,7 @@ export const command = defineCommand({
       ui.style.colours.bold('Faultlab: build distributed systems, and watch them break'),
       '',
       ...wrap(progressLine, 80),
-      ...formatNextSteps(await nextStepAfter(root, lab), ui),
+      ...formatNextSteps(await suggestNextSteps(root, lab), ui),
       '',
       ...(trackLines.length > 0
         ? ['Tracks', ...trackLines, '', formatCommand('track <name>', 'follow a track')]

@@ -28,7 +28,7 @@ import {
   selectScenarios,
   splitList,
 } from '../workspace/select.ts';
-import { changeState, ensureLabState, readState, recordFailures } from '../workspace/state.ts';
+import { ensureLabState, readState, recordFailures, updateState } from '../workspace/state.ts';
 import { displayPath, findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
 
 /** A random first seed makes each new hunt cover different runs. */
@@ -92,7 +92,7 @@ export const command = defineCommand({
       submission,
       uses: references,
       firstSeed,
-      isPastDeadline: isPastDeadline,
+      isPastDeadline,
       signal: controller.signal,
       jobs,
       onProgress: (progress) =>
@@ -116,7 +116,7 @@ interface HuntReport {
 
 function printOutcome(ui: Ui, report: HuntReport): number {
   const { root, lab, hunts, outcome, startedMs, isReference } = report;
-  if (outcome.type === 'unusable') {
+  if (outcome.type === 'build-failed') {
     ui.out(...problemLines(outcome.problems, ui.style));
     return 1;
   }
@@ -124,7 +124,7 @@ function printOutcome(ui: Ui, report: HuntReport): number {
   const undecidedNote =
     undecidedCount === 0 ? '' : `; ${plural(undecidedCount, 'run')} could not be judged`;
   const summary = `${formatProgress(outcome.progress, startedMs)}${undecidedNote}`;
-  if (outcome.type === 'nothing') {
+  if (outcome.type === 'no-failure') {
     const { unshrunkFailure, undecidedHunts } = outcome;
     if (unshrunkFailure !== undefined) {
       const huntCommand = `${ui.command} hunt ${lab.slug} ${unshrunkFailure.scenario} --seed ${unshrunkFailure.seed}`;
@@ -151,13 +151,16 @@ function printOutcome(ui: Ui, report: HuntReport): number {
   ui.out('', ...failureLines(lab.slug, result, style), '', `Found in ${summary}.`);
   if (isReference) return 1;
   const file = saveSchedule(root, lab.slug, result);
-  changeState(root, (state) => recordFailures(ensureLabState(state, lab.slug), [result]));
+  updateState(root, (state) => recordFailures(ensureLabState(state, lab.slug), [result]));
   if (file !== undefined)
     ui.out(`Kept in ${displayPath(file)}: lab test --watch runs it first, on each save.`);
   return 1;
 }
 
-/** Selects scenarios as `lab test` does, and hunts by id or if all their parts are selected. */
+/**
+ * Selects scenarios as `lab test` does. A hunt is selected by its id, or when all the parts that it
+ * needs are selected.
+ */
 function selectHunts(lab: SimulatedLab, selectorArgs: readonly string[]): Scenario[] {
   const selectors = selectorArgs.flatMap(splitList);
   const isSelected = (id: string) => selectors.some((selector) => selector.toUpperCase() === id);

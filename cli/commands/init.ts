@@ -12,7 +12,7 @@ import { UsageError } from '../terminal/errors.ts';
 import { formatEntry } from '../terminal/ui.ts';
 import { writePortableTsconfig } from '../workspace/editor.ts';
 import { ROOT, requireInstructorCopy } from '../workspace/root.ts';
-import { changeState } from '../workspace/state.ts';
+import { updateState } from '../workspace/state.ts';
 import { hasPortableInstall, installCourse } from '../workspace/vendor.ts';
 import { displayPath, findWorkspace } from '../workspace/workspace.ts';
 
@@ -52,7 +52,7 @@ export const command = defineCommand({
     if (updateGitignore(root)) createdFiles.push('.gitignore');
     const hasCopiedWork = isPackage(previousRoot) && copyWork(previousRoot, root);
     // The state file also marks the folder as a workspace, for commands that run below it.
-    changeState(root, () => {});
+    updateState(root, () => {});
     if (writePortableTsconfig(root, 'work')) createdFiles.push('work/tsconfig.json');
     if (createdFiles.length > 0) ui.out(...formatEntry('new', createdFiles.join(', ')));
     if (hasCopiedWork)
@@ -72,8 +72,8 @@ export const command = defineCommand({
 });
 
 /**
- * Creates the folder and returns its real path. @throws {UsageError} for a file, or a folder inside
- * a checkout
+ * Creates the folder and returns its real path.
+ * @throws {UsageError} for a file, or a folder inside a checkout
  */
 function createRoot(folder: string): string {
   for (let ancestor = folder; ancestor !== dirname(ancestor); ancestor = dirname(ancestor)) {

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { mergeGradedFiles } from '../../grader/course/graded-files.ts';
 import { type ResultLine, ResultLog, resultsFile } from '../../grader/course/results.ts';
 import {
-  CLASS_OPTIONS,
   checkGradebookOptions,
+  GRADEBOOK_OPTIONS,
   loadResults,
   reportBatch,
 } from '../class/batch-report.ts';
@@ -30,7 +30,7 @@ export const command = defineCommand({
       value: 'lab',
       help: 'the assignment whose times count, if the roster has several',
     },
-    ...CLASS_OPTIONS,
+    ...GRADEBOOK_OPTIONS,
   },
   async run(ui, { folders, ...options }) {
     const results = mergeResults(folders);

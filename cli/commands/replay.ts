@@ -18,7 +18,7 @@ import {
   resolveLabAndScenario,
 } from '../runs/choose-run.ts';
 import { drawLaneDiagram } from '../runs/lanes.ts';
-import { describeDifference, saveRecording } from '../runs/recording.ts';
+import { describeDivergence, saveRecording } from '../runs/recording.ts';
 import { loadSavedSchedule, readSchedule } from '../runs/schedules.ts';
 import { stepThrough } from '../runs/steps.ts';
 import { filterEvents, formatOutcome, formatTrace } from '../runs/trace.ts';
@@ -125,7 +125,7 @@ function compareWithLastReplay(
   const root = findWorkspace();
   const suffix = shrunk === undefined ? '' : '-shrunk';
   const name = `${options.lab}-${options.scenario}-${options.seed}${suffix}`;
-  const difference = describeDifference(root, name, trace);
+  const difference = describeDivergence(root, name, trace);
   if (difference !== undefined) ui.out('', ...difference.map((line) => truncate(line, 78)));
   saveRecording(root, name, trace);
 }

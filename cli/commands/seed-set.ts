@@ -74,7 +74,7 @@ function verifyCommitment(ui: Ui, file: string, hash: string | undefined): numbe
 
 function readSeedSet(file: string): SeedSet {
   const text = readOrThrowUsageError(file, readText);
-  // Decoding errors would change the name, and so the hash of a genuine set.
+  // A decoding error would corrupt the name, so a genuine set would fail the hash check.
   if (text.includes('\ufffd')) {
     const problem = `${JSON.stringify(file)} is neither UTF-8 nor UTF-16`;
     throw new UsageError({ problem, advice: 'save it as UTF-8, or make it again from the secret' });

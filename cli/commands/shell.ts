@@ -125,8 +125,8 @@ async function execute(context: ShellContext, argv: readonly string[]): Promise<
       const options = first === 'psql' ? argv.slice(1) : argv;
       return (await checkRunning(context)) ? await openPsql(ui, cluster, node, options) : 1;
     }
-    const expandPlaceholders = (word: string) =>
-      word
+    const expandPlaceholders = (arg: string) =>
+      arg
         .replace(/\bARCHIVE\b/g, (name) => cluster.archiveDir || name)
         .replaceAll('$PGDATA', () => node.dataDir);
     return await runOperation(context, argv.map(expandPlaceholders));
@@ -239,22 +239,22 @@ function printResult(ui: Ui, value: unknown): 0 {
   return 0;
 }
 
-/** The error message for a word that is neither an operation nor a program. */
+/** The error message for a command that is neither an operation nor a program. */
 export function describeUnknownCommand(
   argv: readonly string[],
   shell: string,
   commands: readonly string[],
 ): string[] {
-  const [word = ''] = argv;
-  if (SQL_PATTERN.test(word)) {
+  const [commandName = ''] = argv;
+  if (SQL_PATTERN.test(commandName)) {
     const statement = argv.join(' ').replaceAll("'", `'\\''`);
     return [`lab: SQL goes to psql, by -c`, `  do: ${shell} -c '${statement}'`];
   }
-  const suggestions = closestMatches(word, [...OPERATIONS, ...commands]);
+  const suggestions = closestMatches(commandName, [...OPERATIONS, ...commands]);
   const suggestionText =
     suggestions.length === 0 ? '' : `; did you mean ${suggestions.join(' or ')}?`;
   return [
-    `lab: a node has no program ${JSON.stringify(word)}${suggestionText}`,
+    `lab: a node has no program ${JSON.stringify(commandName)}${suggestionText}`,
     `  do: ${shell} help says what it can do`,
   ];
 }

@@ -19,7 +19,7 @@ import { handoutFile, ROOT, readHandout } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
 import { setUpLab } from '../workspace/set-up-lab.ts';
 import { findTodos } from '../workspace/todos.ts';
-import { displayPath, findWorkspace, startLab, workFolder } from '../workspace/workspace.ts';
+import { copySkeleton, displayPath, findWorkspace, workFolder } from '../workspace/workspace.ts';
 
 const referencePage = (name: string) => join(ROOT, 'docs', 'reference', name);
 
@@ -48,7 +48,7 @@ async function whyNotRunnable(lab: Lab, language?: Language): Promise<string | u
 
 function createScenariosFile(ui: Ui, root: string, lab: Lab, language?: Language): number {
   const isNew = writeExampleScenarios(root, lab);
-  startLab(root, lab, { language });
+  copySkeleton(root, lab, { language });
   const file = displayPath(join(workFolder(root, lab.slug), OWN_SCENARIOS_FILE));
   ui.out(
     ui.style.colours.bold(lab.title),

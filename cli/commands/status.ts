@@ -12,7 +12,7 @@ import { isSystemName } from '../../grader/servers/systems.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import { defineCommand } from '../command.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { formatNextSteps, nextStepAfter } from '../workspace/next-step.ts';
+import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { readHandout } from '../workspace/root.ts';
 import { resolveLab, startedLabs } from '../workspace/select.ts';
 import { pointsEarned, readState } from '../workspace/state.ts';
@@ -102,7 +102,7 @@ async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
       : ['', `test ${lab.slug} ${lastFailure.scenario}`];
     ui.out('', `Last failure: ${lastFailure.scenario}${seedNote}   ${ui.command} ${rerunCommand}`);
   }
-  ui.out('', ...formatNextSteps(await nextStepAfter(root, lab), ui));
+  ui.out('', ...formatNextSteps(await suggestNextSteps(root, lab), ui));
 }
 
 async function showCluster(

@@ -12,7 +12,7 @@ import { rejectConflictingFlags } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { refreshTsconfig } from '../workspace/editor.ts';
 import { PROGRAM_OPTION, programFlag, programOptions } from '../workspace/language.ts';
-import { formatNextSteps, nextStepAfter } from '../workspace/next-step.ts';
+import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import {
   resolveLab,
@@ -118,7 +118,7 @@ export const command = defineCommand({
     if (firstFailure?.points)
       ui.out('', `Stuck? ${ui.command} hint ${lab.slug} ${firstFailure.id}`);
     else if (report.verdict === 'passed')
-      ui.out('', ...formatNextSteps(await nextStepAfter(root, courseLab), ui));
+      ui.out('', ...formatNextSteps(await suggestNextSteps(root, courseLab), ui));
     return exitCodeOf(report);
   },
 });

@@ -3,8 +3,8 @@ import { tracks } from '../../grader/lab/tracks.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { formatTrack, formatTrackOverview } from '../workspace/format-tracks.ts';
-import { followedTrack, formatNextSteps, nextStepAfter } from '../workspace/next-step.ts';
-import { changeState, readState } from '../workspace/state.ts';
+import { followedTrack, formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
+import { readState, updateState } from '../workspace/state.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
 const NO_TRACK = 'none';
@@ -29,12 +29,12 @@ export const command = defineCommand({
       ui.out('', `To see one and follow it: ${ui.command} track <name>`);
       return 0;
     }
-    const state = changeState(root, (state) => {
+    const state = updateState(root, (state) => {
       state.track = name === NO_TRACK ? undefined : name;
     });
     const track = followedTrack(state);
     ui.out(...(track ? await formatTrack(track, state, ui) : ['You follow the whole syllabus.']));
-    ui.out('', ...formatNextSteps(await nextStepAfter(root), ui));
+    ui.out('', ...formatNextSteps(await suggestNextSteps(root), ui));
     return 0;
   },
 });

@@ -175,7 +175,7 @@ function formatNodes({ nodes, archiveDir, passFile, topology }: RunningCluster):
 
 function formatCommands(
   ui: Ui,
-  commands: readonly (readonly [args: string, what: string])[],
+  commands: readonly (readonly [args: string, description: string])[],
 ): string[] {
   const width = Math.max(...commands.map(([args]) => args.length));
   return commands.map(

@@ -18,14 +18,15 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { backUpCorruptFile, trySave, warnOfCorruption } from '../workspace/file-warnings.ts';
 import { withFileLock } from '../workspace/lock.ts';
-import { changeState, ensureLabState } from '../workspace/state.ts';
+import { ensureLabState, updateState } from '../workspace/state.ts';
 import { isJsonObject, parseLenient } from '../workspace/stored-json.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
 export const answersFile = (folder: string) => join(folder, ANSWERS_FILE);
 
 /**
- * Reads the answers. A damaged file is backed up and repaired, because grading rejects all of it.
+ * Reads the answers. A damaged file is backed up and repaired, because grading would otherwise
+ * reject the whole file.
  * @throws {UsageError} if the file does not hold answers to this lab; it is left unchanged
  */
 export function readAnswers(folder: string, lab: string): AnswersFile {
@@ -33,7 +34,7 @@ export function readAnswers(folder: string, lab: string): AnswersFile {
   if (parseErrors.length === 0) return answers;
   const advice = 'answer again what is missing, or take it from the copy that is kept beside it';
   warnOfCorruption(answersFile(folder), parseErrors, { advice });
-  const repair = () => changeAnswers(folder, lab, (salvaged) => salvaged);
+  const repair = () => updateAnswers(folder, lab, (salvaged) => salvaged);
   return trySave(`the repaired ${ANSWERS_FILE}`, repair) ?? answers;
 }
 
@@ -44,10 +45,10 @@ export function saveAttempt(
   question: Question,
   answer: string,
 ): AnswersFile {
-  return changeAnswers(folder, lab, (answers) => withAttempt(answers, question, answer));
+  return updateAnswers(folder, lab, (answers) => withAttempt(answers, question, answer));
 }
 
-function changeAnswers(
+function updateAnswers(
   folder: string,
   lab: string,
   change: (answers: AnswersFile) => AnswersFile,
@@ -93,7 +94,7 @@ function loadAnswers(folder: string, lab: string): LoadedAnswers {
     if ('answers' in parsed) answers[id] = value;
     else parseErrors.push(`it ${parsed.problem}`);
   }
-  // Grading also rejects what is tolerated above, such as a trailing comma.
+  // Grading parses strictly, so also report what the lenient parser accepts (a trailing comma).
   if (parseErrors.length === 0) parseErrors.push(`it ${parseResult.problem}`);
   return { answers: { ...parsedHeader.answers, answers }, parseErrors };
 }
@@ -130,7 +131,7 @@ export function parseAnswer(
  * Reads `{"q1": "b"}`, or lines such as `q1=b`, where `#` begins a comment.
  * @throws {UsageError} if the file cannot be read
  */
-export function readAnswerFile(file: string): string[] {
+export function readAnswerArgs(file: string): string[] {
   let text: string;
   try {
     text = readText(file);
@@ -153,14 +154,18 @@ const INDENT = 5;
 const WIDTH = 80;
 
 /** Formats a question with its options or the expected form of the answer. */
-export function questionLines(name: string, { text, options, form }: Question, ui: Ui): string[] {
+export function questionLines(
+  name: string,
+  { text, options, answerFormat }: Question,
+  ui: Ui,
+): string[] {
   const { bold, dim } = ui.style.colours;
   const [first = '', ...rest] = wrap(text, WIDTH - INDENT);
   return [
     `${bold(name.padEnd(INDENT))}${first}`,
     ...rest.map(indent),
     ...optionLines(options),
-    ...(options.length > 0 ? [] : [indent(dim(`(${form})`))]),
+    ...(options.length > 0 ? [] : [indent(dim(`(${answerFormat})`))]),
   ];
 }
 
@@ -195,7 +200,7 @@ export function recordScore(
     right: correctAnswers.length,
     first: correctAnswers.filter(({ tries }) => tries === 1).length,
   };
-  changeState(root, (state) => {
+  updateState(root, (state) => {
     ensureLabState(state, slug).explain = score;
   });
   return score;

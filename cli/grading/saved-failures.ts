@@ -5,7 +5,7 @@ import type { Verdict } from '../../grader/results/report.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { loadSavedSchedule, planFor } from '../runs/schedules.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { changeState, ensureLabState, recordFailures } from '../workspace/state.ts';
+import { ensureLabState, recordFailures, updateState } from '../workspace/state.ts';
 import type { TestRequest } from './test-run.ts';
 
 /**
@@ -21,7 +21,7 @@ export async function replaySavedFailures(
   for (const { id } of lab.hunts ?? []) {
     const verdict = await replaySavedSchedule(ui, request, id);
     if (verdict === 'passed')
-      changeState(root, (state) =>
+      updateState(root, (state) =>
         recordFailures(ensureLabState(state, lab.slug), [{ id, verdict }]),
       );
   }

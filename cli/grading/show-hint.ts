@@ -12,7 +12,7 @@ import { UsageError, wholeNumberParser } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireScenario, resolveReferences } from '../workspace/select.ts';
-import { changeState, ensureLabState, readState } from '../workspace/state.ts';
+import { ensureLabState, readState, updateState } from '../workspace/state.ts';
 import { workFolder } from '../workspace/workspace.ts';
 import { describeStubs } from './stubs.ts';
 
@@ -54,15 +54,15 @@ export async function showHint(
     return;
   }
   const { key, text, isLast } = hint;
-  changeState(root, (state) => {
+  updateState(root, (state) => {
     const { hints: stages } = ensureLabState(state, lab.slug);
     stages[key] = Math.max(stages[key] ?? 0, hint.stage);
   });
   const title = wrap(`${scenario.id}  ${scenario.title}`, 80);
   ui.out(...title.map((line) => ui.style.colours.bold(line)));
   const isRuleHint = key !== scenario.id;
-  const problem = isRuleHint ? 'On the rule that broke' : `Hint ${hint.stage} of ${stageCount}`;
-  ui.out(problem, '', ...wrapMarkdown(text));
+  const heading = isRuleHint ? 'On the rule that broke' : `Hint ${hint.stage} of ${stageCount}`;
+  ui.out(heading, '', ...wrapMarkdown(text));
   const nextCommand = `${ui.command} hint ${lab.slug} ${scenario.id}`;
   ui.out('', isLast ? 'That was the last hint.' : `Next hint: ${nextCommand}`);
 }

@@ -12,7 +12,7 @@ import type { Ui } from '../terminal/ui.ts';
 
 const EXTENSION_ADVICE = 'Rename it to end in .ts. JavaScript is valid there.';
 
-/** Names each such file, and says what to do. Empty if the submission does not build. */
+/** Returns one warning with advice per skipped import; none if the submission does not build. */
 export async function findSkippedImports(
   lab: Lab,
   { submission, uses }: Pick<GradeOptions, 'submission' | 'uses'>,

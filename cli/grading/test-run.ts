@@ -20,7 +20,7 @@ import { wrap } from '../../grader/results/text.ts';
 import { updateSavedSchedules } from '../runs/schedules.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { countsAsScore } from '../workspace/select.ts';
-import { changeState, recordReport } from '../workspace/state.ts';
+import { recordReport, updateState } from '../workspace/state.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { gradeAndPrint, showOutcome } from './print.ts';
 import { findSkippedImports, showSkippedImports } from './skipped-imports.ts';
@@ -42,7 +42,7 @@ export const TYPE_CHECK_WAIT_MS = 1500;
  */
 const VERBOSE_FAILURES_MAX = 3;
 const DEFAULT_ROWS = 24;
-/** A failure is followed by an empty line, the hint or the keys, and the prompt. */
+/** Rows reserved below a failure: a blank line, the hint command or key help, and the prompt. */
 const FOOTER_ROWS = 3;
 
 /** Rejects if `options.signal` aborts. */
@@ -61,7 +61,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
       pendingTypeErrors && (await awaitWithTimeout(pendingTypeErrors, TYPE_CHECK_WAIT_MS));
     options.signal?.throwIfAborted();
     if (isOwnWork) {
-      changeState(root, (state) => recordReport(state, report, countsAsScore(lab, options.seeds)));
+      updateState(root, (state) => recordReport(state, report, countsAsScore(lab, options.seeds)));
       updateSavedSchedules(root, report, options.seeds);
     }
     if (output === 'json') ui.out(JSON.stringify(report, null, 2));
@@ -83,7 +83,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
   }
 }
 
-/** The failed scenarios in the order of the lab, and after them the undecided ones. */
+/** The failed scenarios in lab order, followed by the undecided ones. */
 export function failuresIn(report: Report): ScenarioResult[] {
   const results = scenariosIn(report);
   return ['failed', 'undecided'].flatMap((kind) =>

@@ -8,7 +8,7 @@ import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { isSource } from '../../grader/submission/collect.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { formatNextSteps, nextStepAfter } from '../workspace/next-step.ts';
+import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { replaySavedFailures } from './saved-failures.ts';
@@ -120,7 +120,7 @@ class WatchSession {
     });
   }
 
-  /** Runs a task and prints the footer. A task still under way is out of date, and is aborted. */
+  /** Aborts any running task, which is now stale, then runs this one and prints the footer. */
   #startTask(task: (signal: AbortSignal) => Promise<unknown>): void {
     this.#currentTask?.abort();
     const controller = new AbortController();
@@ -160,7 +160,7 @@ class WatchSession {
     if (report.verdict !== 'passed') return false;
     ui.out('');
     if (scenario === undefined)
-      ui.out(...formatNextSteps(await nextStepAfter(root, this.#request.lab), ui));
+      ui.out(...formatNextSteps(await suggestNextSteps(root, this.#request.lab), ui));
     return true;
   }
 

@@ -79,7 +79,7 @@ async function readAndCheck(
   const title = basename(displayNameOf(file));
   return {
     ...output,
-    page: await buildHistoryPage({ title, request, judgement: result, annotations }),
+    page: await buildHistoryPage({ title, request, checkerResult: result, annotations }),
   };
 }
 

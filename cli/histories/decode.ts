@@ -43,13 +43,14 @@ const CODE_PAGE = Array.from({ length: 256 }, (_, byte) =>
   iconv.decode(Buffer.of(byte), 'windows-1252').replace('\ufffd', String.fromCharCode(byte)),
 );
 
-/** In Latin-1 text: the shape of a UTF-8 sequence, or any other byte beyond ASCII. */
+/** Matches a UTF-8 sequence, or any other non-ASCII byte, in text decoded as Latin-1. */
 const NON_ASCII_SEQUENCE =
   /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[\x80-\xff]/g;
 
 /**
- * Decodes UTF-8, and invalid bytes as Windows-1252. Any code page will do, as verdicts only compare
- * strings, but a value must decode alike wherever it is in the file.
+ * Decodes UTF-8, falling back to Windows-1252 for invalid bytes. The choice of code page is
+ * irrelevant, because checkers only compare strings, but equal bytes must decode equally throughout
+ * the file.
  */
 function decode(bytes: Buffer): string {
   if (isUtf8(bytes)) return bytes.toString();

@@ -41,8 +41,8 @@ export async function parseCheckOptions(options: CheckHistoryOptions): Promise<C
     throw new UsageError({ problem, value: name, allowed: MODEL_NAMES, advice });
   }
   if (initial !== undefined && !isOneOf(MODELS_WITH_INITIAL, name)) {
-    const why = FIXED_INITIAL_STATES[name] ?? 'your model has an initial state of its own';
-    const problem = `--initial is for ${MODELS_WITH_INITIAL.join(', ')}: ${why}`;
+    const reason = FIXED_INITIAL_STATES[name] ?? 'your model has an initial state of its own';
+    const problem = `--initial is for ${MODELS_WITH_INITIAL.join(', ')}: ${reason}`;
     throw new UsageError({ problem, advice: 'leave --initial out, or give another --model' });
   }
   if (name !== 'bank' && (total !== undefined || allowNegative)) {

@@ -65,8 +65,8 @@ export const displayNameOf = (file: string) => (file === STANDARD_INPUT ? 'stand
 export const EXIT_CODES = { ok: 0, violated: 1, undecided: 3 } as const;
 
 /** The output for an `undecided` verdict, with its reason. */
-export function undecidedOutput(why: string, { json }: { readonly json?: boolean }) {
+export function undecidedOutput(reason: string, { json }: { readonly json?: boolean }) {
   const verdict = 'undecided';
-  const text = json ? JSON.stringify({ verdict, why }, null, 2) : `? ${verdict}: ${why}`;
+  const text = json ? JSON.stringify({ verdict, why: reason }, null, 2) : `? ${verdict}: ${reason}`;
   return { lines: text.split('\n'), code: EXIT_CODES[verdict] };
 }

@@ -13,17 +13,18 @@ import { UsageError } from '../terminal/errors.ts';
 import type { HistoryReport } from './request.ts';
 
 /**
- * Restricts a spec to the levels that the file has enough information for. `consistency` defaults
- * to the strongest of these. `limitation` says why there are no stronger ones. @throws {UsageError}
+ * Restricts a spec to the levels that the file has enough information to check. `consistency`
+ * defaults to the strongest of these, and `limitation` says why stronger ones are excluded.
+ * @throws {UsageError}
  */
 export function restrictToProvableLevels(spec: TransactionSpec, raw: readonly RawOperation[]) {
-  const { levels, why } = supportedLevels(raw);
+  const { levels, reason } = supportedLevels(raw);
   const { consistency = levels[0]! } = spec;
   if (!levels.includes(consistency)) {
-    const problem = `${consistency} cannot be judged: ${why}`;
+    const problem = `${consistency} cannot be judged: ${reason}`;
     throw new UsageError({ problem, allowed: levels, advice: 'give one of these' });
   }
-  return { spec: { ...spec, consistency, provable: levels }, limitation: why };
+  return { spec: { ...spec, consistency, provable: levels }, limitation: reason };
 }
 
 export function reportTransactions(
@@ -51,7 +52,7 @@ export function reportTransactions(
 /** The levels that a file can prove, strongest first, and why it cannot prove the others. */
 function supportedLevels(raw: readonly RawOperation[]): {
   readonly levels: readonly (Level | WeakModel)[];
-  readonly why?: string;
+  readonly reason?: string;
 } {
   const hasTimestamps = !raw.some(({ lacksInvocation }) => lacksInvocation);
   if (hasTimestamps) return { levels: TRANSACTION_LEVELS };
@@ -61,13 +62,13 @@ function supportedLevels(raw: readonly RawOperation[]): {
   const levelsWithoutRealTime = TRANSACTION_LEVELS.filter(
     (level) => !requiresOrder(level, '-realtime'),
   );
-  const why = 'the file has no :invoke events, so it does not say what was over when';
-  if (hasProcesses) return { levels: levelsWithoutRealTime, why };
+  const reason = 'the file has no :invoke events, so it does not say what was over when';
+  if (hasProcesses) return { levels: levelsWithoutRealTime, reason };
   return {
     levels: levelsWithoutRealTime.filter(
       (level) => !isWeak(level) && !requiresOrder(level, '-process'),
     ),
-    why: `${why}, and no :process`,
+    reason: `${reason}, and no :process`,
   };
 }
 

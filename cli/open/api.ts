@@ -15,7 +15,7 @@ import { setUpLab } from '../workspace/set-up-lab.ts';
 import { parseBody } from './body.ts';
 import { fetchLiveClusters } from './clusters.ts';
 import { followTrack, markHintRead, readProgress } from './progress.ts';
-import { Quizzes } from './questions.ts';
+import { QuizService } from './questions.ts';
 import { replayInWorker } from './replays.ts';
 import { watchSaves } from './save-watcher.ts';
 import { addSteeringRoutes } from './steering.ts';
@@ -32,7 +32,7 @@ const attemptSchema = z.object({ id: nameSchema, fingerprint: nameSchema, answer
 
 export function createApi(ui: Ui, root: string): Hono {
   const api = new Hono();
-  const quizzes = new Quizzes(root);
+  const quizzes = new QuizService(root);
   const labOf = (c: Context) => findLab(c.req.param('lab') ?? '').load();
   api.use(bodyLimit({ maxSize: BODY_BYTES_MAX, onError: rejectLargeBody }));
   api.onError((error, c) => c.text(describeError(ui, error), isUserError(error) ? 400 : 500));

@@ -6,7 +6,7 @@ import { hintsOf } from '../../grader/lab/hints.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { tracks } from '../../grader/lab/tracks.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { ensureLabState, readState, saveState } from '../workspace/state.ts';
+import { ensureLabState, readState, updateStateOrThrow } from '../workspace/state.ts';
 import { workFolder } from '../workspace/workspace.ts';
 
 export function readProgress(root: string): Progress {
@@ -23,7 +23,7 @@ export function followTrack(root: string, name: string | undefined): void {
     const problem = `there is no track ${JSON.stringify(name)}`;
     throw new UsageError({ problem, allowed, advice: 'choose one of these' });
   }
-  saveState(root, (state) => {
+  updateStateOrThrow(root, (state) => {
     state.track = name;
   });
 }
@@ -37,7 +37,7 @@ export function markHintRead(
     const problem = `${lab.slug} has no hint ${stage} for ${JSON.stringify(key)}`;
     throw new UsageError({ problem, advice: 'run lab open again, if its hints have changed' });
   }
-  saveState(root, (state) => {
+  updateStateOrThrow(root, (state) => {
     const { hints } = ensureLabState(state, lab.slug);
     hints[key] = Math.max(hints[key] ?? 0, stage);
   });

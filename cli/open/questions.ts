@@ -9,7 +9,7 @@ import { UsageError } from '../terminal/errors.ts';
 import { requireWorkFolder } from '../workspace/workspace.ts';
 import { replayInWorker } from './replays.ts';
 
-export class Quizzes {
+export class QuizService {
   readonly #root: string;
   /**
    * Caches each lab's last sheet. Generating one takes many runs, too slow to repeat per answer.

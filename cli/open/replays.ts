@@ -47,7 +47,7 @@ export async function replayInWorker<Job extends ReplayJob>(
   return runReplayJob(worker, job).finally(kill);
 }
 
-/** Leaves the process running, and warm. @throws {UsageError} for a job that cannot be done */
+/** Keeps the process alive for reuse. @throws {UsageError} for a job that cannot be done */
 export async function runReplayJob<Job extends ReplayJob>(
   worker: Replayer,
   job: Job,

@@ -60,7 +60,7 @@ export async function startServer({ port, api, files }: ServerOptions): Promise<
   const app = new Hono();
   app.use(async (c, next) => {
     for (const [name, value] of Object.entries(HEADERS)) c.header(name, value);
-    // The port is not compared, because a forwarded one may have another number.
+    // The port is ignored, because port forwarding may change it.
     if (!/^(127\.0\.0\.1|localhost)(:\d+)?$/i.test(c.req.header('host') ?? ''))
       return c.text(`This server answers only as ${ADDRESS} and as localhost.`, 403);
     if (!constantTimeEquals(c.req.path.split('/')[1] ?? '', token))

@@ -11,7 +11,7 @@ import { awaitWithTimeout, typecheck } from '../grading/typecheck.ts';
 import { updateSavedSchedules } from '../runs/schedules.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireScenario, resolveReferences } from '../workspace/select.ts';
-import { changeState, recordReport } from '../workspace/state.ts';
+import { recordReport, updateState } from '../workspace/state.ts';
 import { displayPath, requireWorkFolder } from '../workspace/workspace.ts';
 
 const SEEDS = { mode: 'test' } as const;
@@ -39,7 +39,7 @@ export async function testSubmission(
     };
     const report = await grade({ ...submissionOptions, ...options });
     signal.throwIfAborted();
-    changeState(root, (state) => recordReport(state, report, true));
+    updateState(root, (state) => recordReport(state, report, true));
     updateSavedSchedules(root, report, SEEDS);
     const [{ id: scenario = '', firstBad = undefined } = {}] = failuresIn(report);
     const text =

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { TraceRecord } from '../../grader/trace/trace.ts';
-import { describeDifference, saveRecording } from './recording.ts';
+import { describeDivergence, saveRecording } from './recording.ts';
 
 test('the first event that an edit has changed is named', () => {
   const root = mkdtempSync(join(tmpdir(), 'faultlab-'));
@@ -12,15 +12,15 @@ test('the first event that an edit has changed is named', () => {
     new TraceRecord(5, 'n1', { kind: 'log', words }),
   ];
   try {
-    expect(describeDifference(root, 'raft-A1-1', trace('one'))).toBeUndefined();
+    expect(describeDivergence(root, 'raft-A1-1', trace('one'))).toBeUndefined();
     saveRecording(root, 'raft-A1-1', trace('one'));
-    expect(describeDifference(root, 'raft-A1-1', trace('one'))).toBeUndefined();
-    expect(describeDifference(root, 'raft-A1-1', trace('two'))).toEqual([
+    expect(describeDivergence(root, 'raft-A1-1', trace('one'))).toBeUndefined();
+    expect(describeDivergence(root, 'raft-A1-1', trace('two'))).toEqual([
       'Since the last replay the run has changed, first at event 2 of 2:',
       '  was  0.005  n1  log      one',
       '  is   0.005  n1  log      two',
     ]);
-    expect(describeDifference(root, 'raft-A1-1', trace('one').slice(0, 1))).toEqual([
+    expect(describeDivergence(root, 'raft-A1-1', trace('one').slice(0, 1))).toEqual([
       'Since the last replay the run has changed, first where it ends now, after 1 event:',
       '  was  0.005  n1  log      one',
       '  is   over',

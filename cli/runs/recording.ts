@@ -22,8 +22,8 @@ export function saveRecording(root: string, runName: string, trace: readonly Tra
   trySave('this run', () => writeAtomically(recordingFile(root, runName), bytes));
 }
 
-/** Says where `trace` departs from the recording; undefined when it does not, or there is none. */
-export function describeDifference(
+/** Describes where `trace` diverges from the recording; undefined if it matches or none exists. */
+export function describeDivergence(
   root: string,
   runName: string,
   trace: readonly TraceLine[],

@@ -62,7 +62,10 @@ export function scheduleFile(root: string, lab: string, scenario: string): strin
   return join(root, '.lab', 'failures', `${lab}-${scenario}.json`);
 }
 
-/** Saves the schedules of failed scenarios, and deletes those whose seeds pass or fail unshrunk. */
+/**
+ * Saves the shrunk runs of failed scenarios. Deletes a saved schedule if its seed now passes, or
+ * fails without shrinking to a shorter run.
+ */
 export function updateSavedSchedules(root: string, report: Report, seeds: SeedChoice): void {
   for (const result of scenariosIn(report)) {
     const file = scheduleFile(root, report.lab, result.id);
@@ -77,7 +80,7 @@ export function updateSavedSchedules(root: string, report: Report, seeds: SeedCh
   }
 }
 
-/** Returns 0 for a damaged file, which counts as a seed that has run, so the file is deleted. */
+/** Returns 0 for a damaged file. The caller treats that seed as run, and deletes the file. */
 function seedOf(file: string): number {
   try {
     return readSchedule(file).seed;

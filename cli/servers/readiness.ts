@@ -8,27 +8,27 @@ const DISK_LIMIT = 'disk-limit';
 
 export type Readiness =
   | { readonly type: 'ready'; readonly backend: Backend }
-  | { readonly type: 'lacking'; readonly missing: readonly Capability[] }
+  | { readonly type: 'unsupported'; readonly missing: readonly Capability[] }
   | { readonly type: 'no backend'; readonly reason: string };
 
-/** Chooses the backend as a grading does. */
+/** Selects the same backend that grading would use. */
 export async function readinessOf(lab: ServerLab): Promise<Readiness> {
   const requirements = requirementsOf(scenariosOf(lab));
   try {
     const backend = await findBackend(lab.on, requirements);
     const missing = missingCapabilities(backend, requirements);
-    return missing.length === 0 ? { type: 'ready', backend } : { type: 'lacking', missing };
+    return missing.length === 0 ? { type: 'ready', backend } : { type: 'unsupported', missing };
   } catch (error) {
     return { type: 'no backend', reason: (error as Error).message };
   }
 }
 
 /** What must be installed so that this lab can run. */
-export async function installablesOf(lab: ServerLab): Promise<Installable[]> {
+export async function missingDependenciesOf(lab: ServerLab): Promise<Installable[]> {
   const readiness = await readinessOf(lab);
   if (readiness.type === 'ready') return [];
   const missing =
-    readiness.type === 'lacking' ? readiness.missing : requirementsOf(scenariosOf(lab));
+    readiness.type === 'unsupported' ? readiness.missing : requirementsOf(scenariosOf(lab));
   const needsSystem =
     readiness.type === 'no backend' || missing.some((name) => name !== DISK_LIMIT);
   return [

@@ -53,9 +53,9 @@ export function formatStatus({ nodes, tally }: ClusterStatus): string[] {
 }
 
 /**
- * Prints the status until the cluster is down. Each change of a role starts a new table, so the
- * history stays on the screen. In between, a terminal has its last table redrawn, and a pipe gets
- * only the write statistics.
+ * Prints the status until the cluster is down. Each role change starts a new table, so earlier ones
+ * stay on screen. Between changes, the last table is redrawn in place on a TTY; otherwise only the
+ * write statistics are printed.
  */
 export async function followStatus(ui: Ui, cluster: RunningCluster): Promise<void> {
   let [lastRoles, lastChangeTime, height] = ['', '', 0];

@@ -46,13 +46,13 @@ function nodeLines({ id, status, state, nextTimerMs, unreachablePeers }: NodeVie
 }
 
 function messageLine(
-  { address, name, summary, isCopy, undeliverableReason }: MessageView,
+  { selector, name, summary, isCopy, undeliverableReason }: MessageView,
   i: number,
 ): string {
   const tags = [...(isCopy ? ['copy'] : []), ...(undeliverableReason ? [undeliverableReason] : [])];
   const tagText = tags.length > 0 ? `(${tags.join('; ')}) ` : '';
   return fitLine(
-    `${String(i + 1).padStart(4)}  ${address.from} → ${address.to} ${name} ${tagText}${summary}`,
+    `${String(i + 1).padStart(4)}  ${selector.from} → ${selector.to} ${name} ${tagText}${summary}`,
   );
 }
 

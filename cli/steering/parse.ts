@@ -127,7 +127,7 @@ export function availableCommands(view: SteeringView): PromptCommand[] {
       stepCommand([action, '<number>', ACTION_HELP[action]], (args) => {
         if (view.messages.length === 0) args.fail('no message is waiting');
         const message = view.messages[args.readNumber('a message', view.messages.length) - 1];
-        return message ? { do: action, ...message.address } : args.fail('it is not waiting');
+        return message ? { do: action, ...message.selector } : args.fail('it is not waiting');
       }),
     ),
     stepCommand(['exchange', '[node…]', 'deliver all messages, or all among these'], (args) => ({

@@ -1,7 +1,7 @@
 /**
- * `lab steer --terminal`: reads one choice from each line. A person is shown the state after each
- * step, and can try again after a mistake. From a pipe, the first failing line aborts the command,
- * because later lines depend on it.
+ * `lab steer --terminal`: reads one command per line. Interactive sessions print the state after
+ * each step, and continue after an error. With piped input the first failing line aborts, because
+ * later lines depend on it.
  */
 import { createInterface } from 'node:readline';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
@@ -36,7 +36,7 @@ import {
 import { type PromptInput, parseLine } from './parse.ts';
 import type { SavedScenario } from './save.ts';
 
-/** After a step, a person sees only the newest messages, so that the nodes stay on the screen. */
+/** Only the newest messages are printed after a step, so that the nodes stay on screen. */
 const MESSAGES_SHOWN = 8;
 
 interface Frame {

@@ -46,13 +46,13 @@ export class CheckpointFile implements CheckpointStore {
   *saved(): Generator<Checkpoint> {
     const isFirstRead = this.#modelHash === undefined;
     this.#modelHash ??= chainHash(FORMAT, this.#serializeInputs());
-    const handle = this.#open(Buffer.concat([FORMAT, this.#modelHash]));
+    const fd = this.#open(Buffer.concat([FORMAT, this.#modelHash]));
     try {
-      const { size } = fstatSync(handle);
+      const { size } = fstatSync(fd);
       let offset = 0;
       const readBytes = (count: number) => {
         const bytes = Buffer.alloc(Math.min(count, size - offset));
-        offset += readSync(handle, bytes, 0, bytes.length, offset);
+        offset += readSync(fd, bytes, 0, bytes.length, offset);
         return bytes;
       };
       const format = readBytes(FORMAT.length);
@@ -80,9 +80,9 @@ export class CheckpointFile implements CheckpointStore {
         if (isFirstRead) this.restoredStates = checkpoint.counts.distinct;
         yield checkpoint;
       }
-      ftruncateSync(handle, validBytes);
+      ftruncateSync(fd, validBytes);
     } finally {
-      closeSync(handle);
+      closeSync(fd);
     }
   }
 

@@ -10,13 +10,13 @@ const CHUNK_LINES = 1000;
  * @throws {UsageError} if the file cannot be written
  */
 export function dotWriterFor(path: string): (graph: StateGraphData) => void {
-  const withFile = (flags: 'a' | 'w', write: (handle: number) => void) => {
+  const withFile = (flags: 'a' | 'w', write: (fd: number) => void) => {
     try {
-      const handle = openSync(path, flags);
+      const fd = openSync(path, flags);
       try {
-        write(handle);
+        write(fd);
       } finally {
-        closeSync(handle);
+        closeSync(fd);
       }
     } catch (error) {
       if (!(error instanceof Error && 'code' in error)) throw error;
@@ -28,9 +28,9 @@ export function dotWriterFor(path: string): (graph: StateGraphData) => void {
   };
   withFile('a', () => {});
   return (graph) =>
-    withFile('w', (handle) => {
+    withFile('w', (fd) => {
       const lines: string[] = [];
-      const flush = () => writeFileSync(handle, lines.splice(0).join(''));
+      const flush = () => writeFileSync(fd, lines.splice(0).join(''));
       for (const line of dotLinesOf(graph)) if (lines.push(`${line}\n`) === CHUNK_LINES) flush();
       flush();
     });

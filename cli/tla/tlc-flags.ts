@@ -1,4 +1,4 @@
-/** Accepts the flags of TLC, so that the command line of a project works as it is. */
+/** Accepts TLC's flags, so that existing TLC command lines work unchanged. */
 import { availableParallelism } from 'node:os';
 import { WORKERS_MAX } from '../../grader/tla/workers/limits.ts';
 import { UsageError } from '../terminal/errors.ts';

@@ -102,7 +102,7 @@ function classPath(): string {
 /** @param folder receives all files that TLC writes */
 function buildJavaArguments(job: TlaJob, folder: string): string[] {
   const { file, options, memoryMb } = job;
-  // TLC finds a configuration inside a module only by a bare file name.
+  // TLC reads a module's embedded configuration only if given a bare file name, so extract it.
   const config = job.config.endsWith('.tla') ? join(folder, 'Embedded.cfg') : job.config;
   if (config !== job.config) writeFileSync(config, readSources(job).config.text);
   return [

@@ -1,8 +1,11 @@
-/** Copies a folder so that its symlinks still open. */
+/** Copies a folder without breaking its symlinks. */
 import { cpSync, lstatSync, readlinkSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 
-/** A link into the folder leads into the copy; any other keeps its target. `folder` may be a link. */
+/**
+ * Symlinks that point inside `folder` are retargeted to the copy; others keep their target.
+ * `folder` itself may be a symlink.
+ */
 export function copyFolder(folder: string, copy: string): void {
   const source = realpathSync(folder);
   const links: string[] = [];

@@ -28,7 +28,7 @@ export function parseLanguage(lab: Lab, value: string | undefined): Language | u
 
 /** The options that load the command of `--program`. @throws {UsageError} if it cannot work */
 export function programOptions(lab: Lab, program: string) {
-  // The scenarios of other labs rely on given TypeScript, or are not tried with other languages.
+  // Other labs depend on given TypeScript files, or are untested with other languages.
   if (!['raft', 'raft-membership'].includes(lab.slug)) {
     const problem = `${lab.slug} does not take --program; raft and raft-membership do`;
     throw new UsageError({ problem, advice: `lab start ${lab.slug}` });

@@ -27,7 +27,7 @@ export const unfinishedParts = ({ labs }: State, { lab, parts }: LoadedStep): Pa
   parts.filter((part) => (labs[lab.slug]?.best.parts[part.id] ?? 0) < pointsOfPart(part));
 
 /** One suggestion, or two if the first is optional. Without a lab, the student is between labs. */
-export async function nextStepAfter(root: string, lab?: Lab): Promise<Suggestion[]> {
+export async function suggestNextSteps(root: string, lab?: Lab): Promise<Suggestion[]> {
   if (lab === undefined) return [await suggestNextLab(root)];
   const state = readState(root);
   const trackStep = followedTrack(state)?.steps.find((step) => step.lab === lab.slug);

@@ -4,7 +4,13 @@ import { writeAtomically } from '../../grader/os/files.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { warnOfCorruption } from './file-warnings.ts';
-import { type LabState, readState, readStateFile, type State, saveState } from './state.ts';
+import {
+  type LabState,
+  readState,
+  readStateFile,
+  type State,
+  updateStateOrThrow,
+} from './state.ts';
 import { displayPath } from './workspace.ts';
 
 export function exportProgress(ui: Ui, root: string, file: string): number {
@@ -27,7 +33,7 @@ export function importProgress(ui: Ui, root: string, file: string): number {
   warnOfCorruption(file, parseErrors, {
     advice: 'correct it and import it again, if that part matters',
   });
-  saveState(root, (state) => mergeProgress(state, importedState));
+  updateStateOrThrow(root, (state) => mergeProgress(state, importedState));
   ui.out('Imported. Whatever was achieved on either machine counts.');
   return 0;
 }

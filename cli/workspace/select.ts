@@ -17,7 +17,7 @@ import {
 import type { AnyScenario } from '../../grader/lab/scenario.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { requireSolution } from './root.ts';
-import { changeState, ensureLabState, readState } from './state.ts';
+import { ensureLabState, readState, updateState } from './state.ts';
 import { displayPath, findWorkspace, workFolder } from './workspace.ts';
 
 export function findLab(slug: string): CatalogEntry {
@@ -181,7 +181,7 @@ export function selectReferences(lab: Lab, slugs: readonly string[]): Record<str
 export function resolveReferences(root: string, lab: Lab, option?: string): Record<string, string> {
   if (option === undefined) return referencesOf(lab, readState(root).labs[lab.slug]?.reference);
   const references = referencesOf(lab, option);
-  changeState(root, (state) => {
+  updateState(root, (state) => {
     ensureLabState(state, lab.slug).reference = option;
   });
   return references;

@@ -5,14 +5,18 @@
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { Language } from '../../grader/languages/language.ts';
 import { writeLaunchFile, writeTsconfigs } from './editor.ts';
-import { changeState, ensureLabState } from './state.ts';
-import { startLab } from './workspace.ts';
+import { ensureLabState, updateState } from './state.ts';
+import { copySkeleton } from './workspace.ts';
 
-export function setUpLab(root: string, lab: Lab, language?: Language): ReturnType<typeof startLab> {
-  const files = startLab(root, lab, { language });
+export function setUpLab(
+  root: string,
+  lab: Lab,
+  language?: Language,
+): ReturnType<typeof copySkeleton> {
+  const files = copySkeleton(root, lab, { language });
   writeLaunchFile(root);
   writeTsconfigs(root, ['work']);
-  changeState(root, (state) => {
+  updateState(root, (state) => {
     state.last = lab.slug;
     ensureLabState(state, lab.slug).startedAt ??= new Date().toISOString();
   });

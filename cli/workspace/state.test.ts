@@ -8,12 +8,12 @@ import { stateFile } from '../../grader/os/workspace.ts';
 import type { Report, ScenarioResult, Verdict } from '../../grader/results/report.ts';
 import { writeProgram } from '../../grader/testing/program.ts';
 import {
-  changeState,
   ensureLabState,
   pointsEarned,
   readState,
   recordReport,
   type State,
+  updateState,
 } from './state.ts';
 
 let root: string;
@@ -110,7 +110,7 @@ it('a run with chosen seeds is no score', () => {
 });
 
 it('a change is kept, and nothing else is left behind', () => {
-  changeState(root, markHintRead);
+  updateState(root, markHintRead);
   expect(readState(root).labs.toy?.hints).toEqual({ A1: 2 });
   expect(storedFiles()).toEqual(['state.json']);
   expect(stderr).toBe('');
@@ -119,7 +119,7 @@ it('a change is kept, and nothing else is left behind', () => {
 it('unknown fields survive a change', () => {
   const best = { lab: 1, parts: {}, scenarios: {}, more: 3 };
   writeState({ version: 1, more: 1, labs: { toy: { best, hints: {}, more: [2] } } });
-  changeState(root, markHintRead);
+  updateState(root, markHintRead);
   expect(JSON.parse(readFileSync(stateFile(root), 'utf8'))).toEqual({
     version: 1,
     more: 1,
@@ -134,19 +134,19 @@ it('damage is reported, valid fields survive, and a change backs the file up fir
   expect(stderr).toContain('state.json is damaged; what is whole in it counts\n');
   expect(stderr).toContain('labs.toy.best.lab is "many"; allowed: a number from 0 on\n');
   expect(storedFiles()).toEqual(['state.json']);
-  changeState(root, markHintRead);
+  updateState(root, markHintRead);
   const [, backupName = ''] = storedFiles();
   expect(backupName).toMatch(/^state\.json\.damaged-\d{4}-/);
   expect(JSON.parse(readFileSync(join(root, '.lab', backupName), 'utf8'))).toEqual(corruptState);
   expect(readState(root).labs.toy).toMatchObject({ best: { parts: { A: 5 } }, hints: { A1: 2 } });
-  changeState(root, markHintRead);
+  updateState(root, markHintRead);
   expect(storedFiles()).toEqual(['state.json', backupName]);
 });
 
 it('the state of a later version is refused, and left as it is', () => {
   writeState('{"version":9}');
   expect(() => readState(root)).toThrow('has version 9');
-  expect(() => changeState(root, markHintRead)).toThrow('has version 9');
+  expect(() => updateState(root, markHintRead)).toThrow('has version 9');
   expect(storedFiles()).toEqual(['state.json']);
   expect(readFileSync(stateFile(root), 'utf8')).toBe('{"version":9}');
 });
@@ -154,22 +154,22 @@ it('the state of a later version is refused, and left as it is', () => {
 it('a state that cannot be written causes only a warning', () => {
   // Permissions would not work here, because the tests may run as root.
   writeFileSync(join(root, '.lab'), 'a file, not a folder');
-  expect(changeState(root, markHintRead).labs.toy?.hints).toEqual({ A1: 2 });
+  expect(updateState(root, markHintRead).labs.toy?.hints).toEqual({ A1: 2 });
   expect(stderr).toContain('lab: progress is not kept: EEXIST');
 });
 
 it('an unreadable state is an error, not an empty state', () => {
   mkdirSync(stateFile(root), { recursive: true });
   expect(() => readState(root)).toThrow('cannot be read: EISDIR');
-  expect(() => changeState(root, markHintRead)).toThrow('cannot be read: EISDIR');
+  expect(() => updateState(root, markHintRead)).toThrow('cannot be read: EISDIR');
 });
 
 it('concurrent commands lose no updates', async () => {
   const program = writeProgram(
     'changes-state',
-    `import { changeState, ensureLabState } from './cli/workspace/state.ts';
+    `import { ensureLabState, updateState } from './cli/workspace/state.ts';
     const [root, name] = process.argv.slice(2);
-    for (let i = 1; i <= 5; i++) changeState(root, (state) => {
+    for (let i = 1; i <= 5; i++) updateState(root, (state) => {
       const { hints } = ensureLabState(state, 'toy');
       hints.all = (hints.all ?? 0) + 1;
       hints[name] = i;

@@ -39,7 +39,7 @@ export interface State {
 const countSchema = z.int('a whole number from 0 on').nonnegative('a whole number from 0 on');
 const textSchema = z.string('text');
 const pointsSchema = z.number('a number from 0 on').nonnegative('a number from 0 on');
-const byName = (schema: z.ZodNumber) =>
+const recordSchema = (schema: z.ZodNumber) =>
   z.record(textSchema, schema, 'points by name, such as { "A1": 5 }').default(() => ({}));
 const seedSchema = countSchema;
 
@@ -51,8 +51,8 @@ const labSchema = z.looseObject(
       .looseObject(
         {
           lab: pointsSchema.default(0),
-          parts: byName(pointsSchema),
-          scenarios: byName(pointsSchema),
+          parts: recordSchema(pointsSchema),
+          scenarios: recordSchema(pointsSchema),
         },
         'points: { "lab": 5, "parts": { … }, "scenarios": { … } }',
       )
@@ -74,7 +74,7 @@ const labSchema = z.looseObject(
         'seeds by scenario, such as { "A1": { "seed": 1 } }',
       )
       .optional(),
-    hints: byName(countSchema),
+    hints: recordSchema(countSchema),
   },
   'what was reached in this lab: { … }',
 );
@@ -134,16 +134,16 @@ export function ensureLabState(state: State, slug: string): LabState {
  * Updates the state under a file lock. If it cannot be written, this warns and returns the changed
  * state anyway.
  */
-export function changeState(root: string, change: (state: State) => void): State {
-  const savedState = trySave('progress', () => saveState(root, change));
+export function updateState(root: string, change: (state: State) => void): State {
+  const savedState = trySave('progress', () => updateStateOrThrow(root, change));
   if (savedState !== undefined) return savedState;
   const state = readState(root);
   change(state);
   return state;
 }
 
-/** Like `changeState`, but throws if the state cannot be written. */
-export function saveState(root: string, change: (state: State) => void): State {
+/** Like `updateState`, but throws if the state cannot be written. */
+export function updateStateOrThrow(root: string, change: (state: State) => void): State {
   const file = stateFile(root);
   return withFileLock(file, () => {
     const { state, parseErrors } = loadStateOrEmpty(root);

@@ -123,8 +123,8 @@ function removeAtPath(value: JsonObject, jsonPath: JsonPath): void {
 const formatPath = (jsonPath: JsonPath) => jsonPath.map(String).join('.');
 
 function describeInvalidValue(jsonPath: JsonPath, value: unknown, allowed: string): string {
-  const what = value === undefined ? 'is missing' : `is ${formatValue(value)}`;
-  return `${sanitizeLine(formatPath(jsonPath))} ${what}; allowed: ${allowed}`;
+  const problem = value === undefined ? 'is missing' : `is ${formatValue(value)}`;
+  return `${sanitizeLine(formatPath(jsonPath))} ${problem}; allowed: ${allowed}`;
 }
 
 const formatValue = (value: unknown) => sanitizeLine(JSON.stringify(value) ?? 'nothing', 60);

@@ -32,7 +32,7 @@ export function hasPortableInstall(root: string): boolean {
   return source !== undefined && !/^file:(?!vendor\/)/.test(source);
 }
 
-/** Returns the path of the tarball, relative to `root`. Those of earlier versions are removed. */
+/** Returns the path of the tarball, relative to `root`. Older tarballs are removed. */
 export async function installCourse(root: string): Promise<string> {
   const tarball = await packCourse();
   // npm caches a tarball by its path, so each version has a name of its own.

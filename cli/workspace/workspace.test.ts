@@ -12,10 +12,10 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import {
   backUp,
+  copySkeleton,
   listFiles,
   requireWorkFolder,
   resetLab,
-  startLab,
   workFolder,
 } from './workspace.ts';
 
@@ -41,7 +41,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 it('start fills the folder, with the given files', () => {
-  const { created, existing } = startLab(root, lab, { labDir });
+  const { created, existing } = copySkeleton(root, lab, { labDir });
   expect(created.sort()).toEqual(['contract.ts', 'sub/log.ts', 'toy.ts']);
   expect(existing).toEqual([]);
   expect(readText(workFile('contract.ts'))).toBe('contract');
@@ -49,14 +49,14 @@ it('start fills the folder, with the given files', () => {
 
 it('start never overwrites', () => {
   writeFile(workFile('toy.ts'), 'mine');
-  const { created, existing } = startLab(root, lab, { labDir });
+  const { created, existing } = copySkeleton(root, lab, { labDir });
   expect(existing).toEqual(['toy.ts']);
   expect(created).toContain('contract.ts');
   expect(readText(workFile('toy.ts'))).toBe('mine');
 });
 
 it('reset begins again and keeps everything in a backup', () => {
-  startLab(root, lab, { labDir });
+  copySkeleton(root, lab, { labDir });
   writeFile(workFile('toy.ts'), 'mine');
   writeFile(workFile('notes/own.md'), 'notes');
   const backup = resetLab(root, lab, { labDir });
@@ -88,7 +88,7 @@ it.each(['../shared.ts', '../toy/toy.ts'])('a symlink to %s opens in a backup', 
 });
 
 it('two backups in the same second get different folders', () => {
-  startLab(root, lab, { labDir });
+  copySkeleton(root, lab, { labDir });
   const now = new Date('2026-11-24T10:00:00Z');
   expect(backUp(root, 'toy', now)).not.toBe(backUp(root, 'toy', now));
   expect(readdirSync(join(root, '.lab', 'backups')).sort()).toEqual([

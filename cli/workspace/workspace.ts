@@ -70,7 +70,7 @@ function startingFiles(
 }
 
 /** Copies the skeleton into `work/<lab>/`; existing files are kept as they are. */
-export function startLab(
+export function copySkeleton(
   root: string,
   lab: LabFiles,
   options: StartOptions = {},
@@ -121,7 +121,7 @@ export function resetLab(root: string, lab: LabFiles, options: StartOptions = {}
   const { language = languageOf(lab, folder) } = options;
   const backup = backUp(root, lab.slug);
   for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true });
-  startLab(root, lab, { ...options, language });
+  copySkeleton(root, lab, { ...options, language });
   return backup;
 }
 

@@ -27,7 +27,7 @@ export interface Backend {
   /** The questions of `lab explain`. If absent, the application shows no questions. */
   readonly questions?: {
     load(lab: string, signal: AbortSignal): Promise<BuildResult<Quiz>>;
-    /** Records one try. Rejects a malformed answer, which does not count as one. */
+    /** Records one attempt. A malformed answer is rejected, and does not count as an attempt. */
     answer(lab: string, attempt: Attempt): Promise<BuildResult<Quiz>>;
   };
   /** Reports each save of a lab's files in another program, and returns an unsubscribe function. */
@@ -94,12 +94,10 @@ export interface Quiz {
 /** A question without its correct answers. */
 export interface QuizQuestion
   extends AnsweredQuestion,
-    Pick<Question, 'scenario' | 'seed' | 'options' | 'form' | 'fingerprint'> {
+    Pick<Question, 'scenario' | 'seed' | 'options' | 'answerFormat' | 'fingerprint'> {
   /** The virtual time at which the relevant events start. */
   readonly fromMs: number;
-  /**
-   * What happened. It gives the answer away, so only a question that was answered correctly has it.
-   */
+  /** The explanation. It reveals the answer, so it is only set after a correct one. */
   readonly fact?: string;
 }
 
@@ -124,7 +122,7 @@ export interface LiveCluster {
 }
 
 /** The files of a student who works in the application's own editor. */
-export interface WorkFiles {
+export interface WorkFileStore {
   /** All files of a lab that has been started. */
   read(lab: string): Promise<readonly WorkFile[]>;
   /** Is called after each change, so that closing the tab loses nothing. */

@@ -13,9 +13,7 @@ export const CONTENT_PATHS = {
   image: (path: string) => `content/images/${path}`,
 } as const;
 
-/**
- * Markup that was rendered from the course's Markdown. Text of a submission is never of this type.
- */
+/** Markup rendered from the course's Markdown. Text from a submission never has this type. */
 export type Html = string & { readonly isHtml: true };
 
 export interface Course {
@@ -53,11 +51,11 @@ export interface LabContent {
   readonly parts: readonly PartOutline[];
   /** The stages of each hint, keyed by scenario (`A1`) or by rule (`rule election-safety`). */
   readonly hints: Readonly<Record<string, readonly Html[]>>;
-  readonly legend: readonly PlainLegendEntry[];
+  readonly legend: readonly SerializedLegendEntry[];
 }
 
 /** JSON has no regular expressions, so the pattern is stored as its source and flags. */
-export interface PlainLegendEntry extends Omit<LegendEntry, 'pattern'> {
+export interface SerializedLegendEntry extends Omit<LegendEntry, 'pattern'> {
   readonly source: string;
   readonly flags: string;
 }

@@ -6,12 +6,21 @@ import type { Quiz } from './backend.ts';
 export function quizOf(sheet: QuestionSheet, answers: AnswersFile | undefined): Quiz {
   const results = gradeAnswers(sheet, answers);
   const questions = sheet.questions.flatMap((question, i) => {
-    const { scenario, seed, options, form, fingerprint, fact, eventsArguments } = question;
+    const { scenario, seed, options, answerFormat, fingerprint, fact, eventsArguments } = question;
     const result = results[i];
     if (result === undefined) return [];
     const fromMs = Number(/--from (\d+)/.exec(eventsArguments)?.[1] ?? 0);
     const explanation = result.verdict === 'right' ? { fact } : {};
-    return { ...result, scenario, seed, options, form, fingerprint, fromMs, ...explanation };
+    return {
+      ...result,
+      scenario,
+      seed,
+      options,
+      answerFormat,
+      fingerprint,
+      fromMs,
+      ...explanation,
+    };
   });
   return { runs: sheet.runs, questions };
 }

@@ -42,7 +42,7 @@ export interface LabCheckOptions {
 
 /** A requirement on a lab, with the problems that violate it. */
 export interface Requirement {
-  readonly claim: string;
+  readonly description: string;
   /** Empty if the lab meets the requirement. */
   readonly problems: readonly string[];
 }
@@ -64,15 +64,15 @@ export async function checkLab(options: LabCheckOptions): Promise<readonly Requi
     ...(lab.clauses === undefined ? [] : [CONTRACT_CHECK]),
     ...(isSimulated(lab) && lab.envelope !== undefined ? [ENVELOPE_CHECK] : []),
   ];
-  for (const [claim, check] of checks) {
-    const result = { claim, problems: await check(state) };
+  for (const [description, check] of checks) {
+    const result = { description, problems: await check(state) };
     requirements.push(result);
     options.onRequirement?.(result);
   }
   return requirements;
 }
 
-const REUSABLE_LINE = /^Three for each scenario/;
+const BOILERPLATE_LINE = /^Three for each scenario/;
 
 /**
  * The files that still contain placeholder sentences from `lab new`, each with one such sentence.
@@ -82,7 +82,9 @@ export function findTemplatePlaceholders({ slug }: Lab): readonly string[] {
     if (!/\/lab\.ts$|\.md$/.test(name)) return [];
     const text = readOrEmpty(join(baseFolderOf(slug), name));
     const sentences = example.split('\n').filter((line) => /^[/A-Z].*[.?]( \*\/)?$/.test(line));
-    const placeholder = sentences.find((line) => !REUSABLE_LINE.test(line) && text.includes(line));
+    const placeholder = sentences.find(
+      (line) => !BOILERPLATE_LINE.test(line) && text.includes(line),
+    );
     return placeholder === undefined ? [] : [`${name}: ${placeholder}`];
   });
 }
@@ -114,7 +116,7 @@ type CheckState = LabCheckOptions & { readonly kills: Kill[] };
 
 type Check = (state: CheckState) => readonly string[] | Promise<readonly string[]>;
 
-type NamedCheck = readonly [claim: string, check: Check];
+type NamedCheck = readonly [description: string, check: Check];
 
 const CHECKS: readonly NamedCheck[] = [
   ['all files of a lab are there', checkFiles],

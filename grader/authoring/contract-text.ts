@@ -46,10 +46,10 @@ const scenarioSizesOf = ({ parts }: SimulatedLab) =>
 
 function envelopeItems(envelope: Envelope, scenarioSizes: readonly NodeCounts[]): string[] {
   const { inputs, inputLabels = {}, longestFaultMs, areFaultsBounded } = envelope;
-  const lastingFaults = `${'crash' in envelope.faults ? 'a crash, ' : ''}a pause or a cut`;
+  const persistentFaults = `${'crash' in envelope.faults ? 'a crash, ' : ''}a pause or a cut`;
   const durationSentence = areFaultsBounded
     ? `All faults are over ${formatMs(longestFaultMs)} after the first began.`
-    : `Most faults end within ${formatMs(longestFaultMs)}, but ${lastingFaults} may last for any time.`;
+    : `Most faults end within ${formatMs(longestFaultMs)}, but ${persistentFaults} may last for any time.`;
   const faults = FAULT_GROUPS.map((kinds) =>
     kinds.flatMap((kind) => (kind in envelope.faults ? describeFault(kind, envelope) : [])),
   ).flatMap((sentences) => (sentences.length === 0 ? [] : sentences.join(' ')));
@@ -97,10 +97,10 @@ function describeLargerSizes(envelope: Envelope, scenarioSizes: readonly NodeCou
 }
 
 /** `nodes` names the nodes that the fault hits, and `messages` the messages. */
-type SentenceSubjects = Readonly<Record<'nodes' | 'messages', string>>;
+type TemplateSubjects = Readonly<Record<'nodes' | 'messages', string>>;
 
-const FAULT_SENTENCES: {
-  readonly [Kind in FaultKind]: (subjects: SentenceSubjects, limits: FaultLimits[Kind]) => string;
+const FAULT_TEMPLATES: {
+  readonly [Kind in FaultKind]: (subjects: TemplateSubjects, limits: FaultLimits[Kind]) => string;
 } = {
   crash: ({ nodes }) => `${nodes} crash at any point, and restart.`,
   powerFailure: ({ nodes }) => `all ${nodes} can crash at once.`,
@@ -131,11 +131,11 @@ function describeFault<Kind extends FaultKind>(kind: Kind, envelope: Envelope): 
     nodes: kinds === undefined ? 'nodes' : describeRoles(kinds, envelope),
     messages: only?.text ?? 'messages',
   };
-  const sentence = FAULT_SENTENCES[kind](subjects, limits);
+  const sentence = FAULT_TEMPLATES[kind](subjects, limits);
   return sentence.charAt(0).toUpperCase() + sentence.slice(1);
 }
 
-/** `workers and the coordinator`. It is always a plural, as the sentences need one. */
+/** Formats a subject such as `workers and the coordinator`. The templates need it to be plural. */
 function describeRoles(kinds: readonly string[], envelope: Envelope): string {
   const isSingletonRole = (kind: string) =>
     kinds.length > 1 && envelope.sizes.every((size) => countsOf(size)[kind] === 1);

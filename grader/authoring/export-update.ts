@@ -1,6 +1,6 @@
 /**
- * Brings the files of an exported course up to date. It touches only files that an export has
- * written or is about to write, and loses no edit.
+ * Updates the files of an exported course. It touches only files that belong to the old or the new
+ * export, and keeps or backs up every local edit.
  */
 import {
   chmodSync,

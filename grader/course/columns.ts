@@ -83,7 +83,7 @@ const COLUMNS_BY_HEADER: ReadonlyMap<string, ColumnInfo> = new Map(
 
 const withoutSpaces = (text: string) => text.replaceAll(' ', '');
 
-const HEADERS_BY_LETTERS: ReadonlyMap<string, string> = new Map(
+const HEADERS_BY_COMPACT_FORM: ReadonlyMap<string, string> = new Map(
   [...COLUMNS_BY_HEADER.keys()].map((header) => [withoutSpaces(header), header]),
 );
 
@@ -98,7 +98,7 @@ export function normalizeHeader(header: string): string {
     .trim();
   if (COLUMNS_BY_HEADER.has(words)) return words;
   // Capitals do not always show where words begin: `GitHub Username`, `SISLoginID`.
-  return HEADERS_BY_LETTERS.get(withoutSpaces(words)) ?? words;
+  return HEADERS_BY_COMPACT_FORM.get(withoutSpaces(words)) ?? words;
 }
 
 /** A gradebook of Gradescope has `Lab 1 - Submission Time` for each assignment. */

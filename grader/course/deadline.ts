@@ -88,7 +88,7 @@ export class TimeColumn {
     const order = dayFirst ? 'day-first' : monthFirst ? 'month-first' : options.dateOrder;
     this.#options = options;
     this.#interpretations = interpretationsOf({ zone: options.timezone, order });
-    this.#sample = cells.find(({ parsed }) => parsed.order === 'open') ?? cells[0];
+    this.#sample = cells.find(({ parsed }) => parsed.order === 'ambiguous') ?? cells[0];
   }
 
   /** Whether `cell` is later than `other`. @throws {RosterError} if that is ambiguous */
@@ -163,7 +163,7 @@ export class TimeColumn {
       Interpretation,
       Interpretation,
     ];
-    const [reason, todo] = {
+    const [reason, advice] = {
       order: [
         `which may be ${formatDate(parsed, first)} or ${formatDate(parsed, last)}`,
         'add --date-order day-first or --date-order month-first',
@@ -180,7 +180,7 @@ export class TimeColumn {
     }[ambiguity] as [string, string];
     throw new RosterError(
       `${where} is "${parsed.text}", ${reason}; ${decision} depends on that`,
-      todo,
+      advice,
     );
   }
 

@@ -14,7 +14,7 @@ export interface DecodedText {
 }
 
 /** The magic numbers of binary formats that people pass instead of a CSV file. */
-const BINARY_SIGNATURES: readonly (readonly [start: string, what: string])[] = [
+const BINARY_SIGNATURES: readonly (readonly [signature: string, description: string])[] = [
   ['PK\u0003\u0004', 'a workbook (.xlsx, .ods or .numbers)'],
   ['\u00d0\u00cf\u0011\u00e0', 'an old Excel workbook (.xls)'],
   ['%PDF', 'a PDF'],

@@ -29,7 +29,7 @@ export interface DownloadItem {
 /** A class of 500 that submits whole repositories stays below this. */
 export const DOWNLOAD_ENTRIES_MAX = 1_000_000;
 
-/** The folder or zip file that a user has named, which may be a link; undefined for all else. */
+/** Stats a user-supplied path, following symlinks. Undefined unless it is a folder or zip file. */
 export function statDownload(path: string): DownloadItem | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   const item = { name: basename(resolve(path)), path: resolve(path) };

@@ -51,8 +51,8 @@ const IDENTIFYING_ROLES: readonly ColumnRole[] = [
   'identifier',
 ];
 
-/** The roles whose cells cannot be a name such as Nan or Null. */
-const NAMELESS_ROLES: readonly ColumnRole[] = [
+/** Roles that never hold personal names, so `Nan` or `Null` there means an empty cell. */
+const NON_NAME_ROLES: readonly ColumnRole[] = [
   'id',
   'sid',
   'email',
@@ -128,7 +128,7 @@ class RosterColumns {
       this.#indices.delete('name');
     }
     const roles = IDENTIFYING_ROLES.flatMap((role) => this.#indicesOf(role).map(() => role));
-    this.soleNameRole = roles.find((role) => roles.length === 1 && !NAMELESS_ROLES.includes(role));
+    this.soleNameRole = roles.find((role) => roles.length === 1 && !NON_NAME_ROLES.includes(role));
     const times = timeColumnsFor(header, this.#indicesOf('submittedAt'), lab);
     this.#indices.set('submittedAt', times.length === 1 ? times : []);
     this.ambiguousTimeColumns = times.length > 1 ? times.map((i) => header[i] ?? '') : [];
@@ -159,15 +159,15 @@ class RosterColumns {
 
   #isPlaceholder(role: ColumnRole, text: string): boolean {
     if (/^(nan|null)$/.test(text)) return role !== this.soleNameRole;
-    if (/^(Nan|NAN|Null)$/.test(text)) return NAMELESS_ROLES.includes(role);
+    if (/^(Nan|NAN|Null)$/.test(text)) return NON_NAME_ROLES.includes(role);
     return /^(n\/a|nan|null|[-–—]+)$/i.test(text);
   }
 }
 
 const TOTAL_ROW_LABEL = /^(grand )?(total|sum|summe|gesamt|average|mean|mittelwert)s?:?$/i;
 
-/** Tells a student named Sum or Mean from a row of totals. */
-function namesPerson(row: TableRow, columns: RosterColumns): boolean {
+/** Distinguishes a student whose name is Sum or Mean from a row of totals. */
+function isPersonRow(row: TableRow, columns: RosterColumns): boolean {
   if ((['first', 'last'] as const).every((role) => /^\p{L}/u.test(columns.get(row, role))))
     return true;
   const name = columns.soleNameRole ? columns.get(row, columns.soleNameRole) : '';
@@ -183,7 +183,7 @@ function studentRowsIn({ rows }: Table, columns: RosterColumns) {
     const firstCell = cells.find((cell) => cell !== '') ?? '';
     const lacksId = isCanvas && columns.get(row, 'id') === '';
     const isTotal =
-      row === rows.at(-1) && TOTAL_ROW_LABEL.test(firstCell) && !namesPerson(row, columns);
+      row === rows.at(-1) && TOTAL_ROW_LABEL.test(firstCell) && !isPersonRow(row, columns);
     if (lacksId || isTotal || /^points possible$/i.test(firstCell)) {
       skippedRows.push({ line, reason: `“${firstCell}” is no student` });
       return false;
@@ -236,12 +236,12 @@ function hasDuplicates(
 ): boolean {
   const otherRoles = (['username', 'sid', 'email'] as const).filter((other) => other !== role);
   return otherRoles.some((other) => {
-    const seen = new Map<string, string>();
+    const firstValueByName = new Map<string, string>();
     return rows.some((row) => {
       const [name, otherValue] = [columns.get(row, role), columns.get(row, other)];
       if (name === '' || otherValue === '') return false;
-      const firstValue = seen.get(name) ?? otherValue;
-      seen.set(name, firstValue);
+      const firstValue = firstValueByName.get(name) ?? otherValue;
+      firstValueByName.set(name, firstValue);
       return firstValue !== otherValue;
     });
   });
@@ -308,13 +308,13 @@ function studentKeysOf(name: string, row: TableRow, columns: RosterColumns): Stu
   return {
     name,
     platform: columns.kind?.platform,
-    // The ids of teams come first, so that all members claim their upload by the same one.
+    // Team ids come first, so that all members match their upload by the same id.
     ids: [
       ...platformIds('submission', get('submission')),
       ...columns.getAll(row, ['repository']).map((id): QualifiedId => `repository:${id}`),
       ...(group ? [`group:${group}` as const] : []),
       ...(login ? [`github:${foldCase(login)}` as const] : []),
-      ...personalIds.map((id): QualifiedId => `own:${id}`),
+      ...personalIds.map((id): QualifiedId => `personal:${id}`),
       ...platformIds('moodle', get('identifier')),
       ...platformIds('canvas', get('id')),
     ],

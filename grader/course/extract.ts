@@ -61,9 +61,9 @@ async function extractFiles(files: readonly UploadedFile[], targetDir: string, s
     const groups = posix.extname(name) === '.go' ? groupGoVersions(uploads, read) : [uploads];
     if (groups.length === 1) return [[name, uploads] as const];
     return groups.map((versions) => {
-      // A version that has the original name passes it on, as it may be the entry file.
-      const namesake = versions.find((file) => file.name === name) ?? versions[0];
-      return [namesake?.name ?? name, versions] as const;
+      // Keep the original name if any version has it, because it may be the entry file.
+      const canonicalVersion = versions.find((file) => file.name === name) ?? versions[0];
+      return [canonicalVersion?.name ?? name, versions] as const;
     });
   });
   const notes: string[] = [];
@@ -82,7 +82,7 @@ async function extractFiles(files: readonly UploadedFile[], targetDir: string, s
 /** What Canvas appends to a name that the student has used before: `-1`, and later a UUID. */
 const CANVAS_SUFFIX = /-(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\d+)$/;
 
-/** Removes the suffixes of Canvas, but not from a `phase-2.ts` that the student's code imports. */
+/** Strips Canvas's suffixes, unless the code imports the suffixed name, such as `phase-2.ts`. */
 function originalName({ name, attachmentId }: UploadedFile, code: string): string {
   if (attachmentId === undefined) return name;
   const { ext } = posix.parse(name);

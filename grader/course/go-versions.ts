@@ -1,6 +1,6 @@
 /**
- * Tells versions of one Go file from different files with similar names. The files of a package
- * cannot declare the same name, while versions of a file nearly always do.
+ * Distinguishes re-uploads of one Go file from different files with similar names. Two files in a
+ * package cannot declare the same identifier, whereas two versions of a file nearly always do.
  */
 
 /** Groups the versions of each file, in their order. */
@@ -17,14 +17,14 @@ export function groupGoVersions<File extends { readonly name: string }>(
     if (group) group.versions.push(file);
     else groups.push({ declared: new Set(names), versions: [file] });
   }
-  // An emptied file replaces earlier uploads, unless these are different files.
+  // A file with no declarations supersedes earlier uploads only if they are versions of one file.
   if (groups.filter(({ declared }) => declared.size > 0).length === 1) return [[...files]];
   return groups.map(({ versions }) => versions);
 }
 
 const DECLARATION = /^(?:func|type|var|const) (?:\((?:\w+ )?\*?(\w+)\b[^)]*\) ?)?(\w+)/;
 
-/** The top-level names of code in the layout of gofmt. A method is named with its type. */
+/** The top-level identifiers of gofmt-formatted code. Methods are listed as `Type.method`. */
 function declaredNames(code: string): string[] {
   const names: string[] = [];
   let isInBlock = false;

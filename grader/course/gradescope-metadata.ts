@@ -32,8 +32,8 @@ export async function readGradescopeMetadata(
   if (file === undefined) return new Map();
   const bytes = await readItem(file, BYTES_MAX);
   if (bytes === undefined) {
-    const todo = 'take it away, and use the CSV file of "Download Grades" as the roster';
-    throw new RosterError(`${file.path} is larger than ${BYTES_MAX / 2 ** 20} MiB`, todo);
+    const advice = 'take it away, and use the CSV file of "Download Grades" as the roster';
+    throw new RosterError(`${file.path} is larger than ${BYTES_MAX / 2 ** 20} MiB`, advice);
   }
   let document: unknown;
   try {

@@ -3,11 +3,11 @@
 export type Platform = 'canvas' | 'moodle' | 'gradescope' | 'classroom';
 
 /**
- * An id with its kind, because 12 is a different person on each platform. `own` is a login, student
- * number or email address.
+ * An id prefixed with its kind, because 12 is a different person on each platform. `personal` is a
+ * login, student number or email address.
  */
 export type QualifiedId =
-  `${'own' | 'moodle' | 'canvas' | 'github' | (typeof TEAM_KINDS)[number]}:${string}`;
+  `${'personal' | 'moodle' | 'canvas' | 'github' | (typeof TEAM_KINDS)[number]}:${string}`;
 
 /** The kinds of ids that all members of a team have in common. */
 const TEAM_KINDS = ['submission', 'repository', 'group'] as const;

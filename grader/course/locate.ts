@@ -24,8 +24,8 @@ export type LocateResult =
       readonly folder: SearchedFolder;
       readonly redundantZips: readonly string[];
     }
-  | { readonly type: 'several'; readonly folders: readonly SearchedFolder[] }
-  | { readonly type: 'nowhere'; readonly folders: readonly SearchedFolder[] };
+  | { readonly type: 'ambiguous'; readonly folders: readonly SearchedFolder[] }
+  | { readonly type: 'not-found'; readonly folders: readonly SearchedFolder[] };
 
 /** Archives and `gh classroom clone` wrap the uploads in a folder, and file managers add one. */
 const WRAPPER_DEPTH_MAX = 3;
@@ -82,8 +82,8 @@ export async function locateUploads(
     .map(({ folder }) => folder);
   const [folder] = folders;
   if (folder === undefined)
-    return { type: 'nowhere', folders: searchedFolders.map((candidate) => candidate.folder) };
-  if (folders.length > 1) return { type: 'several', folders };
+    return { type: 'not-found', folders: searchedFolders.map((candidate) => candidate.folder) };
+  if (folders.length > 1) return { type: 'ambiguous', folders };
   return { type: 'found', folder, redundantZips: redundantZips.map(({ item }) => item.name) };
 }
 

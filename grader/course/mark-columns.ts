@@ -13,7 +13,7 @@ export interface GradedLab {
   readonly points: number;
 }
 
-/** A column that the user has named, for one lab or else for the sum of all others. */
+/** A column chosen by the user. Without `lab`, it gets the sum of all remaining labs. */
 export interface ColumnChoice {
   readonly lab?: string;
   readonly header: string;
@@ -33,7 +33,7 @@ export interface MarkColumn {
 
 type Sheet = Pick<Roster, 'table' | 'kind' | 'students'>;
 
-/** Finds a column by its header, or by the title in a header of Canvas. @throws {RosterError} */
+/** Finds a column by its header or its Canvas assignment title. @throws {RosterError} */
 export function findMarkColumn(sheet: Sheet, name: string): string {
   const headers = markHeadersOf(sheet);
   const matchesName = (header: string) =>

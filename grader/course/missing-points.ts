@@ -19,11 +19,14 @@ export function describeMissingPoints({ report, trouble: errorMessage }: ResultL
  * only the formatted message, with `allowed:` and `do:` on lines of their own.
  */
 export function flattenUsageMessage(message: string): string {
-  const [, what = message, allowed, todo] =
+  const [, problem = message, allowed, advice] =
     /^(.*?)(?:\n\s*allowed: (.*?))?(?:\n\s*do: (.*))?$/s.exec(message) ?? [];
-  const advice = todo === undefined ? '' : `; ${todo}`;
+  const adviceSuffix = advice === undefined ? '' : `; ${advice}`;
   // The allowed values come last, because the list may be long enough to be truncated.
-  return sanitizeLine(`${what}${advice}${allowed === undefined ? '' : `: ${allowed}`}`, 240);
+  return sanitizeLine(
+    `${problem}${adviceSuffix}${allowed === undefined ? '' : `: ${allowed}`}`,
+    240,
+  );
 }
 
 /** Names the scenarios that did not pass and the first broken rule, but no hidden seed. */

@@ -68,7 +68,7 @@ const LINE_START = '{"version":1,"student":';
 
 export const resultsFile = (out: string) => join(out, RESULTS_FILE);
 
-/** Whether a batch wrote this folder. A student may have a file of the same name as its log. */
+/** Whether a batch wrote this folder. A student's folder may contain a `results.jsonl` too. */
 export function isResultsFolder(folder: string): boolean {
   const entries = entriesIn(folder) ?? [];
   if (!entries.some((entry) => entry.name === RESULTS_FILE && entry.isFile())) return false;

@@ -1,10 +1,10 @@
-/** A roster that cannot be used. The message names the line and value; `todo` says what to do. */
+/** An unusable roster. The message names the line and value; `advice` says how to fix it. */
 export class RosterError extends Error {
   override readonly name = 'RosterError';
-  readonly todo: string | undefined;
+  readonly advice: string | undefined;
 
-  constructor(message: string, todo?: string) {
+  constructor(message: string, advice?: string) {
     super(message);
-    this.todo = todo;
+    this.advice = advice;
   }
 }

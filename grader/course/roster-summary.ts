@@ -11,7 +11,7 @@ import type { Student, Upload } from './student.ts';
 import { separatorName, type Table } from './table.ts';
 
 /** A label and its text, such as `['Times', '02.12.2026 00:30 is 2 December 2026, 00:30']`. */
-export type SummaryLine = readonly [about: string, text: string];
+export type SummaryLine = readonly [label: string, text: string];
 
 const NAMES_MAX = 6;
 
@@ -111,7 +111,7 @@ export function describeUploads(
       ({ ignoredArchives = [] }) => ignoredArchives,
     ),
   ];
-  const searchedStudents = students.filter(({ upload }) => upload.type !== 'named');
+  const searchedStudents = students.filter(({ upload }) => upload.type !== 'explicit-path');
   const namesByUploadType = (...types: Upload['type'][]) =>
     searchedStudents.filter(({ upload }) => types.includes(upload.type)).map(({ name }) => name);
   const ambiguities = searchedStudents.flatMap(({ name, upload }) =>

@@ -32,7 +32,7 @@ const makeFolders = (...names: readonly string[]) => {
 function describeUpload({ upload }: Student): string {
   const toRelativePath = (path: string) => relative(tempDir, path).replaceAll(sep, '/');
   if (upload.type === 'folder') return toRelativePath(upload.item.path);
-  if (upload.type === 'named') return toRelativePath(upload.path);
+  if (upload.type === 'explicit-path') return toRelativePath(upload.path);
   if (upload.type === 'files') return upload.files.map(({ name }) => name).join(' ');
   return upload.type === 'unclear' ? upload.reason : 'none';
 }
@@ -313,7 +313,7 @@ describe('never somebody else’s folder', () => {
     makeFolders('week1/ada', 'week2/ada');
     const candidates = ['week1', 'week2'].map((name) => ({ path: join(tempDir, name) }));
     expect((await readCsv('student\nada\n')).location).toMatchObject({
-      type: 'several',
+      type: 'ambiguous',
       folders: candidates,
     });
     expect(await foldersOf('student\nada\n', { submissions: join(tempDir, 'week2') })).toEqual([
@@ -451,7 +451,7 @@ describe('downloads', () => {
     writeZip('submissions.zip', 'twobo_102_9002_a.ts');
     expect((await readCsv(CANVAS)).summary).toContain('Not read: submissions.zip');
     writeZip('submissions.zip', 'twobo_102_9007_a-1.ts');
-    expect((await readCsv(CANVAS)).location?.type).toBe('several');
+    expect((await readCsv(CANVAS)).location?.type).toBe('ambiguous');
   });
   test('a newer download with the same names is not taken for the unpacked one', async () => {
     const name = 'ada/server.ts';
@@ -459,11 +459,11 @@ describe('downloads', () => {
     writeFileSync(join(tempDir, 'class', name), 'old');
     expect((await readCsv('student\nada\n')).summary).toContain('Not read: ada.zip');
     writeFileSync(join(tempDir, 'class.zip'), zipSync({ [name]: Buffer.from('new') }));
-    expect((await readCsv('student\nada\n')).location?.type).toBe('several');
+    expect((await readCsv('student\nada\n')).location?.type).toBe('ambiguous');
   });
   test('a single file beside the roster does not hide the download', async () => {
     writeFiles('smithjohn_101_9001_a.ts', 'submissions/twobo_102_9002_a.ts');
-    expect((await readCsv(CANVAS)).location?.type).toBe('several');
+    expect((await readCsv(CANVAS)).location?.type).toBe('ambiguous');
   });
   test('folders that only look like those of Canvas keep their own names', async () => {
     makeFolders('team_1_a', 'team_1_b');

@@ -130,7 +130,7 @@ async function rosterFromCsv(path: string, options: RosterOptions): Promise<Rost
   const matches = location?.type === 'found' ? location.folder.byStudent : undefined;
   const entries = rosterEntries.entries.map(({ dir, keys, ...entry }) => {
     const upload: Upload = dir
-      ? { type: 'named', path: resolveStudentDir(path, dir) }
+      ? { type: 'explicit-path', path: resolveStudentDir(path, dir) }
       : { type: 'none' };
     const match = matches?.get(keys) ?? { ...options.storedMatches?.get(entry.name), upload };
     // A student may have resubmitted since the roster was exported, so prefer the upload's time.

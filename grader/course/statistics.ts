@@ -86,8 +86,8 @@ export const studentsIn = (failures: readonly StudentScenarioResult[]) => [
 ];
 
 /**
- * The failure to show in a lecture. Code that is nearly right shows one mistake alone, and a short
- * run is easy to follow.
+ * Picks a failure to show in a lecture. Prefers nearly correct code, which isolates one mistake,
+ * and then short runs, which are easy to follow.
  */
 export function pickExampleFailure(
   failures: readonly StudentScenarioResult[],

@@ -25,7 +25,7 @@ export type Upload =
   /** The match is ambiguous or a symlink, and the instructor must resolve it. */
   | { readonly type: 'unclear'; readonly reason: string }
   /** The absolute path of a folder or zip file that the roster names. It must exist. */
-  | { readonly type: 'named'; readonly path: string }
+  | { readonly type: 'explicit-path'; readonly path: string }
   | { readonly type: 'folder'; readonly item: DownloadItem }
   | { readonly type: 'files'; readonly files: readonly UploadedFile[] };
 

@@ -2,8 +2,8 @@
 import { course } from '../lab/catalog.ts';
 import { assignmentOf, normalizeHeader, subjectOf } from './columns.ts';
 
-/** Marks other work on the subject of a lab, such as `Raft quiz`. */
-const OTHER_WORK = /\b(quiz|exam|essay|paper|reading|report|survey|write ?up)s?\b/;
+/** Matches assignments that share a lab's topic but are not the lab, such as `Raft quiz`. */
+const NON_LAB_ASSIGNMENT = /\b(quiz|exam|essay|paper|reading|report|survey|write ?up)s?\b/;
 
 /** Picks the general time column, or else the one for this lab. Returns all if that is unclear. */
 export function timeColumnsFor(
@@ -15,7 +15,7 @@ export function timeColumnsFor(
   const generalColumn = indices.find((i) => titleAt(i) === '');
   if (generalColumn !== undefined) return [generalColumn];
   if (lab === undefined) return [...indices];
-  const bestMatches = [isNameOf, isSubjectOf, isAbout]
+  const bestMatches = [isNameOf, isSubjectOf, refersToLab]
     .map((matches) => indices.filter((i) => matches(titleAt(i), lab)))
     .find((columns) => columns.length > 0);
   return bestMatches?.length === 1 ? bestMatches : [...indices];
@@ -26,13 +26,13 @@ const isNameOf = (title: string, lab: string) => compact(title) === compact(lab)
 const isSubjectOf = (title: string, lab: string) => subjectOf(title) === compact(lab);
 
 /** `PA2 Raft Consensus` is about `raft`, but `KV Raft` is another lab. */
-function isAbout(title: string, lab: string): boolean {
+function refersToLab(title: string, lab: string): boolean {
   const longerSlugs = course
     .map(({ slug }) => slug)
     .filter((slug) => slug !== lab && mentions(slug, lab));
   return (
     mentions(title, lab) &&
-    !OTHER_WORK.test(title) &&
+    !NON_LAB_ASSIGNMENT.test(title) &&
     !longerSlugs.some((slug) => mentions(title, slug))
   );
 }

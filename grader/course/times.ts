@@ -26,9 +26,9 @@ export interface ParsedTime {
   readonly year: number;
   /** The day and the month, in the order that `order` states. */
   readonly numbers: readonly [number, number];
-  /** `open` if the string does not show which number is the day. */
-  readonly order: DateOrder | 'open';
-  /** Set if the format allows both orders but the numbers only one. It applies to the column. */
+  /** `ambiguous` if the string does not show which number is the day. */
+  readonly order: DateOrder | 'ambiguous';
+  /** Set if the format is ambiguous but a number above 12 fixes the order for the whole column. */
   readonly provenOrder?: DateOrder;
   readonly time?: { readonly hour: number; readonly minute: number; readonly second: number };
   readonly offset?: string;
@@ -80,7 +80,7 @@ const END_OF_DAY = { hour: 23, minute: 59, second: 59 };
 
 /** @throws {RangeError} when there is no such day */
 function dateOf({ year, numbers: [a, b], order: writtenOrder }: ParsedTime, order: DateOrder) {
-  const isDayFirst = (writtenOrder === 'open' ? order : writtenOrder) === 'day-first';
+  const isDayFirst = (writtenOrder === 'ambiguous' ? order : writtenOrder) === 'day-first';
   const [day, month] = isDayFirst ? [a, b] : [b, a];
   return Temporal.PlainDate.from({ year, month, day }, { overflow: 'reject' });
 }
@@ -160,12 +160,12 @@ export function parseTime(raw: string): ParsedTime | { readonly problem: string 
 /** Resolves the order if a number exceeds 12, and checks that the date exists. */
 function resolveOrder(parsed: ParsedTime): ParsedTime | { readonly problem: string } {
   const [a, b] = parsed.numbers;
-  const isAmbiguous = parsed.order === 'open';
+  const isAmbiguous = parsed.order === 'ambiguous';
   const order = isAmbiguous ? orderOf(a, b) : parsed.order;
-  const provenOrder = isAmbiguous && order !== 'open' && a !== b ? { provenOrder: order } : {};
+  const provenOrder = isAmbiguous && order !== 'ambiguous' && a !== b ? { provenOrder: order } : {};
   const result = { ...parsed, order, ...provenOrder };
   try {
-    for (const interpretation of order === 'open'
+    for (const interpretation of order === 'ambiguous'
       ? (['day-first', 'month-first'] as const)
       : [order]) {
       dateOf(result, interpretation);
@@ -177,7 +177,7 @@ function resolveOrder(parsed: ParsedTime): ParsedTime | { readonly problem: stri
 }
 
 const orderOf = (a: number, b: number): ParsedTime['order'] =>
-  a > 12 || a === b ? 'day-first' : b > 12 ? 'month-first' : 'open';
+  a > 12 || a === b ? 'day-first' : b > 12 ? 'month-first' : 'ambiguous';
 
 /** Parses a spreadsheet's serial date. 36526 is 1 January 2000. */
 function parseSerialDate(text: string): ParsedTime | { readonly problem: string } {
@@ -237,7 +237,11 @@ function parseDate(input: string): DateFields | { readonly problem: string } {
     const [, a, separator, b, years = ''] = yearLastMatch;
     const year = Number(years) + (years.length === 2 ? 2000 : 0);
     // Dots imply day first. Slashes and dashes are used with both orders.
-    return { year, numbers: toNumberPair(a, b), order: separator === '.' ? 'day-first' : 'open' };
+    return {
+      year,
+      numbers: toNumberPair(a, b),
+      order: separator === '.' ? 'day-first' : 'ambiguous',
+    };
   }
   return parseDateWithMonthName(text);
 }

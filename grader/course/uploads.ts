@@ -69,7 +69,7 @@ function parseItem(
   };
   const [, person, moodleId, plugin, fileName = ''] = MOODLE_FILE_NAME.exec(item.name) ?? [];
   if (person !== undefined) {
-    // In the name of a team's folder the number is the team's, and may equal a participant's.
+    // A team folder's name contains the team id, which may collide with a participant id.
     const [group] = groupIdsOf(person);
     const keys = {
       platform: 'moodle',
@@ -98,14 +98,14 @@ function parseItem(
   const file = { item, owner, name: item.name };
   const [, submissionId] = GRADESCOPE_FOLDER_NAME.exec(owner) ?? [];
   if (submissionId === undefined) {
-    return { ...file, ids: [`own:${owner}`, `repository:${owner}`], aliases: [owner] };
+    return { ...file, ids: [`personal:${owner}`, `repository:${owner}`], aliases: [owner] };
   }
   const { submitters = [], createdAt } = gradescope.get(owner) ?? {};
   const personalIds = submitters.flatMap(({ sid, email }) => [sid, email].filter(Boolean));
   return {
     ...file,
     platform: 'gradescope',
-    ids: [`submission:${submissionId}`, ...personalIds.map((id): QualifiedId => `own:${id}`)],
+    ids: [`submission:${submissionId}`, ...personalIds.map((id): QualifiedId => `personal:${id}`)],
     aliases: submitters.map(({ name }) => name),
     isGroup: submitters.length > 1,
     ...(createdAt ? { platformTime: createdAt } : {}),

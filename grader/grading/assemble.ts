@@ -101,7 +101,7 @@ export function addQuestionPoints(
   };
 }
 
-/** The questions of a part are undecided if only undecided runs kept them from being asked. */
+/** A part's questions are undecided if undecided runs are the only reason they were not asked. */
 export function questionsVerdict(
   partId: string,
   { points, earned }: NonNullable<PartResult['explain']>,

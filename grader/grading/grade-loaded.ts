@@ -61,12 +61,14 @@ async function gradeExplanation(
   if (answersText === undefined && writeUp === undefined && !hasExplainPoints) return undefined;
   const sheet = await runner.explain(writeUp);
   if (sheet !== undefined) return explanationOf(lab, sheet, answersText);
-  const runs = await Promise.all(scoredRunsOf(lab).map((run) => judgeUnaskedRun(runner, run)));
+  const runs = await Promise.all(
+    scoredRunsOf(lab).map((run) => gradeRunWithoutQuestions(runner, run)),
+  );
   return { runs, questions: [], problem: 'the questions could not be made: a run never ended' };
 }
 
-/** Missing questions are blamed on the submission only if their run also fails by itself. */
-async function judgeUnaskedRun(
+/** When question generation fails, blame the submission only if the run also fails on its own. */
+async function gradeRunWithoutQuestions(
   runner: Runner,
   run: Omit<ExplainedRun, 'verdict'>,
 ): Promise<ExplainedRun> {

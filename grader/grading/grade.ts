@@ -33,9 +33,9 @@ export async function grade(options: GradeOptions): Promise<Report> {
   const lab = await withOwnScenarios(await loadLab(options.lab), options.ownScenarios);
   const { isolation = 'home' } = options;
   if (isolation === 'official' && languageOf(lab, options.submission) === 'go') {
-    const what = 'the isolation "official" does not run submissions in Go';
+    const problem = 'the isolation "official" does not run submissions in Go';
     throw new LanguageUnavailableError(
-      what,
+      problem,
       'grade this one with --isolation course, in a container',
     );
   }

@@ -78,5 +78,5 @@ test('a hunt that is aborted while shrinking reports the failing seed', async ()
       if (activity.startsWith('shrinking')) controller.abort();
     },
   });
-  expect(aborted).toMatchObject({ type: 'nothing', unshrunkFailure: { seed } });
+  expect(aborted).toMatchObject({ type: 'no-failure', unshrunkFailure: { seed } });
 });

@@ -38,14 +38,14 @@ export interface HuntProgress {
 export type HuntOutcome =
   | { readonly type: 'found'; readonly result: ScenarioResult; readonly progress: HuntProgress }
   | {
-      readonly type: 'nothing';
+      readonly type: 'no-failure';
       readonly progress: HuntProgress;
       /** The ids of the hunts in which no run reached a verdict. */
       readonly undecidedHunts: readonly string[];
       /** The failure that was being shrunk when the hunt was aborted. */
       readonly unshrunkFailure?: { readonly scenario: string; readonly seed: number };
     }
-  | { readonly type: 'unusable'; readonly problems: readonly BuildProblem[] };
+  | { readonly type: 'build-failed'; readonly problems: readonly BuildProblem[] };
 
 /**
  * Seeds per worker in one batch. A hunt with variations gets one, as its seeds take hundreds of
@@ -87,7 +87,7 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
   const { lab, hunts, firstSeed, isPastDeadline, signal, shrinkBudget, onProgress } = options;
   const { jobs = availableParallelism() } = options;
   const submission = await loadSubmission(lab, options.submission, options);
-  if ('problems' in submission) return { type: 'unusable', problems: submission.problems };
+  if ('problems' in submission) return { type: 'build-failed', problems: submission.problems };
   const runner = await openRunner(lab, submission.loaded, { ...options, jobs });
   let progress: HuntProgress = { seeds: 0, events: 0, virtualMs: 0, undecided: 0, activity: '' };
   const updateProgress = (change: Partial<HuntProgress>) => {
@@ -128,7 +128,7 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
             ? {}
             : { unshrunkFailure: { scenario: scenario.id, seed: shrinkingSeed } };
         return {
-          type: 'nothing',
+          type: 'no-failure',
           progress,
           undecidedHunts: [...undecidedHunts],
           ...unshrunkFailure,
@@ -145,7 +145,7 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
       });
       if (result.verdict === 'failed') return { type: 'found', result, progress };
     } while (!isPastDeadline());
-    return { type: 'nothing', progress, undecidedHunts: [...undecidedHunts] };
+    return { type: 'no-failure', progress, undecidedHunts: [...undecidedHunts] };
   } finally {
     await runner.close();
   }

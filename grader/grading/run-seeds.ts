@@ -19,7 +19,7 @@ interface RunSeedsOptions {
   readonly onSeeds: (count: number) => void;
 }
 
-/** Returns the results in the order of `seeds`. Seeds that a user has chosen have no budget. */
+/** Returns the results in the order of `seeds`. The budget does not apply to user-chosen seeds. */
 export async function runSeeds(
   scenario: AnyScenario,
   seeds: readonly number[],

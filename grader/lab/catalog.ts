@@ -29,7 +29,7 @@ const entryOf = (slug: string): CatalogEntry => ({
   variants: () => loadSolutionList<Variant>(slug, 'variants'),
 });
 
-/** Whether a lab comes without its alternatives, variants and survivors, as in the package. */
+/** Whether the lab is from the npm package, which omits alternatives, variants and survivors. */
 export const isPackagedLab = (slug: string): boolean =>
   isBuiltInLab(slug) && !existsSync(join(solutionFolder(slug), 'mutants.ts'));
 

@@ -176,8 +176,8 @@ export const isSpecification = (lab: Lab): lab is SpecificationLab => lab.on ===
 /** Narrows a lab for replay, shrinking or debugging. @throws {Error} if it is not simulated */
 export function asSimulated(lab: Lab): SimulatedLab {
   if (isSimulated(lab)) return lab;
-  const what = isOnServers(lab) ? 'runs on real servers' : 'is about a specification';
-  throw new Error(`${lab.slug} ${what}: it has no simulation to run again`);
+  const reason = isOnServers(lab) ? 'runs on real servers' : 'is about a specification';
+  throw new Error(`${lab.slug} ${reason}: it has no simulation to run again`);
 }
 
 /** Default seed counts per scenario. */

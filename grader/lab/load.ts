@@ -26,7 +26,7 @@ export async function loadLab(slug: string, compiledFile?: string): Promise<Lab>
   return loadFromWorkspace<Lab>({ workspace, slug, name: 'lab' });
 }
 
-/** The simulated labs that a lab builds on, and last the lab itself if it is simulated. */
+/** The lab's dependencies followed by the lab itself, keeping only simulated labs. */
 export async function withUsedLabs(lab: Lab): Promise<SimulatedLab[]> {
   const usedLabs = await Promise.all((lab.uses ?? []).map((slug) => loadLab(slug)));
   return [...usedLabs, lab].filter(isSimulated);

@@ -54,7 +54,7 @@ export const TASKLIST: ProcessListCommand = {
 let snapshot = { takenAtMs: -Infinity, processes: [] as readonly ProcessInfo[] };
 let nextSnapshotAtMs = 0;
 
-/** The last listing, unless it is older than `sinceMs`. Begins the next one when that is due. */
+/** Returns the cached process list, or none if it predates `sinceMs`. Starts a refresh when due. */
 function getProcessSnapshot(sinceMs: number): readonly ProcessInfo[] {
   const takenAtMs = performance.now();
   if (takenAtMs >= nextSnapshotAtMs) {
@@ -125,7 +125,7 @@ export function memoryGaugeOfChildren(program: string): () => number {
 
 /** Returns a function that reads the peak RSS of this process, or 0 until it grows. */
 export function peakMemoryGauge(): () => number {
-  // On Linux, a process begins with the peak of its parent.
+  // On Linux, a process inherits its parent's peak RSS.
   const inheritedKb = process.resourceUsage().maxRSS;
   return () => {
     const { maxRSS } = process.resourceUsage();

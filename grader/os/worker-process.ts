@@ -88,7 +88,7 @@ export class WorkerProcess<Job extends Serializable, Result> {
     // The child may have died while it was idle.
     if (!child?.connected) {
       const { file, timeoutSeconds, rssBytesMax, ...forkOptions } = this.#options;
-      // Node 20 parses these certificates at each start, which triples its time. No worker uses TLS.
+      // Node 20 parses these certificates at startup, making it 3× slower. No worker uses TLS.
       const { NODE_EXTRA_CA_CERTS: _, ...env } = forkOptions.env ?? process.env;
       child = fork(file, [], { ...forkOptions, env });
       this.#child = child;

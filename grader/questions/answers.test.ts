@@ -16,7 +16,7 @@ const QUESTION: Question = {
   text: 'Who?',
   options: ['n1', 'n2', 'n3'].map((text, i) => ({ key: 'abc'[i] as string, text })),
   unit: '',
-  form: 'a, b or c',
+  answerFormat: 'a, b or c',
   answers: ['b'],
   tolerance: 0,
   fact: 'It was n2.',

@@ -68,7 +68,7 @@ export function withAttempt(answers: AnswersFile, question: Question, text: stri
   return { ...answers, answers: { ...answers.answers, [id]: storedAnswer } };
 }
 
-/** An answer to the legacy form of the question is translated to the present keys. */
+/** Maps an answer to the legacy version of a question onto the current option keys. */
 function storedAnswerOf(
   { answers }: AnswersFile,
   { id, fingerprint, legacy }: Question,

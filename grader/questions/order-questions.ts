@@ -3,7 +3,7 @@ import type { QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
 import { truncate } from '../text/truncate.ts';
 import { lastPerNodeAndKind } from './code-questions.ts';
 import { citeEvent, formatBody } from './format.ts';
-import { question, type RevisedDraft } from './question.ts';
+import { type DraftWithLegacyAnswer, question } from './question.ts';
 
 /** The number of wrong options, all of which are concurrent with the target. */
 const DISTRACTOR_COUNT = 3;
@@ -20,7 +20,7 @@ export function whatHappenedBefore({
 }: {
   readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
 } = {}): QuestionMaker {
-  return question('before', (run): RevisedDraft | undefined => {
+  return question('before', (run): DraftWithLegacyAnswer | undefined => {
     const candidates = run.events
       .filter((target) => target.node !== undefined && pick(target, run))
       .flatMap((target) => {
@@ -42,7 +42,7 @@ export function whatHappenedBefore({
     const [bestCandidate] = candidates;
     if (bestCandidate === undefined) return undefined;
     const { target, oldest, earlierEvents, concurrent } = bestCandidate;
-    // Draw the rank by age that the correct option has, so that timestamps are no help.
+    // Randomize the correct option's position in time, so that timestamps do not give it away.
     const rankOf = ({ number }: RunEvent) => concurrent.filter((e) => e.number < number).length;
     const predecessors = earlierEvents.filter((e) => run.order(e, target) === 'before');
     const lastByRank = new Map(predecessors.map((e) => [rankOf(e), e]));

@@ -40,7 +40,7 @@ export interface Question {
   readonly options: readonly AnswerOption[];
   readonly unit: string;
   /** The expected format of an answer: `a, b, c or d`. */
-  readonly form: string;
+  readonly answerFormat: string;
   readonly answers: readonly string[];
   /** The allowed error of a number, or of a line number. */
   readonly tolerance: number;
@@ -56,12 +56,12 @@ export interface Question {
   /** A multiple-choice question as earlier versions asked it. Answers to that one still count. */
   readonly legacy?: {
     readonly fingerprint: string;
-    /** The present key of each option, by its key there. */
+    /** Maps each legacy option key to the current one. */
     readonly keys: Readonly<Record<string, string>>;
   };
 }
 
-export interface RevisedDraft extends QuestionDraft {
+export interface DraftWithLegacyAnswer extends QuestionDraft {
   /** The answer in earlier versions, if it differs. The wrong options must be the same. */
   readonly legacyAnswer?: DraftAnswer;
 }
@@ -93,14 +93,14 @@ export const questionIdOf = ({ scenario }: RunRecord, { id }: QuestionMaker) =>
 export function buildQuestion(
   run: RunRecord,
   generator: QuestionMaker,
-  draft: RevisedDraft,
+  draft: DraftWithLegacyAnswer,
 ): Question | undefined {
   const id = questionIdOf(run, generator);
   const { about: relatedEvents } = draft;
   // These strings may contain what a submission emitted.
   const [text, fact] = [sanitize(draft.text), sanitize(draft.fact)];
   const seed = run.seed ^ hashOf(id);
-  // All students have the same seed and id, so these alone would give all the same right letter.
+  // Mix in the text: seed and id alone would give every student the same correct letter.
   const answerFields = buildAnswerFields(draft.answer, new SeededRandom(seed ^ hashOf(text)));
   if (answerFields === undefined) return undefined;
   const legacyFields = buildAnswerFields(
@@ -117,7 +117,7 @@ export function buildQuestion(
     eventsArguments: eventsArgumentsOf(run, relatedEvents),
     fingerprint: fingerprintOf(text, answerFields),
     ...(legacyFields?.kind === 'choice'
-      ? { legacy: legacyOf(text, legacyFields, answerFields) }
+      ? { legacy: legacyMappingOf(text, legacyFields, answerFields) }
       : {}),
   };
 }
@@ -126,38 +126,48 @@ function fingerprintOf(text: string, { options, answers }: AnswerFields): string
   return (hashOf(JSON.stringify([text, options, answers])) >>> 0).toString(16).padStart(8, '0');
 }
 
-function legacyOf(text: string, legacy: AnswerFields, present: AnswerFields) {
-  const presentKeyOf = (option: AnswerOption) =>
+function legacyMappingOf(text: string, legacy: AnswerFields, current: AnswerFields) {
+  const currentKeyOf = (option: AnswerOption) =>
     legacy.answers.includes(option.key)
-      ? present.answers[0]
-      : present.options.find((other) => other.text === option.text)?.key;
+      ? current.answers[0]
+      : current.options.find((other) => other.text === option.text)?.key;
   const keys = Object.fromEntries(
-    legacy.options.map((option) => [option.key, presentKeyOf(option) ?? '']),
+    legacy.options.map((option) => [option.key, currentKeyOf(option) ?? '']),
   );
   return { fingerprint: fingerprintOf(text, legacy), keys };
 }
 
-type AnswerFields = Pick<Question, 'kind' | 'options' | 'unit' | 'form' | 'answers' | 'tolerance'>;
+type AnswerFields = Pick<
+  Question,
+  'kind' | 'options' | 'unit' | 'answerFormat' | 'answers' | 'tolerance'
+>;
 
 function buildAnswerFields(answer: DraftAnswer, draw: SeededRandom): AnswerFields | undefined {
   const defaults = { options: [], unit: '', tolerance: 0 };
   if ('number' in answer) {
     const { number, tolerance, unit } = answer;
     const toleranceNote = tolerance === 0 ? '' : `; ± ${tolerance} is right`;
-    const form = `a number${unit === '' ? '' : `, in ${unit}`}${toleranceNote}`;
-    return { ...defaults, kind: 'number', unit, form, answers: [String(number)], tolerance };
+    const answerFormat = `a number${unit === '' ? '' : `, in ${unit}`}${toleranceNote}`;
+    return {
+      ...defaults,
+      kind: 'number',
+      unit,
+      answerFormat,
+      answers: [String(number)],
+      tolerance,
+    };
   }
   if ('event' in answer) {
     const answers = [answer.event, ...(answer.orAlso ?? [])].map(({ number }) => `#${number}`);
-    return { ...defaults, kind: 'event', form: 'an event, such as #12', answers };
+    return { ...defaults, kind: 'event', answerFormat: 'an event, such as #12', answers };
   }
   if ('line' in answer) {
     const [file = '', line = ''] = answer.line.split(':');
-    const form = `a line of your code, such as ${file}:12`;
+    const answerFormat = `a line of your code, such as ${file}:12`;
     return {
       ...defaults,
       kind: 'line',
-      form,
+      answerFormat,
       answers: [`${file}:${line}`],
       tolerance: LINE_TOLERANCE,
     };
@@ -172,9 +182,9 @@ function buildAnswerFields(answer: DraftAnswer, draw: SeededRandom): AnswerField
     text: sanitize(text),
   }));
   const keys = options.map(({ key }) => key);
-  const form = `${keys.slice(0, -1).join(', ')} or ${keys.at(-1)}`;
+  const answerFormat = `${keys.slice(0, -1).join(', ')} or ${keys.at(-1)}`;
   const answers = options.filter(({ text }) => text === sanitize(choice)).map(({ key }) => key);
-  return { ...defaults, kind: 'choice', options, form, answers };
+  return { ...defaults, kind: 'choice', options, answerFormat, answers };
 }
 
 const compareNaturally = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true });
@@ -189,7 +199,7 @@ function eventsArgumentsOf({ scenario }: RunRecord, relatedEvents: readonly RunE
 
 /** Returns why an answer is malformed, or undefined if it can be checked. */
 export function validateAnswerFormat(
-  { kind, options, form }: Question,
+  { kind, options, answerFormat }: Question,
   input: string,
 ): string | undefined {
   const text = normalizeAnswer(input);
@@ -199,7 +209,7 @@ export function validateAnswerFormat(
     event: () => /^#?\d+$/.test(text),
     line: () => /^[^:\s]+:\d+(:\d+)?$/.test(text),
   }[kind];
-  return isWellFormed() ? undefined : `the answer is ${form}`;
+  return isWellFormed() ? undefined : `the answer is ${answerFormat}`;
 }
 
 export function isCorrect({ kind, answers, tolerance }: Question, input: string): boolean {

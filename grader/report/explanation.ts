@@ -4,7 +4,7 @@ import type { Explanation, WriteUp } from '../results/report.ts';
 import { plural } from '../results/text.ts';
 import type { Style } from './terminal.ts';
 
-const REASONS_NOT_TO_ASK = { failed: 'it does not pass', undecided: 'it could not be decided' };
+const SKIP_REASONS = { failed: 'it does not pass', undecided: 'it could not be decided' };
 
 /** Formats the lines that follow the points: the questions, and the write-up if there is one. */
 export function explanationLines(
@@ -24,7 +24,7 @@ export function explanationLines(
     `${symbol} ${'Explained'.padEnd(33)}${hasQuestions ? summary : 'no questions yet'}`,
   ];
   if (problem !== undefined) lines.push(`  ${colours.yellow('!')} ${problem}`);
-  for (const [verdict, reason] of Object.entries(REASONS_NOT_TO_ASK)) {
+  for (const [verdict, reason] of Object.entries(SKIP_REASONS)) {
     const ids = runs.filter((run) => run.verdict === verdict).map(({ scenario }) => scenario);
     if (ids.length > 0) lines.push(`  not asked, because ${reason}: ${ids.join(', ')}`);
   }

@@ -1,4 +1,4 @@
-/** The short form of a report, for `lab test`: one line for each part, and few for scenarios. */
+/** The short report that `lab test` prints: one line per part, plus selected scenarios. */
 import type { Lab } from '../lab/lab.ts';
 import { type PartResult, type Report, scenariosIn } from '../results/report.ts';
 import { chartLines } from './chart.ts';

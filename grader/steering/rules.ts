@@ -53,7 +53,7 @@ export class SteeringRules {
     return limits !== undefined && (limits.only?.matches(wire) ?? true);
   }
 
-  /** How late a message may be. A scenario often keeps below the limit of the lab, for speed. */
+  /** The maximum message delay. Scenarios often use a lower limit than the lab's, to run faster. */
   maxDelayMs(kind: 'duplication' | 'delay'): number {
     return Math.max(this.#faults[kind]?.maxMs ?? 0, this.#lab.envelope?.faults[kind]?.maxMs ?? 0);
   }

@@ -15,7 +15,7 @@ interface EmptyClusterRequest {
   readonly scenario?: undefined;
   /** The letter of a part, or the id of a setup if the part has several. */
   readonly part?: string | undefined;
-  /** The parts in which the student has points. Without `part`, the last of them is taken. */
+  /** The parts in which the student has points. `part` defaults to the last of them. */
   readonly partsReached?: readonly string[] | undefined;
   /** One of the setup's sizes, as `formatSize` writes it. @default the first */
   readonly nodes?: string | undefined;

@@ -98,7 +98,7 @@ async function runSteps(options: LabOptions, ...steps: SteeringStep[]) {
 const fieldOf = ({ nodes }: SteeringView, name: string) =>
   nodes.map(({ state }) => state.find(([field]) => field === name)?.[1]);
 const pendingMessagesOf = ({ messages }: SteeringView) =>
-  messages.map(({ address: { from, to, message } }) => `${from}>${to} ${message}`);
+  messages.map(({ selector: { from, to, message } }) => `${from}>${to} ${message}`);
 
 const timer: SteeringStep = { do: 'timer', node: 'n1' };
 const ping = { from: 'n1', to: 'n2', message: 'ping' };
@@ -179,7 +179,7 @@ describe('a message', () => {
       { do: 'deliver', ...ping },
       ...crashes,
     );
-    expect(messages).toMatchObject([{ address: { to: 'n3' }, undeliverableReason: 'n3 is down' }]);
+    expect(messages).toMatchObject([{ selector: { to: 'n3' }, undeliverableReason: 'n3 is down' }]);
   });
 
   test('is lost when the contract lets it be no later, or arrives if it allows no loss', async () => {
@@ -281,7 +281,7 @@ test('steering begins just before any event of a run, with its messages in fligh
         .map((record) => `${record.atMs} ${record.text}`);
     expect(describeTracePrefix(run.trace)).toEqual(describeTracePrefix(trace));
     expect(view.nowMs).toBe(atMs);
-    expect(view.messages.map(({ address }) => address)).toContainEqual(
+    expect(view.messages.map(({ selector }) => selector)).toContainEqual(
       expect.objectContaining({ from: details.wire?.from, to: details.wire?.to }),
     );
   }

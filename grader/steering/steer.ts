@@ -136,7 +136,7 @@ function messageViewsOf(
     const skip = countsByChannel.get(channelOf(wire)) ?? 0;
     countsByChannel.set(channelOf(wire), skip + 1);
     return {
-      address: {
+      selector: {
         from: wire.from,
         to: wire.to,
         message: messageTypeOf(wire),

@@ -14,7 +14,7 @@ import type { SteeringRules } from './rules.ts';
 
 /** The latency of a message that is delivered by hand, and the least time that a step takes. */
 const TICK_MS = 1;
-/** A node that keeps its disk busy for this long is not waited for. */
+/** The maximum time to wait for disks to become idle. */
 const DISK_WAIT_MS = 100;
 /** How long a step waits for something to happen. */
 export const STEP_TIMEOUT_MS = 10_000;

@@ -51,7 +51,7 @@ export interface NodeView {
 }
 
 export interface MessageView {
-  readonly address: MessageSelector;
+  readonly selector: MessageSelector;
   /** The method and the direction: `append reply`. */
   readonly name: string;
   /** The lab's summary of the body, or else the beginning of its JSON. */

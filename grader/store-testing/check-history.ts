@@ -19,7 +19,7 @@ export function checkRecordedHistory(source: HistorySource, spec: CheckSpec): Ch
       ? requestOf(source.history, { showTime: formatMs, ...spec })
       : requestOf(source, spec);
   const annotations = source instanceof Recorder ? source.annotations : [];
-  return { request, judgement: runChecker(request), annotations };
+  return { request, checkerResult: runChecker(request), annotations };
 }
 
 export async function renderHistoryPage(

@@ -68,7 +68,7 @@ function matchHistory(
 ) {
   const { isNot, currentTestName = 'history' } = context;
   const checkedHistory = checkRecordedHistory(received, spec);
-  const { verdict, summary, lines } = checkedHistory.judgement;
+  const { verdict, summary, lines } = checkedHistory.checkerResult;
   const isExpectedVerdict = verdict === (isNot ? 'violated' : 'ok');
   const file = html ?? (!isExpectedVerdict && defaultPagePath(context));
   const hasPage = file !== false && savePage(file, checkedHistory, currentTestName);
@@ -107,7 +107,10 @@ function savePage(file: string, checkedHistory: CheckedHistory, title: string): 
   }
 }
 
-function adviceFor({ judgement: { evidence } }: CheckedHistory, received: HistorySource): string[] {
+function adviceFor(
+  { checkerResult: { evidence } }: CheckedHistory,
+  received: HistorySource,
+): string[] {
   const isAtLimit =
     (evidence.type === 'limit' && evidence.steps > 0) ||
     (evidence.type === 'isolation' && evidence.result.undecided.stepsMax !== undefined);

@@ -76,7 +76,7 @@ class Collector {
   readonly #root: string;
   readonly #namesByLowerCase = new Map<string, string>();
   readonly #documents: string[] = [];
-  /** Entries whose names begin with `_`. They may be helpers, but are often things put aside. */
+  /** Entries whose names start with `_`. They may be helpers, but are often unused leftovers. */
   readonly #optionalEntries: { name: string; entry: Dirent; depth: number }[] = [];
   #isCollectingOptional = false;
   #entryCount = 0;

@@ -28,7 +28,7 @@ export interface Submission {
  * Names of folders and files are relative to the folder that was searched; '.' is that folder
  * itself.
  */
-export type SubmissionSearch =
+export type SubmissionSearchResult =
   | { readonly type: 'found'; readonly submissions: readonly Submission[] }
   /** No submission was found. `files` and `links` are what the folder has instead. */
   | {
@@ -58,7 +58,7 @@ export function findSubmissions(
   folder: string,
   labs: readonly Lab[],
   requestedLab?: Lab,
-): SubmissionSearch {
+): SubmissionSearchResult {
   const root = realpathSync(folder);
   const { labFolders, strayFiles, ...contents } = findLabFolders(
     root,
@@ -121,7 +121,7 @@ export function findIncompleteSubmission(
   folder: string,
   files: readonly string[],
   { labs, requestedLab }: { labs: readonly Lab[]; requestedLab: Lab },
-): SubmissionSearch | undefined {
+): SubmissionSearchResult | undefined {
   const editableNames = editableFiles(requestedLab);
   const submittedFiles = files.filter((file) => editableNames.includes(posix.basename(file)));
   const folders = [...new Set(submittedFiles.map((file) => posix.dirname(file)))].filter(
@@ -187,7 +187,7 @@ function findLabFolders(root: string, labs: readonly Lab[]) {
   return { labFolders, strayFiles, files, links, ...(isWorkspace ? { isWorkspace } : {}) };
 }
 
-/** The folders of labs in a folder that is or has a `work/`. They count before loose files. */
+/** The lab folders in `work/` (`folder` or its child), which take precedence over loose files. */
 function labFoldersInWork(
   folder: string,
   children: readonly Dirent[],

@@ -7,7 +7,7 @@ import { type Stub, stubsIn } from './stubs.ts';
 
 const LISTED_STUBS_MAX = 2;
 
-export interface StubSearch {
+export interface StubSearchOptions {
   /** The id of the scenario that failed. */
   readonly scenario: string;
   /** Scenario ids in order. The TODOs of earlier scenarios without points count as open too. */
@@ -34,7 +34,7 @@ interface LocatedStub extends Stub {
 }
 
 /** Describes the stubs that the run needed, one on each line; undefined if there are none. */
-export async function describeNeededStubs(search: StubSearch): Promise<string | undefined> {
+export async function describeNeededStubs(search: StubSearchOptions): Promise<string | undefined> {
   const requiredStubs = findRequiredStubs(search);
   const neededStubs =
     requiredStubs.length > 0 && search.runProbed
@@ -60,7 +60,7 @@ function findRequiredStubs({
   scenarioIds,
   earnedByScenario,
   files,
-}: StubSearch): LocatedStub[] {
+}: StubSearchOptions): LocatedStub[] {
   const earlierIds = scenarioIds.slice(0, Math.max(0, scenarioIds.indexOf(scenario)));
   const unpassedScenarios = [...earlierIds.filter((id) => !earnedByScenario[id]), scenario];
   const rankOf = (target = '') =>
@@ -79,7 +79,7 @@ function findRequiredStubs({
 /** Repeats the run with a probe in each stub. A stub that is a whole file always counts. */
 async function executedStubs(
   stubs: readonly LocatedStub[],
-  runProbed: NonNullable<StubSearch['runProbed']>,
+  runProbed: NonNullable<StubSearchOptions['runProbed']>,
 ): Promise<readonly LocatedStub[]> {
   const sources = new Map(stubs.map(({ file, source }) => [file, source]));
   const texts = [...sources].map(([file, source]) => {

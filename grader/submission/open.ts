@@ -10,12 +10,12 @@ import type { Lab } from '../lab/lab.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { abbreviateList } from './abbreviate.ts';
 import { hasSupportedExtension } from './collect.ts';
-import { findIncompleteSubmission, findSubmissions, type SubmissionSearch } from './find.ts';
+import { findIncompleteSubmission, findSubmissions, type SubmissionSearchResult } from './find.ts';
 import { Unpacker, ZIP_LIMITS } from './unpack.ts';
 import { isZip, listZip, ZipError } from './zip.ts';
 
 export type OpenResult =
-  | SubmissionSearch
+  | SubmissionSearchResult
   /** A zip file cannot be unpacked. `reason` is worded to follow its name. */
   | { readonly type: 'bad-zip'; readonly name: string; readonly reason: string };
 
@@ -26,7 +26,7 @@ export interface OpenOptions {
   readonly scratch: string;
 }
 
-type NothingFound = Extract<SubmissionSearch, { type: 'none' }>;
+type NothingFound = Extract<SubmissionSearchResult, { type: 'none' }>;
 
 /** @param path a folder or a zip file */
 export async function openSubmissions(path: string, options: OpenOptions): Promise<OpenResult> {
@@ -47,7 +47,7 @@ async function searchFolder(
   options: OpenOptions,
   unpacker: Unpacker,
   depth: number,
-): Promise<SubmissionSearch> {
+): Promise<SubmissionSearchResult> {
   const { labs, requestedLab } = options;
   const search = findSubmissions(folder, labs, requestedLab);
   if (search.type !== 'none') return search;
@@ -63,7 +63,7 @@ async function searchZips(
   options: OpenOptions,
   unpacker: Unpacker,
   depth: number,
-): Promise<SubmissionSearch> {
+): Promise<SubmissionSearchResult> {
   const targetDir = join(options.scratch, `unpacked-${depth}`);
   // Opening a pipe would never return.
   const zips = outerResult.files.filter(

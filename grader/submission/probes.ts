@@ -51,7 +51,7 @@ export function instrument(source: string, sites: readonly (ProbeSite | undefine
   return result + source.slice(cursor) + PROBE_SOURCE;
 }
 
-/** The ids of the probes that a trace shows; undefined if a log was full, and may lack some. */
+/** The ids of the probes hit in a trace; undefined if a node's log may have been truncated. */
 export function probesIn(
   trace: readonly Pick<TraceRecord, 'node' | 'details'>[],
 ): number[] | undefined {

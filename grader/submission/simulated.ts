@@ -1,6 +1,6 @@
 /**
- * Bundles the submission of a simulated lab: once as it is, and for an outage once more with the
- * files that were shipped. The caller provides the bundler, so this runs in a web page too.
+ * Bundles the submission of a simulated lab. An outage gets a second bundle, with the skeleton's
+ * versions of the shipped files. The caller provides the bundler, so this also runs in a browser.
  */
 import type { BundleResult, LoadOptions } from '../bundler/loaded-bundle.ts';
 import type { SimulatedLab } from '../lab/lab.ts';

@@ -15,7 +15,7 @@ export interface Stub {
   readonly todos: readonly Todo[];
 }
 
-/** The stubs in the student's version of a file. `isTypeScript` tells whether it has functions. */
+/** Finds the stubs in the student's version of a file. Only TypeScript is split into functions. */
 export function stubsIn(
   { skeleton, source }: { readonly skeleton: string; readonly source: string },
   { isTypeScript }: { readonly isTypeScript: boolean },

@@ -41,7 +41,7 @@ export class MessageFaults {
   begin(step: MessageFaultStep, nodes: readonly NodeId[]): () => void {
     const { type, side } = step.messages;
     const affectsAll = type === 'any' && side === 'any' && !this.#options.limits[step.fault]?.only;
-    // Shrinking can thin out the network's own noise message by message, so prefer that.
+    // Prefer the network's built-in loss and duplication, which can be shrunk message by message.
     if (affectsAll && step.fault !== 'delay') return this.#beginNetworkWide(step);
     const affectedTypes = new Set<string>();
     const rule = this.#createRule(step, nodes, affectedTypes);
@@ -88,7 +88,7 @@ export class MessageFaults {
       if (selector.side !== 'any' && !nodes.includes(message[selector.side])) return undefined;
       if (!draw.chance(selector.chance)) return undefined;
       remainingCount--;
-      // Only a fault that hits something is announced, which keeps stories short.
+      // Annotate the trace only when the fault affects a message, which keeps stories short.
       const affectedType = selector.type === 'any' ? (restriction?.text ?? 'messages') : type;
       if (!affectedTypes.has(affectedType))
         cluster.note(`${describeMessages(step, affectedType, nodes)}: ${describeEffect(step)}`);

@@ -143,7 +143,7 @@ export class Nemesis {
   /** Lets faults run their course, unless they are frozen, and waits for their after-effects. */
   recover(): void {
     const { cluster, envelope, triggers } = this.#options;
-    const haveFaultsEnded = () => this.#activeFaults.size === 0 && !triggers.areFiring;
+    const haveFaultsEnded = () => this.#activeFaults.size === 0 && !triggers.areScheduled;
     if (!this.#areFaultsFrozen) {
       if (triggers.areArmed) cluster.run(SETTLE_MS);
       cluster.runUntil(haveFaultsEnded, 2 * envelope.longestFaultMs);

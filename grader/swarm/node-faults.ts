@@ -100,7 +100,7 @@ export class NodeFaults {
     });
   }
 
-  /** Cuts links. Those that change together are announced together. */
+  /** Cuts links in batches, so that links that change together share a trace event. */
   #cut(senders: readonly NodeId[], receivers: readonly NodeId[]): EndFault {
     if (receivers.length === 0 || senders.length === 0) return () => {};
     const endFaults = senders.flatMap((from) =>

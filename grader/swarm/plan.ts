@@ -34,7 +34,7 @@ interface RunProfile {
   readonly nodes: readonly NodeId[];
   readonly kinds: readonly FaultKind[];
   readonly inputs: readonly (readonly [name: string, values: readonly unknown[]])[];
-  /** Independent durations would hardly ever be all at the limit, or all short. */
+  /** Chosen per run, because independent draws would almost never be all maximal or all short. */
   readonly faultDurations: 'mixed' | 'longest' | 'shortest';
   readonly triggerChance: number;
   readonly startMs: number;

@@ -39,7 +39,7 @@ export class Triggers {
   }
 
   /** Whether a trigger has seen its event, and waits for its delay. */
-  get areFiring(): boolean {
+  get areScheduled(): boolean {
     return this.#scheduledCount > 0;
   }
 

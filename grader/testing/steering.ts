@@ -34,8 +34,8 @@ export const FIGURE_8: readonly SteeringStep[] = [
 /** Draws one of the steps that a view offers. Each group of steps is equally likely. */
 export function drawStep(view: SteeringView, draw: Draw): SteeringStep {
   const randomSubset = (nodes: readonly string[]) => nodes.filter(() => draw.chance(0.6));
-  const messages = view.messages.flatMap(({ address, actions }) =>
-    actions.map((action): SteeringStep => ({ do: action, ...address })),
+  const messages = view.messages.flatMap(({ selector, actions }) =>
+    actions.map((action): SteeringStep => ({ do: action, ...selector })),
   );
   const operations = view.operations.map(({ name, nodes, inputs }): SteeringStep => {
     const input = Object.entries(inputs).map(([key, values]) => [key, draw.pick(values)]);

@@ -6,7 +6,7 @@ import { FunctionValue, SetValue, type Value } from './values/value.ts';
 
 export interface StateChange {
   /** `rmState[r1]` or `msg.type` */
-  readonly what: string;
+  readonly path: string;
   readonly text: string;
 }
 
@@ -21,13 +21,13 @@ export function changesBetween(
   before: readonly Value[] | undefined,
   after: readonly Value[],
 ): StateChange[] {
-  if (before === undefined) return variables.map((what, i) => ({ what, text: format(after[i]) }));
+  if (before === undefined) return variables.map((path, i) => ({ path, text: format(after[i]) }));
   return variables.flatMap((name, i) => changesOf(name, before[i] as Value, after[i] as Value));
 }
 
 function changesOf(name: string, before: Value, after: Value, depth = 0): StateChange[] {
   if (isSame(before, after)) return [];
-  const wholeValueChange = [{ what: name, text: `${format(before)} → ${format(after)}` }];
+  const wholeValueChange = [{ path: name, text: `${format(before)} → ${format(after)}` }];
   if (before instanceof SetValue && after instanceof SetValue) {
     const added = after.items.filter((item) => !before.items.some((other) => isSame(item, other)));
     const removed = before.items.filter(
@@ -38,7 +38,7 @@ function changesOf(name: string, before: Value, after: Value, depth = 0): StateC
       ...removed.map((item) => `− ${format(item)}`),
       ...added.map((item) => `+ ${format(item)}`),
     ];
-    return diffLines.map((text) => ({ what: name, text }));
+    return diffLines.map((text) => ({ path: name, text }));
   }
   if (!(before instanceof FunctionValue && after instanceof FunctionValue)) return wholeValueChange;
   const { domain } = after;

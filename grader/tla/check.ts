@@ -26,7 +26,7 @@ export interface CheckOptions extends SearchOptions {
   readonly checkpoints?: CheckpointStore;
   /** The number of threads, including this one; 1 by default. It does not affect the result. */
   readonly workers?: number;
-  /** Receives the states that an exhaustive search has found, however it has ended. */
+  /** Receives the states that an exhaustive search has found, even if it stopped early. */
   readonly onGraph?: (graph: StateGraphData) => void;
 }
 
@@ -75,7 +75,7 @@ export function checkWith(
   const { simulation, checkpoints, workers = 1 } = options;
   if (!Number.isInteger(workers) || workers < 1 || workers > WORKERS_MAX)
     throw new RangeError(`workers is ${workers}; give a whole number from 1 to ${WORKERS_MAX}`);
-  const { model, texts } = loadWithTexts(sources);
+  const { model, texts } = loadAndRecordSources(sources);
   const notes = [...model.notes];
   const checksLiveness = model.temporal.length > 0 && simulation === undefined;
   // Symmetry reduction can hide a liveness violation, so liveness gets a second search.
@@ -122,7 +122,7 @@ export function checkWith(
   const search = new Search(evaluator);
   const stopReason = runSearch(search);
   coverage = search.coverage.byLocation();
-  // The graph and liveness evaluate steps again, which must not count in the postcondition.
+  // Graph export and liveness re-evaluate actions. The postcondition must not see their TLCSets.
   const finalRegisters = [...evaluator.registers];
   options.onGraph?.(stateGraphOf(search));
   if (stopReason !== undefined) return buildResult(stopReason);
@@ -171,7 +171,7 @@ function applyAlias(finding: Finding, evaluator: Evaluator, notes: string[]): Fi
 }
 
 /** Loads the model and records the modules it reads, because helper threads cannot call `read`. */
-function loadWithTexts(sources: ModelSources) {
+function loadAndRecordSources(sources: ModelSources) {
   const { read: readModule, ...texts } = sources;
   const modules = new Map<string, Source | undefined>();
   const read = (module: string) => modules.set(module, readModule(module)).get(module);

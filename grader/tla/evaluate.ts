@@ -14,8 +14,8 @@ const STANDARD_MODULES: Source = {
 };
 
 /**
- * @param module without variables; the standard modules by default
- * @throws {TlaError} when the text is wrong or the expression has no value
+ * @param module must declare no variables; defaults to the standard modules
+ * @throws {TlaError} if the expression is invalid or cannot be evaluated
  */
 export function evaluate(expression: string, module = STANDARD_MODULES): Value {
   return evaluateIn(loadModule(module), expression);

@@ -10,7 +10,7 @@ import { type BehaviourState, compileExpression } from './search/expression.ts';
 import type { Step } from './search/finding.ts';
 import { checkLevels } from './semantic/level-check.ts';
 import { levelOf } from './semantic/levels.ts';
-import { type Entity, Scope } from './semantic/scope.ts';
+import { Scope, type TlaSymbol } from './semantic/scope.ts';
 import { Library } from './stdlib/library.ts';
 import { type Config, type ConfigValue, parseConfig } from './syntax/config.ts';
 import { parseExpression } from './syntax/parse.ts';
@@ -65,7 +65,7 @@ export class Explorer {
     const disabledActions = new Set(
       sources.flatMap((source) => actionInstanceOf(source)?.name ?? []),
     );
-    const seen = new Set<string>();
+    const listedStepKeys = new Set<string>();
     let isTruncated = false;
     evaluator.stats.level = level;
     for (const source of sources) {
@@ -74,10 +74,11 @@ export class Explorer {
         disabledActions.delete(action?.name ?? '');
         const values = evaluator.valuesOf(row);
         const key = `${action?.name}(${action?.args}) ${row}`;
-        if (seen.has(key) || !isTrue(condition({ values, level: level + 1 }))) return 'continue';
+        if (listedStepKeys.has(key) || !isTrue(condition({ values, level: level + 1 })))
+          return 'continue';
         isTruncated = steps.length === SUCCESSORS_MAX;
         if (isTruncated) return 'stop';
-        seen.add(key);
+        listedStepKeys.add(key);
         try {
           steps.push({ action, values, ...evaluator.checkState(from, row) });
         } catch (thrown) {
@@ -125,8 +126,8 @@ export class Explorer {
 /** The specification's scope, extended with the model values and the standard operators. */
 function scopeOf(root: Scope, config: Config): Scope {
   const scope = new Scope(root);
-  const addIfUndeclared = (name: string, entity: Entity) => {
-    if (root.find(name) === undefined) scope.add(name, entity);
+  const addIfUndeclared = (name: string, symbol: TlaSymbol) => {
+    if (root.find(name) === undefined) scope.add(name, symbol);
   };
   const addModelValues = (value: ConfigValue): void => {
     if (typeof value !== 'object') return;

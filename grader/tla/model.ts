@@ -1,6 +1,6 @@
 /** Builds a model from a specification and its configuration: what to explore and what to check. */
 import { TlaError } from './errors.ts';
-import type { Core, Definition } from './semantic/core.ts';
+import type { CoreExpr, Definition } from './semantic/core.ts';
 import { requireLevel } from './semantic/level-check.ts';
 import { type Level, levelOf } from './semantic/levels.ts';
 import { type Assumption, Modules, type Replacement } from './semantic/modules.ts';
@@ -9,8 +9,8 @@ import {
   requireConstantOverrides,
   unusedAssignmentNotes,
 } from './semantic/replacements.ts';
-import { paramsOf } from './semantic/resolve.ts';
-import type { Entity } from './semantic/scope.ts';
+import { paramAritiesOf } from './semantic/resolve.ts';
+import type { TlaSymbol } from './semantic/scope.ts';
 import { conjunctsOf, operandOfAlways } from './semantic/temporal.ts';
 import type { Source, TlaLocation } from './source.ts';
 import { Library } from './stdlib/library.ts';
@@ -20,14 +20,14 @@ import { parseModules } from './syntax/parse.ts';
 /** A formula with the name under which it is reported. */
 export interface NamedFormula {
   readonly name: string;
-  readonly node: Core;
+  readonly node: CoreExpr;
 }
 
 export interface Model {
   readonly modules: Modules;
   readonly variables: readonly string[];
-  readonly init: readonly Core[];
-  readonly next: Core | undefined;
+  readonly init: readonly CoreExpr[];
+  readonly next: CoreExpr | undefined;
   readonly constraints: readonly NamedFormula[];
   readonly actionConstraints: readonly NamedFormula[];
   /** Split into conjuncts, so that a violation can point to one. */
@@ -36,12 +36,12 @@ export interface Model {
   readonly initial: readonly NamedFormula[];
   readonly steps: readonly NamedFormula[];
   /** The temporal conjuncts of the specification, which are mostly fairness conditions. */
-  readonly assumed: readonly Core[];
+  readonly assumed: readonly CoreExpr[];
   readonly temporal: readonly NamedFormula[];
-  readonly view: Core | undefined;
+  readonly view: CoreExpr | undefined;
   /** What a trace shows in place of the variables. */
   readonly alias: NamedFormula | undefined;
-  readonly symmetry: Core | undefined;
+  readonly symmetry: CoreExpr | undefined;
   readonly postcondition: NamedFormula | undefined;
   readonly checkDeadlock: boolean;
   readonly assumptions: readonly Assumption[];
@@ -56,7 +56,7 @@ export interface ModelSources {
   readonly read: (module: string) => Source | undefined;
   /**
    * A constant of the specification that stands for its next-state relation. Properties can then
-   * say `ENABLED` of that relation, even if it has no name of its own.
+   * apply `ENABLED` to that relation, even if it has no name of its own.
    */
   readonly nextAlias?: string;
 }
@@ -81,12 +81,12 @@ function aliasOfNext(name: string, at: TlaLocation, builder: ModelBuilder): Repl
     name,
     at,
     params: [],
-    get body(): Core {
+    get body(): CoreExpr {
       return builder.behaviour().next ?? { kind: 'literal', value: false, at };
     },
   };
-  const entity: Entity = { kind: 'definition', definition, hidden: [] };
-  return { name, module: undefined, entity: () => entity };
+  const symbol: TlaSymbol = { kind: 'definition', definition, hidden: [] };
+  return { name, module: undefined, entity: () => symbol };
 }
 
 type Behaviour = Pick<Model, 'init' | 'next' | 'assumed'>;
@@ -109,9 +109,9 @@ class ModelBuilder {
 
   #splitSpecification(): Behaviour {
     const config = this.#config;
-    const init: Core[] = [];
-    const assumed: Core[] = [];
-    const next: Core[] = [];
+    const init: CoreExpr[] = [];
+    const assumed: CoreExpr[] = [];
+    const next: CoreExpr[] = [];
     if (config.specification !== undefined)
       for (const part of conjunctsOf(this.#resolveName(config.specification))) {
         const [level, invariant] = [levelOf(part), operandOfAlways(part)];
@@ -186,23 +186,23 @@ class ModelBuilder {
     };
   }
 
-  #resolveWithMaxLevel(maxLevel: Level, statement: string, reference: NameReference): Core {
+  #resolveWithMaxLevel(maxLevel: Level, statement: string, reference: NameReference): CoreExpr {
     const node = this.#resolveName(reference);
     requireLevel(node, maxLevel, statement);
     return node;
   }
 
-  #resolveName({ name, at }: NameReference): Core {
-    const entity = this.#modules.root.find(name);
-    if (entity === undefined) throw new TlaError('meaning', `the specification has no ${name}`, at);
-    const actual = this.#modules.replaced(entity);
-    if (paramsOf(actual).length > 0)
+  #resolveName({ name, at }: NameReference): CoreExpr {
+    const symbol = this.#modules.root.find(name);
+    if (symbol === undefined) throw new TlaError('meaning', `the specification has no ${name}`, at);
+    const actual = this.#modules.replaced(symbol);
+    if (paramAritiesOf(actual).length > 0)
       throw new TlaError('meaning', `${name} has parameters, and stands without them here`, at);
     return this.#modules.resolver.refer(actual, name, [], new Map(), this.#modules.root, at);
   }
 
   #conjuncts(reference: NameReference): NamedFormula[] {
-    const split = (node: Core): Core[] => {
+    const split = (node: CoreExpr): CoreExpr[] => {
       if (node.kind === 'and') return node.items.flatMap(split);
       if (node.kind === 'call' && node.args.length === 0) return split(node.definition.body);
       return [node];
@@ -213,7 +213,7 @@ class ModelBuilder {
     });
   }
 
-  #requireStatePredicate(node: Core, name: string, at: TlaLocation): void {
+  #requireStatePredicate(node: CoreExpr, name: string, at: TlaLocation): void {
     const level = levelOf(node);
     if (level === 'constant' || level === 'state') return;
     throw new TlaError(
@@ -246,7 +246,7 @@ class ModelBuilder {
   }
 }
 
-function bareActionError({ name }: NameReference, { at }: Core): TlaError {
+function bareActionError({ name }: NameReference, { at }: CoreExpr): TlaError {
   return new TlaError(
     'meaning',
     `${name} has an action where a temporal formula belongs: write [][A]_vars`,

@@ -112,8 +112,8 @@ function formatStep(
           `${previous?.alias?.names}` === `${alias.names}` ? previous?.alias?.values : undefined,
           alias.values,
         );
-  const width = Math.min(24, Math.max(0, ...changes.map(({ what }) => what.length)));
-  const lines = changes.map(({ what, text }) => `        ${what.padEnd(width)}  ${text}`);
+  const width = Math.min(24, Math.max(0, ...changes.map(({ path }) => path.length)));
+  const lines = changes.map(({ path, text }) => `        ${path.padEnd(width)}  ${text}`);
   return [head, ...(lines.length === 0 ? ['        nothing changes'] : lines)];
 }
 

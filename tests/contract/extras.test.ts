@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { addOwnScenarios, writeExampleScenarios } from '../../cli/workspace/own-scenarios.ts';
 import { referencesOf } from '../../cli/workspace/select.ts';
-import { startLab } from '../../cli/workspace/workspace.ts';
+import { copySkeleton } from '../../cli/workspace/workspace.ts';
 import { runBenchmark } from '../../grader/grading/benchmark.ts';
 import { grade } from '../../grader/grading/grade.ts';
 import { replay } from '../../grader/grading/replay.ts';
@@ -53,7 +53,7 @@ describe.each(labs)('$slug', (lab) => {
   test('the example of own scenarios tells the reference from the skeleton', LONG, async () => {
     const root = mkdtempSync(join(tmpdir(), 'faultlab-own-'));
     onTestFinished(() => rmSync(root, { recursive: true }));
-    startLab(root, lab);
+    copySkeleton(root, lab);
     writeExampleScenarios(root, lab);
     const { lab: extendedLab, ownScenarios } = await addOwnScenarios(root, lab);
     const only = extendedLab.parts.at(-1)?.scenarios.map(({ id }) => id);
@@ -69,7 +69,7 @@ test('an own scenario that adds nothing to its base has the same run', LONG, asy
   const root = mkdtempSync(join(tmpdir(), 'faultlab-based-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const lab = labs.find(({ slug }) => slug === 'raft') ?? expect.fail('there is no raft');
-  startLab(root, lab);
+  copySkeleton(root, lab);
   const source = "export default [{ title: 'the swarm', basedOn: 'C21', run() {} }];";
   writeFileSync(join(root, 'work', 'raft', 'my.scenarios.ts'), source);
   const { ownScenarios } = await addOwnScenarios(root, lab);

@@ -203,7 +203,7 @@ function formatQuestion({
   id,
   text,
   options,
-  form,
+  answerFormat,
   answers,
   tolerance,
   fact,
@@ -211,7 +211,7 @@ function formatQuestion({
 }: Question): string {
   const markerFor = (key: string) => (answers.includes(key) ? '→' : ' ');
   const lines = [
-    `${id}   ${form}`,
+    `${id}   ${answerFormat}`,
     text,
     ...options.map((option) => `  ${markerFor(option.key)} ${option.key}) ${option.text}`),
     ...(options.length > 0 ? [] : [`  → ${answers.join(' or ')} ± ${tolerance}`]),

@@ -17,7 +17,7 @@ export interface AppOptions {
 
 export interface EditorProps {
   readonly lab: LabSummary;
-  /** The source location to show. Each new object moves the cursor there. */
+  /** The source location to show. The cursor jumps there whenever the object identity changes. */
   readonly location: SourceLocation | undefined;
   /** The files have changed, so the results are out of date. */
   readonly onEdit: () => void;

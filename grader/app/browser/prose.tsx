@@ -7,7 +7,7 @@ import type { Html } from '../course.ts';
 
 interface ProseProps {
   readonly html: Html;
-  /** Each new object scrolls to its section, if it names one. */
+  /** Scrolls to `section`, if set, whenever the object identity changes. */
   readonly scrollTarget?: { readonly section?: string | undefined } | undefined;
 }
 

@@ -10,14 +10,19 @@ interface ScrollPaneProps {
   readonly children: ComponentChildren;
 }
 
-export function ScrollPane({ label, class: name, isActive = true, children }: ScrollPaneProps) {
+export function ScrollPane({
+  label,
+  class: className,
+  isActive = true,
+  children,
+}: ScrollPaneProps) {
   const element = useRef<HTMLElement>(null);
   useEffect(() => {
     if (isActive) element.current?.focus({ preventScroll: true });
   }, [isActive]);
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must reach what scrolls
-    <section ref={element} class={`scroll-pane ${name}`} aria-label={label} tabIndex={0}>
+    <section ref={element} class={`scroll-pane ${className}`} aria-label={label} tabIndex={0}>
       {children}
     </section>
   );

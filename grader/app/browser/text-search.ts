@@ -16,7 +16,7 @@ export interface Match {
 
 /** The sections that have every word of the query, best first. Headings count most. */
 export function findMatches(entries: readonly SearchEntry[], query: string): Match[] {
-  const words = query.split(/\s+/).filter(Boolean).map(escapePattern);
+  const words = query.split(/\s+/).filter(Boolean).map(escapeRegExp);
   if (words.length === 0) return [];
   const patterns = words.map((word) => new RegExp(word, 'gi'));
   const phrase = new RegExp(words.join(' '), 'i');
@@ -29,11 +29,11 @@ export function findMatches(entries: readonly SearchEntry[], query: string): Mat
     .map(({ entry }) => ({ entry, excerpt: excerptOf(entry.text, phrase, anyWord) }));
 }
 
-function scoreOf({ page, heading, text }: SearchEntry, words: RegExp[], phrase: RegExp): number {
+function scoreOf({ page, heading, text }: SearchEntry, patterns: RegExp[], phrase: RegExp): number {
   const title = heading || page;
   let score = (phrase.test(title) ? 8 : 0) + (phrase.test(text) ? 2 : 0);
-  for (const word of words) {
-    const countIn = (field: string) => field.match(word)?.length ?? 0;
+  for (const pattern of patterns) {
+    const countIn = (field: string) => field.match(pattern)?.length ?? 0;
     const textScore = Math.log2(1 + countIn(text));
     const wordScore = (countIn(title) > 0 ? 6 : 0) + (countIn(page) > 0 ? 2 : 0) + textScore;
     if (wordScore === 0) return 0;
@@ -54,4 +54,4 @@ function excerptOf(text: string, phrase: RegExp, anyWord: RegExp): string[] {
   );
 }
 
-const escapePattern = (word: string) => word.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+const escapeRegExp = (word: string) => word.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');

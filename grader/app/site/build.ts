@@ -112,6 +112,6 @@ async function buildLabFiles(lab: SiteLab): Promise<Files> {
   const encodeJson = (value: unknown) => Buffer.from(JSON.stringify(value));
   const files = new Map([[SITE_PATHS.lab(lab.slug), encodeJson(lab)]]);
   if (lab.uses.length > 0) return files;
-  const skeleton = await bundleSources({ lab, files: lab.skeleton, used: [] }, build);
+  const skeleton = await bundleSources({ lab, files: lab.skeleton, dependencies: [] }, build);
   return files.set(SITE_PATHS.skeleton(lab.slug), encodeJson(skeleton));
 }

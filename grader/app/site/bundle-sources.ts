@@ -11,7 +11,7 @@ const skeletonFolderOf = (slug: string) => resolve('/skeletons', slug);
 
 export function bundleSources(sources: Sources, build: Toolchain['build']): Promise<BundleResult> {
   const texts = new Map<string, string>();
-  for (const { lab, files } of [sources, ...sources.used]) {
+  for (const { lab, files } of [sources, ...sources.dependencies]) {
     for (const [name, text] of Object.entries(files))
       texts.set(join(workFolderOf(lab.slug), name), text);
     for (const [name, text] of Object.entries(lab.skeleton))
@@ -26,9 +26,12 @@ export function bundleSources(sources: Sources, build: Toolchain['build']): Prom
   return loadSimulated(layout, {
     folder: workFolderOf(slug),
     target: 'browser',
-    // Given files cannot be edited here, so those of a used lab need no replacing.
+    // Given files are read-only here, so a dependency's given files need not be replaced.
     uses: Object.fromEntries(
-      sources.used.map(({ lab }) => [lab.slug, { folder: workFolderOf(lab.slug), given: {} }]),
+      sources.dependencies.map(({ lab }) => [
+        lab.slug,
+        { folder: workFolderOf(lab.slug), given: {} },
+      ]),
     ),
     givenFile: (name) => join(skeletonFolderOf(slug), name),
     async load(options) {

@@ -37,7 +37,7 @@ export interface LabWork {
 
 /** The work on a lab, and on the labs that it uses. */
 export interface Sources extends LabWork {
-  readonly used: readonly LabWork[];
+  readonly dependencies: readonly LabWork[];
 }
 
 /** The name of `faultlab/node` among the declarations. */

@@ -50,7 +50,7 @@ function submittedAt({ submittedAt, platform = {} }: ReportMetadata): string | u
     platform.SUBMISSION_TAG ?? '',
   );
   const time = submittedAt ?? (tag ? `${tag[1]}${tag.slice(2).join(':')}` : '');
-  // A time without a zone would otherwise be read in that of the machine.
+  // Treat a time without a zone as UTC. `Date.parse` would use the machine's local zone.
   const ms = Date.parse(/[T ]\d\d:\d\d(:[\d.]+)?$/.test(time) ? `${time}Z` : time);
   return Number.isNaN(ms) ? undefined : new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
 }

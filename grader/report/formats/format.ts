@@ -87,7 +87,7 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
   });
 }
 
-/** Whether there was no code to build. Only then does a problem name no file. */
+/** Whether there was no code to build, which is the only case where problems have no location. */
 const hasNoCode = ({ problems }: Report) => problems.every(({ where }) => where === '');
 
 /** Formats why nothing of a submission was run. */

@@ -80,7 +80,7 @@ function propertiesOf(
   const { invariants, properties } = parseConfig(
     sourceIn(submission.texts, configName(submission.lab)),
   );
-  const instancePrefix = protocol === undefined ? '' : `${ROOT_MODULE}_Own!`;
+  const instancePrefix = protocol === undefined ? '' : `${ROOT_MODULE}_Submission!`;
   const toProperties = (kind: Property['statement'], declarations: typeof invariants) =>
     declarations.map(
       ({ name }): Property => ({ name, formula: instancePrefix + name, statement: kind }),
@@ -121,8 +121,8 @@ function modelOf(
     `${ROOT_MODULE}_Lab == INSTANCE ${lab.claims}`,
     ...(modelCheck.protocol === undefined
       ? []
-      : [`${ROOT_MODULE}_Own == INSTANCE ${submittedModule}`]),
-    `${ROOT_MODULE}_Small == ${ROOT_MODULE}_Lab!${lab.constraint}`,
+      : [`${ROOT_MODULE}_Submission == INSTANCE ${submittedModule}`]),
+    `${ROOT_MODULE}_Constraint == ${ROOT_MODULE}_Lab!${lab.constraint}`,
     ...properties.map(({ formula }, i) => `${ROOT_MODULE}_${i} == ${formula}`),
     '====',
   ];
@@ -131,7 +131,7 @@ function modelOf(
     'CONSTANTS',
     ...constants.map(([name, value]) => `  ${name} = ${value}`),
     ...behaviourConfigOf(submission, modelCheck),
-    `CONSTRAINT ${ROOT_MODULE}_Small`,
+    `CONSTRAINT ${ROOT_MODULE}_Constraint`,
     ...properties.map(({ statement }, i) => `${statement} ${ROOT_MODULE}_${i}`),
     'CHECK_DEADLOCK FALSE',
   ];
@@ -143,7 +143,7 @@ function modelOf(
   };
 }
 
-/** The problems that prevent any exploration, such as a syntax error or the wrong variables. */
+/** The problems that prevent model checking, such as a syntax error or the wrong variables. */
 export function problemsOf(submission: SpecificationSubmission): readonly BuildProblem[] {
   const { lab, texts } = submission;
   const config = configName(lab);
@@ -165,7 +165,7 @@ export function problemsOf(submission: SpecificationSubmission): readonly BuildP
         'The claims of the lab are about these. Write other things as definitions.';
       return [{ where: lab.entry, text, advice: variablesAdvice }];
     }
-    // Also load it as the grader will: with the lab's constants, and as a source of claims only.
+    // Also load it as the grader will: with the lab's constants, and for its properties alone.
     const constants = new Intl.ListFormat('en-GB').format(Object.keys(lab.constants));
     advice = `The grader gives values to ${constants} only: write other constants as definitions.`;
     const checks = checksOf(lab);
@@ -176,12 +176,13 @@ export function problemsOf(submission: SpecificationSubmission): readonly BuildP
         loadModel(modelOf(submission, modelCheck, propertiesOf(submission, modelCheck)));
     return [];
   } catch (error) {
-    if (error instanceof TlaError) return [{ ...problemOf(lab, error), ...(advice && { advice }) }];
+    if (error instanceof TlaError)
+      return [{ ...toBuildProblem(lab, error), ...(advice && { advice }) }];
     throw error;
   }
 }
 
-function problemOf({ entry }: SpecificationLab, { place, message }: TlaError): BuildProblem {
+function toBuildProblem({ entry }: SpecificationLab, { place, message }: TlaError): BuildProblem {
   if (place === undefined || place.source.name.startsWith(`${ROOT_MODULE}.`))
     return { where: entry, text: message };
   const { source, line, column } = place;

@@ -9,7 +9,7 @@ import type { Runner } from '../runner.ts';
 import { openSpecification } from './open.ts';
 import type { SpecificationJob, SpecificationReply } from './thread.ts';
 
-/** A scenario takes at most a second, so one that needs this much is endless on any machine. */
+/** A scenario takes a second at most, so one that uses this much CPU counts as non-terminating. */
 const CPU_MAX_MS = 5000;
 /** A job that waits this long without reaching the CPU limit is undecided: the machine is busy. */
 const TIMEOUT_MS = 120_000;

@@ -1,6 +1,6 @@
 /**
  * Trace validation: is a list of steps a behaviour of a specification? The checker explores a model
- * that allows only these steps, in order. If it gets stuck, the specification's `Must` says why.
+ * that allows only these steps, in order. If it gets stuck, the failing `Must` says why.
  */
 
 import type { ActionArgument, ActionCall } from '../../lab/conformance.ts';
@@ -35,13 +35,13 @@ export function firstRejectedStep(
   const config = [
     'CONSTANTS Must <- MustOrPrint',
     ...Object.entries(constants).map(([name, value]) => `${name} = ${formatTlaValue(value)}`),
-    'INIT Begin NEXT Follow CHECK_DEADLOCK FALSE',
+    'INIT TraceInit NEXT TraceNext CHECK_DEADLOCK FALSE',
   ];
   let firstOutput: string | undefined;
   const result = check(
     {
-      specification: { name: 'Following.tla', text: traceModule(module, steps) },
-      config: { name: 'Following.cfg', text: config.join('\n') },
+      specification: { name: 'TraceSpec.tla', text: traceModule(module, steps) },
+      config: { name: 'TraceSpec.cfg', text: config.join('\n') },
       read,
     },
     {
@@ -71,14 +71,14 @@ function traceModule(module: string, steps: readonly ActionCall[]): string {
     ([action, ...args]) =>
       `call[1] = "${action}" -> ${action}(${args.map((_, i) => `call[${i + 2}]`).join(', ')})`,
   );
-  return String.raw`---- MODULE Following ----
+  return String.raw`---- MODULE TraceSpec ----
 EXTENDS ${module}, Integers, TLC
 VARIABLE stepsTaken
 Calls == <<${[...indexByText.keys()].join(',\n')}>>
 Order == <<${stepTexts.map((text) => indexByText.get(text)).join(',')}>>
 MustOrPrint(condition, rule, evidence) == IF condition THEN TRUE ELSE Print(<<rule, evidence>>, FALSE)
-Begin == Init /\ stepsTaken = 0
-Follow ==
+TraceInit == Init /\ stepsTaken = 0
+TraceNext ==
   /\ stepsTaken < ${steps.length} /\ stepsTaken' = stepsTaken + 1
   /\ \E call \in {Calls[Order[stepsTaken + 1]]} : CASE ${[...new Set(cases)].join(' [] ')}
 ====`;

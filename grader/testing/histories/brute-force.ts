@@ -57,7 +57,7 @@ export function randomHistory(seed: number, write: WriteKind): TransactionHistor
   const staleChance = chance(0.3) ? 0.4 : 0;
   const wrongReadChance = chance(0.3) ? 0.15 : 0;
   const readFirst = chance(0.5);
-  const garblesCommits = chance(0.1);
+  const corruptsCommits = chance(0.1);
   let lastValue = 0;
   const plans = Array.from({ length: count }, () =>
     Array.from({ length: 1 + randomInt(3) }, (): MicroOperation[] => {
@@ -65,7 +65,7 @@ export function randomHistory(seed: number, write: WriteKind): TransactionHistor
       if (chance(0.5)) return [['r', key, null]];
       const microOp: MicroOperation = [write, key, ++lastValue];
       const writes = [microOp];
-      while (garblesCommits && chance(0.4)) writes.push([write, key, ++lastValue]);
+      while (corruptsCommits && chance(0.4)) writes.push([write, key, ++lastValue]);
       return readFirst ? [['r', key, null], ...writes] : writes;
     }).flat(),
   );
@@ -121,7 +121,7 @@ export function randomHistory(seed: number, write: WriteKind): TransactionHistor
     const isIndeterminate = chance(0.12);
     if ((!fails || chance(0.05)) && mode !== 4 && !(isIndeterminate && chance(0.5))) {
       for (const [key, [first, second, ...rest]] of txn.writeSet)
-        if (garblesCommits && second !== undefined)
+        if (corruptsCommits && second !== undefined)
           txn.writeSet.set(key, chance(0.7) ? [second, first, ...rest] : [second, ...rest]);
       store = withWrites(store, txn.writeSet);
       pastStores.push(store);

@@ -23,7 +23,9 @@ export function listReadsOf(history: TransactionHistory) {
     }),
   );
   return {
-    /** `writers` has the writer of each element but the reader's earlier appends, or -1 for none. */
+    /**
+     * `writers` lists each element's writer (-1 if none), skipping the reader's earlier appends.
+     */
     reads,
     /** Whether every read is a prefix of the list that this order of transactions builds. */
     fitsOrder: (order: readonly number[]) =>

@@ -46,9 +46,11 @@ export function* runStore(store: Store, load: LoadSpec): Generator<string> {
       thread.call = nextCall();
       yield event(process, thread.call, 'invoke', thread.call.value);
     } else if (end === undefined) {
-      const isLost = random.chance(timeouts);
-      const result = isLost && random.chance(0.5) ? undefined : call.run();
-      thread.end = isLost ? ['info', call.value] : [result ? 'ok' : 'fail', result ?? call.value];
+      const isIndeterminate = random.chance(timeouts);
+      const result = isIndeterminate && random.chance(0.5) ? undefined : call.run();
+      thread.end = isIndeterminate
+        ? ['info', call.value]
+        : [result ? 'ok' : 'fail', result ?? call.value];
     } else {
       yield event(process, call, ...end);
       // As in Jepsen, a process that timed out is never used again.

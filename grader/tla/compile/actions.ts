@@ -5,7 +5,7 @@
  */
 
 import { TlaError } from '../errors.ts';
-import type { Core, CoreOf } from '../semantic/core.ts';
+import type { CoreExpr, CoreExprOf } from '../semantic/core.ts';
 import { dependenciesOf, levelOf } from '../semantic/levels.ts';
 import type { Analysis } from './analysis.ts';
 import { type AssignmentCompiler, asEquation, canAssign } from './assignments.ts';
@@ -15,8 +15,8 @@ import {
   type ActionContext,
   type AssignmentStatus,
   type Continuation,
+  createJoinPoint,
   modeOf,
-  shareContinuation,
 } from './continuations.ts';
 import type { DefinitionCompiler } from './definitions.ts';
 import type { Emitter } from './emitter.ts';
@@ -62,13 +62,13 @@ export class ActionCompiler implements EnabledCompiler {
   }
 
   /** Whether an expression refers to the state that is being built. */
-  #dependsOnNewState(node: Core, env: Env, context: ActionContext): boolean {
+  #dependsOnNewState(node: CoreExpr, env: Env, context: ActionContext): boolean {
     const level = levelOf(node, env);
     return context.isInit ? level !== 'constant' : level === 'action';
   }
 
   compileAction(
-    node: Core,
+    node: CoreExpr,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
@@ -92,7 +92,7 @@ export class ActionCompiler implements EnabledCompiler {
         return compileFrom(0, status);
       }
       case 'or': {
-        const joinPoint = shareContinuation(this.#emitter, context, continuation);
+        const joinPoint = createJoinPoint(this.#emitter, context, continuation);
         const branches = node.items.map((item) => [
           '{',
           this.compileAction(item, env, status, context, joinPoint.proceed),
@@ -112,7 +112,7 @@ export class ActionCompiler implements EnabledCompiler {
       case 'case':
         return this.#compileConditional(node.arms, node.other, env, status, context, continuation);
       case 'implies': {
-        const joinPoint = shareContinuation(this.#emitter, context, continuation);
+        const joinPoint = createJoinPoint(this.#emitter, context, continuation);
         const out: Fragment[] = [];
         const test = this.#expressions.compileCondition(node.left, env, modeOf(context), out);
         const right = this.compileAction(node.right, env, status, context, joinPoint.proceed);
@@ -165,7 +165,7 @@ export class ActionCompiler implements EnabledCompiler {
           return this.#assignments.compileUnchanged(node.body, env, status, context, continuation);
         break;
       case 'box': {
-        const joinPoint = shareContinuation(this.#emitter, context, continuation);
+        const joinPoint = createJoinPoint(this.#emitter, context, continuation);
         const change = this.compileAction(node.action, env, status, context, joinPoint.proceed);
         const stutter = this.#assignments.compileUnchanged(
           node.subscript,
@@ -189,7 +189,7 @@ export class ActionCompiler implements EnabledCompiler {
         });
       case 'compose':
         return this.#compileComposition(
-          node as CoreOf<'compose'>,
+          node as CoreExprOf<'compose'>,
           env,
           status,
           context,
@@ -201,7 +201,7 @@ export class ActionCompiler implements EnabledCompiler {
     return this.#assignments.compileTest(node, env, status, context, continuation);
   }
 
-  compileEnabled(node: CoreOf<'enabled'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  compileEnabled(node: CoreExprOf<'enabled'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const js = this.#emitter.freshName('t');
     const { instance } = node;
     const context: ActionContext = { isInit: false, isEnabledCheck: true, instance };
@@ -209,31 +209,33 @@ export class ActionCompiler implements EnabledCompiler {
     // Save and restore the enclosing states. Under a prime, the action starts from the next state.
     const isPrimed = mode === 'partialNext' || mode === 'completeNext' || mode === 'enabledNext';
     const saved = this.#emitter.freshName('s');
-    out.push(`const ${saved}=${isPrimed ? 'advance' : 'suspend'}(${instance ?? 0});`);
-    out.push(`const ${js}=(()=>{`, body, `return false;})();resume(${saved});`);
+    out.push(
+      `const ${saved}=${isPrimed ? 'enterPrimedEnabled' : 'enterEnabled'}(${instance ?? 0});`,
+    );
+    out.push(`const ${js}=(()=>{`, body, `return false;})();exitEnabled(${saved});`);
     return { js, type: 'boolean', simple: true };
   }
 
   /** Returns code that fails unless every variable is assigned. */
-  requireAllAssigned(status: AssignmentStatus, at: Core['at']): string {
+  requireAllAssigned(status: AssignmentStatus, at: CoreExpr['at']): string {
     if (!/[-?]/.test(status)) return '';
     const missing = this.#variables.filter((_, i) => status[i] === '-');
     if (missing.length > 0)
-      return `incomplete(${JSON.stringify(missing)},${this.#emitter.constant(at)});`;
+      return `failIncomplete(${JSON.stringify(missing)},${this.#emitter.constant(at)});`;
     const maybeAssigned = this.#variables.flatMap((name, i) =>
       status[i] === '?'
-        ? [`if(n${i}===undefined)incomplete(["${name}"],${this.#emitter.constant(at)});`]
+        ? [`if(n${i}===undefined)failIncomplete(["${name}"],${this.#emitter.constant(at)});`]
         : [],
     );
     return maybeAssigned.join('');
   }
 
   /**
-   * Compiles a formula that does not refer to the new state. If it is true in several ways, they
+   * Compiles a formula that does not refer to the new state. The ways in which it can be satisfied
    * are counted and the continuation runs once.
    */
   #compileGuard(
-    node: Core,
+    node: CoreExpr,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
@@ -263,14 +265,14 @@ export class ActionCompiler implements EnabledCompiler {
   }
 
   #compileConditional(
-    arms: readonly { readonly test: Core; readonly value: Core }[],
-    other: Core | undefined,
+    arms: readonly { readonly test: CoreExpr; readonly value: CoreExpr }[],
+    other: CoreExpr | undefined,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
     continuation: Continuation,
   ): Fragment {
-    const joinPoint = shareContinuation(this.#emitter, context, continuation);
+    const joinPoint = createJoinPoint(this.#emitter, context, continuation);
     const compileFrom = (i: number): Fragment => {
       const arm = arms[i];
       if (arm === undefined)
@@ -287,7 +289,7 @@ export class ActionCompiler implements EnabledCompiler {
   }
 
   #compileExists(
-    node: CoreOf<'quantifier'>,
+    node: CoreExprOf<'quantifier'>,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
@@ -308,7 +310,7 @@ export class ActionCompiler implements EnabledCompiler {
 
   /** Compiles `\A` as a conjunction: each element's action continues with the next element's. */
   #compileForAll(
-    node: CoreOf<'quantifier'>,
+    node: CoreExprOf<'quantifier'>,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
@@ -358,7 +360,7 @@ export class ActionCompiler implements EnabledCompiler {
     const { env, callee } = call;
     // Pass an argument by name if it may assign a variable, be an assignment target, or add to the
     // multiplicity.
-    const isByName = (arg: Core) =>
+    const isByName = (arg: CoreExpr) =>
       this.#dependsOnNewState(arg, env, context) ||
       targetOf(arg, env) !== undefined ||
       this.#multiplicity.canBranch(arg, env);
@@ -372,7 +374,7 @@ export class ActionCompiler implements EnabledCompiler {
    * checks at run time which variables are assigned.
    */
   #compileRecursiveAction(
-    node: CoreOf<'call'>,
+    node: CoreExprOf<'call'>,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
@@ -380,7 +382,7 @@ export class ActionCompiler implements EnabledCompiler {
   ): Fragment {
     const { definition, args } = node;
     this.#bindings.requireValueArguments(node, env);
-    const assignedBy = (part: Core) =>
+    const assignedBy = (part: CoreExpr) =>
       dependenciesOf(part, env)[context.isInit ? 'current' : 'next'];
     // An argument is evaluated once, so it must not depend on what the recursion assigns.
     const unassignedArg = args.find(
@@ -415,9 +417,13 @@ export class ActionCompiler implements EnabledCompiler {
         body,
       );
       const proceed = this.#emitter.freshName('g');
-      const resume = context.isEnabledCheck ? `if(${proceed}())return true;` : `${proceed}();`;
+      const continuationCall = context.isEnabledCheck
+        ? `if(${proceed}())return true;`
+        : `${proceed}();`;
       const entryStatus = markMaybeAssigned('='.repeat(this.#variables.length));
-      body.push(this.compileAction(definition.body, inner, entryStatus, context, () => resume));
+      body.push(
+        this.compileAction(definition.body, inner, entryStatus, context, () => continuationCall),
+      );
       return [
         `function ${functionName}(${[...names, proceed]}){`,
         body,
@@ -440,7 +446,7 @@ export class ActionCompiler implements EnabledCompiler {
 
   /** Compiles `f[x]`, where the body of `f` is an action. */
   #compileApplication(
-    node: CoreOf<'apply'>,
+    node: CoreExprOf<'apply'>,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
@@ -468,7 +474,7 @@ export class ActionCompiler implements EnabledCompiler {
 
   /** Compiles `A \cdot B`: an A step to an intermediate state, then a B step. */
   #compileComposition(
-    node: CoreOf<'compose'>,
+    node: CoreExprOf<'compose'>,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
@@ -482,7 +488,7 @@ export class ActionCompiler implements EnabledCompiler {
     );
     const allAssigned = '='.repeat(this.#variables.length);
     const load = (stateName: string | undefined) =>
-      `${indexes.map((i) => `v${i}=${stateName}[${i}];`).join('')}hasIds=${stateName === savedState};currentVersion++;frame=++frames;`;
+      `${indexes.map((i) => `v${i}=${stateName}[${i}];`).join('')}hasIds=${stateName === savedState};currentVersion++;frame=++frameCount;`;
     const first = this.compileAction(
       node.left,
       env,

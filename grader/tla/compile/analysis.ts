@@ -1,11 +1,11 @@
 /** Static analyses of definitions, other than levels: recursion, strictness and cost. */
-import { type Core, childrenOf, type Definition, type Local } from '../semantic/core.ts';
+import { type CoreExpr, childrenOf, type Definition, type Local } from '../semantic/core.ts';
 import { type Callee, dependenciesOfBody, isClosedExpression } from '../semantic/levels.ts';
 
-const LOOP_KINDS = new Set<Core['kind']>(['quantifier', 'map', 'filter', 'function', 'choose']);
+const LOOP_KINDS = new Set<CoreExpr['kind']>(['quantifier', 'map', 'filter', 'function', 'choose']);
 
 /** Nodes that are never hoisted, because they are trivial or have no value. */
-export const NEVER_HOISTED = new Set<Core['kind']>(['literal', 'local', 'operator', 'failure']);
+export const NEVER_HOISTED = new Set<CoreExpr['kind']>(['literal', 'local', 'operator', 'failure']);
 
 export class Analysis {
   readonly #callees = new Map<Definition, ReadonlySet<Definition>>();
@@ -14,7 +14,7 @@ export class Analysis {
   readonly #isCostlyCache = new Map<Definition, boolean>();
 
   /** Whether an expression is hoisted and evaluated once. */
-  isConstant(node: Core): boolean {
+  isConstant(node: CoreExpr): boolean {
     return !NEVER_HOISTED.has(node.kind) && isClosedExpression(node);
   }
 
@@ -28,7 +28,7 @@ export class Analysis {
     if (definition.params.length > 0) return false;
     const { level, locals, impure } = dependenciesOfBody(definition);
     if (!impure || level !== 'constant' || locals.size > 0) return false;
-    const hasEffect = (node: Core): boolean =>
+    const hasEffect = (node: CoreExpr): boolean =>
       (node.kind === 'primitive' &&
         node.primitive.impure === true &&
         !node.primitive.name.startsWith('Random')) ||
@@ -55,7 +55,7 @@ export class Analysis {
     const cached = this.#callees.get(definition);
     if (cached !== undefined) return cached;
     const callees = new Set<Definition>();
-    const search = (node: Core): void => {
+    const search = (node: CoreExpr): void => {
       if (node.kind === 'call') callees.add(node.definition);
       for (const { part } of childrenOf(node)) search(part);
     };
@@ -65,8 +65,8 @@ export class Analysis {
   }
 
   /** Whether evaluating `node` always evaluates `target`, which may then be evaluated eagerly. */
-  alwaysEvaluates(node: Core, target: Local | Definition): boolean {
-    const recurse = (part: Core) => this.alwaysEvaluates(part, target);
+  alwaysEvaluates(node: CoreExpr, target: Local | Definition): boolean {
+    const recurse = (part: CoreExpr) => this.alwaysEvaluates(part, target);
     switch (node.kind) {
       case 'local':
         return node.local === target;
@@ -75,12 +75,12 @@ export class Analysis {
         if (definition === target) return true;
         return definition.params.some(
           (param, i) =>
-            param.arity === 0 && recurse(args[i] as Core) && this.isStrict(definition, param),
+            param.arity === 0 && recurse(args[i] as CoreExpr) && this.isStrict(definition, param),
         );
       }
       case 'and':
       case 'or':
-        return node.items.length > 0 && recurse(node.items[0] as Core);
+        return node.items.length > 0 && recurse(node.items[0] as CoreExpr);
       case 'implies':
         return recurse(node.left);
       case 'if':
@@ -128,7 +128,7 @@ export class Analysis {
     let cached = this.#isCostlyCache.get(definition);
     if (cached === undefined) {
       this.#isCostlyCache.set(definition, true);
-      const search = (node: Core): boolean =>
+      const search = (node: CoreExpr): boolean =>
         LOOP_KINDS.has(node.kind) ||
         (node.kind === 'call' && this.isCostly(node.definition)) ||
         childrenOf(node).some(({ part }) => search(part));

@@ -4,7 +4,7 @@
  * test it.
  */
 
-import type { Core, CoreOf, Primitive } from '../semantic/core.ts';
+import type { CoreExpr, CoreExprOf, Primitive } from '../semantic/core.ts';
 import { dependenciesOf, levelOf } from '../semantic/levels.ts';
 import { EQUAL, IN, POWER_SET, SUBSET_OF } from '../stdlib/language.ts';
 import type { Analysis } from './analysis.ts';
@@ -14,8 +14,8 @@ import {
   type ActionContext,
   type AssignmentStatus,
   type Continuation,
+  createJoinPoint,
   modeOf,
-  shareContinuation,
   withStatus,
 } from './continuations.ts';
 import type { Emitter } from './emitter.ts';
@@ -30,7 +30,7 @@ interface Setup {
   readonly usesCaches: boolean;
 }
 
-/** The code of the new value, or of the set of all possible ones. */
+/** The code for the assigned value, or for the set that it is chosen from. */
 interface AssignedValue {
   readonly js: string;
   readonly isSet: boolean;
@@ -42,14 +42,14 @@ export function canAssign(primitive: Primitive): boolean {
 
 /** Reads `b'` as `b' = TRUE`, and `~b'` as `b' = FALSE`, if `b` is a variable. */
 export function asEquation(
-  node: Core,
+  node: CoreExpr,
   env: Env,
   { instance }: ActionContext,
-): CoreOf<'primitive'> | undefined {
+): CoreExprOf<'primitive'> | undefined {
   const { at } = node;
   const left = node.kind === 'not' ? node.body : node;
   if (primedTargetOf(left, env, instance) === undefined) return undefined;
-  const right: Core = { kind: 'literal', value: left === node, at };
+  const right: CoreExpr = { kind: 'literal', value: left === node, at };
   return { kind: 'primitive', primitive: EQUAL, args: [left, right], at };
 }
 
@@ -59,8 +59,8 @@ export class AssignmentCompiler {
   readonly #bindings: BindingCompiler;
   readonly #expressions: ExpressionCompiler;
   readonly #usesCaches: boolean;
-  /** The variables in which `#compileSource` keeps values. Subactions share them. */
-  readonly #memos = new Map<Core, string>();
+  /** The memo variables of `#compileRightHandSide`, shared by all subactions. */
+  readonly #memos = new Map<CoreExpr, string>();
 
   constructor(setup: Setup) {
     this.#emitter = setup.emitter;
@@ -72,7 +72,7 @@ export class AssignmentCompiler {
 
   /** Compiles a formula that assigns nothing. */
   compileTest(
-    node: Core,
+    node: CoreExpr,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
@@ -83,27 +83,27 @@ export class AssignmentCompiler {
     return ['{', out, `if(${test}){`, continuation(status), '}}'];
   }
 
-  /** Compiles an operator that `canAssign`. */
+  /** Compiles `=`, `\in` or `\subseteq`, as an assignment if possible and otherwise as a test. */
   compileAssignment(
-    node: CoreOf<'primitive'>,
+    node: CoreExprOf<'primitive'>,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
     continuation: Continuation,
   ): Fragment {
     const { primitive, at } = node;
-    const [left, right] = node.args as [Core, Core];
+    const [left, right] = node.args as [CoreExpr, CoreExpr];
     const target = context.isInit
       ? targetOf(left, env)
       : primedTargetOf(left, env, context.instance);
     if (target === undefined || (typeof target === 'number' && status[target] === '='))
       return this.compileTest(node, env, status, context, continuation);
-    const source: Core =
+    const source: CoreExpr =
       primitive === SUBSET_OF
         ? { kind: 'primitive', primitive: POWER_SET, args: [right], at }
         : right;
     const out: Fragment[] = [];
-    const js = this.#compileSource(source, env, modeOf(context), out);
+    const js = this.#compileRightHandSide(source, env, modeOf(context), out);
     const assigned = { js, isSet: primitive !== EQUAL };
     return ['{', out, this.#assign(target, assigned, status, context, continuation), '}'];
   }
@@ -113,7 +113,7 @@ export class AssignmentCompiler {
    * Such an assignment often follows a disjunction, as with a history variable, and so runs once
    * per disjunct.
    */
-  #compileSource(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
+  #compileRightHandSide(node: CoreExpr, env: Env, mode: Mode, out: Fragment[]): string {
     const { level, locals, impure } = dependenciesOf(node);
     const isStateFunction = mode === 'current' && level === 'state' && locals.size === 0 && !impure;
     if (!this.#usesCaches || !isStateFunction || node.kind === 'variable')
@@ -128,7 +128,7 @@ export class AssignmentCompiler {
   }
 
   compileUnchanged(
-    node: Core,
+    node: CoreExpr,
     env: Env,
     status: AssignmentStatus,
     context: ActionContext,
@@ -201,7 +201,7 @@ export class AssignmentCompiler {
     if (isVariable && status[target] === '-') return assign(continuation(nextStatus));
     if (isVariable && status[target] === '=')
       return [`if(${holds}){`, continuation(nextStatus), '}'];
-    const joinPoint = shareContinuation(this.#emitter, context, continuation);
+    const joinPoint = createJoinPoint(this.#emitter, context, continuation);
     const code = [
       [`if(${name}===undefined){`, assign(joinPoint.proceed(nextStatus))],
       [`}else if(${holds}){`, joinPoint.proceed(nextStatus), '}'],

@@ -6,8 +6,8 @@
 import { TlaError } from '../errors.ts';
 import {
   type Binder,
-  type Core,
-  type CoreOf,
+  type CoreExpr,
+  type CoreExprOf,
   childrenOf,
   type Definition,
   type Pattern,
@@ -25,7 +25,7 @@ import type { Env, Fragment, Mode } from './code.ts';
 import type { Emitter } from './emitter.ts';
 import type { ValueCompiler } from './interfaces.ts';
 
-const INLINABLE_KINDS = new Set<Core['kind']>([
+const INLINABLE_KINDS = new Set<CoreExpr['kind']>([
   'literal',
   'local',
   'variable',
@@ -43,13 +43,13 @@ interface Setup {
 /** An application of an operator whose body is compiled in place. */
 export interface InlinedCall {
   readonly callee: Callee;
-  readonly args: readonly Core[];
+  readonly args: readonly CoreExpr[];
   /** The environment of the arguments. */
   readonly env: Env;
-  /** The environment of a LAMBDA; that of the arguments by default. */
+  /** The environment that a LAMBDA closes over. Defaults to `env`. */
   readonly calleeEnv?: Env;
   /** Selects further arguments to pass by name. */
-  readonly isByName?: (arg: Core) => boolean;
+  readonly isByName?: (arg: CoreExpr) => boolean;
 }
 
 export class BindingCompiler {
@@ -64,11 +64,11 @@ export class BindingCompiler {
   }
 
   /** Compiles an operator argument to a JavaScript function, and returns its name. */
-  compileOperator(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
+  compileOperator(node: CoreExpr, env: Env, mode: Mode, out: Fragment[]): string {
     if (node.kind !== 'operator')
       throw new TlaError('meaning', 'an operator is needed here', node.at);
     const { params, body } = node;
-    const forwardsParams = (args: readonly Core[]) =>
+    const forwardsParams = (args: readonly CoreExpr[]) =>
       args.length === params.length &&
       args.every((arg, i) => arg.kind === 'local' && arg.local === params[i]);
     if (body.kind === 'primitive' && !body.primitive.readsLevel && forwardsParams(body.args))
@@ -99,7 +99,7 @@ export class BindingCompiler {
    */
   compileArguments(
     definition: Definition,
-    args: readonly Core[],
+    args: readonly CoreExpr[],
     env: Env,
     mode: Mode,
     out: Fragment[],
@@ -107,7 +107,7 @@ export class BindingCompiler {
     let convention = '';
     const passing = passingModesOf(definition, args, env);
     const values = definition.params.map((param, i) => {
-      const arg = args[i] as Core;
+      const arg = args[i] as CoreExpr;
       if (param.arity > 0) {
         convention += 'o';
         return this.compileOperator(arg, env, mode, out);
@@ -126,7 +126,7 @@ export class BindingCompiler {
     return { convention, values };
   }
 
-  #compileThunk(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
+  #compileThunk(node: CoreExpr, env: Env, mode: Mode, out: Fragment[]): string {
     const name = this.#emitter.freshName('z');
     const inner: Fragment[] = [];
     const { js } = this.#expressions.compileValue(node, env, mode, inner);
@@ -139,7 +139,7 @@ export class BindingCompiler {
     const { callee, args, env, calleeEnv = env, isByName } = call;
     const passing = passingModesOf(callee, args, env, calleeEnv);
     return callee.params.reduce((inner, param, i) => {
-      const arg = args[i] as Core;
+      const arg = args[i] as CoreExpr;
       if (param.arity > 0 || passing[i] !== 'value' || isByName?.(arg))
         return inner.with(param, { kind: 'expression', node: arg, env });
       if (!this.#isTrivial(arg, env, mode) && !this.#analysis.isStrict(callee, param)) {
@@ -177,9 +177,9 @@ export class BindingCompiler {
 
   /**
    * Whether a call must be inlined, because the definition uses something that is passed by name.
-   * @throws {TlaError} if it must, and is recursive
+   * @throws {TlaError} if a recursive definition needs an argument by name
    */
-  mustInline(call: CoreOf<'call'>, env: Env): boolean {
+  mustInline(call: CoreExprOf<'call'>, env: Env): boolean {
     const { definition, args } = call;
     if (this.#analysis.isRecursive(definition)) {
       this.requireValueArguments(call, env);
@@ -192,7 +192,7 @@ export class BindingCompiler {
   }
 
   /** @throws {TlaError} if a call of a recursive definition needs an argument by name */
-  requireValueArguments({ definition, args, at }: CoreOf<'call'>, env: Env): void {
+  requireValueArguments({ definition, args, at }: CoreExprOf<'call'>, env: Env): void {
     const param = definition.params[passingModesOf(definition, args, env).indexOf('name')];
     if (param === undefined) return;
     throw new TlaError(
@@ -203,7 +203,7 @@ export class BindingCompiler {
   }
 
   /** Whether an expression is cheap and cannot fail, so that it may be evaluated eagerly. */
-  #isTrivial(node: Core, env: Env, mode: Mode): boolean {
+  #isTrivial(node: CoreExpr, env: Env, mode: Mode): boolean {
     switch (node.kind) {
       case 'literal':
         return true;
@@ -228,7 +228,7 @@ export class BindingCompiler {
   }
 
   /** Returns the environment of the body of a LET. */
-  bindLet(node: CoreOf<'let'>, env: Env, mode: Mode, out: Fragment[]): Env {
+  bindLet(node: CoreExprOf<'let'>, env: Env, mode: Mode, out: Fragment[]): Env {
     const capturingDefinitions = new Set(
       node.definitions.filter(
         (definition) => definition.params.length === 0 && !isClosed(dependenciesOfBody(definition)),
@@ -260,7 +260,7 @@ export class BindingCompiler {
         } as const;
         inner = inner.with(definition, binding);
       } else if (capturingDefinitions.has(definition) && stable && this.#isInlinable(definition)) {
-        // A closure would be allocated each time the LET is entered.
+        // Inline it, to avoid allocating a closure each time the LET is entered.
         const js = this.#emitter.freshName('m');
         out.push(`let ${js};`);
         inner = inner.with(definition, {
@@ -282,7 +282,7 @@ export class BindingCompiler {
   /** Whether a definition, with all that it calls, is small enough to inline: `log[n].term`. */
   #isInlinable({ body }: Definition): boolean {
     let nodeCount = 0;
-    const fitsInline = (node: Core): boolean => {
+    const fitsInline = (node: CoreExpr): boolean => {
       if (++nodeCount > INLINE_NODES_MAX) return false;
       if (this.#analysis.isConstant(node)) return true;
       if (node.kind === 'call') return node.args.length === 0 && fitsInline(node.definition.body);
@@ -319,7 +319,7 @@ export class BindingCompiler {
     out: Fragment[],
     body: Fragment[],
   ): [Fragment[], Env] {
-    const sets = new Map<Core, string>();
+    const sets = new Map<CoreExpr, string>();
     const loopHeaders: string[] = [];
     let inner = env;
     for (const { pattern, set } of binders) {

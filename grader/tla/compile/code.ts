@@ -1,5 +1,5 @@
 /** Fragments of generated JavaScript, and the environment that maps TLA+ names to it. */
-import type { Core, Definition, Local, Type } from '../semantic/core.ts';
+import type { CoreExpr, Definition, Local, Type } from '../semantic/core.ts';
 import type { ByNameArguments } from '../semantic/levels.ts';
 
 /** A tree of strings. An array can be extended after it is emitted, to add a declaration above. */
@@ -66,7 +66,7 @@ export type Binding =
   /** A memoized thunk, or the function of an operator argument. */
   | { readonly kind: 'lazy' | 'operator'; readonly js: string; readonly scope: FunctionScope }
   /** Passed by name: the expression is compiled at each use. */
-  | { readonly kind: 'expression'; readonly node: Core; readonly env: Env }
+  | { readonly kind: 'expression'; readonly node: CoreExpr; readonly env: Env }
   /** A LET definition that has been evaluated eagerly in `mode`. */
   | {
       readonly kind: 'letValue';
@@ -105,14 +105,15 @@ export class Env implements ByNameArguments {
   }
 
   /** Binds parameters by name to arguments that are written in `env`. */
-  bindByName(params: readonly Local[], args: readonly Core[], env: Env): Env {
+  bindByName(params: readonly Local[], args: readonly CoreExpr[], env: Env): Env {
     return params.reduce<Env>(
-      (inner, param, i) => inner.with(param, { kind: 'expression', node: args[i] as Core, env }),
+      (inner, param, i) =>
+        inner.with(param, { kind: 'expression', node: args[i] as CoreExpr, env }),
       this,
     );
   }
 
-  argumentOf(local: Local): { readonly node: Core; readonly env: Env } | undefined {
+  argumentOf(local: Local): { readonly node: CoreExpr; readonly env: Env } | undefined {
     const binding = this.find(local);
     return binding?.kind === 'expression' ? binding : undefined;
   }

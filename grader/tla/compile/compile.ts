@@ -1,7 +1,7 @@
 /** Compiles a model to one JavaScript program and loads it. */
 
 import { TlaError } from '../errors.ts';
-import type { Core } from '../semantic/core.ts';
+import type { CoreExpr } from '../semantic/core.ts';
 import { dependenciesOf } from '../semantic/levels.ts';
 import type { TlaLocation } from '../source.ts';
 import { format } from '../values/format.ts';
@@ -65,7 +65,7 @@ export function compile(
     // With a spread, V8 would give each action its own hidden class.
     actions.push({ name, at, effects, index: actions.length, args: args.map(format), run, guard });
   });
-  const predicates = new Map<Core, Predicate>();
+  const predicates = new Map<CoreExpr, Predicate>();
   [...parts.states, ...parts.steps].forEach(({ name, node }, i) => {
     const { current, impure } = dependenciesOf(node);
     const isStep = i >= parts.states.length;

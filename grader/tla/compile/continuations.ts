@@ -44,7 +44,7 @@ export function modeOf(context: ActionContext): Mode {
  * Lets several branches share a continuation (a join point). Each branch emits `proceed(status)`.
  * `finish()` then declares a function for it, or inlines it if there was only one branch.
  */
-export function shareContinuation(
+export function createJoinPoint(
   emitter: Emitter,
   context: ActionContext,
   continuation: Continuation,

@@ -3,7 +3,7 @@
  * function for each mode and calling convention in which it is used.
  */
 
-import type { CoreOf, Definition } from '../semantic/core.ts';
+import type { CoreExprOf, Definition } from '../semantic/core.ts';
 import { dependenciesOfBody } from '../semantic/levels.ts';
 import type { Analysis } from './analysis.ts';
 import { type BindingCompiler, isStable } from './bindings.ts';
@@ -38,7 +38,7 @@ export class DefinitionCompiler {
     this.#expressions = setup.expressions;
   }
 
-  compileCall(node: CoreOf<'call'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  compileCall(node: CoreExprOf<'call'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const { definition } = node;
     if (mode !== 'enabledNext' || definition.variableOf === undefined)
       return this.#compilePlainCall(node, env, mode, out);
@@ -47,13 +47,13 @@ export class DefinitionCompiler {
     const js = this.#emitter.freshName('t');
     const substituted: Fragment[] = [];
     const value = this.#compilePlainCall(node, env, mode, substituted);
-    const freeValueJs = `${this.#emitter.slot(definition)}??unset("${definition.name}")`;
-    out.push(`let ${js};if(enabledIn===${definition.variableOf})${js}=${freeValueJs};else{`);
+    const freeValueJs = `${this.#emitter.slot(definition)}??failUnassigned("${definition.name}")`;
+    out.push(`let ${js};if(enabledInstance===${definition.variableOf})${js}=${freeValueJs};else{`);
     out.push(substituted, `${js}=${value.js};}`);
     return { js, type: 'any', simple: true };
   }
 
-  #compilePlainCall(node: CoreOf<'call'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  #compilePlainCall(node: CoreExprOf<'call'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const { definition, args } = node;
     const type = this.#types.typeOf(node);
     const binding = env.find(definition);

@@ -2,7 +2,7 @@
  * Computes the read and write sets of an action. An action with a small read set has few distinct
  * results, so the search can cache them.
  */
-import type { Core } from '../semantic/core.ts';
+import type { CoreExpr } from '../semantic/core.ts';
 import { dependenciesOf, levelOf } from '../semantic/levels.ts';
 import { EQUAL, IN } from '../stdlib/language.ts';
 import type { Analysis } from './analysis.ts';
@@ -15,7 +15,7 @@ export interface Effects {
   readonly writes: readonly number[];
 }
 
-export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
+export function effectsOf(node: CoreExpr, env: Env, analysis: Analysis): Effects {
   const reads = new Set<number>();
   const writes = new Set<number>();
   /** Variables that some branch of the action leaves unchanged. */
@@ -24,13 +24,13 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
   const readsNext = new Set<number>();
   let pure = true;
 
-  const addReads = (part: Core, outerEnv: Env): void => {
+  const addReads = (part: CoreExpr, outerEnv: Env): void => {
     const { current, next, impure } = dependenciesOf(part, outerEnv);
     if (impure) pure = false;
     for (const variable of current) reads.add(variable);
     for (const variable of next) readsNext.add(variable);
   };
-  const markUnchanged = (part: Core, outerEnv: Env): void => {
+  const markUnchanged = (part: CoreExpr, outerEnv: Env): void => {
     const variable = targetOf(part, outerEnv);
     if (typeof variable === 'number') unchanged.add(variable);
     else if (part.kind === 'tuple') for (const item of part.items) markUnchanged(item, outerEnv);
@@ -39,12 +39,12 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
       markUnchanged(body, outerEnv.bindByName(params, part.args, outerEnv));
     } else addReads(part, outerEnv);
   };
-  const visit = (part: Core, outerEnv: Env): void => {
+  const visit = (part: CoreExpr, outerEnv: Env): void => {
     if (levelOf(part, outerEnv) !== 'action') {
       addReads(part, outerEnv);
       return;
     }
-    const recurse = (inner: Core) => visit(inner, outerEnv);
+    const recurse = (inner: CoreExpr) => visit(inner, outerEnv);
     switch (part.kind) {
       case 'and':
       case 'or':
@@ -91,7 +91,7 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
       }
       case 'primitive': {
         if (part.primitive !== EQUAL && part.primitive !== IN) break;
-        const [left, right] = part.args as [Core, Core];
+        const [left, right] = part.args as [CoreExpr, CoreExpr];
         const target = primedTargetOf(left, outerEnv);
         if (typeof target !== 'number') break;
         if (part.primitive === EQUAL && targetOf(right, outerEnv) === target) unchanged.add(target);
@@ -119,11 +119,11 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
 
 /** The first conjunct of an action, if it is a simple test of one variable. */
 export function guardOf(
-  action: Core,
+  action: CoreExpr,
   env: Env,
   analysis: Analysis,
-): { readonly node: Core; readonly variable: number } | undefined {
-  let node: Core | undefined = action;
+): { readonly node: CoreExpr; readonly variable: number } | undefined {
+  let node: CoreExpr | undefined = action;
   while (node?.kind === 'and') [node] = node.items;
   if (node?.kind !== 'primitive') return undefined;
   const { reads = [], writes } = effectsOf(node, env, analysis);

@@ -4,7 +4,7 @@
  */
 
 import { TlaError } from '../errors.ts';
-import type { Core, CoreOf, Local, Pattern, Type } from '../semantic/core.ts';
+import type { CoreExpr, CoreExprOf, Local, Pattern, Type } from '../semantic/core.ts';
 import { INTERVAL } from '../stdlib/arithmetic.ts';
 import { DIFFERENCE, EQUAL, IN, NOT_IN, UNEQUAL, UNION } from '../stdlib/language.ts';
 import { StringValue } from '../values/atoms.ts';
@@ -45,7 +45,7 @@ export class ExpressionCompiler implements ValueCompiler {
   readonly #definitions: DefinitionCompiler;
   readonly #trackLocations: boolean;
   readonly #enabledCompiler: EnabledCompiler;
-  readonly #hoisted = new Map<Core, string>();
+  readonly #hoisted = new Map<CoreExpr, string>();
 
   constructor(setup: Setup) {
     this.#emitter = setup.emitter;
@@ -57,7 +57,7 @@ export class ExpressionCompiler implements ValueCompiler {
     this.#enabledCompiler = setup.enabled;
   }
 
-  compileValue(node: Core, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  compileValue(node: CoreExpr, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     if (this.#analysis.isConstant(node)) {
       const js = this.#hoist(node);
       return { js: `(${js}??${js}_())`, type: this.#types.typeOf(node), simple: false };
@@ -83,7 +83,7 @@ export class ExpressionCompiler implements ValueCompiler {
   }
 
   /** Compiles an expression that must be a boolean. */
-  compileCondition(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
+  compileCondition(node: CoreExpr, env: Env, mode: Mode, out: Fragment[]): string {
     const code = this.compileValue(node, env, mode, out);
     if (code.type === 'boolean') return code.js;
     if (!this.#trackLocations) return `asBoolean(${code.js})`;
@@ -95,7 +95,7 @@ export class ExpressionCompiler implements ValueCompiler {
   }
 
   /** Compiles `UNCHANGED node` as a test. */
-  compileUnchanged(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
+  compileUnchanged(node: CoreExpr, env: Env, mode: Mode, out: Fragment[]): string {
     const nextMode = primedMode(mode);
     if (nextMode === undefined)
       return this.#compileFailure('UNCHANGED stands in a formula about one state', 'boolean').js;
@@ -105,7 +105,7 @@ export class ExpressionCompiler implements ValueCompiler {
   }
 
   /** Wraps the code in a handler that attaches the source location to errors. */
-  #compileWithLocation(node: Core, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  #compileWithLocation(node: CoreExpr, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const js = this.#emitter.freshName('t');
     const inner: Fragment[] = [];
     const code = this.#compileNode(node, env, mode, inner);
@@ -116,7 +116,7 @@ export class ExpressionCompiler implements ValueCompiler {
   }
 
   /** Hoists a constant expression to a global, which is evaluated on first use. */
-  #hoist(node: Core): string {
+  #hoist(node: CoreExpr): string {
     const key = node.kind === 'call' && node.args.length === 0 ? node.definition.body : node;
     let js = this.#hoisted.get(key);
     if (js === undefined) {
@@ -133,11 +133,12 @@ export class ExpressionCompiler implements ValueCompiler {
     return js;
   }
 
-  #compileNode(node: Core, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  #compileNode(node: CoreExpr, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const type = this.#types.typeOf(node);
     const toExpression = (js: string, simple = false): JsExpression => ({ js, type, simple });
-    const compilePart = (part: Core) => this.compileValue(part, env, mode, out);
-    const compileTest = (part: Core, block = out) => this.compileCondition(part, env, mode, block);
+    const compilePart = (part: CoreExpr) => this.compileValue(part, env, mode, out);
+    const compileTest = (part: CoreExpr, block = out) =>
+      this.compileCondition(part, env, mode, block);
     switch (node.kind) {
       case 'literal':
         return typeof node.value === 'object'
@@ -148,7 +149,7 @@ export class ExpressionCompiler implements ValueCompiler {
           ? toExpression(`v${node.index}`, true)
           : mode === 'completeNext'
             ? toExpression(`n${node.index}`, true)
-            : toExpression(`(n${node.index}??unset(${node.index}))`);
+            : toExpression(`(n${node.index}??failUnassigned(${node.index}))`);
       case 'local':
         return this.#compileLocal(node, env, mode, out);
       case 'call':
@@ -306,7 +307,7 @@ export class ExpressionCompiler implements ValueCompiler {
     return { js: `fail(${JSON.stringify(message)})`, type, simple: false };
   }
 
-  #compileLocal(node: CoreOf<'local'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  #compileLocal(node: CoreExprOf<'local'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const binding = env.find(node.local);
     switch (binding?.kind) {
       case 'value':
@@ -322,7 +323,7 @@ export class ExpressionCompiler implements ValueCompiler {
 
   /** Compiles a conjunction or disjunction with short-circuit evaluation. */
   #compileJunction(
-    items: readonly Core[],
+    items: readonly CoreExpr[],
     isAnd: boolean,
     env: Env,
     mode: Mode,
@@ -351,8 +352,8 @@ export class ExpressionCompiler implements ValueCompiler {
 
   /** IF and CASE. */
   #compileConditional(
-    arms: readonly { readonly test: Core; readonly value: Core }[],
-    other: Core | undefined,
+    arms: readonly { readonly test: CoreExpr; readonly value: CoreExpr }[],
+    other: CoreExpr | undefined,
     type: Type,
     env: Env,
     mode: Mode,
@@ -390,7 +391,12 @@ export class ExpressionCompiler implements ValueCompiler {
     return name;
   }
 
-  #compileFunction(node: CoreOf<'function'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  #compileFunction(
+    node: CoreExprOf<'function'>,
+    env: Env,
+    mode: Mode,
+    out: Fragment[],
+  ): JsExpression {
     const { binder, body, self } = node;
     const set = this.compileValue(binder.set, env, mode, out);
     if (self === undefined) {
@@ -419,7 +425,7 @@ export class ExpressionCompiler implements ValueCompiler {
     return { js, type: 'function', simple: true };
   }
 
-  #compileApply(node: CoreOf<'apply'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  #compileApply(node: CoreExprOf<'apply'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const receiver = this.compileValue(node.of, env, mode, out);
     const argument = this.compileValue(node.argument, env, mode, out);
     const isField = node.argument.kind === 'literal' && node.argument.value instanceof StringValue;
@@ -440,7 +446,7 @@ export class ExpressionCompiler implements ValueCompiler {
     };
   }
 
-  #compileExcept(node: CoreOf<'except'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+  #compileExcept(node: CoreExprOf<'except'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const path = node.path.map(
       (key) => this.#emitter.toTemporary(this.compileValue(key, env, mode, out), out).js,
     );
@@ -477,7 +483,7 @@ export class ExpressionCompiler implements ValueCompiler {
   }
 
   #compilePrimitive(
-    node: CoreOf<'primitive'>,
+    node: CoreExprOf<'primitive'>,
     env: Env,
     mode: Mode,
     out: Fragment[],
@@ -488,12 +494,13 @@ export class ExpressionCompiler implements ValueCompiler {
       type: primitive.result,
       simple: false,
     });
-    const compilePart = (part: Core | undefined) => this.compileValue(part as Core, env, mode, out);
+    const compilePart = (part: CoreExpr | undefined) =>
+      this.compileValue(part as CoreExpr, env, mode, out);
     const [left, right] = args;
     if (primitive === EQUAL || primitive === UNEQUAL) {
       const negation = primitive === UNEQUAL ? '!' : '';
       return toExpression(
-        `${negation}${this.#compileEqual(compilePart(left), left as Core, compilePart(right), right as Core)}`,
+        `${negation}${this.#compileEqual(compilePart(left), left as CoreExpr, compilePart(right), right as CoreExpr)}`,
       );
     }
     if ((primitive === IN || primitive === NOT_IN) && right !== undefined) {
@@ -527,7 +534,12 @@ export class ExpressionCompiler implements ValueCompiler {
     return toExpression(`${this.#emitter.constant(primitive.run)}(${values})`);
   }
 
-  #compileEqual(left: JsExpression, leftNode: Core, right: JsExpression, rightNode: Core): string {
+  #compileEqual(
+    left: JsExpression,
+    leftNode: CoreExpr,
+    right: JsExpression,
+    rightNode: CoreExpr,
+  ): string {
     for (const [value, literal, node] of [
       [left, right, rightNode],
       [right, left, leftNode],
@@ -540,6 +552,6 @@ export class ExpressionCompiler implements ValueCompiler {
   }
 }
 
-function failUnbound(local: Local, at: Core['at']): never {
+function failUnbound(local: Local, at: CoreExpr['at']): never {
   throw new TlaError('meaning', `${local.name} has no value here`, at);
 }

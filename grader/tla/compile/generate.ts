@@ -1,6 +1,6 @@
 /** Connects the compilers and assembles the source of the program. */
 
-import type { Core } from '../semantic/core.ts';
+import type { CoreExpr } from '../semantic/core.ts';
 import { ActionCompiler } from './actions.ts';
 import { Analysis } from './analysis.ts';
 import { AssignmentCompiler } from './assignments.ts';
@@ -42,9 +42,9 @@ export function generate(
     const js = compileBody(out);
     return [`${list}.push(()=>{`, out, `return ${js};});\n`];
   };
-  const compilePredicate = (node: Core, mode: Mode) =>
+  const compilePredicate = (node: CoreExpr, mode: Mode) =>
     append('predicates', (out) => expressions.compileCondition(node, Env.EMPTY, mode, out));
-  const compileExpression = (node: Core, mode: Mode) =>
+  const compileExpression = (node: CoreExpr, mode: Mode) =>
     append('expressions', (out) => expressions.compileValue(node, Env.EMPTY, mode, out).js);
   const functions = [
     compileInit(parts, actions),

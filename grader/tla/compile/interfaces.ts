@@ -3,15 +3,15 @@
  * actions, which contain expressions; these keep the imports acyclic.
  */
 
-import type { Core, CoreOf } from '../semantic/core.ts';
+import type { CoreExpr, CoreExprOf } from '../semantic/core.ts';
 import type { Env, Fragment, JsExpression, Mode } from './code.ts';
 
 /** Compiles an expression: appends the statements that it needs to `out`, and returns its value. */
 export interface ValueCompiler {
-  compileValue(node: Core, env: Env, mode: Mode, out: Fragment[]): JsExpression;
+  compileValue(node: CoreExpr, env: Env, mode: Mode, out: Fragment[]): JsExpression;
 }
 
 /** Compiles `ENABLED A`, the one expression that runs an action. */
 export interface EnabledCompiler {
-  compileEnabled(node: CoreOf<'enabled'>, env: Env, mode: Mode, out: Fragment[]): JsExpression;
+  compileEnabled(node: CoreExprOf<'enabled'>, env: Env, mode: Mode, out: Fragment[]): JsExpression;
 }

@@ -4,7 +4,7 @@
  * running the rest of the action twice.
  */
 
-import type { Core, CoreOf, Local } from '../semantic/core.ts';
+import type { CoreExpr, CoreExprOf, Local } from '../semantic/core.ts';
 import { dependenciesOf } from '../semantic/levels.ts';
 import type { Analysis } from './analysis.ts';
 import type { BindingCompiler, InlinedCall } from './bindings.ts';
@@ -27,9 +27,9 @@ export class MultiplicityCompiler {
   readonly #bindings: BindingCompiler;
   readonly #definitions: DefinitionCompiler;
   readonly #expressions: ExpressionCompiler;
-  readonly #canBranchCache = new Map<Core, boolean>();
+  readonly #canBranchCache = new Map<CoreExpr, boolean>();
   /** Maps a recursive function's self-reference to the call of its definition. */
-  readonly #selfReferences = new Map<Local, CoreOf<'call'>>();
+  readonly #selfReferences = new Map<Local, CoreExprOf<'call'>>();
 
   constructor(setup: Setup) {
     this.#emitter = setup.emitter;
@@ -40,7 +40,7 @@ export class MultiplicityCompiler {
   }
 
   /** Whether there can be more than one way to make a formula true. */
-  canBranch(node: Core, env: Env): boolean {
+  canBranch(node: CoreExpr, env: Env): boolean {
     return (
       this.#containsBranch(node) ||
       [...dependenciesOf(node).locals].some((local) => {
@@ -50,7 +50,7 @@ export class MultiplicityCompiler {
     );
   }
 
-  #containsBranch(node: Core): boolean {
+  #containsBranch(node: CoreExpr): boolean {
     const cached = this.#canBranchCache.get(node);
     if (cached !== undefined) return cached;
     this.#canBranchCache.set(node, false);
@@ -79,7 +79,7 @@ export class MultiplicityCompiler {
           return node.args.some((arg) => this.#containsBranch(arg));
         case 'apply': {
           const functionCall = this.#recursiveFunctionOf(node);
-          const functionNode = functionCall?.definition.body as CoreOf<'function'> | undefined;
+          const functionNode = functionCall?.definition.body as CoreExprOf<'function'> | undefined;
           if (functionCall === undefined || functionNode?.self === undefined) return false;
           this.#selfReferences.set(functionNode.self, functionCall);
           return this.#containsBranch(functionNode.body);
@@ -97,7 +97,7 @@ export class MultiplicityCompiler {
    * The applied function, if it is recursive. TLC expands the body of such a function like an
    * action, whereas it evaluates other applications.
    */
-  #recursiveFunctionOf(node: CoreOf<'apply'>): CoreOf<'call'> | undefined {
+  #recursiveFunctionOf(node: CoreExprOf<'apply'>): CoreExprOf<'call'> | undefined {
     const functionCall =
       node.of.kind === 'local' ? this.#selfReferences.get(node.of.local) : node.of;
     if (functionCall?.kind !== 'call' || functionCall.args.length > 0) return undefined;
@@ -106,7 +106,7 @@ export class MultiplicityCompiler {
   }
 
   /** Compiles the number of ways in which a formula is true. */
-  compileCount(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
+  compileCount(node: CoreExpr, env: Env, mode: Mode, out: Fragment[]): string {
     if (!this.canBranch(node, env))
       return `(${this.#expressions.compileCondition(node, env, mode, out)}?1:0)`;
     const sum = this.#emitter.freshName('w');
@@ -216,7 +216,7 @@ export class MultiplicityCompiler {
         const functionCall = this.#recursiveFunctionOf(node);
         if (functionCall === undefined) break;
         const { definition } = functionCall;
-        const functionNode = definition.body as CoreOf<'function'>;
+        const functionNode = definition.body as CoreExprOf<'function'>;
         const argument = this.#expressions.compileValue(node.argument, env, mode, out).js;
         const kind = `ways:${this.#definitions.modeFor(definition, env, mode)}`;
         const name = this.#definitions.declareFunction(
@@ -259,7 +259,7 @@ export class MultiplicityCompiler {
   }
 
   #countInline(call: InlinedCall, mode: Mode, out: Fragment[]): string {
-    const isByName = (arg: Core) => this.canBranch(arg, call.env);
+    const isByName = (arg: CoreExpr) => this.canBranch(arg, call.env);
     const inner = this.#bindings.bindArguments({ ...call, isByName }, mode, out);
     return this.compileCount(call.callee.body, inner, mode, out);
   }

@@ -3,7 +3,7 @@
  * and the search knows each step's read and write sets.
  */
 
-import { type Binder, type Core, type Definition, localsOf } from '../semantic/core.ts';
+import { type Binder, type CoreExpr, type Definition, localsOf } from '../semantic/core.ts';
 import { dependenciesOf, isClosedExpression, levelOf } from '../semantic/levels.ts';
 import type { TlaLocation } from '../source.ts';
 import type { ActionCompiler } from './actions.ts';
@@ -17,12 +17,12 @@ import type { ExpressionCompiler } from './expressions.ts';
 interface Subaction {
   readonly definition: Definition | undefined;
   readonly at: TlaLocation;
-  readonly node: Core;
+  readonly node: CoreExpr;
   readonly env: Env;
   readonly binders: readonly { readonly binder: Binder; readonly js: string; readonly env: Env }[];
   readonly argCodes: readonly string[];
   /** The conjuncts that all subactions end with, as `C` in `Next == (A \/ B) /\ C`. */
-  readonly suffix: readonly Core[];
+  readonly suffix: readonly CoreExpr[];
   /** Whether this is still the whole next-state relation. */
   readonly isRoot: boolean;
 }
@@ -48,7 +48,7 @@ export class NextStateCompiler {
     this.#actions = setup.actions;
   }
 
-  compileNext(node: Core | undefined): Fragment {
+  compileNext(node: CoreExpr | undefined): Fragment {
     if (node === undefined) return 'function actions(){}\n';
     this.#split({
       definition: undefined,
@@ -184,12 +184,12 @@ export class NextStateCompiler {
       default:
         break;
     }
-    const conjunction: Core = { kind: 'and', items: [node, ...suffix], at: node.at };
+    const conjunction: CoreExpr = { kind: 'and', items: [node, ...suffix], at: node.at };
     this.#subactions.push(suffix.length === 0 ? subaction : { ...subaction, node: conjunction });
   }
 
-  /** Whether an action begins with a disjunction, perhaps behind names and `\E`. */
-  #isDisjunction(node: Core, env: Env): boolean {
+  /** Whether an action begins with a disjunction, looking through definitions and `\E`. */
+  #isDisjunction(node: CoreExpr, env: Env): boolean {
     if (levelOf(node, env) !== 'action') return false;
     if (node.kind === 'call')
       return (
@@ -197,12 +197,12 @@ export class NextStateCompiler {
         this.#isDisjunction(node.definition.body, env)
       );
     if (node.kind === 'quantifier') return !node.all && this.#isDisjunction(node.body, env);
-    if (node.kind === 'and') return this.#isDisjunction(node.items[0] as Core, env);
+    if (node.kind === 'and') return this.#isDisjunction(node.items[0] as CoreExpr, env);
     return node.kind === 'or';
   }
 
   /** Whether an argument has the same value in all states. */
-  #isStateIndependent(node: Core, env: Env): boolean {
+  #isStateIndependent(node: CoreExpr, env: Env): boolean {
     if (node.kind === 'operator') return false;
     if (node.kind !== 'local') return node.kind === 'literal' || isClosedExpression(node);
     const binding = env.find(node.local);

@@ -1,6 +1,6 @@
 /** The input and output of the compiler, and what a compiled program needs from its host. */
 
-import type { Core } from '../semantic/core.ts';
+import type { CoreExpr } from '../semantic/core.ts';
 import type { TlaLocation } from '../source.ts';
 import type { Value } from '../values/value.ts';
 import type { Effects } from './effects.ts';
@@ -73,25 +73,25 @@ export interface CompiledProgram {
   clearNext(): void;
   init(): void;
   readonly actions: readonly Action[];
-  readonly predicates: ReadonlyMap<Core, Predicate>;
-  formulas(): ReadonlyMap<Core, Formula>;
-  readonly expressions: ReadonlyMap<Core, () => Value>;
+  readonly predicates: ReadonlyMap<CoreExpr, Predicate>;
+  formulas(): ReadonlyMap<CoreExpr, Formula>;
+  readonly expressions: ReadonlyMap<CoreExpr, () => Value>;
   readonly source: string;
 }
 
 export interface ProgramParts {
   readonly variables: readonly string[];
-  readonly init: readonly Core[];
-  readonly next: Core | undefined;
+  readonly init: readonly CoreExpr[];
+  readonly next: CoreExpr | undefined;
   /** State predicates, which are evaluated on the complete next state. */
-  readonly states: readonly { readonly name: string; readonly node: Core }[];
+  readonly states: readonly { readonly name: string; readonly node: CoreExpr }[];
   /** Actions, which are evaluated on the current and the next state. */
-  readonly steps: readonly { readonly name: string; readonly node: Core }[];
-  readonly temporal: readonly Core[];
+  readonly steps: readonly { readonly name: string; readonly node: CoreExpr }[];
+  readonly temporal: readonly CoreExpr[];
   /** Expressions that are constant, or evaluated on the current and the next state. */
-  readonly values: readonly Core[];
+  readonly values: readonly CoreExpr[];
   /** Expressions that are evaluated on the complete next state. */
-  readonly stateValues: readonly Core[];
+  readonly stateValues: readonly CoreExpr[];
   /** Whether the values of definitions are cached across states. */
   readonly usesCaches: boolean;
 }

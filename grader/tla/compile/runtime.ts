@@ -1,7 +1,7 @@
 /** The run-time library of generated programs, which refer to the members of `RUNTIME` by name. */
 import { type Frame, fail, TlaError } from '../errors.ts';
 import type { TlaLocation } from '../source.ts';
-import { items } from '../stdlib/language.ts';
+import { enumerateSet } from '../stdlib/language.ts';
 import { drawRandomConstant } from '../stdlib/tlc-context.ts';
 import { modelValue, StringValue } from '../values/atoms.ts';
 import { format } from '../values/format.ts';
@@ -159,7 +159,7 @@ function filterLazySet(set: Value, test: (item: Value) => boolean, capture: Capt
   const base = asSet(set);
   if (base instanceof LazySet && (base.size > EAGER_ELEMENTS_MAX || base instanceof ProductSet))
     return new FilteredSet(base, capture(test));
-  return filter(new SetValue(items(base)), test, capture);
+  return filter(new SetValue(enumerateSet(base)), test, capture);
 }
 
 /** Destructures a tuple that is bound by `<<x, y>> \in S`. */
@@ -179,7 +179,7 @@ function requireInDomain(argument: Value, domain: Value): void {
     fail(`the function has no value for ${format(argument)}: its domain is ${format(domain)}`);
 }
 
-/** An argument for the name of a step. An error in it counts only once the action needs it. */
+/** Evaluates an argument for an action's label. Errors are deferred until the action uses it. */
 function labelArgument(evaluate: () => Value): Value {
   try {
     return evaluate();
@@ -189,10 +189,11 @@ function labelArgument(evaluate: () => Value): Value {
   }
 }
 
-/** All ways to take one element of each set. */
+/** The Cartesian product of the sets. */
 function combinations(sets: readonly Value[]): Value[][] {
   return sets.reduce<Value[][]>(
-    (prefixes, set) => prefixes.flatMap((chosen) => items(set).map((item) => [...chosen, item])),
+    (prefixes, set) =>
+      prefixes.flatMap((chosen) => enumerateSet(set).map((item) => [...chosen, item])),
     [[]],
   );
 }

@@ -3,7 +3,7 @@
  */
 
 import { TlaError } from '../errors.ts';
-import type { Core } from '../semantic/core.ts';
+import type { CoreExpr } from '../semantic/core.ts';
 import { dependenciesOf, levelOf } from '../semantic/levels.ts';
 import type { BindingCompiler } from './bindings.ts';
 import type { Env, Fragment } from './code.ts';
@@ -28,9 +28,9 @@ export class TemporalCompiler {
   }
 
   /** Returns code that builds a `Formula`. */
-  compileFormula(node: Core, env: Env, out: Fragment[]): string {
+  compileFormula(node: CoreExpr, env: Env, out: Fragment[]): string {
     if (levelOf(node) !== 'temporal') return this.#compileAtom(node, env, out);
-    const compilePart = (part: Core) => this.compileFormula(part, env, out);
+    const compilePart = (part: CoreExpr) => this.compileFormula(part, env, out);
     const not = (js: string) => `{kind:'not',body:${js}}`;
     const junction = (kind: string, items: readonly string[]) =>
       `{kind:'${kind}',items:[${items}]}`;
@@ -56,8 +56,8 @@ export class TemporalCompiler {
       }
       case 'fair': {
         const { at, strong, action, subscript, instance } = node;
-        const step: Core = { kind: 'angle', action, subscript, at };
-        const enabled: Core = { kind: 'enabled', body: step, instance, at };
+        const step: CoreExpr = { kind: 'angle', action, subscript, at };
+        const enabled: CoreExpr = { kind: 'enabled', body: step, instance, at };
         return `{kind:'fair',strong:${strong},enabled:${this.#compileAtom(enabled, env, out)},taken:${this.#compileAtom(step, env, out)}}`;
       }
       case 'quantifier': {
@@ -82,7 +82,7 @@ export class TemporalCompiler {
     }
   }
 
-  #compileAtom(node: Core, env: Env, out: Fragment[]): string {
+  #compileAtom(node: CoreExpr, env: Env, out: Fragment[]): string {
     const js = this.#emitter.freshName('h');
     const body: Fragment[] = [];
     const value = this.#expressions.compileCondition(node, env, 'step', body);

@@ -1,17 +1,17 @@
 /** Infers the type of an expression where it is evident, so that run-time checks can be omitted. */
-import type { Core, Definition, Type } from '../semantic/core.ts';
+import type { CoreExpr, Definition, Type } from '../semantic/core.ts';
 import { StringValue } from '../values/atoms.ts';
 
-const ALWAYS_BOOLEAN = new Set<Core['kind']>(
+const ALWAYS_BOOLEAN = new Set<CoreExpr['kind']>(
   'and or not implies equivalent quantifier enabled unchanged box angle'.split(
     ' ',
-  ) as Core['kind'][],
+  ) as CoreExpr['kind'][],
 );
 
 export class TypeInference {
   readonly #types = new Map<Definition, Type>();
 
-  typeOf(node: Core): Type {
+  typeOf(node: CoreExpr): Type {
     if (ALWAYS_BOOLEAN.has(node.kind)) return 'boolean';
     switch (node.kind) {
       case 'literal':

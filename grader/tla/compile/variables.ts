@@ -1,24 +1,24 @@
 /** Recognizes expressions that denote a variable, through names, parameters and LET. */
 
-import type { Core, Definition, Instance } from '../semantic/core.ts';
+import type { CoreExpr, Definition, Instance } from '../semantic/core.ts';
 import type { Env } from './code.ts';
 
 /**
  * The target of an assignment: a variable by its index, or under ENABLED a variable of the instance
- * in which the ENABLED stands.
+ * that contains the ENABLED.
  */
 export type Target = number | Definition;
 
-/** No chain of aliases is this long, unless it is a recursion. */
+/** A chain of aliases this long is assumed to be recursive. */
 const ALIASES_MAX = 64;
 
 interface Closure {
-  readonly node: Core;
+  readonly node: CoreExpr;
   readonly env: Env;
 }
 
 /** Resolves a by-name parameter to its argument, or an operator parameter to its applied body. */
-export function resolveByNameArgument(node: Core, env: Env): Closure | undefined {
+export function resolveByNameArgument(node: CoreExpr, env: Env): Closure | undefined {
   if (node.kind !== 'local' && node.kind !== 'invoke') return undefined;
   const argument = env.argumentOf(node.local);
   if (node.kind === 'local' || argument?.node.kind !== 'operator') return argument;
@@ -27,7 +27,7 @@ export function resolveByNameArgument(node: Core, env: Env): Closure | undefined
 }
 
 /** Replaces names by what they stand for, but keeps the variables of `instance`. */
-function unalias(start: Core, startEnv: Env, instance?: Instance): Closure {
+function unalias(start: CoreExpr, startEnv: Env, instance?: Instance): Closure {
   let [node, env] = [start, startEnv];
   for (let i = 0; i < ALIASES_MAX; i++) {
     const argument = resolveByNameArgument(node, env);
@@ -44,7 +44,7 @@ const isVariableOf = ({ variableOf }: Definition, instance: Instance | undefined
   instance !== undefined && variableOf === instance;
 
 /** The variable that an expression denotes. */
-export function targetOf(expression: Core, env: Env, instance?: Instance): Target | undefined {
+export function targetOf(expression: CoreExpr, env: Env, instance?: Instance): Target | undefined {
   const { node } = unalias(expression, env, instance);
   if (node.kind === 'variable') return node.index;
   return node.kind === 'call' && isVariableOf(node.definition, instance)
@@ -54,7 +54,7 @@ export function targetOf(expression: Core, env: Env, instance?: Instance): Targe
 
 /** The variable `x` if the expression denotes `x'`. */
 export function primedTargetOf(
-  expression: Core,
+  expression: CoreExpr,
   outerEnv: Env,
   instance?: Instance,
 ): Target | undefined {

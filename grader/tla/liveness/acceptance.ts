@@ -19,10 +19,10 @@ export type Acceptance =
 
 export type AcceptanceResult =
   /** A cycle is accepted if each proposition in `recurring` holds on one of its steps. */
-  | { readonly kind: 'met'; readonly recurring: readonly Proposition[] }
+  | { readonly kind: 'accepted'; readonly recurring: readonly Proposition[] }
   | { readonly kind: 'impossible' }
   /** A cycle on which `avoid` never holds may be accepted. If `isForced`, no other cycle can be. */
-  | { readonly kind: 'open'; readonly avoid: Proposition; readonly isForced: boolean };
+  | { readonly kind: 'undecided'; readonly avoid: Proposition; readonly isForced: boolean };
 
 const IMPOSSIBLE: AcceptanceResult = { kind: 'impossible' };
 
@@ -114,23 +114,23 @@ export function checkAcceptance(
   if ('proposition' in condition) {
     const { kind, proposition } = condition;
     if (kind === 'inf')
-      return occurs(proposition) ? { kind: 'met', recurring: [proposition] } : IMPOSSIBLE;
-    if (!occurs(proposition)) return { kind: 'met', recurring: [] };
+      return occurs(proposition) ? { kind: 'accepted', recurring: [proposition] } : IMPOSSIBLE;
+    if (!occurs(proposition)) return { kind: 'accepted', recurring: [] };
     return required.includes(proposition)
       ? IMPOSSIBLE
-      : { kind: 'open', avoid: proposition, isForced: true };
+      : { kind: 'undecided', avoid: proposition, isForced: true };
   }
   const isAnd = condition.kind === 'and';
-  const undecided: Extract<AcceptanceResult, { kind: 'open' }>[] = [];
+  const undecided: Extract<AcceptanceResult, { kind: 'undecided' }>[] = [];
   const recurring: Proposition[] = [];
   for (const item of condition.items) {
     const result = checkAcceptance(item, occurs, required);
-    if (result.kind === (isAnd ? 'impossible' : 'met')) return result;
-    if (result.kind === 'open') undecided.push(result);
-    if (result.kind === 'met') recurring.push(...result.recurring);
+    if (result.kind === (isAnd ? 'impossible' : 'accepted')) return result;
+    if (result.kind === 'undecided') undecided.push(result);
+    if (result.kind === 'accepted') recurring.push(...result.recurring);
   }
   const [first] = undecided;
-  if (first === undefined) return isAnd ? { kind: 'met', recurring } : IMPOSSIBLE;
+  if (first === undefined) return isAnd ? { kind: 'accepted', recurring } : IMPOSSIBLE;
   if (isAnd) return undecided.find(({ isForced }) => isForced) ?? first;
   return undecided.length === 1 ? first : { ...first, isForced: false };
 }

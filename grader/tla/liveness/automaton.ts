@@ -38,7 +38,7 @@ export interface Automaton {
   readonly eventualities: number;
 }
 
-/** The tableau can grow exponentially. With more branches than this it is not finished in time. */
+/** The tableau can grow exponentially. Building one with more branches would take too long. */
 const BRANCHES_MAX = 1_000_000;
 
 /** TRUE is the empty conjunction, and FALSE the empty disjunction. */
@@ -83,7 +83,7 @@ export function toNnf(formula: Formula, expected = true): NnfFormula {
         kind: 'eventually',
         body: { kind: 'always', body: disabled },
       };
-      // ENABLED is evaluated once for a state, and spares evaluating the action on its edges.
+      // Test ENABLED first: it is cached per state, and if it is false no edge is evaluated.
       const step: Formula = { kind: 'and', items: [enabled, taken] };
       return toNnf(
         {
@@ -100,7 +100,7 @@ export function toNnf(formula: Formula, expected = true): NnfFormula {
 }
 
 interface TableauNode {
-  readonly todo: readonly NnfFormula[];
+  readonly unprocessed: readonly NnfFormula[];
   readonly literals: readonly Literal[];
   readonly next: readonly NnfFormula[];
   readonly postponed: readonly NnfFormula[];
@@ -175,10 +175,12 @@ function atomId(atom: Atom): number {
 /** The ways to satisfy the formulas in the current step, each with its obligations for the next. */
 function expandTableau(formulas: readonly NnfFormula[], countBranch: () => void): TableauNode[] {
   const leaves: TableauNode[] = [];
-  const worklist: TableauNode[] = [{ todo: formulas, literals: [], next: [], postponed: [] }];
+  const worklist: TableauNode[] = [
+    { unprocessed: formulas, literals: [], next: [], postponed: [] },
+  ];
   for (let branch = worklist.pop(); branch !== undefined; branch = worklist.pop()) {
     countBranch();
-    const [first, ...todo] = branch.todo;
+    const [first, ...unprocessed] = branch.unprocessed;
     if (first === undefined) {
       leaves.push(branch);
       continue;
@@ -188,22 +190,27 @@ function expandTableau(formulas: readonly NnfFormula[], countBranch: () => void)
         const existing = branch.literals.find(({ atom }) => atom === first.atom);
         if (existing !== undefined && existing.expected !== first.expected) break;
         const literals = existing === undefined ? [...branch.literals, first] : branch.literals;
-        worklist.push({ ...branch, todo, literals });
+        worklist.push({ ...branch, unprocessed, literals });
         break;
       }
       case 'and':
-        worklist.push({ ...branch, todo: [...first.items, ...todo] });
+        worklist.push({ ...branch, unprocessed: [...first.items, ...unprocessed] });
         break;
       case 'or':
-        for (const item of first.items) worklist.push({ ...branch, todo: [item, ...todo] });
+        for (const item of first.items)
+          worklist.push({ ...branch, unprocessed: [item, ...unprocessed] });
         break;
       case 'always':
-        worklist.push({ ...branch, todo: [first.body, ...todo], next: [...branch.next, first] });
+        worklist.push({
+          ...branch,
+          unprocessed: [first.body, ...unprocessed],
+          next: [...branch.next, first],
+        });
         break;
       case 'eventually': {
-        worklist.push({ ...branch, todo: [first.body, ...todo] });
+        worklist.push({ ...branch, unprocessed: [first.body, ...unprocessed] });
         const postponed = [...branch.postponed, first];
-        worklist.push({ ...branch, todo, next: [...branch.next, first], postponed });
+        worklist.push({ ...branch, unprocessed, next: [...branch.next, first], postponed });
         break;
       }
     }

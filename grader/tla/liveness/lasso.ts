@@ -11,7 +11,7 @@ export interface Lasso {
   readonly loopsTo: number;
 }
 
-/** @param prefix the nodes from an initial one to the first of the cycle */
+/** @param prefix the path from an initial node to the cycle's entry node */
 export function lassoOf(
   component: Subgraph,
   prefix: readonly number[],

@@ -88,7 +88,7 @@ function findLasso(product: ProductGraph, acceptance: Acceptance): Lasso | undef
         );
       if (!occurs(() => true) || !eventualities.every(occurs)) continue;
       const result = checkAcceptance(acceptance, (step) => occurs(obligationOf(step)), required);
-      if (result.kind === 'met') {
+      if (result.kind === 'accepted') {
         const inComponent = new Set(members);
         const entry = order.find((node) => inComponent.has(node)) as number;
         const obligations = [...eventualities, ...result.recurring.map(obligationOf)];

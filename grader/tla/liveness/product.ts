@@ -62,7 +62,7 @@ export class ProductGraph {
     return this.#canAccept[node % this.#automatonSize] === true;
   }
 
-  /** Visits the steps from a node, and returns whether `visit` has stopped at one. */
+  /** Visits the steps from a node, and returns true as soon as `visit` does. */
   someStep(node: number, visit: StepVisitor): boolean {
     const { graph } = this;
     const automatonSize = this.#automatonSize;
@@ -123,9 +123,9 @@ export class Subgraph {
 /** For each automaton state, whether its strongly connected component has an accepting cycle. */
 function acceptingStatesOf({ states, eventualities }: Automaton): boolean[] {
   const reachableSets = states.map((transitions) => {
-    const seen = new Set(transitions.map(({ to }) => to));
-    for (const state of seen) for (const { to } of states[state] ?? []) seen.add(to);
-    return seen;
+    const reachable = new Set(transitions.map(({ to }) => to));
+    for (const state of reachable) for (const { to } of states[state] ?? []) reachable.add(to);
+    return reachable;
   });
   const canAccept: boolean[] = [];
   reachableSets.forEach((reached, state) => {

@@ -20,12 +20,12 @@ export function* stronglyConnectedComponents(subgraph: Subgraph): Iterable<numbe
     discoveryIndex[position] = ++count;
     lowLink[position] = count;
     stack.push(position);
-    const rest: number[] = [];
+    const successors: number[] = [];
     subgraph.someStep(nodes[position] as number, (to) => {
-      rest.push(positions[to] as number);
+      successors.push(positions[to] as number);
       return false;
     });
-    return { position, rest };
+    return { position, successors };
   };
   const updateLowLink = (position: number, order: number) => {
     if (order < (lowLink[position] as number)) lowLink[position] = order;
@@ -34,7 +34,7 @@ export function* stronglyConnectedComponents(subgraph: Subgraph): Iterable<numbe
     if (discoveryIndex[root] !== 0) continue;
     const path = [discover(root)];
     for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
-      const next = top.rest.pop();
+      const next = top.successors.pop();
       if (next !== undefined) {
         if (discoveryIndex[next] === 0) path.push(discover(next));
         else updateLowLink(top.position, discoveryIndex[next] as number);

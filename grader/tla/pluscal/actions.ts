@@ -25,7 +25,7 @@ const SHORT_NAME_LENGTH_MAX = 5;
 
 export const indent = (width: number) => ' '.repeat(width);
 
-/** Names in lines of at most this width; each line but the last ends with a comma. */
+/** Wraps a list of names to `width`. Each line but the last ends with a comma. */
 function wrapNames(names: readonly string[], width: number): string[] {
   const lines: string[] = [];
   let line = '';

@@ -19,7 +19,7 @@ import {
 export interface AddedLabel {
   readonly label: string;
   readonly at: PcalLocation;
-  /** Why the statement needs one: `it is a loop`. */
+  /** Why the statement needs a label, such as `it is a loop`. */
   readonly why: string;
 }
 
@@ -62,7 +62,7 @@ type Names = ReadonlySet<string>;
 
 interface Context {
   /** Why the first statement needs a label, if it does. */
-  readonly why: string | undefined;
+  readonly labelReason: string | undefined;
   /** Whether this is inside a `with`, which cannot contain labels. */
   readonly inWith: boolean;
   /** Variables that the step has assigned to so far. */
@@ -73,7 +73,7 @@ interface SequenceResult {
   readonly statements: Statement[];
   readonly assigned: Names;
   /** Why the next statement needs a label, if it does. */
-  readonly why: string | undefined;
+  readonly labelReason: string | undefined;
 }
 
 interface StatementResult {
@@ -85,8 +85,8 @@ interface StatementResult {
    * The step's assigned variables after this statement. By default, the earlier ones plus
    * `targets`.
    */
-  readonly after?: Names;
-  readonly why?: string | undefined;
+  readonly assignedAfter?: Names;
+  readonly labelReason?: string | undefined;
 }
 
 const NO_NAMES: Names = new Set();
@@ -112,9 +112,9 @@ class Labeller {
   labelRoutine(routine: Routine): Statement[] {
     this.#routine = routine;
     const routineKind = routine.kind === 'main' ? 'algorithm' : routine.kind;
-    const why = `the ${routineKind} begins with it`;
+    const labelReason = `the ${routineKind} begins with it`;
     return this.#labelSequence(routine.body.statements, {
-      why,
+      labelReason,
       inWith: false,
       assigned: NO_NAMES,
     }).statements;
@@ -122,7 +122,7 @@ class Labeller {
 
   #labelSequence(input: readonly Statement[], context: Context): SequenceResult {
     const { inWith } = context;
-    let { why, assigned } = context;
+    let { labelReason, assigned } = context;
     const statements: Statement[] = [];
     let hasLabel = false;
     for (const unlabelled of input) {
@@ -133,13 +133,13 @@ class Labeller {
           'a label cannot be in a "with", which is one step',
           statement.at,
         );
-      if (why !== undefined && inWith)
+      if (labelReason !== undefined && inWith)
         throw new TlaError(
           'meaning',
-          `this statement would need a label, as ${why}, but it is in a "with", which is one step`,
+          `this statement would need a label, as ${labelReason}, but it is in a "with", which is one step`,
           statement.at,
         );
-      const reason = why ?? (statement.kind === 'while' ? 'it is a loop' : undefined);
+      const reason = labelReason ?? (statement.kind === 'while' ? 'it is a loop' : undefined);
       if (reason !== undefined) statement = this.#ensureLabel(statement, reason);
       if (statement.label !== undefined) assigned = NO_NAMES;
       const inner = this.#labelNested(statement, inWith, assigned);
@@ -162,13 +162,13 @@ class Labeller {
         statement = this.#ensureLabel(statement, reassignmentReason);
         assigned = NO_NAMES;
       }
-      assigned = inner.after ?? new Set([...assigned, ...inner.targets]);
-      why = inner.why;
+      assigned = inner.assignedAfter ?? new Set([...assigned, ...inner.targets]);
+      labelReason = inner.labelReason;
       hasLabel ||= statement.label !== undefined;
       statements.push({ ...statement, ...inner.statement, label: statement.label } as Statement);
     }
     const nestedLabelReason = hasLabel ? 'a statement before it has a label inside' : undefined;
-    return { statements, assigned, why: why ?? nestedLabelReason };
+    return { statements, assigned, labelReason: labelReason ?? nestedLabelReason };
   }
 
   #labelNested(statement: Statement, inWith: boolean, assigned: Names): StatementResult {
@@ -177,48 +177,51 @@ class Labeller {
       case 'assign':
         return { statement, targets: new Set(statement.assignments.map(({ name }) => name)) };
       case 'goto':
-        return { ...result, why: 'it follows a "goto"' };
+        return { ...result, labelReason: 'it follows a "goto"' };
       case 'return':
       case 'call': {
-        const why = `it follows a "${statement.kind}"`;
-        return { statement, targets: this.#assignedBy(statement), why };
+        const labelReason = `it follows a "${statement.kind}"`;
+        return { statement, targets: this.#assignedBy(statement), labelReason };
       }
       case 'while': {
-        const { changed } = this.#labelBlocks(statement, { inWith, assigned: NO_NAMES });
+        const { rewritten } = this.#labelBlocks(statement, { inWith, assigned: NO_NAMES });
         // The statements after the loop run in the same step as its failing test.
-        return { ...result, statement: changed, after: NO_NAMES };
+        return { ...result, statement: rewritten, assignedAfter: NO_NAMES };
       }
       case 'if':
       case 'either': {
-        const { changed, after, why } = this.#labelBlocks(statement, { inWith, assigned });
-        return { ...result, statement: changed, after, why };
+        const { rewritten, assignedAfter, labelReason } = this.#labelBlocks(statement, {
+          inWith,
+          assigned,
+        });
+        return { ...result, statement: rewritten, assignedAfter, labelReason };
       }
       case 'with': {
         const start = inWith ? assigned : NO_NAMES;
-        const { changed, after, why } = this.#labelBlocks(statement, {
+        const { rewritten, assignedAfter, labelReason } = this.#labelBlocks(statement, {
           inWith: true,
           assigned: start,
         });
         return inWith
-          ? { ...result, statement: changed, after, why }
-          : { statement: changed, targets: after, why };
+          ? { ...result, statement: rewritten, assignedAfter, labelReason }
+          : { statement: rewritten, targets: assignedAfter, labelReason };
       }
       default:
         return result;
     }
   }
 
-  #labelBlocks(statement: Statement, context: Omit<Context, 'why'>) {
+  #labelBlocks(statement: Statement, context: Omit<Context, 'labelReason'>) {
     const outcomes: SequenceResult[] = [];
-    const changed = mapBlocks(statement, ({ statements }) => {
-      const outcome = this.#labelSequence(statements, { ...context, why: undefined });
+    const rewritten = mapBlocks(statement, ({ statements }) => {
+      const outcome = this.#labelSequence(statements, { ...context, labelReason: undefined });
       outcomes.push(outcome);
       return { statements: outcome.statements, steps: [] };
     });
     return {
-      changed,
-      after: new Set(outcomes.flatMap(({ assigned }) => [...assigned])),
-      why: outcomes.find(({ why }) => why !== undefined)?.why,
+      rewritten,
+      assignedAfter: new Set(outcomes.flatMap(({ assigned }) => [...assigned])),
+      labelReason: outcomes.find(({ labelReason }) => labelReason !== undefined)?.labelReason,
     };
   }
 

@@ -123,14 +123,14 @@ function symbolsOf({ variables, procedures, threads }: Algorithm): PcalSymbol[] 
 }
 
 function assignUniqueNames(symbols: readonly PcalSymbol[]): void {
-  const isTaken = (name: string) =>
+  const isAmbiguous = (name: string) =>
     symbols.filter(({ uniqueName }) => uniqueName === name).length > 1;
   for (const [rank, kind] of KINDS.entries()) {
     if (rank === 0) continue;
     for (const symbol of symbols) {
       if (symbol.kind !== kind) continue;
       const letters = [...(symbol.routine?.name ?? '')];
-      for (let length = 0; isTaken(symbol.uniqueName); length++)
+      for (let length = 0; isAmbiguous(symbol.uniqueName); length++)
         symbol.uniqueName += length === 0 ? '_' : (letters[length - 1] ?? `${rank}`);
     }
   }

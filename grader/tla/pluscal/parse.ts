@@ -389,7 +389,7 @@ class Parser {
     return { kind, at, value };
   }
 
-  /** A test, in parentheses where blocks have braces. */
+  /** Parses a condition, which C-syntax puts in parentheses. */
   #parseCondition(closingKeyword: string): Snippet {
     if (this.#usesBraces) this.#input.expect('(');
     const test = this.#input.parseExpression('a condition');

@@ -27,7 +27,7 @@ export interface TranslationFeatures {
 
 export function featuresOf(algorithm: Algorithm): TranslationFeatures {
   const { threads, procedures, jumps } = algorithm;
-  const shapes = threads.map(({ body }) => shapeOf(body));
+  const shapes = threads.map(({ body }) => classifyBody(body));
   const hasFairLabels = [...threads, ...procedures].some(
     ({ strongLabels, unfairLabels }) => strongLabels.length + unfairLabels.length > 0,
   );
@@ -36,12 +36,12 @@ export function featuresOf(algorithm: Algorithm): TranslationFeatures {
       jumps !== 'none' ||
       procedures.length > 0 ||
       hasFairLabels ||
-      shapes.some((shape) => shape !== 'one loop'),
-    canTerminate: jumps === 'done' || shapes.every((shape) => shape === 'ends'),
+      shapes.some((shape) => shape !== 'singleStepLoop'),
+    canTerminate: jumps === 'done' || shapes.every((shape) => shape === 'mayTerminate'),
   };
 }
 
-function shapeOf({ steps }: Block): 'ends' | 'loops' | 'one loop' {
+function classifyBody({ steps }: Block): 'mayTerminate' | 'multiStepLoop' | 'singleStepLoop' {
   const [step, second] = steps;
   const [loop, afterLoop] = step?.statements ?? [];
   if (
@@ -51,9 +51,11 @@ function shapeOf({ steps }: Block): 'ends' | 'loops' | 'one loop' {
     !isTrue(loop.test) ||
     loop.test.flat().length > 1
   )
-    return 'ends';
+    return 'mayTerminate';
   const [body] = loop.blocks;
-  return body.steps.length > 0 || body.statements.some(hasSteps) ? 'loops' : 'one loop';
+  return body.steps.length > 0 || body.statements.some(hasSteps)
+    ? 'multiStepLoop'
+    : 'singleStepLoop';
 }
 
 /** @param pcLast declares `pc` after the algorithm's variables, as the tools did until 2024 */

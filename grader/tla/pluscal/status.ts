@@ -25,7 +25,12 @@ export type TranslationStatus =
 const UP_TO_DATE: TranslationStatus = { kind: 'current', warnings: [] };
 
 /** Fairness affects the checksum but may have been a command-line option, so each one is tried. */
-const FAIRNESS: readonly TranslationOptions['fairness'][] = [undefined, 'wf', 'sf', 'wfNext'];
+const FAIRNESS_OPTIONS: readonly TranslationOptions['fairness'][] = [
+  undefined,
+  'wf',
+  'sf',
+  'wfNext',
+];
 
 export function translationStatusOf(source: Source): TranslationStatus {
   if (!source.text.includes('TRANSLATION') && !source.text.includes('--')) return UP_TO_DATE;
@@ -43,7 +48,7 @@ export function translationStatusOf(source: Source): TranslationStatus {
   const isUnedited = checksums.translation === translationChecksum(lines);
   const at = locationAt(source, translation.begin);
   try {
-    for (const fairness of FAIRNESS) {
+    for (const fairness of FAIRNESS_OPTIONS) {
       const retranslation = translateAlgorithm(source, span, { fairness, label: true });
       const current = { kind: 'current', warnings: retranslation.warnings } as const;
       if (isSameTranslation(retranslation.lines, lines)) return current;

@@ -166,15 +166,15 @@ function withCallClosure(algorithm: Algorithm): Algorithm {
   const { procedures } = algorithm;
   const directCalls = new Map(procedures.map(({ name, calls }) => [name, calls]));
   const reachableFrom = (from: string) => {
-    const seen = new Set<string>();
+    const visited = new Set<string>();
     const queue = [from];
     for (const name of queue)
       for (const next of directCalls.get(name) ?? []) {
-        if (seen.has(next)) continue;
-        seen.add(next);
+        if (visited.has(next)) continue;
+        visited.add(next);
         queue.push(next);
       }
-    return procedures.flatMap(({ name }) => (seen.has(name) ? name : []));
+    return procedures.flatMap(({ name }) => (visited.has(name) ? name : []));
   };
   const withTransitiveCalls = <Kind extends Routine>(routine: Kind): Kind => {
     const calls = new Set(routine.calls);

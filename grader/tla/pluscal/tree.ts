@@ -101,7 +101,7 @@ export type Fairness = 'unfair' | 'wf' | 'sf';
 
 export interface Process extends Routine {
   readonly kind: 'process';
-  /** `=` for one process with this id, `\in` for one for each element. */
+  /** `=` declares a single process; `\in` declares one per element of `id`. */
   readonly relation: Relation;
   readonly id: Snippet;
   readonly fairness: Fairness;
@@ -119,7 +119,7 @@ export interface Algorithm {
   readonly hasLabels: boolean;
   /** A `fair` that follows the value of the last variable without a semicolon. */
   readonly fairAfterValue: PcalLocation | undefined;
-  /** Whether a `goto` is anywhere, and whether one of them goes to `Done`. */
+  /** Whether the algorithm contains a `goto`; `done` if one targets `Done`. */
   readonly jumps: 'none' | 'some' | 'done';
 }
 

@@ -157,22 +157,22 @@ function precedenceWarnings(algorithm: Algorithm): TranslationWarning[] {
   const { variables, procedures, threads } = algorithm;
   const processes = processesOf(algorithm);
   const declarationsOf = (routine: Routine) => [...routine.params, ...routine.variables];
-  // Other variables are functions of the process id, so their values stand in brackets.
+  // Other variables are functions of the process id, so their values are already bracketed.
   const globals = [
     ...variables,
     ...(processes.length === 0 ? procedures.flatMap(declarationsOf) : []),
   ];
-  const ofSingleProcesses = processes
+  const singleProcessVariables = processes
     .filter(({ relation }) => relation === '=')
     .flatMap(declarationsOf);
-  const names = new Set([...globals, ...ofSingleProcesses].map(({ name }) => name));
+  const names = new Set([...globals, ...singleProcessVariables].map(({ name }) => name));
   const assignments = [...procedures, ...threads]
     .flatMap(({ body }) => flatten(body.statements))
     .flatMap((statement) => wholeAssignmentsOf(statement, algorithm))
     .filter(({ name }) => names.has(name));
   const unparenthesized = [
     ...[...globals, ...assignments].filter(({ value }) => value && !needsParentheses(value)),
-    ...ofSingleProcesses,
+    ...singleProcessVariables,
   ];
   return unparenthesized
     .filter(({ value }) => value && bindsLooserThanEquals(value))

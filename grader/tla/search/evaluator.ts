@@ -6,7 +6,7 @@ import { compile } from '../compile/compile.ts';
 import type { Action, CompiledProgram, Host, ProgramParts } from '../compile/program.ts';
 import { asTlaError, isStackOverflow, nestingTooDeepError, TlaError } from '../errors.ts';
 import type { Model, NamedFormula } from '../model.ts';
-import type { Core } from '../semantic/core.ts';
+import type { CoreExpr } from '../semantic/core.ts';
 import type { TlaLocation } from '../source.ts';
 import { setContext, type TlcContext } from '../stdlib/tlc-context.ts';
 import type { Value } from '../values/value.ts';
@@ -294,7 +294,7 @@ export class Evaluator implements Host {
   // --- constant formulas
 
   /** @throws {TlaError} with a location */
-  evaluateConstant(node: Core): Value {
+  evaluateConstant(node: CoreExpr): Value {
     const evaluate = (program: CompiledProgram) => program.expressions.get(node)?.() as Value;
     try {
       return evaluate(this.program);

@@ -4,7 +4,7 @@
  */
 import type { Action, CompiledProgram, Predicate } from '../compile/program.ts';
 import type { NamedFormula } from '../model.ts';
-import type { Core } from '../semantic/core.ts';
+import type { CoreExpr } from '../semantic/core.ts';
 import type { Value } from '../values/value.ts';
 import type { Evaluator, StateSource } from './evaluator.ts';
 import { StopSearch, type Trace } from './finding.ts';
@@ -264,7 +264,7 @@ export class Expander {
   readonly #evaluateView = (): Value => {
     const { evaluator } = this;
     const evaluate = ({ expressions }: CompiledProgram) =>
-      expressions.get(evaluator.model.view as Core)?.() as Value;
+      expressions.get(evaluator.model.view as CoreExpr)?.() as Value;
     this.#loadStates(false);
     try {
       return evaluate(evaluator.program);

@@ -2,7 +2,7 @@
 import { compile } from '../compile/compile.ts';
 import { EMPTY_PARTS } from '../compile/program.ts';
 import { fail } from '../errors.ts';
-import type { Core } from '../semantic/core.ts';
+import type { CoreExpr } from '../semantic/core.ts';
 import { StringValue } from '../values/atoms.ts';
 import { format } from '../values/format.ts';
 import { FunctionValue, type Value } from '../values/value.ts';
@@ -19,7 +19,7 @@ export interface BehaviourState {
 /** Returns a function that evaluates the expression on a step. Its errors have locations. */
 export function compileExpression(
   { model: { variables }, value, id }: Evaluator,
-  node: Core,
+  node: CoreExpr,
 ): (state: BehaviourState, next: readonly Value[]) => Value {
   let level = 0;
   const host = {
@@ -42,10 +42,10 @@ export function compileExpression(
 }
 
 /**
- * Adds the value of an ALIAS to each step. As in TLC, a last state is its own successor.
- * @throws {TlaError} if the alias has no value in a state, or is no record
+ * Adds the value of an ALIAS to each step. As in TLC, the final state is its own successor.
+ * @throws {TlaError} if the alias has no value in a state, or is not a record
  */
-export function withAlias(trace: Trace, evaluator: Evaluator, alias: Core): Trace {
+export function withAlias(trace: Trace, evaluator: Evaluator, alias: CoreExpr): Trace {
   const evaluate = compileExpression(evaluator, alias);
   const steps = trace.steps.map((step, i) => {
     const next = trace.steps[i + 1] ?? trace.steps[trace.loopsTo ?? i] ?? step;

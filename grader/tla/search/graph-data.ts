@@ -1,4 +1,4 @@
-/** The graph of a search as plain data, and in the language of Graphviz. */
+/** Exports the state graph as plain data and as Graphviz DOT. */
 import { formatUntruncated } from '../values/format.ts';
 import type { Value } from '../values/value.ts';
 import { actionInstanceOf } from './evaluator.ts';

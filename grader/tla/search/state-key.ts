@@ -3,13 +3,13 @@
  */
 import { Env } from '../compile/code.ts';
 import { targetOf } from '../compile/variables.ts';
-import type { Core } from '../semantic/core.ts';
+import type { CoreExpr } from '../semantic/core.ts';
 import { asEnumerated, type Value } from '../values/value.ts';
 import type { Evaluator } from './evaluator.ts';
 import { Symmetry } from './symmetry.ts';
 
 /** A view that only selects variables: the index of one, or a tuple of such selections. */
-type Selection = number | readonly Selection[];
+type Projection = number | readonly Projection[];
 
 /**
  * Returns a function that writes the key of `evaluator.next`. With both a view and a symmetry, the
@@ -30,24 +30,24 @@ export function keyWriterOf(
           model.symmetry.at,
         );
   if (model.view === undefined) return (key) => symmetry?.canonicalize(next, key);
-  const selection = selectionOf(model.view);
-  if (selection === undefined)
+  const projection = projectionOf(model.view);
+  if (projection === undefined)
     return (key) => {
       key[0] = interner.id(evaluateView());
       symmetry?.canonicalize(key, key);
     };
-  // The usual view needs no values: its id follows from the ids of the variables.
-  const variables = variablesOf(selection);
+  // Fast path: a view that only selects variables is interned directly from their ids.
+  const variables = variablesOf(projection);
   const row = new Int32Array(variables.length);
   let nextColumn = 0;
-  const idWriterOf = (part: Selection): (() => number) => {
+  const idWriterOf = (part: Projection): (() => number) => {
     if (typeof part === 'number') {
       const column = nextColumn++;
       return () => row[column] as number;
     }
     return interner.tupleOf(part.map(idWriterOf));
   };
-  const idOfView = idWriterOf(selection);
+  const idOfView = idWriterOf(projection);
   return (key) => {
     for (let i = 0; i < row.length; i++) row[i] = next[variables[i] as number] as number;
     symmetry?.canonicalize(row, row);
@@ -55,15 +55,15 @@ export function keyWriterOf(
   };
 }
 
-function selectionOf(node: Core): Selection | undefined {
+function projectionOf(node: CoreExpr): Projection | undefined {
   const variable = targetOf(node, Env.EMPTY);
   if (typeof variable === 'number') return variable;
-  if (node.kind === 'call' && node.args.length === 0) return selectionOf(node.definition.body);
+  if (node.kind === 'call' && node.args.length === 0) return projectionOf(node.definition.body);
   if (node.kind !== 'tuple') return undefined;
-  const parts = node.items.map(selectionOf).filter((part) => part !== undefined);
+  const parts = node.items.map(projectionOf).filter((part) => part !== undefined);
   return parts.length === node.items.length ? parts : undefined;
 }
 
-function variablesOf(selection: Selection): number[] {
-  return typeof selection === 'number' ? [selection] : selection.flatMap(variablesOf);
+function variablesOf(projection: Projection): number[] {
+  return typeof projection === 'number' ? [projection] : projection.flatMap(variablesOf);
 }

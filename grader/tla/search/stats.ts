@@ -31,7 +31,7 @@ export interface SearchOptions {
   readonly seed?: number;
   readonly random?: () => number;
   /**
-   * False evaluates every action, formula and definition anew in each state, to test the caches.
+   * Set to false to disable memoization of actions, formulas and definitions. For testing.
    */
   readonly caches?: boolean;
 }

@@ -150,7 +150,7 @@ class PermutationMapper {
 }
 
 export class Symmetry {
-  readonly #images: PermutationMapper[] = [];
+  readonly #mappers: PermutationMapper[] = [];
   readonly #candidates: PermutationMapper[];
 
   constructor(functions: readonly Value[], interner: Interner, at: TlaLocation) {
@@ -158,11 +158,11 @@ export class Symmetry {
     for (let from = 0; from < group.length; from += BATCH_SIZE) {
       const batch = group.slice(from, from + BATCH_SIZE);
       const hashes = new ImageHashes(batch, interner);
-      this.#images.push(
+      this.#mappers.push(
         ...batch.map((item, i) => new PermutationMapper(item, interner, hashes, i)),
       );
     }
-    this.#candidates = [...this.#images];
+    this.#candidates = [...this.#mappers];
   }
 
   /**
@@ -172,13 +172,13 @@ export class Symmetry {
   canonicalize(row: Int32Array, out: Int32Array): void {
     // Narrow the candidates variable by variable. Later variables are rarely needed.
     const candidates = this.#candidates;
-    let count = this.#images.length;
+    let count = this.#mappers.length;
     for (let i = 0; i < row.length && count > 1; i++) {
-      const images = i === 0 ? this.#images : candidates;
+      const mappers = i === 0 ? this.#mappers : candidates;
       let minHash = 0;
       let tieCount = 0;
       for (let j = 0; j < count; j++) {
-        const image = images[j] as PermutationMapper;
+        const image = mappers[j] as PermutationMapper;
         const imageHash = image.hash(row[i] as number);
         if (tieCount === 0 || imageHash < minHash) {
           minHash = imageHash;

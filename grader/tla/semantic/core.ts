@@ -17,7 +17,7 @@ export type Pattern = Local | readonly Pattern[];
 
 export interface Binder {
   readonly pattern: Pattern;
-  readonly set: Core;
+  readonly set: CoreExpr;
 }
 
 export type Type = 'boolean' | 'number' | 'string' | 'set' | 'function' | 'any';
@@ -53,83 +53,92 @@ export interface Definition {
    */
   readonly isPlainLet?: boolean | undefined;
   /** Resolved lazily. */
-  readonly body: Core;
+  readonly body: CoreExpr;
 }
 
-export type Core = { readonly at: TlaLocation } & (
+export type CoreExpr = { readonly at: TlaLocation } & (
   | { readonly kind: 'literal'; readonly value: Value }
   | { readonly kind: 'variable'; readonly index: number }
   | { readonly kind: 'local'; readonly local: Local }
-  | { readonly kind: 'call'; readonly definition: Definition; readonly args: readonly Core[] }
+  | { readonly kind: 'call'; readonly definition: Definition; readonly args: readonly CoreExpr[] }
   /** A call of an operator parameter. */
-  | { readonly kind: 'invoke'; readonly local: Local; readonly args: readonly Core[] }
+  | { readonly kind: 'invoke'; readonly local: Local; readonly args: readonly CoreExpr[] }
   /** An operator as an argument. */
-  | { readonly kind: 'operator'; readonly params: readonly Local[]; readonly body: Core }
-  | { readonly kind: 'primitive'; readonly primitive: Primitive; readonly args: readonly Core[] }
-  | { readonly kind: 'and' | 'or' | 'set' | 'tuple'; readonly items: readonly Core[] }
-  | { readonly kind: 'not'; readonly body: Core }
+  | { readonly kind: 'operator'; readonly params: readonly Local[]; readonly body: CoreExpr }
+  | {
+      readonly kind: 'primitive';
+      readonly primitive: Primitive;
+      readonly args: readonly CoreExpr[];
+    }
+  | { readonly kind: 'and' | 'or' | 'set' | 'tuple'; readonly items: readonly CoreExpr[] }
+  | { readonly kind: 'not'; readonly body: CoreExpr }
   | {
       readonly kind: 'implies' | 'equivalent' | 'leadsTo' | 'compose';
-      readonly left: Core;
-      readonly right: Core;
+      readonly left: CoreExpr;
+      readonly right: CoreExpr;
     }
-  | { readonly kind: 'if'; readonly test: Core; readonly whenTrue: Core; readonly whenFalse: Core }
+  | {
+      readonly kind: 'if';
+      readonly test: CoreExpr;
+      readonly whenTrue: CoreExpr;
+      readonly whenFalse: CoreExpr;
+    }
   | {
       readonly kind: 'case';
-      readonly arms: readonly { readonly test: Core; readonly value: Core }[];
-      readonly other: Core | undefined;
+      readonly arms: readonly { readonly test: CoreExpr; readonly value: CoreExpr }[];
+      readonly other: CoreExpr | undefined;
     }
-  | { readonly kind: 'let'; readonly definitions: readonly Definition[]; readonly body: Core }
+  | { readonly kind: 'let'; readonly definitions: readonly Definition[]; readonly body: CoreExpr }
   | {
       readonly kind: 'quantifier';
       readonly all: boolean;
       readonly binders: readonly Binder[];
-      readonly body: Core;
+      readonly body: CoreExpr;
     }
-  | { readonly kind: 'choose' | 'filter'; readonly binder: Binder; readonly body: Core }
-  | { readonly kind: 'map'; readonly binders: readonly Binder[]; readonly body: Core }
+  | { readonly kind: 'choose' | 'filter'; readonly binder: Binder; readonly body: CoreExpr }
+  | { readonly kind: 'map'; readonly binders: readonly Binder[]; readonly body: CoreExpr }
   | {
       readonly kind: 'record' | 'records';
       readonly names: readonly string[];
-      readonly values: readonly Core[];
+      readonly values: readonly CoreExpr[];
     }
-  | { readonly kind: 'times'; readonly items: readonly Core[] }
+  | { readonly kind: 'times'; readonly items: readonly CoreExpr[] }
   | {
       readonly kind: 'function';
       readonly binder: Binder;
-      readonly body: Core;
+      readonly body: CoreExpr;
       /** The name by which a recursive function refers to itself. */
       readonly self: Local | undefined;
     }
-  | { readonly kind: 'apply'; readonly of: Core; readonly argument: Core }
+  | { readonly kind: 'apply'; readonly of: CoreExpr; readonly argument: CoreExpr }
   | {
       readonly kind: 'except';
-      readonly of: Core;
-      readonly path: readonly Core[];
+      readonly of: CoreExpr;
+      readonly path: readonly CoreExpr[];
       /** `@` in the value. */
       readonly old: Local;
-      readonly value: Core;
+      readonly value: CoreExpr;
     }
   | {
       readonly kind: 'prime' | 'unchanged' | 'always' | 'eventually';
-      readonly body: Core;
+      readonly body: CoreExpr;
     }
   /** `instance` is the instance that contains this ENABLED; undefined in the root module. */
-  | { readonly kind: 'enabled'; readonly body: Core; readonly instance: Instance | undefined }
-  | { readonly kind: 'box' | 'angle'; readonly action: Core; readonly subscript: Core }
+  | { readonly kind: 'enabled'; readonly body: CoreExpr; readonly instance: Instance | undefined }
+  | { readonly kind: 'box' | 'angle'; readonly action: CoreExpr; readonly subscript: CoreExpr }
   | {
       readonly kind: 'fair';
       readonly strong: boolean;
       readonly instance: Instance | undefined;
-      readonly action: Core;
-      readonly subscript: Core;
+      readonly action: CoreExpr;
+      readonly subscript: CoreExpr;
     }
   /** Fails with `message` if it is evaluated, as an unbounded quantifier does. */
   | { readonly kind: 'failure'; readonly message: string }
 );
 
 /** A node of one kind. */
-export type CoreOf<Kind extends Core['kind'], Node = Core> = Node extends {
+export type CoreExprOf<Kind extends CoreExpr['kind'], Node = CoreExpr> = Node extends {
   readonly kind: infer Kinds;
 }
   ? Kind extends Kinds
@@ -143,11 +152,12 @@ export function localsOf(pattern: Pattern): Local[] {
 
 /** The children of a node, each with the local variables that the node binds in it. */
 export function childrenOf(
-  node: Core,
-): { readonly part: Core; readonly binds: readonly Local[] }[] {
-  const withoutBindings = (parts: readonly Core[]) => parts.map((part) => ({ part, binds: [] }));
+  node: CoreExpr,
+): { readonly part: CoreExpr; readonly binds: readonly Local[] }[] {
+  const withoutBindings = (parts: readonly CoreExpr[]) =>
+    parts.map((part) => ({ part, binds: [] }));
   /** The bound variables are not in scope in the binders' sets. */
-  const withBindings = (binders: readonly Binder[], body: Core) => [
+  const withBindings = (binders: readonly Binder[], body: CoreExpr) => [
     ...withoutBindings(binders.map(({ set }) => set)),
     { part: body, binds: binders.flatMap(({ pattern }) => localsOf(pattern)) },
   ];

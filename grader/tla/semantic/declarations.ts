@@ -15,19 +15,19 @@ export function describeConflict(
   scope: Scope,
   library: Library,
 ): string | undefined {
-  const entity = library.owns(at.source) ? undefined : scope.find(name);
-  switch (entity?.kind) {
+  const symbol = library.owns(at.source) ? undefined : scope.find(name);
+  switch (symbol?.kind) {
     case 'variable':
     case 'constant':
-      return `a ${entity.kind}`;
+      return `a ${symbol.kind}`;
     case 'instance':
       return 'an instance';
     case 'local':
       return 'bound';
     case 'primitive':
-      return library.isStandard(entity.primitive) ? 'a standard operator' : undefined;
+      return library.isStandard(symbol.primitive) ? 'a standard operator' : undefined;
     case 'definition': {
-      const { source, line } = entity.definition.at;
+      const { source, line } = symbol.definition.at;
       // A submodule inherits its module's whole scope, but only earlier definitions can conflict.
       if (library.owns(source) || (source === at.source && line > at.line)) return undefined;
       return `defined in ${source === at.source ? 'line ' : `${source.name}:`}${line}`;
@@ -50,7 +50,7 @@ export function requireUndeclared(declaration: Name, scope: Scope, library: Libr
 
 /**
  * The position of each RECURSIVE declaration, where its name comes into scope.
- * @throws {TlaError} if one has no definition with as many parameters
+ * @throws {TlaError} if a declaration is not followed by a definition of the same arity
  */
 export function recursivePositions(units: readonly Unit[]): Map<string, number> {
   const positions = new Map<string, number>();

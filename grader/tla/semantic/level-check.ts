@@ -1,6 +1,6 @@
 /** Level checking, as in SANY. It rejects expressions such as `x''` and `[]<>(x' # x)`. */
 import { TlaError } from '../errors.ts';
-import { type Core, childrenOf } from './core.ts';
+import { type CoreExpr, childrenOf } from './core.ts';
 import { dependenciesOf, type Level, levelOf, primesParameter } from './levels.ts';
 
 const LEVELS: readonly Level[] = ['constant', 'state', 'action', 'temporal'];
@@ -16,7 +16,7 @@ const LEVEL_DESCRIPTIONS: Readonly<Record<Level, string>> = {
  * @param operator the enclosing operator, worded as the subject of the error message
  * @throws {TlaError} if the level of the expression is above `maxLevel`
  */
-export function requireLevel(node: Core, maxLevel: Level, operator: string): void {
+export function requireLevel(node: CoreExpr, maxLevel: Level, operator: string): void {
   if (LEVELS.indexOf(levelOf(node)) <= LEVELS.indexOf(maxLevel)) return;
   const { level, current, next } = dependenciesOf(node);
   // TLCGet and the variables of an instance can be state-level without reading a variable.
@@ -24,14 +24,14 @@ export function requireLevel(node: Core, maxLevel: Level, operator: string): voi
   throw new TlaError('meaning', `${operator} cannot take ${LEVEL_DESCRIPTIONS[level]}`, node.at);
 }
 
-/** @throws {TlaError} for the first error, outside the definitions that the expression calls */
-export function checkLevels(node: Core): void {
+/** @throws {TlaError} on the first level error. It does not follow calls into definitions. */
+export function checkLevels(node: CoreExpr): void {
   if (node.kind === 'let') for (const { body } of node.definitions) checkLevels(body);
   for (const { part } of childrenOf(node)) checkLevels(part);
   checkOperands(node);
 }
 
-function checkOperands(node: Core): void {
+function checkOperands(node: CoreExpr): void {
   const operands = childrenOf(node).map(({ part }) => part);
   const requireAll = (maxLevel: Level, operator: string) => {
     for (const operand of operands) requireLevel(operand, maxLevel, operator);
@@ -76,7 +76,7 @@ function checkOperands(node: Core): void {
       definition.params.forEach((param, i) => {
         if (param.arity === 0 && primesParameter(definition, param))
           requireLevel(
-            operands[i] as Core,
+            operands[i] as CoreExpr,
             'state',
             `${definition.name} primes ${param.name}, so it`,
           );
@@ -93,7 +93,7 @@ function checkOperands(node: Core): void {
   }
 }
 
-function checkModality(kind: 'always' | 'eventually', body: Core, { at }: Core): void {
+function checkModality(kind: 'always' | 'eventually', body: CoreExpr, { at }: CoreExpr): void {
   if (levelOf(body) !== 'action' || body.kind === (kind === 'always' ? 'box' : 'angle')) return;
   const form = kind === 'always' ? '[] as [][A]_vars' : '<> as <><<A>>_vars';
   throw new TlaError('meaning', `an action A can only follow ${form}`, at);

@@ -6,7 +6,7 @@
  * definition records in which states each parameter is evaluated, and a call applies that to its
  * arguments.
  */
-import { type Core, type CoreOf, childrenOf, type Definition, type Local } from './core.ts';
+import { type CoreExpr, type CoreExprOf, childrenOf, type Definition, type Local } from './core.ts';
 
 export type Level = 'constant' | 'state' | 'action' | 'temporal';
 
@@ -25,7 +25,7 @@ export interface Dependencies {
 
 /** The arguments that are passed by name to the operators around an expression. */
 export interface ByNameArguments {
-  argumentOf(local: Local): { readonly node: Core; readonly env: ByNameArguments } | undefined;
+  argumentOf(local: Local): { readonly node: CoreExpr; readonly env: ByNameArguments } | undefined;
 }
 
 /** An operator that can be applied: a definition or a LAMBDA. */
@@ -49,7 +49,7 @@ const IN_NEXT = NEXT | ENABLED_NEXT;
 const STATE = -1;
 
 interface Summary {
-  /** By the index of a variable, or by a free local. An ignored argument has the use 0. */
+  /** Keyed by variable index or free local. An unused argument has the mask 0. */
   readonly uses: ReadonlyMap<number | Local, UsageMask>;
   /** How the LAMBDAs in it use their own parameters. */
   readonly lambdaUse: UsageMask;
@@ -59,10 +59,10 @@ interface Summary {
 
 const EMPTY: Summary = { uses: new Map(), lambdaUse: 0, temporal: false, impure: false };
 
-const summaries = new WeakMap<Core, Summary>();
+const summaries = new WeakMap<CoreExpr, Summary>();
 const bodySummaries = new WeakMap<Definition, Summary>();
 
-export function dependenciesOf(node: Core, env?: ByNameArguments): Dependencies {
+export function dependenciesOf(node: CoreExpr, env?: ByNameArguments): Dependencies {
   return toDependencies(summaryIn(node, env));
 }
 
@@ -71,12 +71,12 @@ export function dependenciesOfBody({ params, body }: Callee, env?: ByNameArgumen
   return toDependencies(withArguments(withoutLocals(summaryOf(body), params), env));
 }
 
-export function levelOf(node: Core, env?: ByNameArguments): Level {
+export function levelOf(node: CoreExpr, env?: ByNameArguments): Level {
   return levelOfSummary(summaryIn(node, env));
 }
 
-/** `isClosed` of an expression, without the cost of listing its dependencies. */
-export function isClosedExpression(node: Core): boolean {
+/** A faster equivalent of `isClosed(dependenciesOf(node))`. */
+export function isClosedExpression(node: CoreExpr): boolean {
   const { uses, temporal, impure } = summaryOf(node);
   for (const [key, use] of uses) if (typeof key !== 'number' || use !== 0) return false;
   return !temporal && !impure;
@@ -102,7 +102,7 @@ export type ParameterPassing = 'value' | 'eager' | 'name';
 /** @param calleeEnv binds what the callee captures */
 export function passingModesOf(
   { params, body }: Callee,
-  args: readonly Core[],
+  args: readonly CoreExpr[],
   env: ByNameArguments,
   calleeEnv = env,
 ): ParameterPassing[] {
@@ -113,7 +113,7 @@ export function passingModesOf(
   return params.map((param, i): ParameterPassing => {
     if (param.arity > 0 && (lambdaUse & ~CURRENT) !== 0) return 'name';
     const use = (uses.get(param) ?? 0) | lambdaUse;
-    const level = (use & ~CURRENT) === 0 ? 'constant' : levelOf(args[i] as Core, env);
+    const level = (use & ~CURRENT) === 0 ? 'constant' : levelOf(args[i] as CoreExpr, env);
     if (level === 'constant') return 'value';
     return (use & ~IN_CURRENT) === 0 && level === 'state' && param.arity === 0 ? 'eager' : 'name';
   });
@@ -225,10 +225,10 @@ function withArguments(summary: Summary, env: ByNameArguments | undefined): Summ
 
 // --- summaries of expressions
 
-const summaryIn = (node: Core, env: ByNameArguments | undefined) =>
+const summaryIn = (node: CoreExpr, env: ByNameArguments | undefined) =>
   withArguments(summaryOf(node), env);
 
-function summaryOf(node: Core): Summary {
+function summaryOf(node: CoreExpr): Summary {
   let summary = summaries.get(node);
   if (summary === undefined) {
     summary = summarize(
@@ -258,7 +258,7 @@ function solveFixpoint(root: Definition): Summary {
     estimates.set(callee, first);
     return first;
   };
-  const summarizeChild = (node: Core): Summary =>
+  const summarizeChild = (node: CoreExpr): Summary =>
     summaries.get(node) ?? summarize(node, summarizeChild, summarizeBody);
   summarizeBody(root);
   while (hasGrown) {
@@ -273,7 +273,7 @@ function solveFixpoint(root: Definition): Summary {
   return summarizeBody(root);
 }
 
-/** A number that grows whenever a summary does. */
+/** A strictly monotone measure of a summary, used to detect the fixed point. */
 function weightOf({ uses, lambdaUse, temporal, impure }: Summary): number {
   let weight = lambdaUse + Number(temporal) + Number(impure);
   for (const use of uses.values()) weight += 1 + use;
@@ -281,8 +281,8 @@ function weightOf({ uses, lambdaUse, temporal, impure }: Summary): number {
 }
 
 function summarize(
-  node: Core,
-  summarizeChild: (part: Core) => Summary,
+  node: CoreExpr,
+  summarizeChild: (part: CoreExpr) => Summary,
   summarizeBody: (callee: Definition) => Summary,
   callStack: readonly Definition[] = [],
 ): Summary {
@@ -348,18 +348,18 @@ function summarize(
 
 /** Summarizes a callee with its operator arguments inlined, as they may prime their operands. */
 function summarizeWithOperators(
-  { definition, args }: CoreOf<'call'>,
-  summarizeChild: (part: Core) => Summary,
+  { definition, args }: CoreExprOf<'call'>,
+  summarizeChild: (part: CoreExpr) => Summary,
   summarizeBody: (callee: Definition) => Summary,
   callStack: readonly Definition[],
 ): Summary {
-  const summarizeInBody = (node: Core): Summary => {
+  const summarizeInBody = (node: CoreExpr): Summary => {
     const operator =
       node.kind === 'invoke' ? args[definition.params.indexOf(node.local)] : undefined;
     if (node.kind !== 'invoke' || operator?.kind !== 'operator')
       return summarize(node, summarizeInBody, summarizeBody, callStack);
     const operands = operator.params.map(
-      (param, i) => [param, summarizeInBody(node.args[i] as Core)] as const,
+      (param, i) => [param, summarizeInBody(node.args[i] as CoreExpr)] as const,
     );
     return applyArguments(summarizeChild(operator.body), new Map(operands));
   };

@@ -8,11 +8,11 @@ import type { Library } from '../stdlib/library.ts';
 import { PROOF_MODULES } from '../stdlib/module-sources.ts';
 import { parseModules } from '../syntax/parse.ts';
 import type { DefinitionUnit, Expr, Field, InstanceUnit, Module, Unit } from '../syntax/tree.ts';
-import type { Core, Definition, Instance, Local } from './core.ts';
+import type { CoreExpr, Definition, Instance, Local } from './core.ts';
 import { describeConflict, recursivePositions, requireUndeclared } from './declarations.ts';
 import { checkLevels, requireLevel } from './level-check.ts';
-import { paramsOf, Resolver } from './resolve.ts';
-import { type Entity, type InstanceParam, Scope } from './scope.ts';
+import { paramAritiesOf, Resolver } from './resolve.ts';
+import { type InstanceParam, Scope, type TlaSymbol } from './scope.ts';
 
 /**
  * The context in which a module is loaded. Each INSTANCE loads its module again, with substitutions
@@ -24,12 +24,12 @@ interface LoadContext {
   readonly hidden: readonly InstanceParam[];
   readonly enclosingModules: readonly string[];
   readonly instance?: Instance;
-  substitute?(name: string, arity: number, at: TlaLocation, isVariable: boolean): Entity;
+  substitute?(name: string, arity: number, at: TlaLocation, isVariable: boolean): TlaSymbol;
 }
 
 export interface Assumption {
   readonly name: string | undefined;
-  readonly body: Core;
+  readonly body: CoreExpr;
   readonly at: TlaLocation;
 }
 
@@ -37,7 +37,7 @@ export interface Assumption {
 export interface Replacement {
   readonly name: string;
   readonly module: string | undefined;
-  readonly entity: () => Entity;
+  readonly entity: () => TlaSymbol;
   /** The name on the right of `<-`. */
   readonly by?: string;
 }
@@ -62,14 +62,14 @@ class LazyDefinition implements Definition {
   readonly params: readonly Local[];
   readonly variableOf: Instance | undefined;
   isPlainLet = false;
-  readonly #resolve: () => Core;
-  #body: Core | undefined;
+  readonly #resolve: () => CoreExpr;
+  #body: CoreExpr | undefined;
 
   constructor(
     name: string,
     at: TlaLocation,
     params: readonly Local[],
-    resolve: () => Core,
+    resolve: () => CoreExpr,
     variableOf?: Instance,
   ) {
     this.variableOf = variableOf;
@@ -79,7 +79,7 @@ class LazyDefinition implements Definition {
     this.#resolve = resolve;
   }
 
-  get body(): Core {
+  get body(): CoreExpr {
     this.#body ??= this.#resolve();
     return this.#body;
   }
@@ -98,9 +98,9 @@ export class Modules {
   readonly #loadedModules: LoadedModule[] = [];
   readonly #rootModule: Module;
   readonly #rootLoad: LoadContext = { scopes: new Map(), hidden: [], enclosingModules: [] };
-  readonly #overrides = new Map<Entity, () => Entity>();
+  readonly #overrides = new Map<TlaSymbol, () => TlaSymbol>();
   /** Definitions of instances that are overridden within their module, but not as `I!Name`. */
-  readonly #moduleLocalOverrides = new Set<Entity>();
+  readonly #moduleLocalOverrides = new Set<TlaSymbol>();
   #replacements: readonly Replacement[] = [];
   #instanceCount = 0;
   /** The scopes of modules that are still loading, to detect cyclic EXTENDS. */
@@ -119,8 +119,8 @@ export class Modules {
     this.#read = read;
     this.#library = library;
     this.resolver = new Resolver({
-      applyOverrides: (entity, { isQualified }) =>
-        isQualified && this.#moduleLocalOverrides.has(entity) ? entity : this.replaced(entity),
+      applyOverrides: (symbol, { isQualified }) =>
+        isQualified && this.#moduleLocalOverrides.has(symbol) ? symbol : this.replaced(symbol),
       declare: (units, scope) => this.#declareLocal(units, scope),
       describeConflict: (name, scope) => describeConflict(name, scope, library),
       modulesDefining: (name) => library.modulesWith(name),
@@ -143,7 +143,7 @@ export class Modules {
       if (original === undefined) continue;
       const applies =
         replacement.module === undefined
-          ? scope === this.root || this.#isShared(original, module)
+          ? scope === this.root || this.#isSharedPrimitive(original, module)
           : replacement.module === module;
       if (applies) this.#overrides.set(original, replacement.entity);
       else if (
@@ -157,28 +157,29 @@ export class Modules {
   }
 
   /** Whether this is an instance's copy of a definition of the root module, not yet overridden. */
-  #isInstanceCopy(entity: Entity, name: string): boolean {
+  #isInstanceCopy(symbol: TlaSymbol, name: string): boolean {
     const original = this.root.own(name);
-    if (entity.kind !== 'definition' || original?.kind !== 'definition') return false;
-    if (entity === original || this.#overrides.has(entity)) return false;
-    return entity.definition.at === original.definition.at;
+    if (symbol.kind !== 'definition' || original?.kind !== 'definition') return false;
+    if (symbol === original || this.#overrides.has(symbol)) return false;
+    return symbol.definition.at === original.definition.at;
   }
 
   /**
    * As in TLC, an override that is used within an instance is subject to its substitutions. So if
    * these change anything, the root module is loaded again on top of the instance's modules.
    */
-  #overrideIn(context: LoadContext, { entity, by }: Replacement): Entity {
+  #overrideIn(context: LoadContext, { entity: resolveSymbol, by }: Replacement): TlaSymbol {
     const isSubstituted = ([module, scope]: [string, Scope]) =>
       this.#rootLoad.scopes.has(module) &&
       scope
         .exported()
         .some((entry) => entry.declared && entry.entity !== this.root.own(entry.name));
-    if (by === undefined || ![...context.scopes].some(isSubstituted)) return entity();
+    if (by === undefined || ![...context.scopes].some(isSubstituted)) return resolveSymbol();
     const { name, at } = this.#rootModule;
-    const substitute = (declared: string) => this.root.own(declared) as Entity;
+    const substitute = (declared: string) => this.root.own(declared) as TlaSymbol;
     return (
-      this.#load(name, { ...context, enclosingModules: [], substitute }, at).own(by) ?? entity()
+      this.#load(name, { ...context, enclosingModules: [], substitute }, at).own(by) ??
+      resolveSymbol()
     );
   }
 
@@ -186,34 +187,34 @@ export class Modules {
    * Whether an instantiated module shares a standard operator with the root module. An override
    * such as `Seq <- Short` then applies to both.
    */
-  #isShared(entity: Entity, module: string): boolean {
-    if (entity.kind !== 'primitive' || this.#overrides.has(entity)) return false;
-    const rootEntity = this.root.own(entity.primitive.name);
+  #isSharedPrimitive(symbol: TlaSymbol, module: string): boolean {
+    if (symbol.kind !== 'primitive' || this.#overrides.has(symbol)) return false;
+    const rootSymbol = this.root.own(symbol.primitive.name);
     const isLibrary = this.#library.owns((this.#parsedModules.get(module) as Module).at.source);
     return (
-      !isLibrary && rootEntity?.kind === 'primitive' && rootEntity.primitive === entity.primitive
+      !isLibrary && rootSymbol?.kind === 'primitive' && rootSymbol.primitive === symbol.primitive
     );
   }
 
-  replaced(entity: Entity): Entity {
-    let current = entity;
-    const seen = new Set([entity]);
+  replaced(symbol: TlaSymbol): TlaSymbol {
+    let current = symbol;
+    const visited = new Set([symbol]);
     for (;;) {
       const next = this.#overrides.get(current)?.();
-      if (next === undefined || seen.has(next)) return current;
-      seen.add(next);
+      if (next === undefined || visited.has(next)) return current;
+      visited.add(next);
       current = next;
     }
   }
 
   /** @throws {TlaError} if the configuration gives a constant no value */
   requireValues(): void {
-    for (const { name, entity } of this.root.exported()) {
-      if (entity.kind !== 'constant' || this.replaced(entity).kind !== 'constant') continue;
+    for (const { name, entity: symbol } of this.root.exported()) {
+      if (symbol.kind !== 'constant' || this.replaced(symbol).kind !== 'constant') continue;
       throw new TlaError(
         'meaning',
         `the constant ${name} has no value: write CONSTANT ${name} = … in the configuration`,
-        entity.at,
+        symbol.at,
       );
     }
   }
@@ -235,7 +236,7 @@ export class Modules {
     }
   }
 
-  #checkLater(unit: Unit, check: () => void): void {
+  #deferCheck(unit: Unit, check: () => void): void {
     if (!this.#checks.has(unit) && !this.#library.owns(unit.at.source))
       this.#checks.set(unit, check);
   }
@@ -287,13 +288,13 @@ export class Modules {
     const natives = this.#library.natives(name, isLibrary);
     // If two modules define a name, SANY keeps the first definition.
     for (const extended of module.extends)
-      for (const { name: key, entity, declared } of this.#load(
+      for (const { name: key, entity: symbol, declared } of this.#load(
         extended.name,
         context,
         extended.at,
         outerScope,
       ).exported())
-        if (!this.#isUserDefinition(scope.own(key))) scope.add(key, entity, -1, false, declared);
+        if (!this.#isUserDefinition(scope.own(key))) scope.add(key, symbol, -1, false, declared);
     if (isLibrary)
       for (const [key, primitive] of natives) scope.add(key, { kind: 'primitive', primitive });
     const recursive = recursivePositions(module.units);
@@ -315,7 +316,7 @@ export class Modules {
           return;
         case 'assumption': {
           const inner = new Scope(scope, order);
-          let resolved: Core | undefined;
+          let resolved: CoreExpr | undefined;
           if (context.substitute === undefined && !unit.axiom)
             this.assumptions.push({
               name: unit.name,
@@ -333,7 +334,7 @@ export class Modules {
         }
         case 'theorem': {
           const { name: unitName, at: declaredAt, body } = unit;
-          this.#checkLater(unit, () => {
+          this.#deferCheck(unit, () => {
             // The modules of the proof system are empty here, so their names cannot be resolved.
             if (PROOF_MODULES.some((proofs) => this.#parsedModules.has(proofs))) return;
             const resolve = () => resolver.resolve(body, new Scope(scope, order));
@@ -357,7 +358,7 @@ export class Modules {
               order,
               recursive.get(unit.name),
             );
-            this.#checkLater(unit, () => checkBody(definition));
+            this.#deferCheck(unit, () => checkBody(definition));
           }
         }
       }
@@ -369,16 +370,19 @@ export class Modules {
     return scope;
   }
 
-  #isUserDefinition(entity: Entity | undefined): boolean {
-    return entity?.kind === 'definition' && !this.#library.owns(entity.definition.at.source);
+  #isUserDefinition(symbol: TlaSymbol | undefined): boolean {
+    return symbol?.kind === 'definition' && !this.#library.owns(symbol.definition.at.source);
   }
 
-  #declareConstant(unit: Extract<Unit, { kind: 'constant' }>, context: LoadContext): Entity {
+  #declareConstant(unit: Extract<Unit, { kind: 'constant' }>, context: LoadContext): TlaSymbol {
     const { name, arity, at } = unit;
     return context.substitute?.(name, arity, at, false) ?? { kind: 'constant', name, arity, at };
   }
 
-  #declareVariable({ name, at }: { name: string; at: TlaLocation }, context: LoadContext): Entity {
+  #declareVariable(
+    { name, at }: { name: string; at: TlaLocation },
+    context: LoadContext,
+  ): TlaSymbol {
     const substituted = context.substitute?.(name, 0, at, true);
     if (substituted !== undefined) return substituted;
     this.variables.push(name);
@@ -438,7 +442,7 @@ export class Modules {
     const instance = ++this.#instanceCount;
     const prefix = `\0${instance}:`;
     const declared = new Set<string>();
-    const aliasedVariables = new Set<Entity>();
+    const aliasedVariables = new Set<TlaSymbol>();
     const ownParams = params.map(
       ({ name: param, arity }): InstanceParam => ({ key: `${prefix}${param}`, name: param, arity }),
     );
@@ -483,20 +487,20 @@ export class Modules {
       );
     };
     if (name === undefined) {
-      for (const { name: key, entity, declared: isDeclared } of open().exported())
-        if (!isDeclared && scope.own(key) === undefined) scope.add(key, entity, order, local);
+      for (const { name: key, entity: symbol, declared: isDeclared } of open().exported())
+        if (!isDeclared && scope.own(key) === undefined) scope.add(key, symbol, order, local);
       return;
     }
     requireUndeclared({ name, at }, scope, this.#library);
-    this.#checkLater(unit, open);
+    this.#deferCheck(unit, open);
     scope.add(name, { kind: 'instance', name, params: ownParams, open }, order, local);
   }
 
-  /** The entity that replaces a constant or variable of an instantiated module. */
+  /** The symbol that replaces a constant or variable of an instantiated module. */
   #resolveSubstitution(request: {
     readonly instance: Instance;
     /** The outer variables that are already aliased by a variable of the instance. */
-    readonly aliasedVariables: Set<Entity>;
+    readonly aliasedVariables: Set<TlaSymbol>;
     readonly key: string;
     readonly arity: number;
     readonly declaredAt: TlaLocation;
@@ -505,32 +509,32 @@ export class Modules {
     readonly outerScope: Scope;
     readonly hidden: readonly InstanceParam[];
     readonly ownParams: readonly InstanceParam[];
-  }): Entity {
+  }): TlaSymbol {
     const { key, arity, declaredAt, isVariable, unit, outerScope, hidden, ownParams } = request;
     if (isVariable) this.#instancesWithVariables.add(request.instance);
     const substitution: Field | undefined = unit.substitutions.find((field) => field.name === key);
     const isParam = ownParams.some((item) => item.name === key);
     const aliasName = substitution === undefined ? key : plainName(substitution.value);
     if (aliasName !== undefined && !isParam && !ownParams.some((item) => item.name === aliasName)) {
-      const entity = outerScope.find(aliasName);
-      const arityMatches = entity !== undefined && paramsOf(entity).length === arity;
-      if (arityMatches && !isVariable && entity.kind === 'definition' && arity === 0) {
-        const { definition } = entity;
+      const symbol = outerScope.find(aliasName);
+      const arityMatches = symbol !== undefined && paramAritiesOf(symbol).length === arity;
+      if (arityMatches && !isVariable && symbol.kind === 'definition' && arity === 0) {
+        const { definition } = symbol;
         this.#substitutions.push({ instance: request.instance, name: key, isVariable, definition });
       }
-      if (arityMatches && !isVariable && entity.kind !== 'variable') return entity;
+      if (arityMatches && !isVariable && symbol.kind !== 'variable') return symbol;
       // The instance's variables are distinct under its ENABLED, so no two may alias the same
       // variable.
       if (
         arityMatches &&
         isVariable &&
-        entity.kind === 'variable' &&
-        !request.aliasedVariables.has(entity)
+        symbol.kind === 'variable' &&
+        !request.aliasedVariables.has(symbol)
       ) {
-        request.aliasedVariables.add(entity);
-        return entity;
+        request.aliasedVariables.add(symbol);
+        return symbol;
       }
-      if (entity === undefined && substitution === undefined)
+      if (symbol === undefined && substitution === undefined)
         throw new TlaError(
           'meaning',
           `${unit.module} declares ${key}, which has no meaning here: add WITH ${key} <- …`,
@@ -552,11 +556,11 @@ export class Modules {
       selectors: [],
       at: unit.at,
     };
-    const resolve = (): Core => {
+    const resolve = (): CoreExpr => {
       if (arity === 0) return this.resolver.resolve(value, inner);
       const operator = this.resolver.operator(value, arity, inner);
       if (operator.kind !== 'operator') return operator;
-      const args = params.map((local): Core => ({ kind: 'local', local, at: operator.at }));
+      const args = params.map((local): CoreExpr => ({ kind: 'local', local, at: operator.at }));
       const { body, at } = operator;
       const callee = { name: key, at, params: operator.params, body };
       return { kind: 'call', definition: callee, args, at };

@@ -6,26 +6,26 @@ import { format } from '../values/format.ts';
 import { setOf, tuple, type Value, ValueMap } from '../values/value.ts';
 import { dependenciesOfBody } from './levels.ts';
 import type { Replacement } from './modules.ts';
-import { paramsOf } from './resolve.ts';
-import type { Entity, Scope } from './scope.ts';
+import { paramAritiesOf } from './resolve.ts';
+import type { Scope, TlaSymbol } from './scope.ts';
 
-/** @throws {TlaError} if an override names something that is missing, or does not fit */
+/** @throws {TlaError} if an override refers to an unknown name or has the wrong arity */
 export function replacementsOf({ assignments, overrides }: Config, root: Scope): Replacement[] {
-  const replace = ({ name, module, by }: Omit<Replacement, 'entity'>, entity: Entity) => ({
+  const replace = ({ name, module, by }: Omit<Replacement, 'entity'>, symbol: TlaSymbol) => ({
     name,
     module,
     by,
-    entity: () => entity,
+    entity: () => symbol,
   });
   return [
     ...assignments
       .filter(({ name }) => root.find(name)?.kind !== 'variable')
-      .map((assignment) => replace(assignment, entityOfAssignment(assignment, assignments, root))),
-    ...overrides.map((override) => replace(override, entityOfOverride(override, root))),
+      .map((assignment) => replace(assignment, symbolOfAssignment(assignment, assignments, root))),
+    ...overrides.map((override) => replace(override, symbolOfOverride(override, root))),
   ];
 }
 
-/** A note for each value that the specification has no use for. TLC ignores these, too. */
+/** Returns a note for each unused constant assignment. TLC ignores these, too. */
 export function unusedAssignmentNotes({ assignments }: Config, root: Scope): string[] {
   return assignments.flatMap(({ name, module, value, at }) => {
     // `r1 = r1` only says that r1 is a model value.
@@ -43,10 +43,10 @@ export function unusedAssignmentNotes({ assignments }: Config, root: Scope): str
  */
 export function requireConstantOverrides({ overrides }: Config, root: Scope): void {
   for (const { name, by, at } of overrides) {
-    const [original, entity] = [root.find(name), root.find(by)];
+    const [original, symbol] = [root.find(name), root.find(by)];
     if (original?.kind !== 'constant' || original.arity > 0) continue;
-    const reads = entity?.kind === 'definition' ? dependenciesOfBody(entity.definition) : undefined;
-    if (entity?.kind === 'variable' || (reads && reads.current.size + reads.next.size > 0))
+    const reads = symbol?.kind === 'definition' ? dependenciesOfBody(symbol.definition) : undefined;
+    if (symbol?.kind === 'variable' || (reads && reads.current.size + reads.next.size > 0))
       throw new TlaError(
         'meaning',
         `${by} depends on variables, so it cannot stand in for the constant ${name}`,
@@ -62,14 +62,14 @@ function configuredValue(value: ConfigValue): Value {
   return setOf(value.set.map(configuredValue));
 }
 
-function entityOfAssignment(
+function symbolOfAssignment(
   { name, value, args }: ConstantAssignment,
   assignments: readonly ConstantAssignment[],
   root: Scope,
-): Entity {
+): TlaSymbol {
   if (args === undefined) {
     const [original, constant] = [root.find(name), configuredValue(value)];
-    const params = original === undefined ? [] : paramsOf(original);
+    const params = original === undefined ? [] : paramAritiesOf(original);
     if (params.length === 0) return { kind: 'value', value: constant };
     return { kind: 'primitive', primitive: { name, params, result: 'any', run: () => constant } };
   }
@@ -83,17 +83,17 @@ function entityOfAssignment(
   return { kind: 'primitive', primitive: { name, params: args.map(() => 0), result: 'any', run } };
 }
 
-function entityOfOverride({ name, module, by, at }: Override, root: Scope): Entity {
-  const [original, entity] = [module === undefined ? root.find(name) : undefined, root.find(by)];
+function symbolOfOverride({ name, module, by, at }: Override, root: Scope): TlaSymbol {
+  const [original, symbol] = [module === undefined ? root.find(name) : undefined, root.find(by)];
   if (module === undefined && original === undefined)
     throw new TlaError('meaning', `the specification has no ${name}`, at);
-  if (entity === undefined)
+  if (symbol === undefined)
     throw new TlaError('meaning', `the specification has no ${by} to put in place of ${name}`, at);
-  if (original !== undefined && paramsOf(original).length !== paramsOf(entity).length)
+  if (original !== undefined && paramAritiesOf(original).length !== paramAritiesOf(symbol).length)
     throw new TlaError(
       'meaning',
-      `${by} cannot stand in for ${name}: it has ${paramsOf(entity).length} parameters, not ${paramsOf(original).length}`,
+      `${by} cannot stand in for ${name}: it has ${paramAritiesOf(symbol).length} parameters, not ${paramAritiesOf(original).length}`,
       at,
     );
-  return entity;
+  return symbol;
 }

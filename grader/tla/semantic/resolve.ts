@@ -7,21 +7,21 @@ import { string } from '../values/atoms.ts';
 import type { Value } from '../values/value.ts';
 import {
   type Binder,
-  type Core,
-  type CoreOf,
+  type CoreExpr,
+  type CoreExprOf,
   childrenOf,
   type Definition,
   type Local,
   type Pattern,
 } from './core.ts';
-import { type Entity, type InstanceParam, Scope } from './scope.ts';
+import { type InstanceParam, Scope, type TlaSymbol } from './scope.ts';
 import { selectSubexpression } from './subexpressions.ts';
 import { didYouMean, syntaxHintAt } from './suggestions.ts';
 
 /** What the resolver needs from the module loader. */
 export interface ResolverHost {
-  /** Applies the overrides of the configuration to an entity. */
-  applyOverrides(entity: Entity, reference: { isQualified: boolean }): Entity;
+  /** Applies the overrides of the configuration to a symbol. */
+  applyOverrides(symbol: TlaSymbol, reference: { isQualified: boolean }): TlaSymbol;
   /** Adds the definitions of a LET. */
   declare(units: ExprOf<'let'>['units'], scope: Scope): Definition[];
   /** Describes the existing declaration that a new name conflicts with. */
@@ -32,19 +32,19 @@ export interface ResolverHost {
 
 export class Resolver {
   readonly #host: ResolverHost;
-  readonly #labels = new WeakMap<Core, string>();
+  readonly #labels = new WeakMap<CoreExpr, string>();
 
   constructor(host: ResolverHost) {
     this.#host = host;
   }
 
-  resolve(expr: Expr, scope: Scope): Core {
+  resolve(expr: Expr, scope: Scope): CoreExpr {
     const node = this.#resolveUnlabelled(expr, scope);
     if (expr.label !== undefined) this.#labels.set(node, expr.label);
     return node;
   }
 
-  #resolveUnlabelled(expr: Expr, scope: Scope): Core {
+  #resolveUnlabelled(expr: Expr, scope: Scope): CoreExpr {
     const { at } = expr;
     const resolvePart = (part: Expr) => this.resolve(part, scope);
     switch (expr.kind) {
@@ -142,16 +142,16 @@ export class Resolver {
         return this.#resolveFunction(expr, scope);
       case 'apply': {
         const args = expr.args.map(resolvePart);
-        const argument: Core =
-          args.length === 1 ? (args[0] as Core) : { kind: 'tuple', items: args, at };
+        const argument: CoreExpr =
+          args.length === 1 ? (args[0] as CoreExpr) : { kind: 'tuple', items: args, at };
         return { kind: 'apply', of: resolvePart(expr.of), argument, at };
       }
       case 'field': {
-        const argument: Core = { kind: 'literal', value: string(expr.name), at };
+        const argument: CoreExpr = { kind: 'literal', value: string(expr.name), at };
         return { kind: 'apply', of: resolvePart(expr.of), argument, at };
       }
       case 'except':
-        return expr.updates.reduce<Core>((target, update) => {
+        return expr.updates.reduce<CoreExpr>((target, update) => {
           const old: Local = { name: '@', arity: 0 };
           const inner = new Scope(scope);
           inner.add('@', { kind: 'local', local: old });
@@ -166,10 +166,10 @@ export class Resolver {
           };
         }, resolvePart(expr.of));
       case 'old': {
-        const entity = scope.find('@');
-        if (entity?.kind !== 'local')
+        const symbol = scope.find('@');
+        if (symbol?.kind !== 'local')
           throw new TlaError('meaning', '@ means the old value, and only EXCEPT has one', at);
-        return { kind: 'local', local: entity.local, at };
+        return { kind: 'local', local: symbol.local, at };
       }
       case 'enabled':
         return { kind: 'enabled', body: resolvePart(expr.body), instance: scope.instance, at };
@@ -200,8 +200,8 @@ export class Resolver {
     }
   }
 
-  /** Resolves an operator argument: `LAMBDA x: …`, the name of an operator, or a symbol. */
-  operator(expr: Expr, arity: number, scope: Scope): Core {
+  /** Resolves an operator argument: `LAMBDA x: …`, a name, or an operator such as `+`. */
+  operator(expr: Expr, arity: number, scope: Scope): CoreExpr {
     const { at } = expr;
     if (expr.kind === 'lambda') {
       if (expr.params.length !== arity)
@@ -221,12 +221,12 @@ export class Resolver {
         at,
       );
     const params = Array.from({ length: arity }, (_, i) => ({ name: `a${i + 1}`, arity: 0 }));
-    const args = params.map((local): Core => ({ kind: 'local', local, at }));
-    const { entity, instanceArgs } = this.#lookUpPath(expr.path, expr.name, scope, at);
+    const args = params.map((local): CoreExpr => ({ kind: 'local', local, at }));
+    const { symbol, instanceArgs } = this.#lookUpPath(expr.path, expr.name, scope, at);
     const body =
-      entity === undefined
+      symbol === undefined
         ? this.#resolveBuiltin(expr.name, args, scope, at)
-        : this.refer(entity, expr.name, args, instanceArgs, scope, at);
+        : this.refer(symbol, expr.name, args, instanceArgs, scope, at);
     return { kind: 'operator', params, body, at };
   }
 
@@ -241,7 +241,7 @@ export class Resolver {
     return local;
   }
 
-  /** Resolves the body of an unbounded quantifier, which is never evaluated, for its errors. */
+  /** Reports name errors in the body of an unbounded quantifier, which is never evaluated. */
   #checkNames(bound: readonly Name[], body: Expr, scope: Scope): void {
     const inner = new Scope(scope);
     for (const name of bound) this.bind(name, inner);
@@ -253,14 +253,14 @@ export class Resolver {
     // The sets are resolved in the outer scope: they cannot refer to earlier bound variables.
     const sets = bounds.map(({ set }) => this.resolve(set, scope));
     const binders = bounds.flatMap(({ names, tuple }, i): Binder[] => {
-      const set = sets[i] as Core;
+      const set = sets[i] as CoreExpr;
       const locals = names.map((name) => this.bind(name, inner));
       return tuple ? [{ pattern: locals, set }] : locals.map((pattern) => ({ pattern, set }));
     });
     return { binders, inner };
   }
 
-  #resolveFunction(expr: ExprOf<'function'>, scope: Scope): Core {
+  #resolveFunction(expr: ExprOf<'function'>, scope: Scope): CoreExpr {
     const { at } = expr;
     const { binders, inner } = this.#resolveBinders(expr.bounds, scope);
     const isRecursive = expr.self !== undefined && mentions(expr.body, expr.self);
@@ -278,21 +278,21 @@ export class Resolver {
     return { kind: 'function', binder, body, self, at };
   }
 
-  #resolveOperation(expr: ExprOf<'operation'>, scope: Scope): Core {
+  #resolveOperation(expr: ExprOf<'operation'>, scope: Scope): CoreExpr {
     const { at, name, path, selectors } = expr;
     const [owner] = path;
     if (owner !== undefined && path.length === 1 && scope.find(owner.name)?.kind === 'definition')
       return this.#resolveLabel(expr, owner, scope);
-    const { entity, instanceArgs } = this.#lookUpPath(path, name, scope, at);
-    if (entity === undefined) {
+    const { symbol, instanceArgs } = this.#lookUpPath(path, name, scope, at);
+    if (symbol === undefined) {
       if (path.length === 0 && selectors.length === 0) {
         const args = expr.args.map((arg) => this.resolve(arg, scope));
         return this.#resolveBuiltin(name, args, scope, at);
       }
       this.#failUnknownName(name, scope, at);
     }
-    const target = entity as Entity;
-    const params = paramsOf(target);
+    const target = symbol as TlaSymbol;
+    const params = paramAritiesOf(target);
     const args = expr.args.map((arg, i) => {
       const arity = params[i] ?? 0;
       return arity > 0 ? this.operator(arg, arity, scope) : this.resolve(arg, scope);
@@ -302,13 +302,13 @@ export class Resolver {
   }
 
   /** Resolves `Inv!Bound`, where Inv has a labelled subexpression `Bound:: …`. */
-  #resolveLabel(expr: ExprOf<'operation'>, owner: PathPart, scope: Scope): Core {
+  #resolveLabel(expr: ExprOf<'operation'>, owner: PathPart, scope: Scope): CoreExpr {
     const { at, name } = expr;
     const reference = this.#resolveOperation(
       { ...expr, path: [], name: owner.name, args: owner.args },
       scope,
     );
-    const search = (node: Core): Core | undefined => {
+    const search = (node: CoreExpr): CoreExpr | undefined => {
       if (this.#labels.get(node) === name) return node;
       for (const { part } of childrenOf(node)) {
         const found = search(part);
@@ -325,7 +325,7 @@ export class Resolver {
 
   /** Follows a path such as `I(x)!J!Op`, and collects the arguments of its instances. */
   #lookUpPath(path: readonly PathPart[], name: string, scope: Scope, at: TlaLocation) {
-    const instanceArgs = new Map<string, Core>();
+    const instanceArgs = new Map<string, CoreExpr>();
     let currentScope = scope;
     for (const part of path) {
       const instance = currentScope.find(part.name);
@@ -361,53 +361,53 @@ export class Resolver {
     const isQualified = path.length > 0;
     if (isQualified && currentScope.isLocal(name))
       throw new TlaError('meaning', `${name} is LOCAL, so only its own module can use it`, at);
-    return { entity: found && this.#host.applyOverrides(found, { isQualified }), instanceArgs };
+    return { symbol: found && this.#host.applyOverrides(found, { isQualified }), instanceArgs };
   }
 
-  /** Builds the node that applies an entity to its arguments. */
+  /** Builds the node that applies a symbol to its arguments. */
   refer(
-    entity: Entity,
+    symbol: TlaSymbol,
     name: string,
-    args: readonly Core[],
-    instanceArgs: ReadonlyMap<string, Core>,
+    args: readonly CoreExpr[],
+    instanceArgs: ReadonlyMap<string, CoreExpr>,
     scope: Scope,
     at: TlaLocation,
-  ): Core {
-    const params = paramsOf(entity);
-    if (entity.kind === 'variable' && args.length > 0)
+  ): CoreExpr {
+    const params = paramAritiesOf(symbol);
+    if (symbol.kind === 'variable' && args.length > 0)
       throw new TlaError('meaning', `${name} is a variable: a part of it is ${name}[…]`, at);
-    if (entity.kind !== 'instance' && params.length !== args.length)
+    if (symbol.kind !== 'instance' && params.length !== args.length)
       throw new TlaError(
         'meaning',
         `${name} takes ${pluralize(params.length, 'argument')}, and has ${args.length} here`,
         at,
       );
-    switch (entity.kind) {
+    switch (symbol.kind) {
       case 'variable':
-        return { kind: 'variable', index: entity.index, at };
+        return { kind: 'variable', index: symbol.index, at };
       case 'value':
-        return { kind: 'literal', value: entity.value, at };
+        return { kind: 'literal', value: symbol.value, at };
       case 'local':
         return args.length === 0
-          ? { kind: 'local', local: entity.local, at }
-          : { kind: 'invoke', local: entity.local, args, at };
+          ? { kind: 'local', local: symbol.local, at }
+          : { kind: 'invoke', local: symbol.local, args, at };
       case 'primitive':
-        return { kind: 'primitive', primitive: entity.primitive, args, at };
+        return { kind: 'primitive', primitive: symbol.primitive, args, at };
       case 'definition': {
-        const forwardedArgs = entity.hidden.map(
+        const forwardedArgs = symbol.hidden.map(
           (instanceParam) =>
             instanceArgs.get(instanceParam.key) ?? forwardInstanceParam(instanceParam, scope, at),
         );
         return {
           kind: 'call',
-          definition: entity.definition,
+          definition: symbol.definition,
           args: [...forwardedArgs, ...args],
           at,
         };
       }
       case 'constant':
         return failure(
-          `the constant ${entity.name} has no value: add ${entity.name} = … to the configuration`,
+          `the constant ${symbol.name} has no value: add ${symbol.name} = … to the configuration`,
           at,
         );
       case 'instance':
@@ -416,11 +416,16 @@ export class Resolver {
   }
 
   /** Resolves an operator that is built into the language. */
-  #resolveBuiltin(name: string, args: readonly Core[], scope: Scope, at: TlaLocation): Core {
+  #resolveBuiltin(
+    name: string,
+    args: readonly CoreExpr[],
+    scope: Scope,
+    at: TlaLocation,
+  ): CoreExpr {
     if (name === '-+->') return failure('-+-> cannot be checked', at);
     const operator: LanguageOperator | undefined = BUILTIN_OPERATORS.get(name);
     if (operator === undefined) return this.#failUnknownName(name, scope, at);
-    const [left, right] = args as [Core, Core];
+    const [left, right] = args as [CoreExpr, CoreExpr];
     const arity =
       'value' in operator ? 0 : 'arity' in operator ? operator.arity : operator.params.length;
     if (args.length !== arity)
@@ -452,40 +457,44 @@ export class Resolver {
   }
 }
 
-export function paramsOf(entity: Entity): readonly number[] {
-  switch (entity.kind) {
+export function paramAritiesOf(symbol: TlaSymbol): readonly number[] {
+  switch (symbol.kind) {
     case 'definition':
-      return entity.definition.params.slice(entity.hidden.length).map(({ arity }) => arity);
+      return symbol.definition.params.slice(symbol.hidden.length).map(({ arity }) => arity);
     case 'primitive':
-      return entity.primitive.params;
+      return symbol.primitive.params;
     case 'local':
-      return new Array(entity.local.arity).fill(0);
+      return new Array(symbol.local.arity).fill(0);
     case 'constant':
-      return new Array(entity.arity).fill(0);
+      return new Array(symbol.arity).fill(0);
     default:
       return [];
   }
 }
 
 /** Forwards a parameter of an instance to a call within that instance. */
-function forwardInstanceParam(instanceParam: InstanceParam, scope: Scope, at: TlaLocation): Core {
-  const entity = scope.find(instanceParam.key);
-  if (entity?.kind !== 'local')
+function forwardInstanceParam(
+  instanceParam: InstanceParam,
+  scope: Scope,
+  at: TlaLocation,
+): CoreExpr {
+  const symbol = scope.find(instanceParam.key);
+  if (symbol?.kind !== 'local')
     throw new TlaError('meaning', `${instanceParam.name} has no value here`, at);
-  const { local } = entity;
+  const { local } = symbol;
   if (local.arity === 0) return { kind: 'local', local, at };
   const params = Array.from({ length: local.arity }, (_, i) => ({ name: `a${i + 1}`, arity: 0 }));
-  const args = params.map((param): Core => ({ kind: 'local', local: param, at }));
+  const args = params.map((param): CoreExpr => ({ kind: 'local', local: param, at }));
   return { kind: 'operator', params, body: { kind: 'invoke', local, args, at }, at };
 }
 
-function primitive(name: string, args: readonly Core[], at: TlaLocation): Core {
+function primitive(name: string, args: readonly CoreExpr[], at: TlaLocation): CoreExpr {
   const operator = BUILTIN_OPERATORS.get(name);
   if (operator === undefined || !('run' in operator)) throw new Error(`no operator ${name}`);
   return { kind: 'primitive', primitive: operator, args, at };
 }
 
-function failure(message: string, at: TlaLocation): CoreOf<'failure'> {
+function failure(message: string, at: TlaLocation): CoreExprOf<'failure'> {
   return { kind: 'failure', message, at };
 }
 

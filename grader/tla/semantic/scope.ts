@@ -1,4 +1,4 @@
-/** Symbol tables: the entities that names denote, and where they are visible. */
+/** Symbol tables: what each name denotes, and where it is visible. */
 import type { TlaLocation } from '../source.ts';
 import type { Value } from '../values/value.ts';
 import type { Definition, Instance, Local, Primitive } from './core.ts';
@@ -13,21 +13,21 @@ export interface InstanceParam {
   readonly arity: number;
 }
 
-export interface ConstantEntity {
+export interface ConstantSymbol {
   readonly kind: 'constant';
   readonly name: string;
   readonly arity: number;
   readonly at: TlaLocation;
 }
 
-export interface InstanceEntity {
+export interface InstanceSymbol {
   readonly kind: 'instance';
   readonly name: string;
   readonly params: readonly InstanceParam[];
   readonly open: () => Scope;
 }
 
-export type Entity =
+export type TlaSymbol =
   | { readonly kind: 'variable'; readonly index: number; readonly name: string }
   | {
       readonly kind: 'definition';
@@ -37,11 +37,11 @@ export type Entity =
   | { readonly kind: 'local'; readonly local: Local }
   | { readonly kind: 'primitive'; readonly primitive: Primitive }
   | { readonly kind: 'value'; readonly value: Value }
-  | ConstantEntity
-  | InstanceEntity;
+  | ConstantSymbol
+  | InstanceSymbol;
 
 interface Entry {
-  readonly entity: Entity;
+  readonly symbol: TlaSymbol;
   /** The position in its module. Only later units see the entry; -1 makes it visible to all. */
   readonly order: number;
   readonly local: boolean;
@@ -72,37 +72,37 @@ export class Scope {
     this.#parentOrderLimit = orderLimit;
   }
 
-  find(name: string, orderLimit = Number.POSITIVE_INFINITY): Entity | undefined {
+  find(name: string, orderLimit = Number.POSITIVE_INFINITY): TlaSymbol | undefined {
     const entry = this.#entries.get(name);
-    if (entry !== undefined && entry.order < orderLimit) return entry.entity;
+    if (entry !== undefined && entry.order < orderLimit) return entry.symbol;
     return this.#parent?.find(name, this.#parentOrderLimit);
   }
 
-  /** Finds an entity that is not visible because it is defined too late. */
-  findDeclaredLater(name: string, orderLimit = Number.POSITIVE_INFINITY): Entity | undefined {
+  /** Finds a symbol that is not visible because it is defined too late. */
+  findDeclaredLater(name: string, orderLimit = Number.POSITIVE_INFINITY): TlaSymbol | undefined {
     const entry = this.#entries.get(name);
     return entry !== undefined && entry.order >= orderLimit
-      ? entry.entity
+      ? entry.symbol
       : this.#parent?.findDeclaredLater(name, this.#parentOrderLimit);
   }
 
   /** Looks a name up in this scope only. */
-  own(name: string): Entity | undefined {
-    return this.#entries.get(name)?.entity;
+  own(name: string): TlaSymbol | undefined {
+    return this.#entries.get(name)?.symbol;
   }
 
   isLocal(name: string): boolean {
     return this.#entries.get(name)?.local === true;
   }
 
-  add(name: string, entity: Entity, order = -1, local = false, declared = false): void {
-    this.#entries.set(name, { entity, order, local, declared });
+  add(name: string, symbol: TlaSymbol, order = -1, local = false, declared = false): void {
+    this.#entries.set(name, { symbol, order, local, declared });
   }
 
   /** The entries that an extending module inherits. */
-  exported(): { name: string; entity: Entity; declared: boolean }[] {
-    return [...this.#entries].flatMap(([name, { entity, local, declared }]) =>
-      local ? [] : [{ name, entity, declared }],
+  exported(): { name: string; entity: TlaSymbol; declared: boolean }[] {
+    return [...this.#entries].flatMap(([name, { symbol, local, declared }]) =>
+      local ? [] : [{ name, entity: symbol, declared }],
     );
   }
 

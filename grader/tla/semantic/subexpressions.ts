@@ -2,14 +2,14 @@
 import { TlaError } from '../errors.ts';
 import type { TlaLocation } from '../source.ts';
 import type { Selector } from '../syntax/tree.ts';
-import type { Core } from './core.ts';
+import type { CoreExpr } from './core.ts';
 
 /** `Init!2` is the second operand of the definition's outermost operator. */
 export function selectSubexpression(
-  reference: Core,
+  reference: CoreExpr,
   selectors: readonly Selector[],
   at: TlaLocation,
-): Core {
+): CoreExpr {
   if (reference.kind !== 'call')
     throw new TlaError('meaning', 'only parts of definitions can be selected', at);
   const { definition, args } = reference;
@@ -30,7 +30,7 @@ export function selectSubexpression(
   return { kind: 'call', definition: { name, params, at, body: part }, args, at };
 }
 
-function operandsOf(node: Core): readonly Core[] {
+function operandsOf(node: CoreExpr): readonly CoreExpr[] {
   switch (node.kind) {
     case 'and':
     case 'or':

@@ -1,24 +1,26 @@
 /** Capture-avoiding substitution in the core language. */
-import type { Binder, Core, Definition, Local, Pattern } from './core.ts';
+import type { Binder, CoreExpr, Definition, Local, Pattern } from './core.ts';
 import { type Callee, dependenciesOfBody } from './levels.ts';
 
 /** The body of an operator with the arguments in place of its parameters. */
-export function instantiate({ params, body }: Callee, args: readonly Core[]): Core {
+export function instantiate({ params, body }: Callee, args: readonly CoreExpr[]): CoreExpr {
   if (params.length === 0) return body;
-  return new Substitution(new Map(params.map((param, i) => [param, args[i] as Core]))).copy(body);
+  return new Substitution(new Map(params.map((param, i) => [param, args[i] as CoreExpr]))).copy(
+    body,
+  );
 }
 
 class Substitution {
-  readonly #args: ReadonlyMap<Local, Core>;
+  readonly #args: ReadonlyMap<Local, CoreExpr>;
   /** Each bound variable gets a new identity, as an argument may hold a copy of the same binder. */
   readonly #renamed = new Map<Local, Local>();
   readonly #definitions = new Map<Definition, Definition>();
 
-  constructor(args: ReadonlyMap<Local, Core>) {
+  constructor(args: ReadonlyMap<Local, CoreExpr>) {
     this.#args = args;
   }
 
-  readonly copy = (node: Core): Core => {
+  readonly copy = (node: CoreExpr): CoreExpr => {
     const { copy } = this;
     switch (node.kind) {
       case 'literal':

@@ -1,9 +1,9 @@
 /**
  * Unfolds temporal formulas, so that their meaning does not depend on how they were named. In the
- * result, no definition, parameter or LET stands above a temporal operator.
+ * result, no definition, parameter or LET encloses a temporal operator.
  */
 import { TlaError } from '../errors.ts';
-import type { Core, CoreOf } from './core.ts';
+import type { CoreExpr, CoreExprOf } from './core.ts';
 import { checkLevels } from './level-check.ts';
 import { dependenciesOf, levelOf } from './levels.ts';
 import { instantiate } from './substitute.ts';
@@ -12,33 +12,33 @@ import { instantiate } from './substitute.ts';
 const CALL_DEPTH_MAX = 100;
 
 /**
- * The conjuncts of a formula. A universal quantifier is distributed over those in its body.
+ * Splits a formula into conjuncts, distributing `\A` over temporal conjunctions.
  * @throws {TlaError} if a temporal part cannot be checked
  */
-export function conjunctsOf(formula: Core): Core[] {
+export function conjunctsOf(formula: CoreExpr): CoreExpr[] {
   const unfolded = unfold(formula, 0);
   // Substituting an action for a parameter can introduce a level error, so check again.
   checkLevels(unfolded);
   return split(unfolded);
 }
 
-function split(node: Core): Core[] {
+function split(node: CoreExpr): CoreExpr[] {
   if (node.kind === 'and') return node.items.flatMap(split);
   if (node.kind !== 'quantifier' || !node.all || levelOf(node) !== 'temporal') return [node];
   return split(node.body).map((body) => ({ ...node, body }));
 }
 
 /** For `[]F` under any number of `\A`, F under the same quantifiers; otherwise undefined. */
-export function operandOfAlways(node: Core): Core | undefined {
+export function operandOfAlways(node: CoreExpr): CoreExpr | undefined {
   if (node.kind === 'always') return node.body;
   if (node.kind !== 'quantifier' || !node.all) return undefined;
   const body = operandOfAlways(node.body);
   return body && { ...node, body, at: body.at };
 }
 
-function unfold(node: Core, callDepth: number): Core {
+function unfold(node: CoreExpr, callDepth: number): CoreExpr {
   if (levelOf(node) !== 'temporal') return node;
-  const unfoldChild = (part: Core) => unfold(part, callDepth);
+  const unfoldChild = (part: CoreExpr) => unfold(part, callDepth);
   switch (node.kind) {
     case 'call':
       if (callDepth === CALL_DEPTH_MAX)
@@ -85,20 +85,20 @@ function unfold(node: Core, callDepth: number): Core {
   }
 }
 
-function asConditionals({ arms, other, at }: CoreOf<'case'>): Core {
-  const value: Core = { kind: 'literal', value: true, at };
+function asConditionals({ arms, other, at }: CoreExprOf<'case'>): CoreExpr {
+  const value: CoreExpr = { kind: 'literal', value: true, at };
   // This is an error only in a state in which no arm is true.
-  const exhaustivenessCheck: Core = {
+  const exhaustivenessCheck: CoreExpr = {
     kind: 'case',
     arms: arms.map(({ test }) => ({ test, value })),
     other,
     at,
   };
-  return arms.reduceRight<Core>(
+  return arms.reduceRight<CoreExpr>(
     (whenFalse, { test, value: whenTrue }) => ({ kind: 'if', test, whenTrue, whenFalse, at }),
     other ?? exhaustivenessCheck,
   );
 }
 
-const unsupportedError = (problem: string, { at }: Core) =>
+const unsupportedError = (problem: string, { at }: CoreExpr) =>
   new TlaError('meaning', `${problem}, which cannot be checked`, at);

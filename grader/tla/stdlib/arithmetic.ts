@@ -36,7 +36,7 @@ export function less(a: Value, b: Value): boolean {
   return a < b;
 }
 
-function atMost(a: Value, b: Value): boolean {
+function lessOrEqual(a: Value, b: Value): boolean {
   if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('<=', a, b);
   return a <= b;
 }
@@ -46,7 +46,7 @@ export function greater(a: Value, b: Value): boolean {
   return a > b;
 }
 
-function atLeast(a: Value, b: Value): boolean {
+function greaterOrEqual(a: Value, b: Value): boolean {
   if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('>=', a, b);
   return a >= b;
 }
@@ -80,7 +80,7 @@ function negate(a: Value): number {
   return typeof a === 'number' ? 0 - a : fail(`- needs an integer, not ${format(a)}`);
 }
 
-function quotient(a: Value, b: Value): number {
+function divideExactly(a: Value, b: Value): number {
   if (typeof a !== 'number' || typeof b !== 'number') return failNotIntegers('/', a, b);
   if (b !== 0 && a % b === 0) return a / b + 0;
   return fail(`${a} / ${b} is no integer, and there are no other numbers here`);
@@ -91,8 +91,8 @@ export const INTERVAL = primitive('..', [0, 0], 'set', interval);
 const COMPARISONS = [
   primitive('<', [0, 0], 'boolean', less),
   primitive('>', [0, 0], 'boolean', greater),
-  primitive('<=', [0, 0], 'boolean', atMost),
-  primitive('>=', [0, 0], 'boolean', atLeast),
+  primitive('<=', [0, 0], 'boolean', lessOrEqual),
+  primitive('>=', [0, 0], 'boolean', greaterOrEqual),
 ];
 
 export const NATURALS: readonly Primitive[] = [
@@ -114,7 +114,7 @@ export const INTEGERS: readonly Primitive[] = [
 
 export const REALS: readonly Primitive[] = [
   primitive('Real', [], 'set', () => REAL),
-  primitive('/', [0, 0], 'number', quotient),
+  primitive('/', [0, 0], 'number', divideExactly),
   primitive('Infinity', [], 'number', () =>
     fail('Infinity cannot be computed with: replace it in the configuration'),
   ),

@@ -13,7 +13,7 @@ import {
   tuple,
   type Value,
 } from '../values/value.ts';
-import { items, primitive } from './language.ts';
+import { enumerateSet, primitive } from './language.ts';
 
 type Unary = (a: Value) => Value;
 type Binary = (a: Value, b: Value) => Value;
@@ -122,17 +122,20 @@ export const FOLDS: readonly Primitive[] = [
 
 export const FINITE_SETS_EXT: readonly Primitive[] = [
   primitive('FoldSet', [2, 0, 0], 'any', (op: Binary, base: Value, set: Value) =>
-    accumulate(op, base, items(set)),
+    accumulate(op, base, enumerateSet(set)),
   ),
   primitive('ReduceSet', [2, 0, 0], 'any', (op: Binary, set: Value, base: Value) =>
-    accumulate(op, base, items(set)),
+    accumulate(op, base, enumerateSet(set)),
   ),
   primitive('kSubset', [0, 0], 'set', (size: Value, set: Value) => {
     if (typeof size !== 'number') return fail(`kSubset needs a number, not ${format(size)}`);
     return size < 0 ? setOf([]) : setOf([...subsetsOf(asSet(set), size)]);
   }),
   primitive('Quantify', [0, 1], 'number', (set: Value, test: Unary) =>
-    items(set).reduce<number>((n, item) => (asBoolean(test(item), 'Quantify') ? n + 1 : n), 0),
+    enumerateSet(set).reduce<number>(
+      (n, item) => (asBoolean(test(item), 'Quantify') ? n + 1 : n),
+      0,
+    ),
   ),
 ];
 
@@ -149,7 +152,7 @@ export const SEQUENCES_EXT: readonly Primitive[] = [
   primitive('ToSet', [0], 'set', (list: Value) =>
     setOf([...asEnumeratedFunction(list, 'ToSet').values]),
   ),
-  primitive('SetToSeq', [0], 'function', (set: Value) => tuple(items(set))),
+  primitive('SetToSeq', [0], 'function', (set: Value) => tuple(enumerateSet(set))),
   primitive('FoldSeq', [2, 0, 0], 'any', (op: Binary, base: Value, list: Value) =>
     accumulate(op, base, asEnumeratedFunction(list, 'FoldSeq').values),
   ),

@@ -117,6 +117,6 @@ export const BUILTIN_OPERATORS: ReadonlyMap<string, LanguageOperator> = new Map<
 ]);
 
 /** @throws {TlaError} when the set is infinite */
-export function items(set: Value): readonly Value[] {
+export function enumerateSet(set: Value): readonly Value[] {
   return asEnumerated(set).items;
 }

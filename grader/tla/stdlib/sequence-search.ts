@@ -4,7 +4,7 @@ import type { Primitive } from '../semantic/core.ts';
 import { StringValue, string } from '../values/atoms.ts';
 import { equal, tuple, type Value } from '../values/value.ts';
 import { asSequence } from './collections.ts';
-import { items, primitive } from './language.ts';
+import { enumerateSet, primitive } from './language.ts';
 
 /** The elements of a sequence, or the characters of a string. */
 function elementsOf(value: Value, operator: string): readonly Value[] {
@@ -61,7 +61,7 @@ const replaceOperator = (name: string, countMax: number) =>
 
 function longestCommonPrefix(set: Value): Value {
   const name = 'LongestCommonPrefix';
-  const [first = fail(`${name} of the empty set has no value`), ...others] = items(set);
+  const [first = fail(`${name} of the empty set has no value`), ...others] = enumerateSet(set);
   const prefix = [...elementsOf(first, name)];
   for (const other of others) while (!occursAt(prefix, elementsOf(other, name), 0)) prefix.pop();
   return sameKindAs(first, prefix);

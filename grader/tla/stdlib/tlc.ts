@@ -1,4 +1,4 @@
-/** Modules TLC, TLCExt, Randomization, IOUtils and Json, as far as they do not touch files. */
+/** Modules TLC, TLCExt, Randomization, IOUtils and Json, except for their file I/O. */
 import { fail } from '../errors.ts';
 import type { Primitive } from '../semantic/core.ts';
 import { modelValue, StringValue, string } from '../values/atoms.ts';
@@ -21,7 +21,7 @@ import {
   type Value,
 } from '../values/value.ts';
 import { asSequence } from './collections.ts';
-import { items, primitive } from './language.ts';
+import { enumerateSet, primitive } from './language.ts';
 import { currentContext } from './tlc-context.ts';
 
 /** Enumerates a lazy function or a lazy set of moderate size. */
@@ -88,7 +88,7 @@ function randomElement(value: Value): Value {
     );
   }
   if (set instanceof ProductSet) return new FunctionValue(set.domain, set.sets.map(randomElement));
-  const elements = items(set);
+  const elements = enumerateSet(set);
   return elements.length === 0
     ? fail('RandomElement of the empty set has no value')
     : pickRandom(elements);
@@ -218,7 +218,7 @@ export const RANDOMIZATION: readonly Primitive[] = [
       const size = asNumber(count, 'RandomSubset');
       const candidates = asSet(set);
       if (candidates instanceof SetValue || candidates.size <= 1e6)
-        return sample(items(candidates), size);
+        return sample(enumerateSet(candidates), size);
       const results: Value[] = [];
       for (let i = 0; i < size; i++) results.push(randomElement(candidates));
       return setOf(results);
@@ -230,7 +230,7 @@ export const RANDOMIZATION: readonly Primitive[] = [
     [0, 0, 0],
     'set',
     (count: Value, mean: Value, set: Value) => {
-      const elements = items(set);
+      const elements = enumerateSet(set);
       const probability = asNumber(mean, 'RandomSetOfSubsets') / Math.max(1, elements.length);
       const subset = () =>
         new SetValue(elements.filter(() => currentContext().random() < probability));
@@ -276,7 +276,7 @@ export const IO_UTILS: readonly Primitive[] = [
 function toJsonData(value: Value): unknown {
   if (typeof value !== 'object') return value;
   if (value instanceof StringValue) return value.text;
-  if (isSet(value)) return items(value).map(toJsonData);
+  if (isSet(value)) return enumerateSet(value).map(toJsonData);
   if (!isFunction(value)) return format(value);
   const { domain: keys, values } = value instanceof FunctionValue ? value : value.enumerate();
   if (keys.isSequence) return values.map(toJsonData);

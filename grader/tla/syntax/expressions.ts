@@ -200,7 +200,7 @@ export abstract class ExpressionParser extends Cursor {
         this.next++;
         return operation('-.', this.#parseArguments(), at);
       default:
-        // An operator can also be applied in front of its arguments: `+(1, 2)`.
+        // An infix or postfix operator can also be called like a function: `+(1, 2)`.
         if (!(INFIX.has(at.text) || POSTFIX.has(at.text)) || !matchesToken(this.peekRaw(1), '('))
           return this.fail('expected an expression');
         this.next++;

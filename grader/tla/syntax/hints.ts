@@ -1,7 +1,7 @@
-/** Hints for syntax errors that come from the habits of programming languages. */
+/** Hints for syntax errors caused by writing TLA+ like a programming language. */
 import type { Token } from './lex.ts';
 
-/** @returns what to write instead, if the token at which parsing has failed shows such a habit */
+/** @returns what to write instead, if the token at `index` looks like such a mistake */
 export function syntaxHintFor(tokens: readonly Token[], index: number): string | undefined {
   const [previous, token, next] = [-1, 0, 1].map((offset) => tokens[index + offset]);
   if (token === undefined) return undefined;

@@ -76,7 +76,7 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
     line,
     column: offset - lineStart + 1,
   });
-  /** The first tab that is not before the current line. */
+  /** The first tab at or after the start of the current line. */
   let nextTabOffset = text.indexOf('\t', lineStart);
   const indentOf = (offset: number) => {
     if (nextTabOffset >= 0 && nextTabOffset < lineStart)

@@ -149,7 +149,7 @@ class Parser extends ExpressionParser {
 
   /**
    * Skips to the next line that begins a unit. A LET, or a step other than QED, can contain what
-   * looks like one, so there a unit must be indented no further than the theorem.
+   * looks like a unit, so inside those, lines indented further than the theorem are skipped.
    */
   #skipProof(indent: number): void {
     let isInStep = false;

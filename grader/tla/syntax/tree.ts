@@ -34,7 +34,7 @@ export interface Update {
   readonly at: TlaLocation;
 }
 
-/** In `Init!1` the 1, in `Theorem!:` the colon. */
+/** A subexpression selector: the `1` in `Init!1`, or the `:` in `Theorem!:`. */
 export type Selector = number | ':';
 
 export type Expr = {

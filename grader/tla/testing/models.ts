@@ -30,20 +30,20 @@ export function sampleModel(name: string, editConfig = (config: string) => confi
   return modelAt(path, editConfig(sourceAt(`testdata/${name}.cfg`).text));
 }
 
-/** Wraps a model of {@link modelAt} in a module `Cut`, whose constraint bounds the search. */
+/** Wraps a model of {@link modelAt} in a module `DepthBounded` that limits the search depth. */
 export function withDepthLimit(
   { specification, config, read }: ModelSources,
   depth: number,
 ): ModelSources {
   const lines = [
-    '---- MODULE Cut ----',
+    '---- MODULE DepthBounded ----',
     `EXTENDS ${basename(specification.name, '.tla')}, Naturals, TLC`,
-    `IsShallow == TLCGet("level") <= ${depth}`,
+    `IsWithinDepthBound == TLCGet("level") <= ${depth}`,
     '====',
   ];
   return {
-    specification: { name: 'Cut.tla', text: lines.join('\n') },
-    config: { name: 'Cut.cfg', text: `${config.text}\nCONSTRAINT IsShallow\n` },
+    specification: { name: 'DepthBounded.tla', text: lines.join('\n') },
+    config: { name: 'DepthBounded.cfg', text: `${config.text}\nCONSTRAINT IsWithinDepthBound\n` },
     read,
   };
 }

@@ -28,7 +28,7 @@ export interface NaiveModel<State> {
   readonly checkDeadlock: boolean;
 }
 
-/** A search that finds a safety violation stops, so its count depends on the order. */
+/** `unsafe` has no state count: the search stops early, so the count depends on search order. */
 type Verdict = 'unsafe' | `${'holds' | 'not live'} ${number}`;
 
 export function checkNaively<State>(model: NaiveModel<State>): Verdict {
@@ -45,7 +45,7 @@ export function checkNaively<State>(model: NaiveModel<State>): Verdict {
       if (constraint(to) && actionConstraint(from, to)) reached.add(to);
     }
   }
-  const seen = [...initial, ...generated.map(([, to]) => to)];
+  const generatedStates = [...initial, ...generated.map(([, to]) => to)];
   const liveness: TemporalFormula<State>[] = [];
   for (const part of conjunctsOf(model.property)) {
     const alwaysOperand = part.kind === 'always' ? part.body : undefined;
@@ -59,7 +59,7 @@ export function checkNaively<State>(model: NaiveModel<State>): Verdict {
       liveness.push(part);
     else if (alwaysOperand.kind === 'action') {
       if (generated.some(([from, to]) => fails(alwaysOperand)(from, to))) return 'unsafe';
-    } else if (seen.some((state) => fails(alwaysOperand)(state))) return 'unsafe';
+    } else if (generatedStates.some((state) => fails(alwaysOperand)(state))) return 'unsafe';
   }
   const steps = [
     ...generated.filter(([from, to]) => constraint(to) && actionConstraint(from, to)),

@@ -2,7 +2,7 @@
 
 const raw = String.raw;
 
-/** Sample arguments by a letter. Sets hold numbers, which TLC and this checker order alike. */
+/** Sample arguments by type code. Sets hold numbers, which TLC and this checker order alike. */
 const SAMPLES: Readonly<Record<string, readonly string[]>> = {
   n: ['0', '1', '2', '3', '5', '(-3)'],
   p: ['0', '1', '2', '6'],
@@ -45,7 +45,7 @@ const RELATIONS =
   'Reflexive Irreflexive Symmetric AntiSymmetric Asymmetric Transitive StrictlyPartiallyOrdered PartiallyOrdered StrictlyTotallyOrdered TotallyOrdered';
 
 /**
- * For each list of modules, operators with a letter for each argument. Omits SVG, and operators
+ * For each list of modules, operators with a type code per argument. Omits SVG, and operators
  * that are random, print or read the state of the search.
  */
 const SIGNATURES: Readonly<Record<string, string>> = {

@@ -13,8 +13,8 @@ import {
 } from './naive-checker.ts';
 
 /**
- * x and y are in 0..2, s is a subset of 0..1 as a bit set, and h flips in each step if the model
- * has a view.
+ * `x` and `y` range over 0..2. `s` is a subset of 0..1, stored as a bit mask. In a model with a
+ * VIEW, `h` is hidden by the view and flips on every step.
  */
 type State = Readonly<Record<'x' | 'y' | 's' | 'h' | 'index', number>>;
 type Bindings = Readonly<Record<string, number>>;
@@ -31,7 +31,7 @@ interface Property {
   readonly instantiate: (bindings: Bindings) => TemporalFormula<State>;
 }
 
-/** Each modality doubles the naive checker's running time. */
+/** Each `[]` or `<>` doubles the naive checker's running time. */
 const MODALITIES_MAX = 6;
 
 const term = <Result>(text: string, evaluate: Term<Result>['evaluate']): Term<Result> => ({
@@ -113,16 +113,16 @@ class Generator {
       ...actions.map(({ text }, i) => `A${i} == ${text} /\\ ${hiddenUpdate}`),
       `Next == ${this.#actions.map(({ text }) => text).join(' \\/ ')}`,
       `Spec == ${['Init', '[][Next]_vars', ...fairness.map(({ text }) => text)].join(' /\\ ')}`,
-      `Seen == <<x, ${this.#pick(['y', 'y + 1'])}, s>>`,
-      `Small == ${constraint?.text ?? 'TRUE'}`,
-      `Allowed == ${actionConstraint?.text ?? 'TRUE'}`,
-      `Claim == ${property.text}`,
+      `View == <<x, ${this.#pick(['y', 'y + 1'])}, s>>`,
+      `StateConstraint == ${constraint?.text ?? 'TRUE'}`,
+      `ActionConstraint == ${actionConstraint?.text ?? 'TRUE'}`,
+      `Property == ${property.text}`,
     ];
     const config = [
-      'SPECIFICATION Spec PROPERTY Claim',
-      this.#hasView && 'VIEW Seen',
-      constraint && 'CONSTRAINT Small',
-      actionConstraint && 'ACTION_CONSTRAINT Allowed',
+      'SPECIFICATION Spec PROPERTY Property',
+      this.#hasView && 'VIEW View',
+      constraint && 'CONSTRAINT StateConstraint',
+      actionConstraint && 'ACTION_CONSTRAINT ActionConstraint',
       !checkDeadlock && 'CHECK_DEADLOCK FALSE',
     ];
     const naive: NaiveModel<State> = {

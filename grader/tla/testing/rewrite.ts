@@ -44,15 +44,15 @@ function wrapInInstance({ units }: Module, sources: ModelSources, random: () => 
   if (variables.length === 0 || overrides.length > 0 || !assignments.every(isDeclared)) return;
   const names = Object.values(config).flatMap((value) => (typeof value === 'object' ? value : []));
   const substitutions = variables.map(
-    ({ name }) => `${name} <- ${random() < 0.5 ? name : `Itself(${name})`}`,
+    ({ name }) => `${name} <- ${random() < 0.5 ? name : `IdentityOp(${name})`}`,
   );
   const [parameter, argument] = random() < 0.5 ? ['', ''] : ['(unused)', '(1)'];
   return [
     ...constants.map((unit) => `CONSTANT ${declarationOf(unit)}`),
     `VARIABLES ${variables.map(({ name }) => name)}`,
-    'Itself(value) == value',
-    `Whole${parameter} == INSTANCE Inner WITH ${substitutions.join(', ')}`,
-    ...new Set(names.map(({ name }) => `${name} == Whole${argument}!${name}`)),
+    'IdentityOp(value) == value',
+    `InnerInstance${parameter} == INSTANCE Inner WITH ${substitutions.join(', ')}`,
+    ...new Set(names.map(({ name }) => `${name} == InnerInstance${argument}!${name}`)),
   ].join('\n');
 }
 
@@ -64,7 +64,7 @@ interface RewriteContext {
 
 class Rewriter {
   readonly #random: () => number;
-  readonly #lines = ['Applied(Operator(_), operand) == Operator(operand)'];
+  readonly #lines = ['ApplyOp(Operator(_), operand) == Operator(operand)'];
   /** The kinds and names of temporal formulas, and of those that hold a `[][A]_v`. */
   readonly #temporalNames = new Set(['always', 'eventually', 'fair', '~>', 'Spec']);
   readonly #boxActionNames = new Set(['box', 'Spec']);
@@ -114,7 +114,7 @@ class Rewriter {
       if (operand === undefined) return body;
       return choice === 0
         ? `(LET ${name}(${name}p) == ${body} IN ${name}(${operand}))`
-        : `Applied(LAMBDA ${name}p : ${body}, ${operand})`;
+        : `ApplyOp(LAMBDA ${name}p : ${body}, ${operand})`;
     }
     const text = this.#print(expr, context);
     if (choice < 4 && scope !== undefined) {

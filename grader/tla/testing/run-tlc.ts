@@ -23,7 +23,7 @@ export function runTlc({ specification, config }: ModelSources, library = '.'): 
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-tlc-'));
   try {
     for (const { name, text } of [specification, config]) writeFileSync(join(folder, name), text);
-    // The models are tiny, so the start of the JVM is most of the time.
+    // The models are tiny, so JVM startup dominates the running time.
     const fastStartupFlags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx256m'];
     const { stdout, error } = spawnSync(
       'java',

@@ -2,7 +2,7 @@
 
 export type TlcMessage =
   | { readonly kind: 'error' | 'info'; readonly code: number; readonly text: string }
-  /** A plain line: from `Print` once the check has started, from the parser or Java before. */
+  /** A plain line: parser or JVM output before the check starts, `Print` output afterwards. */
   | { readonly kind: 'printed' | 'preamble'; readonly code?: undefined; readonly text: string };
 
 export const CODES = {

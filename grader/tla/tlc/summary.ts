@@ -50,9 +50,9 @@ export function summaryOf(
     if (kind === 'deadlock') return { kind, trace };
     const name =
       PROPERTY_NAME.exec(text)?.[1] ?? (kind === 'assumption' ? 'an ASSUME' : 'a property');
-    const entity = model?.modules.root.find(name);
+    const symbol = model?.modules.root.find(name);
     const fallback =
-      entity?.kind === 'definition' ? entity.definition.at : locationInConfig(name, sources);
+      symbol?.kind === 'definition' ? symbol.definition.at : locationInConfig(name, sources);
     return { kind, name, at: locationIn(text, sources) ?? fallback, trace };
   };
   const outcome = outcomeOf(errors[0] && findingOf(errors[0]));

@@ -172,7 +172,7 @@ export class ProductSet extends LazySet {
   }
 
   protected *generate(): Iterable<Value> {
-    yield* products(this.domain, this.sets);
+    yield* cartesianProduct(this.domain, this.sets);
   }
 
   override toString(): string {
@@ -184,7 +184,7 @@ export class ProductSet extends LazySet {
   }
 }
 
-function* products(domain: Domain, sets: readonly AnySet[]): Iterable<Value> {
+function* cartesianProduct(domain: Domain, sets: readonly AnySet[]): Iterable<Value> {
   const lists = sets.map((set) => asEnumerated(set).items);
   if (lists.some((list) => list.length === 0)) return;
   const indexes = lists.map(() => 0);
@@ -242,7 +242,7 @@ export class FunctionSet extends LazySet {
 
   protected *generate(): Iterable<Value> {
     const domain = domainOf(asEnumerated(this.from));
-    yield* products(
+    yield* cartesianProduct(
       domain,
       domain.keys.map(() => this.to),
     );

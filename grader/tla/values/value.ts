@@ -100,7 +100,7 @@ export abstract class LazySet {
     return true;
   }
   /**
-   * Asked only if `size` is Infinity, which a huge finite set also reports. Undefined if unknown.
+   * Used only if `size` is Infinity, which a huge finite set also reports. Undefined if unknown.
    */
   get isFinite(): boolean | undefined {
     return false;
@@ -255,7 +255,7 @@ export class Domain {
       return -1;
     }
     if (this.#positions !== undefined) return this.#positions.get(key) ?? -1;
-    // A key that was taken from this domain, as a message from a bag is, needs no comparison.
+    // Try identity first: the key often comes from this domain, such as a message from a bag.
     if (this.size <= SCAN_KEYS_MAX)
       for (let i = 0; i < this.size; i++) if (isSame(this.keys[i] as Value, key)) return i;
     const position = this.set.position(key);

@@ -12,13 +12,13 @@ import { type SpeculationResult, Speculator } from './speculation.ts';
 import { WorkQueue } from './work-queue.ts';
 
 /** The sources of a model, as plain data. */
-export interface ModelTexts extends Omit<ModelSources, 'read'> {
+export interface SerializableSources extends Omit<ModelSources, 'read'> {
   readonly modules: ReadonlyMap<string, Source | undefined>;
 }
 
 /** The data with which a helper thread is started. */
 export interface HelperSetup extends Pick<SearchOptions, 'seed' | 'environment'> {
-  readonly texts: ModelTexts;
+  readonly texts: SerializableSources;
   readonly isTemporal: boolean;
   readonly workers: number;
   readonly queue: Int32Array;

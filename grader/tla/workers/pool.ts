@@ -10,7 +10,7 @@
 
 import type { Finding, Limit } from '../search/finding.ts';
 import type { ExpansionSource, Search } from '../search/search.ts';
-import type { HelperSetup, ModelTexts } from './helper.ts';
+import type { HelperSetup, SerializableSources } from './helper.ts';
 import { LogReplayer, REACHED_FAILURE, type SpeculationResult, Speculator } from './speculation.ts';
 import type { HelperThread } from './thread.ts';
 import { SLICE_STATES_MAX, type Slice, WorkQueue } from './work-queue.ts';
@@ -19,13 +19,13 @@ import { SLICE_STATES_MAX, type Slice, WorkQueue } from './work-queue.ts';
 const LEVEL_STATES_MIN = 32;
 /** How far speculation may run ahead of the search, per worker. */
 const LOOKAHEAD_STATES = 4 * SLICE_STATES_MAX;
-/** After this long the search does a helper's work itself, so it never depends on a helper. */
+/** After this timeout the main thread redoes a helper's work, so a stuck helper cannot block it. */
 const HELPER_TIMEOUT_MS = 250;
 
 export interface ExpansionPoolOptions {
   /** The number of threads, including the main one. */
   readonly workers: number;
-  readonly texts: ModelTexts;
+  readonly texts: SerializableSources;
   readonly start: (setup: HelperSetup) => HelperThread;
 }
 

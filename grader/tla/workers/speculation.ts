@@ -20,7 +20,7 @@ export type SpeculationResult =
   | { readonly kind: 'aborted'; readonly reason: string };
 
 // A non-negative tag is the index of an action: a successor, followed by its multiplicity.
-/** A new state, followed by its key and, if that is not the state itself, by the state. */
+/** A new state. Operands: its key, then the state unless it is its own key. */
 const ADD = -1;
 /** An edge, followed by a state index, or by `LOCAL_BASE` plus the index of an `ADD` here. */
 const EDGE = -2;

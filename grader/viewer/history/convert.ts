@@ -25,15 +25,15 @@ const STATE_CHARS_MAX = 400;
 export interface HistoryPageOptions {
   readonly title: string;
   readonly request: CheckRequest;
-  readonly judgement: CheckerResult<Evidence>;
+  readonly checkerResult: CheckerResult<Evidence>;
   readonly annotations: readonly Annotation[];
 }
 
 type PageContent = Pick<HistoryPageData, 'explanation' | 'timelines' | 'keyCount' | 'cycle'>;
 
 export function historyPageData(options: HistoryPageOptions): HistoryPageData {
-  const { title, request, judgement } = options;
-  const { verdict, summary } = judgement;
+  const { title, request, checkerResult } = options;
+  const { verdict, summary } = checkerResult;
   const content =
     request.type === 'transactions'
       ? convertTransactionHistory(request, options)
@@ -55,7 +55,7 @@ function convertObjectHistory(
   request: Exclude<CheckRequest, { type: 'transactions' }>,
   options: HistoryPageOptions,
 ): PageContent {
-  const { evidence, lines } = options.judgement;
+  const { evidence, lines } = options.checkerResult;
   const model = request.type === 'objects' ? request.spec.model : undefined;
   const formatter = request.type === 'objects' ? request.spec.model : request.workload;
   const isSequential = request.type === 'objects' && request.spec.consistency === 'sequential';
@@ -123,7 +123,7 @@ function convertTransactionHistory(
   { history }: Extract<CheckRequest, { type: 'transactions' }>,
   options: HistoryPageOptions,
 ): PageContent {
-  const { evidence } = options.judgement;
+  const { evidence } = options.checkerResult;
   const result = evidence.type === 'isolation' ? evidence.result : undefined;
   const [anomaly] = result?.anomalies ?? [];
   const transactionIds =
@@ -144,7 +144,7 @@ function convertTransactionHistory(
   const content = { timelines: [timeline], keyCount: 1 };
   if (result === undefined)
     return { ...content, explanation: evidence.type === 'weak' ? evidence.result.story : [] };
-  // Below the verdict, the lines that are not indented are those about levels.
+  // After the verdict line, the unindented lines describe the isolation levels.
   const [, ...levels] = describeTransactionResult(result, { width: Infinity }).filter(
     (line) => !line.startsWith(' '),
   );

@@ -36,7 +36,7 @@ export interface PageOperation {
   readonly location: string;
   readonly callTime: string;
   readonly returnTime?: string;
-  /** Columns number the distinct times that are drawn. An unknown outcome has no end. */
+  /** Columns index the distinct timestamps drawn. An indeterminate operation has no end column. */
   readonly startColumn: number;
   readonly endColumn?: number;
   /** The culprit cannot be explained; a witness contradicts it. */
@@ -54,7 +54,7 @@ export interface PageOrder {
   /** A linearization, a sequential order, or the longest legal prefix of a linearization. */
   readonly type: 'linearization' | 'sequential' | 'longest';
   readonly length: number;
-  /** Those of its operations that are drawn. */
+  /** The operations of the order that are drawn. */
   readonly steps: readonly OrderStep[];
   /** The state in which it ends. */
   readonly lastState: string;

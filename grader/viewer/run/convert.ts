@@ -71,7 +71,7 @@ function eventsOf(trace: readonly TraceLine[], nodes: readonly string[]): PageEv
       kind,
       text: textOf(line),
       messageId: message,
-      ...(details.kind === 'send' ? { wire: envelopeOf(details.wire), short } : {}),
+      ...(details.kind === 'send' ? { wire: headerOf(details.wire), short } : {}),
       ...(isCopy ? { isCopy } : {}),
       why,
       changes,
@@ -94,7 +94,7 @@ function textOf(line: TraceLine): string {
   return shorten(details.wire === undefined ? line.text : sanitize(formatBrief(details.wire.body)));
 }
 
-const envelopeOf = ({ from, to, kind, method }: NonNullable<TraceEvent['wire']>) => {
+const headerOf = ({ from, to, kind, method }: NonNullable<TraceEvent['wire']>) => {
   return { from, to, kind, method: sanitize(method) };
 };
 
@@ -161,7 +161,7 @@ function pageFindingOf(
 /** The client `c1.4` is a process on node c1. */
 const nodeOf = (client: string) => client.split('.')[0] ?? '';
 
-/** The operations of the illegal core, with the events in which they were called and returned. */
+/** The operations of the counterexample, with their invocation and completion events. */
 function counterexampleOperationsOf(
   { core = [] }: Finding,
   trace: readonly TraceLine[],

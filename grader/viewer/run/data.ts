@@ -88,7 +88,7 @@ export interface PageEvent extends DeliveryOutcome {
   readonly text: string;
   /** Shared by a send and by its deliveries or drop. */
   readonly messageId?: number;
-  /** The envelope of the message; only on a send. */
+  /** The message header; only set on a send. */
   readonly wire?: MessageHeader;
   /** The lab's short summary of the message. */
   readonly short?: string | undefined;

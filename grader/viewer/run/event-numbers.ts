@@ -8,6 +8,9 @@ export function numberOfEvent(events: readonly PageEvent[], index: number): numb
   return hasNumber(events[index]) ? events.slice(0, index + 1).filter(hasNumber).length : undefined;
 }
 
-export function eventWithNumber(events: readonly PageEvent[], number: number): number | undefined {
+export function indexOfEventNumber(
+  events: readonly PageEvent[],
+  number: number,
+): number | undefined {
   return [...events.keys()].filter((index) => hasNumber(events[index]))[number - 1];
 }

@@ -37,7 +37,7 @@ export interface TlaPageData {
   readonly counts: string;
   /** Lines about the verdict. */
   readonly details: readonly string[];
-  /** The location of the violated property or of the error. */
+  /** The location of the violated property. */
   readonly at?: SourceLine;
   readonly steps: readonly PageStep[];
   readonly loopsTo?: number;

@@ -33,7 +33,7 @@ export function createEditorState(
     listeners.onSave();
     return true;
   };
-  const typeErrors = linter(async ({ state }) =>
+  const typeLinter = linter(async ({ state }) =>
     (await listeners.typeErrors()).map(({ from, to, message }) => ({
       from: Math.min(from, state.doc.length),
       to: Math.min(to, state.doc.length),
@@ -55,7 +55,7 @@ export function createEditorState(
       EditorView.lineWrapping,
       syntaxHighlighting(HIGHLIGHT_STYLE),
       isTypeScript ? javascript({ typescript: true }) : [],
-      isTypeScript && !isGiven ? [typeErrors, lintGutter()] : [],
+      isTypeScript && !isGiven ? [typeLinter, lintGutter()] : [],
       EditorState.readOnly.of(isGiven),
       EditorView.contentAttributes.of({ 'aria-label': name, tabindex: '0' }),
       EditorView.updateListener.of(({ docChanged, state }) => {

@@ -4,13 +4,13 @@ import type { EditorState } from '@codemirror/state';
 import { EditorView } from '@codemirror/view';
 import type { ComponentType } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { WorkFile, WorkFiles } from '../../backend.ts';
+import type { WorkFile, WorkFileStore } from '../../backend.ts';
 import type { EditorProps } from '../context.ts';
 import { AsyncBoundary, ErrorNotice, messageOf, useAction, useAsync } from '../loading.tsx';
 import { MODIFIER_KEY } from '../platform.ts';
 import { createEditorState, showLine } from './code-view.ts';
 
-export function createEditorComponent(store: WorkFiles): ComponentType<EditorProps> {
+export function createEditorComponent(store: WorkFileStore): ComponentType<EditorProps> {
   return function Editor(props) {
     const { slug } = props.lab;
     const [resetCount, setResetCount] = useState(0);
@@ -37,7 +37,7 @@ export function createEditorComponent(store: WorkFiles): ComponentType<EditorPro
 }
 
 interface TabbedEditorProps extends EditorProps {
-  readonly store: WorkFiles;
+  readonly store: WorkFileStore;
   readonly files: readonly WorkFile[];
   readonly reset: () => Promise<void>;
 }

@@ -61,7 +61,7 @@ function webWorkerHost(submission: Submission): WorkerHost {
     workersMax: Math.min(WORKERS_MAX, Math.max(1, navigator.hardwareConcurrency - 1)),
     advice: 'check the connection, and reload the page',
     start({ onResponse, onCrash }) {
-      // The last answer to a job is held until the worker is idle, so that it can then be reused.
+      // A job's final response is held back until the worker is idle and can be reused.
       let lastResponse: WorkerResponse = { type: 'ready' };
       const worker = new WorkerConnection(submission, (answer) => {
         if (answer.type === 'begin' || answer.type === 'seed') onResponse(answer);

@@ -22,7 +22,7 @@ export async function labOf({
   return steered.length === 0 ? lab : withOwnPart(lab, steered);
 }
 
-/** The labs that a lab builds on, and last the lab itself. */
+/** A lab's dependencies, followed by the lab itself. */
 export async function withUsedLabs(lab: SimulatedLab): Promise<SimulatedLab[]> {
   return [...(await Promise.all((lab.uses ?? []).map(loadLab))), lab];
 }

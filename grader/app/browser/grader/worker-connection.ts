@@ -12,7 +12,7 @@ import type { Submission, WorkerMessage, WorkerRequest } from './protocol.ts';
 const POLL_INTERVAL_MS = 1000;
 const SILENT_POLLS_MAX = 20;
 
-/** The worker has stopped answering, and was ended. */
+/** The worker stopped responding and was terminated. */
 export class WorkerHungError extends Error {
   constructor() {
     super('a run did not return, not even when it was cut off, and its worker was ended');

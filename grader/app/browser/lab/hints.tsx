@@ -15,7 +15,7 @@ interface HintsOptions {
   readonly ruleId: string | undefined;
 }
 
-/** The button and the texts are separate, because the button stands in a row with others. */
+/** Returns the button separately from the texts, because it belongs in a row of other buttons. */
 export function useHints(options: HintsOptions): Record<'button' | 'texts', ComponentChildren> {
   const { lab, content, scenario, ruleId } = options;
   const { backend, progress, refreshProgress } = useApp();

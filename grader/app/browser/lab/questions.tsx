@@ -22,7 +22,7 @@ interface QuestionsProps {
 }
 
 export function Questions({ lab, service, session }: QuestionsProps) {
-  // Questions follow the code as it was last tested, not each keystroke.
+  // Questions are regenerated after each test run, not on each keystroke.
   const quizState = useAsync(
     (signal) => service.load(lab.slug, signal),
     [session.lastOutcome.value],
@@ -73,7 +73,7 @@ interface QuestionProps {
 }
 
 function Question({ lab, question, onAnswer }: QuestionProps) {
-  const { id, text, options, form, verdict, scenario, seed, fromMs } = question;
+  const { id, text, options, answerFormat, verdict, scenario, seed, fromMs } = question;
   const isCorrect = verdict === 'right';
   const [input, setInput] = useState(isCorrect ? (question.answer ?? '') : '');
   const [isChecking, setChecking] = useState(false);
@@ -117,7 +117,7 @@ function Question({ lab, question, onAnswer }: QuestionProps) {
         ))}
         {options.length === 0 && (
           <label class="free-answer">
-            <span class="muted">Answer with {form}</span>
+            <span class="muted">Answer with {answerFormat}</span>
             <input
               type="text"
               value={input}

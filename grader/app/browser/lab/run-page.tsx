@@ -1,7 +1,7 @@
 /** One run of the student's code in the viewer. After each save it is replayed on the new code. */
 import { useState } from 'preact/hooks';
 import type { RunPageData } from '../../../viewer/run/data.ts';
-import { eventWithNumber } from '../../../viewer/run/event-numbers.ts';
+import { indexOfEventNumber } from '../../../viewer/run/event-numbers.ts';
 import { hrefOf, type RunRoute } from '../../routes.ts';
 import { useApp } from '../context.ts';
 import { AsyncBoundary, useAsync } from '../loading.tsx';
@@ -84,7 +84,7 @@ export function RunPage({ route, session, isSteerable }: RunPageProps) {
 }
 
 function firstEventOf({ events, start }: RunPageData, { eventNumber, atMs }: RunRoute): number {
-  if (eventNumber !== undefined) return eventWithNumber(events, eventNumber) ?? start;
+  if (eventNumber !== undefined) return indexOfEventNumber(events, eventNumber) ?? start;
   const firstEvent = atMs === undefined ? -1 : events.findIndex((event) => event.atMs >= atMs);
   return firstEvent < 0 ? start : firstEvent;
 }

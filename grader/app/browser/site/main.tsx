@@ -3,17 +3,17 @@ import { startApp } from '../app.tsx';
 import type { EditorProps } from '../context.ts';
 import { createBackend } from './backend.ts';
 import { createServices } from './services.ts';
-import { createWorkFiles } from './work-files.ts';
+import { createWorkFileStore } from './work-files.ts';
 
 const services = createServices();
-const workFiles = createWorkFiles(services);
+const fileStore = createWorkFileStore(services);
 
 startApp(document.body, {
   backend: createBackend(services),
   frontPage: 'first-lab',
   async loadEditor() {
     const { createEditorComponent } = await import('../editor/editor.tsx');
-    const Editor = createEditorComponent(workFiles);
+    const Editor = createEditorComponent(fileStore);
     // The editor is remounted when something else has changed its files.
     return (props: EditorProps) => (
       <Editor key={services.storage.revisionOf(props.lab.slug)} {...props} />

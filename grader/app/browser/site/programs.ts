@@ -32,13 +32,16 @@ export class ProgramBuilder {
 
   async sourcesOf(slug: string): Promise<Sources> {
     const work = await this.#loadWork(slug);
-    return { ...work, used: await Promise.all(work.lab.uses.map((used) => this.#loadWork(used))) };
+    return {
+      ...work,
+      dependencies: await Promise.all(work.lab.uses.map((name) => this.#loadWork(name))),
+    };
   }
 
   /** Builds a lab's stored work. The last result is cached until the code changes. */
   async buildCurrent(slug: string): Promise<BuildResult<Submission>> {
     const sources = await this.sourcesOf(slug);
-    const key = JSON.stringify([slug, [sources, ...sources.used].map(codeOf)]);
+    const key = JSON.stringify([slug, [sources, ...sources.dependencies].map(codeOf)]);
     if (this.#cachedBuild?.key === key) return this.#cachedBuild.buildResult;
     const buildResult = await this.build(sources);
     this.#cachedBuild = { key, buildResult };
@@ -62,15 +65,16 @@ export class ProgramBuilder {
   }
 
   async #compile(sources: Sources): Promise<CompileOutcome> {
-    const { lab, used, files } = sources;
-    const unimplementedLabs = used.filter(isSkeleton);
+    const { lab, dependencies, files } = sources;
+    const unimplementedLabs = dependencies.filter(isSkeleton);
     if (unimplementedLabs.length > 0)
       return {
         problems: unimplementedLabs.map((dependency) =>
           unimplementedLabProblem(lab, dependency.lab),
         ),
       };
-    const isPrebuilt = used.length === 0 && isSkeleton(sources) && !files[OWN_SCENARIOS_FILE];
+    const isPrebuilt =
+      dependencies.length === 0 && isSkeleton(sources) && !files[OWN_SCENARIOS_FILE];
     return isPrebuilt ? fetchContent(SITE_PATHS.skeleton(lab.slug)) : this.#compiler.run(sources);
   }
 }

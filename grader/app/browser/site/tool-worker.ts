@@ -21,7 +21,7 @@ export class ToolWorker<Request, Result> {
   readonly #pending: ((reply: Reply<Result>) => void)[] = [];
   #worker: Worker | undefined;
 
-  /** `name` begins an error message: `The compiler`. */
+  /** `name` is the subject of error messages, such as `The compiler`. */
   constructor({ path, name }: { readonly path: string; readonly name: string }) {
     this.#path = path;
     this.#name = name;

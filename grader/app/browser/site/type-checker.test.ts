@@ -26,7 +26,7 @@ test('finds no error in correct code, and marks a wrong argument', { tags: ['lon
       const used = labs.filter(({ slug }) => lab.uses?.includes(slug));
       const sources = {
         ...workOf(lab, folder),
-        used: used.map((other) => workOf(other, solutionFolder(other.slug))),
+        dependencies: used.map((other) => workOf(other, solutionFolder(other.slug))),
       };
       return Object.keys(sources.files)
         .filter(
@@ -41,7 +41,9 @@ test('finds no error in correct code, and marks a wrong argument', { tags: ['lon
 
   const { lab } = workOf(labs[0] as SimulatedLab, solutionFolder('payments'));
   const text = `import { sleep } from 'faultlab/node';\nsleep('1');`;
-  expect(check({ sources: { lab, files: { 'a.ts': text }, used: [] }, name: 'a.ts' })).toEqual([
+  expect(
+    check({ sources: { lab, files: { 'a.ts': text }, dependencies: [] }, name: 'a.ts' }),
+  ).toEqual([
     {
       from: text.indexOf("'1'"),
       to: text.indexOf(');'),

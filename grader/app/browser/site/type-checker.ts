@@ -79,7 +79,8 @@ export function createTypeChecker(
     readFile: (path) => texts.get(path),
   });
   return ({ sources, name }) => {
-    for (const { lab, files } of [sources, ...sources.used]) addFiles(`/work/${lab.slug}`, files);
+    for (const { lab, files } of [sources, ...sources.dependencies])
+      addFiles(`/work/${lab.slug}`, files);
     checkedPath = `/work/${sources.lab.slug}/${name}`;
     const syntaxErrors = service.getSyntacticDiagnostics(checkedPath);
     // After a syntax error, most type errors are cascading errors.

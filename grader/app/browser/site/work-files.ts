@@ -1,6 +1,6 @@
 /** The files behind the editor of a static site. */
 import { ANSWERS_FILE } from '../../../questions/answers.ts';
-import type { TypeDiagnostic, WorkFiles } from '../../backend.ts';
+import type { TypeDiagnostic, WorkFileStore } from '../../backend.ts';
 import { SITE_PATHS } from '../../site/data.ts';
 import { isSkeleton } from './programs.ts';
 import type { SiteServices } from './services.ts';
@@ -9,7 +9,7 @@ import type { TypeCheckRequest } from './type-checker.ts';
 
 const ARCHIVE_NAME = 'faultlab-work.zip';
 
-export function createWorkFiles({ storage, programs }: SiteServices): WorkFiles {
+export function createWorkFileStore({ storage, programs }: SiteServices): WorkFileStore {
   const typeChecker = new ToolWorker<TypeCheckRequest, TypeDiagnostic[]>({
     path: SITE_PATHS.typesWorker,
     name: 'The type checker',

@@ -8,8 +8,8 @@ const ROWS_MAX = 60;
 export function MessageList(props: StepControlProps) {
   const { messages, nodes } = props.view;
   const [node, setNode] = useState('');
-  const filteredMessages = messages.filter(({ address }) =>
-    ['', address.from, address.to].includes(node),
+  const filteredMessages = messages.filter(({ selector }) =>
+    ['', selector.from, selector.to].includes(node),
   );
   const omittedCount = filteredMessages.length - ROWS_MAX;
   return (
@@ -39,10 +39,10 @@ export function MessageList(props: StepControlProps) {
         {filteredMessages
           .slice(-ROWS_MAX)
           .reverse()
-          .map(({ address, name, summary, isCopy, actions, undeliverableReason }, i) => (
+          .map(({ selector, name, summary, isCopy, actions, undeliverableReason }, i) => (
             <li key={i}>
               <strong class="steer-route">
-                {address.from} → {address.to}
+                {selector.from} → {selector.to}
               </strong>
               <span class="steer-state">
                 {name} <code class="muted">{summary}</code>
@@ -55,7 +55,7 @@ export function MessageList(props: StepControlProps) {
                     {...props}
                     key={action}
                     label={action}
-                    step={{ do: action, ...address }}
+                    step={{ do: action, ...selector }}
                   />
                 ))}
               </span>

@@ -79,12 +79,12 @@ function NodeActions({
   );
 }
 
-/** An action and its opposite share a button, which thus keeps the focus. */
+/** Opposite actions share a Preact key, so that the button keeps the focus when it toggles. */
 const BUTTON_KEYS = {
-  timer: 'slot of time',
-  crash: 'slot of power',
-  restart: 'slot of power',
-  pause: 'slot of pause',
-  resume: 'slot of pause',
-  wipe: 'slot of disk',
+  timer: 'timer-button',
+  crash: 'crash-button',
+  restart: 'crash-button',
+  pause: 'pause-button',
+  resume: 'pause-button',
+  wipe: 'wipe-button',
 };

@@ -14,7 +14,7 @@ export interface StepControlProps {
 
 interface StepButtonProps extends StepControlProps {
   readonly step: SteeringStep;
-  /** A word of the step's description. @default all of it */
+  /** A short label taken from the step's description. @default the full description */
   readonly label?: string;
 }
 

@@ -9,7 +9,7 @@ import { messageOf } from '../loading.tsx';
 
 export type PageState = SteeringState<SteeringFrame>;
 
-interface SteeringOptions {
+interface UseSteeringOptions {
   readonly backend: SteeringBackend;
   readonly program: SteeredProgram;
   readonly script: SteeringScript;
@@ -26,7 +26,7 @@ class BuildError extends Error {
   }
 }
 
-export function useSteering({ backend, program, script, revision }: SteeringOptions) {
+export function useSteering({ backend, program, script, revision }: UseSteeringOptions) {
   const [state, setState] = useState<PageState>();
   const [failure, setFailure] = useState<unknown>();
   const [isBusy, setBusy] = useState(false);
@@ -68,9 +68,7 @@ export function useSteering({ backend, program, script, revision }: SteeringOpti
     problems: failure instanceof BuildError ? failure.problems : undefined,
     error: failure === undefined || failure instanceof BuildError ? undefined : messageOf(failure),
     move,
-    /**
-     * A choice during a move is ignored, because it was made on a state that is about to change.
-     */
+    /** Ignored while a move is in progress, because the step was chosen from a stale state. */
     applyStep(step: SteeringStep): void {
       if (state !== undefined && !isBusy)
         void applyMove(withStep(state.history, step), takeStep(play, state, step));

@@ -98,7 +98,7 @@ function computeColumnOffsets({ operations, annotations }: Timeline): number[] {
   return columns;
 }
 
-/** The earliest points, one in each box, that follow each other from left to right. */
+/** Picks one point per box, as far left as possible while keeping the points in order. */
 export function linearizationPoints(
   boxes: readonly Box[],
   isIndeterminate: (i: number) => boolean,

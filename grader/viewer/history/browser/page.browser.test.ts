@@ -57,11 +57,11 @@ describe.skipIf(CHROMIUM === undefined)(
       reader.push(text);
       const { operations, annotations, showTime } = reader.end();
       const request = requestOfFile(operations, { ...spec, showTime }, reader);
-      const judgement = runChecker(request);
+      const checkerResult = runChecker(request);
       const file = join(folder, 'page.html');
       writeFileSync(
         file,
-        await buildHistoryPage({ title: MARKUP, request, judgement, annotations }),
+        await buildHistoryPage({ title: MARKUP, request, checkerResult, annotations }),
       );
       await page.goto(`file://${file}`);
       await page.waitForSelector('html[data-ready-ms]', { state: 'attached' });

@@ -63,7 +63,7 @@ function renderCurve(row: Row, { rows, everyMs, marks }: Chart, durationMs: numb
   return [createElement('div', 'measured-name', row.name, scale), plot];
 }
 
-/** The letters of the marks, with those that stand close together as one range: `b–d`. */
+/** Labels the marks with letters, merging nearby marks into a range such as `b–d`. */
 function markLabelsOf(marks: Chart['marks'], durationMs: number) {
   const labels: { atMs: number; first: number; last: number }[] = [];
   for (const [i, { atMs }] of marks.entries()) {

@@ -19,7 +19,7 @@ const TIME_COLUMN_PX = 76;
 const COLLAPSED_LANE_PX = 12;
 const OVERSCAN_ROWS = 30;
 const BAND_PX = 22;
-/** A longer silence between two rows is marked. */
+/** A time gap of at least this length between two rows is marked. */
 const GAP_MS = 100;
 const TERM_COLOURS = 6;
 
@@ -211,11 +211,11 @@ export class Diagram {
     if (label === '' || !this.#state?.nodes.has(lane)) return;
     const startY = y(from) - (SIDE_BANDS.has(kind) ? 0 : ROW_PX / 2 - 2);
     const labelY = Math.max(startY, viewportTop, nextLabelYByLane.get(lane) ?? 0);
-    // A band that has almost scrolled away leaves the top edge to the next one.
+    // Hide the label of a band that has almost scrolled out of view, to make room for the next.
     if (viewportTop > startY && labelY > y(to) - ROW_PX) return;
     nextLabelYByLane.set(lane, labelY + LABEL_PX);
-    const charsLeft = Math.floor((this.#lanePx() - 6) / LABEL_CHAR_PX);
-    const text = label.length > charsLeft ? shortLabel(band, charsLeft) : label;
+    const charsMax = Math.floor((this.#lanePx() - 6) / LABEL_CHAR_PX);
+    const text = label.length > charsMax ? shortLabel(band, charsMax) : label;
     const group = appendSvg(this.#svg, 'g', { class: `label ${kind}` });
     appendSvg(group, 'text', { x: this.#laneX(lane), y: labelY }, text);
     appendSvg(group, 'title', {}, label);
@@ -312,9 +312,9 @@ export class Diagram {
 }
 
 /** The fill shows the role, so a narrow lane needs only its term. */
-function shortLabel({ label, term }: Band, charsLeft: number): string {
+function shortLabel({ label, term }: Band, charsMax: number): string {
   return term === undefined
-    ? `${label.slice(0, charsLeft - 1)}…`
+    ? `${label.slice(0, charsMax - 1)}…`
     : (label.split(' ').at(-1) ?? label);
 }
 

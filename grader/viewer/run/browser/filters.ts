@@ -1,5 +1,5 @@
 /** The filters of a run's view, and the diagram layout that they produce. */
-import { eventWithNumber } from '../event-numbers.ts';
+import { indexOfEventNumber } from '../event-numbers.ts';
 import {
   type Arrow,
   arrowsOf,
@@ -57,7 +57,7 @@ export function layoutOf(run: RunModel, filters: Filters): Layout {
   const { groups, nodes, method, query, showsOnlyMatches } = filters;
   const matches = new Set<number>();
   const numberMatch = /^#\d+$/.test(query)
-    ? eventWithNumber(run.events, Number(query.slice(1)))
+    ? indexOfEventNumber(run.events, Number(query.slice(1)))
     : undefined;
   if (numberMatch !== undefined) matches.add(numberMatch);
   else if (query !== '')

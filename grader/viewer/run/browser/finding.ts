@@ -83,10 +83,10 @@ const OPERATIONS_MAX = 12;
 
 /** Draws the operations that cannot all be legal: one lane per client, time from left to right. */
 function renderCounterexample(
-  core: readonly PageOperation[],
+  counterexample: readonly PageOperation[],
   goTo: (event: number) => void,
 ): HTMLElement {
-  const visibleOperations = core.slice(-OPERATIONS_MAX);
+  const visibleOperations = counterexample.slice(-OPERATIONS_MAX);
   const clients = [...new Set(visibleOperations.map(({ client }) => client))];
   const times = [
     ...new Set(

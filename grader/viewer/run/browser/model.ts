@@ -88,7 +88,7 @@ function isShown(
   if (group !== undefined && !filter.groups.has(group)) return false;
   if (lane !== undefined && !filter.nodes.has(lane)) return false;
   return (
-    filter.method === '' || messageId === undefined || run.envelopeOf(i)?.method === filter.method
+    filter.method === '' || messageId === undefined || run.headerOf(i)?.method === filter.method
   );
 }
 

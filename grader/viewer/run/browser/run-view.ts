@@ -54,7 +54,7 @@ class RunView {
   readonly #countLabel = createElement('span', 'count');
   readonly #help = renderHelp();
   readonly #resizeObserver = new ResizeObserver(() => this.#drawMinimap());
-  readonly #listeners = new AbortController();
+  readonly #abortController = new AbortController();
   #layout: Layout;
   #selected: number;
 
@@ -105,13 +105,13 @@ class RunView {
 
   remove(): void {
     this.#player.pause();
-    this.#listeners.abort();
+    this.#abortController.abort();
     this.#resizeObserver.disconnect();
     this.#element.replaceChildren();
   }
 
   #addListeners(): void {
-    const { signal } = this.#listeners;
+    const { signal } = this.#abortController;
     this.#resizeObserver.observe(this.#minimap.element);
     const scheme = matchMedia('(prefers-color-scheme: dark)');
     scheme.addEventListener('change', () => this.#drawMinimap(), { signal });
@@ -212,7 +212,7 @@ class RunView {
   /** Selects the next event that changes the diagram, or else the next row. False at the end. */
   #advance({ isFirst }: { isFirst: boolean }): boolean {
     const { start, frames } = this.#run.data;
-    // Playing stops at the violation. From there or later it begins again.
+    // Playback stops at the violation. If started at or after it, playback rewinds first.
     const from = isFirst && this.#selected >= start ? 0 : this.#selected + 1;
     const { rows } = this.#layout;
     const nextVisibleEvent = frames

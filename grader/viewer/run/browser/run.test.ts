@@ -63,7 +63,7 @@ test('rows follow the filter, and always include the violation', () => {
   const kinds = new Set(messages.events.map((i) => run.events[i]?.kind));
   expect([...kinds].sort()).toEqual(['deliver', 'drop', 'fail', 'note', 'send']);
   const appends = new Rows(run, { ...showAllFilter, method: 'append' });
-  const methods = appends.events.flatMap((i) => run.envelopeOf(i)?.method ?? []);
+  const methods = appends.events.flatMap((i) => run.headerOf(i)?.method ?? []);
   expect(new Set(methods)).toEqual(new Set(['append']));
   const n2 = new Rows(run, { ...showAllFilter, nodes: new Set([1]) });
   expect(new Set(n2.events.map((i) => run.events[i]?.lane))).toEqual(new Set([1, undefined]));

@@ -78,8 +78,8 @@ export class RunModel {
     return messageId === undefined ? undefined : this.#messages.get(messageId)?.[0];
   }
 
-  /** The envelope of the message that an event is about. */
-  envelopeOf(i: number): MessageHeader | undefined {
+  /** The header of an event's message. */
+  headerOf(i: number): MessageHeader | undefined {
     return this.events[this.sendOf(i) ?? -1]?.wire;
   }
 

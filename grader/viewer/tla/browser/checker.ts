@@ -6,36 +6,36 @@ import type { CheckerProblem, CheckerRequest, CheckerResponse, PageModel } from 
 
 const TIMEOUT_SECONDS = 20;
 
-export type ReplyTo<Kind extends CheckerRequest['kind']> =
+export type ResponseOf<Kind extends CheckerRequest['kind']> =
   | Extract<CheckerResponse, { kind: Kind }>
   | CheckerProblem;
 
 export class CheckerClient {
   readonly #model: PageModel;
-  readonly #programUrl: string;
+  readonly #scriptUrl: string;
   #worker: Worker | undefined;
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor(model: PageModel, program: string) {
+  constructor(model: PageModel, workerScript: string) {
     this.#model = model;
-    this.#programUrl = URL.createObjectURL(new Blob([program], { type: 'text/javascript' }));
+    this.#scriptUrl = URL.createObjectURL(new Blob([workerScript], { type: 'text/javascript' }));
   }
 
   /**
-   * Returns undefined if the response is no longer wanted, as a user can step faster than a slow
-   * model.
+   * Returns undefined if the request has become stale: the user may step faster than the checker
+   * responds.
    */
   async request<R extends CheckerRequest>(
     request: R,
     isCurrent: () => boolean,
-  ): Promise<ReplyTo<R['kind']> | undefined> {
+  ): Promise<ResponseOf<R['kind']> | undefined> {
     this.#queue = this.#queue.then(() => (isCurrent() ? this.#send(request) : undefined));
-    const reply = (await this.#queue) as ReplyTo<R['kind']>;
+    const reply = (await this.#queue) as ResponseOf<R['kind']>;
     return isCurrent() ? reply : undefined;
   }
 
   #send(request: CheckerRequest): Promise<CheckerResponse> {
-    this.#worker ??= new Worker(this.#programUrl);
+    this.#worker ??= new Worker(this.#scriptUrl);
     const worker = this.#worker;
     return new Promise((resolve) => {
       const abort = (text: string) => {

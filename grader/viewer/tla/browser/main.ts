@@ -6,7 +6,7 @@ import { createElement, linkButton } from '../../shared/browser/dom.ts';
 import { readEmbedded } from '../../shared/browser/embedded.ts';
 import type { TlaPageData } from '../data.ts';
 import { type BehaviourCursor, nextIndex, takeStep } from './behaviour-cursor.ts';
-import { CheckerClient, type ReplyTo } from './checker.ts';
+import { CheckerClient, type ResponseOf } from './checker.ts';
 import {
   renderBehaviour,
   renderSource,
@@ -27,7 +27,7 @@ const counterexample: BehaviourCursor = {
 let cursor = counterexample;
 /** Only successors that satisfy this TLA+ expression are listed. */
 let condition = '';
-const watches = new Map<string, ReplyTo<'values'> | undefined>();
+const watches = new Map<string, ResponseOf<'values'> | undefined>();
 const viewState = () => ({ model, cursor, watches });
 
 const behaviourList = createElement('div');

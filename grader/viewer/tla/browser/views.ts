@@ -9,13 +9,13 @@ import { deserializeValue } from '../../../tla/values/serialize.ts';
 import { createElement, linkButton } from '../../shared/browser/dom.ts';
 import type { Evaluation, PageModel, PageStep, SourceLine } from '../data.ts';
 import { type BehaviourCursor, isNextStep, isSameState } from './behaviour-cursor.ts';
-import type { ReplyTo } from './checker.ts';
+import type { ResponseOf } from './checker.ts';
 
 /**
  * The values of each watched expression in all states of the behaviour; undefined while they are
  * computed.
  */
-export type Watches = ReadonlyMap<string, ReplyTo<'values'> | undefined>;
+export type Watches = ReadonlyMap<string, ResponseOf<'values'> | undefined>;
 
 export interface ViewState {
   readonly model: PageModel;
@@ -56,7 +56,7 @@ function renderStep(
   if (action !== undefined)
     head.append(createElement('span', 'where', `${action.at.file}:${action.at.line}`));
   const changes = changesBetween(model.variables, previous && valuesOf(previous), valuesOf(step));
-  const lines = changes.map(({ what, text }) => labelledValue('', what, text));
+  const lines = changes.map(({ path, text }) => labelledValue('', path, text));
   return createElement(
     'button',
     'card',
@@ -95,7 +95,7 @@ export function renderBehaviour(
 
 export function renderSuccessors(
   { model, cursor }: ViewState,
-  reply: ReplyTo<'successors'>,
+  reply: ResponseOf<'successors'>,
   options: { readonly isFiltered: boolean; readonly onSelect: (successor: PageStep) => void },
 ): Node[] {
   if (reply.kind === 'problem') return [renderError(reply.text)];
@@ -146,7 +146,7 @@ export function renderState({ model, cursor }: ViewState): Node[] {
   ];
 }
 
-function valueIn(reply: ReplyTo<'values'> | undefined, index: number): Evaluation | undefined {
+function valueIn(reply: ResponseOf<'values'> | undefined, index: number): Evaluation | undefined {
   return reply?.kind === 'values' ? reply.values[index] : reply;
 }
 
