@@ -236,6 +236,10 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     return this.#recorder.count(metric, method);
   }
 
+  diskBacklogMs(node: NodeId): number {
+    return this.#process(node).diskQueue.backlogMs;
+  }
+
   diskBytes(node: NodeId): number {
     return this.#process(node).disk.sizeBytes;
   }

@@ -156,6 +156,8 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   count(metric: 'messages' | 'requests' | 'bytes', method?: string): number;
   /** The total size of a node's files, in bytes. */
   diskBytes(node: NodeId): number;
+  /** The time until a node's queued disk operations have completed. */
+  diskBacklogMs(node: NodeId): number;
   /**
    * The text (UTF-8) that a read of a node's file would return now, or `undefined` if there is no
    * such file. The node takes no part in this, and may be down.

@@ -21,6 +21,11 @@ export class DiskQueue {
     this.#nodeIndex = nodeIndex;
   }
 
+  /** The time until all queued operations have completed. */
+  get backlogMs(): number {
+    return Math.max(0, this.#idleAtUs - this.#simulation.nowUs) / 1000;
+  }
+
   get isIdle(): boolean {
     return this.#requests.length === 0;
   }

@@ -9,7 +9,7 @@ export type NodeFaultStep = Exclude<InjectStep, { readonly messages: unknown }>;
 
 type EndFault = () => void;
 
-/** The time allowed for a slow disk to drain its queue, in multiples of its fsync latency. */
+/** The least time allowed for a slow disk to drain its queue, in multiples of its fsync latency. */
 const QUEUED_FSYNCS = 4;
 /** A timer keeps the clock rate at which it was set. Timers up to this length are waited out. */
 const LONGEST_TIMER_MS = 2000;
@@ -70,7 +70,8 @@ export class NodeFaults {
         return () => cluster.disarm(node);
       case 'slowDisk':
         return this.#withAfterEffect(
-          QUEUED_FSYNCS * step.fsyncMs,
+          // An operation keeps the latency at which it was queued.
+          () => Math.max(QUEUED_FSYNCS * step.fsyncMs, cluster.diskBacklogMs(node)),
           this.#settings.push(`disk ${node}`, step.fsyncMs, (fsyncMs) =>
             cluster.disk(node, { fsyncMs: fsyncMs ?? DEFAULT_DISK_PROFILE.fsyncMs }),
           ),
@@ -81,7 +82,7 @@ export class NodeFaults {
         );
       case 'clockDrift':
         return this.#withAfterEffect(
-          step.rate < 1 ? LONGEST_TIMER_MS / step.rate : 0,
+          () => (step.rate < 1 ? LONGEST_TIMER_MS / step.rate : 0),
           this.#settings.push(`rate ${node}`, step.rate, (rate = 1) =>
             cluster.clockRate(node, rate),
           ),
@@ -117,10 +118,10 @@ export class NodeFaults {
     };
   }
 
-  #withAfterEffect(durationMs: number, end: EndFault): EndFault {
+  #withAfterEffect(durationMs: () => number, end: EndFault): EndFault {
     return () => {
       end();
-      this.settledAtMs = Math.max(this.settledAtMs, this.#cluster.nowMs + durationMs);
+      this.settledAtMs = Math.max(this.settledAtMs, this.#cluster.nowMs + durationMs());
     };
   }
 }

@@ -6,6 +6,7 @@ import type { Scenario } from '../lab/scenario.ts';
 import { planOf } from '../runners/simulation/run.ts';
 import { shrink } from '../runners/simulation/shrink.ts';
 import { emptyLab, nodeSource, openSession, scenarioOf } from '../testing/run.ts';
+import { type NodeFaultStep, NodeFaults } from './node-faults.ts';
 import type { SwarmStep } from './steps.ts';
 import { swarm } from './swarm.ts';
 
@@ -40,6 +41,7 @@ const PINGER = nodeSource(`
     this.c.serve('ping', () => this.c.emit('pinged', 1));
     setInterval(() => { for (const peer of this.c.peers) this.ping(peer); }, 100);
   }
+  sync(count: number) { return Promise.all(Array.from({ length: count }, () => this.c.disk.fsyncDirectory())).then(() => true); }
   ping(peer: string) { return this.c.call(peer, 'ping', 1, { timeoutMs: 90 }).then(() => true, () => false); }
 `);
 
@@ -105,6 +107,25 @@ describe('plans', () => {
     expect(new Set(longPlans.map((plan) => keysOf(plan).size))).toEqual(new Set([1, 2]));
     expect(JSON.parse(JSON.stringify(plans))).toEqual(plans);
   });
+});
+
+test('a slow disk has settled only when all that was queued on it is done', async () => {
+  let isSynced = false;
+  const scenario = scenarioOf({
+    run(cluster) {
+      const { n1 } = cluster.ids;
+      const faults = new NodeFaults(cluster);
+      const endFault = faults.begin({ fault: 'slowDisk', fsyncMs: 50 } as NodeFaultStep, [n1]);
+      cluster.request(n1, 'sync', [30], ({ ok }) => {
+        isSynced = ok;
+      });
+      cluster.run(10);
+      endFault();
+      cluster.run(faults.settledAtMs - cluster.nowMs + 1);
+    },
+  });
+  expect(failuresOf(await runSeeds(scenario, 1))).toEqual([]);
+  expect(isSynced).toBe(true);
 });
 
 test('checks see the faults that really persist, and none after recovery', async () => {
