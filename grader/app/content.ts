@@ -109,7 +109,7 @@ class ContentBuilder {
       lab: lab.slug,
       section,
     }));
-    const hints = [`${posix.dirname(folder)}/hints.md`, `${folder}/hints.md`].flatMap((path) =>
+    const hints = ['labs/hints.md', `${folder}/hints.md`].flatMap((path) =>
       [...parseHints(this.#readText(path))].map(([key, stages]) => {
         return [key, stages.map((text) => this.#render(path, text).html)];
       }),

@@ -4,9 +4,9 @@
  * scenario in which the rule broke. Hints for the grader's own rules are in `labs/hints.md`.
  */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { readText } from '../os/files.ts';
-import { labFolder } from '../os/paths.ts';
+import { labFolder, ROOT } from '../os/paths.ts';
 
 /** The stages of each hint, keyed by scenario (`A1`) or by rule (`rule election-safety`). */
 export type Hints = ReadonlyMap<string, readonly string[]>;
@@ -29,8 +29,10 @@ export const ruleKey = (ruleId: string) => `rule ${ruleId}`;
 export function hintsOf(slug: string): Hints {
   const readOrEmpty = (file: string) => (existsSync(file) ? readText(file) : '');
   const folder = labFolder(slug);
-  const sharedHints = parseHints(readOrEmpty(join(folder, '..', 'hints.md')));
-  return new Map([...sharedHints, ...parseHints(readOrEmpty(join(folder, 'hints.md')))]);
+  const folders = new Set([join(ROOT, 'labs'), dirname(folder), folder]);
+  return new Map(
+    [...folders].flatMap((each) => [...parseHints(readOrEmpty(join(each, 'hints.md')))]),
+  );
 }
 
 /**

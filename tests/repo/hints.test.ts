@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { course } from '../../grader/lab/catalog.ts';
-import { parseHints, ruleKey } from '../../grader/lab/hints.ts';
+import { hintsOf, parseHints, ruleKey } from '../../grader/lab/hints.ts';
 import { labFolder, ROOT } from '../../grader/os/paths.ts';
 
 const STAGES = ['1', '2', '3'];
@@ -44,6 +44,11 @@ test('hints for all labs are about rules of the grader, short, and not empty', (
   ).toEqual([]);
   const texts = [...sharedHints.values()].flat();
   expect(texts.filter((text) => text === '' || wordCount(text) > WORDS_MAX)).toEqual([]);
+});
+
+test('every lab and outage gets the hints for all labs', () => {
+  const slugs = course.map(({ slug }) => slug);
+  expect(slugs.filter((slug) => !hintsOf(slug).has(ruleKey('trigger-budget')))).toEqual([]);
 });
 
 for (const { slug, load } of course) {
