@@ -27,7 +27,7 @@ export function tlaTranslate(ui: Ui, file: string, options: TlaTranslateOptions)
   for (const { label, at, why } of addedLabels)
     ui.out(`  added the label ${label} to line ${at.line}, as ${why}`);
   for (const { at, text } of warnings) ui.out(`  warning: ${name}:${at.line}: ${text}`);
-  const config = file.replace(/\.tla$/, '.cfg');
+  const config = file.replace(/(\.tla)?$/, '.cfg');
   const configText = existsSync(config) ? readFileSync(config, 'utf8') : '';
   const missing = configuration.filter((line) => !hasStatement(configText, line));
   if (missing.length > 0)

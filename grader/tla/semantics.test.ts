@@ -325,6 +325,7 @@ describe('across modules', () => {
 
   it.each([
     ['I == INSTANCE Nowhere', 'there is no module Nowhere'],
+    ['I == INSTANCE constructor', 'there is no module constructor'],
     ['I == INSTANCE Base WITH K <- 1, K <- 2', 'K is substituted twice'],
     ['I == INSTANCE Base  A == I!Own', 'Own is LOCAL'],
     ['THEOREM Missing', 'there is no Missing'],
@@ -334,6 +335,11 @@ describe('across modules', () => {
   ])('%s is refused, though nothing uses it', (body, message) =>
     expect(checkWithModules(body)).toMatch(new RegExp(`^M.tla:3:\\d+: .*${message}`)),
   );
+});
+
+it.each(['', '0x10', '1e3'])('atoi refuses "%s"', (text) => {
+  const body = `${CYCLE}INSTANCE IOUtils  Inv == atoi("${text}") >= x`;
+  expect(checkBody(body, 'INVARIANT Inv')).toContain('atoi needs digits');
 });
 
 it('a model value is in no interval', () => {

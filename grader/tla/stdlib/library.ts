@@ -43,7 +43,7 @@ export class Library {
   readonly #sources = new Map<string, Source>();
 
   source(name: string): Source | undefined {
-    const text = MODULE_SOURCES[name];
+    const text = Object.hasOwn(MODULE_SOURCES, name) ? MODULE_SOURCES[name] : undefined;
     if (text === undefined) return;
     let source = this.#sources.get(name);
     if (source === undefined) {

@@ -257,7 +257,8 @@ export const IO_UTILS: readonly Primitive[] = [
     );
   }),
   primitive('atoi', [0], 'number', (text: Value) => {
-    const parsed = text instanceof StringValue ? Number(text.text) : Number.NaN;
+    const isDecimal = text instanceof StringValue && /^[+-]?\d+$/.test(text.text);
+    const parsed = isDecimal ? Number(text.text) : Number.NaN;
     return Number.isSafeInteger(parsed) ? parsed : fail(`atoi needs digits, not ${format(text)}`);
   }),
   primitive('zeroPadN', [0, 0], 'string', (value: Value, width: Value) =>

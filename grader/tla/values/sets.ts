@@ -77,7 +77,7 @@ export function interval(low: Value, high: Value): AnySet {
   let cached = intervalCache.get(key);
   if (cached === undefined) {
     cached = new SetValue(Array.from({ length: size }, (_, i) => low + i));
-    if (intervalCache.size < 4096) intervalCache.set(key, cached);
+    if (intervalCache.size < 4096 && Number.isSafeInteger(key)) intervalCache.set(key, cached);
   }
   return cached;
 }

@@ -297,7 +297,7 @@ const recordDomains = new Map<string, Domain>();
 
 /** @param names in the order of `compare` */
 export function recordDomain(names: readonly string[]): Domain {
-  const key = names.join('\0');
+  const key = `${names.length}:${names.join('\0')}`;
   let domain = recordDomains.get(key);
   if (domain === undefined) {
     domain = new Domain(names.map(string));
