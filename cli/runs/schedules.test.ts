@@ -42,14 +42,15 @@ const failedResult: ScenarioResult = {
 const reportOf = (result: ScenarioResult) =>
   ({ lab: 'raft', parts: [{ scenarios: [result] }] }) as unknown as Report;
 
-it('a schedule is kept until its seed passes', () => {
-  updateSavedSchedules(root, reportOf(failedResult), { list: [7] });
-  expect(loadSavedSchedule(root, 'raft', 'C2')).toMatchObject({ seed: 7, plan, ruleId: 'r' });
+it.each([0, 7])('a schedule is kept until its seed, %i, passes', (seed) => {
   const { firstBad, shrunk, ...rest } = failedResult;
+  const failedRun = { ...run, seed, verdict: 'failed', finding } as const;
+  updateSavedSchedules(root, reportOf({ ...failedResult, firstBad: failedRun }), { list: [seed] });
+  expect(loadSavedSchedule(root, 'raft', 'C2')).toMatchObject({ seed, plan, ruleId: 'r' });
   const passedReport = reportOf({ ...rest, verdict: 'passed', seedsRun: 5 });
   updateSavedSchedules(root, passedReport, { count: 5 });
   expect(loadSavedSchedule(root, 'raft', 'C2'), 'its seed has not run').toBeDefined();
-  updateSavedSchedules(root, passedReport, { list: [7] });
+  updateSavedSchedules(root, passedReport, { list: [seed] });
   expect(loadSavedSchedule(root, 'raft', 'C2')).toBeUndefined();
 });
 

@@ -70,9 +70,10 @@ export function updateSavedSchedules(root: string, report: Report, seeds: SeedCh
   for (const result of scenariosIn(report)) {
     const file = scheduleFile(root, report.lab, result.id);
     // A schedule from `lab hunt` may have a seed that this grading did not run.
-    const hasRun = (seed: number) =>
-      'list' in seeds ? seeds.list.includes(seed) : seed <= result.seedsRun;
-    if (result.verdict === 'passed' && existsSync(file) && hasRun(seedOf(file)))
+    const isObsolete = (seed: number | undefined) =>
+      seed === undefined ||
+      ('list' in seeds ? seeds.list.includes(seed) : seed >= 1 && seed <= result.seedsRun);
+    if (result.verdict === 'passed' && existsSync(file) && isObsolete(seedOf(file)))
       trySave('that this scenario passes', () => rmSync(file));
     if (result.shrunk && isShorter(result.shrunk)) saveSchedule(root, report.lab, result);
     else if (result.verdict === 'failed' && seedOf(file) === result.firstBad?.seed)
@@ -80,12 +81,12 @@ export function updateSavedSchedules(root: string, report: Report, seeds: SeedCh
   }
 }
 
-/** Returns 0 for a damaged file. The caller treats that seed as run, and deletes the file. */
-function seedOf(file: string): number {
+/** Undefined if the file is missing or damaged. */
+function seedOf(file: string): number | undefined {
   try {
     return readSchedule(file).seed;
   } catch {
-    return 0;
+    return undefined;
   }
 }
 
