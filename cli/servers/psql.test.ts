@@ -21,6 +21,12 @@ test('piped statements all run, with no prompt after the input has ended', async
   expect(process.stderr.write).toHaveBeenCalledTimes(1);
 });
 
+test('a last statement without a semicolon runs in a pipe, but not on a terminal', async () => {
+  const createInput = () => new PassThrough().end('delete from t\n');
+  expect(await statementsRunFor(createInput())).toEqual(['delete from t']);
+  expect(await statementsRunFor(Object.assign(createInput(), { isTTY: true }))).toEqual([]);
+});
+
 test('exit releases an input that is still open', async () => {
   const input = new PassThrough();
   input.write('exit\nselect 1;\n');

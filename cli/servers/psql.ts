@@ -113,7 +113,7 @@ async function runFallbackPrompt(
 /** Executes each statement of the input, until it ends or says `exit`. */
 export async function promptForStatements(
   name: string,
-  input: NodeJS.ReadableStream,
+  input: NodeJS.ReadableStream & { readonly isTTY?: boolean },
   execute: (statement: string) => Promise<void>,
 ): Promise<void> {
   const lines = createInterface({ input, output: process.stderr });
@@ -136,6 +136,8 @@ export async function promptForStatements(
     if (isOpen) lines.prompt();
   }
   lines.close();
+  // As in psql, the last statement of a pipe needs no semicolon. On a terminal, it was abandoned.
+  if (text.trim() !== '' && !input.isTTY) await execute(text);
 }
 
 function formatTable(rows: SqlResult['rows']): string {
