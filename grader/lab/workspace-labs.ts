@@ -51,6 +51,7 @@ function locateMember(
   sources: readonly string[],
   name: string,
 ): string | undefined {
+  if (!/^[\w-]+$/.test(name)) return undefined;
   for (const source of sources) {
     const lines = readFileSync(join(workspace, source), 'utf8').split('\n');
     const line = lines.findIndex((text) => new RegExp(`(^|\\W)${name}\\b\\W?\\s*[:(,]`).test(text));

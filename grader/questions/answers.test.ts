@@ -92,6 +92,7 @@ it.each([
   ['line', ['raft.ts:41'], 'raft.ts:42', true],
   ['line', ['raft.ts:41'], 'log.ts:41', false],
   ['line', ['../raft/raft.ts:41'], 'raft.ts:41:7', true],
+  ['line', ['lib/Log.ts:12'], 'Log.ts:12', true],
 ] as const)('%s %j: %s is right: %s', (kind, answers, answer, expected) => {
   expect(isCorrect({ ...QUESTION, kind, answers, tolerance: 2 }, answer)).toBe(expected);
 });

@@ -221,12 +221,9 @@ export function isCorrect({ kind, answers, tolerance }: Question, input: string)
   if (kind === 'choice') return answers.includes(text);
   const [file = '', line = ''] = text.split(':');
   return answers.some((answer) => {
-    const [expectedFile = '', expectedLine = ''] = answer.split(':');
+    const [expectedFile = '', expectedLine = ''] = answer.toLowerCase().split(':');
     const isWithinTolerance = Math.abs(Number(line) - Number(expectedLine)) <= tolerance;
-    return (
-      isWithinTolerance &&
-      (file === expectedFile.toLowerCase() || expectedFile.endsWith(`/${file}`))
-    );
+    return isWithinTolerance && (file === expectedFile || expectedFile.endsWith(`/${file}`));
   });
 }
 
