@@ -272,6 +272,72 @@ const variants: readonly Variant[] = [
       },
     ],
   },
+  {
+    name: 'broadcast-polls-slowly',
+    what: 'Messages that have arrived are looked at 150 ms later.',
+    edit: [
+      {
+        file: 'broadcast.ts',
+        find: '      this.#deliverWaiting();\n    });',
+        replace: '      setTimeout(() => this.#deliverWaiting(), 150);\n    });',
+      },
+    ],
+  },
+  {
+    name: 'broadcast-batches',
+    what: 'A sender collects its messages for 150 ms, and sends them as one batch.',
+    edit: [
+      {
+        file: 'broadcast.ts',
+        find: 'for (const peer of this.#link.peers) this.#link.send(peer, message);',
+        replace: 'if (this.#outbox.push(message) === 1) setTimeout(() => this.#flush(), 150);',
+      },
+      {
+        file: 'broadcast.ts',
+        find: 'link.onMessage((message, from) => {',
+        replace: 'link.onMessage((batch, from) => {',
+      },
+      {
+        file: 'broadcast.ts',
+        find: 'this.#waiting.add({ message, from });',
+        replace: 'for (const message of batch) this.#waiting.add({ message, from });',
+      },
+      {
+        file: 'broadcast.ts',
+        find: '#deliverWaiting(): void {',
+        replace:
+          '#outbox = [];\n#flush() {\n  const batch = this.#outbox.splice(0);\n  for (const peer of this.#link.peers) this.#link.send(peer, batch);\n}\n#deliverWaiting(): void {',
+      },
+    ],
+  },
+  {
+    name: 'broadcast-batches-with-jitter',
+    what: 'A sender collects its messages for a random time of up to 120 ms.',
+    edit: [
+      {
+        file: 'broadcast.ts',
+        find: 'for (const peer of this.#link.peers) this.#link.send(peer, message);',
+        replace:
+          'if (this.#outbox.push(message) === 1) setTimeout(() => this.#flush(), 120 * Math.random());',
+      },
+      {
+        file: 'broadcast.ts',
+        find: 'link.onMessage((message, from) => {',
+        replace: 'link.onMessage((batch, from) => {',
+      },
+      {
+        file: 'broadcast.ts',
+        find: 'this.#waiting.add({ message, from });',
+        replace: 'for (const message of batch) this.#waiting.add({ message, from });',
+      },
+      {
+        file: 'broadcast.ts',
+        find: '#deliverWaiting(): void {',
+        replace:
+          '#outbox = [];\n#flush() {\n  const batch = this.#outbox.splice(0);\n  for (const peer of this.#link.peers) this.#link.send(peer, batch);\n}\n#deliverWaiting(): void {',
+      },
+    ],
+  },
 ];
 
 export default variants;

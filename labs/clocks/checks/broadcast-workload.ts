@@ -4,6 +4,7 @@ import { type Connectivity, type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { messagesCarrying } from '../feedback/link-messages.ts';
 import { type BroadcastLog, broadcastLog } from './broadcast-log.ts';
+import { SLOW_LINKS_MS } from './envelope.ts';
 import { BROADCAST_AFTER_FAULTS_MS, DELIVERY_MS, RECOVERY_MS } from './limits.ts';
 import type { ClocksCluster } from './types.ts';
 
@@ -71,7 +72,11 @@ export class BroadcastWorkload {
         );
       const deliverable = findDeliverable();
       this.#cluster.run(ms);
-      const overdue = deliverable.find(({ node, message }) => !log.deliveredBy(node).has(message));
+      const findOverdue = () =>
+        deliverable.find(({ node, message }) => !log.deliveredBy(node).has(message));
+      // The limit is for a calm link, and the swarm leaves some links slow.
+      this.#cluster.runUntil(() => findOverdue() === undefined, Math.max(...SLOW_LINKS_MS));
+      const overdue = findOverdue();
       if (overdue === undefined) return;
       const reason = `its link from ${overdue.message.from} works, and it has delivered all that this message depends on`;
       this.#failHeldBack(overdue.message.text, [overdue.node], `within ${ms} ms; ${reason}`);

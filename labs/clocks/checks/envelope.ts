@@ -26,7 +26,7 @@ export type StoreInput = {
 };
 
 const LONGEST_FAULT_MS = 5000;
-const SLOW_LINKS_MS = [0, 0, 0, 20, 60];
+export const SLOW_LINKS_MS = [0, 0, 0, 20, 60];
 
 const FAULTS = {
   pause: {},

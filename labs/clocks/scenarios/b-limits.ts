@@ -92,7 +92,11 @@ function delayStartOfDialogue(cluster: ClocksCluster): void {
   setLinkLatency(cluster, b1, b4, 1000);
   for (const [i, answer] of texts.slice(1).entries())
     cluster.invoke(i % 2 === 0 ? b2 : b3, 'answerAtOnce', texts[i] ?? '', answer);
-  broadcastWorkload(cluster).broadcast(b1, texts[0] ?? '');
+  const broadcasts = broadcastWorkload(cluster);
+  broadcasts.broadcast(b1, texts[0] ?? '');
+  // The time limit is for each broadcast, not for the whole dialogue.
+  const isOver = () => broadcasts.hasDelivered(b2, texts.at(-1) ?? '');
+  cluster.runUntil(isOver, texts.length * DELIVERY_MS);
 }
 
 const CASES = [

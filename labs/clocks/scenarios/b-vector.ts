@@ -243,6 +243,7 @@ function runIndependentMessages(cluster: ClocksCluster): void {
     DELIVERY_MS,
     `its sender, ${n2}, had not heard of "${delayedText}"`,
   );
+  broadcasts.expectDeliveredWithin(delayedText, [n4], DELIVERY_MS, 'it depends on nothing');
   // n4 has the late message, and answers. The answer reaches n2, which must hold it back.
   broadcasts.broadcast(n4, answer);
   cluster.run(50);
