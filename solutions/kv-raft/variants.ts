@@ -146,6 +146,18 @@ export default class`,
     ),
   ]),
   ...onOtherRafts,
+  {
+    name: 'patient-with-backoff',
+    what: 'The client waits a second for a reply, and its pause after each failed attempt doubles up to 500 ms.',
+    edit: [
+      { file: 'client.ts', find: 'const REPLY_MS = 300;', replace: 'const REPLY_MS = 1000;' },
+      {
+        file: 'client.ts',
+        find: 'if (attempt % peers.length === 0) await sleep(PAUSE_MS);',
+        replace: 'await sleep(Math.min(500, PAUSE_MS * 2 ** (attempt - 1)));',
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -20,7 +20,7 @@ import {
   startWithLeader,
 } from '../checks/steps.ts';
 import type { KvRaftContract } from '../checks/types.ts';
-import { kvWorkload } from '../checks/workload.ts';
+import { ANSWER_WITHIN_MS, kvWorkload } from '../checks/workload.ts';
 import { staleEntries } from './b-stale-entries.ts';
 
 /** Enough for the client to try the followers, wait out an election and find the new leader. */
@@ -91,8 +91,11 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
-      dropReplies(cluster, 3);
-      workload.appendAndWait(c1, x);
+      const lostReplies = 3;
+      dropReplies(cluster, lostReplies);
+      // Each lost reply costs the client a timeout and another search for the leader.
+      const withinMs = (lostReplies + 1) * ANSWER_WITHIN_MS;
+      workload.callAndWait(c1, { kind: 'append', key: x, value: workload.newValue() }, withinMs);
       workload.appendAndWait(c1, x);
       workload.get(c1, x);
       cluster.sometimes('a reply was lost', cluster.faultCount('filtered') > 0);
