@@ -120,6 +120,42 @@ const isStored =`,
       },
     ],
   },
+  {
+    name: 'batches-commands',
+    what: 'A leader queues commands until the batch before them is chosen, and steps down after a timeout.',
+    edit: [
+      {
+        file: 'acceptor.ts',
+        find: 'export default class Acceptor',
+        replace:
+          "export { Acceptor as default } from './alternatives/pull-replicas/solution.ts';\nexport class FirstAcceptor",
+      },
+      {
+        file: 'proposer.ts',
+        find: 'export default class Proposer',
+        replace:
+          "export { Proposer as default } from './alternatives/pull-replicas/solution.ts';\nexport class FirstProposer",
+      },
+      {
+        file: 'replica.ts',
+        find: 'export default class Replica',
+        replace:
+          "export { Replica as default } from './alternatives/pull-replicas/solution.ts';\nexport class FirstReplica",
+      },
+      {
+        file: 'alternatives/pull-replicas/solution.ts',
+        find: 'void this.#choose(leadership, this.#nextSlot++, value);',
+        replace:
+          'if (this.#queue.push([leadership, this.#nextSlot++, value]) === 1) void this.#sendBatches();',
+      },
+      {
+        file: 'alternatives/pull-replicas/solution.ts',
+        find: '  inspect = () => this.#state;',
+        replace:
+          'inspect = () => this.#state;\n#queue = [];\nasync #sendBatches() {\n  while (this.#queue.length > 0) {\n    const count = this.#queue.length;\n    const batch = this.#queue.filter(([leadership]) => leadership === this.#state);\n    await Promise.all(batch.map((entry) => this.#choose(...entry)));\n    this.#queue.splice(0, count);\n  }\n}',
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -36,20 +36,17 @@ import {
  */
 const EDGE_CASE_COMMANDS = ['', 'null', '0', 'twice', 'twice', '__proto__', '{"é":\n"😀"}'];
 
-/**
- * Gives a leader two commands, and drops the accepts of the first for a time. Returns the second.
- */
-function leaveGap(cluster: PaxosCluster, leader: NodeId, forMs: number): string {
+/** Gives a leader two commands, and drops the accepts of the first for a time. */
+function leaveGap(cluster: PaxosCluster, leader: NodeId, forMs: number): void {
   const blockedCommand = drawValue(cluster);
   cluster.filter((message) =>
     message.method === 'accept' && message.args?.value === blockedCommand ? 'drop' : undefined,
   );
   cluster.note(`for ${forMs} ms, each accept of ${blockedCommand} is lost`);
   propose(cluster, leader, blockedCommand);
-  const laterCommand = propose(cluster, leader);
+  propose(cluster, leader);
   cluster.run(forMs);
   cluster.filter(undefined);
-  return laterCommand;
 }
 
 /** A new leader has an open slot when copies of its predecessor's last messages arrive. */
@@ -176,9 +173,10 @@ export const log: readonly Scenario<PaxosContract>[] = [
     lookAt: 'in which order are slots chosen?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
-      const laterCommand = leaveGap(cluster, leader, 100);
-      expectApplied(cluster, laterCommand);
+      leaveGap(cluster, leader, 100);
+      // A leader that steps down may lose both commands, unless the second is chosen.
       expectCommandsApplied(cluster);
+      expectCaughtUp(cluster);
       // This gap lasts long enough to be passed on, saved and reported, and then the power fails.
       leaveGap(cluster, expectLeader(cluster), 2500);
       powerFailure(cluster);
