@@ -104,4 +104,32 @@ export default [
     what: 'A candidate asks all servers for their votes, and counts those of the voters.',
     edit: [editRaft('of votersOf(latest.configuration).filter', 'of this.#node.peers.filter')],
   },
+  {
+    name: 'transfer-retries-votes',
+    what: 'The target of a transfer retries each requestVote that times out, while it is a candidate in that term.',
+    edit: [
+      {
+        file: 'raft.ts',
+        find: '  #leaderHeardMs = -Infinity;',
+        replace: '  #leaderHeardMs = -Infinity;\n  #transferTerm = 0;',
+      },
+      {
+        file: 'raft.ts',
+        find: '    if (term === this.#term && this.#mayCampaign())',
+        replace:
+          '    if (term === this.#term) this.#transferTerm = term + 1;\n    if (term === this.#term && this.#mayCampaign())',
+      },
+      {
+        file: 'raft.ts',
+        find: 'for (const voter of votersOf(latest.configuration).filter((other) => other !== id))',
+        replace: 'const ask = (voter: NodeId): Promise<void> =>',
+      },
+      {
+        file: 'raft.ts',
+        find: '() => {}, // No reply is no vote.\n        );',
+        replace:
+          "() => {\n            const isRunning = method === 'requestVote' && this.#isCandidate && this.#term === term;\n            if (isRunning && term === this.#transferTerm) void ask(voter);\n          },\n        );\n      for (const voter of votersOf(latest.configuration)) if (voter !== id) void ask(voter);",
+      },
+    ],
+  },
 ] satisfies Variant[];

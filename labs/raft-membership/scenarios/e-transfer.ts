@@ -159,7 +159,13 @@ function removeTarget(cluster: RaftCluster): void {
   const state = cluster.inspect(leader);
   if (isRemoved && state?.role === 'leader' && state.term === term) {
     cluster.note(`${target} is removed, and its last replies are late`);
+    // A retried requestVote of the transfer would be allowed to depose the leader.
+    cluster.filter((m) => {
+      if (m.kind !== 'request' || m.method !== 'requestVote') return undefined;
+      return m.from === target && m.body.term === term + 1 ? 'drop' : undefined;
+    });
     expectLeaderStays(cluster, leader, delayMs);
+    cluster.filter(undefined);
   }
   operator.commit();
 }
