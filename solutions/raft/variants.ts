@@ -485,4 +485,72 @@ export default [
     node.serve('preVote',`,
     ],
   ]),
+  {
+    name: 'snapshots-only-300-ms',
+    what: 'calls time out after 300 ms, and a follower behind the snapshot gets only InstallSnapshot',
+    edit: [
+      { file: 'raft.ts', find: 'const CALL_MS = 1000;', replace: 'const CALL_MS = 300;' },
+      {
+        file: 'raft.ts',
+        find: 'if (!isWaiting && follower.nextIndex <= snapshot.index) {\n      this.#sendSnapshot(follower);',
+        replace:
+          'if (follower.nextIndex <= snapshot.index) {\n      if (!isWaiting) this.#sendSnapshot(follower);',
+      },
+    ],
+  },
+  {
+    name: 'snapshots-only-500-ms',
+    what: 'calls time out after 500 ms, and a follower behind the snapshot gets only InstallSnapshot',
+    edit: [
+      { file: 'raft.ts', find: 'const CALL_MS = 1000;', replace: 'const CALL_MS = 500;' },
+      {
+        file: 'raft.ts',
+        find: 'if (!isWaiting && follower.nextIndex <= snapshot.index) {\n      this.#sendSnapshot(follower);',
+        replace:
+          'if (follower.nextIndex <= snapshot.index) {\n      if (!isWaiting) this.#sendSnapshot(follower);',
+      },
+    ],
+  },
+  {
+    name: 'queued-fsyncs',
+    what: 'each step queues its append and fsync at once, without waiting for the earlier ones',
+    edit: [
+      {
+        file: 'raft.ts',
+        find: '  #flushing = false;\n',
+        replace:
+          '  #flushing = false;\n  #queuedCount = 0;\n  #lineNumber = 0;\n  #hasFailed = false;\n',
+      },
+      {
+        file: 'raft.ts',
+        find: "const lines = text.split('\\n').map(decode);",
+        replace:
+          "// A failed fsync may leave a gap. Nothing after it was acknowledged.\n    const lines: (Change[] | undefined)[] = [];\n    for (const line of text.split('\\n')) {\n      const prefix = lines.length + ' ';\n      lines.push(line.startsWith(prefix) ? decode(line.slice(prefix.length)) : undefined);\n      if (lines.at(-1) === undefined) break;\n    }",
+      },
+      {
+        file: 'raft.ts',
+        find: 'while (this.#durableCount < this.#addedCount) {',
+        replace:
+          'while (!this.#hasFailed && this.#queuedCount < this.#addedCount) {\n        this.#queuedCount = this.#addedCount;',
+      },
+      {
+        file: 'raft.ts',
+        find: 'await this.#disk.write(JOURNAL_NEXT, encode(this.#state()));',
+        replace:
+          "this.#lineNumber = 0;\n          await this.#disk.write(JOURNAL_NEXT, '0 ' + encode(this.#state()));",
+      },
+      {
+        file: 'raft.ts',
+        find: '          await this.#disk.append(JOURNAL, encode(changes));\n          await this.#disk.fsync(JOURNAL);\n        }\n        this.#durableCount = position;\n        while (this.#waiters[0] && this.#waiters[0].position <= position) {\n          this.#waiters.shift()?.resolve();\n        }\n',
+        replace:
+          "          const line = ++this.#lineNumber + ' ' + encode(changes);\n          Promise.all([this.#disk.append(JOURNAL, line), this.#disk.fsync(JOURNAL)]).then(\n            () => this.#markDurable(position),\n            (error) => {\n              this.#hasFailed = true;\n              this.#onFailure(error);\n            },\n          );\n          continue;\n        }\n        this.#markDurable(position);\n",
+      },
+      {
+        file: 'raft.ts',
+        find: '  async #flush(): Promise<void> {',
+        replace:
+          '  #markDurable(position: number): void {\n    if (this.#hasFailed) return;\n    this.#durableCount = position;\n    while (this.#waiters[0] && this.#waiters[0].position <= position) this.#waiters.shift()?.resolve();\n  }\n\n  async #flush(): Promise<void> {',
+      },
+    ],
+  },
 ] satisfies Variant[];

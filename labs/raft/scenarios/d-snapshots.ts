@@ -58,12 +58,15 @@ function deliverStaleSnapshot(cluster: RaftCluster): void {
   const nodes = without(cluster.nodes, follower);
   stateMachinesOf(cluster).snapshotEvery = 0;
   let isSent = false;
+  let firstArrivalMs: number | undefined;
   cluster.filter((m) => {
     if (m.kind !== 'request' || m.to !== follower) return undefined;
     if (m.method !== 'installSnapshot')
       return lastEntryIndexOfMessage(m) > 0 && !isSent ? 800 : undefined;
     isSent = true;
-    return 1500;
+    // The delay ends when the first arrives, as a leader's RPC timeout may be shorter.
+    firstArrivalMs ??= cluster.nowMs + 1500;
+    return cluster.nowMs < firstArrivalMs ? 1500 : undefined;
   });
   workload.commit({ nodes });
   stateMachinesOf(cluster).takeSnapshot(leader);
@@ -297,9 +300,13 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
         stateMachinesOf(cluster).snapshotCharacters = 0;
       }
       // Snapshots are delayed, so a leader that does not wait for the reply sends many copies.
-      cluster.filter((m) =>
-        m.kind === 'request' && m.method === 'installSnapshot' ? 400 : undefined,
-      );
+      // The delay ends when the first arrives, as a leader's RPC timeout may be shorter.
+      let firstArrivalMs: number | undefined;
+      cluster.filter((m) => {
+        if (m.kind !== 'request' || m.method !== 'installSnapshot') return undefined;
+        firstArrivalMs ??= cluster.nowMs + 400;
+        return cluster.nowMs < firstArrivalMs ? 400 : undefined;
+      });
       const before = cluster.count('requests', 'installSnapshot');
       cluster.heal();
       workload.commit({ withinMs: 5000 });
