@@ -307,6 +307,64 @@ const variants: readonly Variant[] = [
       },
     ],
   },
+  {
+    name: 'waits-for-first-view',
+    what: 'After a boot, appends and snapshots wait until the replica has got a view.',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: '  #servingEpoch = 0;',
+        replace:
+          '  #servingEpoch = 0;\n  #onView: () => void = () => {};\n  readonly #firstView = new Promise<void>((resolve) => {\n    this.#onView = resolve;\n  });',
+      },
+      {
+        file: 'replica.ts',
+        find: '      await this.#adoptView(view);',
+        replace: '      this.#onView();\n      await this.#adoptView(view);',
+      },
+      {
+        file: 'replica.ts',
+        find: 'AppendArgs): Promise<AppendReply> {\n    await this.#ready;\n',
+        replace:
+          'AppendArgs): Promise<AppendReply> {\n    await this.#ready;\n    await this.#firstView;\n',
+      },
+      {
+        file: 'replica.ts',
+        find: 'Install): Promise<AppendReply> {\n    await this.#ready;\n',
+        replace:
+          'Install): Promise<AppendReply> {\n    await this.#ready;\n    await this.#firstView;\n',
+      },
+    ],
+  },
+  {
+    name: 'patient-with-snapshots',
+    what: 'The primary waits 1.2 s for the reply to a snapshot.',
+    edit: [
+      {
+        file: 'primary.ts',
+        find: "'install', args, options)",
+        replace: "'install', args, { timeoutMs: 1200 })",
+      },
+    ],
+  },
+  {
+    name: 'asks-about-new-epochs',
+    what: 'A follower accepts a new epoch only once the view service has named it.',
+    edit: [
+      {
+        file: 'replica.ts',
+        find: 'AppendArgs): Promise<AppendReply> {\n    await this.#ready;\n',
+        replace:
+          'AppendArgs): Promise<AppendReply> {\n    await this.#ready;\n    if (epoch > this.#promised) await this.#askForView();\n    if (epoch > this.#promised) return this.#reply(false);\n',
+      },
+      {
+        file: 'replica.ts',
+        find: 'Install): Promise<AppendReply> {\n    await this.#ready;\n',
+        replace:
+          'Install): Promise<AppendReply> {\n    await this.#ready;\n    if (epoch > this.#promised) await this.#askForView();\n    if (epoch > this.#promised) return this.#reply(false);\n',
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -9,7 +9,11 @@ import { MESSAGE_DELAY_MAX_MS, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { EDGE_CASE_PAIRS, VALUE_LENGTH_MAX } from '../checks/keys.ts';
 import { expectOnAllDisks, expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
 import { followerSwarm } from '../checks/replica-swarm.ts';
-import { RECOVERY_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
+import {
+  CONVERGE_WITHIN_MS,
+  RECOVERY_WITHIN_MS,
+  replicaWorkload,
+} from '../checks/replica-workload.ts';
 import { SWARM_SEEDS_B } from '../checks/seeds.ts';
 import {
   copiesNeeded,
@@ -84,6 +88,8 @@ function deliverInstallLate(cluster: Cluster<ReplicatedKvContract>, follower: No
     return MESSAGE_DELAY_MAX_MS;
   });
   cluster.heal();
+  // The time limit counts from the last fault, which is the delay of that snapshot.
+  for (let ms = 0; arrivalMs === undefined && ms < CONVERGE_WITHIN_MS; ms += 50) cluster.run(50);
   workload.expectConverged();
   workload.expectPut(c1, 'late', `${follower} has caught up`, RECOVERY_WITHIN_MS);
   putUntilCompacted(cluster, c1, follower);

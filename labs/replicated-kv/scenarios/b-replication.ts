@@ -339,7 +339,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       if (cluster.draw.chance(0.5)) {
         powerCycle(cluster, n3);
       }
-      workload.expectConverged();
+      workload.expectConverged(workload.replicas, CONVERGE_WITHIN_MS + 900);
       runPutRound(5);
       cluster.run(900);
       workload.expectPut(c1, 'k1', 'an old snapshot has come late', RECOVERY_WITHIN_MS);
@@ -439,7 +439,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         );
       };
       expectSurvivesCrash(n2, [slowPut], 'whose disk was slow');
-      healLink(cluster, n1, n2);
+      for (const node of [n1, VIEW_SERVICE]) healLink(cluster, node, n2);
       workload.expectPut(c1, 'a2', `${n2} is back`, RECOVERY_WITHIN_MS);
       cluster.failFsyncs(n2, 40);
       const putDuringFailure = workload.expectPut(
@@ -449,7 +449,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         RECOVERY_WITHIN_MS,
       );
       expectSurvivesCrash(n2, [putDuringFailure], 'which had refused its fsyncs');
-      healLink(cluster, n1, n2);
+      for (const node of [n1, VIEW_SERVICE]) healLink(cluster, node, n2);
       workload.expectPut(c1, 'a4', `${n2} is back`, RECOVERY_WITHIN_MS);
       cluster.failFsyncs(n1, 40);
       for (const key of ['b1', 'b2']) workload.put(c1, key);

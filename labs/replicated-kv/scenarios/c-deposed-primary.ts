@@ -363,6 +363,19 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
         n5,
         secondPrimary,
       );
+      let isFollowing = false;
+      cluster.filter(({ kind, method, from, args, body }) => {
+        if (kind === 'reply' && from === n5 && (method === 'append' || method === 'install'))
+          isFollowing ||= body.ok && args.epoch > 1;
+        return undefined;
+      });
+      // A replica may refuse a new epoch until the view service has named it.
+      const awaitFollowing = () => {
+        if (isFollowing || cluster.runUntil(() => isFollowing, RECOVERY_WITHIN_MS)) return;
+        healLink(cluster, n5, VIEW_SERVICE);
+        cluster.runUntil(() => isFollowing, RECOVERY_WITHIN_MS);
+        cutLink(cluster, n5, VIEW_SERVICE);
+      };
       // In these runs n5 first learns of the new epoch from a snapshot.
       if (cluster.seed % 3 === 2) cutLink(cluster, secondPrimary, n5);
       workload.expectPut(c2, 'k2', `${secondPrimary} has replaced ${n1}`, FAILOVER_WITHIN_MS);
@@ -371,8 +384,9 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
         cutLink(cluster, secondPrimary, n5);
         putUntilCompacted(cluster, c2);
         healLink(cluster, secondPrimary, n5);
+        awaitFollowing();
         workload.expectConverged([secondPrimary, n5]);
-      }
+      } else awaitFollowing();
       for (const node of [secondPrimary, thirdReplica, n5])
         cutLink(cluster, unreachableReplica, node);
       for (const key of ['k3', 'k4']) {
