@@ -209,6 +209,25 @@ const variants: readonly Variant[] = [
     ),
   ]),
   ...onOtherRafts,
+  {
+    name: 'snapshot-waits',
+    what: 'A snapshot waits out the uncertainty of the clocks, and relies on getting no other read meanwhile.',
+    edit: [
+      { file: 'client.ts', find: '  #seq = 0;', replace: '  #seq = 0;\n  #isWaiting = false;' },
+      {
+        file: 'client.ts',
+        find: 'const { at, values } = await this.#readNow(keys);',
+        replace:
+          'const at = Math.max(this.#maxSeen, (Date.now() + MAX_OFFSET_MS) * TICKS);\n    this.#isWaiting = true;\n    await sleep(MAX_OFFSET_MS);\n    this.#isWaiting = false;\n    const values = await this.snapshotAt(at, keys);',
+      },
+      {
+        file: 'client.ts',
+        find: 'const { values } = await this.#readAt(keys, at);',
+        replace:
+          "if (this.#isWaiting) throw new Error('a second call at a time');\n    const { values } = await this.#readAt(keys, at);",
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -414,7 +414,7 @@ export function snapshotAfterCommit(
   store.snapshot(c4, [slowClockKey]);
   cluster.run(150);
   const read = store.reads.find(({ client }) => client === c4);
-  if (read !== undefined) store.snapshotAt(c4, read.at, [fastClockKey]);
+  if (read !== undefined && !store.isBusy(c4)) store.snapshotAt(c4, read.at, [fastClockKey]);
   cluster.run(100);
   endPartition(cluster);
   txns.settle();
