@@ -73,6 +73,23 @@ const variants: readonly Variant[] = [
     what: 'Written from the handout alone: it remembers leaders, sets the minimum after the topic is made, and books beside its heartbeats.',
     edit: entryFromIndependent('shop.ts'),
   },
+  {
+    name: 'backs-off',
+    what: 'After a failed attempt the producer pauses for 1 s, doubling up to 10 s.',
+    edit: [
+      {
+        file: 'producer.ts',
+        find: 'import type { KafkaCluster }',
+        replace: 'import { type KafkaCluster, sleep }',
+      },
+      {
+        file: 'producer.ts',
+        find: 'await retrying(async () => {\n    const leader = await leaderOf(cluster, ORDERS);',
+        replace:
+          'let attempts = 0;\n  await retrying(async () => {\n    if (attempts > 0) await sleep(Math.min(500 * 2 ** attempts, 10_000));\n    attempts++;\n    const leader = await retrying(() => leaderOf(cluster, ORDERS));',
+      },
+    ],
+  },
 ];
 
 export default variants;

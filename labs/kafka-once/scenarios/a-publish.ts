@@ -53,8 +53,8 @@ class Publisher {
     });
   }
 
-  /** Waits for the call, and compares the log with the acknowledged orders. */
-  async finish(): Promise<void> {
+  /** Waits until the call has ended, or `hasProgressed` holds. */
+  async expectProgress(hasProgressed = () => false): Promise<void> {
     const ctx = this.#ctx;
     const stuck = {
       ruleId: 'publish-stuck',
@@ -63,7 +63,12 @@ class Publisher {
       lookAt:
         'which broker is asked, what does it answer, and can sending the same again ever change that?',
     };
-    await ctx.eventually(async () => !this.isBusy, stuck, LONG_TIMEOUT);
+    await ctx.eventually(async () => !this.isBusy || hasProgressed(), stuck, LONG_TIMEOUT);
+  }
+
+  /** Waits for the call, and compares the log with the acknowledged orders. */
+  async finish(): Promise<void> {
+    await this.expectProgress();
     await this.#call;
     await this.verifyLog();
   }
@@ -340,7 +345,11 @@ async function publishAfterManyErrors(ctx: KafkaContext, publisher: Publisher): 
       throw createKafkaError(node, code, 'the request has failed');
     },
   });
-  await publisher.publish();
+  publisher.begin();
+  // The time limit begins anew with each error, as a producer may back off.
+  for (let left = codes.length; left > 0; left--)
+    await publisher.expectProgress(() => codes.length < left);
+  await publisher.finish();
 }
 
 const lostReplies: ServerScenario<'kafka'> = {
