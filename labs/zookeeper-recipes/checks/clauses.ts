@@ -28,7 +28,7 @@ export const clauses = [
   {
     id: 'read-answers',
     when: READS,
-    text: '`read` gives `undefined` only if one of its requests has failed.',
+    text: '`read` gives `undefined` only if one of its requests has ended with `connection-loss`.',
   },
   {
     id: 'free-is-granted',

@@ -103,6 +103,8 @@ export class LockMonitor {
   /** Checks that a free lock has no znodes. No call of the submission may be under way. */
   async expectNoOrphans(): Promise<void> {
     if (this.#holder) return;
+    // Without a write first, the read could miss a delete that another server has confirmed.
+    await this.#admin.set('/', '');
     const children = await this.#admin.children(LOCK);
     this.#ctx.expect(
       children.length === 0,
