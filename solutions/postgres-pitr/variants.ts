@@ -97,6 +97,18 @@ const variants: readonly Variant[] = [
     what: 'Written from the handout alone. n2 is rebuilt as a standby (archive plus streaming, never promoted) that pauses before and after the cleanup; the difference is undone row by row with xmin as an optimistic lock.',
     edit: entryFromIndependent('runbook.ts'),
   },
+  {
+    name: 'rebuilds-the-standby',
+    what: 'After the repair n2 becomes a standby again, and the runbook waits until its lag is small.',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: '  await restoreRows(spare, primary, deploy.xid);',
+        replace:
+          "  await restoreRows(spare, primary, deploy.xid);\n  await spare.stop();\n  await spare.remove();\n  await spare.baseBackup('n1');\n  await spare.start();\n  const [{ lsn }] = await primary.sql('SELECT pg_current_wal_lsn() AS lsn');\n  const keepsUp = \"SELECT WHERE pg_last_wal_replay_lsn() > $1 AND now() - pg_last_xact_replay_timestamp() < '3 s'\";\n  await until('n2 keeps up', async () => (await spare.sql(keepsUp, [lsn])).length > 0, { withinMs: 30_000 });",
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -138,18 +138,20 @@ const REPLAY_MS = 7000;
  */
 export function slowDownReplay(ctx: ScenarioContext): void {
   const lastCommitMs = Date.now();
-  let delayMs: number | undefined;
+  let hasStarted = false;
   ctx.intercept(async ({ node, op }, perform) => {
     if (op !== 'start') return perform();
-    // Only the first start is slow, as a repair may try many targets.
-    delayMs ??= Date.now() - lastCommitMs + REPLAY_MS;
-    ctx.note(`replay on ${node} will take up to ${REPLAY_MS / 1000} s`);
+    // Only the first start is slow, as a repair may try many targets, or rebuild the standby.
+    const delay = hasStarted ? null : `${Date.now() - lastCommitMs + REPLAY_MS}ms`;
+    if (!hasStarted) ctx.note(`replay on ${node} will take up to ${REPLAY_MS / 1000} s`);
     // If there is no data directory, the start gives the better error.
     await ctx
       .node(node)
-      .configure({ recovery_min_apply_delay: `${delayMs}ms` })
+      .configure({ recovery_min_apply_delay: delay })
       .catch(() => {});
-    return perform();
+    const result = await perform();
+    hasStarted = true;
+    return result;
   });
 }
 
