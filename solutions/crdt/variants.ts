@@ -150,6 +150,38 @@ const variants: readonly Variant[] = [
       },
     ],
   },
+  {
+    name: 'pulls-from-all-peers',
+    what: 'A node only pulls: from all its peers, every 2 s, with a timeout of 100 ms.',
+    edit: [
+      { file: 'gossip.ts', find: 'TIMEOUT_MS = 300;', replace: 'TIMEOUT_MS = 100;' },
+      { file: 'gossip.ts', find: 'await sleep(PERIOD_MS * (0.5 + Math.random()));', replace: '' },
+      {
+        file: 'gossip.ts',
+        find: 'await this.#reconcile(peers[Math.floor(Math.random() * peers.length)] as NodeId);',
+        replace: 'for (const peer of peers) void this.#reconcile(peer);\nawait sleep(2000);',
+      },
+      { file: 'gossip.ts', find: 'if (news.length === 0) return;', replace: 'return;' },
+    ],
+  },
+  {
+    name: 'pushes-to-all-peers',
+    what: 'Once a second, a node sends each peer the part of its log that this peer has not acknowledged.',
+    edit: [
+      {
+        file: 'gossip.ts',
+        find: 'void this.#runGossip();',
+        replace:
+          "node.serve('push', ({ life, count, news }) => {\n  if (count === 0 || life === this.#incarnation) this.#merge(news);\n  return this.#incarnation;\n});\nfor (const peer of node.peers) void this.#pushTo(peer);",
+      },
+      {
+        file: 'gossip.ts',
+        find: 'async #runGossip(): Promise<void> {',
+        replace:
+          "async #pushTo(peer) {\n  let [life, count] = ['', 0];\n  for (;;) {\n    await sleep(1000);\n    const news = this.#log.slice(count);\n    const push = this.#node.call(peer, 'push', { life, count, news }, { timeoutMs: TIMEOUT_MS });\n    const reply = await push.catch(() => undefined);\n    if (reply === undefined) continue;\n    count = count === 0 || reply === life ? count + news.length : 0;\n    life = reply;\n  }\n}\nasync #runGossip(): Promise<void> {",
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -126,6 +126,13 @@ export class GossipChecker {
     });
   }
 
+  /** Like `expectAllDelivered`, but a program whose calls time out gets its time without delays. */
+  expectAllDeliveredAfterDelays(): void {
+    if (this.#awaitPropagation(runningNodes(this.#cluster), PROPAGATION_MS) === undefined) return;
+    this.#cluster.network({ tailChance: 0 });
+    this.expectAllDelivered();
+  }
+
   /** Like `expectAllDelivered`, while each node goes on publishing ten operations a second. */
   expectAllDeliveredUnderLoad(): void {
     let isDone = false;

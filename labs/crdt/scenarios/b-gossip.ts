@@ -69,7 +69,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         cluster.runUntil(() => others.some(hasDelivered), PROPAGATION_MS);
         publisher = others.find(hasDelivered) ?? publisher;
       }
-      checker.expectAllDelivered();
+      checker.expectAllDeliveredAfterDelays();
       // Neither the delivery nor the order of operations depends on what they say.
       cluster.network({ tailChance: 0 });
       for (const text of EDGE_CASE_STRINGS) checker.publishText(publisher, text);
@@ -90,7 +90,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         checker.publish(cluster.draw.pick(cluster.nodes));
         cluster.run(cluster.draw.pick([0, 10, 60]));
       }
-      checker.expectAllDelivered();
+      checker.expectAllDeliveredAfterDelays();
       cluster.run(3000);
     },
   },
@@ -169,7 +169,8 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         if (i % 8 === 7) cluster.run(20);
       }
       checker.expectAllDelivered();
-      cluster.run(500);
+      // Nodes may still pass on what all have by now.
+      cluster.run(PROPAGATION_MS);
       cluster.reportMetric(`each node sent ${expectLowIdleTraffic(cluster)} bytes a second`);
       reboot(cluster, cluster.draw.pick(cluster.nodes));
       checker.expectAllDelivered();
