@@ -158,6 +158,27 @@ export default class`,
       },
     ],
   },
+  {
+    name: 'on-frequent-heartbeats',
+    what: 'Raft sends heartbeats every 25 ms, and its election timeouts are 500 to 1000 ms.',
+    edit: [
+      {
+        file: '../raft/raft.ts',
+        find: 'const HEARTBEAT_MS = 50;',
+        replace: 'const HEARTBEAT_MS = 25;',
+      },
+      {
+        file: '../raft/raft.ts',
+        find: 'const ELECTION_MS_MIN = 150;',
+        replace: 'const ELECTION_MS_MIN = 500;',
+      },
+      {
+        file: '../raft/raft.ts',
+        find: 'const ELECTION_MS_MAX = 300;',
+        replace: 'const ELECTION_MS_MAX = 1000;',
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -319,6 +319,8 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
         `${oldLeader} asks the others for ${c1} whether it still leads; they say yes, slowly`,
       );
       cluster.run(30);
+      // Even on a slow clock, its heartbeats may come often enough to prevent an election.
+      cluster.cut(oldLeader, others);
       workload.awaitLeader(others);
       workload.appendAndWait(c2, x);
       cluster.note(`${c2} has appended through a new leader; now ${c3} asks ${oldLeader}`);
