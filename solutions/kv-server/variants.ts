@@ -204,6 +204,14 @@ export default class Lock {
       },
     ],
   },
+  {
+    name: 'timeout-up-to-1024-ms',
+    what: 'The timeout of the client doubles from 128 ms to 1024 ms.',
+    edit: [
+      { file: 'client.ts', find: 'TIMEOUT_MS_MIN = 150;', replace: 'TIMEOUT_MS_MIN = 128;' },
+      { file: 'client.ts', find: 'TIMEOUT_MS_MAX = 1500;', replace: 'TIMEOUT_MS_MAX = 1024;' },
+    ],
+  },
 ];
 
 export default variants;

@@ -22,6 +22,9 @@ const OUTAGE_CASES = [false, true].flatMap((isLong) =>
   (['get', 'put'] as const).map((kind) => ({ kind, isLong })),
 );
 
+/** Half a second each way, with just enough jitter to reorder messages. */
+const SLOW_NETWORK = { minMs: 500, typicalMs: 505, tailChance: 0 };
+
 interface NodeArgs {
   readonly node: NodeId;
 }
@@ -124,7 +127,7 @@ export const outageScenarios: readonly Scenario<KvServerContract>[] = [
       const key = randomName(cluster, 'a');
       workload.put(cluster.ids.c1, key, 0);
       workload.awaitPendingCalls();
-      cluster.network({ minMs: 500, typicalMs: 550, tailChance: 0 });
+      cluster.network(SLOW_NETWORK);
       for (const client of cluster.clients) {
         workload.put(client, client, 0);
         workload.get(client, key);
