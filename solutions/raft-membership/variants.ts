@@ -132,4 +132,17 @@ export default [
       },
     ],
   },
+  {
+    name: 'sticky-voters-with-backoff',
+    what: 'Has no pre-vote, and the leader tries a follower that has long been silent only twice a second.',
+    edit: [
+      ...STICKY_VOTERS,
+      {
+        file: 'leader.ts',
+        find: 'else for (const [id, progress] of this.#followers) this.#send(id, progress);',
+        replace:
+          'else\n      for (const [id, progress] of this.#followers) {\n        const overdueTicks = Math.round((nowMs - progress.heardMs - QUORUM_MS) / HEARTBEAT_MS);\n        if (overdueTicks < 0 || overdueTicks % 10 === 0) this.#send(id, progress);\n      }',
+      },
+    ],
+  },
 ] satisfies Variant[];

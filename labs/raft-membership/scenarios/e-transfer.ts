@@ -20,6 +20,7 @@ import {
   drawFollower,
   prolongOutage,
   SWARM_SEEDS,
+  usesPreVote,
   votersOnly,
 } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
@@ -47,6 +48,8 @@ const ALL_FEATURES = { hasJointConsensus: true, hasSnapshots: true, hasTransfers
 const TRANSFER_SEQUENCES = [[1, 2], [1, 0], [1], [1, 0, 1], [1, 2, 0]];
 /** Chosen so that a reply arrives after the transfer is aborted, but before its RPC times out. */
 const REPLY_DELAYS_MS = [900, 1400];
+/** How long the grader watches whether an aborted transfer resumes. */
+const RESUME_WINDOW_MS = 500;
 
 /** The target has all committed entries, and a timeoutNow would overtake the one that it lacks. */
 function transferWithEntryInFlight(cluster: RaftCluster, delayMs = 40): void {
@@ -103,7 +106,11 @@ function forceTransferAbort(cluster: RaftCluster, fault: (typeof TRANSFER_FAULTS
   cluster.run(PROGRESS_WITHIN_MS);
   cluster.filter(undefined);
   cluster.restart(to);
-  expectLeaderStays(cluster, operator.awaitLeader(), 500);
+  const countBefore = cluster.count('requests', 'timeoutNow');
+  const hasResumed = () => cluster.count('requests', 'timeoutNow') > countBefore;
+  // Without pre-vote, the target may begin a term by itself before it hears the leader.
+  if (usesPreVote(cluster) || cluster.runUntil(hasResumed, RESUME_WINDOW_MS))
+    expectLeaderStays(cluster, operator.awaitLeader(), RESUME_WINDOW_MS);
   operator.commit();
 }
 
