@@ -512,8 +512,54 @@ export default [
     ],
   },
   {
-    name: 'queued-fsyncs',
-    what: 'each step queues its append and fsync at once, without waiting for the earlier ones',
+    name: 'one-call-no-pre-vote',
+    mayFail: { ...NO_PRE_VOTE, E2: 'check-quorum is what part E asks for' },
+    what: 'neither pre-vote nor check-quorum; one call at a time to each follower, which times out after 500 ms',
+    edit: [
+      { file: 'raft.ts', find: "await this.#collectVotes('preVote', oldTerm + 1);", replace: '' },
+      {
+        file: 'raft.ts',
+        find: 'if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();',
+        replace: 'void heardMs;\n    this.#heartbeat();',
+      },
+      {
+        file: 'raft.ts',
+        find: 'const RESEND_MS = 120;\nconst CALL_MS = 1000;',
+        replace: 'const RESEND_MS = 500;\nconst CALL_MS = 500;',
+      },
+      {
+        file: 'raft.ts',
+        find: 'if (!isHeartbeat && (isWaiting || follower.nextIndex > lastIndex)) return;',
+        replace: 'if (isWaiting || (!isHeartbeat && follower.nextIndex > lastIndex)) return;',
+      },
+      {
+        file: 'raft.ts',
+        find: 'if (carriesLog) follower.sentMs = sentMs;',
+        replace: 'follower.sentMs = sentMs;',
+      },
+      {
+        file: 'raft.ts',
+        find: 'if (carriesLog && follower.sentMs === sentMs) follower.sentMs',
+        replace: 'if (follower.sentMs === sentMs) follower.sentMs',
+      },
+    ],
+  },
+  {
+    name: 'frequent-beats-slow-elections',
+    what: 'heartbeats every 25 ms, election timeouts of 300\u2013600 ms, and check-quorum after a second',
+    edit: [
+      {
+        file: 'raft.ts',
+        find: 'const HEARTBEAT_MS = 50;\nconst ELECTION_MS_MIN = 150;\nconst ELECTION_MS_MAX = 300;',
+        replace:
+          'const HEARTBEAT_MS = 25;\nconst ELECTION_MS_MIN = 300;\nconst ELECTION_MS_MAX = 600;',
+      },
+      { file: 'raft.ts', find: 'const QUORUM_MS = 500;', replace: 'const QUORUM_MS = 1000;' },
+    ],
+  },
+  {
+    name: 'queued-fsync-per-change',
+    what: 'each change queues its own append and fsync at once, and a follower applies only what is durable',
     edit: [
       {
         file: 'raft.ts',
@@ -543,13 +589,19 @@ export default [
         file: 'raft.ts',
         find: '          await this.#disk.append(JOURNAL, encode(changes));\n          await this.#disk.fsync(JOURNAL);\n        }\n        this.#durableCount = position;\n        while (this.#waiters[0] && this.#waiters[0].position <= position) {\n          this.#waiters.shift()?.resolve();\n        }\n',
         replace:
-          "          const line = ++this.#lineNumber + ' ' + encode(changes);\n          Promise.all([this.#disk.append(JOURNAL, line), this.#disk.fsync(JOURNAL)]).then(\n            () => this.#markDurable(position),\n            (error) => {\n              this.#hasFailed = true;\n              this.#onFailure(error);\n            },\n          );\n          continue;\n        }\n        this.#markDurable(position);\n",
+          "          const operations = changes.flatMap((change) => [\n            this.#disk.append(JOURNAL, ++this.#lineNumber + ' ' + encode([change])),\n            this.#disk.fsync(JOURNAL),\n          ]);\n          Promise.all(operations).then(\n            () => this.#markDurable(position),\n            (error) => {\n              this.#hasFailed = true;\n              this.#onFailure(error);\n            },\n          );\n          continue;\n        }\n        this.#markDurable(position);\n",
       },
       {
         file: 'raft.ts',
         find: '  async #flush(): Promise<void> {',
         replace:
           '  #markDurable(position: number): void {\n    if (this.#hasFailed) return;\n    this.#durableCount = position;\n    while (this.#waiters[0] && this.#waiters[0].position <= position) this.#waiters.shift()?.resolve();\n  }\n\n  async #flush(): Promise<void> {',
+      },
+      {
+        file: 'raft.ts',
+        find: 'this.#advanceCommit(Math.min(leaderCommit, prevLogIndex + entries.length));',
+        replace:
+          'void this.#journal.sync().then(() => {\n      if (this.#term === term) this.#advanceCommit(Math.min(leaderCommit, prevLogIndex + entries.length));\n    });',
       },
     ],
   },

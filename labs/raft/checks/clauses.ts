@@ -237,11 +237,14 @@ export const steadyState: RaftClause = {
   when: WITHOUT_FAULTS,
   text: `The leader stays, also when wall clocks are set. Three idle nodes send at most ${REQUESTS_PER_SECOND_MAX} requests a second (A2).`,
   rules: ['needless-election', 'too-many-messages'],
-  afterRecovery: (cluster) => expectSteadyState(cluster, 700),
+  afterRecovery: (cluster) => expectSteadyState(cluster, 700, { followsFaults: true }),
 };
 
 const PERFORMANCE_CLAUSES: readonly RaftClause[] = [
-  { id: 'slow-commit', text: 'A command is committed within 20 ms on average (B13).' },
+  {
+    id: 'slow-commit',
+    text: 'The leader commits and applies a command within 20 ms on average (B13).',
+  },
   {
     id: 'slow-catch-up',
     text: 'A log that is 60 entries astray agrees again after at most 100 AppendEntries (B6).',
@@ -256,7 +259,7 @@ const PERFORMANCE_CLAUSES: readonly RaftClause[] = [
   },
   {
     id: 'snapshots-sent',
-    text: 'At most 6 InstallSnapshot requests bring back a follower that is behind the snapshot (D2).',
+    text: 'At most 6 InstallSnapshot requests bring back a follower that is behind the snapshot, even if they take 400 ms (D2).',
   },
 ].map((clause) => ({ ...clause, when: WITHOUT_FAULTS }));
 

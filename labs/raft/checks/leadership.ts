@@ -81,13 +81,23 @@ export function expectAgreedLeader(
 /**
  * Checks that an idle cluster without faults keeps its leader, and stays within the message limit.
  */
-export function expectSteadyState(cluster: RaftCluster, windowMs: number): void {
+export function expectSteadyState(
+  cluster: RaftCluster,
+  windowMs: number,
+  { followsFaults = false } = {},
+): void {
   const workload = workloadOf(cluster);
   const term = workload.termOf(workload.awaitLeader());
   const requestsBefore = cluster.count('requests');
   cluster.run(windowMs);
   const requestsPerSecond = (1000 * (cluster.count('requests') - requestsBefore)) / windowMs;
   const termAfter = workload.termOf(workload.awaitLeader());
+  // A leader that still waits for a call that a fault has lost may be deposed for it.
+  if (followsFaults && termAfter !== term) {
+    expectAgreedLeader(cluster, cluster.nodes, ELECTION_WITHIN_MS);
+    expectSteadyState(cluster, LONG_WINDOW_MS);
+    return;
+  }
   cluster.expect(termAfter === term, {
     ruleId: 'needless-election',
     rule: 'A leader that is heard stays leader (Raft §5.2)',

@@ -194,9 +194,14 @@ export const replication: readonly Scenario<RaftContract>[] = [
       // The next leader begins with nextIndex after its own 60 entries.
       const connectedNodes = without(cluster.nodes, nextLeader);
       cluster.partition(connectedNodes);
-      const before = cluster.count('requests', 'appendEntries');
+      // The heartbeats of the leader that is cut off do not count.
+      let requestCount = 0;
+      cluster.filter((m) => {
+        if (m.kind === 'request' && m.method === 'appendEntries' && m.from !== nextLeader)
+          requestCount++;
+        return undefined;
+      });
       workload.commit({ nodes: connectedNodes });
-      const requestCount = cluster.count('requests', 'appendEntries') - before;
       cluster.expect(requestCount <= 100, {
         kind: 'contract',
         ruleId: 'slow-catch-up',

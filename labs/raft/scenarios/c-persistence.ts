@@ -29,7 +29,7 @@ import {
 } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
-import { workloadOf } from '../checks/workload.ts';
+import { RECOVERY_COMMIT_WITHIN_MS, workloadOf } from '../checks/workload.ts';
 
 function powerOff(cluster: RaftCluster, mode: 'lose' | 'torn' | 'seeded'): void {
   for (const node of cluster.nodes) cluster.onCrash(node, mode);
@@ -135,6 +135,8 @@ function interruptRefusal(cluster: RaftCluster): void {
   const workload = workloadOf(cluster);
   const { n1, n2, n3 } = cluster.ids;
   electAndCommit(cluster, n1);
+  // Without pre-votes, the former leader may have forced another election.
+  if (workload.leader() !== n1) return;
   dropEntriesTo(cluster, n3);
   workload.commit({ nodes: [n1, n2] });
   cluster.crash(n3);
@@ -489,7 +491,9 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       cluster.clockRate(n1, 1);
       cluster.disk(n1, { fsyncMs: 1 });
       cluster.restart(firstLeader);
-      interruptCandidate(cluster, workload.commit({ withinMs: 6000 }).leader);
+      // The fsyncs that n1 has already queued stay slow.
+      const withinMs = cluster.diskBacklogMs(n1) + RECOVERY_COMMIT_WITHIN_MS;
+      interruptCandidate(cluster, workload.commit({ withinMs }).leader);
     },
   },
   {

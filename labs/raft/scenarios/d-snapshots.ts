@@ -57,12 +57,16 @@ function deliverStaleSnapshot(cluster: RaftCluster): void {
   const follower = firstFollowerOf(cluster, leader);
   const nodes = without(cluster.nodes, follower);
   stateMachinesOf(cluster).snapshotEvery = 0;
+  const entryDelayMs = 800;
+  // The delay of entries must end even if the leader never sends a snapshot.
+  const entriesArrivalMs = cluster.nowMs + entryDelayMs;
   let isSent = false;
   let firstArrivalMs: number | undefined;
   cluster.filter((m) => {
     if (m.kind !== 'request' || m.to !== follower) return undefined;
+    const areEntriesLate = !isSent && cluster.nowMs < entriesArrivalMs;
     if (m.method !== 'installSnapshot')
-      return lastEntryIndexOfMessage(m) > 0 && !isSent ? 800 : undefined;
+      return lastEntryIndexOfMessage(m) > 0 && areEntriesLate ? entryDelayMs : undefined;
     isSent = true;
     // The delay ends when the first arrives, as a leader's RPC timeout may be shorter.
     firstArrivalMs ??= cluster.nowMs + 1500;

@@ -176,9 +176,14 @@ function withReads(draw: Draw, plan: HuntStep[]): HuntStep[] {
   ];
 }
 
+/** The time limits allow for one slow fsync in flight, but not for a queue of them. */
+const DISK_BACKLOG_MS_MAX = 300;
+
 function recover(cluster: RaftCluster): readonly NodeId[] {
   // No election need succeed while an fsync takes as long as the election timeout.
   for (const node of cluster.nodes) cluster.disk(node, { fsyncMs: 1 });
+  const backlogMs = Math.max(...cluster.nodes.map((node) => cluster.diskBacklogMs(node)));
+  if (backlogMs > DISK_BACKLOG_MS_MAX) cluster.run(backlogMs);
   return workloadOf(cluster).recover();
 }
 
