@@ -365,6 +365,32 @@ const variants: readonly Variant[] = [
       },
     ],
   },
+  {
+    name: 'sends-with-heartbeats',
+    what: 'New entries wait for the next heartbeat, every 100 ms, and the primary waits 1 s for a reply.',
+    edit: [
+      {
+        file: 'primary.ts',
+        find: 'const HEARTBEAT_MS = 50;',
+        replace: 'const HEARTBEAT_MS = 100;',
+      },
+      { file: 'primary.ts', find: 'const TIMEOUT_MS = 150;', replace: 'const TIMEOUT_MS = 1000;' },
+      { file: 'primary.ts', find: ' || ackedCommit < commit;', replace: ';' },
+      { file: 'primary.ts', find: '      follower.wake = resolve;\n', replace: '' },
+    ],
+  },
+  {
+    name: 'commit-delay',
+    what: 'The log collects records for 40 ms before each write.',
+    edit: [
+      {
+        file: 'wal.ts',
+        find: '      const batch = this.#waiting;',
+        replace:
+          '      await new Promise((resolve) => setTimeout(resolve, 40));\n      const batch = this.#waiting;',
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -8,6 +8,7 @@ import { expectBoundedDiskUsage, expectLowIdleTraffic } from '../checks/costs.ts
 import { REPLICATION_LAG_MS } from '../checks/recovery.ts';
 import {
   CONVERGE_WITHIN_MS,
+  PUT_WITHIN_MS,
   type Put,
   RECOVERY_WITHIN_MS,
   replicaWorkload,
@@ -321,9 +322,11 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       };
       const runPutRound = (puts: number) => {
         for (const client of cluster.clients) putNext(client, puts);
+        const isIdle = () => workload.puts.every(({ result }) => result !== undefined);
+        // A round may take longer than the time limit of one call.
+        cluster.runUntil(isIdle, puts * PUT_WITHIN_MS);
         for (let i = 0; i < puts / 4; i++) workload.awaitPendingCalls();
-        while (workload.puts.some(({ result }) => result === undefined))
-          workload.awaitPendingCalls();
+        while (!isIdle()) workload.awaitPendingCalls();
       };
       runPutRound(10);
       cluster.isolate(n3);

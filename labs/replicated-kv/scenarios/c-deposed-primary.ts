@@ -6,6 +6,7 @@ import { formatSeconds } from '../../kit/format.ts';
 import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
 import {
+  CONVERGE_WITHIN_MS,
   FAILOVER_WITHIN_MS,
   RECOVERY_WITHIN_MS,
   replicaWorkload,
@@ -452,7 +453,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
         return 1500;
       });
       cluster.heal();
-      cluster.runUntil(() => isSent, 1000);
+      cluster.runUntil(() => isSent, CONVERGE_WITHIN_MS);
       cluster.crash(n1);
       cluster.note(`the last that ${n1} has sent to ${n3} is still under way`);
       awaitNextView(cluster, 1);

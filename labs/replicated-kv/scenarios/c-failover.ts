@@ -7,6 +7,7 @@ import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
 import {
   FAILOVER_WITHIN_MS,
+  PUT_WITHIN_MS,
   RECOVERY_WITHIN_MS,
   replicaWorkload,
 } from '../checks/replica-workload.ts';
@@ -483,7 +484,10 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(500);
       const partitionedAtMs = cluster.nowMs;
       cutLink(cluster, n1, n3);
+      const nextPutIndex = workload.puts.length;
       cluster.run(60);
+      // Wait for the open put and for the next, which no follower can have.
+      cluster.runUntil(() => workload.puts[nextPutIndex]?.result !== undefined, 2 * PUT_WITHIN_MS);
       cluster.onCrash(n1, 'lose');
       cluster.crash(n1);
       awaitNextView(cluster, 1);

@@ -17,6 +17,7 @@ import {
 } from '../checks/recovery.ts';
 import { replicaSwarm, withoutReads } from '../checks/replica-swarm.ts';
 import {
+  CONVERGE_WITHIN_MS,
   FAILOVER_WITHIN_MS,
   RECOVERY_WITHIN_MS,
   replicaWorkload,
@@ -95,7 +96,7 @@ function deliverRollbacksLate(cluster: Cluster<ReplicatedKvContract>): void {
       ? MESSAGE_DELAY_MAX_MS
       : undefined,
   );
-  workload.expectConverged();
+  workload.expectConverged(workload.replicas, MESSAGE_DELAY_MAX_MS + CONVERGE_WITHIN_MS);
   cluster.filter(undefined);
   putUntilCompacted(cluster, c2, n2);
   workload.expectConverged();

@@ -261,7 +261,8 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       workload.awaitPendingCalls();
       const put = workload.expectPut(c1, 'k1', 'all is well again', RECOVERY_WITHIN_MS);
       for (const node of workload.replicas) sessions.expectRead(c1, put, node, 'all is well again');
-      cluster.sometimes('reads were answered', sessions.successfulReadCount > 20);
+      const finalReadCount = workload.replicas.length;
+      cluster.sometimes('reads were answered', sessions.successfulReadCount > finalReadCount);
     },
   },
   {
