@@ -228,6 +228,50 @@ const variants: readonly Variant[] = [
       },
     ],
   },
+  {
+    name: 'other-timeouts',
+    what: 'An operator waits 1 s for a reply and a poll 150 ms, only the leader answers queries, and a request waits until the group knows its shard.',
+    edit: [
+      {
+        file: 'caller.ts',
+        find: '  args: Args<Method>,',
+        replace: '  args: Args<Method>,\n  timeoutMs = REPLY_MS,',
+      },
+      { file: 'caller.ts', find: '{ timeoutMs: REPLY_MS }', replace: '{ timeoutMs }' },
+      {
+        file: 'client.ts',
+        find: "this.#leaders, controllers, 'control', args);",
+        replace: "this.#leaders, controllers, 'control', args, 1000);",
+      },
+      {
+        file: 'client.ts',
+        find: '{ ...request, nowMs: Date.now() }',
+        replace: '{ ...request, shard, nowMs: Date.now() }',
+      },
+      {
+        file: 'controller.ts',
+        find: '    const known = this.#configs[num];\n    if (known !== undefined) return { ok: true, config: known };\n',
+        replace: '',
+      },
+      {
+        file: 'server.ts',
+        find: "this.#controllers, 'control', args);",
+        replace: "this.#controllers, 'control', args, 150);",
+      },
+      {
+        file: 'server.ts',
+        find: "await this.#submit({ kind: 'config', config: reply.config });",
+        replace:
+          "await this.#submit({ kind: 'config', config: reply.config });\n    else await new Promise((resolve) => setTimeout(resolve, 100));",
+      },
+      {
+        file: 'server.ts',
+        find: 'const { operation } = args;',
+        replace:
+          "const { operation, shard } = args as RequestArgs & { readonly shard: Shard };\n    if (shard >= this.#config.shards.length) return refuse('not-ready');",
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -256,9 +256,13 @@ export class ShardWorkload {
    * Makes a change with no concurrent ones, and checks that it creates `newConfigs` configurations:
    * one, or none if it is impossible.
    */
-  changeAndWait(client: NodeId, change: Change, { newConfigs = 1 } = {}): Config {
+  changeAndWait(
+    client: NodeId,
+    change: Change,
+    { newConfigs = 1, withinMs = ANSWER_WITHIN_MS } = {},
+  ): Config {
     const num = this.observed.latestConfig.num + newConfigs;
-    const config = this.callController(client, change);
+    const config = this.callController(client, change, withinMs);
     this.#cluster.expect(config.num === num, {
       kind: 'safety',
       ruleId: 'wrong-config',

@@ -30,6 +30,8 @@ import { type Change, type Config, type GroupId, NO_CONFIG, SHARDS } from '../co
 
 /** How long the operators keep making changes in A7. */
 const CHURN_MS = 4000;
+/** The limit for a change while messages are lost, as each loss costs the client a timeout. */
+const LOSSY_ANSWER_WITHIN_MS = 60_000;
 
 /** The replicas of a fictitious group. They need not exist, as controllers never contact them. */
 const replicasOf = (group: GroupId) => [`${group}1`, `${group}2`, `${group}3`];
@@ -359,7 +361,9 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
         ...actions,
         turns: (cluster, { untilMs }: { untilMs: number }) => {
           // One group stays, so that each of the others may always leave.
-          shardWorkload(cluster).changeAndWait(cluster.ids.c1, join('p'));
+          shardWorkload(cluster).changeAndWait(cluster.ids.c1, join('p'), {
+            withinMs: LOSSY_ANSWER_WITHIN_MS,
+          });
           toggleMembership(cluster, cluster.clients, untilMs);
         },
       },
