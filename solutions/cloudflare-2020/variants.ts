@@ -94,6 +94,22 @@ const variants: readonly Variant[] = [
     what: 'Uses the deprecated names of the contract.',
     edit: [edit('.callPeer(', '.ask('), edit('shouldHandleVoteRequest(', 'considers(')],
   },
+  {
+    name: 'own-raft-resends-late',
+    what: "The student's Raft resends entries after 800 ms, and its leader resigns after one election timeout.",
+    edit: [
+      {
+        file: '../raft/raft.ts',
+        find: 'const RESEND_MS = 120;',
+        replace: 'const RESEND_MS = 800;',
+      },
+      {
+        file: '../raft/raft.ts',
+        find: 'const QUORUM_MS = 500;',
+        replace: 'const QUORUM_MS = 300;',
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -121,6 +121,8 @@ export function studentRaft(cluster: Cluster<PartialPartitionContract>): void {
   raft.cut(links, CUT_MS / 2 + AFTER_HEAL_MS);
   expectLeaderSurvives(cluster, store, links, CUT_MS / 2);
   raft.expectCommits(CUT_MS / 2 + AFTER_HEAL_MS, 'with three dead links');
+  // The hub may have been cut off from the leader, and cannot win until it has caught up.
+  cluster.run(AFTER_HEAL_MS);
   raft.cutToStar(STUDENT_RAFT_CUT_MS);
   cluster.run(STUDENT_RAFT_CUT_MS);
   raft.expectCommits(STUDENT_RAFT_CUT_MS / 2, 'when only one of its members hears all');
