@@ -23,9 +23,9 @@ export interface FeatureFile {
 export const FEATURES_MAX = 20;
 /**
  * Weights add up to 100. A request with a higher score than this is regarded as a bot's, and
- * blocked.
+ * blocked. It is just under half, so that rounding errors do not decide about a score of 50.
  */
-export const BOT_SCORE = 50;
+export const BOT_SCORE = 49;
 
 /** A request of a visitor: the names of the features that it shows. */
 export interface Request {

@@ -84,6 +84,19 @@ const variants: readonly Variant[] = [
     what: 'Uses the deprecated names of the contract.',
     edit: [{ file: 'bots.ts', find: '#disk.save(', replace: '#disk.keep(' }],
   },
+  {
+    name: 'scales-the-weights',
+    what: 'Duplicates are added up, the weights are scaled back to 100, and a file with few features is refused.',
+    edit: [
+      { file: 'bots.ts', find: 'weights.size === 0', replace: 'weights.size < 6' },
+      {
+        file: 'bots.ts',
+        find: 'return new Map(valid.map(({ name, weight }) => [name, weight]));',
+        replace:
+          'const total = valid.reduce((sum, { weight }) => sum + weight, 0);\nconst sums = new Map<string, number>();\nfor (const { name, weight } of valid) sums.set(name, (sums.get(name) ?? 0) + weight);\nreturn new Map([...sums].map(([name, sum]) => [name, (100 * sum) / total]));',
+      },
+    ],
+  },
 ];
 
 export default variants;
