@@ -75,6 +75,38 @@ const variants: readonly Variant[] = [
     what: 'Uses the deprecated names of the contract.',
     edit: [{ file: 'advertise.ts', find: '.getView(', replace: '.ask(' }],
   },
+  {
+    name: 'two-rounds-and-hold-down',
+    what: 'A site withdraws after two failed rounds if another is healthy and advertised, and returns after six good ones.',
+    edit: [
+      {
+        file: 'advertise.ts',
+        find: 'const FAILED_ROUNDS_MAX = 3;',
+        replace: 'const FAILED_ROUNDS_MAX = 2;',
+      },
+      {
+        file: 'advertise.ts',
+        find: 'readonly #site: SiteHandle;',
+        replace: 'readonly #site: SiteHandle;\n#goodRounds = 0;',
+      },
+      {
+        file: 'advertise.ts',
+        find: 'if (this.#site.reached > 0) {',
+        replace:
+          'if (this.#site.reached === 0) this.#goodRounds = 0;\nif (this.#site.reached > 0) {',
+      },
+      {
+        file: 'advertise.ts',
+        find: 'this.#failedRounds = 0;',
+        replace: 'this.#failedRounds = 0;\nif (++this.#goodRounds < 6) return;',
+      },
+      {
+        file: 'advertise.ts',
+        find: 'return cutOff.length < PANIC_SHARE * views.length;',
+        replace: 'return views.some(({ reached, isAdvertised }) => reached > 0 && isAdvertised);',
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -197,6 +197,12 @@ export class Backbone {
     this.#cluster.filter(({ method }) => (shouldDrop && method === 'view' ? 'drop' : undefined));
   }
 
+  /** Counts as a change, so a site that withdrew over lost probes gets its time to return. */
+  setLossRate(dropChance: number): void {
+    this.#cluster.network({ dropChance });
+    this.#changedAtMs = this.#cluster.nowMs;
+  }
+
   /** Leaves only the first `count` data centres with power. */
   setRunningDataCentres(count: number): void {
     this.#cluster.markChart(`${count} of ${this.#dataCentres.length} data centres have power`);

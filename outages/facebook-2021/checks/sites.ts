@@ -78,7 +78,7 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
 
 /** Loses a message now and then, and checks that sites neither withdraw nor ask much. */
 export function expectStableUnderLoss(cluster: BackboneCluster, backbone: Backbone): void {
-  cluster.network({ dropChance: LOSS_RATE });
+  backbone.setLossRate(LOSS_RATE);
   const baseline = {
     withdrawals: backbone.withdrawals,
     peerRequests: cluster.count('requests', 'view'),
@@ -99,5 +99,5 @@ export function expectStableUnderLoss(cluster: BackboneCluster, backbone: Backbo
     evidence: `each site has asked others ${requestsPerSitePerS.toFixed(2)} × a second`,
     lookAt: 'when does a site need to know about others?',
   });
-  cluster.network({ dropChance: 0 });
+  backbone.setLossRate(0);
 }
