@@ -87,6 +87,23 @@ const variants: readonly Variant[] = [
     what: 'Written from the handout alone: a short lease, and late promotions.',
     edit: fromIndependent('failover.ts'),
   },
+  {
+    name: 'pauses-after-a-lost-request',
+    what: 'After a `setAside` that got no answer, no database is repaired for 8 s.',
+    edit: [
+      {
+        file: 'failover.ts',
+        find: 'readonly #fleet: Fleet;',
+        replace: 'readonly #fleet: Fleet;\n#notBeforeMs = 0;',
+      },
+      {
+        file: 'failover.ts',
+        find: 'const savedCount = await this.#fleet.setAside(name);',
+        replace:
+          'if (performance.now() < this.#notBeforeMs) break;\nconst savedCount = await this.#fleet.setAside(name);\nif (savedCount === undefined) this.#notBeforeMs = performance.now() + 8000;',
+      },
+    ],
+  },
 ];
 
 export default variants;

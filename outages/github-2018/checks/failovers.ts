@@ -89,11 +89,14 @@ export function expectTakeover(cluster: RegionCluster, regions: Regions): void {
 /** Checks that the regions come together again after a long cut. */
 export function expectRejoined(cluster: RegionCluster, regions: Regions): void {
   runCheckingSplitBrain(cluster, regions, REJOIN_DEADLINE_MS);
+  const fromMs = cluster.nowMs - IN_REGION_FAILOVER_MS - PROMOTE_RETRY_MS;
+  // A lost command is a fault too, so the time to recover begins anew.
+  while (cluster.nowMs < regions.lastDropAtMs + RECOVERY_MS)
+    runCheckingSplitBrain(cluster, regions, 1000);
   expectNothingLost(cluster, regions);
   expectAllFollow(cluster, regions);
   // A failback that demotes the primary without a successor leaves no replication lag, so check
   // writes too.
-  const fromMs = cluster.nowMs - IN_REGION_FAILOVER_MS - PROMOTE_RETRY_MS;
   expectWritesResume(cluster, regions, fromMs, IN_REGION_FAILOVER_MS, 'After a long cut');
 }
 

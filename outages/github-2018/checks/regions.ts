@@ -60,6 +60,7 @@ export class Regions {
   readonly #commandsToDrop = new Map<string, number>();
   readonly #primaryCrashesAtMs: number[] = [];
   #healedAtMs = Number.NEGATIVE_INFINITY;
+  #lastDropAtMs = Number.NEGATIVE_INFINITY;
   #failedWriteCount = 0;
   #otherCause: string | undefined;
 
@@ -127,6 +128,11 @@ export class Regions {
 
   get isPrimaryInEast(): boolean {
     return this.east.includes(this.primary);
+  }
+
+  /** When a command was last dropped. */
+  get lastDropAtMs(): number {
+    return this.#lastDropAtMs;
   }
 
   get quarantinedCount(): number {
@@ -269,8 +275,10 @@ export class Regions {
 
   #shouldDrop(request: string): boolean {
     const count = this.#commandsToDrop.get(request) ?? 0;
-    if (count > 0) this.#commandsToDrop.set(request, count - 1);
-    return count > 0;
+    if (count === 0) return false;
+    this.#commandsToDrop.set(request, count - 1);
+    this.#lastDropAtMs = this.#cluster.nowMs;
+    return true;
   }
 
   crash(names: readonly string[]): void {
