@@ -134,6 +134,40 @@ const variants: readonly Variant[] = [
       ),
     ],
   },
+  {
+    name: 'waits-out-late-renames',
+    what: 'Leases last 3 s, calls time out after 1 s and are repeated after a pause, a backup needs a finished task to compare with, and a repeated rename is followed by 5 s for its late copies.',
+    edit: [
+      {
+        file: 'messages.ts',
+        find: 'import type { NodeContext, NodeId } from',
+        replace: 'import { type NodeContext, type NodeId, sleep } from',
+      },
+      { file: 'messages.ts', find: 'const TIMEOUT_MS = 200;', replace: 'const TIMEOUT_MS = 1000;' },
+      {
+        file: 'messages.ts',
+        find: 'throw error;',
+        replace: 'throw error;\n      await sleep(200);',
+      },
+      {
+        file: 'coordinator.ts',
+        find: 'import type { NodeId } from',
+        replace: 'import { type NodeId, sleep } from',
+      },
+      { file: 'coordinator.ts', find: 'const LEASE_MS = 1000;', replace: 'const LEASE_MS = 3000;' },
+      {
+        file: 'coordinator.ts',
+        find: 'const medianMs =',
+        replace: 'if (durationsMs.length === 0) return false;\n      const medianMs =',
+      },
+      {
+        file: 'coordinator.ts',
+        find: "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
+        replace:
+          "const sentMs = performance.now();\n    await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n    if (performance.now() - sentMs > TIMEOUT_MS) await sleep(5000);",
+      },
+    ],
+  },
 ];
 
 export default variants;

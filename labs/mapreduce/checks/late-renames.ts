@@ -127,7 +127,7 @@ export function renameAfterZombie(cluster: MapReduceCluster): void {
   jobs.submit({ words: defaultInputs(2), reduces: 1 });
   const zombie = runUntilStep(cluster, 'reduce begins') ?? cluster.ids.w1;
   cluster.pause(zombie);
-  jobs.expectDone();
+  jobs.expectDoneDespiteFilter();
   cluster.resume(zombie);
   cluster.run(untilArrivalMs() + 100);
 }
