@@ -121,6 +121,47 @@ const variants: readonly Variant[] = [
     what: 'Five others are asked to try.',
     edit: [editMember('const HELPERS = 3;', 'const HELPERS = 5;')],
   },
+  {
+    name: 'busy-after-changes',
+    what: 'A member starts after a random delay and asks all its peers at once. For 2 s after any news, it also gossips to three others every 200 ms.',
+    edit: [
+      {
+        file: 'member.ts',
+        find: '      for (const peer of shuffled(this.#node.peers)) {\n        const all = await this.#fetchList(peer);\n        if (all === null) continue;\n',
+        replace:
+          '      const lists = this.#node.peers.map(async (peer) => (await this.#fetchList(peer)) ?? Promise.reject());\n      const all = await Promise.any(lists).catch(() => null);\n      if (all !== null) {\n',
+      },
+      {
+        file: 'member.ts',
+        find: 'await this.#join();',
+        replace:
+          'await sleep(50 * Math.random());\n    await this.#join();\n    setInterval(() => this.#gossip(), 200);',
+      },
+      {
+        file: 'member.ts',
+        find: 'interface Rpcs {',
+        replace: 'interface Rpcs {\n  gossip(updates: readonly Update[]): null;',
+      },
+      {
+        file: 'member.ts',
+        find: 'const { of, state } = update;',
+        replace:
+          'const { of, state } = update;\n      this.#freshUntilMs.set(of, performance.now() + 2000);',
+      },
+      {
+        file: 'member.ts',
+        find: "node.serve('probe',",
+        replace:
+          "node.serve('gossip', (updates) => {\n      this.#members.apply(updates);\n      return null;\n    });\n    node.serve('probe',",
+      },
+      {
+        file: 'member.ts',
+        find: '  inspect() {',
+        replace:
+          "  readonly #freshUntilMs = new Map<NodeId, number>();\n\n  #gossip(): void {\n    const nowMs = performance.now();\n    const news = this.#members.all.filter(({ of }) => (this.#freshUntilMs.get(of) ?? 0) > nowMs);\n    if (news.length === 0 || this.#members.hasLeft) return;\n    for (const member of shuffled(this.#members.inState('alive', 'suspect')).slice(0, 3))\n      this.#node.call(member, 'gossip', news).catch(() => {});\n  }\n\n  inspect() {",
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -53,7 +53,7 @@ export const clauses: readonly SimulatedClause<MembershipContract>[] = [
   {
     id: 'leaver-dead',
     when: REPORTS,
-    text: `A member that has left is not declared dead by those who were running when it left. That holds if it had been up for ${formatTimeLimit(WARM_UP_MS)} and the network is whole, also when up to ${CRASHED_AT_LEAVE_MAX} others have just crashed, or one crashes just afterwards.`,
+    text: `A member that has left is not declared dead by those who were running when it left. That holds if it had been up for ${formatTimeLimit(WARM_UP_MS)} or since the run began, and the network is whole, also when up to ${CRASHED_AT_LEAVE_MAX} others have just crashed, or one crashes just afterwards.`,
   },
   {
     id: 'needless-doubt',

@@ -1,11 +1,12 @@
 /**
  * The message rate of each member, requests and replies together. It must not grow with the group.
  */
-import type { Cluster, NodeId } from 'faultlab';
+import type { Cluster, Failure, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { MESSAGES_MAX } from '../contract.ts';
 import { describeTraffic } from '../feedback/calls.ts';
 import { formatTimeLimit } from '../feedback/format.ts';
+import { RATE_WINDOW_MS } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
 
 /** The sampling interval. It is short, so that a flood of messages ends the run at once. */
@@ -14,8 +15,8 @@ const SAMPLE_MS = 250;
 const GOSSIP_SETTLE_MS = 3000;
 const STEADY_WINDOW_MS = 6000;
 
-/** Runs for `forMs` without faults, and fails if any member exceeds its message budget. */
-export function expectMessageRate(cluster: MembershipCluster, forMs: number): void {
+/** Runs for `forMs` without faults, or until a member exceeds its message budget. */
+function findRateViolation(cluster: MembershipCluster, forMs: number): Failure | undefined {
   const fromMs = cluster.nowMs;
   const members = cluster.nodes.filter((node) => cluster.isUp(node));
   const initialCounts = new Map(members.map((node) => [node, cluster.boundaryCount(node, 'send')]));
@@ -27,7 +28,7 @@ export function expectMessageRate(cluster: MembershipCluster, forMs: number): vo
     const offender = members.find((node) => countSentBy(node) > budget);
     if (offender === undefined) continue;
     const mean = members.reduce((sum, node) => sum + countSentBy(node), 0) / members.length;
-    cluster.fail({
+    return {
       kind: 'contract',
       ruleId: 'chatty',
       rule: `A member sends at most ${MESSAGES_MAX} messages a second, here ${budget} in ${formatTimeLimit(forMs)} (contract, MESSAGES_MAX)`,
@@ -35,14 +36,25 @@ export function expectMessageRate(cluster: MembershipCluster, forMs: number): vo
       picture: describeTraffic(cluster, offender, fromMs),
       lookAt:
         'which of these messages are too many: its own requests, or its replies to many others?',
-    });
+    };
   }
+  return undefined;
 }
 
 /** Checks that the message rate is back within its limit after membership changes. */
 export function expectSteadyMessageRate(cluster: MembershipCluster): void {
+  expectRateOnceSettled(cluster, STEADY_WINDOW_MS);
+}
+
+/** Members may send more just after boots, so a rate that is too high is measured again. */
+export function expectMessageRateAfterBoots(cluster: MembershipCluster): void {
+  if (findRateViolation(cluster, RATE_WINDOW_MS)) expectRateOnceSettled(cluster, RATE_WINDOW_MS);
+}
+
+function expectRateOnceSettled(cluster: MembershipCluster, forMs: number): void {
   cluster.run(GOSSIP_SETTLE_MS);
-  expectMessageRate(cluster, STEADY_WINDOW_MS);
+  const violation = findRateViolation(cluster, forMs);
+  if (violation !== undefined) cluster.fail(violation);
 }
 
 /** Charts the size of the group, and the messages and bytes that each member sends. */

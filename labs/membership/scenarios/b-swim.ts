@@ -7,8 +7,8 @@ import { type NodeId, planned, type Scenario } from 'faultlab';
 import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, groupOf } from '../checks/group.ts';
-import { LOSS_CHANCE, RATE_WINDOW_MS, RECOVERY_MS } from '../checks/limits.ts';
-import { expectMessageRate, expectSteadyMessageRate } from '../checks/message-rate.ts';
+import { LOSS_CHANCE, RECOVERY_MS } from '../checks/limits.ts';
+import { expectMessageRateAfterBoots, expectSteadyMessageRate } from '../checks/message-rate.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { CONVERGE_PARTITIONED_MS, MESSAGES_MAX, TOLERATED_SILENCE_MS } from '../contract.ts';
@@ -163,7 +163,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     lookAt: 'how many others does a member talk to in a second, and does that grow with the group?',
     run(cluster) {
       const group = groupOf(cluster);
-      expectMessageRate(cluster, RATE_WINDOW_MS);
+      expectMessageRateAfterBoots(cluster);
       group.expectCrashDetected(cluster.ids.n7);
       reportMetrics(cluster);
       // Restarted members must learn of deaths by gossip, as a full round of probes takes too long.

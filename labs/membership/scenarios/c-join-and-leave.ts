@@ -4,8 +4,8 @@ import { type NodeId, planned, type Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { isNewcomer } from '../checks/ground-truth.ts';
 import { actions, groupOf } from '../checks/group.ts';
-import { RATE_WINDOW_MS, WARM_UP_MS } from '../checks/limits.ts';
-import { chartMessageRates, expectMessageRate } from '../checks/message-rate.ts';
+import { WARM_UP_MS } from '../checks/limits.ts';
+import { chartMessageRates, expectMessageRateAfterBoots } from '../checks/message-rate.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   expectFewSuspicionsWhileSlow,
@@ -196,7 +196,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
         pendingNewcomers = pendingNewcomers.slice(joinCount);
         cluster.markChart(`${size} members`);
         group.expectAgreement();
-        expectMessageRate(cluster, RATE_WINDOW_MS);
+        expectMessageRateAfterBoots(cluster);
       }
       cluster.markChart('one member leaves, and one crashes');
       group.leave(cluster.ids.n3);
