@@ -88,6 +88,30 @@ const variants: readonly Variant[] = [
     what: "Written from the handout alone. Recognises n1's standbys by primary_conninfo and history files, drains them before comparing, and writes in an explicit transaction, so that all before COMMIT is a certain fail.",
     edit: entryFromIndependent('runbook.ts'),
   },
+  {
+    name: 'retries-before-commit',
+    what: 'A write whose session ends before COMMIT is tried again on a new one, within the same time limit.',
+    edit: [
+      {
+        file: 'client.ts',
+        find: "): Promise<Outcome> {\n  const timeout = sleep(TIMEOUT_MS).then(() => 'unknown' as const);",
+        replace:
+          "  timeout = sleep(TIMEOUT_MS).then(() => 'unknown' as const),\n): Promise<Outcome> {",
+      },
+      {
+        file: 'client.ts',
+        find: 'return await Promise.race([attempt(session, id, body), timeout]);',
+        replace:
+          "const outcome = await Promise.race([attempt(session, id, body), timeout]);\n    return outcome === 'retry' ? write(cluster, node, id, body, timeout) : outcome;",
+      },
+      {
+        file: 'client.ts',
+        find: 'const { notices } = await session.query(INSERT, [id, body]);',
+        replace:
+          "try {\n      await session.query('BEGIN');\n      await session.query(INSERT, [id, body]);\n    } catch (error) {\n      return /^(08|57)/.test(error.code) ? 'retry' : 'fail';\n    }\n    const { notices } = await session.query('COMMIT');",
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -299,14 +299,8 @@ const definiteFailures: ServerScenario = {
     });
     await lock.query('COMMIT');
     await lock.close();
+    // Even `ok` can be true, after a retry. The outcome is compared with the table below.
     const terminated = await pendingWrite;
-    ctx.expect(terminated.outcome !== 'ok', {
-      ruleId: 'wrong-outcome',
-      rule: 'What can be known is said (contract, Outcome)',
-      evidence:
-        'the session was ended before it had an answer (57P01), and the write was said to be ok',
-      lookAt: 'who said that it was committed?',
-    });
     const committed = await terminateAfterCommit(ctx, 10);
     const blocked = await writeWhileLocked(ctx, 8);
     const unanswered = await writeWhilePaused(ctx, 9);
