@@ -94,6 +94,23 @@ const variants: readonly Variant[] = [
     what: 'Written from the handout alone: recharges first and early, with numbered charges.',
     edit: fromIndependent('recharge.ts'),
   },
+  {
+    name: 'reconciles-before-and-after',
+    what: 'Adds the listed charges before and after each new one, which takes all three requests to the gateway.',
+    edit: [
+      {
+        file: 'recharge.ts',
+        find: 'await this.#billing.charge(account, id);',
+        replace:
+          'const reconcile = async () => {\nconst charges = await this.#billing.charges(account);\nlet left = balance;\nfor (const charge of charges.slice(-2)) left = await this.#billing.add(account, RECHARGE, charge.id);\nreturn { left, count: charges.length };\n};\nconst { left, count } = await reconcile();\nif (left >= THRESHOLD) return;\nawait this.#billing.charge(account, String(count));',
+      },
+      {
+        file: 'recharge.ts',
+        find: 'await this.#billing.add(account, RECHARGE, `recharge-${id}`);',
+        replace: 'await reconcile();',
+      },
+    ],
+  },
 ];
 
 export default variants;

@@ -30,6 +30,8 @@ const LONG_CUT_MS = 330_000;
 const HELD_WRITE_MAX_MS = 900;
 /** The maximum number of store requests per usage event in normal operation. */
 const RETRY_REQUESTS_MAX = 5;
+/** The maximum number of gateway requests per charge in normal operation. */
+const GATEWAY_REQUESTS_MAX = 3;
 /** The shares of one kind of message that are lost or delayed, in the scenarios about it. */
 const LOST_SHARE = 0.3;
 const SLOW_SHARE = 0.2;
@@ -215,7 +217,9 @@ export function normalOperation(cluster: BillingCluster): void {
   cluster.reportMetric(
     `${perUsage.toFixed(1)} requests to the store per usage, ${perCharge.toFixed(1)} to the gateway per charge`,
   );
-  cluster.expect(perCharge <= 3 && perUsage <= 5, {
+  // A pending usage may have sent requests for a charge that is not made yet.
+  const gatewayBudget = GATEWAY_REQUESTS_MAX * (truth.charges + truth.pendingUsages);
+  cluster.expect(gatewayRequests <= gatewayBudget && perUsage <= 5, {
     ruleId: 'too-many-requests',
     rule: 'In normal operation there are at most 5 requests to the store per usage, and 3 to the gateway per charge (handout, The contract)',
     evidence: `${perUsage.toFixed(1)} requests to the store per usage, ${perCharge.toFixed(1)} to the gateway per charge (${gatewayRequests} for ${truth.charges})`,
