@@ -216,12 +216,12 @@ function placeLeaderBySeed(ctx: KafkaContext): Interceptor {
 
 /**
  * Calls `createOrders`. With an even seed, the answer that confirms the new topic is lost, and with
- * an odd seed the first request for it. The first `configure` is always lost.
+ * every third seed the first request for it. The first `configure` is always lost.
  */
 async function createOrders(ctx: KafkaContext): Promise<void> {
   const placeLeader = placeLeaderBySeed(ctx);
   let losesAnswer = ctx.seed % 2 === 0;
-  const requestsToLose = new Set(losesAnswer ? ['configure'] : ['createTopic', 'configure']);
+  const requestsToLose = new Set(ctx.seed % 3 === 0 ? ['createTopic', 'configure'] : ['configure']);
   ctx.intercept(async (request, perform) => {
     if (requestsToLose.delete(request.op)) {
       ctx.note(`the first ${request.op} request is lost`);
