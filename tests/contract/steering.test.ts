@@ -63,6 +63,7 @@ describe('Figure 8, saved as a scenario', LONG, () => {
       {
         "batches-for-5-ms": "step 15 (n5 is elected by n2, n4) cannot be done: it has not happened after 10.000 s of trying",
         "one-call-at-a-time": "step 12 (n1 exchanges only a heartbeat with n2) cannot be done: it has not happened after 10.000 s of trying",
+        "one-call-no-pre-vote": "step 12 (n1 exchanges only a heartbeat with n2) cannot be done: it has not happened after 10.000 s of trying",
       }
     `);
   });
