@@ -162,7 +162,7 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
 
   test('a solved lab has its points, and leads on', async () => {
     save(solution);
-    await page.getByText('Grading leaves out').waitFor({ state: 'detached' });
+    await page.getByText('1 imported file').waitFor({ state: 'detached' });
     await waitForText('All scenarios pass.');
     expect(readJson('.lab', 'state.json').labs.payments.best.lab).toBe(100);
     await link('A key-value server and a lock').click();
