@@ -61,16 +61,14 @@ function deliverStaleSnapshot(cluster: RaftCluster): void {
   // The delay of entries must end even if the leader never sends a snapshot.
   const entriesArrivalMs = cluster.nowMs + entryDelayMs;
   let isSent = false;
-  let firstArrivalMs: number | undefined;
+  const snapshotDelayMs = delayUntilFirstArrival(cluster, 1500);
   cluster.filter((m) => {
     if (m.kind !== 'request' || m.to !== follower) return undefined;
     const areEntriesLate = !isSent && cluster.nowMs < entriesArrivalMs;
     if (m.method !== 'installSnapshot')
       return lastEntryIndexOfMessage(m) > 0 && areEntriesLate ? entryDelayMs : undefined;
     isSent = true;
-    // The delay ends when the first arrives, as a leader's RPC timeout may be shorter.
-    firstArrivalMs ??= cluster.nowMs + 1500;
-    return cluster.nowMs < firstArrivalMs ? 1500 : undefined;
+    return snapshotDelayMs();
   });
   workload.commit({ nodes });
   stateMachinesOf(cluster).takeSnapshot(leader);
@@ -109,6 +107,15 @@ function delayNewSnapshot(
   for (const node of nodes) stateMachinesOf(cluster).takeSnapshot(node);
   cluster.runUntil(() => delayedSnapshot !== undefined, 700);
   return delayedSnapshot;
+}
+
+/** Delays messages only until the first arrives, as a leader's RPC timeout may be shorter. */
+function delayUntilFirstArrival(cluster: RaftCluster, delayMs: number): () => number | undefined {
+  let firstArrivalMs: number | undefined;
+  return () => {
+    firstArrivalMs ??= cluster.nowMs + delayMs;
+    return cluster.nowMs < firstArrivalMs ? delayMs : undefined;
+  };
 }
 
 const carriesLogTo = (node: NodeId, m: RaftMessage) =>
@@ -304,13 +311,10 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
         stateMachinesOf(cluster).snapshotCharacters = 0;
       }
       // Snapshots are delayed, so a leader that does not wait for the reply sends many copies.
-      // The delay ends when the first arrives, as a leader's RPC timeout may be shorter.
-      let firstArrivalMs: number | undefined;
-      cluster.filter((m) => {
-        if (m.kind !== 'request' || m.method !== 'installSnapshot') return undefined;
-        firstArrivalMs ??= cluster.nowMs + 400;
-        return cluster.nowMs < firstArrivalMs ? 400 : undefined;
-      });
+      const snapshotDelayMs = delayUntilFirstArrival(cluster, 400);
+      cluster.filter((m) =>
+        m.kind === 'request' && m.method === 'installSnapshot' ? snapshotDelayMs() : undefined,
+      );
       const before = cluster.count('requests', 'installSnapshot');
       cluster.heal();
       workload.commit({ withinMs: 5000 });
