@@ -14,7 +14,7 @@ import type { KvServerCluster } from './types.ts';
 export class ClientLoops {
   readonly #cluster: KvServerCluster;
   readonly #busyClients = new Set<NodeId>();
-  /** When a call last ended, or the last pause between two calls will end. */
+  /** The time of the last completed call, or of the last scheduled one if that is later. */
   #lastProgressMs = 0;
 
   constructor(cluster: KvServerCluster) {

@@ -13,7 +13,7 @@ export class ClientPrograms {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    // The first boot of a node is no restart, and may come after the first step of its program.
+    // The first boot of a node is not a restart, and may follow the first step of its program.
     cluster.onBoot((node) => {
       if (cluster.nowMs > 0)
         this.#restartCounts.set(node, (this.#restartCounts.get(node) ?? 0) + 1);

@@ -112,7 +112,7 @@ export class LeaseGrants {
     };
   }
 
-  /** Notes that a client renews, and returns the function that checks the answer `true`. */
+  /** Records the start of a renewal, and returns the check to run if it succeeds. */
   beginRenew(client: NodeId, token: number | undefined): () => void {
     const cluster = this.#cluster;
     const [latestGrant, requestedAtMs] = [this.#latestGrant, cluster.nowMs];

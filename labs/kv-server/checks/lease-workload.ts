@@ -58,7 +58,7 @@ export class LeaseWorkload {
     });
   }
 
-  /** The client that was given the lock last, unless it has released it. */
+  /** The client that was given the lock last, unless it has released it or restarted. */
   get holder(): NodeId | undefined {
     return this.#grants.holder;
   }
@@ -191,7 +191,7 @@ export class LeaseWorkload {
     });
   }
 
-  /** Without faults, an idle client gets the lease, renews it, and loses it by its release. */
+  /** Checks that, without faults, an idle client can acquire, and renew only until it releases. */
   expectLeaseCycle(client: NodeId): void {
     const expectCallEnds = () => {
       const hasEnded = () => !this.#pendingCalls.has(client);

@@ -18,7 +18,7 @@ export const ACQUISITIONS_MIN = 5;
 export const TAKEOVER_GRACE_MS = 2000;
 /** The maximum message delay. */
 export const MESSAGE_DELAY_MS_MAX = 3000;
-/** Longer than any limit on attempts, and long enough to show a backoff without a bound. */
+/** A wait that exhausts any retry limit and exposes an uncapped backoff. */
 export const LONG_WAIT_MS = 400_000;
 export const LEASE_MS_MIN = 500;
 export const LEASE_MS_MAX = 20_000;

@@ -4,7 +4,8 @@ import type { NodeId } from 'faultlab';
 import type { KvServerCluster } from './types.ts';
 
 /**
- * Runs for `ms`, and returns the client that has sent the most requests. It replaces the filter.
+ * Runs for `ms`, and returns the client that has sent the most requests. Any message filter that
+ * was set is removed.
  */
 export function busiestClient(
   cluster: KvServerCluster,

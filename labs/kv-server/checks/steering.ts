@@ -1,4 +1,4 @@
-/** What `lab steer kv-server` offers. Leases depend on clocks, so time passes for all at once. */
+/** What `lab steer kv-server` offers. Leases depend on clocks, so all clocks advance together. */
 import type { Steering } from 'faultlab';
 
 const kvOperation = (kind: 'get' | 'put') => ({

@@ -12,7 +12,7 @@ import type { GetResult, PutResult, Version } from '../contract.ts';
 /** A call, and its answer. */
 type Step = readonly [Input, GetResult | PutResult];
 
-/** Names that every plain object inherits, and texts that look like something else. */
+/** Names that every plain object inherits, and strings that resemble numbers, null or JSON. */
 const EDGE_CASE_STRINGS = [
   'constructor',
   'toString',

@@ -18,7 +18,7 @@ import { dropOrDelayFirst, isPut } from '../checks/single-faults.ts';
 import type { KvServerCluster, KvServerContract } from '../checks/types.ts';
 import { lockSwarm } from './h-swarm.ts';
 
-/** A message that is 50 ms late is overtaken, but comes before any timeout. */
+/** Each case drops or delays one message. A delay of 50 ms reorders it without a timeout. */
 const SINGLE_FAULTS = (['acquire', 'release'] as const).flatMap((call) =>
   (['get', 'put'] as const).flatMap((method) =>
     (['request', 'reply'] as const).flatMap((kind) =>

@@ -107,7 +107,7 @@ function holdThroughOneFault(cluster: KvServerCluster): void {
   const armFaultFor = (nextCall: (typeof CALLS)[number]) => {
     if (nextCall === call) dropOrDelayFirst(cluster, (message) => isPut(message, kind), action);
   };
-  // A client in doubt may wait for its own lease to end.
+  // After an indeterminate put, a client may wait for its own lease to expire.
   const worstCaseWaitMs = ANSWER_WITHIN_MS + LONG_LEASE_MS + TAKEOVER_GRACE_MS;
   armFaultFor('acquire');
   workload.acquire(c1);

@@ -161,7 +161,7 @@ export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
         cluster.crashAt(BANK, boundary, payments.length);
         for (const payment of payments) audit.pay('s1', payment);
         cluster.run(500);
-        // A shop that sends one payment at a time may not have got the bank to its crash point.
+        // A shop that sends one payment at a time may never trigger the bank's crash point.
         cluster.disarm(BANK);
         cluster.restart(BANK);
         audit.awaitPayments();

@@ -166,7 +166,7 @@ export function trackAcknowledgements(): Invariant<ReplicatedKvContract> {
   };
 }
 
-/** Checks a replica after each boot, and after each message that could have cut its log. */
+/** Checks a replica after each boot, and after each message that could have truncated its log. */
 export function watchAcknowledgedEntries(cluster: Cluster<ReplicatedKvContract>): void {
   const tracker = trackerOf(cluster);
   const check = (node: NodeId) => cluster.after(0, () => tracker.expectRetained(cluster, node));

@@ -60,7 +60,7 @@ export const envelope = {
   },
 } satisfies Envelope<SeriesInput<ReplicaKind>>;
 
-/** The envelope with faults just long enough for a failover or two, where a run costs less. */
+/** The envelope with faults just long enough for a failover or two, so that runs are cheaper. */
 export const shortFaultEnvelope = {
   ...envelope,
   faults: {

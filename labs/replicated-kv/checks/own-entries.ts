@@ -52,7 +52,7 @@ export function appliedIsDurableOnPrimary(): Invariant<ReplicatedKvContract> {
 export function lateViewsIgnored(): Invariant<ReplicatedKvContract> {
   const promises = new Map<NodeId, { epoch: Epoch; lastEpoch: Epoch; atMs: number }>();
   const deliveredViews = new Set<Epoch>();
-  /** How each view that came too late reached its primary. */
+  /** The evidence text for each view that reached its primary after a promise to a later epoch. */
   const lateViews = new Map<Epoch, string>();
   return {
     name: 'late views',

@@ -34,7 +34,7 @@ export const PUT_WITHIN_MS = 500;
 export const FAILOVER_WITHIN_MS = 3000;
 /** After replicas rejoin or their disks recover, puts are acknowledged again within this time. */
 export const RECOVERY_WITHIN_MS = 4000;
-/** Replicas that reach their primary hold the same within this time. */
+/** Replicas that reach their primary converge within this time. */
 export const CONVERGE_WITHIN_MS = 2000;
 
 type Input =
@@ -68,7 +68,7 @@ export class ReplicaWorkload {
   /** All puts, in the order in which they were made. */
   readonly puts: Put[] = [];
   view: View | undefined;
-  /** The reads that have not ended. They are no part of the history, as they may be stale. */
+  /** The pending reads. Reads are not part of the history, as they may be stale. */
   readonly #pendingReads = new Set<PendingRead>();
   /** The latest epoch in which an acknowledged put was invoked. */
   #acknowledgedEpoch = 0;
@@ -93,7 +93,7 @@ export class ReplicaWorkload {
     return this.view?.primary ?? '';
   }
 
-  /** Whether there was a failover in mode `async`, after which little is promised. */
+  /** Whether there was a failover in mode `async`, which may lose acknowledged puts. */
   get mayHaveLostPuts(): boolean {
     return this.view?.mode === 'async' && this.view.epoch > 1;
   }

@@ -155,7 +155,7 @@ export class SessionWorkload {
     this.#observe(version, `a read of ${formatText(key)} from ${replica}`, operation);
   }
 
-  /** If the run has reads, checks that each replica comes to serve `lastPut` and earlier keys. */
+  /** If the run has reads, checks that each replica eventually serves `lastPut` and old keys. */
   expectFinalReads(lastPut: Put): void {
     if (!this.#hasRead) return;
     const workload = replicaWorkload(this.#cluster);

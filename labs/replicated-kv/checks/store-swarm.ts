@@ -9,7 +9,7 @@ import type { ReplicatedKvContract } from './types.ts';
 
 const HOT_KEYS = numberedKeys(3);
 
-/** Leaves room for no record, for some, or for some but not for a second log. */
+/** Briefly limits free space to nothing, a few records, or too little for a rewrite of the log. */
 function fillDisk(cluster: Cluster, draw: Draw): void {
   const { s1 } = cluster.ids;
   const freeBytes = draw.pick([0, 300, 3000]);

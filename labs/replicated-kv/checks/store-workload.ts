@@ -41,8 +41,9 @@ export class StoreWorkload {
   /** The pending calls of each store. A crash ends them without a result. */
   readonly #pendingCalls = new Map<NodeId, Set<PendingCall>>();
   readonly #history: CompletedOperation[] = [];
-  /** The acknowledged puts by store, key and value, and for each key the one that began last. */
+  /** The acknowledged puts by store, key and value. */
   readonly #acknowledgedPuts = new Map<string, AcknowledgedPut>();
+  /** The acknowledged put that was invoked last, by store and key. */
   readonly #latestPuts = new Map<string, AcknowledgedPut>();
   /** The placeholders of the keys that were put, by store. */
   readonly #placeholders = new Map<NodeId, Set<string>>();

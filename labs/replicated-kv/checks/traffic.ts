@@ -2,7 +2,7 @@
 import type { Cluster, Draw } from 'faultlab';
 import type { SeriesInput } from './envelope.ts';
 
-/** Begins one step of each kind. The series goes on when the step calls `next`. */
+/** For each kind, the function that starts such a step. It calls `next` to continue the series. */
 type Steps<Kind extends string> = Readonly<Record<Kind, (next: () => void) => void>>;
 
 class Traffic {

@@ -11,7 +11,7 @@ import type { ReplicatedKvContract } from '../checks/types.ts';
 
 /** A compaction shows in the round in which it begins, or in the next. */
 const FAULTY_ROUNDS = 2;
-/** The most writes, and the most fsyncs, of these rounds at which a fault is tried. */
+/** Faults are injected at up to this many writes, and as many fsyncs, of these rounds. */
 const BOUNDARIES_MAX = 10;
 
 /**

@@ -37,7 +37,7 @@ function expectDurable(
   cluster.expect(isDurable, { kind: 'safety', ruleId: 'durability', rule, evidence, lookAt });
 }
 
-/** Checks that each acknowledged put is present or overwritten, since empty replicas also agree. */
+/** Checks that each acknowledged key holds a value put to it, since empty replicas also agree. */
 function expectAcknowledgedPuts(cluster: Cluster<ReplicatedKvContract>, node: NodeId): void {
   const { puts } = replicaWorkload(cluster);
   const contents = replicaWorkload(cluster).contents(node);

@@ -177,7 +177,7 @@ function deliverRejectionsLate(cluster: Cluster<ReplicatedKvContract>): void {
   expectRecovered(cluster);
 }
 
-/** A primary with an open put hears of its successor only by the appends that replace the entry. */
+/** A primary with a pending put learns of its successor only from appends that overwrite it. */
 function deposeByAppend(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
   const { c2 } = cluster.ids;

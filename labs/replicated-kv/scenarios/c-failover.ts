@@ -486,7 +486,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       cutLink(cluster, n1, n3);
       const nextPutIndex = workload.puts.length;
       cluster.run(60);
-      // Wait for the open put and for the next, which no follower can have.
+      // Wait for the pending put and for the next, which no follower can have.
       cluster.runUntil(() => workload.puts[nextPutIndex]?.result !== undefined, 2 * PUT_WITHIN_MS);
       cluster.onCrash(n1, 'lose');
       cluster.crash(n1);

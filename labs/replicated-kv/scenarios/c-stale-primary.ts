@@ -173,8 +173,8 @@ function deposeIdlePrimary(cluster: Cluster<ReplicatedKvContract>): void {
 }
 
 /**
- * Figure 8 of the Raft paper: a put is on n1 and n5. The next primary overwrites it on n1 alone, and
- * n5 then commits it. So n1 must not have reported a definite failure to the client.
+ * Figure 8 of the Raft paper: a put is on n1 and n5. The next primary overwrites it on n1 alone,
+ * and n5 then commits it. So n1 must not have reported a definite failure to the client.
  */
 function commitOverwrittenPut(cluster: Cluster<ReplicatedKvContract>): void {
   const { c1, c2, c3, n1, n2, n3, n4, n5 } = cluster.ids;
