@@ -97,7 +97,10 @@ export class JobClient {
     });
   }
 
-  /** The deadline counts only once nothing fails, so this removes the filter if the job is slow. */
+  /**
+   * Waits for the job under the message filter. If the job is slow, removes the filter and starts
+   * the deadline, which applies only once faults have ended.
+   */
   expectDoneDespiteFilter(): void {
     this.#cluster.runUntil(() => this.current === undefined, RECOVERY_DEADLINE.withinMs);
     if (this.current === undefined) return;

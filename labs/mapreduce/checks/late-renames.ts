@@ -83,7 +83,7 @@ export function runWithLateRenames(cluster: MapReduceCluster, renames: LateRenam
   cluster.run(Math.max(0, lastArrivalMs - cluster.nowMs) + 100);
 }
 
-/** Delays one request, and not its retries. The returned function tells the time until it arrives. */
+/** Delays one rename, but not its retries. Returns a getter for the ms until it arrives. */
 function delayNextRename(cluster: MapReduceCluster): () => number {
   let arrivalMs: number | undefined;
   cluster.filter((message) => {
@@ -133,8 +133,8 @@ export function renameAfterZombie(cluster: MapReduceCluster): void {
 }
 
 /**
- * The same with a writer that is still retrying when the job is done. This also reaches a solution
- * whose coordinator writes the drafts, once for each copy of a report.
+ * Like {@link renameAfterZombie}, with a writer that is still retrying when the job is done. This
+ * also covers a solution whose coordinator writes the drafts, once for each copy of a report.
  */
 export function renameAfterSecondWriter(cluster: MapReduceCluster): void {
   const jobs = jobClient(cluster);

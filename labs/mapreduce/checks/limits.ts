@@ -37,7 +37,7 @@ export const STRAGGLER_DEADLINE: Deadline = {
   withinMs: SLOW_JOB_MS,
 };
 
-/** 1.5 times what the work takes if so many workers share it evenly, and a second. */
+/** The deadline is 1.5 times the work per worker, if evenly shared, plus one second. */
 export const faultFreeDeadline = (
   { workMs }: Pick<SubmittedJob, 'workMs'>,
   workers: number,

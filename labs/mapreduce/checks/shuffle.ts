@@ -24,7 +24,7 @@ export function failMapOutput(context: Pick<InvariantContext, 'fail'>, evidence:
   });
 }
 
-/** Before its first reduce task, a worker has no text to send to any node but a worker. */
+/** Until a worker has finished a reduce task, it may send job data only to other workers. */
 export function pairsStayOnWorkers(): Invariant<MapReduceContract> {
   const [mappers, reducers] = [new Set<NodeId>(), new Set<NodeId>()];
   let inputWords: ReadonlySet<string> | undefined;
@@ -55,7 +55,7 @@ export function pairsStayOnWorkers(): Invariant<MapReduceContract> {
 const wordsIn = (value: unknown): string[] =>
   (JSON.stringify(value) ?? '').replaceAll(/\\[nrt]/g, ' ').match(/[a-z]+\d+/g) ?? [];
 
-/** A right result of a reduce task needs a chain of messages from each map task's worker. */
+/** A correct reduce result requires a causal chain of messages from the worker of each map task. */
 export function pairsComeFromWorkers(): Invariant<MapReduceContract> {
   /** One bit for each map task of the run. */
   const bitByMapTask = new Map<string, bigint>();

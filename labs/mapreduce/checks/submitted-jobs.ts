@@ -40,7 +40,7 @@ export interface SubmittedJob {
   doneMs?: number;
 }
 
-/** Input sizes for `maps` map tasks. The usual length takes 200 ms. */
+/** Input sizes for `maps` map tasks. A map task of the default size takes 200 ms. */
 export const defaultInputs = (maps: number, words = 50): number[] =>
   Array.from({ length: maps }, () => words);
 

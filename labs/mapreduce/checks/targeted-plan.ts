@@ -21,7 +21,7 @@ type UntimedFault<Step = Injection> = Step extends unknown
   : never;
 type FaultGenerator = (draw: Draw, workers: readonly NodeId[]) => UntimedFault;
 
-/** The worker that took the step, one with map output, or all. */
+/** Targets the worker that triggered the fault, a worker with map output, or all workers. */
 function drawTargets(draw: Draw, workers: readonly NodeId[]): Pick<Injection, 'nodes' | 'target'> {
   if (draw.chance(0.2)) return { nodes: workers };
   return { nodes: [draw.pick(workers)], target: draw.pick(['source', 'source', 'preferred']) };

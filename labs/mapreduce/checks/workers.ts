@@ -7,5 +7,5 @@ export const isWorker = (node: NodeId): boolean => node !== COORDINATOR && node 
 export const workersOf = ({ nodes }: { readonly nodes: readonly NodeId[] }): NodeId[] =>
   nodes.filter(isWorker);
 
-/** The nodes of a cluster with `w` workers. */
+/** The node counts of a cluster with `workerCount` workers. */
 export const withWorkers = (workerCount: number) => ({ m: 1, f: 1, w: workerCount });

@@ -53,5 +53,6 @@ export function runZombieRace(
   cluster.filter(undefined);
   cluster.note('renames are on time again');
   jobs.expectDone();
-  cluster.run(MESSAGE_DELAY_MS_MAX); // Give late outputs time to appear; `atomicOutputs` catches them.
+  // Give late outputs time to appear; `atomicOutputs` catches them.
+  cluster.run(MESSAGE_DELAY_MS_MAX);
 }

@@ -22,7 +22,7 @@ import { isWorker, withWorkers, workersOf } from '../checks/workers.ts';
 import { COORDINATOR } from '../contract.ts';
 import { ganttChart } from '../feedback/gantt-chart.ts';
 
-/** When a worker becomes slow: before the job, or with the `nth` function of a phase. */
+/** When a worker becomes slow: before the job, or when the `nth` attempt of a phase begins. */
 const STRAGGLERS = [
   'from the start',
   { phase: 'reduce', nth: 1 },
@@ -239,7 +239,8 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
         jobs.expectDoneDespiteFilter();
         cluster.run(cluster.draw.pick([100, MESSAGE_DELAY_MS_MAX]));
       }
-      cluster.run(MESSAGE_DELAY_MS_MAX); // Give late outputs time to appear; `atomicOutputs` catches them.
+      // Give late outputs time to appear; `atomicOutputs` catches them.
+      cluster.run(MESSAGE_DELAY_MS_MAX);
     },
   },
   {

@@ -104,8 +104,9 @@ export class Agreement {
   }
 
   /**
-   * A member that has booted may wait until it reaches a peer. And a newcomer need not look for
-   * peers that have left: if all of them have, they cannot find it when they return.
+   * Whether a member is exempt from agreement. One that has just booted is exempt until it can
+   * reach a peer. So is a newcomer whose peers have all left and returned: it need not probe them,
+   * and they do not know it.
    */
   #isIsolated(node: NodeId, running: readonly NodeId[]): boolean {
     const peers = running.filter(

@@ -15,10 +15,10 @@ export type StateOf = (observer: NodeId, subject: NodeId) => MemberState | undef
 
 interface Departure {
   readonly witnesses: Set<NodeId>;
-  /** Unset once `leave` has resolved, or its member was crashed or paused before that. */
+  /** False once `leave` has resolved, or its member has crashed or been paused before that. */
   isPending: boolean;
   hasResolved: boolean;
-  /** The members that fell silent while the news was on its way. */
+  /** The other members that have crashed or been paused since the call of `leave`. */
   readonly lostMembers: Set<NodeId>;
 }
 

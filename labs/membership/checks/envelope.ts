@@ -15,7 +15,7 @@ const MEMBERSHIP_EVENTS = ['a member leaves', 'a member joins or returns'] as co
 
 export type GroupEvent = {
   readonly event: (typeof FAULT_EVENTS)[number] | (typeof MEMBERSHIP_EVENTS)[number];
-  /** How long a fault lasts, or a member that has left runs on. */
+  /** How long a fault lasts, or how long a member keeps running after it has left. */
   readonly forMs: number;
 };
 

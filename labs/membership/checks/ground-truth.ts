@@ -53,7 +53,7 @@ class MemberRecord {
   knownGoneAtMs = CONVERGE_MS;
   /** Until this time, gossip that it is gone counts as stale rather than wrong. */
   deadGossipUntilMs = LONG_AGO;
-  /** The same for news that it is alive. */
+  /** Until this time, gossip that it is alive counts as stale rather than wrong. */
   aliveGossipUntilMs = LONG_AGO;
 }
 
@@ -252,13 +252,16 @@ export class GroundTruth {
     return this.#cluster.nowMs - this.#recordOf(node).bootedAtMs;
   }
 
-  /** Whether the member has been silent for longer than others must wait for it. */
+  /** Whether the member has been silent for longer than `TOLERATED_SILENCE_MS`. */
   isLongSilent(node: NodeId): boolean {
     const { silentSinceMs, silence } = this.#recordOf(node);
     return silentSinceMs !== undefined && silence.isLong(this.#cluster.nowMs);
   }
 
-  /** Whether `observer` could not have heard from `subject` for longer than it must wait. */
+  /**
+   * Whether `subject` has left, or has been unreachable from `observer` for longer than
+   * `TOLERATED_SILENCE_MS`.
+   */
   isLongUnreachable(observer: NodeId, subject: NodeId): boolean {
     if (this.isReachable(observer, subject)) return false;
     return (
@@ -266,7 +269,7 @@ export class GroundTruth {
     );
   }
 
-  /** Whether news that the member is gone can still be on its way. */
+  /** Whether gossip that the member is gone can still be in flight. */
   hasDeadGossip(node: NodeId): boolean {
     return this.#cluster.nowMs < this.#recordOf(node).deadGossipUntilMs;
   }
@@ -277,7 +280,7 @@ export class GroundTruth {
     return this.hasDeadGossip(subject) || (wasEverGone && this.#hasJustStarted(observer));
   }
 
-  /** Whether `observer` may report `subject` as alive: it is, or that news is not yet too old. */
+  /** Whether `observer` may report `subject` as alive: it is, or stale gossip may still say so. */
   mayBeAlive(observer: NodeId, subject: NodeId): boolean {
     if (this.isRunning(subject) || this.#hasJustStarted(observer)) return true;
     const { knownGoneAtMs, aliveGossipUntilMs } = this.#recordOf(subject);

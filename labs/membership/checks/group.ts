@@ -118,7 +118,7 @@ export class Group {
     this.#cluster.crash(node);
   }
 
-  /** The same without letting time pass. */
+  /** Like {@link leave}, but returns without advancing virtual time. */
   scheduleLeave(node: NodeId, lingerMs: number): void {
     if (!this.canLeave(node)) return;
     this.#departures.begin(node, () => {
@@ -177,7 +177,10 @@ export class Group {
     this.awaitNoSuspicions();
   }
 
-  /** Waits until no running member is suspected. After that, earlier changes excuse no report. */
+  /**
+   * Waits until no running member is suspected. Stale gossip about earlier changes then no longer
+   * excuses a `dead` or `left` report.
+   */
   awaitNoSuspicions(): void {
     if (!this.#agreement.awaitNoSuspicions()) return;
     this.truth.onConverged();

@@ -20,7 +20,10 @@ export const GRADUAL_RISE = { intervalMs: 500, riseMs: 200 } as const;
 
 /** A member that runs for this long between two pauses has had its chance to refute a suspicion. */
 export const RECOVERY_MS = 1000;
-/** The same after a boot or a partition, when a member must first learn what others know of it. */
+/**
+ * Replaces `RECOVERY_MS` after a boot or a partition, when a member must first learn what others
+ * know of it.
+ */
 export const WARM_UP_MS = 1500;
 /**
  * A member that must detect more failures than this at once gets `CONVERGE_PARTITIONED_MS` for

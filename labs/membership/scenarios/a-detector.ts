@@ -150,7 +150,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     run(cluster) {
       const { h1, h2 } = cluster.ids;
       const checker = detectorChecker(cluster);
-      // h1 switches to the shortest interval, and h2 to the longest, after a thousand heartbeats.
+      // The senders swap intervals after 70 heartbeats of h1, which is about a thousand of h2.
       checker.setHeartbeatInterval(h1, INTERVAL_MS.max);
       checker.setHeartbeatInterval(h2, INTERVAL_MS.min);
       checker.awaitHeartbeats(h1, 70);

@@ -94,7 +94,7 @@ function runSmallGroup(cluster: MembershipCluster): void {
 /** Seven members run. Three of them are cut off from a fourth, which leaves three that can help. */
 function runWorstCuts(cluster: MembershipCluster): void {
   const group = groupOf(cluster);
-  // Members that take their helpers in the order of `peers` meet the cut ones first.
+  // A member that picks indirect probers in `peers` order tries the disconnected ones first.
   const members: readonly NodeId[] =
     cluster.seed % 2 === 1 ? cluster.nodes : cluster.draw.shuffle(cluster.nodes);
   const [target = '', ...others] = members.slice(0, 7);

@@ -45,7 +45,7 @@ class AcceptorChecker {
   /** Keyed by the arguments of a request, which its copies and its reply share. */
   readonly #arrivals = new WeakMap<object, StateAtArrival>();
   readonly #ballots = new Set<string>();
-  /** The proposals that have arrived in time to be accepted. */
+  /** The proposals whose ballot was not below the acceptor's promise when they arrived. */
   readonly #proposals = new Map<string, Value>();
   readonly #promises: SentPromise[] = [];
   readonly #accepted = new Map<string, AcceptedProposal>();

@@ -27,7 +27,7 @@ export function slowDownMessages(cluster: PaxosCluster): void {
   cluster.note(`each message takes ${SLOWEST_MESSAGE_MS} ms`);
 }
 
-/** Gives a value to a proposer, or to a replica if it comes to lead. */
+/** Submits a value to a proposer, or to a replica if it becomes leader in time. */
 function submitValue(cluster: PaxosCluster, node: NodeId): void {
   if (!historyOf(cluster).replicas.includes(node)) decide(cluster, node);
   else if (awaitLeader(cluster, [node])) propose(cluster, node);

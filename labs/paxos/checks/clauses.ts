@@ -20,7 +20,7 @@ export const BURST_MS = 500;
 
 const WHILE_CONNECTED = 'While progress is owed';
 const WITHOUT_FAULTS = 'Without faults';
-/** How long a swarm watches a cluster that must be at rest. */
+/** How long a swarm observes a cluster that must be quiescent. */
 const OBSERVATION_MS = 1000;
 
 /** Runs a check on the connected replicas, both during faults and after them. */

@@ -18,7 +18,7 @@ import {
 import type { PaxosCluster } from './types.ts';
 import { drawValue, PROGRESS_TIMEOUT_MS } from './workload.ts';
 
-/** The most commands that a leader gets together. */
+/** The maximum number of commands that a leader gets at once. */
 export const BURST_SIZE = 20;
 
 /** The commands that leaders have taken in this run, each with the ballot of its leader. */

@@ -66,7 +66,7 @@ export function expectElected(cluster: PaxosCluster, leader: NodeId): void {
   });
 }
 
-/** Whether one of these replicas leads, now or within the time limit. */
+/** Runs until one of these replicas leads. Returns false on timeout. */
 export const awaitLeader = (cluster: PaxosCluster, replicas = runningReplicas(cluster)) =>
   cluster.runUntil(() => leaders(cluster, replicas).length > 0, PROGRESS_TIMEOUT_MS);
 

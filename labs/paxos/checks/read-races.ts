@@ -28,8 +28,8 @@ export function runUntilTimersSlowed(cluster: PaxosCluster, leader: NodeId): voi
 }
 
 /**
- * A new leader gets a read, and cannot complete an inherited slot. In the end it can, or is
- * deposed.
+ * A new leader gets a read while its accepts for an inherited slot are dropped. Depending on the
+ * seed, they get through in the end, or the leader is deposed.
  */
 export function readDuringStuckTakeover(cluster: PaxosCluster): void {
   cluster.filter(undefined);
@@ -61,7 +61,10 @@ export function readDuringStuckTakeover(cluster: PaxosCluster): void {
   expectReadResult(cluster, pendingRead, 'anything');
 }
 
-/** A replaced leader gets a read, and has no reply for it until it leads in a new ballot. */
+/**
+ * A deposed leader gets a read. Its requests in the old ballot are dropped until it has campaigned
+ * in a new one.
+ */
 export function readAcrossTwoLeaderships(cluster: PaxosCluster): void {
   const leader = awaitStableLeader(cluster);
   const { round } = stateOf(cluster, leader).ballot;

@@ -30,7 +30,7 @@ interface Traffic {
   replies: number;
   /** The requests before its first reply. They may have come while it booted, and been lost. */
   earlyRequests: number;
-  /** The last request of the tester whose reply has reached it, as JSON. */
+  /** The last request for which the tester has received a reply, as JSON. */
   lastAckedRequest?: string;
 }
 

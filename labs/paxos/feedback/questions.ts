@@ -1,6 +1,6 @@
 /**
- * What `lab explain paxos` asks: about the moment of a choice, which no node sees, and about a new
- * leader's work.
+ * What `lab explain paxos` asks: when a value is chosen, which no node observes, and which slots
+ * were chosen before a new leader started.
  */
 import {
   type Explain,
