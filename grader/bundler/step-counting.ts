@@ -1,7 +1,7 @@
 /**
  * Instruments a bundle to report each step: one iteration of a loop, or one call of a function. A
- * browser cannot interrupt a script, so this is how `realm/scope/step-limit.ts` ends an endless loop
- * and finds its line. Line numbers are preserved, and the source map's columns are adjusted.
+ * browser cannot interrupt a script, so this is how `realm/scope/step-limit.ts` ends an endless
+ * loop and finds its line. Line numbers are preserved, and the source map's columns are adjusted.
  */
 import { type AnyNode, type Position, parse } from 'acorn';
 import { full } from 'acorn-walk';

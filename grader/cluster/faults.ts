@@ -308,7 +308,7 @@ function setCut(
   for (const a of from as number[]) for (const b of to as number[]) network.setCut(a, b, isCut);
 }
 
-/** Announces a change of connectivity. A trace also gets the list of all links that are now cut. */
+/** Records a change of connectivity. A trace also gets the list of all links that are now cut. */
 function recordLinkChange(
   { processes, network, recorder, recordFault }: FaultContext,
   text: string,

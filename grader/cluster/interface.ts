@@ -170,8 +170,8 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   boundaryCount(node: NodeId, boundary: 'fsync' | 'write' | 'send'): number;
   /**
    * How often a fault has actually occurred in this run: `'dropped'`, `'cut'`, `'duplicated'`,
-   * `'late'`, `'crash'`, `'pause'`, `'partition'` and so on. A message that a filter drops counts as
-   * `'filtered'`.
+   * `'late'`, `'crash'`, `'pause'`, `'partition'` and so on. A message that a filter drops counts
+   * as `'filtered'`.
    */
   faultCount(fault: string): number;
   /**

@@ -1,4 +1,4 @@
-/** The `crypto` of a node, which draws from its seeded generator. This file runs inside the realm. */
+/** The `crypto` of a node, backed by its seeded generator. This file runs inside the realm. */
 
 /** The most that Web Crypto fills in one call. */
 const RANDOM_BYTES_MAX = 65_536;

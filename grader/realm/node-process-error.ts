@@ -1,6 +1,6 @@
 /**
- * The process of a remote node has ended or was killed, or a realm has cut off an event that did not
- * return. The run ends with it.
+ * The process of a remote node has ended or was killed, or a realm has cut off an event that did
+ * not return. The run ends with it.
  */
 export class NodeProcessError extends Error {
   override readonly name = 'NodeProcessError';

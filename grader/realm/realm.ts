@@ -1,7 +1,7 @@
 /**
  * The host's side of a realm. A realm is a V8 context (`vm-context.ts`), or in a browser a scope
- * (`scope/`). It is reused for many incarnations and seeds, which keeps its compiled code warm: 3 µs
- * per event, against 7 µs with a new context per boot.
+ * (`scope/`). It is reused for many incarnations and seeds, which keeps its compiled code warm:
+ * 3 µs per event, against 7 µs with a new context per boot.
  *
  * Each incarnation calls the submission's factory again and so gets fresh module state. Everything
  * else in the realm is frozen, so hundreds of nodes can share it without reaching each other.

@@ -1,14 +1,14 @@
 /** The goals of `lab steer` for the labs that run Raft. */
 import type { Cluster, ClusterGoal, GoalAttempt, NodeGoal, WireMessage } from 'faultlab';
 
-/** What the goals read of `inspect()`. */
+/** The fields of `inspect()` that the goals read. */
 interface RaftState {
   readonly role?: string;
   readonly term?: number;
   readonly lastLogIndex?: number;
 }
 
-/** What the goals read of AppendEntries and of its reply. */
+/** The fields of AppendEntries and of its reply that the goals read. */
 interface AppendFields {
   readonly term?: number;
   readonly prevLogIndex?: number;

@@ -4,8 +4,8 @@
  * random run seldom draws (the small scope hypothesis).
  *
  * Three reductions keep the number small:
- * - Histories that differ only in the names of replicas, or in the order of independent steps, count
- *   as one.
+ * - Histories that differ only in the names of replicas, or in the order of independent steps,
+ *   count as one.
  * - Every step causally precedes the last. Otherwise the history is two shorter ones side by side.
  * - Every merge brings an operation that its replica did not know.
  */

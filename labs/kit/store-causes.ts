@@ -105,7 +105,10 @@ function explainEarlyOk(store: StoreTrace, server: NodeId, atMs: number): string
     : `${server} said ok when it applied other entries: how does it know that an entry is the one that this client waits for?`;
 }
 
-/** A cas may fail, an append may be empty, and a put may write what the key holds. */
+/**
+ * Whether the call is sure to change its key. A cas may fail, an append may be empty, and a put may
+ * write the value that the key already has.
+ */
 function mustChangeKey(store: StoreTrace, call: ClientCall): boolean {
   const [key, value] = call.args;
   if (call.method !== 'put') return call.method === 'append' && value !== '';

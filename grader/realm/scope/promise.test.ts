@@ -38,7 +38,7 @@ const OPERATIONS: readonly Operation[] = [
 
 type Program = readonly (readonly [operation: Operation, a: number, b: number])[];
 
-/** The list fills as the promises settle. */
+/** Returns a log of outcomes, which grows as the promises settle. */
 function startProgram(P: PromiseConstructor, program: Program): unknown[] {
   const log: unknown[] = [];
   const promises: Promise<unknown>[] = [P.resolve('first')];

@@ -164,7 +164,7 @@ export function createPromiseQueue(): PromiseQueue {
       }
     }
   }
-  // Messages name the class of a value that is not plain data.
+  // The error for a value that is not plain data names its class, which must read as in Node.
   Object.defineProperty(QueuedPromise, 'name', { value: 'Promise' });
 
   type Handlers = readonly [onFulfilled: Callback, onRejected: Callback];

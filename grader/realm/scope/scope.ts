@@ -1,7 +1,7 @@
 /**
  * The context of a realm in a Web Worker, which cannot create a real one: a function scope in which
- * the names of globals are parameters. The built-ins behind them are the worker's own, and the first
- * realm freezes them. That makes runs deterministic, but it does not confine hostile code.
+ * the names of globals are parameters. The built-ins behind them are the worker's own, and the
+ * first realm freezes them. That makes runs deterministic, but it does not confine hostile code.
  */
 import { BUNDLE_NAME, STEP_FUNCTION } from '../../bundler/loaded-bundle.ts';
 import type { install } from '../boot.ts';
@@ -54,7 +54,7 @@ export function createScope(options: ScopeOptions): Omit<RealmContext, 'drain'> 
   };
 }
 
-/** Getters are left alone: some of a worker's have effects, and none is a built-in of the language. */
+/** Skips getters: some of a worker's have side effects, and none is a language built-in. */
 const dataPropertiesOf = (object: object): Bindings =>
   Object.fromEntries(
     Object.entries(Object.getOwnPropertyDescriptors(object))
@@ -74,7 +74,7 @@ const MISSING_GLOBALS = new Proxy(
   },
 );
 
-/** `typeof fetch` must not throw, so the globals that the code asks about are bound to undefined. */
+/** `typeof fetch` must not throw, so globals that appear after `typeof` are bound to undefined. */
 const typeofBindingsFor = (code: string): Bindings =>
   Object.fromEntries(
     [...code.matchAll(/\btypeof (\w+)/g)]
