@@ -18,7 +18,7 @@ interface SentEntry {
 
 export class KnownEntries {
   readonly #sentEntries = new Map<string, SentEntry>();
-  /** By index. Index 0 stands for the empty log. */
+  /** The applied entries by index. Index 0 stands for the empty log. */
   readonly #appliedEntries: {
     readonly entry: LogEntry;
     readonly latestConfiguration: ConfigurationEntry;

@@ -29,7 +29,7 @@ interface Change {
   readonly members: Members;
   /** The server that has the role. */
   readonly testedNode: NodeId;
-  /** Without these, each quorum of the joint configuration needs all other voters. */
+  /** The voters to crash so that a quorum of the joint configuration needs all remaining ones. */
   readonly nodesToCrash: readonly NodeId[];
 }
 

@@ -16,7 +16,7 @@ import type { RaftCluster } from './types.ts';
 /** Several election timeouts of any reasonable length. */
 const STABILITY_WINDOW_MS = 3000;
 
-/** Needs a fully connected network, and a leader that is a voter. */
+/** Checks that `leader`, which must be a voter, stays leader. Needs a fully connected network. */
 export function expectLeaderStays(
   cluster: RaftCluster,
   leader: NodeId,
@@ -34,7 +34,10 @@ export function expectLeaderStays(
   });
 }
 
-/** Needs a fully connected network and a finished change. Returns the leader. */
+/**
+ * Checks that a voter leads, stays leader and replicates only to members, and returns it. Needs a
+ * fully connected network and a finished change.
+ */
 export function expectStableLeader(cluster: RaftCluster, windowMs = STABILITY_WINDOW_MS): NodeId {
   const operator = operatorOf(cluster);
   const firstLeader = operator.awaitLeader();
@@ -67,7 +70,9 @@ export function expectStableLeader(cluster: RaftCluster, windowMs = STABILITY_WI
   return operator.commit();
 }
 
-/** Needs a stable leader that reaches `to`, which is another voter. */
+/**
+ * Checks that a transfer to `to`, another voter, succeeds. Needs a stable leader that reaches it.
+ */
 export function expectTransfer(cluster: RaftCluster, leader: NodeId, to: NodeId): void {
   const { leaderships } = observationsOf(cluster);
   const term = cluster.inspect(leader)?.term ?? 0;
@@ -93,8 +98,8 @@ export const SNAPSHOT_LOST = {
 };
 
 /**
- * Needs running servers with fast disks. Afterwards an invariant requires their snapshots to
- * survive any crash.
+ * Waits until the current snapshots must be durable; an invariant then requires them to survive any
+ * crash. Needs running servers with fast disks.
  */
 export function awaitDurableSnapshots(cluster: RaftCluster): void {
   const { snapshotIndex, restoredIndex, durableSnapshotIndex } = observationsOf(cluster);

@@ -67,8 +67,8 @@ export function awaitConfiguration(
 }
 
 /**
- * Lets any backoff towards a crashed server grow. It ends just after a retry is lost, so that no
- * backoff passes by luck.
+ * Keeps a server down so that the leader's retry backoff grows. Returns just after a retry is lost,
+ * so that an excessive backoff cannot pass through lucky timing.
  */
 export function prolongOutage(cluster: RaftCluster, node: NodeId, forMs: number): void {
   const { lastSentToMs } = observationsOf(cluster);

@@ -10,7 +10,7 @@ import type { AppendEntriesArgs, RaftState } from '../contract.ts';
 export function membershipDiagram(): StateDiagram {
   const logDiagram = raftDiagram();
   const configurations = new Map<NodeId, string>();
-  /** By index and term. */
+  /** The formatted configuration of each configuration entry, keyed by `index/term`. */
   const entries = new Map<string, string>();
 
   function markConfiguration(cell: GridCell | null, index: string | undefined): GridCell | null {

@@ -26,7 +26,7 @@ export interface DiskOperation {
   readonly message: string;
   /** Runs before the fault is armed. */
   prepare?(cluster: RaftCluster, roles: Roles): void;
-  /** Runs just after. */
+  /** Runs just after the fault is armed. */
   begin?(cluster: RaftCluster, roles: Roles): void;
   /** The disk is used only after an election timeout, or a leader's next attempt. */
   readonly startsAfterTimeout?: boolean;
@@ -165,9 +165,7 @@ export const SNAPSHOT_OPERATIONS: readonly DiskOperation[] = [
   BOOT,
 ];
 
-/**
- * Tries `rounds` of all pairs of an operation and a fault. Consecutive seeds cover different pairs.
- */
+/** Runs `rounds` of the (operation, fault) pairs. Consecutive seeds cover different pairs. */
 export function runDiskFaultMatrix(
   cluster: RaftCluster,
   options: {

@@ -14,7 +14,10 @@ export type RaftInput = {
    * `snapshot` takes one on one node, and `compact` begins to take them regularly on all.
    */
   readonly what: 'idle' | 'propose' | 'read' | 'misdirect' | 'snapshot' | 'compact';
-  /** The number of commands, the entries that a snapshot lags by, or those between snapshots. */
+  /**
+   * The number of commands for `propose`, the exclusive upper bound of the lag for `snapshot`, or
+   * the number of entries between snapshots for `compact`.
+   */
   readonly count: number;
   /** The length of a command. */
   readonly characters: number;

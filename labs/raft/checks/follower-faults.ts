@@ -12,7 +12,7 @@ import { workloadOf } from './workload.ts';
 const DELAY_MS = 700;
 
 export interface FollowerFault {
-  /** What happens, after the names of the nodes. */
+  /** The description that follows the node names in the trace annotation. */
   readonly text: string;
   begin(cluster: RaftCluster, minority: readonly NodeId[]): void;
 }

@@ -12,7 +12,7 @@ import { firstFollowerOf, isCampaign, lastEntryIndexOfMessage } from './steps.ts
 import type { RaftCluster } from './types.ts';
 import { RECOVERY_COMMIT_WITHIN_MS, workloadOf } from './workload.ts';
 
-/** Most leaders have repeated an unanswered request by then. */
+/** Most leaders resend an unanswered request within this time. */
 const RESEND_MS = 1300;
 
 const runUntilTime = (cluster: RaftCluster, atMs: number) =>
@@ -57,7 +57,7 @@ export function redeliverAllRequests(
   workload.commit();
 }
 
-/** The follower may restart between the first requests and the second. */
+/** With `restarts`, the follower restarts after the `firstMethod` requests, before the others. */
 export const OVERLAP_CASES = [false, true].flatMap((restarts) =>
   (['appendEntries', 'installSnapshot'] as const).map((firstMethod) => ({ firstMethod, restarts })),
 );

@@ -12,7 +12,7 @@ import { ELECTION_WITHIN_MS, workloadOf } from './workload.ts';
 
 export const FOLLOW_WITHIN_MS = 500;
 export const STEP_DOWN_WITHIN_MS = 3000;
-/** The limit for three idle nodes. */
+/** The request rate limit for an idle cluster of three nodes. */
 export const REQUESTS_PER_SECOND_MAX = 100;
 
 /** Whether the submission implements part E. Without pre-votes, leaders need not be stable. */
@@ -92,7 +92,7 @@ export function expectSteadyState(
   cluster.run(windowMs);
   const requestsPerSecond = (1000 * (cluster.count('requests') - requestsBefore)) / windowMs;
   const termAfter = workload.termOf(workload.awaitLeader());
-  // A leader that still waits for a call that a fault has lost may be deposed for it.
+  // A leader that is still waiting for an RPC lost during the faults may be deposed, so retry.
   if (followsFaults && termAfter !== term) {
     expectAgreedLeader(cluster, cluster.nodes, ELECTION_WITHIN_MS);
     expectSteadyState(cluster, LONG_WINDOW_MS);

@@ -308,8 +308,8 @@ export class MessageHistory {
   }
 
   /**
-   * When a node confirmed to the leader of `term` that it has the log up to `index`, and then
-   * crashed.
+   * The time at which a node acknowledged the log up to `index` to the leader of `term`; undefined
+   * unless the node has crashed since.
    */
   confirmedBeforeCrashMs(node: NodeId, term: Term, index: LogIndex): number | undefined {
     const ack = this.#followers.get(node)?.acksByTerm.get(term);

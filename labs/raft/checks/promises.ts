@@ -14,7 +14,7 @@ import {
 } from './messages.ts';
 import type { RaftMessage } from './types.ts';
 
-/** A node has said that it holds this entry of the leader of `leaderTerm`. */
+/** An entry that a node has reported holding, from the log of the leader of `leaderTerm`. */
 export interface StoredEntry extends Position {
   readonly leaderTerm: Term;
   readonly atMs: number;

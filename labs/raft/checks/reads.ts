@@ -11,7 +11,7 @@ import { workloadOf } from './workload.ts';
 
 /** The time limit for a leader that hears a majority. */
 export const READ_WITHIN_MS = 1000;
-/** The time limit for a node that does not lead, or no longer. */
+/** The time limit for answering a read on a node that is not, or no longer, the leader. */
 export const REFUSE_READS_WITHIN_MS = 1500;
 
 export interface Read {

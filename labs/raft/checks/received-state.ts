@@ -93,8 +93,8 @@ class ReceivedState {
   recordFailedFsync(node: NodeId, atMs: number): void {
     const nodeState = this.#stateOf(node);
     nodeState.failedFsyncAtMs = atMs;
-    // If it stays pending, the next successful fsync inherits its start, and so covers nothing
-    // newer.
+    // A failed fsync left in the queue passes its start on to the next successful one, which then
+    // covers no later arrival.
     if (!this.ignoresFsyncRetries) nodeState.pendingFsyncs.shift();
   }
 

@@ -22,7 +22,7 @@ export const COMMIT_WITHIN_MS = 4000;
 export const RECOVERY_ELECTION_WITHIN_MS = 5000;
 export const RECOVERY_COMMIT_WITHIN_MS = 6000;
 
-/** A name has about this many characters. */
+/** The approximate length of a command without padding. */
 const NAME_CHARACTERS = 8;
 
 export class RaftWorkload {

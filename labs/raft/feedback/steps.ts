@@ -63,8 +63,8 @@ export function stepsOf(trace: Trace): Step[] {
 }
 
 /**
- * `n3 gets appendEntries (t1 prev 19/t1 +0 commit 2) from n4: lastLogIndex 22 → 19; answers n4 (t1
- * ok)`
+ * Formats a step as one line, for example:
+ * `n3 gets appendEntries (…) from n4: lastLogIndex 22 → 19; replies (t1 ok) to n4`
  */
 export function describeStep(step: Step): TimelineEntry {
   const { atMs, node, effects, cause } = step;

@@ -292,7 +292,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     lookAt: 'where are currentTerm and votedFor when the vote leaves?',
     run(cluster) {
       const workload = workloadOf(cluster);
-      // Vote replies are slow, so several candidates ask in the same term; voters crash on voting.
+      // Vote RPCs are slow, so several candidates ask in the same term; voters crash on voting.
       cluster.filter((m) => (m.method === 'requestVote' ? cluster.draw.int(1, 60) : undefined));
       // Reads are slow too, so requests arrive while a node is still recovering its state.
       for (const node of cluster.nodes) {

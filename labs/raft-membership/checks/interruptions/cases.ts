@@ -39,7 +39,7 @@ const countOutgoing = (kind: ChangeKind) => kind.outgoingFollowers + Number(kind
 
 export const isSingleServerChange = (kind: ChangeKind) => kind.incoming + countOutgoing(kind) <= 1;
 
-/** All changes that are possible with so many voters and learners. */
+/** All changes that are possible with the given numbers of voters and learners. */
 export const possibleChangeKinds = (voters: number, learners: number): ChangeKind[] =>
   rangeInclusive(Math.min(learners, 3))
     .flatMap((incoming) =>

@@ -10,7 +10,7 @@ import type { RaftCluster, RaftMessage } from '../types.ts';
 
 /** Without faults, a message arrives within this time. */
 const LATENCY_MS = 25;
-/** These are at the upper end of what the Raft lab suggests. */
+/** The heartbeat interval and election timeout at the upper end of what the Raft lab suggests. */
 const HEARTBEAT_MS = 110;
 export const ELECTION_TIMEOUT_MS = 600;
 const FSYNC_MS = { fast: 1, slow: 30 };

@@ -15,7 +15,7 @@ interface Server extends RaftState {
 
 interface Quorum {
   readonly servers: readonly Server[];
-  /** Those that have to campaign, and can win with the votes of `servers`. */
+  /** The servers that must campaign, and can win with the votes of `servers`. */
   readonly electable: readonly Server[];
 }
 

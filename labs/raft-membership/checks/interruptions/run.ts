@@ -181,7 +181,7 @@ class InterruptedRun {
   readonly #cluster: RaftCluster;
   readonly #features: Features;
   readonly #operator: ReturnType<typeof operatorOf>;
-  /** In these terms a transfer may still be under way. */
+  /** The terms in which a transfer may still be in progress. */
   readonly #transferTerms = new Set<number | undefined>();
 
   constructor(cluster: RaftCluster, features: Features) {

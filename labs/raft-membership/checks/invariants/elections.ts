@@ -6,7 +6,7 @@ import { observationsOf } from '../observations.ts';
 import type { RaftInvariant } from '../types.ts';
 
 export function electionsHaveQuorum(): RaftInvariant {
-  /** By term and candidate. */
+  /** The voters whose votes have arrived, keyed by term and candidate: `3 n2`. */
   const votes = new Map<string, NodeId[]>();
   /**
    * Each server's configuration before the current event. A candidate may win and change its

@@ -6,7 +6,7 @@ import { baseRaftInvariants } from './plain-raft.ts';
 import { stateMachines } from './state-machines.ts';
 import { wellFormed } from './well-formed.ts';
 
-/** Each relies on what those before it have checked. */
+/** The order matters: each invariant relies on what the earlier ones have checked. */
 export const invariants = (): RaftInvariant[] => [
   wellFormed,
   stateMachines,

@@ -21,7 +21,7 @@ type AppliedEntry = RaftOutputs['apply'];
 
 /** The replication progress of one term's leader. */
 class Replication {
-  /** The first entry of its own term that it has sent. */
+  /** The lowest index at which the leader has sent an entry of its own term. */
   firstOwnIndex: LogIndex = Number.POSITIVE_INFINITY;
   /** The highest index that has reached each follower. */
   readonly deliveredIndex = new Map<NodeId, LogIndex>();
@@ -91,7 +91,10 @@ export function commitsAreSafe(
   };
 }
 
-/** Sole members apply before `inspect` has shown them as leaders, so `applier` counts anyway. */
+/**
+ * The nodes that may hold the entry. `applier` always counts, because in a single-node cluster it
+ * can apply before `inspect` has shown it as leader.
+ */
 const holdersOf = (applier: NodeId, entry: AppliedEntry, context: InvariantContext) =>
   membersOf(context).filter(
     (node) => node === applier || receivedStateOf(context).mayHaveEntry(node, entry),
