@@ -57,8 +57,8 @@ export function keepLeader(cluster: StoreCluster, fault: Topology & { readonly s
 }
 
 /**
- * Judges by elections, not by reports: a member that does not hear the new leader sends the
- * databases back to the old one, whatever the rules of elections are.
+ * Checks that the leader is replaced. It looks at elections, not writes: under any election rules,
+ * a member that does not hear the new leader redirects the databases to the old one.
  */
 function expectSuccessor(cluster: StoreCluster, topology: Topology, situation: string): void {
   const store = storeOf(cluster);

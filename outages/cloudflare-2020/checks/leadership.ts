@@ -63,8 +63,8 @@ export function startStore(
 }
 
 /**
- * Cuts links that leave the leader a majority, and checks that it stays. This is the incident
- * itself, so every scenario begins or ends with it.
+ * Cuts links so that the leader keeps a majority, and checks that it stays leader. This is the
+ * incident itself, so many scenarios begin or end with it.
  */
 export function expectLeaderSurvives(
   cluster: Cluster<PartialPartitionContract>,

@@ -112,7 +112,7 @@ export class Store {
     return Math.max(...boundariesMs.map((atMs, i) => atMs - (boundariesMs[i - 1] ?? fromMs)));
   }
 
-  /** Injects the fault of a trigger event, until `forMs` later or until {@link endFault}. */
+  /** Injects the fault of a trigger event, and ends it after `event.forMs`. */
   injectFault(event: FaultEvent): void {
     this.beginFault(event);
     this.#cluster.after(event.forMs, () => this.endFault(event));

@@ -129,8 +129,8 @@ function longIsolation(cluster: StoreCluster): void {
 }
 
 /**
- * Prolonged loss runs up any failure counter of the leader. Then two members with up-to-date logs
- * stop hearing it.
+ * Prolonged message loss drives up any failure counter that the leader keeps. Then two members with
+ * up-to-date logs stop hearing it.
  */
 function longLoss(cluster: StoreCluster): void {
   startStore(cluster, { reports: false });

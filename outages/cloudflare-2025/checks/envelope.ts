@@ -17,7 +17,7 @@ const EVENTS = [
 
 export type Episode = {
   readonly event: (typeof EVENTS)[number];
-  /** How often the query finds each feature from now on. */
+  /** How many copies of each feature the query returns from now on. */
   readonly copies: number;
   readonly badFile: BadFile;
   readonly badInARow: number;

@@ -12,8 +12,8 @@ const withWeight =
     features.with(index, { name: features.at(index)?.name ?? '', weight });
 
 /**
- * Pads a file to `count` features with ones that no visitor shows. These share `weight` of the
- * total of 100.
+ * Pads a file to `count` features with rare ones that match no visitor. Their weights add up to
+ * `weight`, out of a total of 100.
  */
 export const withRareFeatures =
   (count: number, weight: number): FeatureTransform =>

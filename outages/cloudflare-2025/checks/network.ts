@@ -173,7 +173,7 @@ export class Network {
     });
   }
 
-  /** Makes the query find each feature this often, in all shards at once. */
+  /** Makes the query return each feature `copies` times, in all shards at once. */
   setCopies(copies: number): void {
     this.#cluster.note(`the query finds each feature ${copies} ×`);
     for (let shard = 1; shard <= SHARDS; shard++)

@@ -34,7 +34,7 @@ const PATTERNS = [
  * This long after a file was made, the canaries have it, but have had too few visitors to judge it.
  */
 const MID_CANARY_MS = 1500;
-/** What the rare features of a good file weigh together. */
+/** The total weight of the rare features in a good file, out of 100. */
 export const RARE_WEIGHT = 4;
 /**
  * A repair may occasionally reject a good file by chance, so edges get several files to catch up.
@@ -130,7 +130,7 @@ function loseCanaryOfBadFile(cluster: EdgeCluster): void {
   expectNewBotsDetected(cluster, 0);
 }
 
-/** Only two files can make the new bots known in time, and each may lose a canary. */
+/** Only two files arrive in time to detect the new bots, and a canary of each may crash. */
 function loseCanariesOfUrgentFiles(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
   for (const file of [1, 2])
@@ -174,7 +174,7 @@ function survivesBadFilesWhileBotsAreNew(cluster: EdgeCluster): void {
 export function survivesEveryBadFile(cluster: EdgeCluster): void {
   const network = networkOf(cluster);
   const crashEdges = () => network.crashEdges([0, network.edges.length / 2, -1]);
-  // A rollout may treat its first file differently, so that one must meet silent edges too.
+  // A rollout may special-case its first file, so some seeds crash the edges before it.
   const areGoneFromStart = pickBySeed(cluster, [false, true]);
   if (areGoneFromStart) crashEdges();
   startWithNewPermissions(cluster);

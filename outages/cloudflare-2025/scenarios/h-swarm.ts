@@ -41,7 +41,7 @@ function runEpisode(cluster: EdgeCluster, episode: Episode): void {
   network.setCopies(episode.copies);
   switch (episode.event) {
     case 'files are bad':
-      // With fewer edges to try it on, a good file is more often refused by chance.
+      // With fewer canaries, a good file is more often rejected by chance.
       survivesBadFilesInARow(cluster, episode.badFile, hasCrashedEdges ? 1 : episode.badInARow);
       return;
     case 'good files have up to 20 features':

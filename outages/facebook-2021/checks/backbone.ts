@@ -197,7 +197,10 @@ export class Backbone {
     this.#cluster.filter(({ method }) => (shouldDrop && method === 'view' ? 'drop' : undefined));
   }
 
-  /** Counts as a change, so a site that withdrew over lost probes gets its time to return. */
+  /**
+   * Sets the message loss rate. This resets `stableForMs`, so a site that withdrew because of lost
+   * probes has time to advertise again.
+   */
   setLossRate(dropChance: number): void {
     this.#cluster.network({ dropChance });
     this.#changedAtMs = this.#cluster.nowMs;

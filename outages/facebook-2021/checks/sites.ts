@@ -76,7 +76,7 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
   }
 }
 
-/** Loses a message now and then, and checks that sites neither withdraw nor ask much. */
+/** Drops messages at `LOSS_RATE`, and checks that sites rarely withdraw or poll their peers. */
 export function expectStableUnderLoss(cluster: BackboneCluster, backbone: Backbone): void {
   backbone.setLossRate(LOSS_RATE);
   const baseline = {

@@ -55,7 +55,10 @@ export function survivesGradualCut(cluster: BackboneCluster): void {
   cutEachHalf(cluster, backbone);
 }
 
-/** One half is cut off just as the other is reconnected, and must stay until that one is found. */
+/**
+ * Cuts off one half just as the other is reconnected. The cut-off half must stay advertised until
+ * the other one advertises again.
+ */
 function cutEachHalf(cluster: BackboneCluster, backbone: Backbone): void {
   const { sites } = backbone;
   for (const half of [sites.slice(0, sites.length / 2), sites.slice(sites.length / 2)]) {
@@ -74,7 +77,7 @@ export function minorityWithdraws(share: number) {
     runChecked(cluster, backbone, WARM_UP_MS);
     const sitesToCut = backbone.sampleNodes(Math.max(1, Math.round(share * backbone.sites.length)));
     cutAndReconnect(cluster, backbone, sitesToCut);
-    // What a single site keeps asking would vanish in the average.
+    // Excess polling by a single site would not show in the average over all sites.
     if (sitesToCut.length > 1) expectStableUnderLoss(cluster, backbone);
     cutAllSites(cluster, backbone);
   };

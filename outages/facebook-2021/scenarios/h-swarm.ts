@@ -55,7 +55,10 @@ function applyEpisode(cluster: BackboneCluster, episode: Episode): void {
   }
 }
 
-/** Sites stop only once all have decided, and one visible site is spared, a healthy one if any. */
+/**
+ * Restarts the stopped sites, or else stops some once all have settled. One visible site keeps
+ * running, a healthy one if possible.
+ */
 function stopOrStartSites(cluster: BackboneCluster, episode: Episode): void {
   const backbone = backboneOf(cluster);
   const stoppedSites = backbone.sites.filter((site) => !cluster.isUp(site));

@@ -13,7 +13,7 @@ import {
   runCheckingSplitBrain,
 } from './writes.ts';
 
-/** The cut of 2018. */
+/** The length of the partition in the 2018 incident. */
 export const PARTITION_MS = 43_000;
 export const LONG_PARTITION_MS = 300_000;
 export const WRITE_GAP_MAX_MS = 150_000;
@@ -23,7 +23,7 @@ export const QUARANTINED_WRITES_MAX = 20;
 /** The time that a failover gets to repeat a `promote` that was lost. */
 export const PROMOTE_RETRY_MS = 10_000;
 const EAST_WRITES_PER_S = 18;
-/** The East takes several writes in this time. */
+/** The East must still write this close to `PARTITION_MS`. The window spans several writes. */
 const LAST_WRITE_MS = 300;
 
 const EAST_STOPS = {

@@ -34,7 +34,7 @@ export interface AcknowledgedWrite {
   readonly app: string;
 }
 
-/** A write taken under an old epoch when a newer primary had long been taking others. */
+/** A write accepted in an old epoch, over `IN_FLIGHT_MS` after a newer primary's first write. */
 interface SplitBrainWrite {
   readonly staleWrite: AcknowledgedWrite;
   readonly newEpochWrite: AcknowledgedWrite;

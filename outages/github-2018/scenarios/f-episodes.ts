@@ -82,7 +82,7 @@ export function runEpisode(cluster: RegionCluster, episode: Episode): void {
     case 'the primary dies during a cut':
       if (!isPrimaryInEast || neighbours.length === 0) return;
       regions.partitionEast(PARTITION_MS);
-      // Even the laggard gets past the position at which the controller last saw the primary.
+      // Even the lagging replica passes the position at which the controller last saw the primary.
       if (episode.hasLaggards && neighbours.length > 1)
         cluster.after(1000, () => regions.cutReplica(neighbours[0] as string));
       runCheckingSplitBrain(cluster, regions, LAG_MS);

@@ -57,7 +57,7 @@ export function primaryDies(cluster: RegionCluster): void {
 export function primaryDiesWithLaggingReplica(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
   runCheckingSplitBrain(cluster, regions, WARM_UP_MS);
-  // Without the partition, the lag spans position 1000, where a comparison as text goes wrong.
+  // Even seeds skip this, so that the lag spans position 1000, where string comparison fails.
   if (cluster.seed % 2 === 1) {
     expectHarmlessPartition(cluster, regions);
     // The best successor during this false alarm is not the best one later.

@@ -16,7 +16,7 @@ export const SETTLE_MS = 30_000;
 const OBSERVE_AFTER_MS = 60_000;
 const CHECK_EVERY_MS = 1000;
 
-/** Checks from now on that nobody pays too early. */
+/** Checks every second from now on that no card is charged before a recharge is due. */
 export function watchCharges(cluster: BillingCluster): void {
   cluster.after(CHECK_EVERY_MS, () => {
     expectNotOvercharged(cluster);

@@ -10,7 +10,7 @@ const JOURNAL = 'j1';
 const STORE = 's1';
 const GATEWAY = 'g1';
 const ACCOUNTS = 60;
-/** A run costs in proportion to its accounts, so long and frequent runs have fewer. */
+/** Run time grows with the number of accounts, so long runs and the swarm use fewer. */
 export const FEW_ACCOUNTS = 12;
 /** The mean time between two usages of an account. Each costs 2 on average, so 50 in 100 s. */
 const USAGE_INTERVAL_MS = 4000;
@@ -147,7 +147,7 @@ export class GroundTruth {
     return this.#otherCause;
   }
 
-  /** Accounts that were charged at least this many times too many. */
+  /** Accounts that have had at least `extraCharges` excess charges. */
   overchargedAccounts(extraCharges: number): readonly Readonly<Account>[] {
     return this.accounts.filter(
       ({ trueBalance }) => trueBalance > CHARGEABLE_BALANCE_MAX + extraCharges * RECHARGE,

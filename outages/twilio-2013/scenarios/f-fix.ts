@@ -26,13 +26,13 @@ const DAY_MS = 86_400_000;
 const FAULT_FREE_MS = 240_000;
 /** An uncapped exponential backoff outlasts a cut of this length by over a minute. */
 const LONG_CUT_MS = 330_000;
-/** A worker still gets the answer to a write that is held for this long. */
+/** The longest delay of a write that stays within the worker's timeout. */
 const HELD_WRITE_MAX_MS = 900;
 /** The maximum number of store requests per usage event in normal operation. */
 const RETRY_REQUESTS_MAX = 5;
 /** The maximum number of gateway requests per charge in normal operation. */
 const GATEWAY_REQUESTS_MAX = 3;
-/** The shares of one kind of message that are lost or delayed, in the scenarios about it. */
+/** The chance that a targeted message is dropped or delayed, or that its receiver crashes. */
 const LOST_SHARE = 0.3;
 const SLOW_SHARE = 0.2;
 
@@ -168,7 +168,10 @@ function restartsBetweenSteps(cluster: BillingCluster, truth: GroundTruth): void
   cluster.after(FAULT_MS - forMs, () => cluster.filter(undefined));
 }
 
-/** The answer to a charge is lost, and the store restarts before each request of the retry in turn. */
+/**
+ * Drops the reply to a charge, and restarts the store just before the nth store request of the
+ * retry. Each round tries the next n.
+ */
 function restartsDuringRetry(cluster: BillingCluster, truth: GroundTruth): void {
   const [pauseMs, forMs] = [8000, 3000];
   let retry: { readonly account: string; requestsLeft: number } | undefined;
