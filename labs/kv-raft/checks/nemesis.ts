@@ -8,7 +8,7 @@ import { kvWorkload } from './workload.ts';
 
 const leader = (cluster: Cluster<KvRaftContract>) => kvWorkload(cluster).leader();
 
-/** The actions of random plans. Each fault hits the current leader. */
+/** The actions of random plans. Each fault but `powerCycle` hits the current leader. */
 export const actions = {
   ask: invokeOperation,
   ...leaderFaults(leader),

@@ -21,7 +21,10 @@ export const EDGE_CASE_STRINGS = [
   '007',
 ];
 
-/** An inherited and a falsy key. `dump()` cannot return `__proto__`, as plain data has no such key. */
+/**
+ * A key that objects inherit, and a falsy key. `__proto__` is omitted because `dump()` returns
+ * plain data, which cannot hold it.
+ */
 export const EDGE_CASE_KEYS = ['constructor', ''];
 
 export const isRequest = (message: WireMessage) =>
@@ -48,7 +51,7 @@ export function delayNextRequest(cluster: Cluster<KvRaftContract>, kind: Operati
   });
 }
 
-/** Duplicates the request that `client` makes in `call` to each follower, due at `arrivalMs`. */
+/** Runs `call`, and sends each follower a copy of its request, to arrive at `arrivalMs`. */
 export function sendLateDuplicates(
   cluster: Cluster<KvRaftContract>,
   { client, leader, arrivalMs }: { client: NodeId; leader: NodeId; arrivalMs: number },

@@ -80,7 +80,7 @@ export class KvWorkload {
     return this.#pendingOf([client]).length > 0;
   }
 
-  /** A unique token. No token is a substring of another. */
+  /** A unique token. Among the first 600, none is a substring of another. */
   newValue(): string {
     return `${++this.#lastValue}.`;
   }

@@ -49,7 +49,7 @@ function expectResult(
   expectSequentialResult(cluster, describeOperation(input), { actual, expected }, lookAt);
 }
 
-/** Replaces the leader. Then two clients must find and remember it, although they change nothing. */
+/** Restarts the leader, and checks that clients cache the new one without a successful write. */
 function expectLeaderLearntWithoutWriting(cluster: Cluster<KvRaftContract>): void {
   const { workload, x, leader } = startWithLeader(cluster);
   const { c1, c2, c3 } = cluster.ids;

@@ -79,7 +79,7 @@ function readBehindWrites(cluster: Cluster<KvRaftContract>): void {
   cluster.invoke(leader, 'unstall');
 }
 
-/** Lets a get reach the leader after it has committed a put, and before it applies that. */
+/** Lets a get reach the leader while a put is committed but not yet applied. */
 function readBehindOneWrite(cluster: Cluster<KvRaftContract>, leader: NodeId): void {
   const workload = kvWorkload(cluster);
   const { c1: reader, c2: writer } = cluster.ids;
@@ -103,7 +103,7 @@ function readBehindLastWrite(cluster: Cluster<KvRaftContract>): void {
   });
 }
 
-/** Gets arrive while a write is committed and not applied, and must stay out of the log then, too. */
+/** Checks that a get adds no log entry even while a committed write is not yet applied. */
 function expectNoEntriesBehindWrites(cluster: Cluster<KvRaftContract>, leader: NodeId): void {
   const logLength = () => kvWorkload(cluster).state(leader)?.lastLogIndex ?? 0;
   const lengthBefore = logLength();

@@ -7,8 +7,8 @@ import type { ShardedKvContract } from './types.ts';
 import { shardWorkload } from './workload.ts';
 
 /**
- * Followers may lag, so one replica with the value is enough. Nobody may write meanwhile.
- * `oldOwner` is for a shard that has not been handed over yet.
+ * Checks that a replica of the key's owner has `value` in its dump. One is enough, as followers may
+ * lag. Nobody may write meanwhile. Pass `oldOwner` if the shard has not been handed over yet.
  */
 export function expectDumped(
   cluster: Cluster<ShardedKvContract>,

@@ -52,9 +52,7 @@ export type Interruption =
   /** The shard of this group moves to `r`. After a split, only its upper half does. */
   | { readonly kind: 'move' | 'split'; readonly group: Participant };
 
-/**
- * New keys for a round, which `p` and `q` own. All lie between `start` and `end`.
- */
+/** New keys for a round, in `p` and `q`. Each group's keys sort between its `start` and `end`. */
 export function keysOfRound(cluster: Cluster<ShardedKvContract>, round: number) {
   const workload = shardWorkload(cluster);
   const keysOf = (side: Participant) => {
@@ -386,11 +384,10 @@ export function moveAtBegin(cluster: Cluster<ShardedKvContract>, round: number):
 }
 
 /**
- * A shard of `p`, whose clocks are ahead, has prepared at a timestamp in the reader's future and
- * does not hear the decision. If the client is told of the commit meanwhile, a snapshot of that
- * shard must show it. So must a read at a timestamp at which the commit is visible in the other
- * shard.
- * `earlierKey`, of the same shard, is written just before. No lock may hide that write.
+ * A shard of `p`, whose clocks are ahead, prepares at a timestamp in the reader's future and does
+ * not receive the decision. Its write must still be visible to a snapshot that begins after the
+ * commit is acknowledged, and to a read at any timestamp at which the other shard shows the commit.
+ * `earlierKey`, in the same shard, is written just before. No lock may hide that write.
  */
 export function snapshotAfterCommit(
   cluster: Cluster<ShardedKvContract>,
@@ -413,7 +410,7 @@ export function snapshotAfterCommit(
   store.snapshot(c3, [fastClockKey]);
   store.snapshot(c4, [slowClockKey]);
   cluster.run(150);
-  const read = store.reads.find(({ client }) => client === c4);
+  const read = store.reads.findLast(({ client }) => client === c4);
   if (read !== undefined && !store.isBusy(c4)) store.snapshotAt(c4, read.at, [fastClockKey]);
   cluster.run(100);
   endPartition(cluster);

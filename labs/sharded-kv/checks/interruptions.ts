@@ -17,13 +17,16 @@ export const STEPS = [1, 2, 3, 4];
 /** Longer than any time after which a program is likely to give up on another group. */
 export const OUTAGE_MS = 35_000;
 
-/** A protocol with fewer steps is over by then. */
+/** How long to wait for a step. A protocol that has fewer steps has finished by then. */
 const STEP_WITHIN_MS = 1000;
 /** Enough for a leader to act on a message, and too little for its followers to elect another. */
 const CRASH_DELAY_MS = 120;
 const FILL_LOG_WITHIN_MS = 1500;
 
-/** Counts steps, and tells when one is reached. Requests to followers and refusals do not count. */
+/**
+ * Returns a predicate that matches message number `step` between groups. Requests to followers and
+ * refusals do not count.
+ */
 function stepCounter(cluster: Cluster<ShardedKvContract>, step: number) {
   const workload = shardWorkload(cluster);
   const leaders = workload.observed.groupIds.map((group) => workload.leader(group));
@@ -90,10 +93,9 @@ export function deposeAt(
 }
 
 /**
- * Makes `p` and `q` take a snapshot, and cuts the power, so that they must recover from the
- * snapshots.
- * The last two clients fill the logs. Nothing waits for them: before part D, a move may hold them
- * up.
+ * Makes `p` and `q` take snapshots, and cuts the power, so that they must recover from them. The
+ * last two clients fill the logs. Their puts need not complete: before part D, a move may block
+ * them.
  */
 export function restartFromSnapshots(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);

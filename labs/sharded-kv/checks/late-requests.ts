@@ -56,7 +56,7 @@ export function redeliverAfterNextRequest(
   cluster.run(200);
 }
 
-/** Performs the first operation. Returns when its copies will arrive at the followers. */
+/** Performs the first operation. Returns the time at which its copies reach the followers. */
 function completeAndIsolateLeader(
   cluster: Cluster<ShardedKvContract>,
   { group, client, first }: RequestPair,

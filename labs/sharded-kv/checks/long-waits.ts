@@ -1,4 +1,4 @@
-/** Steps in which a client waits for minutes, and must then get its answer, soon. */
+/** Steps in which a client waits out a long outage, and must be answered soon after it ends. */
 import type { Cluster, NodeId } from 'faultlab';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -70,7 +70,7 @@ export function invokeDuringBlackout(
   workload.settle();
 }
 
-/** Leaves the client isolated. */
+/** Executes an operation, drops its reply, and leaves the client isolated. */
 function executeWithoutReply(cluster: Cluster<ShardedKvContract>, { client, operation }: Request) {
   let isDone = false;
   cluster.filter((message) => {

@@ -18,7 +18,7 @@ import { shardWorkload } from './workload.ts';
 const SLOW_REPLICATION_MS = 60;
 /** How long prepares are dropped after the election, so that the decision overtakes them. */
 const PREPARES_LOST_MS = 600;
-/** How long the decision stays unacknowledged after that, which keeps the record alive. */
+/** How long the decision then stays unacknowledged, so that the transaction record is retained. */
 const ACKNOWLEDGEMENTS_LOST_MS = 1000;
 /** Time for a coordinator to tell the other group, before its followers elect another. */
 const NOTIFY_MS = 60;

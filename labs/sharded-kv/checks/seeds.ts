@@ -7,7 +7,7 @@ export const SCRIPTED_TIMESTAMPS = { test: 5, grade: 20 };
 /** Scenarios with random operations or a random plan. */
 export const RANDOM = { test: 8, grade: 60 };
 export const RANDOM_MANY = { test: 10, grade: 60 };
-/** Random scenarios whose runs are long, and whose faults the swarm has too. */
+/** Random scenarios with long runs, whose faults the swarm also covers. */
 export const RANDOM_COSTLY = { test: 4, grade: 60 };
 /** Scenarios that must hit a narrow window in a move, a split or a commit. */
 export const RACE_SMALL = { test: 5, grade: 30 };

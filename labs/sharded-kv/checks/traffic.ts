@@ -12,7 +12,7 @@ import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
 import { type KeyOperation, keyIn, keyOperation, shardWorkload } from './workload.ts';
 
-/** The shards of the keys, and their places among the split points. */
+/** The shard and suffix of each key. The suffix orders it relative to `SPLIT_POINTS`. */
 const KEY_POSITIONS = [
   [0, '2'],
   [8, '2'],
@@ -22,7 +22,7 @@ const KEY_POSITIONS = [
   [9, '4'],
 ] as const;
 const SPLIT_POINTS = ['3', '5', '6'];
-/** No change is begun while a group is this far behind, so that it can catch up in time. */
+/** No change starts while a group lags by this many configurations, so it can catch up in time. */
 const CONFIG_LAG_MAX = 4;
 
 type KeyFamily = 'plain' | 'timed' | 'transacted';

@@ -21,7 +21,7 @@ const CLOCK_AHEAD_MS = SAFE_OFFSET_RATIO * MAX_OFFSET_MS;
 
 export const get = (key: string): Step => ({ kind: 'get', key });
 
-/** Unlike a plain write, a transaction does not wait until its client's clock is right again. */
+/** Checks that a transaction ends while its client's clock is skewed. A plain write may wait. */
 export function transactWithWrongClock(cluster: Cluster<ShardedKvContract>): void {
   const { c1 } = cluster.ids;
   const txns = transactionWorkload(cluster);

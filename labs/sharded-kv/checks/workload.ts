@@ -177,7 +177,7 @@ export class ShardWorkload {
     return this.#pending.has(client);
   }
 
-  /** A unique token. No token is a substring of another. */
+  /** A unique token. Among the first 600, none is a substring of another. */
   newValue(): string {
     return `${++this.#lastValue}.`;
   }

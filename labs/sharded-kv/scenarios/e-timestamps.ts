@@ -46,7 +46,7 @@ const DURATION_MS = 3500;
 /** The highest latency of a message without an injected delay. */
 const SLOWEST_MESSAGE_MS = 70;
 
-/** The skewed clock in E6, in multiples of the bound. A factor of 4 or more must be detected. */
+/** The skewed node in E6, and its offset in multiples of the bound. 4 or more must be detected. */
 const CLOCK_SKEW_CASES = [
   { target: 'p', skewFactor: 4 },
   { target: 'client', skewFactor: -4 },

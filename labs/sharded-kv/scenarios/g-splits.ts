@@ -47,7 +47,7 @@ const hotKeys = (cluster: Cluster<ShardedKvContract>) =>
 const currentShard = (cluster: Cluster<ShardedKvContract>, key: string): Shard =>
   shardIn(observedState(cluster).latestConfig, key);
 
-/** Both halves must know that old versions are gone. */
+/** Splits a shard after old versions expire. Each half must serve them correctly or refuse. */
 function splitAfterVersionGc(cluster: Cluster<ShardedKvContract>): void {
   const { c1 } = cluster.ids;
   const store = timestampWorkload(cluster);
