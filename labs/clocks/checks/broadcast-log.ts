@@ -25,7 +25,7 @@ export class BroadcastLog {
     return this.#byText.get(text) ?? [];
   }
 
-  /** In the order of delivery. */
+  /** The messages that a node has delivered, in delivery order. */
   deliveredBy(node: NodeId): Set<Broadcast> {
     const messages = this.#delivered.get(node) ?? new Set();
     this.#delivered.set(node, messages);

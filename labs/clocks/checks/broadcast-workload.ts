@@ -74,7 +74,7 @@ export class BroadcastWorkload {
       this.#cluster.run(ms);
       const findOverdue = () =>
         deliverable.find(({ node, message }) => !log.deliveredBy(node).has(message));
-      // The limit is for a calm link, and the swarm leaves some links slow.
+      // The deadline assumes normal latency, so allow for the links that the swarm leaves slow.
       this.#cluster.runUntil(() => findOverdue() === undefined, Math.max(...SLOW_LINKS_MS));
       const overdue = findOverdue();
       if (overdue === undefined) return;

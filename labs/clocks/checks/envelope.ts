@@ -7,7 +7,7 @@ import { HOUR_MS, MAX_OFFSET_MS } from './limits.ts';
 export type EventInput = { readonly kind: 'local' | 'send'; readonly events: number };
 
 type LinkInput = {
-  /** Unless it is 0, one link of the node has this latency from now on. */
+  /** The latency of one of the node's links from now on, or 0 for no change. */
   readonly slowLinkMs: number;
 };
 

@@ -48,7 +48,7 @@ export class MutexWorkload {
     });
   }
 
-  /** A paused node releases when it continues. */
+  /** Releases the mutex. If the node is paused, the release waits until it resumes. */
   release(node: NodeId, onDone?: () => void): void {
     if (this.#cluster.isPaused(node)) {
       this.#cluster.after(20, () => this.release(node, onDone));
@@ -108,7 +108,7 @@ export class MutexWorkload {
     }
   }
 
-  /** Checks the cost of all turns so far, which must have had a healthy network, and returns it. */
+  /** Checks and returns the messages per acquisition and peer. Assumes a healthy network so far. */
   expectMessageBudget(): number {
     const cluster = this.#cluster;
     const messages = cluster.count('requests', 'link');

@@ -105,7 +105,7 @@ function runLongHistory(cluster: ClocksCluster): void {
 
 let histories: readonly ShortHistory<null>[] | undefined;
 
-/** One seed in `HISTORY_SEEDS + 1` runs the long history, and the others share the histories. */
+/** One seed in `HISTORY_SEEDS + 1` runs the long history, and the others split the short ones. */
 export const allClockHistories = (kind: 'l' | 'v') => ({
   nodes: { [kind]: NODE_COUNT },
   seeds: { test: HISTORY_SEEDS + 1, grade: 2 * (HISTORY_SEEDS + 1) },

@@ -12,7 +12,7 @@ import type { ClocksCluster } from './types.ts';
 /** The key that lives on a node: `k2` on `t2`. */
 export const keyOn = (node: NodeId) => node.replace(/^t/, 'k');
 
-/** The rates of a clock that is exact, as fast as allowed, or as slow. */
+/** Clock rates: no drift, and just inside the drift bound of 200 ppm in each direction. */
 export const CLOCK_RATES = { exact: 1, fast: 1.00019, slow: 0.99981 };
 
 interface ClockState {

@@ -9,7 +9,7 @@ const EVENT_PHRASES: Readonly<Record<string, string>> = {
   receive: 'receives a message',
 };
 
-/** `time 4`, `{l1 2, l2 1}`, `00:00:01.204+3`. */
+/** Formats a Lamport, vector or hybrid stamp: `time 4`, `{v1 2, v2 1}`, `00:00:01.204+3`. */
 export function formatStamp(stamp: unknown): string {
   if (stamp === 'refused') return 'refused';
   if (typeof stamp !== 'object' || stamp === null) return String(stamp);

@@ -27,7 +27,7 @@ function reacquireImmediately(cluster: ClocksCluster): void {
   mutex.expectMessageBudget();
 }
 
-/** Nodes ask again and again, so that answers on a slow link arrive during the next request. */
+/** Nodes reacquire the mutex, so that replies on a slow link arrive during the next request. */
 function raceOnSlowLink(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   for (let round = 0; round < 16; round++) {
@@ -42,7 +42,7 @@ function raceOnSlowLink(cluster: ClocksCluster): void {
   }
 }
 
-/** Makes long timeouts expire. A node that polled for that hour would run out of events. */
+/** Makes long timeouts expire. Nodes are paused so that polling cannot use up the event budget. */
 function pauseAllForAnHour(cluster: ClocksCluster): void {
   for (const node of cluster.nodes) cluster.pause(node);
   cluster.run(HOUR_MS);
@@ -62,7 +62,7 @@ function runLongHold(cluster: ClocksCluster): void {
   mutex.expectMessageBudget();
 }
 
-/** Two nodes ask while they hear nothing from each other for a long time. A third answers both. */
+/** Two nodes request the mutex during a long partition between them. A third replies to both. */
 function runLongPartition(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   const { m1, m2 } = cluster.ids;

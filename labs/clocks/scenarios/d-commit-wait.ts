@@ -138,7 +138,7 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
         store.setClockRate(node, rates[i] ?? 1);
       });
       store.commitConcurrently(cluster.ids.t1, 1);
-      cluster.run(90_000); // the clocks are off by up to 17 ms then, and say so
+      cluster.run(90_000); // the clocks drift by up to 17 ms, and their intervals widen to match
       store.commitSequentially(12);
       store.expectCallsComplete(12 * (2 * 19 + SLACK_MS + 1), 'twelve commits in a row');
       for (const node of cluster.nodes) store.commitConcurrently(node, 1);

@@ -22,7 +22,7 @@ interface ClockSetting {
 /** One commit, and what happens to its clock. */
 interface Round {
   readonly first: ClockSetting;
-  /** The clock is set after this share of the wait, and two more commits begin. */
+  /** The clock is set after this fraction (`share`) of the wait, and two more commits begin. */
   readonly second?: ClockSetting & { readonly share: number };
   /** How commits are observed. A read makes a store check its clock, which masks some bugs. */
   readonly watcher: 'nobody' | 'read' | 'readAt';
@@ -80,7 +80,7 @@ function runRound(cluster: ClocksCluster, { first, second, watcher }: Round): vo
   store.readAtAndJustBefore(t1, key, [...timestamps]);
 }
 
-/** A few moments during a wait, and many near its end. */
+/** The times of reads during a commit wait: a few spread over it, and many near its end. */
 const readTimesMs = (widthMs: number) => [
   ...[0, 0.3, 0.6, 0.9].map((fraction) => fraction * widthMs),
   ...Array.from({ length: 10 }, (_, i) => widthMs - 1.5 + i / 4).filter((ms) => ms > 0),

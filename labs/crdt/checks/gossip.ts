@@ -126,7 +126,7 @@ export class GossipChecker {
     });
   }
 
-  /** Like `expectAllDelivered`, but a program whose calls time out gets its time without delays. */
+  /** Like `expectAllDelivered`, but retries with delays off, as they may make RPCs time out. */
   expectAllDeliveredAfterDelays(): void {
     if (this.#awaitPropagation(runningNodes(this.#cluster), PROPAGATION_MS) === undefined) return;
     this.#cluster.network({ tailChance: 0 });

@@ -95,7 +95,7 @@ function runStateHistory(
 
 // ── Texts ────────────────────────────────────────────────────────────────────────────────────────
 
-/** Inserts `change` characters at a position, or deletes so many if it is negative. */
+/** Inserts `change` characters at a position, or deletes that many if it is negative. */
 interface Edit {
   readonly at: number;
   readonly change: number;
@@ -108,8 +108,8 @@ interface TextHistory {
 }
 
 /**
- * Every change at every position. Concurrent deletions of one character count twice, so the last
- * positions are then skipped.
+ * Enumerates every edit at every position. Concurrent deletions of one character are counted twice,
+ * so the length is then underestimated and the last positions are skipped.
  */
 function textHistories(
   { initialLength, changes }: { initialLength: number; changes: readonly number[] },
@@ -218,7 +218,7 @@ function runHistory<Operation>(
 }
 
 /**
- * A plan that deals the histories out to `seeds` consecutive seeds. They are enumerated on first
+ * A plan that shards the histories across `seeds` consecutive seeds. They are enumerated on first
  * use, so that loading the lab stays fast.
  */
 function planBySeed<History>(listHistories: () => readonly History[], seeds: number) {

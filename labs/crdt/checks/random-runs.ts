@@ -21,7 +21,7 @@ interface StepOutline {
   readonly to: NodeId;
 }
 
-/** Who does what kind of step, and when. The first and the last step are operations. */
+/** Draws the kind, nodes and time of each step. The first and the last step are operations. */
 function drawOutlines(
   draw: Draw,
   ids: NodeIds,

@@ -60,7 +60,7 @@ export class SharedSetChecker {
     }
   }
 
-  /** Makes `count` changes. All but the first ones cancel out, to keep the set small. */
+  /** Makes `count` changes. All but the first one or two cancel out, to keep the set small. */
   churn(node: NodeId, count: number): void {
     if (count % 2 === 0)
       this.change(node, 'remove', ...[...this.elementsOf(node)].sort().slice(0, 1));

@@ -16,7 +16,7 @@ export function reboot(cluster: Cluster, node: NodeId): void {
   cluster.restart(node);
 }
 
-/** Longer than a program is likely to wait for a node, or to keep something for it. */
+/** An outage longer than any timeout or retention period that a submission is likely to use. */
 export const LONG_OFFLINE_MS = 130_000;
 
 /** The annotation between two independent histories of one run. */

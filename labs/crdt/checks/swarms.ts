@@ -6,7 +6,7 @@ import { gossipChecker } from './gossip.ts';
 import { sharedSetChecker } from './shared-set.ts';
 import { randomizeString } from './steps.ts';
 
-/** A round of gossip takes some hundred milliseconds, so a run is busy for several of them. */
+/** A round of gossip takes a few hundred milliseconds, so `busyMs` spans several rounds. */
 const scale = { startMs: [10, 1000], busyMs: [1000, 3000, 6000], operations: [2, 5, 12, 40] };
 
 export const gossipSwarm = swarm({

@@ -45,7 +45,7 @@ const hasRestarted = (trace: Trace, node: NodeId | undefined) =>
 const typeOf = (record: Trace[number] | undefined) =>
   (record?.details.emitted?.value as { type?: string } | undefined)?.type;
 
-/** The steps of the current history on the value that failed: all, or those of `nodes` if many. */
+/** The current history's steps on the failing CRDT. A long history is filtered to `nodes`. */
 function stepsOf(trace: Trace, nodes: readonly NodeId[]): Trace {
   const history = trace.slice(
     trace.findLastIndex(({ details }) => details.words === NEW_HISTORY_NOTE) + 1,

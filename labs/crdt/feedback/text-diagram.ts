@@ -1,5 +1,6 @@
 /**
- * Draws the texts of part C over time: a column per replica, and a row per run of changes on one.
+ * Draws the texts of part C over time: a column per replica and a row per change. Consecutive
+ * changes on one replica share a row.
  */
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';

@@ -271,7 +271,7 @@ type ValueType = (typeof VALUE_TYPES)[number];
 
 const DAY_MS = 24 * 3600 * 1000;
 
-/** How to write the word into a value, and how to take it out again. */
+/** For each type, a call that writes, and one that removes, overwrites or offsets that write. */
 const WRITE_AND_UNDO: Record<ValueType, (word: string) => [Call, Call]> = {
   counter: () => [
     ['add', 5],

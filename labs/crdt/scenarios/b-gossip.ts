@@ -59,7 +59,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     run(cluster) {
       const checker = gossipChecker(cluster);
       cluster.network({ tailChance: 0.4, tailMs: 400, duplicateChance: 0.1 });
-      // Each node publishes two operations in reply to the last one of the previous speaker.
+      // Each node publishes two operations in reply to the last one of the previous publisher.
       let publisher = cluster.ids.g1;
       for (let i = 0; i < 12; i++) {
         checker.publish(publisher);
@@ -169,7 +169,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         if (i % 8 === 7) cluster.run(20);
       }
       checker.expectAllDelivered();
-      // Nodes may still pass on what all have by now.
+      // Nodes may still be forwarding operations that all have delivered, so wait to measure.
       cluster.run(PROPAGATION_MS);
       cluster.reportMetric(`each node sent ${expectLowIdleTraffic(cluster)} bytes a second`);
       reboot(cluster, cluster.draw.pick(cluster.nodes));

@@ -70,7 +70,7 @@ function deviatingEntries({ stamp, sent = {}, causal }: Event, last: Event | und
   });
 }
 
-/** Finds out whether a stamp is wrong, or the comparison of two correct stamps. */
+/** Determines whether the bug is in a stamp or in the comparison of two correct stamps. */
 function diagnoseMismatch(firstDeviation: StampDeviation | undefined): {
   picture?: string[];
   lookAt: string;
