@@ -29,7 +29,7 @@ import { type Budget, validateExperiment } from './validation.ts';
 import { type Claim, checkClaim } from './verdict.ts';
 
 export interface ExperimentScenario extends Pick<Scenario, 'id' | 'title' | 'points' | 'lookAt'> {
-  /** The name under which the submission exports it. */
+  /** The name under which the submission exports the experiment. */
   readonly experiment: string;
   readonly budget: Budget;
   readonly weakStores: readonly { readonly store: Store; readonly claim: Claim }[];

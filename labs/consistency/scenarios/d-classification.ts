@@ -29,7 +29,8 @@ import {
 import type { ConsistencyContract } from '../checks/types.ts';
 
 /**
- * Each lag lasts for three seeds, in which each store has all three leaders. The last is random.
+ * Each lag is used for three seeds, so that each store meets it under all three leaders.
+ * `undefined` stands for a random lag.
  */
 const LAGS_MS = [LAG_MIN_MS, LAG_MAX_MS, undefined].flatMap((lagMs) => [lagMs, lagMs, lagMs]);
 

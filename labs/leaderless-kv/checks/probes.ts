@@ -105,7 +105,7 @@ export function probeReadRepair(cluster: LeaderlessCluster, connectivity: Connec
   }
 }
 
-/** Owners agree. In part D one of them may then lose its disk, and they have to agree again. */
+/** Checks that owners agree. In part D it may then wipe the disk of one node, and check again. */
 export function probeConvergence(cluster: LeaderlessCluster): void {
   awaitSettled(cluster);
   expectAgreement(cluster);

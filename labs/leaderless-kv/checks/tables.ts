@@ -58,7 +58,8 @@ export function isStoredOn(cluster: Cluster, node: NodeId, ...texts: string[]): 
 }
 
 /**
- * Runs until `condition` holds, or for `withinMs`. Reading tables after every event is too slow.
+ * Polls `condition` until it holds, for at most `withinMs`. Reading the tables after every event
+ * would be too slow.
  */
 export function pollUntil(
   cluster: Cluster,

@@ -131,7 +131,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       workload.put(a, key, 'all');
       workload.put(b, key, 'all', { contextFrom: oldGets[0] });
       readReplicas(cluster, key, owners);
-      // Here the old context comes first, so the new dot meets it in a stored clock.
+      // The old context is used first here, so it is in a stored clock when the new dot arrives.
       cluster.partition([b, c]);
       workload.put(b, otherKey, 'quorum', { contextFrom: oldGets[1], ...DELETE });
       workload.put(a, otherKey, 'one');

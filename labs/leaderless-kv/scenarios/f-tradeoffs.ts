@@ -19,7 +19,7 @@ const SETTINGS = [
 
 /** The rounds in each of a scenario's three phases. A round is one column of the chart. */
 const ROUNDS = 12;
-/** The time for a call that does not need the owner that is cut off. */
+/** The latency limit for a call that does not need the partitioned owner. */
 const PARTITION_LATENCY_MS_MAX = 100;
 const scenarioDefaults = { nodes: 3, points: 2, seeds: MEASUREMENT_SEEDS };
 

@@ -12,7 +12,7 @@ import type { RetryStormContract } from './types.ts';
 
 /** The region must have recovered this long after the network is back. */
 export const RECOVERY_MS = 60_000;
-/** A run then goes on until the memberships from before the cut would have expired. */
+/** How long a run continues after that deadline: until pre-cut memberships would have expired. */
 const STAYS_HEALTHY_MS = 65_000;
 const HEALTHY_SHARE = 0.99;
 const SAMPLE_MS = 1000;

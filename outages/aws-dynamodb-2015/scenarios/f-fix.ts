@@ -22,7 +22,7 @@ import {
 import type { RetryStormContract } from '../checks/types.ts';
 import type { Settings } from '../contract.ts';
 
-/** Every server has confirmed its membership once by then. */
+/** The start of the first cut. Every server has confirmed its membership once by then. */
 export const CUT_AT_MS = 60_000;
 const SHORT_CUT_MS = 5000;
 /** Every membership of the usual region expires in such a cut. */

@@ -27,7 +27,10 @@ import {
 const WARM_UP_MS = 60_000;
 const STEADY_STATE_MS = 300_000;
 const OBSERVE_AFTER_MS = 30_000;
-/** A stall begins within two rounds or so, and lasts eleven generations. */
+/**
+ * The time allowed for one stall, which begins within about two rounds and lasts up to eleven
+ * generations.
+ */
 const STALL_MS = 90_000;
 const REPLIES_MAX = 14;
 const STALLS = 8;

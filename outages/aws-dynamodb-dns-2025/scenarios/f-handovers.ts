@@ -14,7 +14,7 @@ const STALL_MIN_MS = 38_000;
 /** How long calls are dropped: long enough to publish more plans than may be kept. */
 export const LOSS_DURATION_MS = 260_000;
 const STALLED_RENEWALS = 3;
-/** Most of a usual pause between two rounds. */
+/** How long a plan must have been pending before the stall: most of a usual gap between rounds. */
 const PENDING_PLAN_AGE_MS = 1500;
 
 /**
@@ -107,7 +107,7 @@ interface CallOptions {
   readonly from?: string | undefined;
 }
 
-/** Pauses the next enactor that sends such a request, and returns it. */
+/** Pauses the next enactor that calls `method`, and returns it. */
 export function stallAtCall(
   cluster: DnsCluster,
   method: string,
@@ -133,7 +133,7 @@ export function stallAfterLostLease(cluster: DnsCluster): string | undefined {
   return stallAtCall(cluster, 'plans', { from });
 }
 
-/** Runs until some enactor has sent such a request, and returns that enactor. */
+/** Runs until an enactor calls `method`, and returns it. Undefined after `AWAIT_CALL_MS`. */
 function awaitCall(cluster: DnsCluster, method: string, { isLost, from }: CallOptions) {
   let caller: string | undefined;
   cluster.filter((message) => {

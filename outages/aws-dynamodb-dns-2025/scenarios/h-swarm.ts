@@ -8,7 +8,7 @@ import type { DnsCluster, DnsRaceContract } from '../checks/types.ts';
 
 /** How long to wait for the call that triggers a fault. A submission may never make it. */
 const AWAIT_CALL_MS = 8000;
-/** Faults are skipped while an endpoint is this far behind: a lease needs time to change hands. */
+/** Faults are skipped while an endpoint lags by more than this, as a lease handover takes time. */
 const LAG_MAX_MS = 12_000;
 /** The time after the last episode: long enough for any harmful stall to end. */
 const FINAL_SETTLE_MS = 60_000;

@@ -90,7 +90,7 @@ export function runEpisode(
   const site = monitoredSite(cluster);
   const { begin, end }: ValueFault = VALUE_FAULTS[valueFault];
   begin(cluster, site);
-  // A cache that has just been emptied is back by then.
+  // Let the cache restart, in case `begin` has just crashed it.
   cluster.run(1);
   CONCURRENT_FAULTS[concurrentFault](cluster, site, 1000 * seconds);
   cluster.run(1000 * seconds);
@@ -124,7 +124,7 @@ function corruptCache(cluster: SiteCluster, site: Site): void {
   site.corruptCache(nextInCycle(cluster, CORRUPT_VERSIONS));
 }
 
-/** Waits until a page with the older value would be a violation. */
+/** Publishes a valid value, and waits until serving the previous one would be a violation. */
 function publishAndWait(cluster: SiteCluster, site: Site, options: { inCache: boolean }): void {
   site.publishValid({ ...options, limit: nextInCycle(cluster, VALID_LIMITS) });
   cluster.run(FRESH_WITHIN_MS + SETTLE_MS);
@@ -152,7 +152,7 @@ export function crashQueryingServers(cluster: SiteCluster, forMs: number): void 
   });
 }
 
-/** A web server that starts remembers nothing, so the cache must have a valid value now. */
+/** Restarts web servers. They lose their memory, so the cache must already hold a valid value. */
 export function restartServers(cluster: SiteCluster, servers: readonly string[]): void {
   const site = monitoredSite(cluster);
   if (servers.length > 0) cluster.markChart(`${servers.length} web servers start again`);

@@ -24,7 +24,7 @@ export const DEFAULT_SETTINGS: Settings = { keys: ['limit-1'], pageEveryMs: 2000
 export const makeKeys = (count: number) =>
   Array.from({ length: count }, (_, i) => `limit-${i + 1}`);
 
-/** A page that was made with a value that it should not have had. */
+/** A page that was served with a stale, invalid or unpublished value. */
 export interface BadPage {
   readonly server: string;
   readonly key: string;
@@ -44,7 +44,7 @@ interface CacheEntry {
 interface PublishOptions {
   readonly keys?: readonly string[];
   readonly inCache?: boolean;
-  /** By default the seed draws it. */
+  /** The `limit` of the published value. By default it is drawn from the seed. */
   readonly limit?: number | undefined;
 }
 

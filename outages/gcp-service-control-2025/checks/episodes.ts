@@ -10,7 +10,7 @@ import { crashOneTask, expectRecovery, RECOVERY_MS } from './recovery.ts';
 import type { Region } from './region.ts';
 import type { ServiceControlContract } from './types.ts';
 
-/** Every serving task has evaluated its probe requests by then. */
+/** Every serving task evaluates its probe requests within this time. */
 export const PROBED_WITHIN_MS = 6000;
 /** A task that has served for this long has forgotten its failures. */
 const COOLDOWN_MS = 70_000;

@@ -30,7 +30,10 @@ export interface WrongDecision {
   readonly wasAllowed: boolean;
 }
 
-/** At most one for each row. A policy that the task cannot know yet is left out. */
+/**
+ * The wrong decisions of a task, at most one per row. Policies that the task cannot know yet are
+ * skipped.
+ */
 export function wrongDecisionsOf(
   task: string,
   decisions: TaskOutputs['judged'],

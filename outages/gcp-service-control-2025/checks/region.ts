@@ -12,7 +12,10 @@ const CPUS = 5;
 export const BLANK_ROW = 7;
 /** A changed row reaches every task within this time. */
 const PROPAGATION_MS = 2000;
-/** This is more than the datastore can start at once, so every admission slot can leak. */
+/**
+ * The largest share of tasks that one fault crashes permanently. That is more tasks than can start
+ * at once, so every admission slot can leak.
+ */
 const LOST_SHARE_MAX = 0.4;
 const LOST_WAITING_MAX = 15;
 
@@ -30,7 +33,7 @@ export const CHART_MARKS = {
 interface UnexpectedCrash {
   readonly task: string;
   readonly atMs: number;
-  /** It had not judged a request since its start. */
+  /** Whether the task crashed after a restart, before its first quota decision. */
   readonly hasJustStarted: boolean;
 }
 

@@ -15,8 +15,8 @@ import { monitoredRegion } from '../checks/quota-decisions.ts';
 import type { ServiceControlContract } from '../checks/types.ts';
 
 /**
- * Quotas at and next to the usage of the probes; blanks in the first row, in the last, and after a
- * row that lets nobody pass; changes during a blank; and a start of all tasks in the midst of it.
+ * Covers quotas at and next to the probes' usage; blanks in the first row, the last row and the row
+ * after a quota of 0; writes while another row is blank; and a restart of all tasks midway.
  */
 function blanksAndLimits(cluster: Cluster<ServiceControlContract>): void {
   writePolicy(cluster, { row: 3, quota: PROBES.within });
@@ -44,7 +44,7 @@ function quickCorrections(cluster: Cluster<ServiceControlContract>): void {
   correctPolicy(cluster, { row: 19, quota: 5000, to: 0, afterMs: 3000 });
   for (const finalQuota of [0, 5000, 5000, PROBES.within, QUOTA, 0])
     correctPolicy(cluster, { row: 19, quota: 'blank', to: finalQuota, afterMs: PROBED_WITHIN_MS });
-  // A write to another row is no correction: both must be followed.
+  // A write to another row does not supersede this one: tasks must apply both.
   monitoredRegion(cluster).setQuota(6, 0);
   cluster.run(3000);
   writePolicy(cluster, { row: 19, quota: QUOTA });

@@ -72,9 +72,9 @@ export async function mustRun(
 export const acknowledgedIds = (workload: Workload) => workload.with('ok').map(({ id }) => id);
 
 export interface SnapshotOptions {
-  /** Without the WAL that a server needs to start from it. */
+  /** Omits the WAL that a server needs to start from the snapshot. */
   readonly torn?: boolean;
-  /** The table whose pages are corrupted. In `writes`, WAL replay would repair them. */
+  /** The table to corrupt. Never `writes`, whose pages WAL replay would repair. */
   readonly damaged?: 'projects' | 'webhooks' | undefined;
   /** What happens to the file of `projects`. Reading it then gives no rows, and no error. */
   readonly silentDamage?: 'truncated' | 'zeroed';
@@ -127,12 +127,12 @@ export async function relationFilePath(node: PgServer, table: string): Promise<s
   return row?.file ?? '';
 }
 
-/** Overwrites the first pages of a file with garbage. */
+/** Replaces the contents of a file with garbage: a copy of `postgresql.conf`. */
 export const corruptFile = (ctx: ScenarioContext, node: PgServer, folder: string, file: string) =>
   mustRun(ctx, node, 'cp', `${folder}/postgresql.conf`, `${folder}/${file}`);
 
 export interface DumpOptions {
-  /** It ends in the middle of a table. */
+  /** Cuts the dump off in the middle of a table. */
   readonly truncated?: boolean;
   /** Schema only. */
   readonly empty?: boolean;

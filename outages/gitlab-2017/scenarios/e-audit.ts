@@ -17,7 +17,7 @@ const audit: ServerScenario = {
     const { primary } = ctx.cluster;
     const variant = ctx.seed % 3;
     const workload = await setUp(ctx);
-    // The copies have rows that n1 will not, so the difference of two counts is not the loss.
+    // These rows are later deleted from n1, so subtracting row counts gives the wrong loss.
     await primary.sql(
       "INSERT INTO writes SELECT -i, 0, 'spam', 'n1' FROM generate_series(1, 500) AS i",
     );

@@ -20,7 +20,7 @@ import {
 
 /** Just below the handout's bound on the ids that were given out since a copy. */
 const SPAM_PROJECT_IDS = 99_000;
-/** These were given out before any copy, so a copy's sequence can be far above its highest id. */
+/** Ids used up before the first copy, so that a copy's sequence can be far above its highest id. */
 const DELETED_PROJECT_IDS = 50_000;
 
 /**

@@ -17,7 +17,7 @@ const XID_WRAPAROUND = 2 ** 31;
 export const HALF_OF_WRAPAROUND = XID_WRAPAROUND / 2;
 /** PostgreSQL 14 and later stop this many transactions before wraparound. */
 const STOP_MARGIN = 3_000_000;
-/** The files of `pg_xact`: commit states in a page, and pages in a file. */
+/** The layout of `pg_xact`: commit statuses per page, and pages per segment file. */
 const XIDS_PER_PAGE = 32_768;
 const PAGES_PER_FILE = 32;
 const PAGE_BYTES = 8192;

@@ -31,10 +31,13 @@ const BUDGET: TriggerBudget = {
   },
 };
 
-/** How far the counter can get, in millions, while this transaction is not frozen. */
+/** The highest transaction id, in millions, that can be reached while `xid` is unfrozen. */
 const wrapLimit = (xid: number) => Math.floor(xid / 1_000_000) + AGE_MILLIONS_MAX;
 
-/** Moves the counter, in millions. At the wrap limit it waits for autovacuum to make room. */
+/**
+ * Advances the transaction id counter; `from` and `to` are in millions. At the wraparound limit it
+ * waits for autovacuum to freeze old rows.
+ */
 async function consumeXids(ctx: ScenarioContext, from: number, to: number): Promise<void> {
   const { primary } = ctx.cluster;
   const limit = async () => wrapLimit((await nextXid(primary)) - (await oldestXidAge(primary)));
