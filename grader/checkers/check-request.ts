@@ -69,8 +69,8 @@ type TypedCheckRequest =
     };
 
 /**
- * Builds the request for a history from a program. @throws {MalformedHistory | ModelError |
- * TypeError}
+ * Builds the request for a history from a program.
+ * @throws {MalformedHistory | ModelError | TypeError}
  */
 export function requestOf(history: RecordedHistory, spec: CheckSpec): CheckRequest {
   return { ...programRequest(history, spec), recordedCount: history.length };
@@ -105,8 +105,8 @@ function programRequest(
 }
 
 /**
- * Builds the request for a history from a file. @throws {HistoryError | MalformedHistory |
- * ModelError | TypeError}
+ * Builds the request for a history from a file.
+ * @throws {HistoryError | MalformedHistory | ModelError | TypeError}
  */
 export function requestOfFile(
   raw: readonly RawOperation[],

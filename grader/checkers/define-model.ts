@@ -108,7 +108,7 @@ function bindMethod(definition: object, name: string): (...args: unknown[]) => u
   };
 }
 
-/** As in `withdraw amount=5 → true`. */
+/** Formats an operation as in `withdraw amount=5 → true`. */
 function describeByDefault(input: unknown, output: unknown): string {
   const { kind, ...rest } = Object(input);
   const details = Object.entries(rest)

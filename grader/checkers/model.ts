@@ -53,7 +53,7 @@ export interface Model<State, Input, Output> {
   ): Callback<[state: State], State> | undefined;
   /** Formats an operation for messages, such as `get x → 3`. */
   describe(input: Input, output: Output | undefined): string;
-  /** Formats a state for the page of a history. */
+  /** Formats a state for the HTML view of a history. */
   describeState?(state: State): string;
   /** The value that the operation writes, if its input determines it. Used in explanations. */
   written?(input: Input): string | undefined;

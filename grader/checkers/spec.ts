@@ -97,8 +97,8 @@ function allowedFieldsOf(model: unknown): readonly string[] {
 }
 
 /**
- * Rejects misspelt or ignored fields, which would silently change what is checked. @throws
- * {TypeError}
+ * Rejects misspelt or ignored fields, which would silently change what is checked.
+ * @throws {TypeError}
  */
 export function validateSpec(spec: CheckSpec): void {
   const problem = findSpecError(Object(spec));

@@ -7,7 +7,7 @@ import type { CheckSpec } from './spec.ts';
 import { checkListAppend } from './transactions/check.ts';
 import { runChecker, verifyHistory } from './verify.ts';
 
-/** The verdict or the refusal, as for a program that no compiler has checked. */
+/** Returns the verdict or the error for unchecked input, as a plain JavaScript caller passes it. */
 function outcomeOf(history: unknown, spec: unknown): string {
   try {
     return runChecker(requestOf(history as never, spec as CheckSpec)).verdict;
@@ -121,7 +121,7 @@ test('a model’s own equality merges states', () => {
 });
 
 test('a model with several next states', () => {
-  // A put may be dropped without a word; a get returns what is there.
+  // A put may be silently dropped; a get returns the current value.
   const model = defineModel({
     initial: 0,
     nextStates: (state, put: number, readValue?: number | null) =>

@@ -131,14 +131,14 @@ export class MessageFaults {
   }
 }
 
-/** `accept.reply to r2` */
+/** Describes the affected messages, as in `accept.reply to r2`. */
 const describeMessages = (
   { messages }: MessageFaultStep,
   type: string,
   nodes: readonly NodeId[],
 ) => (messages.side === 'any' ? type : `${type} ${messages.side} ${nodes.join(',')}`);
 
-/** `the next 2 are lost` */
+/** Describes what happens to the messages, as in `the next 2 are lost`. */
 function describeEffect(step: MessageFaultStep): string {
   const { chance, count } = step.messages;
   const share = chance < 1 ? `${Math.round(100 * chance)} % are` : 'all are';

@@ -140,7 +140,7 @@ export class Nemesis {
     };
   }
 
-  /** Lets faults run their course, unless they are frozen, and waits for their after-effects. */
+  /** Waits for faults to expire (frozen ones end at once), and then for their after-effects. */
   recover(): void {
     const { cluster, envelope, triggers } = this.#options;
     const haveFaultsEnded = () => this.#activeFaults.size === 0 && !triggers.areScheduled;

@@ -31,7 +31,10 @@ const CORE_BUDGET = 8000;
 
 export const coreBudget = (): Budget => ({ remaining: CORE_BUDGET, lookAheadAfterSteps: 0 });
 
-/** Half of what the verdict cost, since steps are slower with many indeterminate operations. */
+/**
+ * The budget is half the cost of the original check, since steps are slower with many indeterminate
+ * operations.
+ */
 export const longHistoryBudget = ({ operations, steps }: Refutation<unknown, unknown>): Budget => ({
   remaining: Math.max(CORE_BUDGET, 0.5 * (steps + SETUP_COST_PER_OPERATION * operations.length)),
   lookAheadAfterSteps: 0,

@@ -40,7 +40,7 @@ export interface ExplainOptions {
   readonly clients?: 'sequential' | 'interchangeable';
 }
 
-/** From this many operations on, only a part of the history is searched for the core. */
+/** A history of at least this many operations is only partly searched for the core. */
 const LONG_HISTORY = 200;
 /**
  * The threshold is lower with appends: each check reads all values, which grow with the history.

@@ -42,7 +42,8 @@ export function windowCore<State, Input, Output>(
   budget: Budget,
 ): ViolatingCore<Input, Output> | undefined {
   type Op = Operation<Input, Output>;
-  // `stuckOperation` may only overlap the first illegal return. A window must start before both.
+  // The first illegal return may belong to an operation that overlaps `stuckOperation`, so a window
+  // must start before both.
   const startDeadline = history.reduce(
     (time, op) =>
       op.outcome === 'ok' && op.returnAt >= stuckOperation.callAt

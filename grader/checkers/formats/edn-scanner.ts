@@ -22,7 +22,7 @@ const EXACT_DIGITS = 15;
 const IN_ATOM = 0;
 const WHITESPACE = 1;
 const DELIMITER = 2;
-/** code → its class */
+/** character code → IN_ATOM, WHITESPACE or DELIMITER */
 const CHAR_CLASSES = Uint8Array.from({ length: 256 }, (_, code) => {
   const char = String.fromCharCode(code);
   if (code === NON_ASCII_WHITESPACE || /[\s,]/.test(char)) return WHITESPACE;

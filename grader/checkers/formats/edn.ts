@@ -95,7 +95,7 @@ export class EdnParser implements Parser {
   }
 }
 
-/** An object of one fixed shape fills several times as fast as one that grows. */
+/** The fields of an event. V8 fills a fixed-shape object several times as fast as a growing one. */
 class EventFields {
   type: unknown;
   process: unknown;

@@ -94,7 +94,10 @@ export class EventOrder {
   }
 }
 
-/** Without invocations, only the order of each process counts. @throws {HistoryError} */
+/**
+ * Checks the order within one process, which is all that matters in a file without invocations.
+ * @throws {HistoryError}
+ */
 export function requireProcessOrder(previous: EventPosition, event: EventPosition): void {
   for (const field of ['index', 'time'] as const)
     if (numberOf(event[field]) < numberOf(previous[field]))

@@ -59,7 +59,7 @@ test.each([
   expect(read(text)).toEqual(read(EDN));
 });
 
-/** Values with everything that a piece of text can end in the middle of. */
+/** EDN with every kind of token that a chunk boundary can split. */
 const TRICKY_EDN = `; a comment {
 #tag {:process 0 :type :invoke :f :write :value ["a \\"b\\" \\u00e9
 c" #{2 1} #_[gone] 1.5 -7 90071992547409930 sym ##Inf #"a" \\]]}

@@ -65,7 +65,7 @@ export class LogParser implements Parser {
         : this.#firstNonEventError;
       if (problem !== undefined) throw problem;
     }
-    // A process with a name, such as the nemesis, is no client.
+    // A named process, such as the nemesis, is not a client.
     if (process.startsWith(':')) {
       this.#events.annotate(`${f} ${source === 'nil' ? '' : source}`);
       this.#isInError = true;

@@ -146,8 +146,8 @@ function writesEmpty(raw: RawOperation): boolean {
 }
 
 /**
- * Whether a history needs the empty string told from a missing key, which the `kv` model cannot do.
- * @throws {HistoryError} if it appends, and writes '' to a key that it tests for being missing
+ * Whether a history distinguishes the empty string from a missing key, which the `kv` model cannot.
+ * @throws {HistoryError} if it has appends, and writes '' to a key that it also tests for absence
  */
 export function distinguishesEmptyFromMissing(raw: readonly RawOperation[]): boolean {
   const emptyWrites = raw.filter(writesEmpty);
@@ -174,7 +174,7 @@ export function nullableKvReader(
   return raw.some(readsNull) ? reader : { ...reader, model: withMissingAsEmpty(reader.model) };
 }
 
-/** Lets a missing key pass for '' in a read, and in a cas that may have succeeded. */
+/** Treats a missing key as '' in a read, and in a cas that may have succeeded. */
 function withMissingAsEmpty(model: RegisterReader['model']): RegisterReader['model'] {
   const needsEmpty = (input: Keyed<RegisterInput<unknown>>, output?: RegisterOutput<unknown>) =>
     model.needs?.(input, output ?? DONE) === '';

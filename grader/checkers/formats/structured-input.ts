@@ -36,7 +36,7 @@ export function asOperation(raw: RawOperation): Operation {
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null;
 
-/** The operations for a built-in model. @throws {HistoryError} */
+/** Flattens structured inputs into the fields that built-in models read. @throws {HistoryError} */
 export function flattenInputs(history: readonly RawOperation[]): readonly RawOperation[] {
   if (!history.some(({ hasStructuredInput }) => hasStructuredInput)) return history;
   const storesObjects = history.some(

@@ -65,7 +65,7 @@ export function partition<Input, Output>(
 }
 
 export interface CheckOptions<Input, Output> extends SearchLimits {
-  /** Is tried on each key before the search. */
+  /** A direct method to try on each key before the search. */
   readonly direct?: DirectMethod<Input, Output>;
   /** Called before each key with the fraction of operations checked so far. */
   readonly onProgress?: (share: number) => void;

@@ -25,7 +25,7 @@ import { uniqueWrites } from './unique-writes.ts';
 
 const HISTORIES = Number(process.env.HISTORIES ?? 1500);
 
-/** Without equal times, which only the search handles in every case. */
+/** Breaks ties between timestamps, because only the search handles all ties. */
 const withDistinctTimes = <I, O>(history: readonly Operation<I, O>[]) =>
   history.map((operation, i) => ({
     ...operation,

@@ -28,7 +28,8 @@ const isGrowOnly = (operations: History<CounterInput, CounterOutput>) =>
   );
 
 /**
- * Checks only the last reads below the count, as they are the likeliest not to be linearized yet.
+ * The look-ahead checks only this many reads, those with the highest values below the current
+ * count, as they are the least likely to be linearized already.
  */
 const READS_CHECKED_MAX = 32;
 

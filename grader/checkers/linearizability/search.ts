@@ -40,7 +40,10 @@ export interface SearchLimits {
 }
 
 const NONE = -1;
-/** Look-ahead is deferred by another `lookAheadAfterSteps` steps per this many returns passed. */
+/**
+ * Each time the search passes this many returns, it may take `lookAheadAfterSteps` more steps
+ * before look-ahead starts.
+ */
 const RETURNS_PER_STEP_BUDGET = 5;
 
 /** One choice of the search, with what is needed to backtrack from it. */

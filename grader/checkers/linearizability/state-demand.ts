@@ -22,7 +22,7 @@ export class StateDemand<State, Input, Output> {
   readonly consumers = new Map<number, number[]>();
 
   /**
-   * Counts nothing if some operation changes the state without naming the result, or if equal
+   * The counts stay empty if `Model.leaves` is undefined for some mutating operation, or if equal
    * states can have different ids, as under a model's own `equals`.
    */
   constructor(

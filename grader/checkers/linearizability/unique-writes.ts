@@ -21,7 +21,7 @@ interface Cluster<Input, Output> {
   lastCallAt: number;
 }
 
-/** Applies to any model whose operations are blind writes, or reads that name their state. */
+/** Applies to any model with only blind writes, and reads for which `needs` returns a state. */
 export function uniqueWrites<State, Input, Output>(
   model: Model<State, Input, Output>,
   operationsMin = OPERATIONS_MIN,

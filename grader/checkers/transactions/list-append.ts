@@ -29,9 +29,9 @@ export function listDependencies(
 class ListAnalysis implements Dependencies {
   readonly #columns: Columns;
   readonly #versions: ListVersions;
-  /** index in `order` → the first writer at or after it that took effect, or -1 */
+  /** index in `order` + key number → the first writer at or after it that took effect, or -1 */
   readonly #nextWriter: Int32Array;
-  /** index in `order` → the last writer before it that took effect, or -1 */
+  /** index in `order` + key number → the last writer before it that took effect, or -1 */
   readonly #previousWriter: Int32Array;
   readonly #unobservedWriters = new Map<number, number[]>();
   readonly unorderedKeys: number[] = [];

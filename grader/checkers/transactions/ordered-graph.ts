@@ -15,9 +15,9 @@ export interface Arc<Label> {
 }
 
 export class OrderedGraph<Label> {
-  /** node → its place in the order */
+  /** node → its index in the topological order */
   readonly position: Int32Array;
-  /** The number of arcs and places visited so far. */
+  /** The number of arcs and nodes visited so far. */
   visitCount = 0;
 
   readonly #predecessors: Graph;

@@ -77,7 +77,7 @@ export function searchVersionOrder(query: VersionOrderQuery): VersionOrderResult
 
 class VersionOrderSearch {
   readonly #query: VersionOrderQuery;
-  /** The nodes of each transaction: 2 under snapshot isolation, otherwise 1. */
+  /** The number of graph nodes per transaction: 2 under snapshot isolation, otherwise 1. */
   readonly #nodesPerTxn: number;
   readonly #graph: OrderedGraph<Assignment>;
   #choiceCount = 0;
