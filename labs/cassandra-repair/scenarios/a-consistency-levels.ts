@@ -64,7 +64,9 @@ async function callVia<T>(ctx: CassandraContext, via: CassandraServer, call: Cal
   };
 }
 
-/** Repeats a call until no replica times out, and returns its answer. */
+/**
+ * Repeats a call while a replica times out, up to `ATTEMPTS_MAX` times. Returns the last answer.
+ */
 async function callWithRetries<T>(
   ctx: CassandraContext,
   via: CassandraServer,

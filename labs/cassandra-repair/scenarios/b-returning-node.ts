@@ -29,7 +29,7 @@ const cluster = { yaml: { max_hint_window: `${HINT_WINDOW_MS}ms` } };
 
 /**
  * Fails a repair that directly follows a start, as Cassandra does when gossip is slow. A runbook
- * that asks anything in between, waits or tries again gets through.
+ * succeeds if it sends another request in between, waits, or retries.
  */
 function rejectEarlyRepair(ctx: CassandraContext): void {
   let lastOp = '';

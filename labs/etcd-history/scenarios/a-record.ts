@@ -236,7 +236,7 @@ async function expectUnsentFails(ctx: EtcdContext, rounds: Rounds): Promise<void
   for (const begin of [...WRITES.map((testCase) => () => rounds.begin(testCase)), afterConflict]) {
     const round = await begin();
     round.held?.lose('unreachable');
-    // A second try may succeed, but is unknown if it falls into an election.
+    // A retry may succeed, or be indeterminate if it coincides with an election.
     let writes = 0;
     allowOnly(ctx, CLIENT_OPERATIONS, ({ op }, perform) => {
       if (isWrite(op)) writes++;

@@ -9,7 +9,10 @@ import { type Flaw, HarnessClient } from '../checks/harness-client.ts';
 import { History } from '../checks/history.ts';
 import { type Harness, OPERATIONS_MAX, type RegisterOperation } from '../contract.ts';
 
-/** UTF-8 cannot encode a lone surrogate, so etcd would store another text than the history has. */
+/**
+ * UTF-8 cannot encode a lone surrogate, so etcd would store a string that differs from the one in
+ * the history.
+ */
 const isText = (value: unknown) => typeof value === 'string' && !/\p{Surrogate}/u.test(value);
 
 function isOperation(operation: RegisterOperation | undefined): boolean {

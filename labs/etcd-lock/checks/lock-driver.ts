@@ -48,8 +48,8 @@ export const LOCK_EXPIRES = {
 
 export class LockDriver {
   /**
-   * The members that the worker and its rival talk to. In some variants they are the same, so that
-   * the name of a member identifies no holder.
+   * The members that the worker and its rival talk to. With some seeds they are the same, so that a
+   * member's name cannot identify the holder.
    */
   readonly workerNode: EtcdServer;
   readonly rivalNode: EtcdServer;

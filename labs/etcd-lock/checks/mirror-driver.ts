@@ -279,7 +279,10 @@ export class MirrorDriver {
     });
   }
 
-  /** A watch that stayed open would carry the mirror past the compaction. */
+  /**
+   * Restarts the watched members, because an open watch would deliver the changes before they are
+   * compacted.
+   */
   async #endWatches(members: readonly EtcdServer[]): Promise<void> {
     for (const member of members.filter(({ name }) => this.#everWatched.has(name))) {
       await member.crash();

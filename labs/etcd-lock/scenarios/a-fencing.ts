@@ -78,7 +78,9 @@ async function expectTokenOrderUnderRace(
   });
 }
 
-/** A worker loses its lease in the middle of `acquire`, and wakes up while a rival holds the lock. */
+/**
+ * A worker loses its lease in the middle of `acquire`, and wakes up while a rival holds the lock.
+ */
 async function expectOwnTokenAfterPause(ctx: EtcdContext, driver: LockDriver) {
   const { workerNode, rivalNode } = driver;
   await atEachStep(ctx, async (stop) => {

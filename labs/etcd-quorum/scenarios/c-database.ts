@@ -138,7 +138,7 @@ const corrupt: ServerScenario<'etcd'> = {
     const prefix = pickBySeed(ctx, ['accounts', 'accounts', 'wallets']);
     const key = `${prefix}/${ctx.draw.int(100, 999)}`;
     const value = 'balance 1000';
-    // The flipped key keeps its place in the order of the keys.
+    // The corrupted key keeps its position in the sort order.
     const flip =
       ctx.seed % 3 === 0
         ? { from: `${prefix}/`, to: `${prefix}.` }

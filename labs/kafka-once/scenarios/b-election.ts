@@ -14,7 +14,10 @@ import {
 } from '../checks/steps.ts';
 import { ORDERS, TOPIC } from '../contract.ts';
 
-/** With six, the longer log's end offset sorts first if offsets are compared as strings. */
+/**
+ * With six orders per step, the longer log's end offset sorts first if offsets are compared as
+ * strings.
+ */
 const ordersPerStep = ({ seed }: KafkaContext) => (seed % 2 === 1 ? 4 : 6);
 /** A repair may start three JVMs, one after the other. */
 const REPAIR_TIMEOUT = { withinMs: 180_000 };

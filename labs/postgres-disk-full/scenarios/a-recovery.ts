@@ -28,7 +28,7 @@ interface DiskLayout {
   readonly coreFiles: readonly string[];
 }
 
-/** These are in use, too, but keep no WAL yet. NOTES lists one before `n2`, and one after it. */
+/** Slots that are in use, but retain no WAL yet. NOTES lists one before `n2`, and one after it. */
 const UNRESERVED_SLOTS = ['audit', 'warehouse'];
 
 const numbered = (prefix: string) => Array.from({ length: 24 }, (_, i) => `${prefix}${4711 + i}`);

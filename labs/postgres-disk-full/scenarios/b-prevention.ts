@@ -130,7 +130,10 @@ async function writeUntilFull(ctx: ScenarioContext, sizeMb: number): Promise<num
   return sizeMb;
 }
 
-/** Describes each slot and each setting in a file. Only the slot of n2 moves by itself. */
+/**
+ * Lists the slots and the settings of the configuration files. The LSN of n2's slot is omitted,
+ * because it advances by itself.
+ */
 async function listSlotsAndSettings(node: PgServer): Promise<string[]> {
   const rows = await node.sql<{ item: string }>(
     `SELECT concat('the slot ', slot_name, CASE WHEN slot_name <> 'n2' THEN ' at ' || restart_lsn::text END) AS item

@@ -68,7 +68,9 @@ async function runSteps(
 
 type LivenessViolation = Omit<Violation, 'evidence'> & { evidence: () => Promise<string> };
 
-/** Checks a deadline of the contract, unless a stall may have expired the lease of a live primary. */
+/**
+ * Checks a deadline of the contract, unless a stall may have expired the lease of a live primary.
+ */
 function expectWithinLeases(
   { ctx, members, stalls }: FailoverFixture,
   condition: () => Promise<boolean>,
@@ -201,7 +203,9 @@ const rejoinViolation = ({ ctx }: FailoverFixture, what: string): LivenessViolat
     'who starts a server that is down, and what must it give up before it can follow one that went another way?',
 });
 
-/** Checks that there is one primary, and that the two others stream from it. `unless` ends the wait. */
+/**
+ * Checks that there is one primary, and that the two others stream from it. `unless` ends the wait.
+ */
 export async function expectRejoined(
   fixture: FailoverFixture,
   { unless }: { readonly unless?: () => boolean } = {},
@@ -265,7 +269,8 @@ export function expectOnePrimaryAtATime({ ctx, workload }: FailoverFixture): voi
 }
 
 /**
- * Waits for two lease periods, and then checks that no server acknowledges a write during `observe`.
+ * Waits for two lease periods, and then checks that no server acknowledges a write during
+ * `observe`.
  */
 export async function expectNoAcks(
   fixture: FailoverFixture,

@@ -133,7 +133,9 @@ function backupDirectoryOf(ctx: ScenarioContext, { node, op, args }: Request): s
   return path === undefined || path.startsWith('/') ? path : `../${path}`;
 }
 
-/** Boots a machine. If it takes a base backup, it loses power just before the end, and boots again. */
+/**
+ * Boots a machine. If it takes a base backup, it loses power just before the end, and boots again.
+ */
 export async function bootWithTornBackup(fixture: FailoverFixture, name: NodeId): Promise<void> {
   const { ctx, members } = fixture;
   let directory: string | undefined;

@@ -55,7 +55,10 @@ const pausedControllers: ServerScenario = {
     }),
 };
 
-/** The winner of an election is replaced before it promotes. Returns whether that was staged. */
+/**
+ * The winner of an election is replaced before it promotes. Returns false if no promotion was
+ * intercepted.
+ */
 async function promoteTooLate(fixture: FailoverFixture): Promise<boolean> {
   const { ctx, members, workload } = fixture;
   const held = await pauseBeforePromotion(fixture);

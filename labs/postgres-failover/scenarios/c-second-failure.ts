@@ -31,7 +31,7 @@ async function isolateSuccessor(fixture: FailoverFixture): Promise<NodeId> {
   return name;
 }
 
-/** Leaves n1's successor on a timeline that no other server has seen, and returns it. */
+/** Leaves n1's successor on a timeline that no other server has seen. Returns the successor. */
 async function pauseAfterPromotion(fixture: FailoverFixture): Promise<NodeId | undefined> {
   const { ctx } = fixture;
   const held = await pauseBeforePromotion(fixture);

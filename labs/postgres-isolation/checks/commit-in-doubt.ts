@@ -16,7 +16,10 @@ const IN_DOUBT_MS = 500;
 /** In one case the commit outlasts most clients' timeouts. */
 const LONG_IN_DOUBT_MS = 12_000;
 
-/** The commit of a new list from `FIRST_KEY` on blocks while the grader locks the table `gate`. */
+/**
+ * A commit that creates a list with a key of at least `FIRST_KEY` blocks while the grader locks the
+ * table `gate`.
+ */
 export const COMMIT_GATE_SCHEMA = `
   CREATE TABLE gate ();
   CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS $$

@@ -154,7 +154,9 @@ export async function itemsOf(ctx: ScenarioContext, key: number): Promise<number
   return row?.items ?? [];
 }
 
-/** Ends a session between a conflict and its ROLLBACK. A client that takes locks has no conflict. */
+/**
+ * Ends a session between a conflict and its ROLLBACK. A client that takes locks has no conflict.
+ */
 export async function expectSurvivesEndAfterConflict(ctx: ScenarioContext): Promise<void> {
   const key = CONTENDED_KEY;
   let hasEnded = false;

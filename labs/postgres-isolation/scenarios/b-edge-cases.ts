@@ -78,7 +78,10 @@ async function closeGate({ cluster }: ScenarioContext) {
   return gate;
 }
 
-/** Gives up after 3 s: a client that sends one transaction at a time never has two that wait. */
+/**
+ * Waits until `count` transactions are blocked, but for at most 3 s: a client that runs one
+ * transaction at a time never has two blocked.
+ */
 async function waitForBlocked({ cluster }: ScenarioContext, count: number): Promise<void> {
   for (let polls = 0; polls < 60; polls++) {
     if ((await cluster.primary.sql('SELECT FROM pg_locks WHERE NOT granted')).length >= count)

@@ -143,8 +143,8 @@ async function startRunawayQuery(ctx: ScenarioContext, standby: PgServer): Promi
 }
 
 /**
- * Makes replay wait for the locks of an idle session and an active one. A decoy queues behind replay,
- * and the returned function checks that it has got its answer and is still connected.
+ * Makes replay wait for the locks of an idle session and an active one. A decoy queues behind
+ * replay, and the returned function checks that it has got its answer and is still connected.
  */
 async function buildLockQueue(ctx: ScenarioContext, standby: PgServer) {
   const holder = await standby.connect('runaway query');

@@ -283,7 +283,7 @@ const rollingRestart: ServerScenario<'patroni'> = {
   title: `max_connections rises to ${MAX_CONNECTIONS} on all nodes, with one switchover and no loss`,
   points: 15,
   nodes: 3,
-  // In each variant, only one of the replicas can take over.
+  // With every seed, only one of the replicas can take over.
   cluster: (seed) => ({
     leader: nodeOfSeed(seed),
     config: { synchronous_mode: seed % 2 === 0 },

@@ -43,7 +43,7 @@ export async function causeAccident(
   await session.query(
     "INSERT INTO deploys (xid, what) VALUES (pg_current_xact_id()::text::bigint, 'cleanup of old rows')",
   );
-  // It also hits rows that are newer than its own entry in deploys.
+  // The cleanup also hits rows that are newer than its own entry in `deploys`.
   await waitForWrites(ctx, workload, 12);
   let where = `id % 3 = ${ctx.seed % 3}`;
   if (ctx.seed % 3 === 2) {
@@ -78,7 +78,10 @@ export async function waitForWrites(
   await ctx.assume('more writes', async () => workload.acknowledged > before + count);
 }
 
-/** In one variant the failing command looks right, but copies into a folder that does not exist. */
+/**
+ * With every third seed, the failing command looks right, but copies into a folder that does not
+ * exist.
+ */
 export function breakArchiving({ cluster, seed }: ScenarioContext): Promise<void> {
   const command = seed % 3 === 2 ? `cp %p ${cluster.archiveDir}-old/%f` : 'false';
   return cluster.primary.configure({ archive_command: command });

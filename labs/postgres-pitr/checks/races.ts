@@ -92,7 +92,7 @@ async function updateOneOf(
     const { rows } = await session.query<{ id: number }>(
       `UPDATE writes SET body = $1
        WHERE id = (SELECT max(id) FROM writes WHERE ${where} AND id = ANY ($2)) RETURNING id`,
-      // A second update would repair a row whose first one the runbook has overwritten.
+      // Each row is updated once: a second update would hide that the runbook overwrote the first.
       [BODY, ids.filter((id) => updates.get(id) !== BODY)],
     );
     const ended = Promise.allSettled([rival()]);

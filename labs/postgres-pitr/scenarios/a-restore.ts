@@ -23,7 +23,7 @@ import {
 /** Rows are updated between the base backup and the accident, and some of them again after it. */
 const BEFORE_ACCIDENT = { letter: 'z', count: 18 };
 const AFTER_ACCIDENT = { letter: 'y', count: 9 };
-/** Those of these rows that `BEFORE_ACCIDENT` does not reach keep an empty body. */
+/** The oldest rows get an empty body, and keep it unless `BEFORE_ACCIDENT` updates them. */
 const EMPTIED = { count: 30 };
 
 const deleted: ServerScenario = {

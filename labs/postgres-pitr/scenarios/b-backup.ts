@@ -15,8 +15,8 @@ import { expectRestored } from '../checks/rows.ts';
 const dataDirParent = ({ dataDir }: PgServer) => dataDir.replace(/\/[^/]*$/, '');
 
 /**
- * A trial restore that is left running fills a segment sooner or later. If it archives that, a later
- * recovery follows its timeline.
+ * A trial restore that is left running fills a segment sooner or later. If it archives that, a
+ * later recovery follows its timeline.
  */
 async function switchWalOnTrialRestore(ctx: ScenarioContext, spare: PgServer): Promise<void> {
   // This fails on a standby, and on a server that is down.

@@ -122,7 +122,7 @@ const mostData: ServerScenario = {
     await makeStandbyLag(ctx, upToDate, lagging);
     // An LSN gains a digit here, so that comparing LSNs as text goes wrong.
     if (complication === 'extra digit') await writePast(ctx, '0/1000000');
-    // The half after the slash starts again from zero here.
+    // The low 32 bits of the LSN, after the slash, wrap around to zero here.
     if (isNear4Gb) await writePast(ctx, '1/0');
     const acknowledgedBefore = workload.acknowledged;
     await ctx.assume('more writes', async () => workload.acknowledged > acknowledgedBefore + 30);

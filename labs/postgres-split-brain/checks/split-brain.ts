@@ -57,8 +57,8 @@ export async function createSplitBrain(
   await old.sql('UPDATE accounts SET balance = 150 WHERE id BETWEEN 111 AND 130');
   // Later transaction ids gain a digit, so comparing them as text goes wrong.
   await old.sql('DO $$ BEGIN WHILE txid_current() < 1000 LOOP COMMIT; END LOOP; END $$');
-  // On even seeds, the last change before the fork has such an id and covers the stale client's
-  // row.
+  // On even seeds, the last change before the fork has a four-digit transaction id and updates the
+  // stale client's row.
   if (ctx.seed % 2 === 0) await old.sql('UPDATE accounts SET balance = 170 WHERE id >= 190');
   await waitForStandbys(ctx);
   if (staysWithOld) ctx.cluster.links.isolate(newPrimary.name);

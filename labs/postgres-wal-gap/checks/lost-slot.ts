@@ -5,7 +5,9 @@ import { writeAndRecycle } from './wal.ts';
 /** Dropping a slot removes its folder, so this file tells the old slot from a new one. */
 const markerOf = ({ name }: PgServer) => `pg_replslot/${name}/lost`;
 
-/** The standby is not told of the slot, because the error in its log would depend on the version. */
+/**
+ * The standby is not told of the slot, because the error in its log would depend on the version.
+ */
 export async function createLostSlot(ctx: ScenarioContext, standby: PgServer): Promise<void> {
   const { primary } = ctx.cluster;
   await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [standby.name]);

@@ -15,7 +15,7 @@ import {
   writeOriginFiles,
 } from '../checks/wal.ts';
 
-/** Chooses by seed the standby that misses WAL in every variant. */
+/** Chooses by seed the standby that always misses WAL. In some runs the other one does too. */
 function rolesOf({ cluster, seed }: ScenarioContext) {
   const [n2, n3] = cluster.standbys;
   if (n2 === undefined || n3 === undefined) throw new Error('two standbys are needed');
@@ -43,7 +43,8 @@ async function createWalGap(
 async function createRepairedGap(ctx: ScenarioContext, standby: PgServer): Promise<void> {
   const { primary } = ctx.cluster;
   await createWalGap(ctx, standby);
-  // With that log, a reconnect on a busy machine would look like a new gap. The backup copies these.
+  // Long timeouts prevent a reconnect on a busy machine, which would look like a new gap given the
+  // old error in the log. The base backup copies these settings to the standby.
   await primary.configure({ wal_sender_timeout: '60s', wal_receiver_timeout: '60s' });
   await standby.stop('immediate');
   await standby.remove();

@@ -22,7 +22,7 @@ export function rolesOf(ctx: RedisContext) {
 export const ignoringErrors = (request: () => Promise<boolean>) => async () =>
   (await request().catch(() => false)) || sleep(POLL_INTERVAL_MS).then(() => false);
 
-/** Tries a request up to three times, for the same reason. */
+/** Tries a request up to three times, because a Sentinel may close its connection. */
 export const withRetries = <T>(request: () => Promise<T>) =>
   request().catch(request).catch(request);
 

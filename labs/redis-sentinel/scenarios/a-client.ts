@@ -56,7 +56,7 @@ function afterReplication(ctx: RedisContext, entry: string): AppendFaults {
   };
 }
 
-/** The first answer of each Sentinel is lost, so one round of questions finds no master. */
+/** The first answer of each Sentinel is lost, so one round of queries finds no master. */
 function withoutSentinelReplies(ctx: RedisContext): AppendFaults {
   const pending = new Set<string>(ctx.cluster.sentinels.map(({ name }) => name));
   return { dropsReply: ({ node, text }) => /^sentinel /i.test(text) && pending.delete(node) };

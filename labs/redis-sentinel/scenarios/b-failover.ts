@@ -172,7 +172,7 @@ function expectNamedMaster(ctx: RedisContext, master: RedisServer, successor: Re
   });
 }
 
-/** Calls `switchOver` again, now that another server than n1 is the master. */
+/** Calls `switchOver` again, now that a server other than n1 is the master. */
 async function expectSwitchBack(ctx: RedisContext): Promise<void> {
   const { master: first, successor, other } = rolesOf(ctx);
   await waitForCatchUp(ctx, successor, first, other);

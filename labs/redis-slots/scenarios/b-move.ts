@@ -183,7 +183,7 @@ const stranded: ServerScenario<'redis-cluster'> = {
     const slots = [hidden];
     if (ctx.seed % 2 === 0) {
       const [larger, open] = [
-        // Half of them get stranded, which is more than the usual batch of 100.
+        // Half of its keys are orphaned, which is more than the usual batch of 100.
         await Slot.create(ctx, target, 250),
         await Slot.create(ctx, third, 6),
       ];
@@ -218,7 +218,7 @@ const retirement: ServerScenario<'redis-cluster'> = {
     const id = await idOf(retired);
     const used = [await Slot.create(ctx, rest[0], 10), await Slot.create(ctx, rest[1], 10)];
     const empty = await Slot.create(ctx, rest[2], 0);
-    // In one variant, the node has no slot to hand over.
+    // With every third seed, the node has no slot to hand over.
     for (const slot of ctx.seed % 3 === 0 ? [] : [...used, empty]) {
       if (slot === used[0]) await expectFirstSlotMoved(ctx, slot, retired);
       else await slot.move(retired);

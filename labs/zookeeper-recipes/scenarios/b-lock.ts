@@ -81,7 +81,7 @@ const exclusion: ServerScenario<'zookeeper'> = {
         await lock.expectHeld();
         await lock.endRound();
       });
-      // A token that the client has drawn too early is below that of this rival.
+      // If the client picks its token too early, this rival's token is larger.
       const acquireAndRelease: Fault = async (_, perform) => {
         await lock.tryAcquire(rival);
         await lock.release();
