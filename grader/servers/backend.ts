@@ -1,4 +1,4 @@
-/** Chooses the backend of a system: the one that the user named, or the first that suits the lab. */
+/** Chooses a system's backend: the one that the user named, or the first that suits the lab. */
 
 import type { Backend, Capability } from './harness/machines/machine.ts';
 import { loadSystem, type SystemName } from './systems.ts';
@@ -24,8 +24,8 @@ export async function openBackend(system: SystemName, kind: string): Promise<Bac
 const cache = new Map<string, Promise<Backend>>();
 
 /**
- * `FAULTLAB_BACKEND`, or the first backend that has all that a lab `requires`, or else the first
- * that works. The choice is cached for this process. @throws {InfrastructureError}
+ * The backend named by `FAULTLAB_BACKEND`, else the first with every required capability, else the
+ * first that works. The choice is cached for this process. @throws {InfrastructureError}
  */
 export function findBackend(
   system: SystemName,

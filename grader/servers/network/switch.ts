@@ -1,4 +1,4 @@
-/** Builds the network of a cluster: a bridge in the daemon's namespace, and a veth pair per node. */
+/** Builds a cluster's network: a bridge in the daemon's namespace, and a veth pair per node. */
 import { once } from 'node:events';
 import { openSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';

@@ -11,7 +11,7 @@ interface ShellFault {
   inject(node: Server, cluster: Servers, others: readonly string[]): Promise<string>;
 }
 
-/** A kill needs this too, because a paused container accepts no command. */
+/** Resumes a paused node. Even a kill needs this, because a paused container accepts no command. */
 async function resumeIfPaused(node: Server): Promise<void> {
   if (node.isPaused) await node.resume();
 }

@@ -39,7 +39,10 @@ export interface NodeRequest {
 export interface RequestDescription {
   /** For example `n2: stop fast`. */
   readonly text: string;
-  /** Whether the request may change something. Read-only requests are left out of stories. */
+  /**
+   * Whether the request may appear in a story. Usually that means it may change something, but some
+   * systems also mark reads.
+   */
   readonly isMutating: boolean;
 }
 

@@ -1,7 +1,7 @@
 /**
  * A backend whose programs come from a container image. Disks remain folders of the host
  * (local.ts). Each start of a server or a tool is a new container that mounts those folders under
- * the same paths, so the image needs no shell, which etcd's lacks. Containers share the host's
+ * the same paths, so the image needs no shell (etcd's has none). Containers share the host's
  * network, because the addresses that members advertise must also be valid for their clients.
  */
 import { appendFileSync } from 'node:fs';

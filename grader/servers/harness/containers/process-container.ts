@@ -34,7 +34,7 @@ export interface ContainerProcess {
   kill(): Promise<void>;
 }
 
-/** The caller knows when its server is ready, and a tool may have exited already. */
+/** Skips the startup check: the caller polls its server, and a tool may have exited already. */
 class NoWait extends StartupCheckStrategy {
   override async checkStartupState() {
     return 'SUCCESS' as const;
@@ -109,7 +109,7 @@ export async function startProcess(
 
 function noop(): void {}
 
-/** Runs a tool to completion. As in a shell, the exit code is 127 if the image lacks the program. */
+/** Runs a tool to completion. As in a shell, the exit code is 127 if the program is missing. */
 export async function runProcess(
   spec: ProcessSpec,
   withinMs = TOOL_TIMEOUT_MS,

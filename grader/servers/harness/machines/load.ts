@@ -4,7 +4,7 @@ import { DeadlineError, type WaitOptions, waitFor } from '../../wait.ts';
 
 /** The longest that a step of a correct runbook takes on an idle machine. */
 const IDLE_STEP_MS = 2000;
-/** Up to this load, deadlines apply unchanged. */
+/** The highest load average per core at which deadlines are not extended. */
 const LOAD_PER_CORE_MAX = 8;
 /** On a busy machine a deadline is extended in steps of this length, up to the factor below. */
 const EXTENSION_MS = 5000;

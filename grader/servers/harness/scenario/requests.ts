@@ -1,6 +1,6 @@
 /**
- * Performs the requests of another process on the servers. A runbook sends them over IPC, and `lab
- * shell` over a socket. All requests pass through here, so the record is complete.
+ * Performs the requests of another process on the servers. A runbook sends them over IPC, and
+ * `lab shell` over a socket. All requests pass through here, so the record is complete.
  */
 
 import type { NodeId } from '../../../node.ts';

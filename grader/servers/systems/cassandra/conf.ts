@@ -35,7 +35,7 @@ export const BASE_PROPERTIES = {
   'cassandra.shutdown_announce_in_ms': 500,
   // Skipping fsync is safe here, because the page cache survives a killed process.
   'cassandra.skip_sync': true,
-  // With its default, this measurement takes as long as the rest of the start.
+  // At its default, measuring the memtable row overhead doubles the startup time.
   'cassandra.memtable_row_overhead_computation_step': 100,
   'cassandra.approximate_time_precision_ms': 50,
   'cassandra.dehr_stripe_count': 1,

@@ -6,7 +6,7 @@
  */
 import { ClientError, type ToolResult } from '../../common.ts';
 
-// `sleep(ms)` and `until(what, ask)` wait. These are the same for all systems.
+// These exports, such as `sleep(ms)` and `until(what, poll)`, are the same for all systems.
 export {
   ServerError,
   sleep,

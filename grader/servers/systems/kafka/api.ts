@@ -22,8 +22,8 @@ export interface TopicPartition {
 }
 
 /**
- * What one broker has last heard from the controller. Brokers are named as nodes: `n2` has the id
- * 2.
+ * A partition's state, as one broker last heard it from the controller. Brokers go by their node
+ * names: broker 2 is `n2`.
  */
 export interface PartitionState extends TopicPartition {
   readonly leader: string | undefined;
@@ -113,8 +113,8 @@ export interface TopicOptions {
   /** How many brokers keep each partition. @default 1 */
   readonly replicationFactor?: number;
   /**
-   * Replaces the two options above with the brokers of each partition: `[['n1', 'n2'], ['n2',
-   * 'n3']]`.
+   * Replaces the two options above with the brokers of each partition:
+   * `[['n1', 'n2'], ['n2', 'n3']]`.
    */
   readonly replicas?: readonly (readonly string[])[];
   /** `{ 'retention.ms': '60000' }` */

@@ -27,8 +27,8 @@ export interface RestResponse {
 }
 
 /**
- * A machine with Patroni and PostgreSQL. SQL and files work as in `faultlab/postgres`. Patroni's own
- * file is `../patroni.yml`, and the log has the lines of both programs.
+ * A machine with Patroni and PostgreSQL. SQL and files work as in `faultlab/postgres`. Patroni's
+ * configuration is `../patroni.yml`, and the log has the lines of both programs.
  */
 export interface PatroniNode
   extends Pick<

@@ -1,4 +1,4 @@
-/** Finds Patroni, PostgreSQL and etcd on this machine or in one image, and says how they are run. */
+/** Finds Patroni, PostgreSQL and etcd on this machine or in one image, and says how to run them. */
 import { delimiter, dirname, join, relative } from 'node:path';
 import { ROOT } from '../../../os/root.ts';
 import { imageBackend } from '../../harness/containers/image-backend.ts';

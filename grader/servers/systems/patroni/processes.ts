@@ -13,7 +13,7 @@ trap 'kill -STOP $!' USR1
 trap 'kill -CONT $!' USR2
 while kill -0 $! 2>/dev/null; do wait $!; done`;
 
-/** The pids of a local node's postmaster. Unlike the pid file, these include one that is starting. */
+/** The pids of a local node's postmasters, including one that has not written its pid file yet. */
 export const findPostmasterPids = ({ dataDir }: Machine): number[] =>
   listProcesses()
     .filter(({ command }) => command.includes(`postgres -D ${dataDir} `))

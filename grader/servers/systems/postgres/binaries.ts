@@ -26,7 +26,10 @@ export const TOOL_CAPABILITIES = [
   'psql',
 ] as const;
 
-/** A psql argument with spaces is treated as SQL. The server has its own confinement. */
+/**
+ * The arguments that could be paths. A psql argument with spaces counts as SQL and is not checked,
+ * because the server is confined separately.
+ */
 export const pathArguments = (program: string, args: readonly string[]): readonly string[] =>
   program === 'psql' ? args.filter((arg) => !/\s/.test(arg)) : args;
 

@@ -4,8 +4,8 @@
  *
  * A node that starts as a master does not serve for two seconds, and no setting changes that. So
  * each master starts as the replica of a placeholder, which exists only in that file. It takes over
- * at once, and the placeholder is forgotten. Valkey does not serve while a placeholder owns slots, so
- * it takes the usual time.
+ * at once, and the placeholder is forgotten. Valkey does not serve while a placeholder owns slots,
+ * so it takes the usual time.
  */
 import type { Address } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';

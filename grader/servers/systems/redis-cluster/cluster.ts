@@ -54,7 +54,7 @@ export class RedisClusterServers extends RedisServers<ShardServer> {
     return this.waitForWritableDelay();
   }
 
-  /** Sends a command to `entryNode` and follows redirects, as a client would. @throws {RedisError} */
+  /** Sends a command to `entryNode` and follows redirects, like a client. @throws {RedisError} */
   send<T extends Reply = Reply>(
     entryNode: ShardServer,
     ...args: readonly CommandArg[]

@@ -6,7 +6,7 @@ import { adviceFor } from '../../harness/machines/install-advice.ts';
 import { findPrograms, type Installation } from '../../harness/machines/installation.ts';
 import { localBackend } from '../../harness/machines/local.ts';
 
-/** The password is in a file in the cluster's folder. Other users could read a command line. */
+/** The cluster's password file. On a command line, other users could read the password. */
 export const passwordFileOf = (dataDir: string) => join(dataDir, '..', '..', 'password');
 
 const TOOLS = ['redis-cli'];

@@ -1,6 +1,6 @@
 /**
  * RESP2, the Redis protocol. It is implemented here because the clients on npm reconnect, retry and
- * follow redirects, which is what the labs teach.
+ * follow redirects, and the labs teach students to do that themselves.
  */
 import { inspect } from 'node:util';
 import { ServerError } from '../../common.ts';

@@ -27,7 +27,7 @@ export interface RedisServerOptions {
 export class RedisServer extends Server implements RedisNode {
   readonly kind: RedisNode['kind'] = 'server';
   readonly address: Address;
-  /** It is next to the data directory, so a server that has lost its data still knows its role. */
+  /** The file is outside the data directory, so a wiped server still knows its role. */
   protected readonly configFile: string = '../redis.conf';
   protected readonly flags: readonly string[] = [];
   readonly #options: RedisServerOptions;

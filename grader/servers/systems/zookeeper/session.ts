@@ -155,7 +155,7 @@ export class ZooKeeperSession implements Session {
   async get(path: string): Promise<Znode> {
     const reply = await this.#request('get', checkPath(path), false);
     const [data, czxid, mzxid] = [reply.string(), Number(reply.long()), Number(reply.long())];
-    // The two times are skipped, and so are the versions of the children and of the ACL.
+    // The skipped fields are ctime, mtime, and the versions of the children and of the ACL.
     const [, version, , owner] = [reply.take(16), reply.int(), reply.take(8), reply.long()];
     return { data, version, czxid, mzxid, ephemeralOwner: owner ? formatId(owner) : undefined };
   }

@@ -27,7 +27,7 @@ export interface PostgresImage {
   readonly hostRoute: HostRoute;
 }
 
-/** @throws {Error} that says whether Docker, the image, a mount, a program or the route is missing */
+/** @throws {Error} that names what is missing: Docker, image, mount, program or host route */
 export async function inspectPostgresImage(): Promise<PostgresImage> {
   const name = process.env.FAULTLAB_PG_IMAGE || DEFAULT_IMAGE;
   const id = await requireImage(name, 'FAULTLAB_PG_IMAGE');
