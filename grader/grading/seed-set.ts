@@ -34,7 +34,7 @@ export function commitmentOf({ version, name, seeds }: SeedSet): string {
     .digest('hex');
 }
 
-/** @throws {Error} in one sentence, when the text is not a seed set */
+/** @throws {Error} with a one-sentence message, if the text is not a seed set */
 export function parseSeedSet(text: string): SeedSet {
   let value: unknown;
   try {

@@ -12,7 +12,7 @@ export interface Benchmark<C extends Contract = AnyContract> {
   readonly nodes: NodeCounts;
   /** The name of one operation: `put`. */
   readonly operation: string;
-  /** How many are measured. @default 40 */
+  /** The number of operations to measure. @default 40 */
   readonly operations?: number;
   /** Runs until the cluster is ready, such as until it has a leader. This is not measured. */
   setUp?(cluster: Cluster<C>): void;
@@ -27,10 +27,10 @@ export interface Benchmark<C extends Contract = AnyContract> {
 export interface BenchmarkMetrics {
   /** Requests and replies of all nodes, for each operation. */
   readonly messages: number;
-  /** On all nodes, for each operation. */
+  /** Fsyncs of all nodes, for each operation. */
   readonly fsyncs: number;
   /** The median duration of an operation. */
   readonly latencyMs: number;
-  /** From the fault until the next operation has ended. */
+  /** The time from the fault until the next operation has ended. */
   readonly recoveryMs?: number;
 }

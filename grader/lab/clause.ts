@@ -35,7 +35,9 @@ export interface SimulatedClause<C extends Contract = AnyContract> extends Claus
    * return at once if `connectivity` does not meet the precondition.
    */
   readonly whileFaulty?: (cluster: Cluster<C>, connectivity: Connectivity) => void;
-  /** Checks the clause after all faults have ended. These checks run in the order of the clauses. */
+  /**
+   * Checks the clause after all faults have ended. These checks run in the order of the clauses.
+   */
   readonly afterRecovery?: (cluster: Cluster<C>) => void;
 }
 

@@ -121,7 +121,7 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
    * The number of nodes (`n1` …), or a number per kind: `{ n: 3, c: 2 }`. Kind `c` is for clients.
    */
   readonly nodes: NodeCounts;
-  /** Runs clusters of several sizes in place of `nodes`. Consecutive seeds take them in turn. */
+  /** Cluster sizes that override `nodes`. Consecutive seeds cycle through them. */
   readonly sizes?: readonly NodeCounts[];
   /** What the plan is drawn from. `swarm()` sets it. */
   readonly envelope?: Envelope;

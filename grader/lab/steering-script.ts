@@ -1,7 +1,7 @@
 /**
- * A steered run as data: where it begins, and the steps that were chosen. The page, the terminal and
- * `my.scenarios.ts` all use this form. Steps name messages by route and type, never by number, so
- * that they keep their meaning after an edit of the code.
+ * A steered run as data: where it begins, and the steps that were chosen. The page, the terminal
+ * and `my.scenarios.ts` all use this form. Steps name messages by route and type, never by number,
+ * so that they keep their meaning after an edit of the code.
  */
 import type { NodeId } from '../node.ts';
 import type { Step } from '../results/report.ts';

@@ -11,7 +11,8 @@ import type { OperationInput } from './envelope.ts';
 export interface Steering<C extends Contract = AnyContract> {
   /**
    * `independent` lets time pass on one node while the others stand still. Declare it only if the
-   * contract promises safety whatever the clocks do. With leases or bounded drift it must be `shared`.
+   * contract promises safety whatever the clocks do. With leases or bounded drift it must be
+   * `shared`.
    * @default 'shared'
    */
   readonly clocks?: 'shared' | 'independent';
@@ -32,7 +33,8 @@ interface PartScope {
 /** An operation of the workload. It runs through the swarm's `operate`, unless it has `begin`. */
 export interface SteeringOperation<C extends Contract = AnyContract> extends PartScope {
   /**
-   * The kinds of nodes on which it begins. The chosen node is what `draw.pick` returns to `operate`.
+   * The kinds of nodes on which it begins. The chosen node is what `draw.pick` returns to
+   * `operate`.
    * @default the swarm chooses the node
    */
   readonly nodeKinds?: readonly string[];

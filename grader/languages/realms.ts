@@ -1,6 +1,6 @@
 /**
- * Makes programs in other languages look like realms to the cluster. An event runs to its end before
- * its effects are performed, in order. No virtual time passes meanwhile.
+ * Makes programs in other languages look like realms to the cluster. An event runs to its end
+ * before its effects are performed, in order. No virtual time passes meanwhile.
  */
 import { setImmediate } from 'node:timers/promises';
 import { copy, copyStats, describeNonPlain } from '../realm/copy.ts';

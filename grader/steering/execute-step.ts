@@ -1,6 +1,7 @@
 /**
  * Performs one step on a steered cluster. A step may come from a file that a student has edited, or
- * run on code that has changed since it was saved. It is then refused with the reason, never skipped.
+ * run on code that has changed since it was saved. It is then refused with the reason, never
+ * skipped.
  */
 import type { InterceptedMessage } from '../cluster/delivery.ts';
 import type { MessageAction, SteeringStep, StepOfKind } from '../lab/steering-script.ts';
@@ -144,7 +145,7 @@ function partitionNode(
   }
 }
 
-/** A generator whose `pick` returns one node wherever that is among the candidates. */
+/** A random generator whose `pick` returns the given node whenever it is among the candidates. */
 class BiasedRandom extends SeededRandom {
   readonly #node: NodeId | undefined;
 

@@ -117,6 +117,6 @@ export class SteeringRules {
   }
 }
 
-/** All nodes, if no kinds are given. */
+/** Filters nodes by kind. Returns all nodes if `kinds` is undefined. */
 export const nodesOfKinds = (nodes: readonly NodeId[], kinds: readonly string[] | undefined) =>
   nodes.filter((node) => kinds?.includes(kindOf(node)) ?? true);

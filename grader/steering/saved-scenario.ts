@@ -7,7 +7,9 @@ import { steeredScenario } from './scenario.ts';
 
 const SEED_COUNT = 5;
 
-/** The steps are followed by the final checks, because many labs judge a history only at its end. */
+/**
+ * The steps are followed by the final checks, because many labs judge a history only at its end.
+ */
 export function savedScenario(lab: SimulatedLab, id: string, savedRun: SteeredScenario): Scenario {
   const { title, ...script } = savedRun;
   const metadata = {

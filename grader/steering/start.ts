@@ -1,4 +1,6 @@
-/** Decides where a steering session begins: with an empty cluster, or within a run of a scenario. */
+/**
+ * Decides where a steering session begins: with an empty cluster, or within a run of a scenario.
+ */
 import { findScenario, runnableScenariosOf, type SimulatedLab } from '../lab/lab.ts';
 import { hasVariations, nodeCountsOf } from '../lab/scenario.ts';
 import type { SteeringScript } from '../lab/steering-script.ts';
@@ -27,7 +29,9 @@ interface RunRequest {
   readonly seed: number;
   /** Replaces the plan that the scenario draws. */
   readonly plan?: readonly Step[] | undefined;
-  /** The index of an event in the trace. The run stops just before its instant. @default the last */
+  /**
+   * The index of an event in the trace. The run stops just before its instant. @default the last
+   */
   readonly event?: number | undefined;
   /** The time at which the run stops, in place of `event`. */
   readonly atMs?: number | undefined;
@@ -49,7 +53,7 @@ export interface StartProblem {
 }
 
 export interface SteeringStart {
-  /** It has steps if the scenario is one that was saved from steering. */
+  /** The initial script. It has steps only if the scenario was saved from a steering session. */
   readonly script: SteeringScript;
   readonly setups: readonly SetupSummary[];
 }

@@ -24,7 +24,7 @@ export interface SubmissionCopy {
   readonly skippedFiles: readonly SkippedFile[];
   /** Sentences for the student about files that were missing or ignored. */
   readonly notes: readonly string[];
-  /** SHA-256 over all that was copied, hex. */
+  /** The hex SHA-256 digests of the copied folders, concatenated. */
   readonly hash: string;
 }
 

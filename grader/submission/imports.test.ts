@@ -11,7 +11,7 @@ describe.each([
   ['the lab', 'own', '.'],
   ['a used lab', 'used', '../used'],
 ])('an import from %s', { tags: ['long'] }, (_, slug, prefix) => {
-  /** The bundle or else the advice, for the folder and for its copy. */
+  /** Bundles the folder and its copy. Returns the code of each, or its first problem's advice. */
   const loadBoth = (path: string, files: string[], givenName?: string) =>
     withTempFolder(async (tempDir) => {
       const [work, copy] = [join(tempDir, 'work'), join(tempDir, 'copy')];

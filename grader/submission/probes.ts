@@ -24,7 +24,7 @@ function ${PROBE}Identity(value: unknown) {
 }
 `;
 
-/** An expression, or without `end` a position where a statement can be inserted. */
+/** The range of an expression. If `end` is absent, `start` is where a statement can be inserted. */
 export interface ProbeSite {
   readonly start: number;
   readonly end?: number;

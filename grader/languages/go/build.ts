@@ -1,6 +1,6 @@
 /**
- * Compiles a Go module to WebAssembly with the user's own Go. The build sees only a copy of the given
- * texts, and runs none of their code: there is no cgo, and no other toolchain is fetched.
+ * Compiles a Go module to WebAssembly with the user's own Go. The build sees only a copy of the
+ * given texts, and runs none of their code: there is no cgo, and no other toolchain is fetched.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ const MINOR_VERSION_MIN = 24;
 /** The first build also compiles the standard library. */
 const BUILD_TIMEOUT_MS = 600_000;
 const WASM_MB_MAX = 32;
-/** The location of a problem without a file. An empty one means that nothing was handed in. */
+/** The `where` of a problem without a file. It cannot be '', which means nothing was submitted. */
 const WHOLE_SUBMISSION = '(submission)';
 
 const ENVIRONMENT = {

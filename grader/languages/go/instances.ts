@@ -10,10 +10,10 @@ export type Imports = Readonly<Record<string, (address: number) => void>>;
 
 interface Exports {
   readonly mem: { readonly buffer: ArrayBuffer };
-  /** These two are the runtime's. They return when all goroutines are blocked. */
+  /** `run` and `resume` are from Go's runtime. They return when all goroutines are blocked. */
   run(argc: number, argv: number): void;
   resume(): void;
-  /** These three are described in faultlab/host_wasm.go. */
+  /** `deliver`, `inspect` and `finish` are described in faultlab/host_wasm.go. */
   deliver(sizeBytes: number): void;
   inspect(): void;
   finish(): void;

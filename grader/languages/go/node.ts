@@ -18,7 +18,7 @@ import { createSyscallJs } from './syscall-js.ts';
 import { describeExit } from './tracebacks.ts';
 
 const MEMORY_MB_MAX = 256;
-/** Go leaves this address free for arguments and environment. Zeros there mean that there are none. */
+/** Go reserves this address for arguments and environment. Zeros there mean that both are empty. */
 const ARGV_ADDRESS = 4096;
 /** Go refuses a monotonic clock that reads 0. */
 const CLOCK_OFFSET_MS = 1000;

@@ -1,4 +1,6 @@
-/** A child process with which lines are exchanged synchronously, because a scenario cannot await. */
+/**
+ * A child process with which lines are exchanged synchronously, because a scenario cannot await.
+ */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';

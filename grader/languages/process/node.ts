@@ -1,6 +1,6 @@
 /**
- * One incarnation of a node as a process that speaks the line protocol. It has all the rights of the
- * user, so this is for self-study only.
+ * One incarnation of a node as a process that speaks the line protocol. It has all the rights of
+ * the user, so this is for self-study only.
  */
 import { createHash } from 'node:crypto';
 import {

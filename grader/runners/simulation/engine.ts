@@ -27,7 +27,7 @@ export interface RealmsOptions {
 export interface Interrupter {
   /** @throws {Error} with the code `ERR_SCRIPT_EXECUTION_TIMEOUT` */
   runWithTimeout(script: () => void, timeoutMs: number): void;
-  /** The CPU time of this process so far: in user mode, and in all. */
+  /** The CPU time of this process so far: user time, and user plus system time. */
   cpuTime(): { readonly userMs: number; readonly cpuMs: number };
   /** The stacks that were sampled while `script` ran, latest first; '' if that is not allowed. */
   sampleStacks(script: () => void, window: SamplingWindow): Promise<string>;

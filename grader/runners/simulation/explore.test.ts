@@ -311,7 +311,7 @@ test('shrinking moves steps closer together, as far as the failure allows', asyn
         { atMs: 2000, do: 'late' },
       ],
       actions: {
-        // Before 300 ms it is not late.
+        // This step fails the run only from 300 ms on.
         late: (cluster) => void (cluster.nowMs >= 300 && cluster.invoke('n1', 'late', 'now')),
       },
       run: (cluster) => cluster.run(10),

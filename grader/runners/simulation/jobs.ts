@@ -57,7 +57,9 @@ export type WorkerResponse =
   | { readonly type: 'shrunk'; readonly job: number; readonly shrunk: ShrinkResult | undefined }
   | { readonly type: 'sheet'; readonly job: number; readonly sheet: QuestionSheet };
 
-/** A worker's session with its submission. It is reopened when a job needs the other time limits. */
+/**
+ * A worker's session with its submission. It is reopened when a job needs the other time limits.
+ */
 export class WorkerSession {
   readonly #openSession: (options: {
     readonly usesExtendedLimits: boolean;

@@ -1,7 +1,7 @@
 /**
- * Adds a student's own scenarios to a lab, as a last part without points. From then on they are run,
- * replayed and drawn like any others. Only the student's own commands do this, never `lab grade`:
- * the file is not sandboxed.
+ * Adds a student's own scenarios to a lab, as a last part without points. From then on they are
+ * run, replayed and drawn like any others. Only the student's own commands do this, never
+ * `lab grade`: the file is not sandboxed.
  */
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';

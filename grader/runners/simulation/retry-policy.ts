@@ -1,7 +1,7 @@
 /**
  * Decides when a seed is run again in a new worker. Hitting a time or memory limit, or a worker
  * crash, can be the fault of the machine or of what the worker ran before. So it is blamed on the
- * submission only if it happens again, under the long limits.
+ * submission only if it happens again, under the extended limits.
  */
 import type { SeedResult } from '../../results/report.ts';
 import { ENDLESS_LOOP, hasHitMachineLimit } from './runaways.ts';
@@ -22,7 +22,7 @@ const ATTEMPTS_MAX = 3;
 export class RetryPolicy {
   /** A run that timed out has finished on a retry, so the usual limits are too short here. */
   needsExtendedLimits = false;
-  /** Loops that outlasted the long limit. Proving them again would cost seconds in each scenario. */
+  /** Loops that outlasted the extended limit. Proving one again costs seconds per scenario. */
   readonly #provenLoops = new Set<string>();
 
   /**

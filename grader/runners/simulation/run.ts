@@ -65,7 +65,9 @@ export interface SimulationRun {
   readonly crashPoints: readonly Step[];
   /** The choices that the scheduler of a `reorder` step made. */
   readonly scheduleChoices: readonly ScheduleChoice[];
-  /** Set if the run was cut off at its time limit. If it is also undecided, it should be retried. */
+  /**
+   * Set if the run was cut off at its time limit. If it is also undecided, it should be retried.
+   */
   readonly interruption: Interruption | undefined;
   /**
    * A node was called while another was running. In a shared realm, their microtasks interleaved.

@@ -9,9 +9,9 @@ import type { SimulationRun } from './run.ts';
 export interface SharedCodeOptions {
   /** Skips shared code. A run that is known to fail would otherwise execute twice. */
   readonly withoutSharedCode?: boolean;
-  /** The caller reruns the last of many attempts itself, so a failure need not be confirmed. */
+  /** A failure may go unconfirmed, because the caller reruns its final plan without shared code. */
   readonly isTentative?: boolean;
-  /** Records the call stack of each send. The rewrite moves columns, so this rules it out. */
+  /** Records the call stack of each send. This disables shared code, which shifts columns. */
   readonly keepStacks?: boolean;
 }
 

@@ -7,7 +7,9 @@ import { openLoaded } from './open.ts';
 import { runScenario } from './run.ts';
 import { type Interruption, type TimeLimitOptions, timeLimitsOf } from './time-limits.ts';
 
-/** Cuts off every attempt as `interrupt` says, and returns the verdict and the time that it took. */
+/**
+ * Cuts off every attempt as `interrupt` says, and returns the verdict and the time that it took.
+ */
 function simulateAttempts(
   interrupt: (limitMs: number, attempt: number) => Interruption,
   options: Partial<TimeLimitOptions> = {},
@@ -143,7 +145,7 @@ test('a time limit amid rejected promises neither aborts Node nor leaves a rejec
   const scenario = scenarioOf({
     nodes: 1,
     run(cluster) {
-      // Calls bring no heartbeat, so only V8 can end the attempts that make them.
+      // `invoke` triggers no heartbeat, so only the timeout of V8 can end this loop.
       if (++attempts % 2 === 1) for (;;) cluster.invoke('n1', 'reject');
     },
   });

@@ -27,7 +27,7 @@ export interface TimeLimit {
 export interface TimeLimitOptions {
   /** The time that a run may take on an idle machine. */
   readonly timeoutMs: number;
-  /** Begins with the long limit, to retry a run that has hit a limit before. */
+  /** Begins with the extended limit, to retry a run that has hit a limit before. */
   readonly usesExtendedLimits?: boolean | undefined;
   /** The endless loop is proven, and is run only for its trace. */
   readonly isKnownToLoop?: boolean | undefined;

@@ -22,7 +22,7 @@ const HEAP_MB_MAX = 400;
 const DISALLOW_EVAL = '--disallow-code-generation-from-strings';
 /** The CPU limit for loading the lab and the submission, which takes a fraction of a second. */
 const OPEN_CPU_MS = 20_000;
-/** The real-time limit per seed, for hangs that no other check detects. */
+/** The CPU limit per seed, for hangs that no other check detects. It also bounds stalls. */
 const SEED_TIMEOUT_MS = 600_000;
 /**
  * What V8 prints when it runs out of memory. A failed assertion in Node aborts with the same

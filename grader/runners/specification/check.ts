@@ -23,7 +23,7 @@ import { formatDiagram } from './diagram.ts';
 
 type Files = Readonly<Record<string, string>>;
 
-/** A submission with the lab that judges it. Plain data. */
+/** A submission and its lab, as plain data that can be sent to a worker thread. */
 export interface SpecificationSubmission {
   readonly lab: SpecificationLab;
   /** The source of the lab's own modules, by file name. */
