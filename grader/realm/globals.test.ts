@@ -52,10 +52,10 @@ test('whatever a realm adds or replaces is compared with Node', () => {
       typeof value === 'function' && !Function.prototype.toString.call(value).includes('[native');
     const visit = (owner: object, prefix: string, depth: number) => {
       for (const name of Object.getOwnPropertyNames(owner)) {
-        const { value, get, set: trySetTimer } = Object.getOwnPropertyDescriptor(owner, name) ?? {};
+        const { value, get, set } = Object.getOwnPropertyDescriptor(owner, name) ?? {};
         // An accessor that holds a built-in only lets objects override it.
         const member =
-          trySetTimer !== undefined && prefix.endsWith('prototype.') ? value : (get ?? value);
+          set !== undefined && prefix.endsWith('prototype.') ? value : (get ?? value);
         if (isNonNative(member) && name !== 'constructor') paths.push(prefix + name);
         else if (depth === 0 && Object(value) !== value) paths.push(name);
         const shouldDescend = depth === 0 ? name !== 'globalThis' : name === 'prototype';

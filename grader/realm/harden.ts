@@ -37,14 +37,15 @@ export function hardenGlobals(
   // This method would give access to `Temporal`.
   Reflect.deleteProperty(Date.prototype, 'toTemporalInstant');
   pinDefaultLocale();
+  let hiddenMethods: unknown[] = [];
   // The realms of a Web Worker share these built-ins, so the first one hardens them for all.
   if (!Object.isFrozen(Error)) {
     disableLegacyRegExpStatics();
     Error.stackTraceLimit = 30;
     (Error as { prepareStackTrace?: unknown }).prepareStackTrace = formatStack;
-    allowOverrides();
+    hiddenMethods = allowOverrides();
   }
-  freezeAll([globalThis, ...hiddenIntrinsics(), Timeout, ...api]);
+  freezeAll([globalThis, ...hiddenIntrinsics(), ...hiddenMethods, Timeout, ...api]);
 }
 
 /**
@@ -96,9 +97,10 @@ function disableLegacyRegExpStatics(): void {
 /**
  * Works around the override mistake: a frozen prototype forbids assigning a property of the same
  * name on objects that inherit from it, as in `this.name = …` in a subclass of Error. Accessors
- * that define an own property keep such code working.
+ * that define an own property keep such code working. Returns the values behind those accessors,
+ * where `freezeAll` would not find them.
  */
-function allowOverrides(): void {
+function allowOverrides(): unknown[] {
   const errors = [
     Error,
     AggregateError,
@@ -116,10 +118,12 @@ function allowOverrides(): void {
     [Array.prototype, ['toString']],
     ...errors.map((type): [object, string[]] => [type.prototype, errorMembers]),
   ];
+  const values: unknown[] = [];
   for (const [prototype, names] of overridableMembers) {
     for (const name of names) {
       const { value, writable } = Object.getOwnPropertyDescriptor(prototype, name) ?? {};
       if (value === undefined || writable !== true) continue;
+      values.push(value);
       Object.defineProperty(prototype, name, {
         get: () => value,
         set(this: object, ownValue: unknown) {
@@ -135,6 +139,7 @@ function allowOverrides(): void {
       });
     }
   }
+  return values;
 }
 
 /** Returns the intrinsics that have no global name but are shared by all code in the realm. */

@@ -35,9 +35,12 @@ function* callResults(f: any, self: any, name: string) {
 function reachableObjects(roots: unknown[]): Map<object, string> {
   const paths = new Map<object, string>();
   const worklist: [unknown, string, number][] = roots.map((root, i) => [root, 'root ' + i, 0]);
-  const add = (value: unknown, path: string, calls: number) => void worklist.push([value, path, calls]);
-  while (worklist.length > 0) {
-    const [value, path, calls] = worklist.pop()!;
+  const deferred: typeof worklist = [];
+  // Results of calls come last, or a shared object might be reached as one, and have no method called.
+  const add = (value: unknown, path: string, calls: number) =>
+    void (calls === 0 ? worklist : deferred).push([value, path, calls]);
+  while (worklist.length + deferred.length > 0) {
+    const [value, path, calls] = (worklist.pop() ?? deferred.pop())!;
     if ((typeof value !== 'object' && typeof value !== 'function') || value === null) continue;
     if (paths.has(value) || paths.size > 60_000) continue;
     paths.set(value, path);
