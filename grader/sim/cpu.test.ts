@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { CpuQueue } from './cpu.ts';
 import { Simulation } from './simulation.ts';
 
-/** Serves these jobs, and returns when each one finished, or undefined if it was refused. */
+/** Serves these jobs, and returns when each one finished. */
 function runJobs(
   options: ConstructorParameters<typeof CpuQueue>[1],
   jobs: readonly { readonly atMs: number; readonly costMs: number }[],
@@ -19,7 +19,7 @@ function runJobs(
     });
   });
   simulation.runUntil(untilMs * 1000);
-  return { queue, doneMs };
+  return { doneMs };
 }
 
 const burst = (count: number, costMs: number) =>
@@ -27,12 +27,6 @@ const burst = (count: number, costMs: number) =>
 
 test('workers serve in parallel; the rest wait in order of arrival', () => {
   expect(runJobs({ workers: 2 }, burst(5, 10)).doneMs).toEqual([10, 10, 20, 20, 30]);
-});
-
-test('a full queue refuses jobs, and counts them', () => {
-  const { queue, doneMs } = runJobs({ workers: 1, waitingMax: 2 }, burst(5, 10));
-  expect(doneMs).toEqual([10, 20, 30, undefined, undefined]);
-  expect([queue.served, queue.rejectedCount, queue.workedMs]).toEqual([3, 2, 30]);
 });
 
 test('a free worker serves at once', () => {
@@ -78,7 +72,7 @@ test('jobs that were cleared are never done', () => {
   expect([queue.busy, queue.waiting, queue.served]).toEqual([0, 0, 0]);
 });
 
-test('a queue of 50,000 jobs costs no more per job than a short one', () => {
+test('a queue long enough to be compacted serves every job', () => {
   const { doneMs } = runJobs({ workers: 10 }, burst(50_000, 1));
   expect(doneMs.at(-1)).toBe(5000);
 });

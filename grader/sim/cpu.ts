@@ -11,8 +11,6 @@ import type { Simulation } from './simulation.ts';
 export interface CpuQueueOptions {
   /** How many jobs are in service at the same time. */
   readonly workers: number;
-  /** The capacity of the queue. Further jobs are refused. @default no limit */
-  readonly waitingMax?: number;
   /** At 0.05 a job takes twenty times its nominal service time. @default 1 */
   readonly speed?: number;
 }
@@ -27,7 +25,6 @@ interface Job {
 export class CpuQueue {
   readonly #simulation: Simulation;
   #workers: number;
-  #waitingMax: number;
   #speed: number;
   #queue: Job[] = [];
   /** The index of the first job that is still queued. */
@@ -37,12 +34,10 @@ export class CpuQueue {
   /** Finished work, in worker-microseconds. */
   #workedUs = 0;
   #servedCount = 0;
-  #rejectedCount = 0;
 
-  constructor(simulation: Simulation, { workers, waitingMax, speed = 1 }: CpuQueueOptions) {
+  constructor(simulation: Simulation, { workers, speed = 1 }: CpuQueueOptions) {
     this.#simulation = simulation;
     this.#workers = workers;
-    this.#waitingMax = waitingMax ?? Number.POSITIVE_INFINITY;
     this.#speed = speed;
   }
 
@@ -64,11 +59,6 @@ export class CpuQueue {
     return this.#servedCount;
   }
 
-  /** The number of jobs that were refused because the queue was full. */
-  get rejectedCount(): number {
-    return this.#rejectedCount;
-  }
-
   /** Finished work, in worker-milliseconds: divided by `workers` × time it is the utilisation. */
   get workedMs(): number {
     return this.#workedUs / 1000;
@@ -78,26 +68,20 @@ export class CpuQueue {
    * Changes the capacity. Jobs in service finish at their original speed.
    * @throws {RangeError} for fewer than one worker
    */
-  resize({ workers, waitingMax, speed }: Partial<CpuQueueOptions>): void {
+  resize({ workers, speed }: Partial<CpuQueueOptions>): void {
     if (workers !== undefined) {
       if (!(workers >= 1)) throw new RangeError(`a queue needs a worker, not ${workers}`);
       this.#workers = workers;
     }
-    if (waitingMax !== undefined) this.#waitingMax = waitingMax;
     if (speed !== undefined) this.#speed = speed;
     this.#startQueuedJobs();
   }
 
-  /** Starts a job or queues it. Returns false if the queue is full. */
-  offer<T>(serviceUs: number, onDone: (payload: T) => void, payload?: T): boolean {
+  /** Starts a job or queues it. */
+  offer<T>(serviceUs: number, onDone: (payload: T) => void, payload?: T): void {
     const job = { serviceUs, onDone, payload };
     if (this.#busyWorkers < this.#workers) this.#startJob(job);
-    else if (this.waiting < this.#waitingMax) this.#queue.push(job);
-    else {
-      this.#rejectedCount++;
-      return false;
-    }
-    return true;
+    else this.#queue.push(job);
   }
 
   /** Forgets all jobs, as a crash does. */
