@@ -86,7 +86,7 @@ function aliasOfNext(name: string, at: TlaLocation, builder: ModelBuilder): Repl
     },
   };
   const symbol: TlaSymbol = { kind: 'definition', definition, hidden: [] };
-  return { name, module: undefined, entity: () => symbol };
+  return { name, module: undefined, resolveSymbol: () => symbol };
 }
 
 type Behaviour = Pick<Model, 'init' | 'next' | 'assumed'>;

@@ -37,7 +37,7 @@ export interface Assumption {
 export interface Replacement {
   readonly name: string;
   readonly module: string | undefined;
-  readonly entity: () => TlaSymbol;
+  readonly resolveSymbol: () => TlaSymbol;
   /** The name on the right of `<-`. */
   readonly by?: string;
 }
@@ -145,7 +145,7 @@ export class Modules {
         replacement.module === undefined
           ? scope === this.root || this.#isSharedPrimitive(original, module)
           : replacement.module === module;
-      if (applies) this.#overrides.set(original, replacement.entity);
+      if (applies) this.#overrides.set(original, replacement.resolveSymbol);
       else if (
         replacement.module === undefined &&
         this.#isInstanceCopy(original, replacement.name)
@@ -168,12 +168,12 @@ export class Modules {
    * As in TLC, an override that is used within an instance is subject to its substitutions. So if
    * these change anything, the root module is loaded again on top of the instance's modules.
    */
-  #overrideIn(context: LoadContext, { entity: resolveSymbol, by }: Replacement): TlaSymbol {
+  #overrideIn(context: LoadContext, { resolveSymbol, by }: Replacement): TlaSymbol {
     const isSubstituted = ([module, scope]: [string, Scope]) =>
       this.#rootLoad.scopes.has(module) &&
       scope
         .exported()
-        .some((entry) => entry.declared && entry.entity !== this.root.own(entry.name));
+        .some((entry) => entry.declared && entry.symbol !== this.root.own(entry.name));
     if (by === undefined || ![...context.scopes].some(isSubstituted)) return resolveSymbol();
     const { name, at } = this.#rootModule;
     const substitute = (declared: string) => this.root.own(declared) as TlaSymbol;
@@ -209,7 +209,7 @@ export class Modules {
 
   /** @throws {TlaError} if the configuration gives a constant no value */
   requireValues(): void {
-    for (const { name, entity: symbol } of this.root.exported()) {
+    for (const { name, symbol } of this.root.exported()) {
       if (symbol.kind !== 'constant' || this.replaced(symbol).kind !== 'constant') continue;
       throw new TlaError(
         'meaning',
@@ -288,7 +288,7 @@ export class Modules {
     const natives = this.#library.natives(name, isLibrary);
     // If two modules define a name, SANY keeps the first definition.
     for (const extended of module.extends)
-      for (const { name: key, entity: symbol, declared } of this.#load(
+      for (const { name: key, symbol, declared } of this.#load(
         extended.name,
         context,
         extended.at,
@@ -487,7 +487,7 @@ export class Modules {
       );
     };
     if (name === undefined) {
-      for (const { name: key, entity: symbol, declared: isDeclared } of open().exported())
+      for (const { name: key, symbol, declared: isDeclared } of open().exported())
         if (!isDeclared && scope.own(key) === undefined) scope.add(key, symbol, order, local);
       return;
     }

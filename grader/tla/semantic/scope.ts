@@ -100,9 +100,9 @@ export class Scope {
   }
 
   /** The entries that an extending module inherits. */
-  exported(): { name: string; entity: TlaSymbol; declared: boolean }[] {
+  exported(): { name: string; symbol: TlaSymbol; declared: boolean }[] {
     return [...this.#entries].flatMap(([name, { symbol, local, declared }]) =>
-      local ? [] : [{ name, entity: symbol, declared }],
+      local ? [] : [{ name, symbol, declared }],
     );
   }
 

@@ -17,7 +17,7 @@ export interface SerializableSources extends Omit<ModelSources, 'read'> {
 }
 
 /** The data with which a helper thread is started. */
-export interface HelperSetup extends Pick<SearchOptions, 'seed' | 'environment'> {
+export interface HelperSetup extends Pick<SearchOptions, 'seed' | 'environment' | 'caches'> {
   readonly texts: SerializableSources;
   readonly isTemporal: boolean;
   readonly workers: number;

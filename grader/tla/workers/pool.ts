@@ -53,14 +53,15 @@ export class ExpansionPool implements ExpansionSource {
   constructor(search: Search, { workers, texts, start }: ExpansionPoolOptions) {
     const { evaluator, stateSpace } = search;
     const { isTemporal, sharedValues: values } = evaluator;
-    const { seed, environment } = evaluator.stats.options;
+    const { seed, environment, caches } = evaluator.stats.options;
     this.#search = search;
     this.#workers = workers;
     this.#queue = new WorkQueue(workers);
     this.#speculator = new Speculator(search.expander, stateSpace);
     this.#replayer = new LogReplayer(search);
     const shared = { queue: this.#queue.counters, values, stateSpace: stateSpace.memory };
-    const setup = { ...shared, texts, isTemporal, workers, seed, environment: { ...environment } };
+    const options = { seed, caches, environment: { ...environment } };
+    const setup = { ...shared, ...options, texts, isTemporal, workers };
     try {
       while (this.#helpers.length < workers - 1) this.#helpers.push(start(setup));
     } catch (error) {
