@@ -52,7 +52,7 @@ export async function buildNoOpPrograms(
         !shipped &&
         (missingResource === undefined || usedResources.has(missingResource)) &&
         (testedBy === undefined || testedBy.includes(id) || testedBy.includes(id.charAt(0))),
-      expectedPasses: expectedPasses,
+      expectedPasses,
     };
   });
 }

@@ -195,7 +195,7 @@ export class SimProcess implements HostFunctions, HostedNode {
       keyedRandom(simulation.seed, ChoiceKind.tornWrite, this.index, incarnation, n),
     );
     this.#environment.record(
-      { kind: 'crash', lostOperations: lostOperations, undoneNames: undoneNames },
+      { kind: 'crash', lostOperations, undoneNames },
       this,
       lostOperations,
     );

@@ -86,7 +86,7 @@ const makeReport = (earned: number, verdict: 'passed' | 'failed' = 'passed'): Re
     {
       id: 'B',
       title: 'Replication',
-      verdict: verdict,
+      verdict,
       points: 10,
       earned,
       scenarios: [
@@ -95,7 +95,7 @@ const makeReport = (earned: number, verdict: 'passed' | 'failed' = 'passed'): Re
           title: 'an entry is committed',
           points: 10,
           earned,
-          verdict: verdict,
+          verdict,
           seedsRun: 1,
           seedsPassed: 1,
           virtualMs: 1,
@@ -106,7 +106,7 @@ const makeReport = (earned: number, verdict: 'passed' | 'failed' = 'passed'): Re
   ],
   points: 10,
   earned,
-  verdict: verdict,
+  verdict,
 });
 const resultLineOf = (student: string, labReport?: Report): ResultLine => ({
   version: 1,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Finding } from '../results/report.ts';
 import type { FaultCall, TraceEvent } from './event.ts';
-import { storyOf } from './story.ts';
+import { nodesMentionedIn, storyOf } from './story.ts';
 import { TraceRecord } from './trace.ts';
 
 const record = (atMs: number, node: string | undefined, details: TraceEvent) =>
@@ -121,6 +121,11 @@ describe('the end of a fault', () => {
   test('is told if the fault never began, as for a node that joins', () => {
     expect(storyLines([record(1, 'n1', { kind: 'restart' })])).toEqual(['1 n1 restarts']);
   });
+});
+
+test('a sentence mentions nodes whose kind has several letters', () => {
+  const names = new Set(['cache1', 'n1', 'e1']);
+  expect(nodesMentionedIn('cache1 asked n1 for key1', names)).toEqual(['cache1', 'n1']);
 });
 
 test('a server whose kind begins with c is not a client', () => {

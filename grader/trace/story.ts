@@ -196,7 +196,7 @@ function nodesInArguments(value: unknown, names: ReadonlySet<string>): string[] 
 
 /** Returns those of `names` that a sentence mentions. */
 export function nodesMentionedIn(sentence: string, names: ReadonlySet<string>): string[] {
-  return sentence.match(/\b[a-z]\d+\b/g)?.filter((name) => names.has(name)) ?? [];
+  return sentence.match(/\b[a-z]+\d+\b/g)?.filter((name) => names.has(name)) ?? [];
 }
 
 /** Merges events that happened to several nodes or links at the same instant. */

@@ -25,7 +25,7 @@ export function resultOf(
   value: unknown,
   operationText: string,
 ): Result {
-  cluster.expect(value === undefined || typeof value === RESULT_TYPES[kind], {
+  cluster.expect(typeof value === RESULT_TYPES[kind], {
     kind: 'contract',
     ruleId: 'unknown-result',
     rule: 'A get resolves to a string, a cas to a boolean (contract, Kv)',

@@ -155,7 +155,7 @@ function huntSuite({ slug }: Lab): Suite {
     command: commandForSeed(1),
     lane: 'cpu',
     inputs: { labs: [slug] },
-    commandForSeed: commandForSeed,
+    commandForSeed,
   };
 }
 

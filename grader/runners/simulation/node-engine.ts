@@ -25,8 +25,8 @@ export async function engineFor({ foreign }: LoadedBundle): Promise<Engine> {
     const { ProcessNode } = await import('../../languages/process/node.ts');
     return { createRealms: () => createForeignRealms(() => new ProcessNode(foreign)) };
   }
-  const { createGoNodeFactory: goNodesOf } = await import('../../languages/go/node.ts');
-  const startNode = goNodesOf(Buffer.from(foreign.wasmBase64, 'base64'));
+  const { createGoNodeFactory } = await import('../../languages/go/node.ts');
+  const startNode = createGoNodeFactory(Buffer.from(foreign.wasmBase64, 'base64'));
   return {
     ...NODE_ENGINE,
     createRealms: () => createForeignRealms(startNode),

@@ -8,7 +8,9 @@ export function stateDiagram(): StateDiagram {
   /** What each replica shows, by node and type. */
   const lastValues = new Map<string, string>();
   return {
-    update({ node = '', details: { emitted } }) {
+    update({ node = '', kind, details: { emitted } }) {
+      if (kind === 'crash')
+        for (const key of lastValues.keys()) if (key.startsWith(`${node} `)) lastValues.delete(key);
       if (emitted?.name !== 'did' && emitted?.name !== 'merged') return false;
       const report = emitted.value as Reports['did' | 'merged'];
       const before = lastValues.get(`${node} ${report.type}`);

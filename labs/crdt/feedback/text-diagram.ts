@@ -15,11 +15,11 @@ export interface Frame {
 const COLUMNS = 78;
 const ROWS = 14;
 /** This many of the last changes are drawn individually; earlier ones are collapsed. */
-const DETAILED_FRAMES = 4;
+const DETAILED_FRAMES = 3;
 
 export function drawTexts(nodes: readonly NodeId[], frames: readonly Frame[]): string[] {
   const isDrawn = (frame: Frame, i: number) =>
-    frame.node !== frames[i + 1]?.node || i > frames.length - DETAILED_FRAMES;
+    frame.node !== frames[i + 1]?.node || i >= frames.length - DETAILED_FRAMES;
   const visibleFrames = frames.filter(isDrawn);
   const maxLength = Math.max(
     ...visibleFrames.slice(-ROWS).map(({ text }) => text.length),

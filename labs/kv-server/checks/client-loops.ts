@@ -23,8 +23,8 @@ export class ClientLoops {
   }
 
   /** Picks a client that can begin a cycle, if there is one. */
-  pickIdle(draw: Draw, clients = this.#cluster.clients): NodeId | undefined {
-    const idleClients = clients.filter(
+  pickIdle(draw: Draw): NodeId | undefined {
+    const idleClients = this.#cluster.clients.filter(
       (client) => !this.#busyClients.has(client) && this.#cluster.isUp(client),
     );
     return idleClients.length === 0 ? undefined : draw.pick(idleClients);

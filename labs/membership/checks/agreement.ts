@@ -59,6 +59,7 @@ export class Agreement {
     const fromMs = this.#cluster.nowMs - elapsedMs;
     const observers = this.#observers();
     let disagreement = this.#findDisagreement(observers);
+    const hasToWait = disagreement !== undefined;
     this.#runUntil(
       () => {
         // Usually the same pair still disagrees, which saves comparing all others.
@@ -71,7 +72,7 @@ export class Agreement {
     // A member may have become isolated meanwhile.
     disagreement &&= this.#findDisagreement(this.#observers());
     if (disagreement !== undefined) this.#fail(disagreement, limitMs);
-    this.slowestMs = Math.max(this.slowestMs, this.#cluster.nowMs - fromMs);
+    if (hasToWait) this.slowestMs = Math.max(this.slowestMs, this.#cluster.nowMs - fromMs);
     for (const node of observers) this.#joiningNodes.delete(node);
     this.#truth.onAgreement(observers);
   }

@@ -6,5 +6,4 @@ export const legend: readonly LegendEntry[] = [
   { pattern: /\d\/t\d/, text: '5/t2 = the entry at index 5, of term 2' },
   { pattern: /prev \d+\/t\d+ \+/, text: 'prev 5/t2 +1 = one entry to follow that one' },
   { pattern: /commit \d+\/\d/, text: 'commit 4/6 = commitIndex 4, last index 6' },
-  { pattern: /applied \d+\/\d/, text: 'applied 4/6 = applied up to index 4, last index 6' },
 ];

@@ -27,7 +27,7 @@ export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
   const view = viewAt(second);
   const fences = deliveredExchanges.filter(
     ({ method, args, reply }) =>
-      method === 'fence' && reply && (args as FenceArgs).epoch === view?.epoch,
+      method === 'fence' && (reply?.body as FenceReply | undefined)?.ok && (args as FenceArgs).epoch === view?.epoch,
   );
   /** The append that a follower acted on; for a primary, the last one that it sent. */
   const appendAt = ({ node, atMs }: Event) =>
@@ -58,12 +58,17 @@ export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
 }
 
 function firstDisagreement(trace: Trace): [Event, Event] | undefined {
-  const firstApplies = new Map<number, Event>();
+  const firstApplies = new Map<string, Event>();
+  let isAsync = false;
   for (const event of trace) {
+    const { emitted } = event.details;
+    if (emitted?.name === 'view') isAsync = (emitted.value as View).mode === 'async';
     const entry = entryOf(event);
     if (entry === undefined) continue;
-    const first = firstApplies.get(entry.index) ?? event;
-    firstApplies.set(entry.index, first);
+    // In mode `async`, a later epoch may replace an entry.
+    const slot = isAsync ? `${entry.index} ${entry.epoch}` : `${entry.index}`;
+    const first = firstApplies.get(slot) ?? event;
+    firstApplies.set(slot, first);
     if (!isSameEntry(entry, entryOf(first) as Entry)) return [first, event];
   }
   return undefined;

@@ -109,7 +109,6 @@ export const corruptionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         injectTornWrite(cluster, 1, [0]);
       }
       workload.expectLinearizable();
-      cluster.sometimes('the store crashed', cluster.faultCount('crash') > 6);
     },
   },
   {

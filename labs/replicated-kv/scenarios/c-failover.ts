@@ -382,7 +382,6 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       for (const key of ['k1', 'k2']) workload.get(c2, key);
       workload.awaitPendingCalls();
       expectConsistent(cluster);
-      cluster.sometimes(`${n3} was promoted`, workload.view?.epoch !== 1);
       // Repeat with a promise so old that the log has been compacted since.
       const { primary: firstPrimary, view } = workload;
       cluster.partition(

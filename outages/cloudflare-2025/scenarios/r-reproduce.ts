@@ -70,7 +70,7 @@ export function flapsThenStaysDown(cluster: EdgeCluster): void {
     });
   }
   cluster.reportMetric(
-    `the network came back ${recoveries} × by itself, and ${network.crashes} edges crashed`,
+    `the network came back ${recoveries} × by itself, and edges crashed ${network.crashes} ×`,
   );
   cluster.expect(network.otherCause === undefined, {
     ruleId: 'other-cause',

@@ -335,7 +335,7 @@ export class Regions {
     else if (write.epoch < newEpochWrite.epoch && write.atMs > newEpochWrite.atMs + IN_FLIGHT_MS) {
       const isUnavoidable = write.atMs < this.#healedAtMs + LEASE_RENEWAL_GRACE_MS;
       if (!isUnavoidable)
-        this.#splitBrainWrites.push({ staleWrite: write, newEpochWrite: newEpochWrite });
+        this.#splitBrainWrites.push({ staleWrite: write, newEpochWrite });
     }
   }
 }

@@ -222,7 +222,7 @@ export function normalOperation(cluster: BillingCluster): void {
   );
   // A pending usage may have sent requests for a charge that is not made yet.
   const gatewayBudget = GATEWAY_REQUESTS_MAX * (truth.charges + truth.pendingUsages);
-  cluster.expect(gatewayRequests <= gatewayBudget && perUsage <= 5, {
+  cluster.expect(gatewayRequests <= gatewayBudget && perUsage <= RETRY_REQUESTS_MAX, {
     ruleId: 'too-many-requests',
     rule: 'In normal operation there are at most 5 requests to the store per usage, and 3 to the gateway per charge (handout, The contract)',
     evidence: `${perUsage.toFixed(1)} requests to the store per usage, ${perCharge.toFixed(1)} to the gateway per charge (${gatewayRequests} for ${truth.charges})`,

@@ -59,14 +59,9 @@ interface BillingCounters {
   readonly atMs: number;
   readonly charges: number;
   readonly refusedWrites: number;
-  readonly pendingUsages: number;
 }
 
-const countersOf = ({ charges, refusedWrites, pendingUsages }: GroundTruth) => ({
-  charges,
-  refusedWrites,
-  pendingUsages,
-});
+const countersOf = ({ charges, refusedWrites }: GroundTruth) => ({ charges, refusedWrites });
 
 export function chargesRepeatedly(cluster: BillingCluster): void {
   const { truth, baseline } = runTrigger(cluster);

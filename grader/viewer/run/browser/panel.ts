@@ -71,7 +71,7 @@ export function renderEvent(
           'p',
           'related',
           linkButton(label, () => goTo(relatedEvent)),
-          ` ${formatDelay(otherAtMs - atMs)}`,
+          ` ${formatDelay(otherAtMs - atMs, kind)}`,
         ),
       );
     }
@@ -92,9 +92,10 @@ const RELATED_LABELS: Readonly<Record<string, string>> = {
   return: 'answered',
 };
 
-function formatDelay(ms: number): string {
+function formatDelay(ms: number, kind: string): string {
   const label = `${Math.abs(Math.round(ms * 10) / 10)} ms ${ms < 0 ? 'earlier' : 'later'}`;
-  return Math.abs(ms) > LATE_MS ? `${label}, late` : label;
+  const isMessage = kind !== 'call' && kind !== 'return';
+  return isMessage && Math.abs(ms) > LATE_MS ? `${label}, late` : label;
 }
 
 function renderNodeState(run: RunModel, node: number, selected: number): HTMLElement[] {
