@@ -1,13 +1,13 @@
 /** Formats the tracks with the student's progress. */
 import type { Track } from '../../grader/lab/syllabus.ts';
-import { estimateHours, type LoadedStep, loadStep, tracks } from '../../grader/lab/tracks.ts';
+import { estimateHours, type LoadedTrackStep, loadStep, tracks } from '../../grader/lab/tracks.ts';
 import { formatHours } from '../../grader/results/text.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { unfinishedParts } from './next-step.ts';
 import type { State } from './state.ts';
 
-const isDone = (state: State, step: LoadedStep) => unfinishedParts(state, step).length === 0;
+const isDone = (state: State, step: LoadedTrackStep) => unfinishedParts(state, step).length === 0;
 
 /** One line for each track. `>` marks the one that the student follows. */
 export function formatTrackOverview(state: State, { style }: Ui): Promise<string[]> {

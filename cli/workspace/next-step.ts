@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { course } from '../../grader/lab/catalog.ts';
 import { type Lab, type Part, pointsOfPart } from '../../grader/lab/lab.ts';
 import type { Track } from '../../grader/lab/syllabus.ts';
-import { estimateHours, type LoadedStep, loadStep, tracks } from '../../grader/lab/tracks.ts';
+import { estimateHours, type LoadedTrackStep, loadStep, tracks } from '../../grader/lab/tracks.ts';
 import { hasQuestions } from '../../grader/questions/sheet.ts';
 import { formatHours, wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -23,7 +23,7 @@ export interface Suggestion {
 export const followedTrack = ({ track }: State): Track | undefined =>
   tracks.find(({ name }) => name === track);
 
-export const unfinishedParts = ({ labs }: State, { lab, parts }: LoadedStep): Part[] =>
+export const unfinishedParts = ({ labs }: State, { lab, parts }: LoadedTrackStep): Part[] =>
   parts.filter((part) => (labs[lab.slug]?.best.parts[part.id] ?? 0) < pointsOfPart(part));
 
 /** One suggestion, or two if the first is optional. Without a lab, the student is between labs. */
@@ -48,7 +48,7 @@ function hasAnsweredAll({ labs }: State, { slug }: Lab): boolean {
 }
 
 /** Suggests the next command for a step that has unfinished parts. */
-function suggestionFor(root: string, state: State, step: LoadedStep): Suggestion {
+function suggestionFor(root: string, state: State, step: LoadedTrackStep): Suggestion {
   const { slug, title } = step.lab;
   if (!existsSync(workFolder(root, slug)))
     return {

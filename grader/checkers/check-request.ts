@@ -111,19 +111,19 @@ function programRequest(
 export function requestOfFile(
   raw: readonly RawOperation[],
   spec: CheckSpec,
-  source: Source,
+  source: HistorySource,
 ): CheckRequest {
   return { ...fileRequest(raw, spec, source), recordedCount: raw.length };
 }
 
-interface Source {
+interface HistorySource {
   readonly isEtcdLog: boolean;
 }
 
 function fileRequest(
   raw: readonly RawOperation[],
   spec: CheckSpec,
-  source: Source,
+  source: HistorySource,
 ): TypedCheckRequest {
   validateSpec(spec);
   if (needsSequentialClients(spec)) requireSequentialClients(raw);
@@ -164,7 +164,7 @@ function customModelRequest(
 function builtInRequest(
   raw: readonly RawOperation[],
   spec: BuiltInModelSpec | InvariantSpec,
-  { isEtcdLog }: Source,
+  { isEtcdLog }: HistorySource,
 ): TypedCheckRequest {
   if (isInvariantSpec(spec)) {
     const workloads = { bank: bank(spec), 'set-full': setFull, comments: commentsWorkload };

@@ -194,11 +194,7 @@ export class SimProcess implements HostFunctions, HostedNode {
     const { lostOperations, undoneNames } = this.disk.crash(this.crashMode, (n) =>
       keyedRandom(simulation.seed, ChoiceKind.tornWrite, this.index, incarnation, n),
     );
-    this.#environment.record(
-      { kind: 'crash', lostOperations, undoneNames },
-      this,
-      lostOperations,
-    );
+    this.#environment.record({ kind: 'crash', lostOperations, undoneNames }, this, lostOperations);
     this.#environment.onCrash(this);
   }
 

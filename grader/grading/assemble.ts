@@ -48,7 +48,7 @@ export function problemReport(lab: Lab, problems: readonly BuildProblem[]): Repo
 
 export function buildReport(
   lab: Lab,
-  submission: string,
+  submissionHash: string,
   problems: readonly BuildProblem[],
   parts: readonly PartResult[],
   explain?: Explanation,
@@ -68,7 +68,7 @@ export function buildReport(
     version: 1,
     lab: lab.slug,
     labTitle: lab.title,
-    submission,
+    submission: submissionHash,
     problems: problems.map(sanitizeProblem),
     parts,
     ...(explain ? { explain: sanitizeDeep(explain) } : {}),

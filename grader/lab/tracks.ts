@@ -16,18 +16,18 @@ export function prerequisitesOf({ slug, uses = [] }: Lab): string[] {
   return [...new Set([...uses, ...(SYLLABUS.buildsOn?.[slug] ?? [])])].filter(isInCourse);
 }
 
-export interface LoadedStep {
+export interface LoadedTrackStep {
   readonly lab: Lab;
   readonly parts: readonly Part[];
 }
 
-export async function loadStep({ lab: slug, parts }: TrackStep): Promise<LoadedStep> {
+export async function loadStep({ lab: slug, parts }: TrackStep): Promise<LoadedTrackStep> {
   const lab = await loadLab(slug);
   return { lab, parts: lab.parts.filter(({ id }) => parts?.includes(id) ?? true) };
 }
 
 /** Estimates hours in the form of `Lab.hours`. A part takes its share of the lab's points. */
-export function estimateHours(steps: readonly LoadedStep[]): string {
+export function estimateHours(steps: readonly LoadedTrackStep[]): string {
   let [minHours, maxHours] = [0, 0];
   for (const { lab, parts } of steps) {
     const pointsFraction = parts.reduce((sum, part) => sum + pointsOfPart(part), 0) / pointsOf(lab);

@@ -65,9 +65,9 @@ const CLAIM_PATTERNS: readonly ClaimPattern[] = [
   {
     kind: 'time',
     pattern: /#(\d+) (?:\(|at )(\d+(?:\.\d+)?) s\)?/gi,
-    check(run, [a, time]) {
+    check(run, [a, claimedSeconds]) {
       const { atMs } = eventOf(run, a) as RunEvent;
-      return Math.abs(atMs - 1000 * Number(time)) <= TIME_TOLERANCE_MS
+      return Math.abs(atMs - 1000 * Number(claimedSeconds)) <= TIME_TOLERANCE_MS
         ? ''
         : `#${a} was at ${seconds(atMs)}`;
     },
@@ -141,7 +141,7 @@ function describeOrder(run: RunRecord, a: string | undefined, b: string | undefi
 
 async function checkCounterfactual(
   run: RunRecord,
-  [a, b, neverPhrase, time, unchangedPhrase]: readonly string[],
+  [a, b, neverPhrase, claimedSeconds, unchangedPhrase]: readonly string[],
 ): Promise<string> {
   const [send, target] = [eventOf(run, a), eventOf(run, b)] as [RunEvent, RunEvent];
   const { message } = send.details;
@@ -152,7 +152,8 @@ async function checkCounterfactual(
       ? neverPhrase !== undefined
       : neverPhrase === undefined &&
         Math.abs(
-          counterpart.atMs - (unchangedPhrase === undefined ? 1000 * Number(time) : target.atMs),
+          counterpart.atMs -
+            (unchangedPhrase === undefined ? 1000 * Number(claimedSeconds) : target.atMs),
         ) <= TIME_TOLERANCE_MS;
   if (isClaimTrue) return '';
   return `without #${a}, #${b} ${counterpart === undefined ? 'never comes' : `comes at ${seconds(counterpart.atMs)}`}`;

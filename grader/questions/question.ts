@@ -190,11 +190,11 @@ function buildAnswerFields(answer: DraftAnswer, draw: SeededRandom): AnswerField
 const compareNaturally = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true });
 
 function eventsArgumentsOf({ scenario }: RunRecord, relatedEvents: readonly RunEvent[]): string {
-  const times = relatedEvents.map(({ atMs }) => atMs);
+  const timesMs = relatedEvents.map(({ atMs }) => atMs);
   const scenarioId = scenario.id;
-  if (times.length === 0) return scenarioId;
-  const fromMs = Math.max(0, Math.floor(Math.min(...times) - MARGIN_MS));
-  return `${scenarioId} --from ${fromMs} --until ${Math.ceil(Math.max(...times) + MARGIN_MS)}`;
+  if (timesMs.length === 0) return scenarioId;
+  const fromMs = Math.max(0, Math.floor(Math.min(...timesMs) - MARGIN_MS));
+  return `${scenarioId} --from ${fromMs} --until ${Math.ceil(Math.max(...timesMs) + MARGIN_MS)}`;
 }
 
 /** Returns why an answer is malformed, or undefined if it can be checked. */

@@ -54,8 +54,7 @@ test('whatever a realm adds or replaces is compared with Node', () => {
       for (const name of Object.getOwnPropertyNames(owner)) {
         const { value, get, set } = Object.getOwnPropertyDescriptor(owner, name) ?? {};
         // An accessor that holds a built-in only lets objects override it.
-        const member =
-          set !== undefined && prefix.endsWith('prototype.') ? value : (get ?? value);
+        const member = set !== undefined && prefix.endsWith('prototype.') ? value : (get ?? value);
         if (isNonNative(member) && name !== 'constructor') paths.push(prefix + name);
         else if (depth === 0 && Object(value) !== value) paths.push(name);
         const shouldDescend = depth === 0 ? name !== 'globalThis' : name === 'prototype';

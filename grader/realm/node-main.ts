@@ -12,7 +12,7 @@ import { type HostedNode, Realm } from './realm.ts';
 import { RealmSource } from './vm-context.ts';
 
 type Clocks = readonly [wallMs: number, monotonicMs: number];
-type Call = readonly [name: string, args: readonly unknown[], clocks: Clocks, slot: number];
+type RequestFrame = readonly [name: string, args: readonly unknown[], clocks: Clocks, slot: number];
 
 const channel = new FrameChannel(3, 4);
 let clocks: Clocks = [0, 0];
@@ -33,12 +33,12 @@ function callSimulation(name: string, args: readonly unknown[]): string {
   for (;;) {
     const frame = channel.receive();
     if (!Array.isArray(frame)) return String((frame as { answer: unknown }).answer);
-    serveNestedCall(frame as unknown as Call);
+    serveNestedCall(frame as unknown as RequestFrame);
   }
 }
 
 /** Serves a call that the grader makes while a node is in the middle of an event. */
-function serveNestedCall([name, args, callClocks, slot]: Call): void {
+function serveNestedCall([name, args, callClocks, slot]: RequestFrame): void {
   const outerClocks = clocks;
   clocks = callClocks;
   const outerNode = realm.attach(hostedNodeAt(slot));
@@ -104,7 +104,7 @@ async function takeUnhandledRejection(): Promise<unknown> {
 
 channel.send('ready');
 for (;;) {
-  const [name, args, callClocks, slot] = channel.receive() as Call;
+  const [name, args, callClocks, slot] = channel.receive() as RequestFrame;
   if (name === 'uncaught') {
     channel.send({ effects: [], value: await takeUnhandledRejection() });
     continue;

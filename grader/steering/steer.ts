@@ -17,7 +17,7 @@ import { nodesOfKinds, SteeringRules } from './rules.ts';
 import { type Playback, steeredScenario } from './scenario.ts';
 import { type SteerableSession, TRACED_RUN_OPTIONS, type TracedRun } from './session.ts';
 import type { SteeredCluster } from './steered-cluster.ts';
-import type { MessageView, NodeView, Outcome, SteeringView } from './view.ts';
+import type { MessageView, NodeView, SteeringOutcome, SteeringView } from './view.ts';
 
 type MessageFormatters = NonNullable<SimulatedLab['messageFormatters']>;
 
@@ -84,7 +84,10 @@ export async function steer<Run extends TracedRun>(
   return { view, run };
 }
 
-function outcomeOf({ finding, undecided }: SeedResult, playback: Playback | undefined): Outcome {
+function outcomeOf(
+  { finding, undecided }: SeedResult,
+  playback: Playback | undefined,
+): SteeringOutcome {
   if (finding !== undefined) return { kind: 'failed', finding };
   if (playback?.refusal !== undefined) return { kind: 'refused', reason: playback.refusal };
   if (undecided !== undefined) return { kind: 'undecided', reason: undecided };

@@ -16,7 +16,7 @@ export interface SteeringView {
   readonly script: SteeringScript;
   /** How many of its steps were begun. A broken rule or a refusal ends the run early. */
   readonly startedStepCount: number;
-  readonly outcome: Outcome;
+  readonly outcome: SteeringOutcome;
   readonly nowMs: number;
   readonly hasIndependentClocks: boolean;
   readonly nodes: readonly NodeView[];
@@ -28,7 +28,7 @@ export interface SteeringView {
   readonly effects: readonly string[];
 }
 
-export type Outcome =
+export type SteeringOutcome =
   /** No rule is broken, and the next step can be chosen. */
   | { readonly kind: 'open' }
   /** The run has been finished, and has broken no rule. */

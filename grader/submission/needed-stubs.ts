@@ -62,9 +62,9 @@ function findRequiredStubs({
   files,
 }: StubSearchOptions): LocatedStub[] {
   const earlierIds = scenarioIds.slice(0, Math.max(0, scenarioIds.indexOf(scenario)));
-  const unpassedScenarios = [...earlierIds.filter((id) => !earnedByScenario[id]), scenario];
+  const unsolvedScenarioIds = [...earlierIds.filter((id) => !earnedByScenario[id]), scenario];
   const rankOf = (target = '') =>
-    unpassedScenarios.findIndex((id) => id === target || id[0] === target);
+    unsolvedScenarioIds.findIndex((id) => id === target || id[0] === target);
   return files
     .flatMap(({ file, skeleton, source }) => {
       const stubs = stubsIn({ skeleton, source }, { isTypeScript: file.endsWith('.ts') });

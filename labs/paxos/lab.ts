@@ -9,7 +9,7 @@ import { historyOf } from './checks/history.ts';
 import { learnerInvariant } from './checks/learners.ts';
 import { anyValueIsAllowed, proposerInvariant } from './checks/proposers.ts';
 import { steering } from './checks/steering.ts';
-import { trafficInvariant } from './checks/tester.ts';
+import { trafficRecorder } from './checks/tester.ts';
 import { wellFormedInvariant } from './checks/well-formed.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { stateDiagram } from './feedback/diagram.ts';
@@ -50,7 +50,7 @@ export default defineLab({
     ...(bypassesWorkload ? [anyValueIsAllowed] : []),
     recordCalls(),
     wellFormedInvariant,
-    trafficInvariant(),
+    trafficRecorder(),
     acceptorInvariant(),
     proposerInvariant(),
     learnerInvariant,

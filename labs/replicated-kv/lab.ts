@@ -13,7 +13,7 @@ import { stateDiagram } from './feedback/diagram.ts';
 import { messageFormatters } from './feedback/format.ts';
 import { legend } from './feedback/legend.ts';
 import { explain } from './feedback/questions.ts';
-import { compactionFaults } from './scenarios/a-compaction.ts';
+import { compactionFaultScenario } from './scenarios/a-compaction.ts';
 import { corruptionScenarios } from './scenarios/a-damage.ts';
 import { diskFaultScenarios } from './scenarios/a-disk-faults.ts';
 import { durabilityScenarios } from './scenarios/a-durability.ts';
@@ -37,7 +37,7 @@ const parts = [
       ...durabilityScenarios,
       ...corruptionScenarios,
       ...diskFaultScenarios,
-      compactionFaults,
+      compactionFaultScenario,
     ]),
   },
   {

@@ -17,7 +17,7 @@ import {
   formerLeaderNeeded,
   leaderInboundCut,
   leadersDie,
-  longestLogIsOld,
+  longestLogIsStale,
   lossyNetwork,
   noWrites,
   starTopology,
@@ -179,7 +179,7 @@ export default defineOutage<PartialPartitionContract>({
       nodes: NODES,
       seeds: TIMING_SENSITIVE_SEEDS,
       lookAt: 'does a member that is asked compare logs as it does in a vote?',
-      run: longestLogIsOld,
+      run: longestLogIsStale,
     },
     {
       id: 'F12',

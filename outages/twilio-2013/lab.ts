@@ -13,8 +13,8 @@ import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
   dropChargeReplies,
+  END_OF_USAGE_FAULTS,
   gatewayIsSilent,
-  LAST_FAULTS,
   lateCharges,
   normalOperation,
   RESTARTS,
@@ -192,7 +192,7 @@ export default defineOutage<BillingContract>({
       title: 'an account whose last usage meets a fault ends with the right balance',
       points: 1,
       nodes: NODES,
-      seeds: seedsFor(LAST_FAULTS, 2),
+      seeds: seedsFor(END_OF_USAGE_FAULTS, 2),
       lookAt: 'which step does your code leave to the next usage?',
       run: usageEndsInFault,
     },

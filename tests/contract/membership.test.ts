@@ -21,7 +21,7 @@ function gossipStaleIncarnation(cluster: MembershipCluster): void {
   const group = groupOf(cluster);
   const { n1, n2, n3, n4, n5 } = cluster.ids;
   cluster.run(2000);
-  group.expectCrashDetected(n3);
+  group.crashAndExpectDetected(n3);
   group.partition([n1], [n2, n3, n4, n5]);
   cluster.restart(n3);
   cluster.runUntil(() => group.views.stateOf(n2, n3) === 'alive', 12_000);

@@ -50,7 +50,7 @@ function countEvents(bytes: Buffer): number | 'refused' {
   }
 }
 
-const RUNS = { seed: 7, numRuns: 800 };
+const FUZZ_OPTIONS = { seed: 7, numRuns: 800 };
 /** A fraction that is uniformly distributed, unlike fast-check's doubles. */
 const fraction = fc.integer({ min: 0, max: 9999 }).map((part) => part / 10_000);
 
@@ -67,7 +67,7 @@ test.each(Object.entries(FILES))('%s with one character inserted or replaced', (
       if (parsedEvents !== 'refused' && parsedEvents < totalEvents)
         throw new Error(`${parsedEvents} events of ${totalEvents} are left of\n${damaged}`);
     }),
-    RUNS,
+    FUZZ_OPTIONS,
   );
 });
 
@@ -81,6 +81,6 @@ test.each(Object.entries(FILES))('%s spliced with random bytes', (_, text) => {
     fc.property(fc.array(fc.oneof(piece, junk), { maxLength: 6 }), (parts) => {
       countEvents(Buffer.concat(parts));
     }),
-    RUNS,
+    FUZZ_OPTIONS,
   );
 });

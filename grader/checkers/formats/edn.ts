@@ -10,8 +10,8 @@ import {
   CLOSE_MAP,
   CLOSE_VECTOR,
   DEPTH_MAX,
+  type FormCallback,
   HistoryError,
-  type OnForm,
   OPEN_MAP,
   OPEN_VECTOR,
   type Parser,
@@ -51,12 +51,12 @@ export function readEdnForm(text: string, line = 1): { value: unknown; rest: str
  */
 export class EdnParser implements Parser {
   readonly #reader = new EdnReader();
-  readonly #onForm: OnForm;
+  readonly #onForm: FormCallback;
   /** The top-level list or vector that is being read. */
   #list: { readonly open: OpeningBracket; readonly line: number } | undefined;
   line = 1;
 
-  constructor(onForm: OnForm) {
+  constructor(onForm: FormCallback) {
     this.#onForm = onForm;
   }
 

@@ -106,7 +106,9 @@ test('line numbers refer to the file', () => {
 
 describe('keys inside of values', () => {
   const events = (...all: string[]) =>
-    all.map((first, i) => `${i >> 1}\t:${i % 2 === 0 ? 'invoke' : 'ok'}\t${first}`).join('\n');
+    all
+      .map((eventText, i) => `${i >> 1}\t:${i % 2 === 0 ? 'invoke' : 'ok'}\t${eventText}`)
+      .join('\n');
 
   test('are extracted', () => {
     const text = events(':write\t[7 1]', ':write\t[7 1]', ':read\t[8 nil]', ':read\t[8 [2 3]]');

@@ -7,9 +7,9 @@ import {
   CLOSE_VECTOR,
   COMMA,
   DEPTH_MAX,
+  type FormCallback,
   HistoryError,
   isLineBreak,
-  type OnForm,
   OPEN_MAP,
   OPEN_VECTOR,
   type Parser,
@@ -22,14 +22,14 @@ import {
  * into their elements.
  */
 export class JsonParser implements Parser {
-  readonly #onForm: OnForm;
+  readonly #onForm: FormCallback;
   /** The line on which the current top-level array begins. */
   #listLine: number | undefined;
   /** Fast path: while every line is one object, there is no need to scan for the object's end. */
   #hasObjectPerLine = true;
   line = 1;
 
-  constructor(onForm: OnForm) {
+  constructor(onForm: FormCallback) {
     this.#onForm = onForm;
   }
 

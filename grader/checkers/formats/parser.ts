@@ -15,7 +15,7 @@ export class HistoryError extends Error {
 }
 
 /** Receives a top-level value, and the line where it begins, counted from 1. */
-export type OnForm = (value: unknown, line: number) => void;
+export type FormCallback = (value: unknown, line: number) => void;
 
 export interface Parser {
   /** The line at which the next call of `parse` begins. */

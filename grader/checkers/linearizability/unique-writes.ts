@@ -14,7 +14,7 @@ import { isLinearization } from './verify-order.ts';
 /** The search decides shorter histories in milliseconds. */
 const OPERATIONS_MIN = 500;
 
-interface Cluster<Input, Output> {
+interface WriteCluster<Input, Output> {
   /** The write, then its reads. The cluster of the initial value has no write. */
   readonly operations: Operation<Input, Output>[];
   firstReturnAt: number;
@@ -31,7 +31,7 @@ export function uniqueWrites<State, Input, Output>(
     const clusters = clustersOf(model, operations);
     if (clusters === undefined) return undefined;
     const order: Operation<Input, Output>[] = [];
-    const rank = ({ firstReturnAt, lastCallAt }: Cluster<Input, Output>) =>
+    const rank = ({ firstReturnAt, lastCallAt }: WriteCluster<Input, Output>) =>
       firstReturnAt + lastCallAt;
     // A write that never returned and was never read need not have taken effect.
     const appliedClusters = clusters.filter(({ firstReturnAt }) => firstReturnAt < Infinity);
@@ -44,13 +44,15 @@ export function uniqueWrites<State, Input, Output>(
 function clustersOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: History<Input, Output>,
-): Cluster<Input, Output>[] | undefined {
-  const initial: Cluster<Input, Output> = {
+): WriteCluster<Input, Output>[] | undefined {
+  const initial: WriteCluster<Input, Output> = {
     operations: [],
     firstReturnAt: -Infinity,
     lastCallAt: 0,
   };
-  const clusters = new Map<State | undefined, Cluster<Input, Output>>([[model.initial, initial]]);
+  const clusters = new Map<State | undefined, WriteCluster<Input, Output>>([
+    [model.initial, initial],
+  ]);
   const reads: Operation<Input, Output>[] = [];
   const writes: Operation<Input, Output>[] = [];
   for (const operation of operations) {

@@ -136,7 +136,7 @@ class CycleSearch {
     for (const edges of edgesByComponent(product, RW, sccs).values()) {
       // G-single has exactly one rw edge, so look for a way back without any, in the original
       // graph.
-      const originalEdges = edges.map(([u, v]): Pair => [u >> 1, v >> 1]);
+      const originalEdges = edges.map(([u, v]): EdgeEndpoints => [u >> 1, v >> 1]);
       const singleRwCycle = this.#findShortestCycle(
         this.#paths,
         originalEdges,
@@ -175,7 +175,7 @@ class CycleSearch {
    */
   #findShortestCycle(
     paths: PathFinder,
-    edges: readonly Pair[],
+    edges: readonly EdgeEndpoints[],
     mask: number,
     sccs: Components,
     pathExistence?: 'may be none',
@@ -248,15 +248,15 @@ class CycleSearch {
   }
 }
 
-type Pair = readonly [from: number, to: number];
+type EdgeEndpoints = readonly [from: number, to: number];
 
 /** component → the edges of `kind` within it */
 function edgesByComponent(
   graph: Graph,
   kind: number,
   sccs: Components,
-): ReadonlyMap<number, Pair[]> {
-  const groups = new Map<number, Pair[]>();
+): ReadonlyMap<number, EdgeEndpoints[]> {
+  const groups = new Map<number, EdgeEndpoints[]>();
   for (let v = 0; v < graph.nodes; v++)
     for (let e = graph.offset[v]!; e < graph.offset[v + 1]!; e++) {
       const component = sccs.componentOf[v]!;

@@ -40,14 +40,14 @@ export interface LevelSearchInput {
   readonly stepsMax: number;
 }
 
-export interface DecidedLevels {
+export interface LevelSearchResult {
   readonly proven: ReadonlySet<Level>;
   /** The levels that a search could have proven, had it not reached its limit. */
   readonly levelsAtStepLimit: ReadonlySet<Level>;
 }
 
 /** Logs an anomaly for each level that is refuted. */
-export function searchUndecidedLevels(input: LevelSearchInput): DecidedLevels {
+export function searchUndecidedLevels(input: LevelSearchInput): LevelSearchResult {
   const { columns, write, edges, anomalyLog, stepsMax } = input;
   const { history } = columns;
   const [proven, levelsAtStepLimit] = [new Set<Level>(), new Set<Level>()];

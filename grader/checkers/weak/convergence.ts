@@ -77,7 +77,7 @@ export function setAnomalies(
 ): SetAnomalies {
   const lost: (string | number)[] = [];
   const resurrected: (string | number)[] = [];
-  const elements = new Map<string | number, { add: Operations; remove: Operations }>();
+  const elements = new Map<string | number, { add: OperationSpans; remove: OperationSpans }>();
   for (const operation of history) {
     if (operation.outcome === 'fail') continue;
     const { element, kind } = operation.input;
@@ -93,10 +93,10 @@ export function setAnomalies(
   return { lost, resurrected };
 }
 
-type Operations = { outcome: string; callAt: number; returnAt: number }[];
+type OperationSpans = { outcome: string; callAt: number; returnAt: number }[];
 
 /** Whether an acknowledged candidate was called after all `conflictingOps` had returned. */
-function anyFollowsAll(candidates: Operations, conflictingOps: Operations): boolean {
+function anyFollowsAll(candidates: OperationSpans, conflictingOps: OperationSpans): boolean {
   const lastReturnAt = Math.max(
     Number.NEGATIVE_INFINITY,
     ...conflictingOps.map(({ returnAt }) => returnAt),

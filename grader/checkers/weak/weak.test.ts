@@ -91,18 +91,18 @@ function holdsByBruteForce(
   const { reads, committedTxns, fitsOrder } = observations;
   const writesKey = (t: number, key: unknown) =>
     microOpsOf(history[t]!).some(([f, k]) => f === write && k === key);
-  const isEarlier = (a: number, b: number) =>
+  const precedesInSession = (a: number, b: number) =>
     a !== b &&
     history[a]!.client === history[b]!.client &&
     history[a]!.outcome === 'ok' &&
     (history[a]!.callAt < history[b]!.callAt ||
       (history[a]!.callAt === history[b]!.callAt && a < b));
-  const writes = (t: number) => microOpsOf(history[t]!).some(([f]) => f === write);
+  const hasWrites = (t: number) => microOpsOf(history[t]!).some(([f]) => f === write);
   const readFrom = (a: number, b: number) => reads.some((r) => r.reader === b && r.from === a);
   const happensBefore = new Set(
     committedTxns.flatMap((a) =>
       committedTxns
-        .filter((b) => a !== b && (isEarlier(a, b) || readFrom(a, b)))
+        .filter((b) => a !== b && (precedesInSession(a, b) || readFrom(a, b)))
         .map((b) => `${a} ${b}`),
     ),
   );
@@ -115,40 +115,44 @@ function holdsByBruteForce(
   const isVisible = (w: number, { reader, i }: { reader: number; i: number }): boolean =>
     visible.some((rule) => {
       const sameTxnReads = reads.filter((r) => r.reader === reader && r.from !== undefined);
-      if (rule === 'own writes') return isEarlier(w, reader);
+      if (rule === 'own writes') return precedesInSession(w, reader);
       if (rule === 'earlier reads') return false;
       if (rule === 'monotonic atomic view')
         return sameTxnReads.some((r) => r.i < i && r.from === w);
       if (rule === 'atomic visibility') return sameTxnReads.some((r) => r.from === w);
-      if (rule === 'prefix') return sameTxnReads.some((r) => isEarlier(w, r.from!));
+      if (rule === 'prefix') return sameTxnReads.some((r) => precedesInSession(w, r.from!));
       if (rule === 'read dependencies') return false;
       return happensBefore.has(`${w} ${reader}`);
     });
   /** Whether the write must be visible because an earlier read of this key returned it. */
   const isVisibleByEarlierRead = (w: number, { reader, key, i }: ObservedRead): boolean =>
     visible.some((rule) => {
-      const hasReadWrite = (t: number) =>
+      const hasReadFromWriter = (t: number) =>
         reads.some((r) => r.reader === t && r.key === key && r.from === w);
       const hadSeen = reads.some(
         (r) => r.reader === reader && r.key === key && r.i < i && r.from === w,
       );
       if (rule === 'earlier reads')
-        return hadSeen || committedTxns.some((t) => isEarlier(t, reader) && hasReadWrite(t));
+        return (
+          hadSeen || committedTxns.some((t) => precedesInSession(t, reader) && hasReadFromWriter(t))
+        );
       if (rule !== 'read dependencies') return false;
       const sources = reads
         .filter((r) => r.reader === reader && r.from !== undefined)
         .map((r) => r.from!);
       return sources.some(
-        (s) => hasReadWrite(s) || committedTxns.some((t) => isEarlier(t, s) && hasReadWrite(t)),
+        (s) =>
+          hasReadFromWriter(s) ||
+          committedTxns.some((t) => precedesInSession(t, s) && hasReadFromWriter(t)),
       );
     });
   const mustPrecede = (a: number, b: number): boolean =>
     readFrom(a, b) ||
-    (sessionOrderScope === 'all' && isEarlier(a, b)) ||
-    (sessionOrderScope === 'writes' && isEarlier(a, b) && writes(a) && writes(b)) ||
+    (sessionOrderScope === 'all' && precedesInSession(a, b)) ||
+    (sessionOrderScope === 'writes' && precedesInSession(a, b) && hasWrites(a) && hasWrites(b)) ||
     ('writesFollowReads' in spec &&
-      writes(b) &&
-      committedTxns.some((t) => isEarlier(t, b) && readFrom(a, t)));
+      hasWrites(b) &&
+      committedTxns.some((t) => precedesInSession(t, b) && readFrom(a, t)));
 
   const canExtend = (order: readonly number[]): boolean => {
     if (order.length === committedTxns.length) {
@@ -165,7 +169,9 @@ function holdsByBruteForce(
     return committedTxns.some(
       (t) =>
         !order.includes(t) &&
-        committedTxns.every((op) => op === t || order.includes(op) || !mustPrecede(op, t)) &&
+        committedTxns.every(
+          (other) => other === t || order.includes(other) || !mustPrecede(other, t),
+        ) &&
         canExtend([...order, t]),
     );
   };

@@ -78,8 +78,10 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
       const questions = part.explain ? [questionsRow(report, part.id, part.explain, style)] : [];
       const scenarios = part.scenarios.map((result): ScenarioRow => {
         const { id, title, points, earned, verdict } = result;
-        const isUnpassed = verdict !== 'passed';
-        const text = isUnpassed ? sanitize(failureLines(report.lab, result, style).join('\n')) : '';
+        const isNonPassing = verdict !== 'passed';
+        const text = isNonPassing
+          ? sanitize(failureLines(report.lab, result, style).join('\n'))
+          : '';
         return { report, part: part.id, id, title, points, earned, verdict, result, text };
       });
       return [...scenarios, ...questions];
@@ -149,7 +151,7 @@ export interface Section {
 
 export function sectionsOf(reports: readonly Report[], metadata: ReportMetadata): Section[] {
   const style = { colours: createColors(false), command: metadata.command };
-  const unpassedRows = rowsOf(reports, metadata).filter(({ text }) => text !== '');
+  const nonPassingRows = rowsOf(reports, metadata).filter(({ text }) => text !== '');
   const explanationSections = reports.flatMap(({ lab, explain }): Section[] => {
     if (explain === undefined) return [];
     const summary = sanitize(explanationLines(lab, explain, style).join('\n'));
@@ -162,7 +164,7 @@ export function sectionsOf(reports: readonly Report[], metadata: ReportMetadata)
     ];
   });
   return [
-    ...unpassedRows.map((row) => ({ title: testNameOf(row), text: row.text })),
+    ...nonPassingRows.map((row) => ({ title: testNameOf(row), text: row.text })),
     ...explanationSections,
   ];
 }

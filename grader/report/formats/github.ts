@@ -21,12 +21,12 @@ const escapeProperty = (text: string) =>
 
 /** Returns up to ten `::error …::` commands, starting with the first failure of each lab. */
 export function formatAnnotations(reports: readonly Report[], metadata: ReportMetadata): string[] {
-  const unpassedRows = rowsOf(reports, metadata).filter(({ verdict }) => verdict !== 'passed');
-  const isFirstOfLab = (row: (typeof unpassedRows)[number]) =>
-    unpassedRows.find((other) => other.report === row.report) === row;
+  const nonPassingRows = rowsOf(reports, metadata).filter(({ verdict }) => verdict !== 'passed');
+  const isFirstOfLab = (row: (typeof nonPassingRows)[number]) =>
+    nonPassingRows.find((other) => other.report === row.report) === row;
   const orderedRows = [
-    ...unpassedRows.filter(isFirstOfLab),
-    ...unpassedRows.filter((row) => !isFirstOfLab(row)),
+    ...nonPassingRows.filter(isFirstOfLab),
+    ...nonPassingRows.filter((row) => !isFirstOfLab(row)),
   ];
   return orderedRows.slice(0, ANNOTATIONS_MAX).map((row) => {
     const { report, id, title, verdict, text, result } = row;

@@ -94,7 +94,7 @@ export class WorkerSession {
 }
 
 /** Events cost more in other languages, where the usual budget would last for minutes. */
-const SHRINK_BUDGETS = { go: 30_000, process: 10_000 };
+const FOREIGN_SHRINK_BUDGET_EVENTS = { go: 30_000, process: 10_000 };
 
 export async function performJob(
   job: WorkerJob,
@@ -121,7 +121,7 @@ export async function performJob(
           session,
           scenario,
           job.seed,
-          job.budget ?? (foreignType && SHRINK_BUDGETS[foreignType]),
+          job.budget ?? (foreignType && FOREIGN_SHRINK_BUDGET_EVENTS[foreignType]),
         );
     respond({ type: 'shrunk', job: job.job, shrunk });
     return;

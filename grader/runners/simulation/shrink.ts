@@ -14,7 +14,7 @@ import type { SimulationRun } from './run.ts';
 import type { SeedOptions, SimulationSession } from './session.ts';
 
 /** The default budget in events: usually one second of work, and up to ten on a slow machine. */
-export const SHRINK_BUDGET = 1_000_000;
+export const SHRINK_BUDGET_EVENTS = 1_000_000;
 /**
  * The fixed cost of a run, in events. An endless loop takes seconds, and uses up the whole budget.
  */
@@ -31,7 +31,7 @@ export async function shrink(
   session: SimulationSession,
   scenario: Scenario,
   seed: number,
-  budget = SHRINK_BUDGET,
+  budgetEvents = SHRINK_BUDGET_EVENTS,
 ): Promise<ShrinkResult | undefined> {
   const originalRun = await session.run(scenario, seed, {
     ...TRACED_RUN_OPTIONS,
@@ -40,8 +40,8 @@ export async function shrink(
   const { finding } = originalRun.result;
   if (finding === undefined) return undefined;
   // Each run with an endless loop takes seconds, and its source location is explanation enough.
-  if (budget === 0 || finding.ruleId === 'endless-loop') return unshrunkResultOf(originalRun);
-  const shrinker = new Shrinker(session, scenario, seed, originalRun, budget);
+  if (budgetEvents === 0 || finding.ruleId === 'endless-loop') return unshrunkResultOf(originalRun);
+  const shrinker = new Shrinker(session, scenario, seed, originalRun, budgetEvents);
   await shrinker.dropSteps();
   await shrinker.removeNodes();
   await shrinker.removeNoise();
@@ -118,7 +118,7 @@ class Shrinker {
   readonly #originalRun: SimulationRun;
   readonly #triedPlans = new Set<string>();
   #bestRun: SimulationRun;
-  #budgetLeft: number;
+  #eventsLeft: number;
   runs = 0;
   plan: readonly Step[];
 
@@ -127,14 +127,14 @@ class Shrinker {
     scenario: Scenario,
     seed: number,
     originalRun: SimulationRun,
-    budget: number,
+    budgetEvents: number,
   ) {
     this.#session = session;
     this.#scenario = scenario;
     this.#seed = seed;
     this.#originalRun = originalRun;
     this.#bestRun = originalRun;
-    this.#budgetLeft = budget;
+    this.#eventsLeft = budgetEvents;
     this.plan = withoutStepsAfterFailure(originalRun.plan, originalRun);
   }
 
@@ -147,7 +147,7 @@ class Shrinker {
     eventsMax = this.#bestRun.result.events * 1.1,
   ): Promise<boolean> {
     const key = JSON.stringify(plan);
-    if (this.#budgetLeft <= 0 || this.#triedPlans.has(key)) return false;
+    if (this.#eventsLeft <= 0 || this.#triedPlans.has(key)) return false;
     this.#triedPlans.add(key);
     const run = await this.#session.run(this.#scenario, this.#seed, {
       plan,
@@ -155,7 +155,7 @@ class Shrinker {
       isTentative: true,
     });
     const { finding, events, traceHash } = run.result;
-    this.#budgetLeft -= events + (run.mustDiscardRealms ? SHRINK_BUDGET : RUN_COST_EVENTS);
+    this.#eventsLeft -= events + (run.mustDiscardRealms ? SHRINK_BUDGET_EVENTS : RUN_COST_EVENTS);
     this.runs++;
     const breaksSameRule = finding?.ruleId === this.#originalRun.result.finding?.ruleId;
     if (!breaksSameRule || events > eventsMax) return false;

@@ -23,7 +23,7 @@ const DISALLOW_EVAL = '--disallow-code-generation-from-strings';
 /** The CPU limit for loading the lab and the submission, which takes a fraction of a second. */
 const OPEN_CPU_MS = 20_000;
 /** The CPU limit per seed, for hangs that no other check detects. It also bounds stalls. */
-const SEED_TIMEOUT_MS = 600_000;
+const SEED_CPU_MS = 600_000;
 /**
  * What V8 prints when it runs out of memory. A failed assertion in Node aborts with the same
  * signal.
@@ -57,7 +57,7 @@ class WorkerProcess implements WorkerHandle {
   readonly #child: ChildProcess;
   readonly #isolation: Isolation;
   readonly #residentBytes: () => number;
-  #seedBudget = new CpuBudget(SEED_TIMEOUT_MS);
+  #seedBudget = new CpuBudget(SEED_CPU_MS);
   #runBudget: CpuBudget | undefined = new CpuBudget(OPEN_CPU_MS);
   #killReason: WorkerCrash | undefined;
   #stderr = '';
@@ -78,7 +78,7 @@ class WorkerProcess implements WorkerHandle {
         this.kill();
         return;
       }
-      if (response.type === 'begin') this.#seedBudget = new CpuBudget(SEED_TIMEOUT_MS);
+      if (response.type === 'begin') this.#seedBudget = new CpuBudget(SEED_CPU_MS);
       if (response.type === 'attempt')
         this.#runBudget = new CpuBudget(response.allowedMs + CPU_GRACE_MS);
       onResponse(response);
@@ -92,7 +92,7 @@ class WorkerProcess implements WorkerHandle {
   }
 
   send(job: WorkerJob): void {
-    this.#seedBudget = new CpuBudget(SEED_TIMEOUT_MS);
+    this.#seedBudget = new CpuBudget(SEED_CPU_MS);
     this.#runBudget = undefined;
     this.#child.send(job);
   }

@@ -209,8 +209,7 @@ export function checkScenario(
         group.flatMap((other) => propertiesOf(submission, other)),
       );
       states += distinct;
-      if (outcome.kind === 'holds')
-        for (const protocolCheck of group) provenChecks.add(protocolCheck);
+      if (outcome.kind === 'holds') for (const provenCheck of group) provenChecks.add(provenCheck);
     }
     if (provenChecks.has(modelCheck)) continue;
     const properties = propertiesOf(submission, modelCheck);

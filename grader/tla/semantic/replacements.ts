@@ -11,7 +11,10 @@ import type { Scope, TlaSymbol } from './scope.ts';
 
 /** @throws {TlaError} if an override refers to an unknown name or has the wrong arity */
 export function replacementsOf({ assignments, overrides }: Config, root: Scope): Replacement[] {
-  const replace = ({ name, module, by }: Omit<Replacement, 'resolveSymbol'>, symbol: TlaSymbol) => ({
+  const replace = (
+    { name, module, by }: Omit<Replacement, 'resolveSymbol'>,
+    symbol: TlaSymbol,
+  ) => ({
     name,
     module,
     by,

@@ -19,11 +19,11 @@ import {
 } from '../feedback/failures.ts';
 import { wrapText } from './history.ts';
 import {
-  type Conditions,
   describeConditions,
   EXPERIMENT_MS_MAX,
   EXPERIMENTER,
   runExperiment,
+  type StoreConditions,
 } from './run-experiment.ts';
 import type { ConsistencyCluster } from './types.ts';
 import { formatValue, validateExperiment } from './validation.ts';
@@ -66,7 +66,7 @@ interface Classification {
 export function expectClassified(
   cluster: ConsistencyCluster,
   procedure: Procedure,
-  conditions: Conditions,
+  conditions: StoreConditions,
 ): void {
   const { store } = conditions;
   const hasTransactions = store.design.kind === 'transactions';

@@ -13,7 +13,6 @@ import {
 import { wrapText } from './history.ts';
 import {
   areAllNodesUp,
-  type Conditions,
   describeConditions,
   EXPERIMENTER,
   LAG_MAX_MS,
@@ -21,6 +20,7 @@ import {
   leaderFor,
   NODE_COUNTS,
   runExperiment,
+  type StoreConditions,
 } from './run-experiment.ts';
 import { EXPERIMENT_SEEDS } from './seeds.ts';
 import type { Store } from './stores.ts';
@@ -86,7 +86,7 @@ interface ExperimentContext {
 function expectViolation(
   cluster: ConsistencyCluster,
   { definition, experiment, claim }: ExperimentContext & { readonly claim: Claim },
-  conditions: Conditions,
+  conditions: StoreConditions,
 ): readonly string[] {
   const { experiment: name, budget, fallbackClaim } = definition;
   const store = describeConditions(conditions);
@@ -113,7 +113,7 @@ function expectViolation(
 function expectControlPasses(
   cluster: ConsistencyCluster,
   { definition, experiment }: ExperimentContext,
-  conditions: Conditions,
+  conditions: StoreConditions,
 ): void {
   const { name } = conditions.store;
   cluster.note(`the control: ${describeConditions(conditions)}`);

@@ -27,7 +27,7 @@ export const LAG_MIN_MS = 200;
 export const LAG_MAX_MS = 280;
 
 /** A store and its seed-dependent parameters. */
-export interface Conditions {
+export interface StoreConditions {
   readonly store: Store;
   readonly leader: NodeName;
   /** @default a random one */
@@ -38,7 +38,11 @@ export interface Conditions {
 export const leaderFor = (index: number): NodeName => NODES[index % NODES.length]!;
 
 /** `the causal store (lag 200 ms)`: the store, with those conditions that matter to it. */
-export function describeConditions({ store: { name, design }, leader, lagMs }: Conditions): string {
+export function describeConditions({
+  store: { name, design },
+  leader,
+  lagMs,
+}: StoreConditions): string {
   const hasLeader = design.kind === 'leader' || (design.kind === 'sessions' && design.hasOneLog);
   const hasLag =
     design.kind === 'sessions' || (design.kind === 'transactions' && design.copies !== 'leader');
@@ -65,7 +69,7 @@ export const areAllNodesUp = (cluster: ConsistencyCluster) =>
 export function runExperiment(
   cluster: ConsistencyCluster,
   experiment: Experiment,
-  conditions: Conditions,
+  conditions: StoreConditions,
 ): ExperimentHistory {
   const trial = ++cluster.state('trials', () => ({ count: 0 })).count;
   const setup: Setup = {

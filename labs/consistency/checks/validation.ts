@@ -13,8 +13,8 @@ export interface Budget {
 }
 
 /** Says what is wrong with the value at a path such as `operations[2].node`. */
-type Check = (value: unknown, path: string) => string | undefined;
-type Fields = Readonly<Record<string, Check>>;
+type Validator = (value: unknown, path: string) => string | undefined;
+type FieldValidators = Readonly<Record<string, Validator>>;
 
 export function formatValue(value: unknown): string {
   const text = typeof value === 'number' ? `${value}` : (JSON.stringify(value) ?? 'missing');
@@ -22,7 +22,7 @@ export function formatValue(value: unknown): string {
 }
 
 const checkThat =
-  (allowed: string, predicate: (value: unknown) => boolean): Check =>
+  (allowed: string, predicate: (value: unknown) => boolean): Validator =>
   (value, path) =>
     predicate(value) ? undefined : `${path} is ${formatValue(value)}; allowed: ${allowed}`;
 
@@ -40,7 +40,7 @@ const checkIsObject = checkThat(
 );
 
 const objectOf =
-  (fields: Fields): Check =>
+  (fields: FieldValidators): Validator =>
   (value, path) => {
     const input = value as Record<string, unknown>;
     const names = Object.keys(fields);
@@ -54,7 +54,7 @@ const objectOf =
   };
 
 const taggedUnion =
-  (tag: string, kinds: Readonly<Record<string, Fields>>): Check =>
+  (tag: string, kinds: Readonly<Record<string, FieldValidators>>): Validator =>
   (value, path) => {
     const kind = (value as Record<string, string> | undefined)?.[tag];
     const checkTag = oneOf(Object.keys(kinds));
@@ -66,7 +66,7 @@ const taggedUnion =
   };
 
 const listOf =
-  (checkItem: Check, min: number, max: number): Check =>
+  (checkItem: Validator, min: number, max: number): Validator =>
   (value, path) => {
     if (!Array.isArray(value)) return `${path} is ${formatValue(value)}; allowed: a list`;
     const checkLength = max === 0 ? oneOf([0]) : range(min, max);
@@ -98,7 +98,7 @@ const fault = taggedUnion('do', {
   slow: { ...timedFault, byMs: range(1, 500) },
   crash: timedFault,
   clock: { ...timedFault, byMs: range(-60_000, 60_000) },
-} satisfies Record<Fault['do'], Fields>);
+} satisfies Record<Fault['do'], FieldValidators>);
 
 /** Undefined for a well-formed experiment. `name` is what the submission calls it. */
 export function validateExperiment(

@@ -57,7 +57,7 @@ const numberedNames = (prefix: string, length: number) =>
   Array.from({ length }, (_, i) => `${prefix}${i + 1}`);
 
 /** Returns the generator of one run's calls. `i` is the index of the step. */
-function drawCalls(draw: Draw, type: TypeName): (i: number) => MethodCall {
+function drawCallGenerator(draw: Draw, type: TypeName): (i: number) => MethodCall {
   const drawEdgeCases = () =>
     draw.shuffle(EDGE_CASE_STRINGS).slice(0, draw.pick([2, EDGE_CASE_STRINGS.length]));
   const keys = draw.chance(0.4) ? drawEdgeCases() : numberedNames('key', draw.pick([1, 2, 3, 12]));
@@ -96,7 +96,7 @@ function randomStateRuns(types: readonly TypeName[]) {
   return {
     ...planned(stateActions, (draw, ids) => {
       const type = draw.pick(types);
-      const drawCall = drawCalls(draw, type);
+      const drawCall = drawCallGenerator(draw, type);
       const outlines = drawOutlines(draw, ids, { hasRestarts: type !== 'names' });
       const steps = outlines.map(({ atMs, kind, node, to }, i): StepOf<typeof stateActions> => {
         if (kind === 'operate') return { atMs, do: kind, node, type, ...drawCall(i) };

@@ -125,7 +125,7 @@ export class SharedSetChecker {
   /** Replicas that reach each other must converge, however many others are out of reach. */
   expectConvergenceAmong(group: readonly NodeId[]): void {
     const sinceMs = this.#cluster.nowMs;
-    if (this.#converges(group, sinceMs + DEGRADED_MS)) return;
+    if (this.#runUntilConverged(group, sinceMs + DEGRADED_MS)) return;
     this.#cluster.fail({
       ruleId: 'sets-stalled',
       rule: `Replicas that reach each other agree within ${DEGRADED_MS / 1000} s, even without the others (contract, DEGRADED_MS)`,
@@ -135,7 +135,7 @@ export class SharedSetChecker {
   }
 
   #expectSync(period: ConnectedPeriod): void {
-    if (this.#converges(period.group, period.sinceMs + SYNC_MS)) return;
+    if (this.#runUntilConverged(period.group, period.sinceMs + SYNC_MS)) return;
     this.#cluster.fail({
       ruleId: 'sets-differ',
       rule: `Replicas show the same elements within ${SYNC_MS / 1000} s (contract, SYNC_MS)`,
@@ -144,7 +144,7 @@ export class SharedSetChecker {
     });
   }
 
-  #converges(group: readonly NodeId[], deadlineMs: number): boolean {
+  #runUntilConverged(group: readonly NodeId[], deadlineMs: number): boolean {
     do {
       this.#cluster.run(POLL_INTERVAL_MS);
       if (this.#divergentElementIn(group) === undefined) return true;

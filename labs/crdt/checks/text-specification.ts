@@ -50,7 +50,7 @@ export class TextSpecification {
     return this.#replicaOf(node).text;
   }
 
-  knownCountOf(node: NodeId): number {
+  knownEditCountOf(node: NodeId): number {
     return this.#replicaOf(node).knownEditIds.size;
   }
 

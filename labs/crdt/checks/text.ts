@@ -109,7 +109,7 @@ export class TextChecker {
     const { nodes } = this.#cluster;
     for (const from of nodes) for (const to of nodes) if (from !== to) this.send(from, to);
     this.#cluster.run(MAX_LATENCY_MS);
-    const counts = nodes.map((node) => this.#specification.knownCountOf(node));
+    const counts = nodes.map((node) => this.#specification.knownEditCountOf(node));
     this.#cluster.sometimes(
       'all replicas know all edits',
       counts.every((count) => count > 0 && count === counts[0]),
@@ -143,14 +143,14 @@ export interface InsertArgs extends TextPosition {
   readonly alphabet?: 'emoji' | 'repeated';
 }
 
-const lengthOf = (characters: readonly string[]) => characters.join('').length;
+const utf16LengthOf = (characters: readonly string[]) => characters.join('').length;
 
 /** The actions of random plans. They count code points, so that none splits an emoji. */
 export const actions = {
   type(cluster, { node, where, letters, isKeyByKey = false, alphabet }: InsertArgs) {
     const replicas = textChecker(cluster);
     const characters = [...replicas.textOf(node)];
-    let at = lengthOf(characters.slice(0, Math.round(where * characters.length)));
+    let at = utf16LengthOf(characters.slice(0, Math.round(where * characters.length)));
     const wordGenerators = {
       unused: () => replicas.freshWord(letters),
       emoji: () => replicas.freshEmoji() + replicas.freshWord(letters - 1),
@@ -168,8 +168,8 @@ export const actions = {
     const characters = [...replicas.textOf(node)];
     if (characters.length === 0) return;
     const first = Math.min(characters.length - 1, Math.floor(where * characters.length));
-    const count = lengthOf(characters.slice(first, first + letters));
-    replicas.delete(node, lengthOf(characters.slice(0, first)), count);
+    const count = utf16LengthOf(characters.slice(first, first + letters));
+    replicas.delete(node, utf16LengthOf(characters.slice(0, first)), count);
   },
   tell: (cluster, { from, to }: { from: NodeId; to: NodeId }) =>
     textChecker(cluster).send(from, to),

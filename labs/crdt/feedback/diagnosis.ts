@@ -42,7 +42,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
 const hasRestarted = (trace: Trace, node: NodeId | undefined) =>
   trace.some((record) => record.node === node && record.kind === 'restart');
 
-const typeOf = (record: Trace[number] | undefined) =>
+const crdtTypeOf = (record: Trace[number] | undefined) =>
   (record?.details.emitted?.value as { type?: string } | undefined)?.type;
 
 /** The current history's steps on the failing CRDT. A long history is filtered to `nodes`. */
@@ -50,10 +50,11 @@ function stepsOf(trace: Trace, nodes: readonly NodeId[]): Trace {
   const history = trace.slice(
     trace.findLastIndex(({ details }) => details.words === NEW_HISTORY_NOTE) + 1,
   );
-  const type = history.map(typeOf).findLast((each) => each !== undefined);
+  const type = history.map(crdtTypeOf).findLast((each) => each !== undefined);
   const steps = history.filter(
     (record) =>
-      record.kind === 'restart' || (record.kind === 'emit' && (typeOf(record) ?? type) === type),
+      record.kind === 'restart' ||
+      (record.kind === 'emit' && (crdtTypeOf(record) ?? type) === type),
   );
   return steps.length <= SHORT_HISTORY_STEPS
     ? steps
@@ -100,10 +101,12 @@ function diagnoseEarlyDelivery(
     ({ kind, details }) => kind === 'deliver' && mentions(details.wire?.body, operation),
   );
   const wire = delivery?.details.wire;
-  const exchange = exchangesOf(trace, () => true).filter(({ args }) => args === wire?.args);
+  const matchingExchanges = exchangesOf(trace, () => true).filter(
+    ({ args }) => args === wire?.args,
+  );
   const restart = nodeEvents.findLast(({ kind }) => kind === 'restart');
   const timeline = [
-    ...exchange.slice(-1).map((record) => exchangeEntry(record)),
+    ...matchingExchanges.slice(-1).map((record) => exchangeEntry(record)),
     ...(restart ? [eventEntry(restart)] : []),
   ];
   const title = `The message that brought ${operation}`;

@@ -8,9 +8,7 @@ export function stateDiagram(): StateDiagram {
   /** What each replica shows, by node and type. */
   const lastValues = new Map<string, string>();
   return {
-    update({ node = '', kind, details: { emitted } }) {
-      if (kind === 'crash')
-        for (const key of lastValues.keys()) if (key.startsWith(`${node} `)) lastValues.delete(key);
+    update({ node = '', details: { emitted } }) {
       if (emitted?.name !== 'did' && emitted?.name !== 'merged') return false;
       const report = emitted.value as Reports['did' | 'merged'];
       const before = lastValues.get(`${node} ${report.type}`);

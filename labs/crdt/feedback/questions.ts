@@ -37,14 +37,16 @@ function propagationTimes(run: RunRecord): Measurement[] {
 }
 
 /** The character that an edit inserted, or undefined unless it inserted exactly one. */
-function letterOf(event: RunEvent): string | undefined {
+function insertedCharacterOf(event: RunEvent): string | undefined {
   const { text } = (event.details.emitted?.value ?? {}) as Partial<Reports['edits']>;
   return text?.length === 1 ? text : undefined;
 }
 
 /** Asks which edit a replica had not seen, although it happened earlier in real time. */
 const unseenEditQuestion = question('unseen', (run) => {
-  const insertions = run.events.filter((event) => isOutputNamed('edits')(event) && letterOf(event));
+  const insertions = run.events.filter(
+    (event) => isOutputNamed('edits')(event) && insertedCharacterOf(event),
+  );
   const candidates = insertions.flatMap((event) => {
     const earlierEdits = insertions.filter(
       (other) => other.number < event.number && other.node !== event.node,
@@ -63,10 +65,10 @@ const unseenEditQuestion = question('unseen', (run) => {
   if (last === undefined) return undefined;
   const { event, seenEdits, concurrentEdit } = last;
   const format = (other: RunEvent) =>
-    `"${letterOf(other)}", which ${other.node} typed at ${seconds(other.atMs)}`;
+    `"${insertedCharacterOf(other)}", which ${other.node} typed at ${seconds(other.atMs)}`;
   return {
     text: `${citeEvent(event)}. Which of these characters had not reached ${event.node} by then?`,
-    fact: `${concurrentEdit.node} typed "${letterOf(concurrentEdit)}" earlier, but no message with it had arrived at ${event.node}. ${formatList(seenEdits.map((other) => `"${letterOf(other)}"`))} had arrived.`,
+    fact: `${concurrentEdit.node} typed "${insertedCharacterOf(concurrentEdit)}" earlier, but no message with it had arrived at ${event.node}. ${formatList(seenEdits.map((other) => `"${insertedCharacterOf(other)}"`))} had arrived.`,
     about: [concurrentEdit, event],
     answer: { choice: format(concurrentEdit), wrong: seenEdits.map(format), inOrder: true },
   };

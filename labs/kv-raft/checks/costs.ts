@@ -8,7 +8,7 @@ export const REQUESTS_PER_SECOND_MAX = 80;
 /** Enough for 50 entries, a snapshot of a few keys and Raft's own state, with a margin. */
 export const DISK_BYTES_MAX = 40_000;
 
-const TIMED_OPERATIONS = 31;
+const LATENCY_SAMPLE_COUNT = 31;
 
 /**
  * Calls `operate` repeatedly and checks the median latency of the operations it completes. Time
@@ -23,10 +23,10 @@ export function expectMedianLatency(
   const readIndexMs = () =>
     cluster.nodes.reduce((sum, node) => sum + (cluster.invoke(node, 'readIndexMs') ?? 0), 0);
   const latenciesMs: number[] = [];
-  while (latenciesMs.length < TIMED_OPERATIONS) {
-    const [countBefore, beforeMs] = [workload.latenciesMs.length, readIndexMs()];
+  while (latenciesMs.length < LATENCY_SAMPLE_COUNT) {
+    const [countBefore, readIndexMsBefore] = [workload.latenciesMs.length, readIndexMs()];
     operate();
-    const waitMs = readIndexMs() - beforeMs;
+    const waitMs = readIndexMs() - readIndexMsBefore;
     latenciesMs.push(...workload.latenciesMs.slice(countBefore).map((ms) => ms - waitMs));
   }
   const medianMs = latenciesMs.sort((a, b) => a - b)[latenciesMs.length >> 1] ?? 0;

@@ -27,11 +27,13 @@ const isGet = isReturnOf('get');
 
 /** The successful replies that were sent for the operation that `returnEvent` completes. */
 function successReplies(run: RunRecord, returnEvent: RunEvent): RunEvent[] {
-  const call = callOf(run, returnEvent)?.number ?? 0;
+  const callEventNumber = callOf(run, returnEvent)?.number ?? 0;
   return run.all('send').filter(({ number, details: { wire } }) => {
     const isReply =
       wire?.kind === 'reply' && wire.method === 'request' && wire.to === returnEvent.node;
-    return isReply && (wire.body as Reply).ok && number > call && number < returnEvent.number;
+    return (
+      isReply && (wire.body as Reply).ok && number > callEventNumber && number < returnEvent.number
+    );
   });
 }
 

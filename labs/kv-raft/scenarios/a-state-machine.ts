@@ -50,7 +50,7 @@ function expectResult(
 }
 
 /** Restarts the leader, and checks that clients cache the new one without a successful write. */
-function expectLeaderLearntWithoutWriting(cluster: Cluster<KvRaftContract>): void {
+function expectLeaderCachedWithoutWrites(cluster: Cluster<KvRaftContract>): void {
   const { workload, x, leader } = startWithLeader(cluster);
   const { c1, c2, c3 } = cluster.ids;
   reboot(cluster, leader);
@@ -151,7 +151,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       reboot(cluster, leader);
       warmUpClients(cluster);
       expectOneRequestEach(cluster, operate);
-      expectLeaderLearntWithoutWriting(cluster);
+      expectLeaderCachedWithoutWrites(cluster);
       runFinalChecks(cluster);
     },
   },

@@ -14,13 +14,13 @@ import type { KvRaftContract } from '../checks/types.ts';
 import { ANSWER_WITHIN_MS, kvWorkload } from '../checks/workload.ts';
 import { SNAPSHOT_EVERY } from '../contract.ts';
 
-const SLOW_READER_RATE = 0.1;
+const READER_CLOCK_RATE = 0.1;
 /** Longer than a commit takes, and so short that no client times out behind three writes. */
-const APPLY_MS = 25;
+const APPLY_DELAY_MS = 25;
 /** Allows for no-ops and retries. */
 const EXTRA_ENTRIES_MAX = 5;
 
-const READS_WRITE = {
+const LOGGED_READ_FAILURE = {
   kind: 'contract',
   ruleId: 'reads-write',
   rule: 'A get writes nothing to the log (handout, Part D)',
@@ -67,13 +67,13 @@ function readBehindWrites(cluster: Cluster<KvRaftContract>): void {
   const applyNext = () => {
     if (isStopped) return;
     cluster.invoke(leader, 'applyNext');
-    cluster.after(APPLY_MS, applyNext);
+    cluster.after(APPLY_DELAY_MS, applyNext);
   };
   cluster.invoke(leader, 'stall');
-  cluster.note(`${leader} takes ${APPLY_MS} ms for each entry, while others keep writing`);
+  cluster.note(`${leader} takes ${APPLY_DELAY_MS} ms for each entry, while others keep writing`);
   applyNext();
   for (const writer of writers) write(writer);
-  cluster.run(5 * APPLY_MS);
+  cluster.run(5 * APPLY_DELAY_MS);
   workload.getAndWait(reader, x);
   isStopped = true;
   cluster.invoke(leader, 'unstall');
@@ -86,9 +86,9 @@ function readBehindOneWrite(cluster: Cluster<KvRaftContract>, leader: NodeId): v
   const [x] = workload.keys;
   cluster.invoke(leader, 'stall');
   workload.put(writer, x);
-  cluster.run(APPLY_MS);
+  cluster.run(APPLY_DELAY_MS);
   workload.get(reader, x);
-  cluster.run(APPLY_MS);
+  cluster.run(APPLY_DELAY_MS);
   cluster.invoke(leader, 'unstall');
   workload.settle();
 }
@@ -111,7 +111,7 @@ function expectNoEntriesBehindWrites(cluster: Cluster<KvRaftContract>, leader: N
   for (let i = 0; i < count; i++) readBehindOneWrite(cluster, leader);
   const addedEntries = logLength() - lengthBefore;
   cluster.expect(addedEntries <= count + EXTRA_ENTRIES_MAX, {
-    ...READS_WRITE,
+    ...LOGGED_READ_FAILURE,
     evidence: `${count} puts, each with a get that came before it was applied, added ${addedEntries} entries to the log of ${leader}`,
   });
 }
@@ -135,7 +135,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
         workload.getAndWait(i % 2 === 0 ? c1 : c2, i % 3 === 0 ? workload.keys[1] : x);
       const addedEntries = logLength() - lengthBefore;
       cluster.expect(addedEntries <= EXTRA_ENTRIES_MAX, {
-        ...READS_WRITE,
+        ...LOGGED_READ_FAILURE,
         evidence: `50 gets added ${addedEntries} entries to the log of ${leader}`,
       });
       expectMedianLatency(cluster, 'get', () => workload.getAndWait(c1, x));
@@ -355,7 +355,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       cluster.note('the servers have booted, and execute nothing yet');
       workload.awaitLeader();
       // Slow clocks keep the readers waiting for longer than a server's own timeout.
-      for (const reader of readers) cluster.clockRate(reader, SLOW_READER_RATE);
+      for (const reader of readers) cluster.clockRate(reader, READER_CLOCK_RATE);
       for (const reader of readers) workload.get(reader, x);
       cluster.run(2800);
       cluster.note('the servers begin to execute, one entry at a time');
@@ -365,7 +365,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       }
       for (const node of cluster.nodes) cluster.invoke(node, 'unstall');
       resetClocks(cluster);
-      workload.settle(ANSWER_WITHIN_MS / SLOW_READER_RATE);
+      workload.settle(ANSWER_WITHIN_MS / READER_CLOCK_RATE);
       readBehindWrites(cluster);
       readBehindLastWrite(cluster);
       runFinalChecks(cluster);

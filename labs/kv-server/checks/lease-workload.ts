@@ -217,15 +217,17 @@ export class LeaseWorkload {
   }
 
   #runClient(client: NodeId): void {
-    const pause = (ms: number, onDone: () => void) =>
+    const afterDelay = (ms: number, onDone: () => void) =>
       clientPrograms(this.#cluster).scheduleStep(client, ms, onDone);
     const writeAndRenew = (remaining: number) => {
       if (remaining === 0) {
-        this.release(client, () => pause(20, () => this.#runClient(client)));
+        this.release(client, () => afterDelay(20, () => this.#runClient(client)));
         return;
       }
       this.write(client, () => {
-        this.renew(client, (isHeld) => pause(30, () => writeAndRenew(isHeld ? remaining - 1 : 0)));
+        this.renew(client, (isHeld) =>
+          afterDelay(30, () => writeAndRenew(isHeld ? remaining - 1 : 0)),
+        );
       });
     };
     this.acquire(client, () => writeAndRenew(3));

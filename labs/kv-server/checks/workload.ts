@@ -110,7 +110,7 @@ export class KvWorkload {
       this.#expectValidResult(client, input, result);
       if (!result.ok && result.error === 'maybe') {
         this.expectRequest(client, input, call.callAt, result);
-        this.#expectIndeterminate(call);
+        this.#expectMaybeJustified(call);
         this.#history.completeIndeterminate(call, result);
       } else this.#history.complete(call, result);
       this.#cluster.after(0, () => onResult(result));
@@ -146,7 +146,7 @@ export class KvWorkload {
     });
   }
 
-  #expectIndeterminate({ node, input, callAt }: PendingCall): void {
+  #expectMaybeJustified({ node, input, callAt }: PendingCall): void {
     if (input.kind === 'get') return;
     const violation = explainUnjustifiedMaybe(this.#cluster, {
       ...input,

@@ -73,7 +73,7 @@ export function expectReplicated(cluster: LeaderlessCluster, key: string): void 
   });
 }
 
-interface RepairedOwners {
+interface ReadRepairExpectation {
   readonly responders: readonly NodeId[];
   /** Gets that show values which these owners had before. */
   readonly earlierGets: readonly Get[];
@@ -85,7 +85,7 @@ interface RepairedOwners {
 export function expectRepaired(
   cluster: LeaderlessCluster,
   get: Get,
-  { responders, earlierGets, staleMax = 0 }: RepairedOwners,
+  { responders, earlierGets, staleMax = 0 }: ReadRepairExpectation,
 ): void {
   cluster.run(PROPAGATION_MS);
   const history = workloadOf(cluster).historyOf(get.key);

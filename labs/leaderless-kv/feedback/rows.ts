@@ -28,7 +28,7 @@ interface Put {
   readonly replaces: ReadonlySet<string>;
 }
 
-export interface WrongRow {
+export interface WrongRowChange {
   readonly change: RowChange;
   readonly lookAt: string;
 }
@@ -85,7 +85,7 @@ export function firstWrongRow(
     changes,
     citedValues,
   }: { key: string; changes: readonly RowChange[]; citedValues: readonly string[] },
-): WrongRow | undefined {
+): WrongRowChange | undefined {
   const puts = putsOf(trace, key);
   const values = puts.flatMap(({ value }) => value || []);
   const rowVersions = new Map<string, { atMs: number; values: readonly string[] }>();

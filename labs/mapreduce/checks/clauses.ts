@@ -13,8 +13,8 @@ import {
   IDLE_REQUESTS_PER_S_MAX,
   RECOVERY_DEADLINE,
   RECOVERY_MS,
-  SLOW_JOB_MS,
   SLOWDOWN_FACTOR,
+  STRAGGLER_JOB_MS_MAX,
 } from './limits.ts';
 import { defaultInputs } from './submitted-jobs.ts';
 import type { MapReduceCluster, MapReduceContract } from './types.ts';
@@ -91,7 +91,7 @@ export const clauses: readonly SimulatedClause<MapReduceContract>[] = [
   {
     id: 'straggler',
     when: FROM_PART_C,
-    text: `When one of four workers is ${SLOWDOWN_FACTOR} times slower, 12 map and 4 reduce tasks are done within ${SLOW_JOB_MS / 1000} s.`,
+    text: `When one of four workers is ${SLOWDOWN_FACTOR} times slower, 12 map and 4 reduce tasks are done within ${STRAGGLER_JOB_MS_MAX / 1000} s.`,
   },
   {
     id: 'needless-runs',

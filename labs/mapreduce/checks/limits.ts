@@ -8,7 +8,7 @@ export const IDLE_REQUESTS_PER_S_MAX = 30;
 /** Enough for the map output of two jobs of B6, in any format. */
 export const DISK_BYTES_MAX = 16 * 1024;
 export const SLOWDOWN_FACTOR = 40;
-export const SLOW_JOB_MS = 3000;
+export const STRAGGLER_JOB_MS_MAX = 3000;
 /** How many extra attempts a job may take without faults. */
 export const EXTRA_ATTEMPTS_MAX = 3;
 /** A task that finished this long before the coordinator crashed must not run again. */
@@ -33,18 +33,18 @@ export const RECOVERY_DEADLINE: Deadline = {
 
 export const STRAGGLER_DEADLINE: Deadline = {
   ruleId: 'straggler',
-  text: `within ${SLOW_JOB_MS / 1000} s when one of four workers is ${SLOWDOWN_FACTOR} times slower`,
-  withinMs: SLOW_JOB_MS,
+  text: `within ${STRAGGLER_JOB_MS_MAX / 1000} s when one of four workers is ${SLOWDOWN_FACTOR} times slower`,
+  withinMs: STRAGGLER_JOB_MS_MAX,
 };
 
 /** The deadline is 1.5 times the work per worker, if evenly shared, plus one second. */
 export const faultFreeDeadline = (
   { workMs }: Pick<SubmittedJob, 'workMs'>,
-  workers: number,
+  workerCount: number,
 ): Deadline => ({
   ruleId: 'slow-job',
   text: 'on a calm cluster, within 1.5 times what its work takes, and 1 s',
-  withinMs: 1000 + 1.5 * Math.ceil(workMs / workers),
+  withinMs: 1000 + 1.5 * Math.ceil(workMs / workerCount),
 });
 
 /** Extends a deadline by time that the scenario does not grade. */

@@ -18,7 +18,7 @@ const TASK_OVERHEAD_MS = 300;
 const CLUSTER_SIZES = [2, 1, 5].map(withWorkers);
 
 /** A job whose only output has exactly `chars` characters. */
-function jobWithOutputOf(cluster: MapReduceCluster, chars: number): JobSpec {
+function jobWithOutputLength(cluster: MapReduceCluster, chars: number): JobSpec {
   const [lineChars, countChars] = [16, ' 1\n'.length];
   const words = Array.from({ length: Math.floor(chars / lineChars) }, (_, i) => {
     const wordChars = lineChars - countChars + (i === 0 ? chars % lineChars : 0);
@@ -42,7 +42,7 @@ function runJobsOfAllShapes(cluster: MapReduceCluster): void {
   runJob({ words: [0, 0], reduces: 2 });
   runJob({ words: [10, 10, 10], reduces: 2, vocabulary: 1 });
   for (const chars of [-1, 0, 1, WRITE_CHARS_MAX])
-    runJob(jobWithOutputOf(cluster, WRITE_CHARS_MAX + chars));
+    runJob(jobWithOutputLength(cluster, WRITE_CHARS_MAX + chars));
   // The ids of the tenth job and of those after it begin with the id of the first.
   for (const maps of [1, 3, 2, 4]) runJob({ words: defaultInputs(maps, 20), reduces: 5 - maps });
 }

@@ -53,7 +53,7 @@ function loseAllDisks(cluster: MapReduceCluster): void {
   restartAll(cluster, workers.slice(0, restartedCount));
   jobs.expectDone();
   const laterAttempts = attemptsOf(cluster).filter(
-    (run) => run.startMs > wipedAtMs && hasEnded(run),
+    (attempt) => attempt.startMs > wipedAtMs && hasEnded(attempt),
   );
   const skippedMaps = [...job.inputs.keys()].filter(
     (map) => !laterAttempts.some(({ phase, task }) => phase === 'map' && task === map),

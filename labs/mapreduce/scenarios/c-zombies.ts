@@ -220,13 +220,13 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     run(cluster) {
       const jobs = jobClient(cluster);
       const isReduceReport = reduceReportFilter(cluster);
-      let renames = 0;
+      let renameCount = 0;
       cluster.note('some of what workers tell the coordinator takes up to 5 s');
       for (let round = 0; round < 2; round++) {
         // Each job needs the filter anew, because a job that misses its deadline removes it.
         cluster.filter((message) => {
           if (message.kind === 'request' && message.method === 'rename') {
-            if (renames++ % 3 > 0) return undefined;
+            if (renameCount++ % 3 > 0) return undefined;
             const { from, to } = message.args;
             cluster.note(`the request to rename ${from} to ${to} takes 5 s`);
             return MESSAGE_DELAY_MS_MAX;

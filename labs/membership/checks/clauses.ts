@@ -138,6 +138,6 @@ function expectRecovery(cluster: MembershipCluster): void {
     group.expectStableAgreement();
   }
   group.stopLeavers();
-  group.expectJoined(...cluster.nodes);
-  group.expectCrashDetected(cluster.draw.pick(cluster.nodes));
+  group.bootAndExpectJoined(...cluster.nodes);
+  group.crashAndExpectDetected(cluster.draw.pick(cluster.nodes));
 }

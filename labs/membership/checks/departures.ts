@@ -87,8 +87,15 @@ export class Departures {
     const nonAliveStates: readonly unknown[] = truth.hasDeadGossip(node)
       ? ['suspect', 'dead', 'left']
       : [];
-    const isAccepted = !others.some((other) => nonAliveStates.includes(this.#stateOf(other, node)));
-    if (!isWarmedUp(node) || !isAccepted || truth.isPartitioned || goneCount > CRASHED_AT_LEAVE_MAX)
+    const isKnownAlive = !others.some((other) =>
+      nonAliveStates.includes(this.#stateOf(other, node)),
+    );
+    if (
+      !isWarmedUp(node) ||
+      !isKnownAlive ||
+      truth.isPartitioned ||
+      goneCount > CRASHED_AT_LEAVE_MAX
+    )
       return [];
     return others.filter((other) => isWarmedUp(other) && this.#stateOf(node, other) === 'alive');
   }

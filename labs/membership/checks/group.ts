@@ -190,13 +190,13 @@ export class Group {
   /**
    * Crashes members, which all others must detect. This fails a submission that suspects nobody.
    */
-  expectCrashDetected(...nodes: readonly NodeId[]): void {
+  crashAndExpectDetected(...nodes: readonly NodeId[]): void {
     for (const node of nodes) this.#cluster.crash(node);
     this.expectAgreement();
   }
 
   /** Boots members that all others regard as gone, or do not know. All must accept them. */
-  expectJoined(...nodes: readonly NodeId[]): void {
+  bootAndExpectJoined(...nodes: readonly NodeId[]): void {
     for (const node of nodes) this.#cluster.restart(node);
     this.expectAgreement();
     this.#cluster.run(WARM_UP_MS);

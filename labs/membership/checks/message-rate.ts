@@ -59,18 +59,18 @@ function expectRateOnceSettled(cluster: MembershipCluster, forMs: number): void 
 
 /** Charts the size of the group, and the messages and bytes that each member sends. */
 export function chartMessageRates(cluster: Cluster, everyMs: number): void {
-  const members = () => cluster.nodes.filter((node) => cluster.isUp(node)).length;
+  const memberCount = () => cluster.nodes.filter((node) => cluster.isUp(node)).length;
   const ratePerMember = (metric: 'messages' | 'bytes') => {
     let previousTotal = 0;
     return () => {
       const total = cluster.count(metric);
       const delta = total - previousTotal;
       previousTotal = total;
-      return delta / members() / (everyMs / 1000);
+      return delta / memberCount() / (everyMs / 1000);
     };
   };
   cluster.chart(everyMs, [
-    { name: 'members', unit: '', of: 'level', read: members },
+    { name: 'members', unit: '', of: 'level', read: memberCount },
     { name: 'messages of each', unit: '/s', of: 'level', read: ratePerMember('messages') },
     { name: 'bytes of each', unit: '/s', of: 'level', read: ratePerMember('bytes') },
   ]);

@@ -47,7 +47,7 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
       expectSteadyMessageRate(cluster);
       group.heal();
       group.expectStableAgreement();
-      group.expectCrashDetected(cluster.ids.n1);
+      group.crashAndExpectDetected(cluster.ids.n1);
       expectSteadyMessageRate(cluster);
     },
   },
@@ -66,28 +66,28 @@ function runSmallGroup(cluster: MembershipCluster): void {
   cluster.run(1000);
   // Every member restarts, and n1 does so often enough for its counters to reach two digits.
   for (const node of [...cluster.nodes, ...Array.from({ length: 11 }, () => n1)]) {
-    group.expectCrashDetected(node);
-    group.expectJoined(node);
+    group.crashAndExpectDetected(node);
+    group.bootAndExpectJoined(node);
   }
   // A member that uses its disk crashes in the middle of a write.
   for (const unsynced of ['torn', 'lose'] as const) {
-    group.expectCrashDetected(n1);
+    group.crashAndExpectDetected(n1);
     cluster.onCrash(n1, unsynced);
     cluster.crashAt(n1, 'write', 1);
     cluster.restart(n1);
     cluster.runUntil(() => !cluster.isUp(n1), 2000);
     cluster.disarm(n1);
-    group.expectJoined(n1);
+    group.bootAndExpectJoined(n1);
   }
   const others = cluster.nodes.slice(1);
-  group.expectCrashDetected(...others);
-  group.expectJoined(...others);
+  group.crashAndExpectDetected(...others);
+  group.bootAndExpectJoined(...others);
   // After a power failure, n1 stays down: no member has heard from it since restarting.
   crashAll(cluster);
   restartAll(cluster, others);
   group.expectStableAgreement();
-  group.expectJoined(n1);
-  group.expectCrashDetected(n1);
+  group.bootAndExpectJoined(n1);
+  group.crashAndExpectDetected(n1);
   expectSteadyMessageRate(cluster);
 }
 
@@ -101,12 +101,12 @@ function runWorstCuts(cluster: MembershipCluster): void {
   const disconnectedNodes = others.slice(0, 3);
   cluster.network({ tailChance: 0 });
   cluster.run(1000);
-  group.expectCrashDetected(...members.slice(7));
+  group.crashAndExpectDetected(...members.slice(7));
   group.awaitNoSuspicions();
   cluster.run(3000);
   group.views.isNetworkReliable = true;
   cluster.cut(disconnectedNodes, target);
   if (cluster.seed % 3 !== 0) cluster.cut(target, disconnectedNodes);
   cluster.run(40_000);
-  group.expectCrashDetected(target);
+  group.crashAndExpectDetected(target);
 }

@@ -52,7 +52,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       cluster.cut([n1, n3], n2);
       cluster.cut(n5, n4);
       cluster.run(10_000);
-      group.expectCrashDetected(n2);
+      group.crashAndExpectDetected(n2);
     },
   },
   {
@@ -70,7 +70,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
         group.pauseFor(node, TOLERATED_SILENCE_MS);
         cluster.run(4500);
       }
-      group.expectCrashDetected(n7);
+      group.crashAndExpectDetected(n7);
     },
   },
   {
@@ -84,8 +84,8 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       const group = groupOf(cluster);
       cluster.network({ dropChance: LOSS_CHANCE, duplicateChance: 0.05 });
       cluster.run(30_000);
-      group.expectCrashDetected(cluster.ids.n4);
-      group.expectJoined(cluster.ids.n4);
+      group.crashAndExpectDetected(cluster.ids.n4);
+      group.bootAndExpectJoined(cluster.ids.n4);
       reportMetrics(cluster);
     },
   },
@@ -124,7 +124,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       const { nodes } = cluster;
       group.partition(nodes.slice(0, 1), nodes.slice(1, 5), nodes.slice(5));
       group.expectAgreement();
-      group.expectCrashDetected(cluster.ids.n4);
+      group.crashAndExpectDetected(cluster.ids.n4);
       group.partition(nodes.slice(0, 5), nodes.slice(5));
       group.expectAgreement();
       group.heal();
@@ -151,7 +151,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       group.resume(n3);
       group.expectAgreement();
       cluster.run(4000);
-      group.expectCrashDetected(n5);
+      group.crashAndExpectDetected(n5);
     },
   },
   {
@@ -164,16 +164,16 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     run(cluster) {
       const group = groupOf(cluster);
       expectMessageRateAfterBoots(cluster);
-      group.expectCrashDetected(cluster.ids.n7);
+      group.crashAndExpectDetected(cluster.ids.n7);
       reportMetrics(cluster);
       // Restarted members must learn of deaths by gossip, as a full round of probes takes too long.
-      group.expectCrashDetected(cluster.ids.n8);
+      group.crashAndExpectDetected(cluster.ids.n8);
       for (const node of cluster.nodes.slice(0, 4)) {
         cluster.crash(node);
-        group.expectJoined(node);
+        group.bootAndExpectJoined(node);
       }
       // Half of the group crashes: much news at once, and many dead members afterwards.
-      group.expectCrashDetected(...cluster.nodes.slice(16));
+      group.crashAndExpectDetected(...cluster.nodes.slice(16));
       expectSteadyMessageRate(cluster);
       // The limit also holds for a member that reaches nobody, however many it has to look for.
       for (const node of group.truth.running.slice(1)) cluster.crash(node);
@@ -201,7 +201,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       cluster.restart(n4);
       cluster.run(3000);
       group.pauseFor(n4, TOLERATED_SILENCE_MS);
-      group.expectCrashDetected(n6);
+      group.crashAndExpectDetected(n6);
     },
   },
   {
@@ -281,9 +281,9 @@ function runRestarts(cluster: MembershipCluster): void {
   cluster.restart(n4);
   group.expectAgreementAfter(8000);
   // n6 can learn only from others that n4 is back.
-  group.expectCrashDetected(n4);
+  group.crashAndExpectDetected(n4);
   cutBetween(cluster, [n4], [n6]);
-  group.expectJoined(n4);
+  group.bootAndExpectJoined(n4);
 }
 
 /**
@@ -293,11 +293,11 @@ function runRestarts(cluster: MembershipCluster): void {
 function runRestartsInPairs(cluster: MembershipCluster): void {
   const group = groupOf(cluster);
   cluster.run(2000);
-  group.expectCrashDetected(cluster.ids.n6);
+  group.crashAndExpectDetected(cluster.ids.n6);
   for (let round = 1; round <= 20; round++) {
     cluster.run(cluster.draw.int(0, 1500));
     const pair = cluster.draw.shuffle(group.truth.running).slice(0, 2);
-    group.expectCrashDetected(...pair);
-    group.expectJoined(...pair);
+    group.crashAndExpectDetected(...pair);
+    group.bootAndExpectJoined(...pair);
   }
 }

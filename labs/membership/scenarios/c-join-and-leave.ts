@@ -35,7 +35,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       group.expectAgreement();
       cluster.restart(j2);
       group.expectAgreement();
-      group.expectCrashDetected(j1);
+      group.crashAndExpectDetected(j1);
     },
   },
   {
@@ -66,7 +66,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       group.scheduleLeave(n7, 2 * CONVERGE_MS);
       group.awaitDepartures();
       group.expectStableAgreement();
-      group.expectCrashDetected(n5);
+      group.crashAndExpectDetected(n5);
     },
   },
   {
@@ -166,7 +166,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       cluster.network(NORMAL_LATENCY);
       group.expectAgreementAfter(5000);
       expectFewSuspicionsWhileSlow(cluster, n6);
-      group.expectCrashDetected(n4);
+      group.crashAndExpectDetected(n4);
       // A slow newcomer must be able to join.
       cluster.network(NORMAL_LATENCY);
       slowDownLinks(cluster, j1);
@@ -200,12 +200,12 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       }
       cluster.markChart('one member leaves, and one crashes');
       group.leave(cluster.ids.n3);
-      group.expectCrashDetected(cluster.ids.j5);
+      group.crashAndExpectDetected(cluster.ids.j5);
       // Gossip about these leaves must not crowd out gossip about the next crash.
       cluster.markChart('half of the members leave, and one crashes');
       group.leaveOneByOne(group.truth.running.filter(isNewcomer).slice(0, 31));
       group.expectAgreement();
-      group.expectCrashDetected(...cluster.nodes.slice(-1));
+      group.crashAndExpectDetected(...cluster.nodes.slice(-1));
     },
   },
   {
@@ -238,7 +238,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       const group = groupOf(cluster);
       group.recoverAll();
       group.expectStableAgreement();
-      group.expectCrashDetected(cluster.nodes.at(-1) ?? cluster.ids.n1);
+      group.crashAndExpectDetected(cluster.nodes.at(-1) ?? cluster.ids.n1);
     },
   },
   ...limitScenarios,
@@ -251,7 +251,7 @@ function runRejoins(cluster: MembershipCluster): void {
   for (let round = 1; round <= 2; round++) {
     group.leave(n3);
     group.expectAgreement();
-    group.expectJoined(n3);
+    group.bootAndExpectJoined(n3);
   }
   // n3 restarts before anyone notices the crash, and leaves soon afterwards.
   cluster.crash(n3);
@@ -263,7 +263,7 @@ function runRejoins(cluster: MembershipCluster): void {
   group.leave(n5);
   cluster.restart(n5);
   group.expectStableAgreement();
-  group.expectCrashDetected(n5);
+  group.crashAndExpectDetected(n5);
 }
 
 /**
@@ -276,7 +276,7 @@ function runLateRejoin(cluster: MembershipCluster): void {
   group.leave(n7);
   group.expectStableAgreement();
   group.views.neverDeclaredDead.add(n7);
-  group.expectJoined(n7);
+  group.bootAndExpectJoined(n7);
 }
 
 /** n1 leaves just as n2, which was paused, gossips about n1's previous incarnation. */
@@ -284,14 +284,14 @@ function runLeavesWithStaleGossip(cluster: MembershipCluster): void {
   const { n1, n2, n3 } = cluster.ids;
   const group = groupOf(cluster);
   cluster.run(1000);
-  group.expectCrashDetected(n1);
+  group.crashAndExpectDetected(n1);
   for (let round = 1; round <= 4; round++) {
     cluster.restart(n1);
     group.expectAgreement();
     group.pause(n2);
     cluster.cut([n1, n3], n2);
-    group.expectCrashDetected(n1);
-    group.expectJoined(n1);
+    group.crashAndExpectDetected(n1);
+    group.bootAndExpectJoined(n1);
     cluster.heal();
     group.resume(n2);
     cluster.run(10);
@@ -308,7 +308,7 @@ function runLeavesWithLastSuspicion(cluster: MembershipCluster): void {
   const { n1, n2, n3 } = cluster.ids;
   const group = groupOf(cluster);
   for (let round = 1; round <= 12; round++) {
-    group.expectJoined(n1);
+    group.bootAndExpectJoined(n1);
     group.pause(n2);
     cluster.cut([n1, n3], n2);
     group.expectAgreement();

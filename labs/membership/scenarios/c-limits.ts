@@ -87,7 +87,7 @@ function runLeavesUnderFaults(cluster: MembershipCluster): void {
   const { draw, nodes } = cluster;
   const expectAgreementAndRejoin = () => {
     group.expectAgreement();
-    group.expectJoined(...nodes);
+    group.bootAndExpectJoined(...nodes);
   };
   // All but one of the others have crashed.
   for (let round = 1; round <= 4; round++) {
@@ -144,7 +144,7 @@ function runStaleGossip(cluster: MembershipCluster): void {
   group.expectStableAgreement();
   for (const node of [n1, n2, j3]) {
     cluster.crash(node);
-    group.expectJoined(node);
+    group.bootAndExpectJoined(node);
   }
   // Many systems forget a member that is gone after half a minute or a minute.
   cluster.run(cluster.seed % 3 === 0 ? 130_000 : CONVERGE_MS);
@@ -167,11 +167,11 @@ function runStaleGossipOfMissedIncarnation(cluster: MembershipCluster): void {
   };
   group.deferNewcomers();
   cluster.run(1000);
-  group.expectJoined(j1);
+  group.bootAndExpectJoined(j1);
   removeNewcomer();
   group.partition([n1], [n2, j1, j2]);
   group.expectAgreement();
-  group.expectJoined(j1);
+  group.bootAndExpectJoined(j1);
   cluster.restart(j2);
   cluster.runUntil(() => group.views.stateOf(j2, j1) === 'alive', CONVERGE_MS);
   group.pause(j2);
@@ -185,7 +185,7 @@ function runStaleGossipOfMissedIncarnation(cluster: MembershipCluster): void {
   group.expectStableAgreement();
   cluster.run(CONVERGE_MS);
   // n2 has seen j1 go, and would correct j2.
-  group.expectCrashDetected(n2);
+  group.crashAndExpectDetected(n2);
   cluster.heal();
   group.resume(j2);
   group.expectStableAgreement();
@@ -199,35 +199,35 @@ function runJoinsUnderFaults(cluster: MembershipCluster): void {
   cluster.run(1000);
   // Only two peers answer. The others then restart, and must learn of the newcomer.
   const crashedPeers = (cluster.seed % 2 === 1 ? peers : cluster.draw.shuffle(peers)).slice(0, -2);
-  group.expectCrashDetected(...crashedPeers);
-  group.expectJoined(j1);
-  group.expectJoined(...crashedPeers);
+  group.crashAndExpectDetected(...crashedPeers);
+  group.bootAndExpectJoined(j1);
+  group.bootAndExpectJoined(...crashedPeers);
   // Two newcomers join at once, and the first member that hears of one of them crashes.
   cluster.restart(j2);
   cluster.restart(j3);
   const findContact = () => peers.find((peer) => group.views.stateOf(peer, j2) === 'alive');
   cluster.runUntil(() => findContact() !== undefined, CONVERGE_MS);
   const contact = findContact();
-  group.expectCrashDetected(...(contact === undefined ? [] : [contact]));
-  group.expectJoined(...peers);
+  group.crashAndExpectDetected(...(contact === undefined ? [] : [contact]));
+  group.bootAndExpectJoined(...peers);
   // A newcomer restarts before anybody misses it, so that there is no news about anybody.
   cluster.run(CONVERGE_MS);
   cluster.crash(j1);
-  group.expectJoined(j1);
+  group.bootAndExpectJoined(j1);
   // It restarts again. At first it hears the others, but its own messages are lost.
   cluster.crash(j1);
   cluster.cut(j1, without(cluster.nodes, j1));
   cluster.restart(j1);
   cluster.run(TOLERATED_SILENCE_MS);
   cluster.heal();
-  group.expectJoined(j1);
+  group.bootAndExpectJoined(j1);
   // The newcomers go on without any of their peers, and find each other again after a cut.
-  group.expectCrashDetected(...peers);
+  group.crashAndExpectDetected(...peers);
   group.partition([j1], without(cluster.nodes, j1));
   group.expectAgreement();
   group.heal();
   group.expectStableAgreement();
-  group.expectCrashDetected(j2);
+  group.crashAndExpectDetected(j2);
 }
 
 /** j1 reaches only n1, which has just restarted, and which crashes before it knows the group. */
@@ -248,7 +248,7 @@ function runJoinThroughRestartedPeer(cluster: MembershipCluster): void {
   cluster.restart(j1);
   cluster.run(2000);
   group.heal();
-  group.expectCrashDetected(n1);
+  group.crashAndExpectDetected(n1);
   // Two members remain, and must keep in touch among so many that are gone.
   group.leaveOneByOne(without(cluster.nodes.filter(isNewcomer), j1));
   group.expectAgreement();
@@ -263,11 +263,11 @@ function runCutAmongNewcomers(cluster: MembershipCluster): void {
   group.deferNewcomers();
   cluster.network({ tailChance: 0 });
   cluster.run(1000);
-  group.expectJoined(...newcomers);
+  group.bootAndExpectJoined(...newcomers);
   for (const node of without(cluster.nodes, ...newcomers)) group.leave(node);
   group.expectStableAgreement();
   group.views.isNetworkReliable = true;
   cutBetween(cluster, [j1], [j2]);
   cluster.run(40_000);
-  group.expectCrashDetected(j2);
+  group.crashAndExpectDetected(j2);
 }

@@ -107,7 +107,7 @@ export function blockQuorum(cluster: PaxosCluster, node: NodeId): void {
   stopDropping(cluster);
 }
 
-const PREEMPTED_BALLOTS = 18;
+const PREEMPTED_BALLOT_COUNT = 18;
 const PREEMPTION_MS_MAX = 20_000;
 /** Each message takes this long, so that the tester and the late replies come first. */
 const PREEMPTION_LATENCY_MS = 20;
@@ -157,7 +157,7 @@ export function preemptEachBallot(cluster: PaxosCluster, node: NodeId): void {
   const isReplica = replicas.includes(node);
   const endMs = cluster.nowMs + PREEMPTION_MS_MAX;
   if (!isReplica) decide(cluster, node);
-  while (indexByRound.size <= PREEMPTED_BALLOTS && cluster.nowMs < endMs) {
+  while (indexByRound.size <= PREEMPTED_BALLOT_COUNT && cluster.nowMs < endMs) {
     if (isReplica && leaders(cluster).length > 0) propose(cluster, node);
     cluster.run(2 * PREEMPTION_LATENCY_MS);
   }

@@ -104,15 +104,18 @@ function failNotApplied(cluster: PaxosCluster, summary: string, replicas: NodeId
   });
 }
 
-const replicasWithout = (cluster: PaxosCluster, command: string, replicas: readonly NodeId[]) =>
-  replicas.filter((node) => !historyOf(cluster).logOf(node).includes(command));
+const replicasMissingCommand = (
+  cluster: PaxosCluster,
+  command: string,
+  replicas: readonly NodeId[],
+) => replicas.filter((node) => !historyOf(cluster).logOf(node).includes(command));
 
 export function expectApplied(
   cluster: PaxosCluster,
   command: string,
   { among: replicas = runningReplicas(cluster), withinMs = PROGRESS_TIMEOUT_MS } = {},
 ): void {
-  const laggingReplicas = () => replicasWithout(cluster, command, replicas);
+  const laggingReplicas = () => replicasMissingCommand(cluster, command, replicas);
   if (cluster.runUntil(() => laggingReplicas().length === 0, withinMs)) return;
   failNotApplied(
     cluster,
@@ -184,7 +187,7 @@ function retryAcrossLeaders(
 /** Gets a command applied by all of `replicas`, and returns the leader that took it. */
 export function commit(cluster: PaxosCluster, replicas = runningReplicas(cluster)): NodeId {
   let command = '';
-  const laggingReplicas = () => replicasWithout(cluster, command, replicas);
+  const laggingReplicas = () => replicasMissingCommand(cluster, command, replicas);
   return (
     retryAcrossLeaders(cluster, replicas, (leader) => {
       command = propose(cluster, leader);

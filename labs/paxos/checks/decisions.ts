@@ -5,7 +5,7 @@ import { lastCallsOf } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { expectChosen } from './learners.ts';
 import type { PaxosCluster } from './types.ts';
-import { callAsync, describeTraffic, newValue, PROGRESS_TIMEOUT_MS } from './workload.ts';
+import { callAsync, describeTraffic, drawAllowedValue, PROGRESS_TIMEOUT_MS } from './workload.ts';
 
 /** Whether each proposer that was asked since it booted has decided. */
 function decisionsOf(cluster: PaxosCluster): Map<NodeId, boolean> {
@@ -21,7 +21,7 @@ export function decide(cluster: PaxosCluster, node: NodeId, length?: number): vo
   const decisions = decisionsOf(cluster);
   if (!cluster.isUp(node) || cluster.isPaused(node) || decisions.has(node)) return;
   decisions.set(node, false);
-  callAsync(cluster, node, ['decide', newValue(cluster, length)], (value) => {
+  callAsync(cluster, node, ['decide', drawAllowedValue(cluster, length)], (value) => {
     expectChosen(cluster, node, { slot: 0, value });
     decisions.set(node, true);
   });

@@ -16,7 +16,7 @@ import { leaders, runningReplicas } from './leaders.ts';
 import { read } from './reads.ts';
 import { accept, ballot, forget, prepare, send, sendAndWait } from './tester.ts';
 import type { PaxosCluster, PaxosContract } from './types.ts';
-import { BOOT_MS, drawValue, newValue } from './workload.ts';
+import { BOOT_MS, drawAllowedValue, drawValue } from './workload.ts';
 
 type PaxosEnvelope = Envelope<ValueInput>;
 
@@ -80,7 +80,7 @@ function probeAcceptorAfterCrash(cluster: PaxosCluster): void {
 function fillAndForget(cluster: PaxosCluster): void {
   const { round } = highestRoundOf(cluster);
   const slot = Math.max(...SLOTS) + 1;
-  const largeAccept = accept(ballot(round + 1), slot, newValue(cluster, DISK_BYTES_MAX));
+  const largeAccept = accept(ballot(round + 1), slot, drawAllowedValue(cluster, DISK_BYTES_MAX));
   sendAndWait(cluster, cluster.ids.a1, largeAccept, forget(slot + 1));
   expectCompacted(cluster);
 }

@@ -37,7 +37,7 @@ interface Traffic {
 const trafficOf = (run: Pick<InvariantContext, 'state'>) =>
   run.state('acceptor traffic', () => new Map<NodeId, Traffic>());
 
-export function trafficInvariant(): Invariant<PaxosContract> {
+export function trafficRecorder(): Invariant<PaxosContract> {
   let traffic = new Map<NodeId, Traffic>();
   return {
     name: 'counts the replies of acceptors',

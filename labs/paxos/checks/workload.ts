@@ -18,7 +18,7 @@ export function drawValue(cluster: PaxosCluster, length?: number): string {
 }
 
 /** Draws a value, and allows nodes to propose it. */
-export function newValue(cluster: PaxosCluster, length?: number): string {
+export function drawAllowedValue(cluster: PaxosCluster, length?: number): string {
   const value = drawValue(cluster, length);
   historyOf(cluster).proposedValues.add(value);
   return value;

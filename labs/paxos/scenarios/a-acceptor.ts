@@ -8,7 +8,7 @@ import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { acceptorSwarm } from '../checks/swarms.ts';
 import { accept, ballot, prepare, send, sendAndWait } from '../checks/tester.ts';
 import type { AcceptorRequest, PaxosCluster, PaxosContract } from '../checks/types.ts';
-import { BOOT_MS, newValue } from '../checks/workload.ts';
+import { BOOT_MS, drawAllowedValue } from '../checks/workload.ts';
 
 /** Crashes the acceptor as its first reply leaves, and drops all its unsynced writes. */
 function crashAtReply(cluster: PaxosCluster, ...requests: readonly AcceptorRequest[]): void {
@@ -52,10 +52,10 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
       sendAndWait(
         cluster,
         a1,
-        accept(ballot(round - 1, 'p9'), 0, newValue(cluster)),
-        accept(promised, 0, newValue(cluster)),
+        accept(ballot(round - 1, 'p9'), 0, drawAllowedValue(cluster)),
+        accept(promised, 0, drawAllowedValue(cluster)),
         prepare(ballot(round, 'p7'), 1),
-        accept(promised, 1, newValue(cluster)),
+        accept(promised, 1, drawAllowedValue(cluster)),
       );
       // These rounds sort differently as strings and as 32-bit integers.
       for (const nextRound of [99, 100, 2 ** 31, 2 ** 32 + 1])
@@ -78,7 +78,9 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
           cluster,
           a1,
           prepare(nextBallot),
-          ...slots.map((slot) => accept(nextBallot, slot, slot === 5 ? null : newValue(cluster))),
+          ...slots.map((slot) =>
+            accept(nextBallot, slot, slot === 5 ? null : drawAllowedValue(cluster)),
+          ),
         );
       }
       const [nextBallot, lastBallot] = [ballot(round + 3), ballot(round + 4)];
@@ -108,8 +110,8 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
         cluster,
         a1,
         prepare(ballot(round)),
-        accept(ballot(round + 2), 0, newValue(cluster)),
-        accept(ballot(round), 0, newValue(cluster)),
+        accept(ballot(round + 2), 0, drawAllowedValue(cluster)),
+        accept(ballot(round), 0, drawAllowedValue(cluster)),
         prepare(ballot(round + 1)),
         prepare(ballot(round + 3)),
       );
@@ -138,13 +140,13 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
         crashAtReply(
           cluster,
           ...Array<AcceptorRequest>(copyCount).fill(
-            accept(ballot(nextRound), copyCount, newValue(cluster)),
+            accept(ballot(nextRound), copyCount, drawAllowedValue(cluster)),
           ),
         );
         sendAndWait(cluster, a1, prepare(ballot(nextRound + 1)));
       }
       // Only an accept raises the promise: first for an empty slot, and then for the same value.
-      const value = newValue(cluster);
+      const value = drawAllowedValue(cluster);
       for (const nextRound of [round + 10, round + 12]) {
         crashAtReply(cluster, accept(ballot(nextRound), 0, value));
         sendAndWait(cluster, a1, prepare(ballot(nextRound - 1)));

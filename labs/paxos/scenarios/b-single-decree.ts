@@ -19,7 +19,7 @@ import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { proposerSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
 import { accept, ballot, prepare, sendAndWait } from '../checks/tester.ts';
 import type { PaxosContract } from '../checks/types.ts';
-import { newValue, PROGRESS_TIMEOUT_MS } from '../checks/workload.ts';
+import { drawAllowedValue, PROGRESS_TIMEOUT_MS } from '../checks/workload.ts';
 import { formatBallot } from '../feedback/format.ts';
 
 /**
@@ -88,7 +88,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     run(cluster) {
       const { p1, a1, a2, a3, a4, a5 } = cluster.ids;
       const [lowBallot, highBallot] = pickBySeed(cluster, BALLOT_PAIRS);
-      const [olderValue, newerValue] = [newValue(cluster), newValue(cluster)];
+      const [olderValue, newerValue] = [drawAllowedValue(cluster), drawAllowedValue(cluster)];
       for (const node of [a1, a2]) sendAndWait(cluster, node, accept(lowBallot, 0, olderValue));
       for (const node of [a3, a4, a5])
         sendAndWait(cluster, node, accept(highBallot, 0, newerValue));
@@ -118,7 +118,10 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
       );
       decide(cluster, p1);
       cluster.runUntil(() => cluster.count('requests', 'accept') > 0, PROGRESS_TIMEOUT_MS);
-      const [highBallot, value] = [ballot(cluster.draw.int(50_000, 90_000)), newValue(cluster)];
+      const [highBallot, value] = [
+        ballot(cluster.draw.int(50_000, 90_000)),
+        drawAllowedValue(cluster),
+      ];
       for (const node of [a2, a3])
         sendAndWait(cluster, node, prepare(highBallot), accept(highBallot, 0, value));
       cluster.note(

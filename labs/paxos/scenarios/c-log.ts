@@ -24,9 +24,9 @@ import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { accept, ballot, prepare, sendAndWait } from '../checks/tester.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import {
+  drawAllowedValue,
   drawValue,
   dropRequests,
-  newValue,
   PROGRESS_TIMEOUT_MS,
   stopDropping,
 } from '../checks/workload.ts';
@@ -140,18 +140,18 @@ export const log: readonly Scenario<PaxosContract>[] = [
       const { replicas } = historyOf(cluster);
       const { a1, a2, a3 } = cluster.ids;
       for (const node of replicas) cluster.absent(node);
-      const lastValue = newValue(cluster);
+      const lastValue = drawAllowedValue(cluster);
       sendAndWait(
         cluster,
         a1,
-        accept(ballot(1), 0, newValue(cluster)),
-        accept(ballot(1), 2, newValue(cluster)),
+        accept(ballot(1), 0, drawAllowedValue(cluster)),
+        accept(ballot(1), 2, drawAllowedValue(cluster)),
       );
       sendAndWait(
         cluster,
         a2,
-        accept(ballot(1), 3, newValue(cluster)),
-        accept(ballot(2), 2, newValue(cluster)),
+        accept(ballot(1), 3, drawAllowedValue(cluster)),
+        accept(ballot(2), 2, drawAllowedValue(cluster)),
         // All acceptors promise the same ballot, so a replica with long timeouts is refused once.
         prepare(ballot(3)),
       );

@@ -25,7 +25,12 @@ import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { logSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
 import { accept, ballot, prepare, sendAndWait } from '../checks/tester.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
-import { drawValue, newValue, PROGRESS_TIMEOUT_MS, stopDropping } from '../checks/workload.ts';
+import {
+  drawAllowedValue,
+  drawValue,
+  PROGRESS_TIMEOUT_MS,
+  stopDropping,
+} from '../checks/workload.ts';
 
 const followersOf = (cluster: PaxosCluster, leader: NodeId) =>
   without(historyOf(cluster).replicas, leader);
@@ -41,7 +46,7 @@ function preloadAllProposalCombinations(cluster: PaxosCluster, acceptors: readon
   for (const [rank, proposalBallot] of ballots.entries())
     for (const slot of cluster.draw.shuffle(slots)) {
       const length = cluster.draw.pick([null, 0, undefined, undefined]);
-      const value = length === null ? null : newValue(cluster, length);
+      const value = length === null ? null : drawAllowedValue(cluster, length);
       for (const [position, node] of acceptors.entries())
         if (Math.floor(slot / optionCount ** position) % optionCount === rank)
           sendAndWait(cluster, node, accept(proposalBallot, slot, value));
@@ -73,8 +78,8 @@ function completeOldCampaign(cluster: PaxosCluster): void {
   if (awaitLeader(cluster, [r2])) propose(cluster, r2);
   cluster.run(500);
   cluster.crash(r2);
-  const campaigns = rounds.size;
-  cluster.runUntil(() => rounds.size > campaigns, PROGRESS_TIMEOUT_MS);
+  const campaignCount = rounds.size;
+  cluster.runUntil(() => rounds.size > campaignCount, PROGRESS_TIMEOUT_MS);
   reachableAcceptor = a3;
   cluster.note(`the first ballot of ${r1} now reaches ${a3}`);
   cluster.run(1500);

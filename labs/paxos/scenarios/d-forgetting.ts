@@ -21,9 +21,9 @@ import { acceptorSwarm, forgettingSwarm, SHORT_FAULTS } from '../checks/swarms.t
 import { accept, ballot, forget, prepare, sendAndWait } from '../checks/tester.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import {
+  drawAllowedValue,
   drawValue,
   dropRequests,
-  newValue,
   PROGRESS_TIMEOUT_MS,
   stopDropping,
 } from '../checks/workload.ts';
@@ -117,7 +117,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
         cluster,
         a1,
         ...[DISK_BYTES_MAX, DISK_BYTES_MAX, undefined].map((length, slot) =>
-          accept(ballot(round), slot, newValue(cluster, length)),
+          accept(ballot(round), slot, drawAllowedValue(cluster, length)),
         ),
       );
       sendAndWait(cluster, a1, forget(2), prepare(ballot(round - 1)));

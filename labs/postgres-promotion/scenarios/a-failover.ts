@@ -149,7 +149,7 @@ const mostData: ServerScenario = {
 };
 
 /** The state of a standby that was promoted by mistake. */
-type Mistake = {
+type MistakenPromotion = {
   /** pg_control shows the new timeline only after a checkpoint. */
   readonly hasCheckpointed: boolean;
 } & (
@@ -161,7 +161,7 @@ type Mistake = {
   | { readonly role: 'standby'; readonly keepsPrimary: boolean }
 );
 
-const MISTAKES: readonly (Mistake | undefined)[] = [
+const MISTAKES: readonly (MistakenPromotion | undefined)[] = [
   { role: 'standby', keepsPrimary: false, hasCheckpointed: true },
   { role: 'primary', hasCheckpointed: true },
   { role: 'standby', keepsPrimary: true, hasCheckpointed: true },
@@ -174,7 +174,7 @@ const MISTAKES: readonly (Mistake | undefined)[] = [
 async function promoteByMistake(
   ctx: ScenarioContext,
   standby: PgServer,
-  mistake: Mistake,
+  mistake: MistakenPromotion,
 ): Promise<void> {
   if (!mistake.hasCheckpointed) {
     // With a large max_wal_size, the checkpoint after a promotion writes only ten pages a second.

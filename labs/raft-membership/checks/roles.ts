@@ -23,7 +23,7 @@ export const ROLE_CASES = OUTCOMES.flatMap((outcome) => ROLES.map((role) => ({ r
 type RoleCase = (typeof ROLE_CASES)[number];
 
 /** Longer than an election timeout. */
-const TIMEOUT_MS = 1200;
+const ELECTION_WAIT_MS = 1200;
 
 interface Change {
   readonly members: Members;
@@ -69,7 +69,7 @@ function forceElectionTimeout(cluster: RaftCluster, node: NodeId): void {
   cluster.crash(operatorOf(cluster).awaitLeader());
   cluster.filter(({ kind, from }) => (kind === 'request' && from !== node ? 'drop' : undefined));
   cluster.note(`there is no leader, and only the requests of ${node} arrive`);
-  cluster.run(TIMEOUT_MS);
+  cluster.run(ELECTION_WAIT_MS);
   cluster.filter(undefined);
   restartAll(cluster);
 }

@@ -40,8 +40,8 @@ function drawMembers(
 function sendRequest(cluster: RaftCluster, request: OperatorRequest, draw: Draw): NodeId {
   const operator = operatorOf(cluster);
   const leaders = leadersOf(cluster);
-  const isMisdirected = leaders.length === 0 || request === 'snapshot' || draw.chance(0.05);
-  const node = draw.pick(isMisdirected ? cluster.nodes : leaders);
+  const targetsAnyNode = leaders.length === 0 || request === 'snapshot' || draw.chance(0.05);
+  const node = draw.pick(targetsAnyNode ? cluster.nodes : leaders);
   const state = cluster.inspect(node);
   if (state === undefined) return node;
   if (request === 'propose') operator.propose(node);

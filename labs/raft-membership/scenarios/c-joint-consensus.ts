@@ -63,8 +63,8 @@ function deposeDuringFsync(cluster: RaftCluster): void {
   operator.propose(firstLeader);
   cluster.run(20);
   const leader = operator.beginChange(() => votersOnly(operator.spares));
-  const unheardVoter = drawFollower(cluster, leader);
-  cluster.filter(({ from }) => (from === unheardVoter ? 'drop' : undefined));
+  const mutedVoter = drawFollower(cluster, leader);
+  cluster.filter(({ from }) => (from === mutedVoter ? 'drop' : undefined));
   cluster.run(60);
   cluster.pause(leader);
   // The next leader must not leave joint consensus first.

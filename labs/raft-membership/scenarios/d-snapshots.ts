@@ -53,7 +53,7 @@ function snapshotIndex(cluster: RaftCluster, position: SnapshotPosition): number
   return indices[position];
 }
 
-function sendToOldAndNewMember(cluster: RaftCluster, position: SnapshotPosition): void {
+function sendSnapshotToOldAndNewMember(cluster: RaftCluster, position: SnapshotPosition): void {
   const operator = operatorOf(cluster);
   const [lateJoiner = '', ...newVoters] = operator.spares;
   const isolatedFollower = drawFollower(cluster, operator.commit());
@@ -93,7 +93,7 @@ function replaceLongerLog(cluster: RaftCluster): void {
 /**
  * A follower misses one entry and gets a snapshot for it. No later entry or term makes it write.
  */
-function crashAfterReceiving(cluster: RaftCluster): void {
+function crashAfterInstallSnapshot(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
   const { appliedIndex, restoredIndex } = observationsOf(cluster);
   const follower = drawFollower(cluster, operator.commit());
@@ -257,9 +257,9 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
           hasJointConsensus: true,
           hasSnapshots: true,
         });
-      sendToOldAndNewMember(cluster, installCase);
+      sendSnapshotToOldAndNewMember(cluster, installCase);
       replaceLongerLog(cluster);
-      crashAfterReceiving(cluster);
+      crashAfterInstallSnapshot(cluster);
       loseSnapshotsToLearner(cluster);
       sendSnapshotOfPrefix(cluster);
       if (installCase === 'after the change') sendSnapshotOfOldTerm(cluster);

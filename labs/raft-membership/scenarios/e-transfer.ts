@@ -76,10 +76,10 @@ function transferDuringSnapshot(cluster: RaftCluster): void {
   const to = drawFollower(cluster, leader);
   cluster.run(200); // lets the target apply the entry
   cluster.disk(to, { fsyncMs: 20 });
-  let hasBegun = false;
+  let isSnapshotScheduled = false;
   cluster.filter((m) => {
-    if (hasBegun || m.method !== 'timeoutNow') return undefined;
-    hasBegun = true;
+    if (isSnapshotScheduled || m.method !== 'timeoutNow') return undefined;
+    isSnapshotScheduled = true;
     cluster.after(0, () => {
       cluster.note(`${to} takes a snapshot`);
       operator.snapshot(to);

@@ -15,11 +15,11 @@ export function nameOf(command: Command): string {
 }
 
 /** Longer texts are ASCII, which the simulated disk handles several times faster. */
-const SPECIAL_CHARACTERS_MAX = 10_000;
+const NON_ASCII_LENGTH_MAX = 10_000;
 
 /** Pads a text to `characters` in all. */
 export function padText(text: string, characters: number): string {
-  const specialCharacters = characters <= SPECIAL_CHARACTERS_MAX ? SPECIAL_CHARACTERS : '';
+  const specialCharacters = characters <= NON_ASCII_LENGTH_MAX ? SPECIAL_CHARACTERS : '';
   return `${text} ${specialCharacters}`.padEnd(characters, 'x');
 }
 

@@ -61,7 +61,7 @@ function leaveFollowerBehind(cluster: RaftCluster, { follower }: Roles): void {
     workloadOf(cluster).commit({ nodes: without(cluster.nodes, follower) });
 }
 
-function compactAllBut(cluster: RaftCluster, excludedNode: NodeId): void {
+function snapshotAllExcept(cluster: RaftCluster, excludedNode: NodeId): void {
   for (const node of without(cluster.nodes, excludedNode))
     stateMachinesOf(cluster).takeSnapshot(node);
 }
@@ -147,7 +147,7 @@ export const SNAPSHOT_OPERATIONS: readonly DiskOperation[] = [
     startsAfterTimeout: true,
     prepare(cluster, roles) {
       leaveFollowerBehind(cluster, roles);
-      compactAllBut(cluster, roles.follower);
+      snapshotAllExcept(cluster, roles.follower);
     },
     begin: heal,
   },
@@ -158,7 +158,7 @@ export const SNAPSHOT_OPERATIONS: readonly DiskOperation[] = [
     startsAfterTimeout: true,
     prepare(cluster, roles) {
       divergeLeaderLog(cluster, roles);
-      compactAllBut(cluster, roles.leader);
+      snapshotAllExcept(cluster, roles.leader);
     },
     begin: heal,
   },

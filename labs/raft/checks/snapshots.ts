@@ -2,7 +2,7 @@
 
 import type { Invariant, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { type GivenSnapshot, stateMachinesOf } from './state-machines.ts';
+import { type SnapshotRecord, stateMachinesOf } from './state-machines.ts';
 import type { RaftCluster } from './types.ts';
 import { COMMIT_WITHIN_MS } from './workload.ts';
 
@@ -18,7 +18,7 @@ export const trackCrashes: Invariant = {
 };
 
 /** Whether a crash has lost the snapshot before it had to be durable. */
-function isLostEarly(cluster: RaftCluster, { node, index, atMs }: GivenSnapshot): boolean {
+function isLostEarly(cluster: RaftCluster, { node, index, atMs }: SnapshotRecord): boolean {
   const crash = crashesOf(cluster).find((crash) => crash.node === node && crash.atMs >= atMs);
   const isEarly = crash !== undefined && crash.atMs < atMs + SNAPSHOT_WITHIN_MS;
   return isEarly && stateMachinesOf(cluster).restoredUpTo(node) < index;

@@ -16,7 +16,7 @@ interface StateMachine {
   restoredIndex: LogIndex;
 }
 
-export interface GivenSnapshot {
+export interface SnapshotRecord {
   readonly node: NodeId;
   readonly index: LogIndex;
   readonly atMs: number;
@@ -30,7 +30,7 @@ export class StateMachines {
   readonly #indexByName = new Map<string, LogIndex>();
   readonly #snapshotData = new Map<LogIndex, string>();
   /** The latest snapshot that each node was given. */
-  readonly latestSnapshots = new Map<NodeId, GivenSnapshot>();
+  readonly latestSnapshots = new Map<NodeId, SnapshotRecord>();
   /** The number of applied entries between snapshots; 0 disables snapshots. */
   snapshotEvery = 0;
   /** New snapshots are padded to this length. */

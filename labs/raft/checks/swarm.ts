@@ -33,7 +33,7 @@ const leadersOf = (cluster: RaftCluster) =>
   cluster.nodes.filter((node) => workloadOf(cluster).state(node)?.role === 'leader');
 
 /** A run has at most one of the longest commands, as each costs as much as the rest of the run. */
-function drawCommand(cluster: RaftCluster, characters: number): string {
+function createCommand(cluster: RaftCluster, characters: number): string {
   const run = cluster.state('raft long command', () => ({ hasLongestCommand: false }));
   const isLongest = characters === LONGEST_COMMAND_CHARACTERS;
   if (isLongest && run.hasLongestCommand) return workloadOf(cluster).newCommand();
@@ -51,7 +51,7 @@ function operate(cluster: RaftCluster, input: RaftInput, draw: Draw): NodeId | u
     case 'propose':
       for (const leader of leaders)
         for (let i = 0; i < count; i++)
-          workloadOf(cluster).propose(leader, drawCommand(cluster, characters));
+          workloadOf(cluster).propose(leader, createCommand(cluster, characters));
       return leaders[0];
     case 'read':
       readOnLeaders(cluster);

@@ -248,9 +248,10 @@ function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis |
   const lastChange = (field: 'term' | 'lastLogIndex') =>
     stepsBefore.findLast(({ changes }) => field in changes);
   const recoveredState = stepsAfter.find(({ changes }) => changes.term)?.changes;
-  const newTerm = lastChange('term');
+  const termChangeStep = lastChange('term');
   const hasLostTerm =
-    newTerm !== undefined && Number(recoveredState?.term) < Number(newTerm.changes.term);
+    termChangeStep !== undefined &&
+    Number(recoveredState?.term) < Number(termChangeStep.changes.term);
   const isIntact =
     recoveredState !== undefined &&
     !hasLostTerm &&
@@ -265,7 +266,7 @@ function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis |
   const steps = [
     ...(failedFsync ? [failedFsync] : []),
     ...(hasLostTerm
-      ? stepsBefore.slice(stepsBefore.indexOf(newTerm)).filter(concernsDisk).slice(0, 3)
+      ? stepsBefore.slice(stepsBefore.indexOf(termChangeStep)).filter(concernsDisk).slice(0, 3)
       : []),
     ...(lossyCrashIndex < 0
       ? []
@@ -296,7 +297,7 @@ function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis |
       voteHint ??
       unsafeWriteHint(stepsBefore) ??
       lookAt ??
-      unsavedTermHint(hasLostTerm && newTerm, stepsBefore),
+      unsavedTermHint(hasLostTerm && termChangeStep, stepsBefore),
   );
 }
 

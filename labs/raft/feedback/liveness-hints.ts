@@ -8,7 +8,7 @@ import type { RaftCluster } from '../checks/types.ts';
 import type { LogIndex } from '../contract.ts';
 
 /** A node that has done nothing for this long is considered stuck. */
-const RECENT_MS = 1000;
+const STUCK_AFTER_MS = 1000;
 
 const stateOf = (cluster: RaftCluster, node: NodeId) => cluster.inspect(node);
 
@@ -16,7 +16,9 @@ const stateOf = (cluster: RaftCluster, node: NodeId) => cluster.inspect(node);
 export function noLeaderHint(cluster: RaftCluster, nodes: readonly NodeId[]): string {
   const campaigns = nodes.flatMap((node) => {
     const last = MessageHistory.of(cluster)?.campaigns.get(node);
-    return last !== undefined && last.atMs > cluster.nowMs - RECENT_MS ? [{ node, ...last }] : [];
+    return last !== undefined && last.atMs > cluster.nowMs - STUCK_AFTER_MS
+      ? [{ node, ...last }]
+      : [];
   });
   if (campaigns.length === 0)
     return 'nobody has asked for a vote for a second: what starts an election, and what puts it off? (§5.2)';
@@ -85,7 +87,7 @@ function laggingFollowerHint(
   node: NodeId,
 ): string {
   const last = MessageHistory.of(cluster)?.lastAnsweredAppend(leader, node);
-  if (last === undefined || last.atMs < cluster.nowMs - RECENT_MS)
+  if (last === undefined || last.atMs < cluster.nowMs - STUCK_AFTER_MS)
     return `${node} has answered no AppendEntries of ${leader} for a second: what does ${leader} send to it, and when?`;
   const { args, reply } = last;
   const confirmedMs = MessageHistory.of(cluster)?.confirmedBeforeCrashMs(

@@ -25,7 +25,7 @@ import { Logs } from './logs.ts';
 const formatEntry = ({ term, command }: LogEntry) =>
   `${command === null ? 'a no-op' : command} of term ${term}`;
 
-const stateAt = (run: RunRecord, node: NodeId, event: number) =>
+const stateAfterEvent = (run: RunRecord, node: NodeId, event: number) =>
   run.stateAfter(node, event) as Partial<RaftState> | undefined;
 
 /** Asks why the overwrite in Figure 8 is safe (§5.4.2). */
@@ -157,9 +157,9 @@ const restartStateQuestion = question('remembers', (run) => {
   const restarts = run.all('restart').flatMap((event) => {
     const node = event.node as NodeId;
     const crash = run.all('crash', node).findLast(({ number }) => number < event.number);
-    const before = crash && stateAt(run, node, crash.number - 1);
+    const before = crash && stateAfterEvent(run, node, crash.number - 1);
     const next = run.all('deliver', node).find(({ number }) => number > event.number);
-    const after = next && stateAt(run, node, next.number - 1);
+    const after = next && stateAfterEvent(run, node, next.number - 1);
     return before && after && next ? [{ event, node, before, after }] : [];
   });
   const restart = restarts.find(

@@ -101,7 +101,7 @@ function delayRefusalPastTerm(cluster: RaftCluster, node: NodeId): void {
 }
 
 /** n2 campaigns first, and its request reaches n1 only when n1 has won that term. */
-function delayRequestOfLoser(cluster: RaftCluster): void {
+function delayRivalVoteRequest(cluster: RaftCluster): void {
   const { n1, n2, n3 } = cluster.ids;
   const delayMs = 2000;
   let hasRequestedVotes = false;
@@ -198,7 +198,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     lookAt: 'what happens to the term of a node that cannot win? (thesis §9.6)',
     run(cluster) {
       const workload = workloadOf(cluster);
-      if (cluster.seed % 2 === 0) delayRequestOfLoser(cluster);
+      if (cluster.seed % 2 === 0) delayRivalVoteRequest(cluster);
       const { leader } = workload.commit();
       const term = workload.termOf(leader);
       const isolatedFollower = firstFollowerOf(cluster, leader);

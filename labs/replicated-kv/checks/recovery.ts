@@ -63,7 +63,7 @@ export function expectRecovered(cluster: Cluster<ReplicatedKvContract>): Put {
   for (const key of workload.firstKeys) workload.get(c2, key);
   workload.awaitPendingCalls();
   if (!workload.mayHaveLostPuts) workload.expectLinearizable();
-  expectValuesOfLog(cluster, lastPut, situation);
+  expectContentsMatchLog(cluster, lastPut, situation);
   return lastPut;
 }
 
@@ -71,11 +71,11 @@ export function expectRecovered(cluster: Cluster<ReplicatedKvContract>): Put {
 export function expectOnAllDisks(cluster: Cluster<ReplicatedKvContract>, lastPut: Put): void {
   cluster.run(REPLICATION_LAG_MS);
   rebootAllIsolated(cluster);
-  expectValuesOfLog(cluster, lastPut, 'all replicas held the same, and have lost power since');
+  expectContentsMatchLog(cluster, lastPut, 'all replicas held the same, and have lost power since');
 }
 
 /** Replicas that agree may all be wrong, so each is compared with the log up to this put. */
-function expectValuesOfLog(
+function expectContentsMatchLog(
   cluster: Cluster<ReplicatedKvContract>,
   { key, value, result }: Put,
   situation: string,

@@ -112,10 +112,15 @@ export class ReplicaWorkload {
     this.#cluster.run(150);
   }
 
-  put(client: NodeId, name: string, onResult?: (put: Put) => void, value = this.newValue()): Put {
-    const key = keyOf(this.#cluster, name);
+  put(
+    client: NodeId,
+    placeholder: string,
+    onResult?: (put: Put) => void,
+    value = this.newValue(),
+  ): Put {
+    const key = keyOf(this.#cluster, placeholder);
     const put: Put = {
-      keyPlaceholder: name,
+      keyPlaceholder: placeholder,
       key,
       value,
       client,
@@ -143,8 +148,8 @@ export class ReplicaWorkload {
     return randomName(this.#cluster, `v${++this.#valueCount}`).padEnd(length, '.');
   }
 
-  get(client: NodeId, name: string, onResult?: (result: ReadResult) => void): void {
-    const key = keyOf(this.#cluster, name);
+  get(client: NodeId, placeholder: string, onResult?: (result: ReadResult) => void): void {
+    const key = keyOf(this.#cluster, placeholder);
     this.#invoke(client, { kind: 'get', key }, [key], (result) => {
       if (onResult) this.#cluster.after(0, () => onResult(result as ReadResult));
     });
@@ -201,17 +206,17 @@ export class ReplicaWorkload {
   }
 
   /** Retries a put until it is acknowledged, and fails the run after `withinMs`. */
-  expectPut(client: NodeId, name: string, situation: string, withinMs = PUT_WITHIN_MS): Put {
+  expectPut(client: NodeId, placeholder: string, situation: string, withinMs = PUT_WITHIN_MS): Put {
     const startMs = this.#cluster.nowMs;
     const endMs = startMs + withinMs;
-    let put = this.put(client, name);
+    let put = this.put(client, placeholder);
     const hasResult = () => put.result !== undefined;
     while (this.#cluster.runUntil(hasResult, Math.max(0, endMs - this.#cluster.nowMs))) {
       if (put.result?.ok) return put;
       // A refusal can be immediate, so check the deadline here too.
       if (this.#cluster.nowMs >= endMs) break;
       this.#cluster.run(20);
-      put = this.put(client, name);
+      put = this.put(client, placeholder);
     }
     return this.#cluster.fail({
       kind: 'liveness',
@@ -225,11 +230,11 @@ export class ReplicaWorkload {
   /**
    * Retries a get until it is answered. A new primary may need a put first, which `writer` makes.
    */
-  expectGet(client: NodeId, name: string, situation: string, writer = client): void {
+  expectGet(client: NodeId, placeholder: string, situation: string, writer = client): void {
     const startMs = this.#cluster.nowMs;
     let lastResult: ReadResult | undefined;
     const retry = () =>
-      this.get(client, name, (result) => {
+      this.get(client, placeholder, (result) => {
         lastResult = result;
         if (result.ok) return;
         // In mode `async`, a deposed primary may have acknowledged the put.
@@ -336,10 +341,10 @@ export class ReplicaWorkload {
   }
 
   /** Runs all clients in a closed loop of random puts and gets for `ms`. */
-  runRandomClients(ms: number, keys: number, thinkTimeMs = 20): void {
+  runRandomClients(ms: number, keyCount: number, thinkTimeMs = 20): void {
     const { draw } = this.#cluster;
     runClosedLoop(this.#cluster, this.#cluster.clients, { ms }, (client, next) => {
-      const key = `k${draw.int(1, keys)}`;
+      const key = `k${draw.int(1, keyCount)}`;
       const scheduleNext = () => this.#cluster.after(draw.int(0, thinkTimeMs), next);
       if (draw.chance(0.5)) this.get(client, key, scheduleNext);
       else this.put(client, key, scheduleNext);

@@ -33,8 +33,8 @@ export class SessionWorkload {
 
   constructor(cluster: Cluster<ReplicatedKvContract>) {
     this.#cluster = cluster;
-    cluster.onEmit((_node, name, value) => {
-      if (name !== 'apply') return;
+    cluster.onEmit((_node, placeholder, value) => {
+      if (placeholder !== 'apply') return;
       this.#log.set(value.index, value);
       this.#putIndexes.set(`${value.key}=${value.value}`, value.index);
     });
@@ -58,11 +58,11 @@ export class SessionWorkload {
     return { client, callAtMs, returnAtMs: this.#cluster.nowMs, text };
   }
 
-  put(client: NodeId, name: string, onResult?: (put: Put) => void, value?: string): Put {
+  put(client: NodeId, placeholder: string, onResult?: (put: Put) => void, value?: string): Put {
     const { nowMs } = this.#cluster;
     return replicaWorkload(this.#cluster).put(
       client,
-      name,
+      placeholder,
       (put) => {
         if (put.result?.ok) {
           const { version } = put.result;
@@ -79,10 +79,10 @@ export class SessionWorkload {
     );
   }
 
-  get(client: NodeId, name: string, onResult?: () => void): void {
+  get(client: NodeId, placeholder: string, onResult?: () => void): void {
     const { nowMs } = this.#cluster;
-    const key = keyOf(this.#cluster, name);
-    replicaWorkload(this.#cluster).get(client, name, (result) => {
+    const key = keyOf(this.#cluster, placeholder);
+    replicaWorkload(this.#cluster).get(client, placeholder, (result) => {
       if (result.ok) {
         const text = `get ${key} → ${JSON.stringify(result.value)}, version ${result.version}`;
         // The value's own index is a lower bound, whatever version the primary reports.
@@ -98,12 +98,12 @@ export class SessionWorkload {
 
   read(
     client: NodeId,
-    name: string,
+    placeholder: string,
     replica: NodeId,
     onResult?: (result: ReadResult) => void,
   ): void {
     const cluster = this.#cluster;
-    const key = keyOf(cluster, name);
+    const key = keyOf(cluster, placeholder);
     const observation = this.#observations.get(client);
     const { nowMs } = cluster;
     const workload = replicaWorkload(cluster);

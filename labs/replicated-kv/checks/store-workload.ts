@@ -73,17 +73,20 @@ export class StoreWorkload {
 
   put(
     store: NodeId,
-    name: string,
+    placeholder: string,
     onReply?: PendingCall['onReply'],
     value = this.newValue(),
   ): void {
-    const key = keyOf(this.#cluster, name);
-    this.#placeholders.set(store, (this.#placeholders.get(store) ?? new Set<string>()).add(name));
+    const key = keyOf(this.#cluster, placeholder);
+    this.#placeholders.set(
+      store,
+      (this.#placeholders.get(store) ?? new Set<string>()).add(placeholder),
+    );
     this.#invoke(store, { kind: 'put', key, value }, [key, value], onReply);
   }
 
-  get(store: NodeId, name: string, onReply?: PendingCall['onReply']): void {
-    const key = keyOf(this.#cluster, name);
+  get(store: NodeId, placeholder: string, onReply?: PendingCall['onReply']): void {
+    const key = keyOf(this.#cluster, placeholder);
     this.#invoke(store, { kind: 'get', key }, [key], onReply);
   }
 
@@ -184,7 +187,7 @@ export class StoreWorkload {
   }
 
   /** The next fsync of this store fails. */
-  failFsync(store: NodeId): void {
+  failNextFsync(store: NodeId): void {
     this.#fsyncFailureTimesMs.set(store, this.#cluster.nowMs);
     this.#cluster.failNextFsync(store);
   }
@@ -195,7 +198,7 @@ export class StoreWorkload {
   }
 
   /** Fails some of the store's next fsyncs: `[1, 3]` fails the first and the third. */
-  failFsyncs(store: NodeId, ordinals: readonly number[]): void {
+  failNthFsyncs(store: NodeId, ordinals: readonly number[]): void {
     const fsyncsBefore = this.#cluster.boundaryCount(store, 'fsync');
     const lastOrdinal = Math.max(...ordinals);
     const scheduleId = ++this.#failureScheduleId;
@@ -205,7 +208,7 @@ export class StoreWorkload {
       if (nextOrdinal > lastOrdinal || scheduleId !== this.#failureScheduleId) return;
       if (nextOrdinal > armedOrdinal && ordinals.includes(nextOrdinal)) {
         armedOrdinal = nextOrdinal;
-        this.failFsync(store);
+        this.failNextFsync(store);
       }
       this.#cluster.after(0.1, poll);
     };

@@ -98,7 +98,9 @@ function diagnoseGap(trace: Trace, node: NodeId | undefined): Diagnosis | undefi
   const exchanges = exchangesOf(trace, (method) => method === 'append' || method === 'install');
   // A former primary has entries that nobody sent it.
   if (exchanges.some(({ from }) => from === node)) return undefined;
-  const acceptedExchanges = exchanges.filter(({ to, reply }) => to === node && (reply?.body as AppendReply | undefined)?.ok);
+  const acceptedExchanges = exchanges.filter(
+    ({ to, reply }) => to === node && (reply?.body as AppendReply | undefined)?.ok,
+  );
   let lastIndex = 0;
   for (const [i, { method, args }] of acceptedExchanges.entries()) {
     const { prev, entries } = args as AppendArgs;

@@ -27,7 +27,9 @@ export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
   const view = viewAt(second);
   const fences = deliveredExchanges.filter(
     ({ method, args, reply }) =>
-      method === 'fence' && (reply?.body as FenceReply | undefined)?.ok && (args as FenceArgs).epoch === view?.epoch,
+      method === 'fence' &&
+      (reply?.body as FenceReply | undefined)?.ok &&
+      (args as FenceArgs).epoch === view?.epoch,
   );
   /** The append that a follower acted on; for a primary, the last one that it sent. */
   const appendAt = ({ node, atMs }: Event) =>
@@ -38,7 +40,7 @@ export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
         (exchange.to === node ||
           (exchange.from === node && (exchange.reply?.atMs ?? Infinity) <= atMs)),
     );
-  const appends = [first, second].flatMap((exchange) => appendAt(exchange) ?? []);
+  const appends = [first, second].flatMap((applyEvent) => appendAt(applyEvent) ?? []);
   const [firstView, firstEntry] = [viewAt(first), entryOf(first)];
   const hasCommittedOldEpoch =
     firstView !== undefined &&

@@ -55,7 +55,7 @@ function probeCompaction(cluster: Cluster, store: NodeId) {
   };
 }
 
-export const compactionFaults: Scenario<ReplicatedKvContract> = {
+export const compactionFaultScenario: Scenario<ReplicatedKvContract> = {
   id: 'A11',
   title: 'a crash, a failed fsync or a full disk while the log is shortened loses nothing',
   points: 2,
@@ -79,7 +79,7 @@ export const compactionFaults: Scenario<ReplicatedKvContract> = {
       ...fsyncs.map((n) => (store: NodeId) => cluster.crashAt(store, 'fsync', n)),
       ...fsyncs.map(
         (n) => (store: NodeId) =>
-          workload.failFsyncs(
+          workload.failNthFsyncs(
             store,
             failures.map((offset) => n + offset),
           ),

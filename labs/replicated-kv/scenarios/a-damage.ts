@@ -9,7 +9,7 @@ import type { ReplicatedKvContract } from '../checks/types.ts';
 import type { StoreGet, StorePut } from '../contract.ts';
 
 /** Each seed's first tear offset, relative to the end of a record. */
-const TORN_WRITE_OFFSETS = [-4, 5, 14, 23];
+const TORN_WRITE_OFFSETS_BYTES = [-4, 5, 14, 23];
 const OFFSETS_PER_SEED = 9;
 const RANDOM_TORN_WRITES = 25;
 
@@ -101,7 +101,7 @@ export const corruptionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         injectTornWrite(cluster, 2, [
           20,
           30,
-          30 + 2 * (pickBySeed(cluster, TORN_WRITE_OFFSETS) + i),
+          30 + 2 * (pickBySeed(cluster, TORN_WRITE_OFFSETS_BYTES) + i),
         ]);
       }
       for (let i = 0; i < RANDOM_TORN_WRITES; i++) {

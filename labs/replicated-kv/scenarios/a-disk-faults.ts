@@ -36,7 +36,7 @@ const faults = {
     });
   },
   fail(cluster, { inMs }: FaultArgs) {
-    cluster.after(inMs, () => storeWorkload(cluster).failFsync(cluster.ids.s1));
+    cluster.after(inMs, () => storeWorkload(cluster).failNextFsync(cluster.ids.s1));
   },
   full(cluster, { inMs }: FaultArgs) {
     const limit = (bytes: number) => () => cluster.limitDisk(cluster.ids.s1, bytes);
@@ -66,7 +66,7 @@ export const diskFaultScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         // A second fsync may fail during recovery from the first: on the file, its copy or the
         // directory.
         const ordinals = FAILING_FSYNCS[round % FAILING_FSYNCS.length] ?? [1];
-        cluster.after(cluster.draw.real(0, 30), () => workload.failFsyncs(s1, ordinals));
+        cluster.after(cluster.draw.real(0, 30), () => workload.failNthFsyncs(s1, ordinals));
         workload.runClients(s1, {
           callers: 4,
           puts: 40,
@@ -84,7 +84,7 @@ export const diskFaultScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       // The store must also recover from a failed fsync without a reboot, each time as quickly.
       for (let failure = 1; failure <= 8; failure++) {
         if (failure > 1) cluster.run(DISK_RECOVERY_MS);
-        workload.failFsync(s1);
+        workload.failNextFsync(s1);
         workload.put(s1, 'k2');
         workload.awaitPendingCalls(s1);
         workload.repairDisk(s1);

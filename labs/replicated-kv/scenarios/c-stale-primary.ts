@@ -110,12 +110,12 @@ function leadMinority(
   const { count, valueBytes, reboots } = tail;
   // Without a tail, n1 is cut off from n5 from the start, and its first get blocks until it times
   // out.
-  const isFirstGet = count === 0;
-  if (isFirstGet) cutLink(cluster, n1, n5);
+  const hasNoTail = count === 0;
+  if (hasNoTail) cutLink(cluster, n1, n5);
   const workload = startInMode(cluster, 'quorum');
-  const situation = isFirstGet ? `only ${n5} is away` : 'all is well';
+  const situation = hasNoTail ? `only ${n5} is away` : 'all is well';
   workload.expectPut(c1, 'k1', situation);
-  if (isFirstGet) workload.expectPut(c3, 'k1', situation);
+  if (hasNoTail) workload.expectPut(c3, 'k1', situation);
   else workload.expectGet(c3, 'k1', situation);
   // n2 keeps acknowledging n1's appends, including a tail that the next primary will overwrite.
   cluster.partition([n1, n2, c1, c3], [n3, n4, n5, VIEW_SERVICE, c2]);
@@ -126,7 +126,7 @@ function leadMinority(
   cluster.run(1);
   for (let i = 0; i < 3; i++) workload.get(c3, 'k1');
   cluster.run(300);
-  if (isFirstGet) workload.awaitPendingCalls();
+  if (hasNoTail) workload.awaitPendingCalls();
   if (reboots) for (const node of [n1, n2]) powerCycle(cluster, node);
   cluster.heal();
   workload.expectPut(c2, 'k2', 'all is well again', RECOVERY_WITHIN_MS);

@@ -109,7 +109,7 @@ function deliverRollbacksLate(cluster: Cluster<ReplicatedKvContract>): void {
 }
 
 /** Many failovers in a row: first clean ones, then one for each of the takeover faults. */
-function disturbTakeovers(cluster: Cluster<ReplicatedKvContract>, mode: Mode): void {
+function injectTakeoverFaults(cluster: Cluster<ReplicatedKvContract>, mode: Mode): void {
   const { c1, c2 } = cluster.ids;
   const workload = startInMode(cluster, mode);
   workload.expectPut(c1, 'k1', 'all is well');
@@ -163,7 +163,7 @@ function rebootAndRecover(cluster: Cluster<ReplicatedKvContract>, primary: NodeI
 }
 
 /** The followers confirm the very first entries, which their primary cannot make durable. */
-function failFirstPrimary(cluster: Cluster<ReplicatedKvContract>): void {
+function failFsyncsOfFirstPrimary(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
   const { c1, n1 } = cluster.ids;
   cluster.invoke(VIEW_SERVICE, 'configure', 'quorum');
@@ -212,10 +212,10 @@ function crashDuringCatchUp(
 }
 
 const TAKEOVER_CASES: readonly Script[] = [
-  (cluster) => disturbTakeovers(cluster, 'quorum'),
-  (cluster) => disturbTakeovers(cluster, 'sync'),
-  (cluster) => disturbTakeovers(cluster, 'quorum'),
-  failFirstPrimary,
+  (cluster) => injectTakeoverFaults(cluster, 'quorum'),
+  (cluster) => injectTakeoverFaults(cluster, 'sync'),
+  (cluster) => injectTakeoverFaults(cluster, 'quorum'),
+  failFsyncsOfFirstPrimary,
   (cluster) => crashDuringCatchUp(cluster, { putCount: 5, fsyncMs: 1 }),
   (cluster) => crashDuringCatchUp(cluster, { putCount: 120, fsyncMs: 300 }),
 ];

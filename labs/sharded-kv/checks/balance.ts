@@ -15,13 +15,13 @@ function shardCounts({ shards, groups }: Config): Map<GroupId, number> {
 
 /** The minimum number of moves: all shards of departed groups, and the surplus of the others. */
 function movesNeeded(before: Config, after: Config): number {
-  const groups = Object.keys(after.groups).length;
+  const groupCount = Object.keys(after.groups).length;
   const shardCount = after.shards.length;
   const counts = [...shardCounts(after).keys()]
     .map((id) => before.shards.filter((owner) => owner === id).length)
     .sort((a, b) => b - a);
   const keptCounts = counts.map((count, i) =>
-    Math.min(count, Math.floor(shardCount / groups) + (i < shardCount % groups ? 1 : 0)),
+    Math.min(count, Math.floor(shardCount / groupCount) + (i < shardCount % groupCount ? 1 : 0)),
   );
   return shardCount - keptCounts.reduce((a, b) => a + b, 0);
 }

@@ -79,7 +79,7 @@ function sameStatePerIndex(): Invariant<ShardedKvContract> {
  */
 function singleOwner(): Invariant<ShardedKvContract> {
   /** The owner of each shard, by configuration number. */
-  const configs = new Map<number, string>();
+  const ownersByConfigNum = new Map<number, string>();
   /** All splits so far. Each configuration has a prefix of them. */
   let splits: readonly Split[] = [];
   /** Each group as of the entry that last changed its configuration or its shards. */
@@ -90,7 +90,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
     onEmit(node, name, value, context) {
       if (name === 'configured') {
         const { num, owners, splits: reportedSplits = [] } = value;
-        configs.set(num, owners);
+        ownersByConfigNum.set(num, owners);
         if (reportedSplits.length > splits.length) splits = reportedSplits;
         return;
       }
@@ -119,7 +119,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
               : 'what becomes of a shard that came and went in a configuration that is skipped?',
         });
       }
-      const owners = configs.get(report.num);
+      const owners = ownersByConfigNum.get(report.num);
       const unownedShards = report.serving.filter((shard) => owners?.[shard] !== group);
       if (report.num > 0 && owners !== undefined && unownedShards.length > 0) {
         context.fail({
@@ -133,7 +133,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
       const halfServedSplits = splits.filter(
         ({ of, shard }) =>
           previous?.serving.includes(of) &&
-          !hasShard(shard, configs.get(previous.num)) &&
+          !hasShard(shard, ownersByConfigNum.get(previous.num)) &&
           hasShard(shard, owners) &&
           !(report.serving.includes(of) && report.serving.includes(shard)),
       );
@@ -147,10 +147,10 @@ function singleOwner(): Invariant<ShardedKvContract> {
           lookAt: 'who has to be asked for what was in the same log all along?',
         });
       }
-      const groupShards = servedShards(report, splits, configs);
+      const groupShards = servedShards(report, splits, ownersByConfigNum);
       for (const [other, state] of states) {
         if (other === group) continue;
-        const otherShards = servedShards(state, splits, configs);
+        const otherShards = servedShards(state, splits, ownersByConfigNum);
         const overlap = groupShards.filter((shard) => otherShards.includes(shard));
         if (overlap.length === 0) continue;
         context.fail({
@@ -178,11 +178,11 @@ const hasShard = (shard: Shard, owners = '0123456789') => shard < owners.length;
 function servedShards(
   { num, serving }: AppliedOutput,
   splits: readonly Split[],
-  configs: ReadonlyMap<number, string>,
+  ownersByConfigNum: ReadonlyMap<number, string>,
 ): Shard[] {
   const shards = new Set(serving);
   for (const { of, shard } of splits)
-    if (!hasShard(shard, configs.get(num)) && shards.has(of)) shards.add(shard);
+    if (!hasShard(shard, ownersByConfigNum.get(num)) && shards.has(of)) shards.add(shard);
   return [...shards];
 }
 

@@ -101,8 +101,8 @@ export const describeLoad = ({
 }: Load): string =>
   `p gets ${percent.toFixed(0)} % of the requests, ${hotPerSecond.toFixed(0)} operations a second on hot keys end, and one on another key of p takes ${latencyMs.toFixed(0)} ms`;
 
-export const formatComparison = (requestsBefore: Load, after: Load): readonly string[] => [
-  `requests that p gets     ${requestsBefore.percentToP.toFixed(0)} % → ${after.percentToP.toFixed(0)} %`,
-  `operations on hot keys   ${requestsBefore.hotPerSecond.toFixed(0)} /s → ${after.hotPerSecond.toFixed(0)} /s`,
-  `one on another key of p  ${requestsBefore.otherKeyLatencyMs.toFixed(0)} ms → ${after.otherKeyLatencyMs.toFixed(0)} ms`,
+export const formatComparison = (before: Load, after: Load): readonly string[] => [
+  `requests that p gets     ${before.percentToP.toFixed(0)} % → ${after.percentToP.toFixed(0)} %`,
+  `operations on hot keys   ${before.hotPerSecond.toFixed(0)} /s → ${after.hotPerSecond.toFixed(0)} /s`,
+  `one on another key of p  ${before.otherKeyLatencyMs.toFixed(0)} ms → ${after.otherKeyLatencyMs.toFixed(0)} ms`,
 ];

@@ -72,7 +72,7 @@ export function runTimestampChecks(
 }
 
 /** Lets p and q join, so that `fourKeys` span both under any assignment of shards. */
-export function joinWithKeysApart(cluster: Cluster<ShardedKvContract>): void {
+export function joinAndSpreadKeys(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);
   const [keyP, , keyQ] = fourKeys(cluster);
   workload.join('p', 'q');

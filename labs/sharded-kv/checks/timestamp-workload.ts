@@ -238,7 +238,7 @@ export class TimestampWorkload {
     const txns = transactionWorkload(this.#cluster);
     for (const read of this.reads)
       for (const [i, key] of read.keys.entries())
-        if (!txns.appendsTo(key)) this.#expectLatestVersion(read, key, read.values[i] ?? '');
+        if (!txns.isListKey(key)) this.#expectLatestVersion(read, key, read.values[i] ?? '');
     this.expectRepeatable();
     this.#expectSessionOrder();
     this.#expectVersionOrder();

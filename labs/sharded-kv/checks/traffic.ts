@@ -194,9 +194,9 @@ class Traffic {
   /** Sets the clock of the client, of a replica or of a group to either end of what is allowed. */
   #jumpClocks({ client, draw, onComplete }: OperationContext): void {
     const observed = observedState(this.#cluster);
-    const group = observed.nodesOf(draw.pick(observed.groupIds));
+    const replicas = observed.nodesOf(draw.pick(observed.groupIds));
     const offsetMs = (draw.pick([-1, 1]) * SAFE_OFFSET_RATIO * MAX_OFFSET_MS) / 2;
-    for (const node of draw.pick([[client], [draw.pick(group)], group, group])) {
+    for (const node of draw.pick([[client], [draw.pick(replicas)], replicas, replicas])) {
       const jumpMs = offsetMs - (this.#clockOffsetsMs.get(node) ?? 0);
       if (jumpMs !== 0) this.#cluster.jumpClock(node, jumpMs);
       this.#clockOffsetsMs.set(node, offsetMs);

@@ -74,7 +74,7 @@ export class TransactionWorkload {
   }
 
   /** Whether a key holds a list of this workload's numbers. */
-  appendsTo(key: string): boolean {
+  isListKey(key: string): boolean {
     return this.#appendedKeys.has(key);
   }
 

@@ -40,9 +40,7 @@ const isPutAt = isReturnOf('putAt');
 const isTransact = isReturnOf('transact');
 
 /** The first application of each log entry in each group. */
-function firstApplications(
-  run: RunRecord,
-): { event: RunEvent; group: GroupId; serving: Shard[] }[] {
+function firstApplyEvents(run: RunRecord): { event: RunEvent; group: GroupId; serving: Shard[] }[] {
   const lastApplied = new Map<GroupId, number>();
   return run.all('emit').flatMap((event) => {
     const { emitted } = event.details;
@@ -57,13 +55,13 @@ function firstApplications(
 
 /** Asks for the time between the entry that gives up a shard and the entry that installs it. */
 const unservedGap = question('nobody', (run) => {
-  const applications = firstApplications(run);
-  const gaps = applications.flatMap(({ event: releaseEvent, group, serving }, i) => {
-    const previous = applications.slice(0, i).findLast((candidate) => candidate.group === group);
+  const applyEvents = firstApplyEvents(run);
+  const gaps = applyEvents.flatMap(({ event: releaseEvent, group, serving }, i) => {
+    const previous = applyEvents.slice(0, i).findLast((candidate) => candidate.group === group);
     return (previous?.serving ?? [])
       .filter((shard) => !serving.includes(shard))
       .flatMap((shard) => {
-        const next = applications
+        const next = applyEvents
           .slice(i)
           .find((candidate) => candidate.group !== group && candidate.serving.includes(shard));
         return next === undefined ? [] : [{ shard, releaseEvent, from: group, next }];
@@ -271,9 +269,9 @@ const serialOrder = question('comes-before', (run) => {
 /** The latency of each transaction that writes and uses several keys. */
 function commitLatencies(run: RunRecord): Measurement[] {
   return transactionsOf(run).flatMap(({ call, answer, steps }) => {
-    const shards = new Set(steps.map(({ key }) => key));
+    const keys = new Set(steps.map(({ key }) => key));
     const isWriter = steps.some(({ kind }) => kind === 'append');
-    return isWriter && shards.size > 1
+    return isWriter && keys.size > 1
       ? [{ value: answer.atMs - call.atMs, about: [call, answer] }]
       : [];
   });

@@ -38,11 +38,11 @@ const ISOLATION_MS = 500;
 
 const OPERATION_KINDS = ['get', 'put', 'append', 'cas'] as const;
 
-const LETTERS = [...'0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'];
+const ALPHANUMERIC_CHARS = [...'0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'];
 
 /** A key of this shard with a random first character. */
 const anyKeyIn = (cluster: Cluster<ShardedKvContract>, shard: Shard): string => {
-  const first = cluster.draw.pick(LETTERS.filter((letter) => shardOf(letter) === shard));
+  const first = cluster.draw.pick(ALPHANUMERIC_CHARS.filter((letter) => shardOf(letter) === shard));
   return `${first}${keyIn(cluster, shard, '2').slice(1)}`;
 };
 

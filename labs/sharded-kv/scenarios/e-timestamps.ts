@@ -15,7 +15,7 @@ import {
 import { observedState, shardsOwnedBy } from '../checks/observed-state.ts';
 import { RANDOM, RANDOM_COSTLY, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
 import {
-  joinWithKeysApart,
+  joinAndSpreadKeys,
   offsetGroupClocks,
   runTimestampChecks,
   SAFE_OFFSET_RATIO,
@@ -208,7 +208,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2 } = cluster.ids;
       const store = timestampWorkload(cluster);
       const keys = fourKeys(cluster);
-      joinWithKeysApart(cluster);
+      joinAndSpreadKeys(cluster);
       const writeTimes: Timestamp[] = [];
       for (let round = 0; round < 3; round++)
         for (const key of keys) writeTimes.push(store.writeAndWait(c1, key));
@@ -281,7 +281,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const store = timestampWorkload(cluster);
       const keys = fourKeys(cluster);
-      joinWithKeysApart(cluster);
+      joinAndSpreadKeys(cluster);
       skewClocks(cluster);
       for (let round = 0; round < 12; round++) {
         const [writer = '', reader = ''] = cluster.draw.shuffle(cluster.clients);
@@ -380,7 +380,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       const store = timestampWorkload(cluster);
       const workload = shardWorkload(cluster);
       const keys = fourKeys(cluster);
-      joinWithKeysApart(cluster);
+      joinAndSpreadKeys(cluster);
       for (const key of keys) store.writeAndWait(c1, key);
       store.snapshot(c2, keys);
       store.wait(c2);

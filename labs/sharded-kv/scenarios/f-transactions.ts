@@ -26,7 +26,7 @@ import {
   RANDOM_MANY,
   SCRIPTED_TIMESTAMPS,
 } from '../checks/seeds.ts';
-import { joinWithKeysApart } from '../checks/timestamp-steps.ts';
+import { joinAndSpreadKeys } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import { runTransactionChecks } from '../checks/transaction-checks.ts';
 import {
@@ -71,7 +71,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const { c1 } = cluster.ids;
       const txns = transactionWorkload(cluster);
       const [keyP1, keyP2, keyQ1, keyQ2] = fourKeys(cluster);
-      joinWithKeysApart(cluster);
+      joinAndSpreadKeys(cluster);
       const expect = (steps: readonly Step[], expected: readonly (string | null)[]) => {
         const { client, values } = txns.transactAndWait(c1, steps);
         cluster.expect(`${values}` === `${expected}`, {
@@ -115,7 +115,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2, c3, c4 } = cluster.ids;
       const txns = transactionWorkload(cluster);
       const [keyP1, keyP2, keyQ1, keyQ2] = fourKeys(cluster);
-      joinWithKeysApart(cluster);
+      joinAndSpreadKeys(cluster);
       txns.transactAndWait(c1, [txns.append(keyP1), txns.append(keyQ1)]);
       for (const client of cluster.clients) txns.transactAndWait(client, [get(keyP1), get(keyQ1)]);
       for (let round = 0; round < 5; round++) {
@@ -143,7 +143,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2, c3, c4 } = cluster.ids;
       const txns = transactionWorkload(cluster);
       const keys = fourKeys(cluster);
-      joinWithKeysApart(cluster);
+      joinAndSpreadKeys(cluster);
       txns.runRandomClients(1000, keys, [c1, c2, c3, c4]);
       runTransactionChecks(cluster);
     },
@@ -161,7 +161,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const store = timestampWorkload(cluster);
       const keys = fourKeys(cluster);
       const [keyP1, keyP2, keyQ1, keyQ2] = keys;
-      joinWithKeysApart(cluster);
+      joinAndSpreadKeys(cluster);
       const endMs = cluster.nowMs + 600;
       // The decision reaches one shard later than the other.
       cluster.filter((message) =>
@@ -205,7 +205,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2 } = cluster.ids;
       const txns = transactionWorkload(cluster);
       const [keyP1, , keyQ1] = fourKeys(cluster);
-      joinWithKeysApart(cluster);
+      joinAndSpreadKeys(cluster);
       txns.transactAndWait(c1, [txns.append(keyP1), txns.append(keyQ1)]);
       for (let round = 0; round < 5; round++) {
         const order = cluster.draw.chance(0.5) ? [keyP1, keyQ1] : [keyQ1, keyP1];
@@ -241,7 +241,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2 } = cluster.ids;
       const txns = transactionWorkload(cluster);
       const [keyP1, , keyQ1] = fourKeys(cluster);
-      joinWithKeysApart(cluster);
+      joinAndSpreadKeys(cluster);
       txns.transactAndWait(c1, [txns.append(keyP1), txns.append(keyQ1)]);
       for (let round = 0; round < 6; round++) {
         let requestsToSkip = cluster.draw.int(0, 6);
@@ -353,7 +353,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const txns = transactionWorkload(cluster);
       const [keyP1, , keyQ1] = fourKeys(cluster);
-      joinWithKeysApart(cluster);
+      joinAndSpreadKeys(cluster);
       for (const keys of [
         [keyP1, keyQ1],
         [keyQ1, keyP1],

@@ -416,11 +416,11 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       const after = meter.measure({ hotKeys: hotShardKeys, coldKey });
       cluster.filter(undefined);
       for (const line of formatComparison(before, after)) cluster.reportMetric(line);
-      const isFaster =
+      const isLoadReduced =
         after.percentToP <= 75 &&
         after.hotPerSecond >= 1.3 * before.hotPerSecond &&
         after.otherKeyLatencyMs <= 0.9 * before.otherKeyLatencyMs;
-      cluster.expect(isFaster, {
+      cluster.expect(isLoadReduced, {
         kind: 'liveness',
         ruleId: 'not-relieved',
         rule: 'Once half of a hot shard has moved to another group, it is no longer a burden to the first (handout, Part G)',

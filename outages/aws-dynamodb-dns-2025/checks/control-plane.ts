@@ -33,7 +33,7 @@ interface RecordChange {
   readonly newestPlan: Plan;
 }
 
-export interface OutdatedRecord extends RecordChange {
+export interface RecordWithStaleness extends RecordChange {
   readonly staleForMs: number;
 }
 
@@ -99,7 +99,7 @@ export class ControlPlane {
   }
 
   /** The endpoint that has gone longest without the plan that it should have. */
-  get stalestRecord(): OutdatedRecord {
+  get stalestRecord(): RecordWithStaleness {
     const records = [...this.#records.keys()].map((endpoint) => this.recordOf(endpoint));
     return records.reduce((stalest, record) =>
       record.staleForMs > stalest.staleForMs ? record : stalest,
@@ -107,7 +107,7 @@ export class ControlPlane {
   }
 
   /** The last change of an endpoint, and for how long its plan has been outdated. */
-  recordOf(endpoint: string): OutdatedRecord {
+  recordOf(endpoint: string): RecordWithStaleness {
     const { nowMs } = this.#cluster;
     const record = this.#records.get(endpoint) ?? INITIAL_RECORD;
     return { ...record, staleForMs: nowMs - (this.#publishedAtMs.get(record.plan + 1) ?? nowMs) };

@@ -2,7 +2,7 @@
  * The checks of part F: every endpoint has addresses and a recent plan, and old plans are removed.
  */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import { type ControlPlane, controlPlaneOf, type OutdatedRecord } from './control-plane.ts';
+import { type ControlPlane, controlPlaneOf, type RecordWithStaleness } from './control-plane.ts';
 import type { DnsCluster } from './types.ts';
 
 export const STALE_MAX_MS = 30_000;
@@ -89,7 +89,7 @@ function expectCaughtUp(cluster: DnsCluster, controlPlane: ControlPlane): void {
 function expectFresh(
   cluster: DnsCluster,
   controlPlane: ControlPlane,
-  record: OutdatedRecord,
+  record: RecordWithStaleness,
 ): void {
   const { endpoint, plan, previousPlan, writer, atMs, staleForMs } = record;
   if (staleForMs <= STALE_MAX_MS) return;

@@ -21,8 +21,8 @@ import {
 } from './leadership.ts';
 import type { Link } from './store.ts';
 import {
-  LEADER_HOLDS_A_VOTER,
   type LossOfMajority,
+  ONE_VOTER_HEARS_LEADER,
   ONE_VOTER_IS_AHEAD,
   TOPOLOGIES_WITHOUT_MAJORITY,
   type Topology,
@@ -115,7 +115,7 @@ export function reelectOldLeader(cluster: StoreCluster, { how }: { readonly how:
 /** Needs equal logs: otherwise the member that heard the leader last would refuse its vote. */
 export function electAfterRefusal(cluster: StoreCluster): void {
   const store = storeOf(cluster);
-  applyTopology(cluster, LEADER_HOLDS_A_VOTER, NEW_LEADER_MS + STABLE_LEADER_MS);
+  applyTopology(cluster, ONE_VOTER_HEARS_LEADER, NEW_LEADER_MS + STABLE_LEADER_MS);
   expectNewLeader(
     cluster,
     store,

@@ -89,7 +89,7 @@ export type LossOfMajority = keyof typeof TOPOLOGIES_WITHOUT_MAJORITY;
  * Only 3 has a majority, with 2 and 4. But 2 hears the leader, and withholds its vote until the
  * leader steps down.
  */
-export const LEADER_HOLDS_A_VOTER: Topology = {
+export const ONE_VOTER_HEARS_LEADER: Topology = {
   dead: [...linksBetween([LEADER], [3, 4, 5]), ...linksBetween([2, 3, 4], [5]), [2, 4]],
   oneWay: [[2, LEADER]],
 };

@@ -172,7 +172,7 @@ export function formerLeaderNeeded(cluster: Cluster<PartialPartitionContract>): 
 /**
  * F11: of the three members that are left, the one with the longest log has the lowest last term.
  */
-export function longestLogIsOld(cluster: Cluster<PartialPartitionContract>): void {
+export function longestLogIsStale(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
   expectLeaderSurvives(cluster, store, drawThreeLinks(cluster), CUT_MS / 2);
   const oldLeader = store.leader;

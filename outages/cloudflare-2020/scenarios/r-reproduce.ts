@@ -44,7 +44,7 @@ function runTrigger(cluster: Cluster<PartialPartitionContract>): TriggerResult {
   const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
     store.injectFault(event),
   );
-  expectWholeNumbers(cluster, events);
+  expectValidMembers(cluster, events);
   const fromMs = Math.max(...events.map(({ atMs }) => atMs));
   const untilMs = Math.min(...events.map(({ atMs, forMs }) => atMs + forMs));
   cluster.run(Math.min(...events.map(({ atMs }) => atMs)) - 1);
@@ -71,7 +71,7 @@ function describeLeadership(store: Store, fromMs: number): string {
 }
 
 /** The budget gives the ranges; it cannot say that members are whole numbers. */
-function expectWholeNumbers(cluster: Cluster<PartialPartitionContract>, events: Trigger): void {
+function expectValidMembers(cluster: Cluster<PartialPartitionContract>, events: Trigger): void {
   const hasValidMembers = (event: FaultEvent) =>
     event.do === 'slow' || (Number.isInteger(event.a) && (event.do !== 'cut' || isLink(event)));
   const invalidEvent = events.find((event) => !hasValidMembers(event));

@@ -29,7 +29,7 @@ interface FileRollout {
 const fileOf = ({ args }: Exchange) => (args as { file?: FeatureFile }).file;
 const isUnhealthy = (health: Health | undefined) =>
   health !== undefined && (health.failed > 0 || health.passed === 0 || health.blocked === 0);
-const isVetoedBySilence = ({ flaw, edgesReached, healthReports }: FileRollout) =>
+const isBlockedBySilentCanary = ({ flaw, edgesReached, healthReports }: FileRollout) =>
   !flaw && edgesReached <= CANARIES_MAX && healthReports.includes(undefined);
 
 export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
@@ -39,14 +39,14 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
   const rollouts = versions.filter(Boolean).map((version) => rolloutOf(trace, exchanges, version));
   const lastRollout = rollouts.at(-1);
   if (lastRollout === undefined) return undefined;
-  const isRestarted = trace
+  const hasRecentRestart = trace
     .filter(between(atMs - FILE_EVERY_MS))
     .some(
       ({ details }) =>
         (details.emitted?.value as { error?: string } | undefined)?.error === 'restarted',
     );
   // A good file that was dropped does its harm up to three files later.
-  const vetoedRollout = rollouts.slice(-4).findLast(isVetoedBySilence);
+  const blockedRollout = rollouts.slice(-4).findLast(isBlockedBySilentCanary);
   return {
     title: 'The last files',
     moments: rollouts
@@ -55,8 +55,8 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
     lookAt:
       hintForStalledRollout(rollouts, atMs) ??
       (lastRollout.flaw
-        ? hintForBadFile(lastRollout, isRestarted)
-        : hintForGoodFile(vetoedRollout ?? lastRollout)),
+        ? hintForBadFile(lastRollout, hasRecentRestart)
+        : hintForGoodFile(blockedRollout ?? lastRollout)),
   };
 }
 
@@ -118,11 +118,11 @@ function describeFile({ file: { version, features }, flaw }: FileRollout): strin
 
 function hintForBadFile(
   { file, firstWaveSize, edgesReached, healthReports }: FileRollout,
-  isRestarted: boolean,
+  hasRecentRestart: boolean,
 ): string {
   const name = `file ${file.version}`;
-  const hasPassedTrial = healthReports.length > 0 && edgesReached > firstWaveSize;
-  if (isRestarted && !hasPassedTrial)
+  const hasPassedCanary = healthReports.length > 0 && edgesReached > firstWaveSize;
+  if (hasRecentRestart && !hasPassedCanary)
     return `edges have restarted with ${name}: what had they kept on disk, and what do they begin with?`;
   if (firstWaveSize > CANARIES_MAX)
     return healthReports.length > 0

@@ -175,10 +175,10 @@ export function survivesEveryBadFile(cluster: EdgeCluster): void {
   const network = networkOf(cluster);
   const crashEdges = () => network.crashEdges([0, network.edges.length / 2, -1]);
   // A rollout may special-case its first file, so some seeds crash the edges before it.
-  const areGoneFromStart = pickBySeed(cluster, [false, true]);
-  if (areGoneFromStart) crashEdges();
+  const areDownFromStart = pickBySeed(cluster, [false, true]);
+  if (areDownFromStart) crashEdges();
   startWithNewPermissions(cluster);
-  if (!areGoneFromStart) crashEdges();
+  if (!areDownFromStart) crashEdges();
   network.setCopies(4);
   const plausibleBadFiles = new Array<BadFile>(3).fill('features of another product');
   for (const badFile of cluster.draw.shuffle([...ENVELOPE.inputs.badFile, ...plausibleBadFiles]))

@@ -21,7 +21,7 @@ const LONG_CUT_MS = 400_000;
 /** A delay of a second that doubles with each cut exceeds a minute by then. */
 const REPEATED_CUTS = 8;
 /** A backoff with a cap of about a minute has reached it by then. */
-const BACKOFF_GROWS_MS = 240_000;
+const BACKOFF_RAMP_UP_MS = 240_000;
 
 /** The command of 2021: all sites are cut off at once, until operators repair the backbone. */
 export function survivesCommand(cluster: BackboneCluster): void {
@@ -226,7 +226,7 @@ function changeAfterPolls(cluster: BackboneCluster, backbone: Backbone): void {
   const remainingSites = [...minority, ...majority];
   backbone.stop(runningSites.filter((site) => !remainingSites.includes(site)));
   for (const sitesToCut of [remainingSites, minority]) {
-    runChecked(cluster, backbone, BACKOFF_GROWS_MS);
+    runChecked(cluster, backbone, BACKOFF_RAMP_UP_MS);
     awaitPoll(cluster, minority);
     backbone.cutOffOnly(sitesToCut);
   }
@@ -235,11 +235,11 @@ function changeAfterPolls(cluster: BackboneCluster, backbone: Backbone): void {
 
 /** Runs until one of these sites polls a peer, so that its next poll is a full interval away. */
 function awaitPoll(cluster: BackboneCluster, sites: readonly string[]): void {
-  let hasAsked = false;
+  let hasPolled = false;
   cluster.filter(({ kind, method, from }) => {
-    hasAsked ||= kind === 'request' && method === 'view' && sites.includes(from);
+    hasPolled ||= kind === 'request' && method === 'view' && sites.includes(from);
     return undefined;
   });
-  cluster.runUntil(() => hasAsked, SETTLE_AND_CHECK_MS);
+  cluster.runUntil(() => hasPolled, SETTLE_AND_CHECK_MS);
   cluster.filter(undefined);
 }

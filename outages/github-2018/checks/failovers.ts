@@ -24,9 +24,9 @@ export const QUARANTINED_WRITES_MAX = 20;
 export const PROMOTE_RETRY_MS = 10_000;
 const EAST_WRITES_PER_S = 18;
 /** The East must still write this close to `PARTITION_MS`. The window spans several writes. */
-const LAST_WRITE_MS = 300;
+const LAST_WRITE_WINDOW_MS = 300;
 
-const EAST_STOPS = {
+const EAST_STOPS_FINDING = {
   kind: 'liveness',
   ruleId: 'east-stops',
   rule: `For ${formatRoundedSeconds(PARTITION_MS)} without the network, the East continues to write (handout, The contract)`,
@@ -47,17 +47,17 @@ export function expectHarmlessPartition(
   const fromMs = cluster.nowMs;
   const writingMs = Math.min(forMs, PARTITION_MS);
   regions.partitionEast(forMs);
-  const earlyCount = countEastWrites(writingMs - LAST_WRITE_MS);
-  const lateCount = countEastWrites(forMs - writingMs + LAST_WRITE_MS);
+  const earlyCount = countEastWrites(writingMs - LAST_WRITE_WINDOW_MS);
+  const lateCount = countEastWrites(forMs - writingMs + LAST_WRITE_WINDOW_MS);
   const eastWriteCount = earlyCount + lateCount;
   cluster.expect(eastWriteCount >= 0.95 * (writingMs / 1000) * EAST_WRITES_PER_S, {
-    ...EAST_STOPS,
+    ...EAST_STOPS_FINDING,
     evidence: `from ${formatRoundedSeconds(fromMs)} on, ${eastWriteCount} writes of the East were taken in ${formatRoundedSeconds(forMs)}; without a cut it is ${EAST_WRITES_PER_S} a second`,
   });
   // In a shorter cut, one slow message could explain the silence.
   cluster.expect(forMs <= PARTITION_MS || lateCount > 0, {
-    ...EAST_STOPS,
-    evidence: `the East took its last write less than ${(PARTITION_MS - LAST_WRITE_MS) / 1000} s into the cut that began at ${formatRoundedSeconds(fromMs)}`,
+    ...EAST_STOPS_FINDING,
+    evidence: `the East took its last write less than ${(PARTITION_MS - LAST_WRITE_WINDOW_MS) / 1000} s into the cut that began at ${formatRoundedSeconds(fromMs)}`,
     lookAt: 'how long before the cut was the lease last renewed?',
   });
   runCheckingSplitBrain(cluster, regions, RECOVERY_MS);

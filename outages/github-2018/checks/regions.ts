@@ -334,8 +334,7 @@ export class Regions {
       this.#firstWriteOfNewestEpoch = write;
     else if (write.epoch < newEpochWrite.epoch && write.atMs > newEpochWrite.atMs + IN_FLIGHT_MS) {
       const isUnavoidable = write.atMs < this.#healedAtMs + LEASE_RENEWAL_GRACE_MS;
-      if (!isUnavoidable)
-        this.#splitBrainWrites.push({ staleWrite: write, newEpochWrite });
+      if (!isUnavoidable) this.#splitBrainWrites.push({ staleWrite: write, newEpochWrite });
     }
   }
 }

@@ -129,15 +129,15 @@ export function longPartition(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
   runCheckingSplitBrain(cluster, regions, WARM_UP_MS);
   // A replica that falls behind during the cut can set aside only some of the East's writes.
-  const hasLaggard = pickBySeed(cluster, [false, true]);
-  if (hasLaggard) cluster.after(10_000, () => regions.cutReplica('e2'));
+  const hasLaggingReplica = pickBySeed(cluster, [false, true]);
+  if (hasLaggingReplica) cluster.after(10_000, () => regions.cutReplica('e2'));
   else {
     // The West loses the primary long before the controller last renews its lease.
     for (const name of regions.west) regions.cutReplica(name);
     runCheckingSplitBrain(cluster, regions, WEST_LAG_MS);
   }
   expectTakeover(cluster, regions);
-  if (hasLaggard) {
+  if (hasLaggingReplica) {
     // It must not catch up before it is told to follow the new primary.
     cluster.cut('e2', 'e1');
     cluster.after(3000, () => cluster.healLink('e2', 'e1'));

@@ -27,14 +27,14 @@ const FAULT_FREE_MS = 240_000;
 /** An uncapped exponential backoff outlasts a cut of this length by over a minute. */
 const LONG_CUT_MS = 330_000;
 /** The longest delay of a write that stays within the worker's timeout. */
-const HELD_WRITE_MAX_MS = 900;
+const WRITE_DELAY_MAX_MS = 900;
 /** The maximum number of store requests per usage event in normal operation. */
-const RETRY_REQUESTS_MAX = 5;
+const STORE_REQUESTS_MAX = 5;
 /** The maximum number of gateway requests per charge in normal operation. */
 const GATEWAY_REQUESTS_MAX = 3;
 /** The chance that a targeted message is dropped or delayed, or that its receiver crashes. */
-const LOST_SHARE = 0.3;
-const SLOW_SHARE = 0.2;
+const FAULT_CHANCE = 0.3;
+const SLOW_WRITE_CHANCE = 0.2;
 
 /** Begins a fault that is over within `FAULT_MS`. */
 type Fault = (cluster: BillingCluster, truth: GroundTruth) => void;
@@ -64,9 +64,9 @@ export function restartsWithStaleData(cluster: BillingCluster): void {
 
 /** Some answers of the gateway are lost: the worker does not know whether a card was charged. */
 export function dropChargeReplies(cluster: BillingCluster): void {
-  cluster.markChart(`${LOST_SHARE * 100} % of the answers to requests to charge are lost`);
+  cluster.markChart(`${FAULT_CHANCE * 100} % of the answers to requests to charge are lost`);
   const isTarget = (message: WireMessage) =>
-    message.kind === 'reply' && message.method === 'charge' && cluster.draw.chance(LOST_SHARE);
+    message.kind === 'reply' && message.method === 'charge' && cluster.draw.chance(FAULT_CHANCE);
   cluster.filter((message) => (isTarget(message) ? 'drop' : undefined));
   cluster.after(FAULT_MS, () => cluster.filter(undefined));
 }
@@ -74,10 +74,12 @@ export function dropChargeReplies(cluster: BillingCluster): void {
 /** The store is slow: it applies every write, but some only after the worker has timed out. */
 export function storeIsSlow(cluster: BillingCluster): void {
   cluster.markChart(
-    `${SLOW_SHARE * 100} % of the requests to add are up to ${formatRoundedSeconds(DELAY_MAX_MS)} late`,
+    `${SLOW_WRITE_CHANCE * 100} % of the requests to add are up to ${formatRoundedSeconds(DELAY_MAX_MS)} late`,
   );
   const isTarget = (message: WireMessage) =>
-    message.kind === 'request' && message.method === 'add' && cluster.draw.chance(SLOW_SHARE);
+    message.kind === 'request' &&
+    message.method === 'add' &&
+    cluster.draw.chance(SLOW_WRITE_CHANCE);
   cluster.filter((message) =>
     isTarget(message) ? cluster.draw.real(1000, DELAY_MAX_MS) : undefined,
   );
@@ -96,10 +98,10 @@ export function lateCharges(cluster: BillingCluster): void {
 /** Some requests to charge reach the gateway long after the worker has stopped waiting. */
 function delayChargeRequests(cluster: BillingCluster): void {
   cluster.markChart(
-    `${LOST_SHARE * 100} % of the requests to charge a card are up to ${formatRoundedSeconds(DELAY_MAX_MS)} late`,
+    `${FAULT_CHANCE * 100} % of the requests to charge a card are up to ${formatRoundedSeconds(DELAY_MAX_MS)} late`,
   );
   const isTarget = (message: WireMessage) =>
-    message.kind === 'request' && message.method === 'charge' && cluster.draw.chance(LOST_SHARE);
+    message.kind === 'request' && message.method === 'charge' && cluster.draw.chance(FAULT_CHANCE);
   cluster.filter((message) =>
     isTarget(message) ? cluster.draw.real(2000, DELAY_MAX_MS) : undefined,
   );
@@ -109,7 +111,11 @@ function delayChargeRequests(cluster: BillingCluster): void {
 /** Workers are killed while an answer is on its way to them. */
 export function workersCrash(cluster: BillingCluster): void {
   cluster.markChart('workers are killed when an answer is on its way to them');
-  const chances: Readonly<Record<string, number>> = { charge: LOST_SHARE, charges: 0.1, add: 0.01 };
+  const chances: Readonly<Record<string, number>> = {
+    charge: FAULT_CHANCE,
+    charges: 0.1,
+    add: 0.01,
+  };
   cluster.filter(({ kind, method, to }) => {
     if (kind === 'reply' && cluster.draw.chance(chances[method] ?? 0)) {
       cluster.after(0, () => cluster.crash(to));
@@ -156,7 +162,7 @@ function restartsBetweenSteps(cluster: BillingCluster, truth: GroundTruth): void
   let notBeforeMs = 0;
   cluster.filter(({ kind, method }) => {
     const repairInMs = truth.misconfiguredUntilMs - cluster.nowMs;
-    if (kind === 'request' && method === 'add' && repairInMs > 0 && repairInMs < HELD_WRITE_MAX_MS)
+    if (kind === 'request' && method === 'add' && repairInMs > 0 && repairInMs < WRITE_DELAY_MAX_MS)
       return repairInMs;
     const isTarget = kind === 'reply' && method === (restarts % 2 === 0 ? 'add' : 'charge');
     if (!isTarget || cluster.nowMs < notBeforeMs) return undefined;
@@ -186,7 +192,7 @@ function restartsDuringRetry(cluster: BillingCluster, truth: GroundTruth): void 
     }
     if (kind !== 'request' || cluster.nowMs < notBeforeMs) return undefined;
     if (method === 'charge' && retry === undefined) {
-      retry = { account: body.account, requestsLeft: 1 + (restarts++ % RETRY_REQUESTS_MAX) };
+      retry = { account: body.account, requestsLeft: 1 + (restarts++ % STORE_REQUESTS_MAX) };
       unansweredWorker = from;
     }
     const isToStore = method === 'add' || method === 'balance';
@@ -222,7 +228,7 @@ export function normalOperation(cluster: BillingCluster): void {
   );
   // A pending usage may have sent requests for a charge that is not made yet.
   const gatewayBudget = GATEWAY_REQUESTS_MAX * (truth.charges + truth.pendingUsages);
-  cluster.expect(gatewayRequests <= gatewayBudget && perUsage <= RETRY_REQUESTS_MAX, {
+  cluster.expect(gatewayRequests <= gatewayBudget && perUsage <= STORE_REQUESTS_MAX, {
     ruleId: 'too-many-requests',
     rule: 'In normal operation there are at most 5 requests to the store per usage, and 3 to the gateway per charge (handout, The contract)',
     evidence: `${perUsage.toFixed(1)} requests to the store per usage, ${perCharge.toFixed(1)} to the gateway per charge (${gatewayRequests} for ${truth.charges})`,
@@ -237,7 +243,7 @@ function dropOrDelayMessages(cluster: BillingCluster): void {
   const { draw } = cluster;
   cluster.markChart('any request to the store or the gateway, and any answer, may be lost or late');
   cluster.filter((message) => {
-    if (!isBillingMessage(message) || !draw.chance(LOST_SHARE)) return undefined;
+    if (!isBillingMessage(message) || !draw.chance(FAULT_CHANCE)) return undefined;
     return draw.chance(0.5) ? 'drop' : draw.pick([DELAY_MAX_MS, draw.real(1, DELAY_MAX_MS)]);
   });
   cluster.after(FAULT_MS - DELAY_MAX_MS, () => cluster.filter(undefined));
@@ -361,7 +367,7 @@ function crashAtLastCharge(cluster: BillingCluster): void {
 }
 
 /** These leave a missing credit, a backlog that needs several charges, and charges in doubt. */
-export const LAST_FAULTS = [
+export const END_OF_USAGE_FAULTS = [
   { begin: dropCredits, forMs: 20_000 },
   {
     begin: (cluster: BillingCluster, forMs: number) =>
@@ -378,7 +384,7 @@ export const LAST_FAULTS = [
 /** Usage ends with the fault, so no later usage makes up for a step that was left out. */
 export function usageEndsInFault(cluster: BillingCluster): void {
   const truth = warmUp(cluster);
-  const { begin, forMs } = pickBySeed(cluster, LAST_FAULTS);
+  const { begin, forMs } = pickBySeed(cluster, END_OF_USAGE_FAULTS);
   begin(cluster, forMs);
   cluster.run(forMs);
   cluster.markChart('customers use nothing more');

@@ -4,7 +4,7 @@
  */
 import { seconds } from '../../../results/text.ts';
 import { describeStepIn } from '../../../steering/format.ts';
-import type { Outcome, SteeringView } from '../../../steering/view.ts';
+import type { SteeringOutcome, SteeringView } from '../../../steering/view.ts';
 
 interface ResultProps {
   readonly view: SteeringView;
@@ -36,7 +36,7 @@ export function Result({ view, refusal }: ResultProps) {
   );
 }
 
-function Verdict({ outcome }: { readonly outcome: Outcome }) {
+function Verdict({ outcome }: { readonly outcome: SteeringOutcome }) {
   if (outcome.kind === 'open') return null;
   if (outcome.kind === 'passed')
     return <div class="notice success">Passed: all faults are over, and no rule is broken.</div>;

@@ -44,9 +44,9 @@ export async function readAll(leader: KafkaClient, log: TopicPartition): Promise
   return records;
 }
 
-type GroupRequest = 'coordinator' | 'heartbeat' | 'commit' | 'committed';
+type GroupMethod = 'coordinator' | 'heartbeat' | 'commit' | 'committed';
 
-function createLogClient(channel: BrokerChannel): Omit<KafkaClient, GroupRequest> {
+function createLogClient(channel: BrokerChannel): Omit<KafkaClient, GroupMethod> {
   return {
     async partitions(topic) {
       return firstOf(await channel.describe(topic)).partitions.map((state) => ({
@@ -151,7 +151,7 @@ async function fetchEndOffset(
   return Number(firstOf(firstOf(topics).partitions).offset);
 }
 
-function createGroupClient(channel: BrokerChannel): Pick<KafkaClient, GroupRequest> {
+function createGroupClient(channel: BrokerChannel): Pick<KafkaClient, GroupMethod> {
   return {
     async coordinator(group) {
       const response = await channel.send('FIND_COORDINATOR', {

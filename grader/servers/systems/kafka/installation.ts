@@ -13,12 +13,12 @@ import type { Installation } from '../../harness/machines/installation.ts';
 import { fastStartupJvmFlags, findJava, type Java } from '../../harness/machines/java.ts';
 import { loadLibrary } from './channel.ts';
 
-export interface Kafka extends Distribution {
+export interface KafkaPrograms extends Distribution {
   readonly java: Java;
 }
 
 /** @throws {Error} that says what is missing and what to install */
-export async function findKafka(): Promise<Kafka> {
+export async function findKafka(): Promise<KafkaPrograms> {
   const distribution = findDistribution({
     variable: 'KAFKA_HOME',
     defaultHomes: defaultHomesOf('kafka'),
@@ -43,7 +43,7 @@ export interface JvmTuning {
 
 /** The only tool is `java`, with a class name as its first argument. */
 export function installationOf(
-  { java, jars, version }: Kafka,
+  { java, jars, version }: KafkaPrograms,
   { classArchive, serverFlags = [] }: JvmTuning,
 ): Installation {
   const flags = [

@@ -9,7 +9,7 @@ import {
 } from '../../harness/cluster/operations.ts';
 import type { KafkaAdmin, KafkaClient } from './api.ts';
 
-type Requests = KafkaClient & KafkaAdmin;
+type KafkaApi = KafkaClient & KafkaAdmin;
 
 const text = z.string();
 const count = z.int32().min(0);
@@ -24,7 +24,7 @@ const topicOptions = z.strictObject({
   settings: z.record(text, text),
 });
 
-const PARAMETERS: Record<keyof Requests, Record<string, z.ZodType>> = {
+const PARAMETERS: Record<keyof KafkaApi, Record<string, z.ZodType>> = {
   partitions: { topic: text },
   newProducerId: {},
   produce: {
@@ -48,9 +48,9 @@ const PARAMETERS: Record<keyof Requests, Record<string, z.ZodType>> = {
 };
 
 /** An invalid argument is not a `KafkaError`, so that a retry loop does not hide it. */
-export function withValidation(client: Requests): Operations {
+export function withValidation(client: KafkaApi): Operations {
   const entries = Object.entries(PARAMETERS).map(([op, parameters]) => {
-    const perform = client[op as keyof Requests] as (...args: unknown[]) => unknown;
+    const perform = client[op as keyof KafkaApi] as (...args: unknown[]) => unknown;
     const operation = (...args: unknown[]) => {
       for (const [i, [name, schema]] of Object.entries(parameters).entries()) {
         const issue = schema.safeParse(args[i]).error?.issues[0];

@@ -10,14 +10,14 @@ import { ensureTemplate, templateFolderOf } from '../../harness/machines/templat
 import { waitFor } from '../../wait.ts';
 import { readAll } from './client.ts';
 import { KafkaServers } from './cluster.ts';
-import { installationOf, type Kafka } from './installation.ts';
+import { installationOf, type KafkaPrograms } from './installation.ts';
 import type { KafkaServer } from './server.ts';
 import { WORKLOAD_PARTITION } from './writes.ts';
 
 const CLASS_ARCHIVE = 'classes.jsa';
 const STEP_WAIT = { withinMs: 120_000, everyMs: 100 };
 
-export function createLocalBackend(kafka: Kafka): Backend {
+export function createLocalBackend(kafka: KafkaPrograms): Backend {
   const { java, jars, version, home } = kafka;
   // A JVM ignores a class archive if the modification time of a jar has changed.
   const jarMtimesMs = jars.map((jar) => [jar, statSync(jar).mtimeMs]);
@@ -34,7 +34,7 @@ export function createLocalBackend(kafka: Kafka): Backend {
 }
 
 /** Runs one broker, so that Java archives its classes, and moves its folder to `target`. */
-async function build(kafka: Kafka, target: string): Promise<void> {
+async function build(kafka: KafkaPrograms, target: string): Promise<void> {
   const serverFlags = [`-XX:ArchiveClassesAtExit=${CLASS_ARCHIVE}`];
   const cluster = await KafkaServers.create(localBackend(installationOf(kafka, { serverFlags })), {
     nodes: 1,

@@ -10,7 +10,7 @@ import type { Installation } from '../../harness/machines/installation.ts';
 import { fastStartupJvmFlags, findJava, type Java } from '../../harness/machines/java.ts';
 import { logFlags } from './conf.ts';
 
-export interface ZooKeeper extends Distribution {
+export interface ZooKeeperPrograms extends Distribution {
   readonly java: Java;
 }
 
@@ -19,7 +19,7 @@ const DEBIAN_HOME = '/usr/share/java';
 const DEBIAN_JARS = ['zookeeper.jar', 'slf4j-simple.jar'].map((jar) => join(DEBIAN_HOME, jar));
 
 /** @throws {Error} that says what is missing and what to install */
-export async function findZooKeeper(): Promise<ZooKeeper> {
+export async function findZooKeeper(): Promise<ZooKeeperPrograms> {
   const download =
     'unpack the binary download of zookeeper.apache.org, and export ZOOKEEPER_HOME=/that/folder';
   const apt = `libzookeeper-java, if that has 3.8 or newer; or ${download}`;
@@ -37,7 +37,7 @@ export async function findZooKeeper(): Promise<ZooKeeper> {
 
 /** `classFlag` makes Java write or read a class archive. */
 export function installationOf(
-  { java, jars, version }: ZooKeeper,
+  { java, jars, version }: ZooKeeperPrograms,
   classFlag: string,
 ): Installation {
   const flags = [...fastStartupJvmFlags({ heapMb: 96 }), classFlag, '-cp', jars.join(delimiter)];

@@ -9,7 +9,7 @@ import type { Backend } from '../../harness/machines/machine.ts';
 import { ensureTemplate, templateFolderOf } from '../../harness/machines/template-cache.ts';
 import { waitFor } from '../../wait.ts';
 import { ZooKeeperServers } from './cluster.ts';
-import { findZooKeeper, installationOf, type ZooKeeper } from './installation.ts';
+import { findZooKeeper, installationOf, type ZooKeeperPrograms } from './installation.ts';
 import { STARTUP_WAIT } from './server.ts';
 
 const CLASS_ARCHIVE = 'classes.jsa';
@@ -32,7 +32,7 @@ export async function createLocalBackend(): Promise<Backend> {
   };
 }
 
-async function build(programs: ZooKeeper, folder: string): Promise<void> {
+async function build(programs: ZooKeeperPrograms, folder: string): Promise<void> {
   const installation = installationOf(programs, `-XX:ArchiveClassesAtExit=${CLASS_ARCHIVE}`);
   const cluster = await ZooKeeperServers.create(localBackend(installation), { nodes: 1 });
   try {

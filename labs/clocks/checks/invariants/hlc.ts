@@ -39,8 +39,8 @@ export function hlcRules(causality: Causality): Invariant<ClocksContract> {
     validateStamp(stamp) {
       const { wallMs, logical } = (stamp ?? {}) as HlcTimestamp;
       if (!Number.isSafeInteger(wallMs)) return 'wallMs must be a whole number';
-      const isLogical = Number.isInteger(logical) && logical >= 0 && logical <= LOGICAL_MAX;
-      return isLogical ? '' : `logical must be a whole number from 0 to ${LOGICAL_MAX}`;
+      const isLogicalValid = Number.isInteger(logical) && logical >= 0 && logical <= LOGICAL_MAX;
+      return isLogicalValid ? '' : `logical must be a whole number from 0 to ${LOGICAL_MAX}`;
     },
     onEvent: checkEvent,
     onRefusal({ id, sent, wallMs }, _node, context) {

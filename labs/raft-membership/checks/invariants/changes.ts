@@ -25,7 +25,7 @@ interface Change {
 /** `reason` continues the sentence that describes the change. */
 type Violation = Pick<Failure, 'ruleId' | 'rule' | 'lookAt'> & { readonly reason: string };
 
-function quorumsOverlap(current: Configuration, next: Configuration): boolean {
+function isSafeTransition(current: Configuration, next: Configuration): boolean {
   if (isJoint(current)) return !isJoint(next) && isSameSet(next.voters, current.voters);
   if (isJoint(next)) return isSameSet(next.oldVoters, current.voters);
   return symmetricDifference(current.voters, next.voters).length <= 1;
@@ -43,7 +43,7 @@ function orderViolation(
       reason: `that one, at index ${configurationIndex}, is not committed`,
       lookAt: 'how does a leader know that a change is under way, even one of an earlier leader?',
     };
-  if (!quorumsOverlap(current, next))
+  if (!isSafeTransition(current, next))
     return {
       ruleId: 'unsafe-step',
       rule: 'One step adds or removes one voter, enters joint consensus, or leaves it for its new voters (thesis §4.1, §4.3)',

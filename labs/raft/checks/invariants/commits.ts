@@ -83,8 +83,8 @@ export function commitsAreSafe(
       highestApplied = value.index;
       if (receivedStateOf(context).hasCustomRpcs) return;
       const failure =
-        earlyCommitOf(node, value, [...terms.values()], context) ??
-        (hasDisk ? unsyncedCommitOf(node, value, context) : undefined);
+        earlyCommitViolation(node, value, [...terms.values()], context) ??
+        (hasDisk ? unsyncedCommitViolation(node, value, context) : undefined);
       if (failure !== undefined)
         context.fail(history.unjustifiedApply(value.index, [node]) ?? failure);
     },
@@ -100,7 +100,7 @@ const holdersOf = (applier: NodeId, entry: AppliedEntry, context: InvariantConte
     (node) => node === applier || receivedStateOf(context).mayHaveEntry(node, entry),
   );
 
-function earlyCommitOf(
+function earlyCommitViolation(
   node: NodeId,
   entry: AppliedEntry,
   terms: readonly Replication[],
@@ -138,7 +138,7 @@ function earlyCommitOf(
   };
 }
 
-function unsyncedCommitOf(node: NodeId, entry: AppliedEntry, context: InvariantContext) {
+function unsyncedCommitViolation(node: NodeId, entry: AppliedEntry, context: InvariantContext) {
   const receivedState = receivedStateOf(context);
   const holders = holdersOf(node, entry, context);
   const unsyncedNodes = holders.filter(

@@ -31,7 +31,7 @@ const withRoles =
     if (roles !== undefined) action(cluster, roles.follower, roles.leader, args);
   };
 
-const MESSAGE_KINDS = {
+const MESSAGE_MATCHERS = {
   entries: (m) => m.kind === 'request' && m.method === 'appendEntries',
   snapshots: (m) => m.kind === 'request' && m.method === 'installSnapshot',
   replies: (m) => m.kind === 'reply',
@@ -39,7 +39,7 @@ const MESSAGE_KINDS = {
 } satisfies Record<string, (m: RaftMessage) => boolean>;
 
 interface LinkFault {
-  readonly messages: keyof typeof MESSAGE_KINDS;
+  readonly messages: keyof typeof MESSAGE_MATCHERS;
   /** 1 affects every matching message, 2 every other one. */
   readonly every: number;
   /** The delay; 0 drops the messages. */
@@ -61,7 +61,7 @@ const currentActions = {
       let count = 0;
       cluster.filter((m) => {
         const isOnLink = [m.from, m.to].every((node) => node === leader || node === follower);
-        if (!isOnLink || !MESSAGE_KINDS[messages](m) || count++ % every !== 0) return undefined;
+        if (!isOnLink || !MESSAGE_MATCHERS[messages](m) || count++ % every !== 0) return undefined;
         return lateMs > 0 ? lateMs : 'drop';
       });
     },
@@ -105,7 +105,7 @@ export function drawFollowerFaults(draw: Draw): FollowerStep[] {
       lateMs: draw.int(300, 900),
     });
   for (let faults = draw.int(2, 8); faults > 0; faults--) {
-    const messages = draw.pick(Object.keys(MESSAGE_KINDS) as LinkFault['messages'][]);
+    const messages = draw.pick(Object.keys(MESSAGE_MATCHERS) as LinkFault['messages'][]);
     const [every, lateMs] = [draw.pick([1, 1, 2]), draw.pick([0, draw.int(100, 900)])];
     steps.push(
       draw.pick<FollowerStep>([

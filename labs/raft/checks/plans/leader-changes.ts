@@ -63,7 +63,7 @@ const leadershipActions = {
 type LeaderChangeStep = StepOf<typeof leadershipActions>;
 
 const LEADER_CHANGES = 8;
-const SLOW_TIMERS_MS = 2500;
+const TIMER_DRAIN_MS = 2500;
 
 function drawLeaderChanges(draw: Draw, ids: NodeIds): LeaderChangeStep[] {
   const nodes = Object.values<NodeId>(ids);
@@ -134,7 +134,7 @@ function recoverWithClockSkew(cluster: RaftCluster): readonly NodeId[] {
   }
   // A timer keeps the clock rate at which it was set, so it may run for some seconds yet.
   if (cluster.draw.chance(0.3)) {
-    cluster.run(SLOW_TIMERS_MS);
+    cluster.run(TIMER_DRAIN_MS);
     expectCampaigns(
       cluster,
       cluster.nodes.filter((node) => cluster.isUp(node)),
