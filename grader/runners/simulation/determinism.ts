@@ -4,11 +4,10 @@
  */
 
 import type { Scenario } from '../../lab/scenario.ts';
-import type { SeedResult } from '../../results/report.ts';
 import { formatBareSeconds } from '../../results/text.ts';
 import type { TraceRecord } from '../../trace/trace.ts';
 import { hasHitMachineLimit } from './runaways.ts';
-import type { SimulationSession } from './session.ts';
+import type { SimulationRun, SimulationSession } from './session.ts';
 
 const NONDETERMINISTIC = {
   kind: 'contract',
@@ -25,26 +24,28 @@ export async function runTwice(
   session: SimulationSession,
   scenario: Scenario,
   seed: number,
-): Promise<SeedResult> {
+): Promise<Pick<SimulationRun, 'result' | 'endlessLoop'>> {
   const first = await session.run(scenario, seed, { keepTrace: true, locatesEndlessLoops: true });
   // A run that hit a time limit is not reproducible: it might finish the next time.
-  if (first.interruption || first.result.finding?.kind === 'runaway') return first.result;
+  if (first.interruption || first.result.finding?.kind === 'runaway') return first;
   const freshSession = session.openFreshSession();
   const second = await freshSession
     .run(scenario, seed, { keepTrace: true })
     .finally(() => freshSession.close());
-  if (second.interruption || hasHitMachineLimit(second.result)) return second.result;
-  if (first.result.traceHash === second.result.traceHash) return first.result;
+  if (second.interruption || hasHitMachineLimit(second.result)) return second;
+  if (first.result.traceHash === second.result.traceHash) return first;
   const { finding, ...rest } = first.result;
   const evidence = `seed ${seed} gave two different runs; ${describeFirstDifference(first.trace, second.trace)}`;
   if (session.foreignType !== 'process')
-    return { ...rest, verdict: 'undecided', undecided: evidence };
+    return { result: { ...rest, verdict: 'undecided', undecided: evidence } };
   // A result without a hash is not shrunk.
   return {
-    ...rest,
-    verdict: 'failed',
-    traceHash: '',
-    finding: { ...NONDETERMINISTIC, evidence, atMs: rest.virtualMs },
+    result: {
+      ...rest,
+      verdict: 'failed',
+      traceHash: '',
+      finding: { ...NONDETERMINISTIC, evidence, atMs: rest.virtualMs },
+    },
   };
 }
 

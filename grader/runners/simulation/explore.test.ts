@@ -279,7 +279,7 @@ function failAt(cluster: Cluster, ms: number): void {
 
 test('two runs of a seed that differ are undecided, with the first event that differs', async () => {
   let runs = 0;
-  const result = await withSession(
+  const { result } = await withSession(
     {
       run(cluster) {
         cluster.run(10);
@@ -296,7 +296,7 @@ test('two runs of a seed that differ are undecided, with the first event that di
 });
 
 test('a seed that gives the same run twice keeps its result', async () => {
-  const result = await withSession({ run: (cluster) => cluster.run(50) }, (session, scenario) =>
+  const { result } = await withSession({ run: (cluster) => cluster.run(50) }, (session, scenario) =>
     runTwice(session, scenario, 7),
   );
   expect(result.verdict).toBe('passed');

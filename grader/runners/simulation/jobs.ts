@@ -132,7 +132,7 @@ export async function performJob(
     const checksDeterminism =
       foreignType === 'process' || (job.checkTwice && seed === job.seeds[0]);
     const { result, endlessLoop } = checksDeterminism
-      ? { result: await runTwice(session, scenario, seed), endlessLoop: undefined }
+      ? await runTwice(session, scenario, seed)
       : await session.run(scenario, seed, { locatesEndlessLoops: true });
     respond({ type: 'seed', job: job.job, result, loopLocation: endlessLoop?.location });
     if (isRunaway(result)) break;
