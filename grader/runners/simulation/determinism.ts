@@ -6,8 +6,9 @@
 import type { Scenario } from '../../lab/scenario.ts';
 import { formatBareSeconds } from '../../results/text.ts';
 import type { TraceRecord } from '../../trace/trace.ts';
+import type { SimulationRun } from './run.ts';
 import { hasHitMachineLimit } from './runaways.ts';
-import type { SimulationRun, SimulationSession } from './session.ts';
+import type { SimulationSession } from './session.ts';
 
 const NONDETERMINISTIC = {
   kind: 'contract',
