@@ -289,6 +289,19 @@ export default defineMutants([
     find: String.raw`IsMajority({n \in Node : term[n] = term[l] /\ TermAt(n, i) = log[l][i]})`,
     replace: String.raw`\E n \in Node \ {l} : term[n] = term[l] /\ TermAt(n, i) = log[l][i]`,
   }),
+  mutateSpec('win-demotes-rivals', {
+    bug: 'The winner makes the other candidates of its term followers.',
+    killedBy: 'A1',
+    find: '[role EXCEPT ![c] = "leader"]',
+    replace:
+      '[n \\in Node |-> IF n = c THEN "leader" ELSE IF term[n] = term[c] THEN "follower" ELSE role[n]]',
+  }),
+  mutateSpec('restart-keeps-commit', {
+    bug: 'The restart that forgets the vote keeps the commit index.',
+    killedBy: 'D1',
+    find: "commit' = [commit EXCEPT ![n] = 0]\n  /\\ UNCHANGED <<term, log>>",
+    replace: 'UNCHANGED <<term, log, commit>>',
+  }),
   {
     name: 'by-length-for-any-name',
     bug: 'Any mistake switches on the vote by length.',

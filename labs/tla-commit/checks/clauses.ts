@@ -55,7 +55,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'one-by-one',
     when: COORDINATOR,
-    text: 'It tells one participant at a time.',
+    text: 'It can tell one participant without the others.',
     rules: ['one-by-one', 'tells-one'],
   },
   {
@@ -98,7 +98,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'backup-cannot-see-death',
     when: BACKUP,
-    text: 'It cannot tell a dead coordinator from a slow one, so it can act while the coordinator lives.',
+    text: 'It cannot tell a dead coordinator from a slow one, so it can act while the coordinator lives, whatever `Mortal` is.',
   },
   {
     id: 'one-outcome',

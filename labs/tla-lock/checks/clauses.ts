@@ -30,7 +30,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'lease-ends',
     when: PROTOCOL,
-    text: 'The lock service can end a lease at any time. Its holder does not learn of it, as it may be asleep.',
+    text: 'The lock service can end a lease at any time. Its holder may be asleep, and learns of it later or never.',
     rules: ['lease-ends', 'always-expires'],
   },
   {

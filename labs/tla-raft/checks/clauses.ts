@@ -35,7 +35,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'old-leader-stays',
     when: ELECTIONS,
-    text: 'An old leader does not learn of that.',
+    text: 'Neither an old leader nor a rival learns of that in the same step.',
   },
   {
     id: 'follows-leader',

@@ -22,7 +22,8 @@ OneVote ==
   [][\A n \in Node :
        \/ term'[n] > term[n]
        \/ term'[n] = term[n] /\ votedFor[n] \in {"nobody", votedFor'[n]}
-       \/ Mistake = "forgets-vote" /\ term'[n] = term[n] /\ votedFor'[n] = "nobody"]_vars
+       \/ /\ Mistake = "forgets-vote" /\ term'[n] = term[n] /\ votedFor'[n] = "nobody"
+          /\ role'[n] = "follower" /\ commit'[n] = 0]_vars
 VotesInTerm == [][\A n, c \in Node : Votes(n, c) => term[c] = term'[n] /\ votedFor[c] = c]_vars
 WinsByMajority ==
   [][\A n \in Node :
@@ -41,6 +42,9 @@ CommitsByMajority ==
        IF commit'[n] > commit[n] THEN role[n] = "leader" /\ IsReplicated(n, commit'[n])
        ELSE commit'[n] = 0 /\ role'[n] = "follower" /\ UNCHANGED <<term, log>>]_vars
 CommitsOwnTerm == [][\A n \in Node : commit'[n] > commit[n] => At(log[n], commit'[n]) = term[n]]_vars
+
+\* A node that casts the deciding vote in the same step may step down.
+WinIsLocal == [][\A l \in Leaders' \ Leaders : \A n \in Node \ {l} : role'[n] = role[n] \/ Votes(n, l)]_vars
 
 ElectionSafety == [](\A l, m \in Leaders : l # m => term[l] # term[m])
 LogMatching ==

@@ -52,6 +52,15 @@ export const elections: Part<SpecificationScenario> = {
           lookAt: 'the old leader is cut off: can the winner see or change its role?',
         },
         {
+          claims: ['WinIsLocal'],
+          constants,
+          expect: 'hold',
+          ruleId: 'old-leader-stays',
+          rule: 'No rival learns of a win in the same step (contract)',
+          evidence: 'a win changes the role of another node',
+          lookAt: 'whose variables can the winner change?',
+        },
+        {
           ...winsByMajority,
           constants: { ...constants, ...FOUR_NODES },
           lookAt: 'how many votes are a majority of four nodes?',
