@@ -39,8 +39,12 @@ export class MessageFaults {
 
   /** Begins a fault, and returns the function that ends it. */
   begin(step: MessageFaultStep, nodes: readonly NodeId[]): () => void {
-    const { type, side } = step.messages;
-    const affectsAll = type === 'any' && side === 'any' && !this.#options.limits[step.fault]?.only;
+    const { type, side, count } = step.messages;
+    const affectsAll =
+      type === 'any' &&
+      side === 'any' &&
+      count === undefined &&
+      !this.#options.limits[step.fault]?.only;
     // Prefer the network's built-in loss and duplication, which can be shrunk message by message.
     if (affectsAll && step.fault !== 'delay') return this.#beginNetworkWide(step);
     const affectedTypes = new Set<string>();

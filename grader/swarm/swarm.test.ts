@@ -6,9 +6,11 @@ import type { Scenario } from '../lab/scenario.ts';
 import { planOf } from '../runners/simulation/run.ts';
 import { shrink } from '../runners/simulation/shrink.ts';
 import { emptyLab, nodeSource, openSession, scenarioOf } from '../testing/run.ts';
+import { type MessageFaultStep, MessageFaults } from './message-faults.ts';
 import { type NodeFaultStep, NodeFaults } from './node-faults.ts';
 import type { SwarmStep } from './steps.ts';
 import { swarm } from './swarm.ts';
+import { Triggers } from './triggers.ts';
 
 const FAULTS = {
   crash: {},
@@ -126,6 +128,25 @@ test('a slow disk has settled only when all that was queued on it is done', asyn
   });
   expect(failuresOf(await runSeeds(scenario, 1))).toEqual([]);
   expect(isSynced).toBe(true);
+});
+
+test('a loss of any messages ends after its count', async () => {
+  const messages = { type: 'any', side: 'any', chance: 1, count: 2 };
+  const scenario = scenarioOf({
+    run(cluster) {
+      const triggers = new Triggers(cluster);
+      const faults = new MessageFaults({
+        cluster,
+        limits: FAULTS,
+        triggers,
+        deadlineMs: () => 5000,
+      });
+      faults.begin({ fault: 'loss', messages } as MessageFaultStep, cluster.nodes);
+      cluster.run(500);
+      expectPings(cluster, () => true);
+    },
+  });
+  expect(failuresOf(await runSeeds(scenario, 1))).toEqual([]);
 });
 
 test('checks see the faults that really persist, and none after recovery', async () => {
