@@ -25,7 +25,7 @@ export async function runTwice(
   session: SimulationSession,
   scenario: Scenario,
   seed: number,
-): Promise<Pick<SimulationRun, 'result' | 'endlessLoop'>> {
+): Promise<Pick<SimulationRun, 'result'> & Partial<Pick<SimulationRun, 'endlessLoop'>>> {
   const first = await session.run(scenario, seed, { keepTrace: true, locatesEndlessLoops: true });
   // A run that hit a time limit is not reproducible: it might finish the next time.
   if (first.interruption || first.result.finding?.kind === 'runaway') return first;
