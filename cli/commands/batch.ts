@@ -88,7 +88,11 @@ export const command = defineCommand({
     const labs = lab === undefined ? undefined : [await findLab(lab).load()];
     ui.err(...(await isolationLines(isolation, labs)));
     const abortController = new AbortController();
-    const onInterrupt = () => abortController.abort(new Error('interrupted'));
+    const onInterrupt = () => {
+      // The message cannot wait: a grading in progress removes its copy and ends the process.
+      ui.err('Stopped. What has been graded is kept: run the same command to resume.');
+      abortController.abort(new Error('interrupted'));
+    };
     process.once('SIGINT', onInterrupt);
     try {
       const results = await gradeBatch({
@@ -113,7 +117,6 @@ export const command = defineCommand({
       return reportBatch(ui, roster, { students, results, options });
     } catch (error) {
       if (!abortController.signal.aborted) throw error;
-      ui.err(`Stopped. What has been graded is kept: run the same command to resume.`);
       return 3;
     } finally {
       process.off('SIGINT', onInterrupt);

@@ -1,14 +1,16 @@
 /**
  * `--engine tlc` hands a model to TLC. `--tlc-output` reads what TLC has printed somewhere else.
  */
-import { spawn } from 'node:child_process';
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import { readText } from '../../grader/os/files.ts';
 import { startTimeout } from '../../grader/os/limits.ts';
+import { withCleanup } from '../../grader/os/signals.ts';
 import { asTlaError, explainError } from '../../grader/tla/errors.ts';
 import {
   CODES,
@@ -22,8 +24,6 @@ import type { Ui } from '../terminal/ui.ts';
 import { type JobOutput, limitOutput, type TlaJob } from './job.ts';
 import { outputOf } from './output.ts';
 import { isFile, readSources } from './sources.ts';
-
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 export function readTlcOutput(job: TlaJob, file: string): JobOutput {
   const output = isFile(file) ? outputOfTlc(job, parseMessages(readText(file))) : undefined;
@@ -40,18 +40,26 @@ export async function runTlc(ui: Ui, job: TlaJob): Promise<JobOutput> {
   const jars = classPath();
   const { JAVA_HOME } = process.env;
   const java = JAVA_HOME ? join(JAVA_HOME, 'bin', 'java') : 'java';
-  const folder = mkdtempSync(join(tmpdir(), 'faultlab-tlc-'));
-  const child = spawn(java, ['-cp', jars, ...buildJavaArguments(job, folder)], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  let stopReason: 'time' | NodeJS.Signals | undefined;
-  const stop = (reason: typeof stopReason) => {
-    stopReason = reason;
-    child.kill('SIGKILL');
+  let folder: string | undefined;
+  let child: TlcProcess | undefined;
+  const cleanup = () => {
+    child?.kill('SIGKILL');
+    if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   };
+  return withCleanup(cleanup, async () => {
+    folder = mkdtempSync(join(tmpdir(), 'faultlab-tlc-'));
+    child = spawn(java, ['-cp', jars, ...buildJavaArguments(job, folder)], {
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    return waitForVerdict(ui, job, child);
+  });
+}
+
+type TlcProcess = ChildProcessByStdio<null, Readable, Readable>;
+
+async function waitForVerdict(ui: Ui, job: TlaJob, child: TlcProcess): Promise<JobOutput> {
   const { timeout: timeoutSeconds } = job.options;
-  const timer = startTimeout(timeoutSeconds && timeoutSeconds * 1000, () => stop('time'));
-  for (const signal of SIGNALS) process.on(signal, stop);
+  const timer = startTimeout(timeoutSeconds && timeoutSeconds * 1000, () => child.kill('SIGKILL'));
   const reader = new MessageReader();
   const messages: TlcMessage[] = [];
   createInterface(child.stderr).on('line', (line) => ui.err(line));
@@ -65,17 +73,13 @@ export async function runTlc(ui: Ui, job: TlaJob): Promise<JobOutput> {
     await once(child, 'close');
   } catch {
     throw new UsageError({
-      problem: `TLC needs Java, and ${JSON.stringify(java)} cannot be started`,
+      problem: `TLC needs Java, and ${JSON.stringify(child.spawnfile)} cannot be started`,
       advice: 'install Java 11 or later, or set JAVA_HOME; or leave out --engine tlc',
     });
   } finally {
     clearTimeout(timer);
-    for (const signal of SIGNALS) process.off(signal, stop);
-    rmSync(folder, { recursive: true, force: true });
   }
-  if (stopReason === 'time') return limitOutput(job, 'time');
-  // Cleanup is done, so the signal is raised again to have its default effect.
-  if (stopReason !== undefined) process.kill(process.pid, stopReason);
+  if (child.killed) return limitOutput(job, 'time');
   const output = outputOfTlc(job, messages);
   if (output !== undefined) return output;
   ui.err(...messages.slice(-3).map(({ text }) => text));

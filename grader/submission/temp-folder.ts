@@ -5,34 +5,23 @@
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { withCleanup } from '../os/signals.ts';
 
 const PREFIX = 'faultlab-copy-';
 /** No grading takes this long, so the process that created an older folder is gone. */
 const STALE_MS = 24 * 3600 * 1000;
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-
-const folders = new Set<string>();
 
 /** Calls `callback` with a new folder, and removes it whatever happens. */
 export async function withTempFolder<T>(callback: (folder: string) => Promise<T>): Promise<T> {
   removeStale();
-  const folder = mkdtempSync(join(tmpdir(), PREFIX));
-  if (folders.size === 0) for (const name of SIGNALS) process.on(name, onSignal);
-  folders.add(folder);
-  try {
-    return await callback(folder);
-  } finally {
-    folders.delete(folder);
-    if (folders.size === 0) for (const name of SIGNALS) process.off(name, onSignal);
-    remove(folder);
-  }
-}
-
-/** Cleans up, then raises the signal again so that it has its usual effect. */
-function onSignal(name: NodeJS.Signals): void {
-  for (const folder of folders) remove(folder);
-  for (const signal of SIGNALS) process.off(signal, onSignal);
-  process.kill(process.pid, name);
+  let folder: string | undefined;
+  return withCleanup(
+    () => folder !== undefined && remove(folder),
+    async () => {
+      folder = mkdtempSync(join(tmpdir(), PREFIX));
+      return callback(folder);
+    },
+  );
 }
 
 function removeStale(): void {
