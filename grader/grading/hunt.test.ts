@@ -42,14 +42,14 @@ test.each(labs.map((lab) => [lab.slug, lab] as const))(
 
 test.each([
   [100, 500],
-  [0, 50],
+  [0, 41],
 ])('hunts whose batches cost %i and %i get equal shares', (lightCost, heavyCost) => {
   const cheapHunt = { ...scenarioOf({ run: () => {} }), id: 'H1' };
   const costlyHunt: Scenario = { ...cheapHunt, id: 'H2', sweep: ['write'] };
   const costOf = (scenario: Scenario) => (scenario === cheapHunt ? lightCost : heavyCost);
   const batches = firstBatches([cheapHunt, costlyHunt], { count: 8, costOf });
   expect(batches.map(({ scenario, seeds }) => `${scenario.id}:${seeds[0]}`).join(' ')).toBe(
-    'H1:7 H2:7 H1:17 H1:27 H1:37 H1:47 H1:57 H2:8',
+    'H1:7 H2:7 H1:8 H1:18 H1:28 H1:38 H1:48 H2:8',
   );
 });
 
@@ -65,7 +65,7 @@ test('a hunt that is aborted while shrinking reports the failing seed', async ()
     edits: [{ file: 'payments.ts', find, replace: 'if (Math.random() < 0.005) throw error;' }],
     firstSeed: 1,
     jobs: 1,
-    isPastDeadline: () => true,
+    isPastDeadline: () => false,
     signal: controller.signal,
   };
   const finished = await hunt(options);

@@ -49,7 +49,7 @@ export type HuntOutcome =
 
 /**
  * Seeds per worker in one batch. A hunt with variations gets one, as its seeds take hundreds of
- * runs each.
+ * runs each. So does the first batch of every hunt, so that a short run reaches them all.
  */
 const SEEDS_PER_BATCH = 10;
 
@@ -73,7 +73,8 @@ export function* seedBatchesOf(
   const huntStates = hunts.map((scenario) => ({ scenario, seed: firstSeed, cost: 0 }));
   for (;;) {
     const cheapestHunt = huntStates.reduce((a, b) => (b.cost < a.cost ? b : a));
-    const count = workers * (hasVariations(cheapestHunt.scenario) ? 1 : SEEDS_PER_BATCH);
+    const isSmallBatch = cheapestHunt.seed === firstSeed || hasVariations(cheapestHunt.scenario);
+    const count = workers * (isSmallBatch ? 1 : SEEDS_PER_BATCH);
     const seeds = Array.from({ length: count }, (_, i) => cheapestHunt.seed + i);
     cheapestHunt.seed += count;
     cheapestHunt.cost += Math.max(

@@ -35,6 +35,9 @@ function killGroup(pid: number): void {
 const isOnlyUndecided = (output: string) =>
   /^✗.* scores .*\n +\? /m.test(output) && !/^ +✗|^✗(?!.* scores \d+\/\d+)/m.test(output);
 
+/** `lab hunt` exits with 0 even if its time ran out before some scenarios had their turn. */
+const isPartialHunt = (output: string) => /^Not reached in this time: /m.test(output);
+
 export async function executeJob(job: Job, options: ExecuteOptions): Promise<JobResult> {
   const { cwd, logFolder, limitMs } = options;
   mkdirSync(logFolder, { recursive: true });
@@ -66,9 +69,10 @@ export async function executeJob(job: Job, options: ExecuteOptions): Promise<Job
   if (pid !== undefined) runningGroups.delete(pid);
   const output = stripVTControlCharacters(readFileSync(logFile, 'utf8')).trimEnd();
   const hasMissedDeadline = isKilled && limitMs < JOB_TIMEOUT_MS;
+  const isOutOfTime = hasMissedDeadline || (!failed && isPartialHunt(output));
   return {
     job,
-    status: hasMissedDeadline ? 'out of time' : failed ? 'failed' : 'passed',
+    status: isOutOfTime ? 'out of time' : failed ? 'failed' : 'passed',
     seconds: Math.round(durationMs / 1000),
     outputTail: (output || shortMessage).slice(-TAIL_CHARACTERS),
     isUndecided: isOnlyUndecided(output),
