@@ -4,7 +4,7 @@ import type { Requirement } from '../../grader/authoring/check.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
-import { baseFolderOf } from '../../grader/os/paths.ts';
+import { courseRootOf } from '../../grader/os/paths.ts';
 import { handoutFile, readHandout } from '../workspace/root.ts';
 import { findBlocks, rewriteBlocks } from './blocks.ts';
 import { handoutBlocks } from './handout-blocks.ts';
@@ -29,7 +29,7 @@ export async function checkGeneratedBlocks(
     regeneratedHandout = await rewriteBlocks(
       handout,
       handoutBlocks(lab, mutants),
-      baseFolderOf(lab.slug),
+      courseRootOf(lab.slug),
     );
   } catch (error) {
     return {

@@ -19,7 +19,7 @@ import { checkSoundness, describeFailure, REFERENCE } from '../../grader/authori
 import { type CatalogEntry, isMutantInstalled, isPackagedLab } from '../../grader/lab/catalog.ts';
 import { isOnServers, isSimulated, type Lab, runnableScenariosOf } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
-import { baseFolderOf, workspaceOf } from '../../grader/os/paths.ts';
+import { courseRootOf, workspaceOf } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { checkGeneratedBlocks } from '../authoring/handout.ts';
@@ -227,7 +227,7 @@ function printRequirement(ui: Ui, { description, problems }: Requirement): void 
 
 /** The type errors in the lab and its solution; undefined if TypeScript is not installed. */
 async function findTypeErrors(slug: string): Promise<readonly string[] | undefined> {
-  const baseFolder = baseFolderOf(slug);
+  const baseFolder = courseRootOf(slug);
   const files = [labFolder(slug), join(baseFolder, 'solutions', slug)].flatMap((folder) =>
     listFiles(baseFolder, relative(baseFolder, folder)).filter((name) =>
       /(?<!\.test)\.ts$/.test(name),

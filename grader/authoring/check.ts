@@ -21,7 +21,7 @@ import {
 } from '../lab/lab.ts';
 import type { Mutant, Variant } from '../lab/mutant.ts';
 import { readText } from '../os/files.ts';
-import { baseFolderOf, labFolder, solutionFolder, solutionFoldersBySlug } from '../os/paths.ts';
+import { courseRootOf, labFolder, solutionFolder, solutionFoldersBySlug } from '../os/paths.ts';
 import type { Report, ScenarioResult } from '../results/report.ts';
 import { clauseProblemsOf, envelopeProblemsOf, type Kill } from './clause-coverage.ts';
 import { CONTRACT_MARKERS } from './contract-text.ts';
@@ -80,7 +80,7 @@ const BOILERPLATE_LINE = /^Three for each scenario/;
 export function findTemplatePlaceholders({ slug }: Lab): readonly string[] {
   return [...scaffoldLab(slug, { isInCourse: true })].flatMap(([name, example]) => {
     if (!/\/lab\.ts$|\.md$/.test(name)) return [];
-    const text = readOrEmpty(join(baseFolderOf(slug), name));
+    const text = readOrEmpty(join(courseRootOf(slug), name));
     const sentences = example.split('\n').filter((line) => /^[/A-Z].*[.?]( \*\/)?$/.test(line));
     const placeholder = sentences.find(
       (line) => !BOILERPLATE_LINE.test(line) && text.includes(line),
@@ -173,7 +173,7 @@ function checkFiles({ lab, mutants }: LabCheckOptions): string[] {
   ];
   return requiredFiles
     .filter((path) => !existsSync(path))
-    .map((path) => `there is no ${relative(baseFolderOf(lab.slug), path)}`);
+    .map((path) => `there is no ${relative(courseRootOf(lab.slug), path)}`);
 }
 
 function checkPoints({ lab }: LabCheckOptions): string[] {

@@ -4,7 +4,7 @@
  * alternatives or tests of the grader, or a reference solution that was not asked for.
  */
 import { basename, dirname } from 'node:path';
-import { baseFolderOf, isGraderFixture, labFolder } from '../os/paths.ts';
+import { courseRootOf, isGraderFixture, labFolder } from '../os/paths.ts';
 import type { SystemName } from '../servers/systems.ts';
 import { manifestFiles } from './export-manifest.ts';
 import { type Files, readSources, readTemplate } from './export-sources.ts';
@@ -87,7 +87,7 @@ const folderOf = (slug: string) => `${basename(dirname(labFolder(slug)))}/${slug
 function commonFiles({ labs, references, systems = {} }: CourseExportOptions) {
   const files = new Map([
     ...COMMON_PATHS.flatMap((name) => [...readSources(name)]),
-    ...labs.flatMap((slug) => [...readSources(folderOf(slug), baseFolderOf(slug))]),
+    ...labs.flatMap((slug) => [...readSources(folderOf(slug), courseRootOf(slug))]),
     ...references.flatMap(referenceFiles),
   ]);
   const hasEditorTests = [...files.keys()].some((name) => name.endsWith('.test.ts'));
@@ -102,7 +102,7 @@ function commonFiles({ labs, references, systems = {} }: CourseExportOptions) {
 
 function referenceFiles(slug: string) {
   const folder = `solutions/${slug}`;
-  return [...readSources(folder, baseFolderOf(slug))].filter(
+  return [...readSources(folder, courseRootOf(slug))].filter(
     ([name]) => !isGraderFixture(name.slice(folder.length + 1)),
   );
 }

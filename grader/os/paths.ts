@@ -28,18 +28,18 @@ export function workspaceOf(slug: string): string | undefined {
 }
 
 /** The folder that holds `labs/` and `solutions/` with this lab: the package, or the workspace. */
-export const baseFolderOf = (slug: string): string => workspaceOf(slug) ?? ROOT;
+export const courseRootOf = (slug: string): string => workspaceOf(slug) ?? ROOT;
 
 /** The folder with the definition and the handout of a lab or an outage. */
 export function labFolder(slug: string): string {
-  const base = baseFolderOf(slug);
+  const base = courseRootOf(slug);
   const parentFolder =
     LAB_PARENT_FOLDERS.find((name) => existsSync(join(base, name, slug))) ?? 'labs';
   return join(base, parentFolder, slug);
 }
 
 /** The folder for the reference solution and its mutants. It may not exist. */
-export const solutionFolder = (slug: string): string => join(baseFolderOf(slug), 'solutions', slug);
+export const solutionFolder = (slug: string): string => join(courseRootOf(slug), 'solutions', slug);
 
 /** The folders of the reference solutions of these labs, by slug. */
 export const solutionFoldersBySlug = (slugs: readonly string[] = []): Record<string, string> =>
