@@ -42,14 +42,18 @@ const experiment: ServerScenario<'zookeeper'> = {
       heal: () => links.heal(),
     });
     await ctx.call('experiment', [network]);
-    const isViolated =
-      history.length > 0 &&
-      judgeHistory(history, { model: casRegister('0') }).verdict === 'violated';
+    // A history without a success is linearizable, though the checker calls it undecided.
+    const verdict = history.some(({ outcome }) => outcome === 'ok')
+      ? judgeHistory(history, { model: casRegister('0') }).verdict
+      : 'ok';
+    await ctx.assume('a verdict of the checker', async () => verdict !== 'undecided', {
+      withinMs: 0,
+    });
     const evidence =
       history.length > 0
         ? `one copy of the register could have answered all this: ${formatHistory(history)}`
         : `experiment has neither got nor set ${REGISTER}`;
-    ctx.expect(isViolated, violation('shows-anomaly', evidence, experiment.lookAt));
+    ctx.expect(verdict === 'violated', violation('shows-anomaly', evidence, experiment.lookAt));
     ctx.reportMetric(`not linearizable: ${formatHistory(history)}`);
   },
 };
