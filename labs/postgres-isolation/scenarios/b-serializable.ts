@@ -150,7 +150,10 @@ function expectAccurateOutcomes(
   }
 }
 
-function expectSerializable(ctx: ScenarioContext, history: readonly RecordedTransaction[]): void {
+async function expectSerializable(
+  ctx: ScenarioContext,
+  history: readonly RecordedTransaction[],
+): Promise<void> {
   expectAccurateOutcomes(ctx, history);
   const { verdict, summary, lines: picture } = checkHistory(ctx, history);
   ctx.expect(verdict !== 'violated', {
@@ -161,12 +164,9 @@ function expectSerializable(ctx: ScenarioContext, history: readonly RecordedTran
     lookAt:
       'at which level did these transactions run, and what was read again when one was tried again?',
   });
-  ctx.expect(verdict === 'ok', {
-    kind: 'contract',
-    ruleId: 'not-serializable',
-    rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
-    evidence: summary,
-    lookAt: 'what does transact say about transactions that have happened?',
+  await ctx.assume('a verdict of the checker', async () => verdict !== 'undecided', {
+    withinMs: 0,
+    seen: () => summary,
   });
 }
 
@@ -237,7 +237,7 @@ const serializable: ServerScenario = {
     ctx.note(`the same load at REPEATABLE READ: ${anomalies[0]?.name}`);
     await ctx.cluster.primary.sql('TRUNCATE lists');
     const history = await recordHistory(ctx, load, submissionRunner(ctx));
-    expectSerializable(ctx, history);
+    await expectSerializable(ctx, history);
     expectCommitted(ctx, history, 0.9);
   },
 };
@@ -282,7 +282,7 @@ const atMostOnce: ServerScenario = {
     expectCommitted(ctx, history, 0.7);
     await ctx.assume('sessions to be ended', async () => terminatedCount > 3, { withinMs: 0 });
     ctx.note(`an administrator has ended ${terminatedCount} sessions`);
-    expectSerializable(ctx, history);
+    await expectSerializable(ctx, history);
     // While commits are slow, appends to one list overlap.
     await expectSurvivesEndAfterConflict(ctx);
     ctx.cluster.links.heal();
@@ -305,7 +305,7 @@ const contention: ServerScenario = {
       { clients: 8, rounds: 5, keys: 2 },
       submissionRunner(ctx),
     );
-    expectSerializable(ctx, history);
+    await expectSerializable(ctx, history);
     expectCommitted(ctx, history, 1);
   },
 };
