@@ -10,12 +10,10 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
+import { DEBOUNCE_MS, WATCH_OPTIONS } from '../workspace/watch-options.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { replaySavedFailures } from './saved-failures.ts';
 import { failuresIn, runTest, type TestRequest } from './test-run.ts';
-
-/** Changes are debounced, because editors write a file in several steps. */
-const DEBOUNCE_MS = 40;
 
 /**
  * The keyboard actions on the failing scenario, keyed by their label in the footer, such as `hint`.
@@ -54,10 +52,7 @@ class WatchSession {
     this.#ui = ui;
     this.#request = request;
     this.#actions = actions;
-    this.#watcher = watchFiles(request.options.submission, {
-      ignoreInitial: true,
-      ignored: (path) => path.includes('node_modules'),
-    });
+    this.#watcher = watchFiles(request.options.submission, WATCH_OPTIONS);
   }
 
   run(): Promise<number> {

@@ -5,10 +5,8 @@ import { watch } from 'chokidar';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { ANSWERS_FILE } from '../../grader/questions/answers.ts';
 import { isSource } from '../../grader/submission/collect.ts';
+import { DEBOUNCE_MS, WATCH_OPTIONS } from '../workspace/watch-options.ts';
 import { workFolder } from '../workspace/workspace.ts';
-
-/** Editors write a file in several steps. */
-const DEBOUNCE_MS = 40;
 
 export interface SaveWatcher {
   listen(onSave: () => void): void;
@@ -19,7 +17,7 @@ export interface SaveWatcher {
 export async function watchSaves(root: string, { slug, uses = [] }: Lab): Promise<SaveWatcher> {
   const watcher = watch(
     [slug, ...uses].map((labSlug) => workFolder(root, labSlug)),
-    { ignoreInitial: true, ignored: (path) => basename(path) === 'node_modules' },
+    WATCH_OPTIONS,
   );
   await once(watcher, 'ready');
   // A file that cannot be watched is still tested when the student asks for it.
