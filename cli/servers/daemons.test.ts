@@ -2,7 +2,8 @@
  * Tests that a daemon exits if no later command could find it. Skipped without a local PostgreSQL.
  */
 import { fork } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -23,7 +24,8 @@ mkdirSync(join(folder, 'state'), { mode: 0o711 });
 afterAll(() => {
   if (FAULTLAB_STATE === undefined) delete process.env.FAULTLAB_STATE;
   else process.env.FAULTLAB_STATE = FAULTLAB_STATE;
-  rmSync(folder, { recursive: true });
+  // The reaper of the last daemon may create the state folder again while it is being removed.
+  return rm(folder, { recursive: true, maxRetries: 3 });
 });
 
 test('listing clusters keeps temporary files, and a mistyped lab gets a suggestion', () => {

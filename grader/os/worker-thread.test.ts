@@ -13,7 +13,10 @@ const file = writeProgram(
     if (job === 'exit') process.exit(7);
     while (job === 'spin');
     while (job === 'fill heap') retained.push(new Array(10_000).fill(0));
-    if (job === 'fill buffer') for (retained.push(new Uint8Array(2 ** 27).fill(1)); ; );
+    while (job === 'fill buffer') {
+      if (retained.length < 64) retained.push(new Uint8Array(2 ** 24).fill(1));
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    }
     return ++jobCount;
   });`,
 );

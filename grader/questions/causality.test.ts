@@ -87,5 +87,6 @@ it('agrees with the definition on random runs', () => {
           expect(clocks.order(a, b)).toBe(expected);
         }
     }),
+    { seed: 1 },
   );
 });

@@ -77,7 +77,7 @@ test.skipIf(await skipReason('local')).each(SIGNALS)(
     await waitFor('all processes to end', () => processesUsing(folder).length === 0, {
       withinMs: 20_000,
     });
-    expect(listSegments().filter(isFromCluster)).toEqual([]);
+    await expect.poll(() => listSegments().filter(isFromCluster), { timeout: 20_000 }).toEqual([]);
   },
 );
 

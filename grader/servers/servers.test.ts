@@ -166,6 +166,9 @@ test('shaping a link to an unknown node is an error', async () => {
 
 test('a link that is reset ends its connections', async () => {
   const { links, client, end } = await startEchoLink();
+  // An echo proves that the proxy has accepted the connection.
+  client.write('x');
+  await once(client, 'data');
   const closed = once(client, 'close');
   links.reset('n1', 'n2');
   await closed;

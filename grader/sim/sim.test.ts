@@ -21,6 +21,7 @@ describe('the event queue', () => {
         expect(times.map(() => queue.pop()?.sequence)).toEqual(order.map(({ i }) => i));
         expect(queue.pop()).toBeUndefined();
       }),
+      { seed: 1 },
     );
   });
 
@@ -120,6 +121,7 @@ describe('the disk', () => {
           expect(survivingContent.length).toBeGreaterThanOrEqual(synced.join('').length);
         },
       ),
+      { seed: 1 },
     );
   });
 

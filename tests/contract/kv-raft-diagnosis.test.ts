@@ -1,5 +1,6 @@
 /** A diagnosis must not blame a correct step, and one bug must get one cause in every scenario. */
 import { expect, test } from 'vitest';
+import { replay } from '../../grader/grading/replay.ts';
 import { findScenario } from '../../grader/lab/lab.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
@@ -47,4 +48,11 @@ test.for([
 ] as const)('kv-raft: %s gets one cause in %s', LONG, async ([names, ids, cause]) => {
   for (const { result } of await runScenarios(names, ids))
     expect(result.finding?.lookAt).toContain(cause);
+});
+
+test('kv-raft: a get that resolves to undefined breaks the contract', LONG, async () => {
+  const edits = [{ file: 'client.ts', find: ".value ?? ''", replace: '.missing' }];
+  const options = { lab: lab.slug, submission: solutionFolder(lab.slug), edits };
+  const { result } = await replay({ ...options, scenario: 'A1', seed: 1 });
+  expect(result.finding).toMatchObject({ kind: 'contract', ruleId: 'unknown-result' });
 });

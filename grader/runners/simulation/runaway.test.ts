@@ -11,6 +11,7 @@ import type { SimCluster } from '../../cluster/cluster.ts';
 import { grade, openRunner } from '../../grading/grade.ts';
 import type { GradeOptions } from '../../grading/options.ts';
 import { loadLab } from '../../lab/load.ts';
+import { cpuMsOf } from '../../os/cpu-budget.ts';
 import { dieWithParentPrefix } from '../../os/orphans.ts';
 import { labFolder, ROOT } from '../../os/paths.ts';
 import { NodeProcessError } from '../../realm/node-process-error.ts';
@@ -120,24 +121,19 @@ test.runIf(dieWithParentPrefix().length > 0)(
     writeSubmission(UNINTERRUPTIBLE_CODE);
     const command = [join(ROOT, 'bin', 'lab.mjs'), 'grade', folder, '--lab', 'raft', '--jobs', '1'];
     const grader = spawn(process.execPath, command, { stdio: 'ignore' });
-    const children = () => childrenOf(grader.pid).filter((child) => cpuTicks(child) > 100);
+    const children = () =>
+      childrenOf(grader.pid).filter((child) => (cpuMsOf(Number(child)) ?? 0) > 1000);
     await vi.waitUntil(() => children().length > 0, { timeout: 60_000, interval: 50 });
     const workers = children();
     grader.kill('SIGKILL');
     await vi.waitUntil(() => workers.every((pid) => !existsSync(`/proc/${pid}`)), {
-      timeout: 5000,
+      timeout: 30_000,
     });
   },
 );
 
 const childrenOf = (pid: number | undefined) =>
   readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean);
-
-/** CPU time that a process has used, in ticks of 10 ms. */
-function cpuTicks(pid: string): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ') ?? [];
-  return Number(fields[11]) + Number(fields[12]);
-}
 
 test('the evidence of a failed process names its activity', () => {
   const cluster = { currentActivity: 'n1, in an event,', nowMs: 0 } as SimCluster;

@@ -12,7 +12,8 @@ const hasScript = process.platform === 'linux' && spawnSync('script', ['-V']).st
 
 /** Starts a process that works in `directory` and leads a process group. Returns its pid. */
 async function startIn(directory: string, { hasTerminal = false, env = {} } = {}): Promise<number> {
-  const command = 'cd "$DIRECTORY" && echo $$ && exec sleep 60';
+  // The shell waits by itself: during an exec, /proc would show an empty environment.
+  const command = 'cd "$DIRECTORY" && echo $$ && read line';
   const options = { detached: true, env: { PATH: process.env.PATH, DIRECTORY: directory, ...env } };
   const child = hasTerminal
     ? spawn('script', ['-qc', command, '/dev/null'], options)
