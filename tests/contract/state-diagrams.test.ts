@@ -1,4 +1,4 @@
-/** Tests the viewer's call timeline and hash ring against the traces of real runs. */
+/** Tests the viewer's state diagrams against the traces of real runs. */
 import { expect, test } from 'vitest';
 import { replay } from '../../grader/grading/replay.ts';
 import { asSimulated } from '../../grader/lab/lab.ts';
@@ -117,3 +117,20 @@ test.each(['B4', 'B7', 'D2', 'E2'])(
     expect(comparedCount).toBeGreaterThan(0);
   },
 );
+
+test('the first step of a restarted replica starts from no value', LONG, async () => {
+  const { trace, diagram } = await replayWithDiagram('crdt', 'A3');
+  const crashIndex = trace.findIndex(({ kind }) => kind === 'crash');
+  const crashedNode = trace[crashIndex]?.node;
+  const cellsAfterCrash = trace.flatMap((record, i) => {
+    if (!diagram.update(record) || i < crashIndex || record.node !== crashedNode) return [];
+    const rows = shapesOf(diagram.draw()).flatMap((shape) =>
+      'columns' in shape ? shape.rows : [],
+    );
+    return [rows.find(({ label }) => label === crashedNode)?.cells.map((cell) => cell?.text)];
+  });
+  expect(cellsAfterCrash.slice(0, 2)).toEqual([
+    [undefined, 'crashes', undefined],
+    [undefined, `merges the state of ${crashedNode}`, expect.any(String)],
+  ]);
+});

@@ -8,7 +8,12 @@ export function stateDiagram(): StateDiagram {
   /** What each replica shows, by node and type. */
   const lastValues = new Map<string, string>();
   return {
-    update({ node = '', details: { emitted } }) {
+    update({ kind, node = '', details: { emitted } }) {
+      if (kind === 'crash') {
+        for (const key of lastValues.keys()) if (key.startsWith(`${node} `)) lastValues.delete(key);
+        rows.set(node, { label: node, cells: [null, { text: 'crashes', style: 'outline' }, null] });
+        return true;
+      }
       if (emitted?.name !== 'did' && emitted?.name !== 'merged') return false;
       const report = emitted.value as Reports['did' | 'merged'];
       const before = lastValues.get(`${node} ${report.type}`);
