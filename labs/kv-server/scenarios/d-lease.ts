@@ -198,6 +198,7 @@ export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
     nodes: { n: 1, s: 1, c: 4 },
     seeds: RANDOM_SEEDS,
     lookAt: 'what is true of a holder when its write arrives?',
+    prepare: (cluster) => leaseWorkload(cluster).startClients(),
     ...planned(faults, (draw) => [
       {
         atMs: 0,
@@ -227,9 +228,7 @@ export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
 
 /** Crashes or pauses the holder for longer than its lease. */
 function suspendHolder(cluster: Cluster<KvServerContract>, fault: 'crash' | 'pause'): void {
-  const workload = leaseWorkload(cluster);
-  workload.startClients();
-  const holder = workload.holder ?? cluster.draw.pick(cluster.clients);
+  const holder = leaseWorkload(cluster).holder ?? cluster.draw.pick(cluster.clients);
   if (fault === 'crash') cluster.crash(holder);
   else cluster.pause(holder);
   cluster.after(1200, () => {
