@@ -398,4 +398,12 @@ export default defineMutants([
       },
     ],
   },
+  runbook('new-slot-for-every-machine', {
+    bug: 'A machine that is down and has no slot gets a new one, even if it has left the inventory.',
+    killedBy: 'B2',
+    find: '    if (standby === primary ||',
+    replace: `    const slots = await primary.sql('SELECT FROM pg_replication_slots WHERE slot_name = $1', [await slotNameOf(standby)]);
+    if (slots.length === 0 && !(await standby.isRunning())) await ensureSlot({ name: standby.name + '_slot' }, primary);
+    if (standby === primary ||`,
+  }),
 ]);

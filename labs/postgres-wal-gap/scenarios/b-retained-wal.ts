@@ -103,6 +103,26 @@ async function expectLeftAlone(ctx: ScenarioContext, offline: PgServer): Promise
   });
 }
 
+/** Checks that no new slot keeps WAL without a reader. `online` is the only standby that is left. */
+async function expectNoNewOrphan(ctx: ScenarioContext, online: PgServer): Promise<void> {
+  let orphan: string | undefined;
+  const hasNoOrphan = async () => {
+    const [row] = await ctx.cluster.primary.sql<{ name: string }>(
+      `SELECT slot_name AS name FROM pg_replication_slots
+       WHERE NOT active AND restart_lsn IS NOT NULL AND slot_name <> $1`,
+      [online.name],
+    );
+    orphan = row?.name;
+    return orphan === undefined;
+  };
+  await ctx.eventually(hasNoOrphan, {
+    ruleId: 'ghost-slot',
+    rule: 'No WAL is kept for a node that no longer exists (handout, The contract)',
+    evidence: () => `the new slot "${orphan}" keeps WAL, and no node in the inventory uses it`,
+    lookAt: 'for which nodes do you create slots?',
+  });
+}
+
 const orphanSlot: ServerScenario = {
   id: 'B1',
   title:
@@ -181,7 +201,8 @@ const bounded: ServerScenario = {
     await expectRepairWithoutRestart(ctx);
     if (!isDecommissioned) await expectLeftAlone(ctx, offline);
     await expectSlotsDropped(ctx, orphans);
-    if (!isDecommissioned) await expectWalBounded(ctx, offline);
+    if (isDecommissioned) await expectNoNewOrphan(ctx, online);
+    else await expectWalBounded(ctx, offline);
     const end = await currentWalLsn(primary);
     await ctx.eventually(() => hasCaughtUp(online, end), {
       ruleId: 'still-behind',
