@@ -286,4 +286,41 @@ export default defineMutants([
   await harness.invoke('n1', { kind: 'get', key: 'x' });
   let count = 0;`,
   }),
+  client('same-value-means-not-applied', {
+    bug: 'A cas without a reply is repeated, and is called ok if it finds the old value again.',
+    killedBy: 'A2',
+    find: VERDICT,
+    replace: `if (!isDefiniteFailure && operation.kind === 'cas') {
+      const second = await attempt(node, operation).catch(() => undefined);
+      if (second?.done) return second;
+    }
+    ${VERDICT}`,
+  }),
+  client('same-revision-means-lost', {
+    bug: 'After a timeout, an unchanged revision is taken as proof that the write will never arrive.',
+    killedBy: 'A3',
+    find: '      REQUEST_TIMEOUT,\n    );',
+    replace: `      REQUEST_TIMEOUT,
+    ).catch(async (error) => {
+      const current = await node.get(key, REQUEST_TIMEOUT).catch(() => Promise.reject(error));
+      if (current?.modRevision !== entry?.modRevision) throw error;
+      return { succeeded: false };
+    });`,
+  }),
+  {
+    name: 'calls-share-a-flag',
+    bug: 'Whether a write is in flight is kept in a variable of the module, which another call clears.',
+    killedBy: 'A2',
+    edit: [
+      ...SELECT_INDEPENDENT,
+      {
+        file: 'alternatives/independent/perform.ts',
+        find: 'class Attempt {\n  isInDoubt = false;',
+        replace: `let isInDoubt = false;
+class Attempt {
+  get isInDoubt() { return isInDoubt; }
+  set isInDoubt(value) { isInDoubt = value; }`,
+      },
+    ],
+  },
 ]);

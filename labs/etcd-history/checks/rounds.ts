@@ -2,6 +2,7 @@
  * Part A: runs an operation repeatedly, holding a different one of its requests each time. Each
  * round has a key of its own, which keeps counterexamples short.
  */
+import type { EtcdError } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import {
   atEachStep,
@@ -74,6 +75,15 @@ export class Rounds {
     await this.recorder.rivalWrites(operation.key, value);
     const resume = () => {
       held?.pass();
+      return result;
+    };
+    return { operation, ...(await this.#stopAtWrite(resume)) };
+  }
+
+  /** Fails the held request without delivering it, then holds the next write. */
+  async holdRetry({ operation, held, result }: Round, code: EtcdError['code']): Promise<Round> {
+    const resume = () => {
+      held?.lose(code);
       return result;
     };
     return { operation, ...(await this.#stopAtWrite(resume)) };

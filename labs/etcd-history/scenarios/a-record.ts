@@ -1,5 +1,5 @@
 /** Part A: the submission's client meets a rival, lost replies, late requests and a partition. */
-import type { ServerScenario } from 'faultlab';
+import { type ServerScenario, sleep } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import {
   allowOnly,
@@ -34,6 +34,8 @@ const CONFLICTS_MAX = 12;
 const CONFLICT_WINDOW_MS = 5000;
 /** How many connections are refused after a lost reply. */
 const UNREACHABLE_REQUESTS = 6;
+/** The wait for a second call is limited, because a client may queue it behind the first. */
+const OVERLAP_MAX_MS = 2000;
 
 const timeoutCodeOf = (ctx: EtcdContext) => pickBySeed(ctx, ['no-answer', 'unavailable'] as const);
 
@@ -160,6 +162,18 @@ function refuseNextConnections(ctx: EtcdContext): void {
   ctx.note(`your next ${UNREACHABLE_REQUESTS} requests get no connection`);
 }
 
+/** A second call begins and ends while the first waits for a reply that is lost. */
+async function expectIndependentCalls(ctx: EtcdContext, rounds: Rounds): Promise<void> {
+  const round = await rounds.begin(CAS);
+  await round.held?.deliver();
+  ctx.note('your cas is carried out, perform is called for another key, and the cas times out');
+  const second = rounds.recorder.perform(rounds.node, append('other'));
+  await Promise.race([second, sleep(OVERLAP_MAX_MS)]);
+  round.held?.lose(timeoutCodeOf(ctx));
+  await Promise.all([round.result, second]);
+  await rounds.checkResult(round, 'which variables do two open calls of perform share?');
+}
+
 const lostReply: ServerScenario<'etcd'> = {
   id: 'A2',
   title: 'a write whose reply is lost is neither called failed nor done twice',
@@ -170,11 +184,15 @@ const lostReply: ServerScenario<'etcd'> = {
     const rounds = new Rounds(ctx);
     const { recorder } = rounds;
     const timeoutCode = timeoutCodeOf(ctx);
-    const loseReply = async ({ operation, held }: Round, code: typeof timeoutCode | 'no-space') => {
+    const loseReply = async (
+      { operation, held }: Round,
+      code: typeof timeoutCode | 'no-space',
+      rivalValue = 'r',
+    ) => {
       if (!held) return;
       await held.deliver();
       await recorder.rivalReads(operation.key);
-      await recorder.rivalWrites(operation.key, 'r');
+      await recorder.rivalWrites(operation.key, rivalValue);
       ctx.note(`your ${operation.kind} is carried out, a rival overwrites it, and you get ${code}`);
       held.lose(code);
     };
@@ -185,6 +203,12 @@ const lostReply: ServerScenario<'etcd'> = {
         await rounds.checkResult(round, lostReply.lookAt);
       }
     }
+    for (const testCase of WRITES) {
+      const round = await rounds.begin(testCase);
+      await loseReply(round, timeoutCode, testCase.initialValue);
+      await rounds.checkResult(round, 'does the old value show that your write has not happened?');
+    }
+    await expectIndependentCalls(ctx, rounds);
     for (const testCase of WRITES) {
       const secondTry = await rounds.injectConflict(
         await rounds.begin(testCase),
@@ -225,6 +249,17 @@ async function deliverAfterTimeout(ctx: EtcdContext, rounds: Rounds, round: Roun
   ctx.note('now it arrives');
   await held.deliver();
   await rounds.checkResult(round, lateRequest.lookAt);
+}
+
+/** The first write times out, and arrives just before the client's next write, if there is one. */
+async function deliverBeforeRetry(ctx: EtcdContext, rounds: Rounds, round: Round): Promise<void> {
+  const code = timeoutCodeOf(ctx);
+  ctx.note(`the write of your ${round.operation.kind} is held up, and you get ${code}`);
+  const retry = await rounds.holdRetry(round, code);
+  ctx.note(`now it arrives${retry.held ? `, just before your next ${retry.held.op}` : ''}`);
+  await round.held?.deliver();
+  retry.held?.pass();
+  await rounds.checkResult(retry, 'when your second try loses a race, who may have won it?');
 }
 
 async function expectUnsentFails(ctx: EtcdContext, rounds: Rounds): Promise<void> {
@@ -276,6 +311,8 @@ const lateRequest: ServerScenario<'etcd'> = {
       await injectIdenticalWrite(ctx, rounds, round);
       await deliverAfterTimeout(ctx, rounds, round);
     }
+    for (const testCase of [CAS, APPEND])
+      await deliverBeforeRetry(ctx, rounds, await rounds.begin(testCase));
     await rounds.expectOk(WRITES);
     await expectUnsentFails(ctx, rounds);
   },

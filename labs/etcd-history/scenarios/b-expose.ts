@@ -80,6 +80,13 @@ function flawScenario(
       allowOnly(ctx, [...Object.keys(harness), 'status']);
       await ctx.call('hunt', [ctx.createHandle('bench', { ...harness })]);
       const { verdict, summary, grounds } = history.check();
+      // A history without a success is linearizable, though the checker calls it undecided.
+      if (history.operations.some(({ outcome }) => outcome === 'ok')) {
+        await ctx.assume('a verdict of the checker', async () => verdict !== 'undecided', {
+          withinMs: 0,
+          seen: () => summary,
+        });
+      }
       const flawedOperations = history.operations.filter(({ client }) =>
         client.startsWith(flawedNode.name),
       );
