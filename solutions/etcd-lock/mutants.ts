@@ -580,4 +580,12 @@ export default defineMutants([
       },
     ],
   },
+  holder('checks-then-renews', {
+    bug: 'renew reads who holds the lock, and then ignores the answer to its keepAlive.',
+    killedBy: 'A2',
+    find: 'const ttlSeconds = await retry(() => cluster.node(name).keepAlive(handle.lease));\n  return ttlSeconds > 0;',
+    replace: `if ((await retry(() => cluster.node(name).get(LOCK_KEY)))?.lease !== handle.lease) return false;
+  await retry(() => cluster.node(name).keepAlive(handle.lease));
+  return true;`,
+  }),
 ]);

@@ -134,6 +134,20 @@ const exclusive: ServerScenario<'etcd'> = {
   },
 };
 
+/** Ends the lease while the keepAlive of a `renew` is on its way. */
+async function expireDuringRenew(ctx: EtcdContext, driver: LockDriver, handle: LockHandle) {
+  const renew = () => ctx.call('renew', [driver.rivalNode.name, handle]);
+  const { held, result } = await holdRequest(ctx, (op) => op === 'keepAlive', renew);
+  await driver.expireLease(handle);
+  held?.pass();
+  const answer = await result;
+  ctx.expect(held === undefined || answer === false, {
+    ...RENEW_REPORTS,
+    evidence: `the lease had ended when its keepAlive arrived, yet it gave ${JSON.stringify(answer)}`,
+    lookAt: 'what does etcd answer for a lease that has ended, and can an earlier read tell you?',
+  });
+}
+
 const expiry: ServerScenario<'etcd'> = {
   id: 'A2',
   title: 'the lock of a silent holder becomes free, and renew tells it so',
@@ -164,7 +178,7 @@ const expiry: ServerScenario<'etcd'> = {
       evidence: `for the holder it gave ${JSON.stringify(answer)}${held ? '' : ', without a keepAlive'}`,
     });
     await driver.expectTtl(activeHandle);
-    await driver.expireLease(activeHandle);
+    await expireDuringRenew(ctx, driver, activeHandle);
     const expectLost = async ({ name }: EtcdServer, handle: LockHandle, state: string) => {
       const lateAnswer = await ctx.call('renew', [name, handle]);
       ctx.expect(lateAnswer === false, {
