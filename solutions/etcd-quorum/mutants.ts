@@ -362,4 +362,16 @@ export default defineMutants([
       },
     ],
   },
+  members('failed-removal-counts-as-done', {
+    bug: 'An error of removeMember is ignored, because the request may have happened.',
+    killedBy: 'A1',
+    find: 'contact.removeMember(member.id)',
+    replace: 'contact.removeMember(member.id).catch(() => {})',
+  }),
+  database('compares-at-different-revisions', {
+    bug: 'The copies are read at about the same time, but not at one revision, while clients write.',
+    killedBy: 'C2',
+    find: 'node.hash(revision)',
+    replace: "node.range('').then(({ entries }) => JSON.stringify(entries))",
+  }),
 ]);

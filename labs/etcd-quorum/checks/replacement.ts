@@ -4,7 +4,7 @@
  */
 
 import type { EtcdContext, EtcdServer } from '../../kit/etcd.ts';
-import { dropFirstReplies } from './lost-replies.ts';
+import { dropFirstReplies, failFirstRequests } from './lost-replies.ts';
 
 const STOPPING_OPERATIONS = ['stop', 'restart'];
 const MEMBERSHIP_OPERATIONS = ['members', 'removeMember', 'addMember', 'promoteMember'];
@@ -33,15 +33,22 @@ async function describeOutage(
   return outage;
 }
 
+interface RequestFaults {
+  readonly losesReplies: boolean;
+  readonly failsRequests?: boolean;
+}
+
 /**
  * Runs the repair, and checks that it never stops the cluster. With `losesReplies`, the first
- * membership request of each kind is carried out, and its reply is lost.
+ * membership request of each kind is carried out, and its reply is lost. With `failsRequests`, it
+ * fails without effect.
  */
 export async function repairWithoutOutage(
   ctx: EtcdContext,
-  { losesReplies }: { readonly losesReplies: boolean },
+  { losesReplies, failsRequests = false }: RequestFaults,
 ): Promise<void> {
   const loseReplies = dropFirstReplies(ctx, losesReplies ? MEMBERSHIP_OPERATIONS : []);
+  const failRequests = failFirstRequests(ctx, failsRequests ? MEMBERSHIP_OPERATIONS : []);
   const stopping = new Set<EtcdServer>();
   let firstOutage: string | undefined;
   const stop = async (node: EtcdServer, perform: () => Promise<unknown>) => {
@@ -56,7 +63,7 @@ export async function repairWithoutOutage(
   ctx.intercept((request, perform) =>
     STOPPING_OPERATIONS.includes(request.op)
       ? stop(ctx.node(request.node), perform)
-      : loseReplies(request, perform),
+      : failRequests(request, () => loseReplies(request, perform)),
   );
   // An outage takes precedence over an error from the repair, which it may have caused.
   await ctx.repair().finally(() =>

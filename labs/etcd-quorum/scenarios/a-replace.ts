@@ -42,7 +42,10 @@ async function runReplacement(
     await partialRepair(ctx, lost, healthy);
     for (const node of otherNodes(ctx, lost)) await read(ctx, node, 'any');
   }
-  await repairWithoutOutage(ctx, { losesReplies: ctx.seed % 2 === 0 });
+  await repairWithoutOutage(ctx, {
+    losesReplies: ctx.seed % 2 === 0,
+    failsRequests: !partialRepair && ctx.seed % 3 === 0,
+  });
   await expectRepaired(ctx, workload);
   await expectOnlyReplaced(lost);
 }

@@ -13,6 +13,10 @@ import { expectRepaired, fetchStatus, recordMemberIds, startWorkload } from '../
 import { dropFirstReplies, failFirstRequests } from '../checks/lost-replies.ts';
 import { QUOTA_BYTES } from '../contract.ts';
 
+const COMPARING_OPERATIONS = ['status', 'range', 'hash'];
+/** The races end, so that a runbook may also wait until all members report one revision. */
+const RACED_READS_MAX = 15;
+
 const formatMegabytes = (bytes: number) => `${(bytes / 1e6).toFixed(1)} MB`;
 const formatValue = (value: string | undefined) =>
   value === undefined ? 'nothing' : JSON.stringify(value.slice(0, 30));
@@ -117,11 +121,27 @@ async function makeLeader(ctx: EtcdContext, node: EtcdServer): Promise<void> {
  */
 function dropFirstReadsOfEachMember(ctx: EtcdContext): void {
   const interceptors = new Map(
-    ctx.cluster.nodes.map(({ name }) => [name, dropFirstReplies(ctx, ['status', 'range', 'hash'])]),
+    ctx.cluster.nodes.map(({ name }) => [name, dropFirstReplies(ctx, COMPARING_OPERATIONS)]),
   );
   ctx.intercept(
     (request, perform) => interceptors.get(request.node)?.(request, perform) ?? perform(),
   );
+}
+
+/** A client writes before each of the first reads, so that no two of them see the same revision. */
+function writeBetweenReads(ctx: EtcdContext): void {
+  let previous: Promise<unknown> = Promise.resolve();
+  let count = 0;
+  ctx.intercept(({ node, op }, perform) => {
+    if (!COMPARING_OPERATIONS.includes(op) || count === RACED_READS_MAX) return perform();
+    const value = String(++count);
+    const reply = previous
+      .then(() => ctx.node(node).client.put('counter', value, SHORT_TIMEOUT))
+      .catch(() => {})
+      .then(() => perform());
+    previous = reply.catch(() => {});
+    return reply;
+  });
 }
 
 const corrupt: ServerScenario<'etcd'> = {
@@ -153,8 +173,10 @@ const corrupt: ServerScenario<'etcd'> = {
       async () => (await read(ctx, corrupted, key))?.value !== value,
     );
     ctx.note(`one bit has flipped on the disk of ${corrupted.name}`);
-    if (ctx.seed % 2 === 1) await makeLeader(ctx, corrupted);
-    else dropFirstReadsOfEachMember(ctx);
+    if (ctx.seed % 2 === 1) {
+      await makeLeader(ctx, corrupted);
+      writeBetweenReads(ctx);
+    } else dropFirstReadsOfEachMember(ctx);
     const workload = await startWorkload(ctx, healthy);
     await ctx.repair();
     await expectRepaired(ctx, workload);
