@@ -728,4 +728,10 @@ export default defineMutants([
       },
     ],
   },
+  coordinator('heartbeat-renews-nothing', {
+    bug: 'A lease of 1 s counts from the assignment, whatever heartbeats come, so longer tasks run twice.',
+    killedBy: 'C3',
+    find: 'if (lease) lease.renewedMs = performance.now();',
+    replace: '',
+  }),
 ]);

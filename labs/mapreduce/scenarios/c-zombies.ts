@@ -105,6 +105,16 @@ function runMoreJobsWithStraggler(cluster: MapReduceCluster): void {
   }
 }
 
+/** Map tasks take 2 to 2.8 s. A shorter lease that is not renewed doubles the work. */
+function runManyLongTasks(cluster: MapReduceCluster): void {
+  const jobs = jobClient(cluster);
+  const words = Array.from({ length: 18 }, () => cluster.draw.int(500, 700));
+  jobs.expectDone(
+    faultFreeDeadline(jobs.submit({ app: 'index', words, reduces: 3 }), workersOf(cluster).length),
+    'which tasks run twice while others have not begun, and what renews their leases?',
+  );
+}
+
 export const zombies: readonly Scenario<MapReduceContract>[] = [
   {
     id: 'C1',
@@ -181,6 +191,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     seeds: SCRIPTED_SEEDS,
     lookAt: 'how does the coordinator tell a worker that is busy from one that is gone?',
     run(cluster) {
+      if (cluster.seed % 3 === 0) return runManyLongTasks(cluster);
       const jobs = jobClient(cluster);
       // One map task takes 8 s, or all tasks take over 10 s: longer than any worker may be silent.
       const spec =
