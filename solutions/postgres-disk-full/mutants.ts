@@ -461,4 +461,12 @@ export default defineMutants([
       },
     ],
   },
+  runbook('joins-the-slot-names', {
+    bug: 'When several slots keep too much, the alarm has all their names in one, which names no slot.',
+    killedBy: 'B2',
+    find: '  if (Number(archive?.kept) > shortfall)',
+    replace: `  const slots = await n1.sql('SELECT slot_name FROM pg_replication_slots WHERE pg_current_wal_lsn() - restart_lsn > $1', [shortfall]);
+  if (slots.length > 0) return [{ node: 'n1', cause: 'slot', slot: slots.map((row) => row.slot_name).join() }];
+  if (Number(archive?.kept) > shortfall)`,
+  }),
 ]);

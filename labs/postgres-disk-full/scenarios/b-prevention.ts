@@ -160,6 +160,17 @@ async function callAlarms(ctx: ScenarioContext): Promise<readonly Alarm[]> {
   return actual;
 }
 
+function areSameAlarms(actual: unknown, expected: readonly Alarm[]): boolean {
+  return (
+    Array.isArray(actual) &&
+    actual.length === expected.length &&
+    expected.every((alarm, i) => {
+      const { node, cause, slot } = (actual[i] ?? {}) as Partial<Alarm>;
+      return node === alarm.node && cause === alarm.cause && slot === alarm.slot;
+    })
+  );
+}
+
 async function expectAlarms(
   ctx: ScenarioContext,
   expected: readonly Alarm[],
@@ -169,14 +180,7 @@ async function expectAlarms(
   const formatAlarms = (alarms: unknown) =>
     JSON.stringify(alarms) === '[]' ? 'no alarm' : JSON.stringify(alarms);
   const free = formatPercent(await freeDiskFraction(ctx.cluster.primary));
-  const isExpected =
-    Array.isArray(actual) &&
-    actual.length === expected.length &&
-    expected.every((alarm, i) => {
-      const { node, cause, slot } = (actual[i] ?? {}) as Partial<Alarm>;
-      return node === alarm.node && cause === alarm.cause && slot === alarm.slot;
-    });
-  ctx.expect(isExpected, {
+  ctx.expect(areSameAlarms(actual, expected), {
     ruleId: expected.length === 0 ? 'false-alarm' : 'wrong-alarm',
     rule: 'An alarm comes when less than 40 % of a disk is free, and names the cause (contract, Alarm)',
     evidence: `${when}, with ${free} of the disk of n1 free: ${formatAlarms(actual)} instead of ${formatAlarms(expected)}`,
@@ -198,14 +202,15 @@ async function expectSomeAlarm(ctx: ScenarioContext): Promise<void> {
   });
 }
 
+const DECOY_SLOTS = ['new_1', 'new_2', 'new_3', 'new_4'];
+
 /** Runs the check while inactive slots exist, which all retain the same segments. */
 async function withDecoySlots(ctx: ScenarioContext, check: () => Promise<void>): Promise<void> {
   const { primary } = ctx.cluster;
-  const slots = ['new_1', 'new_2', 'new_3', 'new_4'];
-  for (const slot of slots)
+  for (const slot of DECOY_SLOTS)
     await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [slot]);
   await check();
-  for (const slot of slots) await primary.sql('SELECT pg_drop_replication_slot($1)', [slot]);
+  for (const slot of DECOY_SLOTS) await primary.sql('SELECT pg_drop_replication_slot($1)', [slot]);
 }
 
 /**
@@ -288,10 +293,14 @@ async function expectLogicalSlotBlamed(ctx: ScenarioContext): Promise<void> {
 async function expectOneOfSeveralBlamed(ctx: ScenarioContext): Promise<void> {
   await fillBelow(ctx, () => writeWal(ctx.cluster.primary, 1));
   const actual = await callAlarms(ctx);
-  const isOne = Array.isArray(actual) && actual.length === 1;
-  ctx.expect(isOne && actual[0]?.cause !== 'data', {
+  const accepted: Alarm[] = [
+    { node: 'n1', cause: 'archive' },
+    ...DECOY_SLOTS.map((slot): Alarm => ({ node: 'n1', cause: 'slot', slot })),
+  ];
+  const isAccepted = accepted.some((alarm) => areSameAlarms(actual, [alarm]));
+  ctx.expect(isAccepted, {
     ruleId: 'wrong-alarm',
-    rule: 'There is one alarm, and it names a cause (handout, The contract)',
+    rule: 'There is one alarm, and it names one of the causes (handout, The contract)',
     evidence: `with the disk of n1 filled by WAL that is kept for four slots and the archive, alarms returned ${JSON.stringify(actual)}`,
     lookAt: 'what do you return when several keep more than is missing?',
   });
