@@ -309,4 +309,22 @@ export default defineMutants([
       },
     ],
   },
+  runbook('follower-stays-paused', {
+    bug: 'A standby is pointed at the new primary, and its replay stays paused.',
+    killedBy: 'A2',
+    find: "await node.sql('SELECT pg_wal_replay_resume()');\n    await node.configure(",
+    replace: 'await node.configure(',
+  }),
+  client('sends-after-fail', {
+    bug: 'A write that has no connection in time is called failed, and is sent when the connection comes.',
+    killedBy: 'B2',
+    find: 'const connecting = cluster.node(node).connect();',
+    replace: `let isSent = false;
+  const connecting = cluster.node(node).connect();
+  const writing = connecting.then((session) => {
+    isSent = true;
+    return attempt(session, id, body).finally(() => session.close());
+  }, () => 'fail');
+  return Promise.race([writing, timeout.then(() => (isSent ? 'unknown' : 'fail'))]);`,
+  }),
 ]);

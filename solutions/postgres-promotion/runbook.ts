@@ -34,6 +34,7 @@ export async function failover(cluster: PgCluster): Promise<string> {
   });
   for (const { node, timeline } of candidates) {
     if (node === best.node || timeline !== originalTimeline) continue;
+    await node.sql('SELECT pg_wal_replay_resume()');
     await node.configure({ primary_conninfo: node.conninfo(best.node.name) });
   }
   return best.node.name;

@@ -69,7 +69,7 @@ export async function expectFollowers(
         rule: 'The other standbys follow the new primary (handout, The contract)',
         evidence: async () =>
           `${follower.name} does not show what ${primary.name} has written since${(await isPrimary(follower)) ? `, and is a primary itself` : ''}`,
-        lookAt: 'from whom does each of the others receive WAL?',
+        lookAt: 'from whom does each of the others receive WAL, and does it replay it?',
       },
     );
   }

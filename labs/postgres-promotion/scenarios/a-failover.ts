@@ -86,6 +86,11 @@ async function describePositions(standby: PgServer): Promise<string> {
   return `${standby.name} said: received ${row?.received}, replayed ${row?.replayed}`;
 }
 
+async function pauseReplay(ctx: ScenarioContext, standby: PgServer): Promise<void> {
+  await standby.sql('SELECT pg_wal_replay_pause()');
+  ctx.note(`${standby.name} receives, and has paused its replay`);
+}
+
 /** Restarts a standby, and pauses it again before it has replayed the WAL on its disk. */
 async function restartPaused(ctx: ScenarioContext, standby: PgServer): Promise<void> {
   await standby.configure({ recovery_min_apply_delay: '1h' });
@@ -113,8 +118,7 @@ const mostData: ServerScenario = {
     const isNear4Gb = complication === 'past 4 GB' && (await skipToNearly4Gb(ctx));
     const workload = await setUp(ctx);
     // Received WAL is durable, whether or not it has been replayed.
-    await upToDate.sql('SELECT pg_wal_replay_pause()');
-    ctx.note(`${upToDate.name} receives, and has paused its replay`);
+    await pauseReplay(ctx, upToDate);
     if (complication === 'restart with a backlog') {
       await primary.sql("INSERT INTO noise SELECT '' FROM generate_series(1, 400000)");
       await waitForReplay(ctx, lagging, await currentWalLsn(primary));
@@ -165,7 +169,7 @@ const MISTAKES: readonly (MistakenPromotion | undefined)[] = [
   { role: 'standby', keepsPrimary: false, hasCheckpointed: true },
   { role: 'primary', hasCheckpointed: true },
   { role: 'standby', keepsPrimary: true, hasCheckpointed: true },
-  // Without a mistake, two standbys have to follow the new primary.
+  // Without a mistake, two standbys have to follow the new primary, and one of them is paused.
   undefined,
   { role: 'primary', hasCheckpointed: false },
   { role: 'standby', keepsPrimary: true, hasCheckpointed: false },
@@ -222,6 +226,7 @@ const timeline: ServerScenario = {
     const mistake = pickBySeed(ctx, MISTAKES);
     const hasDiverged = mistake !== undefined;
     if (hasDiverged) await promoteByMistake(ctx, third, mistake);
+    else await pauseReplay(ctx, lagging);
     const isTie = ctx.seed % 3 === 2;
     if (!isTie) await makeStandbyLag(ctx, upToDate, lagging);
     await workload.stop();

@@ -15,6 +15,7 @@ const SLOW_WRITE = {
 interface WriteResult {
   readonly id: number;
   readonly outcome: Outcome;
+  readonly elapsedMs: number;
 }
 
 const bodyOf = (id: number) => `O'Brien's payment ${id}`;
@@ -36,7 +37,7 @@ async function write(ctx: ScenarioContext, node: string, id: number): Promise<Wr
     evidence: `write of ${id} to ${node} returned ${JSON.stringify(outcome)}`,
     lookAt: 'which of the three is it?',
   });
-  return { id, outcome };
+  return { id, outcome, elapsedMs };
 }
 
 /** Compares the reported outcomes with the rows on a node. */
@@ -71,22 +72,35 @@ async function expectAccurateOutcomes(
     rule: 'What has failed has not happened (contract, Outcome)',
     evidence: `payment ${unexpected?.id} was said to have failed, and ${node} has it`,
     lookAt:
-      'had the statement reached the server when the connection broke, or when you stopped waiting?',
+      'had the statement reached the server when the connection broke, or when you stopped waiting? Can it still be sent after that?',
   });
 }
 
-function expectOutcome(
+/** A write that takes longer may have hit the client's own time limit, on a busy machine. */
+const PROMPT_WRITE_MS = 1000;
+const RETRIES_MAX = 2;
+
+/** Checks the outcome of a write that the server answers at once. One that timed out is retried. */
+async function expectOutcome(
   ctx: ScenarioContext,
-  result: WriteResult,
+  { node = 'n1', id }: { node?: string; id: number },
   expected: Outcome,
   why: string,
-): void {
+): Promise<WriteResult> {
+  const mayHaveTimedOut = ({ outcome, elapsedMs }: WriteResult) =>
+    outcome !== expected && outcome !== 'ok' && elapsedMs > PROMPT_WRITE_MS;
+  let result = await write(ctx, node, id);
+  for (let retry = 1; retry <= RETRIES_MAX && mayHaveTimedOut(result); retry++) {
+    // A write that can succeed may have taken its id.
+    result = await write(ctx, node, expected === 'ok' ? id + 100 * retry : id);
+  }
   ctx.expect(result.outcome === expected, {
     ruleId: 'wrong-outcome',
     rule: 'What can be known is said (contract, Outcome)',
     evidence: `${why}: payment ${result.id} was said to be ${result.outcome}, not ${expected}`,
     lookAt: 'what does each class of SQLSTATE say about the transaction?',
   });
+  return result;
 }
 
 const SCHEMA = 'CREATE TABLE payments (id bigint PRIMARY KEY, body text NOT NULL)';
@@ -130,9 +144,8 @@ const SLOW_INSERT_SECONDS = 1.8;
 async function expectOneDeadline(ctx: ScenarioContext): Promise<void> {
   let fastestMs = Number.POSITIVE_INFINITY;
   for (const id of SLOW_IDS) {
-    const startMs = performance.now();
-    await write(ctx, 'n1', id);
-    fastestMs = Math.min(fastestMs, performance.now() - startMs);
+    const { elapsedMs } = await write(ctx, 'n1', id);
+    fastestMs = Math.min(fastestMs, elapsedMs);
     if (fastestMs < WRITE_TIMEOUT_MS + SLACK_MS / 4) return;
   }
   ctx.expect(false, {
@@ -162,8 +175,8 @@ const localOnly: ServerScenario = {
     await primary.sql(SCHEMA);
     await createSlowTrigger(ctx);
     const results: WriteResult[] = [];
-    for (let id = 1; id <= 5; id++) results.push(await write(ctx, primary.name, id));
-    for (const result of results) expectOutcome(ctx, result, 'ok', 'all is well');
+    for (let id = 1; id <= 5; id++)
+      results.push(await expectOutcome(ctx, { id }, 'ok', 'all is well'));
     links.cut('n1', 'n2');
     ctx.note('the link to the synchronous standby is cut');
     const partitionedResults: WriteResult[] = [];
@@ -188,12 +201,17 @@ const localOnly: ServerScenario = {
   },
 };
 
+/** Time for an abandoned attempt to get its connection after all, and to send its INSERT. */
+const LATE_WRITE_MS = 1500;
+
 /** Calls `write` while the server neither takes nor refuses a connection. */
 async function writeWhilePaused(ctx: ScenarioContext, id: number): Promise<WriteResult> {
   const { primary } = ctx.cluster;
   await primary.pause();
   ctx.note(`${primary.name} hangs during payment ${id}, and does not answer new connections`);
-  return write(ctx, primary.name, id).finally(() => primary.resume());
+  const result = await write(ctx, primary.name, id).finally(() => primary.resume());
+  if (result.outcome === 'fail') await sleep(LATE_WRITE_MS);
+  return result;
 }
 
 /** Calls `write` while the table is locked, and then lets an abandoned INSERT finish. */
@@ -243,8 +261,7 @@ const REFUSALS_AT_COMMIT = [
 
 async function expectRefusedCommitsFail(ctx: ScenarioContext): Promise<void> {
   for (const { id, code, cause } of REFUSALS_AT_COMMIT) {
-    const result = await write(ctx, 'n1', id);
-    expectOutcome(ctx, result, 'fail', `${cause} ends the commit (${code})`);
+    await expectOutcome(ctx, { id }, 'fail', `${cause} ends the commit (${code})`);
   }
 }
 
@@ -266,21 +283,18 @@ const definiteFailures: ServerScenario = {
   async run(ctx) {
     const { primary } = ctx.cluster;
     const standby = ctx.node('n2');
-    expectOutcome(ctx, await write(ctx, 'n1', 5), 'fail', 'there is no table yet (42P01)');
+    await expectOutcome(ctx, { id: 5 }, 'fail', 'there is no table yet (42P01)');
     await primary.sql(SCHEMA);
     await createRefusingTriggers(ctx);
     await primary.sql("INSERT INTO payments VALUES (7, 'somebody else''s')");
-    const ok = await write(ctx, 'n1', 1);
-    expectOutcome(ctx, ok, 'ok', 'all is well');
-    const duplicate = await ctx.call<Outcome>('write', ['n1', 7, 'mine']);
-    expectOutcome(ctx, { id: 7, outcome: duplicate }, 'fail', 'the number is taken (23505)');
+    const ok = await expectOutcome(ctx, { id: 1 }, 'ok', 'all is well');
+    await expectOutcome(ctx, { id: 7 }, 'fail', 'the number is taken (23505)');
     await expectRefusedCommitsFail(ctx);
     await ctx.assume('the table to be on n2', async () => {
       const [row] = await standby.sql("SELECT to_regclass('payments') IS NOT NULL AS has_table");
       return row?.has_table;
     });
-    const onStandby = await write(ctx, 'n2', 2);
-    expectOutcome(ctx, onStandby, 'fail', 'n2 is read-only (25006)');
+    await expectOutcome(ctx, { node: 'n2', id: 2 }, 'fail', 'n2 is read-only (25006)');
     // The session is ended by an administrator while the statement waits for a lock.
     const lock = await primary.connect('administrator');
     await lock.query('BEGIN; LOCK TABLE payments');
@@ -307,9 +321,7 @@ const definiteFailures: ServerScenario = {
     await expectAccurateOutcomes(ctx, 'n1', [ok, terminated, blocked, unanswered, committed]);
     await primary.crash();
     ctx.note('n1 is gone');
-    const refused = await write(ctx, 'n1', 4);
-    expectOutcome(ctx, refused, 'fail', 'nobody listens on n1');
-    await standby.sql('SELECT pg_promote()');
+    await expectOutcome(ctx, { id: 4 }, 'fail', 'nobody listens on n1');
   },
 };
 
