@@ -514,4 +514,43 @@ const written = new Map<string, Token>();`,
       },
     ],
   },
+  runbook('lists-the-primary', {
+    bug: 'The primary is listed as a standby.',
+    killedBy: 'A1',
+    find: 'cluster.nodes.filter(({ name }) => name !== PRIMARY)',
+    replace: 'cluster.nodes',
+  }),
+  runbook('resumes-every-pause', {
+    bug: 'The inventory is read only for an apply delay: a standby that is paused on purpose is repaired.',
+    killedBy: 'B1',
+    find: '|| isDelayedOnPurpose(standby)',
+    replace: "|| (cause === 'apply delay' && isDelayedOnPurpose(standby))",
+  }),
+  router('key-in-the-statement', {
+    bug: 'The key is pasted into the SQL of a read, so a quote breaks it.',
+    killedBy: 'C1',
+    find: "'SELECT value FROM kv WHERE key = $1', [key]",
+    replace: `"SELECT value FROM kv WHERE key = '" + key + "'"`,
+  }),
+  router('backs-off-after-a-conflict', {
+    bug: 'A statement that recovery cancels is retried only after 4 s.',
+    killedBy: 'C2',
+    find: '.catch(() => undefined)',
+    replace: ".catch(async ({ code }) => void (code === '40001' && (await sleep(4000))))",
+  }),
+  {
+    name: 'position-cached-forever',
+    bug: 'The position of a standby is read once, so every later token goes to the primary.',
+    killedBy: 'C1',
+    edit: [
+      { file: 'router.ts', find: 'let turn = 0;', replace: 'let turn = 0;\nconst positions = {};' },
+      { file: 'router.ts', find: 'pg_last_wal_replay_lsn() >=', replace: '$2::pg_lsn >=' },
+      {
+        file: 'router.ts',
+        find: '[after],',
+        replace:
+          "[after, (positions[node.name] ??= (await node.sql('SELECT pg_last_wal_replay_lsn() AS lsn'))[0].lsn)],",
+      },
+    ],
+  },
 ]);

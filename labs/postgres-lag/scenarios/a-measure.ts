@@ -28,13 +28,18 @@ async function diagnosisOf(
   const list = Array.isArray(all) ? (all as Diagnosis[]) : [];
   const found = list.filter((entry) => entry?.standby === standby);
   const [diagnosis] = found;
-  if (diagnosis && found.length === 1) return diagnosis;
+  const standbyCount = ctx.cluster.standbys.length;
+  if (diagnosis && found.length === 1 && list.length === standbyCount) return diagnosis;
   const answer = JSON.stringify(all) ?? 'undefined';
+  const problem =
+    found.length === 1
+      ? `${list.length} entries, not ${standbyCount}`
+      : `${found.length} entries for ${standby}`;
   return ctx.fail({
     kind: 'contract',
     ruleId: 'diagnosis-shape',
     rule: RULE,
-    evidence: `diagnose returned ${answer}: ${found.length} entries for ${standby}`,
+    evidence: `diagnose returned ${answer}: ${problem}`,
     lookAt: 'which standbys are there, and what is known of each?',
   });
 }

@@ -70,6 +70,7 @@ const intentionalDelay: ServerScenario = {
     ]);
     await waitForStandbys(ctx);
     await injectLag(ctx, 'apply delay', other);
+    if (ctx.seed % 3 === 2) await injectLag(ctx, 'replay paused', other);
     await injectLag(ctx, ctx.seed % 3 === 1 ? 'replay paused' : 'apply delay', lagging);
     if (ctx.seed % 3 === 0) await injectLag(ctx, 'replay paused', lagging);
     const workload = await ctx.workload({ to: () => primary.name });

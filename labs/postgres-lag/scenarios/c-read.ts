@@ -6,6 +6,7 @@ import { currentWalLsn, replayedLsn, waitForReplay, waitForStandbys } from '../.
 import { CLUSTER, createTables } from '../checks/faults.ts';
 
 const ROUNDS = 20;
+const OLDEST_TOKEN = '0/1';
 /** A read may ask both standbys for their positions, and then one for the value. */
 const STATEMENTS_MAX = 3;
 /** Well above the lag of a healthy standby, so waiting any longer is pointless. */
@@ -65,9 +66,15 @@ function expectReadLatency(
   });
 }
 
+interface ExpectedRead {
+  readonly key: string;
+  readonly token: string;
+  readonly expected: string | undefined;
+}
+
 async function expectRead(
   ctx: ScenarioContext,
-  { key, token, expected }: { key: string; token: string; expected: string | undefined },
+  { key, token, expected }: ExpectedRead,
   lookAt: string,
 ): Promise<void> {
   const actual = await ctx.call<unknown>('read', [key, token]);
@@ -79,13 +86,24 @@ async function expectRead(
   });
 }
 
+async function expectTimelyRead(
+  ctx: ScenarioContext,
+  read: ExpectedRead,
+  lookAt: string,
+): Promise<void> {
+  const startMs = performance.now();
+  await expectRead(ctx, read, lookAt);
+  expectReadLatency(ctx, read.key, read.token, performance.now() - startMs);
+}
+
 async function expectEdgeCaseValues(ctx: ScenarioContext): Promise<void> {
   const lookAt =
-    'what does a node answer for an empty value, for one with a quote, and for no row?';
+    'what does a node answer for an empty value, for a quote in a key or a value, and for no row?';
+  const key = "o'brien";
   for (const expected of ['', "o'clock"]) {
-    const token = await ctx.call<string>('write', ['odd', expected]);
-    await expectRead(ctx, { key: 'odd', token, expected }, lookAt);
-    await expectRead(ctx, { key: 'never written', token, expected: undefined }, lookAt);
+    const token = await ctx.call<string>('write', [key, expected]);
+    await expectTimelyRead(ctx, { key, token, expected }, lookAt);
+    await expectTimelyRead(ctx, { key: 'never written', token, expected: undefined }, lookAt);
   }
 }
 
@@ -150,7 +168,7 @@ async function failDuringRead(ctx: ScenarioContext, error: SqlErrorFields): Prom
       ctx.note(`statement ${step} of a read fails on a standby: ${error.message}`);
       throw new SqlError(error);
     });
-    await expectRead(
+    await expectTimelyRead(
       ctx,
       { key: 'steady', token, expected: 'there' },
       'what does an error of a standby say about the key?',
@@ -162,10 +180,14 @@ async function failDuringRead(ctx: ScenarioContext, error: SqlErrorFields): Prom
 /**
  * Makes reads that any standby could serve. Returns the statements on the primary per 100 reads.
  */
-async function measurePrimaryLoad(ctx: ScenarioContext, count: number): Promise<number> {
+async function measurePrimaryLoad(
+  ctx: ScenarioContext,
+  count: number,
+  token = OLDEST_TOKEN,
+): Promise<number> {
   const before = ctx.requests.get('n1') ?? 0;
   for (let i = 0; i < count; i++)
-    await ctx.call('read', [i % 3 === 0 ? 'never-written' : `ann-${i % 4}`, '0/1']);
+    await ctx.call('read', [i % 3 === 0 ? 'never-written' : `ann-${i % 4}`, token]);
   return (100 * ((ctx.requests.get('n1') ?? 0) - before)) / count;
 }
 
@@ -174,11 +196,12 @@ async function expectStandbysServe(
   ctx: ScenarioContext,
   fault: string,
   lookAt: string,
+  token = OLDEST_TOKEN,
 ): Promise<void> {
   let load = 0;
   await ctx.eventually(
     async () => {
-      load = await measurePrimaryLoad(ctx, 50);
+      load = await measurePrimaryLoad(ctx, 50, token);
       return load <= PRIMARY_LOAD_MAX;
     },
     {
@@ -215,6 +238,14 @@ const readYourWrites: ServerScenario = {
       evidence: `50 reads of what all nodes had replayed long ago sent ${statementsPer100Reads / 2} statements to n1`,
       lookAt: 'who could have answered these reads, including those of a key that does not exist?',
     });
+    const recentToken = await currentWalLsn(ctx.cluster.primary);
+    await waitForStandbys(ctx);
+    await expectStandbysServe(
+      ctx,
+      `the token ${recentToken} replayed by both standbys`,
+      'when does the router learn that a standby has replayed further?',
+      recentToken,
+    );
     await expectEdgeCaseValues(ctx);
   },
 };
@@ -225,9 +256,11 @@ async function expectServesAfterRestart(ctx: ScenarioContext, first: PgServer): 
   ctx.note('both standbys: down');
   const key = 'alone';
   const token = await ctx.call<string>('write', [key, 'there']);
-  const startMs = performance.now();
-  await expectRead(ctx, { key, token, expected: 'there' }, 'who answers when no standby does?');
-  expectReadLatency(ctx, key, token, performance.now() - startMs);
+  await expectTimelyRead(
+    ctx,
+    { key, token, expected: 'there' },
+    'who answers when no standby does?',
+  );
   await first.start();
   await waitForReplay(ctx, first, await currentWalLsn(ctx.cluster.primary));
   ctx.note(`${first.name}: up again`);
