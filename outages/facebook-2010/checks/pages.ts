@@ -32,14 +32,19 @@ export function monitoredSite(cluster: SiteCluster, settings: Partial<Settings> 
   });
 }
 
-/** Checks only every ten seconds, latest window first, so that a finding shows the full failure. */
+/** Runs on to the next check of the windows, so that the end of a run is checked too. */
+export function finishWindow(cluster: SiteCluster): void {
+  cluster.run(WINDOW_MS - (cluster.nowMs % WINDOW_MS) + 1);
+}
+
+/** Windows are checked every ten seconds, latest first, so that a finding shows the full failure. */
 function monitorPages(cluster: SiteCluster, site: Site): void {
   const samples: Counts[] = [];
   const sample = () => {
     const { pages, pagesServed, queries } = site;
     samples.push({ atMs: cluster.nowMs, pages, pagesServed, queries });
+    expectFresh(cluster, site);
     if ((samples.length - 1) % SAMPLES_PER_WINDOW === 0) {
-      expectFresh(cluster, site);
       for (const window of windowsOf(samples.slice(-2 * SAMPLES_PER_WINDOW)).reverse()) {
         expectPagesServed(cluster, site, window);
         expectLoadWithinLimit(cluster, site, window);

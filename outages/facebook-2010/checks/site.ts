@@ -301,7 +301,8 @@ export class Site {
     const i = publications.findIndex((publication) => publication.value.version === value.version);
     const newestPublication = this.newestPublication(key).value;
     const wasPublished = i >= 0 && publications[i]?.value.limit === value.limit;
-    const replacedAtMs = (i >= 0 ? publications[i + 1]?.atMs : undefined) ?? this.#cluster.nowMs;
+    const replacedAtMs =
+      (wasPublished ? publications[i + 1]?.atMs : undefined) ?? this.#cluster.nowMs;
     const staleForMs = this.#cluster.nowMs - replacedAtMs;
     if (wasPublished && staleForMs <= FRESH_WITHIN_MS) return;
     this.#badPage ??= {

@@ -9,7 +9,7 @@ import {
   restartServers,
   runEpisode,
 } from '../checks/episodes.ts';
-import { monitoredSite, WINDOW_MS } from '../checks/pages.ts';
+import { finishWindow, monitoredSite, WINDOW_MS } from '../checks/pages.ts';
 import { FRESH_WITHIN_MS, makeKeys } from '../checks/site.ts';
 import type { CacheRepairContract } from '../checks/types.ts';
 import type { Settings } from '../contract.ts';
@@ -86,6 +86,7 @@ export function survivesSeries(series: readonly EpisodeSeries[]) {
     expectNormalAgain(cluster);
     restartServers(cluster, site.servers);
     runEpisode(cluster, makeEpisode('an invalid value', 4));
+    finishWindow(cluster);
   };
 }
 
@@ -126,4 +127,5 @@ export const MULTI_KEY_CASES = [someKeysStayInvalid, allKeysAreLost];
 
 export function valuesAreIndependent(cluster: Cluster<CacheRepairContract>): void {
   pickBySeed(cluster, MULTI_KEY_CASES)(cluster);
+  finishWindow(cluster);
 }
