@@ -8,7 +8,7 @@ export function stateDiagram(): StateDiagram {
   /** What each replica shows, by node and type. */
   const lastValues = new Map<string, string>();
   return {
-    update({ kind, node = '', details: { emitted } }) {
+    update({ node = '', details: { kind, emitted } }) {
       if (kind === 'crash') {
         for (const key of lastValues.keys()) if (key.startsWith(`${node} `)) lastValues.delete(key);
         rows.set(node, { label: node, cells: [null, { text: 'crashes', style: 'outline' }, null] });
