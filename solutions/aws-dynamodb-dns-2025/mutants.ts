@@ -579,4 +579,10 @@ const seenAtMs = new Map<number, number>();`,
       },
     ],
   },
+  mutate('spares-what-it-read', {
+    bug: 'Clean-up spares only the plans that it has read, though a late change can give an endpoint a later one.',
+    killedBy: 'F10',
+    find: ', ...inUse)',
+    replace: ') && !inUse.has(plan)',
+  }),
 ]);

@@ -43,11 +43,6 @@ const variants: readonly Variant[] = [
     edit: [edit('const GENERATIONS_KEPT = 10;', 'const GENERATIONS_KEPT = 20;')],
   },
   {
-    name: 'spares-what-it-read',
-    what: 'Clean-up spares just the plans that endpoints had in this round.',
-    edit: [edit(', ...inUse)', ') && !inUse.has(plan)')],
-  },
-  {
     name: 'long-lease',
     what: 'Conditions, and a lease of 18 s only to save requests.',
     edit: [edit(PLANS, `if ((await this.#dns.lease(18_000)) === undefined) return;\n${PLANS}`)],

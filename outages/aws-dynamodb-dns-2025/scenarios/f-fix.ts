@@ -284,7 +284,44 @@ export function catchesUp(cluster: DnsCluster): void {
   deleteAndAwaitRepair(cluster, controlPlane);
   deleteWhileCatchingUp(cluster, controlPlane);
   stallDuringLongCleanUp(cluster, controlPlane);
+  deliverOldChangeAfterRead(cluster, controlPlane);
   loseLastCleanUp(cluster, controlPlane);
+}
+
+/**
+ * A change from before the downtime arrives just after e1 has read that record, so the endpoint has
+ * an old plan that no enactor has seen it with.
+ */
+function deliverOldChangeAfterRead(cluster: DnsCluster, controlPlane: ControlPlane): void {
+  const delayMs = STEADY_STATE_MS + NEXT_PLAN_MS;
+  let endpoint: string | undefined;
+  cluster.filter(({ kind, method, body }) => {
+    if (kind !== 'request' || method !== 'change') return undefined;
+    if (endpoint !== undefined) return 'drop';
+    if (body.plan <= controlPlane.recordOf(body.endpoint).plan) return undefined;
+    endpoint = body.endpoint;
+    return delayMs;
+  });
+  if (!cluster.runUntil(() => endpoint !== undefined, STALE_MAX_MS)) return;
+  cluster.markChart(`a change of ${endpoint} will arrive ${formatRoundedSeconds(delayMs)} late`);
+  runWithoutEnactors(cluster, controlPlane);
+  cluster.markChart(
+    `all enactors start again; e1 stalls once it has read ${endpoint}, and calls of the others are lost`,
+  );
+  let mayStall = true;
+  cluster.filter(({ kind, method, args, from }) => {
+    if (from !== 'e1' && controlPlane.enactors.includes(from)) return 'drop';
+    if (mayStall && kind === 'reply' && method === 'record' && Object(args).endpoint === endpoint) {
+      mayStall = false;
+      cluster.after(0, () => controlPlane.stall('e1', NEXT_PLAN_MS));
+    }
+    return undefined;
+  });
+  for (const enactor of controlPlane.enactors) cluster.restart(enactor);
+  withoutDeadlines(cluster, () => cluster.run(STALE_MAX_MS));
+  cluster.markChart('all calls arrive again');
+  cluster.filter(undefined);
+  cluster.run(STALE_MAX_MS + NEXT_PLAN_MS);
 }
 
 /** A backlog of plans tempts an enactor to take a longer lease, which locks the others out. */
