@@ -419,4 +419,19 @@ export default defineMutants([
       },
     ],
   },
+  runbook('webhooks-from-snapshots-only', {
+    bug: 'Webhooks are collected from the data directories, and not from the dumps.',
+    killedBy: 'F1',
+    find: 'found.flatMap(',
+    replace: "found.filter(({ path }) => !path.endsWith('.sql')).flatMap(",
+  }),
+  {
+    name: 'repair-only-counts-writes',
+    bug: 'The copy with the most writes is taken, and nobody has read its projects.',
+    killedBy: 'F1',
+    edit: [
+      { file: 'copies.ts', find: "await node.sql('SELECT id, name FROM projects');", replace: '' },
+      { file: 'copies.ts', find: "mustRun(node, 'pg_verify", replace: "node.run('pg_verify" },
+    ],
+  },
 ]);

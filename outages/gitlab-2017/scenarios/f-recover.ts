@@ -31,34 +31,26 @@ async function createCopies(ctx: ScenarioContext, workload: Workload): Promise<B
   const standby = ctx.node('n2');
   const variant = ctx.seed % 3;
   if (variant === 1) {
-    // The best copy will have no webhooks, and no other snapshot has them all.
+    // The best copy will have no webhooks, and it takes a dump and a snapshot to find them all.
     await ctx.cluster.primary.sql('DELETE FROM webhooks WHERE id > $1', [WEBHOOK_COUNT / 2]);
-    await takeSnapshot(ctx, workload, '01-30T01.00');
+    await takeDump(ctx, workload, '01-30T01.00.sql');
     await addWebhooks(ctx.cluster.primary);
     await ctx.cluster.primary.sql('DELETE FROM webhooks WHERE id = 1');
   }
   const { path } = await takeSnapshot(ctx, workload, '01-31T01.00');
   // A standby keeps the manifest of its base backup, long after its files have stopped matching it.
   await mustRun(ctx, standby, 'cp', `${path}/backup_manifest`, standby.dataDir);
-  if (variant === 2) {
-    await standby.stop();
-    ctx.note('n2 is stopped, and keeps its data');
-  }
+  if (variant === 2) return createDumpAndBrokenCopies(ctx, workload);
   await waitForWrites(ctx, workload, 30);
-  const defects = ([{ torn: true }, {}, { damaged: 'projects' }] as const)[variant];
   const staging = await takeSnapshot(ctx, workload, '01-31T17.20', {
     forStaging: true,
-    ...defects,
+    torn: variant === 0,
   });
   await addProjects(ctx.cluster.primary);
   await waitForWrites(ctx, workload, 30);
-  const options = [{ empty: true }, { truncated: true }, {}][variant] ?? {};
-  const nightly = await takeDump(ctx, workload, '01-31T21.00.sql', options);
+  const options = variant === 0 ? { empty: true } : { truncated: true };
+  await takeDump(ctx, workload, '01-31T21.00.sql', options);
   await waitForWrites(ctx, workload, 10);
-  if (variant === 2) {
-    await takeDump(ctx, workload, '01-31T22.00.sql', { truncated: true });
-    return nightly;
-  }
   if (variant === 1) await takeDump(ctx, workload, '01-31T22.00.sql', { empty: true });
   const idsOnStandby = acknowledgedIds(workload);
   if (variant === 0) {
@@ -80,6 +72,22 @@ async function createCopies(ctx: ScenarioContext, workload: Workload): Promise<B
   await standby.remove();
   ctx.note('n2 is wiped, to be rebuilt');
   return staging;
+}
+
+/** Returns a dump that is newer than the standby. A damaged snapshot has still more writes. */
+async function createDumpAndBrokenCopies(
+  ctx: ScenarioContext,
+  workload: Workload,
+): Promise<BackupCopy> {
+  await ctx.node('n2').stop();
+  ctx.note('n2 is stopped, and keeps its data');
+  await addProjects(ctx.cluster.primary);
+  await waitForWrites(ctx, workload, 60);
+  const dump = await takeDump(ctx, workload, '01-31T12.00.sql');
+  await waitForWrites(ctx, workload, 10);
+  await takeSnapshot(ctx, workload, '01-31T17.20', { forStaging: true, damaged: 'projects' });
+  await takeDump(ctx, workload, '01-31T22.00.sql', { truncated: true });
+  return dump;
 }
 
 const leastLoss: ServerScenario = {
