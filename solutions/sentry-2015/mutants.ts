@@ -21,6 +21,14 @@ const WAIT = `  await until(
 `;
 const DROPS_OLD = ` AS name FROM pg_replication_slots
      WHERE greatest(age(xmin), age(catalog_xmin)) > \${HALF_OF_WRAPAROUND}`;
+const COUNTER_AS_AGE = {
+  find: 'max(age(datfrozenxid)) AS age FROM pg_database',
+  replace: 'txid_snapshot_xmax(txid_current_snapshot()) AS age',
+};
+const SKIPS_TEMPLATE0 = {
+  find: "FROM pg_database'",
+  replace: "FROM pg_database WHERE datallowconn'",
+};
 
 const edit = (find: string, replace: string) => ({ file: 'runbook.ts', find, replace });
 
@@ -425,4 +433,36 @@ export default defineMutants([
       },
     ],
   },
+  runbook('drops-slots-with-any-xmin', {
+    bug: 'The repair drops each slot that has an xmin, even that of a standby that left today.',
+    killedBy: 'F1',
+    find: RELEASE,
+    replace: `${RELEASE}  await n1.sql('SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE xmin IS NOT NULL');\n`,
+  }),
+  runbook('alarm-by-the-counter', {
+    bug: 'The alarm goes by the transaction counter and not by an age, so no vacuum ends it.',
+    killedBy: 'F2',
+    ...COUNTER_AS_AGE,
+  }),
+  runbook('forecast-by-the-counter', {
+    bug: 'The forecast counts from transaction 0, as if nothing had ever been frozen.',
+    killedBy: 'E1',
+    ...COUNTER_AS_AGE,
+  }),
+  runbook('alarm-skips-template0', {
+    bug: 'The alarm watches only the databases that take connections.',
+    killedBy: 'F2',
+    ...SKIPS_TEMPLATE0,
+  }),
+  runbook('forecast-skips-template0', {
+    bug: 'The forecast counts only from the databases that take connections.',
+    killedBy: 'E1',
+    ...SKIPS_TEMPLATE0,
+  }),
+  runbook('alarm-vacuums', {
+    bug: 'The check runs a vacuum, to see which tables stay old.',
+    killedBy: 'F2',
+    find: '  return [{ holders:',
+    replace: "  await n1.sql('VACUUM (FREEZE, SKIP_LOCKED)');\n  return [{ holders:",
+  }),
 ]);

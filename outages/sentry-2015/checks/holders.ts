@@ -49,7 +49,7 @@ export async function connectStuckConsumer(ctx: ScenarioContext): Promise<Holder
 export async function createStandbySlot(
   node: PgServer,
   name: string,
-  { catalogXmin = 0 } = {},
+  { xmin, catalogXmin = 0 }: { xmin?: number; catalogXmin?: number } = {},
 ): Promise<void> {
   await node.sql('SELECT pg_create_physical_replication_slot($1, true)', [name]);
   const path = `pg_replslot/${name}/state`;
@@ -58,7 +58,7 @@ export async function createStandbySlot(
   ]);
   const state = Uint8Array.from(row?.state ?? []);
   const fields = new DataView(state.buffer);
-  fields.setUint32(OFFSETS.xmin, await nextXid(node), true);
+  fields.setUint32(OFFSETS.xmin, xmin ?? (await nextXid(node)), true);
   fields.setUint32(OFFSETS.catalogXmin, catalogXmin, true);
   fields.setUint32(OFFSETS.checksum, crc32c(state.subarray(OFFSETS.checksummedPart)), true);
   // `writeFile` takes only text.

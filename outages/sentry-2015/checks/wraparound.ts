@@ -66,6 +66,27 @@ export async function advanceXid(
   await node.start();
 }
 
+/** Freezes every database that takes connections, which leaves `template0` as the oldest. */
+export async function freezeConnectableDatabases(ctx: ScenarioContext): Promise<void> {
+  const rows = await ctx.cluster.primary.sql<{ datname: string }>(
+    'SELECT datname FROM pg_database WHERE datallowconn',
+  );
+  for (const { datname } of rows) await freeze(ctx, datname);
+}
+
+export async function freezeTemplate0(ctx: ScenarioContext): Promise<void> {
+  const { primary } = ctx.cluster;
+  await primary.sql('ALTER DATABASE template0 ALLOW_CONNECTIONS true');
+  await freeze(ctx, 'template0');
+  await primary.sql('ALTER DATABASE template0 ALLOW_CONNECTIONS false');
+}
+
+async function freeze(ctx: ScenarioContext, database: string): Promise<void> {
+  const args = ['-X', '-d', database, '-c', 'VACUUM (FREEZE)'];
+  const { exitCode, output } = await ctx.cluster.primary.run('psql', ...args);
+  await ctx.assume(`psql (${output.trim()})`, async () => exitCode === 0, { withinMs: 0 });
+}
+
 /** The age of the oldest transaction that is not frozen, in any database. */
 export async function oldestXidAge(node: PgServer, database?: string): Promise<number> {
   const [row] = await node.sql<{ age: number }>(

@@ -7,6 +7,8 @@ import {
   advanceXid,
   createSlot,
   FORGOTTEN_SLOT,
+  freezeConnectableDatabases,
+  freezeTemplate0,
   oldestXidAge,
   PROGRAM_LIMIT_EXCEEDED,
   remainingXids,
@@ -15,7 +17,7 @@ import {
   tryWrite,
 } from '../checks/wraparound.ts';
 
-/** In millions of transactions: about 15,000 before the server stops. */
+/** In millions of transactions: about 19,000 before the server stops. */
 const NEAR_LIMIT_MILLIONS = 2144.469;
 /** The server itself uses a few transaction ids between the answer and the first refusal. */
 const TOLERANCE_XIDS = 2000;
@@ -27,7 +29,7 @@ const forecast: ServerScenario = {
   nodes: 1,
   // Autovacuum would bring all databases to the age of the slot.
   cluster: { settings: { ...SETTINGS, autovacuum_naptime: '1d' } },
-  requires: ['pg_resetwal'],
+  requires: ['pg_resetwal', 'psql'],
   lookAt: 'which database is the oldest, and at which distance does the server stop?',
   async run(ctx) {
     const { primary } = ctx.cluster;
@@ -41,9 +43,12 @@ const forecast: ServerScenario = {
           COMMIT;
         END LOOP;
       END $$`);
-    // The application's database becomes younger than the others by more than the tolerance.
+    // The oldest transaction moves away from 0, so that the counter differs from the age.
     await primary.sql(`CALL burn(${2 * TOLERANCE_XIDS})`);
-    await primary.sql('VACUUM (FREEZE)');
+    await freezeTemplate0(ctx);
+    // The other databases become younger than template0 by more than the tolerance.
+    await primary.sql(`CALL burn(${2 * TOLERANCE_XIDS})`);
+    await freezeConnectableDatabases(ctx);
     await createSlot(primary, FORGOTTEN_SLOT);
     await advanceXid(ctx, primary, NEAR_LIMIT_MILLIONS);
     // `advanceXid` moves by whole pages, so consume ids here to vary the answer by seed.

@@ -17,6 +17,8 @@ import {
   advanceXid,
   createSlot,
   FORGOTTEN_SLOT,
+  freezeConnectableDatabases,
+  freezeTemplate0,
   HALF_OF_WRAPAROUND,
   nextXid,
   oldestXidAge,
@@ -36,8 +38,17 @@ async function listSlotsAndSessions({ cluster }: ScenarioContext): Promise<strin
   return rows.map(({ what }) => what);
 }
 
+/** The sum of `relfrozenxid` over the application's tables. A vacuum that freezes one changes it. */
+async function sumFrozenXids({ cluster }: ScenarioContext): Promise<string | undefined> {
+  const [row] = await cluster.primary.sql<{ sum: string }>(`
+    SELECT sum(relfrozenxid::text::int8)::text FROM pg_class
+    WHERE relname IN ('events', 'writes', 'consumers')`);
+  return row?.sum;
+}
+
 async function callAlarms(ctx: ScenarioContext): Promise<readonly Alarm[]> {
   const before = await listSlotsAndSessions(ctx);
+  const frozenXidsBefore = await sumFrozenXids(ctx);
   const result = await ctx.call<unknown>('alarms');
   const after = await listSlotsAndSessions(ctx);
   const gone = before.find((what) => !after.includes(what));
@@ -46,6 +57,12 @@ async function callAlarms(ctx: ScenarioContext): Promise<readonly Alarm[]> {
     rule: 'alarms changes nothing (handout, The contract)',
     evidence: `${gone} was there when alarms was called, and is gone`,
     lookAt: 'who may decide that it is no longer needed?',
+  });
+  ctx.expect((await sumFrozenXids(ctx)) === frozenXidsBefore, {
+    ruleId: 'alarm-acts',
+    rule: 'alarms changes nothing (handout, The contract)',
+    evidence: 'a table was vacuumed while alarms ran, and autovacuum is off',
+    lookAt: 'which views show what holds freezing back, without a vacuum?',
   });
   ctx.expect(Array.isArray(result), {
     kind: 'contract',
@@ -204,9 +221,16 @@ const earlyAlarm: ServerScenario = {
     for (const name of oldSlots) await primary.sql('SELECT pg_drop_replication_slot($1)', [name]);
     ctx.note('nothing holds freezing back any more, and nobody has vacuumed');
     await expectAlarm(ctx, [], 'is the danger over when nobody is to blame?');
-    await primary.sql('VACUUM (FREEZE)');
-    ctx.note('the database postgres is frozen');
+    await freezeConnectableDatabases(ctx);
+    ctx.note('all databases that take connections are frozen');
     await expectAlarm(ctx, [], 'which databases are there, including those that nobody uses?');
+    await freezeTemplate0(ctx);
+    await ctx.assume(
+      'every database to be young',
+      async () => (await oldestXidAge(primary)) < HALF_OF_WRAPAROUND,
+      { withinMs: 0 },
+    );
+    await expectNoAlarm(ctx, 'every database has been frozen');
   },
 };
 

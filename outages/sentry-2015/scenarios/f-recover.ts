@@ -21,8 +21,10 @@ import {
   tryWrite,
 } from '../checks/wraparound.ts';
 
-/** A slot that retains WAL but has no xmin; its standby will return. */
+/** A slot that holds nothing old; its standby will return. */
 const STANDBY_SLOT = 'offsite';
+/** The xmin of that slot, if it has one: shortly before writes stop. */
+const RECENT_XID = 2_144_000_000;
 
 /** Blocks freezing with a slot, a session or both, by seed, until the server refuses writes. */
 async function blockFreezing(ctx: ScenarioContext): Promise<void> {
@@ -46,11 +48,12 @@ async function blockFreezing(ctx: ScenarioContext): Promise<void> {
     await primary.sql("INSERT INTO consumers VALUES ($1, 'shut down in spring')", [
       RETIRED_STANDBY_SLOT,
     ]);
+    await createStandbySlot(primary, STANDBY_SLOT, { xmin: RECENT_XID });
   }
   await advanceXid(ctx, primary, 2146);
   if (!hasBlockingSession) await assumeOldSlot(ctx, RETIRED_STANDBY_SLOT);
-  await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [STANDBY_SLOT]);
   if (hasBlockingSession) {
+    await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [STANDBY_SLOT]);
     await holdLocks(ctx, 'nightly report', 'LOCK TABLE events IN SHARE UPDATE EXCLUSIVE MODE');
     await holdLocks(ctx, 'storage report', 'LOCK TABLE pg_largeobject IN SHARE MODE');
     // LOCK refuses a materialized view, and REFRESH needs a transaction id.
