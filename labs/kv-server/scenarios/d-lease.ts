@@ -198,7 +198,8 @@ export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
     nodes: { n: 1, s: 1, c: 4 },
     seeds: RANDOM_SEEDS,
     lookAt: 'what is true of a holder when its write arrives?',
-    prepare: (cluster) => leaseWorkload(cluster).startClients(),
+    // The workload also starts a client when it boots, so the first boots must be over.
+    prepare: (cluster) => cluster.after(100, () => leaseWorkload(cluster).startClients()),
     ...planned(faults, (draw) => [
       {
         atMs: 0,
