@@ -7,6 +7,13 @@ import type { KvServerCluster, KvServerContract } from './types.ts';
 
 export const RENEW_RULE = 'renew tells whether the lock is still held (contract, LeaseLike)';
 
+const TOKEN_ORDER = {
+  kind: 'safety',
+  ruleId: 'token-order',
+  rule: 'A fencing token is given out once, and is higher than those before (contract, LeaseLike)',
+  lookAt: 'what grows with each holder, and is known to all?',
+} as const;
+
 interface Grant {
   readonly token: number;
   readonly client: NodeId;
@@ -82,11 +89,8 @@ export class LeaseGrants {
         (previousGrant !== undefined && token < previousGrant.token)
       )
         cluster.fail({
-          kind: 'safety',
-          ruleId: 'token-order',
-          rule: 'A fencing token is given out once, and is higher than those before (contract, LeaseLike)',
+          ...TOKEN_ORDER,
           evidence: `${client} was given token ${token} at ${formatSeconds(cluster.nowMs)}; ${duplicateGrant ? describeGrant(duplicateGrant) : `before it asked, ${describeGrant(previousGrant)}`}`,
-          lookAt: 'what grows with each holder, and is known to all?',
           picture: formatLastWrites(cluster, client),
         });
       const predecessor = previousGrant && {
@@ -119,8 +123,16 @@ export class LeaseGrants {
     return () => {
       const grant = token === undefined ? undefined : this.#byToken.get(token);
       if (grant === undefined) return;
+      const isSuperseded = latestGrant !== undefined && latestGrant.token > grant.token;
+      // If this lease is the later one, the renewal is right and the token is wrong.
+      if (isSuperseded && latestGrant.atMs < grant.earliestStartMs)
+        cluster.fail({
+          ...TOKEN_ORDER,
+          evidence: `${describeGrant(grant)}; before it took the lock, ${describeGrant(latestGrant)}`,
+          picture: formatLastWrites(cluster, client),
+        });
       // A higher token was granted before this call began, so this lease was already over.
-      if (latestGrant !== undefined && latestGrant.token > grant.token)
+      if (isSuperseded)
         cluster.fail({
           kind: 'safety',
           ruleId: 'renewed',
