@@ -227,13 +227,13 @@ function printRequirement(ui: Ui, { description, problems }: Requirement): void 
 
 /** The type errors in the lab and its solution; undefined if TypeScript is not installed. */
 async function findTypeErrors(slug: string): Promise<readonly string[] | undefined> {
-  const baseFolder = courseRootOf(slug);
-  const files = [labFolder(slug), join(baseFolder, 'solutions', slug)].flatMap((folder) =>
-    listFiles(baseFolder, relative(baseFolder, folder)).filter((name) =>
+  const courseRoot = courseRootOf(slug);
+  const files = [labFolder(slug), join(courseRoot, 'solutions', slug)].flatMap((folder) =>
+    listFiles(courseRoot, relative(courseRoot, folder)).filter((name) =>
       /(?<!\.test)\.ts$/.test(name),
     ),
   );
-  const lines = await typeErrors(baseFolder, files);
+  const lines = await typeErrors(courseRoot, files);
   // An import of another lab's submission, such as `../raft/raft.ts`, resolves only in grading.
   const relevantLines = lines?.filter(
     (line) => !/TS2307: Cannot find module '\.\.\/[a-z0-9-]+\//.test(line),

@@ -8,7 +8,7 @@ export const GRADER_LAYERS = {
   tla: 'the TLA+ model checker; pure',
   sim: 'virtual time, network, disks, clocks, seeded choices; pure',
   checkers: 'verdicts on histories: linearizability, transactions, weaker models; pure',
-  os: 'paths of the package and the workspace, atomic writes, workers, process permissions',
+  os: 'paths of the package and the workspace, atomic writes, cleanup on signals, workers, process permissions',
   trace:
     'the events of a run as data: their hash, their text, the story and diagnosis of a failure',
   bundler: 'turns a folder of TypeScript into code that a realm can evaluate',
