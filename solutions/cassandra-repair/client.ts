@@ -1,4 +1,4 @@
-/** The shop's client. Any two majorities share a replica, so a read at QUORUM meets every write at QUORUM. */
+/** The shop's client. Any two majorities overlap, so a QUORUM read sees every QUORUM write. */
 import { type CassandraCluster, CassandraError } from 'faultlab/cassandra';
 import type { LoadResult, Order, SaveOutcome } from './contract.ts';
 

@@ -34,7 +34,7 @@ async function rejoinNode(node: CassandraNode, others: Nodes, awaySince: string)
   }
   await node.start();
   await waitForRing([node, ...others]);
-  // Hints cover only the first part of an absence, and a replacement copies each range from one replica.
+  // Hints cover only the start of an outage, and a replacement streams each range from one replica.
   await node.nodetool('repair', '--full', KEYSPACE);
 }
 

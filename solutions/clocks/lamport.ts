@@ -1,7 +1,7 @@
 /**
- * A Lamport clock (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978).
- * The two implementation rules: between two events of one node the clock moves on (IR1), and a message
- * that arrives takes it beyond the stamp that the message carries (IR2).
+ * A Lamport clock ("Time, Clocks, and the Ordering of Events in a Distributed System", 1978).
+ * It has two implementation rules: the clock increases between any two events of a node (IR1), and
+ * receiving a message advances it past the message's timestamp (IR2).
  */
 import type { NodeId } from 'faultlab/node';
 import type { LamportClockLike, LamportStamp } from './contract.ts';

@@ -1,7 +1,7 @@
 /**
- * External consistency by waiting (Corbett et al. 2012, §4.1.2). Start: a commit gets a timestamp that is
- * not before the absolute time at which it began. Commit wait: nobody sees it before that timestamp is
- * certainly past. So whoever begins after seeing it begins after its timestamp, by any clock.
+ * External consistency (Corbett et al. 2012, §4.1.2). Start rule: a commit's timestamp is at least
+ * the absolute time at which it began. Commit wait: it stays invisible until that timestamp has
+ * certainly passed. So a commit that begins after it is visible gets a higher one, on any node.
  */
 import { sleep } from 'faultlab/node';
 import type { IntervalClock, StoreLike, Version } from './contract.ts';

@@ -1,7 +1,7 @@
 /**
- * A vector clock (Fidge 1988, Mattern 1989): a stamp lists, for each node, how many of its events have
- * happened before this one. So one event happened before another exactly if it is among those that the
- * other counts.
+ * A vector clock (Fidge 1988, Mattern 1989): an event's stamp counts, for each node, the events in
+ * its causal history, itself included. So event a happened before event b exactly if their stamps
+ * differ and no entry of a's is greater than the same entry of b's.
  */
 import type { NodeId } from 'faultlab/node';
 import type { CausalRelation, VectorClockLike, VectorStamp } from './contract.ts';

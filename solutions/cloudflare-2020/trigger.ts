@@ -1,4 +1,4 @@
-/** Three links are dead, so that no member reaches all others: whoever leads, somebody does not hear it. */
+/** Three links are cut, so that any leader is unreachable from at least one member. */
 import type { Trigger } from './contract.ts';
 
 const trigger: Trigger = [

@@ -1,4 +1,4 @@
-/** Permissions change in one shard after another, so that files are good, bad, good, … and at last bad. */
+/** Permissions change shard by shard, so good and bad files alternate until all are bad. */
 import type { Trigger } from './contract.ts';
 
 const trigger: Trigger = [{ do: 'change-permissions', shards: 10, atMs: 60_000, everyMs: 120_000 }];

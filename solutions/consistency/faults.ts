@@ -38,7 +38,7 @@ export const localReads = withLastRead(
   })),
 );
 
-/** The second write makes its node take over. It has another key, or it would hide the loss. */
+/** The second write forces a failover. It uses another key, or it would mask the lost write. */
 export const earlyAck = withLastRead(
   forEachLeader((leader, second) => ({
     operations: [op(10, 'c1', leader, write('a', 1)), op(50, 'c2', second, write('b', 1))],
@@ -61,7 +61,7 @@ export const noWriteBack: Experiment = {
   ],
 };
 
-/** Only the reply of the leader is lost. Before the retry, another client sees the write and replaces it. */
+/** Only the leader's reply is lost. Before the retry, c2 reads the value and overwrites it. */
 export const blindRetry = forEachLeader((leader, second, third) => ({
   operations: [
     op(10, 'c1', second, write('t', 1)),

@@ -1,4 +1,4 @@
-/** Part A: experiments without faults. Each looks at a second node before the lag is over. */
+/** Part A: experiments without faults. Each reads from a second node within the replication lag. */
 import { op } from './compose.ts';
 import { type Experiment, read, write } from './contract.ts';
 
@@ -51,7 +51,7 @@ export const linearizable: Experiment = {
   ],
 };
 
-/** c1 looks for its second write, which is fresh even if it had to wait for the first. */
+/** Tests all session guarantees. c1 reads y, which is recent even if its write waited for x. */
 export const anySession: Experiment = {
   operations: [
     op(0, 'c1', 'n1', write('x', 1)),

@@ -1,4 +1,4 @@
-/** Part C: experiments with transactions. An action takes 20 ms, so a read of another key is a way to wait. */
+/** Part C: experiments with transactions. An action takes 20 ms, so a dummy read is a delay. */
 import { op } from './compose.ts';
 import { type Experiment, read, write } from './contract.ts';
 

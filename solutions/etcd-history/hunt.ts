@@ -9,7 +9,7 @@ interface Trial {
   readonly key: string;
 }
 
-/** An election at the wrong moment spoils an experiment. */
+/** Experiments are repeated, because an election at the wrong moment can spoil one. */
 const ROUNDS = 3;
 const WRITE_TRIES = 10;
 

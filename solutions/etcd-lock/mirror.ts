@@ -22,7 +22,7 @@ export async function mirror(cluster: EtcdCluster, prefix: string, copy: Copy): 
     try {
       for (;;) {
         const events = await watch.next({ withinMs: IDLE_MS });
-        // A member that hangs or is cut off is silent, too, but answers no linearizable read.
+        // An idle watch may mean a hung or partitioned member, where a linearizable read fails.
         if (events.length === 0) await node.get(prefix, { withinMs: PROBE_TIMEOUT_MS });
         for (const event of events) {
           await copy.apply(event);

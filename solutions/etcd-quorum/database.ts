@@ -31,7 +31,7 @@ function ignoreCompacted(error: EtcdError): void {
   if (error.code !== 'compacted') throw error;
 }
 
-/** Each member compacts in its own time, so the first try can be too early. */
+/** Compaction is asynchronous on each member, so the first defragmentation may free too little. */
 async function shrink(node: EtcdNode): Promise<void> {
   const tryToShrink = async () => {
     await retry(`${node.name} is defragmented`, () => node.defragment());

@@ -1,6 +1,6 @@
 /**
- * Whether a site advertises itself. A site without a data centre should withdraw only if the others
- * still have one. So it keeps asking them, and ignores those that do not answer.
+ * Whether a site advertises its routes. A site that reaches no data centre should withdraw only if
+ * most others still reach one. So it polls them, and ignores those that do not answer.
  */
 import type { SiteHandle } from './contract.ts';
 

@@ -1,4 +1,4 @@
-/** The day as it was: load, a job on the wrong host, and two data directories that are removed. */
+/** Replays the incident: load, a backup job on the wrong host, and two wiped data directories. */
 import type { Trigger } from './contract.ts';
 
 export function trigger(): Trigger {
