@@ -1,7 +1,7 @@
 /**
- * A worker: asks for a task, does it, reports it, and asks again. The pairs of a map task stay on this disk, where other
- * workers fetch them. The text of a reduce task goes into a draft on `f1`, and the coordinator decides whether it becomes
- * the output.
+ * A worker requests a task, runs it, reports the result, and repeats. Map output stays on its disk,
+ * where other workers fetch it. Reduce output goes into a temporary file (a draft) on `f1`, and the
+ * coordinator decides whether that becomes the final output.
  */
 import { DiskError, RpcError, sleep } from 'faultlab/node';
 import { COORDINATOR, FILES, type Functions, type Pair, WRITE_CHARS_MAX } from './contract.ts';
@@ -19,7 +19,7 @@ import {
 /** How often an idle worker asks for a task, and how often a busy one sends a heartbeat. */
 const IDLE_MS = 100;
 const HEARTBEAT_MS = 250;
-/** After so many calls without a reply, the worker gives the task back. */
+/** After this many calls without a reply, the worker abandons the attempt. */
 const CALLS_MAX = 5;
 
 export default class Worker {

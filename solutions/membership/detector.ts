@@ -1,7 +1,7 @@
 /**
- * An accrual failure detector. Intervals between heartbeats are taken to be exponentially distributed, as
- * Cassandra does: then φ, the negative decimal logarithm of the chance that a heartbeat comes this late, is
- * the silence in usual intervals times log10(e).
+ * An accrual failure detector. Like Cassandra, it assumes that heartbeat intervals are
+ * exponentially distributed. Then φ = −log10(probability that a heartbeat is this late), which
+ * equals (time since the last heartbeat / mean interval) × log10(e).
  */
 import type { NodeId } from 'faultlab/node';
 import type { DetectorLike } from './contract.ts';

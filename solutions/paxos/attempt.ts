@@ -1,6 +1,6 @@
 /**
- * The two phases (§2.2) under one ballot. All replies are counted inside the call that asked for them, so a late one
- * cannot be taken for that of another ballot.
+ * The two phases (§2.2) under one ballot. Replies are counted inside the call that requested them,
+ * so a late reply cannot be mistaken for a reply to another ballot.
  */
 import { type NodeId, RpcError } from 'faultlab/node';
 import {
@@ -39,7 +39,7 @@ export class Attempt {
     this.#onRefusal = onRefusal;
   }
 
-  /** Phase 1. For each slot, the only proposal whose value may be chosen in a lower ballot (P2c). */
+  /** Phase 1. Returns each slot's highest-ballot proposal, whose value must be adopted (P2c). */
   async prepare(from: Slot): Promise<Map<Slot, Proposal> | undefined> {
     const args = { ballot: this.ballot, from };
     const promises = await this.#quorum<Promised>((to) =>

@@ -94,7 +94,7 @@ class Controller {
     if (lease.holder === this.#me) return this.#actAsHolder(lease);
     if (lease.epoch > 0) await this.#actAsFollower(lease);
     if (await this.#mayTakeLease(lease)) {
-      // The lease counts from here, or an error before its first renewal would stop the primary.
+      // Set the expiry now. Otherwise an error before the first renewal would stop the primary.
       this.#leaseExpiresAtMs = performance.now() + this.#machine.leaseMs;
       await store.cas(
         'lease',
@@ -265,7 +265,7 @@ class Controller {
       "SELECT current_setting('primary_conninfo') AS conninfo",
     );
     if (conninfo === source) return this.#rebuildIfStalled(lease);
-    // A promotion that the primary has not seen forks even a shorter log, and reuses its timeline.
+    // After a promotion unknown to the primary, even a shorter log diverges and timeline ids clash.
     if (!lease.history?.startsWith(await this.#timelineHistory())) return this.#rebuild(lease);
     const { logEpoch, lsn } = await this.#position();
     // WAL beyond the position at which the new primary began belongs to a diverged history.

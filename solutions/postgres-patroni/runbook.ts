@@ -75,7 +75,7 @@ export async function repair(cluster: PatroniCluster): Promise<void> {
   for (const node of cluster.nodes) ((await hasData(node)) ? copies : empty).push(node);
   // The old primary goes first: without it, a replica that lags only a little would be elected.
   for (const copy of copies) if (await isStoppedPrimary(copy)) await startAndReplay(copy);
-  // Patroni waits for a better copy. Overrule it only when every copy is back.
+  // Patroni waits for a more up-to-date node. Force a failover only once all nodes with data run.
   for (const node of copies) if (!(await node.isRunning())) await startAndReplay(node);
   const best = await mostAdvanced(copies);
   if (!(await findPrimary(cluster))) await forceFailover(cluster, best);

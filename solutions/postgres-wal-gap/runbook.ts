@@ -84,7 +84,7 @@ async function dropOrphanSlots(cluster: PgCluster, primary: PgNode): Promise<voi
   }
 }
 
-/** The slot that a node uses, or is going to get. A node that is down answers no `SHOW`. */
+/** The slot that a node uses or will get. It is read from the file, as the node may be down. */
 async function slotNameOf(node: PgNode): Promise<string> {
   const settings = await node.readFile('postgresql.auto.conf');
   // Of several lines, the last one counts.

@@ -45,7 +45,7 @@ interface Progress {
   nextIndex: LogIndex;
   matchIndex: LogIndex;
   heardMs: number;
-  /** A request is under way. Only a heartbeat may overtake it. */
+  /** Whether a request is in flight. New entries wait for its reply or the next heartbeat. */
   isWaiting: boolean;
 }
 
@@ -196,7 +196,7 @@ export class Leader {
   }
 
   #onReply(id: NodeId, progress: Progress, reply: AppendReply, endIndex: LogIndex): void {
-    // A server that has been removed since is not listened to, not even for its term.
+    // Replies from a server that has since been removed are ignored, even with a higher term.
     if (this.#hasEnded || this.#followers.get(id) !== progress) return;
     if (reply.term > this.#term) {
       this.#server.stepDown(reply.term);

@@ -29,8 +29,8 @@ export const isQuorum = (configuration: Configuration, ids: ReadonlySet<NodeId>)
   quorumValue(configuration, (id) => Number(ids.has(id))) === 1;
 
 /**
- * The first step towards `members`. If one voter comes or goes, every old majority overlaps every new
- * one, and a single step is safe (§4.1). Otherwise the way leads through joint consensus.
+ * The first step towards `members`. If one voter is added or removed, every old majority overlaps
+ * every new one, and a single step is safe (§4.1). Larger changes need joint consensus.
  */
 export function firstStep(current: Configuration, { voters, learners }: Members): Configuration {
   const added = voters.filter((id) => !current.voters.includes(id));

@@ -1,10 +1,10 @@
 /**
  * Raft whose members change, after chapter 4 of Ongaro's thesis ("§" in all files of this folder).
  *
- * A configuration is an entry of the log, and each server acts on the last one that it has. So servers
- * disagree about the members for a while, and two rules make that safe. Any two configurations that can
- * be in use at once have overlapping quorums (`leader.ts`, `quorum.ts`). And a server consults its
- * configuration only when it *counts*: it answers every candidate and follows every leader, as the
+ * A configuration is a log entry, and each server uses the latest one that it has. So servers
+ * disagree about the members for a while, and two rules make that safe. Configurations that can be
+ * in use at once have overlapping quorums (`leader.ts`, `quorum.ts`). And a server serves requests
+ * even from non-members: it answers every candidate and follows every leader, as the
  * sender may know of a change that this server has missed (§4.1).
  *
  * This file has elections and the follower's side. No reply leaves before the state is durable.
@@ -127,7 +127,7 @@ export default class Raft implements RaftNode {
     this.#resetElectionTimer();
   }
 
-  /** Replies with the term as of after the sync, as a newer leader may have undone the result. */
+  /** The reply's term is read after the sync, as a newer leader may have undone the result. */
   async #respond<Reply extends { readonly term: Term }>(handle: () => Reply): Promise<Reply> {
     await this.#recovered;
     const reply = handle();

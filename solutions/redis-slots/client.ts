@@ -37,7 +37,7 @@ export async function execute(cluster: RedisCluster, command: Command): Promise<
   return { outcome: 'fail' };
 }
 
-/** ASKING counts for the next command on its connection. */
+/** ASKING applies only to the next command on the same connection. */
 async function sendWithAsking(node: RedisNode, command: Command): Promise<unknown> {
   const session = await node.connect();
   try {

@@ -1,4 +1,4 @@
-/** Moves one slot, so that each node is ready for clients before another sends them there. It can be repeated. */
+/** Migrates one slot, idempotently. Each node is ready before clients are redirected to it. */
 import {
   type Member,
   parseClusterNodes,

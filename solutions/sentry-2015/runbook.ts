@@ -1,4 +1,4 @@
-/** Finds what blocks freezing by the age of slots and by the locks on old tables. */
+/** Finds what keeps vacuum from freezing rows: old replication slots, and locks on old tables. */
 import { type PgCluster, type PgNode, until } from 'faultlab/postgres';
 import type { Alarm, Holder } from './contract.ts';
 
