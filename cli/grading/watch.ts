@@ -3,14 +3,12 @@
  * goes on to the next failure. It always restores the terminal when it ends.
  */
 import { emitKeypressEvents } from 'node:readline';
-import { watch as watchFiles } from 'chokidar';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
-import { isSource } from '../../grader/submission/collect.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
-import { DEBOUNCE_MS, WATCH_OPTIONS } from '../workspace/watch-options.ts';
+import { type SaveWatcher, watchSaves } from '../workspace/save-watcher.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { replaySavedFailures } from './saved-failures.ts';
 import { failuresIn, runTest, type TestRequest } from './test-run.ts';
@@ -26,11 +24,13 @@ export async function watch(
   request: TestRequest,
   actions: ScenarioActions,
 ): Promise<number> {
+  const saveWatcher = await watchSaves(request.lab, request.options);
   const session = new WatchSession(ui, request, actions);
   try {
-    return await session.run();
+    return await session.run(saveWatcher);
   } finally {
-    await session.close();
+    session.close();
+    await saveWatcher.close();
   }
 }
 
@@ -38,13 +38,11 @@ class WatchSession {
   readonly #ui: Ui;
   readonly #request: TestRequest;
   readonly #actions: ScenarioActions;
-  readonly #watcher;
   /** The scenario that each save reruns. */
   #focusedScenario: string | undefined;
   /** The scenarios that did not pass when all were last tested. */
   #failingIds: readonly string[] = [];
   #currentTask: AbortController | undefined;
-  #saveTimer: NodeJS.Timeout | undefined;
   #quit: (code: number) => void = () => {};
   #reject: (error: unknown) => void = () => {};
 
@@ -52,20 +50,14 @@ class WatchSession {
     this.#ui = ui;
     this.#request = request;
     this.#actions = actions;
-    this.#watcher = watchFiles(request.options.submission, WATCH_OPTIONS);
   }
 
-  run(): Promise<number> {
+  run(saveWatcher: SaveWatcher): Promise<number> {
     const exitCode = new Promise<number>((resolve, reject) => {
       this.#quit = resolve;
       this.#reject = reject;
     });
-    this.#watcher.on('all', (event, path) => {
-      if (!isSource(path) || event === 'addDir' || event === 'unlinkDir') return;
-      clearTimeout(this.#saveTimer);
-      this.#saveTimer = setTimeout(() => this.#test(this.#focusedScenario), DEBOUNCE_MS);
-    });
-    this.#watcher.on('error', this.#reject);
+    saveWatcher.listen(() => this.#test(this.#focusedScenario), this.#reject);
     process.once('SIGINT', this.#onSignal);
     process.once('SIGTERM', this.#onSignal);
     if (this.#ui.interactive) {
@@ -74,13 +66,11 @@ class WatchSession {
       process.stdin.on('keypress', this.#onKey);
       process.stdin.resume();
     }
-    // A save before the initial scan has ended raises no event, so the first run waits for it.
-    this.#watcher.once('ready', () => this.#test(undefined));
+    this.#test(undefined);
     return exitCode;
   }
 
-  async close(): Promise<void> {
-    clearTimeout(this.#saveTimer);
+  close(): void {
     this.#currentTask?.abort();
     process.off('SIGINT', this.#onSignal);
     process.off('SIGTERM', this.#onSignal);
@@ -89,7 +79,6 @@ class WatchSession {
       process.stdin.setRawMode(false);
       process.stdin.pause();
     }
-    await this.#watcher.close();
   }
 
   readonly #onSignal = (): void => this.#quit(0);

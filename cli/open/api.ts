@@ -8,16 +8,18 @@ import { stream, streamSSE } from 'hono/streaming';
 import { z } from 'zod';
 import type { TestMessage } from '../../grader/app/protocol.ts';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
+import { ANSWERS_FILE } from '../../grader/questions/answers.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { watchSaves } from '../workspace/save-watcher.ts';
 import { findLab } from '../workspace/select.ts';
 import { setUpLab } from '../workspace/set-up-lab.ts';
+import { workFolder } from '../workspace/workspace.ts';
 import { parseBody } from './body.ts';
 import { fetchLiveClusters } from './clusters.ts';
 import { followTrack, markHintRead, readProgress } from './progress.ts';
 import { QuizService } from './questions.ts';
 import { replayInWorker } from './replays.ts';
-import { watchSaves } from './save-watcher.ts';
 import { addSteeringRoutes } from './steering.ts';
 import { testSubmission } from './test-submission.ts';
 
@@ -87,8 +89,13 @@ export function createApi(ui: Ui, root: string): Hono {
 
   api.get('/labs/:lab/saves', async (c) => {
     const lab = await labOf(c);
-    const saveWatcher = await watchSaves(root, lab);
+    const saveWatcher = await watchSaves(lab, {
+      submission: workFolder(root, lab.slug),
+      // The page itself writes this file, and it does not affect runs.
+      ignoredFile: ANSWERS_FILE,
+    });
     return streamSSE(c, async (output) => {
+      // Errors are ignored: a file that cannot be watched is still tested on request.
       saveWatcher.listen(() => output.writeSSE({ data: 'saved' }));
       await output.writeSSE({ event: 'watching', data: lab.slug });
       await whenAborted(c.req.raw.signal);

@@ -79,11 +79,14 @@ function useTestsOnSave({ backend }: App, lab: LabSummary, session: LabSession |
     // Tests on real servers take minutes and much memory, so the first one must be started
     // manually.
     const shouldAutoTest = () => lab.kind !== 'servers' || session.lastOutcome.peek() !== undefined;
-    if (shouldAutoTest()) session.test();
+    if (backend.watch === undefined && shouldAutoTest()) session.test();
+    let hasConnected = false;
     const stopWatching = backend.watch?.(lab.slug, (event) => {
       setConnected(event !== 'disconnected');
-      if (event !== 'saved') return;
-      session.markEdited();
+      if (event === 'disconnected') return;
+      // Saves are reported only while connected, so each connection is followed by a test.
+      if (hasConnected) session.markEdited();
+      hasConnected = true;
       if (shouldAutoTest()) session.retest();
     });
     return () => {
