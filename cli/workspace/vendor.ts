@@ -4,19 +4,11 @@
  * container.
  */
 import { createHash } from 'node:crypto';
-import {
-  cpSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { findInstallRoot, ROOT } from '../../grader/os/root.ts';
+import { withTempFolder } from '../../grader/submission/temp-folder.ts';
 import { UsageError } from '../terminal/errors.ts';
 
 const TARBALL_PATTERN = /^faultlab-[0-9a-f]{8}\.tgz$/;
@@ -34,7 +26,7 @@ export function hasPortableInstall(root: string): boolean {
 
 /** Returns the path of the tarball, relative to `root`. Older tarballs are removed. */
 export async function installCourse(root: string): Promise<string> {
-  const tarball = await packCourse();
+  const tarball = await withTempFolder(packCourse);
   // npm caches a tarball by its path, so each version has a name of its own.
   const name = `faultlab-${createHash('sha256').update(tarball).digest('hex').slice(0, 8)}.tgz`;
   writeAtomically(join(root, 'vendor', name), tarball);
@@ -46,16 +38,11 @@ export async function installCourse(root: string): Promise<string> {
   return `vendor/${name}`;
 }
 
-async function packCourse(): Promise<Buffer> {
-  const scratch = mkdtempSync(join(tmpdir(), 'faultlab-pack-'));
-  try {
-    const source =
-      findInstallRoot(ROOT) === undefined ? ROOT : copyWithoutScripts(join(scratch, 'package'));
-    const output = await runNpm(source, ['pack', '--silent', '--pack-destination', scratch]);
-    return readFileSync(join(scratch, output.trim().split('\n').at(-1) ?? ''));
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+async function packCourse(scratch: string): Promise<Buffer> {
+  const source =
+    findInstallRoot(ROOT) === undefined ? ROOT : copyWithoutScripts(join(scratch, 'package'));
+  const output = await runNpm(source, ['pack', '--silent', '--pack-destination', scratch]);
+  return readFileSync(join(scratch, output.trim().split('\n').at(-1) ?? ''));
 }
 
 /** An installed package cannot be rebuilt, but npm 10 runs its build even with --ignore-scripts. */
@@ -73,6 +60,6 @@ async function runNpm(cwd: string, args: readonly string[]): Promise<string> {
   const cause = (stderr || shortMessage || '').split('\n').slice(0, 5).join('\n    ');
   throw new UsageError({
     problem: `npm ${args[0]} failed in ${cwd}:\n    ${cause}`,
-    advice: 'mend that, and run the command again; it keeps what is there',
+    advice: 'fix that, and run the command again; it keeps what is there',
   });
 }
