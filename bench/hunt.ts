@@ -12,6 +12,7 @@ import { asSimulated, huntsOf } from '../grader/lab/lab.ts';
 import { loadLab } from '../grader/lab/load.ts';
 import { openSession } from '../grader/runners/simulation/open.ts';
 import type { SimulationSession } from '../grader/runners/simulation/session.ts';
+import { parseMatrix } from '../scripts/verify/matrix-file.ts';
 import { median } from './parts/median.ts';
 
 const { LAB = 'raft', MUTANTS, HUNTS, LIMIT = '60', SEED = '1' } = process.env;
@@ -20,6 +21,10 @@ if (entry === undefined) throw new Error(`no lab ${LAB}`);
 const lab = asSimulated(await loadLab(LAB));
 const hunts = huntsOf(lab).filter(({ id }) => HUNTS === undefined || HUNTS.split(',').includes(id));
 const mutants = (await entry.mutants()).filter(({ equivalent }) => equivalent === undefined);
+const killMatrix = parseMatrix(
+  readFileSync(`solutions/${LAB}/kill-matrix.txt`, 'utf8'),
+  mutants.map(({ name }) => name),
+);
 const selectedMutants = mutants.filter(({ name }) =>
   MUTANTS === 'rare'
     ? countKillingScenarios(name) <= 1
@@ -36,13 +41,9 @@ for (const { name, edit } of selectedMutants) {
   session.close();
 }
 
-/** Reads the kill matrix, which uses the seeds of `lab test` and truncates long names. */
+/** Counts the kills in the kill matrix. A cell that was not run counts as a miss. */
 function countKillingScenarios(mutant: string): number {
-  const table = readFileSync(`solutions/${LAB}/kill-matrix.txt`, 'utf8');
-  for (const [, name = '', ellipsis, marks = ''] of table.matchAll(/^([\w-]+)(…?) +([●○·?]+)/gm))
-    if (ellipsis ? mutant.startsWith(name) : mutant === name)
-      return marks.replace(/[·?]/g, '').length;
-  throw new Error(`the kill matrix lacks ${mutant}: npm run mutants -- --lab ${LAB} --update`);
+  return [...(killMatrix.get(mutant)?.values() ?? [])].filter((seed = 0) => seed > 0).length;
 }
 
 async function huntUntilFailure(
