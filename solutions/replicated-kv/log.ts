@@ -37,7 +37,6 @@ export class Log {
   }
 
   put(entry: Entry): void {
-    if (entry.index <= this.base.index) return; // the snapshot has it
     this.#entries.length = entry.index - this.base.index - 1;
     this.#entries.push(entry);
   }

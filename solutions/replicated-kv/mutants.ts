@@ -21,6 +21,15 @@ type Replacement = readonly [find: string, replace: string];
 const editsOf = (file: string, ...replacements: readonly Replacement[]): Mutant['edit'] =>
   replacements.map(([find, replace]) => ({ file, find, replace }));
 
+/** Pending records follow a checkpoint that has them, and a boot skips those that meet `isCovered`. */
+const repeatsPendingRecords = (isCovered: string) => [
+  ...editsOf('replica.ts', ['checkpointCoversPending: true,', '']),
+  ...editsOf('log.ts', [
+    'put(entry: Entry): void {',
+    `put(entry: Entry): void {\n    if (${isCovered}) return;`,
+  ]),
+];
+
 /** Edits of the alternative replicas, for bugs that the design of the reference cannot have. */
 const inWriteBehind = (...replacements: readonly Replacement[]) => [
   ...WRITE_BEHIND,
@@ -1161,12 +1170,12 @@ export default defineMutants([
     find: 'await this.#ready;\n    const ok =',
     replace: 'const ok =',
   }),
-  log('boot-replays-last-covered-entry', {
+  {
+    name: 'boot-replays-last-covered-entry',
     bug: 'A boot skips the entries before the index of its snapshot, but not the one at that index.',
     killedBy: 'C6',
-    find: 'entry.index <= this.base.index',
-    replace: 'entry.index < this.base.index',
-  }),
+    edit: repeatsPendingRecords('entry.index < this.base.index'),
+  },
   {
     name: 'rewrite-forgets-served-epoch',
     bug: 'A new log no longer says in which epoch this replica has been primary.',
@@ -1179,12 +1188,28 @@ export default defineMutants([
     killedBy: 'C11',
     edit: inWriteBehind(['const first = this.#last.index + 1;', 'const first = this.#last.index;']),
   },
-  replica('late-view-adds-entry', {
+  {
+    name: 'late-view-adds-entry',
     bug: 'A replica writes the first entry of its epoch although it has promised a later one.',
     killedBy: 'C12',
-    find: ' || view.epoch < this.#promised',
+    edit: editsOf(
+      'replica.ts',
+      [' || view.epoch < this.#promised', ''],
+      ['if (this.#promised > view.epoch) return;', ''],
+    ),
+  },
+  replica('no-op-after-later-entries', {
+    bug: 'A replica writes the first entry of its epoch after entries of a later one, which came while it waited for its disk.',
+    killedBy: 'C20',
+    find: 'if (this.#promised > view.epoch) return;',
     replace: '',
   }),
+  {
+    name: 'stale-record-after-checkpoint',
+    bug: 'After a failed fsync, its entries are written behind a checkpoint that has already rolled them back.',
+    killedBy: 'C21',
+    edit: repeatsPendingRecords('entry.index <= this.base.index'),
+  },
   replica('primary-starts-twice', {
     bug: 'Each poll during the first fsync starts a primary, and only the last one is ever closed.',
     killedBy: 'C17',

@@ -66,6 +66,7 @@ export default class Replica implements ReplicaLike {
       disk: node.disk,
       file: 'log',
       checkpoint: () => this.#checkpoint(),
+      checkpointCoversPending: true,
       durable: () => {},
     });
     node.serve('append', (args) => this.#onAppend(args));
@@ -174,6 +175,8 @@ export default class Replica implements ReplicaLike {
     if (this.#log.last.epoch >= view.epoch) return;
     this.#servingEpoch = view.epoch;
     await this.#promise(view.epoch);
+    // A later primary may have appended to the log meanwhile.
+    if (this.#promised > view.epoch) return;
     const first = this.#newEntry(view.epoch, null, '');
     await this.#write(first);
     if (this.#promised !== view.epoch) return;

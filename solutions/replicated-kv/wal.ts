@@ -15,12 +15,18 @@ export interface WalOptions<Item> {
   readonly file: string;
   /** The records that a rewritten log starts with: all state that is durable so far. */
   checkpoint(): readonly Item[];
+  /**
+   * Whether the checkpoint also has the effect of records that are not durable yet. These are then
+   * not written after it, where they would be replayed over newer state.
+   */
+  readonly checkpointCoversPending?: boolean;
   /** Called with records that have become durable, in the order in which they were appended. */
   durable(records: readonly Item[]): void;
 }
 
 interface PendingWrite<Item> {
-  readonly record: Item;
+  /** Empty once a checkpoint covers the record. */
+  records: readonly Item[];
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
 }
@@ -60,7 +66,7 @@ export class Wal<Item> {
   /** Resolves when the record is durable. @throws {DiskError} if it cannot be made durable */
   append(record: Item): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ record, resolve, reject });
+      this.#waiting.push({ records: [record], resolve, reject });
       if (!this.#isFlushing) void this.#flush();
     });
   }
@@ -70,7 +76,7 @@ export class Wal<Item> {
     while (this.#waiting.length > 0) {
       const batch = this.#waiting;
       this.#waiting = [];
-      const records = batch.map(({ record }) => record);
+      const records = batch.flatMap((write) => write.records);
       try {
         await this.#write(records);
         this.#options.durable(records);
@@ -102,11 +108,13 @@ export class Wal<Item> {
     await this.#rewrite(records);
   }
 
-  /** Atomically replaces the log with the checkpoint followed by `records`. */
+  /** Atomically replaces the log with one that has the checkpoint and `records`. */
   async #rewrite(records: readonly Item[]): Promise<void> {
-    const { disk, file, checkpoint } = this.#options;
+    const { disk, file, checkpoint, checkpointCoversPending } = this.#options;
     const next = `${file}.next`;
-    const text = [...checkpoint(), ...records].map(encode).join('');
+    const tail = checkpointCoversPending ? [] : records;
+    if (checkpointCoversPending) for (const write of this.#waiting) write.records = [];
+    const text = [...checkpoint(), ...tail].map(encode).join('');
     this.#needsRewrite = true;
     try {
       await disk.write(next, text);

@@ -25,6 +25,7 @@ import {
 import { SCRIPTED_SEEDS, SWARM_SEEDS_C } from '../checks/seeds.ts';
 import {
   awaitNextView,
+  awaitPut,
   expectNothingLost,
   powerCycle,
   putLongValues,
@@ -175,6 +176,36 @@ function failFsyncsOfFirstPrimary(cluster: Cluster<ReplicatedKvContract>): void 
 }
 
 /**
+ * The disk of n1 stalls as n1 is named the first primary, the only one that no fence has prepared.
+ * Its takeover resumes after it has received entries of its successor, which is then lost.
+ */
+function resumeTakeoverAsFollower(cluster: Cluster<ReplicatedKvContract>): void {
+  const workload = replicaWorkload(cluster);
+  const { c1, c2, n1 } = cluster.ids;
+  cluster.invoke(VIEW_SERVICE, 'configure', 'quorum');
+  awaitMessage(
+    cluster,
+    ({ kind, method, to, body }) =>
+      kind === 'reply' && method === 'view' && to === n1 && body.primary === n1,
+  );
+  cluster.failFsyncs(n1, envelope.longestFaultMs);
+  const successor = replacePrimary(cluster);
+  workload.expectPut(c1, 'k1', `${n1} was replaced`, FAILOVER_WITHIN_MS);
+  cluster.cut(successor, workload.replicasExcept(successor, n1));
+  const put = workload.put(c1, 'k2');
+  cluster.run(REPLICATION_LAG_MS);
+  cluster.disarm(n1);
+  cluster.note(`the disk of ${n1} works again`);
+  awaitPut(cluster, put, FAILOVER_WITHIN_MS);
+  cluster.crash(successor);
+  cluster.heal();
+  workload.expectPut(c2, 'k3', `${successor} has crashed`, RECOVERY_WITHIN_MS);
+  cluster.restart(successor);
+  expectRecovered(cluster);
+  expectNothingLost(cluster);
+}
+
+/**
  * Only n1 and n3 have some acknowledged puts. n1 is promoted again, finds n3 one entry behind, and
  * is lost as soon as n3 has a snapshot. If its fsyncs are slow, n3 has heard of no commit.
  */
@@ -218,6 +249,7 @@ const TAKEOVER_CASES: readonly Script[] = [
   failFsyncsOfFirstPrimary,
   (cluster) => crashDuringCatchUp(cluster, { putCount: 5, fsyncMs: 1 }),
   (cluster) => crashDuringCatchUp(cluster, { putCount: 120, fsyncMs: 300 }),
+  resumeTakeoverAsFollower,
 ];
 
 /** n1 and n2 apply puts that the next primary lacks, and then join it. */
@@ -333,6 +365,38 @@ function rollBackAtSnapshot(cluster: Cluster<ReplicatedKvContract>): void {
   expectOnAllDisks(cluster, expectRecovered(cluster));
 }
 
+/**
+ * n1 rolls back while a lost put awaits an fsync, which then fails. It crashes after it has
+ * replaced its file, in which that put must not follow the new state.
+ */
+function rollBackDuringFailedFsync(cluster: Cluster<ReplicatedKvContract>): void {
+  const { c1, c2, n1, n2, n3, n4, n5 } = cluster.ids;
+  const workload = startInMode(cluster, 'async');
+  workload.expectPut(c1, 'k1', 'all is well');
+  cluster.partition([n1, c1], [n2, n3, n4, n5, VIEW_SERVICE, c2]);
+  for (let i = 1; i <= 5; i++) workload.put(c1, `lost${i}`);
+  awaitNextView(cluster, 1);
+  workload.expectPut(c2, 'k2', `${n1} is cut off`, FAILOVER_WITHIN_MS);
+  cluster.disk(n1, { fsyncMs: SLOWEST_FSYNC_MS });
+  cluster.failNextFsync(n1);
+  workload.put(c1, 'lost6');
+  cluster.run(30);
+  cluster.disk(n1, { fsyncMs: 1 });
+  cluster.onCrash(n1, 'lose');
+  // The usual writes are the new file, its rename, and the next append.
+  cluster.crashAt(n1, 'write', 3);
+  cluster.heal();
+  cluster.runUntil(() => !cluster.isUp(n1), 2 * SLOWEST_FSYNC_MS);
+  cluster.disarm(n1);
+  cluster.isolate(n1);
+  cluster.restart(n1);
+  cluster.run(REPLICATION_LAG_MS);
+  // Either state may be on the disk, but it must be readable.
+  workload.contents(n1);
+  cluster.heal();
+  expectOnAllDisks(cluster, expectRecovered(cluster));
+}
+
 const ROLLBACK_CASES: readonly Script[] = [
   ...DIVERGENCES.map(
     (divergence): Script =>
@@ -344,6 +408,7 @@ const ROLLBACK_CASES: readonly Script[] = [
   (cluster) => rollBackDuringWrite(cluster, cluster.ids.n2, { missesEpoch: true }),
   (cluster) => rollBackDuringWrite(cluster, cluster.ids.n2),
   rollBackBeforeCrash,
+  rollBackDuringFailedFsync,
 ];
 
 export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
