@@ -1135,10 +1135,23 @@ export default defineMutants([
   shard('commit-leaves-the-clock', {
     bug: 'The time of a commit does not move the clock of the shard, so the next write may get an earlier one.',
     killedBy: 'F8',
-    find: '    if (prepared !== undefined && at !== null)\n      for (const [key, value] of prepared.part.writes) this.#add(key, value, at);',
+    find: 'this.#clock = Math.max(this.#clock, at);\n      for (const [key, value] of prepared.part.writes) this.#add(key, value, at);',
     replace:
-      '    const clock = this.#clock;\n    if (prepared !== undefined && at !== null)\n      for (const [key, value] of prepared.part.writes) this.#add(key, value, at);\n    this.#clock = clock;',
+      'const clock = this.#clock;\n      for (const [key, value] of prepared.part.writes) this.#add(key, value, at);\n      this.#clock = clock;',
   }),
+  {
+    name: 'read-only-shard-misses-commit-time',
+    bug: 'A commit moves the clock of a shard only if it writes there, and transactions read without an uncertainty interval.',
+    killedBy: 'F8',
+    edit: [
+      READS_AT_ITS_OWN_TIME,
+      {
+        file: 'shard.ts',
+        find: 'this.#clock = Math.max(this.#clock, at);\n      for (',
+        replace: 'for (',
+      },
+    ],
+  },
   coordinator('commits-at-the-earliest', {
     bug: 'A transaction commits at the earliest of the times that its parts have promised.',
     killedBy: 'F4',

@@ -201,8 +201,11 @@ export class ShardState {
   #decide({ attempt, at }: OperationOf<'decide'>): Result {
     const prepared = this.transactions.prepared.get(attempt.id);
     this.transactions.prepared.delete(attempt.id);
-    if (prepared !== undefined && at !== null)
+    if (prepared !== undefined && at !== null) {
+      // The next write to a key that was only read must also come after the transaction.
+      this.#clock = Math.max(this.#clock, at);
       for (const [key, value] of prepared.part.writes) this.#add(key, value, at);
+    }
     return {};
   }
 

@@ -232,6 +232,28 @@ export function writeAfterCommit(cluster: Cluster<ShardedKvContract>): void {
 }
 
 /**
+ * With the clocks of `p` ahead, a transaction writes there and only reads in `q`, so it commits in
+ * the future of `q`. The key that it read moves to `r` and is overwritten. That write is serialized
+ * after the transaction, so whoever sees it must see the transaction too.
+ */
+export function overwriteAfterCommit(cluster: Cluster<ShardedKvContract>): void {
+  const { c1, c2 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  const workload = shardWorkload(cluster);
+  const [writtenKey, , readKey] = fourKeys(cluster);
+  assignTestShards(cluster);
+  txns.transactAndWait(c1, [get(readKey), txns.append(writtenKey)]);
+  workload.move(shardOf(readKey), 'r');
+  workload.expectSettled();
+  txns.transactAndWait(c2, [txns.append(readKey)]);
+  txns.transactAndWait(c2, [get(readKey), get(writtenKey)]);
+  txns.transactAndWait(c1, [get(readKey), get(writtenKey)]);
+  txns.expectSerializable(
+    'a transaction has only read in a shard: what does that shard remember of the time of its commit?',
+  );
+}
+
+/**
  * With the clocks of `p` ahead, a key is read in the future of `q`, and then moves there. A
  * transaction of a client that has not seen that timestamp must still commit after it.
  */

@@ -34,6 +34,7 @@ import {
   get,
   isolateClientDuringTransaction,
   moveDuringTransaction,
+  overwriteAfterCommit,
   overwriteReadKey,
   readAfterGet,
   readUndecidedShard,
@@ -312,6 +313,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       for (const client of cluster.clients) txns.transactAndWait(client, [get(keyP1), get(keyQ1)]);
       readAfterGet(cluster, keyP1);
       writeAfterCommit(cluster);
+      overwriteAfterCommit(cluster);
       runTransactionChecks(cluster);
     },
   },

@@ -77,6 +77,7 @@ export class Replica implements Replicated {
     this.#waiters.delete(index);
     // A different term means that another leader has overwritten the waiter's entry.
     waiter?.done(waiter.term === term ? result : null);
+    this.#failWaitersBefore(term);
     if (index - this.#snapshotIndex < SNAPSHOT_EVERY) return;
     this.#snapshotIndex = index;
     this.#raft.snapshot(index, this.#machine().save());
@@ -90,6 +91,18 @@ export class Replica implements Replicated {
       if (waiterIndex > index) continue;
       this.#waiters.delete(waiterIndex);
       done(null); // The snapshot does not record the command's result.
+    }
+  }
+
+  /**
+   * Terms in a log never fall, so these entries are lost. If no commands come, the log may never
+   * reach their indexes again.
+   */
+  #failWaitersBefore(term: number): void {
+    for (const [index, waiter] of this.#waiters) {
+      if (waiter.term >= term) continue;
+      this.#waiters.delete(index);
+      waiter.done(null);
     }
   }
 
