@@ -450,7 +450,8 @@ export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: seedsFor(TAKEOVER_CASES),
-    lookAt: 'a replica is named primary, and cannot begin: what does it tell the view service?',
+    lookAt:
+      'a replica is named primary, and cannot begin: what does it tell the view service, and what may change meanwhile?',
     run: (cluster) => pickBySeed(cluster, TAKEOVER_CASES)(cluster),
   },
   {
