@@ -247,6 +247,18 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
     },
   );
 
+  test('a save while the page is not connected is tested once it is', async () => {
+    await page.route('**/saves', (route) => route.abort());
+    await page.goto(`${url}#/labs/payments`);
+    await waitForText('The server has ended');
+    await button('Test').click();
+    await waitForText('All scenarios pass.');
+    save(solution.replace('const key =', "throw new Error('saved offline');\nconst key ="));
+    await page.unroute('**/saves');
+    await waitForText('saved offline');
+    save(solution);
+  });
+
   test('Ctrl-C ends the server, and the page says so', async () => {
     await page.goto(`${url}#/labs/payments`);
     await waitForText('All scenarios pass.');
