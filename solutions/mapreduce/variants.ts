@@ -16,8 +16,8 @@ const useClassesFrom = (name: string, prefix: string) => [
   ),
   inCoordinator('export default class Coordinator', 'export class FirstCoordinator'),
   inWorker(
-    '/**\n * A worker: asks',
-    `export { ${prefix}Worker as default } from './${name}';\n/**\n * A worker: asks`,
+    '/**\n * A worker',
+    `export { ${prefix}Worker as default } from './${name}';\n/**\n * A worker`,
   ),
   inWorker('export default class Worker', 'export class FirstWorker'),
 ];
