@@ -23,8 +23,8 @@ export interface Job {
   /** The names of the input files. There is one map task for each. */
   readonly inputs: readonly string[];
   /**
-   * The names of the output files. There is one reduce task for each. Earlier jobs may have used
-   * the same names.
+   * The names of the output files, at least one. There is one reduce task for each. Earlier jobs
+   * may have used the same names.
    */
   readonly outputs: readonly string[];
 }

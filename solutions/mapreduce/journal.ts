@@ -40,8 +40,13 @@ export class Journal {
     await this.#disk.fsync(FILE);
   }
 
+  /** Resolves when the records of all earlier calls of `add` are durable. */
+  sync(): Promise<void> {
+    return this.#disk.fsync(FILE);
+  }
+
   /** Replaces all records, in one step: a crash leaves either the old ones or the new ones. */
-  async restart(entries: readonly Entry[]): Promise<void> {
+  async rewrite(entries: readonly Entry[]): Promise<void> {
     await this.#disk.write(TEMP_FILE, entries.map(lineOf).join(''));
     await this.#disk.fsync(TEMP_FILE);
     await this.#disk.rename(TEMP_FILE, FILE);
