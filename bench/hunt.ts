@@ -43,7 +43,10 @@ for (const { name, edit } of selectedMutants) {
 
 /** Counts the kills in the kill matrix. A cell that was not run counts as a miss. */
 function countKillingScenarios(mutant: string): number {
-  return [...(killMatrix.get(mutant)?.values() ?? [])].filter((seed = 0) => seed > 0).length;
+  const row = killMatrix.get(mutant);
+  if (row === undefined)
+    throw new Error(`the kill matrix lacks ${mutant}: npm run mutants -- --lab ${LAB} --update`);
+  return [...row.values()].filter((seed = 0) => seed > 0).length;
 }
 
 async function huntUntilFailure(
