@@ -1,6 +1,6 @@
 /**
- * Temporary folders for copies of submissions. A copy is removed even if a signal ends the process.
- * What a killed process leaves behind is removed by a later one.
+ * Temporary folders, mainly for copies of submissions. Each is removed even if a signal ends the
+ * process. What a killed process leaves behind is removed by a later one.
  */
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';

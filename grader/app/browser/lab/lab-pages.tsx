@@ -71,7 +71,7 @@ function useAutomaticStart(app: App, { slug }: LabSummary, { isEnabled }: { isEn
   return error;
 }
 
-/** Tests at once and after each save. Returns whether the file watcher is still connected. */
+/** Tests once saves are watched, and after each. Returns whether the watcher is connected. */
 function useTestsOnSave({ backend }: App, lab: LabSummary, session: LabSession | undefined) {
   const [isConnected, setConnected] = useState(true);
   useEffect(() => {
