@@ -731,4 +731,18 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'puts-are-queued',
+    bug: 'A client sends a put only when its previous put has ended.',
+    killedBy: 'B7',
+    edit: [
+      ...SELECT_INDEPENDENT,
+      {
+        file: 'alternatives/independent/client.ts',
+        find: 'this.#pendingSeqs.add(seq);',
+        replace:
+          'this.#pendingSeqs.add(seq);\n    while (this.#pendingSeqs.has(seq - 1)) await new Promise((resolve) => setTimeout(resolve, 10));',
+      },
+    ],
+  },
 ]);

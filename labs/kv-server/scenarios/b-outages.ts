@@ -24,6 +24,8 @@ const OUTAGE_CASES = [false, true].flatMap((isLong) =>
 
 /** Half a second each way, with just enough jitter to reorder messages. */
 const SLOW_NETWORK = { minMs: 500, typicalMs: 505, tailChance: 0 };
+/** So many round trips in a row take longer than a call may on that network. */
+const OVERLAPPING_CALLS = 11;
 
 interface NodeArgs {
   readonly node: NodeId;
@@ -135,6 +137,14 @@ export const outageScenarios: readonly Scenario<KvServerContract>[] = [
       workload.awaitPendingCalls(
         SLOW_ANSWER_WITHIN_MS,
         'when does a reply come here, and which attempt still waits for one?',
+      );
+      for (let i = 0; i < OVERLAPPING_CALLS; i++) {
+        workload.put(cluster.ids.c1, key, 1);
+        workload.get(cluster.ids.c2, cluster.ids.c2);
+      }
+      workload.awaitPendingCalls(
+        SLOW_ANSWER_WITHIN_MS,
+        'calls of one client overlap: what does the last one wait for?',
       );
       cluster.network({ minMs: 1, typicalMs: 3 });
       cluster.run(1000);
