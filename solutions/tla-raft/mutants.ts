@@ -308,4 +308,10 @@ export default defineMutants([
     killedBy: 'D3',
     edit: [{ file: 'Raft.tla', find: 'Mistake = "votes-by-length"', replace: 'Mistake # "none"' }],
   },
+  mutateSpec('completeness-one-term-ahead', {
+    bug: 'The invariant asks only the leaders of the same term and of the next.',
+    killedBy: 'C2',
+    find: 'term[l] >= term[n] => ',
+    replace: String.raw`term[l] \in {term[n], term[n] + 1} => `,
+  }),
 ]);

@@ -60,6 +60,18 @@ TypeOK ==`,
     ],
   },
   {
+    name: 'committed-entries-stay',
+    what: 'An action property stands for leader completeness: no step changes what a node has committed.',
+    edit: [
+      { file: 'Raft.cfg', find: '  LeaderCompleteness', replace: 'PROPERTY CommittedEntriesStay' },
+      editSpec(
+        'LeaderCompleteness ==',
+        String.raw`CommittedEntriesStay == [][\A n \in Node : \A i \in 1..commit[n] : TermAt(n, i)' = TermAt(n, i)]_vars
+LeaderCompleteness ==`,
+      ),
+    ],
+  },
+  {
     name: 'independent',
     what: 'Written from the handout alone: quorums as sets, a candidate that yields even when it refuses an entry, and invariants that count.',
     edit: copiesOfIndependent('tla-raft', ['Raft.tla', 'Raft.cfg']),

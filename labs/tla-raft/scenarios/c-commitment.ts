@@ -108,6 +108,13 @@ export const commitment: Part<SpecificationScenario> = {
           evidence: 'they accept the loss of entry 2 while entry 1 stays',
           lookAt: 'which entries has a node committed if its commit is 2?',
         },
+        {
+          ...findsLostEntry,
+          protocol: 'LabLateElection',
+          constants: { MaxTerm: '6', MaxLog: '1' },
+          evidence: 'they accept a leader of term 6 that lacks what a node in term 1 has committed',
+          lookAt: 'the leaders of which terms must have a committed entry?',
+        },
         acceptsRaft,
         // Only in this model can a leader's term lie between an entry's term and the term that
         // commits the entry.
