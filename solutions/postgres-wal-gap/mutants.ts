@@ -298,7 +298,7 @@ export default defineMutants([
     bug: 'Every machine keeps its slot, even one that has left the inventory.',
     killedBy: 'B2',
     find: 'nodes.map(slotNameOf)',
-    replace: 'cluster.nodes.map(slotNameOf)',
+    replace: 'cluster.nodes.slice(1).map(slotNameOf)',
   }),
   runbook('any-limit-will-do', {
     bug: 'Slots get a limit only if they have none, however large the existing one is.',
@@ -406,4 +406,44 @@ export default defineMutants([
     if (slots.length === 0 && !(await standby.isRunning())) await ensureSlot({ name: standby.name + '_slot' }, primary);
     if (standby === primary ||`,
   }),
+  runbook('primary-owns-a-slot', {
+    bug: 'An unused slot stays because it has the name of the primary.',
+    killedBy: 'B1',
+    find: '.filter((node) => node !== primary)',
+    replace: '',
+  }),
+  runbook('owner-by-setting-or-name', {
+    bug: 'An unused slot stays because it has the name of a standby, which uses another.',
+    killedBy: 'B1',
+    find: '!owned.includes(name)',
+    replace: '!owned.includes(name) && !nodes.some((node) => node.name === name)',
+  }),
+  {
+    name: 'lag-taken-as-gap',
+    bug: 'A standby that is some megabytes behind is rebuilt, though its WAL is still there.',
+    killedBy: 'B2',
+    edit: [
+      ...SELECT_INDEPENDENT,
+      {
+        file: 'alternatives/independent/runbook.ts',
+        find: '  if (await hasGap(standby, primary)) {',
+        replace: `  const replayed = await scalar(standby, 'pg_last_wal_replay_lsn()');
+  const isFarBehind = await scalar(primary, 'pg_current_wal_lsn() - $1::pg_lsn > 4e6', replayed);
+  if (isFarBehind || (await hasGap(standby, primary))) {`,
+      },
+    ],
+  },
+  {
+    name: 'segment-of-the-last-byte',
+    bug: 'A standby is taken to need the segment of the last byte that it has, even at a segment boundary.',
+    killedBy: 'B2',
+    edit: [
+      ...SELECT_INDEPENDENT,
+      {
+        file: 'alternatives/independent/runbook.ts',
+        find: '$1::pg_lsn + 1',
+        replace: '$1::pg_lsn - 1',
+      },
+    ],
+  },
 ]);

@@ -74,7 +74,7 @@ async function dropLostSlot(standby: PgNode, primary: PgNode): Promise<void> {
 /** A slot without a node would keep WAL forever. */
 async function dropOrphanSlots(cluster: PgCluster, primary: PgNode): Promise<void> {
   const inventory = await primary.sql<{ node: string }>('SELECT node FROM inventory');
-  const nodes = inventory.map(({ node }) => cluster.node(node));
+  const nodes = inventory.map(({ node }) => cluster.node(node)).filter((node) => node !== primary);
   const owned = await Promise.all(nodes.map(slotNameOf));
   const slots = await primary.sql<{ name: string }>(
     'SELECT slot_name AS name FROM pg_replication_slots',
@@ -84,7 +84,7 @@ async function dropOrphanSlots(cluster: PgCluster, primary: PgNode): Promise<voi
   }
 }
 
-/** The slot that a node uses or will get. It is read from the file, as the node may be down. */
+/** The slot that a standby uses or will get. It is read from the file, as the node may be down. */
 async function slotNameOf(node: PgNode): Promise<string> {
   const settings = await node.readFile('postgresql.auto.conf');
   // Of several lines, the last one counts.

@@ -1,5 +1,6 @@
 /** Slots whose name or activity misleads about their owner. */
 import { type PgServer, type ScenarioContext, sleep } from 'faultlab';
+import { currentWalLsn } from '../../kit/postgres.ts';
 
 const BLOCKED_AFTER_MS = 1500;
 
@@ -23,6 +24,35 @@ export async function renameSlot(
   );
   await primary.sql('SELECT pg_drop_replication_slot($1)', [standby.name]);
   ctx.note(`${standby.name} uses the slot ${slot}`);
+}
+
+/**
+ * Creates unused slots with the names of nodes. Returns a check, for when all standbys stream, that
+ * each was dropped, replaced or given to a standby.
+ */
+export async function createSlotsNamedAfter(
+  ctx: ScenarioContext,
+  nodes: readonly PgServer[],
+): Promise<() => Promise<void>> {
+  const { primary } = ctx.cluster;
+  const names = nodes.map(({ name }) => name);
+  for (const name of names)
+    await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [name]);
+  const createdAtLsn = await currentWalLsn(primary);
+  ctx.note(`slots that only have the name of a node: ${names.join(', ')}`);
+  return async () => {
+    const unused = await primary.sql<{ name: string }>(
+      `SELECT slot_name AS name FROM pg_replication_slots
+       WHERE slot_name = ANY ($1) AND NOT active AND restart_lsn <= $2`,
+      [names, createdAtLsn],
+    );
+    ctx.expect(unused.length === 0, {
+      ruleId: 'ghost-slot',
+      rule: 'A slot without an owner is removed (handout, Part B)',
+      evidence: `the slot "${unused[0]?.name}" still keeps WAL; it has the name of a node, but no node uses it`,
+      lookAt: 'whose primary_slot_name names this slot?',
+    });
+  };
 }
 
 /**

@@ -23,10 +23,10 @@ export async function createTables({ cluster }: ScenarioContext): Promise<void> 
 
 /**
  * Fills a WAL segment of 1 MB, and waits until each streaming standby has it. Otherwise even a
- * healthy one could miss some on a slow machine.
+ * healthy one could miss some on a slow machine. A standby behind a cut link is not waited for.
  */
-async function writeSegment(ctx: ScenarioContext): Promise<void> {
-  const { primary } = ctx.cluster;
+export async function writeSegment(ctx: ScenarioContext): Promise<void> {
+  const { primary, links } = ctx.cluster;
   await primary.sql(
     'INSERT INTO ledger (body) SELECT repeat(md5(i::text), 16) FROM generate_series(1, 100) AS i',
   );
@@ -34,10 +34,10 @@ async function writeSegment(ctx: ScenarioContext): Promise<void> {
   const end = await currentWalLsn(primary);
   await ctx.assume(`streaming standbys to have ${end}`, async () => {
     const missing = await primary.sql(
-      "SELECT 1 FROM pg_stat_replication WHERE state IN ('catchup', 'streaming') AND flush_lsn < $1::pg_lsn",
+      "SELECT application_name AS name FROM pg_stat_replication WHERE state IN ('catchup', 'streaming') AND flush_lsn < $1::pg_lsn",
       [end],
     );
-    return missing.length === 0;
+    return missing.every(({ name }) => links.isCut(primary.name, name));
   });
 }
 

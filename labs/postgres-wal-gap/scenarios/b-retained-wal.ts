@@ -1,7 +1,13 @@
 /** Part B: WAL that is retained for a consumer that never comes back. */
 import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
 import { currentWalLsn, identityOf, isStreaming } from '../../kit/postgres.ts';
-import { decommission, prependStaleSlotName, renameSlot } from '../checks/slot-owners.ts';
+import { endLagDuring, startLag } from '../checks/lag.ts';
+import {
+  createSlotsNamedAfter,
+  decommission,
+  prependStaleSlotName,
+  renameSlot,
+} from '../checks/slot-owners.ts';
 import {
   createTables,
   expectNoGap,
@@ -17,7 +23,7 @@ import {
   writeOriginFiles,
 } from '../checks/wal.ts';
 
-const ORPHAN_SLOTS = ['n10', 'old_replica', 'backup_2019'];
+const ORPHAN_SLOTS = ['n20', 'old_replica', 'backup_2019'];
 /** How much WAL piles up before the repair. */
 const RETAINED_MB = 10;
 const MAINTENANCE_NOTE = 'reads; new disks today, comes back with the data that it has';
@@ -135,9 +141,11 @@ const orphanSlot: ServerScenario = {
   async run(ctx) {
     const { primary } = ctx.cluster;
     const { offline, online } = rolesOf(ctx);
+    let expectNoUnusedSlot: (() => Promise<void>) | undefined;
     if (ctx.seed % 3 === 2) {
       await renameSlot(ctx, offline, 'rack_a');
       await renameSlot(ctx, online, 'rack_b');
+      expectNoUnusedSlot = await createSlotsNamedAfter(ctx, [primary, offline]);
     }
     const orphans = await setUp(ctx);
     await stopForMaintenance(ctx, offline);
@@ -172,6 +180,7 @@ const orphanSlot: ServerScenario = {
         'does the standby have what the primary has?',
       );
     }
+    await expectNoUnusedSlot?.();
     await expectNoGap(ctx);
   },
 };
@@ -188,6 +197,8 @@ const bounded: ServerScenario = {
     const { primary } = ctx.cluster;
     const { offline, online } = rolesOf(ctx);
     const orphans = await setUp(ctx);
+    const isLagging = ctx.seed % 3 === 1;
+    if (isLagging) await startLag(ctx, online, orphans);
     const isDecommissioned = ctx.seed % 3 === 0;
     if (isDecommissioned) {
       await accumulateWal(ctx);
@@ -198,7 +209,8 @@ const bounded: ServerScenario = {
       await primary.configure({ max_slot_wal_keep_size: '1GB' });
       ctx.note('a colleague has limited each slot to 1 GB');
     }
-    await expectRepairWithoutRestart(ctx);
+    const repair = () => expectRepairWithoutRestart(ctx);
+    await (isLagging ? endLagDuring(ctx, online, repair) : repair());
     if (!isDecommissioned) await expectLeftAlone(ctx, offline);
     await expectSlotsDropped(ctx, orphans);
     if (isDecommissioned) await expectNoNewOrphan(ctx, online);

@@ -1,0 +1,83 @@
+/** A healthy standby that lags when the repair begins. */
+import { type PgServer, type ScenarioContext, sleep } from 'faultlab';
+import { currentWalLsn } from '../../kit/postgres.ts';
+import { hasCaughtUp, writeSegment } from './wal.ts';
+
+const READS_POSITION = /pg_last_wal_|\b(sent|write|flush|replay)_lsn/i;
+const RELOADS = /configure|reload/i;
+/** A runbook that sends no request for this long may be waiting for the standby. */
+const IDLE_MS = 2000;
+/** A manual repair sends no request at all. */
+const FIRST_REQUEST_TIMEOUT_MS = 10_000;
+const CATCH_UP_TIMEOUT_MS = 5000;
+
+/**
+ * Stalls a standby's stream at a segment boundary, and moves the `orphans` there. After a checkpoint
+ * the standby needs the first byte of the oldest segment. No client may write meanwhile.
+ */
+export async function startLag(
+  ctx: ScenarioContext,
+  standby: PgServer,
+  orphans: readonly string[],
+): Promise<void> {
+  const { primary, links } = ctx.cluster;
+  await primary.configure({ wal_sender_timeout: '0' });
+  await standby.configure({ wal_receiver_timeout: '0' });
+  // The background writer may log a record between the switch and the cut.
+  await ctx.assume(`${standby.name} to stall at a segment boundary`, async () => {
+    links.heal();
+    await writeSegment(ctx);
+    links.shape(primary.name, standby.name, { cut: true });
+    return (await currentWalLsn(primary)).endsWith('00000');
+  });
+  for (const orphan of orphans)
+    await primary.sql('SELECT pg_replication_slot_advance($1, pg_current_wal_lsn())', [orphan]);
+  ctx.note(`${standby.name} streams but lags from now on, and its slot keeps what it needs`);
+}
+
+/**
+ * Runs `repair`, and ends the lag once the runbook has read a position or may be waiting for the
+ * standby: it repeats a request, is idle, or has made the standby reload.
+ */
+export async function endLagDuring(
+  ctx: ScenarioContext,
+  standby: PgServer,
+  repair: () => Promise<void>,
+): Promise<void> {
+  let caughtUp: Promise<void> | undefined;
+  const endLag = () => {
+    caughtUp ??= resumeStream(ctx, standby);
+    return caughtUp;
+  };
+  let idleTimer = setTimeout(endLag, FIRST_REQUEST_TIMEOUT_MS);
+  const requests = new Set<string>();
+  let hasReloaded = false;
+  ctx.intercept(async ({ node, op, args }, perform) => {
+    clearTimeout(idleTimer);
+    idleTimer = setTimeout(endLag, IDLE_MS);
+    const request = `${node} ${op} ${args[0]}`;
+    if (READS_POSITION.test(request)) return perform().finally(endLag);
+    if (hasReloaded || requests.has(request)) await endLag();
+    requests.add(request);
+    hasReloaded ||= node === standby.name && RELOADS.test(request);
+    return perform();
+  });
+  await repair().finally(() => {
+    ctx.intercept(undefined);
+    clearTimeout(idleTimer);
+  });
+  await endLag();
+}
+
+/** Gives the standby time to catch up. It need not: the runbook may be replacing its slot. */
+async function resumeStream(ctx: ScenarioContext, standby: PgServer): Promise<void> {
+  ctx.cluster.links.heal();
+  ctx.note(`the WAL for ${standby.name} is no longer delayed`);
+  const deadlineMs = ctx.nowMs + CATCH_UP_TIMEOUT_MS;
+  try {
+    const end = await currentWalLsn(ctx.cluster.primary);
+    while (ctx.nowMs < deadlineMs && !(await hasCaughtUp(standby, end))) await sleep(25);
+  } catch {
+    // A server that the runbook has stopped is reported after the repair.
+  }
+}
