@@ -133,7 +133,7 @@ export default defineMutants([
   const base`,
         replace: '  const base',
       },
-      { file: 'runbook.ts', find: "'none',", replace: "'stream'," },
+      { file: 'runbook.ts', find: "'none'", replace: "'stream'" },
     ],
   },
   {
@@ -175,8 +175,8 @@ export default defineMutants([
     edit: [
       {
         file: 'runbook.ts',
-        find: "    'none',\n  );",
-        replace: "    'none',\n  );\nawait recover(cluster, spare, base, { archive_mode: 'on' });",
+        find: 'staged, base);',
+        replace: "staged, base);\nawait recover(cluster, spare, base, { archive_mode: 'on' });",
       },
     ],
   },
@@ -496,4 +496,43 @@ export default defineMutants([
       },
     ],
   },
+  {
+    name: 'target-found-in-log-tail',
+    bug: 'A second recovery counts as done because the log still says that the first has reached its target.',
+    killedBy: 'A1',
+    edit: [
+      ...SELECT_INDEPENDENT,
+      {
+        file: 'alternatives/independent/runbook.ts',
+        find: `waitFor(standby, "pg_get_wal_replay_pause_state() = 'paused'")`,
+        replace:
+          "until('the target', async () => (await standby.logTail(200)).includes('recovery stopping'), WAIT)",
+      },
+    ],
+  },
+  {
+    name: 'backs-up-only-once',
+    bug: 'Every backup goes straight into the same folder, which pg_basebackup refuses the second time.',
+    killedBy: 'B1',
+    edit: [
+      { file: 'runbook.ts', find: "'-D', staged", replace: "'-D', base" },
+      {
+        file: 'runbook.ts',
+        find: "  await spare.remove(base);\n  await mustRun(spare, 'mv', staged, base);\n",
+        replace: '',
+      },
+    ],
+  },
+  runbook('restored-read-only', {
+    bug: 'A setting protects the recovered copy from writes, even when it is to be the new primary.',
+    killedBy: 'B1',
+    find: '    ...target,',
+    replace: "    default_transaction_read_only: 'on',\n    ...target,",
+  }),
+  runbook('restored-waits-for-a-standby', {
+    bug: 'Commits on the restored server wait for a synchronous standby that does not exist.',
+    killedBy: 'B1',
+    find: '/backup`, {}',
+    replace: "/backup`, { synchronous_standby_names: 'n1' }",
+  }),
 ]);

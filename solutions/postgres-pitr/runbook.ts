@@ -87,19 +87,14 @@ export async function backup(cluster: PgCluster): Promise<void> {
   const [primary, spare] = [cluster.node('n1'), cluster.node('n2')];
   await archiveAll(cluster, primary);
   const base = `${cluster.archiveDir}/backup`;
-  // Taken from the other machine, over its own link to the primary.
-  await mustRun(
-    spare,
-    'pg_basebackup',
-    '-D',
-    base,
-    '-d',
-    spare.conninfo('n1'),
-    '-c',
-    'fast',
-    '-X',
-    'none',
-  );
+  // The previous backup stays until the new one is complete.
+  const staged = `${base}.new`;
+  await spare.remove(staged);
+  // The spare takes the backup, over its own link to the primary.
+  const source = spare.conninfo('n1');
+  await mustRun(spare, 'pg_basebackup', '-D', staged, '-d', source, '-c', 'fast', '-X', 'none');
+  await spare.remove(base);
+  await mustRun(spare, 'mv', staged, base);
 }
 
 export async function restore(cluster: PgCluster): Promise<string> {

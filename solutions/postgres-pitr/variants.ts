@@ -44,7 +44,7 @@ const variants: readonly Variant[] = [
         find: 'recovery_target_xid: String(deploy.xid)',
         replace: 'recovery_target_time: deploy.committed',
       },
-      { file: 'runbook.ts', find: "'none',", replace: "'stream', '--no-sync'," },
+      { file: 'runbook.ts', find: "'none'", replace: "'stream', '--no-sync'" },
       rewritten(
         'runbook.ts',
         `export async function restore(cluster) {
@@ -73,6 +73,7 @@ const variants: readonly Variant[] = [
   const session = await n1.connect();
   await session.query("SELECT pg_backup_start('by hand', true)");
   const files = (await n1.list()).filter((name) => !/^(pg_wal|postmaster)/.test(name));
+  await n1.remove(base);
   await mustRun(n1, 'mkdir', base);
   await mustRun(n1, 'cp', '-Rp', ...files.map((name) => n1.dataDir + '/' + name), base);
   const { rows } = await session.query('SELECT labelfile FROM pg_backup_stop()');
@@ -87,8 +88,8 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'runbook.ts',
-        find: "    'none',\n  );",
-        replace: "'none');\nawait recover(cluster, spare, base, {});",
+        find: 'staged, base);',
+        replace: 'staged, base);\nawait recover(cluster, spare, base, {});',
       },
     ],
   },

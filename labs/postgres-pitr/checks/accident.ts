@@ -134,26 +134,39 @@ export function prolongRecovery(ctx: ScenarioContext, workload: Workload): void 
 }
 
 const REPLAY_MS = 7000;
+/** `run` may start `psql`. */
+const QUERY_OPERATIONS = ['sql', 'query', 'run'];
 
 /**
  * Makes a small archive replay slowly, like a large one. The server answers queries meanwhile. Call
  * this after the last commit to be replayed, because the delay counts from the commit time.
+ *
+ * A repair may try many targets, or rebuild the standby. So the second replay is slow only until
+ * the runbook's next query has been answered, and later ones are fast.
  */
 export function slowDownReplay(ctx: ScenarioContext): void {
   const lastCommitMs = Date.now();
-  let hasStarted = false;
-  ctx.intercept(async ({ node, op }, perform) => {
-    if (op !== 'start') return perform();
-    // Only the first start is slow, as a repair may try many targets, or rebuild the standby.
-    const delay = hasStarted ? null : `${Date.now() - lastCommitMs + REPLAY_MS}ms`;
-    if (!hasStarted) ctx.note(`replay on ${node} will take up to ${REPLAY_MS / 1000} s`);
-    // If there is no data directory, the start gives the better error.
-    await ctx
+  // A node may have no data directory, and then its start gives the better error.
+  const setDelay = (node: string, delay: string | null) =>
+    ctx
       .node(node)
       .configure({ recovery_min_apply_delay: delay })
       .catch(() => {});
+  let starts = 0;
+  let delayedUntilQuery: string | undefined;
+  ctx.intercept(async ({ node, op }, perform) => {
+    if (delayedUntilQuery !== undefined && QUERY_OPERATIONS.includes(op)) {
+      const delayed = delayedUntilQuery;
+      delayedUntilQuery = undefined;
+      return perform().finally(() => setDelay(delayed, null));
+    }
+    if (op !== 'start') return perform();
+    const isSlow = starts < 2;
+    if (isSlow) ctx.note(`replay on ${node} will take up to ${REPLAY_MS / 1000} s`);
+    await setDelay(node, isSlow ? `${Date.now() - lastCommitMs + REPLAY_MS}ms` : null);
     const result = await perform();
-    hasStarted = true;
+    starts++;
+    if (starts === 2) delayedUntilQuery = node;
     return result;
   });
 }

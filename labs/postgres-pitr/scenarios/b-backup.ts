@@ -1,5 +1,11 @@
 /** Part B: a backup counts only if it can be restored. */
-import { type PgServer, type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
+import {
+  type PgServer,
+  type ScenarioContext,
+  type ServerScenario,
+  sleep,
+  type Workload,
+} from 'faultlab';
 import { isStandby } from '../../kit/postgres.ts';
 import {
   breakArchiving,
@@ -25,6 +31,58 @@ async function switchWalOnTrialRestore(ctx: ScenarioContext, spare: PgServer): P
   await sleep(1000);
 }
 
+/** Calls `backup`, and checks that clients write during it and afterwards. */
+async function callBackup(ctx: ScenarioContext, workload: Workload): Promise<void> {
+  await expectAvailableDuring(ctx, workload, () => ctx.call('backup'));
+  ctx.note('backup returned');
+  const acknowledgedBefore = workload.acknowledged;
+  await ctx.eventually(async () => workload.acknowledged > acknowledgedBefore + 60, {
+    ruleId: 'clients-wait',
+    rule: 'Clients continue to work after a backup (handout, The contract)',
+    evidence: () =>
+      `${workload.acknowledged - acknowledgedBefore} writes were acknowledged since backup returned`,
+    lookAt: 'what has your backup left behind on the primary: a lock, a session, a setting?',
+  });
+}
+
+/** Commits a row as a new client: a setting can refuse or block writes even after recovery. */
+async function expectWritable(ctx: ScenarioContext, node: PgServer): Promise<void> {
+  const notOpen = {
+    ruleId: 'not-open',
+    rule: 'When restore returns, the server takes writes (handout, The contract)',
+  };
+  const isRunning = await node.isRunning();
+  ctx.expect(isRunning && !(await isStandby(node)), {
+    ...notOpen,
+    evidence: `${node.name} is ${isRunning ? 'still in recovery' : 'down'}`,
+    lookAt: 'which signal file lets a recovery end where the archive does, and who waits for that?',
+  });
+  const session = await node.connect('customer');
+  ctx.atEnd(() => session.close());
+  let hasEnded = false;
+  const write = session
+    .query("INSERT INTO deploys (what) VALUES ('back in service')")
+    .then(
+      () => undefined,
+      (error: Error) => error,
+    )
+    .finally(() => {
+      hasEnded = true;
+    });
+  const lookAt = 'which settings has the restored server got, from you or from the backup?';
+  await ctx.eventually(async () => hasEnded, {
+    ...notOpen,
+    evidence: () => `a write on ${node.name} has not committed`,
+    lookAt,
+  });
+  const error = await write;
+  ctx.expect(error === undefined, {
+    ...notOpen,
+    evidence: `${node.name} refuses a write: ${error?.message}`,
+    lookAt,
+  });
+}
+
 const restorable: ServerScenario = {
   id: 'B1',
   title: 'both disks are gone, and the backup has all that had reached the archive',
@@ -42,16 +100,8 @@ const restorable: ServerScenario = {
       ctx.note('archiving fails from now on');
     }
     const initialFiles = await Promise.all(nodes.map((node) => node.list(dataDirParent(node))));
-    await expectAvailableDuring(ctx, workload, () => ctx.call('backup'));
-    ctx.note('backup returned');
-    const acknowledgedBefore = workload.acknowledged;
-    await ctx.eventually(async () => workload.acknowledged > acknowledgedBefore + 60, {
-      ruleId: 'clients-wait',
-      rule: 'Clients continue to work after a backup (handout, The contract)',
-      evidence: () =>
-        `${workload.acknowledged - acknowledgedBefore} writes were acknowledged since backup returned`,
-      lookAt: 'what has your backup left behind on the primary: a lock, a session, a setting?',
-    });
+    await callBackup(ctx, workload);
+    if (ctx.seed % 3 === 0) await callBackup(ctx, workload);
     await workload.stop();
     if (ctx.seed % 3 === 1) slowDownReplay(ctx);
     await switchWalOnTrialRestore(ctx, ctx.node('n2'));
@@ -77,15 +127,7 @@ const restorable: ServerScenario = {
         lookAt: 'which node takes writes from now on?',
       });
     }
-    const isRunning = await node.isRunning();
-    const isWritable = isRunning && !(await isStandby(node));
-    ctx.expect(isWritable, {
-      ruleId: 'not-open',
-      rule: 'When restore returns, the server takes writes (handout, The contract)',
-      evidence: `${node.name} is ${isRunning ? 'still in recovery' : 'down'}`,
-      lookAt:
-        'which signal file lets a recovery end where the archive does, and who waits for that?',
-    });
+    await expectWritable(ctx, node);
     await expectRestored(ctx, workload, node);
   },
 };
