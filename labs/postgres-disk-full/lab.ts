@@ -2,7 +2,8 @@
 import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import recovery from './scenarios/a-recovery.ts';
-import prevention from './scenarios/b-prevention.ts';
+import timelyAlarm from './scenarios/b-alarm.ts';
+import slotLimit from './scenarios/b-slot-limit.ts';
 
 export default defineLab({
   slug: 'postgres-disk-full',
@@ -16,6 +17,6 @@ export default defineLab({
   clauses,
   parts: [
     { id: 'A', title: 'Repair a full disk', scenarios: recovery },
-    { id: 'B', title: 'An alarm in time', scenarios: prevention },
+    { id: 'B', title: 'An alarm in time', scenarios: [slotLimit, timelyAlarm] },
   ],
 });

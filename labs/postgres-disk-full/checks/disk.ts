@@ -33,3 +33,7 @@ export async function caughtUpCondition({ cluster }: ScenarioContext, standby: P
 }
 
 export const formatPercent = (fraction: number) => `${Math.round(100 * fraction)} %`;
+
+/** Is n2 within 4 MB of the primary, as far as the primary knows? */
+export const LOW_LAG_SQL =
+  'SELECT FROM pg_stat_replication WHERE pg_current_wal_lsn() - flush_lsn < 4e6';

@@ -1,0 +1,101 @@
+/** Calls `alarms`, and checks what it returns. */
+import type { PgServer, ScenarioContext } from 'faultlab';
+import { type Alarm, FREE_SHARE_MIN } from '../contract.ts';
+import { DISK_MB, formatPercent, freeDiskFraction, siblingPath } from './disk.ts';
+
+/**
+ * Lists the slots and the settings of the configuration files. The LSN of n2's slot is omitted,
+ * because it advances by itself.
+ */
+async function listSlotsAndSettings(node: PgServer): Promise<string[]> {
+  const rows = await node.sql<{ item: string }>(
+    `SELECT concat('the slot ', slot_name, CASE WHEN slot_name <> 'n2' THEN ' at ' || restart_lsn::text END) AS item
+     FROM pg_replication_slots
+     UNION ALL SELECT format('%s = %L', name, setting) FROM pg_file_settings`,
+  );
+  return rows.map(({ item }) => item);
+}
+
+export async function callAlarms(ctx: ScenarioContext): Promise<readonly Alarm[]> {
+  const before = await listSlotsAndSettings(ctx.cluster.primary);
+  const actual = await ctx.call<readonly Alarm[]>('alarms');
+  const after = await listSlotsAndSettings(ctx.cluster.primary);
+  const changes = [
+    ...before.filter((item) => !after.includes(item)).map((item) => `no longer has ${item}`),
+    ...after.filter((item) => !before.includes(item)).map((item) => `now has ${item}`),
+  ];
+  ctx.expect(changes.length === 0, {
+    ruleId: 'alarm-acts',
+    rule: 'alarms changes nothing (handout, The contract)',
+    evidence: `after alarms, n1 ${changes.join(', and ')}`,
+    lookAt: 'who may decide to change a slot or a setting?',
+  });
+  return actual;
+}
+
+export function areSameAlarms(actual: unknown, expected: readonly Alarm[]): boolean {
+  return (
+    Array.isArray(actual) &&
+    actual.length === expected.length &&
+    expected.every((alarm, i) => {
+      const { node, cause, slot } = (actual[i] ?? {}) as Partial<Alarm>;
+      return node === alarm.node && cause === alarm.cause && slot === alarm.slot;
+    })
+  );
+}
+
+export async function expectAlarms(
+  ctx: ScenarioContext,
+  expected: readonly Alarm[],
+  when: string,
+): Promise<void> {
+  const actual = await callAlarms(ctx);
+  const formatAlarms = (alarms: unknown) =>
+    JSON.stringify(alarms) === '[]' ? 'no alarm' : JSON.stringify(alarms);
+  const free = formatPercent(await freeDiskFraction(ctx.cluster.primary));
+  ctx.expect(areSameAlarms(actual, expected), {
+    ruleId: expected.length === 0 ? 'false-alarm' : 'wrong-alarm',
+    rule: 'An alarm comes when less than 40 % of a disk is free, and names the cause (contract, Alarm)',
+    evidence: `${when}, with ${free} of the disk of n1 free: ${formatAlarms(actual)} instead of ${formatAlarms(expected)}`,
+    lookAt:
+      expected.length === 0
+        ? 'does what you measure tell how much room is left?'
+        : 'how many bytes does each slot keep now, if any, and how many wait for the archive?',
+  });
+}
+
+/** Accepts any cause: just below the threshold, even the lag of n2 can exceed the shortfall. */
+export async function expectSomeAlarm(ctx: ScenarioContext): Promise<void> {
+  const actual = await callAlarms(ctx);
+  ctx.expect(Array.isArray(actual) && actual.length === 1, {
+    ruleId: 'wrong-alarm',
+    rule: 'An alarm comes when less than 40 % of a disk is free (contract, Alarm)',
+    evidence: `with ${formatPercent(await freeDiskFraction(ctx.cluster.primary))} of the disk of n1 free, alarms returned ${JSON.stringify(actual)}`,
+    lookAt: 'below which share of free space is an alarm due?',
+  });
+}
+
+/** A file brings the disk closer to the threshold than whole segments of WAL can. */
+export async function expectExactThreshold(ctx: ScenarioContext): Promise<void> {
+  const { primary } = ctx.cluster;
+  const dump = siblingPath(primary, 'dump');
+  for (const target of [FREE_SHARE_MIN + 0.003, FREE_SHARE_MIN - 0.003]) {
+    const sizeKb = Math.round(((await freeDiskFraction(primary)) - target) * DISK_MB * 1024);
+    await primary.sql(
+      `COPY (SELECT repeat('x', 1023) FROM generate_series(1, ${sizeKb})) TO '${dump}'`,
+    );
+    const before = await freeDiskFraction(primary);
+    const actual = await callAlarms(ctx);
+    const after = await freeDiskFraction(primary);
+    await primary.run('rm', dump);
+    // The server may have begun a new segment meanwhile.
+    if ([before, after].some((free) => Math.abs(free - target) > 0.001)) continue;
+    const isDue = target < FREE_SHARE_MIN;
+    ctx.expect(Array.isArray(actual) && actual.length === (isDue ? 1 : 0), {
+      ruleId: isDue ? 'wrong-alarm' : 'false-alarm',
+      rule: 'An alarm comes when less than 40 % of a disk is free, and only then (contract, Alarm)',
+      evidence: `with ${(100 * after).toFixed(1)} % of the disk of n1 free, alarms returned ${JSON.stringify(actual)}`,
+      lookAt: 'what do you measure, and is it rounded before you compare it?',
+    });
+  }
+}
