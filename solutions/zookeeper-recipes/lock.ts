@@ -18,7 +18,9 @@ async function tryLock(session: Session): Promise<LockHandle | undefined> {
   const [first] = await contenders(session);
   if (first === path) return { path, token: (await session.get(path)).czxid };
   await session.delete(path);
-  return undefined;
+  // The holder may have left meanwhile, and this znode may have turned another client away.
+  const isFree = (await contenders(session)).length === 0;
+  return isFree ? tryLock(session) : undefined;
 }
 
 export function acquire(_: ZooKeeperCluster, session: Session): Promise<LockHandle | undefined> {

@@ -169,7 +169,8 @@ export default defineMutants([
     bug: 'A client that does not get the lock tries only twice to delete its znode.',
     killedBy: 'B2',
     find: 'await session.delete(path);',
-    replace: 'await session.delete(path).catch(() => session.delete(path)).catch(() => {});',
+    replace:
+      'try { await session.delete(path).catch(() => session.delete(path)); } catch { return undefined; }',
   }),
   lock('trusts-stale-children', {
     bug: 'acquire gives up when it sees a child, which a server that lags shows after its release.',
@@ -321,26 +322,14 @@ export default defineMutants([
       },
     ],
   },
-  {
-    name: 'loser-throws-on-expiry',
+  lock('loser-throws-on-expiry', {
     bug: 'A client that does not get the lock does not expect session-expired when it deletes its znode.',
     killedBy: 'B1',
-    edit: [
-      {
-        file: 'lock.ts',
-        find: `await session.delete(path);
-  return undefined;`,
-        replace: 'return path;',
-      },
-      {
-        file: 'lock.ts',
-        find: 'return acquiring.catch(',
-        replace: `const withdraw = (path) =>
-    retryOn('connection-loss', () => session.delete(path)).catch((error) => rethrowUnless(error, 'no-node'));
-  return acquiring.then((result) => (typeof result === 'string' ? withdraw(result) : result), `,
-      },
-    ],
-  },
+    find: 'await session.delete(path);',
+    replace: `await session.delete(path).catch((error) => {
+    throw error.code === 'session-expired' ? new Error(error.message) : error;
+  });`,
+  }),
   {
     name: 'release-throws-on-expiry',
     bug: 'release expects session-expired when it reads its znode, but not when it deletes it.',
@@ -388,4 +377,18 @@ export default defineMutants([
       },
     ],
   },
+  lock('loser-blocks-free-lock', {
+    bug: 'A loser does not look again after its delete, though its znode has kept a rival from the free lock.',
+    killedBy: 'B1',
+    common: true,
+    find: '(await contenders(session)).length === 0',
+    replace: 'false',
+  }),
+  mutantsIn('errors.ts')('retries-for-ten-seconds', {
+    bug: 'The retry loop gives up after 10 s, though the session lives on.',
+    killedBy: 'B2',
+    find: 'for (;;) {',
+    replace: `for (const deadlineMs = performance.now() + 10_000; ; ) {
+    if (performance.now() > deadlineMs) return attempt();`,
+  }),
 ]);

@@ -20,8 +20,9 @@ import { LOCK } from '../contract.ts';
 
 const HOUR_MS = 3_600_000;
 const LOSSES_IN_A_ROW = 8;
-/** Outlasts a retry loop that gives up after 5 s. One with a later deadline goes unnoticed. */
-const DISCONNECTED_MS = 6000;
+/** These outlast retry loops that give up after 10 s and 5 s. Later deadlines go unnoticed. */
+const ACQUIRE_DISCONNECTED_MS = 11_000;
+const RELEASE_DISCONNECTED_MS = 6000;
 const LOSSES_IN_RECOVERY = 4;
 const LATE_WRITES_IN_A_ROW = 12;
 
@@ -31,9 +32,9 @@ function loseNextRequests(ctx: ZooKeeperContext, client: Client, losses: number)
   client.fault = (op, perform) => (count++ < losses ? connectionLoss(op) : perform());
 }
 
-function disconnect(ctx: ZooKeeperContext, client: Client): void {
-  const untilMs = performance.now() + DISCONNECTED_MS;
-  ctx.note(`the requests of ${client.name} are lost for ${DISCONNECTED_MS / 1000} s`);
+function disconnect(ctx: ZooKeeperContext, client: Client, forMs: number): void {
+  const untilMs = performance.now() + forMs;
+  ctx.note(`the requests of ${client.name} are lost for ${forMs / 1000} s`);
   client.fault = (op, perform) => (performance.now() < untilMs ? connectionLoss(op) : perform());
 }
 
@@ -99,6 +100,18 @@ const exclusion: ServerScenario<'zookeeper'> = {
           (_, perform) => lock.release().then(perform),
           () => lock.tryAcquire(client),
         );
+        await lock.endRound();
+      });
+      // The znode of a client that has lost may turn the rival away. Either of them may win.
+      const releaseAndAcquire: Fault = async (_, perform) => {
+        await lock.release();
+        await lock.tryAcquire(rival);
+        return perform();
+      };
+      await atEachRequest(async (withFault) => {
+        await lock.acquire(rival);
+        await withFault(client, releaseAndAcquire, () => lock.tryAcquire(client));
+        await lock.expectHeld();
         await lock.endRound();
       });
     }
@@ -194,9 +207,9 @@ const losses: ServerScenario<'zookeeper'> = {
       }
       client.fault = undefined;
     }
-    if (ctx.seed % 3 === 1) disconnect(ctx, alice);
+    if (ctx.seed % 3 === 1) disconnect(ctx, alice, ACQUIRE_DISCONNECTED_MS);
     await lock.acquire(alice);
-    if (ctx.seed % 3 === 2) disconnect(ctx, alice);
+    if (ctx.seed % 3 === 2) disconnect(ctx, alice, RELEASE_DISCONNECTED_MS);
     await lock.endRound();
   },
 };
