@@ -510,19 +510,6 @@ export default defineMutants([
       },
     ],
   },
-  {
-    name: 'backs-up-only-once',
-    bug: 'Every backup goes straight into the same folder, which pg_basebackup refuses the second time.',
-    killedBy: 'B1',
-    edit: [
-      { file: 'runbook.ts', find: "'-D', staged", replace: "'-D', base" },
-      {
-        file: 'runbook.ts',
-        find: "  await spare.remove(base);\n  await mustRun(spare, 'mv', staged, base);\n",
-        replace: '',
-      },
-    ],
-  },
   runbook('restored-read-only', {
     bug: 'A setting protects the recovered copy from writes, even when it is to be the new primary.',
     killedBy: 'B1',

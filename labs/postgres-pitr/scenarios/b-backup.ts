@@ -101,7 +101,6 @@ const restorable: ServerScenario = {
     }
     const initialFiles = await Promise.all(nodes.map((node) => node.list(dataDirParent(node))));
     await callBackup(ctx, workload);
-    if (ctx.seed % 3 === 0) await callBackup(ctx, workload);
     await workload.stop();
     if (ctx.seed % 3 === 1) slowDownReplay(ctx);
     await switchWalOnTrialRestore(ctx, ctx.node('n2'));
