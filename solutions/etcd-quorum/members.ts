@@ -2,7 +2,7 @@
 import type { EtcdCluster, EtcdNode } from 'faultlab/etcd';
 import { retry, waitUntilServing } from './retry.ts';
 
-/** Makes `node` a new member with an empty disk. */
+/** Makes `node` a new member with an empty disk. Of the old members, only the `healthy` stay. */
 export async function replace(
   cluster: EtcdCluster,
   node: EtcdNode,
@@ -14,7 +14,7 @@ export async function replace(
   await node.remove();
 
   // Remove first: a member that will never vote still counts for the size of a majority.
-  await removeStaleMembers(cluster, contact, node);
+  await removeStaleMembers(healthy);
   await retry(`${node.name} is added`, async () => {
     const isMember = (await contact.members()).some(({ peerUrl }) => peerUrl === node.peerUrl);
     if (!isMember) await contact.addMember(node.peerUrl);
@@ -33,13 +33,10 @@ export async function replace(
   await waitUntilServing(node);
 }
 
-/** Removes the members whose peer URL matches no node, and the old member of `replaced`. */
-export async function removeStaleMembers(
-  cluster: EtcdCluster,
-  contact: EtcdNode,
-  replaced?: EtcdNode,
-): Promise<void> {
-  const urls = cluster.nodes.filter((node) => node !== replaced).map(({ peerUrl }) => peerUrl);
+/** Removes all members but the healthy ones: etcd adds nobody while a voting member is missing. */
+export async function removeStaleMembers(healthy: readonly EtcdNode[]): Promise<void> {
+  const contact = healthy[0] as EtcdNode;
+  const urls = healthy.map(({ peerUrl }) => peerUrl);
   await retry('the old members are removed', async () => {
     for (const member of await contact.members()) {
       const isStale = !urls.includes(member.peerUrl);

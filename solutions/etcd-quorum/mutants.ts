@@ -17,9 +17,12 @@ export default defineMutants([
     bug: 'The node with the empty disk is started under its old id.',
     killedBy: 'A1',
     common: true,
-    find: 'await replace(cluster, node, healthy);\n  await reclaimSpace(nodes);',
-    replace:
-      "{ await node.configure({ 'initial-cluster-state': 'existing' }); await node.start(); }",
+    find: 'await corrupt?.stop();',
+    replace: `for (const node of lost) {
+    await node.configure({ 'initial-cluster-state': 'existing' });
+    await node.start();
+  }
+  if (lost.length > 0) return;`,
   }),
   runbook('always-founds-anew', {
     bug: 'The cluster is rebuilt from a snapshot, though it has a quorum and clients write.',
@@ -81,7 +84,7 @@ export default defineMutants([
     killedBy: 'B2',
     common: true,
     shown: true,
-    find: 'best ? [await snapshotOf(cluster, best)] : ',
+    find: 'best ? [snapshotFileOf(cluster, best)] : ',
     replace: '',
   }),
   {
@@ -101,8 +104,8 @@ export default defineMutants([
     bug: 'The first survivor of the list is taken, though it lags.',
     killedBy: 'B3',
     common: true,
-    find: 'indexes.indexOf(Math.max(...indexes))',
-    replace: '0',
+    find: 'revisions.get(node) === newest',
+    replace: 'true',
   }),
   recovery('oldest-snapshot', {
     bug: 'The first snapshot of the list is restored, which is the oldest.',
@@ -214,13 +217,13 @@ export default defineMutants([
     bug: 'A survivor is passed over when one request for its status fails.',
     killedBy: 'B3',
     find: 'await statusOf(node)',
-    replace: 'await node.status().catch(() => ({ raftIndex: 0 }))',
+    replace: 'await node.status().catch(() => ({ revision: 0 }))',
   }),
   members('lists-members-once', {
     bug: 'Changes of membership are retried, and the request for the list before them is not.',
     killedBy: 'A1',
     find: "  await retry('the old members",
-    replace: "  cluster.log(await contact.members());\n  await retry('the old members",
+    replace: "  console.log(await contact.members());\n  await retry('the old members",
   }),
   database('defragments-without-retry', {
     bug: 'A lost reply to a defragmentation ends the repair.',
@@ -373,5 +376,30 @@ export default defineMutants([
     killedBy: 'C2',
     find: 'node.hash(revision)',
     replace: "node.range('').then(({ entries }) => JSON.stringify(entries))",
+  }),
+  recovery('survivor-must-run', {
+    bug: 'The last survivor is asked for its status, though it is stopped.',
+    killedBy: 'B2',
+    find: 'if (stopped.includes(node)) await startAlone(node);',
+    replace: '',
+  }),
+  recovery('starts-survivor-unforced', {
+    bug: 'A stopped survivor is started as it was, and waits for a quorum that never comes.',
+    killedBy: 'B2',
+    find: "await node.configure({ 'force-new-cluster': 'true' });",
+    replace: '',
+  }),
+  members('removes-one-at-a-time', {
+    bug: 'The first newcomer is added while the second lost member is still in the list.',
+    killedBy: 'B3',
+    find: 'await removeStaleMembers(healthy);',
+    replace:
+      'await removeStaleMembers([contact, ...cluster.nodes.filter((other) => other !== node)]);',
+  }),
+  runbook('two-lost-means-no-quorum', {
+    bug: 'The cluster is rebuilt when two disks are lost, even if it has five members.',
+    killedBy: 'B3',
+    find: 'survivors.length <= nodes.length / 2',
+    replace: 'nodes.length - survivors.length >= 2',
   }),
 ]);

@@ -16,8 +16,14 @@ export async function repair(cluster: EtcdCluster): Promise<void> {
   await Promise.all(survivors.map(waitUntilServing));
   const corrupt = await findCorrupt(survivors);
   const healthy = survivors.filter((node) => node !== corrupt);
-  await removeStaleMembers(cluster, healthy[0] as EtcdNode);
-  for (const node of nodes) if (!healthy.includes(node)) await replace(cluster, node, healthy);
+  const lost = nodes.filter((node) => !healthy.includes(node));
+  // A removed member exits by itself, so the corrupt one is stopped first.
+  await corrupt?.stop();
+  if (lost.length === 0) await removeStaleMembers(healthy);
+  for (const node of lost) {
+    await replace(cluster, node, healthy);
+    healthy.push(node);
+  }
   await reclaimSpace(nodes);
 }
 

@@ -42,22 +42,22 @@ export const fetchStatus = (ctx: EtcdContext, { name, client }: EtcdServer) =>
 export const fetchMemberId = async (ctx: EtcdContext, node: EtcdServer): Promise<string> =>
   (await fetchStatus(ctx, node)).id;
 
-/** Records all member ids. The returned function checks that only `replaced` has a new one. */
+/** Records all member ids. The returned function checks that only `replaced` have new ones. */
 export async function recordMemberIds(
   ctx: EtcdContext,
-): Promise<(replaced: EtcdServer | undefined) => Promise<void>> {
+): Promise<(...replaced: EtcdServer[]) => Promise<void>> {
   const { nodes } = ctx.cluster;
   const before = await Promise.all(nodes.map((node) => fetchMemberId(ctx, node)));
-  return async (replaced) => {
+  return async (...replaced) => {
     for (const [i, node] of nodes.entries()) {
       const id = await fetchMemberId(ctx, node);
-      ctx.expect(node !== replaced || id !== before[i], {
+      ctx.expect(!replaced.includes(node) || id !== before[i], {
         ruleId: 'old-identity',
         rule: 'A member that has lost its data comes back under a new id (handout, The contract)',
         evidence: `${node.name} is member ${id} as before, without the log and the votes of that member`,
         lookAt: 'what had that member promised to the others, and where was it written down?',
       });
-      ctx.expect(node === replaced || id === before[i], {
+      ctx.expect(replaced.includes(node) || id === before[i], {
         ruleId: 'needless-outage',
         rule: 'While a majority is healthy, its members stay (handout, The contract)',
         evidence: `${node.name} was healthy as member ${before[i]}, and is member ${id} now`,

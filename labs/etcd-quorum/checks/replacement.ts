@@ -1,8 +1,9 @@
 /**
- * Part A: watches a repair step by step. An outage is judged by counting the voting members that
+ * Watches a repair step by step. An outage is judged by counting the voting members that
  * run, so the verdict needs no clock.
  */
 
+import { EtcdError } from 'faultlab';
 import type { EtcdContext, EtcdServer } from '../../kit/etcd.ts';
 import { dropFirstReplies, failFirstRequests } from './lost-replies.ts';
 
@@ -33,6 +34,15 @@ async function describeOutage(
   return outage;
 }
 
+/** Older versions of etcd add nobody while a voting member is down. This makes all versions agree. */
+async function refuseIfVoterIsDown(ctx: EtcdContext, contact: EtcdServer): Promise<void> {
+  for (const { peerUrl, isLearner } of await contact.client.members()) {
+    const node = ctx.cluster.nodes.find((other) => other.peerUrl === peerUrl);
+    if (isLearner || (await node?.isRunning())) continue;
+    throw new EtcdError({ code: 'unavailable', message: `${contact.name}: unhealthy cluster` });
+  }
+}
+
 interface RequestFaults {
   readonly losesReplies: boolean;
   readonly failsRequests?: boolean;
@@ -60,11 +70,13 @@ export async function repairWithoutOutage(
     }
     return perform().finally(() => stopping.delete(node));
   };
-  ctx.intercept((request, perform) =>
-    STOPPING_OPERATIONS.includes(request.op)
+  ctx.intercept(async (request, perform) => {
+    if (request.op === 'addMember' && ctx.cluster.nodes.length > 3)
+      await refuseIfVoterIsDown(ctx, ctx.node(request.node));
+    return STOPPING_OPERATIONS.includes(request.op)
       ? stop(ctx.node(request.node), perform)
-      : failRequests(request, () => loseReplies(request, perform)),
-  );
+      : failRequests(request, () => loseReplies(request, perform));
+  });
   // An outage takes precedence over an error from the repair, which it may have caused.
   await ctx.repair().finally(() =>
     ctx.expect(firstOutage === undefined, {

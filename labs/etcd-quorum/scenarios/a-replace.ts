@@ -89,7 +89,7 @@ async function runWithStrayMember(ctx: EtcdContext, stopped: EtcdServer): Promis
   await waitForWrites(ctx, workload);
   await ctx.repair();
   await expectRepaired(ctx, workload);
-  await expectOnlyReplaced(undefined);
+  await expectOnlyReplaced();
 }
 
 const HALF_DONE = [

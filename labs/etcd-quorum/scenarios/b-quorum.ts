@@ -13,10 +13,12 @@ import {
   backUp,
   expectRepaired,
   fetchStatus,
+  recordMemberIds,
   startWorkload,
   waitForWrites,
 } from '../checks/cluster.ts';
 import { dropFirstReplies } from '../checks/lost-replies.ts';
+import { repairWithoutOutage } from '../checks/replacement.ts';
 
 const namesOf = (nodes: readonly EtcdServer[]) => nodes.map(({ name }) => name).join(', ');
 
@@ -107,37 +109,67 @@ const twoDisks: ServerScenario<'etcd'> = {
     const survivor = pickBySeed(ctx, ctx.cluster.nodes);
     const workload = await writeBeforeOutage(ctx, survivor);
     await injectOutage(ctx, otherNodes(ctx, survivor), 'wipe');
+    if (ctx.seed % 3 === 0) {
+      // A crash could lose the latest commit index, and `force-new-cluster` drops all behind it.
+      await survivor.stop();
+      ctx.note(`a colleague has stopped ${survivor.name}`);
+    }
     await ctx.repair();
     await expectRepaired(ctx, workload);
   },
 };
 
-const threeDisks: ServerScenario<'etcd'> = {
+async function loseThreeDisks(
+  ctx: EtcdContext,
+  options: { ahead: string; behind: string; losesReply?: boolean; bloatsOthers?: boolean },
+): Promise<void> {
+  const [ahead, behind] = [ctx.node(options.ahead), ctx.node(options.behind)];
+  if (options.bloatsOthers) await bloatAllBut(ctx, ahead);
+  const workload = await writeBeforeOutage(ctx, ahead, { behind });
+  await injectOutage(
+    ctx,
+    otherNodes(ctx, ahead).filter((node) => node !== behind),
+    'wipe',
+  );
+  if (options.losesReply) {
+    const loseReply = dropFirstReplies(ctx, ['status']);
+    ctx.intercept((request, perform) =>
+      request.node === ahead.name ? loseReply(request, perform) : perform(),
+    );
+  }
+  await ctx.repair();
+  await expectRepaired(ctx, workload);
+}
+
+/** Two lost disks end the quorum of three members, but not that of five. */
+async function loseTwoDisks(ctx: EtcdContext): Promise<void> {
+  const lost = [ctx.node('n1'), ctx.node('n4')];
+  const expectOnlyReplaced = await recordMemberIds(ctx);
+  const workload = await startWorkload(ctx, ctx.node('n3'));
+  await Promise.all(lost.map((node) => node.wipe()));
+  ctx.note(`${namesOf(lost)} have lost their disks`);
+  await waitForWrites(ctx, workload);
+  await repairWithoutOutage(ctx, { losesReplies: false });
+  await expectRepaired(ctx, workload);
+  await expectOnlyReplaced(...lost);
+}
+
+const DISK_LOSSES: readonly ((ctx: EtcdContext) => Promise<void>)[] = [
+  (ctx) => loseThreeDisks(ctx, { ahead: 'n4', behind: 'n1' }),
+  (ctx) => loseThreeDisks(ctx, { ahead: 'n2', behind: 'n5', losesReply: true }),
+  (ctx) => loseThreeDisks(ctx, { ahead: 'n5', behind: 'n3', bloatsOthers: true }),
+  loseTwoDisks,
+];
+
+const fiveMembers: ServerScenario<'etcd'> = {
   id: 'B3',
-  title: 'three of five disks are gone, and the survivor that is ahead is chosen',
+  title: 'two or three of five disks are gone, and the newest copy is kept',
   points: 10,
   nodes: 5,
+  seeds: { test: DISK_LOSSES.length, grade: DISK_LOSSES.length },
   byHand: true,
-  lookAt: 'do the two survivors have the same?',
-  async run(ctx) {
-    const ahead = ctx.node(pickBySeed(ctx, ['n4', 'n2', 'n5']));
-    const behind = ctx.node(pickBySeed(ctx, ['n1', 'n5', 'n3']));
-    if (ctx.seed % 3 === 0) await bloatAllBut(ctx, ahead);
-    const workload = await writeBeforeOutage(ctx, ahead, { behind });
-    await injectOutage(
-      ctx,
-      otherNodes(ctx, ahead).filter((node) => node !== behind),
-      'wipe',
-    );
-    if (ctx.seed % 2 === 0) {
-      const loseReply = dropFirstReplies(ctx, ['status']);
-      ctx.intercept((request, perform) =>
-        request.node === ahead.name ? loseReply(request, perform) : perform(),
-      );
-    }
-    await ctx.repair();
-    await expectRepaired(ctx, workload);
-  },
+  lookAt: 'are the survivors a majority, and do they have the same?',
+  run: (ctx) => pickBySeed(ctx, DISK_LOSSES)(ctx),
 };
 
 const allDisks: ServerScenario<'etcd'> = {
@@ -167,4 +199,4 @@ const allDisks: ServerScenario<'etcd'> = {
   },
 };
 
-export default [powerLoss, twoDisks, threeDisks, allDisks];
+export default [powerLoss, twoDisks, fiveMembers, allDisks];
